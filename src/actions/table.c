@@ -11,6 +11,8 @@ extern const struct action fact_read_actions[];
 extern const struct action search_actions[];
 extern const struct action count_actions[];
 extern const struct action revert_actions[];
+extern const struct action pending_actions[];
+extern const struct action resolve_actions[];
 extern const struct action history_actions[];
 
 /* Each table ends with a row that has no name. */
@@ -23,6 +25,7 @@ static const struct {
     {SUBJECT_MESSAGES, await_actions},   {SUBJECT_FACTS, fact_write_actions},
     {SUBJECT_FACTS, fact_read_actions},  {SUBJECT_FACTS, search_actions},
     {SUBJECT_FACTS, count_actions},      {SUBJECT_FILES, revert_actions},
+    {SUBJECT_OPERATOR, pending_actions}, {SUBJECT_OPERATOR, resolve_actions},
     {SUBJECT_OPERATOR, history_actions},
 };
 

@@ -32,7 +32,6 @@ extern const struct cli_command cli_cluster_start_commands[];
 extern const struct cli_command cli_cluster_join_commands[];
 extern const struct cli_command cli_cluster_manage_commands[];
 extern const struct cli_command cli_op_machine_commands[];
-extern const struct cli_command cli_pending_commands[];
 extern const struct cli_command cli_top_commands[];
 extern const struct cli_command cli_serve_commands[];
 extern const struct cli_command cli_page_request_commands[];
@@ -82,7 +81,6 @@ const struct cli_command_table cli_command_tables[] = {
     {SUBJECT_MACHINES, cli_cluster_join_commands},
     {SUBJECT_MACHINES, cli_cluster_manage_commands},
     {SUBJECT_MACHINES, cli_op_machine_commands},
-    {SUBJECT_OPERATOR, cli_pending_commands},
     {SUBJECT_OPERATOR, cli_top_commands},
     {SUBJECT_OPERATOR, cli_serve_commands},
     {SUBJECT_OPERATOR, cli_page_request_commands},

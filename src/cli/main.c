@@ -31,10 +31,10 @@ static int run(struct cli *c)
     c->list = cli_array(c);
     ST_AUTO(st_fd_close) int turn = -1;
     int status = cli_take_turn(c, &turn);
-    if (status == 0 && cli_has(c->command, CLI_OPENS))
-        status = cli_open(c);
 
     bool gives_overview = cli_is(c, "status") || (cli_is(c, "pending") && c->arg_count == 0);
+    if (status == 0 && (cli_has(c->command, CLI_OPENS) || gives_overview))
+        status = cli_open(c);
     if (status == 0 && gives_overview)
         notify_warn_of_stopped(c);
     return status == 0 ? c->command->run(c) : status;

@@ -232,8 +232,8 @@ static int settle(strata *s, void *arg)
         return st_lib_index_fault(s, code);
     if (x->row.key_size == 0) {
         st_lib_fail(s, ST_NOT_FOUND, "nothing pending has the id '%.40s'", x->row.wanted);
-        return st_lib_hint(
-            s, "`strata pending` lists the ids; another agent may have settled this one");
+        st_lib_hint(s, "`strata pending` lists the ids; another agent may have settled this one");
+        return st_lib_recommend(s, "pending");
     }
     if (!x->row.unseen)
         return settle_conflict(s, &x->row, x->resolution, &x->op);

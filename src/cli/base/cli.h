@@ -145,11 +145,10 @@ extern const struct cli_option *const cli_global_options[];
 extern const struct cli_option opt_agent, opt_sub_agent, opt_dir, opt_state_dir, opt_json,
     opt_quiet, opt_no_flush, opt_wait, opt_help_short, opt_help, opt_version;
 
-extern const struct cli_option opt_dry_run, opt_link, opt_as_of, opt_limit, opt_after, opt_fix,
-    opt_key, opt_class, opt_valid_for, opt_needs_approval, opt_evidence, opt_result, opt_reason,
-    opt_by, opt_ttl, opt_token, opt_force, opt_agents_md, opt_yes, opt_watch, opt_channel,
-    opt_for_agent, opt_parent, opt_data, opt_retry_in, opt_task_token, opt_checkpoint_data,
-    opt_term, opt_ack, opt_git_records;
+extern const struct cli_option opt_dry_run, opt_as_of, opt_limit, opt_fix, opt_key, opt_class,
+    opt_valid_for, opt_needs_approval, opt_evidence, opt_result, opt_reason, opt_by, opt_ttl,
+    opt_token, opt_force, opt_agents_md, opt_yes, opt_watch, opt_channel, opt_for_agent, opt_parent,
+    opt_data, opt_retry_in, opt_task_token, opt_checkpoint_data, opt_term, opt_git_records;
 
 /* --- option_values.c -------------------------------------------------------------------------- */
 
@@ -183,8 +182,6 @@ struct st_str cli_text_option(struct cli *c, const struct cli_option *option);
 struct st_str cli_output_option(struct cli *c, const struct cli_option *option, size_t max);
 /* Refuses a name (never read from a file) that is empty or too long. */
 void cli_name_check(struct cli *c, const char *what, const char *name);
-/* The same for the first arguments, ENTITY and ATTRIBUTE, if they are there. */
-void cli_subject_check(struct cli *c);
 
 /* --- workspace.c ------------------------------------------------------------------------------ */
 

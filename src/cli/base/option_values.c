@@ -95,13 +95,6 @@ void cli_name_check(struct cli *c, const char *what, const char *name)
                    STRATA_NAME_SIZE_MAX);
 }
 
-void cli_subject_check(struct cli *c)
-{
-    cli_name_check(c, "ENTITY", c->args[0]);
-    if (c->arg_count > 1)
-        cli_name_check(c, "ATTRIBUTE", c->args[1]);
-}
-
 static struct say_words source_name(const char *arg)
 {
     return say_shown(arg[0] == '-' ? "standard input" : arg + 1);

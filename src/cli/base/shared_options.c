@@ -32,12 +32,9 @@ const struct cli_option *const cli_global_options[] = {
 
 const struct cli_option opt_dry_run = {"--dry-run", 'n', NULL,
                                        "say what would be done, and do nothing", 0};
-const struct cli_option opt_link = {"--link", 'l', NULL, "VALUE is the name of an entity", 0};
 const struct cli_option opt_as_of = {"--as-of", 0, "T", "read the state as it was at time T", 0};
 const struct cli_option opt_limit = {"--limit", 'n', "N",
                                      "print at most N entries (0: all); default: 50", 0};
-const struct cli_option opt_after = {"--after", 0, "E/A",
-                                     "continue after this entity and attribute", 0};
 const struct cli_option opt_fix = {"--fix", 0, NULL,
                                    "repair what can be repaired without loss; deletes nothing", 0};
 const struct cli_option opt_key = {"--key", 'k', "KEY",
@@ -87,8 +84,6 @@ const struct cli_option opt_term = {"--term", 0, "DURATION",
                                     "how long a claim lasts without a sign of life; default: 10m "
                                     "or as the rules say, for `work` 30s",
                                     0};
-const struct cli_option opt_ack = {
-    "--ack", 0, NULL, "mark the messages as read, so that they are not shown again", 0};
 const struct cli_option opt_git_records = {
     "--git-records", 0, NULL,
     "make `git fetch` receive records and `git push` send them; also turns on Git's autostash", 0};

@@ -4,6 +4,7 @@
  * Two answers can both be valid commands: a reopened task can still be cancelled. So answers take
  * turns, and each one checks its case first. A command without --case takes no turn.
  */
+#include "actions/operator/cases.h"
 #include "cli/operator/cli_operator.h"
 #include "output/waiting.h"
 
@@ -11,18 +12,6 @@ const struct cli_option opt_case = {"--case", 0, "ID",
                                     "run only if this case of `strata pending` is still open", 0};
 
 #define TURN_WAIT_MS 10000 /* the default of --wait */
-
-int cli_case_gone(struct cli *c, const char *id, int code)
-{
-    json_auto_t *entry = NULL;
-    const char *hint = "nothing was changed; see: strata pending";
-    if (out_case_settled(c->s, id, &entry) != STRATA_OK || entry == NULL)
-        return cli_error(c, code, hint, "%s is not pending; perhaps it is settled already",
-                         say_shown(id).text);
-    return cli_error(c, code, hint, "%s is not pending; it is settled already: %s (%s)",
-                     say_shown(id).text, out_json_get(entry, "text"),
-                     say_age(out_json_get_ms(entry, "time")).text);
-}
 
 /* An answer may be final, so it must not run as it was copied. */
 static int check_placeholders(struct cli *c)
@@ -41,9 +30,12 @@ static int check_case(struct cli *c, const char *id, int *turn)
         code = out_waiting(c->s, &(struct out_waiting_query){.id = id, .brief = true}, &open);
     if (code != STRATA_OK)
         return cli_fail(c, code);
-    return json_array_size(json_object_get(open, "cases")) > 0
-               ? check_placeholders(c)
-               : cli_case_gone(c, id, STRATA_CONFLICT);
+
+    bool is_open = json_array_size(json_object_get(open, "cases")) > 0;
+    if (!is_open)
+        return cli_error(c, STRATA_CONFLICT, CASE_GONE_HINT, "%s",
+                         case_gone_message(c->s, id).text);
+    return check_placeholders(c);
 }
 
 int cli_take_turn(struct cli *c, int *turn)

@@ -19,7 +19,5 @@ extern const struct cli_option opt_case; /* valid with every command */
 
 /* With --case, fails unless the case is open. Close *turn after the command. */
 int cli_take_turn(struct cli *c, int *turn);
-/* Reports an answer that came too late, and how the case was settled. */
-int cli_case_gone(struct cli *c, const char *id, int code);
 
 #endif

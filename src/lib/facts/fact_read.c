@@ -38,8 +38,10 @@ int strata_fact_get(strata *s, const char *entity, const char *attribute, uint64
     if (code == STRATA_OK && !out->present) {
         code = st_lib_fail(s, ST_NOT_FOUND, "%s has no %s%s", entity, attribute,
                            as_of_ms != 0 ? " at that time" : "");
-        if (out->count > 0 && !out->pending && as_of_ms == 0)
+        if (out->count > 0 && !out->pending && as_of_ms == 0) {
             st_lib_hint(s, "it was removed; `strata history` shows what it was");
+            st_lib_recommend(s, "history");
+        }
     }
     return code;
 }

@@ -1,0 +1,243 @@
+/* pending.c - the action `pending`, which shows the cases of output/waiting.h. */
+#include "actions/operator/cases.h"
+
+#include "output/evidence.h"
+#include "output/task_output.h"
+#include "output/waiting.h"
+
+static const struct param param_unseen = {
+    .name = "unseen",
+    .option = "--unseen",
+    .help = "list values that an agent overwrote without reading them",
+    .type = PARAM_FLAG,
+};
+
+static void note_more(struct action_call *call)
+{
+    action_note(call, "there is more; --limit N prints more, --limit 0 all");
+}
+
+static int list_entry(void *arg, const strata_pending *entry)
+{
+    struct action_call *call = arg;
+    if (!action_list_next(call))
+        return 1;
+    return action_list_append(call, out_json_pending(entry));
+}
+
+/* --- values that were overwritten unseen ------------------------------------------------------ */
+
+static void put_unseen(FILE *f, const json_t *entry)
+{
+    say_line(f, "%s: %s %s was overwritten by an agent that had not read it",
+             out_json_get(entry, "id"), say_name(out_json_get(entry, "entity")).text,
+             say_name(out_json_get(entry, "attribute")).text);
+
+    const json_t *items = json_object_get(entry, "items");
+    (void)fputs("  was ", f);
+    out_put_candidate(f, json_array_get(items, 0), false);
+    (void)fputs("  now ", f);
+    out_put_candidate(f, json_array_get(items, 1), false);
+}
+
+static int list_unseen(struct action_call *call)
+{
+    int code = strata_pending_each(call->s, STRATA_PENDING_UNSEEN, action_list_limit(call),
+                                   list_entry, call);
+    if (code != STRATA_OK)
+        return code;
+    return action_pack(call, "{s:o,s:b,s:[],s:[]}", "pending", action_list_json(call), "more",
+                       call->more, "operations", "tasks");
+}
+
+static void unseen_text(struct action_call *call, FILE *f)
+{
+    const json_t *entries = json_object_get(call->result, "pending");
+    if (json_array_size(entries) == 0) {
+        (void)fputs("nothing was overwritten unseen\n", f);
+        return;
+    }
+
+    for (size_t i = 0; i < json_array_size(entries); i++)
+        put_unseen(f, json_array_get(entries, i));
+
+    action_note(call, "when you have looked at one, such as the first: strata resolve %s --seen",
+                out_json_get(json_array_get(entries, 0), "id"));
+    if (call->more)
+        note_more(call);
+}
+
+/* --- one case --------------------------------------------------------------------------------- */
+
+/* `open_case` is NULL if the case is not open. */
+static int show_case(struct action_call *call, json_t *open_case)
+{
+    json_auto_t *settled = NULL;
+    if (open_case == NULL) {
+        int code = out_case_settled(call->s, case_id(call), &settled);
+        if (code != STRATA_OK)
+            return code;
+    }
+
+    /* JSON tells of an unknown case with two nulls. A text has nothing to show, so it fails. */
+    bool is_unknown = open_case == NULL && settled == NULL;
+    if (is_unknown && call->out != NULL) {
+        action_refuse(call, STRATA_NOT_FOUND, "see: strata pending", "%s is not pending",
+                      say_shown(action_text(call, &param_case)).text);
+        return action_recommend(call, "pending");
+    }
+    return action_pack(call, "{s:O?,s:O?}", "case", open_case, "settled", settled);
+}
+
+static void case_text(struct action_call *call, FILE *f)
+{
+    const json_t *settled = json_object_get(call->result, "settled");
+    if (json_is_null(settled))
+        out_put_case(f, json_object_get(call->result, "case"), 0);
+    else
+        say_line(f, "settled %s: %s", say_age(out_json_get_ms(settled, "time")).text,
+                 out_json_get(settled, "text"));
+}
+
+/* --- all cases -------------------------------------------------------------------------------- */
+
+static int append_to(json_t *list, json_t *entry)
+{
+    return json_array_append_new(list, entry) == 0 ? 0 : STRATA_NO_MEMORY;
+}
+
+static int add_operation(void *list, const strata_operation *operation)
+{
+    bool awaits_approval = operation->needs_approval && !operation->approved;
+    if (operation->state != STRATA_OP_IN_DOUBT && !awaits_approval)
+        return 0;
+    return append_to(list, out_json_operation(operation));
+}
+
+static int add_task(void *list, const strata_task *task)
+{
+    return append_to(list, out_json_task(task, true));
+}
+
+/* A copy that has no ledger has no operations either. So that is no error. */
+static int find_operations(strata *s, json_t *list)
+{
+    int code = strata_op_each(s, STRATA_OP_IN_DOUBT, NULL, 0, add_operation, list);
+    if (code == STRATA_OK)
+        code = strata_op_each(s, STRATA_OP_PROPOSED, NULL, 0, add_operation, list);
+    return code == STRATA_UNAVAILABLE ? STRATA_OK : code;
+}
+
+/* Scripts know three lists from before there were cases, each with its own order and limit. So the
+ * JSON has those too. */
+static int answer_with_lists(struct action_call *call, json_t *waiting)
+{
+    json_auto_t *operations = json_array();
+    int code = find_operations(call->s, operations);
+    if (code != STRATA_OK)
+        return code;
+
+    json_auto_t *tasks = json_array();
+    strata_task_query given_up = {
+        .size = sizeof given_up,
+        .view = STRATA_TASKS_GIVEN_UP,
+        .limit = action_limit(call),
+    };
+    code = strata_task_each(call->s, &given_up, add_task, tasks);
+    if (code != STRATA_OK)
+        return code;
+
+    code = strata_pending_each(call->s, STRATA_PENDING_CONFLICT, action_list_limit(call),
+                               list_entry, call);
+    if (code != STRATA_OK)
+        return code;
+
+    (void)action_pack(call, "{s:o,s:b,s:O,s:O}", "pending", action_list_json(call), "more",
+                      call->more, "operations", operations, "tasks", tasks);
+    out_need_memory(json_object_update_missing(call->result, waiting) == 0);
+    return STRATA_OK;
+}
+
+static int find_any(void *found, const strata_pending *entry)
+{
+    (void)entry;
+    *(bool *)found = true;
+    return 1;
+}
+
+static void cases_text(struct action_call *call, FILE *f)
+{
+    const json_t *cases = json_object_get(call->result, "cases");
+    for (size_t i = 0; i < json_array_size(cases); i++) {
+        if (i > 0)
+            (void)fputc('\n', f);
+        out_put_case(f, json_array_get(cases, i), CASE_LINES_LISTED);
+    }
+    if (json_array_size(cases) == 0)
+        (void)fputs("nothing is pending\n", f);
+    if (json_is_true(json_object_get(call->result, "more")))
+        note_more(call);
+
+    bool has_unseen = false;
+    (void)strata_pending_each(call->s, STRATA_PENDING_UNSEEN, 1, find_any, &has_unseen);
+    if (has_unseen)
+        action_note(call, "some values were overwritten unseen: strata pending --unseen");
+}
+
+/* --- the action ------------------------------------------------------------------------------- */
+
+static int pending(struct action_call *call)
+{
+    bool names_case = action_given(call, &param_case);
+    bool wants_unseen = action_given(call, &param_unseen);
+    if (wants_unseen && names_case)
+        return action_usage(call, "--unseen takes no ID");
+    if (wants_unseen)
+        return list_unseen(call);
+
+    json_auto_t *waiting = NULL;
+    struct out_waiting_query query = {.id = case_id(call), .limit = action_limit(call)};
+    int code = out_waiting(call->s, &query, &waiting);
+    if (code != STRATA_OK)
+        return code;
+
+    if (names_case)
+        return show_case(call, json_array_get(json_object_get(waiting, "cases"), 0));
+    if (call->out == NULL)
+        return answer_with_lists(call, waiting);
+    return action_result(call, json_incref(waiting));
+}
+
+static void pending_text(struct action_call *call, FILE *f)
+{
+    if (action_given(call, &param_unseen))
+        unseen_text(call, f);
+    else if (action_given(call, &param_case))
+        case_text(call, f);
+    else
+        cases_text(call, f);
+}
+
+const struct action pending_actions[] = {
+    {
+        .name = "pending",
+        .params = {&param_case, &param_limit, &param_unseen},
+        .offered = TO_CLI | TO_PAGE,
+        .reads = true,
+        .run = pending,
+        .text = pending_text,
+        .summary = "list what waits for a person, with the answers",
+        .details = "Lists conflicts, overlaps in files, missing lines, operations in doubt, "
+                   "approvals, failed tasks and commands, reviews, budgets, and silent agents that "
+                   "hold work. What stops the whole copy, such as a restore or a cluster that is "
+                   "down, comes first; then the case that holds up the most tasks. With an ID, it "
+                   "prints all evidence of one case, or how it was settled.\n\n"
+                   "Each answer is a command to copy; replace TEXT and NAME in it. With --case ID, "
+                   "a command runs only while that case is open. If another answer was faster, the "
+                   "error names that answer, and the exit status is 3.",
+        .examples = {{"strata pending", "all cases"},
+                     {"strata pending ID", "one case"},
+                     {"strata pending --unseen", "values that were overwritten unread"}},
+    },
+    {0},
+};

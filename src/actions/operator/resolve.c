@@ -1,0 +1,398 @@
+/*
+ * resolve.c - the action `resolve`, which settles conflicts between values.
+ *
+ * The answer names the fact and the value that was taken, and the entry is gone once it is settled.
+ * So the action looks the entry up first.
+ */
+#include "actions/operator/cases.h"
+
+#include "actions/base/typed_times.h"
+#include "actions/facts/fact_params.h"
+#include "output/waiting.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+/* More values than any conflict has. */
+#define TAKE_NUMBER_MAX 1000000
+
+static const struct param param_take = {
+    .name = "take",
+    .option = "--take",
+    .placeholder = "N|latest",
+    .help = "keep the value with this number, or the latest",
+    .type = PARAM_WORD,
+};
+static const struct param param_new_value = {
+    .name = "value",
+    .option = "--value",
+    .placeholder = "V",
+    .help = "write this value instead; accepts `-` and @FILE",
+    .type = PARAM_TEXT,
+};
+static const struct param param_seen = {
+    .name = "seen",
+    .option = "--seen",
+    .help = "mark an overwritten value as seen",
+    .type = PARAM_FLAG,
+};
+static const struct param param_all_conflicts = {
+    .name = "all",
+    .option = "--all",
+    .help = "settle all conflicts; needs --take latest",
+    .type = PARAM_FLAG,
+};
+static const struct param param_under = {
+    .name = "under",
+    .option = "--under",
+    .placeholder = "ENTITY",
+    .help = "with --all: only the conflicts of this entity",
+    .type = PARAM_NAME,
+};
+
+/* --- how the parameters fit together ---------------------------------------------------------- */
+
+static int count_ways(const struct action_call *call)
+{
+    return action_given(call, &param_take) + action_given(call, &param_new_value) +
+           action_given(call, &param_seen);
+}
+
+static int refuse_ways(struct action_call *call)
+{
+    return action_usage(call, "give one of --take N, --take latest, --value V, --seen");
+}
+
+static bool takes_latest(const struct action_call *call)
+{
+    const char *take = action_text(call, &param_take);
+    return take != NULL && strcmp(take, "latest") == 0;
+}
+
+static bool may_be_task(const char *id)
+{
+    return isdigit((unsigned char)id[0]) != 0;
+}
+
+static int check_for_one(struct action_call *call)
+{
+    const char *id = action_text(call, &param_case);
+    if (id == NULL)
+        return action_usage(call,
+                            "resolve needs an ID from `strata pending`, or --all --take latest");
+    if (action_given(call, &param_under))
+        return action_usage(call, "--under goes with --all");
+
+    /* `resolve 12` may mean a failed task. So that call goes on, to get advice about the task. */
+    int ways = count_ways(call);
+    if (ways > 1 || (ways == 0 && !may_be_task(id)))
+        return refuse_ways(call);
+
+    if (action_given(call, &param_link) && !action_given(call, &param_new_value))
+        return action_usage(call, "--link goes with --value");
+    return STRATA_OK;
+}
+
+static int read_number(struct action_call *call, size_t *number)
+{
+    const char *what = "--take (a number or `latest`)";
+    const char *text = action_text(call, &param_take);
+    char *end;
+    uint64_t typed = strtoull(text, &end, 10);
+
+    if (!isdigit((unsigned char)text[0]) || *end != '\0')
+        return action_usage(call, TYPED_NUMBER_WRONG, what, say_shown(text).text);
+    if (typed > TAKE_NUMBER_MAX)
+        return action_usage(call, "%s is at most %d", what, TAKE_NUMBER_MAX);
+    if (typed == 0)
+        return action_usage(call, "--take counts from 1");
+
+    *number = (size_t)typed;
+    return STRATA_OK;
+}
+
+static int read_resolution(struct action_call *call, strata_resolution *resolution)
+{
+    *resolution = (strata_resolution){.size = sizeof *resolution, .take = STRATA_TAKE_LATEST};
+    if (action_given(call, &param_take) && !takes_latest(call)) {
+        resolution->take = STRATA_TAKE_NUMBER;
+        return read_number(call, &resolution->number);
+    }
+
+    if (action_given(call, &param_new_value)) {
+        struct st_str value = action_value(call, &param_new_value)->text;
+        resolution->take = STRATA_TAKE_VALUE;
+        resolution->value = value.p;
+        resolution->value_size = value.n;
+        resolution->link = action_given(call, &param_link);
+    }
+    return STRATA_OK;
+}
+
+/* --- the entry that is settled ---------------------------------------------------------------- */
+
+struct settled_entry {
+    const char *id;
+    const strata_resolution *resolution;
+
+    bool found;
+    char entity[STRATA_NAME_SIZE_MAX + 1], attribute[STRATA_NAME_SIZE_MAX + 1];
+    size_t value_count;
+    char taken[256]; /* enough of the value that stays to recognise it */
+};
+
+static void describe_taken(struct settled_entry *entry, const strata_pending *pending)
+{
+    const strata_resolution *resolution = entry->resolution;
+    if (resolution->take == STRATA_TAKE_VALUE) {
+        out_clean(resolution->value, entry->taken, sizeof entry->taken);
+        return;
+    }
+
+    for (size_t i = 0; i < pending->count; i++) {
+        const strata_item *item = &pending->items[i];
+        bool is_taken = resolution->number != 0 ? i + 1 == resolution->number : item->shown;
+        if (!is_taken)
+            continue;
+
+        const char *value = item->kind == STRATA_ITEM_ABSENT ? "no value (unset)" : item->value;
+        out_clean(value, entry->taken, sizeof entry->taken);
+    }
+}
+
+static int copy_entry(void *arg, const strata_pending *pending)
+{
+    struct settled_entry *entry = arg;
+    if (strcmp(pending->id, entry->id) != 0)
+        return 0;
+
+    entry->found = true;
+    entry->value_count = pending->count;
+    (void)snprintf(entry->entity, sizeof entry->entity, "%s", pending->entity);
+    (void)snprintf(entry->attribute, sizeof entry->attribute, "%s", pending->attribute);
+    describe_taken(entry, pending);
+    return 1;
+}
+
+static int refuse_gone(struct action_call *call, const char *id)
+{
+    action_refuse(call, STRATA_NOT_FOUND, CASE_GONE_HINT, "%s",
+                  case_gone_message(call->s, id).text);
+    return action_recommend(call, "pending");
+}
+
+static int refuse_task(struct action_call *call, const char *id, const strata_task *task)
+{
+    if (strcmp(task->state, "failed") != 0) {
+        const char *hint = action_format(call, "see: strata pending, and strata show %s", task->id);
+        action_refuse(call, STRATA_INVALID, hint,
+                      "%s is a task, and %s; its pending values have their own IDs", id,
+                      task->state);
+        return action_recommend(call, "pending");
+    }
+
+    const char *hint = action_format(call,
+                                     "strata update %s --reopen tries it again; strata cancel %s "
+                                     "cancels it and unblocks the tasks that wait for it",
+                                     task->id, task->id);
+    action_refuse(call, STRATA_INVALID, hint, "%s is a task that has failed: nothing to resolve",
+                  id);
+    return action_recommend(call, "update");
+}
+
+/* No conflict has this id. The error says what else it may name. */
+static int refuse_unknown(struct action_call *call, const char *id)
+{
+    bool is_other_case = strchr(id, ':') != NULL;
+    if (is_other_case) {
+        action_refuse(call, STRATA_NOT_FOUND, "`strata pending` shows the commands that answer it",
+                      "%s is not a conflict", say_shown(id).text);
+        return action_recommend(call, "pending");
+    }
+
+    strata_task task;
+    if (may_be_task(id) && strata_task_get(call->s, id, &task) == STRATA_OK)
+        return refuse_task(call, id, &task);
+    return refuse_gone(call, id);
+}
+
+static int find_entry(struct action_call *call, struct settled_entry *entry)
+{
+    int kind = action_given(call, &param_seen) ? STRATA_PENDING_UNSEEN : STRATA_PENDING_CONFLICT;
+    int code = strata_pending_each(call->s, kind, 0, copy_entry, entry);
+    if (code != STRATA_OK && code != STRATA_NOT_FOUND)
+        return code;
+
+    if (!entry->found)
+        return refuse_unknown(call, entry->id);
+    if (count_ways(call) == 0)
+        return refuse_ways(call);
+
+    /* With a checksum, a missing value means that the values have changed. The library says that. */
+    bool has_checksum = strcmp(entry->id, action_text(call, &param_case)) != 0;
+    if (entry->resolution->number > entry->value_count && !has_checksum) {
+        action_refuse(call, STRATA_INVALID, "see: strata pending", "%s has only %zu values",
+                      entry->id, entry->value_count);
+        return action_recommend(call, "pending");
+    }
+    return STRATA_OK;
+}
+
+/* --- settling one ----------------------------------------------------------------------------- */
+
+static const char *case_as_text(struct action_call *call, const json_t *open_case)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *f = open_memstream(&text, &size);
+    out_need_memory(f != NULL);
+    out_put_case(f, open_case, CASE_LINES_LISTED);
+    out_need_memory(fclose(f) == 0);
+
+    const char *kept = action_format(call, "%s", text);
+    free(text);
+    return kept;
+}
+
+/* The values have changed since the caller saw them. So a text shows them as they are now. */
+static int refuse_changed(struct action_call *call, const char *id)
+{
+    int code = action_fail(call, STRATA_CONFLICT);
+    if (call->out == NULL)
+        return code;
+
+    json_auto_t *waiting = NULL;
+    (void)out_waiting(call->s, &(struct out_waiting_query){.id = id}, &waiting);
+    const json_t *open_case = json_array_get(json_object_get(waiting, "cases"), 0);
+    if (open_case != NULL)
+        call->error.details = case_as_text(call, open_case);
+    return code;
+}
+
+/* The merge has written the file already, and settling changes only the state. */
+static void note_if_merged(struct action_call *call, const struct settled_entry *entry)
+{
+    bool is_file = strata_entity_kind(entry->entity) == STRATA_ENTITY_DOCUMENT;
+    size_t size = strlen(entry->attribute);
+    size_t ending_size = strlen(STRATA_MERGE_MARK);
+    if (!is_file || size <= ending_size)
+        return;
+
+    if (strcmp(entry->attribute + size - ending_size, STRATA_MERGE_MARK) == 0)
+        action_note(call, "the file is as the merge left it; to change its text, edit it");
+}
+
+static int resolve_one(struct action_call *call)
+{
+    strata_resolution resolution;
+    if (check_for_one(call) != STRATA_OK || read_resolution(call, &resolution) != STRATA_OK)
+        return call->error.code;
+
+    struct settled_entry entry = {.id = case_id(call), .resolution = &resolution};
+    int code = find_entry(call, &entry);
+    if (code != STRATA_OK)
+        return code;
+
+    bool only_seen = action_given(call, &param_seen);
+    const char *exact_id = action_text(call, &param_case);
+    strata_written written = {0};
+    code = strata_resolve(call->s, exact_id, only_seen ? NULL : &resolution, &written);
+    if (code == STRATA_NOT_FOUND)
+        return refuse_gone(call, entry.id);
+    if (code == STRATA_CONFLICT)
+        return refuse_changed(call, entry.id);
+    if (code != STRATA_OK)
+        return code;
+
+    if (only_seen)
+        return action_pack(call, "{s:s,s:s,s:s,s:s}", "seen", entry.id, "entity", entry.entity,
+                           "attribute", entry.attribute, "id", written.id);
+
+    note_if_merged(call, &entry);
+    return action_pack(call, "{s:s,s:s,s:s,s:s,s:s,s:o}", "settled", entry.id, "entity",
+                       entry.entity, "attribute", entry.attribute, "value", entry.taken, "id",
+                       written.id, "time", out_json_time(written.time_ms));
+}
+
+static void say_settled(struct action_call *call)
+{
+    const char *id = out_json_get(call->result, "id");
+    const char *entity = out_json_get(call->result, "entity");
+    const char *attribute = out_json_get(call->result, "attribute");
+    const char *value = out_json_get(call->result, "value");
+
+    bool is_file = strata_entity_kind(entity) == STRATA_ENTITY_DOCUMENT;
+    if (is_file && out_ends_with(attribute, STRATA_MISSING_MARK)) {
+        int lines_size = (int)strcspn(attribute, ",");
+        bool kept = strncmp(value, "keep", strlen("keep")) == 0;
+        action_say_done(call, id, "the %.*s are %s", lines_size, attribute,
+                        kept ? "kept" : "removed");
+        return;
+    }
+    action_say_done(call, id, "%s %s = %s (settled; the other values stay in the history)",
+                    say_name(entity).text, say_name(attribute).text, value);
+}
+
+/* --- settling all ----------------------------------------------------------------------------- */
+
+static int resolve_all(struct action_call *call)
+{
+    if (action_given(call, &param_case))
+        return action_usage(call, "give either ID or --all");
+    if (count_ways(call) != 1 || !takes_latest(call))
+        return action_usage(call, "--all goes with --take latest only");
+
+    size_t count = 0;
+    int code = strata_resolve_all(call->s, action_text(call, &param_under), &count);
+    if (code != STRATA_OK)
+        return action_fail_midway(call, code, count);
+    return action_pack(call, "{s:I}", "count", (json_int_t)count);
+}
+
+static void say_all_settled(struct action_call *call)
+{
+    json_int_t count = json_integer_value(json_object_get(call->result, "count"));
+    const char *digits = action_format(call, "%lld", count);
+    action_say_done(call, digits,
+                    "settled %s by the latest value; the other values stay in the history", digits);
+}
+
+/* --- the action ------------------------------------------------------------------------------- */
+
+static int resolve(struct action_call *call)
+{
+    return action_given(call, &param_all_conflicts) ? resolve_all(call) : resolve_one(call);
+}
+
+static void resolve_text(struct action_call *call, FILE *f)
+{
+    (void)f;
+    if (action_given(call, &param_all_conflicts))
+        say_all_settled(call);
+    else if (action_given(call, &param_seen))
+        action_say_done(call, out_json_get(call->result, "id"), "noted: %s has been looked at",
+                        out_json_get(call->result, "seen"));
+    else
+        say_settled(call);
+}
+
+const struct action resolve_actions[] = {
+    {
+        .name = "resolve",
+        .params = {&param_case, &param_link, &param_take, &param_new_value, &param_seen,
+                   &param_all_conflicts, &param_under},
+        .offered = TO_CLI | TO_PAGE,
+        .run = resolve,
+        .text = resolve_text,
+        .summary = "settle a pending conflict",
+        .details = "ID comes from `strata pending`. The values that were not taken stay in the "
+                   "history.",
+        .examples = {{"strata resolve ID --take 2", "the second value"},
+                     {"strata resolve ID --take latest", "the latest"},
+                     {"strata resolve ID --value 9091", "another one"},
+                     {"strata resolve ID --seen", "mark an overwritten value as seen"},
+                     {"strata resolve --all --take latest --under api",
+                      "all conflicts of one entity"}},
+    },
+    {0},
+};
