@@ -176,7 +176,7 @@ library_sources = files(
   'markdown/queue_file_write.c',
   'markdown/queue_merge.c',
   'markdown/queue_rows.c',
-  'markdown/task_fields.c',
+  'markdown/task_field_lines.c',
   'markdown/task_finder.c',
   'markdown/task_forms.c',
   'markdown/task_headings.c',

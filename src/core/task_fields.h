@@ -2,13 +2,13 @@
  * task_fields.h - the table of all attributes that Strata gives to tasks and messages.
  *
  * Writing, JSON, the phrases of events, views and redaction read a field's properties from its row.
- * strata/task_fields.h explains the columns. docs/architecture.md says how to add a field.
+ * strata_limits.h explains the columns. docs/architecture.md says how to add a field.
  */
 #ifndef ST_CORE_TASK_FIELDS_H
 #define ST_CORE_TASK_FIELDS_H
 
 #include "core/base.h"
-#include "strata/task_fields.h"
+#include "strata_limits.h"
 
 /* A flag beside the public ones: the summary of a task depends on the field (task_apply.c). Such a
  * row needs a constant. */

@@ -10,7 +10,7 @@ struct dependencies {
     size_t count;
 };
 
-static int collect(struct st_draft *d, const strata_task_new *t)
+static int collect(struct st_task_draft *d, const strata_task_new *t)
 {
     st_draft_text(d, ST_TASK_FIELD_TITLE, t->title, STRATA_NUL);
     st_draft_text(d, ST_TASK_FIELD_CHANNEL, t->channel, STRATA_NUL);
@@ -42,7 +42,8 @@ static int check_part(strata *s, const char *parent, const struct dependencies *
 }
 
 /* Finds the tasks that the new one refers to. If there are none, the state is not read. */
-static int find_references(struct st_draft *d, const char *const *names, struct dependencies *after)
+static int find_references(struct st_task_draft *d, const char *const *names,
+                           struct dependencies *after)
 {
     strata *s = d->s;
     /* For a new task, "" cannot remove a parent. It is a name that was lost, as in --parent "$UNSET". */
@@ -82,8 +83,8 @@ static int check_key(strata *s, void *arg)
     return code == ST_OK ? STRATA_EXISTS : st_lib_index_fault(s, code);
 }
 
-static int write_task(const struct st_draft *d, const struct dependencies *after, struct st_op *ops,
-                      unsigned flags, char id[STRATA_TASK_SIZE], bool *existed)
+static int write_task(const struct st_task_draft *d, const struct dependencies *after,
+                      struct st_op *ops, unsigned flags, char id[STRATA_TASK_SIZE], bool *existed)
 {
     strata *s = d->s;
     struct st_record r = st_lib_record(s, ops, 0);
@@ -110,7 +111,7 @@ static int write_task(const struct st_draft *d, const struct dependencies *after
     return *existed ? strata_flush(s) : STRATA_OK;
 }
 
-static void warn_about_rules(const struct st_draft *d, const char *id)
+static void warn_about_rules(const struct st_task_draft *d, const char *id)
 {
     const char *agent = d->values[ST_TASK_FIELD_AGENT].p;
     if (st_draft_needs_rules(d))
@@ -131,7 +132,7 @@ int strata_task_add(strata *s, const strata_task_new *task, unsigned flags,
         existed = &unused;
     *existed = false;
 
-    struct st_draft d = {.s = s};
+    struct st_task_draft d = {.s = s};
     struct dependencies after = {.count = t.after != NULL ? t.after_count : 0};
     int code = collect(&d, &t);
     if (code != STRATA_OK)

@@ -26,19 +26,19 @@ const strata_task_field *strata_task_field_named(const char *name)
 
 /* --- collecting ------------------------------------------------------------------------------- */
 
-void st_draft_text(struct st_draft *d, enum st_field_id field, const char *text, size_t size)
+void st_draft_text(struct st_task_draft *d, enum st_field_id field, const char *text, size_t size)
 {
     if (text != NULL)
         d->values[field] = st_lib_text(text, size);
 }
 
-void st_draft_number(struct st_draft *d, enum st_field_id field, uint64_t number)
+void st_draft_number(struct st_task_draft *d, enum st_field_id field, uint64_t number)
 {
     snprintf(d->room[field], sizeof d->room[field], "%" PRIu64, number);
     d->values[field] = st_str_of(d->room[field]);
 }
 
-void st_draft_priority(struct st_draft *d, int priority)
+void st_draft_priority(struct st_task_draft *d, int priority)
 {
     char *room = d->room[ST_TASK_FIELD_PRIORITY];
     if (priority == STRATA_PRIORITY_NONE)
@@ -58,7 +58,7 @@ static bool means_removal(const strata_task_field *field, const char *text)
     return (counts || field->type == STRATA_FIELD_TIME) && strcmp(text, "0") == 0;
 }
 
-int st_draft_by_name(struct st_draft *d, const strata_field_value *values, size_t count,
+int st_draft_by_name(struct st_task_draft *d, const strata_field_value *values, size_t count,
                      unsigned allowed)
 {
     for (size_t i = 0; i < count; i++) {
@@ -79,7 +79,7 @@ int st_draft_by_name(struct st_draft *d, const strata_field_value *values, size_
     return STRATA_OK;
 }
 
-bool st_draft_needs_rules(const struct st_draft *d)
+bool st_draft_needs_rules(const struct st_task_draft *d)
 {
     for (size_t i = 0; i < st_task_field_count; i++)
         if (d->values[i].p != NULL && (st_task_fields[i].flags & STRATA_FIELD_RULE) != 0)
@@ -89,12 +89,12 @@ bool st_draft_needs_rules(const struct st_draft *d)
 
 /* --- checking --------------------------------------------------------------------------------- */
 
-static bool names_task(const struct st_draft *d, size_t field)
+static bool names_task(const struct st_task_draft *d, size_t field)
 {
     return d->values[field].n > 0 && st_task_fields[field].type == STRATA_FIELD_TASK;
 }
 
-bool st_draft_names_tasks(const struct st_draft *d)
+bool st_draft_names_tasks(const struct st_task_draft *d)
 {
     for (size_t i = 0; i < st_task_field_count; i++)
         if (names_task(d, i))
@@ -102,7 +102,7 @@ bool st_draft_names_tasks(const struct st_draft *d)
     return false;
 }
 
-int st_draft_find_tasks(struct st_draft *d)
+int st_draft_find_tasks(struct st_task_draft *d)
 {
     for (size_t i = 0; i < st_task_field_count; i++) {
         if (!names_task(d, i))
@@ -146,7 +146,7 @@ static int refuse_number(strata *s, const strata_task_field *field, struct st_st
                        value.p, field->min, field->max);
 }
 
-static int check_number(struct st_draft *d, enum st_field_id index)
+static int check_number(struct st_task_draft *d, enum st_field_id index)
 {
     const strata_task_field *field = &st_task_fields[index];
     struct st_str value = d->values[index];
@@ -179,7 +179,7 @@ bool st_task_time(uint64_t ms, char out[ST_TIME_SIZE])
     return true;
 }
 
-static int check_time(struct st_draft *d, enum st_field_id index)
+static int check_time(struct st_task_draft *d, enum st_field_id index)
 {
     struct st_str value = d->values[index];
     uint64_t ms;
@@ -198,7 +198,7 @@ static int check_time(struct st_draft *d, enum st_field_id index)
     return STRATA_OK;
 }
 
-static int check_yes_no(struct st_draft *d, enum st_field_id index)
+static int check_yes_no(struct st_task_draft *d, enum st_field_id index)
 {
     struct st_str value = d->values[index];
     if (st_str_equal(value, ST_STR("yes")) || st_str_equal(value, ST_STR("no")))
@@ -209,7 +209,7 @@ static int check_yes_no(struct st_draft *d, enum st_field_id index)
     return st_lib_fail(d->s, code, "%s is yes or no", st_task_fields[index].name);
 }
 
-static int check_value(struct st_draft *d, enum st_field_id index)
+static int check_value(struct st_task_draft *d, enum st_field_id index)
 {
     const strata_task_field *field = &st_task_fields[index];
     struct st_str value = d->values[index];
@@ -234,7 +234,7 @@ static int check_value(struct st_draft *d, enum st_field_id index)
     return STRATA_OK;
 }
 
-int st_draft_check(struct st_draft *d)
+int st_draft_check(struct st_task_draft *d)
 {
     int code = STRATA_OK;
     for (size_t i = 0; i < st_task_field_count && code == STRATA_OK; i++)
@@ -243,7 +243,7 @@ int st_draft_check(struct st_draft *d)
     return code;
 }
 
-int st_draft_check_at_once(const struct st_draft *d, bool group)
+int st_draft_check_at_once(const struct st_task_draft *d, bool group)
 {
     if (group || !st_draft_sets(d, ST_TASK_FIELD_AT_ONCE))
         return STRATA_OK;
@@ -293,7 +293,7 @@ struct st_op *st_draft_add_op(strata *s, struct st_record *r, enum st_op_kind ki
     return op;
 }
 
-void st_draft_add_ops(const struct st_draft *d, const char *entity, size_t first, size_t end,
+void st_draft_add_ops(const struct st_task_draft *d, const char *entity, size_t first, size_t end,
                       struct st_record *r)
 {
     for (size_t i = first; i < end; i++) {

@@ -136,7 +136,7 @@ int strata_rules_each(strata *s,
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
-void st_draft_rules(struct st_draft *d, const strata_rules *change)
+void st_draft_rules(struct st_task_draft *d, const strata_rules *change)
 {
     strata_rules r = *change;
     for (size_t i = 0; i < RULE_COUNT; i++) {
@@ -178,7 +178,7 @@ void st_rules_warn_if_unclaimed(strata *s, const char *id)
                       now.t.agent);
 }
 
-static int write_rules(struct st_draft *d, const char *channel)
+static int write_rules(struct st_task_draft *d, const char *channel)
 {
     strata *s = d->s;
     int code = channel != NULL ? st_lib_name(s, "channel", channel) : STRATA_OK;
@@ -215,7 +215,7 @@ static int write_rules(struct st_draft *d, const char *channel)
 
 int strata_rules_set(strata *s, const char *channel, const strata_rules *change)
 {
-    struct st_draft d = {.s = s};
+    struct st_task_draft d = {.s = s};
     st_draft_rules(&d, change);
     return write_rules(&d, channel);
 }
@@ -223,7 +223,7 @@ int strata_rules_set(strata *s, const char *channel, const strata_rules *change)
 int strata_rules_write(strata *s, const char *channel, const strata_field_value *values,
                        size_t count)
 {
-    struct st_draft d = {.s = s};
+    struct st_task_draft d = {.s = s};
     int code = st_draft_by_name(&d, values, count, STRATA_FIELD_RULE);
     return code == STRATA_OK ? write_rules(&d, channel) : code;
 }

@@ -15,7 +15,7 @@
 
 struct task_update {
     const strata_task_change *change;
-    struct st_draft draft;
+    struct st_task_draft draft;
     char entity[ST_NUMBERED_SIZE + 1];
     bool group; /* after the change */
     bool has_state;
@@ -35,7 +35,7 @@ strata_task_change strata_task_no_change(void)
 
 /* --- checking the values ---------------------------------------------------------------------- */
 
-static int collect(struct st_draft *d, const strata_task_change *c)
+static int collect(struct st_task_draft *d, const strata_task_change *c)
 {
     st_draft_text(d, ST_TASK_FIELD_TITLE, c->title, STRATA_NUL);
     st_draft_text(d, ST_TASK_FIELD_CHANNEL, c->channel, STRATA_NUL);
@@ -84,7 +84,7 @@ static int check_new_group(strata *s, const char *group)
 /* Finds the task and those that the change names, and refuses a cycle between them. */
 static int find_tasks(strata *s, struct task_update *u, const char *id)
 {
-    struct st_draft *d = &u->draft;
+    struct st_task_draft *d = &u->draft;
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
@@ -109,7 +109,7 @@ static int find_tasks(strata *s, struct task_update *u, const char *id)
 
 static int check_values(strata *s, struct task_update *u, const char *id)
 {
-    struct st_draft *d = &u->draft;
+    struct st_task_draft *d = &u->draft;
     int code = collect(d, u->change);
     if (code != STRATA_OK)
         return code;
@@ -279,7 +279,7 @@ static void tell_holder(strata *s, const struct task_update *u)
 
 static void warn_about_rules(strata *s, const struct task_update *u)
 {
-    const struct st_draft *d = &u->draft;
+    const struct st_task_draft *d = &u->draft;
     const char *agent = d->values[ST_TASK_FIELD_AGENT].p;
     if (st_draft_has(d, ST_TASK_FIELD_TIMEOUT_MS) || (agent != NULL && st_task_assigned(agent)))
         st_rules_warn_if_unclaimed(s, u->entity);

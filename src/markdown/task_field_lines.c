@@ -1,4 +1,4 @@
-/* task_fields.c - the fields of a task, in the lines below it and in its title. See task_finder.h. */
+/* task_field_lines.c - the fields in the lines below a task, and in its title. See task_finder.h. */
 #include "markdown/task_finder.h"
 
 #include <ctype.h>
