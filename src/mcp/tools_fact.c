@@ -1,8 +1,8 @@
 /* tools_fact.c - the tools fact_set and fact_search, as maps to the actions about facts. */
 #include "mcp/tools.h"
 
-#include "actions/facts/fact_write.h"
-#include "actions/facts/search.h"
+#include "actions/facts/search_words.h"
+#include "actions/facts/write_facts.h"
 #include "mcp/actions.h"
 
 #include <stdlib.h>

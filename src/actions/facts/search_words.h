@@ -1,6 +1,6 @@
-/* search.h - what the action `search` leaves in call->shown. */
-#ifndef ST_ACTIONS_SEARCH_H
-#define ST_ACTIONS_SEARCH_H
+/* search_words.h - what the action `search` leaves in call->shown. */
+#ifndef ST_ACTIONS_SEARCH_WORDS_H
+#define ST_ACTIONS_SEARCH_WORDS_H
 
 #include <stdbool.h>
 

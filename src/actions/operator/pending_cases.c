@@ -1,4 +1,4 @@
-/* pending.c - the action `pending`, which shows the cases of output/waiting.h. */
+/* pending_cases.c - the action `pending`, which shows the cases of output/waiting.h. */
 #include "actions/operator/cases.h"
 
 #include "output/evidence.h"

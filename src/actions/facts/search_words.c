@@ -1,5 +1,5 @@
-/* search.c - the action `search`. */
-#include "actions/facts/search.h"
+/* search_words.c - the action `search`. */
+#include "actions/facts/search_words.h"
 
 #include "actions/base/action.h"
 #include "output/search_output.h"

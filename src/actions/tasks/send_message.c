@@ -1,4 +1,4 @@
-/* send.c - the actions `send` and `reply`. inbox.c has the other end. */
+/* send_message.c - the actions `send` and `reply`. inbox.c has the other end. */
 #include "actions/base/action.h"
 
 #include "output/task_output.h"

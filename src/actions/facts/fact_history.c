@@ -1,4 +1,4 @@
-/* history.c - the action `history`. */
+/* fact_history.c - the action `history`. */
 #include "actions/facts/fact_params.h"
 
 #include "output/event_text.h"

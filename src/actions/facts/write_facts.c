@@ -1,10 +1,10 @@
 /*
- * fact_write.c - the actions `fact set`, `fact add`, `fact remove` and `fact unset`.
+ * write_facts.c - the actions `fact set`, `fact add`, `fact remove` and `fact unset`.
  *
  * An answer to a write tells what it replaced: "api port = 9090 (replaced 8080, ann, 5 s ago)". If
  * an agent overwrites a value that it has not read, it gets a warning.
  */
-#include "actions/facts/fact_write.h"
+#include "actions/facts/write_facts.h"
 
 #include "actions/facts/fact_params.h"
 

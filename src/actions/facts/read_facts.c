@@ -1,4 +1,4 @@
-/* fact_read.c - the actions `fact get` and `fact list`. */
+/* read_facts.c - the actions `fact get` and `fact list`. */
 #include "actions/facts/fact_params.h"
 
 static const struct param param_entity_or_all = {

@@ -1,6 +1,6 @@
-/* fact_write.h - what the actions that write facts leave in call->shown. */
-#ifndef ST_ACTIONS_FACT_WRITE_H
-#define ST_ACTIONS_FACT_WRITE_H
+/* write_facts.h - what the actions that write facts leave in call->shown. */
+#ifndef ST_ACTIONS_WRITE_FACTS_H
+#define ST_ACTIONS_WRITE_FACTS_H
 
 #include "strata.h"
 
