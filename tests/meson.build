@@ -11,6 +11,7 @@ command_tests = {}
 compat_tests = {}
 core_tests = {}
 library_tests = {}
+long_tests = [] # the names of command tests that belong to the suite `long`
 tests_in_memory = [] # the names of command tests that flush much, and need no real disk
 
 fs = import('fs')
@@ -106,7 +107,7 @@ foreach kind : [{'tests': command_tests, 'suite': ''}, {'tests': compat_tests, '
     is_bats = fs.name(command[0]).endswith('.bats')
     test(name, is_bats ? bats : command[0], args: is_bats ? command : [],
       env: name in tests_in_memory ? cli_env + in_memory : cli_env, depends: [programs, strata_mortal],
-      suite: kind['suite'], timeout: 900, priority: name in longest ? 50 : 0)
+      suite: name in long_tests ? 'long' : kind['suite'], timeout: 900, priority: name in longest ? 50 : 0)
   endforeach
 endforeach
 

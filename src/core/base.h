@@ -4,7 +4,7 @@
  *
  * The core is pure: no I/O, no clock, no randomness, no global state, and nothing
  * included but itself, the compiler's freestanding headers and <string.h>
- * (tests/purity.sh holds that). Memory comes in through struct st_alloc.
+ * (tests/project/purity.sh holds that). Memory comes in through struct st_alloc.
  *
  * Ownership words used in all comments:
  *   borrowed  the callee uses it for the call only

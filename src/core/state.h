@@ -5,7 +5,7 @@
  * context contains it supersedes it; the state is the set of live operations. Everything here
  * is an incremental computation of that, row by row, over a dumb ordered key-value store. The
  * store has two implementations with the same behaviour: SQLite tables (src/store) and sorted
- * arrays in memory (tests/memkv.h).
+ * arrays in memory (tests/support/memkv.h).
  *
  * Records are applied in causal order: a writer's records in the order of their counters, and
  * a record with a "seen" operation only when everything that it names is applied. So an

@@ -1,4 +1,4 @@
-/* client_script.c - the plugin for opencode and OpenClaw. tests/mcp/clients.sh checks its types. */
+/* client_script.c - the plugin for opencode and OpenClaw. tests/cli/agents/clients.sh checks its types. */
 #include "cli/agents/client_setup.h"
 
 /* clang-format off */

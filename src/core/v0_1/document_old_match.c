@@ -1,6 +1,6 @@
 /*
  * document_old_match.c - the comparison of old versions, see document_old_internal.h. It is frozen:
- * tests/test_document_old.c has examples.
+ * tests/core/v0_1/test_document_old.c has examples.
  */
 #include "core/v0_1/document_old_internal.h"
 

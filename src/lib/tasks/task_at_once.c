@@ -4,7 +4,7 @@
  * The ledger does not know these limits. A process first gets its claim, and then counts the held
  * claims with a lower token. If they fill a limit, it gives its claim back. Tokens only grow, and a
  * limited claim that has lapsed is never held again. So of any claims that are kept together, the
- * latest has counted all the others. tests/explore_claims.c checks this in every order.
+ * latest has counted all the others. tests/core/ledger/explore_claims.c checks this in every order.
  */
 #include "lib/tasks/tasks.h"
 

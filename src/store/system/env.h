@@ -2,7 +2,7 @@
  * env.h - the operating system: files, locks, shared memory, clocks, random numbers.
  *
  * Only this folder calls the system, and only the files in os_internal.h know which one;
- * tests/system_calls.py checks both. The logs go through this table, so that a simulator (sim/) can
+ * tests/project/system_calls.py checks both. The logs go through this table, so that a simulator (sim/) can
  * stand behind it, interleave processes, lose unflushed pages and fail any call. What needs no
  * simulation is a plain function: see file_io.h, process.h and this_process.h.
  *

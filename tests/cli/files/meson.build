@@ -4,6 +4,8 @@ command_tests += {'late-writes': files('late_writes.bats')}
 command_tests += {'merge': files('merge.bats')}
 command_tests += {'queue': files('queue.bats')}
 
+long_tests += 'merge'
+
 test('adopt-random-edits', files('random_edits.py'), env: cli_env + in_memory, depends: strata,
   suite: 'long', timeout: 300)
 test('commits', files('commits.py'), env: cli_env, depends: strata, suite: 'long', timeout: 300)
