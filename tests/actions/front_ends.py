@@ -82,7 +82,7 @@ class CommandLine:
 
 class Mcp:
     name = "mcp"
-    actions = table.offered_to("mcp") | set(mcp_map.MAP)
+    actions = (table.offered_to("mcp") | set(mcp_map.MAP)) & table.offered_to("cli")
 
     def __init__(self, workspace):
         self.server = workspace.start(["mcp", "--no-flush"], stdin=subprocess.PIPE,
@@ -125,7 +125,7 @@ class Mcp:
 
 class Page:
     name = "page"
-    actions = table.offered_to("page")
+    actions = table.offered_to("page") & table.offered_to("cli")
 
     def __init__(self, workspace):
         """Only a person at a terminal gets the key."""

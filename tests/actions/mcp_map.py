@@ -44,6 +44,7 @@ MAP = {
     "send": row("message", "to text", "question"),
     "reply": row("message", "answers text"),
     "inbox": row("message", "read", "ack"),
+    "acknowledge": row("message", "read"),  # only MCP has it apart from `inbox --ack`
     "op begin": row("once_begin", "", "key params:what class needs-approval:needs_approval"),
     "op start": row(None, "key", "token"),  # once_begin has started it already
     "op report": row("once_report", "key", "result token", outcome="done"),

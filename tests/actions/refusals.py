@@ -34,8 +34,9 @@ WRONG_TASKS = ["999", "999", "0", "x", "", "key:none", "1@nowhere"]
 # Valid values of the words that are no names, by a pattern of the parameter's name.
 WORDS = {
     "amount|cost|lost|ask.above|change": ["1", "5", "+1", "1000"],
+    "take": ["1", "2", "latest"],
     "state": ["open", "done", "failed", "cancelled", "blocked"],
-    "id|task|parent|after|before|behind|answers|read|messages?": TASKS,
+    "ids?|task|parent|after|before|behind|answers|read": TASKS,
 }
 
 # No call may wait, and no term may end while the test runs.
@@ -124,6 +125,7 @@ class McpCalls:
         self.schemas = {tool["name"]: tool["inputSchema"] for tool in tools}
 
     def parameters(self, action):
+        assert action in mcp_map.MAP, f"MCP offers `{action}`: add it to mcp_map.py"
         tool, _, _, fixed = mcp_map.MAP[action]
         fields = self.schemas[tool]["properties"] if tool else {}
         return {name: field for name, field in fields.items() if name not in fixed}
