@@ -2,6 +2,7 @@
 #include "actions/table.h"
 
 extern const struct action prime_actions[];
+extern const struct action last_output_actions[];
 extern const struct action send_actions[];
 extern const struct action inbox_actions[];
 extern const struct action agent_actions[];
@@ -11,6 +12,15 @@ extern const struct action fact_read_actions[];
 extern const struct action search_actions[];
 extern const struct action count_actions[];
 extern const struct action revert_actions[];
+extern const struct action op_list_actions[];
+extern const struct action op_decision_actions[];
+extern const struct action op_step_actions[];
+extern const struct action lock_actions[];
+extern const struct action reserve_path_actions[];
+extern const struct action coordinator_actions[];
+extern const struct action budget_actions[];
+extern const struct action budget_statement_actions[];
+extern const struct action op_machine_actions[];
 extern const struct action pending_actions[];
 extern const struct action resolve_actions[];
 extern const struct action history_actions[];
@@ -20,12 +30,28 @@ static const struct {
     enum action_subject subject;
     const struct action *rows;
 } tables[] = {
-    {SUBJECT_START, prime_actions},      {SUBJECT_MESSAGES, send_actions},
-    {SUBJECT_MESSAGES, inbox_actions},   {SUBJECT_MESSAGES, agent_actions},
-    {SUBJECT_MESSAGES, await_actions},   {SUBJECT_FACTS, fact_write_actions},
-    {SUBJECT_FACTS, fact_read_actions},  {SUBJECT_FACTS, search_actions},
-    {SUBJECT_FACTS, count_actions},      {SUBJECT_FILES, revert_actions},
-    {SUBJECT_OPERATOR, pending_actions}, {SUBJECT_OPERATOR, resolve_actions},
+    {SUBJECT_START, prime_actions},
+    {SUBJECT_TASKS, last_output_actions},
+    {SUBJECT_MESSAGES, send_actions},
+    {SUBJECT_MESSAGES, inbox_actions},
+    {SUBJECT_MESSAGES, agent_actions},
+    {SUBJECT_MESSAGES, await_actions},
+    {SUBJECT_FACTS, fact_write_actions},
+    {SUBJECT_FACTS, fact_read_actions},
+    {SUBJECT_FACTS, search_actions},
+    {SUBJECT_FACTS, count_actions},
+    {SUBJECT_FILES, revert_actions},
+    {SUBJECT_LEDGER, op_list_actions},
+    {SUBJECT_LEDGER, op_decision_actions},
+    {SUBJECT_LEDGER, op_step_actions},
+    {SUBJECT_LEDGER, lock_actions},
+    {SUBJECT_LEDGER, reserve_path_actions},
+    {SUBJECT_LEDGER, coordinator_actions},
+    {SUBJECT_BUDGETS, budget_actions},
+    {SUBJECT_BUDGETS, budget_statement_actions},
+    {SUBJECT_MACHINES, op_machine_actions},
+    {SUBJECT_OPERATOR, pending_actions},
+    {SUBJECT_OPERATOR, resolve_actions},
     {SUBJECT_OPERATOR, history_actions},
 };
 

@@ -5,6 +5,7 @@
 #include "cli/commands.h"
 
 #include <limits.h>
+#include <stdlib.h>
 
 /* More than there are actions, and than they have options together. */
 #define ACTIONS_MAX 128
@@ -40,7 +41,7 @@ static void add_argument(struct action_command *made, const struct param *param,
 {
     struct cli_command *command = &made->command;
     char *end = made->arguments + strlen(made->arguments);
-    ST_ASSERT(end + strlen(param->placeholder) + sizeof " [...]]]]" <
+    ST_ASSERT(end + strlen(param->placeholder) + sizeof " [ ...]]]]" <
               made->arguments + sizeof made->arguments);
 
     if (command->args_max > 0)
@@ -55,7 +56,7 @@ static void add_argument(struct action_command *made, const struct param *param,
 
     command->args_max++;
     if (param_has(param, PARAM_LIST)) {
-        (void)stpcpy(end, "...");
+        (void)stpcpy(end, " ...");
         command->args_max = UINT_MAX;
     }
 }
@@ -192,9 +193,12 @@ static struct action_caller caller_of(struct cli *c, const struct action *action
 {
     struct action_caller caller = {
         .dir = cli_dir(c),
+        .runs_in = ".",
+        .task = getenv("STRATA_TASK"),
         .interface = OUT_COMMANDS,
         .is_script = c->json || c->quiet,
         .quiet = c->quiet,
+        .at_terminal = !c->json && st_is_terminal(stdout),
         .no_flush = c->no_flush,
     };
 
@@ -226,7 +230,7 @@ static int answer(struct cli *c, struct action_call *call)
     /* If the answer cannot be written, main() reports that. */
     while (code == STRATA_OK && call->after_delivery != NULL && cli_flush(c) == 0)
         code = action_delivered(call);
-    return code == STRATA_OK ? 0 : cli_fail_action(c, &call->error);
+    return code == STRATA_OK ? call->status : cli_fail_action(c, &call->error);
 }
 
 int cli_run_action(struct cli *c, const struct action *action)

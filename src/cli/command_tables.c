@@ -13,25 +13,17 @@ extern const struct cli_command cli_board_commands[];
 extern const struct cli_command cli_claim_commands[];
 extern const struct cli_command cli_plan_commands[];
 extern const struct cli_command cli_work_commands[];
-extern const struct cli_command cli_output_commands[];
 extern const struct cli_command cli_track_commands[];
 extern const struct cli_command cli_blame_commands[];
 extern const struct cli_command cli_view_commands[];
 extern const struct cli_command cli_watch_commands[];
 extern const struct cli_command cli_merge_driver_commands[];
 extern const struct cli_command cli_once_commands[];
-extern const struct cli_command cli_op_commands[];
-extern const struct cli_command cli_op_steps_commands[];
 extern const struct cli_command cli_lock_commands[];
-extern const struct cli_command cli_reserve_commands[];
 extern const struct cli_command cli_coordinator_commands[];
-extern const struct cli_command cli_accept_case_commands[];
-extern const struct cli_command cli_budget_commands[];
-extern const struct cli_command cli_budget_show_commands[];
 extern const struct cli_command cli_cluster_start_commands[];
 extern const struct cli_command cli_cluster_join_commands[];
 extern const struct cli_command cli_cluster_manage_commands[];
-extern const struct cli_command cli_op_machine_commands[];
 extern const struct cli_command cli_top_commands[];
 extern const struct cli_command cli_serve_commands[];
 extern const struct cli_command cli_page_request_commands[];
@@ -62,25 +54,17 @@ const struct cli_command_table cli_command_tables[] = {
     {SUBJECT_TASKS, cli_claim_commands},
     {SUBJECT_TASKS, cli_plan_commands},
     {SUBJECT_TASKS, cli_work_commands},
-    {SUBJECT_TASKS, cli_output_commands},
     {SUBJECT_FILES, cli_track_commands},
     {SUBJECT_FILES, cli_blame_commands},
     {SUBJECT_FILES, cli_view_commands},
     {SUBJECT_FILES, cli_watch_commands},
     {SUBJECT_FILES, cli_merge_driver_commands},
     {SUBJECT_LEDGER, cli_once_commands},
-    {SUBJECT_LEDGER, cli_op_commands},
-    {SUBJECT_LEDGER, cli_op_steps_commands},
     {SUBJECT_LEDGER, cli_lock_commands},
-    {SUBJECT_LEDGER, cli_reserve_commands},
     {SUBJECT_LEDGER, cli_coordinator_commands},
-    {SUBJECT_LEDGER, cli_accept_case_commands},
-    {SUBJECT_BUDGETS, cli_budget_commands},
-    {SUBJECT_BUDGETS, cli_budget_show_commands},
     {SUBJECT_MACHINES, cli_cluster_start_commands},
     {SUBJECT_MACHINES, cli_cluster_join_commands},
     {SUBJECT_MACHINES, cli_cluster_manage_commands},
-    {SUBJECT_MACHINES, cli_op_machine_commands},
     {SUBJECT_OPERATOR, cli_top_commands},
     {SUBJECT_OPERATOR, cli_serve_commands},
     {SUBJECT_OPERATOR, cli_page_request_commands},

@@ -76,8 +76,8 @@ bool mcp_agent_run(struct mcp_agent *a)
     return a->run != 0 || strata_run_begin(a->s, &a->run, &a->run_fd) == STRATA_OK;
 }
 
-int mcp_reserve(struct mcp_session *x, struct mcp_agent *a, const char *pattern, bool shared,
-                uint64_t *token)
+static int reserve_again(struct mcp_session *x, struct mcp_agent *a, const char *pattern,
+                         bool shared, uint64_t *token)
 {
     strata_reserve_request r = {
         .size = sizeof r,
@@ -105,7 +105,7 @@ static int renew_paths(struct mcp_session *x, const struct mcp_held *h)
     if (strata_reserve_each(h->agent->s, x->tree, NULL, NULL, find_token, &missing) == STRATA_OK &&
         missing != 0)
         return STRATA_CONFLICT;
-    int code = mcp_reserve(x, h->agent, h->name, h->kind == MCP_HOLD_SHARED_PATHS, &token);
+    int code = reserve_again(x, h->agent, h->name, h->kind == MCP_HOLD_SHARED_PATHS, &token);
     if (code != STRATA_OK || token == h->token)
         return code == STRATA_TIMEOUT ? STRATA_CONFLICT : code;
     (void)strata_reserve_release(h->agent->s, x->tree, h->name, token);

@@ -73,9 +73,6 @@ int mcp_call_error(struct mcp_call *call, const strata_error *error);
 
 /* --- what agents hold (renewals.c) ------------------------------------------------------------ */
 
-/* Reserves the paths, or (they are held already) restarts the term. */
-int mcp_reserve(struct mcp_session *x, struct mcp_agent *a, const char *pattern, bool shared,
-                uint64_t *token);
 bool mcp_can_hold(const struct mcp_session *x);
 /* There is room: mcp_can_hold(). Takes fd. */
 void mcp_hold(struct mcp_session *x, struct mcp_agent *a, enum mcp_hold_kind kind, const char *name,

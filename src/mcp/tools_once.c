@@ -1,6 +1,12 @@
-/* tools_once.c - the tools once_begin and once_report. */
+/*
+ * tools_once.c - the tools once_begin and once_report, as a map to the steps of an operation.
+ *
+ * The executor's descriptor stays open in this server from the begin until the report. So if the
+ * server dies first, the operation is in doubt at once.
+ */
 #include "mcp/tools.h"
 
+#include "mcp/actions.h"
 #include "output/once_advice.h"
 
 #include <inttypes.h>
@@ -35,142 +41,197 @@ const struct mcp_field once_report_input[] = {
     {0},
 };
 
-static int class_of(const char *name)
+/* The action's own error is about options, so the tool checks the form of an amount itself. */
+static bool is_amount(const char *text)
 {
-    for (int i = 0; name != NULL && once_classes[i] != NULL; i++)
-        if (strcmp(once_classes[i], name) == 0)
-            return i;
-    return STRATA_NAKED;
+    uint64_t amount;
+    return text != NULL && strata_amount_parse(text, &amount);
 }
 
-static void put_answer(FILE *f, const char *key, const strata_op_answer *x, bool own)
+/* --- once_begin ------------------------------------------------------------------------------- */
+
+static void put_advice(FILE *f, const char *key, const strata_op_answer *answer)
 {
-    if (x->answer == STRATA_OP_RUN) {
+    struct once_advice advice = once_advice(key, answer);
+    const char *verdict = answer->answer == STRATA_OP_APPROVAL ? "Not yet" : "Do not do it";
+    (void)fprintf(f, "%s: %s; %s", verdict, advice.state, advice.next);
+    if (answer->answer != STRATA_OP_REPLAY) {
+        (void)fputc('.', f);
+        return;
+    }
+
+    (void)fputs(":\n", f);
+    (void)fwrite(answer->operation.result, 1, answer->operation.result_size, f);
+}
+
+static void put_answer(struct mcp_call *call, const char *key, const strata_op_answer *answer)
+{
+    FILE *f = mcp_say(call);
+    bool begun_here = mcp_held(call->context, call->agent, MCP_HOLD_ONCE, key) != 0;
+    if (answer->answer == STRATA_OP_RUN)
         (void)fprintf(f,
                       "Go: do it now, once, then once_report. If you cannot tell whether it "
                       "happened, report unknown. (%s, token %" PRIu64 ")",
-                      key, x->token);
-    } else if (x->answer == STRATA_OP_BUSY && own) {
+                      key, answer->token);
+    else if (answer->answer == STRATA_OP_BUSY && begun_here)
         (void)fprintf(f,
                       "Do not do it again: you have begun %s and not reported its outcome. Report "
                       "it: once_report; unknown, if you cannot tell.",
                       key);
-    } else {
-        struct once_advice advice = once_advice(key, x);
-        (void)fprintf(f, "%s: %s; %s%s",
-                      x->answer == STRATA_OP_APPROVAL ? "Not yet" : "Do not do it", advice.state,
-                      advice.next, x->answer == STRATA_OP_REPLAY ? ":\n" : ".");
-    }
-    if (x->answer == STRATA_OP_REPLAY)
-        (void)fwrite(x->operation.result, 1, x->operation.result_size, f);
+    else
+        put_advice(f, key, answer);
 }
 
-/* The executor's descriptor stays open here until the report: if this server dies first, the
- * operation is in doubt at once. */
+static int refuse_begin(struct mcp_call *call, const struct action_call *begin)
+{
+    int code = begin->error.code;
+    bool same_call_fails = code == STRATA_INVALID || code == STRATA_LIMIT || code == STRATA_DENIED;
+
+    mcp_action_refuse(call, begin);
+    if (same_call_fails)
+        (void)fputs(". Do not do it before once_begin accepts it.", mcp_say(call));
+    else
+        (void)fputs(". Do not do it. once_begin with the same key reports its state later.",
+                    mcp_say(call));
+    return MCP_REFUSED;
+}
+
 int tool_once_begin(struct mcp_call *call)
 {
-    const char *key = mcp_text(call, "key"), *what = mcp_text(call, "what");
-    strata_op_answer answer;
-    struct mcp_agent *a = call->agent;
     if (!mcp_can_hold(call->context))
         return mcp_refuse(call,
                           "once_begin: %d things are held already; report some first. Nothing was "
                           "recorded.",
                           MCP_HELD_MAX);
-    strata_op_request request = {
-        .size = sizeof request,
-        .key = key,
-        .parameters = what,
-        .parameters_size = strlen(what),
-        .command = what,
-        .op_class = class_of(mcp_text(call, "class")),
-        .needs_approval = json_is_true(mcp_argument(call, "needs_approval")),
-        .budget = mcp_text(call, "budget"),
-    };
+
+    const char *budget = mcp_text(call, "budget");
     const char *amount = mcp_text(call, "amount");
-    if (request.budget != NULL ? !strata_amount_parse(amount, &request.amount) : amount != NULL)
+    bool spends = budget != NULL || amount != NULL;
+    if (spends && (budget == NULL || !is_amount(amount)))
         return mcp_refuse(call, "once_begin: give budget and amount together, the amount like "
                                 "12.50. Nothing was recorded.");
-    int code = strata_op_begin(a->s, &request, &answer);
-    if (code != STRATA_OK) {
-        mcp_call_error(call, strata_last_error(a->s));
-        (void)fputs(code == STRATA_INVALID || code == STRATA_LIMIT || code == STRATA_DENIED
-                        ? ". Do not do it before once_begin accepts it."
-                        : ". Do not do it. once_begin with the same key reports its state later.",
-                    mcp_say(call));
-        return MCP_REFUSED;
-    }
-    bool go = answer.answer == STRATA_OP_RUN;
+
+    int executor = -1;
+    ST_AUTO(action_release) struct action_call begin;
+    mcp_action_begin(call, "op begin", &begin);
+    begin.caller.executor = &executor;
+    mcp_pass(call, "key", &begin, "key");
+    mcp_pass(call, "what", &begin, "params");
+    mcp_pass(call, "class", &begin, "class");
+    mcp_pass(call, "needs_approval", &begin, "needs_approval");
+    mcp_pass(call, "budget", &begin, "budget");
+    mcp_pass(call, "amount", &begin, "amount");
+    if (action_run(&begin) != STRATA_OK)
+        return refuse_begin(call, &begin);
+
+    const char *key = mcp_text(call, "key");
+    const strata_op_answer *answer = begin.shown;
+    bool go = answer->answer == STRATA_OP_RUN;
     if (go)
-        mcp_hold(call->context, a, MCP_HOLD_ONCE, key, answer.token, answer.executor);
-    put_answer(mcp_say(call), key, &answer,
-               !go && mcp_held(call->context, a, MCP_HOLD_ONCE, key) != 0);
+        mcp_hold(call->context, call->agent, MCP_HOLD_ONCE, key, answer->token, executor);
+
+    put_answer(call, key, answer);
     call->structured = json_pack("{s:b}", "go", go);
     return MCP_DONE;
 }
 
-static bool record_cost(struct mcp_call *call, const char *key)
+/* --- once_report ------------------------------------------------------------------------------ */
+
+/* For each outcome: its action, and what the answer says after the key. */
+static const struct once_ending {
+    const char *outcome, *action, *words;
+} endings[] = {
+    {"done", "op report", " is done; later callers get the result."},
+    {"nothing_happened", "op refuse", ": it is recorded that nothing happened."},
+    {"unknown", "op abandon",
+     " is in doubt. Do not retry unless once_begin with the same key says so; else a person "
+     "decides. Go on with other work."},
+};
+
+/* The schema has checked the outcome, so it is one of the table. */
+static const struct once_ending *ending_of(const char *outcome)
 {
-    const char *text = mcp_text(call, "cost");
-    uint64_t cost;
-    if (text == NULL)
-        return true;
-    if (!strata_amount_parse(text, &cost))
-        (void)fputs("once_report: write the cost like 12.50", mcp_say(call));
-    else if (strata_spend_settle(call->agent->s, key, cost, NULL) != STRATA_OK)
-        mcp_call_error(call, strata_last_error(call->agent->s));
-    else
-        return true;
-    (void)fputs(". Do not do it again, only once_report.", mcp_say(call));
-    return false;
+    size_t i = 0;
+    while (strcmp(endings[i].outcome, outcome) != 0) {
+        i++;
+        ST_ASSERT(i < sizeof endings / sizeof endings[0]);
+    }
+    return &endings[i];
+}
+
+/* The tool's answer does not use the action's result. So a write counts, even if the read after it
+ * has failed. Returns MCP_DONE or MCP_REFUSED. */
+static int record(struct mcp_call *call, struct action_call *action)
+{
+    (void)action_run(action);
+    return action->wrote ? MCP_DONE : mcp_action_refuse(call, action);
+}
+
+static int record_cost(struct mcp_call *call)
+{
+    if (!is_amount(mcp_text(call, "cost")))
+        return mcp_refuse(call, "once_report: write the cost like 12.50");
+
+    ST_AUTO(action_release) struct action_call settle;
+    mcp_action_begin(call, "spend settle", &settle);
+    mcp_pass(call, "key", &settle, "key");
+    mcp_pass(call, "cost", &settle, "cost");
+    return record(call, &settle);
+}
+
+static int record_end(struct mcp_call *call, const char *action, uint64_t token)
+{
+    const char *key = mcp_text(call, "key");
+    int executor = mcp_take_fd(call->context, call->agent, MCP_HOLD_ONCE, key);
+    json_auto_t *held_token = json_integer((json_int_t)token);
+
+    ST_AUTO(action_release) struct action_call end;
+    mcp_action_begin(call, action, &end);
+    end.caller.executor = &executor;
+    mcp_pass(call, "key", &end, "key");
+    mcp_pass(call, "result", &end, "result");
+    mcp_pass(call, "result", &end, "evidence");
+    action_give_json(&end, "token", held_token);
+    int status = record(call, &end);
+
+    bool still_runs = executor >= 0;
+    if (still_runs) {
+        mcp_hold(call->context, call->agent, MCP_HOLD_ONCE, key, token, executor);
+        (void)fputs(". It is still yours to report: do not do it again, only once_report.",
+                    mcp_say(call));
+    } else {
+        mcp_let_go(call->context, call->agent, MCP_HOLD_ONCE, key);
+    }
+    return status;
 }
 
 int tool_once_report(struct mcp_call *call)
 {
-    const char *key = mcp_text(call, "key"), *outcome = mcp_text(call, "outcome");
-    const json_t *result = mcp_argument(call, "result");
-    bool cut = json_string_length(result) > STRATA_RESULT_SIZE_MAX;
-    struct mcp_agent *a = call->agent;
-    uint64_t token = mcp_held(call->context, a, MCP_HOLD_ONCE, key);
+    const char *key = mcp_text(call, "key");
+    uint64_t token = mcp_held(call->context, call->agent, MCP_HOLD_ONCE, key);
     if (token == 0)
-        return mcp_refuse(
-            call,
-            "once_report: %s was not begun here by you, or is reported already. once_begin "
-            "with the same key reports its state.",
-            key);
-    if (strcmp(outcome, "nothing_happened") == 0 && json_string_length(result) == 0)
-        return mcp_refuse(
-            call, "once_report: say in result how you know that nothing happened. Nothing was "
-                  "recorded; if you do not know, report unknown.");
-    if (!record_cost(call, key))
-        return MCP_REFUSED;
-    int fd = mcp_take_fd(call->context, a, MCP_HOLD_ONCE, key), code;
-    if (strcmp(outcome, "done") == 0)
-        code = strata_op_report(a->s, key, token, json_string_value(result),
-                                cut ? STRATA_RESULT_SIZE_MAX : json_string_length(result), fd);
-    else if (strcmp(outcome, "unknown") == 0)
-        code = strata_op_abandon(a->s, key, token, fd);
-    else
-        code = strata_op_refuse(a->s, key, token, json_string_value(result), fd);
-    if (code != STRATA_OK)
-        mcp_call_error(call, strata_last_error(a->s));
-    if (code != STRATA_OK && code != STRATA_CONFLICT) {
-        mcp_hold(call->context, a, MCP_HOLD_ONCE, key, token, fd);
-        (void)fprintf(mcp_say(call),
-                      ". It is still yours to report: do not do it again, only once_report.");
+        return mcp_refuse(call,
+                          "once_report: %s was not begun here by you, or is reported already. "
+                          "once_begin with the same key reports its state.",
+                          key);
+
+    const char *outcome = mcp_text(call, "outcome");
+    size_t result_size = json_string_length(mcp_argument(call, "result"));
+    if (strcmp(outcome, "nothing_happened") == 0 && result_size == 0)
+        return mcp_refuse(call, "once_report: say in result how you know that nothing happened. "
+                                "Nothing was recorded; if you do not know, report unknown.");
+
+    if (mcp_text(call, "cost") != NULL && record_cost(call) != MCP_DONE) {
+        (void)fputs(". Do not do it again, only once_report.", mcp_say(call));
         return MCP_REFUSED;
     }
-    mcp_let_go(call->context, a, MCP_HOLD_ONCE, key);
-    if (code != STRATA_OK)
+
+    const struct once_ending *ending = ending_of(outcome);
+    if (record_end(call, ending->action, token) != MCP_DONE)
         return MCP_REFUSED;
-    (void)fprintf(mcp_say(call),
-                  strcmp(outcome, "done") == 0      ? "%s is done; later callers get the result."
-                  : strcmp(outcome, "unknown") == 0 ? "%s is in doubt. Do not retry unless "
-                                                      "once_begin with the same key says so; else "
-                                                      "a person decides. Go on with other work."
-                                                    : "%s: it is recorded that nothing happened.",
-                  key);
-    if (cut && strcmp(outcome, "done") == 0)
+
+    (void)fprintf(mcp_say(call), "%s%s", key, ending->words);
+    if (strcmp(outcome, "done") == 0 && result_size > STRATA_RESULT_SIZE_MAX)
         (void)fprintf(mcp_say(call), " Only the first %d bytes of it are kept.",
                       STRATA_RESULT_SIZE_MAX);
     return MCP_DONE;

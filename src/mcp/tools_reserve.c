@@ -1,6 +1,8 @@
-/* tools_reserve.c - the tool reserve. */
+/* tools_reserve.c - the tool reserve, as a map to the actions `reserve` and `reserve release`. */
 #include "mcp/tools.h"
 
+#include "actions/ledger/reserve_paths.h"
+#include "mcp/actions.h"
 #include "output/text.h"
 
 #include <string.h>
@@ -14,91 +16,146 @@ const struct mcp_field reserve_input[] = {
     {0},
 };
 
-static int release(struct mcp_call *call, struct mcp_agent *a, const char *path)
+/* Reservations of other agents that one answer reports. */
+#define OTHERS_SHOWN 5
+
+/* The tool's one path, as the action has understood it. */
+static const char *pattern_of(const struct action_call *action)
 {
-    struct mcp_session *x = call->context;
-    int code = strata_reserve_release(a->s, x->tree, path, 0);
-    if (code != STRATA_OK && code != STRATA_CONFLICT && code != STRATA_NOT_FOUND)
-        return code;
-    mcp_let_go(x, a, MCP_HOLD_PATHS, path);
-    mcp_let_go(x, a, MCP_HOLD_SHARED_PATHS, path);
-    (void)fprintf(mcp_say(call), code == STRATA_OK ? "%s is free." : "You do not hold %s.", path);
+    const struct reserve_paths *paths = action->shown;
+    return paths->patterns[0];
+}
+
+static int release(struct mcp_call *call)
+{
+    ST_AUTO(action_release) struct action_call action;
+    mcp_action_begin(call, "reserve release", &action);
+    mcp_pass(call, "path", &action, "paths");
+    int code = action_run(&action);
+    if (code != STRATA_OK && code != STRATA_CONFLICT)
+        return mcp_action_refuse(call, &action);
+
+    const char *pattern = pattern_of(&action);
+    mcp_let_go(call->context, call->agent, MCP_HOLD_PATHS, pattern);
+    mcp_let_go(call->context, call->agent, MCP_HOLD_SHARED_PATHS, pattern);
+    if (action.wrote)
+        (void)fprintf(mcp_say(call), "%s is free.", pattern);
+    else
+        (void)fprintf(mcp_say(call), "You do not hold %s.", pattern);
     return MCP_DONE;
 }
 
-/* Others' reservations that are reported in one answer. */
-#define OTHERS_SHOWN 5
+/* --- taking ----------------------------------------------------------------------------------- */
 
+/* After a refusal, the answer lists what is in the way in this work tree. After a grant, it lists
+ * the same paths in other work trees. */
 struct others {
     FILE *f;
     const char *agent;
-    bool here, shared, more; /* more: something stands before it */
+    bool refused;
+    bool shared; /* the agent asked for a shared reservation */
     size_t count;
 };
 
-static int put_other(void *arg, const strata_reservation *r)
+static bool is_listed(const struct others *others, const strata_reservation *reservation)
 {
-    struct others *o = arg;
-    char left[OUT_AGE_SIZE];
-    bool passed = o->here && o->shared && r->shared;
-    if (r->here != o->here || passed || strcmp(r->holder, o->agent) == 0)
-        return 0;
-    out_span(r->left_ms, left);
-    (void)fputs(o->more ? "\n" : "", o->f);
-    o->more = true;
-    out_put_text(o->f, r->pattern, strlen(r->pattern), 0);
-    (void)fprintf(o->f, " is reserved by %s%s", out_holder(r->holder),
-                  r->here ? "" : " in another work tree");
-    if (r->reason[0] != '\0') {
-        (void)fputs(": ", o->f);
-        out_put_text(o->f, r->reason, strlen(r->reason), 0);
-    }
-    (void)fprintf(o->f, ", for %s at most.", left);
-    return ++o->count == OTHERS_SHOWN;
+    if (strcmp(reservation->holder, others->agent) == 0)
+        return false;
+    if (!others->refused)
+        return !reservation->here;
+
+    bool both_share = others->shared && reservation->shared;
+    return reservation->here && !both_share;
 }
 
-static int take(struct mcp_call *call, struct mcp_agent *a, const char *path, bool shared)
+static int put_other(void *arg, const strata_reservation *reservation)
 {
-    struct mcp_session *x = call->context;
-    uint64_t token;
-    int code = mcp_reserve(x, a, path, shared, &token);
-    if (code != STRATA_OK && code != STRATA_TIMEOUT)
-        return code;
-    struct others o = {.f = mcp_say(call),
-                       .agent = a->name,
-                       .here = code != STRATA_OK,
-                       .shared = shared,
-                       .more = code == STRATA_OK};
-    if (code == STRATA_OK) {
-        mcp_hold(x, a, shared ? MCP_HOLD_SHARED_PATHS : MCP_HOLD_PATHS, path, token, -1);
-        (void)fprintf(o.f, "%s is yours until you release it, or your task or session ends.", path);
-    }
-    (void)strata_reserve_each(a->s, x->tree, NULL, path, put_other, &o);
-    if (code == STRATA_TIMEOUT)
-        (void)fputs(o.count > 0
-                        ? "\nNothing was reserved: work on something else, or ask with message."
-                        : "Another agent held some of these paths just now: ask again.",
-                    o.f);
-    else if (o.count > 0)
-        (void)fputs("\nIts files are not yours, but a merge of both may conflict.", o.f);
+    struct others *others = arg;
+    FILE *f = others->f;
+    if (!is_listed(others, reservation))
+        return 0;
+
+    bool is_first_line = others->refused && others->count == 0;
+    if (!is_first_line)
+        (void)fputc('\n', f);
+
+    say_put(f, "%s is reserved by %s", reservation->pattern, out_holder(reservation->holder));
+    if (!reservation->here)
+        say_put(f, " in another work tree");
+    if (reservation->reason[0] != '\0')
+        say_put(f, ": %s", reservation->reason);
+    say_put(f, ", for %s at most.", say_span(reservation->left_ms).text);
+
+    others->count++;
+    return others->count == OTHERS_SHOWN;
+}
+
+/* Returns how many it has listed. */
+static size_t put_others(struct mcp_call *call, const char *pattern, bool refused)
+{
+    const struct mcp_session *session = call->context;
+    struct others others = {
+        .f = mcp_say(call),
+        .agent = call->agent->name,
+        .refused = refused,
+        .shared = json_is_true(mcp_argument(call, "shared")),
+    };
+    (void)strata_reserve_each(call->agent->s, session->tree, NULL, pattern, put_other, &others);
+    return others.count;
+}
+
+static int answer_refused(struct mcp_call *call, const char *pattern)
+{
+    if (put_others(call, pattern, true) > 0)
+        (void)fputs("\nNothing was reserved: work on something else, or ask with message.",
+                    mcp_say(call));
+    else
+        (void)fputs("Another agent held some of these paths just now: ask again.", mcp_say(call));
     return MCP_DONE;
+}
+
+static int answer_granted(struct mcp_call *call, const struct reserve_paths *paths)
+{
+    const char *pattern = paths->patterns[0];
+    bool shared = json_is_true(mcp_argument(call, "shared"));
+    enum mcp_hold_kind kind = shared ? MCP_HOLD_SHARED_PATHS : MCP_HOLD_PATHS;
+    mcp_hold(call->context, call->agent, kind, pattern, paths->tokens[0], -1);
+
+    (void)fprintf(mcp_say(call), "%s is yours until you release it, or your task or session ends.",
+                  pattern);
+    if (put_others(call, pattern, false) > 0)
+        (void)fputs("\nIts files are not yours, but a merge of both may conflict.", mcp_say(call));
+    return MCP_DONE;
+}
+
+static int take(struct mcp_call *call)
+{
+    if (!mcp_can_hold(call->context))
+        return mcp_refuse(call, "reserve: %d things are held already; release some first.",
+                          MCP_HELD_MAX);
+
+    /* The server renews what it holds, so the term is short. */
+    json_auto_t *term_ms = json_integer(MCP_TERM_MS);
+    ST_AUTO(action_release) struct action_call action;
+    mcp_action_begin(call, "reserve", &action);
+    mcp_pass(call, "path", &action, "paths");
+    mcp_pass(call, "shared", &action, "shared");
+    action_give_json(&action, "ttl_ms", term_ms);
+
+    int code = action_run(&action);
+    if (code == STRATA_TIMEOUT)
+        return answer_refused(call, pattern_of(&action));
+    if (code != STRATA_OK)
+        return mcp_action_refuse(call, &action);
+    return answer_granted(call, action.shown);
 }
 
 int tool_reserve(struct mcp_call *call)
 {
-    const struct mcp_session *x = call->context;
-    char path[STRATA_PATH_SIZE];
-    const char *action = mcp_text(call, "action");
-    struct mcp_agent *a = call->agent;
-    if (a->name[0] == '\0')
+    if (call->agent->name[0] == '\0')
         return mcp_refuse(call, "reserve: give your name in the argument agent.");
-    int code = strata_reserve_resolve(a->s, x->tree, mcp_text(call, "path"), true, path);
-    if (code != STRATA_OK)
-        return code;
-    if (action != NULL && strcmp(action, "release") == 0)
-        return release(call, a, path);
-    if (!mcp_can_hold(x))
-        return mcp_refuse(call, "reserve: %d things are held already; release some first.",
-                          MCP_HELD_MAX);
-    return take(call, a, path, json_is_true(mcp_argument(call, "shared")));
+
+    const char *action = mcp_text(call, "action");
+    bool releases = action != NULL && strcmp(action, "release") == 0;
+    return releases ? release(call) : take(call);
 }

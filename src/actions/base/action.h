@@ -88,11 +88,18 @@ struct action_caller {
     bool is_known_agent;       /* certainly an agent; a person's script is not */
     const char *dir;           /* relative paths begin here; NULL: where the workspace was opened */
 
+    const char *runs_in; /* the directory of the caller's process, for the record; NULL: unknown */
+    const char *task;    /* that the caller was started for; NULL: the one that it claimed last */
+
     enum out_interface interface; /* whether advice and errors name tools or commands */
     bool is_script;               /* a program reads the answer: --json or --quiet */
     bool quiet;                   /* of a write, the text has only the id */
+    bool at_terminal;             /* a terminal shows the text */
     bool no_flush;
     uint64_t run; /* what it claims is free when this run has died; 0: claims last for their term */
+    /* Where the front end keeps the descriptor of a once-only operation, from its begin to its end.
+     * NULL: it can keep none, so the operation has a term. */
+    int *executor;
 };
 
 struct action_error {
@@ -129,6 +136,7 @@ struct action_call {
     json_t *result; /* the `data` of --json; with `out`, an action may spare the work */
     void *shown;    /* what `text` or MCP's wording needs beside it; see action_memory() */
     bool wrote;     /* something is recorded, even if an error follows */
+    int status;     /* the exit status of an answer that is no error, but says "do not go on" */
     /* A step that must wait until the answer has reached the caller, such as marking a message as
      * read. It may print more, and set a further step. See action_delivered(). */
     int (*after_delivery)(struct action_call *call);

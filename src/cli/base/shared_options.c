@@ -48,7 +48,6 @@ const struct cli_option opt_valid_for = {
     "--valid-for", 0, "DURATION", "with --class keyed: how long the service remembers the key", 0};
 const struct cli_option opt_needs_approval = {"--needs-approval", 0, NULL,
                                               "a person has to approve it first", 0};
-const struct cli_option opt_evidence = {"--evidence", 0, "TEXT", "how you know", 0};
 const struct cli_option opt_result = {"--result", 0, "TEXT", "the result; accepts `-` and @FILE",
                                       0};
 const struct cli_option opt_reason = {"--reason", 0, "TEXT", "the reason, for the record", 0};
@@ -56,8 +55,6 @@ const struct cli_option opt_by = {"--by", 0, "NAME",
                                   "the person that decides; default: your user name", 0};
 const struct cli_option opt_ttl = {"--ttl", 0, "DURATION",
                                    "how long it lasts unless it is renewed: 100ms to 30d", 0};
-const struct cli_option opt_token = {"--token", 0, "N",
-                                     "the token that the acquiring command printed", 0};
 const struct cli_option opt_force = {"--force", 0, NULL,
                                      "take over without the consent of the current holder", 0};
 const struct cli_option opt_agents_md = {"--agents-md", 0, NULL,

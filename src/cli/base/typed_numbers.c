@@ -1,52 +1,23 @@
 /* typed_numbers.c - see typed_numbers.h. */
 #include "cli/base/typed_numbers.h"
 
-#define DIGITS     "0123456789"
-#define GROUP_SIZE 3
+#include "actions/ledger/typed_amounts.h"
 
-/* Whether the first `size` bytes could stand before a separator of thousands. */
-static bool is_first_group(const char *text, size_t size)
+uint64_t cli_amount(struct cli *c, const char *text)
 {
-    return size > 0 && size <= GROUP_SIZE && text[0] != '0' && strspn(text, DIGITS) == size;
-}
+    if (text == NULL)
+        return 0;
 
-static bool starts_with_group(const char *text)
-{
-    return strspn(text, DIGITS) == GROUP_SIZE;
-}
+    uint64_t amount = 0;
+    if (!strata_amount_parse(text, &amount)) {
+        cli_usage(c, TYPED_AMOUNT_WRONG, say_shown(text).text);
+        return 0;
+    }
 
-void cli_note_amount(struct cli *c, const char *amount)
-{
-    size_t whole = strcspn(amount, ".");
-    if (amount[whole] != '.' || !is_first_group(amount, whole))
-        return;
-
-    const char *fraction = amount + whole + 1;
-    if (strlen(fraction) != GROUP_SIZE)
-        return;
-
-    size_t kept = strlen(amount);
-    while (amount[kept - 1] == '0')
-        kept--;
-    if (amount[kept - 1] == '.')
-        kept--;
-
-    cli_note(c, "%s means %.*s, with a decimal point; if you meant %.*s%s, write it so", amount,
-             (int)kept, amount, (int)whole, amount, fraction);
-}
-
-void cli_check_unit(struct cli *c, const char *amount, const char *unit)
-{
-    if (unit == NULL)
-        return;
-
-    bool is_number = strpbrk(unit, DIGITS) != NULL && unit[strspn(unit, DIGITS ".,' ")] == '\0';
-    bool continues_amount = is_first_group(amount, strlen(amount)) && starts_with_group(unit);
-    if (is_number || continues_amount)
-        cli_usage(c,
-                  "`%s %s` is not an amount and a unit; write the amount without spaces, like "
-                  "1000 or 12.50",
-                  say_shown(amount).text, say_shown(unit).text);
+    struct say_words remark = typed_amount_remark(text);
+    if (remark.text[0] != '\0')
+        cli_note(c, "%s", remark.text);
+    return amount;
 }
 
 static bool takes_number(const struct cli_option *option)
@@ -60,11 +31,11 @@ static bool takes_number(const struct cli_option *option)
 
 void cli_warn_split_number(struct cli *c, const struct cli_given_option *given, const char *next)
 {
-    if (!takes_number(given->option) || !is_first_group(given->value, strlen(given->value)))
+    if (!takes_number(given->option) || !typed_number_is_split(given->value, next))
         return;
 
     /* Without a zero in front, it is far more often a task or an amount of its own. */
-    if (next[0] == '0' && starts_with_group(next))
+    if (next[0] == '0')
         cli_warn(c, "%s is %s, and `%s` counts as an argument; write a number without spaces",
                  given->option->name, given->value, say_shown(next).text);
 }

@@ -218,7 +218,7 @@ static bool others_know_the_end(const json_t *file, const char *self)
 static int cmd_cluster_end(struct cli *c)
 {
     ST_AUTO(machine_release) struct machine m = {0};
-    const char *person = cli_need_person(c);
+    const char *person = cli_need_person(c, "cluster status");
     if (open_machine(c, &m) != 0)
         return c->status;
     struct st_pathname ending = machine_file(&m, "ending");

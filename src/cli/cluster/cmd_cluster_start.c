@@ -199,7 +199,7 @@ static int cmd_cluster_recover(struct cli *c)
 {
     ST_AUTO(machine_release) struct machine old = {0}, m = {0};
     struct st_fault fault;
-    const char *person = cli_need_person(c);
+    const char *person = cli_need_person(c, "cluster status");
     const char *reason = cli_need_option(c, &opt_reason, "--reason TEXT");
     json_auto_t *config = cli_cluster_settings(c);
     if (cli_begin_cluster_change(c) != 0 || cli_find_cluster_server(c) == NULL)

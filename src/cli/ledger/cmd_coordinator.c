@@ -1,53 +1,10 @@
-/* cmd_coordinator.c - which copy decides about once-only operations and locks, and moving that. */
+/* cmd_coordinator.c - moving the role of the copy that decides, and declaring a rollback. Both are
+ * about the directories and the disk of this machine, so they are no actions. */
 #include "cli/ledger/cli_ledger.h"
-
-#include <inttypes.h>
-#include <string.h>
 
 static const struct cli_option opt_to = {"--to", 0, "DIR|PLACE", "the copy that will decide", 0};
 static const struct cli_option opt_accept = {
     "--accept", 0, NULL, "take over the ledger that was sealed for this copy", 0};
-
-int cli_known_here(struct cli *c, bool only)
-{
-    strata_coordinator k = {0};
-    int code = strata_ledger_catch_up(c->s, only);
-    if (code == STRATA_OK)
-        return 0;
-    if (only || code != STRATA_UNAVAILABLE)
-        return cli_fail(c, code);
-    strata_error why = *strata_last_error(c->s);
-    if (strata_coordinator_get(c->s, &k) != STRATA_OK || (k.position == 0 && !k.here))
-        return cli_fail_with(c, code, &why);
-    cli_note(c, "this is what is known here, up to entry %" PRIu64 "; %s", k.position, why.message);
-    return 0;
-}
-
-static int cmd_coordinator_show(struct cli *c)
-{
-    strata_coordinator k;
-    int code = strata_coordinator_get(c->s, &k);
-    if (code != STRATA_OK)
-        return cli_fail(c, code);
-    if (c->json)
-        return cli_pack(c, "{s:b,s:I,s:I,s:s,s:b,s:b,s:s,s:s}", "here", k.here, "generation",
-                        (json_int_t)k.generation, "position", (json_int_t)k.position, "head",
-                        k.head, "doubt", k.doubt, "sealed", k.sealed, "successor", k.successor,
-                        "place", k.place);
-    if (k.sealed)
-        (void)printf("no copy is known to decide: the ledger was sealed for %s\n",
-                     strcmp(k.successor, k.place) == 0 ? "this copy; accept it" : k.successor);
-    else
-        (void)puts(!k.here ? "another copy decides"
-                   : strata_ledger_is_shared(c->s)
-                       ? "the cluster decides, and this copy is one of its machines"
-                       : "this copy decides");
-    (void)printf("generation %llu, %llu entries known here, head %s\nthis place: %s\n",
-                 (unsigned long long)k.generation, (unsigned long long)k.position, k.head, k.place);
-    if (k.doubt)
-        (void)puts("after a forced move: keys that are not known here are in doubt");
-    return 0;
-}
 
 static int moved(struct cli *c, int code, const char *note)
 {
@@ -59,7 +16,7 @@ static int moved(struct cli *c, int code, const char *note)
 
 static int cmd_coordinator_move(struct cli *c)
 {
-    const char *person = cli_need_person(c);
+    const char *person = cli_need_person(c, "coordinator show");
     const char *to = cli_value(c, &opt_to), *reason = cli_value(c, &opt_reason);
     if (cli_given(c, &opt_to) + cli_given(c, &opt_accept) + cli_given(c, &opt_force) != 1)
         cli_usage(c, "give one of --to DIR (a reachable copy), --to PLACE (an unreachable copy), "
@@ -83,19 +40,6 @@ static int cmd_coordinator_move(struct cli *c)
                             "(`strata merge-state`, or `strata sync REMOTE --ledger` on both) and "
                             "is accepted there (`strata coordinator move --accept`)",
                             to));
-}
-
-static int cmd_coordinator_clear(struct cli *c)
-{
-    const char *person = cli_need_person(c);
-    cli_need_option(c, &opt_evidence, "--evidence TEXT (how do you know it?)");
-    if (c->status != 0)
-        return c->status;
-    int code = strata_coordinator_clear(c->s, person, cli_value(c, &opt_evidence));
-    if (code != STRATA_OK)
-        return cli_fail(c, code);
-    cli_note(c, "new keys run again; operations that are in doubt stay so");
-    return c->json ? cmd_coordinator_show(c) : 0;
 }
 
 /* A script may call it: it only adds doubt, and gives no copy a role that it did not have. */
@@ -127,10 +71,6 @@ static int cmd_restored(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_coordinator_commands[] = {
-    {"coordinator show", "", 0, 0, {NULL},
-     "show which copy decides about claims, locks and once-only operations",
-     NULL, {{"strata coordinator show", "here or elsewhere"}},
-     cmd_coordinator_show, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"coordinator move", "", 0, 0, {&opt_reason, &opt_by, &opt_force, &opt_to, &opt_accept},
      "let another copy decide (people only)",
      "--to DIR hands over at once to the copy of this workspace in DIR.\n\n"
@@ -149,15 +89,6 @@ const struct cli_command cli_coordinator_commands[] = {
       {"strata coordinator move --force --reason \"the laptop was stolen\"",
        "this copy decides from now on"}},
      cmd_coordinator_move, 0},
-    {"coordinator clear", "", 0, 0, {&opt_evidence, &opt_by},
-     "let new keys run again after a forced move or a restore (people only)",
-     "After a forced move or a restore, every unknown key starts in doubt: it may have run in the "
-     "part of the ledger that is lost. This ends that. If an agent then asks for a key that only the "
-     "lost part knew, its command runs a second time. So let the agents repeat their unfinished work "
-     "first: its keys are then in doubt, and stay so until you settle them.",
-     {{"strata coordinator clear --evidence \"the bank shows no payment since the backup\"",
-       "after you have checked"}},
-     cmd_coordinator_clear, CLI_OPENS | CLI_PAGE_ACTS},
     {"restored", "", 0, 0, {&opt_reason, &opt_by},
      "declare that this machine was rolled back",
      "Strata notices by itself when its files are restored with cp, rsync or tar. It cannot notice "

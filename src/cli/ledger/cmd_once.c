@@ -7,14 +7,18 @@
  * Exit: the command's own status, also for a repeat; Strata's are 110 plus the code.
  */
 #include "cli/base/child.h"
-#include "cli/ledger/cmd_budget.h"
-#include "core/ledger/once_result.h"
+#include "cli/base/typed_numbers.h"
+#include "output/evidence.h"
 #include "output/once_advice.h"
 #include "store/system/alloc.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
+static const struct cli_option opt_private = {
+    "--private", 0, NULL, "record only a hash of the action, for example if it contains a secret",
+    0};
 static const struct cli_option opt_timeout = {
     "--timeout", 0, "DURATION", "stop the command after this time; its outcome is then unknown", 0};
 static const struct cli_option opt_nothing_on = {"--nothing-happened-on", 0, "STATUS[,STATUS]",
@@ -62,6 +66,30 @@ struct once {
 };
 
 /* --- arguments -------------------------------------------------------------------------------- */
+
+static strata_op_request read_request(struct cli *c)
+{
+    char here[STRATA_PATH_SIZE];
+    strata_op_request request = {
+        .size = sizeof request,
+        .key = cli_value(c, &opt_key),
+        .op_class = cli_choice(c, &opt_class, STRATA_NAKED),
+        .valid_for_ms = cli_ms(c, &opt_valid_for, 0),
+        .needs_approval = cli_given(c, &opt_needs_approval),
+        .command = cli_given(c, &opt_private) ? "" : cli_shell_line(c, c->args),
+        .directory = st_real_path(".", here) ? cli_format(c, "%s", here) : NULL,
+        .task = getenv("STRATA_TASK"),
+    };
+
+    if (request.op_class < 0)
+        cli_usage(c, "--class is naked, keyed, queryable or idempotent, not `%s`",
+                  cli_value(c, &opt_class));
+    if (request.key == NULL)
+        cli_usage(c, "--key names what must not happen twice");
+    if (cli_given(c, &opt_valid_for) && request.op_class != STRATA_KEYED)
+        cli_usage(c, "--valid-for is for --class keyed");
+    return request;
+}
 
 static void read_nothing(struct once *o, char *list)
 {
@@ -328,9 +356,7 @@ static int once_with_retries(struct once *o, uint64_t retries)
 /* `budget` may be NULL. */
 static int once(struct cli *c, const char *budget, uint64_t amount)
 {
-    struct once o = {.c = c,
-                     .key = cli_value(c, &opt_key),
-                     .request = cli_op_request(c, cli_shell_line(c, c->args))};
+    struct once o = {.c = c, .key = cli_value(c, &opt_key), .request = read_request(c)};
     o.request.budget = budget;
     o.request.amount = amount;
     o.request.up_to = cli_given(c, &opt_up_to);

@@ -241,7 +241,7 @@ static int cmd_restore(struct cli *c)
     strata_error error;
     if (o.other_project && !o.replace)
         return cli_usage(c, "--other-project needs --replace");
-    const char *person = cli_given(c, &opt_decide) ? cli_need_person(c) : NULL;
+    const char *person = cli_given(c, &opt_decide) ? cli_need_person(c, "pending") : NULL;
     if (c->status != 0)
         return c->status;
     int code = strata_restore(c->args[0], c->dir, &o, &r, &error);

@@ -103,7 +103,8 @@ static int cmd_comment(struct cli *c)
 static int cmd_review(struct cli *c)
 {
     bool accept = cli_is(c, "accept");
-    const char *person = cli_given(c, &opt_by) || cli_is_person() ? cli_need_person(c) : NULL;
+    const char *person =
+        cli_given(c, &opt_by) || cli_is_person() ? cli_need_person(c, "pending") : NULL;
     const char *text =
         cli_text(c, "TEXT", c->arg_count > 1 ? c->args[1] : cli_value(c, &opt_reason),
                  STRATA_VALUE_SIZE_MAX)

@@ -1,7 +1,7 @@
 /* work_budget.c - see work_budget.h. */
 #include "cli/tasks/work_budget.h"
 
-#include "cli/ledger/cmd_budget.h"
+#include "cli/base/typed_numbers.h"
 #include "cli/tasks/work_totals.h"
 
 #include <errno.h>

@@ -27,6 +27,7 @@ int st_budget_unknown(strata *s, const char *name)
 {
     st_lib_fail(s, ST_NOT_FOUND, "there is no budget '%.80s'", name);
     st_lib_hint(s, "`strata budget` lists them");
+    st_lib_recommend(s, "budget");
     return ST_NOT_FOUND;
 }
 

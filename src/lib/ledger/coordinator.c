@@ -351,6 +351,7 @@ int strata_coordinator_seal(strata *s, const char *place, const char *person, co
         (st_lib_name(s, "place", place) != STRATA_OK || colon == NULL || strlen(colon) != 17)) {
         code = st_lib_fail(s, ST_INVALID, "'%.100s' is neither a workspace nor a place", place);
         st_lib_hint(s, "`strata coordinator show` at the other copy prints its place");
+        st_lib_recommend(s, "coordinator show");
     }
     if (code == STRATA_OK)
         code = st_lib_ledger_open(s);

@@ -35,6 +35,7 @@ int st_lib_ledger_open(strata *s)
     s->ledger = NULL;
     st_lib_fail(s, ST_UNAVAILABLE, "this copy joined a workspace in which another copy decides");
     st_lib_hint(s, "nothing was recorded; run this there, or see `strata coordinator show`");
+    st_lib_recommend(s, "coordinator show");
     return ST_UNAVAILABLE;
 }
 

@@ -410,16 +410,22 @@ static int not_accepted(strata *s, const struct st_command *c, const struct st_l
     st_lib_fail(s, ST_CONFLICT, "%s: not accepted%s; it is %s", c->key.p,
                 stale ? ": the token is not the current one" : "",
                 st_operation_state_name(r->state));
+
     if (c->kind == ST_CMD_START && r->state == ST_OPERATION_EXECUTING && !stale)
-        st_lib_hint(s, "it was started before: do not make the call a second time");
-    else if (c->kind == ST_CMD_START)
+        return st_lib_hint(s, "it was started before: do not make the call a second time");
+
+    if (c->kind == ST_CMD_START) {
         st_lib_hint(s, "do not make the call; ask again with the same key (strata op begin)");
-    else if (r->state == ST_OPERATION_GRANTED && !stale)
+        return st_lib_recommend(s, "op begin");
+    }
+    if (r->state == ST_OPERATION_GRANTED && !stale) {
         st_lib_hint(s, "the call was never started: strata op start comes first");
-    else
-        st_lib_hint(s, "another executor has it now, or it has ended, or a person has decided: see "
-                       "strata op show");
-    return ST_CONFLICT;
+        return st_lib_recommend(s, "op start");
+    }
+
+    st_lib_hint(s, "another executor has it now, or it has ended, or a person has decided: see "
+                   "strata op show");
+    return st_lib_recommend(s, "op show");
 }
 
 static int end_with(strata *s, struct st_command *c, int executor)

@@ -16,13 +16,18 @@ static int person_refused(strata *s, const struct st_command *c, const char *wha
                            what);
     st_lib_fail(s, ST_CONFLICT, "%s cannot be %s: it is %s", c->key.p, what,
                 st_operation_state_name(r->state));
-    st_lib_hint(s, c->kind == ST_CMD_SETTLE ? "only an operation in doubt can be settled; to "
-                                              "repeat one that has ended, use strata op again"
-                   : c->kind == ST_CMD_AGAIN
-                       ? "only an operation that has ended can run again; if it is in doubt, "
-                         "settle it first (strata op settle)"
-                       : "only an operation that waits for approval can be approved or rejected");
-    return ST_CONFLICT;
+
+    if (c->kind == ST_CMD_SETTLE) {
+        st_lib_hint(s, "only an operation in doubt can be settled; to repeat one that has ended, "
+                       "use strata op again");
+        return st_lib_recommend(s, "op again");
+    }
+    if (c->kind == ST_CMD_AGAIN) {
+        st_lib_hint(s, "only an operation that has ended can run again; if it is in doubt, settle "
+                       "it first (strata op settle)");
+        return st_lib_recommend(s, "op settle");
+    }
+    return st_lib_hint(s, "only an operation that waits for approval can be approved or rejected");
 }
 
 static int by_person(strata *s, struct st_command *c, const char *what)
@@ -55,11 +60,12 @@ static int may_run_there(strata *s, const struct st_operation *o, bool lost)
                 machine_name(s, o), lost ? ", which does not answer" : "");
     if (!lost)
         return st_lib_hint(s, "end its processes there first, then settle");
-    return st_lib_hint_format(
-        s,
-        "wait until that machine is back; if it is off, a person says so with "
-        "`strata op machine-off %s`, and then settles",
-        st_lib_shell_word(s, o->key.p));
+
+    st_lib_hint_format(s,
+                       "wait until that machine is back; if it is off, a person says so with "
+                       "`strata op machine-off %s`, and then settles",
+                       st_lib_shell_word(s, o->key.p));
+    return st_lib_recommend(s, "op machine-off");
 }
 
 /* Reads the operation to settle. If its executor is dead, records the lapse. */

@@ -63,11 +63,11 @@ static int refusal(strata *s, const struct st_budget *b, const struct st_budget_
                     "budget %s cannot tell its period: the clock has jumped ahead, or differs from "
                     "those of the other machines",
                     b->name);
-        return st_lib_hint_format(
-            s,
-            "it did not run. A person sets the clock or, if it is right, runs "
-            "`strata budget confirm %s --lost 0`",
-            b->name);
+        st_lib_hint_format(s,
+                           "it did not run. A person sets the clock or, if it is right, runs "
+                           "`strata budget confirm %s --lost 0`",
+                           b->name);
+        return st_lib_recommend(s, "budget confirm");
     case ST_ROOM_SHORT:
         return too_little(s, b, room);
     default:
@@ -176,8 +176,8 @@ int strata_spend_settle(strata *s, const char *key, uint64_t cost, const char *p
         return st_lib_fail(s, ST_DENIED, "%s has another cost already; only a person corrects it",
                            key);
     st_lib_fail(s, ST_NOT_FOUND, "nothing is spent or set aside under the key %s", key);
-    return st_lib_hint(
-        s, "`strata budget` lists the budgets, and `strata budget show` the keys of one");
+    st_lib_hint(s, "`strata budget` lists the budgets, and `strata budget show` the keys of one");
+    return st_lib_recommend(s, "budget");
 }
 
 /* --- lines ------------------------------------------------------------------------------------ */
