@@ -3,6 +3,16 @@
 
 extern const struct action prime_actions[];
 extern const struct action last_output_actions[];
+extern const struct action add_update_actions[];
+extern const struct action reopen_assign_actions[];
+extern const struct action dependency_actions[];
+extern const struct action ending_actions[];
+extern const struct action listing_actions[];
+extern const struct action show_actions[];
+extern const struct action board_actions[];
+extern const struct action taking_actions[];
+extern const struct action claimed_actions[];
+extern const struct action planning_actions[];
 extern const struct action send_actions[];
 extern const struct action inbox_actions[];
 extern const struct action agent_actions[];
@@ -32,6 +42,16 @@ static const struct {
 } tables[] = {
     {SUBJECT_START, prime_actions},
     {SUBJECT_TASKS, last_output_actions},
+    {SUBJECT_TASKS, add_update_actions},
+    {SUBJECT_TASKS, reopen_assign_actions},
+    {SUBJECT_TASKS, dependency_actions},
+    {SUBJECT_TASKS, ending_actions},
+    {SUBJECT_TASKS, listing_actions},
+    {SUBJECT_TASKS, show_actions},
+    {SUBJECT_TASKS, board_actions},
+    {SUBJECT_TASKS, taking_actions},
+    {SUBJECT_TASKS, claimed_actions},
+    {SUBJECT_TASKS, planning_actions},
     {SUBJECT_MESSAGES, send_actions},
     {SUBJECT_MESSAGES, inbox_actions},
     {SUBJECT_MESSAGES, agent_actions},

@@ -158,14 +158,21 @@ static int take_word(struct cli *c, char **word, char *arg, const char *next)
     return c->command != NULL ? 0 : cli_refuse_command(c, name, next);
 }
 
-/* Where a text goes with a command whose arguments have none; NULL: it takes none. */
+/* Where a text goes with a command whose arguments have none. NULL: it takes none, or several. */
 static const char *text_option(const struct cli_command *command)
 {
-    static const struct cli_option *const texts[] = {&opt_result, &opt_reason, &opt_data};
-    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
-        if (takes(command, texts[i]) && strcmp(command->arguments, "N") == 0)
-            return texts[i]->name;
-    return NULL;
+    if (strcmp(command->arguments, "N") != 0)
+        return NULL;
+
+    const char *found = NULL;
+    for (const struct cli_option *const *option = command->options; *option != NULL; option++) {
+        bool takes_text = (*option)->arg != NULL && strcmp((*option)->arg, "TEXT") == 0;
+        if (takes_text && found != NULL)
+            return NULL;
+        if (takes_text)
+            found = (*option)->name;
+    }
+    return found;
 }
 
 static int check_count(struct cli *c)

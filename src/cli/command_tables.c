@@ -7,11 +7,6 @@ extern const struct cli_command cli_hook_commands[];
 extern const struct cli_command cli_mcp_commands[];
 extern const struct cli_command cli_completion_commands[];
 extern const struct cli_command cli_help_commands[];
-extern const struct cli_command cli_task_commands[];
-extern const struct cli_command cli_task_list_commands[];
-extern const struct cli_command cli_board_commands[];
-extern const struct cli_command cli_claim_commands[];
-extern const struct cli_command cli_plan_commands[];
 extern const struct cli_command cli_work_commands[];
 extern const struct cli_command cli_track_commands[];
 extern const struct cli_command cli_blame_commands[];
@@ -48,11 +43,6 @@ const struct cli_command_table cli_command_tables[] = {
     {SUBJECT_START, cli_mcp_commands},
     {SUBJECT_START, cli_completion_commands},
     {SUBJECT_START, cli_help_commands},
-    {SUBJECT_TASKS, cli_task_commands},
-    {SUBJECT_TASKS, cli_task_list_commands},
-    {SUBJECT_TASKS, cli_board_commands},
-    {SUBJECT_TASKS, cli_claim_commands},
-    {SUBJECT_TASKS, cli_plan_commands},
     {SUBJECT_TASKS, cli_work_commands},
     {SUBJECT_FILES, cli_track_commands},
     {SUBJECT_FILES, cli_blame_commands},

@@ -45,7 +45,11 @@ static const struct {
     {"pending", "the resource strata://pending"},
     {"claim", "the tool next"},
     {"next", "the tool next"},
+    {"wait", "the tool next, with how or_message"},
     {"done", "the tool update"},
+    {"release", "the tool update"},
+    {"accept", "the tool plan"},
+    {"reopen", "the tool plan"},
     {"inbox", "the tool message"},
     {"send", "the tool message"},
 };

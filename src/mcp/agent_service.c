@@ -211,6 +211,8 @@ static char *read_resource(void *context, const char *uri, const char **mime,
 
 void mcp_agent_service(struct mcp_session *x, struct mcp_service *service)
 {
+    tool_add_complete_input();
+
     *service = (struct mcp_service){
         .name = "strata",
         .instructions = "Shared memory, tasks and once-only actions of the agents on this "

@@ -16,8 +16,11 @@ extern const struct mcp_field prime_input[];
 int tool_prime(struct mcp_call *call);
 
 /* tools_task.c */
-extern const struct mcp_field add_input[], next_input[], update_input[], plan_input[];
+extern struct mcp_field add_input[];
+extern const struct mcp_field next_input[], update_input[], plan_input[];
 extern const struct mcp_field answer_output[], id_output[], next_output[];
+/* Adds the bounds and the plain fields of the library's table to add_input. */
+void tool_add_complete_input(void);
 int tool_add(struct mcp_call *call);
 int tool_next(struct mcp_call *call);
 int tool_update(struct mcp_call *call);

@@ -1,28 +1,12 @@
-/* tools_task.c - add, next, update, plan. */
+/* tools_task.c - the tools add, next, update and plan. Each names an action, and words its answer. */
 #include "mcp/tools.h"
 
+#include "actions/tasks/task_answers.h"
+#include "mcp/actions.h"
 #include "output/idle_advice.h"
-#include "output/task_output.h"
 
 #include <string.h>
 
-const struct mcp_field add_input[] = {
-    {"title", .type = MCP_STRING},
-    {"after", MCP_ARRAY, .optional = true, .about = "tasks to be done before"},
-    {"for", MCP_STRING, .optional = true, .about = "agent; default: any"},
-    {"channel", MCP_STRING, .optional = true, .about = "queue"},
-    {"priority", MCP_INTEGER, .optional = true, .max = 4, .about = "0 is first"},
-    {"data", MCP_STRING, .optional = true, .about = "what else its worker has to know"},
-    {"key", MCP_STRING, .optional = true, .about = "adding it twice gives the first task"},
-    {"parent", MCP_STRING, .optional = true},
-    {"group", MCP_BOOLEAN, .optional = true},
-    {"review", MCP_BOOLEAN, .optional = true},
-    {"attempts", MCP_INTEGER, .optional = true},
-    {"timeout_ms", MCP_INTEGER, .optional = true},
-    {"at_once", MCP_INTEGER, .optional = true},
-    {"agent", MCP_STRING, .optional = true, .about = "your name"},
-    {0},
-};
 static const char *const ways[] = {"more", "ahead", "take_over", "or_message", NULL};
 const struct mcp_field next_input[] = {
     {"id", MCP_STRING, .optional = true},
@@ -64,51 +48,96 @@ const struct mcp_field next_output[] = {
     {0},
 };
 
+static bool argument_is(const struct mcp_call *call, const char *name, const char *word)
+{
+    const char *text = mcp_text(call, name);
+    return text != NULL && strcmp(text, word) == 0;
+}
+
+/* For a value that the tool chooses itself. Takes the value. */
+static void give(struct action_call *action, const char *param, json_t *value)
+{
+    ST_ASSERT(!json_is_string(value)); /* the action would borrow it */
+    action_give_json(action, param, value);
+    json_decref(value);
+}
+
 /* --- add -------------------------------------------------------------------------------------- */
 
-static uint64_t number_of(struct mcp_call *call, const char *name)
+/* The arguments whose order and wording are tuned by hand. tool_add_complete_input() does the rest. */
+struct mcp_field add_input[ACTION_PARAMS_MAX + 2] = {
+    {"title", .type = MCP_STRING},
+    {"after", MCP_ARRAY, .optional = true, .about = "tasks to be done before"},
+    {"for", MCP_STRING, .optional = true, .about = "agent; default: any"},
+    {"channel", MCP_STRING, .optional = true, .about = "queue"},
+    {"priority", MCP_INTEGER, .optional = true, .about = "0 is first"},
+    {"data", MCP_STRING, .optional = true, .about = "what else its worker has to know"},
+    {"key", MCP_STRING, .optional = true, .about = "adding it twice gives the first task"},
+    {"parent", MCP_STRING, .optional = true},
+    {"group", MCP_BOOLEAN, .optional = true},
+    {"review", MCP_BOOLEAN, .optional = true},
+    {"attempts", MCP_INTEGER, .optional = true},
+    {"timeout_ms", MCP_INTEGER, .optional = true},
+    {"at_once", MCP_INTEGER, .optional = true},
+    {"agent", MCP_STRING, .optional = true, .about = "your name"},
+};
+
+static enum mcp_type type_of(const strata_task_field *field)
 {
-    return (uint64_t)json_integer_value(mcp_argument(call, name));
+    switch (field->type) {
+    case STRATA_FIELD_NUMBER:
+    case STRATA_FIELD_DURATION:
+        return MCP_INTEGER;
+    case STRATA_FIELD_FLAG:
+    case STRATA_FIELD_YES_NO:
+        return MCP_BOOLEAN;
+    default:
+        return MCP_STRING;
+    }
+}
+
+/* The argument of that name, or else the free place behind the last one. */
+static struct mcp_field *add_argument_named(const char *name)
+{
+    struct mcp_field *argument = add_input;
+    while (argument->name != NULL && strcmp(argument->name, name) != 0)
+        argument++;
+
+    ST_ASSERT(argument <= &add_input[ACTION_PARAMS_MAX]);
+    return argument;
+}
+
+void tool_add_complete_input(void)
+{
+    const unsigned plain = STRATA_FIELD_PLAIN | STRATA_FIELD_ON_ADD;
+    for (size_t i = 0; strata_task_field_at(i) != NULL; i++) {
+        const strata_task_field *field = strata_task_field_at(i);
+        struct mcp_field *argument = add_argument_named(field->name);
+
+        bool is_missing = argument->name == NULL && (field->flags & plain) == plain;
+        if (is_missing)
+            *argument = (struct mcp_field){field->name, type_of(field), .optional = true};
+        if (argument->type == MCP_INTEGER)
+            argument->max = (long long)field->max;
+    }
 }
 
 int tool_add(struct mcp_call *call)
 {
-    const char *after[STRATA_AFTER_MAX];
-    const json_t *list = mcp_argument(call, "after");
-    const json_t *data = mcp_argument(call, "data");
-    const json_t *priority = mcp_argument(call, "priority");
-    char id[STRATA_TASK_SIZE];
-    bool existed = false;
-    if (json_array_size(list) > STRATA_AFTER_MAX)
-        return mcp_refuse(call, "add: after has more than %d tasks. Nothing was done.",
-                          STRATA_AFTER_MAX);
-    for (size_t i = 0; i < json_array_size(list); i++)
-        after[i] = json_string_value(json_array_get(list, i));
-    strata_task_new task = {
-        .size = sizeof task,
-        .title = mcp_text(call, "title"),
-        .channel = mcp_text(call, "channel"),
-        .agent = mcp_text(call, "for"),
-        .key = mcp_text(call, "key"),
-        .priority =
-            json_is_integer(priority) ? (int)json_integer_value(priority) : STRATA_PRIORITY_NONE,
-        .data = json_string_value(data),
-        .data_size = json_string_length(data),
-        .after = after,
-        .after_count = json_array_size(list),
-        .parent = mcp_text(call, "parent"),
-        .group = json_is_true(mcp_argument(call, "group")),
-        .rules = {.review = json_is_true(mcp_argument(call, "review")) ? STRATA_YES : 0,
-                  .attempts = number_of(call, "attempts"),
-                  .timeout_ms = number_of(call, "timeout_ms"),
-                  .at_once = number_of(call, "at_once")},
-    };
-    int code = strata_task_add(call->agent->s, &task, 0, id, &existed);
-    if (code != STRATA_OK)
-        return code;
-    (void)fprintf(mcp_say(call),
-                  existed ? "Task %s was added before." : "Task %s is added, for %s.", id,
-                  task.agent != NULL ? task.agent : "any agent");
+    ST_AUTO(action_release) struct action_call action;
+    mcp_action_begin(call, "add", &action);
+    for (const struct mcp_field *argument = add_input; argument->name != NULL; argument++)
+        mcp_pass(call, argument->name, &action, argument->name);
+    if (mcp_action_run(call, &action) != MCP_DONE)
+        return MCP_REFUSED;
+
+    const char *id = action.shown;
+    const char *agent = mcp_text(call, "for");
+    if (json_is_true(json_object_get(action.result, "existed")))
+        (void)fprintf(mcp_say(call), "Task %s was added before.", id);
+    else
+        (void)fprintf(mcp_say(call), "Task %s is added, for %s.", id,
+                      agent != NULL ? agent : "any agent");
     call->structured = json_pack("{s:s}", "id", id);
     return MCP_DONE;
 }
@@ -128,219 +157,247 @@ void tool_put_task(FILE *f, const strata_task *t)
     (void)fputc('\n', f);
 }
 
-static bool is_way(struct mcp_call *call, const char *way)
+static void begin_taking(struct mcp_call *call, struct action_call *action)
 {
-    const char *how = mcp_text(call, "how");
-    return how != NULL && strcmp(how, way) == 0;
+    if (mcp_text(call, "id") != NULL) {
+        mcp_action_begin(call, "claim", action);
+        mcp_pass(call, "id", action, "id");
+        give(action, "ahead", json_boolean(argument_is(call, "how", "ahead")));
+        give(action, "take_over", json_boolean(argument_is(call, "how", "take_over")));
+        return;
+    }
+
+    mcp_action_begin(call, argument_is(call, "how", "or_message") ? "wait" : "next", action);
+    mcp_pass(call, "channel", action, "channel");
+    give(action, "more", json_boolean(argument_is(call, "how", "more")));
+
+    /* The server must not block. So the action looks once, and the server repeats the call. */
+    give(action, "wait_ms", json_integer(0));
 }
 
-/* A claim ends with this process, and the agent's calls renew it (renewals.c). */
-static int take(struct mcp_call *call, int *news, strata_task_taken *taken)
+static const char *next_step(const struct task_answer *answer)
 {
-    struct mcp_agent *a = call->agent;
-    const char *id = mcp_text(call, "id");
-    unsigned flags = (is_way(call, "ahead") ? STRATA_CLAIM_AHEAD : 0U) |
-                     (is_way(call, "take_over") ? STRATA_CLAIM_TAKE_OVER : 0U);
-    strata_task_query q = {.size = sizeof q,
-                           .channel = mcp_text(call, "channel"),
-                           .agent = a->name,
-                           .flags = is_way(call, "more") ? 0 : STRATA_QUERY_ONE};
-    if (!mcp_agent_run(a))
-        return strata_last_error(a->s)->code;
-    if (id != NULL)
-        return strata_task_claim_as(a->s, id, flags, 0, a->run, taken);
-    if (is_way(call, "or_message"))
-        return strata_wait(a->s, &q, 0, 0, a->run, news, taken);
-    return strata_task_next(a->s, &q, 0, 0, a->run, NULL, taken);
+    if (answer->news == STRATA_NEWS_HAND_IN)
+        return "It no longer waits. Check your work, and hand it in with update (done).";
+    if (answer->news == STRATA_NEWS_REVIEW)
+        return "Review this work of another agent: plan (accept), or plan (reject) with text. To "
+               "leave it to others: next without how.";
+    if (answer->details.task.waits > 0)
+        return "You work ahead. Save checkpoints; next (how: or_message) tells you when to hand it "
+               "in.";
+    return "It is yours. Save your progress with update (checkpoint); end with done or fail.";
 }
 
-static int say_taken(struct mcp_call *call, int news, const char *id)
+static int say_taken(struct mcp_call *call, const struct task_answer *answer)
 {
-    strata_task_details d = {.size = sizeof d};
     FILE *f = mcp_say(call);
-    int code = strata_task_describe(call->agent->s, id, STRATA_DETAILS_CODE, &d);
-    if (code != STRATA_OK)
-        return code;
-    tool_put_task(f, &d.task);
-    out_put_briefing(f, &d, false);
-    if (news == STRATA_NEWS_HAND_IN)
-        (void)fputs("It no longer waits. Check your work, and hand it in with update (done).", f);
-    else if (d.task.waits > 0)
-        (void)fputs("You work ahead. Save checkpoints; next (how: or_message) tells you when to "
-                    "hand it in.",
-                    f);
-    else
-        (void)fputs(
-            "It is yours. Save your progress with update (checkpoint); end with done or fail.", f);
-    call->structured = json_pack("{s:s}", "id", id);
+    tool_put_task(f, &answer->details.task);
+    out_put_briefing(f, &answer->details, false);
+    (void)fputs(next_step(answer), f);
+
+    call->structured = json_pack("{s:s}", "id", answer->taken.id);
     return MCP_DONE;
+}
+
+static int say_idle(struct mcp_call *call, const struct action_error *error)
+{
+    char why[ACTION_MESSAGE_SIZE];
+    out_clean(error->message, why, sizeof why);
+
+    strata *s = call->agent->s;
+    struct out_advice advice = out_idle_advice(s, mcp_text(call, "channel"), OUT_TOOLS);
+    (void)fprintf(mcp_say(call), "%s%s%s%s. To wait: wait_ms (at most %d). Or stop.", why,
+                  out_bottleneck(s).text, advice.text[0] != '\0' ? "; " : "", advice.text,
+                  MCP_WAIT_MS_MAX);
+    return MCP_DONE;
+}
+
+/* That no task is free is an ordinary answer for a tool, and no error. */
+static int answer_no_task(struct mcp_call *call, struct action_call *action)
+{
+    const char *held = task_answer_of(action)->taken.id;
+    if (held[0] != '\0' && !argument_is(call, "how", "or_message")) {
+        (void)fprintf(mcp_say(call),
+                      "You get one task at a time, and you hold %s. Go on with it, and end it with "
+                      "update. To take another: how more.",
+                      held);
+        return MCP_DONE;
+    }
+
+    if (action_is(action, "claim"))
+        return mcp_action_refuse(call, action);
+    if (call->wait_ms > 0 && !call->last)
+        return MCP_WAIT;
+    return say_idle(call, &action->error);
 }
 
 int tool_next(struct mcp_call *call)
 {
-    strata_task_taken taken = {.token = 0};
     struct mcp_agent *a = call->agent;
-    bool named = mcp_text(call, "id") != NULL;
-    int news = STRATA_NEWS_TASK;
-    char why[600];
+    bool needs_id = argument_is(call, "how", "ahead") || argument_is(call, "how", "take_over");
     if (a->name[0] == '\0')
         return mcp_refuse(call, "next: give your name in the argument agent.");
-    if (!named && (is_way(call, "ahead") || is_way(call, "take_over")))
+    if (needs_id && mcp_text(call, "id") == NULL)
         return mcp_refuse(call, "next: give the id of the task. Nothing was done.");
-    call->wait_ms = number_of(call, "wait_ms");
-    int code = take(call, &news, &taken);
-    if (code == STRATA_TIMEOUT && taken.id[0] != '\0' && !is_way(call, "or_message")) {
-        (void)fprintf(mcp_say(call),
-                      "You get one task at a time, and you hold %s. Go on with it, and end it with "
-                      "update. To take another: how more.",
-                      taken.id);
-        return MCP_DONE;
-    }
-    if (code == STRATA_TIMEOUT && !named && !call->last && call->wait_ms > 0)
-        return MCP_WAIT;
-    if (code == STRATA_TIMEOUT && !named) {
-        out_clean(strata_last_error(a->s)->message, why, sizeof why);
-        struct out_advice advice = out_idle_advice(a->s, mcp_text(call, "channel"), OUT_TOOLS);
-        (void)fprintf(mcp_say(call), "%s%s%s%s. To wait: wait_ms (at most %d). Or stop.", why,
-                      out_bottleneck(a->s).text, advice.text[0] != '\0' ? "; " : "", advice.text,
-                      MCP_WAIT_MS_MAX);
-        return MCP_DONE;
-    }
+    call->wait_ms = (uint64_t)json_integer_value(mcp_argument(call, "wait_ms"));
+
+    /* With a run, a claim ends with this process, and the agent's calls renew it (renewals.c). */
+    if (!mcp_agent_run(a))
+        return strata_last_error(a->s)->code;
+
+    ST_AUTO(action_release) struct action_call action;
+    begin_taking(call, &action);
+    int code = action_run(&action);
+    if (code == STRATA_TIMEOUT)
+        return answer_no_task(call, &action);
+
+    /* The claim also holds if the task could not be read afterwards. */
+    const struct task_answer *answer = task_answer_of(&action);
+    if (action.wrote && answer->taken.token != 0)
+        mcp_hold(call->context, a, MCP_HOLD_TASK, answer->taken.id, answer->taken.token, -1);
     if (code != STRATA_OK)
-        return code;
-    if (taken.token != 0)
-        mcp_hold(call->context, a, MCP_HOLD_TASK, taken.id, taken.token, -1);
-    return news == STRATA_NEWS_MESSAGE ? tool_inbox(call, NULL) : say_taken(call, news, taken.id);
+        return mcp_action_refuse(call, &action);
+
+    /* An agent marks messages as read with the tool message, so this does not. */
+    if (answer->news == STRATA_NEWS_MESSAGE)
+        return tool_inbox(call, NULL);
+    return say_taken(call, answer);
 }
 
-/* --- update ----------------------------------------------------------------------------------- */
+/* --- update and plan -------------------------------------------------------------------------- */
 
-/* The session knows its claims by number, so "#57" and "key:57" become that. An unknown key stays,
- * and the library then refuses it. */
-static const char *task_number(struct mcp_call *call, char number[STRATA_TASK_SIZE])
+/* One choice of the argument `action`. */
+struct task_step {
+    const char *word;
+    const char *action;
+    const char *text_param; /* takes the argument `text`; NULL: none does */
+    const char *said;       /* of an end */
+};
+
+static const struct task_step steps[] = {
+    {.word = "checkpoint", .action = "checkpoint", .text_param = "data"},
+    {.word = "done", .action = "done", .text_param = "result", .said = "done"},
+    {.word = "fail", .action = "fail", .text_param = "reason", .said = "failed"},
+    {.word = "retry", .action = "fail", .text_param = "reason", .said = "retry"},
+    {.word = "release", .action = "release"},
+    {.word = "comment", .action = "comment", .text_param = "text"},
+    {.word = "accept", .action = "accept", .text_param = "text"},
+    {.word = "reject", .action = "reject", .text_param = "text"},
+    {.word = "handoff", .action = "handoff", .text_param = "text"},
+    {.word = "assign", .action = "assign"},
+    {.word = "reopen", .action = "reopen", .text_param = "reason"},
+    {.word = "cancel", .action = "cancel", .text_param = "reason"},
+};
+
+/* The schema has checked the word, so it is in the table. */
+static const struct task_step *step_of(const struct mcp_call *call)
 {
-    const char *id = mcp_text(call, "id");
-    strata_task task;
-    bool is_key = strncmp(id, "key:", strlen("key:")) == 0;
-    if (!is_key || strata_task_get(call->agent->s, id, &task) != STRATA_OK)
-        return id[0] == '#' ? id + 1 : id;
-
-    (void)snprintf(number, STRATA_TASK_SIZE, "%s", task.id);
-    return number;
+    size_t i = 0;
+    while (!argument_is(call, "action", steps[i].word)) {
+        i++;
+        ST_ASSERT(i < sizeof steps / sizeof steps[0]);
+    }
+    return &steps[i];
 }
 
-static void say_effects(struct mcp_call *call, const char *id)
+/* Models fill arguments that they do not need with "". In a reopening, that would take the task
+ * from its agent, or be refused as an empty comment. So there it counts as not given. */
+static void pass_if_meant(const struct mcp_call *call, const char *argument,
+                          struct action_call *action, const char *param)
 {
-    strata_task_details d = {.size = sizeof d};
-    if (strata_task_describe(call->agent->s, id, STRATA_DETAILS_EFFECTS, &d) != STRATA_OK)
-        return;
-    if (d.task.in_review)
+    bool is_filler = action_is(action, "reopen") && argument_is(call, argument, "");
+    if (param != NULL && !is_filler)
+        mcp_pass(call, argument, action, param);
+}
+
+/* Returns the number of the task, by which the session knows its claims. */
+static const char *begin_step(struct mcp_call *call, const struct task_step *step,
+                              struct action_call *action)
+{
+    mcp_action_begin(call, step->action, action);
+    mcp_pass(call, "id", action, "id");
+    pass_if_meant(call, "text", action, step->text_param);
+    pass_if_meant(call, "for", action, "for");
+    return action_task_number(action, mcp_text(call, "id"));
+}
+
+static void say_effects(struct mcp_call *call, const strata_task_details *details)
+{
+    if (details->task.in_review)
         (void)fputs(" The work waits until another agent or a person accepts it. Strata offers it "
                     "to the other agents.",
                     mcp_say(call));
-    if (d.effect_count > 0)
-        (void)fprintf(mcp_say(call), " Also: %s.", out_effects(&d).text);
+    if (details->effect_count > 0)
+        (void)fprintf(mcp_say(call), " Also: %s.", out_effects(details).text);
 }
 
-static int finish(struct mcp_call *call, struct mcp_agent *a, const char *id, uint64_t token,
-                  const char *state)
+static void say_ended(struct mcp_call *call, const char *id, const char *said,
+                      const struct task_answer *answer)
 {
-    bool accepted = false;
-    const json_t *text = mcp_argument(call, "text");
-    strata_task_end end = {
-        .size = sizeof end,
-        .id = id,
-        .token = token,
-        .state = state,
-        .text = json_string_value(text),
-        .text_size = json_string_length(text),
-    };
-    int code = strata_task_finish(a->s, &end, &accepted);
-    if (code == STRATA_OK)
+    if (answer->reported)
         (void)fprintf(mcp_say(call),
-                      accepted ? "Task %s: %s. Take the next one with next."
-                               : "Task %s: %s is reported, not accepted yet: another copy "
-                                 "decides. You have nothing more to do for it.",
-                      id, state);
-    if (code == STRATA_OK)
-        say_effects(call, id);
-    return code;
-}
-
-static int checkpoint(struct mcp_call *call, struct mcp_agent *a, const char *id, uint64_t token)
-{
-    const json_t *text = mcp_argument(call, "text");
-    int code = strata_task_checkpoint(a->s, id, token, json_string_value(text),
-                                      json_string_length(text), 0);
-    if (code == STRATA_OK)
-        (void)fprintf(mcp_say(call),
-                      "Task %s: checkpoint kept. The next agent on this task gets it.", id);
-    return code;
+                      "Task %s: %s is reported, not accepted yet: another copy decides. You have "
+                      "nothing more to do for it.",
+                      id, said);
+    else
+        (void)fprintf(mcp_say(call), "Task %s: %s. Take the next one with next.", id, said);
+    say_effects(call, &answer->details);
 }
 
 int tool_update(struct mcp_call *call)
 {
-    char number[STRATA_TASK_SIZE];
-    const char *id = task_number(call, number), *action = mcp_text(call, "action");
-    struct mcp_agent *a = call->agent;
-    uint64_t token = mcp_held(call->context, a, MCP_HOLD_TASK, id);
-    int code;
-    if (strcmp(action, "checkpoint") == 0 && mcp_text(call, "text") == NULL)
+    bool keeps_claim = argument_is(call, "action", "checkpoint");
+    if (keeps_claim && mcp_text(call, "text") == NULL)
         return mcp_refuse(call, "update: a checkpoint needs text. Nothing was done.");
-    if (strcmp(action, "checkpoint") == 0) {
-        code = checkpoint(call, a, id, token);
-    } else if (strcmp(action, "release") == 0) {
-        code = strata_task_release(a->s, id, token);
-        if (code == STRATA_OK)
-            (void)fprintf(mcp_say(call), "Task %s is given back.", id);
-    } else {
-        code = finish(call, a, id, token, strcmp(action, "fail") == 0 ? "failed" : action);
-    }
+
+    const struct task_step *step = step_of(call);
+    ST_AUTO(action_release) struct action_call action;
+    const char *id = begin_step(call, step, &action);
+    uint64_t token = mcp_held(call->context, call->agent, MCP_HOLD_TASK, id);
+    if (token != 0)
+        give(&action, "token", json_integer((json_int_t)token));
+    if (argument_is(call, "action", "retry"))
+        give(&action, "retry_in_ms", json_integer(0));
+
     /* After a refusal, the next renewal finds out whether the claim is lost. */
-    if (code == STRATA_OK && strcmp(action, "checkpoint") != 0)
-        mcp_let_go(call->context, a, MCP_HOLD_TASK, id);
-    return code;
-}
+    if (mcp_action_run(call, &action) != MCP_DONE)
+        return MCP_REFUSED;
+    if (!keeps_claim)
+        mcp_let_go(call->context, call->agent, MCP_HOLD_TASK, id);
 
-/* --- plan ------------------------------------------------------------------------------------- */
-
-static int change(struct mcp_call *call, const char *id, const char *action)
-{
-    strata *s = call->agent->s;
-    const char *text = mcp_text(call, "text"), *agent = mcp_text(call, "for");
-    strata_task_change c = {.size = sizeof c,
-                            .agent = agent,
-                            .priority = STRATA_PRIORITY_NONE,
-                            .not_before_ms = UINT64_MAX};
-    if (strcmp(action, "handoff") == 0)
-        return strata_task_handoff(s, id, agent, text);
-    if (strcmp(action, "comment") == 0)
-        return strata_task_comment(s, id, text);
-    if (strcmp(action, "accept") == 0 || strcmp(action, "reject") == 0)
-        return strata_task_review(s, id, strcmp(action, "accept") == 0, NULL, text);
-    if (strcmp(action, "reopen") == 0)
-        return strata_task_reopen(s, id, text);
-    if (strcmp(action, "cancel") == 0) {
-        c.state = "cancelled";
-        c.reason = text;
-    }
-    return strata_task_update(s, id, &c, 0);
+    if (keeps_claim)
+        (void)fprintf(mcp_say(call),
+                      "Task %s: checkpoint kept. The next agent on this task gets it.", id);
+    else if (action_is(&action, "release"))
+        (void)fprintf(mcp_say(call), "Task %s is given back.", id);
+    else
+        say_ended(call, id, step->said, task_answer_of(&action));
+    return MCP_DONE;
 }
 
 int tool_plan(struct mcp_call *call)
 {
-    char number[STRATA_TASK_SIZE];
-    const char *id = task_number(call, number), *action = mcp_text(call, "action");
-    bool handoff = strcmp(action, "handoff") == 0;
-    if ((handoff || strcmp(action, "assign") == 0) && mcp_text(call, "for") == NULL)
+    const struct task_step *step = step_of(call);
+    ST_AUTO(action_release) struct action_call action;
+    const char *id = begin_step(call, step, &action);
+
+    bool hands_off = action_is(&action, "handoff");
+    bool needs_agent = hands_off || action_is(&action, "assign");
+    if (needs_agent && mcp_text(call, "for") == NULL)
         return mcp_refuse(call, "plan: name the agent in the argument for. Nothing was done.");
-    int code = change(call, id, action);
-    if (code != STRATA_OK)
-        return code;
-    (void)fprintf(mcp_say(call), "Task %s: %s is recorded.", id, action);
-    if (strcmp(action, "accept") == 0 || strcmp(action, "cancel") == 0)
-        say_effects(call, id);
-    if (handoff)
+
+    /* Without a text, `comment` would list the comments, and `reject` would advise a command. */
+    bool needs_text = action_is(&action, "comment") || action_is(&action, "reject");
+    if (needs_text && mcp_text(call, "text") == NULL)
+        return mcp_refuse(call, "plan: %s needs text. Nothing was done.", step->word);
+
+    if (mcp_action_run(call, &action) != MCP_DONE)
+        return MCP_REFUSED;
+    if (hands_off)
         mcp_let_go(call->context, call->agent, MCP_HOLD_TASK, id);
+
+    (void)fprintf(mcp_say(call), "Task %s: %s is recorded.", id, step->word);
+    if (action_is(&action, "accept") || action_is(&action, "cancel"))
+        say_effects(call, &task_answer_of(&action)->details);
     return MCP_DONE;
 }

@@ -5,10 +5,11 @@
 #include "cli/commands.h"
 
 static const char *const type_names[] = {
-    [PARAM_FLAG] = "flag",     [PARAM_WORD] = "word",     [PARAM_NAME] = "name",
-    [PARAM_TASK] = "task",     [PARAM_CHOICE] = "choice", [PARAM_TEXT] = "text",
-    [PARAM_OUTPUT] = "output", [PARAM_NUMBER] = "number", [PARAM_DURATION] = "duration",
-    [PARAM_PAST] = "time",     [PARAM_PAST_END] = "time", [PARAM_FUTURE] = "time",
+    [PARAM_FLAG] = "flag",       [PARAM_WORD] = "word",     [PARAM_NAME] = "name",
+    [PARAM_TASK] = "task",       [PARAM_CHOICE] = "choice", [PARAM_TEXT] = "text",
+    [PARAM_OUTPUT] = "output",   [PARAM_NUMBER] = "number", [PARAM_DURATION] = "duration",
+    [PARAM_PAST] = "time",       [PARAM_PAST_END] = "time", [PARAM_FUTURE] = "time",
+    [PARAM_PRIORITY] = "number",
 };
 
 static json_t *param_json(const struct param *param)

@@ -187,6 +187,8 @@ uint64_t action_number(const struct action_call *call, const struct param *param
 const char *const *action_list(const struct action_call *call, const struct param *param);
 /* The parameter as this caller writes it: "--for", "TITLE", or for a tool "for". */
 const char *action_label(const struct action_call *call, const struct param *param);
+/* The number of a task as PARAM_TASK gives it: "57" for "#57" or "key:login". Reads call->s. */
+const char *action_task_number(struct action_call *call, const char *name);
 bool action_is(const struct action_call *call, const char *name);
 /* STRATA_NO_FLUSH or 0. */
 unsigned action_write_flags(const struct action_call *call);

@@ -176,7 +176,7 @@ int action_check(struct action_call *call)
 }
 
 /* An unknown key stays as it is, and the library then refuses it with its own words. */
-static const char *task_number(struct action_call *call, const char *name)
+const char *action_task_number(struct action_call *call, const char *name)
 {
     if (name[0] == '#')
         return name[1] != '\0' ? name + 1 : name;
@@ -196,9 +196,9 @@ static void resolve_tasks(struct action_call *call)
             continue;
 
         if (value->text.p != NULL)
-            value->text = st_str_of(task_number(call, value->text.p));
+            value->text = st_str_of(action_task_number(call, value->text.p));
         for (size_t k = 0; k < value->count; k++)
-            value->list[k] = task_number(call, value->list[k]);
+            value->list[k] = action_task_number(call, value->list[k]);
     }
 }
 

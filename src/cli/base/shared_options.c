@@ -48,8 +48,6 @@ const struct cli_option opt_valid_for = {
     "--valid-for", 0, "DURATION", "with --class keyed: how long the service remembers the key", 0};
 const struct cli_option opt_needs_approval = {"--needs-approval", 0, NULL,
                                               "a person has to approve it first", 0};
-const struct cli_option opt_result = {"--result", 0, "TEXT", "the result; accepts `-` and @FILE",
-                                      0};
 const struct cli_option opt_reason = {"--reason", 0, "TEXT", "the reason, for the record", 0};
 const struct cli_option opt_by = {"--by", 0, "NAME",
                                   "the person that decides; default: your user name", 0};
@@ -64,19 +62,10 @@ const struct cli_option opt_watch = {"--watch", 0, "INTERVAL",
                                      "repeat, with this pause between syncs (10s, 5m)", 0};
 const struct cli_option opt_channel = {"--channel", 'c', "NAME",
                                        "the channel, a separate queue of tasks", 0};
-const struct cli_option opt_for_agent = {
-    "--agent", 0, "AGENT", "for this agent, or for AGENT@COPY on one copy; default: any agent", 0};
-const struct cli_option opt_parent = {"--parent", 0, "N", "part of task or group N", 0};
-const struct cli_option opt_data = {"--data", 0, "TEXT", "attached data; accepts `-` and @FILE", 0};
 const struct cli_option opt_retry_in = {"--retry-in", 0, "DURATION",
                                         "allow another attempt after this time; after five "
                                         "attempts, or its --attempts, the task has failed",
                                         0};
-const struct cli_option opt_task_token = {
-    "--token", 0, "N", "the token of the claim; default: your current claim on the task", 0};
-const struct cli_option opt_checkpoint_data = {
-    "--data", 0, "TEXT", "the progress so far, for the agent that continues; accepts `-` and @FILE",
-    0};
 const struct cli_option opt_term = {"--term", 0, "DURATION",
                                     "how long a claim lasts without a sign of life; default: 10m "
                                     "or as the rules say, for `work` 30s",

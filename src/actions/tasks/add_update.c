@@ -1,0 +1,290 @@
+/* add_update.c - the actions that write the fields of a task: add and update. */
+#include "actions/tasks/field_params.h"
+#include "actions/tasks/task_answers.h"
+
+#include "core/task.h"
+
+static const struct param param_new_title = {
+    .name = "title",
+    .placeholder = "TITLE",
+    .type = PARAM_TEXT,
+    .traits = PARAM_REQUIRED,
+};
+static const struct param param_title = {
+    .name = "title",
+    .option = "--title",
+    .placeholder = "TEXT",
+    .help = "the new title",
+    .type = PARAM_TEXT,
+};
+static const struct param param_depends = {
+    .name = "after",
+    .option = "--after",
+    .placeholder = "N",
+    .help = "wait until task N is done; for several, write 141,142 or repeat the option",
+    .type = PARAM_WORD,
+    .traits = PARAM_LIST,
+};
+static const struct param param_priority = {
+    .name = "priority",
+    .option = "--priority",
+    .letter = 'p',
+    .placeholder = "0|1|2|3|4",
+    .help = "0 is the most urgent; default: 2",
+    .type = PARAM_PRIORITY,
+    .max = ST_PRIORITY_MAX,
+};
+static const struct param param_not_before = {
+    .name = "not_before",
+    .option = "--not-before",
+    .placeholder = "T",
+    .help = "not ready before T: 2026-11-23T10:00:00Z, or a delay such as 2h",
+    .type = PARAM_FUTURE,
+};
+static const struct param param_task_data = {
+    .name = "data",
+    .option = "--data",
+    .placeholder = "TEXT",
+    .help = "attached data; accepts `-` and @FILE",
+    .type = PARAM_TEXT,
+};
+static const struct param param_task_key = {
+    .name = "key",
+    .option = "--key",
+    .letter = 'k',
+    .placeholder = "KEY",
+    .help = "your own name for the task; a second add with this key prints the first task's number",
+    .type = PARAM_WORD,
+};
+static const struct param param_state = {
+    .name = "state",
+    .option = "--state",
+    .placeholder = "STATE",
+    .help = "open, done, failed or cancelled; another word, such as blocked, holds the task, so "
+            "that no agent gets it",
+    .type = PARAM_WORD,
+};
+static const struct param param_reopen = {
+    .name = "reopen",
+    .option = "--reopen",
+    .help = "reopen a finished task",
+    .type = PARAM_FLAG,
+};
+static const struct param param_group = {
+    .name = "group",
+    .option = "--group",
+    .help = "a group: no agent gets it, and it is done when its parts are done",
+    .type = PARAM_FLAG,
+};
+static const struct param param_no_group = {
+    .name = "no_group",
+    .option = "--no-group",
+    .help = "make a group an ordinary task again",
+    .type = PARAM_FLAG,
+};
+
+/* With most commands, `--agent` names the caller. So whoever gives it here may not know that it
+ * has assigned the task. */
+static void note_assignment(struct action_call *call, const char *id)
+{
+    const char *agent = action_text(call, &param_task_for_agent);
+    if (agent == NULL || agent[0] == '\0' || action_given(call, &param_task_for))
+        return;
+
+    action_note(call,
+                "%s is for %s: behind `%s`, --agent means --for; to give your own name, put "
+                "--agent before the command",
+                id, say_shown(agent).text, call->action->name);
+}
+
+/* --- add -------------------------------------------------------------------------------------- */
+
+struct awaited_ids {
+    const char *ids[STRATA_AFTER_MAX];
+    size_t count;
+};
+
+static int add_dependency(struct action_call *call, struct awaited_ids *after, const char *id)
+{
+    if (after->count < STRATA_AFTER_MAX) {
+        after->ids[after->count++] = id;
+        return STRATA_OK;
+    }
+
+    action_refuse(call, STRATA_LIMIT, "nothing was recorded; `strata dep add` adds more",
+                  "%s names more than %d tasks", action_label(call, &param_depends),
+                  STRATA_AFTER_MAX);
+    return action_recommend(call, "dep add");
+}
+
+/* "141,142" */
+static int add_typed_dependencies(struct action_call *call, struct awaited_ids *after,
+                                  const char *typed)
+{
+    char *rest = action_format(call, "%s", typed);
+    int code = STRATA_OK;
+    while (rest != NULL && code == STRATA_OK) {
+        const char *id = strsep(&rest, ", ");
+        if (id[0] != '\0')
+            code = add_dependency(call, after, id);
+    }
+    return code;
+}
+
+/* A tool gives an array, and a key in it may contain a comma. So only typed words are split. */
+static int read_dependencies(struct action_call *call, struct awaited_ids *after)
+{
+    int code = STRATA_OK;
+    after->count = 0;
+    for (const char *const *word = action_list(call, &param_depends);
+         *word != NULL && code == STRATA_OK; word++) {
+        if (call->caller.interface == OUT_TOOLS)
+            code = add_dependency(call, after, *word);
+        else
+            code = add_typed_dependencies(call, after, *word);
+    }
+    return code;
+}
+
+static int add(struct action_call *call)
+{
+    struct awaited_ids after;
+    struct field_values values;
+    int code = read_dependencies(call, &after);
+    if (code == STRATA_OK)
+        code = field_values_read(call, STRATA_FIELD_ON_ADD, &values);
+    if (code != STRATA_OK)
+        return code;
+
+    strata_task_new task = {
+        .size = sizeof task,
+        .agent = task_assignee(call),
+        .priority = STRATA_PRIORITY_NONE,
+        .after = after.ids,
+        .after_count = after.count,
+        .values = values.items,
+        .value_count = values.count,
+    };
+    char *id = action_memory(call, STRATA_TASK_SIZE);
+    bool existed = false;
+    code = strata_task_add(call->s, &task, action_write_flags(call), id, &existed);
+    if (code != STRATA_OK)
+        return code;
+
+    call->shown = id;
+    if (!existed)
+        note_assignment(call, id);
+    if (call->out == NULL)
+        return action_pack(call, "{s:o,s:b}", "seq", out_json_task_name(id), "existed", existed);
+
+    if (existed)
+        action_note(call, "the key %s was there already", action_text(call, &param_task_key));
+    return STRATA_OK;
+}
+
+static void add_text(struct action_call *call, FILE *f)
+{
+    const char *id = call->shown;
+    (void)fputs(id, f);
+    (void)fputc('\n', f);
+}
+
+/* --- update ----------------------------------------------------------------------------------- */
+
+/* Any unknown state holds a task. Whoever gives one of these words means something else. */
+static const struct {
+    const char *word, *action, *option;
+} mistaken_states[] = {
+    {"closed", "done", ""},
+    {"complete", "done", ""},
+    {"completed", "done", ""},
+    {"finished", "done", ""},
+    {"resolved", "done", ""},
+    {"started", "claim", ""},
+    {"claimed", "claim", ""},
+    {"in_progress", "claim", ""},
+    {"in-progress", "claim", ""},
+    {"ready", "update", " --state open"},
+    {"todo", "update", " --state open"},
+};
+
+static int check_state(struct action_call *call)
+{
+    const char *state = action_text(call, &param_state);
+    if (state == NULL)
+        return STRATA_OK;
+
+    for (size_t i = 0; i < sizeof mistaken_states / sizeof mistaken_states[0]; i++)
+        if (strcmp(state, mistaken_states[i].word) == 0)
+            return action_usage(
+                call,
+                "--state %s would hold the task, so no agent would get it; use: strata %s %s%s",
+                state, mistaken_states[i].action, action_text(call, &param_task),
+                mistaken_states[i].option);
+
+    if (action_given(call, &param_reopen))
+        return action_usage(call, "give either --reopen or --state");
+    return STRATA_OK;
+}
+
+static int update(struct action_call *call)
+{
+    struct field_values values;
+    int code = check_state(call);
+    if (code == STRATA_OK)
+        code = field_values_read(call, STRATA_FIELD_ON_UPDATE, &values);
+    if (code != STRATA_OK)
+        return code;
+
+    strata_task_change change = strata_task_no_change();
+    change.agent = task_assignee(call);
+    change.values = values.items;
+    change.value_count = values.count;
+    change.reopen = action_given(call, &param_reopen);
+    change.unfinished = true;
+
+    const char *id = action_text(call, &param_task);
+    code = strata_task_update(call->s, id, &change, action_write_flags(call));
+    if (code == STRATA_OK)
+        note_assignment(call, id);
+    return task_answer_changed(call, code, NULL);
+}
+
+const struct action add_update_actions[] = {
+    {
+        .name = "add",
+        .params = {&param_new_title, &param_depends, &param_task_channel, &param_task_for_agent,
+                   &param_priority, &param_not_before, &param_task_parent, &param_task_data,
+                   &param_task_key, &param_task_for, &param_group},
+        .more_params = field_params_of_add,
+        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .run = add,
+        .text = add_text,
+        .summary = "add a task; prints its number",
+        .details = "A task's number never changes. On every copy except the first, the number ends "
+                   "with the "
+                   "copy's name: 143@pi-3f9a2c. If only one task matches, 143@pi is enough.",
+        .examples = {{"strata add \"build frontend\"", "143"},
+                     {"strata add \"deploy\" --after 143 --for ann --review",
+                      "ready for ann when 143 is done"},
+                     {"strata add \"login\" --group --at-once 2", "its parts follow with --parent"},
+                     {"strata add \"nightly\" --key nightly-2026-11-23",
+                      "a repeat adds no second task"}},
+    },
+    {
+        .name = "update",
+        .params = {&param_task, &param_task_channel, &param_task_for_agent, &param_priority,
+                   &param_not_before, &param_task_parent, &param_task_data, &param_state,
+                   &param_title, &param_reopen, &param_task_for, &param_group, &param_no_group},
+        .more_params = field_params_of_update,
+        .offered = TO_CLI | TO_PAGE,
+        .run = update,
+        .text = task_changed_text,
+        .summary = "change a task",
+        .details = "An empty text removes a value: --for \"\". 0 removes a rule.",
+        .examples = {{"strata update 143 --priority 0", "make it most urgent"},
+                     {"strata update 143 --state blocked", "hold it until --state open"},
+                     {"strata update 143 --reopen", "it was not done after all"}},
+    },
+    {0},
+};

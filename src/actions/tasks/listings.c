@@ -1,0 +1,275 @@
+/* listings.c - the actions that list tasks: ready, list and blocked. */
+#include "actions/tasks/pictures.h"
+#include "actions/tasks/task_answers.h"
+
+/* A line names this many of the tasks that one task waits for. */
+#define WAITS_NAMED_MAX 5
+
+static const struct param param_after_task = {
+    .name = "after",
+    .option = "--after",
+    .placeholder = "N",
+    .help = "continue after this task",
+    .type = PARAM_WORD,
+};
+static const struct param param_blocked = {
+    .name = "blocked",
+    .option = "--blocked",
+    .help = "list waiting tasks, and what each waits for",
+    .type = PARAM_FLAG,
+};
+static const struct param param_tree = {
+    .name = "tree",
+    .option = "--tree",
+    .help = "show each task below its parent",
+    .type = PARAM_FLAG,
+};
+static const struct param param_dot = {
+    .name = "dot",
+    .option = "--dot",
+    .help = "print the dependencies as a graph for Graphviz",
+    .type = PARAM_FLAG,
+};
+static const struct param param_all_tasks = {
+    .name = "all",
+    .option = "--all",
+    .help = "include finished tasks",
+    .type = PARAM_FLAG,
+};
+static const struct param param_in_review = {
+    .name = "review",
+    .option = "--review",
+    .help = "list the work that waits for a review",
+    .type = PARAM_FLAG,
+};
+
+static strata_task_query query_of(const struct action_call *call, int view)
+{
+    return (strata_task_query){
+        .size = sizeof(strata_task_query),
+        .view = view,
+        .channel = action_text(call, &param_task_channel),
+        .agent = task_assignee(call),
+        .parent = action_text(call, &param_task_parent),
+        .after = action_text(call, &param_after_task),
+        .limit = action_list_limit(call),
+    };
+}
+
+static int end_listing(struct action_call *call, int code, const char *none)
+{
+    if (code == STRATA_OK)
+        task_note_more(call);
+    return action_listed(call, code, NULL, none);
+}
+
+/* --- one line for each task ------------------------------------------------------------------- */
+
+static int visit_task(void *arg, const strata_task *t)
+{
+    struct action_call *call = arg;
+    if (!action_list_next(call))
+        return 1;
+    if (call->out == NULL)
+        return action_list_append(call, out_json_task(t, false));
+
+    task_put_line(call->out, t);
+    return 0;
+}
+
+static int list_view(struct action_call *call, int view)
+{
+    static const char *const if_none[] = {
+        [STRATA_TASKS_READY] =
+            "nothing is ready; `strata list --blocked` shows what waits for what",
+        [STRATA_TASKS_UNFINISHED] = "no task is unfinished; --all also lists the finished ones",
+        [STRATA_TASKS_ALL] = "there are no tasks",
+        [STRATA_TASKS_IN_REVIEW] = "no task is in review",
+    };
+    strata_task_query query = query_of(call, view);
+    int code = strata_task_each(call->s, &query, visit_task, call);
+    return end_listing(call, code, if_none[view]);
+}
+
+static int ready(struct action_call *call)
+{
+    return list_view(call, STRATA_TASKS_READY);
+}
+
+/* --- what each task waits for ----------------------------------------------------------------- */
+
+/* In a plan that is too large to look through, the answer names no cycle. */
+static int find_cycle(strata *s, const char *id, const char **cycle)
+{
+    *cycle = "";
+    int code = strata_task_cycle(s, id, cycle);
+    return code == STRATA_LIMIT ? STRATA_OK : code;
+}
+
+static int append_awaited(void *list, const strata_task *t)
+{
+    json_t *entry = json_pack("{s:o,s:s,s:s}", "seq", out_json_task_name(t->id), "state", t->state,
+                              "title", t->title);
+    return json_array_append_new(list, entry) == 0 ? 0 : STRATA_NO_MEMORY;
+}
+
+static int append_blocked(struct action_call *call, const char *id, const strata_task *t)
+{
+    json_auto_t *task = out_json_task(t, false);
+    json_auto_t *awaited = json_array();
+    const char *cycle;
+    int code = strata_task_waits_for(call->s, id, 0, append_awaited, awaited);
+    if (code == STRATA_OK)
+        code = find_cycle(call->s, id, &cycle);
+    if (code != STRATA_OK)
+        return code;
+
+    json_t *entry = out_json_set(json_incref(task), "waits_for", json_incref(awaited));
+    entry = out_json_set(entry, "cycle", cycle[0] != '\0' ? json_string(cycle) : json_null());
+    return action_list_append(call, entry);
+}
+
+struct awaited_line {
+    FILE *f;
+    size_t count;
+};
+
+static int put_awaited(void *arg, const strata_task *t)
+{
+    struct awaited_line *line = arg;
+    line->count++;
+    if (line->count <= WAITS_NAMED_MAX)
+        (void)fprintf(line->f, "%s%s (%s)", line->count > 1 ? ", " : "", t->id, t->state);
+    return 0;
+}
+
+static int put_blocked(struct action_call *call, const char *id, const strata_task *t)
+{
+    FILE *f = call->out;
+    task_put_line(f, t);
+    (void)fputs("    waits for ", f);
+
+    struct awaited_line line = {.f = f};
+    const char *cycle;
+    int code = strata_task_waits_for(call->s, id, WAITS_NAMED_MAX + 1, put_awaited, &line);
+    if (code == STRATA_OK)
+        code = find_cycle(call->s, id, &cycle);
+    if (code != STRATA_OK)
+        return code;
+
+    /* Only an empty group waits for nothing that has a number. */
+    if (line.count == 0)
+        say_put(f, "a part: strata add TITLE --parent %s", id);
+    if (line.count > WAITS_NAMED_MAX) {
+        size_t all = t->waits > line.count ? (size_t)t->waits : line.count;
+        (void)fprintf(f, " and %zu more", all - WAITS_NAMED_MAX);
+    }
+    (void)fputc('\n', f);
+
+    if (cycle[0] != '\0')
+        (void)fprintf(f, "    a cycle: %s; `strata dep remove` breaks it\n", cycle);
+    return STRATA_OK;
+}
+
+static int list_one_blocked(struct action_call *call, const char *id)
+{
+    strata_task t;
+    int code = strata_task_get(call->s, id, &t);
+    if (code != STRATA_OK)
+        return code;
+    return call->out != NULL ? put_blocked(call, id, &t) : append_blocked(call, id, &t);
+}
+
+static int collect_id(void *ids, const strata_task *t)
+{
+    return json_array_append_new(ids, json_string(t->id)) == 0 ? 0 : STRATA_NO_MEMORY;
+}
+
+/* A visitor must not call the library. So the ids are collected first. */
+static int blocked(struct action_call *call)
+{
+    strata_task_query query = query_of(call, STRATA_TASKS_BLOCKED);
+    json_auto_t *ids = json_array();
+    int code = strata_task_each(call->s, &query, collect_id, ids);
+
+    for (size_t i = 0; i < json_array_size(ids) && code == STRATA_OK; i++) {
+        if (!action_list_next(call))
+            break;
+        code = list_one_blocked(call, json_string_value(json_array_get(ids, i)));
+    }
+    return end_listing(call, code, "nothing waits for anything");
+}
+
+/* --- list ------------------------------------------------------------------------------------- */
+
+static int view_of(const struct action_call *call)
+{
+    if (action_given(call, &param_in_review))
+        return STRATA_TASKS_IN_REVIEW;
+    return action_given(call, &param_all_tasks) ? STRATA_TASKS_ALL : STRATA_TASKS_UNFINISHED;
+}
+
+static int list(struct action_call *call)
+{
+    bool only_blocked = action_given(call, &param_blocked);
+    bool as_tree = action_given(call, &param_tree);
+    bool as_graph = action_given(call, &param_dot);
+    if (only_blocked + as_tree + as_graph > 1)
+        return action_usage(call, "give one of --blocked, --tree, --dot");
+    if ((as_tree || as_graph) && call->out == NULL)
+        return action_usage(call,
+                            "--tree and --dot are for people; --json has `parent` and `depends`");
+
+    int view = view_of(call);
+    if (only_blocked)
+        return blocked(call);
+    if (as_tree)
+        return task_put_tree(call->out, call->s, query_of(call, view));
+    if (as_graph)
+        return task_put_graph(call->out, call->s, query_of(call, view));
+    return list_view(call, view);
+}
+
+const struct action listing_actions[] = {
+    {
+        .name = "ready",
+        .params = {&param_limit, &param_task_channel, &param_task_for, &param_task_for_agent,
+                   &param_task_parent},
+        .offered = TO_CLI | TO_PAGE,
+        .reads = true,
+        .run = ready,
+        .summary = "list the tasks that can start now, most urgent first",
+        .details =
+            "Lists the open tasks that wait for nothing, in the order in which agents get them.",
+        .examples = {{"strata ready", "the first 50"},
+                     {"strata ready --agent ann --limit 1", "the task that ann would get next"}},
+    },
+    {
+        .name = "list",
+        .params = {&param_limit, &param_task_channel, &param_task_for_agent, &param_task_parent,
+                   &param_after_task, &param_blocked, &param_tree, &param_dot, &param_all_tasks,
+                   &param_in_review, &param_task_for},
+        .offered = TO_CLI | TO_PAGE,
+        .reads = true,
+        .run = list,
+        .summary = "list the unfinished tasks, by number",
+        .details = "--blocked shows what each waiting task waits for. It also shows cycles, which "
+                   "can arise "
+                   "when two copies add dependencies.",
+        .examples = {{"strata list", "the first 50"},
+                     {"strata list --blocked", "which task waits for which"},
+                     {"strata list --tree --all", "all tasks with their parts"},
+                     {"strata list --dot | dot -Tsvg > tasks.svg", "a picture"}},
+    },
+    {
+        .name = "blocked",
+        .params = {&param_limit, &param_task_channel, &param_task_for, &param_task_parent},
+        .offered = TO_CLI | TO_PAGE,
+        .reads = true,
+        .run = blocked,
+        .summary = "list the waiting tasks, and what each waits for",
+        .details = "The same as `list --blocked`.",
+        .examples = {{"strata blocked", "which task waits for which"}},
+    },
+    {0},
+};

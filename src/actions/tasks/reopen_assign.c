@@ -1,0 +1,66 @@
+/* reopen_assign.c - the actions that say who works on a task next: reopen and assign. */
+#include "actions/tasks/task_answers.h"
+
+static int reopen(struct action_call *call)
+{
+    strata_task_change change = strata_task_no_change();
+    change.reopen = true;
+    change.agent = action_text(call, &param_task_for);
+    change.comment = action_text(call, &param_reason);
+
+    int code = strata_task_update(call->s, action_text(call, &param_task), &change, 0);
+    return task_answer_changed(call, code, NULL);
+}
+
+static int assign(struct action_call *call)
+{
+    const char *agent = action_text(call, &param_task_assignee);
+    strata_task_change change = strata_task_no_change();
+    change.agent = agent;
+
+    const char *id = action_text(call, &param_task);
+    int code = strata_task_update(call->s, id, &change, action_write_flags(call));
+    if (code != STRATA_OK)
+        return code;
+
+    task_note_unknown_agent(call, agent);
+    const char *said = action_format(call, "is for %s", agent[0] != '\0' ? agent : "any agent");
+    code = task_answer_changed(call, STRATA_OK, said);
+    if (code != STRATA_OK)
+        return code;
+
+    const strata_task *t = &task_answer_of(call)->details.task;
+    bool another_holds_it = t->token != 0 && strcmp(t->holder, agent) != 0;
+    if (another_holds_it)
+        action_note(call, "%s still holds it; `strata release %s --force` ends that claim",
+                    out_holder(t->holder), t->id);
+    return STRATA_OK;
+}
+
+const struct action reopen_assign_actions[] = {
+    {
+        .name = "reopen",
+        .params = {&param_task, &param_task_for, &param_reason},
+        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .run = reopen,
+        .text = task_changed_text,
+        .summary = "open a finished task again",
+        .details = "The task gets all its attempts again. The reason becomes a comment.",
+        .examples = {{"strata reopen 143", "it was not done after all"},
+                     {"strata reopen 143 --for bob", "let bob try"}},
+    },
+    {
+        .name = "assign",
+        .params = {&param_task, &param_task_assignee},
+        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .run = assign,
+        .text = task_changed_text,
+        .summary = "keep a task for one agent",
+        .details = "`next` gives the task only to that agent. A claim on it stays. To pass your "
+                   "own task on, "
+                   "use `handoff`.",
+        .examples = {{"strata assign 143 bob", "for bob"},
+                     {"strata assign 143 \"\"", "for any agent"}},
+    },
+    {0},
+};

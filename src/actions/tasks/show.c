@@ -1,0 +1,111 @@
+/* show.c - the action `show`: one task, with its history. */
+#include "actions/tasks/task_answers.h"
+
+#include "core/task.h"
+
+#include <inttypes.h>
+
+/* A line of the history has room for this much of a value. Bytes. */
+#define HISTORY_VALUE_MAX 100
+
+static void put_dependencies(FILE *f, const strata_task *t)
+{
+    if (t->depends_count == 0)
+        return;
+
+    (void)fprintf(f, "after      %s", t->depends[0]);
+    for (size_t i = 1; i < t->depends_count; i++)
+        (void)fprintf(f, ", %s", t->depends[i]);
+    (void)fputc('\n', f);
+}
+
+static void put_details(FILE *f, const strata_task_details *d)
+{
+    const strata_task *t = &d->task;
+    task_put_line(f, t);
+    say_line(f, "added      %s", say_origin(t->author, "", t->created_ms).text);
+    out_put_field(f, "key", t->key, strlen(t->key));
+    out_put_field(f, "part of", t->parent, strlen(t->parent));
+    if (t->not_before_ms != 0)
+        say_line(f, "not before %s", say_stamp(t->not_before_ms).text);
+
+    out_put_field(f, "data", t->data, t->data_size);
+    out_put_field(f, "checkpoint", t->checkpoint, t->checkpoint_size);
+    out_put_field(f, "result", t->result, t->result_size);
+    out_put_field(f, "reason", t->reason, strlen(t->reason));
+
+    put_dependencies(f, t);
+    if (d->parts > 0)
+        say_line(f, "parts      %" PRIu64 ", of which %" PRIu64 " open", d->parts, d->open_parts);
+    if (d->commit[0] != '\0')
+        say_line(f, "commit     %s%s%s", d->commit, d->branch[0] != '\0' ? " on " : "", d->branch);
+
+    out_put_field(f, "work of", d->submitted_by, strlen(d->submitted_by));
+    if (d->accepted_by[0] != '\0')
+        say_line(f, "accepted   by %s", d->accepted_by);
+    out_put_briefing(f, d, true);
+}
+
+static const char *verb_of(const strata_event *e)
+{
+    switch (e->kind) {
+    case STRATA_UNSET:
+        return " unset";
+    case STRATA_ADD:
+        return " + ";
+    case STRATA_REMOVE:
+        return " - ";
+    default:
+        return " = ";
+    }
+}
+
+static int put_event(void *f, const strata_event *e)
+{
+    if (e->attribute[0] == '\0' || st_task_attribute_is_internal(e->attribute))
+        return 0;
+
+    say_line(f, "    %s%s%s  (%s)", e->attribute, verb_of(e),
+             say_cut(e->value, e->value_size, HISTORY_VALUE_MAX).text,
+             say_origin(e->agent, e->replica, e->time_ms).text);
+    return 0;
+}
+
+static int append_event(void *history, const strata_event *e)
+{
+    return json_array_append_new(history, out_json_event(e)) == 0 ? 0 : STRATA_NO_MEMORY;
+}
+
+/* Reading the history ends the loan of the details. So they go into the answer first. */
+static int show(struct action_call *call)
+{
+    strata_task_details details = {.size = sizeof details};
+    const char *id = action_text(call, &param_task);
+    int code = strata_task_describe(call->s, id, STRATA_DETAILS_CODE, &details);
+    if (code != STRATA_OK)
+        return code;
+
+    const char *entity = action_format(call, "#%s", details.task.id);
+    if (call->out != NULL) {
+        put_details(call->out, &details);
+        (void)fputs("history, newest first\n", call->out);
+        return strata_history(call->s, entity, NULL, ACTION_LIMIT_DEFAULT, put_event, call->out);
+    }
+
+    json_t *history = json_array();
+    (void)action_result(call, out_json_set(out_json_task_details(&details), "history", history));
+    return strata_history(call->s, entity, NULL, ACTION_LIMIT_DEFAULT, append_event, history);
+}
+
+const struct action show_actions[] = {
+    {
+        .name = "show",
+        .params = {&param_task},
+        .offered = TO_CLI | TO_PAGE,
+        .reads = true,
+        .run = show,
+        .summary = "show one task, with its history",
+        .examples = {{"strata show 143", "for people"}, {"strata show 143 --json", "for programs"}},
+    },
+    {0},
+};

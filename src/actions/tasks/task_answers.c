@@ -1,0 +1,109 @@
+/* task_answers.c - see task_answers.h. */
+#include "actions/tasks/task_answers.h"
+
+/* A line of a listing has room for this much of a title. Bytes. */
+#define LINE_TITLE_MAX 120
+
+struct task_answer *task_answer_of(struct action_call *call)
+{
+    if (call->shown == NULL)
+        call->shown = action_memory(call, sizeof(struct task_answer));
+    return call->shown;
+}
+
+int task_describe_written(struct action_call *call, const char *id, unsigned flags)
+{
+    strata_task_details *details = &task_answer_of(call)->details;
+    details->size = sizeof *details;
+
+    call->wrote = true;
+    if (strata_task_describe(call->s, id, flags, details) != STRATA_OK)
+        return action_fail_after_write(call);
+    return STRATA_OK;
+}
+
+/* --- a changed task --------------------------------------------------------------------------- */
+
+int task_answer_changed(struct action_call *call, int code, const char *said)
+{
+    if (code != STRATA_OK)
+        return code;
+
+    struct task_answer *answer = task_answer_of(call);
+    answer->said = said;
+    unsigned flags = said == NULL ? STRATA_DETAILS_EFFECTS : 0;
+    code = task_describe_written(call, action_text(call, &param_task), flags);
+    if (code != STRATA_OK || call->out != NULL)
+        return code;
+    return action_result(call, out_json_task_changed(&answer->details));
+}
+
+void task_changed_text(struct action_call *call, FILE *f)
+{
+    (void)f;
+    const struct task_answer *answer = call->shown;
+    const strata_task *t = &answer->details.task;
+    if (answer->said != NULL) {
+        action_say_done(call, t->id, "%s %s", t->id, answer->said);
+        return;
+    }
+
+    struct out_excerpt state = answer->reported ? out_excerpt("reported") : out_task_state(t);
+    action_say_done(call, t->id, "%s is %s: %s", t->id, state.text,
+                    say_cut(t->title, strlen(t->title), SAY_VALUE_SHOWN).text);
+    if (t->in_review)
+        action_say_done(call, NULL,
+                        "Strata offers the review to other agents; it is done when one of them or "
+                        "a person runs `strata accept %s`",
+                        t->id);
+    if (answer->details.effect_count > 0)
+        action_say_done(call, NULL, "%s", out_effects(&answer->details).text);
+}
+
+void task_note_unknown_agent(struct action_call *call, const char *agent)
+{
+    bool may_be_here = agent[0] != '\0' && strchr(agent, '@') == NULL;
+    if (may_be_here && strata_agent_presence(call->s, agent).state == STRATA_PRESENCE_UNKNOWN)
+        action_note(call,
+                    "no agent %s has worked on this copy yet; `strata agent list` has the names",
+                    say_shown(agent).text);
+}
+
+/* --- listings --------------------------------------------------------------------------------- */
+
+/* One of the remarks in brackets behind a title. Returns how many were printed: 0 or 1. */
+static size_t put_remark(FILE *f, size_t before, const char *label, const char *value)
+{
+    if (value[0] == '\0')
+        return 0;
+
+    (void)fprintf(f, "%s%s ", before > 0 ? ", " : "  (", label);
+    out_put_text(f, value, strlen(value), 0);
+    return 1;
+}
+
+void task_put_line(FILE *f, const strata_task *t)
+{
+    (void)fprintf(f, "%s  P%d  %s  ", t->id, t->priority, t->state);
+    out_put_text(f, t->title, strlen(t->title), LINE_TITLE_MAX);
+
+    size_t remarks = 0;
+    if (strcmp(t->channel, "default") != 0)
+        remarks += put_remark(f, remarks, "channel", t->channel);
+    remarks += put_remark(f, remarks, "claimed by", t->holder);
+    remarks += put_remark(f, remarks, "for", t->agent);
+    if (remarks > 0)
+        (void)fputc(')', f);
+
+    if (t->group)
+        (void)fputs("  [group]", f);
+    if (t->pending)
+        (void)fputs("  [pending]", f);
+    (void)fputc('\n', f);
+}
+
+void task_note_more(struct action_call *call)
+{
+    if (call->more)
+        action_note(call, "there are more; --limit 0 shows all");
+}

@@ -1,0 +1,60 @@
+/* task_params.c - see task_params.h. */
+#include "actions/tasks/task_params.h"
+
+const struct param param_task = {
+    .name = "id",
+    .placeholder = "N",
+    .type = PARAM_TASK,
+    .traits = PARAM_REQUIRED,
+};
+const struct param param_task_assignee = {
+    .name = "for",
+    .placeholder = "AGENT",
+    .type = PARAM_WORD,
+    .traits = PARAM_REQUIRED,
+};
+const struct param param_task_for = {
+    .name = "for",
+    .option = "--for",
+    .placeholder = "AGENT",
+    .help = "for this agent, or for AGENT@COPY on one copy",
+    .type = PARAM_WORD,
+};
+const struct param param_task_for_agent = {
+    .name = "for_agent",
+    .option = "--agent",
+    .placeholder = "AGENT",
+    .help = "for this agent, or for AGENT@COPY on one copy; default: any agent",
+    .type = PARAM_WORD,
+};
+const struct param param_task_channel = {
+    .name = "channel",
+    .option = "--channel",
+    .letter = 'c',
+    .placeholder = "NAME",
+    .help = "the channel, a separate queue of tasks",
+    .type = PARAM_WORD,
+};
+const struct param param_task_parent = {
+    .name = "parent",
+    .option = "--parent",
+    .placeholder = "N",
+    .help = "part of task or group N",
+    .type = PARAM_WORD,
+};
+const struct param param_task_token = {
+    .name = "token",
+    .option = "--token",
+    .placeholder = "N",
+    .help = "the token of the claim; default: your current claim on the task",
+    .type = PARAM_NUMBER,
+    .min = 1,
+    .max = (uint64_t)1 << 53,
+};
+
+const char *task_assignee(const struct action_call *call)
+{
+    if (action_given(call, &param_task_for))
+        return action_text(call, &param_task_for);
+    return action_text(call, &param_task_for_agent);
+}

@@ -1,0 +1,20 @@
+/* task_params.h - the parameters that the actions of several files about tasks share. */
+#ifndef ST_ACTIONS_TASK_PARAMS_H
+#define ST_ACTIONS_TASK_PARAMS_H
+
+#include "actions/base/action.h"
+
+/* The argument N: the task that the action is about. */
+extern const struct param param_task;
+/* The argument AGENT: whom the task is for from now on. */
+extern const struct param param_task_assignee;
+extern const struct param param_task_for, param_task_channel, param_task_parent, param_task_token;
+
+/* `--agent` behind some commands does not name the caller, but means the same as `--for`. Scripts
+ * rely on that, so it stays. */
+extern const struct param param_task_for_agent;
+
+/* The value of `--for`, or else of `--agent` in its place. NULL: neither is given. */
+const char *task_assignee(const struct action_call *call);
+
+#endif
