@@ -87,6 +87,7 @@ class Mcp:
     def __init__(self, workspace):
         self.server = workspace.start(["mcp", "--no-flush"], stdin=subprocess.PIPE,
                                       stdout=subprocess.PIPE)
+        self.costs = {}
         self.request("initialize", {"protocolVersion": "2025-06-18", "capabilities": {},
                                     "clientInfo": {"name": "test", "version": "1"}})
 
@@ -116,6 +117,13 @@ class Mcp:
         tool, arguments = mcp_map.translate(call)
         if tool is None:
             return Result(True, "")
+
+        # MCP gives the cost together with the report, so the cost waits for that step.
+        if call.action == "spend settle":
+            self.costs[arguments["key"]] = arguments["cost"]
+            return Result(True, "")
+        if call.action == "op report" and arguments["key"] in self.costs:
+            arguments["cost"] = self.costs.pop(arguments["key"])
         return self.call_tool(tool, {**arguments, "agent": call.agent})
 
     def close(self):

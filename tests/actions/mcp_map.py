@@ -45,10 +45,13 @@ MAP = {
     "reply": row("message", "answers text"),
     "inbox": row("message", "read", "ack"),
     "acknowledge": row("message", "read"),  # only MCP has it apart from `inbox --ack`
-    "op begin": row("once_begin", "", "key params:what class needs-approval:needs_approval"),
+    "op begin": row("once_begin", "",
+                    "key params:what class needs-approval:needs_approval budget amount"),
     "op start": row(None, "key", "token"),  # once_begin has started it already
     "op report": row("once_report", "key", "result token", outcome="done"),
     "op refuse": row("once_report", "key", "evidence:result token", outcome="nothing_happened"),
+    "op abandon": row("once_report", "key", outcome="unknown"),
+    "spend settle": row("once_report", "key cost", outcome="done"),  # see Mcp.do()
     "reserve": row("reserve", "path", "shared"),
     "reserve release": row("reserve", "path", action="release"),
 }
