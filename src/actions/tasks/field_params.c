@@ -60,7 +60,7 @@ static void make_param(struct field_param *made, const strata_task_field *field,
         .help = field->help,
         .type = forms[field->type].type,
         .min = field->min,
-        .traits = (field->flags & STRATA_FIELD_RULE) != 0 ? PARAM_OR_ZERO : 0,
+        .traits = field->min > 0 ? PARAM_OR_ZERO : 0, /* 0 removes the value */
     };
 }
 

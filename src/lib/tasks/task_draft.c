@@ -26,16 +26,23 @@ const strata_task_field *strata_task_field_named(const char *name)
 
 /* --- collecting ------------------------------------------------------------------------------- */
 
+static void put(struct st_task_draft *d, enum st_field_id field, struct st_str value)
+{
+    d->values[field] = value;
+    if (d->end <= (size_t)field)
+        d->end = (size_t)field + 1;
+}
+
 void st_draft_text(struct st_task_draft *d, enum st_field_id field, const char *text, size_t size)
 {
     if (text != NULL)
-        d->values[field] = st_lib_text(text, size);
+        put(d, field, st_lib_text(text, size));
 }
 
 void st_draft_number(struct st_task_draft *d, enum st_field_id field, uint64_t number)
 {
     snprintf(d->room[field], sizeof d->room[field], "%" PRIu64, number);
-    d->values[field] = st_str_of(d->room[field]);
+    put(d, field, st_str_of(d->room[field]));
 }
 
 void st_draft_priority(struct st_task_draft *d, int priority)
@@ -45,7 +52,7 @@ void st_draft_priority(struct st_task_draft *d, int priority)
         return;
 
     snprintf(room, sizeof d->room[0], "%d", priority);
-    d->values[ST_TASK_FIELD_PRIORITY] = st_str_of(room);
+    put(d, ST_TASK_FIELD_PRIORITY, st_str_of(room));
 }
 
 /* Whether the text is another way to say "". */
@@ -54,8 +61,8 @@ static bool means_removal(const strata_task_field *field, const char *text)
     if (field->type == STRATA_FIELD_FLAG)
         return strcmp(text, "no") == 0;
 
-    bool counts = (field->flags & STRATA_FIELD_RULE) != 0 && field->type != STRATA_FIELD_YES_NO;
-    return (counts || field->type == STRATA_FIELD_TIME) && strcmp(text, "0") == 0;
+    bool zero_is_no_value = field->min > 0 || field->type == STRATA_FIELD_TIME;
+    return zero_is_no_value && strcmp(text, "0") == 0;
 }
 
 int st_draft_by_name(struct st_task_draft *d, const strata_field_value *values, size_t count,
@@ -73,7 +80,7 @@ int st_draft_by_name(struct st_task_draft *d, const strata_field_value *values, 
         if (text == NULL)
             continue;
 
-        d->values[field] = st_str_of(means_removal(&st_task_fields[field], text) ? "" : text);
+        put(d, field, st_str_of(means_removal(&st_task_fields[field], text) ? "" : text));
         d->by_name[field] = true;
     }
     return STRATA_OK;
@@ -81,7 +88,7 @@ int st_draft_by_name(struct st_task_draft *d, const strata_field_value *values, 
 
 bool st_draft_needs_rules(const struct st_task_draft *d)
 {
-    for (size_t i = 0; i < st_task_field_count; i++)
+    for (size_t i = 0; i < d->end; i++)
         if (d->values[i].p != NULL && (st_task_fields[i].flags & STRATA_FIELD_RULE) != 0)
             return true;
     return st_draft_sets(d, ST_TASK_FIELD_GROUP);
@@ -96,7 +103,7 @@ static bool names_task(const struct st_task_draft *d, size_t field)
 
 bool st_draft_names_tasks(const struct st_task_draft *d)
 {
-    for (size_t i = 0; i < st_task_field_count; i++)
+    for (size_t i = 0; i < d->end; i++)
         if (names_task(d, i))
             return true;
     return false;
@@ -104,7 +111,7 @@ bool st_draft_names_tasks(const struct st_task_draft *d)
 
 int st_draft_find_tasks(struct st_task_draft *d)
 {
-    for (size_t i = 0; i < st_task_field_count; i++) {
+    for (size_t i = 0; i < d->end; i++) {
         if (!names_task(d, i))
             continue;
 
@@ -237,7 +244,7 @@ static int check_value(struct st_task_draft *d, enum st_field_id index)
 int st_draft_check(struct st_task_draft *d)
 {
     int code = STRATA_OK;
-    for (size_t i = 0; i < st_task_field_count && code == STRATA_OK; i++)
+    for (size_t i = 0; i < d->end && code == STRATA_OK; i++)
         if (d->values[i].n > 0)
             code = check_value(d, (enum st_field_id)i);
     return code;
@@ -296,7 +303,7 @@ struct st_op *st_draft_add_op(strata *s, struct st_record *r, enum st_op_kind ki
 void st_draft_add_ops(const struct st_task_draft *d, const char *entity, size_t first, size_t end,
                       struct st_record *r)
 {
-    for (size_t i = first; i < end; i++) {
+    for (size_t i = first; i < end && i < d->end; i++) {
         const strata_task_field *field = &st_task_fields[i];
         struct st_str value = d->values[i];
         if (value.n > 0) {

@@ -12,6 +12,7 @@
 struct st_task_draft {
     strata *s;
     struct st_str values[ST_TASK_FIELDS_MAX]; /* p NULL: keep the field; n 0: remove it */
+    size_t end;                               /* the draft keeps all fields from this one on */
     bool by_name[ST_TASK_FIELDS_MAX];
     char room[ST_TASK_FIELDS_MAX][STRATA_TASK_SIZE]; /* for a value that the draft spells itself */
 };

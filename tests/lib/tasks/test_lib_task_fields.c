@@ -102,6 +102,7 @@ static void test_every_row_of_the_table_is_complete(void **state)
         assert_int_equal(f->help != NULL, (f->flags & writable) != 0);
         assert_int_equal(f->phrase != NULL, f->phrase_removed != NULL);
         assert_int_equal(f->max > f->min, number);
+        assert_int_equal(strstr(f->name, "_ms") != NULL, f->type == STRATA_FIELD_DURATION);
     }
     assert_true(count > 30);
     assert_null(strata_task_field_named("colour"));
