@@ -485,6 +485,14 @@ class Session(unittest.TestCase):
         self.assertIn("for any agent", s.text("add", title="x", agent="bob"))
         self.assertIn("for bob", s.text("add", title="x", **{"for": "bob"}))
 
+    def test_empty_arguments_do_not_change_a_reopening(self):
+        s = self.start()
+        s.text("add", title="x", **{"for": "bob"})
+        s.text("plan", id="1", action="cancel")
+        self.assertIn("reopen is recorded", s.text("plan", id="1", action="reopen", text="", **{"for": ""}))
+        self.assertNotIn("Task 1", s.text("next", agent="cid"))
+        self.assertIn("Task 1", s.text("next", agent="bob"))
+
     def test_tracked_files_and_tasks_are_no_facts_to_be_set_or_listed(self):
         s = self.start()
         s.text("add", title="build", data="d")

@@ -206,7 +206,7 @@ static void give_future(struct action_call *call, const struct param *param, con
         keep_number(call, param, ms);
     else
         action_usage(
-            call, "%s takes a time such as 2026-11-23T10:00:00Z, or a delay such as 2h, not `%s`",
+            call, "%s takes a time such as 2027-01-31T09:00:00Z, or a delay such as 2h, not `%s`",
             action_label(call, param), say_shown(text).text);
 }
 

@@ -618,3 +618,15 @@ END
     try 2 add x --priority 55555555555
     has "$stderr" "--priority is at most 4"
 }
+
+@test "add and update say when --agent has assigned the task" {
+    run -0 --separate-stderr strata add "build" --agent ann
+    [ "$output" = 1 ]
+    has "$stderr" "1 is for ann"
+    run -0 --separate-stderr strata update 1 --priority 1 --agent bob
+    has "$stderr" "1 is for bob"
+    run -0 --separate-stderr strata --agent cid update 1 --priority 2
+    [ "$stderr" = "" ]
+    run -0 --separate-stderr strata update 1 --for ann
+    [ "$stderr" = "" ]
+}
