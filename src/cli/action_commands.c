@@ -98,14 +98,22 @@ const struct action *cli_action_of(const struct cli_command *command)
 
 /* --- from typed words to parameters ----------------------------------------------------------- */
 
+/* A global option can have the name of the command's own, so the name alone does not decide. But most
+ * options are not given, and the name rules those out without a search. */
 static const char *option_value(const struct cli *c, const struct param *param)
 {
-    return cli_value(c, cli_option_find(c->command, param->option));
+    for (const struct cli_given_option *given = c->given; given->option != NULL; given++)
+        if (strcmp(given->option->name, param->option) == 0)
+            return cli_value(c, cli_option_find(c->command, param->option));
+    return NULL;
 }
 
 bool cli_action_only_reads(const struct cli *c)
 {
     const struct action *action = cli_action_of(c->command);
+    if (!action->reads)
+        return false;
+
     const struct param *params[ACTION_PARAMS_MAX];
     size_t count = action_params(action, params);
     size_t position = 0;
@@ -120,7 +128,7 @@ bool cli_action_only_reads(const struct cli *c)
         if (param->option == NULL ? position <= c->arg_count : option_value(c, param) != NULL)
             return false;
     }
-    return action->reads;
+    return true;
 }
 
 static void give_word(struct cli *c, struct action_call *call, const struct param *param,

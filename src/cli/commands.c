@@ -101,10 +101,11 @@ static struct listed_command {
 } listed[COMMANDS_MAX];
 static size_t listed_count;
 
-static void list_command(struct listed_command entry)
+/* The next free entry. */
+static struct listed_command *list_command(void)
 {
     ST_ASSERT(listed_count < COMMANDS_MAX);
-    listed[listed_count++] = entry;
+    return &listed[listed_count++];
 }
 
 /* Both kinds of tables are ordered by subject. In each subject, the actions come first. */
@@ -117,11 +118,12 @@ static void list_commands(void)
     for (enum action_subject subject = 0; subject < SUBJECT_COUNT; subject++) {
         for (; has_action && at.subject == subject; has_action = action_next(&at))
             if ((at.action->offered & TO_CLI) != 0)
-                list_command((struct listed_command){at.action->name, at.action, NULL, subject});
+                *list_command() =
+                    (struct listed_command){at.action->name, at.action, NULL, subject};
 
         for (; table->subject == subject; table++)
             for (const struct cli_command *row = table->rows; row->name != NULL; row++)
-                list_command((struct listed_command){row->name, NULL, row, subject});
+                *list_command() = (struct listed_command){row->name, NULL, row, subject};
     }
     ST_ASSERT(!has_action && table->rows == NULL);
 }
