@@ -157,8 +157,8 @@ static void give_choice(struct action_call *call, const struct param *param, str
 {
     int index = param_choice_index(param->placeholder, text.p);
     if (index < 0) {
-        action_usage(call, "%s is %s", action_label(call, param),
-                     choices_text(call, param->placeholder));
+        action_usage(call, "%s is %s, not `%s`", action_label(call, param),
+                     choices_text(call, param->placeholder), say_shown(text.p).text);
         return;
     }
     keep_text(call, param, text);
