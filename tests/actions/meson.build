@@ -1,3 +1,11 @@
 # The tests of this folder find it beside the program: in tests/actions/ of the build directory.
 print_table = executable('print_table', 'print_table.c', include_directories: inc,
   dependencies: [jansson, sqlite], link_with: [program_archive, libstrata])
+
+actions_env = cli_env + in_memory
+test('refusals', files('refusals.py'), env: actions_env, depends: [strata, print_table], timeout: 300)
+test('refusals-more', files('refusals.py'), args: ['--seed', '2', '--rounds', '3'], env: actions_env,
+  depends: [strata, print_table], suite: 'long', timeout: 900)
+if is_variable('strata_serve')
+  test('same-stories', files('same_stories.py'), env: actions_env, depends: [programs, print_table], timeout: 300)
+endif
