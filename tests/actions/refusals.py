@@ -24,7 +24,7 @@ from front_ends import PERSON, Call, CommandLine, Mcp
 from story import read_stories, tell
 from workspace import Workspace, differences
 
-# In refusals.txt, agents, entities, attributes, keys, locks, paths and budgets all have these names.
+# In refusals.txt, agents, entities, attributes, keys, locks, paths and budgets have these names.
 # So a parameter of any kind often names something that exists.
 NAMES = ["a", "b", "c", "d", "e"]
 TASKS = [str(number) for number in range(1, 13)]

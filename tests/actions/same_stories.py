@@ -20,7 +20,8 @@ from workspace import Workspace, differences
 MEANT = [
     # No command runs for once_begin, so there is no directory. It proposes and starts in one step.
     r"mcp: .*\.directory is '', and not 'HOME/tree'",
-    r"mcp: state\.timeline lacks \[('operation \w+ proposed by \w+'(, )?)+\], and has in addition \[\]",
+    r"mcp: state\.timeline lacks \[('operation \w+ proposed by \w+'(, )?)+\], "
+    r"and has in addition \[\]",
     # A look at the page is nobody's sign of life.
     r"page: pat: status: answer\.data\.agent is None, and not 'pat'",
 ]
