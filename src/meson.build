@@ -1,4 +1,4 @@
-# Each folder uses only those before it; tests/structure.py has the order.
+# Each folder uses only those before it; tests/project/structure.py has the order.
 core_sources = files(
   'core/base.c',
   'core/base64.c',
@@ -458,8 +458,8 @@ program_sources = files(
   'actions/facts/revert.c',
   'actions/facts/search_words.c',
   'actions/facts/write_facts.c',
-  'actions/base/answer.c',
   'actions/base/call.c',
+  'actions/base/call_answer.c',
   'actions/base/param.c',
   'actions/base/typed_times.c',
   'mcp/actions.c',
@@ -510,7 +510,7 @@ program_sources = files(
   'cli/base/typed_numbers.c',
   'cli/base/unsent_records.c',
   'cli/base/user_file.c',
-  'cli/base/words.c',
+  'cli/base/stdout_lines.c',
   'cli/base/workspace.c',
   'cli/cluster/cluster_addresses.c',
   'cli/cluster/cluster_options.c',

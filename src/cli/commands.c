@@ -158,7 +158,7 @@ static const struct cli_command *find_exact(const char *name)
 {
     size_t count = command_count();
     for (size_t i = 0; i < count; i++)
-        if (strcmp(listed[i].name, name) == 0)
+        if (listed[i].name[0] == name[0] && strcmp(listed[i].name, name) == 0)
             return command_of(&listed[i]);
     return NULL;
 }
@@ -193,8 +193,10 @@ bool cli_group_known(const char *word)
 {
     size_t n = strlen(word);
     size_t count = command_count();
-    for (size_t i = 0; i < count; i++)
-        if (strncmp(listed[i].name, word, n) == 0 && listed[i].name[n] == ' ')
+    for (size_t i = 0; i < count; i++) {
+        const char *name = listed[i].name;
+        if (name[0] == word[0] && strncmp(name, word, n) == 0 && name[n] == ' ')
             return true;
+    }
     return false;
 }

@@ -24,6 +24,7 @@ CORE_HEADERS = ("strata_limits.h", "stddef.h", "stdint.h", "stdbool.h", "limits.
 
 Sources = dict[str, str]  # by the path below src/
 DEFINITION = re.compile(r"^(?!static|typedef)[a-z_][^\n(;{}=]*?[ *\n](\w+)\([^;{]*\)\n\{", re.M)
+WEAK_DEFINITION = re.compile(r"^__attribute__\(\(weak\)\) [^(;]*?(\w+)\([^;{]*\)\n\{", re.M)
 PROSE = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])+'|"(?:\\.|[^"\\])*\"""", re.S)
 
 
@@ -58,6 +59,8 @@ def faults(sources: Sources) -> Iterator[str]:
         return
     code = {path: PROSE.sub(lambda m: "\n" * m[0].count("\n"), text) for path, text in sources.items()}
     home = {name: path for path, text in code.items() for name in DEFINITION.findall(text)}
+    # A weak function is at home where its default stands. A later folder only replaces it.
+    home |= {name: path for path, text in code.items() for name in WEAK_DEFINITION.findall(text)}
     for_service = {name for path, text in code.items() if path.startswith(SERVICE_HEADERS) and path.endswith(".h")
                    for name in re.findall(r"(\w+)\(", text)}
     first: dict[str, str] = {}

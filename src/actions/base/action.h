@@ -201,7 +201,7 @@ int action_need_agent(struct action_call *call);
 /* Parameters that actions of several subjects have. */
 extern const struct param param_by, param_limit, param_reason, param_wait;
 
-/* --- for actions: answers (answer.c) ---------------------------------------------------------- */
+/* --- for actions: answers (call_answer.c) ---------------------------------------------------------- */
 
 /* Zeroed memory and texts that live as long as the call. Never NULL. */
 void *action_memory(struct action_call *call, size_t size);
@@ -238,7 +238,7 @@ json_t *action_list_json(const struct action_call *call);
  * NULL. For people, an empty listing gets the note `none`, unless that is NULL. */
 int action_listed(struct action_call *call, int code, const char *key, const char *none);
 
-/* --- for actions: errors (answer.c) ----------------------------------------------------------- */
+/* --- for actions: errors (call_answer.c) ----------------------------------------------------------- */
 
 /* All of these keep the first error of the call, and return its code. */
 

@@ -28,8 +28,8 @@
 #include <stdio.h>
 
 #include "actions/base/action.h"
+#include "cli/base/stdout_lines.h"
 #include "cli/base/streams.h"
-#include "cli/base/words.h"
 #include "output/json.h"
 #include "output/text.h"
 #include "store/system/arena.h"

@@ -1,4 +1,4 @@
-/* answer.c - what an action answers: its result or its listing, its notes, and its error. */
+/* call_answer.c - what an action answers: its result or its listing, its notes, and its error. */
 #include "actions/base/action.h"
 
 #include "store/system/fault.h"

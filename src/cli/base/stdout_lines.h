@@ -1,6 +1,6 @@
-/* words.h - the lines of output/words.h, on standard output. */
-#ifndef ST_CLI_WORDS_H
-#define ST_CLI_WORDS_H
+/* stdout_lines.h - the lines of output/words.h, on standard output. */
+#ifndef ST_CLI_STDOUT_LINES_H
+#define ST_CLI_STDOUT_LINES_H
 
 #include "output/words.h"
 

@@ -1,4 +1,4 @@
-/* words.c - see words.h. */
+/* stdout_lines.c - see stdout_lines.h. */
 #include "cli/base/cli.h"
 
 #include "store/system/alloc.h"
