@@ -1,8 +1,8 @@
 /* work_budget.c - see work_budget.h. */
-#include "cli/tasks/work_budget.h"
+#include "cli/work/work_budget.h"
 
 #include "cli/base/typed_numbers.h"
-#include "cli/tasks/work_totals.h"
+#include "cli/work/work_totals.h"
 
 #include <errno.h>
 #include <inttypes.h>

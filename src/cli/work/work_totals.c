@@ -1,5 +1,5 @@
 /* work_totals.c - see work_totals.h. */
-#include "cli/tasks/work_totals.h"
+#include "cli/work/work_totals.h"
 
 #include "cli/base/user_file.h"
 #include "store/system/alloc.h"

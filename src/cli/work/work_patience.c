@@ -1,5 +1,5 @@
 /* work_patience.c - see work_patience.h. */
-#include "cli/tasks/work_patience.h"
+#include "cli/work/work_patience.h"
 
 #include <errno.h>
 

@@ -1,5 +1,5 @@
 /* work_directory.c - see work_directory.h. */
-#include "cli/tasks/work_directory.h"
+#include "cli/work/work_directory.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -7,10 +7,10 @@
  * term could not be renewed, is ended before the term is (watchdog.h).
  */
 #include "cli/base/child.h"
-#include "cli/tasks/work_budget.h"
-#include "cli/tasks/work_directory.h"
-#include "cli/tasks/work_patience.h"
-#include "cli/tasks/work_tally.h"
+#include "cli/work/work_budget.h"
+#include "cli/work/work_directory.h"
+#include "cli/work/work_patience.h"
+#include "cli/work/work_tally.h"
 #include "output/budget_output.h"
 #include "output/task_output.h"
 #include "store/system/file_replace.h"

@@ -1,5 +1,5 @@
 /* work_tally.c - see work_tally.h. */
-#include "cli/tasks/work_tally.h"
+#include "cli/work/work_tally.h"
 
 #include <inttypes.h>
 
