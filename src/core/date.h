@@ -16,4 +16,10 @@ int64_t st_date_days(struct st_date d);
 /* The inverse. Days before 1970 are negative. */
 struct st_date st_date_of(int64_t days);
 
+/* Sunday is 0. The day 0 was a Thursday. */
+static inline int64_t st_date_weekday(int64_t days)
+{
+    return (days % 7 + 7 + 4) % 7;
+}
+
 #endif

@@ -1,0 +1,26 @@
+/* zone_files.h - the system's zone data, and the name of this machine's zone. */
+#ifndef ST_ZONE_FILES_H
+#define ST_ZONE_FILES_H
+
+#include "core/error.h"
+#include "core/zone.h"
+
+/* With the NUL byte. The longest name of the zone database has 32 letters. */
+#define ST_ZONE_NAME_SIZE 64
+
+/* Begin with {0}, which is UTC. */
+struct st_zone_file {
+    char name[ST_ZONE_NAME_SIZE];
+    struct st_zone zone;
+    char *bytes;
+};
+
+/* Reads a zone such as "Europe/Berlin", unless *file has it already. "UTC" needs no data.
+ * ST_INVALID: the data have no such zone. ST_NOT_FOUND: this machine has no zone data. */
+enum st_code st_zone_load(struct st_zone_file *file, const char *name);
+void st_zone_file_release(struct st_zone_file *file);
+
+/* From TZ, or else from the system's settings. False: the zone has no name that we can find. */
+bool st_zone_of_machine(char name[ST_ZONE_NAME_SIZE]);
+
+#endif
