@@ -39,6 +39,7 @@ extern "C" {
 #include "strata/task_fields.h"
 #include "strata/tasks.h"
 #include "strata/plans.h"
+#include "strata/pauses.h"
 #include "strata/import.h"
 #include "strata/files.h"
 #include "strata/operations.h"

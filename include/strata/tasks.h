@@ -97,20 +97,23 @@ enum strata_task_view {
 };
 
 enum {
-    STRATA_QUERY_ONE = 1,      /* take no task while the agent holds one that it can work on */
-    STRATA_QUERY_REVIEWS = 2,  /* see strata_wait() */
-    STRATA_QUERY_EXTENDED = 4, /* the agent's commands also extend a term below 10 minutes */
+    STRATA_QUERY_ONE = 1,       /* take no task while the agent holds one that it can work on */
+    STRATA_QUERY_REVIEWS = 2,   /* see strata_wait() */
+    STRATA_QUERY_EXTENDED = 4,  /* the agent's commands also extend a term below 10 minutes */
+    STRATA_QUERY_UNPAUSED = 64, /* a listing leaves out what is paused, as taking always does */
 };
 
 typedef struct strata_task_query {
     size_t size;
     int view;
-    const char *channel; /* NULL: all */
-    const char *agent;   /* NULL: all; else this agent's tasks and unassigned ones */
-    const char *parent;  /* NULL: all */
-    const char *after;   /* by number: go on after this one */
-    size_t limit;        /* 0: no limit */
-    unsigned flags;      /* STRATA_QUERY_... */
+    const char *channel;         /* NULL: all */
+    const char *agent;           /* NULL: all; else this agent's tasks and unassigned ones */
+    const char *parent;          /* NULL: all */
+    const char *after;           /* by number: go on after this one */
+    size_t limit;                /* 0: no limit */
+    unsigned flags;              /* STRATA_QUERY_... */
+    const char *const *channels; /* further channels; a task fits if it is in any of them */
+    size_t channel_count;
 } strata_task_query;
 
 int strata_task_each(strata *s, const strata_task_query *query,
@@ -199,7 +202,8 @@ int strata_task_next(strata *s, const strata_task_query *query, uint64_t wait_ms
 /* STRATA_TIMEOUT: another agent holds the task. STRATA_CONFLICT: it is finished. */
 int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
                       strata_task_taken *out);
-/* STRATA_CONFLICT: the token is not current; the message names the holder. */
+/* If a rule limits the attempts, a release without a new checkpoint uses one.
+ * STRATA_CONFLICT: the token is not current; the message names the holder. */
 int strata_task_release(strata *s, const char *id, uint64_t token);
 /* term_ms 0: the term that the claim has. */
 int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_ms);

@@ -92,7 +92,8 @@ const strata_task_field st_task_fields[] = {
     [ST_TASK_FIELD_ATTEMPTS] = {.name = "attempts", .type = STRATA_FIELD_NUMBER,
         .flags = WRITABLE | RULE,
         .min = 1, .max = RULE_COUNT_MAX,
-        .help = "try a task N times; timeouts and lost claims count",
+        .help = "try a task N times; timeouts, lost claims, rejections and releases without a new "
+                "checkpoint count",
         .phrase = "attempts: ", .phrase_removed = "with the usual attempts"},
     [ST_TASK_FIELD_AT_ONCE] = {.name = "at_once", .type = STRATA_FIELD_NUMBER,
         .flags = WRITABLE | RULE | IN_SUMMARY,

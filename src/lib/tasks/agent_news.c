@@ -84,7 +84,8 @@ int strata_agent_news(strata *s, const char *agent, const strata_news *news)
     int code = told_close(&t, strata_message_each(s, agent, 0, see_message, &t));
     if (code != STRATA_OK || news->task == NULL)
         return code;
-    strata_task_query q = {.size = sizeof q, .agent = agent, .limit = TASKS_MAX};
+    strata_task_query q = {
+        .size = sizeof q, .agent = agent, .limit = TASKS_MAX, .flags = STRATA_QUERY_UNPAUSED};
     t = (struct told_ids){s, "told-tasks", agent, -1, empty, empty, TASKS_MAX, news};
     /* Also if nothing is ready: a task that comes back later is news again. */
     if (!told_open(&t))

@@ -5,7 +5,7 @@
  * the result in the log. A task for `agent@copy` belongs to that agent on that copy, without
  * a claim.
  */
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/task_pauses.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -222,6 +222,21 @@ static bool take_without_claim(const struct st_task_now *now, strata_task_taken 
     return out->id[0] != '\0';
 }
 
+/* An agent may claim its own task again during a pause, even if its claim has lapsed. */
+static int check_not_paused(strata *s, const char *entity, bool *goes_on)
+{
+    int code = st_pause_check_task(s, entity);
+    if (code != STRATA_TIMEOUT)
+        return code;
+
+    strata_error refusal = s->error;
+    struct st_claim c;
+    *goes_on = st_claims_look(s, entity, &c) == STRATA_OK && (c.held || (c.lapsed && c.run == 0)) &&
+               strcmp(c.holder, s->agent) == 0;
+    s->error = refusal;
+    return *goes_on ? STRATA_OK : STRATA_TIMEOUT;
+}
+
 int strata_task_claim_as(strata *s, const char *id, unsigned flags, uint64_t term_ms, uint64_t run,
                          strata_task_taken *out)
 {
@@ -229,7 +244,15 @@ int strata_task_claim_as(strata *s, const char *id, unsigned flags, uint64_t ter
     struct st_task_now now;
     *out = (strata_task_taken){.token = 0};
     int code = read_open(s, id, flags, &now);
-    if (code != STRATA_OK || take_without_claim(&now, out))
+    if (code != STRATA_OK)
+        return code;
+
+    /* The pause's read ends the loan of the task's strings. */
+    bool needs_no_claim = st_task_assigned(now.t.agent);
+    code = check_not_paused(s, now.entity, &g.goes_on);
+    if (code == STRATA_OK && needs_no_claim)
+        snprintf(out->id, sizeof out->id, "%s", now.entity + 1);
+    if (code != STRATA_OK || needs_no_claim)
         return code;
 
     /* A take-over ends the holder's claim for good. So a limit must refuse it before the grant. */

@@ -1,5 +1,5 @@
 /* task_grant.c - what follows when the ledger has granted a claim: the task's rules are applied. */
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/task_pauses.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,6 +16,8 @@ enum st_code st_grant_read(strata *s, struct st_grant *g)
         code = st_task_shown(s, entity, "ahead", &ahead, &a);
     if (code == ST_OK && g->rules.attempts != 0)
         code = st_task_shown_number(s, entity, "retries", &g->retries, NULL);
+    if (code == ST_OK && !g->goes_on)
+        code = st_task_is_paused(s, entity, &g->paused);
     g->left = left.n > 0;
     g->was_ahead = ahead.n > 0;
     return code;
@@ -75,6 +77,13 @@ static int count_lapse(strata *s, const struct st_grant *g)
     return ST_GRANT_REFUSED;
 }
 
+/* A pause may have begun between the choice of the task and the grant. */
+static int check_pause(strata *s, const struct st_grant *g)
+{
+    int code = g->paused ? st_pause_check_task(s, g->claim.name) : STRATA_OK;
+    return code == STRATA_TIMEOUT ? ST_GRANT_REFUSED : code;
+}
+
 static int check_room(strata *s, const struct st_grant *g)
 {
     char entity[1][ST_NUMBERED_SIZE + 1];
@@ -120,6 +129,8 @@ int st_grant_keep(strata *s, struct st_grant *g, strata_task_taken *out)
     int code = note_loss(s, g);
     if (code == STRATA_OK)
         code = count_lapse(s, g);
+    if (code == STRATA_OK)
+        code = check_pause(s, g);
     if (code == STRATA_OK)
         code = check_room(s, g);
     if (code == STRATA_OK)

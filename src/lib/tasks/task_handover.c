@@ -4,7 +4,7 @@
  * The attribute `left` tells the next holder what the last one left. Its lines are the agent, the
  * reason, the agent's work tree, and then the paths that it had reserved.
  */
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/task_attempts.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -176,8 +176,11 @@ int st_task_explain_loss(strata *s, const char *entity, int code)
 
 /* --- giving up claims ------------------------------------------------------------------------- */
 
+enum release_cost { FREE_OF_ATTEMPTS, MAY_USE_ATTEMPT };
+
 /* The note comes first, because the next holder may be waiting. token 0: the current one. */
-static int release(strata *s, const char *entity, uint64_t token, const char *why)
+static int release(strata *s, const char *entity, uint64_t token, const char *why,
+                   enum release_cost cost)
 {
     char holder[ST_AGENT_SIZE_MAX + 1];
     struct st_claim c;
@@ -189,12 +192,19 @@ static int release(strata *s, const char *entity, uint64_t token, const char *wh
         return st_lib_fail(s, ST_CONFLICT, "%s is not claimed", entity + 1);
     token = token != 0 ? token : c.token;
     code = st_lib_confirm(s);
-    if (code == STRATA_OK && token == c.token && (c.held || c.lapsed))
+    if (code != STRATA_OK)
+        return code;
+
+    bool is_current = token == c.token && (c.held || c.lapsed);
+    if (is_current)
         (void)st_task_leave(s, entity, holder, c.here, why); /* the release must work without it */
-    return code == STRATA_OK ? st_claims_release(s, entity, token) : code;
+    if (is_current && cost == MAY_USE_ATTEMPT && st_release_uses_attempt(s, entity, token))
+        return st_release_as_attempt(s, entity, token, holder);
+    return st_claims_release(s, entity, token);
 }
 
-int strata_task_release(strata *s, const char *id, uint64_t token)
+static int release_own(strata *s, const char *id, uint64_t token, const char *why,
+                       enum release_cost cost)
 {
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
@@ -203,8 +213,20 @@ int strata_task_release(strata *s, const char *id, uint64_t token)
         return code;
     code = st_task_own_token(s, entity, true, &token);
     if (code == STRATA_OK)
-        code = release(s, entity, token, NULL);
+        code = release(s, entity, token, why, cost);
     return st_task_explain_loss(s, entity, code);
+}
+
+int strata_task_release(strata *s, const char *id, uint64_t token)
+{
+    return release_own(s, id, token, NULL, MAY_USE_ATTEMPT);
+}
+
+int strata_task_not_now(strata *s, const char *id, uint64_t token, const char *why)
+{
+    if (why != NULL && st_status_check(st_str_of(why)) != ST_OK)
+        return st_lib_fail(s, ST_INVALID, "the reason must be one short line of text");
+    return release_own(s, id, token, why, FREE_OF_ATTEMPTS);
 }
 
 int strata_task_free(strata *s, const char *id)
@@ -213,7 +235,7 @@ int strata_task_free(strata *s, const char *id)
     strata_task t;
     snprintf(why, sizeof why, "freed by %s", st_agent_shown(s->agent));
     int code = st_task_look(s, id, entity, &t);
-    return code == STRATA_OK ? release(s, entity, 0, why) : code;
+    return code == STRATA_OK ? release(s, entity, 0, why, FREE_OF_ATTEMPTS) : code;
 }
 
 static int count_holding(void *arg, const strata_holding *h)
@@ -236,13 +258,16 @@ int strata_agent_free(strata *s, const char *agent, const char *why, strata_free
     if (why != NULL && st_status_check(st_str_of(why)) != ST_OK)
         return st_lib_fail(s, ST_INVALID, "the reason must be one short line of text");
     snprintf(freed_by, sizeof freed_by, "freed by %s", st_agent_shown(s->agent));
+
+    /* An agent frees itself when its session ends. Sessions that get nowhere must not go on for ever. */
+    enum release_cost cost = strcmp(agent, s->agent) == 0 ? MAY_USE_ATTEMPT : FREE_OF_ATTEMPTS;
     int code = strata_holding_each(s, agent, kinds, count_holding, out);
     while (code == STRATA_OK || code == STRATA_CONFLICT) { /* a conflict: it ended meanwhile */
         code = st_lib_leases(s, ST_LEASE_CLAIM, agent, &claims);
         if (code != STRATA_OK || claims == NULL)
             break;
         snprintf(entity, sizeof entity, "%s", claims->lease.name.p);
-        code = release(s, entity, claims->lease.token, why != NULL ? why : freed_by);
+        code = release(s, entity, claims->lease.token, why != NULL ? why : freed_by, cost);
         out->tasks += code == STRATA_OK;
     }
     return code == STRATA_OK ? strata_holdings_release(s, agent, kinds, &count) : code;
@@ -308,7 +333,7 @@ int strata_task_handoff(strata *s, const char *id, const char *to, const char *n
     char why[ST_AGENT_SIZE_MAX + 32];
     snprintf(why, sizeof why, "handed over to %s", to);
     if (token != 0)
-        code = release(s, now.entity, token, why);
+        code = release(s, now.entity, token, why, FREE_OF_ATTEMPTS);
     if (code == STRATA_OK)
         code = tell_receiver(s, now.entity, to, change.comment);
 

@@ -10,6 +10,7 @@
 #include "lib/tasks/tasks.h"
 
 #include "core/state_rows.h"
+#include "lib/tasks/task_pauses.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,6 +32,7 @@ struct task_listing {
     strata_task_query q;
     char on_this_copy[2 * ST_AGENT_SIZE_MAX + 2]; /* "ann@laptop" */
     uint64_t now_ms;
+    struct st_paused paused; /* what the listing leaves out */
     struct listed *found;
     size_t count, cap;
     struct st_buf run;         /* the prefix of the run that is being read */
@@ -48,9 +50,20 @@ strata_task_query st_task_query_whole(const strata_task_query *q)
     return whole;
 }
 
+bool st_task_query_has_channel(const strata_task_query *q, struct st_str channel)
+{
+    for (size_t i = 0; i < q->channel_count; i++)
+        if (st_str_equal(channel, st_str_of(q->channels[i])))
+            return true;
+    if (q->channel != NULL)
+        return st_str_equal(channel, st_str_of(q->channel));
+    return q->channel_count == 0;
+}
+
 static struct task_listing listing_of(strata *s, const strata_task_query *q)
 {
     struct task_listing l = {.s = s, .q = st_task_query_whole(q), .run.alloc = st_alloc_libc()};
+    l.paused.channels = st_buf_new();
     l.now_ms = s->log.env->wall_ms(s->log.env->ctx);
     if (l.q.agent != NULL)
         snprintf(l.on_this_copy, sizeof l.on_this_copy, "%.64s@%s", l.q.agent,
@@ -62,11 +75,12 @@ static void listing_release(struct task_listing *l)
 {
     free(l->found);
     st_buf_release(&l->run);
+    st_buf_release(&l->paused.channels);
 }
 
 static bool fits(const struct task_listing *l, struct st_str channel, struct st_str agent)
 {
-    if (l->q.channel != NULL && !st_str_equal(channel, st_str_of(l->q.channel)))
+    if (!st_task_query_has_channel(&l->q, channel) || st_paused_covers(&l->paused, channel))
         return false;
     return l->q.agent == NULL || agent.n == 0 || st_str_equal(agent, st_str_of(l->q.agent)) ||
            st_str_equal(agent, st_str_of(l->on_this_copy));
@@ -250,9 +264,11 @@ int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidat
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    code = st_task_code(s, list_ready(&l, c->only_assigned ? 0 : c->max));
-    if (code == STRATA_OK)
-        code = st_task_code(s, find_rules(s, &c->ruled));
+    code = st_task_code(s, find_rules(s, &c->ruled));
+    if (code == STRATA_OK && c->ruled)
+        code = st_task_code(s, st_paused_read(s, &l.paused));
+    if (code == STRATA_OK && !l.paused.workspace)
+        code = st_task_code(s, list_ready(&l, c->only_assigned ? 0 : c->max));
     st_lib_end(s);
     c->all = l.count < c->max;
     choose_candidates(&l, c);
@@ -378,7 +394,9 @@ int strata_task_each(strata *s, const strata_task_query *q,
     int code = st_task_begin(s);
     if (code != STRATA_OK)
         return code;
-    if (l.q.parent != NULL) {
+    if ((l.q.flags & STRATA_QUERY_UNPAUSED) != 0)
+        code = st_task_code(s, st_paused_read(s, &l.paused));
+    if (code == STRATA_OK && l.q.parent != NULL) {
         code = st_task_find(s, l.q.parent, parent);
         l.q.parent = parent + 1;
     }

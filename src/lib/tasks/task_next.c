@@ -6,6 +6,7 @@
  */
 #include "lib/tasks/tasks.h"
 
+#include "lib/tasks/task_pauses.h"
 #include "lib/tasks/task_trace.h"
 #include "store/system/trace.h"
 
@@ -76,13 +77,35 @@ static void describe_holders(const strata *s, const strata_task_query *q, char *
         snprintf(out + used, size - used, ", and %zu more are claimed", s->held.count - shown);
 }
 
+/* " in build, test", or "" for all channels. */
+static void describe_channels(const strata_task_query *q, char *out, size_t size)
+{
+    size_t used = 0;
+    out[0] = '\0';
+    if (q->channel != NULL)
+        used = (size_t)snprintf(out, size, " in %s", q->channel);
+    for (size_t i = 0; i < q->channel_count && used < size; i++)
+        used += (size_t)snprintf(out + used, size - used, "%s%s", used > 0 ? ", " : " in ",
+                                 q->channels[i]);
+}
+
 /* Puts the reason into the handle's error, and returns NONE_FREE. */
 static int nothing_ready(strata *s, const strata_task_query *q, const char *limit)
 {
+    char paused[128];
+    int code = st_pause_check_query(s, q, paused, sizeof paused);
+    if (code != STRATA_OK)
+        return code == STRATA_TIMEOUT ? NONE_FREE : code;
+    if (paused[0] != '\0')
+        limit = paused;
+
+    char channels[ST_NAME_SIZE_MAX + 8];
+    describe_channels(q, channels, sizeof channels);
+
     char why[320], hint[200], rest[128] = "";
     const char *own;
     strata_task_totals t = {0};
-    int code = strata_task_totals_get(s, &t); /* also reads s->held */
+    code = strata_task_totals_get(s, &t); /* also reads s->held */
     if (code != STRATA_OK)
         return code;
     describe_holders(s, q, why, sizeof why, &own);
@@ -98,9 +121,8 @@ static int nothing_ready(strata *s, const strata_task_query *q, const char *limi
         snprintf(why, sizeof why, "%s",
                  t.unfinished > 0 ? "no task is claimed"
                                   : "there is no open task, so no work is left");
-    st_lib_fail(s, ST_TIMEOUT, "nothing ready%s%s: %s%s%s%s", q->channel != NULL ? " in " : "",
-                q->channel != NULL ? q->channel : "", limit, limit[0] != '\0' ? "; " : "", why,
-                rest);
+    st_lib_fail(s, ST_TIMEOUT, "nothing ready%s: %s%s%s%s", channels, limit,
+                limit[0] != '\0' ? "; " : "", why, rest);
     if (own != NULL)
         snprintf(
             hint, sizeof hint,
@@ -246,7 +268,10 @@ struct own_tasks {
 static int find_own(struct taking *t, struct own_tasks *out)
 {
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
-    const strata_task_query q = {.size = sizeof q, .channel = t->q->channel};
+    const strata_task_query q = {.size = sizeof q,
+                                 .channel = t->q->channel,
+                                 .channels = t->q->channels,
+                                 .channel_count = t->q->channel_count};
     struct st_leases *l;
     int code = st_lib_leases(t->s, ST_LEASE_CLAIM, t->s->agent, &l);
     for (; l != NULL; l = l->next)
@@ -312,7 +337,10 @@ static int find_review(struct taking *t)
                            .view = STRATA_TASKS_TO_REVIEW,
                            .channel = t->q->channel,
                            .agent = t->s->agent,
-                           .limit = 1};
+                           .limit = 1,
+                           .flags = STRATA_QUERY_UNPAUSED,
+                           .channels = t->q->channels,
+                           .channel_count = t->q->channel_count};
     int code = strata_task_each(t->s, &q, note_review, t);
     return code == STRATA_OK && t->out->id[0] == '\0' ? NONE_FREE : code;
 }

@@ -4,8 +4,10 @@
  * For the ledger, work in review is done. Only the log says "review" (task_mirror.c), and a
  * decision is a record of the log. So of two decisions on one copy, the first wins.
  */
+#include "lib/tasks/task_if_failed.h"
 #include "lib/tasks/tasks.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 int st_comment_check(strata *s, const char *what, const char *text)
@@ -127,21 +129,37 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
         code = st_task_now(s, id, &now);
     if (code != STRATA_OK)
         return code;
+
+    /* If a rule limits the attempts, a rejection uses one. Else two agents could go on for ever. */
+    bool counts = !accept && now.rules.attempts != 0 && !now.t.group;
+    bool fails = counts && st_task_last_attempt(&now.rules, now.t.retries);
+    const char *if_rejected = fails ? "failed" : "open";
+    char retries[24];
+    snprintf(retries, sizeof retries, "%" PRIu64, now.t.retries + 1);
+
     struct st_op ops[] = {
-        st_task_op(ST_OP_SET, now.entity, "state", st_str_of(accept ? "done" : "open")),
+        st_task_op(ST_OP_SET, now.entity, "state", st_str_of(accept ? "done" : if_rejected)),
         st_task_op(ST_OP_SET, now.entity, accept ? "accepted" : "rejected",
                    st_task_submitter(person != NULL ? person : s->agent)),
         st_task_op(ST_OP_ADD, now.entity, "comment", st_str_of(text)),
         st_task_op(ST_OP_UNSET, now.entity, "submitted", st_str_of(NULL)),
         st_task_op(ST_OP_UNSET, now.entity, "result", st_str_of(NULL)),
+        fails ? st_task_op(ST_OP_SET, now.entity, "reason", st_str_of(text))
+              : st_task_op(ST_OP_SET, now.entity, "retries", st_str_of(retries)),
     };
-    struct st_record r = st_lib_record(s, ops, accept ? 2U + comments : sizeof ops / sizeof *ops);
+    size_t rejecting_count = sizeof ops / sizeof *ops - !counts;
+    struct st_record r = st_lib_record(s, ops, accept ? 2U + comments : rejecting_count);
     ST_AUTO(st_comment_release) struct st_comment comment = {&ops[2], st_buf_new()};
     review.comment = &comment;
     code = st_lib_append(s, &r, check_review, &review, 0);
     if (code != STRATA_OK)
         return code;
     /* If these steps fail, a later command takes them. */
+    if (fails) {
+        st_lib_notice(s, "%s has failed: that was its last attempt; `strata reopen %s` grants more",
+                      now.entity + 1, now.entity + 1);
+        st_task_open_fallbacks(s, now.entity);
+    }
     if (!accept) {
         (void)st_task_follow_reopening(s, now.entity, &opened);
         tell(s, review.submitter, "I reject your work on", now.entity, text);

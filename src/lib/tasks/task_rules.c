@@ -5,6 +5,7 @@
  * ST_RULES_ENTITY. For a channel, a space and its name follow: "at_once deploy".
  */
 #include "lib/tasks/task_draft.h"
+#include "lib/tasks/task_pauses.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -107,7 +108,7 @@ static enum st_code list_rule(void *arg, const struct st_attribute *a)
     struct st_str channel = a->attribute;
     size_t i = 0;
     (void)st_take_until(&channel, ' ');
-    if (!a->present)
+    if (!a->present || st_pause_is_attribute(a->attribute))
         return ST_OK;
     while (i < l->count && !st_str_equal(l->channels[i].channel, channel))
         i++;

@@ -19,6 +19,8 @@ bool st_task_time(uint64_t ms, char out[ST_TIME_SIZE]);
 /* Returns the query with all fields. The caller's struct may be from an older version, and
  * shorter. */
 strata_task_query st_task_query_whole(const strata_task_query *q);
+/* Whether a whole query takes tasks of this channel. */
+bool st_task_query_has_channel(const strata_task_query *q, struct st_str channel);
 
 /* The tasks that this agent may take now, unless they are claimed. */
 struct st_candidates {
@@ -120,7 +122,9 @@ struct st_grant {
     uint64_t asked_ms; /* the term that the caller asked for; 0: none */
     bool ahead;        /* the task waits */
     bool by_script;    /* see ST_TERM_SHORT_MS */
+    bool goes_on;      /* the agent held the task already, so a pause does not concern it */
     /* From st_grant_read(). */
+    bool paused;
     strata_rules rules;
     uint64_t retries;
     bool left, was_ahead;

@@ -1,0 +1,27 @@
+/* task_pauses.h - what the rest of the library asks about pauses. */
+#ifndef ST_TASK_PAUSES_H
+#define ST_TASK_PAUSES_H
+
+#include "lib/tasks/tasks.h"
+
+/* Whether an attribute of ST_RULES_ENTITY is a pause, and no rule. */
+bool st_pause_is_attribute(struct st_str attribute);
+
+/* What is paused now. Begin with {.channels = st_buf_new()}, and release that buffer. */
+struct st_paused {
+    bool workspace;
+    struct st_buf channels; /* names, each with its NUL */
+};
+/* Within a read. */
+enum st_code st_paused_read(strata *s, struct st_paused *out);
+bool st_paused_covers(const struct st_paused *paused, struct st_str channel);
+/* Within a read: whether a pause keeps agents from taking this task. */
+enum st_code st_task_is_paused(strata *s, const char *entity, bool *paused);
+
+/* STRATA_TIMEOUT, with the pause in the handle's error, if the query can get no task because of
+ * pauses. Otherwise `some` (may be NULL) gets a phrase about a paused channel of the query, or "". */
+int st_pause_check_query(strata *s, const strata_task_query *q, char *some, size_t some_size);
+/* The same for one task. */
+int st_pause_check_task(strata *s, const char *entity);
+
+#endif
