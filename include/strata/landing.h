@@ -1,0 +1,132 @@
+/*
+ * landing.h - layer 2: tasks that are done only after a check, or on a branch. Include it through
+ * strata.h. Since 0.5.0.
+ *
+ * Under a rule with a target or a check, finished work gets the state "landing", after its review if
+ * it needs one. A *lander* takes it from there. The library keeps the state of that work; it never
+ * runs a check, and never moves a branch.
+ */
+#ifndef STRATA_LANDING_H
+#define STRATA_LANDING_H
+
+/* The commit of a landing task is pinned by this reference and its full id, also on the remote of a
+ * target such as "origin/main". */
+#define STRATA_LANDING_PINS "refs/strata-landing/"
+/* Unless a rule says otherwise, a check is stopped after this time. */
+#define STRATA_CHECK_TIMEOUT_MS (30u * 60 * 1000)
+
+/* --- rules ------------------------------------------------------------------------------------ */
+
+/* NULL keeps a part. "" removes it, so the part is inherited again. The target or check "none"
+ * exempts from an inherited one. */
+typedef struct strata_landing_change {
+    size_t size;
+    const char *channel, *task; /* at most one of them; neither: the workspace */
+    const char *target;         /* a branch, or REMOTE/BRANCH */
+    const char *check;          /* a command for the shell */
+    const char *method;         /* "rebase", "merge" or "squash" */
+    uint64_t check_timeout_ms;  /* 0 keeps it; STRATA_RULE_REMOVE */
+} strata_landing_change;
+
+/* The caller must have made sure that a person asks for this. The target and the check go to the
+ * user's configuration on this machine. The log learns only that they exist. */
+int strata_landing_rule_set(strata *s, const strata_landing_change *change);
+
+/* Strings are lent; "" when there is nothing. */
+typedef struct strata_landing_rule {
+    bool lands, checks;         /* the rule has a target; it has a check */
+    bool known;                 /* this machine has all of them; otherwise it must land nothing */
+    const char *target, *check; /* as this machine has them */
+    const char *method;
+    uint64_t check_timeout_ms;
+} strata_landing_rule;
+
+/* The rule that applies to a task, with the defaults filled in. id NULL: that of the workspace. */
+int strata_landing_rule_get(strata *s, const char *id, strata_landing_rule *out);
+/* Visits the workspace (both names ""), each channel and each task that sets a part itself. The other
+ * parts are empty, and an exemption reads "none". */
+int strata_landing_rule_each(strata *s,
+                             int (*visit)(void *arg, const char *channel, const char *task,
+                                          const strata_landing_rule *r),
+                             void *arg);
+
+/* --- the queue -------------------------------------------------------------------------------- */
+
+/* Strings are lent; "" when there is nothing. */
+typedef struct strata_landing {
+    const char *id, *title;
+    const char *agent; /* that handed it in */
+    int priority;
+    uint64_t since_ms;
+    uint64_t token;              /* differs each time that the task is handed in */
+    const char *commit, *branch; /* no commit: only `dir` can be checked */
+    const char *dir;             /* where it was handed in, if that was in this copy's project */
+    strata_landing_rule rule;    /* neither target nor check: a person has lifted it; just end it */
+    /* The last strata_landing_record(), even from an earlier hand-in, and the commit of that one. */
+    const char *base, *result, *result_of;
+} strata_landing;
+
+/* Visits the landing tasks by priority, then the oldest first. */
+int strata_landing_each(strata *s, int (*visit)(void *arg, const strata_landing *l), void *arg);
+/* STRATA_CONFLICT: the task is not landing. */
+int strata_landing_get(strata *s, const char *id, strata_landing *out);
+
+/* These three return STRATA_CONFLICT unless the task is still landing with this token. */
+
+/* The second look. */
+int strata_landing_verify(strata *s, const char *id, uint64_t token);
+/* The second look, and a durable note that the target is about to move from `base` to `result`. */
+int strata_landing_record(strata *s, const char *id, uint64_t token, const char *base,
+                          const char *result);
+
+enum {
+    STRATA_LANDED,       /* the task is done */
+    STRATA_LANDING_BACK, /* it opens again, or has failed if this was its last attempt */
+};
+/* STRATA_LANDED: `commit` is what later tasks build on; NULL keeps the task's own.
+ * STRATA_LANDING_BACK: the agent and the next holder read `text`. Its first line says what went
+ * wrong; the rest has the files or the end of the output, and the commands to go on. */
+int strata_landing_end(strata *s, const char *id, uint64_t token, int outcome, const char *commit,
+                       const char *text);
+
+/* --- holding the queue ------------------------------------------------------------------------ */
+
+enum {
+    STRATA_HOLD_RED,    /* the target itself fails the check */
+    STRATA_HOLD_CANNOT, /* the check cannot run, or Git fails */
+    STRATA_HOLD_EDITS,  /* a person's edits are in the way */
+};
+
+typedef struct strata_landing_halt {
+    size_t size;
+    const char *target; /* "": the tasks that are only checked */
+    int kind;
+    const char *task, *commit, *text; /* task and commit: NULL or "" if there is none */
+    uint64_t since_ms;                /* only when it is read */
+} strata_landing_halt;
+
+/* Opens the one case of this target in `pending`, or updates it. A repeat writes nothing. */
+int strata_landing_hold(strata *s, const strata_landing_halt *halt);
+/* Closes that case. If there is none, writes nothing. A person's answer "retry" does the same. */
+int strata_landing_resume(strata *s, const char *target);
+int strata_landing_hold_each(strata *s, int (*visit)(void *arg, const strata_landing_halt *h),
+                             void *arg);
+
+/* --- landers ---------------------------------------------------------------------------------- */
+
+/* Says that this process lands, until strata_lander_end(), strata_close() or its death. */
+int strata_lander_begin(strata *s);
+/* Says what it does, such as "merging" or "checking". id NULL: it is idle. A check's output belongs
+ * in strata_output_begin(), under the task. */
+void strata_lander_step(strata *s, const char *id, const char *step);
+void strata_lander_end(strata *s);
+
+typedef struct strata_lander {
+    bool runs;                             /* on this machine */
+    char task[STRATA_TASK_SIZE], step[32]; /* "": it is idle */
+    uint64_t since_ms;
+} strata_lander;
+
+int strata_lander_get(strata *s, strata_lander *out);
+
+#endif
