@@ -6,6 +6,7 @@ fuzz_targets = [
   'edit',
   'etcd_reply',
   'git_tree',
+  'headless_result',
   'import_beads',
   'import_csv',
   'import_items',

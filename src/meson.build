@@ -367,6 +367,7 @@ library_sources = files(
 )
 
 program_sources = files(
+  'output/brief.c',
   'output/budget_output.c',
   'output/case.c',
   'output/event_text.c',
@@ -400,6 +401,8 @@ program_sources = files(
   'formats/csv_fields.c',
   'formats/csv_formula.c',
   'formats/export.c',
+  'formats/headless_command.c',
+  'formats/headless_result.c',
   'formats/import.c',
   'formats/import_directory.c',
   'formats/import_format.c',
@@ -407,12 +410,14 @@ program_sources = files(
   'formats/import_plan.c',
   'formats/items_changes.c',
   'formats/items_parse.c',
+  'formats/json_events.c',
   'formats/json_records.c',
   'formats/json_scan.c',
   'formats/jsonl_import.c',
   'formats/jsonl_merge.c',
   'formats/jsonl_merge_fields.c',
   'formats/knowledge_graph.c',
+  'formats/limit_times.c',
   'formats/markdown_tasks.c',
   'formats/memory_import.c',
   'formats/task_record_links.c',

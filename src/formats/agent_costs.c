@@ -1,16 +1,9 @@
-/*
- * agent_costs.c - see agent_costs.h. Only a JSON value that begins a line counts. So the text of a
- * model, which clients put into strings, cannot pass for a cost.
- */
+/* agent_costs.c - see agent_costs.h. */
 #include "formats/agent_costs.h"
 
 #include "output/json.h"
-#include "store/system/alloc.h"
 
 #include <stdio.h>
-
-/* Claude Code can print a whole session as one value. A longer one is not read. Bytes. */
-#define VALUE_SIZE_MAX (32u << 20)
 
 static const struct cost_source {
     const char *type; /* the event's member `type`; "": it has none */
@@ -142,8 +135,9 @@ static struct cost_conversation *read_codex_totals(struct agent_costs *a)
     return one;
 }
 
-static void add_event(struct agent_costs *a, json_t *event)
+static void add_event(void *arg, json_t *event)
 {
+    struct agent_costs *a = arg;
     const char *type = out_json_get(event, "type");
     if (strcmp(type, "thread.started") == 0) {
         const char *id = out_json_get(event, "thread_id");
@@ -171,51 +165,20 @@ static void add_event(struct agent_costs *a, json_t *event)
     }
 }
 
-static void add_value(struct agent_costs *a, size_t start)
-{
-    json_auto_t *value = json_loadb(a->text.p + start, a->text.n - start, JSON_ALLOW_NUL, NULL);
-    add_event(a, value);
-    for (size_t i = 0; i < json_array_size(value); i++)
-        add_event(a, json_array_get(value, i));
-}
-
-static void end_line(struct agent_costs *a)
-{
-    size_t size = a->text.n - a->line;
-    const char *line = size > 0 ? a->text.p + a->line : " ";
-    bool opens = line[0] == '{' || line[0] == '[';
-    bool alone = size == 1 || (size == 2 && line[1] == '\r');
-    if (opens && alone) {
-        a->text.p[0] = line[0];
-        a->text.n = 1;
-    } else if (a->line == 0 || (line[0] != ' ' && line[0] != '\t') || a->text.n == VALUE_SIZE_MAX) {
-        if (opens || a->line > 0)
-            add_value(a, opens ? a->line : 0);
-        st_buf_reset(&a->text);
-    }
-    a->line = a->text.n;
-}
-
 void agent_costs_begin(struct agent_costs *a)
 {
-    *a = (struct agent_costs){.text = {.alloc = st_alloc_libc()}};
+    *a = (struct agent_costs){0};
+    json_events_begin(&a->events);
 }
 
 void agent_costs_add(struct agent_costs *a, struct st_str bytes)
 {
-    while (bytes.n > 0) {
-        size_t before = bytes.n, room = VALUE_SIZE_MAX - a->text.n;
-        struct st_str part = st_take_until(&bytes, '\n');
-        st_buf_add(&a->text, part.p, part.n < room ? part.n : room);
-        if (part.n < before)
-            end_line(a);
-    }
+    json_events_add(&a->events, bytes, add_event, a);
 }
 
 void agent_costs_end(struct agent_costs *a)
 {
-    end_line(a);
-    st_buf_release(&a->text);
+    json_events_end(&a->events, add_event, a);
 }
 
 /* Some versions of a client count anew in each run. Then the totals have not grown enough. */

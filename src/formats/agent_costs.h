@@ -2,7 +2,7 @@
 #ifndef ST_AGENT_COSTS_H
 #define ST_AGENT_COSTS_H
 
-#include "core/base.h"
+#include "formats/json_events.h"
 
 /* COST_STATED is in the budget's own unit: a line {"strata_cost": "1.25"}. */
 enum cost_measure { COST_STATED, COST_DOLLARS, COST_TOKENS, COST_REQUESTS, COST_MEASURES };
@@ -28,8 +28,7 @@ struct agent_costs {
     /* private */
     uint64_t sums[COST_MEASURES]; /* of the events that report only their own cost */
     char thread[COST_ID_SIZE];    /* Codex names it only at its start */
-    struct st_buf text;           /* the current line; before it, those of an indented JSON value */
-    size_t line;                  /* where the current line begins */
+    struct json_events events;
 };
 
 void agent_costs_begin(struct agent_costs *a);

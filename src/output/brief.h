@@ -1,0 +1,27 @@
+/* brief.h - what a headless agent reads about its task, in Markdown. */
+#ifndef ST_OUTPUT_BRIEF_H
+#define ST_OUTPUT_BRIEF_H
+
+#include "core/base.h"
+#include "strata.h"
+
+/* All strings are borrowed. NULL or "": there is none. */
+struct brief_request {
+    const char *task;
+    const char *template;     /* a person's own, which brief_unknown_part() has checked */
+    const char *check;        /* the check's command */
+    const char *target;       /* the branch on which the work lands */
+    const char *last_failure; /* what only the caller knows, such as the end of the last output */
+    bool own_tree;            /* the job has a work tree to itself */
+    bool review;              /* the job reviews the task's work */
+};
+
+/* Appends the brief to `out`. Returns a code of strata.h. It ends all loans of the handle. */
+int brief_write(strata *s, const struct brief_request *request, struct st_buf *out);
+
+/* The first {{name}} in a template that is no part of a brief. Empty: there is none. */
+struct st_str brief_unknown_part(const char *template);
+#define BRIEF_PARTS                                                                                \
+    "id, title, task, dependencies, comments, checkpoint, failure, check, instructions"
+
+#endif
