@@ -13,6 +13,7 @@ extern const struct action board_actions[];
 extern const struct action taking_actions[];
 extern const struct action claimed_actions[];
 extern const struct action planning_actions[];
+extern const struct action pausing_actions[];
 extern const struct action send_actions[];
 extern const struct action inbox_actions[];
 extern const struct action agent_actions[];
@@ -72,6 +73,7 @@ static const struct {
     {SUBJECT_MACHINES, op_machine_actions},
     {SUBJECT_OPERATOR, pending_actions},
     {SUBJECT_OPERATOR, resolve_actions},
+    {SUBJECT_OPERATOR, pausing_actions},
     {SUBJECT_OPERATOR, history_actions},
 };
 

@@ -17,11 +17,12 @@ const struct mcp_field next_input[] = {
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
-static const char *const actions[] = {"checkpoint", "done", "fail", "retry", "release", NULL};
+static const char *const actions[] = {"checkpoint", "done", "fail", "retry",
+                                      "release",    "ask",  NULL};
 const struct mcp_field update_input[] = {
     {"id", .type = MCP_STRING},
     {"action", MCP_STRING, .choices = actions,
-     .about = "fail: final; retry: failed, but try again; release: not tried"},
+     .about = "fail: final; retry: try again; release: not tried; ask: a person"},
     {"text", MCP_STRING, .optional = true, .about = "progress, result or reason"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
@@ -205,7 +206,8 @@ static int say_idle(struct mcp_call *call, const struct action_error *error)
     out_clean(error->message, why, sizeof why);
 
     strata *s = call->agent->s;
-    struct out_advice advice = out_idle_advice(s, mcp_text(call, "channel"), OUT_TOOLS);
+    strata_task_query query = {.size = sizeof query, .channel = mcp_text(call, "channel")};
+    struct out_advice advice = out_idle_advice(s, &query, OUT_TOOLS);
     (void)fprintf(mcp_say(call), "%s%s%s%s. To wait: wait_ms (at most %d). Or stop.", why,
                   out_bottleneck(s).text, advice.text[0] != '\0' ? "; " : "", advice.text,
                   MCP_WAIT_MS_MAX);
@@ -280,6 +282,7 @@ static const struct task_step steps[] = {
     {.word = "fail", .action = "fail", .text_param = "reason", .said = "failed"},
     {.word = "retry", .action = "fail", .text_param = "reason", .said = "retry"},
     {.word = "release", .action = "release"},
+    {.word = "ask", .action = "release", .text_param = "ask"},
     {.word = "comment", .action = "comment", .text_param = "text"},
     {.word = "accept", .action = "accept", .text_param = "text"},
     {.word = "reject", .action = "reject", .text_param = "text"},
@@ -350,6 +353,10 @@ int tool_update(struct mcp_call *call)
     if (keeps_claim && mcp_text(call, "text") == NULL)
         return mcp_refuse(call, "update: a checkpoint needs text. Nothing was done.");
 
+    bool asks = argument_is(call, "action", "ask");
+    if (asks && mcp_text(call, "text") == NULL)
+        return mcp_refuse(call, "update: give your question as text. Nothing was done.");
+
     const struct task_step *step = step_of(call);
     ST_AUTO(action_release) struct action_call action;
     const char *id = begin_step(call, step, &action);
@@ -368,6 +375,11 @@ int tool_update(struct mcp_call *call)
     if (keeps_claim)
         (void)fprintf(mcp_say(call),
                       "Task %s: checkpoint kept. The next agent on this task gets it.", id);
+    else if (asks)
+        (void)fprintf(mcp_say(call),
+                      "Task %s waits for a person's answer. Stop working on it; the next agent "
+                      "on this task gets the answer.",
+                      id);
     else if (action_is(&action, "release"))
         (void)fprintf(mcp_say(call), "Task %s is given back.", id);
     else

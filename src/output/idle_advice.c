@@ -38,13 +38,17 @@ static int offer_take_over(void *arg, const strata_task *t)
     return 1;
 }
 
-struct out_advice out_idle_advice(strata *s, const char *channel, enum out_interface interface)
+struct out_advice out_idle_advice(strata *s, const strata_task_query *query,
+                                  enum out_interface interface)
 {
     struct adviser a = {s, interface, {""}};
     strata_task_query q = {.size = sizeof q,
                            .view = STRATA_TASKS_TO_REVIEW,
-                           .channel = channel,
-                           .agent = strata_agent_name(s)};
+                           .channel = query->channel,
+                           .agent = strata_agent_name(s),
+                           .flags = STRATA_QUERY_UNPAUSED,
+                           .channels = query->channels,
+                           .channel_count = query->channel_count};
     (void)strata_task_each(s, &q, offer_review, &a);
     q.view = STRATA_TASKS_CLAIMED;
     if (a.advice.text[0] == '\0')

@@ -9,7 +9,8 @@ struct out_advice {
 };
 
 /* Offers the handle's agent a review, or else the task of a silent agent. "": there is neither.
- * The channel may be NULL. */
-struct out_advice out_idle_advice(strata *s, const char *channel, enum out_interface interface);
+ * Only the channels of the query count, and nothing that is paused. */
+struct out_advice out_idle_advice(strata *s, const strata_task_query *query,
+                                  enum out_interface interface);
 
 #endif

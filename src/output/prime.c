@@ -151,6 +151,7 @@ enum prime_list {
     MESSAGES,
     DOUBTS,
     LOW_BUDGETS,
+    PAUSES,
     READY,
     REVIEWS,
     CONFLICTS,
@@ -166,6 +167,7 @@ enum prime_list {
         [DOUBTS] = "## In doubt: do not retry, even with another key\n",                           \
         [LOW_BUDGETS] = ("## Budgets nearly used up (pay with " spend ")\n"),                      \
         [BUDGETS] = ("## Budgets (pay with " spend ")\n"), [READY] = "## Ready tasks\n",           \
+        [PAUSES] = "## Paused: finish your task, and begin no other of these\n",                   \
         [REVIEWS] = ("## Review (" review ")\n"), [CONFLICTS] = ("## Conflicts (" pending ")\n"),  \
         [PUT_BACK] = "## Files that Git has put back: they lack later edits\n",                    \
     }
@@ -259,6 +261,32 @@ static int add_budget(void *arg, const strata_budget *b)
     return fclose(f) != 0;
 }
 
+static int add_pause(void *arg, const strata_pause *pause)
+{
+    if (pause->worker != NULL)
+        return 0;
+    FILE *f = entry_open(arg, PAUSES);
+    if (f == NULL)
+        return 1;
+
+    (void)fputs(pause->channel != NULL ? "channel " : "all tasks", f);
+    if (pause->channel != NULL)
+        out_put_quoted(f, pause->channel, TITLE_MAX);
+    (void)fputs(", paused", f);
+
+    uint64_t now_ms = ((struct prime *)arg)->now_ms;
+    if (pause->until_ms > now_ms) {
+        char left[OUT_AGE_SIZE];
+        out_span(pause->until_ms - now_ms, left);
+        (void)fprintf(f, " for %s more", left);
+    }
+    if (pause->reason[0] != '\0') {
+        (void)fputs(": ", f);
+        out_put_quoted(f, pause->reason, TEXT_MAX);
+    }
+    return fclose(f) != 0;
+}
+
 static int add_conflict(void *arg, const strata_pending *x)
 {
     return add_name(arg, CONFLICTS, x->entity, x->count > 0 ? x->items[0].agent : NULL);
@@ -309,7 +337,8 @@ static int add_tasks(struct prime *p, enum prime_list list)
                                  .view =
                                      list == READY ? STRATA_TASKS_READY : STRATA_TASKS_TO_REVIEW,
                                  .agent = p->agent,
-                                 .limit = LISTED + 1};
+                                 .limit = LISTED + 1,
+                                 .flags = STRATA_QUERY_UNPAUSED};
     FILE *f;
     p->task_count = 0;
 
@@ -353,6 +382,8 @@ static int read_lists(struct prime *p)
 {
     read_stops(p);
     int code = add_tasks(p, READY);
+    if (code == STRATA_OK)
+        code = strata_pause_each(p->s, add_pause, p);
     if (code == STRATA_OK)
         code = add_tasks(p, REVIEWS);
     if (code == STRATA_OK && p->agent != NULL)

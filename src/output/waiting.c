@@ -10,7 +10,7 @@
 static bool is_blocking(const struct out_case *c)
 {
     return c->held_up_count > 0 || c->kind == OUT_DOUBT || c->kind == OUT_APPROVAL ||
-           out_case_is_stop(c);
+           c->kind == OUT_STOPPED || out_case_is_stop(c);
 }
 
 static int compare_cases(const void *a, const void *b)

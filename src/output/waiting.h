@@ -26,6 +26,8 @@ enum out_case_kind {
     OUT_COORDINATOR,
     OUT_CLUSTER,
     OUT_CYCLE,
+    OUT_QUESTION,
+    OUT_STOPPED,
     OUT_CASE_KINDS
 };
 extern const char *const out_case_kinds[OUT_CASE_KINDS]; /* "conflict", ... */

@@ -385,6 +385,8 @@ int out_cases_find(struct out_cases *all)
     if (code == STRATA_OK && out_cases_want(all, OUT_CYCLE))
         code = out_cycle_cases_find(all);
     if (code == STRATA_OK)
+        code = out_request_cases_find(all);
+    if (code == STRATA_OK)
         code = out_budget_cases_find(all);
     return code == STRATA_OK && out_cases_want(all, OUT_SILENT) ? find_silent(all) : code;
 }
@@ -407,7 +409,7 @@ int out_case_weigh(strata *s, struct out_case *c)
     json_t *operation = json_object_get(c->evidence, "operation");
     const json_t *claimed = json_object_get(c->evidence, "tasks");
     c->held_up = json_object();
-    if (c->kind == OUT_FAILED || c->kind == OUT_REVIEW)
+    if (c->kind == OUT_FAILED || c->kind == OUT_REVIEW || c->kind == OUT_QUESTION)
         return strata_task_dependents(s, c->subject, OUT_HELD_UP_NAMED, note_task, c->held_up);
     if (c->kind == OUT_CYCLE)
         return hold_up(s, c, c->subject);
@@ -433,6 +435,8 @@ int out_case_describe(strata *s, struct out_case *c)
         return out_command_case_describe(s, c);
     if (c->kind == OUT_CYCLE)
         return out_cycle_case_describe(s, c);
+    if (c->kind == OUT_QUESTION || c->kind == OUT_STOPPED)
+        return out_request_case_describe(s, c);
     if (out_case_is_stop(c))
         return out_stop_case_describe(s, c);
     if (c->kind == OUT_SILENT)

@@ -23,6 +23,7 @@ page_files = files(
   'page/needs.js',
   'page/parts.css',
   'page/parts.js',
+  'page/pauses.js',
   'page/routes.js',
   'page/sections.css',
   'page/store.js',

@@ -7,6 +7,13 @@ static const struct param param_any_claim = {
     .help = "end the claim of another agent",
     .type = PARAM_FLAG,
 };
+static const struct param param_ask = {
+    .name = "ask",
+    .option = "--ask",
+    .placeholder = "QUESTION",
+    .help = "ask a person; the task waits for the answer; accepts `-` and @FILE",
+    .type = PARAM_TEXT,
+};
 static const struct param param_handoff_text = {
     .name = "text",
     .placeholder = "TEXT",
@@ -52,8 +59,24 @@ static void brief_text(struct action_call *call, FILE *f)
     action_say_done(call, NULL, "%s: %s", action_text(call, &param_task), answer->said);
 }
 
+static int ask_person(struct action_call *call)
+{
+    if (action_given(call, &param_any_claim))
+        return action_usage(call, "give either --ask or --force");
+
+    uint64_t token = action_number(call, &param_task_token, 0);
+    int code = strata_task_ask(call->s, action_text(call, &param_task), token,
+                               action_text(call, &param_ask));
+    return answer_briefly(call, code,
+                          "waits for a person's answer; stop working on it. The next agent on "
+                          "this task gets the answer");
+}
+
 static int release(struct action_call *call)
 {
+    if (action_given(call, &param_ask))
+        return ask_person(call);
+
     const char *id = action_text(call, &param_task);
     if (action_given(call, &param_any_claim))
         return answer_briefly(call, strata_task_free(call->s, id), "no longer claimed");
@@ -137,13 +160,18 @@ static void free_text(struct action_call *call, FILE *f)
 const struct action claimed_actions[] = {
     {
         .name = "release",
-        .params = {&param_task, &param_task_token, &param_any_claim},
+        .params = {&param_task, &param_task_token, &param_any_claim, &param_ask},
         .offered = TO_CLI | TO_MCP | TO_PAGE,
         .run = release,
         .text = brief_text,
         .summary = "give a task back, for others to take",
-        .details = "The holder's reserved files go with the task.",
-        .examples = {{"strata release 143", "end your claim"}},
+        .details = "The holder's reserved files go with the task. If a rule limits the attempts, a "
+                   "release without a new checkpoint uses one.\n\n"
+                   "With --ask, the task waits until a person answers with `strata reply`. That "
+                   "uses no attempt. The question appears in `strata pending`.",
+        .examples = {{"strata release 143", "end your claim"},
+                     {"strata release 143 --ask \"Postgres or SQLite?\"",
+                      "a person has to decide"}},
     },
     {
         .name = "handoff",

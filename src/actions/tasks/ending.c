@@ -137,7 +137,7 @@ static int cancel(struct action_call *call)
 const struct action ending_actions[] = {
     {
         .name = "done",
-        .params = {&param_task, &param_task_result, &param_task_channel, &param_next,
+        .params = {&param_task, &param_task_result, &param_task_channels, &param_next,
                    &param_task_token, &param_commit, &param_wait},
         .offered = TO_CLI | TO_MCP,
         .run = done,

@@ -1,6 +1,7 @@
 /* listings.c - the actions that list tasks: ready, list and blocked. */
 #include "actions/tasks/pictures.h"
 #include "actions/tasks/task_answers.h"
+#include "output/pause_output.h"
 
 /* A line names this many of the tasks that one task waits for. */
 #define WAITS_NAMED_MAX 5
@@ -45,15 +46,16 @@ static const struct param param_in_review = {
 
 static strata_task_query query_of(const struct action_call *call, int view)
 {
-    return (strata_task_query){
-        .size = sizeof(strata_task_query),
+    strata_task_query query = {
+        .size = sizeof query,
         .view = view,
-        .channel = action_text(call, &param_task_channel),
         .agent = task_assignee(call),
         .parent = action_text(call, &param_task_parent),
         .after = action_text(call, &param_after_task),
         .limit = action_list_limit(call),
     };
+    task_query_channels(call, &query);
+    return query;
 }
 
 static int end_listing(struct action_call *call, int code, const char *none)
@@ -93,6 +95,11 @@ static int list_view(struct action_call *call, int view)
 
 static int ready(struct action_call *call)
 {
+    json_auto_t *pauses = NULL;
+    (void)out_pauses(call->s, &pauses);
+    for (size_t i = 0; i < json_array_size(pauses); i++)
+        action_note(call, "%s", out_pause_text(json_array_get(pauses, i)).text);
+
     return list_view(call, STRATA_TASKS_READY);
 }
 
@@ -233,7 +240,7 @@ static int list(struct action_call *call)
 const struct action listing_actions[] = {
     {
         .name = "ready",
-        .params = {&param_limit, &param_task_channel, &param_task_for, &param_task_for_agent,
+        .params = {&param_limit, &param_task_channels, &param_task_for, &param_task_for_agent,
                    &param_task_parent},
         .offered = TO_CLI | TO_PAGE,
         .reads = true,
@@ -246,7 +253,7 @@ const struct action listing_actions[] = {
     },
     {
         .name = "list",
-        .params = {&param_limit, &param_task_channel, &param_task_for_agent, &param_task_parent,
+        .params = {&param_limit, &param_task_channels, &param_task_for_agent, &param_task_parent,
                    &param_after_task, &param_blocked, &param_tree, &param_dot, &param_all_tasks,
                    &param_in_review, &param_task_for},
         .offered = TO_CLI | TO_PAGE,
@@ -263,7 +270,7 @@ const struct action listing_actions[] = {
     },
     {
         .name = "blocked",
-        .params = {&param_limit, &param_task_channel, &param_task_for, &param_task_parent},
+        .params = {&param_limit, &param_task_channels, &param_task_for, &param_task_parent},
         .offered = TO_CLI | TO_PAGE,
         .reads = true,
         .run = blocked,

@@ -1,5 +1,5 @@
 /* send_message.c - the actions `send` and `reply`. inbox.c has the other end. */
-#include "actions/base/action.h"
+#include "actions/tasks/task_params.h"
 
 #include "output/task_output.h"
 
@@ -19,6 +19,19 @@ static const struct param param_message = {
     .placeholder = "TEXT",
     .type = PARAM_TEXT,
     .traits = PARAM_REQUIRED,
+};
+static const struct param param_reply_text = {
+    .name = "text",
+    .placeholder = "TEXT",
+    .type = PARAM_TEXT,
+};
+/* The answer to a case ends with an option, so that any text can stand there. */
+static const struct param param_reply_option = {
+    .name = "reply",
+    .option = "--text",
+    .placeholder = "TEXT",
+    .help = "the same as the argument TEXT",
+    .type = PARAM_TEXT,
 };
 static const struct param param_attached = {
     .name = "data",
@@ -73,9 +86,40 @@ static strata_message_new message_of(const struct action_call *call)
 
 /* --- send ------------------------------------------------------------------------------------- */
 
-static json_t *sent_json(const char *to, const char *id)
+static json_t *sent_json(const char *to, const char *id, bool gone)
 {
-    return json_pack("{s:o,s:s}", "seq", out_json_task_name(id), "to", to);
+    return json_pack("{s:o,s:s,s:b}", "seq", out_json_task_name(id), "to", to, "gone", gone);
+}
+
+struct receiver {
+    const char *name;
+    bool gone;
+    strata_presence presence;
+};
+
+/* An agent may have worked on several copies. It is gone only if it is gone from all of them. */
+static int note_receiver(void *arg, const strata_agent *agent)
+{
+    struct receiver *receiver = arg;
+    if (strcmp(agent->agent, receiver->name) != 0)
+        return 0;
+
+    receiver->gone = agent->state == STRATA_AGENT_GONE;
+    receiver->presence = agent->presence;
+    return !receiver->gone;
+}
+
+static bool warn_if_gone(struct action_call *call, const char *to)
+{
+    struct receiver receiver = {.name = to};
+    if (strata_agent_each(call->s, note_receiver, &receiver) != STRATA_OK || !receiver.gone)
+        return false;
+
+    action_warn(call,
+                "%s is gone (%s), and reads the message only if it comes back under that name; "
+                "`strata agent list` shows who is there",
+                to, receiver.presence.text);
+    return true;
 }
 
 static void put_sent(struct action_call *call, const char *to, const char *id)
@@ -94,7 +138,7 @@ static void list_sent(void *arg, const char *to, const char *id)
     if (call->out != NULL)
         put_sent(call, to, id);
     else
-        out_need_memory(action_list_append(call, sent_json(to, id)) == 0);
+        out_need_memory(action_list_append(call, sent_json(to, id, false)) == 0);
 }
 
 static int send_to_one(struct action_call *call, const strata_message_new *message)
@@ -115,7 +159,9 @@ static int send_to_one(struct action_call *call, const strata_message_new *messa
 
     if (call->out != NULL)
         put_sent(call, message->to, id);
-    return action_result(call, sent_json(message->to, id));
+
+    bool gone = warn_if_gone(call, message->to);
+    return action_result(call, sent_json(message->to, id, gone));
 }
 
 static int send_message(struct action_call *call)
@@ -133,10 +179,46 @@ static int send_message(struct action_call *call)
 
 /* --- reply ------------------------------------------------------------------------------------ */
 
+static bool asks_a_person(struct action_call *call, const char *id)
+{
+    strata_task task;
+    return strata_task_get(call->s, id, &task) == STRATA_OK &&
+           strcmp(task.state, STRATA_STATE_ASKING) == 0;
+}
+
+static int answer_question(struct action_call *call, const strata_message_new *answer)
+{
+    const char *person = task_caller_person(call);
+    if (person == NULL) {
+        action_refuse(call, STRATA_DENIED,
+                      "nothing was recorded; a person finds it in `strata pending`. To add what "
+                      "you know: `strata comment`",
+                      "the question of task %s is for a person", answer->answers);
+        return action_recommend(call, "comment");
+    }
+    if (answer->data != NULL || answer->question)
+        return action_usage(call, "--data and --question go only with the answer to a message");
+
+    int code = strata_task_answer(call->s, answer->answers, person, answer->text);
+    if (code != STRATA_OK)
+        return code;
+    return action_pack(call, "{s:n,s:o}", "seq", "answers", out_json_task_name(answer->answers));
+}
+
 static int reply(struct action_call *call)
 {
+    bool as_option = action_given(call, &param_reply_option);
+    if (as_option == action_given(call, &param_reply_text))
+        return action_usage(call, "reply needs N and one TEXT");
+
+    struct st_str text =
+        action_value(call, as_option ? &param_reply_option : &param_reply_text)->text;
     strata_message_new message = message_of(call);
+    message.text = text.p;
+    message.text_size = text.n;
     message.answers = action_text(call, &param_answered);
+    if (asks_a_person(call, message.answers))
+        return answer_question(call, &message);
 
     char *id = action_memory(call, STRATA_TASK_SIZE);
     int code = strata_message_post(call->s, &message, id);
@@ -152,7 +234,12 @@ static void reply_text(struct action_call *call, FILE *f)
 {
     const char *id = call->shown;
     (void)f;
-    action_say_done(call, id, "message %s answers %s", id, action_text(call, &param_answered));
+    const char *answered = action_text(call, &param_answered);
+    if (id != NULL)
+        action_say_done(call, id, "message %s answers %s", id, answered);
+    else
+        action_say_done(call, answered, "%s is open again; its next agent gets your answer",
+                        answered);
 }
 
 const struct action send_actions[] = {
@@ -165,7 +252,8 @@ const struct action send_actions[] = {
         .run = send_message,
         .summary = "send a message to an agent",
         .details = "The message stays in the agent's inbox, on every copy, until the agent "
-                   "acknowledges it. An inbox holds at most 1,000 messages.",
+                   "acknowledges it. An inbox holds at most 1,000 messages. If the agent is gone, "
+                   "a warning says so.",
         .examples = {{"strata send ann \"the API has changed, see 143\"", "prints its number"},
                      {"strata send --all \"main is broken\"", "each agent gets its own message"},
                      {"strata send ann \"which port?\" --question",
@@ -173,12 +261,17 @@ const struct action send_actions[] = {
     },
     {
         .name = "reply",
-        .params = {&param_answered, &param_message, &param_attached, &param_question},
-        .offered = TO_CLI | TO_MCP,
+        .params = {&param_answered, &param_reply_text, &param_attached, &param_question,
+                   &param_reply_option},
+        .arguments = "N TEXT",
+        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .who = WHO_DEPENDS,
         .run = reply,
         .text = reply_text,
-        .summary = "answer a message",
-        .details = "The answer goes to the sender of message N, which then counts as read.",
+        .summary = "answer a message, or the question of a task",
+        .details = "The answer goes to the sender of message N, which then counts as read.\n\n"
+                   "If N is a task that asks a person (`release --ask`), the answer becomes a "
+                   "comment, and the task goes on. An agent cannot give that answer.",
         .examples = {{"strata reply 17 \"port 9090\"", "answer message 17"}},
     },
     {0},

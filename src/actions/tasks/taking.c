@@ -53,9 +53,9 @@ static strata_task_query query_of(const struct action_call *call, bool one_at_a_
 {
     strata_task_query query = {
         .size = sizeof query,
-        .channel = action_text(call, &param_task_channel),
         .agent = call->caller.agent,
     };
+    task_query_channels(call, &query);
     if (one_at_a_time && !action_given(call, &param_more))
         query.flags |= STRATA_QUERY_ONE;
     if (!action_given(call, &param_no_reviews))
@@ -154,8 +154,15 @@ static int refuse_idle(struct action_call *call, const char *lead, bool waited)
 
     strata_error why = *strata_last_error(call->s);
     const char *recommended = strata_last_error_action(call->s);
-    const char *channel = action_text(call, &param_task_channel);
-    struct out_advice advice = out_idle_advice(call->s, channel, OUT_COMMANDS);
+    strata_task_query query = query_of(call, false);
+
+    /* During a pause, nothing else is worth saying. */
+    if (recommended != NULL && strcmp(recommended, "wait") == 0) {
+        action_refuse(call, STRATA_TIMEOUT, why.hint, "%s%s", lead, why.message);
+        return action_recommend(call, recommended);
+    }
+
+    struct out_advice advice = out_idle_advice(call->s, &query, OUT_COMMANDS);
     bool has_advice = advice.text[0] != '\0';
 
     const char *hint = NULL;
@@ -362,7 +369,7 @@ static int claim(struct action_call *call)
 const struct action taking_actions[] = {
     {
         .name = "next",
-        .params = {&param_task_channel, &param_claim_term, &param_more, &param_one, &param_wait},
+        .params = {&param_task_channels, &param_claim_term, &param_more, &param_one, &param_wait},
         .offered = TO_CLI | TO_MCP,
         .who = WHO_NAMED_AGENT,
         .run = next,
@@ -384,7 +391,7 @@ const struct action taking_actions[] = {
     },
     {
         .name = "wait",
-        .params = {&param_task_channel, &param_claim_term, &param_more, &param_no_reviews,
+        .params = {&param_task_channels, &param_claim_term, &param_more, &param_no_reviews,
                    &param_wait},
         .offered = TO_CLI | TO_MCP,
         .who = WHO_NAMED_AGENT,

@@ -35,6 +35,15 @@ const struct param param_task_channel = {
     .help = "the channel, a separate queue of tasks",
     .type = PARAM_WORD,
 };
+const struct param param_task_channels = {
+    .name = "channel",
+    .option = "--channel",
+    .letter = 'c',
+    .placeholder = "NAME",
+    .help = "only tasks of this channel; may be repeated; default: all channels",
+    .type = PARAM_WORD,
+    .traits = PARAM_LIST,
+};
 const struct param param_task_parent = {
     .name = "parent",
     .option = "--parent",
@@ -57,4 +66,21 @@ const char *task_assignee(const struct action_call *call)
     if (action_given(call, &param_task_for))
         return action_text(call, &param_task_for);
     return action_text(call, &param_task_for_agent);
+}
+
+void task_query_channels(const struct action_call *call, strata_task_query *query)
+{
+    query->channel_count = action_value(call, &param_task_channels)->count;
+    if (query->channel_count > 0)
+        query->channels = action_list(call, &param_task_channels);
+}
+
+const char *task_caller_person(const struct action_call *call)
+{
+    const struct action_caller *caller = &call->caller;
+    if (caller->person != NULL)
+        return caller->person[0] != '\0' ? caller->person : "a person";
+
+    bool is_agent = caller->is_known_agent || caller->agent != NULL;
+    return is_agent ? NULL : "a script";
 }

@@ -17,4 +17,12 @@ extern const struct param param_task_for_agent;
 /* The value of `--for`, or else of `--agent` in its place. NULL: neither is given. */
 const char *task_assignee(const struct action_call *call);
 
+/* `--channel` for an action that takes from several channels. */
+extern const struct param param_task_channels;
+/* Limits the query to those channels, if any are given. It borrows them from the call. */
+void task_query_channels(const struct action_call *call, strata_task_query *query);
+
+/* The name to record for a person, or for a script that is no agent. NULL: an agent calls. */
+const char *task_caller_person(const struct action_call *call);
+
 #endif

@@ -1,6 +1,7 @@
 /* cmd_status.c - the workspace as a whole: status, merge-state. */
 #include "cli/base/unsent_records.h"
 #include "cli/cluster/cli_cluster.h"
+#include "output/pause_output.h"
 #include "output/waiting.h"
 
 #include <inttypes.h>
@@ -49,7 +50,7 @@ static void put_totals(const strata_task_totals *t, const json_t *counts)
 }
 
 static int status_json(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
-                       json_t *waiting)
+                       json_t *waiting, json_t *pauses)
 {
     json_t *counts = json_object_get(waiting, "counts");
     json_t *replicas = json_array();
@@ -64,7 +65,7 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
     return cli_pack(
         c,
         "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:O,s:O,s:s?,s:o,s:O,s:"
-        "O,s:o?,s:o}",
+        "O,s:o?,s:O,s:o}",
         "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
         cli_string(st->state_dir), "epoch", (int)st->epoch, "digest", st->digest, "records",
         (json_int_t)st->records, "attributes", (json_int_t)st->attributes, "pending",
@@ -74,7 +75,7 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
         st->index_behind, "operations_in_doubt", json_object_get(counts, "doubt"),
         "operations_to_approve", json_object_get(counts, "approval"), "agent", c->agent, "tasks",
         totals_json(tasks), "needs_you", json_object_get(waiting, "total"), "counts", counts,
-        "cluster", cli_cluster_overview(c), "unsent", unsent_records_json(c));
+        "cluster", cli_cluster_overview(c), "pauses", pauses, "unsent", unsent_records_json(c));
 }
 
 static const char *size_text(struct cli *c, uint64_t bytes)
@@ -114,6 +115,8 @@ static void put_waiting(const json_t *waiting)
                                                       [OUT_STORAGE] = "about the storage",
                                                       [OUT_COORDINATOR] = "about the coordinator",
                                                       [OUT_CLUSTER] = "about the cluster",
+                                                      [OUT_QUESTION] = "to answer",
+                                                      [OUT_STOPPED] = "about a stopped worker",
                                                       [OUT_CYCLE] = "about a cycle of tasks"};
     const json_t *counts = json_object_get(waiting, "counts");
     const char *before = " (strata pending): ";
@@ -136,7 +139,7 @@ static void put_unsent(void *unused, const char *line)
 }
 
 static void status_text(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
-                        const json_t *waiting)
+                        const json_t *waiting, const json_t *pauses)
 {
     cli_line("workspace  %s", st->workspace);
     cli_line("state      %s%s", st->state_dir, st->read_only ? " (read-only here)" : "");
@@ -146,6 +149,8 @@ static void status_text(struct cli *c, const strata_status *st, const strata_tas
     (void)printf("unseen     %llu%s\n", (unsigned long long)st->unseen,
                  st->unseen > 0 ? " (strata pending --unseen)" : "");
     put_totals(tasks, json_object_get(waiting, "counts"));
+    for (size_t i = 0; i < json_array_size(pauses); i++)
+        cli_line("paused     %s", out_pause_text(json_array_get(pauses, i)).text);
     cli_line("records    %" PRIu64 ", %s", st->records, size_text(c, st->log_size));
     if (st->waiting > 0)
         (void)printf("waiting    %llu records of other copies, for earlier ones that are missing\n",
@@ -169,6 +174,9 @@ static int cmd_status(struct cli *c)
     strata_task_totals tasks = {0};
     json_auto_t *waiting = NULL;
     int code = out_waiting(c->s, &(struct out_waiting_query){.limit = 1, .brief = true}, &waiting);
+    json_auto_t *pauses = NULL;
+    if (code == STRATA_OK)
+        code = out_pauses(c->s, &pauses);
     if (code == STRATA_OK)
         code = strata_task_totals_get(c->s, &tasks);
     if (code == STRATA_OK)
@@ -176,8 +184,8 @@ static int cmd_status(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return status_json(c, &st, &tasks, waiting);
-    status_text(c, &st, &tasks, waiting);
+        return status_json(c, &st, &tasks, waiting, pauses);
+    status_text(c, &st, &tasks, waiting, pauses);
     return 0;
 }
 

@@ -29,6 +29,8 @@ const KINDS = {
   coordinator: 'Coordinator',
   cluster: 'Cluster',
   cycle: 'Cycle of tasks',
+  question: 'Question',
+  stopped: 'Stopped worker',
 };
 
 const state = {

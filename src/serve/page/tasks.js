@@ -6,6 +6,7 @@ import { bound, search } from './fields.js';
 import { graph } from './graph.js';
 import { icon } from './icons.js';
 import { clock, count, failure, group, href, more, phone, section, taskLink, text } from './parts.js';
+import { pauseButton, pauseNotices } from './pauses.js';
 import { read, update } from './store.js';
 import { board, caseBefore, limits, openCount } from './workspace.js';
 
@@ -153,7 +154,8 @@ export function tasksSection() {
     search('Find a task', bound(filter, 'text')),
     h('div.switch', {}, mode('Board', false), mode('Graph', true)),
     h('a.button', { href: '#add' }, 'Add a task'),
+    pauseButton(),
   ];
   const note = data && `${openCount().toLocaleString('en')} to do, ${data.closed.count.toLocaleString('en')} finished`;
-  return section({ id: 'tasks', title: 'Tasks', note, tools }, failure(error), content(), outcome('tasks'));
+  return section({ id: 'tasks', title: 'Tasks', note, tools }, failure(error), pauseNotices(), content(), outcome('tasks'));
 }

@@ -164,9 +164,16 @@ interface Case {
   answers: Answer[];
 }
 
+interface Pause {
+  channel: string | null;
+  by: string;
+  reason: string;
+  until: string | null;
+}
+
 /** The data of each command that the page reads. */
 interface Reads {
-  status: { name: string; read_only: boolean; index_behind: boolean; cluster: Cluster | null };
+  status: { name: string; read_only: boolean; index_behind: boolean; cluster: Cluster | null; pauses: Pause[] };
   budget: { budgets: { name: string; text: string; low: boolean; frozen: boolean }[] };
   pending: { cases: Case[]; total: number; case?: Case | null; settled?: Entry | null };
   'agent list': { agents: Agent[] };

@@ -1,0 +1,40 @@
+// Pausing the fleet, and what is paused.
+
+import { act, button, outcome } from './actions.js';
+import { h } from './dom.js';
+import { icon } from './icons.js';
+import { clock, text } from './parts.js';
+import { read } from './store.js';
+
+const place = 'pauses';
+const pauses = () => read('status').data?.pauses ?? [];
+
+/** @param {Pause} pause */
+function notice({ channel, by, until, reason }) {
+  const words = channel === null ? ['resume'] : ['resume', `--channel=${channel}`];
+  return h(
+    'div.decide',
+    { key: channel ?? '' },
+    h(
+      'div.notice',
+      { role: 'status' },
+      icon('held'),
+      h(
+        'p',
+        {},
+        h('b', {}, channel === null ? 'All tasks are paused' : ['Channel ', text(channel), ' is paused']),
+        by && [' by ', text(by)],
+        until && ` until ${clock(until)}`,
+        reason && [': ', text(reason)],
+        '. Agents finish the tasks that they hold.',
+      ),
+    ),
+    button('Resume', { place, words }),
+  );
+}
+
+export const pauseButton = () =>
+  !pauses().some(pause => pause.channel === null) &&
+  h('button', { class: 'button', title: 'strata pause', onclick: () => act({ place, words: ['pause'] }) }, 'Pause');
+
+export const pauseNotices = () => [pauses().map(notice), outcome(place)];
