@@ -68,8 +68,8 @@ static void take(void *arg, int stream, struct st_str bytes)
 
 static bool must_stop(const struct child *c, bool ended)
 {
-    return c->stop || c->timed_out || (c->term != NULL && c->term->lost) ||
-           (ended && c->failure_stops && c->process.status != 0);
+    bool end_stops = c->process.status != 0 ? c->failure_stops : c->success_stops;
+    return c->stop || c->timed_out || (c->term != NULL && c->term->lost) || (ended && end_stops);
 }
 
 /* Returns when the child has ended. After a stop, so has its process group. */

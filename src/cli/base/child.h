@@ -37,6 +37,7 @@ struct child {
     uint64_t tick_ms;
     bool stop;          /* tick() may set it: ends the process group */
     bool failure_stops; /* if the child fails, ends the rest of its process group */
+    bool success_stops; /* the same if it succeeds */
     bool silent;        /* with keep: do not pass it on */
     /* Bytes to keep of standard output, and of standard error; 0: both go straight through. */
     size_t keep;

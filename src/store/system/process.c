@@ -260,6 +260,11 @@ bool st_process_group_lives(const struct st_process *p)
     return kill(-p->id, 0) == 0;
 }
 
+bool st_process_was_asked_to_end(void)
+{
+    return forwarded != 0;
+}
+
 /* What is in the pipe, and no more: a descendant may go on filling it. */
 static void drain(struct st_process *p, int stream)
 {

@@ -57,6 +57,8 @@ bool st_process_ended(struct st_process *p);
 void st_process_stop(const struct st_process *p, bool force);
 /* Whether its process group still has a member, even after its own end. */
 bool st_process_group_lives(const struct st_process *p);
+/* Whether a signal that asks us to end has been passed on to the running command. */
+bool st_process_was_asked_to_end(void);
 /* Waits for its end and releases it. Does not wait for descendants that keep its streams open. */
 void st_process_finish(struct st_process *p);
 /* Starts and finishes. Returns the status, or -1 if it could not run or its output is not whole. */
