@@ -101,9 +101,13 @@ int strata_task_ask(strata *s, const char *id, uint64_t token, const char *quest
 
     if (token != 0)
         code = strata_task_check(s, now.entity, token);
-    else if (now.t.holder[0] != '\0')
+    else
         code = st_task_own_token(s, now.entity, false, &token);
-    if (code != STRATA_OK)
+
+    /* If another copy decides, there is no claim to give back here. The hold reaches that copy. */
+    if (code == STRATA_UNAVAILABLE)
+        token = 0;
+    else if (code != STRATA_OK)
         return st_task_explain_loss(s, now.entity, code);
 
     ST_AUTO(st_buf_release) struct st_buf comment = st_buf_new();
