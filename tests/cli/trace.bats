@@ -132,7 +132,7 @@ lapses_the_reservation() {
     for on in 1 true; do
         STRATA_TRACE=$on try 0 once --key "key-$on" --json -- true
         has "$stderr" "once: key-$on is granted"
-        json .
+        hasnt "$output" "once: "
     done
     for off in "" 0 false; do
         STRATA_TRACE=$off try 0 once --key "quiet-$off" -- true
