@@ -272,7 +272,8 @@ static int add_pause(void *arg, const strata_pause *pause)
     (void)fputs(pause->channel != NULL ? "channel " : "all tasks", f);
     if (pause->channel != NULL)
         out_put_quoted(f, pause->channel, TITLE_MAX);
-    (void)fputs(", paused", f);
+    (void)fputs(", paused by ", f);
+    out_put_quoted(f, pause->by, TITLE_MAX);
 
     uint64_t now_ms = ((struct prime *)arg)->now_ms;
     if (pause->until_ms > now_ms) {

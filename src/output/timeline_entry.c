@@ -41,9 +41,34 @@ static const struct {
     [STRATA_EDIT] = {"file", "edited"},
 };
 
+/* A pause is stored as a fact, which would tell a reader little (lib/tasks/task_pauses.c). */
+static json_t *with_words_of_pause(json_t *entry, const strata_event *e)
+{
+    struct st_str name = st_str_of(e->attribute);
+    struct st_str word = st_take_until(&name, ' ');
+    bool of_worker = st_str_equal(word, ST_STR("stopped"));
+    if (!of_worker && !st_str_equal(word, ST_STR("paused")))
+        return entry;
+
+    const char *subject = of_worker ? "worker " : "channel ";
+    const char *action = of_worker ? "stopped" : "paused";
+    if (e->kind == STRATA_UNSET)
+        action = "resumed";
+
+    struct st_str reason = st_str_of(e->value);
+    struct st_str until = st_take_until(&reason, '\n');
+    (void)st_take_until(&reason, '\n');
+    json_t *text = out_json_line(
+        "%s%.*s %s by %s%s%.*s%s%s", name.n > 0 ? subject : "workspace", (int)name.n, name.p,
+        action, out_holder(e->agent), until.n > 0 ? " " : "", (int)until.n, until.p,
+        reason.n > 0 ? ": " : "", reason.n > 0 ? out_excerpt(reason.p).text : "");
+    return out_json_set(out_json_set(entry, "action", json_string(action)), "text", text);
+}
+
 json_t *out_entry_of_event(const strata_event *e)
 {
-    if (e->kind == STRATA_OP_OTHER)
+    /* The entry of the task has the question already. */
+    if (e->kind == STRATA_OP_OTHER || strcmp(e->entity, "strata:questions") == 0)
         return json_null();
     char name[2 * STRATA_NAME_SIZE_MAX + 2];
     struct out_excerpt detail = out_excerpt(e->changes != NULL ? e->changes : e->value);
@@ -74,8 +99,10 @@ json_t *out_entry_of_event(const strata_event *e)
     }
     if (e->entity[0] == '\0')
         return entry_of(x);
-    return out_json_set(out_json_set(entry_of(x), "entity", json_string(e->entity)), "attribute",
-                        json_string(e->attribute));
+
+    json_t *entry = out_json_set(entry_of(x), "entity", json_string(e->entity));
+    entry = out_json_set(entry, "attribute", json_string(e->attribute));
+    return strcmp(e->entity, "strata:rules") == 0 ? with_words_of_pause(entry, e) : entry;
 }
 
 json_t *out_entry_of_task(const struct task_events *t)

@@ -96,6 +96,7 @@ static const char *const endings[OUT_CASE_KINDS][6] = {
     [OUT_APPROVAL] = {"approved", "rejected", "expired"},
     [OUT_FAILED] = {"reopened", "cancelled"},
     [OUT_REVIEW] = {"accepted", "rejected", "cancelled", "failed", "reopened"},
+    [OUT_QUESTION] = {"reopened", "cancelled", "failed"},
     [OUT_SILENT] = {"awaited", "taken away"},
 };
 
@@ -127,11 +128,12 @@ static int conflict_settled(strata *s, const char *id, json_t **out)
 static int first_ending(strata *s, enum out_case_kind kind, const char *subject, uint64_t since_ms,
                         json_t **out)
 {
+    bool of_task = kind == OUT_FAILED || kind == OUT_REVIEW || kind == OUT_QUESTION;
     struct out_timeline_query q = {
         .since_ms = since_ms,
-        .task = kind == OUT_FAILED || kind == OUT_REVIEW ? subject : NULL,
+        .task = of_task ? subject : NULL,
         .key = kind == OUT_DOUBT || kind == OUT_APPROVAL ? subject : NULL,
-        .kind = kind == OUT_FAILED || kind == OUT_REVIEW ? "task" : NULL,
+        .kind = of_task ? "task" : NULL,
     };
     json_auto_t *page = NULL;
     int code = endings[kind][0] != NULL ? out_timeline(s, &q, &page) : STRATA_OK;

@@ -107,8 +107,12 @@ static void pause_text(struct action_call *call, FILE *f)
 {
     (void)f;
     put_pauses(call, "");
-    action_say_done(call, NULL, "agents finish the tasks that they hold; `strata resume%s` ends it",
-                    action_given(call, &param_paused_channel) ? " --channel NAME" : "");
+
+    bool of_channel = action_given(call, &param_paused_channel);
+    action_say_done(call, NULL,
+                    "agents finish the tasks that they hold; `strata resume%s%s` ends it",
+                    of_channel ? " --channel " : "",
+                    of_channel ? say_name(action_list(call, &param_paused_channel)[0]).text : "");
 }
 
 /* --- resume ----------------------------------------------------------------------------------- */
@@ -179,7 +183,8 @@ const struct action pausing_actions[] = {
         .details = "Agents finish the tasks that they hold. The pause lasts until `strata resume` "
                    "or --until, also after a restart. It binds each copy that has received it. "
                    "`strata status` shows what is paused.\n\n"
-                   "An agent may pause too, but cannot change or end a person's pause.",
+                   "Agents and scripts may pause too. But if a person has paused, at a terminal or "
+                   "on the page, only a person can change or end that pause.",
         .examples = {{"strata pause --reason \"main is broken\"", "until `strata resume`"},
                      {"strata pause --channel deploy --until 2h", "one channel, for two hours"}},
     },

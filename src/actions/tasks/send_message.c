@@ -188,8 +188,8 @@ static bool asks_a_person(struct action_call *call, const char *id)
 
 static int answer_question(struct action_call *call, const strata_message_new *answer)
 {
-    const char *person = task_caller_person(call);
-    if (person == NULL) {
+    /* A person's script may pass an answer on, for example from a chat. */
+    if (call->caller.is_known_agent) {
         action_refuse(call, STRATA_DENIED,
                       "nothing was recorded; a person finds it in `strata pending`. To add what "
                       "you know: `strata comment`",
@@ -199,7 +199,7 @@ static int answer_question(struct action_call *call, const strata_message_new *a
     if (answer->data != NULL || answer->question)
         return action_usage(call, "--data and --question go only with the answer to a message");
 
-    int code = strata_task_answer(call->s, answer->answers, person, answer->text);
+    int code = strata_task_answer(call->s, answer->answers, task_caller_person(call), answer->text);
     if (code != STRATA_OK)
         return code;
     return action_pack(call, "{s:n,s:o}", "seq", "answers", out_json_task_name(answer->answers));

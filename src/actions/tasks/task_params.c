@@ -77,10 +77,6 @@ void task_query_channels(const struct action_call *call, strata_task_query *quer
 
 const char *task_caller_person(const struct action_call *call)
 {
-    const struct action_caller *caller = &call->caller;
-    if (caller->person != NULL)
-        return caller->person[0] != '\0' ? caller->person : "a person";
-
-    bool is_agent = caller->is_known_agent || caller->agent != NULL;
-    return is_agent ? NULL : "a script";
+    const char *person = call->caller.person;
+    return person != NULL && person[0] == '\0' ? "a person" : person;
 }

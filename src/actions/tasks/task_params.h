@@ -22,7 +22,7 @@ extern const struct param param_task_channels;
 /* Limits the query to those channels, if any are given. It borrows them from the call. */
 void task_query_channels(const struct action_call *call, strata_task_query *query);
 
-/* The name to record for a person, or for a script that is no agent. NULL: an agent calls. */
+/* The name to record for the person who calls. NULL: an agent or a script calls. */
 const char *task_caller_person(const struct action_call *call);
 
 #endif

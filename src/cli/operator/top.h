@@ -10,6 +10,7 @@ enum top_view { TOP_CASES, TOP_AGENTS, TOP_TASKS, TOP_EVIDENCE, TOP_TIMELINE, TO
 struct top {
     struct cli *c;
     json_t *waiting, *holders, *agents, *tasks, *timeline; /* as last read */
+    json_t *pauses;
     uint64_t task_counts[STRATA_COLUMNS];
     char trouble[600]; /* why the last read failed */
 

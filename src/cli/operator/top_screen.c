@@ -8,6 +8,8 @@
 #include "output/waiting.h"
 #include "store/system/terminal.h"
 
+#include "output/pause_output.h"
+
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -252,6 +254,9 @@ static void add_heading(json_t *lines, const struct top *t, enum top_view view)
             view == TOP_HELP       ? "Keys"
             : view == TOP_TIMELINE ? "Timeline"
                                    : out_json_get(t->open, "title"));
+
+    for (size_t i = 0; view == TOP_TASKS && i < json_array_size(t->pauses); i++)
+        ADD(lines, RED, "  %s", out_pause_text(json_array_get(t->pauses, i)).text);
 }
 
 static json_t *footer_lines(const struct top *t, size_t width)

@@ -4,6 +4,8 @@
 #include "output/timeline.h"
 #include "output/waiting.h"
 
+#include "output/pause_output.h"
+
 /* Rows of each list: more than a person scrolls through. `/` searches all tasks. */
 #define ROWS_MAX 200
 
@@ -104,6 +106,9 @@ int top_read(struct top *t)
     json_auto_t *waiting = NULL, *holders = NULL, *timeline = NULL;
     json_auto_t *agents = json_array(), *tasks = json_pack("[[],[],[],[],[]]");
     int code = out_waiting(s, &(struct out_waiting_query){.limit = ROWS_MAX}, &waiting);
+    json_auto_t *pauses = NULL;
+    if (code == STRATA_OK)
+        code = out_pauses(s, &pauses);
     if (code == STRATA_OK)
         code = out_holders(s, &holders);
     if (code == STRATA_OK)
@@ -118,6 +123,7 @@ int top_read(struct top *t)
     if (code != STRATA_OK)
         return code;
     top_replace(&t->waiting, json_incref(waiting));
+    top_replace(&t->pauses, json_incref(pauses));
     top_replace(&t->holders, json_incref(holders));
     top_replace(&t->agents, json_incref(agents));
     top_replace(&t->tasks, json_incref(tasks));
@@ -128,8 +134,8 @@ int top_read(struct top *t)
 
 void top_release(struct top *t)
 {
-    json_t *const all[] = {t->waiting, t->holders, t->agents, t->tasks, t->timeline,
-                           t->open,    t->settled, t->undo,   t->screen};
+    json_t *const all[] = {t->waiting, t->holders, t->agents, t->tasks,  t->timeline,
+                           t->open,    t->settled, t->undo,   t->screen, t->pauses};
     for (size_t i = 0; i < sizeof all / sizeof(json_t *); i++)
         json_decref(all[i]);
     st_buf_release(&t->typed);

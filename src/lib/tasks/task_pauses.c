@@ -315,8 +315,10 @@ static int check_change(strata *s, void *arg)
     struct stored_pause old = {0};
     c->was_in_force = pause_in_force(&a, s->log.env->wall_ms(s->log.env->ctx), &old);
     if (c->was_in_force && old.by_person && c->pause->person == NULL) {
-        st_lib_fail(s, ST_DENIED, "%.*s has paused this, and only a person may change that",
-                    (int)old.by.n, old.by.p);
+        st_lib_fail(
+            s, ST_DENIED,
+            "%.*s has paused this, and only a person at a terminal or on the page may change that",
+            (int)old.by.n, old.by.p);
         st_lib_hint(s, "nothing was recorded; `strata wait` takes a task when the pause has ended");
         st_lib_recommend(s, "wait");
         return STRATA_DENIED;

@@ -1,5 +1,6 @@
 command_tests += {'budgets-work': files('work_budget.bats')}
 command_tests += {'outcome': files('outcome.bats')}
+command_tests += {'pauses': files('pauses.bats')}
 command_tests += {'pending-work': files('work_tally.bats')}
 command_tests += {'plans-code': files('code.bats')}
 command_tests += {'plans-handover': files('handover.bats')}
