@@ -40,6 +40,7 @@ extern "C" {
 #include "strata/tasks.h"
 #include "strata/plans.h"
 #include "strata/pauses.h"
+#include "strata/recurring.h"
 #include "strata/landing.h"
 #include "strata/import.h"
 #include "strata/files.h"

@@ -144,8 +144,25 @@ const strata_task_field st_task_fields[] = {
         .flags = OF_MESSAGE | IN_SUMMARY,
         .phrase = "read", .phrase_removed = "not read"},
 
+    /* A recurring task, and the link from each occurrence to it. */
+    [ST_TASK_FIELD_EVERY] = {.name = "every", .type = STRATA_FIELD_NAME,
+        .flags = WRITABLE | PLAIN,
+        .help = "repeat it at these times: a cron expression or a duration",
+        .phrase = "every ", .phrase_removed = "without a schedule"},
+    [ST_TASK_FIELD_TZ] = {.name = "tz", .type = STRATA_FIELD_NAME,
+        .flags = WRITABLE | PLAIN,
+        .help = "the time zone of a cron expression; default: this machine's",
+        .phrase = "time zone ", .phrase_removed = "without a time zone"},
+    [ST_TASK_FIELD_LATE_MS] = {.name = "late_ms", .type = STRATA_FIELD_DURATION,
+        .flags = WRITABLE | PLAIN,
+        .min = RULE_MS_MIN, .max = RULE_MS_MAX,
+        .help = "an occurrence expires if no agent starts it within this time",
+        .phrase = "expires after: ", .phrase_removed = "never expires"},
+    [ST_TASK_FIELD_RULE] = {.name = "rule", .type = STRATA_FIELD_TASK,
+        .phrase = "an occurrence of ", .phrase_removed = "no occurrence"},
+
     /* The rows without a constant. They need not be in any order. */
-    [ST_TASK_FIELDS_WITH_CONSTANT] =
+    {.name = "skipped_at", .type = STRATA_FIELD_TEXT},
     {.name = "comment", .type = STRATA_FIELD_TEXT, .flags = LIST,
         .phrase = "comment: ", .phrase_removed = "without the comment "},
     {.name = "commit", .type = STRATA_FIELD_TEXT},

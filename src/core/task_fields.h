@@ -48,6 +48,12 @@ enum st_field_id {
     ST_TASK_FIELD_ACKNOWLEDGED,
     ST_TASK_FIELDS_WITH_CONSTANT,
 
+    /* No summary depends on these. So they are not counted above, where each row takes a bit. */
+    ST_TASK_FIELD_EVERY = ST_TASK_FIELDS_WITH_CONSTANT,
+    ST_TASK_FIELD_TZ,
+    ST_TASK_FIELD_LATE_MS,
+    ST_TASK_FIELD_RULE,
+
     /* The most rows that the table may have. It also stands for "no field". */
     ST_TASK_FIELDS_MAX = 64,
 };

@@ -1,5 +1,5 @@
 /* task_add.c - adding a task. See core/task.h for what a task is. */
-#include "lib/tasks/task_draft.h"
+#include "lib/tasks/recurring.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -95,6 +95,8 @@ static int write_task(const struct st_task_draft *d, const struct dependencies *
         st_draft_add_op(s, &r, ST_OP_ADD, NULL, "depends", entity)->value_kind = ST_VALUE_LINK;
     }
     st_draft_add_ops(d, NULL, ST_TASK_FIELD_DEPENDS, st_task_field_count, &r);
+    if (st_draft_sets(d, ST_TASK_FIELD_EVERY))
+        st_recurring_add_ops(s, NULL, &r);
 
     struct key_search search = {.key = d->values[ST_TASK_FIELD_KEY].p};
     bool keyed = st_draft_sets(d, ST_TASK_FIELD_KEY);
@@ -144,13 +146,16 @@ int strata_task_add(strata *s, const strata_task_new *task, unsigned flags,
                            after.count, STRATA_AFTER_MAX);
 
     after.entities = calloc(after.count + 1, sizeof *after.entities);
-    struct st_op *ops = calloc(after.count + st_task_field_count, sizeof *ops);
+    struct st_op *ops = calloc(after.count + st_task_field_count + ST_RECURRING_OPS, sizeof *ops);
     if (after.entities == NULL || ops == NULL)
         code = st_lib_no_memory(s);
     if (code == STRATA_OK)
         code = find_references(&d, t.after, &after);
     if (code == STRATA_OK)
         code = st_draft_check_at_once(&d, st_draft_sets(&d, ST_TASK_FIELD_GROUP));
+    bool is_rule;
+    if (code == STRATA_OK)
+        code = st_draft_schedule(&d, NULL, &is_rule);
     if (code == STRATA_OK)
         code = st_draft_check(&d);
     if (code == STRATA_OK)

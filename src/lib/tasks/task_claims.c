@@ -5,6 +5,7 @@
  * the result in the log. A task for `agent@copy` belongs to that agent on that copy, without
  * a claim.
  */
+#include "lib/tasks/recurring.h"
 #include "lib/tasks/task_pauses.h"
 
 #include <inttypes.h>
@@ -170,6 +171,8 @@ static int read_open(strata *s, const char *id, unsigned flags, struct st_task_n
         return code;
     if (t->finished || t->in_review)
         return st_task_over(s, t);
+    if (st_recurring_is_rule(t))
+        return st_recurring_refuse_work(s, t);
     if (t->group)
         return st_task_refuse_group(s, t->id);
     if (t->waits == 0 || (flags & STRATA_CLAIM_AHEAD))

@@ -5,7 +5,7 @@
  * decides, the log keeps the end as `reported`. A group and a task for `agent@copy` have no claim,
  * and end in the log alone.
  */
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/recurring.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -139,6 +139,8 @@ static int finish(strata *s, const struct st_task_now *now, const strata_task_en
     bool unclaimed = t->group || st_task_assigned(t->agent);
     if (t->in_review || (t->finished && (retry || !unclaimed)))
         return finish_again(s, now, asked, text);
+    if (st_recurring_is_rule(t))
+        return st_recurring_refuse_work(s, t);
     if (done && now->ahead)
         return still_waits(s, t);
     struct st_claim_end end = {now->entity, asked->token,

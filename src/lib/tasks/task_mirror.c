@@ -14,8 +14,8 @@
  *
  * Reports from copies that do not decide go the other way (task_reports.c).
  */
+#include "lib/tasks/recurring.h"
 #include "lib/tasks/task_if_failed.h"
-#include "lib/tasks/tasks.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -348,8 +348,8 @@ int st_task_write_retry(strata *s, const char *entity, uint64_t retried, struct 
 
 /* --- settling --------------------------------------------------------------------------------- */
 
-/* Usually both lists are empty, so one read looks at them together. */
-static int find_due(strata *s, bool *reports, bool *upkeep)
+/* Usually both lists are empty and no task recurs, so one read looks at all three. */
+static int find_due(strata *s, bool *reports, bool *upkeep, uint64_t *rules)
 {
     char reported[ST_NUMBERED_SIZE + 1] = "", due[ST_NUMBERED_SIZE + 1] = "";
     int code = st_lib_begin(s);
@@ -357,18 +357,20 @@ static int find_due(strata *s, bool *reports, bool *upkeep)
         return code;
     *reports = st_task_list_next(s, st_buf_add_str, "qw", reported) != ST_NOT_FOUND;
     *upkeep = st_task_list_next(s, st_buf_add_str, "qc", due) != ST_NOT_FOUND;
+    *rules = st_recurring_stamp(s);
     return st_lib_end_with(s, ST_OK);
 }
 
 int st_task_settle(strata *s)
 {
     bool reports = false, upkeep = false;
+    uint64_t rules = 0;
     if (s->log.read_only)
         return STRATA_OK;
     strata_error kept = s->error;
     /* The order matters. If another process decides a report meanwhile, it removes the report only
      * after the end is in the ledger. So the second step finds that end. */
-    int code = find_due(s, &reports, &upkeep);
+    int code = find_due(s, &reports, &upkeep, &rules);
     if (code == STRATA_OK && reports)
         code = st_task_reports_decide(s);
     if (code == STRATA_OK)
@@ -377,5 +379,7 @@ int st_task_settle(strata *s)
         s->error = kept;
         code = STRATA_OK;
     }
-    return code == STRATA_OK && upkeep ? st_task_upkeep(s) : code;
+    if (code == STRATA_OK && upkeep)
+        code = st_task_upkeep(s);
+    return code == STRATA_OK && rules != 0 ? st_recurring_settle(s, rules) : code;
 }

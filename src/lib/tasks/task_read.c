@@ -3,11 +3,13 @@
  *
  * Callers allocate strata_task, so it cannot grow. The values that it has no member for follow the
  * last entry of `depends`: a name, its text, the next name, and finally NULL. If `depends` is NULL,
- * there are none.
+ * there are none. In place of a text, RECURRENCE has a pointer to a strata_recurrence.
  */
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/recurring.h"
 
 #include <stdio.h>
+
+#define RECURRENCE "(recurrence)"
 
 enum st_code st_task_summary(strata *s, const char *entity, struct st_task *out)
 {
@@ -53,7 +55,7 @@ struct filling {
     strata_task *out;
     const char **extras; /* names and texts in turn; room for all fields */
     size_t extra_count;
-    bool failed;
+    bool recurs, failed;
 };
 
 static const char *text_of(struct filling *f, struct st_str value)
@@ -152,6 +154,11 @@ static void fill_value(struct filling *f, enum st_field_id field, const struct s
     case ST_TASK_FIELD_KEY:
     case ST_TASK_FIELD_PRIORITY:
         break; /* the summary has them */
+    case ST_TASK_FIELD_EVERY:
+    case ST_TASK_FIELD_RULE:
+        f->recurs = true;
+        add_extra(f, &st_task_fields[field], value);
+        break;
     case ST_TASK_FIELD_RETRIES:
         t->retries = st_task_number_in(value);
         add_extra(f, &st_task_fields[field], value);
@@ -177,6 +184,17 @@ static enum st_code fill_attribute(void *arg, const struct st_attribute *a)
     return f->failed ? ST_NO_MEMORY : ST_OK;
 }
 
+static enum st_code add_recurrence(struct filling *f)
+{
+    const strata_recurrence *recurrence = NULL;
+    enum st_code code = st_recurrence_read(f->s, f->out, &recurrence);
+    if (code == ST_OK) {
+        f->extras[f->extra_count++] = RECURRENCE;
+        f->extras[f->extra_count++] = (const char *)recurrence;
+    }
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
 /* Puts the extra values behind the dependencies; see the head of this file. */
 static void attach_extras(struct filling *f)
 {
@@ -195,15 +213,27 @@ static void attach_extras(struct filling *f)
     t->depends = list;
 }
 
-static const char *extra_value(const strata_task *t, const char *name)
+static const char *extra_or_null(const strata_task *t, const char *name)
 {
     if (t->depends == NULL)
-        return "";
+        return NULL;
 
     for (const char *const *pair = t->depends + t->depends_count; pair[0] != NULL; pair += 2)
         if (strcmp(pair[0], name) == 0)
             return pair[1];
-    return "";
+    return NULL;
+}
+
+static const char *extra_value(const strata_task *t, const char *name)
+{
+    const char *value = extra_or_null(t, name);
+    return value != NULL ? value : "";
+}
+
+const strata_recurrence *strata_task_recurrence(const strata_task *t)
+{
+    const void *recurrence = extra_or_null(t, RECURRENCE);
+    return recurrence;
 }
 
 const char *strata_task_value(const strata_task *t, const char *name)
@@ -296,6 +326,8 @@ enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
         code = st_attribute_each(st_index_kv(s->index), entity, ST_STR(""), ST_STR(""), &s->read,
                                  fill_attribute, &f);
     }
+    if (code == ST_OK && f.recurs)
+        code = add_recurrence(&f);
     if (code == ST_OK && f.extra_count > 0)
         attach_extras(&f);
     if (code == ST_OK && t.state == ST_TASK_OPEN)

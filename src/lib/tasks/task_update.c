@@ -5,19 +5,19 @@
  * lock, because another process may end the task at any moment.
  */
 #include "lib/facts/facts.h"
-#include "lib/tasks/task_draft.h"
+#include "lib/tasks/recurring.h"
 #include "lib/tasks/task_if_failed.h"
 
 #include <stdio.h>
 
 /* Beside one operation for each field: a comment, and up to three that follow from a new state. */
-#define OPS_MAX (ST_TASK_FIELDS_MAX + 4)
+#define OPS_MAX (ST_TASK_FIELDS_MAX + 4 + ST_RECURRING_OPS)
 
 struct task_update {
     const strata_task_change *change;
     struct st_task_draft draft;
     char entity[ST_NUMBERED_SIZE + 1];
-    bool group; /* after the change */
+    bool group, is_rule; /* after the change */
     bool has_state;
     enum st_task_state state;
     struct st_record record;
@@ -121,6 +121,8 @@ static int check_values(strata *s, struct task_update *u, const char *id)
     code = find_tasks(s, u, id);
     if (code == STRATA_OK)
         code = st_draft_check_at_once(d, u->group);
+    if (code == STRATA_OK)
+        code = st_draft_schedule(d, u->entity, &u->is_rule);
     if (code == STRATA_OK)
         code = st_draft_check(d);
     if (code == STRATA_OK && u->change->comment != NULL)
@@ -226,6 +228,8 @@ static int check_locked(strata *s, void *arg)
     int code = u->has_state ? check_state(s, u) : STRATA_OK;
     if (code == STRATA_OK && u->comment.op != NULL)
         code = st_comment_make_distinct(s, &u->comment);
+    if (code == STRATA_OK && u->is_rule)
+        st_recurring_add_ops(s, u->entity, &u->record);
     return code;
 }
 
@@ -249,7 +253,7 @@ static int write_record(strata *s, struct task_update *u, unsigned flags)
         u->comment.op =
             st_draft_add_op(s, r, ST_OP_ADD, u->entity, "comment", st_str_of(u->change->comment));
 
-    bool needs_check = u->has_state || u->comment.op != NULL;
+    bool needs_check = u->has_state || u->comment.op != NULL || u->is_rule;
     int code = st_lib_append(s, r, needs_check ? check_locked : NULL, u, flags);
     if (code == STRATA_EXISTS) {
         u->comment.op = NULL;
@@ -257,7 +261,7 @@ static int write_record(strata *s, struct task_update *u, unsigned flags)
     }
 
     for (size_t i = 0; i < r->op_count && code == STRATA_OK; i++)
-        if (r->ops[i].kind != ST_OP_ADD)
+        if (r->ops[i].kind != ST_OP_ADD && r->ops[i].entity.p == u->entity)
             st_mark_set(s, u->entity, r->ops[i].attribute.p, r->dot);
     return code;
 }

@@ -1,0 +1,159 @@
+/* recurring_write.c - what adding and changing a task has to do for a rule. */
+#include "lib/tasks/recurring.h"
+
+#include <stdio.h>
+
+bool st_draft_has_schedule(const struct st_task_draft *d)
+{
+    return st_draft_has(d, ST_TASK_FIELD_EVERY) || st_draft_has(d, ST_TASK_FIELD_TZ) ||
+           st_draft_has(d, ST_TASK_FIELD_LATE_MS);
+}
+
+/* The task before the change. */
+struct task_before {
+    bool is_rule, is_occurrence;
+};
+
+static int read_before(strata *s, const char *entity, struct task_before *out)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_attribute a;
+    struct st_str every;
+    enum st_code got = st_task_shown(s, entity, "every", &every, &a);
+    out->is_rule = every.n > 0;
+
+    struct st_task_id id;
+    struct st_series series;
+    int64_t time_s;
+    out->is_occurrence =
+        st_task_id_parse(st_str_of(entity), &id) && st_occurrence_parse(id, &series, &time_s);
+    return st_lib_end_with(s, got);
+}
+
+static int check_times(const struct st_task_draft *d)
+{
+    ST_AUTO(st_recurring_release) struct st_recurring rule = {.runs = false};
+    if (st_draft_sets(d, ST_TASK_FIELD_EVERY))
+        st_recurring_parse(&rule, d->values[ST_TASK_FIELD_EVERY], "UTC");
+    if (rule.fault[0] != '\0') {
+        st_lib_fail(d->s, ST_INVALID, "%s", rule.fault);
+        return st_lib_hint(d->s, "\"0 7 * * 1-5\" is 07:00 on working days, and 2h is every two "
+                                 "hours; nothing was recorded");
+    }
+
+    if (st_draft_sets(d, ST_TASK_FIELD_TZ))
+        st_recurring_parse(&rule, ST_STR("daily"), d->values[ST_TASK_FIELD_TZ].p);
+    if (rule.fault[0] != '\0') {
+        st_lib_fail(d->s, ST_INVALID, "%s", rule.fault);
+        return st_lib_hint(d->s, "give a zone such as --tz Europe/Berlin; --tz UTC needs no data");
+    }
+    return STRATA_OK;
+}
+
+/* The rule keeps the zone, so that its times are the same on every machine. */
+static int choose_zone(struct st_task_draft *d)
+{
+    _Static_assert(sizeof d->room[0] >= ST_ZONE_NAME_SIZE, "a draft has room for a zone");
+    char *name = d->room[ST_TASK_FIELD_TZ];
+    if (!st_zone_of_machine(name)) {
+        st_lib_fail(d->s, ST_INVALID, "cannot find the name of this machine's time zone");
+        return st_lib_hint(d->s, "give a zone such as --tz Europe/Berlin");
+    }
+
+    st_draft_text(d, ST_TASK_FIELD_TZ, name, STRATA_NUL);
+    return STRATA_OK;
+}
+
+/* A rule is on hold, so that no version of Strata hands it out. Its holder could not finish it. */
+static int become_rule(struct st_task_draft *d, const char *entity)
+{
+    int code = entity != NULL ? st_task_held(d->s) : STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
+    if (entity != NULL && st_task_holder(d->s, st_str_of(entity)) != NULL)
+        return st_lib_fail(d->s, ST_CONFLICT, "%s is claimed, so it cannot become a rule now",
+                           entity + 1);
+
+    if (!st_draft_has(d, ST_TASK_FIELD_STATE))
+        st_draft_text(d, ST_TASK_FIELD_STATE, STRATA_STATE_RECURRING, STRATA_NUL);
+    return STRATA_OK;
+}
+
+static int check_is_rule(const struct st_task_draft *d, const char *entity,
+                         const struct task_before *before)
+{
+    strata *s = d->s;
+    if (before->is_occurrence) {
+        st_lib_fail(s, ST_USAGE, "%s is one occurrence; only its rule has times", entity + 1);
+        return st_lib_hint(s, "`strata list` shows the rule with the state recurring");
+    }
+
+    bool sets_every = st_draft_sets(d, ST_TASK_FIELD_EVERY);
+    if (before->is_rule && !sets_every && st_draft_has(d, ST_TASK_FIELD_EVERY)) {
+        st_lib_fail(s, ST_USAGE, "a rule needs its times");
+        return st_lib_hint_format(s, "`strata cancel %s` ends it", entity + 1);
+    }
+    if (!before->is_rule && !sets_every) {
+        st_lib_fail(s, ST_USAGE, "a task without a schedule has no zone, and is never late");
+        return st_lib_hint(s, "give its times, as in --every \"0 7 * * *\" or --every 2h");
+    }
+    return STRATA_OK;
+}
+
+int st_draft_schedule(struct st_task_draft *d, const char *entity, bool *is_rule)
+{
+    struct task_before before = {.is_rule = false};
+    int code = entity != NULL ? read_before(d->s, entity, &before) : STRATA_OK;
+    *is_rule = before.is_rule;
+    if (code != STRATA_OK || !st_draft_has_schedule(d))
+        return code;
+
+    *is_rule = true;
+    code = check_is_rule(d, entity, &before);
+
+    bool keeps_zone = before.is_rule && !st_draft_has(d, ST_TASK_FIELD_TZ);
+    if (code == STRATA_OK && !keeps_zone && !st_draft_sets(d, ST_TASK_FIELD_TZ))
+        code = choose_zone(d);
+    if (code == STRATA_OK)
+        code = check_times(d);
+    if (code == STRATA_OK && !before.is_rule)
+        code = become_rule(d, entity);
+    return code;
+}
+
+/* The row of an attribute has the dot of its record. So the value need not change. */
+struct st_op st_recurring_changed_op(void)
+{
+    return st_task_op(ST_OP_SET, ST_SCHEDULE_ENTITY, "changed_at", ST_STR("this record"));
+}
+
+void st_recurring_add_ops(strata *s, const char *entity, struct st_record *r)
+{
+    for (size_t i = 0; i < r->op_count; i++) {
+        struct st_op *op = &r->ops[i];
+        bool is_state = st_str_equal(op->attribute, ST_STR("state"));
+        if (is_state && st_task_state_of(op->value) == ST_TASK_OPEN) {
+            op->kind = ST_OP_SET;
+            op->value = ST_STR(STRATA_STATE_RECURRING);
+        }
+    }
+
+    struct st_op *member =
+        st_draft_add_op(s, r, ST_OP_ADD, ST_SCHEDULE_ENTITY, "rules", st_str_of(entity));
+    member->value_kind = ST_VALUE_LINK;
+    member->new_value = entity == NULL;
+    r->ops[r->op_count++] = st_recurring_changed_op();
+}
+
+int st_recurring_refuse_work(strata *s, const strata_task *t)
+{
+    const strata_recurrence *r = strata_task_recurrence(t);
+    st_lib_fail(s, ST_CONFLICT, "%s is a recurring rule: agents work on its occurrences%s%s", t->id,
+                r->last[0] != '\0' ? ", and the last one is " : "", r->last);
+    st_lib_hint(s, "nothing was recorded; `strata list` shows the occurrences that are open");
+    st_lib_recommend(s, "list");
+    return STRATA_CONFLICT;
+}
