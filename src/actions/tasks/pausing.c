@@ -174,7 +174,7 @@ static void resume_text(struct action_call *call, FILE *f)
 const struct action pausing_actions[] = {
     {
         .name = "pause",
-        .params = {&param_paused_channel, &param_pause_end, &param_reason},
+        .params = {&param_paused_channel, &param_pause_end, &param_reason, &param_by},
         .offered = TO_CLI | TO_PAGE,
         .who = WHO_DEPENDS,
         .run = pause_tasks,

@@ -262,7 +262,7 @@ const struct action send_actions[] = {
     {
         .name = "reply",
         .params = {&param_answered, &param_reply_text, &param_attached, &param_question,
-                   &param_reply_option},
+                   &param_reply_option, &param_by},
         .arguments = "N TEXT",
         .offered = TO_CLI | TO_MCP | TO_PAGE,
         .who = WHO_DEPENDS,

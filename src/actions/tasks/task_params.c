@@ -78,5 +78,7 @@ void task_query_channels(const struct action_call *call, strata_task_query *quer
 const char *task_caller_person(const struct action_call *call)
 {
     const char *person = call->caller.person;
+    if (person != NULL && action_given(call, &param_by))
+        return action_text(call, &param_by);
     return person != NULL && person[0] == '\0' ? "a person" : person;
 }

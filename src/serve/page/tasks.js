@@ -157,5 +157,11 @@ export function tasksSection() {
     pauseButton(),
   ];
   const note = data && `${openCount().toLocaleString('en')} to do, ${data.closed.count.toLocaleString('en')} finished`;
-  return section({ id: 'tasks', title: 'Tasks', note, tools }, failure(error), pauseNotices(), content(), outcome('tasks'));
+  return section(
+    { id: 'tasks', title: 'Tasks', note, tools },
+    failure(error),
+    pauseNotices(),
+    content(),
+    outcome('tasks'),
+  );
 }
