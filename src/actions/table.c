@@ -34,6 +34,7 @@ extern const struct action budget_statement_actions[];
 extern const struct action op_machine_actions[];
 extern const struct action pending_actions[];
 extern const struct action resolve_actions[];
+extern const struct action report_actions[];
 extern const struct action history_actions[];
 
 /* Each table ends with a row that has no name. */
@@ -74,6 +75,7 @@ static const struct {
     {SUBJECT_OPERATOR, pending_actions},
     {SUBJECT_OPERATOR, resolve_actions},
     {SUBJECT_OPERATOR, pausing_actions},
+    {SUBJECT_OPERATOR, report_actions},
     {SUBJECT_OPERATOR, history_actions},
 };
 

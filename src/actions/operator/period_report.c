@@ -1,0 +1,79 @@
+/* period_report.c - the action `report`. */
+#include "actions/base/action.h"
+#include "output/report.h"
+
+#include <sys/param.h>
+
+#define PERIOD_MS_DEFAULT (24ull * 3600 * 1000)
+
+static const struct param param_report_since = {
+    .name = "since",
+    .option = "--since",
+    .placeholder = "TIME",
+    .help = "the period begins then, or so long ago",
+    .type = PARAM_PAST,
+};
+
+static const struct param param_report_until = {
+    .name = "until",
+    .option = "--until",
+    .placeholder = "TIME",
+    .help = "the period ends then (default: now)",
+    .type = PARAM_PAST_END,
+};
+
+static struct report_period period_of(const struct action_call *call)
+{
+    uint64_t now_ms = out_now_ms();
+    bool is_given =
+        action_given(call, &param_report_since) || action_given(call, &param_report_until);
+
+    struct report_period period;
+    if (!is_given && report_last_run(call->s, &period) && period.since_ms <= now_ms) {
+        period.until_ms = period.until_ms != 0 ? period.until_ms : now_ms;
+        return period;
+    }
+
+    period.until_ms = MIN(action_number(call, &param_report_until, now_ms), now_ms);
+    uint64_t day_before_ms = period.until_ms - MIN(period.until_ms, PERIOD_MS_DEFAULT);
+    period.since_ms = action_number(call, &param_report_since, day_before_ms);
+    return period;
+}
+
+static int report(struct action_call *call)
+{
+    struct report_period period = period_of(call);
+    if (period.since_ms > period.until_ms)
+        return action_usage(call, "the period must begin before its end, and not in the future");
+
+    json_t *result;
+    int code = report_make(call->s, period, action_limit(call), &result);
+    return code == STRATA_OK ? action_result(call, result) : code;
+}
+
+static void report_text(struct action_call *call, FILE *f)
+{
+    report_put(f, call->result);
+}
+
+const struct action report_actions[] = {
+    {
+        .name = "report",
+        .params = {&param_report_since, &param_report_until, &param_limit},
+        .offered = TO_CLI | TO_PAGE,
+        .reads = true,
+        .run = report,
+        .text = report_text,
+        .summary = "show what was done, what failed, the cost and the time",
+        .details =
+            "Without options, the period is that of the last `strata run` on this copy, or else "
+            "the "
+            "last 24 hours. The report covers all agents. What waits for you, and what is "
+            "unfinished, is as of now.\n\n"
+            "Each moment counts once: as work if an agent held a task, else as a check if work was "
+            "landing, else as a pause, else as waiting.",
+        .examples = {{"strata report", "the last screen of the last run again"},
+                     {"strata report --since 7d --limit 0", "a week, with all its tasks"}},
+    },
+    {0},
+};

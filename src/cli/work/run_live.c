@@ -1,0 +1,220 @@
+/*
+ * run_live.c - the live lines of `strata run`: progress and cost, each job, the landing queue, pauses.
+ *
+ * They are read from the workspace each time, so they also show what other agents do. If a read fails,
+ * its line is missing until the next time.
+ */
+#include "cli/work/run_screen.h"
+
+#include "markdown/text_scan.h"
+#include "output/report.h"
+#include "store/system/terminal.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <sys/param.h>
+
+/* Wider than usual terminals, which cut the rest. Bytes. */
+#define LINE_SIZE 300
+/* Of the tasks that wait to land. */
+#define QUEUE_SHOWN 8
+
+struct live_frame {
+    struct run_screen *screen;
+    struct st_buf *out;
+    size_t rows, count;
+    uint64_t now_ms;
+    char list[LINE_SIZE]; /* of the current line: costs, or tasks */
+    size_t listed;
+    struct run_seen_claim claims[RUN_JOBS_SHOWN];
+};
+
+static void CLI_PRINTF(2) add_line(struct live_frame *frame, const char *format, ...)
+{
+    if (frame->count == frame->rows)
+        return;
+
+    char line[LINE_SIZE];
+    va_list args;
+    va_start(args, format);
+    (void)vsnprintf(line, sizeof line, format, args);
+    va_end(args);
+
+    st_buf_printf(frame->out, "%s\n", say_cut(line, strlen(line), LINE_SIZE).text);
+    frame->count++;
+}
+
+static void begin_list(struct live_frame *frame)
+{
+    frame->list[0] = '\0';
+    frame->listed = 0;
+}
+
+/* --- progress and cost ------------------------------------------------------------------------ */
+
+/* The first total of each name is where this run began. A budget's new period lowers its total. */
+static void add_cost(struct live_frame *frame, const char *name, const char *unit, uint64_t total)
+{
+    json_t *costs_before = frame->screen->costs_before;
+    if (frame->out == NULL)
+        (void)json_object_set_new(costs_before, name, json_integer((json_int_t)total));
+
+    uint64_t before = (uint64_t)json_integer_value(json_object_get(costs_before, name));
+    uint64_t cost = total >= before ? total - before : total;
+    size_t size = strlen(frame->list);
+    if (cost > 0)
+        (void)snprintf(frame->list + size, LINE_SIZE - size, ", %s %s",
+                       strata_amount_text(cost).text, unit);
+}
+
+static int visit_counter(void *frame, const char *name, int64_t total)
+{
+    add_cost(frame, name, name + strlen(REPORT_COST_COUNTER), (uint64_t)MAX(total, 0));
+    return 0;
+}
+
+static int visit_budget(void *frame, const strata_budget *budget)
+{
+    if (budget->agents[0] == '\0' && budget->tasks[0] == '\0')
+        add_cost(frame, budget->name, budget->unit, budget->spent);
+    return 0;
+}
+
+static void list_costs(strata *s, struct live_frame *frame)
+{
+    begin_list(frame);
+    (void)strata_counter_each(s, REPORT_COST_COUNTER, visit_counter, frame);
+    (void)strata_budget_each(s, NULL, visit_budget, frame);
+}
+
+static uint64_t growth(uint64_t now, uint64_t before)
+{
+    return now - MIN(now, before);
+}
+
+static void add_progress(strata *s, struct live_frame *frame)
+{
+    strata_task_totals totals;
+    if (strata_task_totals_get(s, &totals) != STRATA_OK)
+        return;
+
+    const struct run_screen *screen = frame->screen;
+    uint64_t done = growth(totals.done, screen->done_before);
+    uint64_t failed = growth(totals.failed, screen->failed_before);
+    list_costs(s, frame);
+    add_line(frame, "%" PRIu64 " of %" PRIu64 " done, %" PRIu64 " failed, %" PRIu64 " ready; %s%s",
+             done, done + failed + totals.unfinished, failed, totals.available,
+             report_span(growth(frame->now_ms, screen->since_ms)).text, frame->list);
+}
+
+/* --- jobs ------------------------------------------------------------------------------------- */
+
+/* A claim does not say when it began, so its age counts from the first frame that showed it. */
+static uint64_t seen_since_ms(const struct live_frame *frame, uint64_t token)
+{
+    for (size_t i = 0; i < RUN_JOBS_SHOWN; i++)
+        if (frame->screen->claims[i].token == token)
+            return frame->screen->claims[i].since_ms;
+    return frame->now_ms;
+}
+
+static int visit_job(void *arg, const strata_task *t)
+{
+    struct live_frame *frame = arg;
+    size_t index = frame->listed++;
+    if (index >= RUN_JOBS_SHOWN)
+        return 0;
+
+    uint64_t since_ms = seen_since_ms(frame, t->token);
+    frame->claims[index] = (struct run_seen_claim){t->token, since_ms};
+    add_line(frame, "  %-16s %7s  task %s  %s", out_holder(t->holder),
+             report_span(growth(frame->now_ms, since_ms)).text, t->id, out_excerpt(t->title).text);
+    return 0;
+}
+
+static void add_jobs(strata *s, struct live_frame *frame)
+{
+    strata_task_query claimed = {.size = sizeof claimed, .view = STRATA_TASKS_CLAIMED};
+    begin_list(frame);
+    if (strata_task_each(s, &claimed, visit_job, frame) != STRATA_OK)
+        return;
+
+    memcpy(frame->screen->claims, frame->claims, sizeof frame->claims);
+    if (frame->listed > RUN_JOBS_SHOWN)
+        add_line(frame, "  and %zu more jobs", frame->listed - RUN_JOBS_SHOWN);
+}
+
+/* --- queues and pauses ------------------------------------------------------------------------ */
+
+static int list_task(struct live_frame *frame, const char *id)
+{
+    size_t size = strlen(frame->list);
+    bool is_beyond = frame->listed == QUEUE_SHOWN;
+    (void)snprintf(frame->list + size, LINE_SIZE - size, "%s%s", size > 0 ? ", " : "",
+                   is_beyond ? "..." : id);
+    frame->listed++;
+    return is_beyond;
+}
+
+static int visit_review(void *frame, const strata_task *t)
+{
+    return list_task(frame, t->id);
+}
+
+static void add_reviews(strata *s, struct live_frame *frame)
+{
+    strata_task_query in_review = {.size = sizeof in_review, .view = STRATA_TASKS_IN_REVIEW};
+    begin_list(frame);
+    (void)strata_task_each(s, &in_review, visit_review, frame);
+    if (frame->listed > 0)
+        add_line(frame, "  in review: %s", frame->list);
+}
+
+static int visit_pause(void *frame, const strata_pause *pause)
+{
+    const char *channel = pause->channel != NULL ? pause->channel : "";
+    add_line(frame, "  %s%spaused until %s: %s", channel, channel[0] != '\0' ? " is " : "",
+             pause->until_ms != 0 ? st_local_time(pause->until_ms).text : "`strata resume`",
+             pause->reason != NULL && pause->reason[0] != '\0' ? pause->reason : "no reason given");
+    return 0;
+}
+
+static int visit_usage_limit(void *arg, const strata_attribute *a)
+{
+    struct live_frame *frame = arg;
+    struct st_str value = st_str_of(a->shown != NULL ? a->shown->value : "");
+    uint64_t until_ms;
+    if (st_take_digits(&value, STRATA_NUMBER_MAX, &until_ms) && until_ms > frame->now_ms)
+        add_line(frame, "  %s is at its usage limit until %s", a->attribute,
+                 st_local_time(until_ms).text);
+    return 0;
+}
+
+static void add_pauses(strata *s, struct live_frame *frame)
+{
+    strata_fact_query limits = {.size = sizeof limits, .entity = "strata:usage-limit"};
+    (void)strata_pause_each(s, visit_pause, frame);
+    (void)strata_fact_each(s, &limits, visit_usage_limit, frame);
+}
+
+void run_live_begin(strata *s, struct run_screen *screen)
+{
+    strata_task_totals totals;
+    if (strata_task_totals_get(s, &totals) == STRATA_OK) {
+        screen->done_before = totals.done;
+        screen->failed_before = totals.failed;
+    }
+
+    screen->costs_before = json_object();
+    list_costs(s, &(struct live_frame){.screen = screen});
+}
+
+size_t run_live_lines(strata *s, struct run_screen *screen, size_t rows, struct st_buf *out)
+{
+    struct live_frame frame = {.screen = screen, .out = out, .rows = rows, .now_ms = out_now_ms()};
+    add_progress(s, &frame);
+    add_jobs(s, &frame);
+    add_reviews(s, &frame);
+    add_pauses(s, &frame);
+    return frame.count;
+}

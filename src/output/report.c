@@ -1,0 +1,253 @@
+/* report.c - the tasks, cases and costs of a report; see report.h. */
+#include "output/report.h"
+
+#include "output/task_events.h"
+#include "output/task_output.h"
+#include "output/waiting.h"
+#include "output/words.h"
+#include "store/system/file_io.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+/* Events that one step back in the log covers. */
+#define WINDOW 256
+
+#define LAST_RUN_FILE     "last-run"
+#define LAST_RUN_SIZE_MAX 64
+
+/* --- the last run ----------------------------------------------------------------------------- */
+
+bool report_note_run(strata *s, struct report_period period)
+{
+    char text[LAST_RUN_SIZE_MAX];
+    (void)snprintf(text, sizeof text, "%" PRIu64 " %" PRIu64 "\n", period.since_ms,
+                   period.until_ms);
+    return st_file_write(st_path_in(strata_state_dir(s), LAST_RUN_FILE).text, ST_FILE_OVERWRITE,
+                         st_str_of(text));
+}
+
+bool report_last_run(strata *s, struct report_period *out)
+{
+    struct st_str rest = {0};
+    char *text = st_file_read(st_path_in(strata_state_dir(s), LAST_RUN_FILE).text,
+                              LAST_RUN_SIZE_MAX, &rest.n);
+    rest.p = text;
+    bool is_whole = text != NULL && st_take_digits(&rest, STRATA_NUMBER_MAX, &out->since_ms) &&
+                    st_take_text(&rest, " ") &&
+                    st_take_digits(&rest, STRATA_NUMBER_MAX, &out->until_ms) &&
+                    st_take_text(&rest, "\n");
+    free(text);
+    return is_whole && (out->until_ms == 0 || out->until_ms >= out->since_ms);
+}
+
+/* --- the log ---------------------------------------------------------------------------------- */
+
+struct report_reading {
+    struct report_period period;
+    json_t *ended; /* by task, the time of its last end in the period */
+    json_t
+        *costs;   /* by "BUDGET UNIT", {"budget", "unit", "amount"} with the amount in millionths */
+    char own[80]; /* how the ids of this copy's records begin */
+    uint64_t own_ms; /* of the last of them that was read */
+};
+
+static bool is_within(struct report_period period, uint64_t ms)
+{
+    return ms >= period.since_ms && ms <= period.until_ms;
+}
+
+static void add_cost(struct report_reading *r, const char *budget, const char *unit,
+                     uint64_t amount)
+{
+    json_auto_t *key = json_sprintf("%s %s", budget, unit);
+    out_need_memory(key != NULL);
+
+    const json_t *before = json_object_get(r->costs, json_string_value(key));
+    uint64_t sum = (uint64_t)json_integer_value(json_object_get(before, "amount"));
+    sum = MIN(sum + MIN(amount, STRATA_AMOUNT_MAX), STRATA_AMOUNT_MAX);
+    json_t *cost =
+        json_pack("{s:s,s:s,s:I}", "budget", budget, "unit", unit, "amount", (json_int_t)sum);
+    out_need_memory(json_object_set_new(r->costs, json_string_value(key), cost) == 0);
+}
+
+/* The newest event is always this copy's, because a copy records what it receives. */
+static int note_own(void *arg, const strata_event *e)
+{
+    struct report_reading *r = arg;
+    size_t size = strcspn(e->id, "-");
+    if (r->own[0] == '\0')
+        (void)snprintf(r->own, sizeof r->own, "%.*s", (int)size, e->id);
+    if (st_str_equal(st_str_of(r->own), (struct st_str){e->id, size}))
+        r->own_ms = e->time_ms;
+    return 0;
+}
+
+/* Records of other copies may arrive late, so only this copy's own tell where the period begins. */
+static int find_first_event(strata *s, struct report_reading *r, uint64_t *after)
+{
+    uint64_t next;
+    int code = strata_events_end(s, after);
+    if (code == STRATA_OK && *after > 0)
+        code = strata_events(s, *after - 1, 1, &next, note_own, r);
+
+    while (code == STRATA_OK && *after > 0 && r->own_ms >= r->period.since_ms) {
+        uint64_t size = MIN(*after, WINDOW);
+        *after -= size;
+        code = strata_events(s, *after, (size_t)size, &next, note_own, r);
+    }
+    return code;
+}
+
+static int visit_event(void *arg, const strata_event *e)
+{
+    struct report_reading *r = arg;
+    if (!is_within(r->period, e->time_ms))
+        return 0;
+
+    struct st_str unit = st_str_of(e->entity);
+    if (e->kind == STRATA_COUNT && e->delta > 0 && st_take_text(&unit, REPORT_COST_COUNTER))
+        add_cost(r, "", unit.p, (uint64_t)e->delta);
+
+    bool sets_state = task_events_is(e) && e->kind == STRATA_SET && !e->repeats &&
+                      strcmp(e->attribute, "state") == 0;
+    if (sets_state && (strcmp(e->value, "done") == 0 || strcmp(e->value, "failed") == 0)) {
+        (void)json_object_del(r->ended, e->entity + 1); /* keeps the order of the ends */
+        out_need_memory(json_object_set_new(r->ended, e->entity + 1, out_json_time(e->time_ms)) ==
+                        0);
+    }
+    return 0;
+}
+
+static int read_log(strata *s, struct report_reading *r)
+{
+    uint64_t after, next;
+    int code = find_first_event(s, r, &after);
+    return code == STRATA_OK ? strata_events(s, after, 0, &next, visit_event, r) : code;
+}
+
+/* --- budgets ---------------------------------------------------------------------------------- */
+
+static int visit_spend(void *arg, const strata_spend *spend)
+{
+    struct report_reading *r = arg;
+    if (spend->state == STRATA_SPEND_SPENT && is_within(r->period, spend->time_ms))
+        add_cost(r, spend->budget, spend->unit, spend->spent);
+    return 0;
+}
+
+static int note_budget(void *names, const strata_budget *budget)
+{
+    return json_object_set_new(names, budget->name, json_true()) == 0 ? 0 : STRATA_NO_MEMORY;
+}
+
+static int read_budgets(strata *s, struct report_reading *r)
+{
+    json_auto_t *names = json_object();
+    int code = strata_budget_each(s, NULL, note_budget, names);
+    for (void *at = json_object_iter(names); at != NULL && code == STRATA_OK;
+         at = json_object_iter_next(names, at))
+        code = strata_spend_each(s, json_object_iter_key(at), visit_spend, r);
+    return code == STRATA_UNAVAILABLE ? STRATA_OK : code; /* a copy without a ledger */
+}
+
+static json_t *list_of_costs(json_t *costs)
+{
+    json_t *list = json_array();
+    for (void *at = json_object_iter(costs); at != NULL; at = json_object_iter_next(costs, at)) {
+        json_t *cost = json_incref(json_object_iter_value(at));
+        uint64_t amount = (uint64_t)json_integer_value(json_object_get(cost, "amount"));
+        cost = out_json_set(cost, "amount", json_string(strata_amount_text(amount).text));
+        list = out_json_append(list, cost);
+    }
+    return list;
+}
+
+/* --- tasks and cases -------------------------------------------------------------------------- */
+
+static void list_task(json_t *list, const strata_task *t, json_t *time, size_t limit)
+{
+    json_t *count = json_object_get(list, "count");
+    json_t *tasks = json_object_get(list, "tasks");
+    (void)json_integer_set(count, json_integer_value(count) + 1);
+    if (limit != 0 && json_array_size(tasks) >= limit)
+        return;
+
+    const char *commit = strata_task_value(t, "commit");
+    json_t *entry = json_pack("{s:o,s:s,s:O,s:s,s:s}", "seq", out_json_task_name(t->id), "title",
+                              out_excerpt(t->title).text, "time", time, "commit",
+                              commit != NULL ? commit : "", "reason", out_excerpt(t->reason).text);
+    out_need_memory(json_array_append_new(tasks, entry) == 0);
+}
+
+/* A task that was reopened since is in neither list. */
+static int list_ended(strata *s, json_t *ended, size_t limit, json_t *report)
+{
+    for (void *at = json_object_iter(ended); at != NULL; at = json_object_iter_next(ended, at)) {
+        strata_task t;
+        int code = strata_task_get(s, json_object_iter_key(at), &t);
+        if (code == STRATA_NOT_FOUND)
+            continue;
+        if (code != STRATA_OK)
+            return code;
+
+        bool has_ended = strcmp(t.state, "done") == 0 || strcmp(t.state, "failed") == 0;
+        if (has_ended && !t.group)
+            list_task(json_object_get(report, t.state), &t, json_object_iter_value(at), limit);
+    }
+    return STRATA_OK;
+}
+
+static int add_present(strata *s, size_t limit, json_t *report)
+{
+    strata_task_totals totals;
+    json_auto_t *waiting = NULL;
+    int code = strata_task_totals_get(s, &totals);
+    if (code == STRATA_OK)
+        code = out_waiting(s, &(struct out_waiting_query){.limit = limit, .brief = true}, &waiting);
+    if (code != STRATA_OK)
+        return code;
+
+    const json_t *all = json_object_get(waiting, "cases");
+    json_t *cases = json_array();
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        const json_t *one = json_array_get(all, i);
+        cases = out_json_append(cases, json_pack("{s:s,s:s}", "id", out_json_get(one, "id"),
+                                                 "title", out_json_get(one, "title")));
+    }
+
+    json_auto_t *present =
+        json_pack("{s:{s:O,s:o},s:I}", "waiting", "count", json_object_get(waiting, "total"),
+                  "cases", cases, "unfinished", (json_int_t)totals.unfinished);
+    out_need_memory(json_object_update(report, present) == 0);
+    return STRATA_OK;
+}
+
+int report_make(strata *s, struct report_period period, size_t limit, json_t **out)
+{
+    json_auto_t *ended = json_object();
+    json_auto_t *costs = json_object();
+    json_auto_t *report = json_pack(
+        "{s:o,s:o,s:{s:i,s:[]},s:{s:i,s:[]}}", "since", out_json_time(period.since_ms), "until",
+        out_json_time(period.until_ms), "done", "count", 0, "tasks", "failed", "count", 0, "tasks");
+    out_need_memory(ended != NULL && costs != NULL && report != NULL);
+
+    struct report_reading reading = {.period = period, .ended = ended, .costs = costs};
+    int code = read_log(s, &reading);
+    if (code == STRATA_OK)
+        code = list_ended(s, ended, limit, report);
+    if (code == STRATA_OK)
+        code = add_present(s, limit, report);
+    if (code == STRATA_OK)
+        code = read_budgets(s, &reading);
+    if (code == STRATA_OK)
+        code = report_add_time(s, period, report);
+    if (code != STRATA_OK)
+        return code;
+
+    out_need_memory(json_object_set_new(report, "costs", list_of_costs(costs)) == 0);
+    out_need_memory(json_object_set_new(report, "summary", report_summary(report)) == 0);
+    *out = json_incref(report);
+    return STRATA_OK;
+}

@@ -1,0 +1,48 @@
+/*
+ * report.h - what the fleet did in a period. `strata report`, the last screen of `strata run`, the page
+ * and a notification all show this one object. docs/json.md lists its members.
+ *
+ * A report is derived from the log and the ledger, so it covers all agents, and survives any crash.
+ */
+#ifndef ST_OUTPUT_REPORT_H
+#define ST_OUTPUT_REPORT_H
+
+#include "output/json.h"
+
+#include <stdio.h>
+
+/* Without a budget, `run` adds what clients report to the counter of this name and a unit, in
+ * millionths. */
+#define REPORT_COST_COUNTER "strata:cost:"
+
+/* On the wall clock. */
+struct report_period {
+    uint64_t since_ms, until_ms;
+};
+
+/* Sets *out to a new report, whose lists have at most `limit` entries (0: all). Returns a code of
+ * strata.h. */
+int report_make(strata *s, struct report_period period, size_t limit, json_t **out);
+
+/* Notes the period of this copy's last `run`; until_ms 0: it has not ended. False: see errno. */
+bool report_note_run(strata *s, struct report_period period);
+/* False: there was none. */
+bool report_last_run(strata *s, struct report_period *out);
+
+/* --- report_text.c ---------------------------------------------------------------------------- */
+
+void report_put(FILE *f, const json_t *report);
+/* One line with the counts and the cost, as a new string. */
+json_t *report_summary(const json_t *report);
+
+struct report_span_words {
+    char text[40]; /* "2 h 5 min" */
+};
+struct report_span_words report_span(uint64_t ms);
+
+/* --- report_time.c ---------------------------------------------------------------------------- */
+
+/* Sets the members "attempts", "time" and "chart". Returns a code of strata.h. */
+int report_add_time(strata *s, struct report_period period, json_t *report);
+
+#endif

@@ -1,0 +1,129 @@
+/* report_text.c - a report for people; see report.h. */
+#include "output/report.h"
+
+#include "markdown/text_scan.h"
+#include "output/words.h"
+#include "store/system/alloc.h"
+#include "store/system/terminal.h"
+
+#include <inttypes.h>
+
+/* Git's usual abbreviation. */
+#define COMMIT_SHOWN 7
+
+struct report_span_words report_span(uint64_t ms)
+{
+    struct report_span_words words;
+    uint64_t seconds = (ms + 500) / 1000;
+    if (seconds < 120)
+        (void)snprintf(words.text, sizeof words.text, "%" PRIu64 " s", seconds);
+    else if (seconds < 3600)
+        (void)snprintf(words.text, sizeof words.text, "%" PRIu64 " min", seconds / 60);
+    else
+        (void)snprintf(words.text, sizeof words.text, "%" PRIu64 " h %u min", seconds / 3600,
+                       (unsigned)(seconds / 60 % 60));
+    return words;
+}
+
+static uint64_t number_at(const json_t *object, const char *key)
+{
+    return (uint64_t)json_integer_value(json_object_get(object, key));
+}
+
+static uint64_t count_of(const json_t *report, const char *list)
+{
+    return number_at(json_object_get(report, list), "count");
+}
+
+json_t *report_summary(const json_t *report)
+{
+    ST_AUTO(st_buf_release) struct st_buf line = {.alloc = st_alloc_libc()};
+    st_buf_printf(&line, "%s done", say_count(count_of(report, "done"), "task", "tasks").text);
+    if (count_of(report, "failed") > 0)
+        st_buf_printf(&line, ", %" PRIu64 " failed", count_of(report, "failed"));
+    if (number_at(report, "unfinished") > 0)
+        st_buf_printf(&line, ", %" PRIu64 " unfinished", number_at(report, "unfinished"));
+    if (count_of(report, "waiting") > 0)
+        st_buf_printf(&line, "; %s for you",
+                      say_count(count_of(report, "waiting"), "case waits", "cases wait").text);
+
+    const json_t *costs = json_object_get(report, "costs");
+    for (size_t i = 0; i < json_array_size(costs); i++) {
+        const json_t *cost = json_array_get(costs, i);
+        st_buf_printf(&line, "%s%s %s", i == 0 ? "; cost " : ", ", out_json_get(cost, "amount"),
+                      out_json_get(cost, "unit"));
+    }
+    return line.failed ? NULL : out_json_line("%.*s", (int)line.n, line.p);
+}
+
+static void put_rest(FILE *f, uint64_t count, const json_t *shown)
+{
+    if (count > json_array_size(shown))
+        say_line(f, "  and %" PRIu64 " more", count - json_array_size(shown));
+}
+
+static void put_task(FILE *f, const json_t *task, bool has_failed)
+{
+    const json_t *number = json_object_get(task, "seq");
+    if (json_is_string(number))
+        say_put(f, "  %s", json_string_value(number));
+    else
+        say_put(f, "  %lld", (long long)json_integer_value(number));
+    say_put(f, "  %s", out_json_get(task, "title"));
+
+    if (has_failed && out_json_get(task, "reason")[0] != '\0')
+        say_put(f, ": %s", out_json_get(task, "reason"));
+    else if (!has_failed && out_json_get(task, "commit")[0] != '\0')
+        say_put(f, " (%.*s)", COMMIT_SHOWN, out_json_get(task, "commit"));
+    (void)fputc('\n', f);
+}
+
+static void put_tasks(FILE *f, const json_t *report, const char *list, const char *heading)
+{
+    const json_t *tasks = json_object_get(json_object_get(report, list), "tasks");
+    if (json_array_size(tasks) == 0)
+        return;
+
+    (void)fprintf(f, "\n%s\n", heading);
+    for (size_t i = 0; i < json_array_size(tasks); i++)
+        put_task(f, json_array_get(tasks, i), strcmp(list, "failed") == 0);
+    put_rest(f, count_of(report, list), tasks);
+}
+
+static void put_cases(FILE *f, const json_t *report)
+{
+    const json_t *cases = json_object_get(json_object_get(report, "waiting"), "cases");
+    if (json_array_size(cases) == 0)
+        return;
+
+    (void)fputs("\nWaits for you (`strata pending` has the answers):\n", f);
+    for (size_t i = 0; i < json_array_size(cases); i++)
+        say_line(f, "  %s", out_json_get(json_array_get(cases, i), "title"));
+    put_rest(f, count_of(report, "waiting"), cases);
+}
+
+static void put_time(FILE *f, const json_t *report)
+{
+    const json_t *time = json_object_get(report, "time");
+    uint64_t since_ms = out_json_get_ms(report, "since");
+    uint64_t until_ms = out_json_get_ms(report, "until");
+    (void)fputc('\n', f);
+    say_line(f, "Period:   %s, from %.16s", report_span(until_ms - since_ms).text,
+             st_local_time(since_ms).text);
+    say_line(f, "Time:     work %s, checks %s, pauses %s, waiting %s",
+             report_span(number_at(time, "work_ms")).text,
+             report_span(number_at(time, "check_ms")).text,
+             report_span(number_at(time, "pause_ms")).text,
+             report_span(number_at(time, "wait_ms")).text);
+    say_line(f, "Attempts: %" PRIu64 ", which took %s together", number_at(report, "attempts"),
+             report_span(number_at(time, "job_ms")).text);
+}
+
+void report_put(FILE *f, const json_t *report)
+{
+    say_line(f, "%s", out_json_get(report, "summary"));
+    put_tasks(f, report, "done", "Done:");
+    put_tasks(f, report, "failed", "Failed:");
+    put_cases(f, report);
+    put_time(f, report);
+}

@@ -1,0 +1,330 @@
+/*
+ * report_time.c - how the time of a report divided, and its chart.
+ *
+ * A job lasts as long as a claim, a check as long as a lander's lock, and a pause as its fact says.
+ * Each moment counts once, for the first that applies: work, a check, a pause, or else waiting. So
+ * the four parts add up to the period.
+ */
+#include "output/report.h"
+
+#include "core/task.h"
+#include "output/words.h"
+#include "store/system/alloc.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+/* Bars of the chart: enough for a narrow screen, and a quarter of an hour each in one day. */
+#define STEPS 96
+/* Entries that one step back in the ledger covers. */
+#define WINDOW 256
+/* A claim that began earlier than this before the period counts from its first renewal after that. */
+#define LOOK_BACK_MS (3600ull * 1000)
+
+#define LANDER_LOCK "land:"
+
+enum report_lane { LANE_JOBS, LANE_CHECKS, LANE_PAUSES, LANES };
+
+/* The beginning or the end of a span. */
+struct report_edge {
+    uint64_t time_ms;
+    enum report_lane lane;
+    int change;
+};
+
+struct report_spans {
+    struct report_period period;
+    struct report_edge *edges;
+    size_t count, cap;
+    uint64_t attempts;
+    json_t *open[LANES]; /* by key: of a lease, [begun, last sign]; of a pause, its next change */
+};
+
+static void add_span(struct report_spans *spans, enum report_lane lane, uint64_t from_ms,
+                     uint64_t to_ms)
+{
+    from_ms = MAX(from_ms, spans->period.since_ms);
+    to_ms = MIN(to_ms, spans->period.until_ms);
+    if (from_ms >= to_ms)
+        return;
+
+    out_need_memory(st_grow(&spans->edges, &spans->cap, spans->count + 2, sizeof *spans->edges));
+    spans->edges[spans->count++] = (struct report_edge){from_ms, lane, 1};
+    spans->edges[spans->count++] = (struct report_edge){to_ms, lane, -1};
+}
+
+/* --- claims and locks ------------------------------------------------------------------------- */
+
+static uint64_t time_at(const json_t *lease, size_t index)
+{
+    return (uint64_t)json_integer_value(json_array_get(lease, index));
+}
+
+static void note_sign(json_t *open, const char *key, uint64_t time_ms)
+{
+    const json_t *lease = json_object_get(open, key);
+    uint64_t begun_ms = lease != NULL ? time_at(lease, 0) : time_ms;
+    json_t *times = json_pack("[I,I]", (json_int_t)begun_ms, (json_int_t)time_ms);
+    out_need_memory(json_object_set_new_nocheck(open, key, times) == 0);
+}
+
+/* A lapse may be noticed hours after the crash. So each lease ends with its last sign. */
+static void end_lease(struct report_spans *spans, enum report_lane lane, const char *key)
+{
+    const json_t *lease = json_object_get(spans->open[lane], key);
+    if (lease == NULL)
+        return;
+
+    add_span(spans, lane, time_at(lease, 0), time_at(lease, 1));
+    (void)json_object_del(spans->open[lane], key);
+}
+
+static int visit_command(void *arg, const strata_command *k)
+{
+    struct report_spans *spans = arg;
+    bool finishes = strcmp(k->command, "claim-finish") == 0;
+    bool is_claim =
+        strcmp(k->kind, "claim") == 0 || finishes || strcmp(k->command, "claim-checkpoint") == 0;
+    bool is_landing =
+        strcmp(k->kind, "lock") == 0 && strncmp(k->key, LANDER_LOCK, strlen(LANDER_LOCK)) == 0;
+    if ((!is_claim && !is_landing) || strcmp(k->verdict, "done") != 0)
+        return 0;
+
+    enum report_lane lane = is_claim ? LANE_JOBS : LANE_CHECKS;
+    bool lapses = strcmp(k->command, "lease-lapse") == 0;
+    bool begins = strcmp(k->command, "lease-acquire") == 0 &&
+                  json_object_get(spans->open[lane], k->key) == NULL;
+    if (begins && is_claim && k->time_ms >= spans->period.since_ms &&
+        k->time_ms <= spans->period.until_ms)
+        spans->attempts++;
+
+    if (!lapses)
+        note_sign(spans->open[lane], k->key, k->time_ms);
+    if (lapses || finishes || strcmp(k->command, "lease-release") == 0)
+        end_lease(spans, lane, k->key);
+    return 0;
+}
+
+static int note_time(void *newest_ms, const strata_command *k)
+{
+    *(uint64_t *)newest_ms = MAX(*(uint64_t *)newest_ms, k->time_ms);
+    return 0;
+}
+
+static int find_first_entry(strata *s, uint64_t since_ms, uint64_t *after)
+{
+    strata_coordinator ledger = {0};
+    uint64_t dropped = 0;
+    int code = strata_coordinator_get(s, &ledger);
+    if (code == STRATA_OK)
+        code = strata_commands_dropped(s, &dropped);
+
+    *after = ledger.position;
+    for (bool is_recent = true; code == STRATA_OK && is_recent && *after > dropped;) {
+        uint64_t size = MIN(*after - dropped, WINDOW);
+        uint64_t newest_ms = 0;
+        *after -= size;
+        code = strata_commands(s, *after, size, note_time, &newest_ms);
+        is_recent = newest_ms + LOOK_BACK_MS >= since_ms;
+    }
+    return code;
+}
+
+static void extend_if_open(struct report_spans *spans, enum report_lane lane, const char *key)
+{
+    if (json_object_get(spans->open[lane], key) != NULL)
+        note_sign(spans->open[lane], key, spans->period.until_ms);
+}
+
+static int visit_claimed(void *spans, const strata_task *t)
+{
+    char key[STRATA_TASK_SIZE + 1];
+    (void)snprintf(key, sizeof key, "#%s", t->id);
+    extend_if_open(spans, LANE_JOBS, key);
+    return 0;
+}
+
+static int visit_lock(void *spans, const strata_lock *lock)
+{
+    if (lock->held)
+        extend_if_open(spans, LANE_CHECKS, lock->name);
+    return 0;
+}
+
+static int read_leases(strata *s, struct report_spans *spans)
+{
+    strata_task_query claimed = {.size = sizeof claimed, .view = STRATA_TASKS_CLAIMED};
+    uint64_t after;
+    int code = find_first_entry(s, spans->period.since_ms, &after);
+    if (code == STRATA_OK)
+        code = strata_commands(s, after, 0, visit_command, spans);
+    if (code == STRATA_OK)
+        code = strata_task_each(s, &claimed, visit_claimed, spans);
+    if (code == STRATA_OK)
+        code = strata_lock_each(s, visit_lock, spans);
+
+    for (enum report_lane lane = LANE_JOBS; lane <= LANE_CHECKS; lane++)
+        for (void *at = json_object_iter(spans->open[lane]); at != NULL;
+             at = json_object_iter_next(spans->open[lane], at))
+            add_span(spans, lane, time_at(json_object_iter_value(at), 0),
+                     time_at(json_object_iter_value(at), 1));
+    return code == STRATA_UNAVAILABLE ? STRATA_OK : code; /* a copy without a ledger */
+}
+
+/* --- pauses ----------------------------------------------------------------------------------- */
+
+/* A history runs from the newest event. A pause ends as planned, or with the event before it. */
+static void add_pause(struct report_spans *spans, const strata_event *e, uint64_t planned_ms)
+{
+    json_t *changes = spans->open[LANE_PAUSES];
+    const json_t *next = json_object_get(changes, e->attribute);
+    uint64_t changed_ms = next != NULL ? (uint64_t)json_integer_value(next) : UINT64_MAX;
+    if (e->kind == STRATA_SET)
+        add_span(spans, LANE_PAUSES, e->time_ms, MIN(planned_ms, changed_ms));
+
+    json_t *time = json_integer((json_int_t)e->time_ms);
+    out_need_memory(json_object_set_new_nocheck(changes, e->attribute, time) == 0);
+}
+
+static int visit_usage_limit(void *spans, const strata_event *e)
+{
+    struct st_str value = {e->value, e->value_size};
+    uint64_t planned_ms;
+    add_pause(spans, e, st_take_digits(&value, STRATA_NUMBER_MAX, &planned_ms) ? planned_ms : 0);
+    return 0;
+}
+
+/* lib/tasks/task_pauses.c describes the value. */
+static int visit_rule(void *spans, const strata_event *e)
+{
+    struct st_str attribute = st_str_of(e->attribute);
+    if (!st_str_equal(st_take_until(&attribute, ' '), ST_STR("paused")))
+        return 0;
+
+    struct st_str value = {e->value, e->value_size};
+    struct st_str until = st_take_until(&value, '\n');
+    uint64_t planned_ms;
+    bool has_end = st_take_text(&until, "until ") && st_time_parse(until, &planned_ms);
+    add_pause(spans, e, has_end ? planned_ms : UINT64_MAX);
+    return 0;
+}
+
+static int read_pauses(strata *s, struct report_spans *spans)
+{
+    int code = strata_history(s, "strata:usage-limit", NULL, 0, visit_usage_limit, spans);
+    if (code == STRATA_OK || code == STRATA_NOT_FOUND)
+        code = strata_history(s, "strata:rules", NULL, 0, visit_rule, spans);
+    return code == STRATA_NOT_FOUND ? STRATA_OK : code;
+}
+
+/* --- sums ------------------------------------------------------------------------------------- */
+
+struct report_sums {
+    struct report_period period;
+    uint64_t step_ms;
+    uint64_t part_ms[LANES + 1]; /* the last is waiting */
+    uint64_t job_ms;
+    uint64_t steps_ms[LANES][STEPS];
+};
+
+static int by_time(const void *a, const void *b)
+{
+    uint64_t first = ((const struct report_edge *)a)->time_ms;
+    uint64_t second = ((const struct report_edge *)b)->time_ms;
+    return (first > second) - (first < second);
+}
+
+/* Adds a stretch in which nothing begins or ends. */
+static void add_stretch(struct report_sums *sums, const int64_t levels[LANES], uint64_t from_ms,
+                        uint64_t to_ms)
+{
+    if (from_ms == to_ms)
+        return;
+
+    size_t part = 0;
+    while (part < LANES && levels[part] == 0)
+        part++;
+    sums->part_ms[part] += to_ms - from_ms;
+    sums->job_ms += (uint64_t)levels[LANE_JOBS] * (to_ms - from_ms);
+
+    while (from_ms < to_ms) {
+        uint64_t step = (from_ms - sums->period.since_ms) / sums->step_ms;
+        uint64_t end_ms = MIN(to_ms, sums->period.since_ms + (step + 1) * sums->step_ms);
+        for (size_t lane = 0; lane < LANES; lane++) {
+            int64_t level = lane == LANE_JOBS ? levels[lane] : MIN(levels[lane], 1);
+            sums->steps_ms[lane][step] += (uint64_t)level * (end_ms - from_ms);
+        }
+        from_ms = end_ms;
+    }
+}
+
+static void sum_up(struct report_spans *spans, struct report_sums *sums)
+{
+    if (spans->count > 0)
+        qsort(spans->edges, spans->count, sizeof *spans->edges, by_time);
+
+    int64_t levels[LANES] = {0};
+    uint64_t from_ms = spans->period.since_ms;
+    for (size_t i = 0; i < spans->count; i++) {
+        const struct report_edge *edge = &spans->edges[i];
+        add_stretch(sums, levels, from_ms, edge->time_ms);
+        levels[edge->lane] += edge->change;
+        from_ms = edge->time_ms;
+    }
+    add_stretch(sums, levels, from_ms, spans->period.until_ms);
+}
+
+/* The mean level of each step, in hundredths. */
+static json_t *series_of(const struct report_sums *sums, enum report_lane lane)
+{
+    json_t *series = json_array();
+    uint64_t left_ms = sums->period.until_ms - sums->period.since_ms;
+    for (size_t step = 0; left_ms > 0; step++) {
+        uint64_t size_ms = MIN(left_ms, sums->step_ms);
+        uint64_t mean = (sums->steps_ms[lane][step] * 100 + size_ms / 2) / size_ms;
+        series = out_json_append(series, json_integer((json_int_t)mean));
+        left_ms -= size_ms;
+    }
+    return series;
+}
+
+static json_t *members_of(struct report_spans *spans)
+{
+    uint64_t period_ms = spans->period.until_ms - spans->period.since_ms;
+    struct report_sums sums = {.period = spans->period,
+                               .step_ms = MAX((period_ms + STEPS - 1) / STEPS, 1)};
+    sum_up(spans, &sums);
+
+    json_t *time = json_pack(
+        "{s:I,s:I,s:I,s:I,s:I}", "work_ms", (json_int_t)sums.part_ms[LANE_JOBS], "check_ms",
+        (json_int_t)sums.part_ms[LANE_CHECKS], "pause_ms", (json_int_t)sums.part_ms[LANE_PAUSES],
+        "wait_ms", (json_int_t)sums.part_ms[LANES], "job_ms", (json_int_t)sums.job_ms);
+    json_t *chart = json_pack("{s:I,s:o,s:o,s:o}", "step_ms", (json_int_t)sums.step_ms, "jobs",
+                              series_of(&sums, LANE_JOBS), "checks", series_of(&sums, LANE_CHECKS),
+                              "pauses", series_of(&sums, LANE_PAUSES));
+    return json_pack("{s:I,s:o,s:o}", "attempts", (json_int_t)spans->attempts, "time", time,
+                     "chart", chart);
+}
+
+int report_add_time(strata *s, struct report_period period, json_t *report)
+{
+    ST_ASSERT(period.since_ms <= period.until_ms);
+    struct report_spans spans = {.period = period};
+    for (size_t lane = 0; lane < LANES; lane++) {
+        spans.open[lane] = json_object();
+        out_need_memory(spans.open[lane] != NULL);
+    }
+
+    int code = read_leases(s, &spans);
+    if (code == STRATA_OK)
+        code = read_pauses(s, &spans);
+    if (code == STRATA_OK) {
+        json_auto_t *members = members_of(&spans);
+        out_need_memory(json_object_update(report, members) == 0);
+    }
+
+    for (size_t lane = 0; lane < LANES; lane++)
+        json_decref(spans.open[lane]);
+    free(spans.edges);
+    return code;
+}
