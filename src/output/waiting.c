@@ -6,11 +6,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* An operation holds up its caller, even without a task. */
+/* An operation holds up its caller, and a question its own task, even if no other task waits. */
 static bool is_blocking(const struct out_case *c)
 {
     return c->held_up_count > 0 || c->kind == OUT_DOUBT || c->kind == OUT_APPROVAL ||
-           c->kind == OUT_STOPPED || out_case_is_stop(c);
+           c->kind == OUT_QUESTION || c->kind == OUT_STOPPED || out_case_is_stop(c);
 }
 
 static int compare_cases(const void *a, const void *b)

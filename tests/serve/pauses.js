@@ -13,10 +13,10 @@ export function pauses() {
 
     w.as('ann', 'next');
     w.as('ann', 'release', '1', '--ask', 'Postgres or <b>SQLite</b>?');
-    await sees('#needs', 'Postgres or <b>SQLite</b>?');
-    await page.locator('#needs').getByLabel('What is your answer?').fill('-1 for Postgres');
-    await page.locator('#needs .answer[aria-disabled=true]').first().waitFor({ state: 'detached' });
-    await press('Answer', '#needs');
+    await sees('article', 'Postgres or <b>SQLite</b>?');
+    await page.locator('article').getByLabel('What is your answer?').fill('-1 for Postgres');
+    await page.locator('article .answer[aria-disabled=true]').first().waitFor({ state: 'detached' });
+    await press('Answer', 'article');
     assert.equal(w.as('bob', 'next').comments[1].text, 'Answer from pat: -1 for Postgres');
   });
 }

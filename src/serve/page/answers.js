@@ -30,7 +30,9 @@ function wordsOf({ argv, input }, typed) {
  * @param {Case} one */
 function sharedLabel(one) {
   const labels = one.answers.flatMap(answer => answer.input?.label ?? []);
-  return labels.find((label, index) => ['overlap', 'review'].includes(one.kind) || labels.indexOf(label) < index);
+  return labels.find(
+    (label, index) => ['overlap', 'review', 'question'].includes(one.kind) || labels.indexOf(label) < index,
+  );
 }
 
 /** @param {Case} one @param {Answer} answer @param {number} index */
