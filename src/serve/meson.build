@@ -24,6 +24,7 @@ page_files = files(
   'page/parts.css',
   'page/parts.js',
   'page/pauses.js',
+  'page/report.js',
   'page/routes.js',
   'page/sections.css',
   'page/store.js',

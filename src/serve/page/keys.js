@@ -35,6 +35,7 @@ const KEYS = [
   ['t', 'Tasks', () => goTo('tasks')],
   ['l', 'Timeline', () => goTo('timeline')],
   ['f', 'Facts and files', () => goTo('facts')],
+  ['r', 'Report', () => location.assign('#report')],
   ['g', 'Board or graph', () => update(taskView, { asGraph: !taskView.asGraph })],
   ['/', 'Find a task', () => find('#tasks input')?.focus()],
   ['?', 'These keys', () => location.assign('#keys')],

@@ -63,6 +63,7 @@ function top(name, waiting) {
       tab('tasks', 'Tasks', openCount()),
       tab('timeline', 'Timeline'),
       tab('facts', ['Facts', h('span.wide', {}, ' and files')]),
+      tab('report', 'Report'),
     ),
     h('p.soft.cut', { id: 'live' }, health.error ? 'not connected' : server.person && `live · ${server.person}`),
     h('button.quiet', { onclick: nextScheme, title: `Colours: ${scheme()}` }, icon('scheme', `Colours: ${scheme()}`)),

@@ -8,6 +8,7 @@ import { factSheet } from './facts.js';
 import { showFile } from './files.js';
 import { goTo, keysSheet } from './keys.js';
 import { showCase } from './needs.js';
+import { reportSheet } from './report.js';
 import { draw } from './store.js';
 import { addSheet } from './task_forms.js';
 import { taskSheet } from './task_sheet.js';
@@ -16,7 +17,14 @@ import { filterTimeline } from './timeline.js';
 
 /** @type {Map<string, (name: string, detail: string) => View>} */
 const SHEETS = new Map(
-  Object.entries({ task: taskSheet, add: addSheet, fact: factSheet, operation: operationSheet, keys: keysSheet }),
+  Object.entries({
+    task: taskSheet,
+    add: addSheet,
+    fact: factSheet,
+    operation: operationSheet,
+    report: reportSheet,
+    keys: keysSheet,
+  }),
 );
 
 /** @type {Map<string, {section: string, show: (name: string) => void}>} */

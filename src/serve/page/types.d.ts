@@ -171,6 +171,22 @@ interface Pause {
   until: string | null;
 }
 
+interface ReportedTasks {
+  count: number;
+  tasks: { seq: TaskId; title: string; reason: string }[];
+}
+interface PeriodReport {
+  since: string;
+  until: string;
+  summary: string;
+  done: ReportedTasks;
+  failed: ReportedTasks;
+  waiting: { count: number; cases: { id: string; title: string }[] };
+  attempts: number;
+  time: Record<'work_ms' | 'check_ms' | 'pause_ms' | 'wait_ms' | 'job_ms', number>;
+  chart: Record<'jobs' | 'checks' | 'pauses', number[]>;
+}
+
 /** The data of each command that the page reads. */
 interface Reads {
   status: { name: string; read_only: boolean; index_behind: boolean; cluster: Cluster | null; pauses: Pause[] };
@@ -181,6 +197,7 @@ interface Reads {
   'reserve list': { pattern: string; holder: string }[];
   board: Record<Column, { count: number; tasks: Task[] }>;
   chain: { tasks: (Task & { steps: number })[]; more: boolean };
+  report: PeriodReport;
   show: WholeTask;
   output: { output: string };
   'op list': Operation[];
