@@ -59,7 +59,7 @@ static void expect_failure(const char *events, int exit_status, const char *erro
     "{`type`:`message`,`role`:`assistant`,`delta`:true,`content`:`" text "`}\n"
 #define GEMINI_FAILS(text)                                                                         \
     "{`type`:`result`,`status`:`error`,`stats`:{},`error`:{`type`:`Error`,`message`:`" text "`}}"  \
-                                                                                            "\n"
+    "\n"
 #define COPILOT_FAILS(type)                                                                        \
     "{`type`:`session.error`,`data`:{`errorType`:`" type "`,`message`:`x`}}\n"
 
