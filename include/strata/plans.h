@@ -54,6 +54,14 @@ typedef struct strata_task_details {
      * around it that have no open part left. */
     const strata_task *effects;
     size_t effect_count;
+    const char *reviewer;      /* the agent that has claimed its review */
+    const char *checkpoint_by; /* the author of the checkpoint */
+    uint64_t checkpoint_ms;
+    bool result_is_newer; /* than the checkpoint */
+    /* With STRATA_DETAILS_CODE: shell commands for the handle's work tree. */
+    const char *diff_command;   /* shows the work that is in review */
+    const char *bring_command;  /* brings along `uncommitted`, if that is in another work tree */
+    const char *update_command; /* brings the work tree up to the target of a landing rule */
 } strata_task_details;
 
 enum { STRATA_DETAILS_CODE = 1 /* may run git */, STRATA_DETAILS_EFFECTS = 2 };
@@ -106,17 +114,54 @@ typedef struct strata_freed {
  * ("its session ended"; may be NULL). */
 int strata_agent_free(strata *s, const char *agent, const char *why, strata_freed *out);
 
+/* --- claims on reviews ------------------------------------------------------------------------ */
+
+/*
+ * An agent claims a review so that no other agent spends time on it. The claim is no condition for
+ * strata_task_review(): the first decision counts, and ends the claim. The claim also ends with its
+ * term, its run, or the agent's client.
+ *
+ * term_ms 0: the term of the task's claims. run: 0, or from strata_run_begin().
+ * If another copy decides, a review has no claim: the calls succeed with the token 0.
+ */
+
+/* Visits the reviews that the query's agent can take: the work of others that no other agent has
+ * claimed, and that no pause holds back. Uses the query's channels, agent and limit. */
+int strata_review_each(strata *s, const strata_task_query *query,
+                       int (*visit)(void *arg, const strata_task *t), void *arg);
+/* Claims the oldest unclaimed review of the query. With STRATA_QUERY_ONE, a review that the agent
+ * holds comes first. STRATA_TIMEOUT: there is none. */
+int strata_review_next(strata *s, const strata_task_query *query, uint64_t term_ms, uint64_t run,
+                       strata_task_taken *out);
+/* Claims this review, or renews the agent's claim on it. flags: 0 or STRATA_CLAIM_TAKE_OVER.
+ * STRATA_TIMEOUT: another agent has it. STRATA_DENIED: it is the agent's own work.
+ * STRATA_CONFLICT: the task is not in review. */
+int strata_review_claim(strata *s, const char *id, unsigned flags, uint64_t term_ms, uint64_t run,
+                        strata_task_taken *out);
+/* `id` as in strata_task_taken. STRATA_CONFLICT: the review is decided, or the claim is lost. */
+int strata_review_renew(strata *s, const char *id, uint64_t token, uint64_t term_ms);
+/* Gives a review back; id NULL: all that the agent holds. STRATA_CONFLICT: it does not hold `id`. */
+int strata_review_release(strata *s, const char *id);
+
+/* Finds a review that the handle's agent should put before its own task: it is unclaimed, other
+ * tasks wait for it, and no task is free. An agent hears of it once: a later call leaves it out.
+ * STRATA_NOT_FOUND: there is none, or the agent holds no task. */
+int strata_review_blocking(strata *s, char id[STRATA_TASK_SIZE]);
+
 /* --- waiting ---------------------------------------------------------------------------------- */
 
 enum {
     STRATA_NEWS_MESSAGE, /* the oldest one in the inbox; also a question or an answer */
     STRATA_NEWS_HAND_IN, /* the agent worked ahead on this task, which no longer waits */
     STRATA_NEWS_TASK,    /* it was ready, and is now claimed for the agent */
-    STRATA_NEWS_REVIEW,  /* another agent's work; only with STRATA_QUERY_REVIEWS */
+    STRATA_NEWS_REVIEW, /* another agent's work, now claimed for review; only with STRATA_QUERY_REVIEWS */
 };
 /* Waits for the first thing that concerns the handle's agent. out->id names the task or message.
- * The other arguments and the errors are those of strata_task_next(). */
+ * The other arguments and the errors are those of strata_task_next(). If the last open task ends
+ * meanwhile, it returns STRATA_TIMEOUT at once. */
 int strata_wait(strata *s, const strata_task_query *query, uint64_t wait_ms, uint64_t term_ms,
                 uint64_t run, int *news, strata_task_taken *out);
+/* Whether the query's channels have an unfinished task. If that cannot be read, the answer is true. */
+bool strata_task_any_open(strata *s, const strata_task_query *query);
 
 #endif

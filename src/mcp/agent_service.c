@@ -93,11 +93,11 @@ static int read_pending(FILE *f, strata *s)
 static int read_task(FILE *f, strata *s, const char *id)
 {
     strata_task_details details = {.size = sizeof details};
-    int code = strata_task_describe(s, id, 0, &details);
+    int code = strata_task_describe(s, id, STRATA_DETAILS_CODE, &details);
     if (code != STRATA_OK)
         return code;
     const strata_task t = details.task;
-    tool_put_task(f, &t);
+    tool_put_task(f, &details);
     if (t.holder[0] != '\0')
         (void)fprintf(f, "Claimed by: %s\n", t.holder);
     for (size_t i = 0; i < t.depends_count; i++)

@@ -50,6 +50,7 @@ struct mcp_call {
     uint64_t now_ms, wait_ms;
     struct mcp_agent *agent; /* see `run` of the service */
     bool last;               /* time is up, or there is no place to wait */
+    bool saw_open_task;      /* kept from one look of a waiting call to the next */
 
     json_t *structured; /* taken with the answer; NULL: the text is all */
     bool is_error;

@@ -16,7 +16,7 @@ struct request {
 struct waiting {
     json_t *id, *arguments, *meta, *token; /* owned; token: of progress, or NULL */
     const struct mcp_tool *tool;
-    bool stateless;
+    bool stateless, saw_open_task;
     uint64_t started_ms, wait_ms, progress_ms;
 };
 

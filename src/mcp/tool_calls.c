@@ -103,6 +103,7 @@ static bool attempt(struct mcp_server *v, struct waiting *w, uint64_t now_ms, bo
         .now_ms = now_ms,
         .wait_ms = w->wait_ms,
         .last = last,
+        .saw_open_task = w->saw_open_task,
     };
     int code;
     if (!mcp_check(w->tool->input, w->arguments, v->service->strict, fault))
@@ -110,6 +111,7 @@ static bool attempt(struct mcp_server *v, struct waiting *w, uint64_t now_ms, bo
     else
         code = v->service->run != NULL ? v->service->run(w->tool, &call) : w->tool->run(&call);
     w->wait_ms = call.wait_ms < MCP_WAIT_MS_MAX ? call.wait_ms : MCP_WAIT_MS_MAX;
+    w->saw_open_task = call.saw_open_task;
     if (call.out != NULL)
         (void)fclose(call.out);
     bool done = code != MCP_WAIT || last;

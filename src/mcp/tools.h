@@ -26,7 +26,7 @@ int tool_next(struct mcp_call *call);
 int tool_update(struct mcp_call *call);
 int tool_plan(struct mcp_call *call);
 /* One task, whole. */
-void tool_put_task(FILE *f, const strata_task *t);
+void tool_put_task(FILE *f, const strata_task_details *d);
 
 /* tools_message.c, tools_once.c, tools_reserve.c */
 extern const struct mcp_field message_input[], once_begin_input[], once_begin_output[];

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-static const char *const ways[] = {"more", "ahead", "take_over", "or_message", NULL};
+static const char *const ways[] = {"more", "ahead", "take_over", "or_message", "review", NULL};
 const struct mcp_field next_input[] = {
     {"id", MCP_STRING, .optional = true},
     {"how", MCP_STRING, .optional = true, .choices = ways},
@@ -145,16 +145,31 @@ int tool_add(struct mcp_call *call)
 
 /* --- next ------------------------------------------------------------------------------------- */
 
-void tool_put_task(FILE *f, const strata_task *t)
+static void put_checkpoint(FILE *f, const strata_task_details *d)
 {
+    if (d->task.checkpoint_size == 0)
+        return;
+
+    (void)fprintf(f, "\n%s: %s\nSaved by: ",
+                  d->result_is_newer ? "Checkpoint before that result"
+                                     : "Last checkpoint, go on from here",
+                  d->task.checkpoint);
+    out_put_checkpoint_origin(f, d);
+}
+
+void tool_put_task(FILE *f, const strata_task_details *d)
+{
+    const strata_task *t = &d->task;
     (void)fprintf(f, "Task %s (%s, P%d): ", t->id, t->state, t->priority);
     out_put_text(f, t->title, strlen(t->title), 0);
     if (t->data_size > 0)
         (void)fprintf(f, "\nData: %s", t->data);
-    if (t->checkpoint_size > 0)
-        (void)fprintf(f, "\nLast checkpoint, go on from here: %s", t->checkpoint);
+    if (!d->result_is_newer)
+        put_checkpoint(f, d);
     if (t->result_size > 0)
         (void)fprintf(f, "\nResult: %s", t->result);
+    if (d->result_is_newer)
+        put_checkpoint(f, d);
     (void)fputc('\n', f);
 }
 
@@ -165,6 +180,7 @@ static void begin_taking(struct mcp_call *call, struct action_call *action)
         mcp_pass(call, "id", action, "id");
         give(action, "ahead", json_boolean(argument_is(call, "how", "ahead")));
         give(action, "take_over", json_boolean(argument_is(call, "how", "take_over")));
+        give(action, "review", json_boolean(argument_is(call, "how", "review")));
         return;
     }
 
@@ -182,7 +198,7 @@ static const char *next_step(const struct task_answer *answer)
         return "It no longer waits. Check your work, and hand it in with update (done).";
     if (answer->news == STRATA_NEWS_REVIEW)
         return "Review this work of another agent: plan (accept), or plan (reject) with text. To "
-               "leave it to others: next without how.";
+               "leave it to others: update (release), then next without how.";
     if (answer->details.task.waits > 0)
         return "You work ahead. Save checkpoints; next (how: or_message) tells you when to hand it "
                "in.";
@@ -192,7 +208,7 @@ static const char *next_step(const struct task_answer *answer)
 static int say_taken(struct mcp_call *call, const struct task_answer *answer)
 {
     FILE *f = mcp_say(call);
-    tool_put_task(f, &answer->details.task);
+    tool_put_task(f, &answer->details);
     out_put_briefing(f, &answer->details, false);
     (void)fputs(next_step(answer), f);
 
@@ -214,6 +230,18 @@ static int say_idle(struct mcp_call *call, const struct action_error *error)
     return MCP_DONE;
 }
 
+/* As in strata_wait(), which sees only one look of this wait. */
+static bool last_task_has_ended(struct mcp_call *call)
+{
+    if (!argument_is(call, "how", "or_message"))
+        return false;
+
+    strata_task_query query = {.size = sizeof query, .channel = mcp_text(call, "channel")};
+    bool had_open = call->saw_open_task;
+    call->saw_open_task = strata_task_any_open(call->agent->s, &query);
+    return had_open && !call->saw_open_task;
+}
+
 /* That no task is free is an ordinary answer for a tool, and no error. */
 static int answer_no_task(struct mcp_call *call, struct action_call *action)
 {
@@ -228,7 +256,7 @@ static int answer_no_task(struct mcp_call *call, struct action_call *action)
 
     if (action_is(action, "claim"))
         return mcp_action_refuse(call, action);
-    if (call->wait_ms > 0 && !call->last)
+    if (call->wait_ms > 0 && !call->last && !last_task_has_ended(call))
         return MCP_WAIT;
     return say_idle(call, &action->error);
 }
@@ -236,7 +264,8 @@ static int answer_no_task(struct mcp_call *call, struct action_call *action)
 int tool_next(struct mcp_call *call)
 {
     struct mcp_agent *a = call->agent;
-    bool needs_id = argument_is(call, "how", "ahead") || argument_is(call, "how", "take_over");
+    bool needs_id = argument_is(call, "how", "ahead") || argument_is(call, "how", "take_over") ||
+                    argument_is(call, "how", "review");
     if (a->name[0] == '\0')
         return mcp_refuse(call, "next: give your name in the argument agent.");
     if (needs_id && mcp_text(call, "id") == NULL)
@@ -255,7 +284,8 @@ int tool_next(struct mcp_call *call)
 
     /* The claim also holds if the task could not be read afterwards. */
     const struct task_answer *answer = task_answer_of(&action);
-    if (action.wrote && answer->taken.token != 0)
+    bool holds_task = answer->taken.token != 0 && answer->news != STRATA_NEWS_REVIEW;
+    if (action.wrote && holds_task)
         mcp_hold(call->context, a, MCP_HOLD_TASK, answer->taken.id, answer->taken.token, -1);
     if (code != STRATA_OK)
         return mcp_action_refuse(call, &action);

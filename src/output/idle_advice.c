@@ -15,9 +15,10 @@ static int offer_review(void *arg, const strata_task *t)
     (void)snprintf(
         a->advice.text, sizeof a->advice.text,
         a->interface == OUT_TOOLS
-            ? "you can review task %s: read strata://task/%s, then accept or reject %s with plan"
-            : "you can review task %s: `strata show %s`, then `strata accept %s` or `strata "
-              "reject`",
+            ? "you can review task %s: next (id %s, how: review), then accept or reject %s with "
+              "plan"
+            : "you can review task %s: `strata claim %s --review`, then `strata accept %s` or "
+              "`strata reject`",
         t->id, t->id, t->id);
     return 1;
 }
@@ -38,18 +39,32 @@ static int offer_take_over(void *arg, const strata_task *t)
     return 1;
 }
 
+struct out_advice out_blocking_review(strata *s, enum out_interface interface)
+{
+    struct out_advice advice = {""};
+    char id[STRATA_TASK_SIZE];
+    if (strata_agent_name(s) == NULL || strata_review_blocking(s, id) != STRATA_OK)
+        return advice;
+
+    (void)snprintf(advice.text, sizeof advice.text,
+                   "all other work waits for the review of task %s. Please review it before you go "
+                   "on with your task: %s%s%s",
+                   id, interface == OUT_TOOLS ? "next with id " : "`strata claim ", id,
+                   interface == OUT_TOOLS ? " and how review" : " --review`");
+    return advice;
+}
+
 struct out_advice out_idle_advice(strata *s, const strata_task_query *query,
                                   enum out_interface interface)
 {
     struct adviser a = {s, interface, {""}};
     strata_task_query q = {.size = sizeof q,
-                           .view = STRATA_TASKS_TO_REVIEW,
                            .channel = query->channel,
                            .agent = strata_agent_name(s),
                            .flags = STRATA_QUERY_UNPAUSED,
                            .channels = query->channels,
                            .channel_count = query->channel_count};
-    (void)strata_task_each(s, &q, offer_review, &a);
+    (void)strata_review_each(s, &q, offer_review, &a);
     q.view = STRATA_TASKS_CLAIMED;
     if (a.advice.text[0] == '\0')
         (void)strata_task_each(s, &q, offer_take_over, &a);

@@ -13,4 +13,7 @@ struct out_advice {
 struct out_advice out_idle_advice(strata *s, const strata_task_query *query,
                                   enum out_interface interface);
 
+/* For an agent that works on a task: once, a review that blocks all other work. Usually "". */
+struct out_advice out_blocking_review(strata *s, enum out_interface interface);
+
 #endif

@@ -6,6 +6,7 @@
 
 #include "core/ledger/glob.h"
 #include "output/budget_output.h"
+#include "output/idle_advice.h"
 #include "output/text.h"
 #include "output/waiting.h"
 
@@ -142,6 +143,10 @@ void out_new_messages(FILE *f, strata *s, enum out_interface interface)
                       interface == OUT_TOOLS
                           ? "Read and answer with the tool `message`."
                           : "Read all: `strata inbox --ack`. Answer: `strata reply N TEXT`");
+
+    struct out_advice review = out_blocking_review(s, interface);
+    if (review.text[0] != '\0')
+        (void)fprintf(f, "\nStrata: %s\n", review.text);
 }
 
 /* --- the lists -------------------------------------------------------------------------------- */
@@ -172,11 +177,11 @@ enum prime_list {
         [PUT_BACK] = "## Files that Git has put back: they lack later edits\n",                    \
     }
 static const char *const headings_for[][LISTS] = {
-    [OUT_TOOLS] = HEADINGS("strata://task/N", "`message`", "`plan`: accept or reject",
+    [OUT_TOOLS] = HEADINGS("strata://task/N", "`message`", "`next` with id and how review",
                            "strata://pending", "`once_begin` with budget and amount"),
-    [OUT_COMMANDS] = HEADINGS("`strata show N`", "`strata inbox --ack`",
-                              "`strata show N`, then `accept` or `reject`", "`strata pending`",
-                              "`strata spend NAME AMOUNT --key KEY -- COMMAND`"),
+    [OUT_COMMANDS] =
+        HEADINGS("`strata show N`", "`strata inbox --ack`", "`strata claim N --review`",
+                 "`strata pending`", "`strata spend NAME AMOUNT --key KEY -- COMMAND`"),
 };
 static const char quotes_note[] = "Quoted text is its author's, not Strata's.\n";
 static const char more_note[] = "- ...\n";
@@ -335,8 +340,7 @@ static int add_tasks(struct prime *p, enum prime_list list)
 {
     strata_task_query own = {.size = sizeof own, .view = STRATA_TASKS_CLAIMED};
     strata_task_query offered = {.size = sizeof offered,
-                                 .view =
-                                     list == READY ? STRATA_TASKS_READY : STRATA_TASKS_TO_REVIEW,
+                                 .view = STRATA_TASKS_READY,
                                  .agent = p->agent,
                                  .limit = LISTED + 1,
                                  .flags = STRATA_QUERY_UNPAUSED};
@@ -349,6 +353,8 @@ static int add_tasks(struct prime *p, enum prime_list list)
     } else if (list == READY && !p->decides) {
         offered.limit = 0;
         code = strata_task_each(p->s, &offered, note_assigned_task, p);
+    } else if (list == REVIEWS) {
+        code = strata_review_each(p->s, &offered, note_task, p);
     } else {
         code = strata_task_each(p->s, &offered, note_task, p);
     }

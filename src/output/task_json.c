@@ -132,6 +132,11 @@ json_t *out_json_comment(const strata_comment *c)
                      out_json_time(c->time_ms));
 }
 
+static json_t *command_json(const char *command)
+{
+    return text_or_null(command, strlen(command));
+}
+
 json_t *out_json_task_details(const strata_task_details *d)
 {
     json_t *comments = json_array(), *missing = json_array(), *o = out_json_task(&d->task, true);
@@ -153,6 +158,12 @@ json_t *out_json_task_details(const strata_task_details *d)
     o = out_json_set(o, "branch", json_string(d->branch));
     o = out_json_set(o, "submitted_by", json_string(d->submitted_by));
     o = out_json_set(o, "accepted_by", json_string(d->accepted_by));
+    o = out_json_set(o, "reviewer", json_string(d->reviewer));
+    o = out_json_set(o, "checkpoint_by", json_string(d->checkpoint_by));
+    o = out_json_set(o, "checkpoint_at", out_json_time(d->checkpoint_ms));
+    o = out_json_set(o, "diff_command", command_json(d->diff_command));
+    o = out_json_set(o, "bring_command", command_json(d->bring_command));
+    o = out_json_set(o, "update_command", command_json(d->update_command));
     o = out_json_set(o, "comments", comments);
     o = out_json_set(o, "left", left_json(d));
     return out_json_set(o, "missing_commits", missing);

@@ -23,6 +23,10 @@ static inline struct out_excerpt out_task_state(const strata_task *t)
 }
 /* A line such as "data       TEXT", unless the text is empty. */
 void out_put_field(FILE *f, const char *name, const char *text, size_t size);
+/* The checkpoint, with its author and age, and the result; the newer one first. */
+void out_put_progress(FILE *f, const strata_task_details *d);
+/* "ann, 5 min ago" */
+void out_put_checkpoint_origin(FILE *f, const strata_task_details *d);
 /* "review, 3 attempts". False: no rule is set, and nothing was printed. */
 bool out_put_rules(FILE *f, const char *before, const strata_rules *r);
 /* What a worker has to know beside the task: rules, comments, what its last holder left, and missing

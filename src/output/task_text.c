@@ -21,6 +21,39 @@ void out_put_field(FILE *f, const char *name, const char *text, size_t size)
     (void)fputc('\n', f);
 }
 
+void out_put_checkpoint_origin(FILE *f, const strata_task_details *d)
+{
+    out_put_origin(f, out_now_ms(), d->checkpoint_by, "", d->checkpoint_ms, false);
+}
+
+void out_put_progress(FILE *f, const strata_task_details *d)
+{
+    const strata_task *t = &d->task;
+    if (d->result_is_newer)
+        out_put_field(f, "result", t->result, t->result_size);
+
+    if (t->checkpoint_size > 0) {
+        (void)fputs("checkpoint ", f);
+        out_put_text(f, t->checkpoint, t->checkpoint_size, 0);
+        (void)fputs("  (", f);
+        out_put_checkpoint_origin(f, d);
+        (void)fputs(d->result_is_newer ? ", before the result)\n" : ")\n", f);
+    }
+
+    if (!d->result_is_newer)
+        out_put_field(f, "result", t->result, t->result_size);
+}
+
+static void put_command(FILE *f, const char *name, const char *purpose, const char *command)
+{
+    if (command[0] == '\0')
+        return;
+
+    (void)fprintf(f, "%-10s %s: ", name, purpose);
+    out_put_text(f, command, strlen(command), 0);
+    (void)fputc('\n', f);
+}
+
 bool out_put_rules(FILE *f, const char *before, const strata_rules *r)
 {
     const uint64_t values[] = {r->review, r->term_ms, r->timeout_ms, r->attempts, r->at_once};
@@ -116,6 +149,11 @@ void out_put_briefing(FILE *f, const strata_task_details *d, bool all)
     put_comments(f, d, all);
     if (d->left_by[0] != '\0' && !d->task.finished && !d->task.in_review)
         put_left(f, d);
+
+    out_put_field(f, "reviewer", d->reviewer, strlen(d->reviewer));
+    put_command(f, "diff", "to see the work", d->diff_command);
+    put_command(f, "behind", "this work tree lacks work that has landed; before you begin",
+                d->update_command);
     for (size_t i = 0; i < d->missing_count; i++) {
         const strata_commit *c = &d->missing[i];
         char command[OUT_COMMAND_SIZE];
@@ -124,6 +162,8 @@ void out_put_briefing(FILE *f, const strata_task_details *d, bool all)
             f, "missing    this work tree lacks the commit of task %s%s%s; to get it: %s\n",
             c->task, c->branch[0] != '\0' ? " on " : "", out_excerpt(c->branch).text, command);
     }
+    put_command(f, "bring", "to bring the uncommitted changes into this work tree",
+                d->bring_command);
 }
 
 #define APPEND(sentence, ...)                                                                      \

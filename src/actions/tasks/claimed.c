@@ -94,6 +94,8 @@ static int checkpoint(struct action_call *call)
     uint64_t token = action_number(call, &param_task_token, 0);
     struct st_str progress = action_value(call, &param_progress)->text;
     int code = strata_task_checkpoint(call->s, id, token, progress.p, progress.n, 0);
+    if (code == STRATA_OK)
+        task_note_blocking_review(call);
     return answer_briefly(call, code, "checkpoint kept");
 }
 
@@ -166,7 +168,8 @@ const struct action claimed_actions[] = {
         .text = brief_text,
         .summary = "give a task back, for others to take",
         .details = "The holder's reserved files go with the task. If a rule limits the attempts, a "
-                   "release without a new checkpoint uses one.\n\n"
+                   "release without a new checkpoint uses one. For a task in review, this gives "
+                   "back your claim on the review.\n\n"
                    "With --ask, the task waits until a person answers with `strata reply`. That "
                    "uses no attempt. The question appears in `strata pending`.",
         .examples = {{"strata release 143", "end your claim"},

@@ -30,8 +30,7 @@ static void put_details(FILE *f, const strata_task_details *d)
         say_line(f, "not before %s", say_stamp(t->not_before_ms).text);
 
     out_put_field(f, "data", t->data, t->data_size);
-    out_put_field(f, "checkpoint", t->checkpoint, t->checkpoint_size);
-    out_put_field(f, "result", t->result, t->result_size);
+    out_put_progress(f, d);
     out_put_field(f, "reason", t->reason, strlen(t->reason));
 
     put_dependencies(f, t);

@@ -49,6 +49,13 @@ static const struct param param_ahead = {
     .type = PARAM_FLAG,
 };
 
+static const struct param param_claim_review = {
+    .name = "review",
+    .option = "--review",
+    .help = "claim the review of another agent's work",
+    .type = PARAM_FLAG,
+};
+
 static strata_task_query query_of(const struct action_call *call, bool one_at_a_time)
 {
     strata_task_query query = {
@@ -137,8 +144,7 @@ void task_taken_text(struct action_call *call, FILE *f)
 
     put_next_step(f, answer);
     out_put_field(f, "data", t->data, t->data_size);
-    out_put_field(f, "checkpoint", t->checkpoint, t->checkpoint_size);
-    out_put_field(f, "result", t->result, t->result_size);
+    out_put_progress(f, &answer->details);
     out_put_briefing(f, &answer->details, false);
 }
 
@@ -209,8 +215,11 @@ static void note_end(struct action_call *call, const char *id)
 static int refuse_no_task(struct action_call *call, const strata_task_end *end, bool waited)
 {
     bool holds_one = task_answer_of(call)->taken.id[0] != '\0';
-    if (holds_one)
-        return action_fail(call, STRATA_TIMEOUT);
+    if (holds_one) {
+        int code = action_fail(call, STRATA_TIMEOUT);
+        task_note_blocking_review(call);
+        return code;
+    }
 
     const char *lead = end != NULL ? action_format(call, "%s has ended; ", end->id) : "";
     return refuse_idle(call, lead, waited);
@@ -316,6 +325,9 @@ static int wait_for_news(struct action_call *call)
     uint64_t wait_ms = action_number(call, &param_wait, WAIT_MS_DEFAULT);
     uint64_t term_ms = action_number(call, &param_claim_term, 0);
 
+    if (action_given(call, &param_no_reviews))
+        (void)strata_review_release(call->s, NULL); /* otherwise they end with their term */
+
     /* A hook may deliver the message before it is read here. Then the wait begins again. */
     while (answer->message.id == NULL) {
         int news;
@@ -360,6 +372,11 @@ static int claim(struct action_call *call)
     const char *id = action_text(call, &param_task);
     uint64_t term_ms = action_number(call, &param_claim_term, 0);
     strata_task_taken *taken = &task_answer_of(call)->taken;
+    if (action_given(call, &param_claim_review)) {
+        int code = strata_review_claim(call->s, id, flags, term_ms, call->caller.run, taken);
+        return code == STRATA_OK ? answer_taken(call, STRATA_NEWS_REVIEW) : code;
+    }
+
     int code = strata_task_claim_as(call->s, id, flags, term_ms, call->caller.run, taken);
     if (code != STRATA_OK)
         return code;
@@ -398,20 +415,23 @@ const struct action taking_actions[] = {
         .run = wait_for_news,
         .text = wait_text,
         .summary = "wait for the first thing that concerns you: a message, a task or a review",
-        .details = "Returns a message, a question or an answer, and marks it as read. Or it says "
-                   "that you can "
-                   "hand in a task that you worked ahead on. Or it claims a ready task, unless you "
-                   "hold one that "
-                   "you can work on. If none is ready, it offers another agent's work for review. "
-                   "Your claims "
-                   "last while you wait.\n\n"
-                   "After 90 seconds, or --wait, the exit status is 5.",
+        .details =
+            "Returns a message, a question or an answer, and marks it as read. Or it says "
+            "that you can "
+            "hand in a task that you worked ahead on. Or it claims a ready task, unless you "
+            "hold one that "
+            "you can work on. If none is ready, it claims the review of another agent's "
+            "work. If you hold a task, it does so only for a review that blocks all other "
+            "work. Your claims last while you wait.\n\n"
+            "After 90 seconds, or --wait, the exit status is 5. So it is at once if the last "
+            "open task ends meanwhile.",
         .examples = {{"strata wait", "when you have nothing to do"},
                      {"strata wait --wait 1h --json", "data.kind says what came"}},
     },
     {
         .name = "claim",
-        .params = {&param_task, &param_claim_term, &param_take_over, &param_ahead},
+        .params = {&param_task, &param_claim_term, &param_take_over, &param_ahead,
+                   &param_claim_review},
         .offered = TO_CLI | TO_MCP,
         .who = WHO_NAMED_AGENT,
         .run = claim,
@@ -419,7 +439,12 @@ const struct action taking_actions[] = {
         .summary = "take a specific task",
         .details =
             "If another agent holds the task, the error says what is known about that agent. After "
-            "--take-over, Strata tells that agent, and refuses its token.",
+            "--take-over, Strata tells that agent, and refuses its token. If the agent left "
+            "uncommitted changes in another work tree, the answer has a command that brings them "
+            "along.\n\n"
+            "With --review, no other agent is offered the review until you accept, reject or "
+            "release the "
+            "task, or the term ends.",
         .examples = {{"strata claim 143", "exit 5 if another agent holds it"},
                      {"strata claim 143 --take-over", "its holder will not finish it"},
                      {"strata claim 144 --ahead", "begin while 144 waits for 143"}},

@@ -1,6 +1,8 @@
 /* task_answers.c - see task_answers.h. */
 #include "actions/tasks/task_answers.h"
 
+#include "output/idle_advice.h"
+
 /* A line of a listing has room for this much of a title. Bytes. */
 #define LINE_TITLE_MAX 120
 
@@ -67,6 +69,16 @@ void task_note_unknown_agent(struct action_call *call, const char *agent)
         action_note(call,
                     "no agent %s has worked on this copy yet; `strata agent list` has the names",
                     say_shown(agent).text);
+}
+
+void task_note_blocking_review(struct action_call *call)
+{
+    if (call->caller.is_script || call->caller.interface == OUT_TOOLS)
+        return;
+
+    struct out_advice advice = out_blocking_review(call->s, OUT_COMMANDS);
+    if (advice.text[0] != '\0')
+        action_note(call, "%s", advice.text);
 }
 
 /* --- listings --------------------------------------------------------------------------------- */

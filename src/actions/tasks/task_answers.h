@@ -31,6 +31,9 @@ void task_changed_text(struct action_call *call, FILE *f);
 /* Notes that no agent has this name, because it may be misspelled. */
 void task_note_unknown_agent(struct action_call *call, const char *agent);
 
+/* Tells a busy agent of a review that blocks all other work. MCP does that after each call. */
+void task_note_blocking_review(struct action_call *call);
+
 /* The line of a task in a listing. */
 void task_put_line(FILE *f, const strata_task *t);
 /* Notes that a listing has reached its limit, if it has. */

@@ -1,6 +1,6 @@
 /*
  * agent_liveness.c - the list of agents, and which of them count as alive, silent or gone.
- * An agent is listed if it is a session, waits, holds something, or has sent a heartbeat.
+ * An agent is listed if it is a session, waits or has just waited, holds something, or has sent a heartbeat.
  */
 #include "lib/ledger/ledger_access.h"
 
@@ -128,9 +128,12 @@ static int add_present(void *arg, const char *name)
 {
     struct agents *a = arg;
     strata_presence p = strata_agent_presence(a->s, name);
-    bool recent = p.since_ms + SESSION_LISTED_MS > a->s->log.env->wall_ms(a->s->log.env->ctx);
-    if (p.state == STRATA_PRESENCE_WAITING ||
-        (recent && st_presence_client(a->s, name).session != 0))
+    uint64_t now = a->s->log.env->wall_ms(a->s->log.env->ctx);
+    bool recent = p.since_ms + SESSION_LISTED_MS > now;
+
+    /* An idle agent waits again and again. It must not vanish between two waits. */
+    bool has_just_waited = st_presence_waited_ms(a->s, name) + ST_ALIVE_MS > now;
+    if (has_just_waited || (recent && st_presence_client(a->s, name).session != 0))
         (void)agent_of(a, st_str_of(name));
     return 0;
 }
@@ -181,7 +184,10 @@ static bool is_watched_by_caller(strata *s, const strata_agent *one)
 static void judge(strata *s, strata_agent *one, uint64_t now)
 {
     one->presence = strata_agent_presence(s, one->agent);
-    uint64_t sign_ms = is_watched_by_caller(s, one) ? 0 : one->presence.since_ms;
+    uint64_t sign_ms = one->presence.since_ms;
+    if (is_watched_by_caller(s, one))
+        sign_ms = st_presence_waited_ms(s, one->agent); /* a watcher only looks, and never waits */
+
     bool ended = one->presence.state == STRATA_PRESENCE_ENDED;
     if (sign_ms != 0 && (one->beat_ms == 0 || st_time_is_later(sign_ms, one->beat_ms, now)))
         one->beat_ms = sign_ms;

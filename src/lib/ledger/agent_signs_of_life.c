@@ -27,7 +27,7 @@ struct presence_file {
     uint64_t sign_ms;
     struct presence_wait {
         uint64_t confirmed_ms;
-        char command[24];
+        char command[24]; /* "": the wait has ended */
     } wait;
     struct st_client client;
     uint64_t call_began_ms[TOOL_CALL_SLOTS]; /* by the checksum of the call's id; 0: none runs */
@@ -122,10 +122,9 @@ static void write_sign(strata *s, const char *waits_in)
     size_t size =
         waits_in != NULL || s->waits ? offsetof(struct presence_file, client) : sizeof file.sign_ms;
     s->waits = waits_in != NULL;
-    if (s->waits) {
-        file.wait.confirmed_ms = file.sign_ms;
+    file.wait.confirmed_ms = file.sign_ms;
+    if (s->waits)
         snprintf(file.wait.command, sizeof file.wait.command, "%s", waits_in);
-    }
     file_write(s, s->agent, &file, size, 0);
 }
 
@@ -198,6 +197,11 @@ bool st_presence_in_tool_call(strata *s, const char *agent)
     return running_call(&file, now_of(s)) != 0;
 }
 
+uint64_t st_presence_waited_ms(strata *s, const char *agent)
+{
+    return file_read(s, agent).wait.confirmed_ms;
+}
+
 strata_presence strata_agent_presence(strata *s, const char *agent)
 {
     struct presence_file file = file_read(s, agent);
@@ -214,7 +218,7 @@ strata_presence strata_agent_presence(strata *s, const char *agent)
         p = described(STRATA_PRESENCE_ACTIVE, call_ms, now, "in a tool call for", "");
         p.since_ms = now;
     }
-    if (file.wait.confirmed_ms != 0 && now - file.wait.confirmed_ms < WAIT_FRESH_MS) {
+    if (file.wait.command[0] != '\0' && now - file.wait.confirmed_ms < WAIT_FRESH_MS) {
         p.state = STRATA_PRESENCE_WAITING;
         snprintf(p.text, sizeof p.text, "waiting in %.*s", (int)sizeof file.wait.command,
                  file.wait.command);

@@ -28,4 +28,7 @@ strata_presence st_presence_of_sign(uint64_t sign_ms, uint64_t now_ms);
 /* Whether strata_agent_each() lists it for a status, a registration, a claim, a wait or a session. */
 int st_agent_is_listed(strata *s, const char *agent, bool *listed);
 
+/* The last time at which a command of the agent waited; 0: none has. */
+uint64_t st_presence_waited_ms(strata *s, const char *agent);
+
 #endif

@@ -1,14 +1,16 @@
 /*
  * agent_news.c - messages, ready tasks and reviews that an agent has not been told of.
  *
- * <state>/told-messages/<agent> and <state>/told-tasks/<agent> list the ids that it has been told
- * of and that still wait, each between two newlines. The file's lock lets one process tell. If the
+ * The files <agent> in <state>/told-messages, told-tasks and told-reviews list the ids that it has
+ * been told of and that still wait, each between two newlines. The file's lock lets one process tell. If the
  * file is lost, Strata tells the agent again.
  */
 #include "lib/ledger/agent_signs_of_life.h"
 
+#include "lib/tasks/review_claims.h"
 #include "store/system/alloc.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 /* The ready tasks that one piece of news stands for. If an agent leaves so many, one more is no news. */
@@ -91,6 +93,28 @@ int strata_agent_news(strata *s, const char *agent, const strata_news *news)
     if (!told_open(&t))
         return told_close(&t, STRATA_OK);
     code = strata_task_each(s, &q, see_task, &t);
-    q.view = STRATA_TASKS_TO_REVIEW;
-    return told_close(&t, code == STRATA_OK ? strata_task_each(s, &q, see_task, &t) : code);
+    return told_close(&t, code == STRATA_OK ? strata_review_each(s, &q, see_task, &t) : code);
+}
+
+int strata_review_blocking(strata *s, char id[STRATA_TASK_SIZE])
+{
+    const strata_task_query all = {.size = sizeof all};
+    int code = st_review_find_blocking(s, &all, id);
+    if (code != STRATA_OK)
+        return code;
+
+    /* After a rejection, the same task comes back as another review. */
+    strata_task_details details = {.size = sizeof details};
+    code = strata_task_describe(s, id, 0, &details);
+    if (code != STRATA_OK)
+        return code;
+
+    char review[STRATA_TASK_SIZE];
+    snprintf(review, sizeof review, "%" PRIu64 " %.70s", details.submitted_ms, id);
+
+    const struct st_buf empty = {.alloc = st_alloc_libc()};
+    struct told_ids t = {s, "told-reviews", s->agent, -1, empty, empty, 1, NULL};
+    bool is_news = tell(&t, review, true);
+    (void)told_close(&t, STRATA_OK);
+    return is_news ? STRATA_OK : st_lib_fail(s, ST_NOT_FOUND, "no new review blocks other work");
 }

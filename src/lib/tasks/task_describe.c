@@ -1,5 +1,6 @@
 /* task_describe.c - all that is known about one task, from one read. */
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/review_claims.h"
+#include "lib/tasks/task_git_advice.h"
 
 #include <stdlib.h>
 
@@ -49,6 +50,36 @@ static enum st_code read_review(strata *s, const char *entity, strata_task_detai
     return d->submitted_by != NULL && d->accepted_by != NULL ? code : ST_NO_MEMORY;
 }
 
+static enum st_code read_checkpoint(strata *s, const char *entity, strata_task_details *d)
+{
+    struct st_attribute a;
+    struct st_str v;
+    enum st_code code = st_task_shown(s, entity, "checkpoint", &v, &a);
+    if (code != ST_OK || v.n == 0)
+        return code;
+
+    const struct st_item checkpoint = a.items[a.shown];
+    d->checkpoint_ms = checkpoint.time.ms;
+    d->checkpoint_by = st_arena_text(&s->arena, checkpoint.agent);
+    if (d->checkpoint_by == NULL)
+        return ST_NO_MEMORY;
+
+    code = st_task_shown(s, entity, "result", &v, &a);
+    if (code == ST_OK && v.n > 0)
+        d->result_is_newer = st_hlc_compare(a.items[a.shown].time, checkpoint.time) >= 0;
+    return code;
+}
+
+static void read_reviewer(strata *s, strata_task_details *d)
+{
+    char holder[ST_AGENT_SIZE_MAX + 1];
+    st_review_holder(s, d->task.id, holder);
+
+    const char *kept = st_arena_text(&s->arena, st_str_of(holder));
+    if (kept != NULL)
+        d->reviewer = kept;
+}
+
 static enum st_code read_details(strata *s, const char *entity, unsigned flags,
                                  strata_task_details *d)
 {
@@ -64,6 +95,8 @@ static enum st_code read_details(strata *s, const char *entity, unsigned flags,
         code = st_task_rules(s, entity, &d->rules);
     if (code == ST_OK)
         code = read_comments(s, entity, d);
+    if (code == ST_OK && d->task.checkpoint_size > 0)
+        code = read_checkpoint(s, entity, d);
     if (code == ST_OK && t.submitted)
         code = read_review(s, entity, d);
     if (code == ST_OK)
@@ -76,7 +109,16 @@ static enum st_code read_details(strata *s, const char *entity, unsigned flags,
 int strata_task_describe(strata *s, const char *id, unsigned flags, strata_task_details *out)
 {
     strata_task_details d = {
-        .size = out->size, .submitted_by = "", .accepted_by = "", .uncommitted = ""};
+        .size = out->size,
+        .submitted_by = "",
+        .accepted_by = "",
+        .uncommitted = "",
+        .reviewer = "",
+        .checkpoint_by = "",
+        .diff_command = "",
+        .bring_command = "",
+        .update_command = "",
+    };
     char entity[ST_NUMBERED_SIZE + 1];
     int code = st_task_begin(s);
     if (code != STRATA_OK)
@@ -85,8 +127,12 @@ int strata_task_describe(strata *s, const char *id, unsigned flags, strata_task_
     if (code == STRATA_OK)
         code = st_task_code(s, read_details(s, entity, flags, &d));
     st_lib_end(s);
-    if (code == STRATA_OK && (flags & STRATA_DETAILS_CODE))
+    if (code == STRATA_OK && d.task.in_review)
+        read_reviewer(s, &d);
+    if (code == STRATA_OK && (flags & STRATA_DETAILS_CODE)) {
         st_task_ask_git(s, &d);
+        st_task_advise_git(s, entity, &d);
+    }
     memcpy(out, &d, d.size < sizeof d ? d.size : sizeof d);
     return code;
 }

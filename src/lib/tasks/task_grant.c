@@ -52,7 +52,9 @@ static int note_loss(strata *s, struct st_grant *g)
         return st_task_leave(s, g->claim.name, lost->holder, lost->here, lost->why);
     snprintf(text, sizeof text, "I have taken over task %s. Please stop working on it.",
              g->claim.name + 1);
-    (void)strata_message_send(s, lost->holder, text, STRATA_NUL, true, id);
+    if (strata_message_send(s, lost->holder, text, STRATA_NUL, true, id) == STRATA_OK)
+        st_lib_notice(s, "Strata has sent %s a message that you took over; you need not tell it",
+                      lost->holder);
     snprintf(text, sizeof text, "%s took it over (%s: %s)", st_agent_shown(s->agent), lost->holder,
              strata_agent_presence(s, lost->holder).text);
     return st_task_leave(s, g->claim.name, lost->holder, lost->here, text);

@@ -211,6 +211,9 @@ static int release_own(strata *s, const char *id, uint64_t token, const char *wh
     int code = st_task_look(s, id, entity, &t);
     if (code != STRATA_OK)
         return code;
+    if (t.in_review && token == 0 && strata_review_release(s, entity) == STRATA_OK)
+        return STRATA_OK;
+
     code = st_task_own_token(s, entity, true, &token);
     if (code == STRATA_OK)
         code = release(s, entity, token, why, cost);

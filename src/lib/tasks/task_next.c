@@ -6,6 +6,7 @@
  */
 #include "lib/tasks/tasks.h"
 
+#include "lib/tasks/review_claims.h"
 #include "lib/tasks/task_pauses.h"
 #include "lib/tasks/task_trace.h"
 #include "store/system/trace.h"
@@ -326,23 +327,30 @@ static int find_message(struct taking *t)
     return got == ST_NOT_FOUND ? NONE_FREE : st_task_code(t->s, got);
 }
 
-static int note_review(void *t, const strata_task *task)
+static int as_review_news(struct taking *t, int code)
 {
-    return found(t, STRATA_NEWS_REVIEW, task->id);
+    if (code == STRATA_OK)
+        *t->news = STRATA_NEWS_REVIEW;
+    return code == STRATA_TIMEOUT || code == STRATA_NOT_FOUND ? NONE_FREE : code;
 }
 
-static int find_review(struct taking *t)
+static int take_review(struct taking *t)
 {
-    strata_task_query q = {.size = sizeof q,
-                           .view = STRATA_TASKS_TO_REVIEW,
-                           .channel = t->q->channel,
-                           .agent = t->s->agent,
-                           .limit = 1,
-                           .flags = STRATA_QUERY_UNPAUSED,
-                           .channels = t->q->channels,
-                           .channel_count = t->q->channel_count};
-    int code = strata_task_each(t->s, &q, note_review, t);
-    return code == STRATA_OK && t->out->id[0] == '\0' ? NONE_FREE : code;
+    return as_review_news(t, strata_review_next(t->s, t->q, t->term_ms, t->run, t->out));
+}
+
+/* An agent that has a task of its own gets only a review that all other work waits for. */
+static int take_blocking_review(struct taking *t)
+{
+    int code = st_review_resume(t->s, t->q, t->term_ms, t->run, t->out);
+    if (code != STRATA_TIMEOUT)
+        return as_review_news(t, code);
+
+    char id[STRATA_TASK_SIZE];
+    code = st_review_find_blocking(t->s, t->q, id);
+    if (code == STRATA_OK)
+        code = strata_review_claim(t->s, id, 0, t->term_ms, t->run, t->out);
+    return code == STRATA_CONFLICT ? NONE_FREE : as_review_news(t, code);
 }
 
 static int look_once(struct taking *t, struct own_tasks *own)
@@ -355,8 +363,11 @@ static int look_once(struct taking *t, struct own_tasks *own)
         code = st_task_note(t->s, own->ahead, "ahead", ST_STR(""));
         return code == STRATA_OK ? found(t, STRATA_NEWS_HAND_IN, own->ahead + 1) : code;
     }
+
+    bool reviews = t->news != NULL && (t->q->flags & STRATA_QUERY_REVIEWS) != 0;
     if (one && own->any[0] != '\0')
-        return NONE_FREE;
+        return reviews ? take_blocking_review(t) : NONE_FREE;
+
     own->any[0] = '\0';
     code = TRY_AGAIN;
     for (int tries = 0; code == TRY_AGAIN && tries < TRIES_MAX; tries++)
@@ -364,9 +375,11 @@ static int look_once(struct taking *t, struct own_tasks *own)
     /* Messages arrive even if another copy decides. */
     if (code == TRY_AGAIN || (code == STRATA_UNAVAILABLE && t->elsewhere && t->news != NULL))
         code = NONE_FREE;
-    /* A review has no claim, so all agents would get the same one. Ready tasks come first. */
-    bool reviews = t->news != NULL && (t->q->flags & STRATA_QUERY_REVIEWS) != 0;
-    return code == NONE_FREE && reviews ? find_review(t) : code;
+
+    /* Ready tasks come first. An agent that begins one must not keep a review from the others. */
+    if (code == STRATA_OK && reviews && one)
+        (void)strata_review_release(t->s, NULL);
+    return code == NONE_FREE && reviews ? take_review(t) : code;
 }
 
 /* Until something happens after the cursor. Waiting counts as work, and keeps the agent's claims. */
@@ -379,11 +392,32 @@ static int wait_for_more(struct taking *t, uint64_t cursor, uint64_t left_ms)
     return code == STRATA_OK ? st_task_settle(t->s) : code;
 }
 
+static int note_open(void *found, const strata_task *task)
+{
+    (void)task;
+    *(bool *)found = true;
+    return 1;
+}
+
+bool strata_task_any_open(strata *s, const strata_task_query *query)
+{
+    const strata_task_query whole = st_task_query_whole(query);
+    const strata_task_query q = {.size = sizeof q,
+                                 .view = STRATA_TASKS_UNFINISHED,
+                                 .channel = whole.channel,
+                                 .limit = 1,
+                                 .channels = whole.channels,
+                                 .channel_count = whole.channel_count};
+    bool found = false;
+    return strata_task_each(s, &q, note_open, &found) != STRATA_OK || found;
+}
+
 static int take_next(struct taking *t, uint64_t wait_ms)
 {
     const struct st_env *env = t->s->log.env;
     uint64_t start = env->boot_ns(env->ctx), cursor = 0;
     int code = STRATA_OK;
+    bool had_open = false;
     st_task_trace_passed_over(t->s, t->q);
     while (code == STRATA_OK) {
         struct own_tasks own = {"", ""};
@@ -397,6 +431,13 @@ static int take_next(struct taking *t, uint64_t wait_ms)
             return has_a_task(t->s, own.any, t->out);
         if (spent >= wait_ms)
             return nothing_ready(t->s, t->q, t->limit);
+
+        /* An agent that waits for the rest of a plan has no reason to go on once that is over. */
+        bool has_open = t->news != NULL && strata_task_any_open(t->s, t->q);
+        if (had_open && !has_open)
+            return nothing_ready(t->s, t->q, t->limit);
+        had_open = has_open;
+
         code = wait_for_more(t, cursor, wait_ms - spent);
     }
     return code;

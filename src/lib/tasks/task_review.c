@@ -4,6 +4,7 @@
  * For the ledger, work in review is done. Only the log says "review" (task_mirror.c), and a
  * decision is a record of the log. So of two decisions on one copy, the first wins.
  */
+#include "lib/tasks/review_claims.h"
 #include "lib/tasks/task_if_failed.h"
 #include "lib/tasks/tasks.h"
 
@@ -154,6 +155,8 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
     code = st_lib_append(s, &r, check_review, &review, 0);
     if (code != STRATA_OK)
         return code;
+    st_review_end_claim(s, now.entity + 1);
+
     /* If these steps fail, a later command takes them. */
     if (fails) {
         st_lib_notice(s, "%s has failed: that was its last attempt; `strata reopen %s` grants more",

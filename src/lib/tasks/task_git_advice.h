@@ -1,0 +1,10 @@
+/* task_git_advice.h - the Git commands that come with a task, so that no agent has to invent them. */
+#ifndef ST_TASK_GIT_ADVICE_H
+#define ST_TASK_GIT_ADVICE_H
+
+#include "lib/tasks/tasks.h"
+
+/* Sets the commands of `d` that apply. Call it after st_task_ask_git(). May run git. */
+void st_task_advise_git(strata *s, const char *entity, strata_task_details *d);
+
+#endif
