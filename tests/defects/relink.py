@@ -60,6 +60,11 @@ class Build:
             if name in link:
                 return name
 
+        # A program with a main() of its own does not take the one in an archive.
+        has_own_main = any(word.endswith("main.c.o") for word in link)
+        if has_own_main and Path(source).name == "main.c":
+            return None
+
         in_archives = {member for word in link for member in self.members.get(word, ())}
         for name in objects:
             if Path(name).name in in_archives:
