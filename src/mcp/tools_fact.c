@@ -17,7 +17,7 @@ const struct mcp_field fact_set_input[] = {
     {"value", MCP_STRING, .optional = true},
     {"mode", MCP_STRING, .optional = true, .choices = modes,
      .about = "set replaces (default); add, remove: one of several values"},
-    {"expect", MCP_STRING, .optional = true, .about = "write only if this is the value now"},
+    {"expect", MCP_STRING, .optional = true, .about = "only if this is the value now"},
     {"link", MCP_BOOLEAN, .optional = true, .about = "value names an entity"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},

@@ -8,7 +8,7 @@ const struct mcp_field message_input[] = {
     {"text", MCP_STRING, .optional = true},
     {"question", MCP_BOOLEAN, .optional = true},
     {"answers", MCP_STRING, .optional = true},
-    {"read", MCP_ARRAY, .optional = true, .about = "ids of messages not to show again"},
+    {"read", MCP_ARRAY, .optional = true, .about = "ids not to show again"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };

@@ -16,12 +16,11 @@ static const char *const outcomes[] = {"done", "nothing_happened", "unknown", NU
 
 const struct mcp_field once_begin_input[] = {
     {"key", .type = MCP_STRING},
-    {"what", MCP_STRING,
-     .about = "the action, in the same words each time: the same key with others is refused"},
+    {"what", MCP_STRING, .about = "the action, in the same words each time"},
     {"class", MCP_STRING, .optional = true, .choices = once_classes,
      .about = "naked (default): a repeat is a second effect; keyed: the service drops repeats; "
               "queryable: it can be asked; idempotent: twice is harmless"},
-    {"needs_approval", MCP_BOOLEAN, .optional = true, .about = "a person has to say yes first"},
+    {"needs_approval", MCP_BOOLEAN, .optional = true, .about = "a person must agree first"},
     {"budget", MCP_STRING, .optional = true},
     {"amount", MCP_STRING, .optional = true, .about = "the most it costs, as 12.50"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},

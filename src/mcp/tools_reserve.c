@@ -11,7 +11,7 @@ static const char *const reserve_actions[] = {"take", "release", NULL};
 const struct mcp_field reserve_input[] = {
     {"path", MCP_STRING, .about = "file, directory or glob"},
     {"action", MCP_STRING, .optional = true, .choices = reserve_actions, .about = "default: take"},
-    {"shared", MCP_BOOLEAN, .optional = true, .about = "others may have it too, as shared"},
+    {"shared", MCP_BOOLEAN, .optional = true, .about = "others may share it"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };

@@ -12,18 +12,17 @@ const struct mcp_field next_input[] = {
     {"id", MCP_STRING, .optional = true},
     {"how", MCP_STRING, .optional = true, .choices = ways},
     {"channel", MCP_STRING, .optional = true},
-    {"wait_ms", MCP_INTEGER, .optional = true, .max = MCP_WAIT_MS_MAX,
-     .about = "wait for one if none is ready"},
+    {"wait_ms", MCP_INTEGER, .optional = true, .max = MCP_WAIT_MS_MAX, .about = "if none is ready"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
-static const char *const actions[] = {"checkpoint", "done", "fail", "retry",
-                                      "release",    "ask",  NULL};
+static const char *const actions[] = {"checkpoint", "done", "fail", "retry", "release", NULL};
 const struct mcp_field update_input[] = {
     {"id", .type = MCP_STRING},
     {"action", MCP_STRING, .choices = actions,
-     .about = "fail: final; retry: try again; release: not tried; ask: a person"},
+     .about = "fail: final; retry: try again; release: not tried"},
     {"text", MCP_STRING, .optional = true, .about = "progress, result or reason"},
+    {"ask", MCP_STRING, .optional = true, .about = "with release: a question to a person"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
@@ -72,8 +71,8 @@ struct mcp_field add_input[ACTION_PARAMS_MAX + 2] = {
     {"for", MCP_STRING, .optional = true, .about = "agent; default: any"},
     {"channel", MCP_STRING, .optional = true, .about = "queue"},
     {"priority", MCP_INTEGER, .optional = true, .about = "0 is first"},
-    {"data", MCP_STRING, .optional = true, .about = "what else its worker has to know"},
-    {"key", MCP_STRING, .optional = true, .about = "adding it twice gives the first task"},
+    {"data", MCP_STRING, .optional = true, .about = "details for its worker"},
+    {"key", MCP_STRING, .optional = true, .about = "a repeat gives the first task"},
     {"parent", MCP_STRING, .optional = true},
     {"group", MCP_BOOLEAN, .optional = true},
     {"review", MCP_BOOLEAN, .optional = true},
@@ -312,7 +311,6 @@ static const struct task_step steps[] = {
     {.word = "fail", .action = "fail", .text_param = "reason", .said = "failed"},
     {.word = "retry", .action = "fail", .text_param = "reason", .said = "retry"},
     {.word = "release", .action = "release"},
-    {.word = "ask", .action = "release", .text_param = "ask"},
     {.word = "comment", .action = "comment", .text_param = "text"},
     {.word = "accept", .action = "accept", .text_param = "text"},
     {.word = "reject", .action = "reject", .text_param = "text"},
@@ -383,9 +381,9 @@ int tool_update(struct mcp_call *call)
     if (keeps_claim && mcp_text(call, "text") == NULL)
         return mcp_refuse(call, "update: a checkpoint needs text. Nothing was done.");
 
-    bool asks = argument_is(call, "action", "ask");
-    if (asks && mcp_text(call, "text") == NULL)
-        return mcp_refuse(call, "update: give your question as text. Nothing was done.");
+    bool asks = mcp_text(call, "ask") != NULL && !argument_is(call, "ask", "");
+    if (asks && !argument_is(call, "action", "release"))
+        return mcp_refuse(call, "update: ask goes with the action release. Nothing was done.");
 
     const struct task_step *step = step_of(call);
     ST_AUTO(action_release) struct action_call action;
@@ -393,6 +391,8 @@ int tool_update(struct mcp_call *call)
     uint64_t token = mcp_held(call->context, call->agent, MCP_HOLD_TASK, id);
     if (token != 0)
         give(&action, "token", json_integer((json_int_t)token));
+    if (asks)
+        mcp_pass(call, "ask", &action, "ask");
     if (argument_is(call, "action", "retry"))
         give(&action, "retry_in_ms", json_integer(0));
 

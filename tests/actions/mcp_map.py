@@ -26,7 +26,7 @@ MAP = {
     "checkpoint": row("update", "id", "data:text", action="checkpoint"),
     "done": row("update", "id", "result:text", action="done"),
     "fail": row("update", "id", "reason:text retry-in", action="fail"),
-    "release": row("update", "id", "ask:text", action="release"),
+    "release": row("update", "id", "ask", action="release"),
     "comment": row("plan", "id text", action="comment"),
     "accept": row("plan", "id text", "by", action="accept"),
     "reject": row("plan", "id text", "by", action="reject"),
@@ -85,8 +85,6 @@ def translate(call):
     given = dict(zip(argument_names, call.arguments))
     given.update({option_names[option]: value for option, value in call.options.items()})
     arguments = dict(fixed)
-    if "ask" in call.options:
-        arguments["action"] = "ask"
     for name, value in given.items():
         if name in SAID_OTHERWISE:
             arguments.update(SAID_OTHERWISE[name])
