@@ -215,6 +215,13 @@ int strata_task_finish(strata *s, const strata_task_end *end, bool *accepted);
 /* Reopens a finished task, in the ledger too. */
 int strata_task_reopen(strata *s, const char *id, const char *reason);
 
+/* Tasks that copies added with the same key and title are one task. If work began on two of them,
+ * the other keeps its result, and its value "same_as" names the one that counts. Such a key is in
+ * dispute, and so is a key of tasks with different titles. This visits those tasks, key by key. */
+int strata_task_disputes(strata *s, int (*visit)(void *arg, const strata_task *t), void *arg);
+/* Ends the dispute: the key names this task. The others stay. */
+int strata_task_keep(strata *s, const char *id);
+
 /* Begins a run for a long-lived process. If the process dies, its claims with this run are free
  * at once. A child that inherits fd holds them too. */
 int strata_run_begin(strata *s, uint64_t *run, int *fd);

@@ -82,7 +82,7 @@ void st_work_begin(struct st_work *w, const struct st_kv *kv, const struct st_al
 {
     *w = (struct st_work){.kv = kv, .alloc = {resize, w}, .heap = heap};
     w->blocks.previous = w->blocks.next = &w->blocks;
-    w->key = w->value = w->row = (struct st_buf){.alloc = &w->alloc};
+    w->key = w->value = w->row = w->later = (struct st_buf){.alloc = &w->alloc};
 }
 
 enum st_code st_work_end(struct st_work *w)

@@ -20,6 +20,7 @@ struct st_work {
     enum st_code code;
     struct st_buf key, value; /* of the next access to the store */
     struct st_buf row;        /* scratch, for a row that is needed only briefly */
+    struct st_buf later;      /* a list of rows, with names that the work has yet to look at */
     struct st_alloc alloc;
     const struct st_alloc *heap; /* supplies `alloc` */
     struct st_work_block blocks;

@@ -3,6 +3,7 @@
  *
  * Values (v: varint, bytes: v length and that many bytes):
  *   summary  byte state, byte priority, v flags, v numbers, bytes texts; see the tables below
+ *            if it shares its key, also: byte flags, byte state of the lead, v numbers, bytes lead
  *   totals   v tasks, v unfinished, v ready, v messages, v waiting, v deferred, v failed, v
  *            cancelled
  */
@@ -130,6 +131,13 @@ uint64_t st_task_place(const struct st_task *t, struct st_task_id id)
 /* For the lists whose keys have only the ID. */
 static bool is_in_list(char list, const struct st_task *t)
 {
+    if (list == 's')
+        return t->twin.disputed;
+
+    /* An agent may hold a folded task, so its attempt can still run out of time. */
+    if (st_task_folded(t))
+        return t->state == ST_TASK_OPEN && (list == 'h' || (list == 'c' && t->timed));
+
     switch (list) {
     case 'o':
         return !st_task_finished(t->state);
@@ -221,6 +229,37 @@ bool st_task_deferred_split(struct st_str key, uint64_t *not_before_ms, struct s
         &(t)->channel, &(t)->agent, &(t)->key, &(t)->to, &(t)->parent                              \
     }
 
+enum { TWIN_DISPUTED = 1, TWIN_WORKED = 2, TWIN_ASIDE = 4, TWIN_FLAGS = 7 };
+
+static void twin_encode(struct st_buf *out, const struct st_twin_summary *t)
+{
+    int flags = t->disputed * TWIN_DISPUTED | t->worked * TWIN_WORKED | t->aside * TWIN_ASIDE;
+    st_buf_add_char(out, (char)flags);
+    st_buf_add_char(out, (char)t->lead_state);
+    st_buf_add_varint(out, t->waits);
+    st_buf_add_varint(out, t->parts);
+    st_buf_add_varint(out, t->open_parts);
+    st_row_add_bytes(out, t->lead);
+}
+
+static bool twin_take(struct st_str *row, struct st_twin_summary *out)
+{
+    unsigned flags, state;
+    if (!st_row_take_byte(row, TWIN_FLAGS, &flags) ||
+        !st_row_take_byte(row, ST_TASK_CANCELLED, &state))
+        return false;
+
+    *out = (struct st_twin_summary){
+        .shares_key = true,
+        .disputed = (flags & TWIN_DISPUTED) != 0,
+        .worked = (flags & TWIN_WORKED) != 0,
+        .aside = (flags & TWIN_ASIDE) != 0,
+        .lead_state = (enum st_task_state)state,
+    };
+    return st_take_varint(row, &out->waits) && st_take_varint(row, &out->parts) &&
+           st_take_varint(row, &out->open_parts) && st_row_take_bytes(row, &out->lead);
+}
+
 void st_task_encode(struct st_buf *out, const struct st_task *t)
 {
     const bool *flags[] = FLAGS(t);
@@ -236,6 +275,8 @@ void st_task_encode(struct st_buf *out, const struct st_task *t)
         st_buf_add_varint(out, *numbers[i]);
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
         st_row_add_bytes(out, *texts[i]);
+    if (t->twin.shares_key)
+        twin_encode(out, &t->twin);
 }
 
 enum st_code st_task_decode(struct st_str row, struct st_task *out)
@@ -255,6 +296,8 @@ enum st_code st_task_decode(struct st_str row, struct st_task *out)
         valid = st_take_varint(&row, numbers[i]);
     for (size_t i = 0; valid && i < sizeof texts / sizeof texts[0]; i++)
         valid = st_row_take_bytes(&row, texts[i]);
+    if (valid && row.n > 0)
+        valid = twin_take(&row, &out->twin);
     return valid && row.n == 0 ? ST_OK : ST_DAMAGED;
 }
 

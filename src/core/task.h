@@ -10,7 +10,7 @@
  *   depends      members, links to tasks: it is not ready before each is done or cancelled
  *   channel      none: "default"                   agent     its assignee, maybe `ann@pi`
  *   priority     "0" (first) to "4"; none: 2       not_before  RFC 3339, UTC
- *   key          chosen by its author, to prevent a duplicate
+ *   key          chosen by its author, to prevent a duplicate; see task_twins.h
  *   message, to  a message and its recipient; `acknowledged`: the message was read
  *   reported     an outcome that an agent reported on a copy that does not decide
  *   place        a number that orders it within its priority; none: by the task's number
@@ -49,6 +49,8 @@
  *   'a' ID                              in review
  *   'l' ID                              unfinished groups with at_once
  *   'c' ID                              needs a record: it has `attempt`, or `complete` is outdated
+ *   'h' ID                              open tasks that are folded into a twin
+ *   's' ID                              the first task of each disputed key
  *   'n'                                 struct st_task_totals
  * Finishing a task costs in proportion to what depends on it, a new dependency is one row and one
  * count; no change reads more than it changes.
@@ -91,6 +93,15 @@ bool st_task_state_better(const struct st_item *a, const struct st_item *b);
 /* The groups around a task that count. Plans are far flatter, and a cycle of parents ends here. */
 #define ST_GROUP_DEPTH_MAX 16
 
+/* What a summary says about the other tasks of its key; see task_twins.h. */
+struct st_twin_summary {
+    bool shares_key; /* if not, all members are zero */
+    bool disputed, worked, aside;
+    struct st_str lead; /* the entity that it is folded into, lent by the row; "": none */
+    enum st_task_state lead_state;
+    uint64_t waits, parts, open_parts; /* of the task and its twins together */
+};
+
 struct st_task {
     bool is_task, is_message, acknowledged, reported;
     bool is_group, complete, limited, timed, submitted, says_review;
@@ -101,35 +112,74 @@ struct st_task {
     uint64_t parts, open_parts; /* open: not settled */
     uint64_t place, not_before_ms, groups_not_before_ms;
     struct st_str channel, agent, key, to, parent; /* lent by the row; "" when there is none */
+    struct st_twin_summary twin;
 };
+
+static inline bool st_task_folded(const struct st_task *t)
+{
+    return t->twin.lead.n > 0;
+}
+
+/* Whether lists and totals have it. */
+static inline bool st_task_counts(const struct st_task *t)
+{
+    return t->is_task && !t->is_message && !st_task_folded(t);
+}
+
+/* The state that other tasks go by. */
+static inline enum st_task_state st_task_joint_state(const struct st_task *t)
+{
+    return st_task_folded(t) ? t->twin.lead_state : t->state;
+}
 
 static inline bool st_task_settled(const struct st_task *t)
 {
-    return t->state == ST_TASK_DONE || t->state == ST_TASK_CANCELLED;
+    enum st_task_state state = st_task_joint_state(t);
+    return state == ST_TASK_DONE || state == ST_TASK_CANCELLED;
+}
+
+static inline uint64_t st_task_dependency_waits(const struct st_task *t)
+{
+    return t->twin.shares_key ? t->twin.waits : t->waits;
+}
+
+/* The parts of twins are mostly twins themselves. So those of the others count last. */
+static inline uint64_t st_task_open_parts(const struct st_task *t)
+{
+    return t->open_parts > 0 ? t->open_parts : t->twin.open_parts;
 }
 
 /* All that it waits for. An open group without open parts waits for one. */
 static inline uint64_t st_task_waits(const struct st_task *t)
 {
-    uint64_t parts = t->open_parts > 0 ? t->open_parts : t->state == ST_TASK_OPEN;
-    return t->waits + t->held_up + (t->is_group ? parts : 0);
+    uint64_t open_parts = st_task_open_parts(t);
+    uint64_t parts = open_parts > 0 ? open_parts : t->state == ST_TASK_OPEN;
+    return st_task_dependency_waits(t) + t->held_up + (t->is_group ? parts : 0);
 }
 
 static inline bool st_task_ready(const struct st_task *t)
 {
-    return t->is_task && !t->is_message && t->state == ST_TASK_OPEN && st_task_waits(t) == 0;
+    return st_task_counts(t) && t->state == ST_TASK_OPEN && st_task_waits(t) == 0;
 }
 
 static inline bool st_task_holds_up_parts(const struct st_task *t)
 {
-    return t->is_group && (t->state == ST_TASK_OPEN ? t->waits > 0 : t->state != ST_TASK_DONE);
+    enum st_task_state state = st_task_joint_state(t);
+    bool waits = st_task_dependency_waits(t) > 0;
+    return t->is_group && (state == ST_TASK_OPEN ? waits : state != ST_TASK_DONE);
 }
 
 /* Whether a record has to finish the group, or to open it again. */
 static inline bool st_task_group_due(const struct st_task *t)
 {
-    bool over = t->state == ST_TASK_OPEN && t->parts > 0 && t->open_parts == 0 && t->waits == 0;
-    return t->is_group && (t->complete ? t->open_parts > 0 : over);
+    if (!t->is_group || st_task_folded(t))
+        return false;
+    if (t->complete)
+        return st_task_open_parts(t) > 0;
+
+    bool has_parts = t->parts > 0 || t->twin.parts > 0;
+    return t->state == ST_TASK_OPEN && has_parts && st_task_open_parts(t) == 0 &&
+           st_task_dependency_waits(t) == 0;
 }
 
 static inline bool st_task_in_review(const struct st_task *t)
@@ -191,7 +241,8 @@ enum st_code st_task_decode(struct st_str row, struct st_task *out);
 void st_task_key_dependent(struct st_buf *out, struct st_str target, struct st_task_id id);
 
 /* The kinds of rows that list a task, depending on its summary. */
-#define ST_TASK_LISTS "obrdDfkiwpalc"
+#define ST_TASK_SHARED_KEY_LISTS "hs" /* these only if it shares its key */
+#define ST_TASK_LISTS            "obrdDfkiwpalc"
 /* Appends the key of the task in one of these lists. Appends nothing if the task is not in it. */
 void st_task_key_listed(struct st_buf *out, char list, const struct st_task *t,
                         struct st_task_id id);

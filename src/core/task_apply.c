@@ -6,10 +6,11 @@
  * closed: its summary is updated, and its rows in the lists move accordingly. If that settles or
  * unsettles the task, the counts of its dependents and its parent change. A group passes on to its
  * parts whether it holds them up. The change spreads no further, because waiting does not affect
- * whether a task is settled.
+ * whether a task is settled. Last, the tasks that share a key with a changed one follow (task_twins.h).
  */
 #include "core/state_internal.h"
 #include "core/task_fields.h"
+#include "core/task_twins.h"
 
 _Static_assert(ST_TASK_FIELDS_WITH_CONSTANT <= 32, "st_task_site has one bit for each constant");
 
@@ -35,7 +36,7 @@ static void list_follow(struct st_work *w, char list, struct st_task_id id,
 static void totals_add(struct st_task_totals *totals, const struct st_task *t, uint64_t step)
 {
     totals->messages += st_task_in_inbox(t) ? step : 0;
-    if (!t->is_task || t->is_message)
+    if (!st_task_counts(t))
         return;
     totals->tasks += step;
     totals->unfinished += !st_task_finished(t->state) ? step : 0;
@@ -79,8 +80,7 @@ static void inbox_add(struct st_work *w, const struct st_task *t, uint64_t step)
         st_work_mark(w, false);
 }
 
-/* The strings of the summary belong to the work. */
-static struct st_task summary_load(struct st_work *w, struct st_task_id id)
+struct st_task st_summary_load(struct st_work *w, struct st_task_id id)
 {
     struct st_task t = {.priority = ST_PRIORITY_DEFAULT, .channel = ST_STR(ST_CHANNEL_DEFAULT)};
     struct st_buf row = {.alloc = &w->alloc};
@@ -102,6 +102,12 @@ static void summary_store(struct st_work *w, struct st_task_id id, const struct 
     totals_follow(w, old, new);
     inbox_add(w, new, 1);
     inbox_add(w, old, (uint64_t)-1);
+    if (!old->twin.shares_key && !new->twin.shares_key)
+        return;
+
+    for (const char *list = ST_TASK_SHARED_KEY_LISTS; *list != '\0'; list++)
+        list_follow(w, *list, id, old, new);
+    st_twins_note(w, old->key);
 }
 
 /* --- groups ----------------------------------------------------------------------------------- */
@@ -112,7 +118,7 @@ static void parts_add(struct st_work *w, const struct st_task *t, uint64_t step)
     struct st_task_id id;
     if (!st_task_id_parse(t->parent, &id))
         return;
-    struct st_task old = summary_load(w, id), new = old;
+    struct st_task old = st_summary_load(w, id), new = old;
     new.parts += step;
     new.open_parts += st_task_settled(t) ? 0 : step;
     summary_store(w, id, &old, &new);
@@ -127,7 +133,7 @@ static void groups_ask(struct st_work *w, struct st_task *t)
     t->groups_not_before_ms = 0;
     for (int depth = 0; depth < ST_GROUP_DEPTH_MAX && st_task_id_parse(group.parent, &id);
          depth++) {
-        group = summary_load(w, id);
+        group = st_summary_load(w, id);
         if (!group.is_group)
             return;
         t->held_up = t->held_up || st_task_holds_up_parts(&group);
@@ -139,7 +145,7 @@ static void groups_ask(struct st_work *w, struct st_task *t)
 /* Brings a task and its parts into line with the groups around them. */
 static void groups_follow(struct st_work *w, struct st_task_id id, int depth)
 {
-    struct st_task old = summary_load(w, id), new = old;
+    struct st_task old = st_summary_load(w, id), new = old;
     groups_ask(w, &new);
     if (new.held_up != old.held_up || new.groups_not_before_ms != old.groups_not_before_ms)
         summary_store(w, id, &old, &new);
@@ -181,11 +187,24 @@ static void dependents_count(struct st_work *w, struct st_str target, bool now_s
     struct st_task_id id;
     while (st_row_list_take(&rows, &key, &value) &&
            st_work_expect(w, st_task_id_take(key, prefix, &id))) {
-        struct st_task old = summary_load(w, id), new = old;
+        struct st_task old = st_summary_load(w, id), new = old;
         st_work_expect(w, !now_settled || old.waits > 0);
         new.waits = now_settled ? old.waits - 1 : old.waits + 1;
         summary_change(w, id, &old, &new);
     }
+}
+
+void st_summary_replace(struct st_work *w, struct st_task_id id, const struct st_task *old,
+                        const struct st_task *new)
+{
+    summary_change(w, id, old, new);
+    if (st_task_settled(old) == st_task_settled(new))
+        return;
+
+    struct st_buf entity = {.alloc = &w->alloc};
+    st_task_id_add(&entity, id);
+    if (st_work_note(w, entity.failed ? ST_NO_MEMORY : ST_OK))
+        dependents_count(w, st_buf_str(&entity), st_task_settled(new));
 }
 
 /* Brings the row of one dependency, and the count, into line with the members. */
@@ -200,7 +219,7 @@ static void dependency_follow(struct st_work *w, struct st_task_site *site, stru
         return;
     st_work_mark(w, depends);
     if (st_task_id_parse(target, &on))
-        t = summary_load(w, on);
+        t = st_summary_load(w, on);
     if (!st_task_settled(&t))
         site->waits += depends ? 1 : -1;
 }
@@ -309,11 +328,17 @@ void st_task_close(struct st_work *w, const struct st_task_site *site)
 {
     if (site->entity.n == 0)
         return;
-    struct st_task old = summary_load(w, site->id), new = old;
+    struct st_task old = st_summary_load(w, site->id), new = old;
     fields_follow(w, site, &new);
-    summary_change(w, site->id, &old, &new);
-    if (st_task_settled(&old) != st_task_settled(&new))
-        dependents_count(w, site->entity, st_task_settled(&new));
+
+    bool key_changed = !st_str_equal(old.key, new.key) || old.is_task != new.is_task;
+    if (key_changed) {
+        new.twin = (struct st_twin_summary){.shares_key = false};
+        st_twins_note(w, new.key);
+    }
+
+    st_summary_replace(w, site->id, &old, &new);
+    st_twins_follow(w);
 }
 
 /* --- operations ------------------------------------------------------------------------------- */
@@ -328,7 +353,10 @@ void st_task_apply(const struct st_change *c, struct st_task_site *site)
 
     bool in_summary = field < ST_TASK_FIELDS_WITH_CONSTANT &&
                       (st_task_fields[field].flags & ST_TASK_FIELD_IN_SUMMARY) != 0;
-    if (in_summary && !st_str_equal(site->entity, op->entity)) {
+    bool of_twins = field != ST_TASK_FIELDS_MAX &&
+                    (st_task_fields[field].flags & ST_TASK_FIELD_OF_TWINS) != 0 &&
+                    st_summary_load(c->w, id).twin.shares_key;
+    if ((in_summary || of_twins) && !st_str_equal(site->entity, op->entity)) {
         st_task_close(c->w, site);
         *site = (struct st_task_site){.entity = op->entity, .id = id};
     }

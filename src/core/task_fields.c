@@ -20,6 +20,7 @@ enum {
     IN_VIEWS = STRATA_FIELD_IN_VIEWS,
     ESSENTIAL = STRATA_FIELD_ESSENTIAL,
     IN_SUMMARY = ST_TASK_FIELD_IN_SUMMARY,
+    OF_TWINS = ST_TASK_FIELD_OF_TWINS,
     OF_MESSAGE = STRATA_FIELD_OF_MESSAGE,
 };
 
@@ -106,7 +107,7 @@ const strata_task_field st_task_fields[] = {
         .flags = ON_UPDATE | IN_VIEWS | ESSENTIAL | IN_SUMMARY,
         .help = "open, done, failed or cancelled; another word holds the task"},
     [ST_TASK_FIELD_CHECKPOINT] = {.name = "checkpoint", .type = STRATA_FIELD_TEXT,
-        .flags = LARGE,
+        .flags = LARGE | OF_TWINS,
         .phrase = "checkpoint: ", .phrase_removed = "without a checkpoint"},
     [ST_TASK_FIELD_RESULT] = {.name = "result", .type = STRATA_FIELD_TEXT,
         .flags = LARGE},
@@ -175,6 +176,12 @@ const strata_task_field st_task_fields[] = {
     {.name = "question", .type = STRATA_FIELD_FLAG, .flags = OF_MESSAGE,
         .phrase = "a question", .phrase_removed = "not a question"},
     {.name = "answers", .type = STRATA_FIELD_TASK, .flags = OF_MESSAGE},
+    {.name = "added_as", .type = STRATA_FIELD_TEXT, .flags = INTERNAL | OF_TWINS},
+    {.name = "started", .type = STRATA_FIELD_FLAG, .flags = INTERNAL | OF_TWINS},
+    {.name = "lead_at", .type = STRATA_FIELD_TIME, .flags = INTERNAL | OF_TWINS},
+    {.name = "aside", .type = STRATA_FIELD_FLAG, .flags = OF_TWINS,
+        .phrase = "another task of its key is kept", .phrase_removed = "kept for its key"},
+    {.name = "same_as", .type = STRATA_FIELD_TASK}, /* never stored: the lead of a folded task */
     {.name = "left", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "ahead", .type = STRATA_FIELD_FLAG, .flags = INTERNAL},
     {.name = "copied", .type = STRATA_FIELD_NUMBER, .flags = INTERNAL,

@@ -13,6 +13,8 @@
 /* A flag beside the public ones: the summary of a task depends on the field (task_apply.c). Such a
  * row needs a constant. */
 #define ST_TASK_FIELD_IN_SUMMARY (1 << 30)
+/* Another one: the field helps to choose among tasks with one key (task_twins.h). */
+#define ST_TASK_FIELD_OF_TWINS (1 << 29)
 
 /* The rows that code refers to. Other rows follow them, and need no constant. A record writes its
  * fields in this order, so a timeline names them in this order too. */

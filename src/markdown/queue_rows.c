@@ -243,8 +243,8 @@ static enum st_code visit_finished(void *arg, struct st_str key, struct st_str v
     struct st_task t;
     if (!st_task_id_take(key, 2, &id) || st_task_decode(value, &t) != ST_OK)
         return ST_DAMAGED;
-    bool shown = t.is_task && !t.is_message &&
-                 (t.state == ST_TASK_DONE || t.state == ST_TASK_FAILED) && channel_fits(x, &t);
+    bool shown = st_task_counts(&t) && (t.state == ST_TASK_DONE || t.state == ST_TASK_FAILED) &&
+                 channel_fits(x, &t);
     return shown ? ids_add(x, id) : ST_OK;
 }
 

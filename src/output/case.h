@@ -46,6 +46,9 @@ int out_cycle_case_describe(strata *s, struct out_case *c);
 /* The same for OUT_QUESTION and OUT_STOPPED (waiting_requests.c). */
 int out_request_cases_find(struct out_cases *all);
 int out_request_case_describe(strata *s, struct out_case *c);
+/* The same for OUT_KEY (waiting_keys.c). */
+int out_key_cases_find(struct out_cases *all);
+void out_key_case_describe(struct out_case *c);
 
 static inline bool out_case_is_stop(const struct out_case *c)
 {

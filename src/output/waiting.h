@@ -28,6 +28,7 @@ enum out_case_kind {
     OUT_CYCLE,
     OUT_QUESTION,
     OUT_STOPPED,
+    OUT_KEY,
     OUT_CASE_KINDS
 };
 extern const char *const out_case_kinds[OUT_CASE_KINDS]; /* "conflict", ... */

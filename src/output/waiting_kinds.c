@@ -384,6 +384,8 @@ int out_cases_find(struct out_cases *all)
         code = out_command_case_find(all);
     if (code == STRATA_OK && out_cases_want(all, OUT_CYCLE))
         code = out_cycle_cases_find(all);
+    if (code == STRATA_OK && out_cases_want(all, OUT_KEY))
+        code = out_key_cases_find(all);
     if (code == STRATA_OK)
         code = out_request_cases_find(all);
     if (code == STRATA_OK)
@@ -411,6 +413,8 @@ int out_case_weigh(strata *s, struct out_case *c)
     c->held_up = json_object();
     if (c->kind == OUT_FAILED || c->kind == OUT_REVIEW || c->kind == OUT_QUESTION)
         return strata_task_dependents(s, c->subject, OUT_HELD_UP_NAMED, note_task, c->held_up);
+    if (c->kind == OUT_KEY)
+        return STRATA_OK;
     if (c->kind == OUT_CYCLE)
         return hold_up(s, c, c->subject);
     int code = operation != NULL ? out_add_description(s, operation) : STRATA_OK;
@@ -441,6 +445,8 @@ int out_case_describe(strata *s, struct out_case *c)
         return out_stop_case_describe(s, c);
     if (c->kind == OUT_SILENT)
         describe_silent(c);
+    else if (c->kind == OUT_KEY)
+        out_key_case_describe(c);
     else
         describe_conflict(c);
     return STRATA_OK;

@@ -1,4 +1,5 @@
-/* reopen_assign.c - the actions that say who works on a task next: reopen and assign. */
+/* reopen_assign.c - the actions that say who works on a task next: reopen and assign.
+ * Also keep, which says which task a key stands for. */
 #include "actions/tasks/task_answers.h"
 
 static int reopen(struct action_call *call)
@@ -37,6 +38,12 @@ static int assign(struct action_call *call)
     return STRATA_OK;
 }
 
+static int keep(struct action_call *call)
+{
+    int code = strata_task_keep(call->s, action_text(call, &param_task));
+    return task_answer_changed(call, code, "is the task that its key names");
+}
+
 const struct action reopen_assign_actions[] = {
     {
         .name = "reopen",
@@ -61,6 +68,21 @@ const struct action reopen_assign_actions[] = {
                    "use `handoff`.",
         .examples = {{"strata assign 143 bob", "for bob"},
                      {"strata assign 143 \"\"", "for any agent"}},
+    },
+    {
+        .name = "keep",
+        .params = {&param_task},
+        .offered = TO_CLI | TO_PAGE,
+        .run = keep,
+        .text = task_changed_text,
+        .summary = "choose among the tasks that two copies added with one key",
+        .details = "Tasks with the same key and title become one task by themselves. `strata "
+                   "pending` has a case if work began on both, or if their titles differ. This "
+                   "command settles it.\n\n"
+                   "If work began on both, lists and dependencies go by this task; `strata show` "
+                   "still has the result of the other. If the titles differ, both tasks stay, and "
+                   "the key names this one.",
+        .examples = {{"strata keep 143", "this result counts"}},
     },
     {0},
 };

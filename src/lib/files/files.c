@@ -4,6 +4,7 @@
 #include "lib/files/tracked.h"
 
 #include "lib/ledger/claims.h"
+#include "lib/tasks/twins.h"
 #include "store/system/path_names.h"
 
 #include <errno.h>
@@ -240,7 +241,9 @@ int st_files_write(strata *s, const struct st_file_ops *ops)
         }
         last = (struct st_record){
             .agent = agent.n > 0 ? agent : st_str_of(s->files->agent), .ops = batch, .op_count = n};
-        code = st_lib_append(s, &last, NULL, NULL, STRATA_NO_FLUSH);
+        code = st_twins_before_record(s, batch, n);
+        if (code == STRATA_OK)
+            code = st_lib_append(s, &last, NULL, NULL, STRATA_NO_FLUSH);
         s->files->recorded = s->files->recorded || code == STRATA_OK;
     }
     free(batch);

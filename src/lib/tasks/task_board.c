@@ -106,7 +106,7 @@ static enum st_code sort_into_column(void *arg, struct st_str key, struct st_str
     struct st_task t;
     struct st_task_id id;
     enum st_code code = st_task_id_take(key, 2, &id) ? st_task_decode(value, &t) : ST_DAMAGED;
-    if (code != ST_OK || !t.is_task || t.is_message)
+    if (code != ST_OK || !st_task_counts(&t))
         return code;
     st_buf_reset(&b->entity);
     st_task_id_add(&b->entity, id);

@@ -167,6 +167,11 @@ static int read_open(strata *s, const char *id, unsigned flags, struct st_task_n
 {
     const strata_task *t = &now->t;
     int code = st_task_now(s, id, now);
+    if (code == STRATA_OK && strata_task_value(t, "same_as")[0] != '\0') {
+        char lead[STRATA_TASK_SIZE];
+        snprintf(lead, sizeof lead, "%s", strata_task_value(t, "same_as"));
+        code = st_task_now(s, lead, now);
+    }
     if (code != STRATA_OK)
         return code;
     if (t->finished || t->in_review)
@@ -312,6 +317,15 @@ int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_m
     if (snprintf(entity, sizeof entity, "#%s", id[0] == '#' ? id + 1 : id) >= (int)sizeof entity)
         return st_lib_fail(s, ST_INVALID, "'%.90s' is not the name of a task", id);
     int code = own_claim(s, entity, &token, &term_ms, 0);
+
+    /* A renewal seldom reads the index. It has to, if the agent holds a twin of this task. */
+    char twin[ST_NUMBERED_SIZE + 1];
+    strata_error refusal = s->error;
+    if (code == STRATA_CONFLICT) {
+        if (find_entity(s, id, twin) == STRATA_OK && strcmp(twin, entity) != 0)
+            return strata_task_renew(s, twin, token, term_ms);
+        s->error = refusal;
+    }
     return code == STRATA_OK ? st_claims_renew(s, entity, token, term_ms) : code;
 }
 

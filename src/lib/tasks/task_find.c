@@ -63,7 +63,20 @@ static int name_not_found(strata *s, const char *id, const struct name_search *n
     return ST_NOT_FOUND;
 }
 
-/* Two copies may each have added a task with one key. Then the key names neither of them. */
+/* Goes on to the next task that its key may name. A folded task is no other task than its lead. */
+static enum st_code next_bearer(strata *s, const char *key, char entity[ST_NUMBERED_SIZE + 1])
+{
+    for (;;) {
+        struct st_task t;
+        enum st_code code = st_task_list_next(s, st_task_key_keyed, key, entity);
+        if (code == ST_OK)
+            code = st_task_summary(s, entity, &t);
+        if (code != ST_OK || !(st_task_folded(&t) || t.twin.aside || t.state == ST_TASK_CANCELLED))
+            return code;
+    }
+}
+
+/* Two copies may each have added a different task with one key. Then the key names neither. */
 static int find_by_key(strata *s, const char *key, char entity[ST_NUMBERED_SIZE + 1])
 {
     enum st_code code = st_task_keyed(s, key, entity);
@@ -78,7 +91,7 @@ static int find_by_key(strata *s, const char *key, char entity[ST_NUMBERED_SIZE 
 
     char other[ST_NUMBERED_SIZE + 1];
     strcpy(other, entity);
-    code = st_task_list_next(s, st_task_key_keyed, key, other);
+    code = next_bearer(s, key, other);
     if (code == ST_NOT_FOUND)
         return STRATA_OK;
     if (code != ST_OK)
@@ -130,6 +143,10 @@ int st_task_find(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
     int code = st_number_find(s, id, entity);
     if (code == STRATA_OK)
         code = st_task_code(s, st_task_summary(s, entity, &t));
+
+    /* Work that began on a folded task goes on under its own name, and keeps its result. */
+    if (code == STRATA_OK && st_task_folded(&t) && !t.twin.worked)
+        snprintf(entity, ST_NUMBERED_SIZE + 1, "%.*s", (int)t.twin.lead.n, t.twin.lead.p);
     if (code != STRATA_OK || !t.is_message)
         return code;
     st_lib_fail(s, ST_NOT_FOUND, "%s is a message, not a task", entity + 1);
@@ -186,9 +203,30 @@ static enum st_code find_by_redacted_key(strata *s, const char *key,
     return set.failed ? ST_NO_MEMORY : ST_NOT_FOUND;
 }
 
+/* Goes from the first task of a key to the one that the key names. */
+static enum st_code find_bearer(strata *s, char entity[ST_NUMBERED_SIZE + 1])
+{
+    struct st_task t;
+    enum st_code code = st_task_summary(s, entity, &t);
+    if (code != ST_OK || !t.twin.shares_key)
+        return code;
+
+    char key[ST_NAME_SIZE_MAX + 1], bearer[ST_NUMBERED_SIZE + 1] = "";
+    snprintf(key, sizeof key, "%.*s", (int)t.key.n, t.key.p);
+    if (st_task_folded(&t))
+        snprintf(entity, ST_NUMBERED_SIZE + 1, "%.*s", (int)t.twin.lead.n, t.twin.lead.p);
+
+    code = next_bearer(s, key, bearer);
+    if (code == ST_OK)
+        memcpy(entity, bearer, sizeof bearer);
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
 enum st_code st_task_keyed(strata *s, const char *key, char entity[ST_NUMBERED_SIZE + 1])
 {
     entity[0] = '\0';
     enum st_code code = st_task_list_next(s, st_task_key_keyed, key, entity);
-    return code == ST_NOT_FOUND ? find_by_redacted_key(s, key, entity) : code;
+    if (code == ST_NOT_FOUND)
+        code = find_by_redacted_key(s, key, entity);
+    return code == ST_OK ? find_bearer(s, entity) : code;
 }

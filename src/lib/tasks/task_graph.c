@@ -352,7 +352,7 @@ static enum st_code weigh(strata *s, const char *entity, struct bottleneck *b)
     struct dependents d = {.seen_max = b->steps_max};
     struct st_task t;
     enum st_code code = st_task_summary(s, entity, &t);
-    bool waits = t.waits > 0 || t.held_up || (t.is_group && t.open_parts > 0);
+    bool waits = st_task_dependency_waits(&t) > 0 || t.held_up || (t.is_group && t.open_parts > 0);
     if (code == ST_OK && (t.state != ST_TASK_OPEN || !waits))
         code = each_dependent(s, entity, &d);
     b->cut |= d.cut;

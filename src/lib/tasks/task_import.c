@@ -7,6 +7,8 @@
  */
 #include "lib/tasks/task_import.h"
 
+#include "lib/tasks/twins.h"
+
 #include "markdown/text_map.h"
 
 #include <stdio.h>
@@ -141,7 +143,9 @@ static int record_write(struct task_import *m, uint32_t new_count, struct st_rec
     m->op_count = m->bytes = 0;
     if (m->plan.dry_run || r->op_count == 0)
         return STRATA_OK;
-    int code = st_lib_append(m->s, r, NULL, NULL, STRATA_NO_FLUSH);
+    int code = st_twins_before_record(m->s, r->ops, r->op_count);
+    if (code == STRATA_OK)
+        code = st_lib_append(m->s, r, NULL, NULL, STRATA_NO_FLUSH);
     m->last = r->dot;
     m->out->records += code == STRATA_OK;
     return code;

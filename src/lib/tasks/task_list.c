@@ -327,7 +327,7 @@ static enum st_code visit_numbered(void *arg, struct st_str key, struct st_str v
         return ST_DAMAGED;
     if (key.p[1] == 't') {
         enum st_code code = st_task_decode(value, &t);
-        if (code != ST_OK || !t.is_task || t.is_message || !fits(l, t.channel, t.agent) ||
+        if (code != ST_OK || !st_task_counts(&t) || !fits(l, t.channel, t.agent) ||
             (l->q.view == STRATA_TASKS_FINISHED && !st_task_finished(t.state)))
             return code;
     }

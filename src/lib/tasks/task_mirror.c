@@ -16,6 +16,7 @@
  */
 #include "lib/tasks/recurring.h"
 #include "lib/tasks/task_if_failed.h"
+#include "lib/tasks/twins.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -348,14 +349,16 @@ int st_task_write_retry(strata *s, const char *entity, uint64_t retried, struct 
 
 /* --- settling --------------------------------------------------------------------------------- */
 
-/* Usually both lists are empty and no task recurs, so one read looks at all three. */
-static int find_due(strata *s, bool *reports, bool *upkeep, uint64_t *rules)
+/* Usually these lists are empty and no task recurs, so one read looks at all of that. */
+static int find_due(strata *s, bool *reports, bool *twins, bool *upkeep, uint64_t *rules)
 {
     char reported[ST_NUMBERED_SIZE + 1] = "", due[ST_NUMBERED_SIZE + 1] = "";
+    char folded[ST_NUMBERED_SIZE + 1] = "";
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
     *reports = st_task_list_next(s, st_buf_add_str, "qw", reported) != ST_NOT_FOUND;
+    *twins = st_task_list_next(s, st_buf_add_str, "qh", folded) != ST_NOT_FOUND;
     *upkeep = st_task_list_next(s, st_buf_add_str, "qc", due) != ST_NOT_FOUND;
     *rules = st_recurring_stamp(s);
     return st_lib_end_with(s, ST_OK);
@@ -363,18 +366,20 @@ static int find_due(strata *s, bool *reports, bool *upkeep, uint64_t *rules)
 
 int st_task_settle(strata *s)
 {
-    bool reports = false, upkeep = false;
+    bool reports = false, twins = false, upkeep = false;
     uint64_t rules = 0;
     if (s->log.read_only)
         return STRATA_OK;
     strata_error kept = s->error;
     /* The order matters. If another process decides a report meanwhile, it removes the report only
      * after the end is in the ledger. So the second step finds that end. */
-    int code = find_due(s, &reports, &upkeep, &rules);
+    int code = find_due(s, &reports, &twins, &upkeep, &rules);
     if (code == STRATA_OK && reports)
         code = st_task_reports_decide(s);
     if (code == STRATA_OK)
         code = st_task_mirror_all(s);
+    if (code == STRATA_OK && twins)
+        code = st_twins_follow_claims(s);
     if (st_task_undecided(s, code)) {
         s->error = kept;
         code = STRATA_OK;

@@ -6,6 +6,7 @@
  * there are none. In place of a text, RECURRENCE has a pointer to a strata_recurrence.
  */
 #include "lib/tasks/recurring.h"
+#include "lib/tasks/twins.h"
 
 #include <stdio.h>
 
@@ -279,6 +280,8 @@ const char *st_task_state_word(const struct st_task *t, bool claimed, uint64_t n
         return words[t->state];
     if (claimed)
         return "claimed";
+    if (st_task_folded(t))
+        return "duplicate";
     if (st_task_waits(t) > 0)
         return "waiting";
     return st_task_not_before(t) > now_ms ? "deferred" : "ready";
@@ -311,6 +314,8 @@ enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
         out->channel = text_of(&f, t.channel);
         out->agent = text_of(&f, t.agent);
         out->key = text_of(&f, t.key);
+        if (st_task_folded(&t))
+            add_extra(&f, &st_task_fields[st_task_field_of(ST_STR("same_as"))], t.twin.lead);
         out->priority = t.priority;
         out->not_before_ms = t.not_before_ms;
         out->waits = st_task_waits(&t);
@@ -326,6 +331,8 @@ enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
         code = st_attribute_each(st_index_kv(s->index), entity, ST_STR(""), ST_STR(""), &s->read,
                                  fill_attribute, &f);
     }
+    if (code == ST_OK && !f.failed)
+        code = st_twins_fill(s, entity, &t, out);
     if (code == ST_OK && f.recurs)
         code = add_recurrence(&f);
     if (code == ST_OK && f.extra_count > 0)

@@ -6,7 +6,7 @@
  * may get the task before those fields are set. The ledger then follows, at the latest when an agent
  * asks for the task.
  */
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/twins.h"
 
 #include <stdio.h>
 
@@ -63,7 +63,9 @@ static int refuse_if_claimed(strata *s, const char *entity)
 int st_task_prepare_reopening(strata *s, const char *entity)
 {
     struct st_task_now now;
-    int code = st_task_now(s, entity, &now);
+    int code = st_twins_before_reopening(s, entity);
+    if (code == STRATA_OK)
+        code = st_task_now(s, entity, &now);
     if (code != STRATA_OK)
         return code;
 
@@ -80,6 +82,8 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
         code = st_lib_text_check(s, "reason", reason, false);
     if (code == STRATA_OK)
         code = undo_cancellation(s, &now);
+    if (code == STRATA_OK)
+        code = st_twins_before_reopening(s, now.entity);
     if (code != STRATA_OK)
         return code;
 

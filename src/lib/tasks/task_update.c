@@ -7,6 +7,7 @@
 #include "lib/facts/facts.h"
 #include "lib/tasks/recurring.h"
 #include "lib/tasks/task_if_failed.h"
+#include "lib/tasks/twins.h"
 
 #include <stdio.h>
 
@@ -163,7 +164,7 @@ static int check_done(strata *s, struct task_update *u)
     int code = st_task_code(s, st_task_summary(s, u->entity, &t));
     if (code != STRATA_OK)
         return code;
-    if (t.is_group && t.open_parts > 0)
+    if (t.is_group && st_task_open_parts(&t) > 0)
         return st_task_refuse_group(s, u->entity + 1);
 
     /* A new part opens a group again only if the group is noted as complete. */
@@ -254,7 +255,9 @@ static int write_record(strata *s, struct task_update *u, unsigned flags)
             st_draft_add_op(s, r, ST_OP_ADD, u->entity, "comment", st_str_of(u->change->comment));
 
     bool needs_check = u->has_state || u->comment.op != NULL || u->is_rule;
-    int code = st_lib_append(s, r, needs_check ? check_locked : NULL, u, flags);
+    int code = st_twins_before_record(s, r->ops, r->op_count);
+    if (code == STRATA_OK)
+        code = st_lib_append(s, r, needs_check ? check_locked : NULL, u, flags);
     if (code == STRATA_EXISTS) {
         u->comment.op = NULL;
         return strata_flush(s); /* another process may have written that state, without a flush */

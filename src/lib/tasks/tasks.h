@@ -127,7 +127,7 @@ struct st_grant {
     bool paused;
     strata_rules rules;
     uint64_t retries;
-    bool left, was_ahead;
+    bool left, was_ahead, shares_key;
 };
 /* Within a read. */
 enum st_code st_grant_read(strata *s, struct st_grant *g);
@@ -211,7 +211,7 @@ int st_number_find(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
 int st_task_find(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1]);
 /* The name of an entity "#143" without the #, lent; "" when it is none. NULL: out of memory. */
 const char *st_task_name(strata *s, struct st_str entity);
-/* The first task with this key; ST_NOT_FOUND. */
+/* The task that this key names, or the first of several; ST_NOT_FOUND. */
 enum st_code st_task_keyed(strata *s, const char *key, char entity[ST_NUMBERED_SIZE + 1]);
 /* Reads a task's summary and attributes into *out, lent by the arena. Or ST_NOT_FOUND. */
 enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out);

@@ -10,9 +10,10 @@
 #include <string.h>
 
 /* The name has the version of the rows, because releases with different rows may share a workspace. */
-#define INDEX_NAME "index-10.db"
+#define INDEX_NAME "index-11.db"
 /* Earlier releases rebuild theirs if they need it. */
-static const char *const old_names[] = {"index.db", "index-7.db", "index-8.db", "index-9.db"};
+static const char *const old_names[] = {"index.db", "index-7.db", "index-8.db", "index-9.db",
+                                        "index-10.db"};
 
 static const char schema[] =
     "PRAGMA journal_mode=WAL;"

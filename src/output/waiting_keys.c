@@ -1,0 +1,99 @@
+/*
+ * waiting_keys.c - the cases of keys that two copies have added: work began on both tasks, or their
+ * titles differ. core/task_twins.h has the rules.
+ */
+#include "output/case.h"
+
+#include "output/task_output.h"
+
+#include <string.h>
+
+/* --- finding ---------------------------------------------------------------------------------- */
+
+/* The tasks of each key, by that key. */
+static int note_task(void *keys, const strata_task *t)
+{
+    if (json_object_get(keys, t->key) == NULL)
+        (void)json_object_set_new(keys, t->key, json_pack("{s:[],s:I}", "tasks", "since", 0LL));
+
+    json_t *entry = json_object_get(keys, t->key);
+    if (json_array_append_new(json_object_get(entry, "tasks"), out_json_task(t, true)) != 0)
+        return STRATA_NO_MEMORY;
+
+    json_t *since = json_object_get(entry, "since");
+    if ((json_int_t)t->created_ms > json_integer_value(since))
+        (void)json_integer_set(since, (json_int_t)t->created_ms);
+    if (strata_task_value(t, "same_as")[0] != '\0')
+        (void)json_object_set_new(entry, "twice", json_true());
+    return STRATA_OK;
+}
+
+static int add_case(struct out_cases *all, const char *key, const json_t *entry)
+{
+    json_t *tasks = json_object_get(entry, "tasks");
+    const char *first = out_json_get(json_array_get(tasks, 0), "id");
+    const char *second = out_json_get(json_array_get(tasks, 1), "id");
+    bool twice = json_object_get(entry, "twice") != NULL;
+    json_t *title =
+        twice
+            ? out_json_line("work on the key %s began twice, as %s and %s", key, first, second)
+            : out_json_line("the tasks %s and %s differ, but have the key %s", first, second, key);
+
+    uint64_t since_ms = (uint64_t)json_integer_value(json_object_get(entry, "since"));
+    return out_cases_add(all, OUT_KEY, NULL, first, since_ms, title,
+                         json_pack("{s:s,s:b,s:O}", "key", key, "twice", twice, "tasks", tasks));
+}
+
+int out_key_cases_find(struct out_cases *all)
+{
+    json_auto_t *keys = json_object();
+    int code = keys != NULL ? strata_task_disputes(all->s, note_task, keys) : STRATA_NO_MEMORY;
+    for (void *at = json_object_iter(keys); at != NULL && code == STRATA_OK;
+         at = json_object_iter_next(keys, at))
+        code = add_case(all, json_object_iter_key(at), json_object_iter_value(at));
+    return code;
+}
+
+/* --- describing ------------------------------------------------------------------------------- */
+
+static void show_task(struct out_case *c, const json_t *task)
+{
+    char label[STRATA_TASK_SIZE + 48];
+    (void)snprintf(label, sizeof label, "task %s (%.32s)", out_json_get(task, "id"),
+                   out_json_get(task, "state"));
+    out_case_show(c, label, out_json_get(task, "title"));
+    out_case_show(c, "result", out_json_get(task, "result"));
+    out_case_show(c, "reason", out_json_get(task, "reason"));
+    out_case_show(c, "checkpoint", out_json_get(task, "checkpoint"));
+}
+
+/* `number` tells the answers of one command apart. */
+static void offer(struct out_case *c, const char *command, size_t number, const char *id,
+                  const char *words)
+{
+    char name[32], label[STRATA_TASK_SIZE + 48];
+    (void)snprintf(name, sizeof name, "%s-%zu", command, number);
+    (void)snprintf(label, sizeof label, "%s %s", words, id);
+
+    struct out_answer answer = {.name = name, .label = label, .call = {.command = {command}}};
+    answer.call.subject = id;
+    out_case_offer(c, (struct out_answer[]){answer, {0}});
+}
+
+void out_key_case_describe(struct out_case *c)
+{
+    const json_t *tasks = json_object_get(c->evidence, "tasks");
+    bool twice = json_is_true(json_object_get(c->evidence, "twice"));
+    for (size_t i = 0; i < json_array_size(tasks); i++) {
+        const json_t *task = json_array_get(tasks, i);
+        const char *id = out_json_get(task, "id");
+        show_task(c, task);
+        offer(c, "keep", i + 1, id, twice ? "Go by the work on" : "Keep all; the key names");
+        if (!json_is_true(json_object_get(task, "finished")))
+            offer(c, "cancel", i + 1, id, "Cancel");
+    }
+
+    const char *meanwhile = twice ? "Lists show one task, and all results are kept."
+                                  : "Each task is handed out, and the key names none of them.";
+    out_case_set(c, c->json, "meanwhile", json_string(meanwhile));
+}
