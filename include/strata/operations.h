@@ -89,6 +89,13 @@ typedef struct strata_op_answer {
     strata_operation operation; /* its current state */
 } strata_op_answer;
 
+enum { STRATA_ONCE_PER_HOUR, STRATA_ONCE_PER_DAY, STRATA_ONCE_PER_WEEK, STRATA_ONCE_PER_MONTH };
+/* The key for an operation that may run once in the current period, such as "brief@2026-12-26".
+ * zone: such as "Europe/Berlin"; NULL: that of the machine. STRATA_UNAVAILABLE: the clock of this
+ * machine differs from those of its cluster. */
+int strata_op_period_key(strata *s, const char *key, int per, const char *zone,
+                         char out[STRATA_NAME_SIZE_MAX + 1]);
+
 /* Looks the key up. If the operation is to run, grants and starts it, and flushes that.
  * STRATA_UNAVAILABLE: this copy does not decide; nothing was recorded. */
 int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answer *answer);

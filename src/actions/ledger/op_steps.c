@@ -26,6 +26,21 @@ static const struct param param_new_key = {
     .help = "the name of the action that must not happen twice",
     .type = PARAM_WORD,
 };
+/* In the order of STRATA_ONCE_PER_HOUR and the periods after it. */
+static const struct param param_once_per = {
+    .name = "per",
+    .option = "--per",
+    .placeholder = "hour|day|week|month",
+    .help = "once in each such period; prints the period's key after the token",
+    .type = PARAM_CHOICE,
+};
+static const struct param param_period_zone = {
+    .name = "tz",
+    .option = "--tz",
+    .placeholder = "ZONE",
+    .help = "with --per: the time zone; default: this machine's",
+    .type = PARAM_WORD,
+};
 /* In the order of STRATA_NAKED and the classes after it. */
 static const struct param param_class = {
     .name = "class",
@@ -168,22 +183,44 @@ static int read_request(struct action_call *call, strata_op_request *request)
     return read_spend(call, request);
 }
 
-/* `shown` is the strata_op_answer. */
+static int add_period(struct action_call *call, strata_op_request *request)
+{
+    const char *zone = action_text(call, &param_period_zone);
+    if (!action_given(call, &param_once_per))
+        return zone == NULL ? STRATA_OK : action_usage(call, "--tz is for --per");
+
+    char *key = action_memory(call, STRATA_NAME_SIZE_MAX + 1);
+    int per = (int)action_number(call, &param_once_per, 0);
+    int code = strata_op_period_key(call->s, request->key, per, zone, key);
+    request->key = key;
+    return code;
+}
+
+struct begun_operation {
+    const char *key; /* with its period */
+    strata_op_answer answer;
+};
+
+/* `shown` is a struct begun_operation. */
 static int op_begin(struct action_call *call)
 {
     strata_op_request request;
     int code = read_request(call, &request);
+    if (code == STRATA_OK)
+        code = add_period(call, &request);
     if (code != STRATA_OK)
         return code;
 
-    strata_op_answer *answer = action_memory(call, sizeof *answer);
+    struct begun_operation *begun = action_memory(call, sizeof *begun);
+    strata_op_answer *answer = &begun->answer;
+    begun->key = request.key;
     code = strata_op_begin(call->s, &request, answer);
     if (code != STRATA_OK)
         return code;
 
     if (call->caller.executor != NULL)
         *call->caller.executor = answer->executor;
-    call->shown = answer;
+    call->shown = begun;
     call->status = answers[answer->answer].status;
 
     bool is_known = answer->operation.state != STRATA_OP_UNKNOWN;
@@ -194,13 +231,18 @@ static int op_begin(struct action_call *call)
 
 static void op_begin_text(struct action_call *call, FILE *f)
 {
-    const strata_op_answer *answer = call->shown;
+    const struct begun_operation *begun = call->shown;
+    const strata_op_answer *answer = &begun->answer;
+    if (answer->answer == STRATA_OP_RUN && action_given(call, &param_once_per)) {
+        say_line(f, "%" PRIu64 " %s", answer->token, begun->key);
+        return;
+    }
     if (answer->answer == STRATA_OP_RUN) {
         say_line(f, "%" PRIu64, answer->token);
         return;
     }
 
-    struct once_advice advice = once_advice(action_text(call, &param_new_key), answer);
+    struct once_advice advice = once_advice(begun->key, answer);
     action_warn(call, "%s; %s", advice.state, advice.next);
     action_show_notes(call);
     if (answer->answer == STRATA_OP_REPLAY)
@@ -337,9 +379,9 @@ static void op_prune_text(struct action_call *call, FILE *f)
 const struct action op_step_actions[] = {
     {
         .name = "op begin",
-        .params = {&param_new_key, &param_class, &param_valid_for, &param_needs_approval,
-                   &param_parameters, &param_op_term, &param_private, &param_spend_budget,
-                   &param_spend_amount, &param_spend_up_to},
+        .params = {&param_new_key, &param_once_per, &param_period_zone, &param_class,
+                   &param_valid_for, &param_needs_approval, &param_parameters, &param_op_term,
+                   &param_private, &param_spend_budget, &param_spend_amount, &param_spend_up_to},
         .offered = TO_CLI | TO_MCP,
         .run = op_begin,
         .text = op_begin_text,
@@ -348,6 +390,8 @@ const struct action op_step_actions[] = {
             "For programs that make the call themselves. `op begin` prints a token. Run `op start` "
             "just before the call. Then run `op report` with the result, or `op refuse` if you are "
             "certain that nothing happened.\n\n"
+            "With --per, Strata adds the period to the key, and prints that key after the token. "
+            "The other steps need it, because the period may end meanwhile.\n\n"
             "Report within the term; `op renew` restarts it. If the term ends first, a started "
             "operation is in doubt, and an unstarted one is free again.\n\n"
             "Exit status: 0 proceed, the token is printed; 3 the key stands for another action; 4 "

@@ -32,6 +32,11 @@ static const struct cli_option opt_retries = {
     "--retry", 0, "N", "run it again if nothing happened, up to N more times in this call", 0};
 static const struct cli_option opt_retry_pause = {
     "--retry-in", 0, "DURATION", "the pause before the first retry (default: 1s)", 0};
+/* In the order of STRATA_ONCE_PER_HOUR and the periods after it. */
+static const struct cli_option opt_once_per = {"--per", 0, "hour|day|week|month",
+                                               "run it once in each such period", 0};
+static const struct cli_option opt_period_zone = {
+    "--tz", 0, "ZONE", "with --per: the time zone; default: this machine's", 0};
 static const struct cli_option opt_up_to = {
     "--up-to", 0, NULL, "the amount is the most that it can cost; settle the real cost afterwards",
     0};
@@ -353,6 +358,17 @@ static int once_with_retries(struct once *o, uint64_t retries)
     }
 }
 
+/* -1: the key is for all time. */
+static int read_period(struct cli *c)
+{
+    int per = cli_choice(c, &opt_once_per, -1);
+    if (per < 0 && cli_given(c, &opt_once_per))
+        cli_usage(c, "--per is hour, day, week or month, not `%s`", cli_value(c, &opt_once_per));
+    if (per < 0 && cli_given(c, &opt_period_zone))
+        cli_usage(c, "--tz is for --per");
+    return per;
+}
+
 /* `budget` may be NULL. */
 static int once(struct cli *c, const char *budget, uint64_t amount)
 {
@@ -370,12 +386,24 @@ static int once(struct cli *c, const char *budget, uint64_t amount)
         read_nothing(&o, cli_format(c, "%s", cli_value(c, &opt_nothing_on)));
     if (cli_given(c, &opt_check) && o.request.op_class != STRATA_QUERYABLE)
         cli_usage(c, "--check is for --class queryable");
+    int per = read_period(c);
     int error = child_check(c, c->args[0]);
     if (error != 0)
         cli_refuse(c, STRATA_USAGE, "nothing was recorded", "cannot run %s: %s", c->args[0],
                    strerror(error));
     if (cli_open(c) != 0)
         return c->status;
+
+    /* The period is that of the call, however long it waits or retries. */
+    char period_key[STRATA_NAME_SIZE_MAX + 1];
+    if (per >= 0) {
+        int code =
+            strata_op_period_key(c->s, o.key, per, cli_value(c, &opt_period_zone), period_key);
+        if (code != STRATA_OK)
+            return cli_fail(c, code);
+        o.key = o.request.key = period_key;
+    }
+
     /* The key is bound to the arguments, not to the directory. */
     struct st_buf parameters = {.alloc = st_alloc_libc()};
     for (size_t i = 0; i < c->arg_count; i++)
@@ -404,13 +432,17 @@ static int cmd_spend(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_once_commands[] = {
     {"once", "-- COMMAND [ARGUMENT ...]", 1, 4096,
-     {&opt_key, &opt_class, &opt_valid_for, &opt_timeout, &opt_needs_approval, &opt_nothing_on,
-      &opt_retries, &opt_retry_pause, &opt_check, &opt_private},
+     {&opt_key, &opt_once_per, &opt_period_zone, &opt_class, &opt_valid_for, &opt_timeout,
+      &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause, &opt_check,
+      &opt_private},
      "run a command at most once, across all agents and restarts",
      "The first caller of a key runs the command. While it runs, other callers wait; --wait "
      "limits that. As long as the result is kept, later callers get the same output and exit "
      "status, byte for byte. Strata keeps up to 64,512 bytes each of standard output and standard "
      "error. The command's environment has STRATA_OP_KEY and STRATA_FENCE.\n\n"
+     "With --per, the command runs once in each hour, day, week or month, on all machines of a "
+     "cluster together. Strata adds the period to the key, as in brief@2026-12-26. A week begins "
+     "on Monday.\n\n"
      "A command that fails may have had its effect, so its failure is kept too. `strata pending` "
      "lists it, and a person can let it run once more with `strata op again`.\n\n"
      "`strata op show` has the command and its last output. The command goes into the ledger, and "
@@ -429,13 +461,15 @@ const struct cli_command cli_once_commands[] = {
      "The exit status is the command's own. Strata's own statuses are 110 higher than usual: 113 "
      "the key stands for another action, 115 timed out, 116 unavailable, 117 in doubt.",
      {{"strata once --key deploy-42 -- ./deploy.sh staging", "deploys once"},
+      {"strata once --key brief --per day -- ./send-brief", "in the crontab of each machine"},
       {"strata once --key mail-7 --nothing-happened-on 75 --retry 3 -- ./send-mail 7",
        "exit 75 means that nothing was sent: try again"},
       {"strata once --key pay-9 --needs-approval -- ./pay 9", "a person approves first"}},
      cmd_once, CLI_WRAPS},
     {"spend", "BUDGET AMOUNT -- COMMAND [ARGUMENT ...]", 3, 4096,
-     {&opt_key, &opt_up_to, &opt_class, &opt_valid_for, &opt_timeout, &opt_needs_approval,
-      &opt_nothing_on, &opt_retries, &opt_retry_pause, &opt_check, &opt_private},
+     {&opt_key, &opt_up_to, &opt_once_per, &opt_period_zone, &opt_class, &opt_valid_for,
+      &opt_timeout, &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause,
+      &opt_check, &opt_private},
      "run a command at most once, if its amount fits a budget",
      "This is `strata once` with an amount, which the command finds in STRATA_AMOUNT. Strata sets "
      "the amount aside before the command runs. If the command exits with 0, it is spent. After a "
