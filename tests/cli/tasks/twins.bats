@@ -42,7 +42,7 @@ cases() { on "$1" pending --json | jq -r '[.data.cases[].kind] | join(" ")'; }
     try_in 0 a next
     try_in 5 a next --agent bob
     try_in 5 a claim 1@b --agent bob
-    try_in 0 a checkpoint 1@b half
+    try_in 0 a checkpoint 1@b --data half
     try_in 0 a done 1@b --result wet
     try_in 5 a next
     exchange
