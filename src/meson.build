@@ -303,6 +303,7 @@ library_sources = files(
   'lib/ledger/operations_decide.c',
   'lib/ledger/operations_describe.c',
   'lib/ledger/operations_read.c',
+  'lib/ledger/period_keys.c',
   'lib/ledger/reservation_paths.c',
   'lib/ledger/reservations.c',
   'lib/ledger/spending.c',

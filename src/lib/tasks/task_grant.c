@@ -1,5 +1,6 @@
 /* task_grant.c - what follows when the ledger has granted a claim: the task's rules are applied. */
 #include "lib/tasks/task_pauses.h"
+#include "lib/tasks/twins.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -20,6 +21,11 @@ enum st_code st_grant_read(strata *s, struct st_grant *g)
         code = st_task_is_paused(s, entity, &g->paused);
     g->left = left.n > 0;
     g->was_ahead = ahead.n > 0;
+
+    struct st_task t;
+    if (code == ST_OK)
+        code = st_task_summary(s, entity, &t);
+    g->shares_key = code == ST_OK && t.twin.shares_key;
     return code;
 }
 
@@ -128,7 +134,9 @@ static int note_attempt(strata *s, const struct st_grant *g)
 
 int st_grant_keep(strata *s, struct st_grant *g, strata_task_taken *out)
 {
-    int code = note_loss(s, g);
+    int code = g->shares_key ? st_twins_check_grant(s, g->claim.name) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = note_loss(s, g);
     if (code == STRATA_OK)
         code = count_lapse(s, g);
     if (code == STRATA_OK)
