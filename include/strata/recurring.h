@@ -30,12 +30,18 @@ typedef struct strata_recurrence {
     uint64_t skips;                      /* in a row, since an occurrence last ran */
     uint64_t skips_since_ms;             /* a time that differs for each such row */
     const char *skip_reason;             /* of the last of them */
+    bool expired; /* that one has expired */
+    bool unasked; /* its last occurrence has been ready for an hour */
     const char *fault;                   /* why this machine cannot tell its times */
 } strata_recurrence;
 
 /* For a task that the library has filled in, also within a listing. Lent, like the task's strings.
  * NULL: the task is neither a rule nor an occurrence. */
 const strata_recurrence *strata_task_recurrence(const strata_task *t);
+
+/* As strata_task_get(), but makes no occurrences and reads no claims. So it costs the same among
+ * any number of rules. */
+int strata_recurring_get(strata *s, const char *rule, strata_task *out);
 
 /* Visits all rules, also the paused and ended ones. */
 int strata_recurring_each(strata *s, int (*visit)(void *arg, const strata_task *t), void *arg);

@@ -10,6 +10,11 @@
 
 #include "core/task.h"
 
+/* Its attribute `rules` has a member for each rule. `changed_at` is written whenever the copies have
+ * to look at the rules before their next time. Each rule also depends on this entity, which is never
+ * settled. So no version of Strata hands out a rule, even after a person has opened it. */
+#define ST_SCHEDULE_ENTITY "strata:schedule"
+
 /* The size of "20261226T070000Z". */
 #define ST_OCCURRENCE_TIME_SIZE 16
 
@@ -23,6 +28,12 @@ struct st_series {
 struct st_series st_series_of(struct st_task_id id);
 /* False: the name is not that of an occurrence. */
 bool st_occurrence_parse(struct st_task_id id, struct st_series *series, int64_t *time_s);
+static inline bool st_is_occurrence(struct st_task_id id)
+{
+    struct st_series series;
+    int64_t time_s;
+    return st_occurrence_parse(id, &series, &time_s);
+}
 /* The suffix of the result is in `room`. */
 struct st_task_id st_occurrence_id(struct st_series series, int64_t time_s,
                                    char room[ST_SUFFIX_SIZE_MAX]);

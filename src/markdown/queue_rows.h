@@ -13,7 +13,7 @@
 struct st_queue_task {
     struct st_task_line line;
     struct st_task summary; /* without its texts */
-    bool finished, unlisted;
+    bool finished, unlisted, is_rule;
 };
 
 /* False if there is no such task, or after an error. If `dots` is not NULL, it gets the dots that

@@ -21,6 +21,7 @@ static const struct task_mark {
     {"[not_before:", offsetof(struct st_task_line, not_before)},
     {"[state:", offsetof(struct st_task_line, state)},
     {"[claimed:", offsetof(struct st_task_line, claimed)},
+    {"[recurs:", offsetof(struct st_task_line, recurs)},
     {NULL, 0},
 };
 

@@ -13,6 +13,7 @@
  *   priority    0 to 4, P1, high, ...            channel     its queue
  *   parent      a number or key                  not_before  RFC 3339, UTC
  *   state       the word that holds it           claimed     the holder; read-only
+ *   recurs      the times of a rule; read-only
  *
  * The rest of the line is the title. In titles and values &#10; and the like stand for what cannot
  * be written as it is: control characters, a space at an end, what would be read as a mark, a
@@ -35,7 +36,7 @@ struct st_task_line {
     char box;                                                /* enum st_task_box */
     struct st_str title;                                     /* decoded */
     struct st_str seq, key, depends, agent, channel, parent; /* "": no such mark */
-    struct st_str not_before, state, claimed;
+    struct st_str not_before, state, claimed, recurs;
     int priority; /* -1: no such mark */
 };
 

@@ -43,7 +43,9 @@ struct st_view_source {
     /* Returns the agent that claimed a task (lent). NULL if the task is free, or if this copy does
      * not know. */
     const char *(*holder)(void *arg, struct st_str entity);
-    void *holder_arg;
+    /* Returns the times of a recurring rule as a text (lent), or NULL. */
+    const char *(*times)(void *arg, struct st_str entity);
+    void *holder_arg; /* for both */
 };
 
 /* --- rendering -------------------------------------------------------------------------------- */

@@ -1,7 +1,8 @@
 /* task_events.c - see task_events.h. */
 #include "output/task_events.h"
 
-#include "core/task.h"
+#include "core/occurrence.h"
+#include "output/recurring_output.h"
 #include "output/text.h"
 #include "store/system/alloc.h"
 
@@ -41,8 +42,18 @@ static bool is_explanation(const strata_event *e)
     return strcmp(e->attribute, "result") == 0 || strcmp(e->attribute, "reason") == 0;
 }
 
+static bool is_skip(const strata_event *e)
+{
+    return e->kind == STRATA_SET && strcmp(e->attribute, ST_SKIPS_ATTRIBUTE) == 0;
+}
+
 static void put_value(struct st_buf *out, const strata_event *e)
 {
+    if (is_skip(e)) {
+        st_buf_add_text(out, out_skips(e->value, e->value_size).text);
+        return;
+    }
+
     const strata_task_field *field = strata_task_field_named(e->attribute);
     struct out_excerpt value = out_excerpt(e->value);
     if (field != NULL && field->type == STRATA_FIELD_DURATION)
@@ -63,7 +74,7 @@ static void put_state(struct st_buf *out, const strata_event *e)
         return;
     }
 
-    if (state == ST_TASK_HELD)
+    if (state == ST_TASK_HELD && !is_value(e, STRATA_STATE_RECURRING))
         st_buf_add_text(out, "held: ");
     put_value(out, e);
 }
@@ -90,6 +101,8 @@ static void put_phrase(struct st_buf *out, const strata_event *e)
     /* Each end has a commit, so naming it would double the ends. `show` has it. */
     bool is_commit = strcmp(e->attribute, "commit") == 0;
     if (st_task_attribute_is_internal(e->attribute) || is_commit || is_key_of_line(e))
+        return;
+    if (strcmp(e->attribute, "depends") == 0 && is_value(e, ST_SCHEDULE_ENTITY))
         return;
 
     bool explains = is_explanation(e) && !is_removal(e) && out->n > 0; /* "done: it is up" */
@@ -124,7 +137,10 @@ static const struct verb {
     {"state", "cancelled", "cancelled", SAYS_ALL},
     {"state", "review", "submitted for review", SAYS_ALL},
     {"state", "open", "reopened", SAYS_ALL},
+    {"state", STRATA_STATE_RECURRING, "set to recur", SAYS_ALL},
     {"state", NULL, "held", WITH_VALUE},
+    {ST_SKIPS_ATTRIBUTE, NULL, "skipped", WITH_VALUE},
+    {"archived", NULL, "archived", SAYS_ALL},
     {"retries", NULL, "given back for a retry", SAYS_ALL},
     {"agent", NULL, "assigned", WITH_PHRASE},
     {"comment", NULL, "commented on", WITH_VALUE},
@@ -171,7 +187,7 @@ static void put_detail(struct task_events *t, const strata_event *e)
         put_left(t, e);
     } else if (v != NULL && v->detail == WITH_VALUE) {
         st_buf_add_text(&t->detail, t->detail.n > 0 ? ", " : "");
-        st_buf_add_text(&t->detail, out_excerpt(e->value).text);
+        put_value(&t->detail, e);
     } else if (v == NULL || v->detail == WITH_PHRASE) {
         put_phrase(&t->detail, e);
     }

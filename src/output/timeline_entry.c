@@ -1,6 +1,7 @@
 /* timeline_entry.c - see timeline_entry.h. Every text is "SUBJECT ACTION by AGENT: DETAIL". */
 #include "output/timeline_entry.h"
 
+#include "core/occurrence.h"
 #include "output/text.h"
 #include "output/waiting.h"
 

@@ -3,6 +3,7 @@
 #include "actions/tasks/task_answers.h"
 
 #include "core/task.h"
+#include "output/recurring_output.h"
 
 static const struct param param_new_title = {
     .name = "title",
@@ -82,6 +83,12 @@ static const struct param param_no_group = {
     .help = "make a group an ordinary task again",
     .type = PARAM_FLAG,
 };
+static const struct param param_start_now = {
+    .name = "start_now",
+    .option = "--start-now",
+    .help = "start an occurrence of this recurring task now; prints its name",
+    .type = PARAM_FLAG,
+};
 
 /* With most commands, `--agent` names the caller. So whoever gives it here may not know that it
  * has assigned the task. */
@@ -146,6 +153,38 @@ static int read_dependencies(struct action_call *call, struct awaited_ids *after
     return code;
 }
 
+static bool sets_times(const struct field_values *values)
+{
+    for (size_t i = 0; i < values->count; i++)
+        if (strcmp(values->items[i].name, "every") == 0)
+            return true;
+    return false;
+}
+
+static void note_next_times(struct action_call *call, const strata_task *t)
+{
+    struct out_sentence times = out_next_times(t);
+    if (times.text[0] != '\0')
+        action_note(call, "next times: %s", times.text);
+}
+
+static int answer_new_rule(struct action_call *call, const char *id, bool existed)
+{
+    strata_task t;
+    call->wrote = true;
+    if (strata_recurring_get(call->s, id, &t) != STRATA_OK)
+        return action_fail_after_write(call);
+
+    if (existed)
+        action_note(call, "the key %s was there already, and its task keeps its own times",
+                    action_text(call, &param_task_key));
+    note_next_times(call, &t);
+    if (call->out != NULL)
+        return STRATA_OK;
+    return action_pack(call, "{s:o,s:b,s:o}", "seq", out_json_task_name(id), "existed", existed,
+                       "recurring", out_json_recurrence(&t, false));
+}
+
 static int add(struct action_call *call)
 {
     struct awaited_ids after;
@@ -174,6 +213,8 @@ static int add(struct action_call *call)
     call->shown = id;
     if (!existed)
         note_assignment(call, id);
+    if (sets_times(&values))
+        return answer_new_rule(call, id, existed);
     if (call->out == NULL)
         return action_pack(call, "{s:o,s:b}", "seq", out_json_task_name(id), "existed", existed);
 
@@ -227,6 +268,26 @@ static int check_state(struct action_call *call)
     return STRATA_OK;
 }
 
+static int start_now(struct action_call *call, const struct field_values *values)
+{
+    if (values->count > 0 || task_assignee(call) != NULL || action_given(call, &param_reopen))
+        return action_usage(call, "--start-now changes nothing else; change the rule first");
+
+    char *id = action_memory(call, STRATA_TASK_SIZE);
+    bool existed = false;
+    int code = strata_recurring_start(call->s, action_text(call, &param_task), id, &existed);
+    if (code == STRATA_OK)
+        code = task_describe_written(call, id, 0);
+    if (code != STRATA_OK)
+        return code;
+
+    if (existed)
+        action_note(call, "%s is not finished yet, so no other occurrence was started", id);
+    if (call->out != NULL)
+        return STRATA_OK;
+    return action_result(call, out_json_task_changed(&task_answer_of(call)->details));
+}
+
 static int update(struct action_call *call)
 {
     struct field_values values;
@@ -235,6 +296,8 @@ static int update(struct action_call *call)
         code = field_values_read(call, STRATA_FIELD_ON_UPDATE, &values);
     if (code != STRATA_OK)
         return code;
+    if (action_given(call, &param_start_now))
+        return start_now(call, &values);
 
     strata_task_change change = strata_task_no_change();
     change.agent = task_assignee(call);
@@ -247,7 +310,11 @@ static int update(struct action_call *call)
     code = strata_task_update(call->s, id, &change, action_write_flags(call));
     if (code == STRATA_OK)
         note_assignment(call, id);
-    return task_answer_changed(call, code, NULL);
+
+    code = task_answer_changed(call, code, NULL);
+    if (code == STRATA_OK)
+        note_next_times(call, &task_answer_of(call)->details.task);
+    return code;
 }
 
 const struct action add_update_actions[] = {
@@ -263,25 +330,27 @@ const struct action add_update_actions[] = {
         .summary = "add a task; prints its number",
         .details = "A task's number never changes. On every copy except the first, the number ends "
                    "with the "
-                   "copy's name: 143@pi-3f9a2c. If only one task matches, 143@pi is enough.",
+                   "copy's name: 143@pi-3f9a2c. If only one task matches, 143@pi is enough. "
+                   "With --every, the task is a rule: for each of its times, agents get one occurrence of it.",
         .examples = {{"strata add \"build frontend\"", "143"},
                      {"strata add \"deploy\" --after 143 --for ann --review",
                       "ready for ann when 143 is done"},
                      {"strata add \"login\" --group --at-once 2", "its parts follow with --parent"},
-                     {"strata add \"nightly\" --key nightly-2026-11-23",
-                      "a repeat adds no second task"}},
+                     {"strata add \"brief\" --every \"0 7 * * *\" --late 2h",
+                      "one task each morning"}},
     },
     {
         .name = "update",
         .params = {&param_task, &param_task_channel, &param_task_for_agent, &param_priority,
                    &param_not_before, &param_task_parent, &param_task_data, &param_state,
-                   &param_title, &param_reopen, &param_task_for, &param_group, &param_no_group},
+                   &param_title, &param_reopen, &param_task_for, &param_group, &param_no_group, &param_start_now},
         .more_params = field_params_of_update,
         .offered = TO_CLI | TO_PAGE,
         .run = update,
         .text = task_changed_text,
         .summary = "change a task",
-        .details = "An empty text removes a value: --for \"\". 0 removes a rule.",
+        .details = "An empty text removes a value: --for \"\". 0 removes a rule. "
+                   "--state paused pauses a recurring task, and --state open resumes it.",
         .examples = {{"strata update 143 --priority 0", "make it most urgent"},
                      {"strata update 143 --state blocked", "hold it until --state open"},
                      {"strata update 143 --reopen", "it was not done after all"}},

@@ -44,6 +44,13 @@ static const struct param param_in_review = {
     .type = PARAM_FLAG,
 };
 
+static const struct param param_recurring = {
+    .name = "recurring",
+    .option = "--recurring",
+    .help = "list the rules of recurring tasks, with their last and next time",
+    .type = PARAM_FLAG,
+};
+
 static strata_task_query query_of(const struct action_call *call, int view)
 {
     strata_task_query query = {
@@ -216,8 +223,32 @@ static int view_of(const struct action_call *call)
     return action_given(call, &param_all_tasks) ? STRATA_TASKS_ALL : STRATA_TASKS_UNFINISHED;
 }
 
+static int visit_rule(void *call, const strata_task *t)
+{
+    const char *channel = action_text(call, &param_task_channel), *agent = task_assignee(call);
+    bool in_channel = channel == NULL || strcmp(t->channel, channel) == 0;
+    bool for_agent = agent == NULL || t->agent[0] == '\0' || strcmp(t->agent, agent) == 0;
+    bool wanted = !t->finished || action_given(call, &param_all_tasks);
+    return in_channel && for_agent && wanted ? visit_task(call, t) : 0;
+}
+
+static int list_rules(struct action_call *call)
+{
+    const struct param *const others[] = {&param_blocked, &param_tree, &param_dot,
+                                          &param_in_review, &param_task_parent, &param_after_task};
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++)
+        if (action_given(call, others[i]))
+            return action_usage(call, "give either --recurring or %s", others[i]->option);
+
+    int code = strata_recurring_each(call->s, visit_rule, call);
+    return end_listing(call, code, "no task recurs; `strata add TITLE --every 1d` adds one");
+}
+
 static int list(struct action_call *call)
 {
+    if (action_given(call, &param_recurring))
+        return list_rules(call);
+
     bool only_blocked = action_given(call, &param_blocked);
     bool as_tree = action_given(call, &param_tree);
     bool as_graph = action_given(call, &param_dot);
@@ -255,7 +286,7 @@ const struct action listing_actions[] = {
         .name = "list",
         .params = {&param_limit, &param_task_channels, &param_task_for_agent, &param_task_parent,
                    &param_after_task, &param_blocked, &param_tree, &param_dot, &param_all_tasks,
-                   &param_in_review, &param_task_for},
+                   &param_in_review, &param_task_for, &param_recurring},
         .offered = TO_CLI | TO_PAGE,
         .reads = true,
         .run = list,

@@ -8,7 +8,7 @@
 #include "lib/files/adopted_queue.h"
 
 #include "core/text_form.h"
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/recurring.h"
 #include "markdown/line_merge.h"
 #include "markdown/view_renderings.h"
 
@@ -73,6 +73,7 @@ struct st_view_source st_view_source(strata *s, const char *subject)
         .now_ms = env->wall_ms(env->ctx),
         .founding = s->log.identity.number_suffix[0] == '\0',
         .holder = holder,
+        .times = st_recurring_mark,
         .holder_arg = s,
     };
 }

@@ -8,6 +8,7 @@
 #include "lib/base/handle.h"
 #include "lib/storage/ledger_shrink.h"
 #include "lib/storage/redact.h"
+#include "lib/tasks/recurring.h"
 #include "store/archive/archive_files.h"
 #include "store/system/file_replace.h"
 
@@ -55,6 +56,8 @@ int strata_archive(strata *s, const strata_archive_options *o, strata_archived *
     else if (o->older_than_ms < now_ms(s))
         plan.until_ms = now_ms(s) - o->older_than_ms;
     int code = o->force ? STRATA_OK : check_other_copies(s);
+    if (code == STRATA_OK && !o->dry_run && !s->log.read_only)
+        code = st_recurring_archive(s, plan.until_ms);
     if (code != STRATA_OK)
         return code;
     uint64_t before = state_size(s);

@@ -12,9 +12,7 @@
 #include "lib/tasks/task_draft.h"
 #include "store/system/zone_files.h"
 
-/* Its attribute `rules` has a member for each rule. `changed_at` is written whenever the copies have
- * to look at the rules before their next time. */
-#define ST_SCHEDULE_ENTITY "strata:schedule"
+#define ST_SKIP_EXPIRED "it expired before an agent asked for it"
 
 /* --- recurring_read.c: all of it runs within a read ------------------------------------------- */
 
@@ -61,12 +59,14 @@ struct st_occurrence {
     int64_t time_s; /* 0: there is none */
     char entity[ST_NUMBERED_SIZE + 1];
     enum st_task_state state;
+    bool is_task; /* false once it is archived */
 };
 void st_occurrence_name(struct st_series series, int64_t time_s, char out[ST_NUMBERED_SIZE + 1]);
 
 /* Sets of states, for a search. */
 enum {
     ST_RAN = 1 << ST_TASK_DONE | 1 << ST_TASK_FAILED,
+    ST_SETTLED = 1 << ST_TASK_DONE | 1 << ST_TASK_CANCELLED,
     ST_FINISHED = ST_RAN | 1 << ST_TASK_CANCELLED,
     ST_ANY_STATE = ST_FINISHED | 1 << ST_TASK_OPEN | 1 << ST_TASK_HELD,
 };
@@ -82,6 +82,10 @@ enum st_code st_recurring_list(strata *s, struct st_buf *out);
 /* A task, and all its parts if it is a group. Each group precedes its parts. */
 enum st_code st_recurring_tree(strata *s, const char *root, struct st_buf *out);
 
+/* --- recurring_describe.c --------------------------------------------------------------------- */
+
+/* Within a read: a rule's times for a line of a view, lent by the arena. NULL: it is no rule. */
+const char *st_recurring_mark(void *s, struct st_str entity);
 /* For st_task_fill(). *out is lent by the arena. ST_NOT_FOUND: the task does not recur. */
 enum st_code st_recurrence_read(strata *s, const strata_task *t, const strata_recurrence **out);
 
@@ -94,7 +98,7 @@ bool st_draft_has_schedule(const struct st_task_draft *d);
 int st_draft_schedule(struct st_task_draft *d, const char *entity, bool *is_rule);
 
 /* Completes any record that writes to a rule. It needs room for so many more operations. */
-#define ST_RECURRING_OPS 2
+#define ST_RECURRING_OPS 3
 void st_recurring_add_ops(strata *s, const char *entity, struct st_record *r);
 /* The operation that makes every copy look at all rules. */
 struct st_op st_recurring_changed_op(void);
@@ -123,5 +127,10 @@ int st_recurring_advance(strata *s, const char *entity, int64_t now_s, struct st
 uint64_t st_recurring_stamp(strata *s);
 /* Advances the rules that are due. */
 int st_recurring_settle(strata *s, uint64_t stamp);
+
+/* --- recurring_archive.c ---------------------------------------------------------------------- */
+
+/* Takes the settled occurrences up to this time out of the live data. */
+int st_recurring_archive(strata *s, uint64_t until_ms);
 
 #endif

@@ -95,9 +95,11 @@ static enum st_code copy_attribute(void *arg, const struct st_attribute *a)
     if ((st_task_fields[field].flags & STRATA_FIELD_LIST) == 0)
         return has_value ? put(c, field, a->items[a->shown].value) : ST_OK;
 
+    /* Only links to tasks count: a rule also depends on ST_SCHEDULE_ENTITY. */
     enum st_code code = ST_OK;
     for (size_t i = 0; i < a->count && code == ST_OK; i++)
-        if (a->items[i].kind == ST_ITEM_MEMBER)
+        if (a->items[i].kind == ST_ITEM_MEMBER && a->items[i].value.n > 0 &&
+            a->items[i].value.p[0] == '#')
             code = put(c, field, a->items[i].value);
     return code;
 }

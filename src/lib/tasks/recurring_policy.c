@@ -24,7 +24,6 @@
 #define SKIPPED "skipped: "
 
 #define NOT_ASKED "no agent asked for it"
-#define EXPIRED   "it expired before an agent asked for it"
 
 struct rule_step {
     strata *s;
@@ -180,7 +179,7 @@ static const char *reason_to_cancel(struct rule_step *step, const struct st_occu
     if (progress == ABANDONED)
         return replaced ? SKIPPED "it was left unfinished, and a later time replaced it" : NULL;
     if (is_late(step, offered_s))
-        return SKIPPED EXPIRED;
+        return SKIPPED ST_SKIP_EXPIRED;
     if (replaced)
         return SKIPPED "a later time replaced it before an agent asked for it";
 
@@ -356,7 +355,7 @@ static int keep_rule(struct rule_step *step)
     if (is_busy)
         code = record_skips(step, step->latest_s, busy);
     else if (is_late(step, step->latest_s))
-        code = record_skips(step, step->latest_s, EXPIRED);
+        code = record_skips(step, step->latest_s, ST_SKIP_EXPIRED);
     else
         code = record_skips(step, step->latest_s - 1, NOT_ASKED);
 
@@ -450,12 +449,11 @@ static int act_without_name(struct rule_step *step)
     step->s->agent[0] = '\0';
     step->s->incarnation = 0;
 
-    /* An older version has opened the rule. It must be on hold again before an agent gets it. */
-    int code = STRATA_OK;
-    if (step->rule->state == ST_TASK_OPEN)
+    int code = act(step);
+
+    /* An older version or an edit of a view has opened the rule. It runs, so its state says that. */
+    if (code == STRATA_OK && step->rule->state == ST_TASK_OPEN)
         code = st_task_set_state(step->s, step->rule->entity, STRATA_STATE_RECURRING, NULL);
-    if (code == STRATA_OK)
-        code = act(step);
 
     st_acting_end(&acting);
     return code;

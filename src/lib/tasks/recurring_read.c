@@ -110,7 +110,8 @@ enum st_code st_recurring_read(strata *s, const char *entity, int64_t now_s,
     if (r.every[0] == '\0')
         return ST_NOT_FOUND;
 
-    rule->runs = t.state == ST_TASK_HELD && strcmp(r.state, STRATA_STATE_RECURRING) == 0;
+    bool paused = t.state == ST_TASK_HELD && strcmp(r.state, STRATA_STATE_RECURRING) != 0;
+    rule->runs = !paused && !st_task_finished(t.state);
     st_recurring_parse(rule, st_str_of(r.every), r.zone_name);
     return ST_OK;
 }
@@ -158,6 +159,7 @@ static enum st_code visit_occurrence(void *arg, struct st_str key, struct st_str
 
     search->found->time_s = time_s;
     search->found->state = t.state;
+    search->found->is_task = t.is_task;
     st_task_id_text(id, search->found->entity);
     return search->states != 0 ? ST_OK : ST_SCAN_STOP;
 }
@@ -246,148 +248,4 @@ enum st_code st_recurring_tree(strata *s, const char *root, struct st_buf *out)
             code = add_parts(s, entity, root, out);
     }
     return out->failed ? ST_NO_MEMORY : code;
-}
-
-/* --- for callers ------------------------------------------------------------------------------ */
-
-static enum st_code lend_value(strata *s, const char *entity, const char *attribute,
-                               const char **out)
-{
-    struct st_attribute a;
-    struct st_str value;
-    enum st_code code = st_task_shown(s, entity, attribute, &value, &a);
-    *out = st_arena_text(&s->arena, value);
-    return *out != NULL ? code : ST_NO_MEMORY;
-}
-
-static enum st_code describe_previous(strata *s, const struct st_occurrence *previous,
-                                      strata_recurrence *out)
-{
-    if (previous->time_s == 0)
-        return ST_OK;
-
-    bool done = previous->state == ST_TASK_DONE;
-    out->previous_state = done ? "done" : "failed";
-    out->previous = st_task_name(s, st_str_of(previous->entity));
-    if (out->previous == NULL)
-        return ST_NO_MEMORY;
-    return lend_value(s, previous->entity, done ? "result" : "reason", &out->previous_result);
-}
-
-static enum st_code describe_last(strata *s, const struct st_occurrence *last,
-                                  strata_recurrence *out)
-{
-    if (last->time_s == 0)
-        return ST_OK;
-
-    struct st_task t;
-    enum st_code code = st_task_summary(s, last->entity, &t);
-    out->time_ms = (uint64_t)last->time_s * 1000;
-    out->last = st_task_name(s, st_str_of(last->entity));
-    if (code != ST_OK || out->last == NULL)
-        return code != ST_OK ? code : ST_NO_MEMORY;
-
-    bool claimed = st_task_holder(s, st_str_of(last->entity)) != NULL;
-    out->last_state = st_task_state_word(&t, claimed, s->log.env->wall_ms(s->log.env->ctx));
-    return out->last_state != NULL ? ST_OK : lend_value(s, last->entity, "state", &out->last_state);
-}
-
-static void describe_next_times(const struct st_recurring *rule, int64_t now_s,
-                                strata_recurrence *out)
-{
-    int64_t time_s = now_s;
-    for (size_t i = 0; i < STRATA_NEXT_TIMES; i++) {
-        time_s = st_recurring_next(rule, time_s);
-        if (time_s == ST_NEVER_S)
-            return;
-        out->next_ms[i] = (uint64_t)time_s * 1000;
-    }
-}
-
-static enum st_code describe_rule(strata *s, const char *entity, strata_recurrence *out)
-{
-    ST_AUTO(st_recurring_release) struct st_recurring rule = {.runs = false};
-    struct st_occurrence last, previous;
-    int64_t now_s = st_recurring_now(s);
-    enum st_code code = st_recurring_read(s, entity, now_s, &rule);
-    if (code == ST_OK)
-        code = st_occurrence_last(s, rule.series, ST_ANY_STATE, now_s, &last);
-    if (code == ST_OK)
-        code = st_occurrence_last(s, rule.series, ST_RAN, last.time_s, &previous);
-    if (code == ST_OK)
-        code = describe_last(s, &last, out);
-    if (code == ST_OK)
-        code = describe_previous(s, &previous, out);
-    if (code != ST_OK)
-        return code;
-
-    if (rule.runs && rule.fault[0] == '\0')
-        describe_next_times(&rule, now_s, out);
-    if (rule.skips.last_s > previous.time_s && rule.skips.last_s > rule.since_s) {
-        out->skips = rule.skips.in_a_row;
-        out->skips_since_ms = (uint64_t)rule.skips.row_began_s * 1000;
-        out->skip_reason = rule.skips.reason.p;
-    }
-    out->fault = st_arena_text(&s->arena, st_str_of(rule.fault));
-    return out->fault != NULL ? ST_OK : ST_NO_MEMORY;
-}
-
-enum st_code st_recurrence_read(strata *s, const strata_task *t, const strata_recurrence **out)
-{
-    char entity[ST_NUMBERED_SIZE + 1];
-    snprintf(entity, sizeof entity, "#%s", t->id);
-
-    struct st_task_id id;
-    struct st_series series;
-    int64_t time_s;
-    bool is_occurrence =
-        st_task_id_parse(st_str_of(entity), &id) && st_occurrence_parse(id, &series, &time_s);
-
-    strata_recurrence *r = st_arena_take(&s->arena, sizeof *r);
-    if (r == NULL)
-        return ST_NO_MEMORY;
-    *out = r;
-    *r = (strata_recurrence){
-        .is_rule = !is_occurrence,
-        .rule = t->id,
-        .previous = "",
-        .previous_state = "",
-        .previous_result = "",
-        .last = "",
-        .last_state = "",
-        .skip_reason = "",
-        .fault = "",
-    };
-    if (r->is_rule)
-        return describe_rule(s, entity, r);
-
-    struct st_occurrence previous;
-    r->time_ms = (uint64_t)time_s * 1000;
-    enum st_code code = lend_value(s, entity, "rule", &r->rule);
-    if (code == ST_OK && r->rule[0] == '#')
-        r->rule++;
-    if (code == ST_OK)
-        code = st_occurrence_last(s, series, ST_RAN, time_s - 1, &previous);
-    return code == ST_OK ? describe_previous(s, &previous, r) : code;
-}
-
-int strata_recurring_each(strata *s, int (*visit)(void *arg, const strata_task *t), void *arg)
-{
-    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new();
-    int code = st_task_begin(s);
-    if (code != STRATA_OK)
-        return code;
-
-    code = st_task_code(s, st_recurring_list(s, &rules));
-    for (struct st_str rest = st_buf_str(&rules); rest.n > 0 && code == STRATA_OK;) {
-        strata_task t;
-        st_arena_reset(&s->arena);
-        enum st_code got = st_task_fill(s, st_take_until(&rest, '\0'), &t);
-        if (got == ST_OK && strata_task_recurrence(&t) != NULL)
-            code = visit(arg, &t);
-        else if (got != ST_NOT_FOUND)
-            code = st_task_code(s, got);
-    }
-    st_lib_end(s);
-    return code < 0 ? code : STRATA_OK;
 }

@@ -26,10 +26,7 @@ static int read_before(strata *s, const char *entity, struct task_before *out)
     out->is_rule = every.n > 0;
 
     struct st_task_id id;
-    struct st_series series;
-    int64_t time_s;
-    out->is_occurrence =
-        st_task_id_parse(st_str_of(entity), &id) && st_occurrence_parse(id, &series, &time_s);
+    out->is_occurrence = st_task_id_parse(st_str_of(entity), &id) && st_is_occurrence(id);
     return st_lib_end_with(s, got);
 }
 
@@ -130,6 +127,16 @@ struct st_op st_recurring_changed_op(void)
     return st_task_op(ST_OP_SET, ST_SCHEDULE_ENTITY, "changed_at", ST_STR("this record"));
 }
 
+static void add_links(strata *s, const char *entity, struct st_record *r)
+{
+    struct st_op *op = st_draft_add_op(s, r, ST_OP_ADD, entity, "depends", ST_STR(ST_SCHEDULE_ENTITY));
+    op->value_kind = ST_VALUE_LINK;
+
+    op = st_draft_add_op(s, r, ST_OP_ADD, ST_SCHEDULE_ENTITY, "rules", st_str_of(entity));
+    op->value_kind = ST_VALUE_LINK;
+    op->new_value = entity == NULL;
+}
+
 void st_recurring_add_ops(strata *s, const char *entity, struct st_record *r)
 {
     for (size_t i = 0; i < r->op_count; i++) {
@@ -141,10 +148,11 @@ void st_recurring_add_ops(strata *s, const char *entity, struct st_record *r)
         }
     }
 
-    struct st_op *member =
-        st_draft_add_op(s, r, ST_OP_ADD, ST_SCHEDULE_ENTITY, "rules", st_str_of(entity));
-    member->value_kind = ST_VALUE_LINK;
-    member->new_value = entity == NULL;
+    bool sets_times = false;
+    for (size_t i = 0; i < r->op_count; i++)
+        sets_times = sets_times || st_str_equal(r->ops[i].attribute, ST_STR("every"));
+    if (sets_times)
+        add_links(s, entity, r);
     r->ops[r->op_count++] = st_recurring_changed_op();
 }
 

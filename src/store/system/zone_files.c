@@ -1,6 +1,7 @@
 /* zone_files.c - see zone_files.h. The C library takes no part, so a static program works alike. */
 #include "store/system/zone_files.h"
 
+#include "core/date.h"
 #include "store/system/file_io.h"
 
 #include <stdio.h>
@@ -74,6 +75,21 @@ enum st_code st_zone_load(struct st_zone_file *file, const char *name)
 
     (void)snprintf(file->name, sizeof file->name, "%s", name);
     return ST_OK;
+}
+
+void st_zone_time_text(const struct st_zone *zone, int64_t utc_s, char out[ST_ZONE_TIME_SIZE])
+{
+    static const char *const weekdays[] = {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
+    int64_t local_s = utc_s + st_zone_offset(zone, utc_s);
+    int64_t day = local_s / ST_DAY_S;
+    int clock_s = (int)(local_s % ST_DAY_S);
+    struct st_date date = st_date_of(day);
+
+    int size = snprintf(out, ST_ZONE_TIME_SIZE, "%s %04d-%02d-%02d %02d:%02d:%02d",
+                        weekdays[st_date_weekday(day)], (int)date.year, (int)date.month,
+                        (int)date.day, clock_s / 3600, clock_s / 60 % 60, clock_s % 60);
+    if (clock_s % 60 == 0 && size < ST_ZONE_TIME_SIZE)
+        out[size - (int)strlen(":00")] = '\0';
 }
 
 static bool keep_name(const char *text, char name[ST_ZONE_NAME_SIZE])

@@ -20,6 +20,10 @@ struct st_zone_file {
 enum st_code st_zone_load(struct st_zone_file *file, const char *name);
 void st_zone_file_release(struct st_zone_file *file);
 
+/* "Mon 2027-01-04 07:00" on the zone's clock; with seconds, unless they are 0. */
+#define ST_ZONE_TIME_SIZE 32
+void st_zone_time_text(const struct st_zone *zone, int64_t utc_s, char out[ST_ZONE_TIME_SIZE]);
+
 /* From TZ, or else from the system's settings. False: the zone has no name that we can find. */
 bool st_zone_of_machine(char name[ST_ZONE_NAME_SIZE]);
 
