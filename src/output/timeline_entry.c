@@ -71,6 +71,9 @@ json_t *out_entry_of_event(const strata_event *e)
     /* The entry of the task has the question already. */
     if (e->kind == STRATA_OP_OTHER || strcmp(e->entity, "strata:questions") == 0)
         return json_null();
+    if (strcmp(e->entity, ST_SCHEDULE_ENTITY) == 0)
+        return json_null();
+
     char name[2 * STRATA_NAME_SIZE_MAX + 2];
     struct out_excerpt detail = out_excerpt(e->changes != NULL ? e->changes : e->value);
     struct sentence x = {event_words[e->kind].kind,
