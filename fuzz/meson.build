@@ -22,6 +22,7 @@ fuzz_targets = [
   'queue_file',
   'record',
   'redaction',
+  'schedule',
   'segment_draft',
   'shell_naming',
   'snapshot',

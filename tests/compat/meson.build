@@ -22,6 +22,7 @@ compat_tests += {'compat-v5-clients': files('v5-clients.bats')}
 compat_tests += {'compat-v5-import': files('v5-import.bats')}
 compat_tests += {'compat-v5-pauses': files('v5-pauses.bats')}
 compat_tests += {'compat-v5-pending': files('v5-pending.bats')}
+compat_tests += {'compat-v5-recurring': files('v5-recurring.bats')}
 compat_tests += {'compat-v5-safety': files('v5-safety.bats')}
 compat_tests += {'compat-v5-search': files('v5-search.bats')}
 compat_tests += {'compat-v5-task-lists': files('v5-task-lists.bats')}

@@ -31,4 +31,12 @@ test('explore-document', executable('explore_document', 'explore_document.c', de
 test('document-merges', executable('document_merges', 'document_merges.c', dependencies: document_test),
   args: meson.project_source_root() / '../shared/data/merges-md', suite: 'long', timeout: 120)
 
+# The times of cron expressions, beside an independent implementation. Without Node, the test is left out.
+schedule_times = executable('schedule_times', 'schedule_times.c', include_directories: test_inc, link_with: libstrata)
+node = find_program('node', required: false)
+if node.found()
+  test('schedule-croner', node, args: [files('croner_times.mjs'), schedule_times, meson.project_build_root() / 'croner'],
+    suite: 'long', timeout: 300)
+endif
+
 subdir('v0_1')

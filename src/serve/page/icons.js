@@ -30,6 +30,7 @@ const SHAPES = new Map(
     cycle: 'M13 8a5 5 0 1 1-1.5-3.5M12 2v3H9',
     question: 'M2 3h12v8H7l-3 3v-3H2zM5 6h6M5 8.3h4',
     stopped: `${RING}M6.2 6.2h3.6v3.6H6.2z`,
+    recurring: 'M13 8a5 5 0 1 1-1.5-3.5M12 2v3H9M8 5.5V8l1.5 1',
     scheme: `${RING}M8 2.5v11M10 4v8M12 6v4`,
     strata: 'M2 4h12M2 8h8M2 12h11',
   }),

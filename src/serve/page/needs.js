@@ -31,6 +31,7 @@ const KINDS = {
   cycle: 'Cycle of tasks',
   question: 'Question',
   stopped: 'Stopped worker',
+  recurring: 'Recurring task',
 };
 
 const state = {

@@ -22,6 +22,7 @@ function fields(form, saved) {
       field('Priority', select('Priority', props('priority'), PRIORITIES)),
       field('For', h('input', { ...props('for'), list: 'agent-names', placeholder: 'any agent' })),
       'after' in saved && field('After', h('input', { ...props('after'), placeholder: '41, 42' })),
+      'every' in saved && field('Every', h('input', { ...props('every'), placeholder: '0 7 * * *' })),
     ),
   ];
 }
@@ -35,7 +36,7 @@ const options = (form, saved) =>
 
 export function addSheet() {
   const form = draft('new task');
-  const blank = { title: '', data: '', priority: '2', for: '', after: '' };
+  const blank = { title: '', data: '', priority: '2', for: '', after: '', every: '' };
   const { title, after = '', ...rest } = form;
   const numbers = after
     .split(/[\s,#]+/)
@@ -55,6 +56,20 @@ export function addSheet() {
   );
 }
 
+/** @param {WholeTask} rule */
+function ruleActions(rule) {
+  const id = String(rule.seq);
+  const place = 'sheet';
+  const pause = ['update', id, '--state', 'paused'];
+  const resume = ['update', id, '--state', 'open'];
+  return [
+    button('Start now', { place, words: ['update', id, '--start-now'] }),
+    rule.state === 'recurring'
+      ? button('Pause the rule', { place, words: pause, undo: resume })
+      : button('Resume the rule', { place, words: resume, undo: pause }),
+  ];
+}
+
 /** @param {WholeTask} task */
 export function taskActions(task) {
   const id = String(task.seq);
@@ -62,7 +77,9 @@ export function taskActions(task) {
   const reopen = button('Reopen', { place, words: ['reopen', id] });
   if (['done', 'cancelled'].includes(task.state)) return h('div.decide', {}, reopen);
   const form = draft(`task ${id}`);
+  /** @type {Record<string, string>} */
   const saved = { title: task.title, data: task.data ?? '', priority: String(task.priority), for: task.agent };
+  if (task.every) saved.every = task.every;
   const changes = options(form, saved);
   const first = String(board().data?.ready.tasks[0]?.seq ?? id);
   return h(
@@ -78,6 +95,7 @@ export function taskActions(task) {
       first !== id &&
       button('Move to the top', { place, words: ['move', id, '--before', first] }),
     task.state === 'failed' && reopen,
+    task.every && ruleActions(task),
     task.holder && button('Release the claim', { place, words: ['release', id, '--force'] }),
     button('Cancel the task', { place, words: ['cancel', id], undo: ['reopen', id] }),
   );

@@ -23,6 +23,11 @@ function facts(task) {
     ...(task.left?.uncommitted ?? []),
   ]);
   return details([
+    ['Every', task.every && text(`${task.every} (${task.tz})`)],
+    ['Next times', lines((task.recurring?.next ?? []).map(time))],
+    ['Last time', task.recurring?.last && [taskLink(task.recurring.last), ' ', time(task.recurring.time)]],
+    ['Occurrence of', task.recurring && !task.every && taskLink({ seq: task.recurring.rule })],
+    ['Last result', task.recurring?.previous?.result && block(task.recurring.previous.result)],
     ['Description', task.data && block(task.data)],
     ['Checkpoint', task.checkpoint && block(task.checkpoint)],
     ['Result', task.result && block(task.result)],

@@ -51,10 +51,19 @@ function movable(list, task) {
   };
 }
 
+/** The last and the next time of a rule.
+ * @param {Task} rule */
+function timesOf({ recurring }) {
+  const last = recurring?.time && `last ${clock(recurring.time)}`;
+  const next = recurring?.next[0] && `next ${clock(recurring.next[0])}`;
+  return [last, next].filter(Boolean).join(', ');
+}
+
 /** Why the task does not move.
  * @param {Task} task @param {Column} column */
 function obstacle(task, column) {
   const root = caseBefore(task);
+  if (task.state === 'recurring') return h('span.soft', {}, timesOf(task));
   if (column === 'stopped') return h('span.cut', { class: task.state === 'failed' ? 'bad' : 'you' }, text(task.state));
   if (root) return h('span.you.cut', {}, 'waits for you: ', root.evidence.task && '#', text(root.subject));
   if (task.state === 'deferred' && task.not_before) return h('span.soft', {}, `not before ${clock(task.not_before)}`);
