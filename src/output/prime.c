@@ -336,6 +336,25 @@ static void put_field(FILE *f, struct prime *p, const char *id, const char *fiel
     (void)fprintf(f, " by %s", out_holder(a.shown->agent));
 }
 
+/* An occurrence may be tried again, so its effect needs a key that names its time. */
+static void put_occurrence(FILE *f, struct prime *p, const char *id)
+{
+    strata_task t;
+    if (strchr(id, '@') == NULL || strata_recurring_get(p->s, id, &t) != STRATA_OK)
+        return;
+
+    const strata_recurrence *r = strata_task_recurrence(&t);
+    if (r == NULL)
+        return;
+
+    (void)fputs("; it recurs: for `once`, use the key ", f);
+    out_put_quoted(f, t.key, STRATA_NAME_SIZE_MAX);
+    if (r->previous[0] != '\0') {
+        (void)fprintf(f, "; last time %s ", r->previous_state);
+        out_put_quoted(f, r->previous_result, TEXT_MAX);
+    }
+}
+
 static int add_tasks(struct prime *p, enum prime_list list)
 {
     strata_task_query own = {.size = sizeof own, .view = STRATA_TASKS_CLAIMED};
@@ -364,6 +383,8 @@ static int add_tasks(struct prime *p, enum prime_list list)
         put_field(f, p, p->tasks[i], "title", ": ", TITLE_MAX);
         if (list == OWN)
             put_field(f, p, p->tasks[i], "checkpoint", "; checkpoint ", TEXT_MAX);
+        if (list == OWN)
+            put_occurrence(f, p, p->tasks[i]);
         (void)fclose(f);
     }
     return code;

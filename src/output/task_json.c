@@ -3,6 +3,7 @@
 
 #include "core/task.h"
 #include "core/task_fields.h"
+#include "output/recurring_output.h"
 
 #include <stdlib.h>
 
@@ -78,6 +79,7 @@ json_t *out_json_task(const strata_task *t, bool whole)
     o = out_json_set(o, "group", json_boolean(t->group));
     o = out_json_set(o, "in_review", json_boolean(t->in_review));
     o = set_plain_fields(o, t, whole);
+    o = out_json_set(o, "recurring", out_json_recurrence(t, whole));
     if (!whole)
         return o;
     o = out_json_set(o, "data", text_or_null(t->data, t->data_size));

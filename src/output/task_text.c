@@ -2,6 +2,7 @@
 #include "output/task_output.h"
 
 #include "core/task_fields.h"
+#include "output/recurring_output.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -122,8 +123,11 @@ static void put_plain_fields(FILE *f, const strata_task *t)
             continue;
 
         const char *text = strata_task_value(t, field->name);
+        if (text[0] == '\0')
+            continue;
+
         char span[OUT_AGE_SIZE];
-        if (field->type == STRATA_FIELD_DURATION && text[0] != '\0') {
+        if (field->type == STRATA_FIELD_DURATION) {
             out_span(strtoull(text, NULL, 10), span);
             text = span;
         }
@@ -141,6 +145,7 @@ static void put_plain_fields(FILE *f, const strata_task *t)
 void out_put_briefing(FILE *f, const strata_task_details *d, bool all)
 {
     put_plain_fields(f, &d->task);
+    out_put_recurrence(f, &d->task);
     (void)out_put_rules(f, "rules      ", &d->rules);
     if (d->rules.review == STRATA_YES && !d->task.finished)
         (void)fputs(

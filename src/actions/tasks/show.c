@@ -1,7 +1,8 @@
 /* show.c - the action `show`: one task, with its history. */
 #include "actions/tasks/task_answers.h"
 
-#include "core/task.h"
+#include "core/occurrence.h"
+#include "output/recurring_output.h"
 
 #include <inttypes.h>
 
@@ -63,6 +64,12 @@ static int put_event(void *f, const strata_event *e)
 {
     if (e->attribute[0] == '\0' || st_task_attribute_is_internal(e->attribute))
         return 0;
+    if (strcmp(e->attribute, "depends") == 0 && strcmp(e->value, ST_SCHEDULE_ENTITY) == 0)
+        return 0;
+    if (strcmp(e->attribute, ST_SKIPS_ATTRIBUTE) == 0) {
+        say_line(f, "    skipped %s", out_skips(e->value, e->value_size).text);
+        return 0;
+    }
 
     say_line(f, "    %s%s%s  (%s)", e->attribute, verb_of(e),
              say_cut(e->value, e->value_size, HISTORY_VALUE_MAX).text,

@@ -1,6 +1,8 @@
 /* task_answers.c - see task_answers.h. */
 #include "actions/tasks/task_answers.h"
 
+#include "output/recurring_output.h"
+
 #include "output/idle_advice.h"
 
 /* A line of a listing has room for this much of a title. Bytes. */
@@ -107,6 +109,9 @@ void task_put_line(FILE *f, const strata_task *t)
     if (remarks > 0)
         (void)fputc(')', f);
 
+    const strata_recurrence *recurrence = strata_task_recurrence(t);
+    if (recurrence != NULL && recurrence->is_rule)
+        (void)fprintf(f, "  [%s]", out_rule_summary(t).text);
     if (t->group)
         (void)fputs("  [group]", f);
     if (t->pending)

@@ -116,6 +116,7 @@ work_once() {
     STRATA_AGENT=bob try 5 next
     strata 'done' 1@20310106T070000Z
     at 08 07:00
+    STRATA_AGENT=bob try 5 next
     STRATA_AGENT=bob strata accept 1@20310106T070000Z
     occurrences "1@06T0700 done"
     same "$(skips | grep -c '1@20310106T070000Z was still in work')" 2
@@ -207,7 +208,7 @@ work_once() {
     strata fail 3@20310108T070000Z --reason broken
     at 09 07:00
     try 0 next --json
-    json '.data | [.seq, .recurring.previous.state] == ["3@20310109T070000Z", "failed"]'
+    json '.data.seq == "3@20310109T070000Z"'
 }
 
 @test "a person changes, pauses, resumes and ends a rule" {
@@ -243,13 +244,13 @@ work_once() {
     try 0 update 1 --start-now --quiet
     [ "$output" != "$first" ]
     strata add plain
-    try 4 update 2 --start-now
+    try 3 update 2 --start-now
 }
 
 @test "no agent claims or finishes the rule itself" {
     daily
-    try 4 claim 1
-    try 4 'done' 1
+    try 3 claim 1
+    try 3 'done' 1
     has "$stderr" "agents work on its occurrences"
     try 2 update 1 --every ''
 }

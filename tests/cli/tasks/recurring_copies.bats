@@ -31,6 +31,7 @@ exchange() {
     occurrences -C pi "1@06T0700.$tail ready"
     exchange
     occurrences -C desk "1@06T0700.$tail done, 1@08T0700.$tail ready"
+    exchange
     occurrences -C pi "1@06T0700.$tail done, 1@08T0700.$tail ready"
     exchange
     same "$(digest desk)" "$(digest pi)"
