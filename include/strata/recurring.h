@@ -30,8 +30,8 @@ typedef struct strata_recurrence {
     uint64_t skips;                      /* in a row, since an occurrence last ran */
     uint64_t skips_since_ms;             /* a time that differs for each such row */
     const char *skip_reason;             /* of the last of them */
-    bool expired; /* that one has expired */
-    bool unasked; /* its last occurrence has been ready for an hour */
+    bool expired;                        /* that one has expired */
+    bool unasked;                        /* its last occurrence has been ready for an hour */
     const char *fault;                   /* why this machine cannot tell its times */
 } strata_recurrence;
 

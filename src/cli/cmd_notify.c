@@ -8,7 +8,8 @@
 
 #define EVENTS                                                                                     \
     "needs-you, done:TASK, failed, silent, doubt, approval, review, conflict, overlap, removal, "  \
-    "budget, cost, command, storage, coordinator, cluster, cycle, question, stopped"
+    "budget, cost, command, storage, coordinator, cluster, cycle, question, stopped, "             \
+    "key, recurring"
 
 static const struct cli_option opt_on = {"--on", 0, "EVENT[,EVENT]",
                                          "which events (default: needs-you)", 0};

@@ -163,7 +163,10 @@ const strata_task_field st_task_fields[] = {
         .phrase = "an occurrence of ", .phrase_removed = "no occurrence"},
 
     /* The rows without a constant. They need not be in any order. */
-    {.name = "skipped_at", .type = STRATA_FIELD_TEXT},
+    {.name = "skipped_at", .type = STRATA_FIELD_TEXT,
+        .phrase = "skipped ", .phrase_removed = "without skips"},
+    {.name = "archived", .type = STRATA_FIELD_FLAG,
+        .phrase = "archived", .phrase_removed = "not archived"},
     {.name = "comment", .type = STRATA_FIELD_TEXT, .flags = LIST,
         .phrase = "comment: ", .phrase_removed = "without the comment "},
     {.name = "commit", .type = STRATA_FIELD_TEXT},

@@ -1,6 +1,7 @@
 /* queue_rows.c - see queue_rows.h. */
 #include "markdown/queue_rows.h"
 
+#include "core/occurrence.h"
 #include "core/task_fields.h"
 
 #include <stdio.h>
@@ -74,6 +75,8 @@ static enum st_code read_attribute(void *arg, const struct st_attribute *a)
         t->line.state = v.n > 0 && v.p[0] == 'f' ? ST_STR("failed?") : ST_STR("done?");
     else if (IS("unlisted"))
         t->unlisted = true;
+    else if (IS("every"))
+        t->is_rule = true;
 #undef IS
     return ST_OK;
 }
@@ -245,7 +248,9 @@ static enum st_code visit_finished(void *arg, struct st_str key, struct st_str v
         return ST_DAMAGED;
     bool shown = st_task_counts(&t) && (t.state == ST_TASK_DONE || t.state == ST_TASK_FAILED) &&
                  channel_fits(x, &t);
-    return shown ? ids_add(x, id) : ST_OK;
+
+    /* The line of a rule tells how its last occurrence has ended. */
+    return shown && !st_is_occurrence(id) ? ids_add(x, id) : ST_OK;
 }
 
 /* Lists the last tasks that are done or failed. Searches a growing range below the highest
@@ -285,6 +290,9 @@ static void render_one(struct st_view_call *c, struct st_str entity, struct st_r
         out->dot_count = dot_count;
         return;
     }
+
+    if (t.is_rule && c->src->times != NULL)
+        t.line.recurs = st_str_of(c->src->times(c->src->holder_arg, entity));
     st_task_line_add(&out->text, &t.line);
     st_rendering_end_line(out);
 }

@@ -4,6 +4,7 @@
 #include "actions/tasks/task_answers.h"
 #include "mcp/actions.h"
 #include "output/idle_advice.h"
+#include "output/recurring_output.h"
 
 #include <string.h>
 
@@ -138,6 +139,13 @@ int tool_add(struct mcp_call *call)
     else
         (void)fprintf(mcp_say(call), "Task %s is added, for %s.", id,
                       agent != NULL ? agent : "any agent");
+
+    strata_task rule;
+    bool recurs = mcp_text(call, "every") != NULL &&
+                  strata_recurring_get(call->agent->s, id, &rule) == STRATA_OK;
+    if (recurs && out_next_times(&rule).text[0] != '\0')
+        (void)fprintf(mcp_say(call), " Next times: %s.", out_next_times(&rule).text);
+
     call->structured = json_pack("{s:s}", "id", id);
     return MCP_DONE;
 }

@@ -49,6 +49,9 @@ int out_request_case_describe(strata *s, struct out_case *c);
 /* The same for OUT_KEY (waiting_keys.c). */
 int out_key_cases_find(struct out_cases *all);
 void out_key_case_describe(struct out_case *c);
+/* The same for OUT_RECURRING (waiting_recurring.c). */
+int out_recurring_cases_find(struct out_cases *all);
+int out_recurring_case_describe(strata *s, struct out_case *c);
 
 static inline bool out_case_is_stop(const struct out_case *c)
 {

@@ -157,8 +157,10 @@ static void put_occurrence(FILE *f, const strata_task *t, const strata_recurrenc
     ST_AUTO(st_buf_release) struct st_buf key = {.alloc = st_alloc_libc()};
     out_add_shell_word(&key, t->key);
     if (!key.failed)
-        say_line(f, "effect     to mail, post or pay once for this time: strata once --key %.*s -- COMMAND",
-                 (int)key.n, key.p);
+        say_line(
+            f,
+            "effect     to mail, post or pay once for this time: strata once --key %.*s -- COMMAND",
+            (int)key.n, key.p);
 }
 
 void out_put_recurrence(FILE *f, const strata_task *t)

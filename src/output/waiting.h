@@ -29,6 +29,7 @@ enum out_case_kind {
     OUT_QUESTION,
     OUT_STOPPED,
     OUT_KEY,
+    OUT_RECURRING,
     OUT_CASE_KINDS
 };
 extern const char *const out_case_kinds[OUT_CASE_KINDS]; /* "conflict", ... */

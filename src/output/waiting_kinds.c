@@ -389,6 +389,8 @@ int out_cases_find(struct out_cases *all)
     if (code == STRATA_OK)
         code = out_request_cases_find(all);
     if (code == STRATA_OK)
+        code = out_recurring_cases_find(all);
+    if (code == STRATA_OK)
         code = out_budget_cases_find(all);
     return code == STRATA_OK && out_cases_want(all, OUT_SILENT) ? find_silent(all) : code;
 }
@@ -441,6 +443,8 @@ int out_case_describe(strata *s, struct out_case *c)
         return out_cycle_case_describe(s, c);
     if (c->kind == OUT_QUESTION || c->kind == OUT_STOPPED)
         return out_request_case_describe(s, c);
+    if (c->kind == OUT_RECURRING)
+        return out_recurring_case_describe(s, c);
     if (out_case_is_stop(c))
         return out_stop_case_describe(s, c);
     if (c->kind == OUT_SILENT)

@@ -23,7 +23,8 @@ static void print_times(const struct st_schedule *schedule, const struct st_zone
 
         /* Looking back has to find the same times. */
         ST_ASSERT(st_schedule_latest(schedule, zone, start_s, time_s) == time_s);
-        ST_ASSERT(st_schedule_latest(schedule, zone, start_s, time_s - 1) == (i > 0 ? before_s : 0));
+        ST_ASSERT(st_schedule_latest(schedule, zone, start_s, time_s - 1) ==
+                  (i > 0 ? before_s : 0));
         before_s = time_s;
     }
 }

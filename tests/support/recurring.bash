@@ -12,7 +12,7 @@ at_time() {
     export SOAK_CLOCK_S=$(($(date -d "$1" +%s) - now + 1))
 }
 
-# tasks [-C COPY] EXPECTED: the names and states of all occurrences, without the year and month
+# occurrences [-C COPY] EXPECTED: the names and states of all occurrences, without the year and month
 occurrences() {
     local expected=${*: -1}
     same "$(strata "${@:1:$#-1}" list --all --limit 0 --json |
@@ -22,5 +22,5 @@ occurrences() {
 
 # skips [-C COPY]: the timeline's entries about skips
 skips() {
-    strata "$@" log --timeline --limit 0 --json | jq -r '.data.entries[] | select(.action == "skipped").text'
+    strata "$@" log --all --limit 0 --json | jq -r '.data.entries[] | select(.action == "skipped").text'
 }

@@ -331,7 +331,8 @@ const struct action add_update_actions[] = {
         .details = "A task's number never changes. On every copy except the first, the number ends "
                    "with the "
                    "copy's name: 143@pi-3f9a2c. If only one task matches, 143@pi is enough. "
-                   "With --every, the task is a rule: for each of its times, agents get one occurrence of it.",
+                   "With --every, the task is a rule: for each of its times, agents get one "
+                   "occurrence of it.",
         .examples = {{"strata add \"build frontend\"", "143"},
                      {"strata add \"deploy\" --after 143 --for ann --review",
                       "ready for ann when 143 is done"},
@@ -343,7 +344,8 @@ const struct action add_update_actions[] = {
         .name = "update",
         .params = {&param_task, &param_task_channel, &param_task_for_agent, &param_priority,
                    &param_not_before, &param_task_parent, &param_task_data, &param_state,
-                   &param_title, &param_reopen, &param_task_for, &param_group, &param_no_group, &param_start_now},
+                   &param_title, &param_reopen, &param_task_for, &param_group, &param_no_group,
+                   &param_start_now},
         .more_params = field_params_of_update,
         .offered = TO_CLI | TO_PAGE,
         .run = update,

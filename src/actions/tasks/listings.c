@@ -234,7 +234,7 @@ static int visit_rule(void *call, const strata_task *t)
 
 static int list_rules(struct action_call *call)
 {
-    const struct param *const others[] = {&param_blocked, &param_tree, &param_dot,
+    const struct param *const others[] = {&param_blocked,   &param_tree,        &param_dot,
                                           &param_in_review, &param_task_parent, &param_after_task};
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++)
         if (action_given(call, others[i]))

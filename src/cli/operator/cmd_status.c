@@ -115,6 +115,7 @@ static void put_waiting(const json_t *waiting)
                                                       [OUT_STORAGE] = "about the storage",
                                                       [OUT_COORDINATOR] = "about the coordinator",
                                                       [OUT_CLUSTER] = "about the cluster",
+                                                      [OUT_RECURRING] = "about a recurring task",
                                                       [OUT_QUESTION] = "to answer",
                                                       [OUT_STOPPED] = "about a stopped worker",
                                                       [OUT_KEY] = "about a key",

@@ -70,7 +70,8 @@ static enum st_code find_unasked(strata *s, const char *occurrence, bool *unaske
         struct st_str entity = st_take_until(&rest, '\0');
         struct st_task t;
         code = st_task_summary(s, entity.p, &t);
-        ready |= st_task_ready(&t) && st_task_not_before(&t) / 1000 + UNASKED_S <= (uint64_t)st_recurring_now(s);
+        ready |= st_task_ready(&t) &&
+                 st_task_not_before(&t) / 1000 + UNASKED_S <= (uint64_t)st_recurring_now(s);
         begun |= t.state != ST_TASK_OPEN || st_task_holder(s, entity) != NULL;
     }
     *unasked = ready && !begun;
@@ -83,7 +84,8 @@ static void describe_skips(const struct st_recurring *rule, const struct st_occu
     out->skips = rule->skips.in_a_row;
     out->skips_since_ms = (uint64_t)rule->skips.row_began_s * 1000;
     out->skip_reason = rule->skips.reason.p;
-    out->expired = rule->skips.last_s >= last->time_s && strcmp(out->skip_reason, ST_SKIP_EXPIRED) == 0;
+    out->expired =
+        rule->skips.last_s >= last->time_s && strcmp(out->skip_reason, ST_SKIP_EXPIRED) == 0;
 }
 
 static enum st_code describe_rule(strata *s, const char *entity, strata_recurrence *out)
@@ -196,7 +198,8 @@ int strata_recurring_each(strata *s, int (*visit)(void *arg, const strata_task *
         strata_task t;
         st_arena_reset(&s->arena);
         enum st_code got = st_task_fill(s, st_take_until(&rest, '\0'), &t);
-        if (got == ST_OK && strata_task_recurrence(&t) != NULL)
+        bool is_twin = got == ST_OK && strata_task_value(&t, "same_as")[0] != '\0';
+        if (got == ST_OK && st_recurring_is_rule(&t) && !is_twin)
             code = visit(arg, &t);
         else if (got != ST_NOT_FOUND)
             code = st_task_code(s, got);

@@ -109,7 +109,7 @@ static int find_progress(struct rule_step *step, const char *entity, enum occurr
 
     /* Between two parts, no agent holds anything. But after a failed part, the group is stuck. */
     bool has_parts = tree.n > strlen(entity) + 1;
-    if (!has_parts && (signs.done || signs.failed))
+    if (!has_parts && !signs.worked_on && (signs.done || signs.failed))
         *out = OVER;
     else if (signs.worked_on || (signs.done && !signs.failed))
         *out = IN_WORK;

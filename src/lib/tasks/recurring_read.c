@@ -31,14 +31,14 @@ void st_recurring_parse(struct st_recurring *rule, struct st_str every, const ch
                  "the zone data of this machine have no time zone '%.64s'", zone_name);
 }
 
-struct rule_reading {
+struct schedule_reading {
     strata *s;
     struct st_recurring *rule;
     int64_t now_s;
     const char *every, *zone_name, *state;
 };
 
-static enum st_code read_skips(struct rule_reading *r, const struct st_item *item)
+static enum st_code read_skips(struct schedule_reading *r, const struct st_item *item)
 {
     struct st_skips skips;
     bool valid = st_skips_decode(item->value, &skips);
@@ -53,7 +53,7 @@ static enum st_code read_skips(struct rule_reading *r, const struct st_item *ite
 
 static enum st_code read_rule_attribute(void *arg, const struct st_attribute *a)
 {
-    struct rule_reading *r = arg;
+    struct schedule_reading *r = arg;
     if (a->shown == a->count || a->items[a->shown].kind != ST_ITEM_VALUE)
         return ST_OK;
 
@@ -102,7 +102,7 @@ enum st_code st_recurring_read(strata *s, const char *entity, int64_t now_s,
     (void)st_task_id_parse(st_str_of(rule->entity), &id);
     rule->series = st_series_of(id);
 
-    struct rule_reading r = {s, rule, now_s, .every = "", .zone_name = "", .state = ""};
+    struct schedule_reading r = {s, rule, now_s, .every = "", .zone_name = "", .state = ""};
     code = st_attribute_each(st_index_kv(s->index), st_str_of(entity), ST_STR(""), ST_STR(""),
                              &s->read, read_rule_attribute, &r);
     if (code != ST_OK)
@@ -111,7 +111,8 @@ enum st_code st_recurring_read(strata *s, const char *entity, int64_t now_s,
         return ST_NOT_FOUND;
 
     bool paused = t.state == ST_TASK_HELD && strcmp(r.state, STRATA_STATE_RECURRING) != 0;
-    rule->runs = !paused && !st_task_finished(t.state);
+    /* If two copies have added the rule with one key, only one of the twins runs. */
+    rule->runs = !paused && !st_task_finished(t.state) && !st_task_folded(&t);
     st_recurring_parse(rule, st_str_of(r.every), r.zone_name);
     return ST_OK;
 }
@@ -151,6 +152,8 @@ static enum st_code visit_occurrence(void *arg, struct st_str key, struct st_str
     struct st_task t = {.is_task = true};
     if (search->states != 0 && st_task_decode(value, &t) != ST_OK)
         return ST_DAMAGED;
+
+    t.state = st_task_joint_state(&t);
 
     /* An archive leaves only the state. A group gets its title last. */
     bool exists = t.is_task || t.state != ST_TASK_OPEN;

@@ -129,7 +129,8 @@ struct st_op st_recurring_changed_op(void)
 
 static void add_links(strata *s, const char *entity, struct st_record *r)
 {
-    struct st_op *op = st_draft_add_op(s, r, ST_OP_ADD, entity, "depends", ST_STR(ST_SCHEDULE_ENTITY));
+    struct st_op *op =
+        st_draft_add_op(s, r, ST_OP_ADD, entity, "depends", ST_STR(ST_SCHEDULE_ENTITY));
     op->value_kind = ST_VALUE_LINK;
 
     op = st_draft_add_op(s, r, ST_OP_ADD, ST_SCHEDULE_ENTITY, "rules", st_str_of(entity));

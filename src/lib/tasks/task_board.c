@@ -2,7 +2,7 @@
  * task_board.c - the tasks by state. A live page asks for them after every change. So the board
  * scans only summaries, a search adds the titles, and only the tasks that are shown are read whole.
  */
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/recurring.h"
 
 #include <stdlib.h>
 #include <utf8proc.h>
@@ -108,6 +108,10 @@ static enum st_code sort_into_column(void *arg, struct st_str key, struct st_str
     enum st_code code = st_task_id_take(key, 2, &id) ? st_task_decode(value, &t) : ST_DAMAGED;
     if (code != ST_OK || !st_task_counts(&t))
         return code;
+    if (st_task_settled(&t) &&
+        st_is_occurrence(id)) /* the card of its rule tells of the last one */
+        return ST_OK;
+
     st_buf_reset(&b->entity);
     st_task_id_add(&b->entity, id);
     const char *entity = st_arena_text(&b->names, st_buf_str(&b->entity));

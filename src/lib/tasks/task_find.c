@@ -47,7 +47,7 @@ static enum st_code visit_name(void *arg, struct st_str key, struct st_str value
     st_task_id_text(id, n->found);
     size_t used = strlen(n->all);
     snprintf(n->all + used, sizeof n->all - used, "%s%s", used > 0 ? ", " : "", n->found + 1);
-    return ST_OK;
+    return exact ? ST_SCAN_STOP : ST_OK; /* the occurrences of a rule share its number */
 }
 
 static int name_not_found(strata *s, const char *id, const struct name_search *n)

@@ -77,6 +77,10 @@ static void fill_depends(struct filling *f, const struct st_attribute *a)
             i > 0 && a->items[i - 1].kind == ST_ITEM_MEMBER && st_item_same(&a->items[i - 1], item);
         if (item->kind != ST_ITEM_MEMBER || item->value_kind != ST_VALUE_LINK || again)
             continue;
+        if (st_str_equal(item->value, ST_STR(ST_SCHEDULE_ENTITY))) {
+            f->out->waits--; /* this dependency of a rule only stops older versions */
+            continue;
+        }
         list[n++] = text_of(f, item->value.n > 0 && item->value.p[0] == '#'
                                    ? (struct st_str){item->value.p + 1, item->value.n - 1}
                                    : item->value);

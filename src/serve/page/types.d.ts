@@ -37,6 +37,15 @@ interface Task {
   not_before: string | null;
   parent: TaskId | null;
   group: boolean;
+  every: string | null;
+  tz: string | null;
+  recurring: {
+    rule: TaskId;
+    time: string | null;
+    next: string[];
+    last: { seq: TaskId; state: string } | null;
+    previous: { seq: TaskId; state: string; result?: string } | null;
+  } | null;
 }
 interface WholeTask extends Task {
   data: string | null;

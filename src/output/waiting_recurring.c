@@ -1,0 +1,82 @@
+/* waiting_recurring.c - the case of a recurring task that does not run. Each rule has at most one. */
+#include "output/case.h"
+#include "output/recurring_output.h"
+
+#include <inttypes.h>
+
+/* One or two skips are ordinary: a long run, or a machine that was off. */
+#define SKIPS_FOR_A_CASE 3
+
+struct rule_search {
+    struct out_cases *all;
+    bool sees_claims;
+};
+
+/* NULL: the rule is well. */
+static json_t *trouble_of(const struct rule_search *search, const strata_recurrence *r)
+{
+    if (r->fault[0] != '\0')
+        return out_json_line("%s", r->fault);
+    if (r->skips >= SKIPS_FOR_A_CASE)
+        return out_json_line("%" PRIu64 " times in a row were skipped; the last because %s",
+                             r->skips, r->skip_reason);
+    if (r->expired)
+        return out_json_line("its last time expired before an agent asked for it");
+    if (r->unasked && search->sees_claims)
+        return out_json_line("no agent has asked for %s", r->last);
+    return NULL;
+}
+
+static int add_rule(void *arg, const strata_task *t)
+{
+    const struct rule_search *search = arg;
+    const strata_recurrence *r = strata_task_recurrence(t);
+    if (strcmp(t->state, STRATA_STATE_RECURRING) != 0)
+        return STRATA_OK;
+
+    json_auto_t *trouble = trouble_of(search, r);
+    if (trouble == NULL)
+        return STRATA_OK;
+
+    /* A row of skips begins with the occurrence that waited. So the case keeps its id. */
+    uint64_t since_ms = r->skips > 0 ? r->skips_since_ms : r->time_ms;
+    return out_cases_add(search->all, OUT_RECURRING, NULL, t->id,
+                         since_ms != 0 ? since_ms : t->created_ms,
+                         out_json_line("recurring task %s (%s): %s", t->id,
+                                       out_excerpt(t->title).text, json_string_value(trouble)),
+                         json_object());
+}
+
+int out_recurring_cases_find(struct out_cases *all)
+{
+    if (!out_cases_want(all, OUT_RECURRING))
+        return STRATA_OK;
+
+    struct rule_search search = {all, strata_coordinator_here(all->s) == STRATA_OK};
+    return strata_recurring_each(all->s, add_rule, &search);
+}
+
+int out_recurring_case_describe(strata *s, struct out_case *c)
+{
+    /* Resuming a rule that runs makes it forget the times before now. */
+    static const struct out_answer answers[] = {
+        {"go-on", "Go on with the next time", .call = {{"update"}, {"--state", "open"}}},
+        {"start", "Start it now", .call = {{"update"}, {"--start-now"}}},
+        {"pause", "Pause the rule", .call = {{"update"}, {"--state", "paused"}},
+         .undo = {{"update"}, {"--state", "open"}}},
+        {"cancel", "End the rule", .call.command = {"cancel"}, .undo.command = {"reopen"}},
+        {0},
+    };
+    strata_task_details d = {.size = sizeof d};
+    int code = strata_task_describe(s, c->subject, 0, &d);
+    if (code != STRATA_OK)
+        return code;
+
+    out_case_set(c, c->evidence, "task", out_json_task_details(&d));
+    out_case_show(c, "rule", out_rule_summary(&d.task).text);
+    out_case_show(c, "for", d.task.agent);
+    out_case_offer(c, answers);
+    out_case_set(c, c->json, "meanwhile",
+                 json_string("The rule goes on. The case ends when an occurrence has run."));
+    return STRATA_OK;
+}
