@@ -41,7 +41,10 @@ struct st_str st_queue_keyed(struct st_view_call *c, struct st_str key)
         st_view_check(c, kv->scan(kv->ctx, st_buf_str(&c->text), ST_STR(""), visit_keyed, &k));
     struct st_str entity = st_view_keep(c, st_buf_str(&k.entity));
     st_buf_release(&k.entity);
-    return entity;
+
+    struct st_task t;
+    bool folded = st_task_read(kv, entity, &c->text, &t) == ST_OK && st_task_folded(&t);
+    return folded ? st_view_keep(c, t.twin.lead) : entity;
 }
 
 /* --- lines of existing tasks ------------------------------------------------------------------ */

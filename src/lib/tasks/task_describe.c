@@ -1,6 +1,7 @@
 /* task_describe.c - all that is known about one task, from one read. */
 #include "lib/tasks/review_claims.h"
 #include "lib/tasks/task_git_advice.h"
+#include "lib/tasks/twins.h"
 
 #include <stdlib.h>
 
@@ -32,6 +33,37 @@ static enum st_code read_comments(strata *s, const char *entity, strata_task_det
                 (strata_comment){item->agent.p, item->value.p, item->time.ms};
     }
     return ST_OK;
+}
+
+static int compare_comments(const void *a, const void *b)
+{
+    uint64_t x = ((const strata_comment *)a)->time_ms, y = ((const strata_comment *)b)->time_ms;
+    return (x > y) - (x < y);
+}
+
+/* What was said about a twin was said about this task. */
+static enum st_code add_comments_of_twins(strata *s, const char *entity, strata_task_details *d)
+{
+    ST_AUTO(st_buf_release) struct st_buf twins = st_buf_new();
+    enum st_code code = st_twins_list(s, entity, &twins);
+    for (struct st_str rest = st_buf_str(&twins); rest.n > 0 && code == ST_OK;) {
+        strata_task_details twin = {.comment_count = 0};
+        code = read_comments(s, st_take_until(&rest, '\0').p, &twin);
+        if (twin.comment_count == 0)
+            continue;
+
+        size_t count = d->comment_count + twin.comment_count;
+        strata_comment *all = st_arena_take(&s->arena, count * sizeof *all);
+        if (all == NULL)
+            return ST_NO_MEMORY;
+        for (size_t i = 0; i < count; i++)
+            all[i] = i < d->comment_count ? d->comments[i] : twin.comments[i - d->comment_count];
+
+        qsort(all, count, sizeof *all, compare_comments);
+        d->comments = all;
+        d->comment_count = count;
+    }
+    return code;
 }
 
 static enum st_code read_review(strata *s, const char *entity, strata_task_details *d)
@@ -95,6 +127,8 @@ static enum st_code read_details(strata *s, const char *entity, unsigned flags,
         code = st_task_rules(s, entity, &d->rules);
     if (code == ST_OK)
         code = read_comments(s, entity, d);
+    if (code == ST_OK && t.twin.shares_key)
+        code = add_comments_of_twins(s, entity, d);
     if (code == ST_OK && d->task.checkpoint_size > 0)
         code = read_checkpoint(s, entity, d);
     if (code == ST_OK && t.submitted)

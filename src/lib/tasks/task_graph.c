@@ -4,7 +4,7 @@
  * The start of a task waits for the end of its dependencies, and for the start of its group. Its end
  * waits for its start. The end of a group also waits for the end of its parts.
  */
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/twins.h"
 
 #include "core/state_rows.h"
 #include "markdown/text_map.h"
@@ -185,6 +185,16 @@ static const char *path_text(strata *s, const struct node *end, struct st_str la
     return text.failed ? NULL : st_arena_text(&s->arena, st_buf_str(&text));
 }
 
+/* A task also waits for what its twins wait for. */
+static enum st_code see_awaited_by_twins(struct task_search *x, const struct node *at)
+{
+    ST_AUTO(st_buf_release) struct st_buf awaited = st_buf_new();
+    enum st_code code = st_twins_dependencies(x->s, at->name, &awaited);
+    for (struct st_str rest = st_buf_str(&awaited); rest.n > 0 && code == ST_OK;)
+        code = see(x, st_take_until(&rest, '\0'), true, at);
+    return code;
+}
+
 static enum st_code see_awaited(struct task_search *x, const struct node *at)
 {
     struct st_attribute a;
@@ -193,6 +203,13 @@ static enum st_code see_awaited(struct task_search *x, const struct node *at)
     enum st_code code = st_task_summary(x->s, at->name, &t);
     if (code != ST_OK || (x->unsettled && st_task_settled(&t)))
         return code == ST_NOT_FOUND ? ST_OK : code;
+    if (st_task_folded(&t))
+        return see(x, t.twin.lead, at->end, at);
+    if (t.twin.shares_key)
+        code = see_awaited_by_twins(x, at);
+    if (code != ST_OK)
+        return code;
+
     code = st_task_shown(x->s, at->name, "depends", &unused, &a);
     for (size_t i = 0; code == ST_OK && i < a.count; i++)
         if (a.items[i].kind == ST_ITEM_MEMBER && a.items[i].value_kind == ST_VALUE_LINK)

@@ -81,7 +81,9 @@ static enum st_code find_keyed(const struct task_import *m, const char *key,
     entity[0] = '\0';
     if (m->redacted)
         return st_task_keyed(m->s, key, entity);
-    return st_task_list_next(m->s, st_task_key_keyed, key, entity);
+
+    enum st_code code = st_task_list_next(m->s, st_task_key_keyed, key, entity);
+    return code == ST_OK ? st_task_keyed(m->s, key, entity) : code; /* it may have twins */
 }
 
 /* The key that the nth plan gets, from 1. It may lie in `room`. */

@@ -66,8 +66,7 @@ static void add_entity(struct st_buf *list, struct st_str entity)
     st_buf_add_char(list, '\0');
 }
 
-/* Lists the entities that any twin of the task depends on. */
-static enum st_code list_dependencies(strata *s, const char *entity, struct st_buf *out)
+enum st_code st_twins_dependencies(strata *s, const char *entity, struct st_buf *out)
 {
     struct key_walk w;
     for (walk_begin(s, entity, &w); walk_next(s, &w);) {
@@ -80,6 +79,15 @@ static enum st_code list_dependencies(strata *s, const char *entity, struct st_b
             if (a.items[i].kind == ST_ITEM_MEMBER && a.items[i].value_kind == ST_VALUE_LINK)
                 add_entity(out, a.items[i].value);
     }
+    return out->failed ? ST_NO_MEMORY : w.code;
+}
+
+enum st_code st_twins_list(strata *s, const char *entity, struct st_buf *out)
+{
+    struct key_walk w;
+    for (walk_begin(s, entity, &w); walk_next(s, &w);)
+        if (w.is_twin && strcmp(w.entity, entity) != 0)
+            add_entity(out, st_str_of(w.entity));
     return out->failed ? ST_NO_MEMORY : w.code;
 }
 
@@ -164,7 +172,7 @@ enum st_code st_twins_fill(strata *s, struct st_str of, const struct st_task *t,
         st_buf_add_char(&entities, '#');
         add_entity(&entities, st_str_of(out->depends[i]));
     }
-    code = list_dependencies(s, entity, &entities);
+    code = st_twins_dependencies(s, entity, &entities);
 
     /* The summary counts a task twice if the dependencies name two of its twins. */
     uint64_t unsettled = 0;

@@ -13,6 +13,10 @@
 /* The lead of a task, lent until the next read; the entity itself if it is not folded. Within a read.
  * NULL: out of memory. */
 const char *st_twins_lead(strata *s, struct st_str entity);
+/* These append entities, each with a NUL: the other twins of a task, and what any of its twins
+ * depends on. Both are empty if it shares no key. Within a read. */
+enum st_code st_twins_list(strata *s, const char *entity, struct st_buf *out);
+enum st_code st_twins_dependencies(strata *s, const char *entity, struct st_buf *out);
 /* Gives a task the dependencies of its twins, and names all of them by their leads. Within a read. */
 enum st_code st_twins_fill(strata *s, struct st_str of, const struct st_task *t, strata_task *out);
 

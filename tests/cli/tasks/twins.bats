@@ -200,6 +200,15 @@ cases() { on "$1" pending --json | jq -r '[.data.cases[].kind] | join(" ")'; }
     [ "$(listed a)" = soak:ready ]
 }
 
+@test "the task has the comments of both, and no cycle can be closed through its other number" {
+    twins
+    on b comment 1@b "use rain"
+    on b add weed --after 1@b
+    exchange
+    [ "$(field a 1 'comments[0].text')" = "use rain" ]
+    try_in 3 a dep add 1 2@b
+}
+
 @test "a rebuilt index shows the same" {
     twins
     on b add weed --after 1@b
