@@ -8,8 +8,10 @@
 #include "ledger/ledger.h"
 #include "support/memkv.h"
 
-#define MACHINES_MAX       3
+#define MACHINES_MAX 3
+#ifndef SHARED_ENTRIES_MAX
 #define SHARED_ENTRIES_MAX 128
+#endif
 
 struct shared_entry {
     char agent[ST_AGENT_SIZE_MAX + 1];

@@ -14,3 +14,6 @@ test('kill-tasks', executable('kill_tasks', 'kill_tasks.c',
 test('explore-tasks', executable('explore_tasks', 'explore_tasks.c', explorer, c_args: '-DEXPLORE_TASKS',
     include_directories: test_inc, dependencies: xxhash, link_with: memory_core),
   suite: 'long', timeout: 600, priority: 90)
+test('three-copies', executable('test_three_copies', 'test_three_copies.c', '../../ledger/shared_engine.c',
+    c_args: '-DSHARED_ENTRIES_MAX=65536', dependencies: library_test, link_with: memory_core),
+  env: in_memory, suite: 'long', timeout: 600)
