@@ -91,9 +91,7 @@ enum st_code st_recurrence_read(strata *s, const strata_task *t, const strata_re
 
 /* --- recurring_write.c ------------------------------------------------------------------------ */
 
-/* Whether the draft sets or removes `every`, `tz` or `late_ms`. */
-bool st_draft_has_schedule(const struct st_task_draft *d);
-/* Checks these fields, and completes the draft of a rule. entity NULL: the task is new.
+/* Checks `every`, `tz` and `late_ms`, and completes the draft of a rule. entity NULL: the task is new.
  * *is_rule: after the change. */
 int st_draft_schedule(struct st_task_draft *d, const char *entity, bool *is_rule);
 

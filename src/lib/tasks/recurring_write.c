@@ -3,10 +3,13 @@
 
 #include <stdio.h>
 
-bool st_draft_has_schedule(const struct st_task_draft *d)
+/* Models fill the arguments that they do not need with "" or 0. For a plain task, that is no change. */
+static bool changes_schedule(const struct st_task_draft *d, bool is_rule)
 {
-    return st_draft_has(d, ST_TASK_FIELD_EVERY) || st_draft_has(d, ST_TASK_FIELD_TZ) ||
-           st_draft_has(d, ST_TASK_FIELD_LATE_MS);
+    for (enum st_field_id field = ST_TASK_FIELD_EVERY; field <= ST_TASK_FIELD_LATE_MS; field++)
+        if (is_rule ? st_draft_has(d, field) : st_draft_sets(d, field))
+            return true;
+    return false;
 }
 
 /* The task before the change. */
@@ -105,7 +108,7 @@ int st_draft_schedule(struct st_task_draft *d, const char *entity, bool *is_rule
     struct task_before before = {.is_rule = false};
     int code = entity != NULL ? read_before(d->s, entity, &before) : STRATA_OK;
     *is_rule = before.is_rule;
-    if (code != STRATA_OK || !st_draft_has_schedule(d))
+    if (code != STRATA_OK || !changes_schedule(d, before.is_rule))
         return code;
 
     *is_rule = true;

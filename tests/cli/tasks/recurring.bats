@@ -50,6 +50,7 @@ work_once() {
     try 0 list --all --json
     json '.data == []'
     TZDIR=$PWD/none try 0 add fine --every 1h
+    try 0 add plain --every '' --tz '' --late 0
 }
 
 @test "each time is handed out once, with its key and the last result" {
