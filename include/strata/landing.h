@@ -9,6 +9,7 @@
 #ifndef STRATA_LANDING_H
 #define STRATA_LANDING_H
 
+#define STRATA_STATE_LANDING "landing"
 /* The commit of a landing task is pinned by this reference and its full id, also on the remote of a
  * target such as "origin/main". */
 #define STRATA_LANDING_PINS "refs/strata-landing/"
@@ -66,6 +67,13 @@ typedef struct strata_landing {
     const char *base, *result, *result_of;
 } strata_landing;
 
+/* Whether a task that the library has filled in is landing. A hold with the same word is not. */
+bool strata_task_is_landing(const strata_task *t);
+
+/* The files of the handle's work tree that are not committed, as "a.c, b.c and 3 more", or "". Lent.
+ * Views and tracked files do not count. Runs git. */
+int strata_uncommitted_files(strata *s, const char **names);
+
 /* Visits the landing tasks by priority, then the oldest first. */
 int strata_landing_each(strata *s, int (*visit)(void *arg, const strata_landing *l), void *arg);
 /* STRATA_CONFLICT: the task is not landing. */
@@ -111,6 +119,16 @@ int strata_landing_hold(strata *s, const strata_landing_halt *halt);
 int strata_landing_resume(strata *s, const char *target);
 int strata_landing_hold_each(strata *s, int (*visit)(void *arg, const strata_landing_halt *h),
                              void *arg);
+
+/* --- tasks that did not land ------------------------------------------------------------------ */
+
+/* Visits the tasks that an older program has finished under a rule. The cost grows with all tasks. */
+int strata_landing_skipped_each(strata *s,
+                                int (*visit)(void *arg, const strata_task *t, uint64_t done_ms),
+                                void *arg);
+/* A person's answer: puts such a task into the queue, or lets it stay done.
+ * STRATA_CONFLICT: it is no such task. */
+int strata_landing_skipped_settle(strata *s, const char *id, bool land);
 
 /* --- landers ---------------------------------------------------------------------------------- */
 

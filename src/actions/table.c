@@ -12,7 +12,9 @@ extern const struct action show_actions[];
 extern const struct action board_actions[];
 extern const struct action taking_actions[];
 extern const struct action claimed_actions[];
+extern const struct action rule_actions[];
 extern const struct action planning_actions[];
+extern const struct action landing_actions[];
 extern const struct action pausing_actions[];
 extern const struct action send_actions[];
 extern const struct action inbox_actions[];
@@ -53,7 +55,9 @@ static const struct {
     {SUBJECT_TASKS, board_actions},
     {SUBJECT_TASKS, taking_actions},
     {SUBJECT_TASKS, claimed_actions},
+    {SUBJECT_TASKS, rule_actions},
     {SUBJECT_TASKS, planning_actions},
+    {SUBJECT_TASKS, landing_actions},
     {SUBJECT_MESSAGES, send_actions},
     {SUBJECT_MESSAGES, inbox_actions},
     {SUBJECT_MESSAGES, agent_actions},

@@ -185,6 +185,12 @@ const strata_task_field st_task_fields[] = {
     {.name = "aside", .type = STRATA_FIELD_FLAG, .flags = OF_TWINS,
         .phrase = "another task of its key is kept", .phrase_removed = "kept for its key"},
     {.name = "same_as", .type = STRATA_FIELD_TASK}, /* never stored: the lead of a folded task */
+    {.name = "landing", .type = STRATA_FIELD_NAME, .flags = INTERNAL},
+    {.name = "landed", .type = STRATA_FIELD_TEXT,
+        .phrase = "landed: ", .phrase_removed = "not landed"},
+    {.name = "land_step", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
+    {.name = "no_code", .type = STRATA_FIELD_FLAG, .flags = INTERNAL},
+    {.name = "work_tree", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "left", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "ahead", .type = STRATA_FIELD_FLAG, .flags = INTERNAL},
     {.name = "copied", .type = STRATA_FIELD_NUMBER, .flags = INTERNAL,

@@ -1,4 +1,5 @@
 /* open.c - opening and closing a workspace. */
+#include "lib/tasks/landing_state.h"
 #include "lib/workspace.h"
 
 #include "ledger/ledger.h"
@@ -79,7 +80,8 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
         return st_lib_error_of(error, &fault);
     }
     s->take_fetched = st_sync_take_fetched;
-    s->marks_fd = s->slot_fd = -1;
+    st_landing_guard_install(s);
+    s->marks_fd = s->slot_fd = s->lander_fd = -1;
     st_read_scratch_init(&s->read, st_alloc_libc());
     enum st_code code = open_state(s, dir, options, &fault);
     if (code != ST_OK) {
@@ -109,6 +111,7 @@ void strata_close(strata *s)
 {
     if (s == NULL)
         return;
+    strata_lander_end(s);
     st_presence_leave(s);
     st_files_close(s);
     st_ledger_close(s->ledger);

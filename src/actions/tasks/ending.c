@@ -1,4 +1,5 @@
 /* ending.c - the actions that end a task: done, fail and cancel. */
+#include "actions/tasks/landing_advice.h"
 #include "actions/tasks/taking.h"
 
 /* The library tells when it cuts a text. It can only do so if it gets one byte too many. */
@@ -32,6 +33,12 @@ static const struct param param_commit = {
     .placeholder = "REVISION",
     .help = "the commit with the work (\"\": none); default: HEAD",
     .type = PARAM_WORD,
+};
+static const struct param param_no_code = {
+    .name = "no_code",
+    .option = "--no-code",
+    .help = "the task has no commit to land",
+    .type = PARAM_FLAG,
 };
 static const struct param param_retry_in = {
     .name = "retry_in_ms",
@@ -96,10 +103,20 @@ static int done(struct action_call *call)
 {
     strata_task_end end = end_of(call, "done", &param_task_result);
     end.commit = action_text(call, &param_commit);
+    end.no_code = action_given(call, &param_no_code);
+    if (end.no_code && end.commit != NULL && end.commit[0] != '\0')
+        return action_usage(call, "give either --commit or --no-code");
 
-    if (action_given(call, &param_next))
-        return task_take_next(call, &end);
-    return finish(call, &end);
+    if (end.no_code)
+        end.commit = "";
+
+    /* The answer's strings are lent until the next call of the library, so this comes first. */
+    const char *uncommitted = landing_uncommitted_note(call, &end);
+
+    int code = action_given(call, &param_next) ? task_take_next(call, &end) : finish(call, &end);
+    if (code == STRATA_OK && uncommitted != NULL)
+        action_note(call, "%s", uncommitted);
+    return code;
 }
 
 static void done_text(struct action_call *call, FILE *f)
@@ -138,7 +155,7 @@ const struct action ending_actions[] = {
     {
         .name = "done",
         .params = {&param_task, &param_task_result, &param_task_channels, &param_next,
-                   &param_task_token, &param_commit, &param_wait},
+                   &param_task_token, &param_commit, &param_no_code, &param_wait},
         .offered = TO_CLI | TO_MCP,
         .run = done,
         .text = done_text,
@@ -152,7 +169,10 @@ const struct action ending_actions[] = {
                    "holds.\n\n"
                    "Commit your work first: Strata records HEAD for the tasks that follow. It also "
                    "releases "
-                   "your reservations, except those that another task of yours may need.",
+                   "your reservations, except those that another task of yours may need.\n\n"
+                   "Under a rule of `strata rules --land`, Strata refuses work that is not committed. "
+                   "The task is then landing, and it is done when `strata land` has brought its "
+                   "commit to the target.",
         .examples = {{"strata done 143", "done"},
                      {"strata done 143 --result @report.md", "with a result"},
                      {"strata done 143 --next --json", "also take the next task"}},

@@ -1,5 +1,4 @@
-/* planning.c - the actions that steer the work of others: rules, comment, accept, reject, move. */
-#include "actions/tasks/field_params.h"
+/* planning.c - the actions that steer the work of others: comment, accept, reject, move. */
 #include "actions/tasks/task_answers.h"
 
 static const struct param param_comment = {
@@ -21,45 +20,6 @@ static const struct param param_behind = {
     .help = "right behind task M",
     .type = PARAM_WORD,
 };
-
-/* --- rules ------------------------------------------------------------------------------------ */
-
-static int visit_rules(void *arg, const char *channel, const strata_rules *rules)
-{
-    struct action_call *call = arg;
-    if (!action_list_next(call))
-        return 1;
-
-    if (call->out == NULL) {
-        json_t *name = out_json_text(channel, strlen(channel));
-        return action_list_append(call, out_json_set(out_json_rules(rules), "channel", name));
-    }
-
-    const char *label = "workspace  ";
-    if (channel[0] != '\0')
-        label = action_format(call, "channel %s  ", say_name(channel).text);
-    if (!call->caller.quiet)
-        (void)out_put_rules(call->out, label, rules);
-    return 0;
-}
-
-static int rules(struct action_call *call)
-{
-    struct field_values values;
-    int code = field_values_read(call, STRATA_FIELD_RULE, &values);
-    if (code != STRATA_OK)
-        return code;
-
-    const char *channel = action_text(call, &param_task_channel);
-    code = strata_rules_write(call->s, channel, values.items, values.count);
-    if (code != STRATA_OK)
-        return code;
-
-    code = strata_rules_each(call->s, visit_rules, call);
-    if (code != STRATA_OK && values.count > 0)
-        return action_fail_after_write(call);
-    return action_listed(call, code, NULL, "no rules are set; see `strata help rules`");
-}
 
 /* --- comment ---------------------------------------------------------------------------------- */
 
@@ -146,20 +106,6 @@ static int move(struct action_call *call)
 }
 
 const struct action planning_actions[] = {
-    {
-        .name = "rules",
-        .params = {&param_task_channel},
-        .more_params = field_params_of_rules,
-        .offered = TO_CLI,
-        .run = rules,
-        .summary = "show or set reviews, terms and limits for all tasks, or for a channel",
-        .details = "A task follows its own rules, then those of its groups, its channel and the "
-                   "workspace. Every "
-                   "limit of --at-once applies. 0 removes a rule.",
-        .examples = {{"strata rules", "show them"},
-                     {"strata rules --review --term 30m", "for the whole workspace"},
-                     {"strata rules --channel deploy --at-once 1", "one deployment at a time"}},
-    },
     {
         .name = "comment",
         .params = {&param_task, &param_comment},

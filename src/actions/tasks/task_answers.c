@@ -4,6 +4,7 @@
 #include "output/recurring_output.h"
 
 #include "output/idle_advice.h"
+#include "actions/tasks/landing_advice.h"
 
 /* A line of a listing has room for this much of a title. Bytes. */
 #define LINE_TITLE_MAX 120
@@ -60,6 +61,8 @@ void task_changed_text(struct action_call *call, FILE *f)
                         "Strata offers the review to other agents; it is done when one of them or "
                         "a person runs `strata accept %s`",
                         t->id);
+    if (strata_task_is_landing(t))
+        action_say_done(call, NULL, "%s", landing_handed_in_text(call));
     if (answer->details.effect_count > 0)
         action_say_done(call, NULL, "%s", out_effects(&answer->details).text);
 }

@@ -60,6 +60,12 @@ struct strata {
     /* Tracked files call it, so that the records of a commit are here before its text
      * (lib/workspace.h). */
     int (*take_fetched)(strata *s, bool *took);
+    /* The rules of landing forbid some records (lib/tasks/landing_guard.c). If `needs_guard` says so,
+     * `guard` runs under the append lock, and only STRATA_OK allows the write. */
+    bool (*needs_guard)(const struct st_record *r);
+    int (*guard)(strata *s, const struct st_record *r);
+    int lander_fd; /* -1: this handle is no lander */
+    uint64_t lander_id;
     uint64_t claims_copied;    /* the outbox is copied up to this position (claims.h) */
     size_t claims_unconfirmed; /* how many of these the ledger has not been informed of */
     struct st_dot claims_by;
@@ -186,6 +192,8 @@ int st_lib_fit(strata *s, const char *what, struct st_str text, size_t max, stru
 struct st_record st_lib_record(const strata *s, struct st_op *ops, size_t count);
 /* Checks the state, which cannot change before the write. Only STRATA_OK allows the write. */
 typedef int st_lib_check(strata *s, void *arg);
+/* A flag beside the public ones: a person asks for this record, so the handle's guard skips it. */
+#define ST_APPEND_UNGUARDED (1U << 30)
 /* Appends a record if `check` (may be NULL) agrees. Without STRATA_NO_FLUSH, waits until it is
  * durable. If the call fails and r->dot is set, the record is still in the log. */
 int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg, unsigned flags);

@@ -2,12 +2,18 @@
 #include "lib/base/handle.h"
 
 /* The append lock is held: no process can write between the check and the write. */
-static int check_locked(strata *s, st_lib_check *check, void *arg)
+static int check_locked(strata *s, const struct st_record *r, st_lib_check *check, void *arg,
+                        bool guarded)
 {
     enum st_code code = st_index_begin_alone(s->index);
     if (code != ST_OK)
         return st_lib_index_fault(s, code);
-    int result = check(s, arg);
+
+    /* The check may add operations, so the guard comes last. */
+    int result = check != NULL ? check(s, arg) : STRATA_OK;
+    if (result == STRATA_OK && guarded && s->needs_guard(r))
+        result = s->guard(s, r);
+
     st_index_end(s->index);
     return result;
 }
@@ -27,13 +33,16 @@ int st_lib_wait(strata *s, const struct st_record *r)
 
 int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg, unsigned flags)
 {
+    bool guarded = (flags & ST_APPEND_UNGUARDED) == 0;
+    bool reads = check != NULL || (guarded && s->needs_guard(r));
+
     struct st_index_totals totals;
     /* The index does most of its catching up before the lock is taken. */
-    int code = check != NULL ? st_lib_totals(s, &totals) : STRATA_OK;
+    int code = reads ? st_lib_totals(s, &totals) : STRATA_OK;
     if (code != STRATA_OK)
         return code;
     if (st_log_lock(&s->log) == ST_OK) {
-        code = check != NULL ? check_locked(s, check, arg) : STRATA_OK;
+        code = reads ? check_locked(s, r, check, arg, guarded) : STRATA_OK;
         if (code == STRATA_OK && st_version_append(s, r) != ST_OK)
             code = st_lib_fault(s, &s->log.fault);
         st_log_unlock(&s->log);

@@ -59,7 +59,7 @@ bool st_release_uses_attempt(strata *s, const char *entity, uint64_t token)
     struct st_task_now now;
     if (st_task_now(s, entity, &now) != STRATA_OK || now.rules.attempts == 0)
         return false;
-    if (now.t.finished || now.t.in_review || why_not_ready(s, &now.t) != NULL)
+    if (st_task_has_ended(&now.t) || why_not_ready(s, &now.t) != NULL)
         return false;
     return !made_progress(s, entity, token);
 }
@@ -92,7 +92,7 @@ int strata_task_set_aside(strata *s, const char *id, uint64_t token, const char 
     struct st_task_now now;
     *why = NULL;
     int code = st_task_now(s, id, &now);
-    if (code != STRATA_OK || now.t.finished || now.t.in_review)
+    if (code != STRATA_OK || st_task_has_ended(&now.t))
         return code;
 
     *why = why_not_ready(s, &now.t);
@@ -134,7 +134,7 @@ int strata_task_refund(strata *s, const char *id, const char *reason)
         return code == STRATA_OK && retries > 0 ? write_retries(s, now.entity, retries) : code;
     }
 
-    if (now.t.finished || now.t.in_review || retries == 0)
+    if (st_task_has_ended(&now.t) || retries == 0)
         return STRATA_OK;
     return write_retries(s, now.entity, retries - 1);
 }

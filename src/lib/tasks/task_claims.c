@@ -5,6 +5,7 @@
  * the result in the log. A task for `agent@copy` belongs to that agent on that copy, without
  * a claim.
  */
+#include "lib/tasks/landing_state.h"
 #include "lib/tasks/recurring.h"
 #include "lib/tasks/task_pauses.h"
 
@@ -52,6 +53,12 @@ int st_task_now(strata *s, const char *id, struct st_task_now *out)
     if (code == STRATA_OK && out->t.waits > 0)
         code = st_task_code(s, st_task_shown(s, out->entity, "ahead", &ahead, &a));
     out->ahead = ahead.n > 0;
+
+    struct st_landing_rule landing;
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_landing_rule_read(s, out->entity, &landing));
+    out->may_land = code == STRATA_OK && st_landing_applies(&landing);
+
     out->reported = code == STRATA_OK && strata_task_value(&out->t, "reported")[0] != '\0';
     st_lib_end(s);
     return code;
@@ -59,7 +66,7 @@ int st_task_now(strata *s, const char *id, struct st_task_now *out)
 
 int st_task_over(strata *s, const strata_task *t)
 {
-    const char *text = t->in_review || st_task_is(t, ST_TASK_DONE) ? t->result : t->reason;
+    const char *text = st_task_is_handed_in(t) || st_task_is(t, ST_TASK_DONE) ? t->result : t->reason;
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s is %s already%s%.200s", t->id,
                 t->in_review ? "in review" : t->state, text[0] != '\0' ? ": " : "", text);
     if (!t->in_review)
@@ -174,7 +181,7 @@ static int read_open(strata *s, const char *id, unsigned flags, struct st_task_n
     }
     if (code != STRATA_OK)
         return code;
-    if (t->finished || t->in_review)
+    if (st_task_has_ended(t))
         return st_task_over(s, t);
     if (st_recurring_is_rule(t))
         return st_recurring_refuse_work(s, t);
@@ -338,7 +345,7 @@ int strata_task_check(strata *s, const char *id, uint64_t token)
     if (code != STRATA_OK)
         return code;
     snprintf(reason, sizeof reason, "%s%s", now.t.reason[0] != '\0' ? ": " : "", now.t.reason);
-    if (now.t.finished || now.t.in_review)
+    if (st_task_has_ended(&now.t))
         return st_lib_fail(s, ST_CONFLICT, "%s is %s%s", now.t.id,
                            now.t.in_review ? "in review" : now.t.state, reason);
     code = token != 0 ? st_claims_look(s, now.entity, &c) : STRATA_OK;
@@ -377,7 +384,7 @@ int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char
         code = st_task_now(s, id, &now);
     if (code != STRATA_OK)
         return code;
-    if (now.t.finished || now.t.in_review)
+    if (st_task_has_ended(&now.t))
         return st_task_explain_loss(s, now.entity, st_task_over(s, &now.t));
     if (!st_task_assigned(now.t.agent))
         return st_task_explain_loss(s, now.entity, checkpoint_claimed(s, &now, token, v, term_ms));

@@ -4,7 +4,7 @@
  * The attribute `commit` is "ID BRANCH"; the branch may be missing.
  */
 #include "lib/tasks/git_tree.h"
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/landing_state.h"
 
 #include <stdio.h>
 
@@ -42,7 +42,13 @@ static int check_not_over(strata *s, void *arg)
         return code;
     r->needed = t.parent.n > 0 ||
                 st_task_list_next(s, st_task_key_dependents, r->entity, dependent) == ST_OK;
-    return st_task_finished(t.state) || st_task_in_review(&t) ? STRATA_EXISTS : STRATA_OK;
+
+    struct st_item landing = {0};
+    if (t.state == ST_TASK_HELD)
+        code = st_task_code(s, st_landing_beside_state(s, r->entity, "landing", &landing));
+
+    bool over = st_task_finished(t.state) || st_task_in_review(&t) || landing.value.n > 0;
+    return over ? STRATA_EXISTS : code;
 }
 
 /* The ledger's end survives a power cut, so the commit has to if another task needs it. A later

@@ -5,6 +5,7 @@
  * decides, the log keeps the end as `reported`. A group and a task for `agent@copy` have no claim,
  * and end in the log alone.
  */
+#include "lib/tasks/landing_state.h"
 #include "lib/tasks/recurring.h"
 
 #include <inttypes.h>
@@ -58,6 +59,8 @@ static int record_commit(strata *s, const struct st_task_now *now, const struct 
         return STRATA_OK;
     if (asked->token != 0 && is_stale(s, end))
         return STRATA_OK;
+    if (now->may_land)
+        return st_landing_hand_in(s, now, asked);
     return st_task_record_done(s, now, ST_HAS(asked, commit) ? asked->commit : NULL);
 }
 
@@ -109,13 +112,14 @@ static int finish_again(strata *s, const struct st_task_now *now, const strata_t
                         const char *text)
 {
     const strata_task *t = &now->t;
-    bool same = asked->token == 0 && strcmp(t->in_review ? "done" : t->state, asked->state) == 0;
-    if (t->in_review && text != NULL && strcmp(text, t->result) != 0)
+    bool handed_in = st_task_is_handed_in(t);
+    bool same = asked->token == 0 && strcmp(handed_in ? "done" : t->state, asked->state) == 0;
+    if (handed_in && text != NULL && strcmp(text, t->result) != 0)
         same = false;
     int code = st_task_over(s, t);
     if (!same || st_task_loss(s, now->entity) != NULL)
         return code;
-    return t->in_review ? STRATA_OK : st_task_set_state(s, now->entity, asked->state, text);
+    return handed_in ? STRATA_OK : st_task_set_state(s, now->entity, asked->state, text);
 }
 
 static int still_waits(strata *s, const strata_task *t)
@@ -137,7 +141,7 @@ static int finish(strata *s, const struct st_task_now *now, const strata_task_en
     bool done = outcome_of(asked) == ST_OUTCOME_COMMITTED;
     bool retry = outcome_of(asked) == ST_OUTCOME_RETRY;
     bool unclaimed = t->group || st_task_assigned(t->agent);
-    if (t->in_review || (t->finished && (retry || !unclaimed)))
+    if (st_task_is_handed_in(t) || (t->finished && (retry || !unclaimed)))
         return finish_again(s, now, asked, text);
     if (st_recurring_is_rule(t))
         return st_recurring_refuse_work(s, t);

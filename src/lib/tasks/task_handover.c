@@ -286,7 +286,7 @@ static int check_handoff(strata *s, const char *id, const char *to, struct st_ta
     int code = st_task_now(s, id, now);
     if (code != STRATA_OK)
         return code;
-    if (now->t.finished || now->t.in_review)
+    if (st_task_has_ended(&now->t))
         return st_task_over(s, &now->t);
 
     code = st_task_own_token(s, now->entity, false, token);

@@ -14,6 +14,7 @@
  *
  * Reports from copies that do not decide go the other way (task_reports.c).
  */
+#include "lib/tasks/landing_state.h"
 #include "lib/tasks/recurring.h"
 #include "lib/tasks/task_if_failed.h"
 #include "lib/tasks/twins.h"
@@ -33,6 +34,8 @@ struct claim_change {
     bool due, finished, open, is_part;
     strata_rules rules;
     uint64_t retries;
+    const char *done_state;   /* what a rule of landing makes of "done", */
+    struct st_op done_marker; /* and what goes with that */
 };
 
 struct claim_changes {
@@ -118,6 +121,9 @@ static int look_at(strata *s, struct claim_change *c, uint64_t patience_ms)
         code = st_task_shown_number(s, c->entity, "retries", &c->retries, NULL);
     if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_DONE)
         code = st_task_rules(s, c->entity, &c->rules);
+    if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_DONE)
+        code = st_landing_instead_of_done(s, c->entity, c->kept.by.p, &c->done_state,
+                                          &c->done_marker);
     if (code == ST_OK && c->due && st_task_summary(s, c->entity, &t) == ST_OK) {
         c->open = t.state == ST_TASK_OPEN;
         c->is_part = t.parent.n > 0;
@@ -184,8 +190,11 @@ static void add_change(struct outcome_record *t, const struct claim_change *c)
     if (st_claim_is_over(k->outcome)) {
         bool done = k->outcome == ST_CLAIM_DONE;
         bool review = done && c->rules.review == STRATA_YES && !c->finished;
-        add_end(t, "state", st_str_of(review ? "review" : st_claim_outcome_name(k->outcome)),
-                c->finished);
+        bool under_rule = done && !review && !c->finished && c->done_marker.attribute.n > 0;
+        const char *state = under_rule ? c->done_state : st_claim_outcome_name(k->outcome);
+        add_end(t, "state", st_str_of(review ? "review" : state), c->finished);
+        if (under_rule)
+            t->ops[t->count++] = c->done_marker;
         if (review)
             add_op(t, "submitted", st_task_submitter(k->by.p));
         add_end(t, done ? "result" : "reason", k->result, c->finished);

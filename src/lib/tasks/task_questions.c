@@ -47,7 +47,7 @@ static int check_step(strata *s, void *arg)
     if (code != STRATA_OK)
         return code;
 
-    if (t.finished || t.in_review)
+    if (st_task_has_ended(&t))
         return st_task_over(s, &t);
     if (asking != step->asks)
         return st_comment_make_distinct(s, &step->comment);

@@ -56,6 +56,7 @@ struct filling {
     strata_task *out;
     const char **extras; /* names and texts in turn; room for all fields */
     size_t extra_count;
+    struct st_dot state_dot, landing_dot; /* see landing_state.h */
     bool recurs, failed;
 };
 
@@ -131,6 +132,7 @@ static void fill_value(struct filling *f, enum st_field_id field, const struct s
         break;
     case ST_TASK_FIELD_STATE:
         t->state = text_of(f, value);
+        f->state_dot = item->dot;
         break;
     case ST_TASK_FIELD_PARENT:
         t->parent = name_of_task(f, value);
@@ -181,6 +183,9 @@ static enum st_code fill_attribute(void *arg, const struct st_attribute *a)
     enum st_field_id field = st_task_field_of(a->attribute);
     size_t shown = field == ST_TASK_FIELD_STATE ? shown_state(a) : a->shown;
     bool has_value = shown < a->count && a->items[shown].kind == ST_ITEM_VALUE;
+    if (has_value && st_str_equal(a->attribute, ST_STR("landing")))
+        f->landing_dot = a->items[shown].dot;
+
     if (field == ST_TASK_FIELD_DEPENDS)
         fill_depends(f, a);
     else if (field != ST_TASK_FIELDS_MAX && has_value)
@@ -198,6 +203,15 @@ static enum st_code add_recurrence(struct filling *f)
         f->extras[f->extra_count++] = (const char *)recurrence;
     }
     return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+static void note_if_landing(struct filling *f)
+{
+    if (f->landing_dot.counter == 0 || st_dot_compare(f->landing_dot, f->state_dot) != 0)
+        return;
+
+    f->extras[f->extra_count++] = "landing";
+    f->extras[f->extra_count++] = "yes";
 }
 
 /* Puts the extra values behind the dependencies; see the head of this file. */
@@ -239,6 +253,11 @@ const strata_recurrence *strata_task_recurrence(const strata_task *t)
 {
     const void *recurrence = extra_or_null(t, RECURRENCE);
     return recurrence;
+}
+
+bool strata_task_is_landing(const strata_task *t)
+{
+    return strcmp(t->state, STRATA_STATE_LANDING) == 0 && extra_value(t, "landing")[0] != '\0';
 }
 
 const char *strata_task_value(const strata_task *t, const char *name)
@@ -339,6 +358,7 @@ enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
         code = st_twins_fill(s, entity, &t, out);
     if (code == ST_OK && f.recurs)
         code = add_recurrence(&f);
+    note_if_landing(&f);
     if (code == ST_OK && f.extra_count > 0)
         attach_extras(&f);
     if (code == ST_OK && t.state == ST_TASK_OPEN)

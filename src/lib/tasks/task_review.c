@@ -5,6 +5,7 @@
  * decision is a record of the log. So of two decisions on one copy, the first wins.
  */
 #include "lib/tasks/review_claims.h"
+#include "lib/tasks/landing_state.h"
 #include "lib/tasks/task_if_failed.h"
 #include "lib/tasks/tasks.h"
 
@@ -83,6 +84,7 @@ int strata_task_comment(strata *s, const char *id, const char *text)
 struct review {
     const char *entity;
     struct st_comment *comment;
+    struct st_record *acceptance; /* NULL: it is a rejection */
     bool agent_accepts;
     char submitter[ST_AGENT_SIZE_MAX + 1];
 };
@@ -115,7 +117,11 @@ static int check_review(strata *s, void *arg)
         st_lib_hint(s, "nothing was recorded; another agent or a person has to accept it");
         return STRATA_DENIED;
     }
-    return st_comment_make_distinct(s, r->comment);
+
+    code = st_comment_make_distinct(s, r->comment);
+    if (code == STRATA_OK && r->acceptance != NULL)
+        code = st_landing_divert(s, r->entity, r->submitter, r->acceptance);
+    return code;
 }
 
 int strata_task_review(strata *s, const char *id, bool accept, const char *person, const char *text)
@@ -152,6 +158,7 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
     struct st_record r = st_lib_record(s, ops, accept ? 2U + comments : rejecting_count);
     ST_AUTO(st_comment_release) struct st_comment comment = {&ops[2], st_buf_new()};
     review.comment = &comment;
+    review.acceptance = accept ? &r : NULL;
     code = st_lib_append(s, &r, check_review, &review, 0);
     if (code != STRATA_OK)
         return code;

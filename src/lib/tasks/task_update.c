@@ -5,6 +5,7 @@
  * lock, because another process may end the task at any moment.
  */
 #include "lib/facts/facts.h"
+#include "lib/tasks/landing_state.h"
 #include "lib/tasks/recurring.h"
 #include "lib/tasks/task_if_failed.h"
 #include "lib/tasks/twins.h"
@@ -14,12 +15,15 @@
 /* Beside one operation for each field: a comment, and up to three that follow from a new state. */
 #define OPS_MAX (ST_TASK_FIELDS_MAX + 4 + ST_RECURRING_OPS)
 
+/* A flag beside the public ones: the change ends a task whose work is handed in already. */
+#define UPDATE_HANDED_IN (1U << 29)
+
 struct task_update {
     const strata_task_change *change;
     struct st_task_draft draft;
     char entity[ST_NUMBERED_SIZE + 1];
     bool group, is_rule; /* after the change */
-    bool has_state;
+    bool has_state, handed_in;
     enum st_task_state state;
     struct st_record record;
     struct st_comment comment;
@@ -157,7 +161,8 @@ static int check_opening(strata *s, struct task_update *u, const strata_task *t)
 }
 
 /* A group with open parts cannot be done. If a rule demands a review, the task is not done either:
- * the record hands it in for that review. */
+ * the record hands it in for that review. The same holds for a rule of landing, but that needs the
+ * commit, which only strata_task_finish() records. */
 static int check_done(strata *s, struct task_update *u)
 {
     struct st_task t;
@@ -171,10 +176,19 @@ static int check_done(strata *s, struct task_update *u)
     if (t.is_group)
         add_op(u, "complete", ST_STR("yes"));
 
+    struct st_landing_rule landing;
+    code = st_task_code(s, st_landing_rule_read(s, u->entity, &landing));
+    if (code != STRATA_OK)
+        return code;
+    if (st_landing_applies(&landing) && !t.is_group && !u->handed_in)
+        return st_landing_refuse_done(s, u->entity);
+
     strata_rules rules;
     code = st_task_code(s, st_task_rules(s, u->entity, &rules));
-    if (code != STRATA_OK || rules.review != STRATA_YES)
+    if (code != STRATA_OK)
         return code;
+    if (rules.review != STRATA_YES)
+        return st_landing_divert(s, u->entity, s->agent, &u->record);
 
     for (size_t i = 0; i < u->record.op_count; i++)
         if (st_str_equal(u->record.ops[i].attribute, ST_STR("state")))
@@ -211,12 +225,12 @@ static int check_state(strata *s, struct task_update *u)
     if (code != STRATA_OK)
         return code;
 
-    bool over = t.finished || t.in_review;
+    bool over = st_task_has_ended(&t);
     bool only_ends_hold = u->change->unfinished && !u->change->reopen;
     bool opens = u->state == ST_TASK_OPEN && st_draft_sets(&u->draft, ST_TASK_FIELD_STATE);
     if (opens && !(over && only_ends_hold))
         return check_opening(s, u, &t);
-    if (t.in_review && u->state != ST_TASK_CANCELLED)
+    if (st_task_is_handed_in(&t) && u->state != ST_TASK_CANCELLED)
         return st_task_over(s, &t);
     if (t.finished)
         return check_finished(s, u, &t);
@@ -247,6 +261,9 @@ static bool is_empty(const struct task_update *u)
 static int write_record(strata *s, struct task_update *u, unsigned flags)
 {
     struct st_record *r = &u->record;
+    if (u->change->by_person)
+        flags |= ST_APPEND_UNGUARDED;
+    u->handed_in = (flags & UPDATE_HANDED_IN) != 0;
     u->has_state = st_draft_has(&u->draft, ST_TASK_FIELD_STATE);
     u->state = st_task_state_of(u->draft.values[ST_TASK_FIELD_STATE]);
     st_draft_add_ops(&u->draft, u->entity, 0, st_task_field_count, r);
@@ -381,7 +398,7 @@ int st_task_set_state(strata *s, const char *id, const char *state, const char *
         c.result = text;
     else
         c.reason = text;
-    return strata_task_update(s, id, &c, 0);
+    return strata_task_update(s, id, &c, UPDATE_HANDED_IN);
 }
 
 /* --- dependencies ----------------------------------------------------------------------------- */

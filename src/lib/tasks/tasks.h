@@ -103,6 +103,7 @@ struct st_task_now {
     strata_task t; /* its strings are lent until the next read */
     strata_rules rules;
     bool ahead;    /* it waits, and an agent has claimed it to work ahead */
+    bool may_land; /* a rule of landing applies */
     bool reported; /* the ledger has yet to decide about a report of its end */
 };
 int st_task_now(strata *s, const char *id, struct st_task_now *out);
@@ -190,6 +191,16 @@ uint64_t st_task_number_in(struct st_str text);
 static inline bool st_task_is(const strata_task *t, enum st_task_state end)
 {
     return t->finished && st_task_state_of(st_str_of(t->state)) == end;
+}
+/* Whether its work is handed in, and waits for a review or for its landing. */
+static inline bool st_task_is_handed_in(const strata_task *t)
+{
+    return t->in_review || strata_task_is_landing(t);
+}
+/* Whether no agent has anything left to do on it. */
+static inline bool st_task_has_ended(const strata_task *t)
+{
+    return t->finished || st_task_is_handed_in(t);
 }
 /* Reads the summary of a task or message, as st_task_read() does. */
 enum st_code st_task_summary(strata *s, const char *entity, struct st_task *out);

@@ -1,0 +1,202 @@
+/* rule_setting.c - the action `rules`: reviews, terms and limits, and the rules of landing. */
+#include "actions/tasks/field_params.h"
+#include "actions/tasks/task_answers.h"
+#include "output/landing_output.h"
+
+static const struct param param_target = {
+    .name = "land",
+    .option = "--land",
+    .placeholder = "BRANCH",
+    .help = "a task is done when its commit is on this branch, such as main or origin/main",
+    .type = PARAM_WORD,
+};
+static const struct param param_check = {
+    .name = "check",
+    .option = "--check",
+    .placeholder = "COMMAND",
+    .help = "a task is done when this shell command has passed on its result",
+    .type = PARAM_TEXT,
+};
+static const struct param param_check_timeout = {
+    .name = "check_timeout_ms",
+    .option = "--check-timeout",
+    .placeholder = "DURATION",
+    .help = "a check is stopped after this time; default: 30m",
+    .type = PARAM_DURATION,
+};
+static const struct param param_method = {
+    .name = "method",
+    .option = "--method",
+    .placeholder = "rebase|merge|squash",
+    .help = "how a commit gets onto the branch; default: rebase",
+    .type = PARAM_WORD,
+};
+static const struct param param_ruled_task = {
+    .name = "task",
+    .option = "--task",
+    .placeholder = "N",
+    .help = "the rules of landing are for this task or group",
+    .type = PARAM_TASK,
+};
+
+/* --- setting ---------------------------------------------------------------------------------- */
+
+static bool changes_landing(const struct action_call *call)
+{
+    return action_given(call, &param_target) || action_given(call, &param_check) ||
+           action_given(call, &param_check_timeout) || action_given(call, &param_method);
+}
+
+/* 0 removes the other rules, so it does that here too. */
+static const char *text_or_removal(const struct action_call *call, const struct param *param)
+{
+    const char *text = action_text(call, param);
+    return text != NULL && strcmp(text, "0") == 0 ? "" : text;
+}
+
+static int set_landing(struct action_call *call)
+{
+    strata_landing_change change = {
+        .size = sizeof change,
+        .channel = action_text(call, &param_task_channel),
+        .task = action_text(call, &param_ruled_task),
+        .target = text_or_removal(call, &param_target),
+        .check = text_or_removal(call, &param_check),
+        .method = text_or_removal(call, &param_method),
+        .check_timeout_ms = action_number(call, &param_check_timeout, 0),
+    };
+    if (action_given(call, &param_check_timeout) && change.check_timeout_ms == 0)
+        change.check_timeout_ms = STRATA_RULE_REMOVE;
+
+    int code = strata_landing_rule_set(call->s, &change);
+    call->wrote = code == STRATA_OK;
+    return code;
+}
+
+static int check_call(struct action_call *call, size_t other_rules)
+{
+    bool for_task = action_given(call, &param_ruled_task);
+    if (for_task && (other_rules > 0 || !changes_landing(call)))
+        return action_usage(call, "--task goes with --land, --check, --check-timeout or --method; "
+                                  "`strata update N` sets the other rules of a task");
+
+    if (changes_landing(call) && call->caller.person == NULL) {
+        const char *why = call->caller.why_no_person != NULL ? call->caller.why_no_person : "";
+        return action_refuse(call, STRATA_DENIED, "nothing was changed; `strata rules` shows them",
+                             "the rules of landing are for a person%s", why);
+    }
+    return STRATA_OK;
+}
+
+/* --- listing ---------------------------------------------------------------------------------- */
+
+static int visit_rules(void *arg, const char *channel, const strata_rules *rules)
+{
+    struct action_call *call = arg;
+    if (!action_list_next(call))
+        return 1;
+
+    if (call->out == NULL) {
+        json_t *name = out_json_text(channel, strlen(channel));
+        return action_list_append(call, out_json_set(out_json_rules(rules), "channel", name));
+    }
+
+    const char *label = "workspace  ";
+    if (channel[0] != '\0')
+        label = action_format(call, "channel %s  ", say_name(channel).text);
+    if (!call->caller.quiet)
+        (void)out_put_rules(call->out, label, rules);
+    return 0;
+}
+
+/* A channel has one entry, so its rule of landing joins its other rules. */
+static int add_landing_json(struct action_call *call, const char *channel, const char *task,
+                            json_t *landing)
+{
+    json_auto_t *entries = action_list_json(call);
+    for (size_t i = 0; task[0] == '\0' && i < json_array_size(entries); i++) {
+        json_t *entry = json_array_get(entries, i);
+        bool of_channel = json_object_get(entry, "task") == NULL;
+        if (of_channel && strcmp(out_json_get(entry, "channel"), channel) == 0)
+            return json_object_set(entry, "landing", landing) == 0 ? 0 : STRATA_NO_MEMORY;
+    }
+
+    json_t *entry = out_json_rules(&(strata_rules){0});
+    entry = out_json_set(entry, "channel", out_json_text(channel, strlen(channel)));
+    if (task[0] != '\0')
+        entry = out_json_set(entry, "task", out_json_task_name(task));
+    return action_list_append(call, out_json_set(entry, "landing", json_incref(landing)));
+}
+
+static int visit_landing(void *arg, const char *channel, const char *task,
+                         const strata_landing_rule *rule)
+{
+    struct action_call *call = arg;
+    if (!action_list_next(call))
+        return 1;
+
+    json_auto_t *landing = out_json_landing_rule(rule);
+    if (call->out == NULL)
+        return add_landing_json(call, channel, task, landing);
+
+    const char *label = "workspace  ";
+    if (channel[0] != '\0')
+        label = action_format(call, "channel %s  ", say_name(channel).text);
+    if (task[0] != '\0')
+        label = action_format(call, "task %s  ", task);
+    if (!call->caller.quiet)
+        out_put_landing_rule(call->out, label, landing);
+    return 0;
+}
+
+/* --- the action ------------------------------------------------------------------------------- */
+
+static int rules(struct action_call *call)
+{
+    struct field_values values;
+    int code = field_values_read(call, STRATA_FIELD_RULE, &values);
+    if (code == STRATA_OK)
+        code = check_call(call, values.count);
+    if (code == STRATA_OK && changes_landing(call))
+        code = set_landing(call);
+    if (code != STRATA_OK)
+        return code;
+
+    const char *channel = action_text(call, &param_task_channel);
+    code = strata_rules_write(call->s, channel, values.items, values.count);
+    if (code != STRATA_OK)
+        return code;
+
+    code = strata_rules_each(call->s, visit_rules, call);
+    if (code == STRATA_OK)
+        code = strata_landing_rule_each(call->s, visit_landing, call);
+    if (code != STRATA_OK && (values.count > 0 || call->wrote))
+        return action_fail_after_write(call);
+    return action_listed(call, code, NULL, "no rules are set; see `strata help rules`");
+}
+
+const struct action rule_actions[] = {
+    {
+        .name = "rules",
+        .params = {&param_task_channel, &param_target, &param_check, &param_check_timeout,
+                   &param_method, &param_ruled_task},
+        .more_params = field_params_of_rules,
+        .offered = TO_CLI,
+        .who = WHO_DEPENDS,
+        .run = rules,
+        .summary = "show or set reviews, landing, terms and limits for all tasks, or for a channel",
+        .details =
+            "A task follows its own rules, then those of its groups, its channel and the "
+            "workspace. Every limit of --at-once applies. 0 removes a rule.\n\n"
+            "With --land or --check, finished work is landing until `strata land` has checked it "
+            "and moved the branch. Only a person at a terminal sets or removes these rules. The "
+            "branch and the command stay on this machine, so set them on each machine that is to "
+            "land. The value `none` exempts a channel or a task from what it would inherit.",
+        .examples = {{"strata rules", "show them"},
+                     {"strata rules --review --term 30m", "for the whole workspace"},
+                     {"strata rules --channel deploy --at-once 1", "one deployment at a time"},
+                     {"strata rules --land main --check \"make test\"",
+                      "done means checked, and on main"}},
+    },
+    {0},
+};

@@ -1,0 +1,240 @@
+/*
+ * landing_cases.c - what landing cannot settle without a person: a queue that is held, and a task that
+ * an older program finished without landing it.
+ *
+ * A hold is the attribute "hold TARGET" of ST_LANDING_ENTITY. Its value is "KIND TASK COMMIT\nTEXT",
+ * with "-" for a missing word. The target is only a name to show there: no lander takes it from a hold.
+ */
+#include "lib/tasks/landing_state.h"
+
+#include <stdio.h>
+
+#define HOLD "hold"
+
+static const char *const kind_words[] = {
+    [STRATA_HOLD_RED] = "red",
+    [STRATA_HOLD_CANNOT] = "cannot",
+    [STRATA_HOLD_EDITS] = "edits",
+};
+#define KIND_COUNT ((int)(sizeof kind_words / sizeof *kind_words))
+
+/* --- holds ------------------------------------------------------------------------------------ */
+
+/* STRATA_EXISTS: the operation would change nothing. */
+static int check_changes(strata *s, void *arg)
+{
+    const struct st_op *op = arg;
+    struct st_attribute a;
+    struct st_str value;
+    int code = st_task_code(s, st_task_shown(s, ST_LANDING_ENTITY, op->attribute.p, &value, &a));
+    bool same = code == STRATA_OK && !a.pending && st_str_equal(value, op->value);
+    return same ? STRATA_EXISTS : code;
+}
+
+static int write_hold(strata *s, const char *target, struct st_str value)
+{
+    char attribute[ST_NAME_SIZE_MAX + 8] = HOLD;
+    if (target != NULL && target[0] != '\0')
+        snprintf(attribute, sizeof attribute, HOLD " %s", target);
+    int code = st_lib_name(s, "target", attribute);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_op op =
+        st_task_op(value.n > 0 ? ST_OP_SET : ST_OP_UNSET, ST_LANDING_ENTITY, attribute, value);
+    struct st_record r = st_lib_record(s, &op, 1);
+    code = st_lib_append(s, &r, check_changes, &op, ST_APPEND_UNGUARDED);
+    return code == STRATA_EXISTS ? STRATA_OK : code;
+}
+
+static const char *word_or_dash(const char *word)
+{
+    return word != NULL && word[0] != '\0' ? word : "-";
+}
+
+int strata_landing_hold(strata *s, const strata_landing_halt *halt)
+{
+    if (halt->kind < 0 || halt->kind >= KIND_COUNT)
+        return st_lib_fail(s, ST_USAGE, "no hold has the kind %d", halt->kind);
+
+    ST_AUTO(st_buf_release) struct st_buf value = st_buf_new();
+    st_buf_printf(&value, "%s %.100s %.100s\n", kind_words[halt->kind], word_or_dash(halt->task),
+                  word_or_dash(halt->commit));
+    int code = st_lib_fit(s, "text", st_str_of(halt->text), ST_VALUE_SIZE_MAX - value.n, &value);
+    return code == STRATA_OK ? write_hold(s, halt->target, st_buf_str(&value)) : code;
+}
+
+int strata_landing_resume(strata *s, const char *target)
+{
+    return write_hold(s, target, st_str_of(NULL));
+}
+
+struct hold_listing {
+    strata *s;
+    int (*visit)(void *arg, const strata_landing_halt *h);
+    void *arg;
+    int result;
+};
+
+static const char *take_word(strata *s, struct st_str *line)
+{
+    struct st_str word = st_take_until(line, ' ');
+    return st_str_equal(word, ST_STR("-")) ? "" : st_arena_text(&s->arena, word);
+}
+
+static enum st_code visit_hold(void *arg, const struct st_attribute *a)
+{
+    struct hold_listing *l = arg;
+    struct st_str target = a->attribute;
+    bool is_hold = st_str_equal(st_take_until(&target, ' '), ST_STR(HOLD));
+    if (!is_hold || a->shown >= a->count || a->items[a->shown].kind != ST_ITEM_VALUE)
+        return ST_OK;
+
+    struct st_str text = a->items[a->shown].value;
+    struct st_str head = st_take_until(&text, '\n');
+    struct st_str kind = st_take_until(&head, ' ');
+    strata_landing_halt halt = {.size = sizeof halt, .kind = STRATA_HOLD_CANNOT};
+    for (int i = 0; i < KIND_COUNT; i++)
+        if (st_str_equal(kind, st_str_of(kind_words[i])))
+            halt.kind = i;
+
+    halt.target = st_arena_text(&l->s->arena, target);
+    halt.task = take_word(l->s, &head);
+    halt.commit = take_word(l->s, &head);
+    halt.text = st_arena_text(&l->s->arena, text);
+    halt.since_ms = a->items[a->shown].time.ms;
+    if (halt.target == NULL || halt.task == NULL || halt.commit == NULL || halt.text == NULL)
+        return ST_NO_MEMORY;
+
+    l->result = l->visit(l->arg, &halt);
+    return l->result != 0 ? ST_SCAN_STOP : ST_OK;
+}
+
+int strata_landing_hold_each(strata *s, int (*visit)(void *arg, const strata_landing_halt *h),
+                             void *arg)
+{
+    struct hold_listing l = {.s = s, .visit = visit, .arg = arg};
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    enum st_code got = st_attribute_each(st_index_kv(s->index), ST_STR(ST_LANDING_ENTITY),
+                                         ST_STR(""), ST_STR(""), &s->read, visit_hold, &l);
+    return st_lib_end_visit(s, got, l.result);
+}
+
+/* --- tasks that did not land ------------------------------------------------------------------ */
+
+/* The shown value's record, and its time. Both stay 0 if there is no value. */
+static enum st_code read_written(strata *s, const char *entity, const char *attribute,
+                                 struct st_item *out)
+{
+    struct st_attribute a;
+    struct st_str value;
+    enum st_code code = st_task_shown(s, entity, attribute, &value, &a);
+    *out = value.n > 0 ? a.items[a.shown] : (struct st_item){0};
+    return code;
+}
+
+/* A task that was done before the rule came, or before it came under the rule, owes nothing. Nor does
+ * one that was imported as done. */
+static enum st_code was_done_under(strata *s, const char *entity, const struct st_landing_rule *rule,
+                                   uint64_t *done_ms)
+{
+    static const char *const placing[] = {"title", "channel", "parent"};
+    struct st_item state;
+    enum st_code code = read_written(s, entity, "state", &state);
+
+    bool under_target = rule->lands && state.time.ms > rule->parts[ST_LAND_TARGET].since_ms;
+    bool under_check = rule->checks && state.time.ms > rule->parts[ST_LAND_CHECK].since_ms;
+    bool under = under_target || under_check;
+
+    for (size_t i = 0; i < sizeof placing / sizeof *placing && under && code == ST_OK; i++) {
+        struct st_item item;
+        code = read_written(s, entity, placing[i], &item);
+
+        bool with_state = st_dot_compare(item.dot, state.dot) == 0;
+        bool moved_later = i > 0 && item.time.ms > state.time.ms;
+        under = !with_state && !moved_later;
+    }
+
+    *done_ms = under ? state.time.ms : 0;
+    return code;
+}
+
+/* *done_ms 0: nothing is wrong with the task. */
+static enum st_code find_skipped(strata *s, const char *entity, uint64_t *done_ms)
+{
+    *done_ms = 0;
+    struct st_task t;
+    enum st_code code = st_task_summary(s, entity, &t);
+    if (code != ST_OK || !t.is_task || t.is_group || t.state != ST_TASK_DONE)
+        return code;
+
+    struct st_item landed;
+    code = st_landing_beside_state(s, entity, "landed", &landed);
+    if (code != ST_OK || landed.value.n > 0)
+        return code;
+
+    struct st_landing_rule rule;
+    code = st_landing_rule_read(s, entity, &rule);
+    if (code != ST_OK || !st_landing_applies(&rule))
+        return code;
+    return was_done_under(s, entity, &rule, done_ms);
+}
+
+int strata_landing_skipped_each(strata *s,
+                                int (*visit)(void *arg, const strata_task *t, uint64_t done_ms),
+                                void *arg)
+{
+    int result = st_lib_begin(s);
+    if (result != STRATA_OK)
+        return result;
+
+    char entity[ST_NUMBERED_SIZE + 1] = "";
+    enum st_code code = st_landing_is_used(s) ? ST_OK : ST_NOT_FOUND;
+    while (code == ST_OK && result == 0) {
+        uint64_t done_ms = 0;
+        code = st_task_list_next(s, st_buf_add_str, "qt", entity);
+        if (code == ST_OK)
+            code = find_skipped(s, entity, &done_ms);
+        if (code != ST_OK || done_ms == 0)
+            continue;
+
+        strata_task t;
+        code = st_task_fill(s, st_str_of(entity), &t);
+        if (code == ST_OK)
+            result = visit(arg, &t, done_ms);
+    }
+    return st_lib_end_visit(s, code == ST_NOT_FOUND ? ST_OK : code, result);
+}
+
+static int check_skipped(strata *s, void *entity)
+{
+    uint64_t done_ms;
+    int code = st_task_code(s, find_skipped(s, entity, &done_ms));
+    if (code != STRATA_OK || done_ms != 0)
+        return code;
+
+    st_lib_fail(s, ST_CONFLICT, "%s was not finished without landing", (const char *)entity + 1);
+    return st_lib_hint(s, "nothing was recorded; `strata pending` shows what is open");
+}
+
+int strata_landing_skipped_settle(strata *s, const char *id, bool land)
+{
+    struct st_task_now now;
+    int code = st_task_now(s, id, &now);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_op ops[] = {
+        st_task_op(ST_OP_SET, now.entity, "state", st_str_of(land ? STRATA_STATE_LANDING : "done")),
+        land ? st_task_op(ST_OP_SET, now.entity, "landing", ST_STR("-"))
+             : st_task_op(ST_OP_SET, now.entity, "landed", ST_STR("waived")),
+    };
+    struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops);
+    code = st_lib_append(s, &r, check_skipped, now.entity, 0);
+    if (code == STRATA_OK)
+        (void)st_task_upkeep(s); /* if it fails, a later command opens the group */
+    return code;
+}

@@ -1,0 +1,326 @@
+/*
+ * landing_hand_in.c - what `done` does under a rule of landing, before the task ends.
+ *
+ * It makes sure that the work is committed, pins the commit, and records where the work is. It runs
+ * git, but never the check: `done` may run outside the agent's sandbox.
+ */
+#include "lib/tasks/landing_state.h"
+
+#include "lib/tasks/git_tree.h"
+#include "store/system/file_replace.h"
+
+#include <stdio.h>
+
+/* An error has room for about this many names of files. */
+#define FILES_NAMED_MAX 8
+
+struct hand_in {
+    const char *entity;
+    bool lands, no_code, was_handed_in;
+    uint64_t created_ms;
+    char target[ST_NAME_SIZE_MAX + 1]; /* "": none, or this machine lacks it */
+    char remote[ST_NAME_SIZE_MAX + 1]; /* "": the target is a local branch */
+    bool in_git;
+    struct st_git_tree tree;
+};
+
+/* --- uncommitted files ------------------------------------------------------------------------ */
+
+/* Strata itself writes views and tracked files into every work tree, and keeps their text. So a change
+ * of one is neither this agent's work, nor can it get lost. */
+static int skip_view(void *arg, const strata_view *view)
+{
+    st_buf_printf(arg, "%s\n", view->path);
+    return 0;
+}
+
+static int skip_tracked(void *arg, const strata_tracked *file)
+{
+    st_buf_printf(arg, "%s\n", file->path);
+    return 0;
+}
+
+static bool is_skipped(struct st_str skipped, struct st_str path)
+{
+    while (skipped.n > 0)
+        if (st_str_equal(st_take_until(&skipped, '\n'), path))
+            return true;
+    return false;
+}
+
+/* Appends the paths, one on each line. */
+static int list_uncommitted(strata *s, struct st_git_tree *tree, struct st_buf *paths, size_t *count)
+{
+    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
+    const char *const args[] = {"--no-optional-locks",   "status",       "--porcelain",
+                                "--untracked-files=all", "--no-renames", "--ignore-submodules=dirty",
+                                "-z",                    NULL};
+    *count = 0;
+    if (st_git_must(&tree->git, &(struct st_git_call){.args = args, .out = &out}) != ST_OK)
+        return st_lib_fault(s, &tree->fault);
+    if (out.n == 0)
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf skipped = st_buf_new();
+    (void)strata_view_each(s, skip_view, &skipped);
+    (void)strata_file_each(s, skip_tracked, &skipped);
+
+    /* An entry is two letters, a space and the path. */
+    for (struct st_str rest = st_buf_str(&out); rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        if (entry.n <= 3)
+            continue;
+
+        struct st_str path = {entry.p + 3, entry.n - 3};
+        if (is_skipped(st_buf_str(&skipped), path))
+            continue;
+        st_buf_printf(paths, "%.*s\n", (int)path.n, path.p);
+        ++*count;
+    }
+    return paths->failed ? st_lib_no_memory(s) : STRATA_OK;
+}
+
+/* "a.c, b.c and 3 more", or "". */
+static int name_uncommitted(strata *s, struct st_git_tree *tree, struct st_buf *names)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    size_t count;
+    int code = list_uncommitted(s, tree, &paths, &count);
+
+    struct st_str rest = st_buf_str(&paths);
+    size_t named = 0;
+    for (; named < count && named < FILES_NAMED_MAX && names->n < ST_NAME_SIZE_MAX; named++) {
+        struct st_str path = st_take_until(&rest, '\n');
+        st_buf_printf(names, "%s%.*s", named > 0 ? ", " : "", (int)path.n, path.p);
+    }
+    if (named < count)
+        st_buf_printf(names, " and %zu more", count - named);
+    return code;
+}
+
+int strata_uncommitted_files(strata *s, const char **names)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_git_tree tree;
+    *names = "";
+    if (!st_git_tree_open(s->dir, &tree))
+        return STRATA_OK;
+
+    int code = name_uncommitted(s, &tree, &text);
+    if (code != STRATA_OK || text.n == 0)
+        return code;
+
+    *names = st_arena_text(&s->arena, st_buf_str(&text));
+    return *names != NULL ? STRATA_OK : st_lib_no_memory(s);
+}
+
+static int refuse_uncommitted(strata *s, struct hand_in *h)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    int code = name_uncommitted(s, &h->tree, &names);
+    if (code != STRATA_OK || names.n == 0)
+        return code;
+
+    st_lib_fail(s, ST_CONFLICT, "not accepted: only a commit can land, and these files are not "
+                                "committed: %.*s", (int)names.n, names.p);
+    return st_lib_hint_format(s,
+                              "nothing was recorded, and %s is still yours. Commit the files that "
+                              "belong to it, let .gitignore name the generated ones, and try again",
+                              h->entity + 1);
+}
+
+/* --- the commit ------------------------------------------------------------------------------- */
+
+static int refuse_without_commit(strata *s, const struct hand_in *h, const char *why)
+{
+    st_lib_fail(s, ST_CONFLICT, "not accepted: %s has no commit to land: %s", h->entity + 1, why);
+    return st_lib_hint(s, "nothing was recorded; commit the work, and try again from its work tree. "
+                          "If the task needs no code, add --no-code. If its work is on the target "
+                          "already, name the commit with --commit");
+}
+
+static bool succeeds(struct hand_in *h, const char *const *args)
+{
+    return st_git_must(&h->tree.git, &(struct st_git_call){.args = args}) == ST_OK;
+}
+
+/* A local branch may have a slash too. So the name is a remote's only if that remote exists. */
+static void find_remote(struct hand_in *h)
+{
+    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
+    const char *const args[] = {"remote", NULL};
+    if (strchr(h->target, '/') == NULL ||
+        st_git_must(&h->tree.git, &(struct st_git_call){.args = args, .out = &out}) != ST_OK)
+        return;
+
+    for (struct st_str rest = st_buf_str(&out); rest.n > 0 && h->remote[0] == '\0';) {
+        struct st_str name = st_take_until(&rest, '\n');
+        if (strncmp(h->target, name.p, name.n) == 0 && h->target[name.n] == '/')
+            snprintf(h->remote, sizeof h->remote, "%.*s", (int)name.n, name.p);
+    }
+}
+
+/* An agent that has done nothing has a HEAD that the target contains. So has one that commits on the
+ * target itself; but then that branch has moved since the task was made. */
+static bool has_nothing_new(struct hand_in *h)
+{
+    if (h->target[0] == '\0' || h->was_handed_in)
+        return false;
+
+    char target[sizeof h->target + 16];
+    snprintf(target, sizeof target, "refs/%s/%s", h->remote[0] != '\0' ? "remotes" : "heads",
+             h->target);
+    if (!succeeds(h, (const char *const[]){"merge-base", "--is-ancestor", h->tree.head, target, NULL}))
+        return false;
+
+    const char *const args[] = {"reflog", "-1", "--format=%gs", "HEAD", NULL};
+    char last_move[ST_PATH_SIZE];
+    if (st_git_line(&h->tree.git, args, last_move, sizeof last_move) != ST_OK)
+        return true;
+
+    int64_t moved_ns = st_file_mtime_ns(st_path_in(h->tree.git.dir, "logs/HEAD").text);
+    bool committed_here = strncmp(last_move, "commit", strlen("commit")) == 0;
+    return !committed_here || (uint64_t)moved_ns / ST_NS_PER_MS < h->created_ms;
+}
+
+static int pin(strata *s, struct hand_in *h)
+{
+    char name[sizeof STRATA_LANDING_PINS + ST_OBJECT_ID_SIZE];
+    snprintf(name, sizeof name, STRATA_LANDING_PINS "%s", h->tree.head);
+    if (!succeeds(h, (const char *const[]){"update-ref", name, h->tree.head, NULL}))
+        return st_lib_fault(s, &h->tree.fault);
+    if (h->remote[0] == '\0')
+        return STRATA_OK;
+
+    const char *const args[] = {"push", "--quiet", "--no-follow-tags", "--", h->remote, name, NULL};
+    struct st_git_call push = {.args = args, .network = true};
+    if (st_git_must(&h->tree.git, &push) == ST_OK)
+        return STRATA_OK;
+
+    /* A sandbox may have no network. The pin keeps the commit, and this machine can still land it. */
+    st_lib_notice(s, "the commit is not on %.40s, so only this machine can land it: %.120s",
+                  h->remote, push.message);
+    return STRATA_OK;
+}
+
+static int find_commit(strata *s, struct hand_in *h, const char *revision)
+{
+    if (revision != NULL) {
+        if (h->in_git && st_git_tree_resolve(&h->tree, revision))
+            return STRATA_OK;
+        st_lib_fail(s, ST_INVALID, "'%.100s' is not a commit of this repository", revision);
+        return st_lib_hint(s, "nothing was recorded");
+    }
+
+    if (!h->in_git)
+        return h->lands ? refuse_without_commit(s, h, "this is no work tree of Git") : STRATA_OK;
+    st_git_tree_read_head(&h->tree);
+
+    /* A check alone must see the work as it is. If that is not the commit, it is the directory. */
+    if (!h->lands) {
+        ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+        int code = name_uncommitted(s, &h->tree, &names);
+        if (names.n > 0)
+            h->tree.head[0] = '\0';
+        return code;
+    }
+
+    int code = refuse_uncommitted(s, h);
+    if (code == STRATA_OK && h->tree.head[0] == '\0')
+        return refuse_without_commit(s, h, "this branch has none");
+    if (code == STRATA_OK && has_nothing_new(h))
+        return refuse_without_commit(s, h, "the target has all that this work tree has");
+    return code;
+}
+
+/* --- recording -------------------------------------------------------------------------------- */
+
+/* STRATA_EXISTS: another end came first, and its commit must stay. */
+static int check_still_open(strata *s, void *arg)
+{
+    const struct hand_in *h = arg;
+    strata_task t;
+    int code = st_task_code(s, st_task_fill(s, st_str_of(h->entity), &t));
+    return code == STRATA_OK && st_task_has_ended(&t) ? STRATA_EXISTS : code;
+}
+
+static struct st_op set_or_unset(const struct hand_in *h, const char *attribute, const char *value)
+{
+    return st_task_op(value[0] != '\0' ? ST_OP_SET : ST_OP_UNSET, h->entity, attribute,
+                      st_str_of(value));
+}
+
+static int record(strata *s, struct hand_in *h)
+{
+    const struct st_git_tree *t = &h->tree;
+    char commit[sizeof t->head + sizeof t->branch] = "";
+    if (t->head[0] != '\0')
+        snprintf(commit, sizeof commit, "%s%s%s", t->head, t->branch[0] != '\0' ? " " : "", t->branch);
+
+    char dir[STRATA_PATH_SIZE];
+    if (s->dir == NULL || !strata_work_tree(s->dir, dir) || st_value_check(st_str_of(dir)) != ST_OK)
+        strcpy(dir, "-");
+
+    /* `work_tree` also tells that the task has had work to land. */
+    bool has_work = !(h->lands && h->no_code);
+    struct st_op ops[] = {
+        set_or_unset(h, "commit", commit),
+        set_or_unset(h, "no_code", h->no_code ? "yes" : ""),
+        set_or_unset(h, "work_tree", has_work ? dir : ""),
+    };
+    struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops);
+    int code = st_lib_append(s, &r, check_still_open, h, 0);
+    return code == STRATA_EXISTS ? STRATA_OK : code;
+}
+
+static int read_task(strata *s, struct hand_in *h)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_landing_rule stored;
+    strata_landing_rule rule = {.target = ""};
+    enum st_code got = st_landing_rule_read(s, h->entity, &stored);
+    if (got == ST_OK)
+        got = st_landing_rule_lend(s, &stored, &rule);
+    if (got == ST_OK)
+        snprintf(h->target, sizeof h->target, "%s", rule.target);
+    h->lands = rule.lands;
+
+    struct st_attribute a;
+    struct st_str value = {0};
+    if (got == ST_OK)
+        got = st_task_shown(s, h->entity, "work_tree", &value, &a);
+    bool has_tree = value.n > 0;
+    if (got == ST_OK)
+        got = st_task_shown(s, h->entity, "commit", &value, &a);
+    h->was_handed_in = has_tree && value.n > 0;
+    return st_lib_end_with(s, got);
+}
+
+int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_task_end *end)
+{
+    const char *revision = ST_HAS(end, commit) ? end->commit : NULL;
+    struct hand_in h = {.entity = now->entity, .created_ms = now->t.created_ms};
+    h.no_code = (ST_HAS(end, no_code) && end->no_code) || (revision != NULL && revision[0] == '\0');
+    int code = read_task(s, &h);
+    if (code != STRATA_OK)
+        return code;
+
+    if (h.no_code && h.lands && h.was_handed_in) {
+        st_lib_fail(s, ST_DENIED, "not accepted: %s has code; a commit was handed in for it before",
+                    h.entity + 1);
+        return st_lib_hint(s, "nothing was recorded; fix that work, commit it, and try again");
+    }
+    if (h.no_code)
+        return record(s, &h);
+
+    h.in_git = st_git_tree_open(s->dir, &h.tree);
+    if (h.in_git)
+        find_remote(&h);
+    code = find_commit(s, &h, revision);
+    if (code == STRATA_OK && h.tree.head[0] != '\0')
+        code = pin(s, &h);
+    return code == STRATA_OK ? record(s, &h) : code;
+}

@@ -1,0 +1,81 @@
+/*
+ * landing_state.h - shared by the files that implement include/strata/landing.h.
+ *
+ * For the ledger, landing work is done, as work in review is. Only the log says "landing". The
+ * attributes of a task:
+ *
+ *   work_tree   where it was handed in under a rule       no_code   it has nothing to land
+ *   landing     the agent whose work it is                landed    how it became done under a rule
+ *   land_step   "BASE RESULT COMMIT": the target was about to move
+ *
+ * Any word can hold a task, also "landing". So `landing` and `landed` count only if the record that
+ * wrote the state wrote them too. That record is also what the token of a landing stands for.
+ */
+#ifndef ST_LANDING_STATE_H
+#define ST_LANDING_STATE_H
+
+#include "lib/tasks/tasks.h"
+
+/* The entity whose facts are the rules and holds of landing. Only these files may write it. */
+#define ST_LANDING_ENTITY "strata:landing"
+
+/* --- landing_rules.c -------------------------------------------------------------------------- */
+
+enum st_landing_part { ST_LAND_TARGET, ST_LAND_CHECK, ST_LAND_METHOD, ST_LAND_TIMEOUT, ST_LAND_PARTS };
+
+/* What a rule is set for: "" is the workspace; then "channel NAME", or a task's entity. */
+#define ST_SCOPE_SIZE (ST_NAME_SIZE_MAX + 16)
+
+/* The rule of a task, as far as the log knows it. */
+struct st_landing_rule {
+    bool lands, checks;
+    struct {
+        char scope[ST_SCOPE_SIZE];
+        char value[24]; /* "": no scope sets it */
+        uint64_t since_ms;
+    } parts[ST_LAND_PARTS];
+};
+
+static inline bool st_landing_applies(const struct st_landing_rule *rule)
+{
+    return rule->lands || rule->checks;
+}
+
+/* These three are for use within a read. They leave s->read and the arena alone. */
+
+/* Whether any rule or hold was ever written. Most workspaces pay only for this. */
+bool st_landing_is_used(strata *s);
+/* The rule of a task; entity NULL: of the workspace. */
+enum st_code st_landing_rule_read(strata *s, const char *entity, struct st_landing_rule *out);
+/* The rule that the task would have with this channel and this parent. */
+enum st_code st_landing_rule_at(strata *s, const char *entity, struct st_str channel,
+                                struct st_str parent, struct st_landing_rule *out);
+/* Adds what this machine knows. The strings are in the arena. */
+enum st_code st_landing_rule_lend(strata *s, const struct st_landing_rule *rule,
+                                  strata_landing_rule *out);
+
+/* --- landing_queue.c -------------------------------------------------------------------------- */
+
+/* Within a read: the attribute, if the record that wrote the task's state wrote it too. Otherwise
+ * out->value is empty. It is lent by s->read. */
+enum st_code st_landing_beside_state(strata *s, const char *entity, const char *attribute,
+                                     struct st_item *out);
+/* Within a read: what "done" means for this task now. It is the state, and an operation for the same
+ * record, which has no attribute if no rule applies. `agent` is borrowed by the operation. */
+enum st_code st_landing_instead_of_done(strata *s, const char *entity, const char *agent,
+                                        const char **state, struct st_op *marker);
+/* The same for a record that sets the state "done", and has room for one more operation. */
+int st_landing_divert(strata *s, const char *entity, const char *agent, struct st_record *r);
+
+/* --- landing_hand_in.c ------------------------------------------------------------------------ */
+
+/* Checks, pins and records the work of a task that ends as done under a rule. */
+int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_task_end *end);
+
+/* --- landing_guard.c -------------------------------------------------------------------------- */
+
+/* Makes st_lib_append() refuse the records that would get around a rule. */
+void st_landing_guard_install(strata *s);
+int st_landing_refuse_done(strata *s, const char *entity);
+
+#endif

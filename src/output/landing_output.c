@@ -1,0 +1,196 @@
+/* landing_output.c - see landing_output.h. */
+#include "output/landing_output.h"
+
+#include "output/task_output.h"
+#include "output/text.h"
+#include "output/words.h"
+
+/* The lines at the end of a running check's output that an overview has, and their bytes at most. */
+#define OUTPUT_LINES_SHOWN 10
+#define OUTPUT_SIZE_SHOWN  2000
+
+/* --- rules ------------------------------------------------------------------------------------ */
+
+static json_t *text_or_null(const char *text)
+{
+    return text[0] != '\0' ? out_json_text(text, strlen(text)) : json_null();
+}
+
+json_t *out_json_landing_rule(const strata_landing_rule *rule)
+{
+    uint64_t ms = rule->check_timeout_ms;
+    return json_pack("{s:b,s:b,s:b,s:o,s:o,s:o,s:o}", "lands", rule->lands, "checks", rule->checks,
+                     "known", rule->known, "target", text_or_null(rule->target), "check",
+                     text_or_null(rule->check), "method", text_or_null(rule->method),
+                     "check_timeout_ms", ms != 0 ? json_integer((json_int_t)ms) : json_null());
+}
+
+static bool is_true(const json_t *object, const char *key)
+{
+    return json_is_true(json_object_get(object, key));
+}
+
+static const char *local_part(const json_t *rule, const char *key, const char *flag)
+{
+    const char *text = out_json_get(rule, key);
+    return text[0] == '\0' && is_true(rule, flag) ? "(not set on this machine)" : text;
+}
+
+void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
+{
+    uint64_t ms = (uint64_t)json_integer_value(json_object_get(rule, "check_timeout_ms"));
+    struct say_words timeout = say_span(ms);
+    const struct {
+        const char *name, *text;
+    } parts[] = {
+        {"land", local_part(rule, "target", "lands")},
+        {"method", out_json_get(rule, "method")},
+        {"check", local_part(rule, "check", "checks")},
+        {"check timeout", ms != 0 ? timeout.text : ""},
+    };
+
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        if (parts[i].text[0] == '\0')
+            continue;
+        say_put(f, "%s%s: %s", before, parts[i].name, parts[i].text);
+        before = ", ";
+    }
+    (void)fputc('\n', f);
+}
+
+/* --- the overview ----------------------------------------------------------------------------- */
+
+static int add_entry(void *queue, const strata_landing *l)
+{
+    json_t *entry = json_pack(
+        "{s:o,s:s,s:o,s:s,s:i,s:o,s:s,s:o,s:n,s:n,s:n}", "seq", out_json_task_name(l->id), "id",
+        l->id, "title", out_json_text(l->title, strlen(l->title)), "agent", l->agent, "priority",
+        l->priority, "since", out_json_time(l->since_ms), "commit", l->commit, "rule",
+        out_json_landing_rule(&l->rule), "step", "step_since_ms", "output");
+    return json_array_append_new(queue, entry) == 0 ? 0 : STRATA_NO_MEMORY;
+}
+
+static int add_hold(void *holds, const strata_landing_halt *halt)
+{
+    static const char *const kinds[] = {
+        [STRATA_HOLD_RED] = "red", [STRATA_HOLD_CANNOT] = "cannot", [STRATA_HOLD_EDITS] = "edits"};
+    json_t *hold = json_pack("{s:s,s:s,s:s,s:s,s:o,s:I}", "target", halt->target, "kind",
+                             kinds[halt->kind], "task", halt->task, "commit", halt->commit, "text",
+                             out_json_text(halt->text, strlen(halt->text)), "since_ms",
+                             (json_int_t)halt->since_ms);
+    return json_array_append_new(holds, hold) == 0 ? 0 : STRATA_NO_MEMORY;
+}
+
+static json_t *last_lines(const char *text, size_t size)
+{
+    size_t start = size;
+    for (size_t lines = 0; start > 0 && size - start < OUTPUT_SIZE_SHOWN; start--) {
+        bool ends_line = text[start - 1] == '\n' && start < size;
+        lines += ends_line;
+        if (lines == OUTPUT_LINES_SHOWN)
+            break;
+    }
+    return out_json_text(text + start, size - start);
+}
+
+static json_t *find_entry(const json_t *queue, const char *id)
+{
+    for (size_t i = 0; i < json_array_size(queue); i++)
+        if (strcmp(out_json_get(json_array_get(queue, i), "id"), id) == 0)
+            return json_array_get(queue, i);
+    return NULL;
+}
+
+/* The output is an extra, so a failure leaves it out. */
+static void add_step(strata *s, json_t *entry, const strata_lander *lander)
+{
+    (void)json_object_set_new(entry, "step", out_json_text(lander->step, strlen(lander->step)));
+    (void)json_object_set_new(entry, "step_since_ms", json_integer((json_int_t)lander->since_ms));
+
+    strata_output output;
+    if (strata_output_read(s, STRATA_OUTPUT_TASK, lander->task, &output) == STRATA_OK)
+        (void)json_object_set_new(entry, "output", last_lines(output.text, output.size));
+}
+
+static bool is_held(const json_t *overview, const char *target)
+{
+    const json_t *holds = json_object_get(overview, "holds");
+    for (size_t i = 0; i < json_array_size(holds); i++)
+        if (strcmp(out_json_get(json_array_get(holds, i), "target"), target) == 0)
+            return true;
+    return false;
+}
+
+/* What the entry waits for. */
+static json_t *progress_of(const json_t *overview, const json_t *entry)
+{
+    const json_t *rule = json_object_get(entry, "rule");
+    const char *step = out_json_get(entry, "step");
+    if (step[0] != '\0') {
+        uint64_t since_ms = (uint64_t)json_integer_value(json_object_get(entry, "step_since_ms"));
+        uint64_t now_ms = out_now_ms();
+        return json_sprintf("%s for %s", step, say_span(now_ms > since_ms ? now_ms - since_ms : 0).text);
+    }
+
+    if (!is_true(rule, "known"))
+        return json_string("this machine lacks the target or the check; see `strata rules`");
+    if (is_held(overview, out_json_get(rule, "target")))
+        return json_string("the queue is held; see `strata pending`");
+    if (!is_true(overview, "lander_runs"))
+        return json_string("no lander runs; see `strata land`");
+    return json_string("waits for its turn");
+}
+
+int out_landing_overview(strata *s, json_t **out)
+{
+    json_auto_t *queue = json_array();
+    json_auto_t *holds = json_array();
+    strata_lander lander = {0};
+    *out = NULL;
+
+    int code = strata_landing_each(s, add_entry, queue);
+    if (code == STRATA_OK)
+        code = strata_landing_hold_each(s, add_hold, holds);
+    if (code == STRATA_OK)
+        code = strata_lander_get(s, &lander);
+    if (code != STRATA_OK)
+        return code;
+
+    json_t *running = find_entry(queue, lander.task);
+    if (running != NULL)
+        add_step(s, running, &lander);
+
+    *out = json_pack("{s:b,s:O,s:O}", "lander_runs", lander.runs, "holds", holds, "queue", queue);
+    for (size_t i = 0; *out != NULL && i < json_array_size(queue); i++) {
+        json_t *entry = json_array_get(queue, i);
+        (void)json_object_set_new(entry, "progress", progress_of(*out, entry));
+    }
+    return *out != NULL ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+const json_t *out_landing_entry(const json_t *overview, const char *id)
+{
+    return find_entry(json_object_get(overview, "queue"), id);
+}
+
+void out_put_landing_output(FILE *f, const json_t *entry)
+{
+    for (struct st_str rest = st_str_of(out_json_get(entry, "output")); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        say_line(f, "    | %.*s", (int)line.n, line.p);
+    }
+}
+
+void out_put_landing_overview(FILE *f, const json_t *overview)
+{
+    const json_t *queue = json_object_get(overview, "queue");
+    for (size_t i = 0; i < json_array_size(queue); i++) {
+        const json_t *entry = json_array_get(queue, i);
+        const char *title = out_json_get(entry, "title");
+        say_line(f, "%s  P%d  %s  (%s)", out_json_get(entry, "id"),
+                 (int)json_integer_value(json_object_get(entry, "priority")),
+                 say_cut(title, strlen(title), SAY_VALUE_SHOWN).text,
+                 out_json_get(entry, "progress"));
+        out_put_landing_output(f, entry);
+    }
+}

@@ -1,0 +1,21 @@
+/* landing_output.h - rules of landing and the queue, as text and as JSON (docs/json.md). */
+#ifndef ST_OUTPUT_LANDING_OUTPUT_H
+#define ST_OUTPUT_LANDING_OUTPUT_H
+
+#include "output/json.h"
+
+json_t *out_json_landing_rule(const strata_landing_rule *rule);
+/* Such an object as one line: "land: main, check: make test". */
+void out_put_landing_rule(FILE *f, const char *before, const json_t *rule);
+
+/* Sets *out to a new {"lander_runs", "holds", "queue"}. The task that a lander works on has its step
+ * and the end of its check's output. Returns a code of strata.h. */
+int out_landing_overview(strata *s, json_t **out);
+/* The entry of a task in such an overview, or NULL. Lent. */
+const json_t *out_landing_entry(const json_t *overview, const char *id);
+/* The end of the running check's output, if the entry has it. */
+void out_put_landing_output(FILE *f, const json_t *entry);
+/* One line for each task, and that output. */
+void out_put_landing_overview(FILE *f, const json_t *overview);
+
+#endif
