@@ -142,7 +142,7 @@ typedef struct strata_task_change {
     size_t value_count;
     const char *comment; /* as in strata_task_comment(); NULL: none */
     bool reopen;         /* as strata_task_reopen(); then there must be no state */
-    bool by_person; /* a person asks, so the task may leave a rule of landing */
+    bool by_person;      /* a person asks, so the task may leave a rule of landing */
 } strata_task_change;
 
 /* A change that keeps every field. A zeroed one would set the priority 0, and remove not_before. */
@@ -185,7 +185,7 @@ typedef struct strata_task_end {
     size_t text_size;
     uint64_t retry_in_ms; /* "retry": not ready before */
     const char *commit;   /* "done": a revision of Git; NULL: HEAD, if there is one; "": none */
-    bool no_code; /* "done": the task has nothing to land (landing.h) */
+    bool no_code;         /* "done": the task has nothing to land (landing.h) */
 } strata_task_end;
 
 /* Unless a rule says otherwise, a task has failed after this many attempts. */

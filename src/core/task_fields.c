@@ -188,6 +188,8 @@ const strata_task_field st_task_fields[] = {
     {.name = "landing", .type = STRATA_FIELD_NAME, .flags = INTERNAL},
     {.name = "landed", .type = STRATA_FIELD_TEXT,
         .phrase = "landed: ", .phrase_removed = "not landed"},
+    {.name = "sent_back", .type = STRATA_FIELD_FLAG,
+        .phrase = "it did not land", .phrase_removed = "handed in again"},
     {.name = "land_step", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "no_code", .type = STRATA_FIELD_FLAG, .flags = INTERNAL},
     {.name = "work_tree", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},

@@ -52,6 +52,7 @@ static const char *sections_for(struct st_str state)
         {"in_progress", "in_progress"},
         {"review", "in_review,in_progress"},
         {"in_review", "in_review,in_progress"},
+        {"landing", "in_progress,in_review"},
         {"done", "done"},
         {"cancelled", "cancelled,done"},
         {"failed", "failed,blocked"},

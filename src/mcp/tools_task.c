@@ -1,6 +1,7 @@
 /* tools_task.c - the tools add, next, update and plan. Each names an action, and words its answer. */
 #include "mcp/tools.h"
 
+#include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
 #include "mcp/actions.h"
 #include "output/idle_advice.h"
@@ -23,6 +24,7 @@ const struct mcp_field update_input[] = {
     {"action", MCP_STRING, .choices = actions,
      .about = "fail: final; retry: try again; release: not tried"},
     {"text", MCP_STRING, .optional = true, .about = "progress, result or reason"},
+    {"no_code", MCP_BOOLEAN, .optional = true},
     {"ask", MCP_STRING, .optional = true, .about = "with release: a question to a person"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
@@ -366,6 +368,8 @@ static void say_effects(struct mcp_call *call, const strata_task_details *detail
         (void)fputs(" The work waits until another agent or a person accepts it. Strata offers it "
                     "to the other agents.",
                     mcp_say(call));
+    if (strata_task_is_landing(&details->task))
+        (void)fprintf(mcp_say(call), " It is landing: %s.", landing_outlook(call->agent->s));
     if (details->effect_count > 0)
         (void)fprintf(mcp_say(call), " Also: %s.", out_effects(details).text);
 }
@@ -378,6 +382,8 @@ static void say_ended(struct mcp_call *call, const char *id, const char *said,
                       "Task %s: %s is reported, not accepted yet: another copy decides. You have "
                       "nothing more to do for it.",
                       id, said);
+    else if (strata_task_is_landing(&answer->details.task))
+        (void)fprintf(mcp_say(call), "Task %s is handed in. Take the next one with next.", id);
     else
         (void)fprintf(mcp_say(call), "Task %s: %s. Take the next one with next.", id, said);
     say_effects(call, &answer->details);
@@ -403,6 +409,8 @@ int tool_update(struct mcp_call *call)
         mcp_pass(call, "ask", &action, "ask");
     if (argument_is(call, "action", "retry"))
         give(&action, "retry_in_ms", json_integer(0));
+    if (action_is(&action, "done"))
+        mcp_pass(call, "no_code", &action, "no_code");
 
     /* After a refusal, the next renewal finds out whether the claim is lost. */
     if (mcp_action_run(call, &action) != MCP_DONE)

@@ -52,6 +52,10 @@ void out_key_case_describe(struct out_case *c);
 /* The same for OUT_RECURRING (waiting_recurring.c). */
 int out_recurring_cases_find(struct out_cases *all);
 int out_recurring_case_describe(strata *s, struct out_case *c);
+/* The three steps for OUT_LANDING and OUT_UNLANDED (waiting_landing.c); only the former is weighed. */
+int out_landing_cases_find(struct out_cases *all);
+int out_landing_case_weigh(strata *s, struct out_case *c);
+int out_landing_case_describe(strata *s, struct out_case *c);
 
 static inline bool out_case_is_stop(const struct out_case *c)
 {

@@ -1,6 +1,7 @@
 /* idle_advice.c - see idle_advice.h. */
 #include "output/idle_advice.h"
 
+#include "output/landing_output.h"
 #include "output/text.h"
 
 struct adviser {
@@ -39,6 +40,19 @@ static int offer_take_over(void *arg, const strata_task *t)
     return 1;
 }
 
+/* While a lander works, there is nothing to do but wait. */
+static void offer_landing(struct adviser *a)
+{
+    json_auto_t *overview = NULL;
+    if (out_landing_overview(a->s, &overview) != STRATA_OK)
+        return;
+
+    bool is_held = json_array_size(json_object_get(overview, "holds")) > 0;
+    if (is_held || !json_is_true(json_object_get(overview, "lander_runs")))
+        (void)snprintf(a->advice.text, sizeof a->advice.text, "%.300s",
+                       out_landing_summary(overview).text);
+}
+
 struct out_advice out_blocking_review(strata *s, enum out_interface interface)
 {
     struct out_advice advice = {""};
@@ -65,6 +79,9 @@ struct out_advice out_idle_advice(strata *s, const strata_task_query *query,
                            .channels = query->channels,
                            .channel_count = query->channel_count};
     (void)strata_review_each(s, &q, offer_review, &a);
+    if (a.advice.text[0] == '\0')
+        offer_landing(&a);
+
     q.view = STRATA_TASKS_CLAIMED;
     if (a.advice.text[0] == '\0')
         (void)strata_task_each(s, &q, offer_take_over, &a);

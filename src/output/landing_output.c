@@ -3,7 +3,6 @@
 
 #include "output/task_output.h"
 #include "output/text.h"
-#include "output/words.h"
 
 /* The lines at the end of a running check's output that an overview has, and their bytes at most. */
 #define OUTPUT_LINES_SHOWN 10
@@ -129,7 +128,8 @@ static json_t *progress_of(const json_t *overview, const json_t *entry)
     if (step[0] != '\0') {
         uint64_t since_ms = (uint64_t)json_integer_value(json_object_get(entry, "step_since_ms"));
         uint64_t now_ms = out_now_ms();
-        return json_sprintf("%s for %s", step, say_span(now_ms > since_ms ? now_ms - since_ms : 0).text);
+        return json_sprintf("%s for %s", step,
+                            say_span(now_ms > since_ms ? now_ms - since_ms : 0).text);
     }
 
     if (!is_true(rule, "known"))
@@ -137,7 +137,7 @@ static json_t *progress_of(const json_t *overview, const json_t *entry)
     if (is_held(overview, out_json_get(rule, "target")))
         return json_string("the queue is held; see `strata pending`");
     if (!is_true(overview, "lander_runs"))
-        return json_string("no lander runs; see `strata land`");
+        return json_string("no lander runs; `strata land` starts one");
     return json_string("waits for its turn");
 }
 
@@ -171,6 +171,29 @@ int out_landing_overview(strata *s, json_t **out)
 const json_t *out_landing_entry(const json_t *overview, const char *id)
 {
     return find_entry(json_object_get(overview, "queue"), id);
+}
+
+const json_t *out_landing_current(const json_t *overview)
+{
+    const json_t *queue = json_object_get(overview, "queue");
+    for (size_t i = 0; i < json_array_size(queue); i++)
+        if (out_json_get(json_array_get(queue, i), "step")[0] != '\0')
+            return json_array_get(queue, i);
+    return json_array_get(queue, 0);
+}
+
+struct say_words out_landing_summary(const json_t *overview)
+{
+    struct say_words words = {""};
+    const json_t *current = out_landing_current(overview);
+    if (current == NULL)
+        return words;
+
+    size_t count = json_array_size(json_object_get(overview, "queue"));
+    (void)snprintf(words.text, sizeof words.text, "%.100s to land (%.100s: %.200s)",
+                   say_count(count, "task waits", "tasks wait").text, out_json_get(current, "id"),
+                   say_shown(out_json_get(current, "progress")).text);
+    return words;
 }
 
 void out_put_landing_output(FILE *f, const json_t *entry)

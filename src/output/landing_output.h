@@ -3,6 +3,7 @@
 #define ST_OUTPUT_LANDING_OUTPUT_H
 
 #include "output/json.h"
+#include "output/words.h"
 
 json_t *out_json_landing_rule(const strata_landing_rule *rule);
 /* Such an object as one line: "land: main, check: make test". */
@@ -13,6 +14,10 @@ void out_put_landing_rule(FILE *f, const char *before, const json_t *rule);
 int out_landing_overview(strata *s, json_t **out);
 /* The entry of a task in such an overview, or NULL. Lent. */
 const json_t *out_landing_entry(const json_t *overview, const char *id);
+/* "2 tasks wait to land; 7: checking for 5 s", or "" if the queue is empty. */
+struct say_words out_landing_summary(const json_t *overview);
+/* The entry that a lander works on, or else the first; NULL: the queue is empty. Lent. */
+const json_t *out_landing_current(const json_t *overview);
 /* The end of the running check's output, if the entry has it. */
 void out_put_landing_output(FILE *f, const json_t *entry);
 /* One line for each task, and that output. */

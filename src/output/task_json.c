@@ -78,6 +78,7 @@ json_t *out_json_task(const strata_task *t, bool whole)
                   out_json_time(t->created_ms), "pending", t->pending, "holder", t->holder);
     o = out_json_set(o, "group", json_boolean(t->group));
     o = out_json_set(o, "in_review", json_boolean(t->in_review));
+    o = out_json_set(o, "landing", json_boolean(strata_task_is_landing(t)));
     o = set_plain_fields(o, t, whole);
     o = out_json_set(o, "recurring", out_json_recurrence(t, whole));
     if (!whole)

@@ -23,6 +23,8 @@ static inline struct out_excerpt out_task_state(const strata_task *t)
 }
 /* A line such as "data       TEXT", unless the text is empty. */
 void out_put_field(FILE *f, const char *name, const char *text, size_t size);
+/* The reason; in whole lines if it tells why the task did not land. */
+void out_put_reason(FILE *f, const strata_task *t);
 /* The checkpoint, with its author and age, and the result; the newer one first. */
 void out_put_progress(FILE *f, const strata_task_details *d);
 /* "ann, 5 min ago" */

@@ -22,6 +22,25 @@ void out_put_field(FILE *f, const char *name, const char *text, size_t size)
     (void)fputc('\n', f);
 }
 
+void out_put_reason(FILE *f, const strata_task *t)
+{
+    if (strata_task_value(t, "sent_back")[0] == '\0') {
+        out_put_field(f, "reason", t->reason, strlen(t->reason));
+        return;
+    }
+
+    /* The lines hold a check's output, and commands to copy. The bar keeps them from posing as ours. */
+    struct st_str rest = st_str_of(t->reason);
+    struct st_str line = st_take_until(&rest, '\n');
+    out_put_field(f, "not landed", line.p, line.n);
+    while (rest.n > 0) {
+        line = st_take_until(&rest, '\n');
+        (void)fputs("         | ", f);
+        out_put_text(f, line.p, line.n, 0);
+        (void)fputc('\n', f);
+    }
+}
+
 void out_put_checkpoint_origin(FILE *f, const strata_task_details *d)
 {
     out_put_origin(f, out_now_ms(), d->checkpoint_by, "", d->checkpoint_ms, false);
@@ -151,8 +170,14 @@ void out_put_briefing(FILE *f, const strata_task_details *d, bool all)
         (void)fputs(
             "review     when the work is handed in, another agent or a person has to accept it\n",
             f);
+
+    /* With `all`, the caller prints the reason itself. */
+    if (!all && strata_task_value(&d->task, "sent_back")[0] != '\0')
+        out_put_reason(f, &d->task);
+
     put_comments(f, d, all);
-    if (d->left_by[0] != '\0' && !d->task.finished && !d->task.in_review)
+    bool handed_in = d->task.in_review || strata_task_is_landing(&d->task);
+    if (d->left_by[0] != '\0' && !d->task.finished && !handed_in)
         put_left(f, d);
 
     out_put_field(f, "reviewer", d->reviewer, strlen(d->reviewer));

@@ -30,6 +30,8 @@ enum out_case_kind {
     OUT_STOPPED,
     OUT_KEY,
     OUT_RECURRING,
+    OUT_LANDING,
+    OUT_UNLANDED,
     OUT_CASE_KINDS
 };
 extern const char *const out_case_kinds[OUT_CASE_KINDS]; /* "conflict", ... */

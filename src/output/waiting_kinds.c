@@ -391,6 +391,8 @@ int out_cases_find(struct out_cases *all)
     if (code == STRATA_OK)
         code = out_recurring_cases_find(all);
     if (code == STRATA_OK)
+        code = out_landing_cases_find(all);
+    if (code == STRATA_OK)
         code = out_budget_cases_find(all);
     return code == STRATA_OK && out_cases_want(all, OUT_SILENT) ? find_silent(all) : code;
 }
@@ -417,6 +419,8 @@ int out_case_weigh(strata *s, struct out_case *c)
         return strata_task_dependents(s, c->subject, OUT_HELD_UP_NAMED, note_task, c->held_up);
     if (c->kind == OUT_KEY)
         return STRATA_OK;
+    if (c->kind == OUT_LANDING)
+        return out_landing_case_weigh(s, c);
     if (c->kind == OUT_CYCLE)
         return hold_up(s, c, c->subject);
     int code = operation != NULL ? out_add_description(s, operation) : STRATA_OK;
@@ -445,6 +449,8 @@ int out_case_describe(strata *s, struct out_case *c)
         return out_request_case_describe(s, c);
     if (c->kind == OUT_RECURRING)
         return out_recurring_case_describe(s, c);
+    if (c->kind == OUT_LANDING || c->kind == OUT_UNLANDED)
+        return out_landing_case_describe(s, c);
     if (out_case_is_stop(c))
         return out_stop_case_describe(s, c);
     if (c->kind == OUT_SILENT)

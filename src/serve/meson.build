@@ -23,6 +23,7 @@ page_files = files(
   'page/needs.js',
   'page/parts.css',
   'page/parts.js',
+  'page/landing.js',
   'page/pauses.js',
   'page/report.js',
   'page/routes.js',

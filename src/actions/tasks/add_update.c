@@ -305,6 +305,7 @@ static int update(struct action_call *call)
     change.value_count = values.count;
     change.reopen = action_given(call, &param_reopen);
     change.unfinished = true;
+    change.by_person = call->caller.person != NULL;
 
     const char *id = action_text(call, &param_task);
     code = strata_task_update(call->s, id, &change, action_write_flags(call));
@@ -348,6 +349,7 @@ const struct action add_update_actions[] = {
                    &param_start_now},
         .more_params = field_params_of_update,
         .offered = TO_CLI | TO_PAGE,
+        .who = WHO_DEPENDS,
         .run = update,
         .text = task_changed_text,
         .summary = "change a task",

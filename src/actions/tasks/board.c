@@ -1,4 +1,5 @@
 /* board.c - the actions that show tasks at a glance: board and chain. */
+#include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
 
 /* A card has room for this much of a title. Bytes. */
@@ -59,6 +60,8 @@ static int board(struct action_call *call)
 
     for (size_t i = 0; i < STRATA_COLUMNS; i++)
         (void)json_integer_set(json_object_get(column_of(call, i), "count"), (json_int_t)counts[i]);
+
+    landing_note_queue(call);
     return STRATA_OK;
 }
 
@@ -123,7 +126,8 @@ const struct action board_actions[] = {
         .text = board_text,
         .summary = "list the tasks by state, the most urgent first",
         .details =
-            "A stopped task has failed, waits for a review, or is held. A closed one is done or "
+            "A stopped task has failed, waits for a review or to land, or is held. A closed one is "
+            "done or "
             "cancelled. TEXT selects tasks by number, title, state or agent. --limit counts for "
             "each "
             "state.",

@@ -160,19 +160,20 @@ const struct action ending_actions[] = {
         .run = done,
         .text = done_text,
         .summary = "finish a task",
-        .details = "Tasks that waited only for this one become ready. Strata accepts one result, "
-                   "and only from "
-                   "the agent that holds the task. It refuses a second, different result with exit "
-                   "status 3. If "
-                   "another copy decides, Strata keeps the report, and that copy accepts it if the "
-                   "claim still "
-                   "holds.\n\n"
-                   "Commit your work first: Strata records HEAD for the tasks that follow. It also "
-                   "releases "
-                   "your reservations, except those that another task of yours may need.\n\n"
-                   "Under a rule of `strata rules --land`, Strata refuses work that is not committed. "
-                   "The task is then landing, and it is done when `strata land` has brought its "
-                   "commit to the target.",
+        .details =
+            "Tasks that waited only for this one become ready. Strata accepts one result, "
+            "and only from "
+            "the agent that holds the task. It refuses a second, different result with exit "
+            "status 3. If "
+            "another copy decides, Strata keeps the report, and that copy accepts it if the "
+            "claim still "
+            "holds.\n\n"
+            "Commit your work first: Strata records HEAD for the tasks that follow. It also "
+            "releases "
+            "your reservations, except those that another task of yours may need.\n\n"
+            "Under a rule of `strata rules --land`, Strata refuses work that is not committed. "
+            "The task is then landing, and it is done when `strata land` has brought its "
+            "commit to the target.",
         .examples = {{"strata done 143", "done"},
                      {"strata done 143 --result @report.md", "with a result"},
                      {"strata done 143 --next --json", "also take the next task"}},

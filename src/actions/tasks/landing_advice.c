@@ -25,36 +25,24 @@ const char *landing_uncommitted_note(struct action_call *call, const strata_task
                          say_cut(names, strlen(names), SAY_CUT_MAX).text);
 }
 
-static const char *no_lander_text(const strata *s)
-{
-    if (strata_ledger_is_shared(s))
-        return "no lander runs on this machine; unless another one has a lander, run `strata land`";
-    return "no lander runs; `strata land` checks and lands what waits";
-}
-
-const char *landing_stalled_note(struct action_call *call)
-{
-    json_auto_t *overview = NULL;
-    if (out_landing_overview(call->s, &overview) != STRATA_OK)
-        return NULL;
-
-    size_t count = json_array_size(json_object_get(overview, "queue"));
-    if (count == 0)
-        return NULL;
-
-    const char *waiting =
-        action_format(call, "%s to land", say_count(count, "task waits", "tasks wait").text);
-    if (json_array_size(json_object_get(overview, "holds")) > 0)
-        return action_format(call, "%s, but the queue is held; `strata pending` says why", waiting);
-    if (json_is_true(json_object_get(overview, "lander_runs")))
-        return NULL;
-    return action_format(call, "%s, but %s", waiting, no_lander_text(call->s));
-}
-
-const char *landing_handed_in_text(struct action_call *call)
+const char *landing_outlook(strata *s)
 {
     strata_lander lander;
-    if (strata_lander_get(call->s, &lander) == STRATA_OK && !lander.runs)
-        return action_format(call, "it is done when it has landed, but %s", no_lander_text(call->s));
-    return "it is done when it has landed; if it cannot land, you get a message";
+    if (strata_lander_get(s, &lander) != STRATA_OK || lander.runs)
+        return "it is done when it has landed; if it cannot land, you get a message";
+    if (strata_ledger_is_shared(s))
+        return "it is done when it has landed, but no lander runs on this machine; `strata land` "
+               "starts one";
+    return "it is done when it has landed, but no lander runs; `strata land` lands what waits";
+}
+
+void landing_note_queue(struct action_call *call)
+{
+    json_auto_t *overview = NULL;
+    if (call->out == NULL || out_landing_overview(call->s, &overview) != STRATA_OK)
+        return;
+
+    struct say_words summary = out_landing_summary(overview);
+    if (summary.text[0] != '\0')
+        action_note(call, "%s; `strata landing list` shows the queue", summary.text);
 }

@@ -4,15 +4,12 @@
 
 #include "actions/base/action.h"
 
-/* These call the library, and so end what it has lent. The texts live as long as the call. NULL:
- * there is nothing to say. */
-
-/* For `done`, before it ends the task: the files that its commit lacks. */
+/* For `done`, before it ends the task: the files that its commit lacks, or NULL. The text lives as
+ * long as the call. Ends what the library has lent. */
 const char *landing_uncommitted_note(struct action_call *call, const strata_task_end *end);
-/* That tasks wait to land, and nothing will land them. */
-const char *landing_stalled_note(struct action_call *call);
-
 /* For a task that was just handed in: whether a lander will come. Keeps what the library has lent. */
-const char *landing_handed_in_text(struct action_call *call);
+const char *landing_outlook(strata *s);
+/* Below a listing for people: what the queue does, unless it is empty. */
+void landing_note_queue(struct action_call *call);
 
 #endif

@@ -71,8 +71,9 @@ const struct action landing_actions[] = {
         .run = show_queue,
         .text = queue_text,
         .summary = "show the tasks that wait to land, and the running check",
-        .details = "The tasks are in the order in which `strata land` takes them. `strata output N` "
-                   "has all that a check printed.",
+        .details =
+            "The tasks are in the order in which `strata land` takes them. `strata output N` "
+            "has all that a check printed.",
         .examples = {{"strata landing list", "the queue"}},
     },
     {
@@ -83,8 +84,9 @@ const struct action landing_actions[] = {
         .run = retry,
         .text = retry_text,
         .summary = "let a held queue try again",
-        .details = "Without BRANCH, it is the queue of the tasks that are only checked. If the cause "
-                   "is still there, the queue is held again.",
+        .details =
+            "Without BRANCH, it is the queue of the tasks that are only checked. If the cause "
+            "is still there, the queue is held again.",
         .examples = {{"strata landing retry main", "after you have repaired the check"}},
     },
     {
@@ -95,8 +97,9 @@ const struct action landing_actions[] = {
         .run = settle_skipped,
         .text = task_changed_text,
         .summary = "land a task that an older Strata finished without landing",
-        .details = "The task is landing, with the commit that the older program recorded. The tasks "
-                   "after it wait again.",
+        .details =
+            "The task is landing, with the commit that the older program recorded. The tasks "
+            "after it wait again.",
         .examples = {{"strata landing add 143", "put it into the queue"}},
     },
     {

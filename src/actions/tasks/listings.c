@@ -1,4 +1,5 @@
 /* listings.c - the actions that list tasks: ready, list and blocked. */
+#include "actions/tasks/landing_advice.h"
 #include "actions/tasks/pictures.h"
 #include "actions/tasks/task_answers.h"
 #include "output/pause_output.h"
@@ -97,6 +98,8 @@ static int list_view(struct action_call *call, int view)
     };
     strata_task_query query = query_of(call, view);
     int code = strata_task_each(call->s, &query, visit_task, call);
+    if (code == STRATA_OK && view != STRATA_TASKS_READY)
+        landing_note_queue(call);
     return end_listing(call, code, if_none[view]);
 }
 

@@ -2,6 +2,7 @@
 #include "actions/tasks/task_answers.h"
 
 #include "core/occurrence.h"
+#include "output/landing_output.h"
 #include "output/recurring_output.h"
 
 #include <inttypes.h>
@@ -32,7 +33,7 @@ static void put_details(FILE *f, const strata_task_details *d)
 
     out_put_field(f, "data", t->data, t->data_size);
     out_put_progress(f, d);
-    out_put_field(f, "reason", t->reason, strlen(t->reason));
+    out_put_reason(f, t);
 
     put_dependencies(f, t);
     if (d->parts > 0)
@@ -43,7 +44,36 @@ static void put_details(FILE *f, const strata_task_details *d)
     out_put_field(f, "work of", d->submitted_by, strlen(d->submitted_by));
     if (d->accepted_by[0] != '\0')
         say_line(f, "accepted   by %s", d->accepted_by);
+
+    const char *landed = strata_task_value(t, "landed");
+    if (t->finished)
+        out_put_field(f, "landed", landed, strlen(landed));
     out_put_briefing(f, d, true);
+}
+
+/* Sets *rule and *entry to new objects. They stay NULL if no rule applies, or the task is not landing. */
+static int read_landing(strata *s, const char *id, bool is_landing, json_t **rule, json_t **entry)
+{
+    strata_landing_rule applied;
+    int code = strata_landing_rule_get(s, id, &applied);
+    if (code == STRATA_OK && (applied.lands || applied.checks))
+        *rule = out_json_landing_rule(&applied);
+    if (code != STRATA_OK || !is_landing)
+        return code;
+
+    json_auto_t *overview = NULL;
+    code = out_landing_overview(s, &overview);
+    *entry = json_deep_copy(out_landing_entry(overview, id));
+    return code;
+}
+
+static void put_landing(FILE *f, const json_t *rule, const json_t *entry)
+{
+    if (rule != NULL)
+        out_put_landing_rule(f, "rules      ", rule);
+    if (entry != NULL)
+        say_line(f, "landing    %s", out_json_get(entry, "progress"));
+    out_put_landing_output(f, entry);
 }
 
 static const char *verb_of(const strata_event *e)
@@ -92,14 +122,28 @@ static int show(struct action_call *call)
         return code;
 
     const char *entity = action_format(call, "#%s", details.task.id);
-    if (call->out != NULL) {
+    if (call->out != NULL)
         put_details(call->out, &details);
+    else
+        (void)action_result(call, out_json_task_details(&details));
+
+    json_auto_t *rule = NULL;
+    json_auto_t *entry = NULL;
+    code = read_landing(call->s, entity + 1, strata_task_is_landing(&details.task), &rule, &entry);
+    if (code != STRATA_OK)
+        return code;
+
+    if (call->out != NULL) {
+        put_landing(call->out, rule, entry);
         (void)fputs("history, newest first\n", call->out);
         return strata_history(call->s, entity, NULL, ACTION_LIMIT_DEFAULT, put_event, call->out);
     }
 
     json_t *history = json_array();
-    (void)action_result(call, out_json_set(out_json_task_details(&details), "history", history));
+    json_t *result = json_incref(call->result);
+    result = out_json_set(result, "landing_rule", rule != NULL ? json_incref(rule) : json_null());
+    result = out_json_set(result, "in_queue", entry != NULL ? json_incref(entry) : json_null());
+    (void)action_result(call, out_json_set(result, "history", history));
     return strata_history(call->s, entity, NULL, ACTION_LIMIT_DEFAULT, append_event, history);
 }
 

@@ -1,6 +1,7 @@
 /* taking.c - the actions that give an agent its work: next, wait and claim. */
 #include "actions/tasks/taking.h"
 
+#include "actions/tasks/landing_advice.h"
 #include "output/idle_advice.h"
 #include "output/message_text.h"
 
@@ -210,6 +211,8 @@ static void note_end(struct action_call *call, const char *id)
 
     action_note(call, "%s is %s%s%s", ended.task.id, out_task_state(&ended.task).text,
                 ended.effect_count > 0 ? "; " : "", out_effects(&ended).text);
+    if (strata_task_is_landing(&ended.task))
+        action_note(call, "%s", landing_outlook(call->s));
 }
 
 static int refuse_no_task(struct action_call *call, const strata_task_end *end, bool waited)

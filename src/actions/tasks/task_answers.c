@@ -3,8 +3,8 @@
 
 #include "output/recurring_output.h"
 
-#include "output/idle_advice.h"
 #include "actions/tasks/landing_advice.h"
+#include "output/idle_advice.h"
 
 /* A line of a listing has room for this much of a title. Bytes. */
 #define LINE_TITLE_MAX 120
@@ -62,7 +62,7 @@ void task_changed_text(struct action_call *call, FILE *f)
                         "a person runs `strata accept %s`",
                         t->id);
     if (strata_task_is_landing(t))
-        action_say_done(call, NULL, "%s", landing_handed_in_text(call));
+        action_say_done(call, NULL, "%s", landing_outlook(call->s));
     if (answer->details.effect_count > 0)
         action_say_done(call, NULL, "%s", out_effects(&answer->details).text);
 }

@@ -5,6 +5,7 @@
  * comes with its control characters spelled out, so it cannot steer the terminal.
  */
 #include "cli/operator/top.h"
+#include "output/landing_output.h"
 #include "output/waiting.h"
 #include "store/system/terminal.h"
 
@@ -233,6 +234,21 @@ static json_t *lines_of(const struct top *t, enum top_view view, size_t width)
     return lines;
 }
 
+/* The queue of landing, and the last line that the running check has printed. */
+static void add_landing(json_t *lines, const json_t *overview)
+{
+    const json_t *current = out_landing_current(overview);
+    if (current == NULL)
+        return;
+    ADD(lines, PLAIN, "  %s", out_landing_summary(overview).text);
+
+    struct st_str last = {0};
+    for (struct st_str rest = st_str_of(out_json_get(current, "output")); rest.n > 0;)
+        last = st_take_until(&rest, '\n');
+    if (last.n > 0)
+        ADD(lines, PLAIN, "    | %s", say_cut(last.p, last.n, SAY_VALUE_SHOWN).text);
+}
+
 static void add_heading(json_t *lines, const struct top *t, enum top_view view)
 {
     enum style style = t->view == view ? CHOSEN : BOLD;
@@ -257,6 +273,8 @@ static void add_heading(json_t *lines, const struct top *t, enum top_view view)
 
     for (size_t i = 0; view == TOP_TASKS && i < json_array_size(t->pauses); i++)
         ADD(lines, RED, "  %s", out_pause_text(json_array_get(t->pauses, i)).text);
+    if (view == TOP_TASKS)
+        add_landing(lines, t->landing);
 }
 
 static json_t *footer_lines(const struct top *t, size_t width)

@@ -4,6 +4,7 @@
 #include "output/timeline.h"
 #include "output/waiting.h"
 
+#include "output/landing_output.h"
 #include "output/pause_output.h"
 
 /* Rows of each list: more than a person scrolls through. `/` searches all tasks. */
@@ -109,6 +110,9 @@ int top_read(struct top *t)
     json_auto_t *pauses = NULL;
     if (code == STRATA_OK)
         code = out_pauses(s, &pauses);
+    json_auto_t *landing = NULL;
+    if (code == STRATA_OK)
+        code = out_landing_overview(s, &landing);
     if (code == STRATA_OK)
         code = out_holders(s, &holders);
     if (code == STRATA_OK)
@@ -124,6 +128,7 @@ int top_read(struct top *t)
         return code;
     top_replace(&t->waiting, json_incref(waiting));
     top_replace(&t->pauses, json_incref(pauses));
+    top_replace(&t->landing, json_incref(landing));
     top_replace(&t->holders, json_incref(holders));
     top_replace(&t->agents, json_incref(agents));
     top_replace(&t->tasks, json_incref(tasks));
@@ -134,8 +139,8 @@ int top_read(struct top *t)
 
 void top_release(struct top *t)
 {
-    json_t *const all[] = {t->waiting, t->holders, t->agents, t->tasks,  t->timeline,
-                           t->open,    t->settled, t->undo,   t->screen, t->pauses};
+    json_t *const all[] = {t->waiting, t->holders, t->agents, t->tasks,  t->timeline, t->open,
+                           t->settled, t->undo,    t->screen, t->pauses, t->landing};
     for (size_t i = 0; i < sizeof all / sizeof(json_t *); i++)
         json_decref(all[i]);
     st_buf_release(&t->typed);

@@ -138,8 +138,8 @@ static enum st_code read_written(strata *s, const char *entity, const char *attr
 
 /* A task that was done before the rule came, or before it came under the rule, owes nothing. Nor does
  * one that was imported as done. */
-static enum st_code was_done_under(strata *s, const char *entity, const struct st_landing_rule *rule,
-                                   uint64_t *done_ms)
+static enum st_code was_done_under(strata *s, const char *entity,
+                                   const struct st_landing_rule *rule, uint64_t *done_ms)
 {
     static const char *const placing[] = {"title", "channel", "parent"};
     struct st_item state;

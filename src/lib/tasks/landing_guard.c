@@ -20,7 +20,8 @@ static bool writes_rule(const struct st_op *op)
 
 static bool sets_done(const struct st_op *op)
 {
-    return op->kind == ST_OP_SET && is_about(op, "state") && st_str_equal(op->value, ST_STR("done"));
+    return op->kind == ST_OP_SET && is_about(op, "state") &&
+           st_str_equal(op->value, ST_STR("done"));
 }
 
 static bool writes_register(const struct st_op *op)

@@ -16,7 +16,7 @@
 
 struct hand_in {
     const char *entity;
-    bool lands, no_code, was_handed_in;
+    bool lands, no_code, was_handed_in, was_sent_back;
     uint64_t created_ms;
     char target[ST_NAME_SIZE_MAX + 1]; /* "": none, or this machine lacks it */
     char remote[ST_NAME_SIZE_MAX + 1]; /* "": the target is a local branch */
@@ -49,12 +49,18 @@ static bool is_skipped(struct st_str skipped, struct st_str path)
 }
 
 /* Appends the paths, one on each line. */
-static int list_uncommitted(strata *s, struct st_git_tree *tree, struct st_buf *paths, size_t *count)
+static int list_uncommitted(strata *s, struct st_git_tree *tree, struct st_buf *paths,
+                            size_t *count)
 {
     ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
-    const char *const args[] = {"--no-optional-locks",   "status",       "--porcelain",
-                                "--untracked-files=all", "--no-renames", "--ignore-submodules=dirty",
-                                "-z",                    NULL};
+    const char *const args[] = {"--no-optional-locks",
+                                "status",
+                                "--porcelain",
+                                "--untracked-files=all",
+                                "--no-renames",
+                                "--ignore-submodules=dirty",
+                                "-z",
+                                NULL};
     *count = 0;
     if (st_git_must(&tree->git, &(struct st_git_call){.args = args, .out = &out}) != ST_OK)
         return st_lib_fault(s, &tree->fault);
@@ -121,8 +127,10 @@ static int refuse_uncommitted(strata *s, struct hand_in *h)
     if (code != STRATA_OK || names.n == 0)
         return code;
 
-    st_lib_fail(s, ST_CONFLICT, "not accepted: only a commit can land, and these files are not "
-                                "committed: %.*s", (int)names.n, names.p);
+    st_lib_fail(s, ST_CONFLICT,
+                "not accepted: only a commit can land, and these files are not "
+                "committed: %.*s",
+                (int)names.n, names.p);
     return st_lib_hint_format(s,
                               "nothing was recorded, and %s is still yours. Commit the files that "
                               "belong to it, let .gitignore name the generated ones, and try again",
@@ -134,9 +142,10 @@ static int refuse_uncommitted(strata *s, struct hand_in *h)
 static int refuse_without_commit(strata *s, const struct hand_in *h, const char *why)
 {
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s has no commit to land: %s", h->entity + 1, why);
-    return st_lib_hint(s, "nothing was recorded; commit the work, and try again from its work tree. "
-                          "If the task needs no code, add --no-code. If its work is on the target "
-                          "already, name the commit with --commit");
+    return st_lib_hint(s,
+                       "nothing was recorded; commit the work, and try again from its work tree. "
+                       "If the task needs no code, add --no-code. If its work is on the target "
+                       "already, name the commit with --commit");
 }
 
 static bool succeeds(struct hand_in *h, const char *const *args)
@@ -170,7 +179,8 @@ static bool has_nothing_new(struct hand_in *h)
     char target[sizeof h->target + 16];
     snprintf(target, sizeof target, "refs/%s/%s", h->remote[0] != '\0' ? "remotes" : "heads",
              h->target);
-    if (!succeeds(h, (const char *const[]){"merge-base", "--is-ancestor", h->tree.head, target, NULL}))
+    if (!succeeds(h,
+                  (const char *const[]){"merge-base", "--is-ancestor", h->tree.head, target, NULL}))
         return false;
 
     const char *const args[] = {"reflog", "-1", "--format=%gs", "HEAD", NULL};
@@ -255,7 +265,8 @@ static int record(strata *s, struct hand_in *h)
     const struct st_git_tree *t = &h->tree;
     char commit[sizeof t->head + sizeof t->branch] = "";
     if (t->head[0] != '\0')
-        snprintf(commit, sizeof commit, "%s%s%s", t->head, t->branch[0] != '\0' ? " " : "", t->branch);
+        snprintf(commit, sizeof commit, "%s%s%s", t->head, t->branch[0] != '\0' ? " " : "",
+                 t->branch);
 
     char dir[STRATA_PATH_SIZE];
     if (s->dir == NULL || !strata_work_tree(s->dir, dir) || st_value_check(st_str_of(dir)) != ST_OK)
@@ -267,8 +278,9 @@ static int record(strata *s, struct hand_in *h)
         set_or_unset(h, "commit", commit),
         set_or_unset(h, "no_code", h->no_code ? "yes" : ""),
         set_or_unset(h, "work_tree", has_work ? dir : ""),
+        set_or_unset(h, "sent_back", ""),
     };
-    struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops);
+    struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops - !h->was_sent_back);
     int code = st_lib_append(s, &r, check_still_open, h, 0);
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }
@@ -303,6 +315,7 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
 {
     const char *revision = ST_HAS(end, commit) ? end->commit : NULL;
     struct hand_in h = {.entity = now->entity, .created_ms = now->t.created_ms};
+    h.was_sent_back = strata_task_value(&now->t, "sent_back")[0] != '\0';
     h.no_code = (ST_HAS(end, no_code) && end->no_code) || (revision != NULL && revision[0] == '\0');
     int code = read_task(s, &h);
     if (code != STRATA_OK)

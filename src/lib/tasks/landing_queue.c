@@ -331,7 +331,8 @@ static int check_commit(strata *s, const char *id)
 {
     if (id != NULL && st_object_id_valid(id))
         return STRATA_OK;
-    return st_lib_fail(s, ST_INVALID, "'%.80s' is not the full id of a commit", id != NULL ? id : "");
+    return st_lib_fail(s, ST_INVALID, "'%.80s' is not the full id of a commit",
+                       id != NULL ? id : "");
 }
 
 int strata_landing_record(strata *s, const char *id, uint64_t token, const char *base,
@@ -392,7 +393,8 @@ static void tell_agent(strata *s, const struct landing_step *step, bool failed, 
     const char *id = step->now.entity + 1;
     ST_AUTO(st_buf_release) struct st_buf message = st_buf_new();
     if (failed)
-        st_buf_printf(&message, "Task %s did not land, and that was its last attempt: %s", id, text);
+        st_buf_printf(&message, "Task %s did not land, and that was its last attempt: %s", id,
+                      text);
     else
         st_buf_printf(&message, "Task %s did not land, and is open again (`strata claim %s`): %s",
                       id, id, text);
@@ -422,6 +424,7 @@ static int end_back(strata *s, struct landing_step *step, const char *text)
     struct st_op ops[] = {
         st_task_op(ST_OP_SET, entity, "state", st_str_of(fails ? "failed" : "open")),
         st_task_op(ST_OP_SET, entity, "reason", st_buf_str(&reason)),
+        st_task_op(ST_OP_SET, entity, "sent_back", ST_STR("yes")),
         st_task_op(ST_OP_UNSET, entity, "result", st_str_of(NULL)),
         st_task_op(ST_OP_UNSET, entity, "submitted", st_str_of(NULL)),
         st_task_op(ST_OP_UNSET, entity, "accepted", st_str_of(NULL)),

@@ -320,7 +320,8 @@ int strata_landing_rule_each(strata *s,
         bool of_channel = st_take_text(&channel, CHANNEL_SCOPE);
         code = own_rule(s, scope, &rule);
         if (code == ST_OK)
-            result = visit(arg, of_channel ? channel.p : "", scope[0] == '#' ? scope + 1 : "", &rule);
+            result =
+                visit(arg, of_channel ? channel.p : "", scope[0] == '#' ? scope + 1 : "", &rule);
     }
 
     free(list.scopes);
@@ -457,8 +458,8 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
 
         attribute_of(part, scope, attributes[part]);
         code = st_lib_name(s, "rule with its channel", attributes[part]);
-        ops[r.op_count++] = st_task_op(value[0] != '\0' ? ST_OP_SET : ST_OP_UNSET, ST_LANDING_ENTITY,
-                                       attributes[part], st_str_of(value));
+        ops[r.op_count++] = st_task_op(value[0] != '\0' ? ST_OP_SET : ST_OP_UNSET,
+                                       ST_LANDING_ENTITY, attributes[part], st_str_of(value));
     }
 
     for (enum st_landing_part part = 0; part < ST_LAND_PARTS && code == STRATA_OK; part++)

@@ -6,6 +6,7 @@
  *
  *   work_tree   where it was handed in under a rule       no_code   it has nothing to land
  *   landing     the agent whose work it is                landed    how it became done under a rule
+ *   sent_back   its `reason` tells why it did not land
  *   land_step   "BASE RESULT COMMIT": the target was about to move
  *
  * Any word can hold a task, also "landing". So `landing` and `landed` count only if the record that
@@ -21,7 +22,13 @@
 
 /* --- landing_rules.c -------------------------------------------------------------------------- */
 
-enum st_landing_part { ST_LAND_TARGET, ST_LAND_CHECK, ST_LAND_METHOD, ST_LAND_TIMEOUT, ST_LAND_PARTS };
+enum st_landing_part {
+    ST_LAND_TARGET,
+    ST_LAND_CHECK,
+    ST_LAND_METHOD,
+    ST_LAND_TIMEOUT,
+    ST_LAND_PARTS
+};
 
 /* What a rule is set for: "" is the workspace; then "channel NAME", or a task's entity. */
 #define ST_SCOPE_SIZE (ST_NAME_SIZE_MAX + 16)

@@ -66,7 +66,8 @@ int st_task_now(strata *s, const char *id, struct st_task_now *out)
 
 int st_task_over(strata *s, const strata_task *t)
 {
-    const char *text = st_task_is_handed_in(t) || st_task_is(t, ST_TASK_DONE) ? t->result : t->reason;
+    const char *text =
+        st_task_is_handed_in(t) || st_task_is(t, ST_TASK_DONE) ? t->result : t->reason;
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s is %s already%s%.200s", t->id,
                 t->in_review ? "in review" : t->state, text[0] != '\0' ? ": " : "", text);
     if (!t->in_review)

@@ -122,8 +122,8 @@ static int look_at(strata *s, struct claim_change *c, uint64_t patience_ms)
     if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_DONE)
         code = st_task_rules(s, c->entity, &c->rules);
     if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_DONE)
-        code = st_landing_instead_of_done(s, c->entity, c->kept.by.p, &c->done_state,
-                                          &c->done_marker);
+        code =
+            st_landing_instead_of_done(s, c->entity, c->kept.by.p, &c->done_state, &c->done_marker);
     if (code == ST_OK && c->due && st_task_summary(s, c->entity, &t) == ST_OK) {
         c->open = t.state == ST_TASK_OPEN;
         c->is_part = t.parent.n > 0;

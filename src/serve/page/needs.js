@@ -32,6 +32,8 @@ const KINDS = {
   question: 'Question',
   stopped: 'Stopped worker',
   recurring: 'Recurring task',
+  landing: 'Landing is held',
+  unlanded: 'Not landed',
 };
 
 const state = {

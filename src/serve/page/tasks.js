@@ -5,6 +5,7 @@ import { h } from './dom.js';
 import { bound, search } from './fields.js';
 import { graph } from './graph.js';
 import { icon } from './icons.js';
+import { landingQueue } from './landing.js';
 import { clock, count, failure, group, href, more, phone, section, taskLink, text } from './parts.js';
 import { pauseButton, pauseNotices } from './pauses.js';
 import { read, update } from './store.js';
@@ -64,6 +65,7 @@ function timesOf({ recurring }) {
 function obstacle(task, column) {
   const root = caseBefore(task);
   if (task.state === 'recurring') return h('span.soft', {}, timesOf(task));
+  if (task.landing) return h('span.soft', {}, 'landing');
   if (column === 'stopped') return h('span.cut', { class: task.state === 'failed' ? 'bad' : 'you' }, text(task.state));
   if (root) return h('span.you.cut', {}, 'waits for you: ', root.evidence.task && '#', text(root.subject));
   if (task.state === 'deferred' && task.not_before) return h('span.soft', {}, `not before ${clock(task.not_before)}`);
@@ -170,6 +172,7 @@ export function tasksSection() {
     { id: 'tasks', title: 'Tasks', note, tools },
     failure(error),
     pauseNotices(),
+    landingQueue(data),
     content(),
     outcome('tasks'),
   );

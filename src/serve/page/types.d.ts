@@ -46,6 +46,7 @@ interface Task {
     last: { seq: TaskId; state: string } | null;
     previous: { seq: TaskId; state: string; result?: string } | null;
   } | null;
+  landing: boolean;
 }
 interface WholeTask extends Task {
   data: string | null;
@@ -57,6 +58,13 @@ interface WholeTask extends Task {
   comments: { author: string; text: string; time: string }[];
   left: { by: string; reserved: string[]; uncommitted: string[] } | null;
 }
+interface Landing {
+  id: string;
+  title: string;
+  progress: string;
+  output: string | null;
+}
+
 type Column = 'waiting' | 'ready' | 'claimed' | 'stopped' | 'closed';
 
 interface Item {
@@ -198,6 +206,7 @@ interface PeriodReport {
 
 /** The data of each command that the page reads. */
 interface Reads {
+  'landing list': { queue: Landing[] };
   status: { name: string; read_only: boolean; index_behind: boolean; cluster: Cluster | null; pauses: Pause[] };
   budget: { budgets: { name: string; text: string; low: boolean; frozen: boolean }[] };
   pending: { cases: Case[]; total: number; case?: Case | null; settled?: Entry | null };

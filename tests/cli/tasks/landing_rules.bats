@@ -210,3 +210,18 @@ refused() {
     hand_in 1 parser.c
     git -C ../hub rev-parse --verify "refs/strata-landing/$(git rev-parse HEAD)"
 }
+
+@test "list, board, show, top, wait and MCP tell that no lander runs" {
+    person 0 rules --land main
+    strata add parser; strata add docs --after 1
+    strata next; commit parser.c
+    tools update '{"id":"1","action":"done"}'
+    has "$output" "Task 1 is handed in"
+    has "$output" "no lander runs"
+
+    for command in list board "show 1" top "wait --wait 10ms" next; do
+        # shellcheck disable=SC2086 # it has several words
+        run strata $command
+        has "$output" 'no lander runs; `strata land`'
+    done
+}
