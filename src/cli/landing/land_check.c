@@ -1,0 +1,157 @@
+/* land_check.c - runs the check, with a time limit, and says what its end means. */
+#include "cli/landing/lander.h"
+
+#include "cli/work/work_patience.h"
+#include "store/system/trace.h"
+
+/* How soon the lander notices that the task has left the queue. */
+#define LOOK_MS 1000
+/* What an agent gets of the output. `strata output` has more. */
+#define TAIL_LINES_MAX 40
+#define TAIL_SIZE_MAX  4000
+
+/* Exit statuses: EX_TEMPFAIL of sysexits.h, and those of the shell. */
+enum { NOT_NOW = 75, NOT_EXECUTABLE = 126, NOT_FOUND = 127, SIGNALLED = 128 };
+
+struct running_check {
+    struct lander *lander;
+    const strata_landing *task;
+    struct child child;
+};
+
+static void tick(void *arg)
+{
+    struct running_check *check = arg;
+    const strata_landing *task = check->task;
+    land_turn_keep(check->lander);
+
+    int code = strata_landing_verify(check->lander->c->s, task->id, task->token);
+    bool end_asked = work_end_asked != 0 || st_process_was_asked_to_end();
+    check->child.stop = code == STRATA_CONFLICT || end_asked;
+}
+
+static uint64_t output_total(strata *s, const char *id)
+{
+    strata_output output = {0};
+    return strata_output_read(s, STRATA_OUTPUT_TASK, id, &output) == STRATA_OK ? output.total : 0;
+}
+
+/* The last lines that were printed after the first `skipped` bytes, as valid text. */
+static const char *output_tail(struct lander *l, const char *id, uint64_t skipped)
+{
+    strata_output output = {0};
+    if (strata_output_read(l->c->s, STRATA_OUTPUT_TASK, id, &output) != STRATA_OK ||
+        output.total <= skipped)
+        return "";
+
+    const char *end = output.text + output.size;
+    uint64_t size = output.total - skipped < output.size ? output.total - skipped : output.size;
+    const char *first = end - (size < TAIL_SIZE_MAX ? size : TAIL_SIZE_MAX);
+    while (end > first && end[-1] == '\n')
+        end--;
+
+    const char *start = end;
+    for (size_t lines = 0; start > first; start--)
+        if (start[-1] == '\n' && ++lines == TAIL_LINES_MAX)
+            break;
+
+    const char *tail = "";
+    for (struct st_str rest = {start, (size_t)(end - start)}; rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        tail = land_format(&l->git, "%s  %s\n", tail, say_cut(line.p, line.n, SAY_CUT_MAX).text);
+    }
+    return tail;
+}
+
+/* A crash is the fault of the code. These signals come from a person, or from a machine that is short
+ * of memory. The shell reports the signal of its child as a status. */
+static bool was_killed(int status)
+{
+    int number = status - SIGNALLED;
+    return number == SIGKILL || number == SIGTERM || number == SIGINT || number == SIGHUP;
+}
+
+static struct land_checked verdict_of(struct lander *l, const struct child *child)
+{
+    struct land_git *g = &l->git;
+    const struct st_process *p = &child->process;
+    if (child->stop || l->turn.term.lost || work_end_asked != 0)
+        return (struct land_checked){.verdict = LAND_CHECK_STOPPED, .how = "was stopped"};
+    if (p->error != 0)
+        return (struct land_checked){.verdict = LAND_CHECK_BROKEN,
+                                     .how =
+                                         land_format(g, "could not start: %s", strerror(p->error))};
+    if (child->timed_out)
+        return (struct land_checked){
+            .verdict = LAND_CHECK_TIMED_OUT,
+            .how = land_format(g, "did not end within %s", say_span(child->timeout_ms).text)};
+
+    struct land_checked run = {.verdict = LAND_CHECK_FAILED,
+                               .how = land_format(g, "ended with status %d", p->status)};
+    if (p->status == 0)
+        run.verdict = LAND_CHECK_PASSED;
+    else if (p->status == NOT_EXECUTABLE || p->status == NOT_FOUND)
+        run.verdict = LAND_CHECK_MISSING;
+    else if (p->status == NOT_NOW || was_killed(p->status))
+        run.verdict = LAND_CHECK_BROKEN;
+    return run;
+}
+
+struct land_checked land_check_run(struct lander *l, const strata_landing *task, const char *dir,
+                                   const char *subject)
+{
+    struct land_git *g = &l->git;
+    strata *s = l->c->s;
+    strata_lander_step(s, task->id, "checking");
+    land_report(l, (struct land_event){.name = "checking",
+                                       .task = task,
+                                       .text = land_format(g, "checking %s", subject)});
+
+    strata_output_writer *output = strata_output_begin(s, STRATA_OUTPUT_TASK, task->id);
+    const char *heading = land_format(g, "--- the check of %s\n", subject);
+    strata_output_add(output, heading, strlen(heading));
+    uint64_t skipped = output_total(s, task->id);
+
+    /* One stream keeps the order of the lines. */
+    const char *script = land_format(g, "exec </dev/null 2>&1; %s", task->rule.check);
+    const char *const argv[] = {"/bin/sh", "-c", script, NULL};
+    const char *const variables[] = {land_format(g, "STRATA_TASK=%s", task->id), NULL};
+    struct running_check check = {.lander = l, .task = task};
+    check.child = (struct child){
+        .process = {.argv = argv,
+                    .environment = {land_foreign_variables, variables},
+                    .dir = dir,
+                    .inherit_fd = l->run_fd},
+        .timeout_ms = task->rule.check_timeout_ms,
+        .term = &l->turn.term,
+        .tick = tick,
+        .tick_arg = &check,
+        .tick_ms = LOOK_MS,
+        .failure_stops = true,
+        .success_stops = true,
+        .silent = true,
+        .keep = 1,
+        .output = output,
+    };
+    child_run(l->c, &check.child);
+    if (check.child.process.forwarded != 0)
+        work_end_asked = check.child.process.forwarded;
+    work_watch_signals();
+
+    struct land_checked run = verdict_of(l, &check.child);
+    run.tail = run.verdict == LAND_CHECK_PASSED ? "" : output_tail(l, task->id, skipped);
+    strata_output_end(output, run.verdict == LAND_CHECK_PASSED);
+    child_release(&check.child);
+
+    ST_TRACE("land: a check for task %s %s", task->id, run.how);
+    return run;
+}
+
+void land_check_recall(struct lander *l, const strata_landing *task, const struct land_checked *run)
+{
+    const char *text = land_format(&l->git, "--- %s alone passes. With task %s, the check %s:\n%s",
+                                   task->rule.target, task->id, run->how, run->tail);
+    strata_output_writer *output = strata_output_begin(l->c->s, STRATA_OUTPUT_TASK, task->id);
+    strata_output_add(output, text, strlen(text));
+    strata_output_end(output, false);
+}

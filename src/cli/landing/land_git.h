@@ -1,0 +1,67 @@
+/*
+ * land_git.h - how the lander runs Git.
+ *
+ * Git asks no questions and runs no hooks: a hook may come from the commit that waits to land, and
+ * the check is the only command that a person has given. If the lander dies, Git is asked to end.
+ */
+#ifndef ST_CLI_LAND_GIT_H
+#define ST_CLI_LAND_GIT_H
+
+#include "cli/base/cli.h"
+
+/* The hash of a commit or a tree; "": none. */
+struct land_hash {
+    char text[65];
+};
+
+struct land_git {
+    const char *root;        /* the work tree in which `land` was started */
+    const char *common;      /* Git's directory that all work trees share; NULL: no repository */
+    int guard_fd;            /* if above 0, local calls keep it open until they have ended */
+    bool nameless;           /* Git knows no name for the committer */
+    void (*tick)(void *arg); /* called while Git works */
+    void *tick_arg;
+
+    struct st_buf out, err; /* of the last call, each with a NUL behind it */
+    const char *trouble;    /* why the last step has failed */
+    struct st_arena texts;  /* see land_format() */
+};
+
+struct land_call {
+    const char *dir;
+    const char *const *args; /* end with NULL */
+    struct st_str input;
+    bool network;
+    const char *name;   /* for messages; NULL: the first argument */
+    const char *script; /* if set, sh runs this with `args`; its `git` has the same settings */
+};
+
+/* The variables that would lead Git to another repository, as a list that removes them. */
+extern const char *const land_foreign_variables[];
+
+void land_git_open(struct land_git *g, struct cli *c);
+void land_git_close(struct land_git *g);
+
+/* The text lives until g->texts is reset, which is after each task. Never NULL. */
+char *land_format(struct land_git *g, const char *format, ...) CLI_PRINTF(2);
+/* Sets g->trouble, and returns false. */
+bool land_trouble(struct land_git *g, const char *format, ...) CLI_PRINTF(2);
+
+/* Both return the exit status, or -1. Unless that is 0, they set g->trouble. */
+int land_git_call(struct land_git *g, const struct land_call *call);
+int land_git(struct land_git *g, const char *dir, ...) __attribute__((sentinel));
+/* As land_git(), in g->root, but Git goes on to its end if the lander dies. If Git is asked to end
+ * just as it takes a lock, it leaves the lock behind. In the shared repository, that needs a person. */
+int land_git_to_the_end(struct land_git *g, ...) __attribute__((sentinel));
+
+/* Whether the text is a whole hash. Only such a text from a record is given to Git. */
+bool land_is_hash(const char *text);
+/* Line `index` of the last output. */
+struct land_hash land_git_hash(const struct land_git *g, size_t index);
+/* Git's own directory for a work tree. NULL: `dir` is not the top of one. */
+const char *land_git_dir(struct land_git *g, const char *dir);
+
+/* Tests kill the lander at such a point, or let something happen there. */
+void land_point(const char *label);
+
+#endif

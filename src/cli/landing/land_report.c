@@ -1,0 +1,111 @@
+/* land_report.c - what the lander tells the person who runs it, and the agent whose task comes back. */
+#include "cli/landing/lander.h"
+
+/* The files in conflict that an agent is told. Git shows it the rest. */
+#define CONFLICTS_NAMED_MAX 30
+
+static json_t *text_or_null(const char *text)
+{
+    return text != NULL && text[0] != '\0' ? cli_string(text) : json_null();
+}
+
+static json_t *json_of(const struct land_event *event, const char *line)
+{
+    const strata_landing *task = event->task;
+    return json_pack("{s:s,s:o,s:o,s:o,s:o,s:o}", "event", event->name, "task",
+                     text_or_null(task != NULL ? task->id : NULL), "target",
+                     text_or_null(task != NULL ? task->rule.target : NULL), "commit",
+                     text_or_null(event->commit), "reason", text_or_null(event->reason), "text",
+                     cli_string(line));
+}
+
+void land_report(struct lander *l, struct land_event event)
+{
+    struct cli *c = l->c;
+    const char *line = land_format(&l->git, "%.*s", (int)strcspn(event.text, "\n"), event.text);
+
+    l->event_count++;
+    if (c->json && l->follows)
+        (void)cli_json_line(c, json_of(&event, line));
+    else if (c->json)
+        (void)cli_append(l->events, json_of(&event, line));
+    else if (!c->quiet && event.task != NULL)
+        cli_line("%s: %s", event.task->id, line);
+    else if (!c->quiet)
+        cli_line("%s", line);
+    (void)cli_flush(c);
+}
+
+/* The command that puts the work on top of the target, without a part that has landed already. */
+static const char *update_command(struct land_git *g, const struct land_target *target,
+                                  const struct land_merge *merge)
+{
+    if (merge->landed_part != NULL)
+        return land_format(g, "git rebase --onto %s %.12s", target->name, merge->landed_part);
+    if (merge->method == LAND_BY_MERGE || merge->has_merges)
+        return land_format(g, "git merge --no-edit %s", target->name);
+    return land_format(g, "git rebase %s", target->name);
+}
+
+static const char *steps_to_go_on(struct land_git *g, const strata_landing *task,
+                                  const struct land_target *target, const struct land_merge *merge,
+                                  const char *repair)
+{
+    const char *steps =
+        land_format(g, "To go on:\n  strata claim %s  # unless you hold it\n", task->id);
+    if (target != NULL && target->remote != NULL)
+        steps = land_format(g, "%s  git fetch %s %s " STRATA_LANDING_PINS "%s\n", steps,
+                            target->remote, target->branch, task->commit);
+    if (task->commit[0] != '\0')
+        steps =
+            land_format(g, "%s  git merge --no-edit %.12s  # only in a work tree that lacks it\n",
+                        steps, task->commit);
+    if (target != NULL)
+        steps = land_format(g, "%s  %s\n", steps, update_command(g, target, merge));
+
+    return land_format(g, "%s  # %s\n  strata done %s", steps, repair, task->id);
+}
+
+const char *land_conflict_text(struct lander *l, const strata_landing *task,
+                               const struct land_target *target, const struct land_merge *merge)
+{
+    struct land_git *g = &l->git;
+    const char *files = "";
+    size_t count = 0;
+    for (struct st_str rest = st_str_of(merge->conflicts); rest.n > 0; count++) {
+        struct st_str path = st_take_until(&rest, '\n');
+        if (count < CONFLICTS_NAMED_MAX)
+            files = land_format(g, "%s%s%s", files, count > 0 ? ", " : "",
+                                say_cut(path.p, path.n, SAY_VALUE_SHOWN).text);
+    }
+    if (count > CONFLICTS_NAMED_MAX)
+        files = land_format(g, "%s and %zu more", files, count - CONFLICTS_NAMED_MAX);
+
+    bool rebases = strstr(update_command(g, target, merge), "git rebase") != NULL;
+    const char *repair =
+        land_format(g, "resolve the conflicts, `git add` the files, then: %s",
+                    rebases ? "GIT_EDITOR=true git rebase --continue" : "git commit --no-edit");
+    return land_format(g, "its commit conflicts with %s in %s\n%s", target->name, files,
+                       steps_to_go_on(g, task, target, merge, repair));
+}
+
+const char *land_failure_text(struct lander *l, const strata_landing *task,
+                              const struct land_target *target, const struct land_merge *merge,
+                              const struct land_checked *run)
+{
+    struct land_git *g = &l->git;
+    const char *where = "";
+    if (target != NULL)
+        where = land_format(g, " on top of %s, which passes alone", target->name);
+
+    const char *output = "It printed nothing.\n";
+    if (run->tail[0] != '\0')
+        output = land_format(g, "The end of its output (more: strata output %s):\n%s", task->id,
+                             run->tail);
+
+    const char *repair = task->commit[0] != '\0'
+                             ? "make the check pass (`strata rules` shows it), and commit"
+                             : "make the check pass (`strata rules` shows it)";
+    return land_format(g, "the check failed%s: it %s\n%s%s", where, run->how, output,
+                       steps_to_go_on(g, task, target, merge, repair));
+}

@@ -1,0 +1,132 @@
+/* land_scratch.c - see land_scratch.h. */
+#include "cli/landing/land_scratch.h"
+
+#include "cli/landing/land_notes.h"
+#include "store/system/trace.h"
+
+#include <errno.h>
+#include <inttypes.h>
+
+/* Of a target's name, in the name of its directory. Bytes. */
+#define NAME_SHOWN_MAX 40
+
+/* A branch may have slashes, and may differ from another one only in case. So a hash follows. */
+static const char *directory_name(struct land_git *g, const char *target)
+{
+    if (target[0] == '\0')
+        return "check";
+
+    char *name = land_format(g, "%.*s", NAME_SHOWN_MAX, target);
+    for (char *p = name; *p != '\0'; p++)
+        if (strchr("abcdefghijklmnopqrstuvwxyz0123456789", *p) == NULL)
+            *p = '-';
+    return land_format(g, "%s-%08" PRIx32, name, (uint32_t)st_checksum(target, strlen(target)));
+}
+
+enum land_guard land_scratch_enter(struct land_git *g, const char *target, struct land_scratch *out)
+{
+    const struct st_env *env = st_env_posix();
+    out->home = st_path_in(g->common, "strata-landing/%s", directory_name(g, target));
+    out->tree = st_path_in(out->home.text, "tree");
+
+    struct st_pathname guard = st_path_in(out->home.text, "guard");
+    (void)st_directory_make_above(guard.text, 0777);
+    int fd = env->open(env->ctx, guard.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    int error = fd < 0 ? fd : env->lock_try(env->ctx, fd);
+    if (error == 0) {
+        g->guard_fd = fd;
+        return LAND_GUARD_HELD;
+    }
+
+    if (fd >= 0)
+        st_fd_close(&fd);
+    if (error == -EWOULDBLOCK)
+        return LAND_GUARD_BUSY;
+    land_trouble(g, "cannot lock %s: %s", guard.text, strerror(-error));
+    return LAND_GUARD_FAILED;
+}
+
+void land_scratch_leave(struct land_git *g)
+{
+    if (g->guard_fd > 0)
+        st_fd_close(&g->guard_fd);
+}
+
+/* After a copy or a move of the repository, the tree still names the old place. It must not be used
+ * then, because Git would work on the other repository. */
+static const char *own_git_dir(struct land_git *g, const struct land_scratch *scratch)
+{
+    const char *git_dir = land_git_dir(g, scratch->tree.text);
+    const char *ours = land_format(g, "%s/worktrees/", g->common);
+    if (git_dir == NULL || strncmp(git_dir, ours, strlen(ours)) != 0)
+        return NULL;
+    return git_dir;
+}
+
+/* We hold the guard, so no Git is at work here, and all of these are left over. */
+static void clear_leftovers(struct land_git *g, const char *git_dir)
+{
+    static const char *const names[] = {
+        "index.lock",      "HEAD.lock",      "ORIG_HEAD.lock",   "REBASE_HEAD.lock",
+        "AUTO_MERGE.lock", "MERGE_MSG.lock", "CHERRY_PICK_HEAD", "CHERRY_PICK_HEAD.lock",
+        "rebase-merge",    "rebase-apply",   "sequencer"};
+
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+        st_tree_remove(land_format(g, "%s/%s", git_dir, names[i]));
+}
+
+/* Git forgets a missing tree if it is told twice to force. The lock keeps `git worktree prune` away. */
+static bool make_anew(struct land_git *g, const struct land_scratch *scratch, const char *commit)
+{
+    const char *tree = scratch->tree.text;
+    ST_TRACE("land: makes the scratch work tree");
+    st_tree_remove(tree);
+
+    if (land_git_to_the_end(g, "worktree", "add", "--quiet", "--force", "--force", "--detach",
+                            "--no-checkout", "--lock", "--reason",
+                            "strata land merges and checks here", tree, commit, NULL) != 0)
+        return false;
+
+    /* A new tree inherits a sparse checkout, but the check needs all files. */
+    const char *git_dir = own_git_dir(g, scratch);
+    if (git_dir == NULL)
+        return land_trouble(g, "Git has not made the work tree %s", tree);
+    (void)st_file_remove(land_format(g, "%s/info/sparse-checkout", git_dir));
+    return true;
+}
+
+/* A file that the last check has left could make the next one pass, so it has to go. */
+static bool check_out(struct land_git *g, const char *tree, const char *commit)
+{
+    return land_git(g, tree, "checkout", "--quiet", "--force", "--detach", commit, NULL) == 0 &&
+           land_git(g, tree, "clean", "--quiet", "-ffd", NULL) == 0;
+}
+
+bool land_scratch_show(struct land_git *g, const struct land_scratch *scratch, const char *commit)
+{
+    const char *git_dir = own_git_dir(g, scratch);
+    if (git_dir != NULL) {
+        clear_leftovers(g, git_dir);
+        if (check_out(g, scratch->tree.text, commit))
+            return true;
+    }
+    return make_anew(g, scratch, commit) && check_out(g, scratch->tree.text, commit);
+}
+
+static const char *pass_key(struct land_git *g, const char *tree, const char *check)
+{
+    return land_format(g, "%s-%016" PRIx64, tree, st_checksum(check, strlen(check)));
+}
+
+bool land_scratch_has_passed(struct land_git *g, const struct land_scratch *scratch,
+                             const char *tree, const char *check)
+{
+    const char *notes = land_notes_read(g, st_path_in(scratch->home.text, "passed").text);
+    return land_note_find(g, notes, pass_key(g, tree, check)) != NULL;
+}
+
+void land_scratch_note_pass(struct land_git *g, const struct land_scratch *scratch,
+                            const char *tree, const char *check)
+{
+    land_note_add(st_path_in(scratch->home.text, "passed").text, pass_key(g, tree, check), "ok");
+}

@@ -1,0 +1,118 @@
+/*
+ * lander.h - what the files of `strata land` share.
+ *
+ * land_queue.c chooses the next task and gets the right to land it (land_turn.c). land_attempt.c takes
+ * that task through the steps. The queue is the state of the tasks, and each step can be repeated, so
+ * a lander keeps nothing that it could lose.
+ */
+#ifndef ST_CLI_LANDER_H
+#define ST_CLI_LANDER_H
+
+#include "cli/base/child.h"
+#include "cli/landing/land_merge.h"
+#include "cli/landing/land_target.h"
+
+/* How an attempt at a task has ended. */
+enum land_outcome {
+    LAND_ENDED,   /* the task has left the queue */
+    LAND_AGAIN,   /* something has changed meanwhile: begin anew */
+    LAND_BUSY,    /* another lander works on the target */
+    LAND_RED,     /* the target itself fails the check */
+    LAND_EDITS,   /* a person's work is in the way */
+    LAND_TROUBLE, /* the check cannot run, or Git fails */
+    LAND_UNKNOWN, /* this machine lacks the target or the check */
+    LAND_FAILED,  /* a call of the library has failed; see `error` */
+};
+
+/* The right to land on one target: its lock in the ledger, and the guard of its scratch tree. */
+struct land_turn {
+    char *target; /* NULL: the lander has no turn */
+    uint64_t token, renewed_ms;
+    struct child_term term;
+    struct land_scratch scratch;
+};
+
+struct lander {
+    struct cli *c;
+    bool follows;
+    struct land_git git; /* after LAND_RED, LAND_EDITS and LAND_TROUBLE, git.trouble says why */
+    uint64_t run;
+    int run_fd;
+    struct land_turn turn;
+    strata_error error;
+
+    /* The commit of a target that has failed its check, and a hash of that check. */
+    struct land_hash red;
+    uint64_t red_check;
+
+    json_t *events; /* for the summary of --json */
+    size_t event_count, done_count, returned_count;
+};
+
+/* --- land_queue.c ----------------------------------------------------------------------------- */
+
+/* Works the queue, and returns the exit status. Without l->follows, it waits at most `wait_ms` for a
+ * task that cannot land now. */
+int land_queue_work(struct lander *l, uint64_t wait_ms);
+
+/* --- land_turn.c ------------------------------------------------------------------------------ */
+
+/* Keeps the turn if it is for this target. False: *why is LAND_BUSY, LAND_TROUBLE or LAND_FAILED. */
+bool land_turn_take(struct lander *l, const char *target, enum land_outcome *why);
+/* Renews the lock if that is due. The argument is the lander. */
+void land_turn_keep(void *lander);
+/* Asks the ledger whether the lock is still ours. */
+bool land_turn_confirm(struct lander *l);
+void land_turn_end(struct lander *l);
+/* Keeps the error of the last call of the library, and returns LAND_FAILED. */
+enum land_outcome land_failed(struct lander *l);
+
+/* --- land_attempt.c --------------------------------------------------------------------------- */
+
+/* Needs the turn of the task's target. */
+enum land_outcome land_attempt(struct lander *l, const strata_landing *task);
+
+/* --- land_check.c ----------------------------------------------------------------------------- */
+
+enum land_verdict {
+    LAND_CHECK_PASSED,
+    LAND_CHECK_FAILED,
+    LAND_CHECK_TIMED_OUT,
+    LAND_CHECK_MISSING, /* the shell found no such command, or may not run it */
+    LAND_CHECK_BROKEN,  /* it could not start, was killed from outside, or said "not now" */
+    LAND_CHECK_STOPPED, /* by us: the lander has to end, has lost its turn, or the task has left */
+};
+
+/* The texts come from land_format(). */
+struct land_checked {
+    enum land_verdict verdict;
+    const char *how;  /* "ended with status 2" */
+    const char *tail; /* the last lines of its output */
+};
+
+/* Runs the task's check in `dir`. `subject` says in its output what is checked. */
+struct land_checked land_check_run(struct lander *l, const strata_landing *task, const char *dir,
+                                   const char *subject);
+/* Puts the end of a failed check behind the task's output again, after that of another check. */
+void land_check_recall(struct lander *l, const strata_landing *task,
+                       const struct land_checked *run);
+
+/* --- land_report.c ---------------------------------------------------------------------------- */
+
+struct land_event {
+    const char *name;            /* see docs/json.md */
+    const strata_landing *task;  /* may be NULL */
+    const char *commit, *reason; /* may be NULL */
+    const char *text;            /* only its first line is shown */
+};
+
+void land_report(struct lander *l, struct land_event event);
+/* What the agent of a task reads when it comes back; see land_format(). */
+const char *land_conflict_text(struct lander *l, const strata_landing *task,
+                               const struct land_target *target, const struct land_merge *merge);
+/* `target` is NULL if the task is only checked. */
+const char *land_failure_text(struct lander *l, const strata_landing *task,
+                              const struct land_target *target, const struct land_merge *merge,
+                              const struct land_checked *run);
+
+#endif
