@@ -55,7 +55,7 @@ history_is() { # history_is SUBJECTS [BRANCH]: the oldest first
 }
 
 cases_are() { # cases_are COUNT
-    same "$(strata landing list --json | jq '.data.holds | length')" "$1"
+    same "$(strata pending --json | jq '.data.cases | length')" "$1"
 }
 
 pins() {

@@ -255,3 +255,22 @@ teardown() {
     wait "$LANDER"
     state_is 2 landing
 }
+
+@test "--follow goes on when a person fixes the target, or asks for a new try" {
+    land_on main
+    echo 'exit 1' >"$TOP/before"
+    hand_in one 'touch one'
+    "$STRATA" land --follow --json >"$TOP/events" 3>&- &
+    LANDER=$!
+    eventually cases_are 1
+    rm "$TOP/before"
+    person 0 landing retry main
+    eventually state_is 1 "done"
+
+    touch bad && git add bad && git commit -qm broken
+    hand_in two 'touch two'
+    eventually cases_are 1
+    git revert --no-edit HEAD
+    eventually state_is 2 "done"
+    eventually cases_are 0
+}
