@@ -8,6 +8,7 @@ extern const struct cli_command cli_mcp_commands[];
 extern const struct cli_command cli_completion_commands[];
 extern const struct cli_command cli_help_commands[];
 extern const struct cli_command cli_work_commands[];
+extern const struct cli_command cli_land_commands[];
 extern const struct cli_command cli_track_commands[];
 extern const struct cli_command cli_blame_commands[];
 extern const struct cli_command cli_view_commands[];
@@ -44,6 +45,7 @@ const struct cli_command_table cli_command_tables[] = {
     {SUBJECT_START, cli_completion_commands},
     {SUBJECT_START, cli_help_commands},
     {SUBJECT_TASKS, cli_work_commands},
+    {SUBJECT_TASKS, cli_land_commands},
     {SUBJECT_FILES, cli_track_commands},
     {SUBJECT_FILES, cli_blame_commands},
     {SUBJECT_FILES, cli_view_commands},

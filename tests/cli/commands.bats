@@ -23,6 +23,7 @@ answers() {
     answers status status
     answers doctor doctor
     answers audit audit
+    answers land land
     answers archive archive
     answers "archive auto" archive auto --off
     answers "archive list" archive list
