@@ -4,23 +4,23 @@
 #include "core/state_internal.h"
 
 /* One task of a key. Its strings belong to the work. */
-struct keyed_task {
+struct key_member {
     struct st_task_id id;
     struct st_str entity, title, lead_at;
     struct st_task own; /* its summary before this step */
     bool worked, aside;
-    const struct keyed_task *lead; /* may be itself */
+    const struct key_member *lead; /* may be itself */
 };
 
-struct keyed_tasks {
-    struct keyed_task *list;
+struct key_members {
+    struct key_member *list;
     size_t count;
 };
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
 /* Of several values, `greatest` takes the bytewise greatest, and otherwise the latest counts. */
-static struct st_str value_of(struct st_work *w, const struct keyed_task *t, const char *attribute,
+static struct st_str value_of(struct st_work *w, const struct key_member *t, const char *attribute,
                               bool greatest)
 {
     struct st_items items = st_register_load(w, t->entity, st_str_of(attribute)).items;
@@ -37,7 +37,7 @@ static bool is_handed_in(const struct st_task *t)
     return st_task_in_review(t) || t->reported;
 }
 
-static void read_task(struct st_work *w, struct keyed_task *t)
+static void read_task(struct st_work *w, struct key_member *t)
 {
     struct st_buf entity = {.alloc = &w->alloc};
     st_task_id_add(&entity, t->id);
@@ -59,7 +59,7 @@ static void read_task(struct st_work *w, struct keyed_task *t)
 }
 
 /* Lists the IDs of the tasks with this key, lowest first. */
-static struct keyed_tasks list_tasks(struct st_work *w, struct st_str key)
+static struct key_members list_tasks(struct st_work *w, struct st_str key)
 {
     st_task_key_keyed(st_work_key(w), key);
     size_t prefix = w->key.n;
@@ -69,9 +69,9 @@ static struct keyed_tasks list_tasks(struct st_work *w, struct st_str key)
     for (struct st_str rest = rows; st_row_list_take(&rest, &row, &unused);)
         count++;
 
-    struct keyed_tasks all = {.list = st_work_array(w, count + 1, sizeof *all.list)};
+    struct key_members all = {.list = st_work_array(w, count + 1, sizeof *all.list)};
     while (all.list != NULL && st_row_list_take(&rows, &row, &unused)) {
-        struct keyed_task t = {.lead = NULL};
+        struct key_member t = {.lead = NULL};
         if (st_work_expect(w, st_task_id_take(row, prefix, &t.id)))
             all.list[all.count++] = t;
     }
@@ -81,7 +81,7 @@ static struct keyed_tasks list_tasks(struct st_work *w, struct st_str key)
 /* --- choosing --------------------------------------------------------------------------------- */
 
 /* Whether a comes before b in the order of task_twins.h, apart from their IDs. */
-static bool outranks(const struct keyed_task *a, const struct keyed_task *b)
+static bool outranks(const struct key_member *a, const struct key_member *b)
 {
     const struct st_task *x = &a->own, *y = &b->own;
     const int advantages[] = {
@@ -100,22 +100,22 @@ static bool outranks(const struct keyed_task *a, const struct keyed_task *b)
     return false;
 }
 
-static const struct keyed_task *lead_of(const struct keyed_tasks *all, const struct keyed_task *t)
+static const struct key_member *lead_of(const struct key_members *all, const struct key_member *t)
 {
-    const struct keyed_task *lead = NULL;
+    const struct key_member *lead = NULL;
     for (size_t i = 0; i < all->count; i++) {
-        const struct keyed_task *other = &all->list[i];
+        const struct key_member *other = &all->list[i];
         if (st_str_equal(other->title, t->title) && (lead == NULL || outranks(other, lead)))
             lead = other;
     }
     return lead;
 }
 
-static bool is_disputed(const struct keyed_tasks *all)
+static bool is_disputed(const struct key_members *all)
 {
     size_t leads = 0;
     for (size_t i = 0; i < all->count; i++) {
-        const struct keyed_task *t = &all->list[i];
+        const struct key_member *t = &all->list[i];
         if (t->aside || t->own.state == ST_TASK_CANCELLED)
             continue;
         if (t->lead != t && t->worked && t->lead->worked)
@@ -128,12 +128,12 @@ static bool is_disputed(const struct keyed_tasks *all)
 /* --- storing ---------------------------------------------------------------------------------- */
 
 /* A task cannot wait for itself. So this counts the dependencies of t that are not its twins. */
-static uint64_t waits_for_others(struct st_work *w, const struct keyed_tasks *all,
-                                 const struct keyed_task *t)
+static uint64_t waits_for_others(struct st_work *w, const struct key_members *all,
+                                 const struct key_member *t)
 {
     uint64_t waits = t->own.waits;
     for (size_t i = 0; i < all->count && waits > 0; i++) {
-        const struct keyed_task *other = &all->list[i];
+        const struct key_member *other = &all->list[i];
         if (other->lead != t->lead || st_task_settled(&other->own))
             continue;
         st_task_key_dependent(st_work_key(w), other->entity, t->id);
@@ -143,8 +143,8 @@ static uint64_t waits_for_others(struct st_work *w, const struct keyed_tasks *al
 }
 
 /* What the summary of t has to say about the other tasks of its key. */
-static struct st_twin_summary twin_summary(struct st_work *w, const struct keyed_tasks *all,
-                                           const struct keyed_task *t)
+static struct st_twin_summary twin_summary(struct st_work *w, const struct key_members *all,
+                                           const struct key_member *t)
 {
     struct st_twin_summary twin = {
         .shares_key = true,
@@ -153,7 +153,7 @@ static struct st_twin_summary twin_summary(struct st_work *w, const struct keyed
         .aside = t->aside,
     };
     for (size_t i = 0; i < all->count; i++) {
-        const struct keyed_task *other = &all->list[i];
+        const struct key_member *other = &all->list[i];
         if (other->lead != t->lead)
             continue;
         twin.waits += waits_for_others(w, all, other);
@@ -186,7 +186,7 @@ static void store(struct st_work *w, struct st_task_id id, struct st_twin_summar
 
 static void follow_key(struct st_work *w, struct st_str key)
 {
-    struct keyed_tasks all = list_tasks(w, key);
+    struct key_members all = list_tasks(w, key);
     if (all.count == 1)
         store(w, all.list[0].id, (struct st_twin_summary){.shares_key = false});
     if (all.count <= 1)

@@ -7,6 +7,7 @@ setup() {
     program_alone
 }
 
+# make-twins-v4.sh says what is in it.
 in_old_workspace() {
     export STRATA_AGENT=ann
     cd "$BATS_TEST_TMPDIR" || return
