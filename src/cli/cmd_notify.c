@@ -9,7 +9,7 @@
 #define EVENTS                                                                                     \
     "needs-you, done:TASK, failed, silent, doubt, approval, review, conflict, overlap, removal, "  \
     "budget, cost, command, storage, coordinator, cluster, cycle, question, stopped, "             \
-    "key, recurring"
+    "key, recurring, run"
 
 static const struct cli_option opt_on = {"--on", 0, "EVENT[,EVENT]",
                                          "which events (default: needs-you)", 0};
@@ -53,7 +53,7 @@ static json_t *read_events(struct cli *c)
         const char *word = strsep(&rest, ",");
         strata_task t;
         word += strspn(word, " ");
-        if (notify_kinds(word) != 0) {
+        if (notify_kinds(word) != 0 || strcmp(word, NOTIFY_RUN) == 0) {
             on = out_json_append(on, json_string(word));
         } else if (notify_task(word) == NULL) {
             cli_usage(c, "`%s` is not an event; these are: " EVENTS, say_shown(word).text);
@@ -302,7 +302,8 @@ const struct cli_command cli_notify_commands[] = {
     {"notify add", "[-- COMMAND [ARGUMENT ...]]", 0, 4096,
      {&opt_on, &opt_url, &opt_post_format, &opt_per_hour},
      "send events to a command or an address (people only)",
-     "The events are " EVENTS ". needs-you stands for all that `strata pending` lists.\n\n"
+     "The events are " EVENTS ". needs-you stands for all that `strata pending` lists. "
+     "run is the end of a `strata run`, with its report.\n\n"
      "While `strata serve` runs, it sends each event once. If that fails, it tries again with "
      "growing pauses. A command runs in your home directory, gets the event as JSON on standard "
      "input, and exits with 0.\n\n"

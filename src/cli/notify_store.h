@@ -20,6 +20,8 @@
 
 /* The first argument of strata-serve for `notify test`. TREE, STATE_DIR and a number follow. */
 #define NOTIFY_TEST "--notify-test"
+/* The event that a `strata run` has ended. */
+#define NOTIFY_RUN "run"
 
 struct st_pathname notify_path(const struct page_link *link, const char *name);
 struct st_pathname notify_file(const struct page_link *link, json_int_t id, const char *ending);

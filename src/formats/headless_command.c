@@ -12,19 +12,32 @@
 
 #include <stdlib.h>
 
+static const char *const git_for_all[] = {"git status", "git diff", "git log", "git show", NULL};
+static const char *const git_for_authors[] = {"git add",     "git rm",     "git mv",
+                                              "git restore", "git commit", NULL};
+
 /* Not `strata` as a whole: through lock, once and work, that would allow every program. */
-static const char *const commands_of_all[] = {"git status",    "git diff",       "git log",
-                                              "git show",      "strata prime",   "strata whoami",
-                                              "strata help",   "strata status",  "strata list",
-                                              "strata ready",  "strata blocked", "strata show",
-                                              "strata output", "strata add",     "strata comment",
-                                              "strata inbox",  "strata send",    "strata reply",
-                                              "strata fact",   "strata search",  NULL};
-static const char *const commands_of_authors[] = {
-    "git add",           "git rm",      "git mv",      "git restore",    "git commit",
-    "strata checkpoint", "strata done", "strata fail", "strata release", "strata dep",
-    "strata reserve",    NULL};
-static const char *const commands_of_reviewers[] = {"strata accept", "strata reject", NULL};
+static const char *const strata_for_all[] = {"strata prime",
+                                             "strata whoami",
+                                             "strata help",
+                                             "strata status",
+                                             "strata list",
+                                             "strata ready",
+                                             "strata blocked",
+                                             "strata show",
+                                             "strata output",
+                                             "strata add",
+                                             "strata comment",
+                                             "strata inbox",
+                                             "strata send",
+                                             "strata reply",
+                                             "strata fact",
+                                             "strata search",
+                                             NULL};
+static const char *const strata_for_authors[] = {
+    "strata checkpoint", "strata done",    "strata fail", "strata release",
+    "strata dep",        "strata reserve", NULL};
+static const char *const strata_for_reviewers[] = {"strata accept", "strata reject", NULL};
 
 /* Clients read these as syntax within a rule, so a check that has one could allow other commands. */
 #define RULE_SYNTAX "()*,\\\n"
@@ -107,11 +120,20 @@ static void allow_check(struct word_list *argv, const struct rule_form *form, co
     }
 }
 
+static void allow_git(struct word_list *argv, const struct headless_request *request,
+                      struct rule_form form)
+{
+    allow_each(argv, &form, git_for_all);
+    if (!request->review)
+        allow_each(argv, &form, git_for_authors);
+}
+
 static void allow_commands(struct word_list *argv, const struct headless_request *request,
                            struct rule_form form)
 {
-    allow_each(argv, &form, commands_of_all);
-    allow_each(argv, &form, request->review ? commands_of_reviewers : commands_of_authors);
+    allow_git(argv, request, form);
+    allow_each(argv, &form, strata_for_all);
+    allow_each(argv, &form, request->review ? strata_for_reviewers : strata_for_authors);
     allow_check(argv, &form, request->check);
 }
 
@@ -158,13 +180,16 @@ static void add_opencode(struct word_list *argv, const struct headless_request *
     add_default(argv, request, "--format", "json");
 }
 
+/* Except for Git, a rule of Copilot allows a program with any arguments. That is too wide for `strata`
+ * and for the check. So Copilot gets Strata's MCP tools instead, which start no program. */
 static void add_copilot(struct word_list *argv, const struct headless_request *request)
 {
     add_default(argv, request, "--output-format", "json");
     add_default(argv, request, "--no-ask-user", NULL);
     if (!request->review)
         add(argv, "--allow-tool=write");
-    allow_commands(argv, request, (struct rule_form){"--allow-tool=shell(", ":*)", ")"});
+    add(argv, "--allow-tool=strata");
+    allow_git(argv, request, (struct rule_form){"--allow-tool=shell(", ":*)", ")"});
 }
 
 static const struct headless_adapter {

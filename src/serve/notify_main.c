@@ -1,5 +1,6 @@
 /* notify_main.c - the sender's process: finds the events that each target wants. */
 #include "cli/notify_stop.h"
+#include "output/report.h"
 #include "output/text.h"
 #include "output/waiting.h"
 #include "serve/notify.h"
@@ -17,6 +18,9 @@
 #define REST_MS_MIN  1000
 #define REST_MS_MAX  15000
 #define REST_STEP_MS 250
+
+/* Entries of each list in the report of a run. */
+#define REPORT_LISTED_MAX 20
 
 static volatile sig_atomic_t ending;
 
@@ -45,6 +49,54 @@ static int add_if_done(strata *s, const char *word, json_t *events)
     return add_event(events, word, event);
 }
 
+/* A reason may quote a command's output, which no event contains. */
+static void remove_reasons(json_t *report, const char *list)
+{
+    const json_t *tasks = json_object_get(json_object_get(report, list), "tasks");
+    for (size_t i = 0; i < json_array_size(tasks); i++)
+        (void)json_object_del(json_array_get(tasks, i), "reason");
+}
+
+static int make_run_event(strata *s, struct report_period period, json_t **out)
+{
+    json_auto_t *report = NULL;
+    int code = report_make(s, period, REPORT_LISTED_MAX, &report);
+    if (code != STRATA_OK)
+        return code;
+
+    remove_reasons(report, "done");
+    remove_reasons(report, "failed");
+    json_t *title = out_json_line("a run has ended after %s: %s",
+                                  report_span(period.until_ms - period.since_ms).text,
+                                  out_json_get(report, "summary"));
+    json_t *id = json_sprintf(NOTIFY_RUN ":%llx", (unsigned long long)period.until_ms);
+    json_t *event = out_json_set(notify_event(NOTIFY_RUN, "", title), "id", id);
+    *out = out_json_set(event, "report", json_incref(report));
+    return *out != NULL ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+/* A report reads its whole period. So the sender makes it once, and not at each look. */
+static int add_if_run_ended(strata *s, json_t *events)
+{
+    static json_t *event;
+    static uint64_t event_until_ms;
+    struct report_period period;
+    if (!report_last_run(s, &period) || period.until_ms == 0)
+        return STRATA_OK;
+
+    if (period.until_ms != event_until_ms) {
+        json_t *made;
+        int code = make_run_event(s, period, &made);
+        if (code != STRATA_OK)
+            return code;
+
+        json_decref(event);
+        event = made;
+        event_until_ms = period.until_ms;
+    }
+    return add_event(events, out_json_get(event, "id"), event);
+}
+
 /* Sets the target's member "events". */
 static int select_events(strata *s, json_t *target, const json_t *cases)
 {
@@ -57,6 +109,8 @@ static int select_events(strata *s, json_t *target, const json_t *cases)
         kinds |= notify_kinds(word);
         if (notify_task(word) != NULL)
             code = add_if_done(s, word, events);
+        else if (st_str_equal(st_str_of(word), ST_STR(NOTIFY_RUN)))
+            code = add_if_run_ended(s, events);
     }
     for (size_t i = 0; code == STRATA_OK && i < json_array_size(cases); i++) {
         json_t *one = json_array_get(cases, i);

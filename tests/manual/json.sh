@@ -169,6 +169,7 @@ row append append doc.md more
 row blame blame doc.md
 row revert revert doc.md --to 2100-01-01
 row board board
+row report report
 row chain chain 2
 row untrack untrack doc.md
 row archive archive --older-than 0
