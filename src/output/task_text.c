@@ -231,6 +231,12 @@ struct out_sentence out_bottleneck(strata *s)
     if (strata_task_bottleneck_within(s, BOTTLENECK_TASKS_MAX, &t, &count, &exact) != STRATA_OK ||
         count == 0)
         return out;
+
+    /* The parts of a rule are a pattern. They wait for ever, and no agent can help that. */
+    const strata_recurrence *recurrence = strata_task_recurrence(&t);
+    if (recurrence != NULL && recurrence->is_rule)
+        return out;
+
     char left[OUT_AGE_SIZE];
     out_span(t.left_ms, left);
     APPEND(out, ". Task %s blocks %s%" PRIu64 " task%s): it is %s", t.id,

@@ -157,7 +157,7 @@ static bool sets_times(const struct field_values *values)
 {
     for (size_t i = 0; i < values->count; i++)
         if (strcmp(values->items[i].name, "every") == 0)
-            return true;
+            return values->items[i].text[0] != '\0';
     return false;
 }
 
