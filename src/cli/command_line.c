@@ -252,6 +252,16 @@ static bool looks_like_option(const char *arg)
     return arg[0] == '-' && arg[1] != '\0' && arg[1] != ' ' && !(arg[1] >= '0' && arg[1] <= '9');
 }
 
+/* `run claude --model opus`. A misspelt option of our own is still refused. */
+static bool is_passed_on(struct cli *c, const char *arg)
+{
+    if (!cli_has(c->command, CLI_PASSES_ON) || c->arg_count == 0 || strcmp(arg, "--") == 0)
+        return false;
+
+    const char *name = cli_format(c, "%.*s", (int)strcspn(arg, "="), arg);
+    return cli_option_find(c->command, arg) == NULL && suggest_option(c, name) == NULL;
+}
+
 int cli_parse(struct cli *c, int argc, char **argv)
 {
     char *word = NULL;
@@ -262,7 +272,7 @@ int cli_parse(struct cli *c, int argc, char **argv)
     c->json = wants_json(argc, argv);
     for (int i = 1; i < argc; i++) {
         char *arg = argv[i];
-        bool is_option = !options_end && looks_like_option(arg);
+        bool is_option = !options_end && looks_like_option(arg) && !is_passed_on(c, arg);
         if (is_option && strcmp(arg, "--") == 0) {
             options_end = true;
         } else if (is_option) {
@@ -277,6 +287,8 @@ int cli_parse(struct cli *c, int argc, char **argv)
         }
         if (status != 0)
             return status;
+        if (!options_end)
+            c->args_before_dashes = c->arg_count;
     }
     c->args[c->arg_count] = NULL;
     c->json = cli_given(c, &opt_json);

@@ -59,6 +59,8 @@ static void take(void *arg, int stream, struct st_str bytes)
     strata_output_add(c->output, bytes.p, bytes.n);
     if (c->costs != NULL && stream == 1)
         agent_costs_add(c->costs, bytes);
+    if (c->see != NULL)
+        c->see(c->tick_arg, stream, bytes);
     if (!c->silent && !st_fd_write(stream, bytes) && stream == 1)
         c->output_error = errno;
     size_t room = c->keep - kept->n;

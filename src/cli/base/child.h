@@ -33,6 +33,8 @@ struct child {
     uint64_t timeout_ms;       /* 0: none */
     struct child_term *term;   /* NULL: none */
     void (*tick)(void *arg);   /* called about every tick_ms while the child runs; may be NULL */
+    /* With keep: gets the output as it comes, and tick_arg; may be NULL. */
+    void (*see)(void *arg, int stream, struct st_str bytes);
     void *tick_arg;
     uint64_t tick_ms;
     bool stop;          /* tick() may set it: ends the process group */

@@ -76,6 +76,7 @@ enum cli_trait {
     CLI_PAGE_READS = 64,  /* the page may run it without a person's key */
     CLI_PAGE_LISTS = 128, /* the same, but only without arguments */
     CLI_PAGE_ACTS = 256,  /* the page may run it for a person */
+    CLI_PASSES_ON = 512,  /* behind its first argument, an option that it lacks is an argument */
 };
 
 struct cli_command {
@@ -106,6 +107,7 @@ struct cli {
     const struct cli_command *command; /* NULL until it is known */
     const char **args; /* positional arguments of the command, then NULL; borrowed */
     size_t arg_count;
+    size_t args_before_dashes;                          /* of those, how many came before `--` */
     struct cli_given_option given[2 * CLI_OPTIONS_MAX]; /* global ones too; then an empty one */
     const char *repeated[CLI_REPEATS_MAX]; /* all values of the options that can be repeated */
     const struct cli_option *repeated_options[CLI_REPEATS_MAX]; /* the option of each */

@@ -4,7 +4,7 @@
 
 #include "cli/base/cli.h"
 
-enum work_outcome { WORK_DONE, WORK_FAILED, WORK_GIVEN_BACK, WORK_OUTCOMES };
+enum work_outcome { WORK_DONE, WORK_FAILED, WORK_GIVEN_BACK, WORK_SET_ASIDE, WORK_OUTCOMES };
 
 struct work_tally {
     uint64_t attempts, failed_attempts;
@@ -12,7 +12,8 @@ struct work_tally {
 };
 
 void work_tally_add(struct work_tally *t, const char *task, enum work_outcome outcome);
-/* Prints the sums as a note, and releases the tally. */
-void work_tally_end(struct work_tally *t, struct cli *c);
+/* Prints the sums as a note. */
+void work_tally_print(const struct work_tally *t, struct cli *c);
+void work_tally_release(struct work_tally *t);
 
 #endif

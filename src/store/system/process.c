@@ -249,6 +249,11 @@ void st_process_step(struct st_process *p, int ms)
             pump(p, i);
 }
 
+int st_process_output_fd(const struct st_process *p)
+{
+    return p->fds[OUT];
+}
+
 void st_process_stop(const struct st_process *p, bool force)
 {
     if (!p->ended || p->kind == ST_PROCESS_COMMAND)

@@ -52,6 +52,8 @@ void st_process_take_both(void *bufs, int stream, struct st_str bytes);
 bool st_process_start(struct st_process *p);
 /* Waits at most `ms` for input, output or the end of the process. Passes input and output on. */
 void st_process_step(struct st_process *p, int ms);
+/* For a caller that waits for several things: readable when a step has standard output to pass on. */
+int st_process_output_fd(const struct st_process *p);
 bool st_process_ended(struct st_process *p);
 /* Asks its process group to end, or kills it. Not for ST_PROCESS_PLAIN. */
 void st_process_stop(const struct st_process *p, bool force);

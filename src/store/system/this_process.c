@@ -194,6 +194,15 @@ void st_on_end_signals(void (*handler)(int number))
         sigaction(end_signals[i], &action, NULL);
 }
 
+void st_on_end_signals_but_nohup(void (*handler)(int number))
+{
+    struct sigaction hangup;
+    sigaction(SIGHUP, NULL, &hangup);
+    st_on_end_signals(handler);
+    if (hangup.sa_handler == SIG_IGN)
+        sigaction(SIGHUP, &hangup, NULL);
+}
+
 void st_defer_end_signals(void)
 {
     sigset_t blocked;

@@ -35,6 +35,8 @@ int st_streams_wait(bool reads, bool writes, int ms);
 
 /* Sets the handler of SIGINT, SIGTERM and SIGHUP. NULL: they end the process. */
 void st_on_end_signals(void (*handler)(int number));
+/* The same, but if `nohup` has started this process, SIGHUP stays ignored. */
+void st_on_end_signals_but_nohup(void (*handler)(int number));
 /* From now on, these signals arrive only during st_streams_wait(). */
 void st_defer_end_signals(void);
 /* Whether a write to a closed pipe ends the process, or only fails. */

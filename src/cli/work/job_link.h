@@ -1,0 +1,43 @@
+/*
+ * job_link.h - what a leader and a job tell each other, over a pair of sockets.
+ *
+ * The leader sends an order. The job reports that it has begun, and later the end; or it reports at
+ * once that there is nothing to do. Both sides are the same program, so a message is a struct.
+ * When the leader's side closes, the job ends its command, gives its task back, and exits.
+ */
+#ifndef ST_CLI_JOB_LINK_H
+#define ST_CLI_JOB_LINK_H
+
+#include "strata.h"
+
+struct job_order {
+    bool reviews;    /* take a review, and no task */
+    bool is_alone;   /* no other job has set money aside, so a refusal of the budget is final */
+    uint64_t amount; /* the highest cost that any job has seen */
+    char task[STRATA_TASK_SIZE];           /* the one to review */
+    char taker[STRATA_AGENT_SIZE_MAX + 1]; /* the job also takes what is assigned to this name */
+};
+
+enum job_news {
+    JOB_NOTHING,
+    JOB_BEGAN,
+    /* The ends. */
+    JOB_SUCCEEDED,
+    JOB_FAILED, /* it has used an attempt; a review has no verdict */
+    JOB_NOT_NOW,
+    JOB_CALLED_OFF, /* the task was cancelled, lost or given back, which says nothing of the agent */
+};
+
+#define JOB_REASON_SIZE 400
+
+struct job_report {
+    enum job_news news;
+    char task[STRATA_TASK_SIZE];
+    char reason[JOB_REASON_SIZE]; /* of JOB_FAILED and JOB_NOT_NOW */
+    bool was_quick;               /* it failed by itself, before it could have done much */
+    uint64_t until_ms;            /* of JOB_NOT_NOW, on the wall clock; 0: no time was named */
+    uint64_t amount;
+    int status; /* not 0: the job has said why it cannot go on, and exits with this */
+};
+
+#endif

@@ -1,0 +1,222 @@
+/* task_tree.c - making and removing the work tree of a task; see task_tree.h. */
+#include "cli/work/task_tree.h"
+
+#include <errno.h>
+#include <inttypes.h>
+
+/* With SHA-256, and the NUL. */
+#define COMMIT_SIZE 65
+
+bool task_trees_find(struct cli *c, struct task_trees *trees)
+{
+    struct st_pathname home;
+    char state[ST_PATH_SIZE];
+    strata_status status;
+    if (!st_user_state_dir(&home) || !strata_work_tree(cli_dir(c), trees->root) ||
+        !st_real_path(strata_state_dir(c->s), state) ||
+        strata_status_get(c->s, &status) != STRATA_OK)
+        return false;
+
+    /* A clone has the same workspace, and a new workspace may have the path of an earlier one. */
+    uint64_t mark =
+        st_checksum(state, strlen(state)) ^ st_checksum(status.workspace, strlen(status.workspace));
+    trees->dir = st_path_in(home.text, "trees/%012" PRIx64, mark >> 16);
+    return true;
+}
+
+struct st_pathname task_tree_file(const struct own_tree *t, const char *ending)
+{
+    return st_path_in(t->trees->dir.text, "%s%s", t->task, ending);
+}
+
+bool task_tree_lock(struct own_tree *t, bool waits)
+{
+    t->path = task_tree_file(t, "");
+    (void)snprintf(t->branch, sizeof t->branch, "strata/task-%s", t->task);
+    if (!st_directory_make_above(t->path.text, 0700))
+        return tree_call_fail(&t->caller, "cannot make %s: %s", t->trees->dir.text,
+                              strerror(errno));
+
+    /* The last holder may have removed the file with the tree. Then this lock excludes no process. */
+    struct st_pathname lock = task_tree_file(t, ".lock");
+    do {
+        if (t->is_locked)
+            st_fd_close(&t->lock_fd);
+        t->lock_fd = tree_call_lock(&t->caller, lock.text, waits);
+        t->is_locked = t->lock_fd >= 0;
+    } while (t->is_locked && !st_exists(lock.text));
+    return t->is_locked;
+}
+
+void task_tree_release(struct own_tree *t)
+{
+    if (t->is_locked && !st_exists(t->path.text))
+        (void)st_file_remove(task_tree_file(t, ".lock").text);
+    if (t->is_locked)
+        st_fd_close(&t->lock_fd);
+    t->is_locked = false;
+    tree_caller_release(&t->caller);
+}
+
+bool task_tree_is_ready(const struct own_tree *t)
+{
+    return st_exists(task_tree_file(t, ".ready").text) &&
+           st_exists(task_tree_file(t, "/.git").text);
+}
+
+static bool has_commit(struct own_tree *t, const char *name)
+{
+    return tree_git(&t->caller, t->trees->root, "cat-file", "-e", name, NULL) == 0;
+}
+
+bool task_tree_find_target(struct own_tree *t, bool fetches)
+{
+    const char *slash = strchr(t->target, '/');
+    (void)snprintf(t->start, sizeof t->start, "refs/heads/%s", t->target);
+    if (slash == NULL || has_commit(t, t->start))
+        return true;
+
+    char remote[STRATA_NAME_SIZE_MAX + 1], wanted[2 * sizeof t->start];
+    (void)snprintf(t->start, sizeof t->start, "refs/remotes/%s", t->target);
+    (void)snprintf(remote, sizeof remote, "%.*s", (int)(slash - t->target), t->target);
+    (void)snprintf(wanted, sizeof wanted, "+refs/heads/%s:%s", slash + 1, t->start);
+
+    /* Without the network, an agent can still work on what this machine has. */
+    if (fetches)
+        (void)tree_git(&t->caller, t->trees->root, "fetch", "--quiet", "--no-tags", "--", remote,
+                       wanted, NULL);
+    return has_commit(t, t->start) ||
+           tree_call_fail(&t->caller, "there is no branch %s", t->target);
+}
+
+/* Git fails if it reads its list of work trees while another process changes that. */
+static int lock_list(struct own_tree *t)
+{
+    return tree_call_lock(&t->caller, st_path_in(t->trees->dir.text, "list-lock").text, true);
+}
+
+/* Two --force take over the entry of a tree that a killed process left half made. */
+static bool add_empty(struct own_tree *t, const char *commit)
+{
+    char branch[sizeof t->branch + 16];
+    (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
+    bool has_branch = has_commit(t, branch);
+    const char *start = commit[0] != '\0' && has_commit(t, commit) ? commit : t->start;
+    t->is_from_target = !has_branch && start == t->start;
+
+    ST_AUTO(st_fd_close) int list = lock_list(t);
+    if (list < 0)
+        return false;
+    if (has_branch)
+        return tree_git(&t->caller, t->trees->root, "worktree", "add", "-qff", "--no-checkout",
+                        t->path.text, t->branch, NULL) == 0;
+    return tree_git(&t->caller, t->trees->root, "worktree", "add", "-qff", "--no-checkout",
+                    "--no-track", "-b", t->branch, t->path.text, start, NULL) == 0;
+}
+
+/* What the set-up leaves is not the agent's work. So its changes to tracked files are undone, and the
+ * files that Git does not ignore stay in t->caller.out, to be left out of commits. */
+static bool set_up(struct own_tree *t, const char *setup)
+{
+    const char *const shell[] = {"/bin/sh", "-c", setup, NULL};
+    if (tree_call(&t->caller, t->path.text, shell) != 0) {
+        char words[TREE_ERROR_SIZE];
+        memcpy(words, t->caller.error, sizeof words);
+        return tree_call_fail(&t->caller, "the set-up command failed: %s", words);
+    }
+    return tree_git(&t->caller, t->path.text, "reset", "--quiet", "--hard", NULL) == 0 &&
+           tree_git(&t->caller, t->path.text, "ls-files", "-z", "--others", "--exclude-standard",
+                    NULL) == 0;
+}
+
+bool task_tree_make(struct own_tree *t, const char *commit, const char *setup)
+{
+    struct st_pathname ready = task_tree_file(t, ".ready");
+    (void)st_file_remove(ready.text);
+    st_tree_remove(t->path.text);
+
+    bool made = task_tree_find_target(t, true) && add_empty(t, commit) &&
+                tree_git(&t->caller, t->path.text, "checkout", "--quiet", "--force", NULL) == 0 &&
+                task_tree_include(t) && (setup == NULL || set_up(t, setup));
+    if (!made)
+        return false;
+
+    struct st_str left = setup != NULL ? st_buf_str(&t->caller.out) : ST_STR("");
+    return st_file_write(ready.text, ST_FILE_OVERWRITE | ST_FILE_FLUSH, left) ||
+           tree_call_fail(&t->caller, "cannot write %s: %s", ready.text, strerror(errno));
+}
+
+/* A rebase or a squash lands another commit than the one that was handed in. The lander's last step,
+ * "BASE RESULT HANDED-IN", links the two. */
+static void trace_back(struct own_tree *t, char commit[COMMIT_SIZE])
+{
+    char entity[STRATA_TASK_SIZE + 1];
+    strata_attribute step;
+    (void)snprintf(entity, sizeof entity, "#%s", t->task);
+    if (strata_fact_get(t->s, entity, "land_step", 0, &step) != STRATA_OK || step.shown == NULL)
+        return;
+
+    struct st_str words = st_str_of(step.shown->value);
+    (void)st_take_until(&words, ' ');
+    if (st_str_equal(st_take_until(&words, ' '), st_str_of(commit)))
+        (void)snprintf(commit, COMMIT_SIZE, "%.*s", (int)words.n, words.p);
+}
+
+/* Whether nothing would be lost with this branch or commit. */
+static bool has_landed(struct own_tree *t, const char *name, const char *handed_in)
+{
+    const char *root = t->trees->root;
+    int status = tree_git(&t->caller, root, "rev-parse", "--quiet", "--verify", name, NULL);
+    if (status != 0)
+        return status == 1; /* there is no such branch */
+
+    struct st_str line = st_buf_str(&t->caller.out);
+    if (st_str_equal(st_take_until(&line, '\n'), st_str_of(handed_in)))
+        return true;
+
+    if (t->target[0] == '\0' || !task_tree_find_target(t, false))
+        return false;
+    return tree_git(&t->caller, root, "merge-base", "--is-ancestor", name, t->start, NULL) == 0;
+}
+
+/* An agent may have made a branch of its own, and handed that in. */
+static bool holds_no_work(struct own_tree *t, const char *handed_in)
+{
+    if (!task_tree_is_clean(t) || tree_git(&t->caller, t->path.text, "rev-parse", "HEAD", NULL) != 0)
+        return false;
+
+    char head[COMMIT_SIZE];
+    (void)snprintf(head, sizeof head, "%.*s", (int)strcspn(t->caller.out.p, "\n"), t->caller.out.p);
+    return has_landed(t, head, handed_in);
+}
+
+bool task_tree_remove_if_landed(struct own_tree *t)
+{
+    strata_task_details d = {.size = sizeof d};
+    if (strata_task_describe(t->s, t->task, 0, &d) != STRATA_OK || !d.task.finished)
+        return false;
+
+    /* The tree of a task that has failed or is cancelled goes only if the target has all of it. */
+    char handed_in[COMMIT_SIZE];
+    (void)snprintf(handed_in, sizeof handed_in, "%s",
+                   strcmp(d.task.state, "done") == 0 ? d.commit : "");
+    trace_back(t, handed_in);
+
+    char branch[sizeof t->branch + 16];
+    (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
+    if (!has_landed(t, branch, handed_in) || (task_tree_is_ready(t) && !holds_no_work(t, handed_in)))
+        return false;
+
+    /* The directory goes last: as long as it is there, a later run finishes the removal. */
+    (void)st_file_remove(task_tree_file(t, ".ready").text);
+    ST_AUTO(st_fd_close) int list = lock_list(t);
+    if (tree_git(&t->caller, t->trees->root, "update-ref", "-d", branch, NULL) != 0)
+        return false;
+    if (tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL) == 0)
+        return true;
+
+    /* Git refuses a tree that is half removed, but forgets one that is gone. */
+    st_tree_remove(t->path.text);
+    (void)tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL);
+    return !st_exists(t->path.text);
+}

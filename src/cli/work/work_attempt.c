@@ -1,0 +1,364 @@
+/* work_attempt.c - one run of a worker's command: its input, its environment and its output. */
+#include "cli/work/work_patience.h"
+#include "cli/work/worker.h"
+#include "output/brief.h"
+#include "output/task_output.h"
+#include "store/system/alloc.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* How soon the worker notices that its task was cancelled, or has timed out. */
+#define CHECK_MS 500
+/* With SHA-256, and the NUL. */
+#define COMMIT_SIZE 65
+
+/* --- the input -------------------------------------------------------------------------------- */
+
+static int write_json(struct worker *w, struct st_buf *out)
+{
+    strata_task_details d = {.size = sizeof d};
+    unsigned flags = w->attempt.tree.is_locked ? 0 : STRATA_DETAILS_CODE;
+    int code = strata_task_describe(w->c->s, w->attempt.task.id, flags, &d);
+    if (code != STRATA_OK)
+        return code;
+
+    for (size_t i = 0; i < d.missing_count; i++)
+        cli_warn(w->c, "this work tree lacks the commit of task %s; see `strata show %s`",
+                 d.missing[i].task, w->attempt.task.id);
+
+    json_auto_t *task = out_json_task_details(&d);
+    char *text = task != NULL ? json_dumps(task, JSON_COMPACT | JSON_PRESERVE_ORDER) : NULL;
+    out_need_memory(text != NULL);
+    st_buf_add_text(out, text);
+    free(text);
+    return STRATA_OK;
+}
+
+static int write_brief(struct worker *w, const char *advice, struct st_buf *out)
+{
+    const struct work_attempt *a = &w->attempt;
+    bool lands = a->target[0] != '\0';
+    struct brief_request request = {.task = a->task.id,
+                                    .template = w->settings->template,
+                                    .check = a->check,
+                                    .target = lands ? a->target : NULL,
+                                    .last_failure = advice[0] != '\0' ? advice : NULL,
+                                    .own_tree = lands && w->settings->has_trees,
+                                    .review = a->is_review};
+    return brief_write(w->c->s, &request, out);
+}
+
+/* `out` gets a NUL behind the text. */
+static int write_input(struct worker *w, const char *advice, struct st_buf *out)
+{
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    int code;
+    do {
+        st_buf_reset(out);
+        code = w->settings->gives_brief ? write_brief(w, advice, out) : write_json(w, out);
+    } while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
+
+    st_buf_add_char(out, '\0');
+    out_need_memory(!out->failed);
+    return code == STRATA_OK ? 0 : cli_fail(w->c, code);
+}
+
+static int give_input(struct worker *w, const char *advice)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
+    int status = write_input(w, advice, &text);
+    while (status == 0 && !st_input_replace(text.p))
+        if (!work_wait_for_room(w->c))
+            return cli_error(w->c, STRATA_IO, NULL, "cannot give the task to the command: %s",
+                             strerror(errno));
+    return status;
+}
+
+/* --- the command ------------------------------------------------------------------------------ */
+
+static struct headless_command make_command(const struct worker *w)
+{
+    char state_dir[ST_PATH_SIZE];
+    bool is_found = st_real_path(strata_state_dir(w->c->s), state_dir);
+    char here[ST_PATH_SIZE] = ".";
+    (void)st_real_path(cli_dir(w->c), here);
+    bool in_tree = w->attempt.tree.path.text[0] != '\0';
+    struct headless_request request = {.client = w->settings->client,
+                                       .directory = in_tree ? w->attempt.tree.path.text : here,
+                                       .review = w->attempt.is_review,
+                                       .check = w->attempt.check,
+                                       .state_dir =
+                                           is_found ? state_dir : strata_state_dir(w->c->s),
+                                       .arguments = w->settings->arguments};
+    return headless_command_make(&request);
+}
+
+static void see_output(void *worker, int stream, struct st_str bytes)
+{
+    struct worker *w = worker;
+    w->attempt.sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    if (stream == 1)
+        headless_result_add(&w->attempt.result, bytes, out_now_ms());
+}
+
+static int run_child(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    a->child.output = strata_output_begin(w->c->s, STRATA_OUTPUT_TASK, a->task.id);
+    agent_costs_begin(&w->budget.costs);
+    headless_result_begin(&a->result);
+    a->began_ms = a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
+
+    bool succeeded = child_run(w->c, &a->child);
+    if (a->child.process.forwarded != 0)
+        work_end_asked = a->child.process.forwarded;
+    work_watch_signals();
+
+    headless_result_end(&a->result, a->child.process.status);
+    agent_costs_end(&w->budget.costs);
+    strata_output_end(a->child.output, succeeded && !a->child.stop);
+
+    /* The cost comes first, because the end of the task lets other workers start. */
+    uint64_t cost = a->child.process.error != 0 ? 0 : work_budget_cost(&w->budget);
+    if (cost == STRATA_AMOUNT_NONE && w->settings->knows_not_now && work_is_not_now(w))
+        cost = 0;
+    (void)work_budget_end(&w->budget, cost);
+    if (w->settings->is_run && w->budget.name == NULL)
+        run_screen_count_cost(w->c, &w->budget.costs);
+
+    int status = work_conclude(w);
+    headless_result_release(&a->result);
+    child_release(&a->child);
+    return status != 0 ? status : work_spend_end(w, cost, succeeded && !a->child.stop);
+}
+
+#define VARIABLES_MAX 20
+
+/* For st_process.environment: NAME=VALUE sets a variable, and NAME removes it. */
+struct variables {
+    const char *list[VARIABLES_MAX + 1];
+    char texts[VARIABLES_MAX][WORK_TEXT_SIZE + 32];
+    size_t count;
+};
+
+static void add_variable(struct variables *v, const char *name, const char *value)
+{
+    ST_ASSERT(v->count < VARIABLES_MAX);
+    char *text = v->texts[v->count];
+    (void)snprintf(text, sizeof v->texts[0], "%s%s%s", name, value != NULL ? "=" : "", value != NULL ? value : "");
+    v->list[v->count++] = text;
+    v->list[v->count] = NULL;
+}
+
+static void describe_attempt(const struct worker *w, struct variables *v)
+{
+    const struct work_attempt *a = &w->attempt;
+    char fence[24];
+    (void)snprintf(fence, sizeof fence, "%" PRIu64, a->task.token);
+
+    v->count = 0;
+    add_variable(v, "STRATA_AGENT", w->c->agent);
+    add_variable(v, "STRATA_TASK", a->task.id);
+    add_variable(v, "STRATA_TASK_TITLE", a->title);
+    add_variable(v, "STRATA_TASK_KEY", a->key);
+    add_variable(v, "STRATA_LAST_RESULT", a->last_result);
+    add_variable(v, "STRATA_FENCE", fence);
+    add_variable(v, "STRATA_CHECKPOINT", w->checkpoint);
+    add_variable(v, "STRATA_REVIEW", a->is_review ? "1" : NULL);
+    if (cli_given(w->c, &opt_work_up_to))
+        add_variable(v, "STRATA_AMOUNT", strata_amount_text(w->budget.amount).text);
+    if (!a->tree.is_locked)
+        return;
+
+    add_variable(v, "STRATA_DIR", NULL);
+    for (const char *const *setting = w->tree_environment; *setting != NULL; setting++)
+        add_variable(v, *setting, NULL);
+}
+
+static int run_command(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    bool in_tree = a->tree.is_locked;
+    struct variables variables;
+    describe_attempt(w, &variables);
+
+    const char *shared_dir = w->settings->is_run ? w->c->dir : NULL;
+    struct headless_command command = make_command(w);
+    bool runs_here = !w->settings->is_run && !in_tree;
+    char **of_command = runs_here ? NULL : command.environment;
+    a->child = (struct child){
+        .process = {.argv = (const char *const *)command.argv,
+                    .environment = {variables.list, (const char *const *)of_command},
+                    .dir = in_tree ? a->tree.path.text : shared_dir,
+                    .inherit_fd = w->run_fd},
+        .term = a->task.token != 0 ? &a->term : NULL,
+        .timeout_ms = a->timeout_ms,
+        .tick = work_tick,
+        .see = see_output,
+        .tick_arg = w,
+        .tick_ms = a->term.ms / 5 < CHECK_MS ? a->term.ms / 5 : CHECK_MS,
+        .failure_stops = true,
+        .success_stops = w->link >= 0, /* no person is there to end a server that it left running */
+        .silent = w->settings->is_run,
+        .keep = STRATA_VALUE_SIZE_MAX + 1,
+        .costs = w->budget.name != NULL || w->settings->is_run ? &w->budget.costs : NULL,
+    };
+
+    bool granted;
+    int status = work_spend_begin(w, &granted);
+    if (granted)
+        status = run_child(w);
+    headless_command_release(&command);
+    return status;
+}
+
+/* --- an attempt ------------------------------------------------------------------------------- */
+
+/* The limit becomes the task's own rule, so that rejections and failed landings count against it. */
+static void limit_attempts(struct worker *w)
+{
+    strata_task_change change = strata_task_no_change();
+    change.rules.attempts = w->settings->attempts;
+    if (strata_task_update(w->c->s, w->attempt.task.id, &change, STRATA_NO_FLUSH) != STRATA_OK)
+        cli_warn(w->c, "the attempts of %s were not limited: %s", w->attempt.task.id,
+                 strata_last_error(w->c->s)->message);
+}
+
+/* `commit` gets the work that was handed in earlier, or "". */
+static int read_task(struct worker *w, char commit[COMMIT_SIZE])
+{
+    struct work_attempt *a = &w->attempt;
+    strata_task_details d = {.size = sizeof d};
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    int code;
+    do
+        code = strata_task_describe(w->c->s, a->task.id, 0, &d);
+    while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
+    if (code != STRATA_OK)
+        return cli_fail(w->c, code);
+
+    (void)snprintf(a->title, sizeof a->title, "%s", d.task.title);
+    (void)snprintf(a->key, sizeof a->key, "%s", d.task.key);
+    const strata_recurrence *recurrence = strata_task_recurrence(&d.task);
+    if (recurrence != NULL)
+        (void)snprintf(a->last_result, sizeof a->last_result, "%s", recurrence->previous_result);
+    (void)snprintf(commit, COMMIT_SIZE, "%s", d.commit);
+    bool times_out_itself = a->task.token != 0 && !a->is_review;
+    a->timeout_ms = times_out_itself ? 0 : d.rules.timeout_ms;
+    a->retries =
+        cli_given(w->c, &opt_retry_in) || d.rules.attempts != 0 || w->settings->attempts != 0;
+
+    struct st_str checkpoint = {d.task.checkpoint, d.task.checkpoint_size};
+    while (!st_file_write(w->checkpoint, ST_FILE_OVERWRITE, checkpoint) && work_wait_for_room(w->c))
+        continue;
+    w->stored = st_file_stamp_follow(w->checkpoint);
+
+    if (d.rules.attempts == 0 && w->settings->attempts != 0)
+        limit_attempts(w);
+    return work_read_landing(w);
+}
+
+static int enter_and_run(struct worker *w, const char *commit)
+{
+    struct work_attempt *a = &w->attempt;
+    ST_AUTO(st_buf_release) struct st_buf advice = {.alloc = st_alloc_libc()};
+    if (!work_enter_tree(w, commit, &advice))
+        return work_fail_in_tree(w, "its work tree could not be prepared");
+
+    st_buf_add_char(&advice, '\0');
+    out_need_memory(!advice.failed);
+    int status = give_input(w, advice.p);
+    if (status != 0)
+        return status;
+
+    if (a->task.token != 0 && st_clock_ms(ST_CLOCK_BOOT) >= a->term.until_ms) {
+        cli_warn(w->c, "%s was lost: its term ended before the command could start", a->task.id);
+        return 0;
+    }
+    return run_command(w);
+}
+
+int work_attempt_run(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    char commit[COMMIT_SIZE];
+    a->began_ms = a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    a->report.news = JOB_CALLED_OFF;
+
+    int status = read_task(w, commit);
+    if (status == 0) {
+        work_show(w, a->is_review ? RUN_REVIEWING : RUN_STARTED, a->title);
+        status = enter_and_run(w, commit);
+    } else {
+        work_give_back(w, "its worker could not go on");
+    }
+    work_leave_tree(w);
+    return status;
+}
+
+/* --- --dry-run -------------------------------------------------------------------------------- */
+
+static int note_first(void *worker, const strata_task *t)
+{
+    struct worker *w = worker;
+    (void)snprintf(w->attempt.task.id, sizeof w->attempt.task.id, "%s", t->id);
+    return STRATA_OK;
+}
+
+static json_t *json_list(char *const *words)
+{
+    json_t *list = json_array();
+    for (; *words != NULL; words++)
+        list = out_json_append(list, cli_string(*words));
+    return list;
+}
+
+static int print_attempt(struct worker *w, const char *input)
+{
+    struct cli *c = w->c;
+    struct headless_command command = make_command(w);
+    const char *task = w->attempt.task.id;
+    int status = 0;
+    if (c->json) {
+        status =
+            cli_pack(c, "{s:o,s:o,s:o,s:o?}", "command", json_list(command.argv), "environment",
+                     json_list(command.environment), "task", out_json_task_name(task), "input",
+                     input != NULL ? cli_string(input) : NULL);
+    } else {
+        if (command.environment[0] != NULL)
+            printf("env %s ", cli_shell_line(c, (const char *const *)command.environment));
+        printf("%s\n", cli_shell_line(c, (const char *const *)command.argv));
+        if (input != NULL)
+            printf("\n%s\n", input);
+        else
+            cli_note(c, "no task is ready");
+    }
+    headless_command_release(&command);
+    return status;
+}
+
+int work_attempt_show(struct cli *c, const struct work_settings *settings)
+{
+    struct worker w = {.c = c, .settings = settings};
+    strata_task_query query = work_query(c, c->agent);
+    query.limit = 1;
+    int code = strata_task_each(c->s, &query, note_first, &w);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (w.attempt.task.id[0] == '\0')
+        return print_attempt(&w, NULL);
+
+    ST_AUTO(st_buf_release) struct st_buf input = {.alloc = st_alloc_libc()};
+    int status = work_read_landing(&w);
+    if (status == 0 && settings->has_trees && w.attempt.target[0] != '\0' &&
+        task_trees_find(c, &w.trees))
+        w.attempt.tree.path = st_path_in(w.trees.dir.text, "%s", w.attempt.task.id);
+    if (status == 0)
+        status = write_input(&w, "", &input);
+    if (status == 0)
+        status = print_attempt(&w, input.p);
+    work_leave_tree(&w);
+    return status;
+}

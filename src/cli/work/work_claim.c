@@ -1,0 +1,126 @@
+/* work_claim.c - keeps the claim and the checkpoint of a worker while its command runs. */
+#include "cli/work/work_patience.h"
+#include "cli/work/worker.h"
+
+#include <stdlib.h>
+
+/* A model that has handed in its task still writes its answer, and its client reports the cost. */
+#define LAST_WORDS_MS (2ull * 60 * 1000)
+
+bool work_store_checkpoint(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    struct st_file_stamp now = st_file_stamp_follow(w->checkpoint);
+    bool is_same = now.size == w->stored.size && now.mtime_ns == w->stored.mtime_ns;
+    if (now.inode == 0 || is_same || a->is_review)
+        return true;
+
+    size_t n;
+    char *text = st_file_read(w->checkpoint, STRATA_VALUE_SIZE_MAX + 1, &n);
+    if (text == NULL)
+        return true;
+
+    a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
+    int code = strata_task_checkpoint(w->c->s, a->task.id, a->task.token, text, n, a->term.ms);
+    free(text);
+    if (code == STRATA_NO_SPACE)
+        return false;
+
+    if (a->task.token != 0)
+        child_term_renewed(&a->term, code, asked_ms);
+    if (code != STRATA_OK && code != STRATA_CONFLICT)
+        cli_warn(w->c, "the checkpoint of %s was not kept: %s", a->task.id,
+                 strata_last_error(w->c->s)->message);
+    w->stored = st_file_stamp_follow(w->checkpoint);
+    return true;
+}
+
+void work_give_back(struct worker *w, const char *why)
+{
+    const strata_task_taken *task = &w->attempt.task;
+    if (w->attempt.is_review)
+        (void)strata_review_release(w->c->s, task->id);
+    else
+        (void)strata_task_not_now(w->c->s, task->id, task->token, why);
+}
+
+enum work_standing work_standing(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    strata_task t;
+    if (a->is_review) {
+        bool is_decided = strata_task_get(w->c->s, a->task.id, &t) == STRATA_OK && !t.in_review;
+        return is_decided ? WORK_HANDED_IN : WORK_HOLDS;
+    }
+
+    if (strata_task_check(w->c->s, a->task.id, a->task.token) != STRATA_CONFLICT)
+        return WORK_HOLDS;
+
+    a->why = *strata_last_error(w->c->s);
+    if (strata_task_get(w->c->s, a->task.id, &t) != STRATA_OK)
+        return WORK_TAKEN_AWAY;
+    if (strcmp(t.state, "done") == 0 || t.in_review || strcmp(t.state, "landing") == 0)
+        return WORK_HANDED_IN;
+    return strcmp(t.state, STRATA_STATE_ASKING) == 0 ? WORK_ASKS : WORK_TAKEN_AWAY;
+}
+
+static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
+{
+    struct work_attempt *a = &w->attempt;
+    bool is_dismissed = w->link >= 0 && st_fd_wait(w->link, 0) > 0;
+    if (is_dismissed)
+        return WORK_DISMISSED;
+
+    uint64_t silence_ms = w->settings->silence_ms;
+    if (silence_ms != 0 && st_clock_ms(ST_CLOCK_AWAKE) - a->sign_ms >= silence_ms)
+        return WORK_SILENT;
+
+    bool has_lapsed = a->task.token != 0 && now_ms >= a->term.until_ms;
+    enum work_standing standing = has_lapsed ? WORK_HOLDS : work_standing(w);
+    if (standing == WORK_TAKEN_AWAY)
+        return WORK_CALLED_OFF;
+
+    if (standing != WORK_HOLDS && a->let_go_ms == 0)
+        a->let_go_ms = now_ms;
+    return WORK_NOT_STOPPED;
+}
+
+static void renew(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    (void)work_store_checkpoint(w);
+    if (a->task.token == 0 || a->term.lost)
+        return;
+
+    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
+    int code = a->is_review ? strata_review_renew(w->c->s, a->task.id, a->task.token, a->term.ms)
+                            : strata_task_renew(w->c->s, a->task.id, a->task.token, a->term.ms);
+
+    /* The command may have handed in its task since the last look. */
+    bool may_go_on = code == STRATA_CONFLICT && w->settings->gives_brief && a->let_go_ms == 0;
+    if (!may_go_on || work_standing(w) == WORK_HOLDS)
+        child_term_renewed(&a->term, code, asked_ms);
+}
+
+void work_tick(void *worker)
+{
+    struct worker *w = worker;
+    struct work_attempt *a = &w->attempt;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+
+    a->stop = reason_to_stop(w, now_ms);
+    a->child.stop = a->stop != WORK_NOT_STOPPED;
+    if (a->child.stop)
+        return;
+
+    /* Any other command that has let go of its task can go on until the next renewal. */
+    bool says_last_words =
+        w->settings->gives_brief && a->let_go_ms != 0 && now_ms - a->let_go_ms < LAST_WORDS_MS;
+    if (says_last_words) {
+        child_term_renewed(&a->term, STRATA_OK, now_ms);
+    } else if (now_ms - a->renewed_ms >= a->term.ms / 6) {
+        a->renewed_ms = now_ms;
+        renew(w);
+    }
+}

@@ -1,0 +1,4 @@
+command_tests += {'run': files('run.bats')}
+command_tests += {'run-trees': files('run_trees.bats')}
+
+test('run-night', files('night.py'), args: strata, suite: 'long', timeout: 900)
