@@ -78,6 +78,8 @@ screenshots:
 bench: all
 	bench/speeds.py $(BUILD)/strata $(if $(DATA),--data $(DATA))
 	bench/growth.py $(BUILD)/strata
+	bench/jobs.py $(BUILD)/strata
+	bench/landing.py $(BUILD)/strata
 	bench/failover.py $(BUILD)/strata
 	ninja -C $(BUILD) tests/ledger/etcd/cluster_load tests/serve/exchange/node
 	STRATA=$(BUILD)/strata NODE=$(BUILD)/tests/serve/exchange/node python3 -B tests/serve/exchange/measure.py

@@ -1,6 +1,8 @@
 subdir('facts')
 subdir('ledger')
 subdir('tasks')
+subdir('work')
+subdir('landing')
 subdir('files')
 subdir('agents')
 subdir('storage')

@@ -20,6 +20,7 @@ defect_folders = {
   'operator': 1,
   'plans': 2,
   'redact': 1,
+  'run': 2,
   'serve': 1,
   'store': 1,
   'sync': 3,

@@ -61,7 +61,8 @@ static int note_open(void *arg, const strata_task *t)
     const strata_recurrence *recurrence = strata_task_recurrence(t);
     bool is_rule = recurrence != NULL && recurrence->is_rule;
     json_t *list = is_rule ? open->rules : open->parents;
-    return json_object_set_new(list, t->id, json_string(t->parent)) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+    return json_object_set_new(list, t->id, json_string(t->parent)) == 0 ? STRATA_OK
+                                                                         : STRATA_NO_MEMORY;
 }
 
 /* A recurring rule never ends, and neither do the parts that each of its occurrences gets. */

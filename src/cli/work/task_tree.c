@@ -182,7 +182,8 @@ static bool has_landed(struct own_tree *t, const char *name, const char *handed_
 /* An agent may have made a branch of its own, and handed that in. */
 static bool holds_no_work(struct own_tree *t, const char *handed_in)
 {
-    if (!task_tree_is_clean(t) || tree_git(&t->caller, t->path.text, "rev-parse", "HEAD", NULL) != 0)
+    if (!task_tree_is_clean(t) ||
+        tree_git(&t->caller, t->path.text, "rev-parse", "HEAD", NULL) != 0)
         return false;
 
     char head[COMMIT_SIZE];
@@ -204,7 +205,8 @@ bool task_tree_remove_if_landed(struct own_tree *t)
 
     char branch[sizeof t->branch + 16];
     (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
-    if (!has_landed(t, branch, handed_in) || (task_tree_is_ready(t) && !holds_no_work(t, handed_in)))
+    if (!has_landed(t, branch, handed_in) ||
+        (task_tree_is_ready(t) && !holds_no_work(t, handed_in)))
         return false;
 
     /* The directory goes last: as long as it is there, a later run finishes the removal. */

@@ -147,7 +147,8 @@ static void add_variable(struct variables *v, const char *name, const char *valu
 {
     ST_ASSERT(v->count < VARIABLES_MAX);
     char *text = v->texts[v->count];
-    (void)snprintf(text, sizeof v->texts[0], "%s%s%s", name, value != NULL ? "=" : "", value != NULL ? value : "");
+    (void)snprintf(text, sizeof v->texts[0], "%s%s%s", name, value != NULL ? "=" : "",
+                   value != NULL ? value : "");
     v->list[v->count++] = text;
     v->list[v->count] = NULL;
 }

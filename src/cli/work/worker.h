@@ -39,7 +39,7 @@ struct work_attempt {
     uint64_t timeout_ms;    /* of a task without a claim */
     bool retries;           /* a failure gives the task back */
     char title[WORK_TEXT_SIZE], key[WORK_TEXT_SIZE];
-    char last_result[WORK_TEXT_SIZE]; /* of a recurring task */
+    char last_result[WORK_TEXT_SIZE];      /* of a recurring task */
     char target[STRATA_NAME_SIZE_MAX + 1]; /* "": its work does not land */
     char *check;                           /* owned; NULL: none */
     bool lands_by_rebase;
