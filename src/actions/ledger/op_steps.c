@@ -197,8 +197,8 @@ static int add_period(struct action_call *call, strata_op_request *request)
 }
 
 struct begun_operation {
-    const char *key; /* with its period */
-    strata_op_answer answer;
+    strata_op_answer answer; /* first, because MCP reads only this */
+    const char *key;         /* with its period */
 };
 
 /* `shown` is a struct begun_operation. */
