@@ -26,6 +26,7 @@ compat_tests += {'compat-v5-pending': files('v5-pending.bats')}
 compat_tests += {'compat-v5-recurring': files('v5-recurring.bats')}
 compat_tests += {'compat-v5-run': files('v5-run.bats')}
 compat_tests += {'compat-v5-safety': files('v5-safety.bats')}
+compat_tests += {'compat-v5-land': files('v5-land.bats')}
 compat_tests += {'compat-v5-search': files('v5-search.bats')}
 compat_tests += {'compat-v5-task-lists': files('v5-task-lists.bats')}
 compat_tests += {'compat-v5-text': files('v5-text.bats')}
