@@ -256,18 +256,18 @@ work_once() {
     try 2 update 1 --every ''
 }
 
-@test "a waiting worker wakes for an occurrence" {
+@test "a waiting worker wakes for an occurrence, and its command gets the key and the last result" {
     daily --key brief
     at 06 07:00
     work_once 1@20310106T070000Z "three items"
     at 07 06:59:58
     # shellcheck disable=SC2016 # for the worker's shell
-    strata work -- sh -c 'echo "$STRATA_TASK" >seen' >/dev/null 2>&1 3>&- &
+    strata work -- sh -c 'echo "$STRATA_TASK_KEY/$STRATA_LAST_RESULT" >seen' >/dev/null 2>&1 3>&- &
     local worker=$!
     eventually test -s seen || true
     kill $worker
     wait $worker || true
-    same "$(cat seen)" 1@20310107T070000Z
+    same "$(cat seen)" "brief@20310107T070000Z/three items"
 }
 
 @test "a rule whose zone is missing here is a case, and stops no other work" {
