@@ -1,6 +1,6 @@
 #!/bin/sh
 # demo.sh - `make demo`: a fleet on a workspace, processes killed on the way, every acknowledged
-# write looked up; then the same fleet on a plain JSON file.
+# write looked up; then the same fleet on a plain JSON file; then a small night of `strata run`.
 #
 #   scripts/demo.sh [PROCESSES [SECONDS]]      8 processes, 5 s
 set -eu
@@ -50,8 +50,12 @@ printf '\n'
 status=0
 "$build/fleet" --dir "$dir" --processes "$processes" --seconds "$seconds" || status=$?
 
+printf '\n'
+./scripts/demo-night.sh "$build/strata" "$dir/night" || status=$?
+
 printf '\nLook around, for example:\n'
 for command in status pending 'history task-01 state' 'agent list'; do
     echo "  $build/strata --state-dir $dir/here/.strata $command"
 done
+echo "  $build/strata --dir $dir/night/shop report"
 exit "$status"

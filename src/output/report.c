@@ -174,10 +174,11 @@ static void list_task(json_t *list, const strata_task *t, json_t *time, size_t l
     if (limit != 0 && json_array_size(tasks) >= limit)
         return;
 
-    const char *commit = strata_task_value(t, "commit");
-    json_t *entry = json_pack("{s:o,s:s,s:O,s:s,s:s}", "seq", out_json_task_name(t->id), "title",
-                              out_excerpt(t->title).text, "time", time, "commit",
-                              commit != NULL ? commit : "", "reason", out_excerpt(t->reason).text);
+    json_t *entry = json_pack("{s:o,s:s,s:O,s:s,s:s,s:s}", "seq", out_json_task_name(t->id),
+                              "title", out_excerpt(t->title).text, "time", time, "commit",
+                              strata_task_value(t, "commit"), "landed",
+                              out_excerpt(strata_task_value(t, "landed")).text, "reason",
+                              out_excerpt(t->reason).text);
     out_need_memory(json_array_append_new(tasks, entry) == 0);
 }
 

@@ -71,10 +71,13 @@ static void put_task(FILE *f, const json_t *task, bool has_failed)
         say_put(f, "  %lld", (long long)json_integer_value(number));
     say_put(f, "  %s", out_json_get(task, "title"));
 
-    if (has_failed && out_json_get(task, "reason")[0] != '\0')
-        say_put(f, ": %s", out_json_get(task, "reason"));
-    else if (!has_failed && out_json_get(task, "commit")[0] != '\0')
-        say_put(f, " (%.*s)", COMMIT_SHOWN, out_json_get(task, "commit"));
+    const char *reason = out_json_get(task, "reason");
+    const char *landed = out_json_get(task, "landed");
+    const char *commit = out_json_get(task, "commit");
+    if (has_failed && reason[0] != '\0')
+        say_put(f, ": %s", reason);
+    else if (!has_failed && landed[0] != '\0' && commit[0] != '\0')
+        say_put(f, " (%s, %.*s)", landed, COMMIT_SHOWN, commit);
     (void)fputc('\n', f);
 }
 

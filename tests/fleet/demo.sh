@@ -24,3 +24,7 @@ for word in written current replaced removed pending; do
 done
 grep -Eq '^ +lost +0 ' "$out" || fail "the report does not say that nothing was lost"
 [ "$(grep -Ec '^ +lost ' "$out")" = 2 ] || fail "the same fleet on a plain file is missing"
+for event in 'paused' 'sent back' 'gets another attempt'; do
+    grep -q "$event" "$out" || fail "the night has no event \`$event'"
+done
+grep -q '^6 tasks done, 1 failed; 1 case waits for you' "$out" || fail "the night did not end as planned"

@@ -1,1 +1,4 @@
+command_tests += {'brief': files('brief.bats')}
+command_tests += {'report': files('report.bats')}
+
 test('text-every-field', files('every_field.py'), args: strata, env: in_memory, timeout: 120)

@@ -98,6 +98,17 @@ arrived() {
     json '.[0].page | test("^http://127.0.0.1:[0-9]+/$")'
 }
 
+@test "the end of a run is one event, with its report but without a command's output" {
+    strata add wanted && strata add hopeless --attempts 1
+    person 0 notify add --on run -- tee -a events
+    serve
+    run strata run -- sh -c 'echo secret-output >&2; [ "$STRATA_TASK" = 1 ]'
+    arrived 1 ~/events
+    json '.[0] | .kind == "run" and (.title | contains("1 task done, 1 failed"))'
+    json '.[0].report | .done.tasks[0].title == "wanted" and (.failed.tasks[0] | has("reason") | not)'
+    run ! grep secret-output ~/events
+}
+
 @test "a target that is added later hears of an agent that died with a lock" {
     serve
     person 0 notify add --on silent -- tee -a events

@@ -170,6 +170,26 @@ static void add_reviews(strata *s, struct live_frame *frame)
         add_line(frame, "  in review: %s", frame->list);
 }
 
+static int visit_landing(void *frame, const strata_landing *landing)
+{
+    return list_task(frame, landing->id);
+}
+
+static void add_landings(strata *s, struct live_frame *frame)
+{
+    begin_list(frame);
+    (void)strata_landing_each(s, visit_landing, frame);
+    if (frame->listed == 0)
+        return;
+
+    strata_lander lander;
+    if (strata_lander_get(s, &lander) == STRATA_OK && lander.task[0] != '\0')
+        add_line(frame, "  to land: %s; %s %s for %s", frame->list, lander.step, lander.task,
+                 report_span(growth(frame->now_ms, lander.since_ms)).text);
+    else
+        add_line(frame, "  to land: %s", frame->list);
+}
+
 static int visit_pause(void *frame, const strata_pause *pause)
 {
     const char *channel = pause->channel != NULL ? pause->channel : "";
@@ -215,6 +235,7 @@ size_t run_live_lines(strata *s, struct run_screen *screen, size_t rows, struct 
     add_progress(s, &frame);
     add_jobs(s, &frame);
     add_reviews(s, &frame);
+    add_landings(s, &frame);
     add_pauses(s, &frame);
     return frame.count;
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# clients.sh - installs six real clients from npm, and runs tests/cli/agents/real_clients.py with them. They get
+# clients.sh - installs six real clients from npm, and runs real_clients.py and real_runs.py with them. They get
 # a new HOME, and no network but loopback. The packages are large, so this is no part of `make check`:
 #
 #   STRATA=build/strata tests/cli/agents/clients.sh DIR [-k CLIENT]      (make judges)
@@ -10,6 +10,7 @@ set -eu
 mkdir -p "${1:?directory}/bin"
 dir=$(realpath "$1")
 shift
+strata=$(realpath "${STRATA:?path of the program}")
 here=$(cd "$(dirname "$0")" && pwd)
 system=linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
 
@@ -24,4 +25,5 @@ for program in .bin/node .bin/codex .bin/gemini .bin/copilot .bin/openclaw \
     "@anthropic-ai/claude-code-$system/claude" "opencode-$system/bin/opencode"; do
     ln -sf "$dir/clients/node_modules/$program" "$dir/bin"
 done
-isolated env CLIENTS="$dir/bin" "$here/real_clients.py" -v "$@"
+cd "$here"
+isolated env CLIENTS="$dir/bin" STRATA="$strata" python3 -B -m unittest -v "$@" real_clients.py real_runs.py

@@ -2,6 +2,7 @@
 import json
 import queue
 import threading
+import time
 import uuid
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -45,11 +46,28 @@ def google(move: Move, ident: str) -> Iterator[Json]:
     yield {"responseId": ident, "candidates": [{"content": {"role": "model", "parts": [part]}, "finishReason": "STOP"}]}
 
 
+def usage_limit(path: str, ends: int) -> tuple[dict[str, str], Json]:
+    """The headers and the body with which each service refuses an account that is at its limit."""
+    if "/messages" in path:
+        headers = {"anthropic-ratelimit-unified-status": "rejected", "anthropic-ratelimit-unified-reset": str(ends),
+                   "anthropic-ratelimit-unified-representative-claim": "five_hour", "x-should-retry": "false",
+                   "retry-after": str(max(1, ends - int(time.time())))}
+        return headers, {"type": "error", "error": {"type": "rate_limit_error", "message": "No more"}}
+    if "/responses" in path:
+        return {}, {"error": {"type": "usage_limit_reached", "plan_type": "plus", "resets_at": ends}}
+    quota = {"@type": "type.googleapis.com/google.rpc.QuotaFailure", "violations": [{"quotaId": "RequestsPerDay"}]}
+    return {}, {"error": {"code": 429, "status": "RESOURCE_EXHAUSTED", "message": "No more", "details": [quota]}}
+
+
 class Handler(BaseHTTPRequestHandler):
     server: "Model"
 
     def do_POST(self) -> None:
         request = json.loads(self.rfile.read(int(self.headers["content-length"])))
+        if self.server.limit_ends:
+            self.refuse(*usage_limit(self.path, self.server.limit_ends))
+            return
+
         move = None
         if request.get("tools") and "count" not in self.path:  # clients also ask for titles and sizes
             self.server.requests.put(request)
@@ -62,6 +80,13 @@ class Handler(BaseHTTPRequestHandler):
             kind = f"event: {event['type']}\n" if "type" in event else ""
             self.wfile.write(f"{kind}data: {json.dumps(event)}\n\n".encode())
 
+    def refuse(self, headers: dict[str, str], body: Json) -> None:
+        self.send_response(429)
+        for name, value in (headers | {"content-type": "application/json"}).items():
+            self.send_header(name, value)
+        self.end_headers()
+        self.wfile.write(json.dumps(body).encode())
+
     def log_message(self, *_: Any) -> None:
         pass
 
@@ -71,5 +96,6 @@ class Model(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.requests: queue.Queue[Json] = queue.Queue()
         self.moves: queue.Queue[Move] = queue.Queue()
+        self.limit_ends = 0  # seconds since 1970; 0: the account has no limit
         self.url = f"http://127.0.0.1:{self.server_port}"
         threading.Thread(target=self.serve_forever, daemon=True).start()
