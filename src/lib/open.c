@@ -71,6 +71,24 @@ static enum st_code open_state(strata *s, const char *dir, const strata_options 
     return code;
 }
 
+static int add_view_path(void *paths, const strata_view *view)
+{
+    st_buf_printf(paths, "%s\n", view->path);
+    return 0;
+}
+
+static int add_tracked_path(void *paths, const strata_tracked *file)
+{
+    st_buf_printf(paths, "%s\n", file->path);
+    return 0;
+}
+
+static void list_own_files(strata *s, struct st_buf *paths)
+{
+    (void)strata_view_each(s, add_view_path, paths);
+    (void)strata_file_each(s, add_tracked_path, paths);
+}
+
 int strata_open(const char *dir, const strata_options *options, strata **out, strata_error *error)
 {
     struct st_fault fault = {0};
@@ -80,6 +98,7 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
         return st_lib_error_of(error, &fault);
     }
     s->take_fetched = st_sync_take_fetched;
+    s->list_own_files = list_own_files;
     st_landing_guard_install(s);
     s->marks_fd = s->slot_fd = s->lander_fd = -1;
     st_read_scratch_init(&s->read, st_alloc_libc());

@@ -22,10 +22,10 @@ static const char *const actions[] = {"checkpoint", "done", "fail", "retry", "re
 const struct mcp_field update_input[] = {
     {"id", .type = MCP_STRING},
     {"action", MCP_STRING, .choices = actions,
-     .about = "fail: final; retry: try again; release: not tried"},
-    {"text", MCP_STRING, .optional = true, .about = "progress, result or reason"},
+     .about = "fail: final; retry: again; release: not tried"},
+    {"text", MCP_STRING, .optional = true, .about = "progress, result, reason"},
     {"no_code", MCP_BOOLEAN, .optional = true},
-    {"ask", MCP_STRING, .optional = true, .about = "with release: a question to a person"},
+    {"ask", MCP_STRING, .optional = true, .about = "with release: question to a person"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
@@ -70,7 +70,7 @@ static void give(struct action_call *action, const char *param, json_t *value)
 /* The arguments whose order and wording are tuned by hand. tool_add_complete_input() does the rest. */
 struct mcp_field add_input[ACTION_PARAMS_MAX + 2] = {
     {"title", .type = MCP_STRING},
-    {"after", MCP_ARRAY, .optional = true, .about = "tasks to be done before"},
+    {"after", MCP_ARRAY, .optional = true, .about = "tasks to do before"},
     {"for", MCP_STRING, .optional = true, .about = "agent; default: any"},
     {"channel", MCP_STRING, .optional = true, .about = "queue"},
     {"priority", MCP_INTEGER, .optional = true, .about = "0 is first"},

@@ -24,7 +24,7 @@ MAP = {
     "wait": row("next", "", "channel wait:wait_ms", how="or_message"),
     "claim": row("next", "id", "ahead take-over"),
     "checkpoint": row("update", "id", "data:text", action="checkpoint"),
-    "done": row("update", "id", "result:text", action="done"),
+    "done": row("update", "id", "result:text no-code:no_code", action="done"),
     "fail": row("update", "id", "reason:text retry-in", action="fail"),
     "release": row("update", "id", "ask", action="release"),
     "comment": row("plan", "id text", action="comment"),

@@ -20,6 +20,7 @@ compat_tests += {'compat-v4-redact': files('v4-redact.bats')}
 compat_tests += {'compat-v5-adopt': files('v5-adopt.bats')}
 compat_tests += {'compat-v5-clients': files('v5-clients.bats')}
 compat_tests += {'compat-v5-import': files('v5-import.bats')}
+compat_tests += {'compat-v5-landing-rules': files('v5-landing-rules.bats')}
 compat_tests += {'compat-v5-pauses': files('v5-pauses.bats')}
 compat_tests += {'compat-v5-keys': files('v5-keys.bats')}
 compat_tests += {'compat-v5-pending': files('v5-pending.bats')}

@@ -64,6 +64,8 @@ struct strata {
      * `guard` runs under the append lock, and only STRATA_OK allows the write. */
     bool (*needs_guard)(const struct st_record *r);
     int (*guard)(strata *s, const struct st_record *r);
+    /* Appends the paths of the views and tracked files, one on each line. */
+    void (*list_own_files)(strata *s, struct st_buf *paths);
     int lander_fd; /* -1: this handle is no lander */
     uint64_t lander_id;
     uint64_t claims_copied;    /* the outbox is copied up to this position (claims.h) */

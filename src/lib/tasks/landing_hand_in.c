@@ -26,20 +26,6 @@ struct hand_in {
 
 /* --- uncommitted files ------------------------------------------------------------------------ */
 
-/* Strata itself writes views and tracked files into every work tree, and keeps their text. So a change
- * of one is neither this agent's work, nor can it get lost. */
-static int skip_view(void *arg, const strata_view *view)
-{
-    st_buf_printf(arg, "%s\n", view->path);
-    return 0;
-}
-
-static int skip_tracked(void *arg, const strata_tracked *file)
-{
-    st_buf_printf(arg, "%s\n", file->path);
-    return 0;
-}
-
 static bool is_skipped(struct st_str skipped, struct st_str path)
 {
     while (skipped.n > 0)
@@ -67,9 +53,10 @@ static int list_uncommitted(strata *s, struct st_git_tree *tree, struct st_buf *
     if (out.n == 0)
         return STRATA_OK;
 
+    /* Strata itself writes views and tracked files into every work tree, and keeps their text. So a
+     * change of one need not be this agent's work, and cannot get lost. */
     ST_AUTO(st_buf_release) struct st_buf skipped = st_buf_new();
-    (void)strata_view_each(s, skip_view, &skipped);
-    (void)strata_file_each(s, skip_tracked, &skipped);
+    s->list_own_files(s, &skipped);
 
     /* An entry is two letters, a space and the path. */
     for (struct st_str rest = st_buf_str(&out); rest.n > 0;) {

@@ -7,6 +7,7 @@
  */
 #include "lib/tasks/landing_state.h"
 
+#include "core/occurrence.h"
 #include "store/system/file_replace.h"
 #include "store/system/this_process.h"
 
@@ -105,6 +106,24 @@ static void conclude(struct st_landing_rule *rule)
     rule->checks = is_on(rule, ST_LAND_CHECK);
 }
 
+/* An occurrence gets no copy of these rules. It follows those of the task that recurs. */
+static enum st_code read_task_scope(strata *s, const char *entity, struct st_landing_rule *rule)
+{
+    enum st_code code = read_scope(s, entity, rule);
+
+    struct st_task_id id;
+    struct st_series series;
+    int64_t time_s;
+    bool is_occurrence =
+        st_task_id_parse(st_str_of(entity), &id) && st_occurrence_parse(id, &series, &time_s);
+    if (code != ST_OK || !is_occurrence)
+        return code;
+
+    char source[ST_NUMBERED_SIZE + 1];
+    st_task_id_text((struct st_task_id){series.number, series.tail}, source);
+    return read_scope(s, source, rule);
+}
+
 static enum st_code read_groups(strata *s, char group[ST_SCOPE_SIZE], struct st_landing_rule *rule)
 {
     for (int depth = 0; depth < GROUPS_MAX && group[0] != '\0'; depth++) {
@@ -115,7 +134,7 @@ static enum st_code read_groups(strata *s, char group[ST_SCOPE_SIZE], struct st_
 
         char next[ST_SCOPE_SIZE];
         snprintf(next, sizeof next, "%.*s", (int)t.parent.n, t.parent.p);
-        code = read_scope(s, group, rule);
+        code = read_task_scope(s, group, rule);
         if (code != ST_OK)
             return code;
         strcpy(group, next);
@@ -133,7 +152,7 @@ enum st_code st_landing_rule_at(strata *s, const char *entity, struct st_str cha
     snprintf(group, sizeof group, "%.*s", (int)parent.n, parent.p);
 
     *out = (struct st_landing_rule){0};
-    enum st_code code = read_scope(s, entity, out);
+    enum st_code code = read_task_scope(s, entity, out);
     if (code == ST_OK)
         code = read_groups(s, group, out);
     if (code == ST_OK)

@@ -225,3 +225,12 @@ refused() {
         has "$output" 'no lander runs; `strata land`'
     done
 }
+
+@test "an occurrence follows the rule of the task that recurs" {
+    strata add nightly --every 1s
+    person 0 rules --task 1 --check true
+    local id
+    id=$(strata next --wait 5s --json | jq -r .data.seq)
+    strata 'done' "$id"
+    is_state "$id" landing
+}

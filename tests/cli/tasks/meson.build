@@ -1,4 +1,5 @@
 command_tests += {'budgets-work': files('work_budget.bats')}
+command_tests += {'landing-rules': files('landing_rules.bats')}
 command_tests += {'outcome': files('outcome.bats')}
 command_tests += {'pauses': files('pauses.bats')}
 command_tests += {'pending-work': files('work_tally.bats')}
