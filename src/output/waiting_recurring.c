@@ -60,10 +60,10 @@ int out_recurring_case_describe(strata *s, struct out_case *c)
 {
     /* Resuming a rule that runs makes it forget the times before now. */
     static const struct out_answer answers[] = {
-        {"go-on", "Go on with the next time", .call = {{"update"}, {"--state", "open"}}},
-        {"start", "Start it now", .call = {{"update"}, {"--start-now"}}},
-        {"pause", "Pause the rule", .call = {{"update"}, {"--state", "paused"}},
-         .undo = {{"update"}, {"--state", "open"}}},
+        {"go-on", "Go on with the next time", .call = {{"update"}, .options = {"--state", "open"}}},
+        {"start", "Start it now", .call = {{"update"}, .options = {"--start-now"}}},
+        {"pause", "Pause the rule", .call = {{"update"}, .options = {"--state", "paused"}},
+         .undo = {{"update"}, .options = {"--state", "open"}}},
         {"cancel", "End the rule", .call.command = {"cancel"}, .undo.command = {"reopen"}},
         {0},
     };
