@@ -2,13 +2,14 @@
 #include "formats/limit_times.h"
 
 #include "core/base.h"
+#include "core/date.h"
+#include "store/system/terminal.h"
 
-#include <time.h>
-
+#define DAY_S           86400
 #define SPAN_NUMBER_MAX 10000000
 
 /* "Dec 29th, 2026 ". If the text begins with no month, it takes nothing and succeeds. */
-static bool take_date(struct st_str *text, struct tm *time)
+static bool take_date(struct st_str *text, int64_t *days)
 {
     static const char *const months[] = {"Jan ", "Feb ", "Mar ", "Apr ", "May ", "Jun ",
                                          "Jul ", "Aug ", "Sep ", "Oct ", "Nov ", "Dec "};
@@ -25,14 +26,12 @@ static bool take_date(struct st_str *text, struct tm *time)
     if (!st_take_digits(text, 9999, &year) || !st_take_text(text, " "))
         return false;
 
-    time->tm_year = (int)year - 1900;
-    time->tm_mon = month;
-    time->tm_mday = (int)day;
+    *days = st_date_days((struct st_date){(int64_t)year, month + 1, (int64_t)day});
     return true;
 }
 
 /* "10:15 PM" */
-static bool take_clock(struct st_str *text, struct tm *time)
+static bool take_clock(struct st_str *text, int64_t *minutes)
 {
     uint64_t hour, minute;
     if (!st_take_digits(text, 12, &hour) || !st_take_text(text, ":") ||
@@ -43,24 +42,24 @@ static bool take_clock(struct st_str *text, struct tm *time)
     if (!is_afternoon && !st_take_text(text, " AM"))
         return false;
 
-    time->tm_hour = (int)(hour % 12) + (is_afternoon ? 12 : 0);
-    time->tm_min = (int)minute;
-    time->tm_sec = 0;
+    *minutes = (int64_t)((hour % 12 + (is_afternoon ? 12 : 0)) * 60 + minute);
     return true;
 }
 
 uint64_t limit_time_local(const char *text, uint64_t now_ms)
 {
     struct st_str rest = st_str_of(text);
-    time_t now = (time_t)(now_ms / 1000);
-    struct tm time;
-    tzset();
-    if (localtime_r(&now, &time) == NULL || !take_date(&rest, &time) || !take_clock(&rest, &time))
+    int64_t now_s = (int64_t)(now_ms / 1000);
+    int64_t offset_s = st_local_offset_s(now_s);
+    int64_t days = (now_s + offset_s) / DAY_S;
+    int64_t minutes;
+    if (!take_date(&rest, &days) || !take_clock(&rest, &minutes))
         return 0;
 
-    time.tm_isdst = -1;
-    time_t seconds = mktime(&time);
-    return seconds > 0 ? ((uint64_t)seconds + 60) * 1000 : 0;
+    /* The clocks may change before then. */
+    int64_t local_s = days * DAY_S + (minutes + 1) * 60;
+    int64_t utc_s = local_s - st_local_offset_s(local_s - offset_s);
+    return utc_s > 0 ? (uint64_t)utc_s * 1000 : 0;
 }
 
 uint64_t limit_time_span(const char *text)

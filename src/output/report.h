@@ -15,6 +15,9 @@
  * millionths. */
 #define REPORT_COST_COUNTER "strata:cost:"
 
+/* The claim on a review is a lock with this name and the task's. */
+#define REPORT_REVIEW_LOCK "strata:review:"
+
 /* On the wall clock. */
 struct report_period {
     uint64_t since_ms, until_ms;
@@ -30,6 +33,9 @@ bool report_note_run(strata *s, struct report_period period);
 bool report_last_run(strata *s, struct report_period *out);
 
 /* --- report_text.c ---------------------------------------------------------------------------- */
+
+/* Git's usual abbreviation. */
+#define REPORT_COMMIT_SHOWN 7
 
 void report_put(FILE *f, const json_t *report);
 /* One line with the counts and the cost, as a new string. */

@@ -8,9 +8,6 @@
 
 #include <inttypes.h>
 
-/* Git's usual abbreviation. */
-#define COMMIT_SHOWN 7
-
 struct report_span_words report_span(uint64_t ms)
 {
     struct report_span_words words;
@@ -77,7 +74,7 @@ static void put_task(FILE *f, const json_t *task, bool has_failed)
     if (has_failed && reason[0] != '\0')
         say_put(f, ": %s", reason);
     else if (!has_failed && landed[0] != '\0' && commit[0] != '\0')
-        say_put(f, " (%s, %.*s)", landed, COMMIT_SHOWN, commit);
+        say_put(f, " (%s, %.*s)", landed, REPORT_COMMIT_SHOWN, commit);
     (void)fputc('\n', f);
 }
 
@@ -118,7 +115,7 @@ static void put_time(FILE *f, const json_t *report)
              report_span(number_at(time, "check_ms")).text,
              report_span(number_at(time, "pause_ms")).text,
              report_span(number_at(time, "wait_ms")).text);
-    say_line(f, "Attempts: %" PRIu64 ", which took %s together", number_at(report, "attempts"),
+    say_line(f, "Attempts: %" PRIu64 "; all jobs together took %s", number_at(report, "attempts"),
              report_span(number_at(time, "job_ms")).text);
 }
 

@@ -1,7 +1,7 @@
 /*
  * report_time.c - how the time of a report divided, and its chart.
  *
- * A job lasts as long as a claim, a check as long as a lander's lock, and a pause as its fact says.
+ * A job lasts as long as its claim on a task or a review, a check as long as a lander's lock, and a pause as its fact says.
  * Each moment counts once, for the first that applies: work, a check, a pause, or else waiting. So
  * the four parts add up to the period.
  */
@@ -79,18 +79,25 @@ static void end_lease(struct report_spans *spans, enum report_lane lane, const c
     (void)json_object_del(spans->open[lane], key);
 }
 
+/* LANES: the lock has no place in a report. */
+static enum report_lane lane_of_lock(const char *name)
+{
+    if (strncmp(name, REPORT_REVIEW_LOCK, strlen(REPORT_REVIEW_LOCK)) == 0)
+        return LANE_JOBS;
+    return strncmp(name, LANDER_LOCK, strlen(LANDER_LOCK)) == 0 ? LANE_CHECKS : LANES;
+}
+
 static int visit_command(void *arg, const strata_command *k)
 {
     struct report_spans *spans = arg;
     bool finishes = strcmp(k->command, "claim-finish") == 0;
     bool is_claim =
         strcmp(k->kind, "claim") == 0 || finishes || strcmp(k->command, "claim-checkpoint") == 0;
-    bool is_landing =
-        strcmp(k->kind, "lock") == 0 && strncmp(k->key, LANDER_LOCK, strlen(LANDER_LOCK)) == 0;
-    if ((!is_claim && !is_landing) || strcmp(k->verdict, "done") != 0)
+    enum report_lane lane = is_claim ? LANE_JOBS : lane_of_lock(k->key);
+    bool counts = is_claim || (strcmp(k->kind, "lock") == 0 && lane != LANES);
+    if (!counts || strcmp(k->verdict, "done") != 0)
         return 0;
 
-    enum report_lane lane = is_claim ? LANE_JOBS : LANE_CHECKS;
     bool lapses = strcmp(k->command, "lease-lapse") == 0;
     bool begins = strcmp(k->command, "lease-acquire") == 0 &&
                   json_object_get(spans->open[lane], k->key) == NULL;
@@ -146,8 +153,9 @@ static int visit_claimed(void *spans, const strata_task *t)
 
 static int visit_lock(void *spans, const strata_lock *lock)
 {
-    if (lock->held)
-        extend_if_open(spans, LANE_CHECKS, lock->name);
+    enum report_lane lane = lane_of_lock(lock->name);
+    if (lane != LANES)
+        extend_if_open(spans, lane, lock->name);
     return 0;
 }
 

@@ -75,3 +75,17 @@ END
     has "$output" "1 task done"
     hasnt "$output" $'\xe2\x80\xae'
 }
+
+@test "a review shows in the live lines, and a landing in them, in the report and in its time" {
+    git_alone "$PWD"
+    git init -q -b main . && git commit -q --allow-empty -m begin
+    export SCREEN=$BATS_TEST_TMPDIR/screen SHOWN=$BATS_TEST_TMPDIR/shown STRATA
+    echo 'for _ in $(seq 500); do grep -q "$1" "$SCREEN" && exit; sleep 0.02; done; exit 1' >"$SHOWN"
+    person 0 rules --review --land main --check 'sh "$SHOWN" "to land: 1"'
+    strata add one
+
+    local agent='if grep -q "The work to review"; then sh "$SHOWN" "its review" && "$STRATA" accept 1; else echo x >x; fi'
+    TERM=xterm AGENT=$agent script -qefc "'$STRATA' run -- sh -c \"\$AGENT\"" "$SCREEN" </dev/null
+    try 0 report --json
+    json '.data | .done.tasks[0].landed == "on main" and .attempts == 1 and .time.check_ms > 0'
+}

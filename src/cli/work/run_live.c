@@ -118,17 +118,30 @@ static uint64_t seen_since_ms(const struct live_frame *frame, uint64_t token)
     return frame->now_ms;
 }
 
-static int visit_job(void *arg, const strata_task *t)
+static void add_job(struct live_frame *frame, const char *agent, uint64_t token, const char *task,
+                    const char *what)
 {
-    struct live_frame *frame = arg;
     size_t index = frame->listed++;
     if (index >= RUN_JOBS_SHOWN)
-        return 0;
+        return;
 
-    uint64_t since_ms = seen_since_ms(frame, t->token);
-    frame->claims[index] = (struct run_seen_claim){t->token, since_ms};
-    add_line(frame, "  %-16s %7s  task %s  %s", out_holder(t->holder),
-             report_span(growth(frame->now_ms, since_ms)).text, t->id, out_excerpt(t->title).text);
+    uint64_t since_ms = seen_since_ms(frame, token);
+    frame->claims[index] = (struct run_seen_claim){token, since_ms};
+    add_line(frame, "  %-18s %7s  task %s  %s", out_holder(agent),
+             report_span(growth(frame->now_ms, since_ms)).text, task, out_excerpt(what).text);
+}
+
+static int visit_claimed(void *frame, const strata_task *t)
+{
+    add_job(frame, t->holder, t->token, t->id, t->title);
+    return 0;
+}
+
+static int visit_lock(void *frame, const strata_lock *lock)
+{
+    struct st_str task = st_str_of(lock->name);
+    if (st_take_text(&task, REPORT_REVIEW_LOCK))
+        add_job(frame, lock->holder, lock->token, task.p, "(its review)");
     return 0;
 }
 
@@ -136,7 +149,8 @@ static void add_jobs(strata *s, struct live_frame *frame)
 {
     strata_task_query claimed = {.size = sizeof claimed, .view = STRATA_TASKS_CLAIMED};
     begin_list(frame);
-    if (strata_task_each(s, &claimed, visit_job, frame) != STRATA_OK)
+    if (strata_task_each(s, &claimed, visit_claimed, frame) != STRATA_OK ||
+        strata_lock_each(s, visit_lock, frame) != STRATA_OK)
         return;
 
     memcpy(frame->screen->claims, frame->claims, sizeof frame->claims);

@@ -99,7 +99,7 @@ function content(report) {
       ['Checks', span(time.check_ms)],
       ['Pauses', span(time.pause_ms)],
       ['Waiting', span(time.wait_ms)],
-      ['Attempts', `${report.attempts}, which took ${span(time.job_ms)} together`],
+      ['Attempts', `${report.attempts}; all jobs together took ${span(time.job_ms)}`],
     ]),
     list(
       'Waits for you',

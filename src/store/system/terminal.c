@@ -128,3 +128,11 @@ struct st_local_time st_local_time(uint64_t ms)
         (void)strftime(out.text, sizeof out.text, "%Y-%m-%d %H:%M:%S", &parts);
     return out;
 }
+
+int64_t st_local_offset_s(int64_t utc_s)
+{
+    time_t seconds = (time_t)utc_s;
+    struct tm parts;
+    tzset();
+    return localtime_r(&seconds, &parts) != NULL ? parts.tm_gmtoff : 0;
+}

@@ -21,5 +21,7 @@ struct st_local_time {
     char text[32]; /* "2026-11-23 23:51:32" */
 };
 struct st_local_time st_local_time(uint64_t ms);
+/* How far this machine's clock is ahead of UTC at that moment. */
+int64_t st_local_offset_s(int64_t utc_s);
 
 #endif

@@ -175,7 +175,7 @@ class Runs(World):
         self.finishes_a_plan(words,
                              lambda line: ("bash", {"command": line, "description": "a step"}),
                              lambda path, text: ("create", {"path": str(path), "file_text": text}),
-                             comment=("strata-update", {"action": "comment", "id": "1", "text": "from-the-agent"}))
+                             comment=("strata-plan", {"action": "comment", "id": "1", "text": "from-the-agent"}))
 
     def test_claude_pauses_at_its_limit(self) -> None:
         self.pauses_at_its_limit(self.claude(), names_time=True)
