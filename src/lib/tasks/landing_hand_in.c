@@ -295,6 +295,10 @@ static int read_task(strata *s, struct hand_in *h)
     if (got == ST_OK)
         got = st_task_shown(s, h->entity, "commit", &value, &a);
     h->was_handed_in = has_tree && value.n > 0;
+
+    if (got == ST_OK)
+        got = st_task_shown(s, h->entity, "sent_back", &value, &a);
+    h->was_sent_back = value.n > 0;
     return st_lib_end_with(s, got);
 }
 
@@ -302,7 +306,6 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
 {
     const char *revision = ST_HAS(end, commit) ? end->commit : NULL;
     struct hand_in h = {.entity = now->entity, .created_ms = now->t.created_ms};
-    h.was_sent_back = strata_task_value(&now->t, "sent_back")[0] != '\0';
     h.no_code = (ST_HAS(end, no_code) && end->no_code) || (revision != NULL && revision[0] == '\0');
     int code = read_task(s, &h);
     if (code != STRATA_OK)

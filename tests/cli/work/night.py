@@ -132,6 +132,7 @@ def check_night(top):
     assert states == {HOPELESS: "failed"}, states
     assert [case["kind"] for case in data("pending")["cases"]] == ["failed"]
     assert not (top / "faults").exists(), (top / "faults").read_text()
+    assert "was killed" not in (top / "log").read_text(), "a job has crashed"
     check_history()
 
     assert "/trees/" not in call("git", "worktree", "list"), call("git", "worktree", "list")

@@ -18,6 +18,7 @@ teardown() {
     strata add "plant the tree" --after 1
     agent '[ "$T" = 1 ] || test -e 1 || exit 1; pwd >"$T"; rm -f file'
     night 0 --jobs 2
+    ran 2
     same "$(git log --format=%s | paste -sd,)" "plant the tree,dig the hole,start"
     [ "$(cat 1)" != "$(cat 2)" ]
     test ! -e file
