@@ -53,6 +53,9 @@ static void show_event(struct run_lander *l, const json_t *e)
     bool needs_no_words = cli_is(l->c, "run") && (kind == RUN_CHECKING || kind == RUN_DONE);
     const char *text =
         out_json_get(e, kind == RUN_LANDED && cli_is(l->c, "run") ? "commit" : "text");
+    struct st_str words = st_str_of(text);
+    if (cli_is(l->c, "run") && st_take_text(&words, "goes back: "))
+        text = words.p;
     run_announce(l->c, kind, task[0] != '\0' && kind != RUN_NOTE ? task : NULL,
                  needs_no_words ? NULL : text, 0);
 }
