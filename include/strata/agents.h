@@ -32,6 +32,14 @@ void strata_agent_tool_call(strata *s, const char *id, bool runs);
 /* Whether another named agent has worked on this copy within the last hour, and has not ended. */
 bool strata_agent_has_company(strata *s);
 
+enum {
+    STRATA_WORKPLACE_PLAIN,  /* no rule lands work on a branch */
+    STRATA_WORKPLACE_SHARED, /* one does, and other agents may use the handle's work tree */
+    STRATA_WORKPLACE_OWN, /* one does, it is a further work tree, and no other agent has a task there */
+};
+/* Which way of working fits the handle's agent. */
+int strata_agent_workplace(strata *s);
+
 /* --- sessions --------------------------------------------------------------------------------- */
 
 typedef struct strata_session {

@@ -116,6 +116,9 @@ int strata_file_seen(strata *s, const char *path);
 /* Appends a line of at most 65,536 bytes with one write, and flushes it. The file need not exist
  * or be tracked. */
 int strata_append(strata *s, const char *path, const char *text, size_t size);
+/* The files of a Git repository that have got such a line: on this copy, or anywhere under a landing
+ * rule. Paths are relative to the work tree. The visitor must not call the handle. */
+int strata_appended_each(strata *s, int (*visit)(void *arg, const char *path), void *arg);
 
 /* Records the edits of views and tracked files, and writes the files that changed. If there is
  * nothing to do, it costs one stat(2) for each file. strata_next_notice() reports problems with

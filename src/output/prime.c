@@ -63,6 +63,27 @@ static const char *const rules_without_ledger[] = {
     "Commit only your files: `strata lock git -- git ...`\n"                                       \
     "If a silent agent blocks you (`next` says so): `strata claim N --take-over`\n"
 
+/* Under a rule that lands work on a branch. */
+#define LANDING_RULE(done)                                                                         \
+    "Commit all your work before " done ". Strata checks and merges it: do not merge or push.\n"
+
+#define OWN_TREE_RULES(done, send)                                                                 \
+    "This work tree is your own. " LANDING_RULE(                                                   \
+        done) "Then take the next task. If your work fails to land, it comes back with what to "   \
+              "do.\n"                                                                              \
+              "Add to shared notes or a changelog: `strata append FILE TEXT`. Ask an agent: " send \
+              "\n"
+
+static const char *landing_rules(int workplace, enum out_interface interface)
+{
+    if (workplace == STRATA_WORKPLACE_PLAIN)
+        return "";
+    if (workplace == STRATA_WORKPLACE_SHARED)
+        return interface == OUT_TOOLS ? LANDING_RULE("done") : LANDING_RULE("`done`");
+    return interface == OUT_TOOLS ? OWN_TREE_RULES("done", "`message`")
+                                  : OWN_TREE_RULES("`done`", "`strata send AGENT TEXT`");
+}
+
 static const char *company_rules(bool decides, enum out_interface interface)
 {
     if (!decides)
@@ -80,6 +101,8 @@ const char *out_company_rules(enum out_interface interface)
 
 const char *out_company_rules_here(strata *s, enum out_interface interface)
 {
+    if (strata_agent_workplace(s) == STRATA_WORKPLACE_OWN)
+        return landing_rules(STRATA_WORKPLACE_OWN, interface);
     return company_rules(strata_coordinator_here(s) != STRATA_UNAVAILABLE, interface);
 }
 
@@ -476,13 +499,16 @@ int out_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum out_i
     int code = read_lists(&p);
     if (code == STRATA_OK) {
         const char *basics = p.decides ? rules[interface] : rules_without_ledger[interface];
-        const char *company =
-            strata_agent_has_company(s) ? company_rules(p.decides, interface) : "";
-        size_t used = put_name(f, agent) + strlen(p.stop) + strlen(basics) + strlen(company);
+        int workplace = strata_agent_workplace(s);
+        const char *landing = landing_rules(workplace, interface);
+        bool shares_tree = workplace != STRATA_WORKPLACE_OWN && strata_agent_has_company(s);
+        const char *company = shares_tree ? company_rules(p.decides, interface) : "";
+        size_t used = put_name(f, agent) + strlen(p.stop) + strlen(basics) + strlen(landing) +
+                      strlen(company);
 
         (void)fputs(p.stop, f);
         put_lists(f, &p, headings_for[interface], used);
-        (void)fprintf(f, "%s%s", basics, company);
+        (void)fprintf(f, "%s%s%s", basics, landing, company);
     }
     for (int list = 0; list < LISTS; list++)
         for (size_t i = 0; i < LISTED; i++)

@@ -182,8 +182,7 @@ void out_put_briefing(FILE *f, const strata_task_details *d, bool all)
 
     out_put_field(f, "reviewer", d->reviewer, strlen(d->reviewer));
     put_command(f, "diff", "to see the work", d->diff_command);
-    put_command(f, "behind", "this work tree lacks work that has landed; before you begin",
-                d->update_command);
+    put_command(f, "first", "to get the work that has landed", d->update_command);
     for (size_t i = 0; i < d->missing_count; i++) {
         const strata_commit *c = &d->missing[i];
         char command[OUT_COMMAND_SIZE];

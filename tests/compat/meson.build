@@ -25,6 +25,7 @@ compat_tests += {'compat-v5-pauses': files('v5-pauses.bats')}
 compat_tests += {'compat-v5-keys': files('v5-keys.bats')}
 compat_tests += {'compat-v5-pending': files('v5-pending.bats')}
 compat_tests += {'compat-v5-recurring': files('v5-recurring.bats')}
+compat_tests += {'compat-v5-reviews': files('v5-reviews.bats')}
 compat_tests += {'compat-v5-run': files('v5-run.bats')}
 compat_tests += {'compat-v5-safety': files('v5-safety.bats')}
 compat_tests += {'compat-v5-land': files('v5-land.bats')}

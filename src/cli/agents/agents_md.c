@@ -18,9 +18,11 @@ static const char block_text[] =
     "## Strata\n\n"
     "Run `strata prime` (or call the MCP tool `prime`) before you begin. It tells you your name,\n"
     "what waits for you, and the rules. Keep that name for the whole session.\n\n"
-    "If other agents work here (`strata agent list`):\n\n"
+    "To add to shared notes or a changelog: `strata append FILE TEXT`.\n\n"
+    "If `prime` says that the work tree is your own: commit, then run `strata done N`. Strata\n"
+    "merges your work, and you need nothing of what follows.\n\n"
+    "Otherwise, if other agents work here (`strata agent list`):\n\n"
     "- Before you edit a file: `strata reserve FILE`.\n"
-    "- To add to shared notes: `strata append FILE TEXT`.\n"
     "- Commit only your own files, under the lock: `strata lock git -- git ...`.\n"
     "- If a silent agent's task blocks you: `strata claim N --take-over`.\n";
 

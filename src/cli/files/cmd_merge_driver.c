@@ -28,6 +28,10 @@
 
 static const char *const side_names[] = {"base", "ours", "theirs"};
 
+static const struct cli_option opt_additions = {
+    "--additions", 0, NULL,
+    "keep the lines that both sides added at one place; other overlaps are conflicts", 0};
+
 struct driver {
     struct cli *c;
     const char *files[ST_JSONL_SIDES]; /* base, ours, theirs; what is read */
@@ -42,6 +46,7 @@ struct driver {
     struct merge_conflicts conflicts; /* where Git says which file it is */
     size_t pending_count;             /* of these: kept for `strata pending` */
     bool no_memory;
+    bool only_additions;
 };
 
 /* --- the report ------------------------------------------------------------------------------- */
@@ -396,15 +401,40 @@ static int merge_by_git(struct driver *d, int *conflicts)
     return status;
 }
 
+/* A line that is appended first ends the last line of the file. That is no change of that line. */
+static struct st_str with_line_end(struct driver *d, struct st_str text)
+{
+    if (text.n == 0 || text.p[text.n - 1] == '\n')
+        return text;
+    return st_str_of(cli_format(d->c, "%.*s\n", (int)text.n, text.p));
+}
+
+/* Keeps the lines that both sides added at one place. False: they changed the same lines. */
+static bool merge_additions(struct driver *d)
+{
+    size_t overlaps = 0;
+    enum st_code code =
+        st_lines_merge(with_line_end(d, d->text[ST_JSONL_BASE]), d->text[ST_JSONL_OURS],
+                       d->text[ST_JSONL_THEIRS], ST_KEEP_BOTH, &d->out, &overlaps);
+    if (code == ST_OK && overlaps == 0)
+        return true;
+
+    st_buf_reset(&d->out);
+    return false;
+}
+
 static int merge_text(struct driver *d)
 {
     int status = 0, conflicts = 0;
     if (merge_by_state(d, &status))
         return status;
+    if (d->only_additions && merge_additions(d))
+        return write_out(d, "text", true);
+
     status = merge_by_git(d, &conflicts);
     if (status != 0)
         return status;
-    if (conflicts > 0 && conflicts <= 127 && keeps_both(d)) {
+    if (conflicts > 0 && conflicts <= 127 && keeps_both(d) && !d->only_additions) {
         st_buf_reset(&d->out);
         return merge_both(d);
     }
@@ -439,6 +469,7 @@ static int cmd_merge_driver(struct cli *c)
         .merged = cli_array(c),
         .listed = cli_array(c),
         .conflicts = {.c = c},
+        .only_additions = cli_given(c, &opt_additions),
     };
     if (c->arg_count > 3)
         d.marker_size = cli_number(c, "MARKER_SIZE", c->args[3], MARKER_SIZE_MAX);
@@ -462,7 +493,7 @@ static int cmd_merge_driver(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_merge_driver_commands[] = {
-    {"merge-driver", "BASE OURS THEIRS [MARKER_SIZE] [PATH]", 3, 5, {NULL},
+    {"merge-driver", "BASE OURS THEIRS [MARKER_SIZE] [PATH]", 3, 5, {&opt_additions},
      "merge three versions of a file into OURS, for Git",
      "Works outside a workspace too. The driver recognises JSON Lines by the extension of PATH or "
      "by the content, and merges them by record and by field. It loses no addition or change. A "

@@ -20,6 +20,11 @@ static const char end_mark[] = "# strata: end\n";
 
 #define STAND_IN "git merge-file"
 
+/* A second driver, which a lander sets up by itself. So it hides no conflict that Git would show,
+ * except that of two additions. */
+#define ADDITIONS     "strata-additions"
+#define ADDITIONS_KEY "merge." ADDITIONS ".driver"
+
 /* <common git directory>/info/attributes; NULL outside a clone. */
 static const char *attributes_path(struct cli *c)
 {
@@ -94,12 +99,12 @@ int git_driver_check(struct cli *c)
 }
 
 /* The file with the patterns added to our lines. */
-static const char *with_patterns(struct cli *c, char *text, const char *const *patterns,
-                                 size_t count)
+static const char *with_patterns(struct cli *c, char *text, const char *driver,
+                                 const char *const *patterns, size_t count)
 {
     struct st_buf lines = {.alloc = st_alloc_libc()};
     for (size_t i = 0; i < count; i++) {
-        const char *line = cli_format(c, "\n%s merge=strata\n", patterns[i]);
+        const char *line = cli_format(c, "\n%s merge=%s\n", patterns[i], driver);
         bool there = strstr(text, line) != NULL;
         for (size_t k = 0; k < i && !there; k++)
             there = strcmp(patterns[k], patterns[i]) == 0;
@@ -122,14 +127,15 @@ static const char *with_patterns(struct cli *c, char *text, const char *const *p
 
 /* Git takes a driver that cannot start for a conflict, and leaves our side without any marker. A
  * person would then commit it, and lose the other side. So Git's own merge stands in. */
-static const char *driver_command(struct cli *c)
+static const char *driver_command(struct cli *c, const char *options)
 {
     const char *program = git_program(c);
-    return cli_format(c,
-                      "p=%s; if [ -x \"$p\" ]; then \"$p\" merge-driver %%O %%A %%B %%L %%P; else "
-                      "echo \"$p is missing, so Git merges by lines\" >&2; " STAND_IN
-                      " --marker-size=%%L -L ours -L base -L theirs %%A %%O %%B || exit 1; fi",
-                      program);
+    return cli_format(
+        c,
+        "p=%s; if [ -x \"$p\" ]; then \"$p\" merge-driver %s%%O %%A %%B %%L %%P; else "
+        "echo \"$p is missing, so Git merges by lines\" >&2; " STAND_IN
+        " --marker-size=%%L -L ours -L base -L theirs %%A %%O %%B || exit 1; fi",
+        program, options);
 }
 
 static int add_patterns(struct cli *c, const char *const *patterns, size_t count)
@@ -138,11 +144,11 @@ static int add_patterns(struct cli *c, const char *const *patterns, size_t count
     char *text = NULL;
     if (check_all(c, patterns, count, &path, &text) != 0 || text == NULL)
         return c->status;
-    const char *command = driver_command(c);
+    const char *command = driver_command(c, "");
     if (git_call(c, "config", "merge.strata.name", "strata: nothing is lost", NULL) == NULL ||
         git_call(c, "config", "merge.strata.driver", command, NULL) == NULL)
         return cli_error(c, STRATA_IO, NULL, "--git-merge: cannot change Git's configuration");
-    const char *wanted = with_patterns(c, text, patterns, count);
+    const char *wanted = with_patterns(c, text, "strata", patterns, count);
     return strcmp(text, wanted) == 0 || put_attributes(path, wanted) ? 0
                                                                      : cli_cannot_write(c, path);
 }
@@ -163,8 +169,12 @@ static const char *first_pattern(struct cli *c)
     if (block == NULL)
         return NULL;
 
-    (void)strsep(&block, "\n");
-    return block[0] != '#' ? strsep(&block, " ") : NULL;
+    while (block != NULL && block < end) {
+        char *line = strsep(&block, "\n");
+        if (out_ends_with(line, " merge=strata"))
+            return strsep(&line, " ");
+    }
+    return NULL;
 }
 
 const char *git_driver_advice(struct cli *c)
@@ -215,6 +225,9 @@ int git_driver_remove(struct cli *c, bool *removed)
     if (good && git_call(c, "config", "--local", "--get", "merge.strata.driver", NULL) != NULL)
         *removed = good =
             git_call(c, "config", "--local", "--remove-section", "merge.strata", NULL) != NULL;
+    if (good && git_call(c, "config", "--local", "--get", ADDITIONS_KEY, NULL) != NULL)
+        *removed = good =
+            git_call(c, "config", "--local", "--remove-section", "merge." ADDITIONS, NULL) != NULL;
     return good ? 0 : cli_error(c, STRATA_IO, NULL, "cannot remove the merge driver");
 }
 
@@ -247,4 +260,83 @@ int git_driver_tracked(struct cli *c)
         status = add_patterns(c, p.list, p.count);
     free(p.list);
     return status;
+}
+
+/* --- for landing ------------------------------------------------------------------------------ */
+
+struct shared_files {
+    struct patterns new;    /* not in `attributes` yet */
+    const char *attributes; /* the text of info/attributes */
+    bool any_is_there;
+};
+
+/* A path as a pattern. In the place of a character that would need quotes, any one may stand. */
+static const char *pattern_of(struct cli *c, const char *path)
+{
+    char *pattern = cli_format(c, "/%s", path);
+    for (char *p = pattern; *p != '\0'; p++)
+        if ((unsigned char)*p <= ' ' || strchr("\"\\[*", *p) != NULL)
+            *p = '?';
+    return pattern;
+}
+
+/* If a person has chosen a driver for the file, it stays. */
+static bool has_driver(struct cli *c, const char *top, const char *path)
+{
+    const char *answer = git_call(c, "-C", top, "check-attr", "merge", "--", path, NULL);
+    return answer == NULL || !out_ends_with(answer, ": unspecified");
+}
+
+static int add_shared_path(void *arg, const char *path)
+{
+    struct shared_files *files = arg;
+    struct patterns *p = &files->new;
+    const char *pattern = pattern_of(p->c, path);
+    if (strstr(files->attributes, cli_format(p->c, "\n%s merge=" ADDITIONS "\n", pattern)) !=
+        NULL) {
+        files->any_is_there = true;
+        return 0;
+    }
+
+    char top[STRATA_PATH_SIZE];
+    if (!strata_work_tree(p->c->dir, top) || has_driver(p->c, top, path))
+        return 0;
+
+    out_need_memory(st_grow(&p->list, &p->cap, p->count + 1, sizeof *p->list));
+    p->list[p->count++] = pattern;
+    return 0;
+}
+
+static int add_shared_tracked(void *arg, const strata_tracked *file)
+{
+    return file->pattern ? 0 : add_shared_path(arg, file->path);
+}
+
+static int add_shared_view(void *arg, const strata_view *view)
+{
+    return add_shared_path(arg, view->path);
+}
+
+bool git_driver_for_landing(struct cli *c, const char *common)
+{
+    const char *path = cli_format(c, "%s/info/attributes", common);
+    char *text = user_file_read(c, path);
+    if (text == NULL)
+        return false;
+
+    struct shared_files files = {.new = {.c = c}, .attributes = text};
+    (void)strata_appended_each(c->s, add_shared_path, &files);
+    (void)strata_file_each(c->s, add_shared_tracked, &files);
+    (void)strata_view_each(c->s, add_shared_view, &files);
+
+    /* The program may have moved since the last landing. */
+    bool good = true;
+    if (files.new.count > 0 || files.any_is_there)
+        good = git_program(c) != NULL && git_call(c, "config", ADDITIONS_KEY,
+                                                  driver_command(c, "--additions "), NULL) != NULL;
+    if (good && files.new.count > 0)
+        good = put_attributes(path,
+                              with_patterns(c, text, ADDITIONS, files.new.list, files.new.count));
+    free(files.new.list);
+    return good;
 }

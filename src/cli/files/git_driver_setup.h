@@ -10,6 +10,9 @@ int git_driver_check(struct cli *c);
 int git_driver_add(struct cli *c);
 /* For the files that are tracked in the workspace, which is open. */
 int git_driver_tracked(struct cli *c);
+/* For the files that agents append to, and those that Strata writes, unless they have a driver. Then
+ * two branches that add lines to one of them do not conflict. `common`: the repository's directory. */
+bool git_driver_for_landing(struct cli *c, const char *common);
 /* Both files are byte for byte as they were before. *removed: there was something. */
 int git_driver_remove(struct cli *c, bool *removed);
 /* What a person has to do about the driver's entry, or NULL. */

@@ -13,6 +13,7 @@
  */
 #include "cli/landing/lander.h"
 
+#include "cli/files/git_driver_setup.h"
 #include "store/system/trace.h"
 
 struct land_job {
@@ -309,6 +310,10 @@ static enum land_outcome land(struct land_job *job)
         return check_and_move(job);
     if (!land_target_fetch(g, &job->target, task->commit))
         return LAND_TROUBLE;
+
+    /* Without the driver, appended lines may conflict. That sends the task back, and loses nothing. */
+    if (!git_driver_for_landing(job->lander->c, g->common))
+        ST_TRACE("land: cannot set up the merge driver for appended lines");
 
     switch (land_merge(g, job->scratch, &job->merge)) {
     case LAND_MERGED:

@@ -1,7 +1,7 @@
 /*
  * append_line.c - appends one line to a file. For a tracked file, see tracked_append.c.
  */
-#include "lib/files/files.h"
+#include "lib/files/appended_files.h"
 
 #include "markdown/line_merge.h"
 
@@ -50,5 +50,7 @@ int strata_append(strata *s, const char *given, const char *text, size_t size)
         code = st_document_append(s, e, line);
     else if (code == STRATA_OK)
         code = append_plain(s, relative, path, line);
+    if (code == STRATA_OK)
+        st_appended_note(s, relative);
     return st_files_end(s, code);
 }

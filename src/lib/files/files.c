@@ -3,6 +3,7 @@
  */
 #include "lib/files/tracked.h"
 
+#include "lib/files/inherited_files.h"
 #include "lib/ledger/claims.h"
 #include "lib/tasks/twins.h"
 #include "store/system/path_names.h"
@@ -486,6 +487,8 @@ static int update_once(strata *s, unsigned flags, bool *again)
     bool received, dirty = (flags & STRATA_FILES_ALL) != 0;
     *again = false;
     int code = st_files_list(s);
+    if (code == STRATA_OK && !s->files->loaded)
+        code = st_files_inherit(s);
     if (code != STRATA_OK || !s->files->loaded)
         return code;
     for (size_t i = 0; !dirty && i < r->count; i++)

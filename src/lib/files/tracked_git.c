@@ -70,6 +70,18 @@ static bool is_as_committed(struct question *q)
     return succeeds(q, same) && st_git_line(&q->git, there, id, sizeof id) == ST_OK;
 }
 
+bool st_git_has_unchanged(strata *s, const char *path)
+{
+    struct question q;
+    const char *const same[] = {
+        "--no-optional-locks", "diff", "--quiet", "HEAD", "--", q.spec, NULL};
+    if (!st_git_has(s, path) || !begin(&q, s, path))
+        return false;
+
+    snprintf(q.git.cwd, sizeof q.git.cwd, "%s", s->files->root);
+    return succeeds(&q, same);
+}
+
 static bool has_marker(struct st_str text)
 {
     struct st_str line;

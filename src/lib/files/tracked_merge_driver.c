@@ -7,6 +7,7 @@
  */
 #include "lib/files/tracked.h"
 
+#include "lib/files/inherited_files.h"
 #include "markdown/code_fences.h"
 
 #include <stdlib.h>
@@ -224,13 +225,23 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     *merged = NULL;
     int code = st_files_list(s);
     struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, path) : NULL;
+
+    /* The tree of a lander follows no file, but its merges need the shared text all the same. */
+    struct st_file_entry unlisted = {.kind = ST_ENTRY_FILE, .path = path, .base = "", .last = ""};
+    bool is_unlisted = code == STRATA_OK && e == NULL && st_files_tracked_for_lander(s, path);
+    if (is_unlisted)
+        e = &unlisted;
+
     if (code == STRATA_OK && (e == NULL || e->kind != ST_ENTRY_FILE))
         code = st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
     if (code != STRATA_OK)
         return code;
     (void)s->take_fetched(s, &received);
-    record_ours(s, path, (struct st_str){texts[1], sizes[1]});
-    if ((e = st_files_entry(s, path)) == NULL) /* the list was read anew */
+    if (!is_unlisted) {
+        record_ours(s, path, (struct st_str){texts[1], sizes[1]});
+        e = st_files_entry(s, path); /* the list was read anew */
+    }
+    if (e == NULL)
         return st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
     for (int i = 0; i < 3; i++) {
         st_buf_init(&lines[i], st_alloc_libc());

@@ -203,8 +203,13 @@ static int check_reviewable(strata *s, const char *id, uint64_t *term_ms, strata
         st_lib_fail(s, ST_CONFLICT, "%s is not in review", now.t.id);
         return st_lib_hint(s, "`strata list --review` shows what is");
     }
-    if (strcmp(strata_task_value(&now.t, "submitted"), s->agent) == 0) {
-        st_lib_fail(s, ST_DENIED, "%s is your own work", now.t.id);
+
+    strata_task_details details = {.size = sizeof details};
+    code = strata_task_describe(s, now.entity, 0, &details);
+    if (code != STRATA_OK)
+        return code;
+    if (strcmp(details.submitted_by, s->agent) == 0) {
+        st_lib_fail(s, ST_DENIED, "%s is your own work", details.task.id);
         return st_lib_hint(s, "another agent or a person has to review it");
     }
 
@@ -345,6 +350,8 @@ int strata_review_release(strata *s, const char *id)
         char entity[ST_NUMBERED_SIZE + 1];
         strata_task t;
         int code = st_task_look(s, id, entity, &t);
+        if (code == STRATA_OK)
+            code = st_lib_ledger_open(s);
         return code == STRATA_OK ? release_own(s, entity + 1) : code;
     }
 

@@ -160,12 +160,17 @@ int strata_task_describe(strata *s, const char *id, unsigned flags, strata_task_
     code = st_task_find(s, id, entity);
     if (code == STRATA_OK)
         code = st_task_code(s, read_details(s, entity, flags, &d));
+
+    strata_landing_rule rule;
+    if (code == STRATA_OK && (flags & STRATA_DETAILS_CODE))
+        code = st_task_code(s, st_task_read_target(s, entity, &rule));
     st_lib_end(s);
+
     if (code == STRATA_OK && d.task.in_review)
         read_reviewer(s, &d);
     if (code == STRATA_OK && (flags & STRATA_DETAILS_CODE)) {
         st_task_ask_git(s, &d);
-        st_task_advise_git(s, entity, &d);
+        st_task_advise_git(s, entity, &rule, &d);
     }
     memcpy(out, &d, d.size < sizeof d ? d.size : sizeof d);
     return code;

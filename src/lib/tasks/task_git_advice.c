@@ -3,6 +3,8 @@
 
 #include "core/shell_word.h"
 #include "lib/tasks/git_tree.h"
+#include "lib/tasks/landing_state.h"
+#include "store/system/file_replace.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -100,16 +102,202 @@ static const char *bring_command(strata *s, const struct st_git_tree *t,
     return kept_command(s, &command);
 }
 
-void st_task_advise_git(strata *s, const char *entity, strata_task_details *d)
+/* --- the target ------------------------------------------------------------------------------- */
+
+/* If work has landed further back than this, the advice is a plain rebase. */
+#define COMMITS_SEARCHED "--max-count=200"
+#define TRAILER_AS_NOTE  "--format=%(trailers:key=Landed-from,valueonly,separator=%x20) %H"
+/* Of a lander's notes: about 100,000 landings. Bytes. */
+#define NOTES_SIZE_MAX (16u * 1024 * 1024)
+
+enum st_code st_task_read_target(strata *s, const char *entity, strata_landing_rule *out)
 {
+    *out = (strata_landing_rule){.target = "", .method = ""};
+    if (!st_landing_is_used(s))
+        return ST_OK;
+
+    struct st_landing_rule rule;
+    enum st_code code = st_landing_rule_read(s, entity, &rule);
+    return code == ST_OK && rule.lands ? st_landing_rule_lend(s, &rule, out) : code;
+}
+
+static bool is_ancestor(struct st_git_tree *t, const char *older, const char *newer)
+{
+    const char *const args[] = {"merge-base", "--is-ancestor", "--end-of-options",
+                                older,        newer,           NULL};
+    return st_git_must(&t->git, &(struct st_git_call){.args = args}) == ST_OK;
+}
+
+/* A local branch may have a slash too. So the name is a remote's only if no such branch exists. */
+static bool is_remote(struct st_git_tree *t, const char *target)
+{
+    char branch[ST_NAME_SIZE_MAX + 16];
+    snprintf(branch, sizeof branch, "refs/heads/%s", target);
+    const char *const args[] = {"show-ref", "--verify", "--quiet", branch, NULL};
+    return strchr(target, '/') != NULL &&
+           st_git_must(&t->git, &(struct st_git_call){.args = args}) != ST_OK;
+}
+
+struct landed_notes {
+    const char *common;
+    struct st_buf text;
+};
+
+static int add_notes(void *arg, const char *name)
+{
+    struct landed_notes *notes = arg;
+    ST_AUTO(st_buf_release) struct st_buf one = st_buf_new();
+    struct st_fault ignored;
+    struct st_pathname path = st_path_in(notes->common, "strata-landing/%s/landed", name);
+    if (st_file_get(path.text, NOTES_SIZE_MAX, &one, NULL, &ignored) == ST_OK)
+        st_buf_add_str(&notes->text, st_buf_str(&one));
+    return 0;
+}
+
+/* The notes of a lander have a line "COMMIT RESULT" for each attempt that came far enough. */
+static bool has_landed(struct st_git_tree *t, struct st_str notes, struct st_str commit,
+                       const char *target)
+{
+    const char *end = notes.p + notes.n;
+    const char *at = memmem(notes.p, notes.n, commit.p, commit.n);
+    while (at != NULL) {
+        struct st_str rest = {at + commit.n, (size_t)(end - at) - commit.n};
+        struct st_str line = st_take_until(&rest, '\n');
+
+        char result[ST_OBJECT_ID_SIZE] = "";
+        if (st_take_text(&line, " "))
+            snprintf(result, sizeof result, "%.*s", (int)line.n, line.p);
+        if (st_object_id_valid(result) && is_ancestor(t, result, target))
+            return true;
+        at = memmem(rest.p, rest.n, commit.p, commit.n);
+    }
+    return false;
+}
+
+/* A rebase or a squash lands the work under another id. Finds the last commit of HEAD that has landed
+ * so, because applying it a second time may conflict. */
+static bool find_landed_part(strata *s, struct st_git_tree *t, const char *target,
+                             char out[ST_OBJECT_ID_SIZE])
+{
+    ST_AUTO(st_buf_release) struct st_buf commits = st_buf_new();
+    const char *const args[] = {
+        "rev-list", COMMITS_SEARCHED, "--first-parent", "HEAD", "--not", target, "--", NULL};
+    if (st_git_must(&t->git, &(struct st_git_call){.args = args, .out = &commits}) != ST_OK)
+        return false;
+
+    struct landed_notes notes = {t->common, st_buf_new()};
+    (void)s->log.env->list(s->log.env->ctx, st_path_in(t->common, "strata-landing").text, add_notes,
+                           &notes);
+
+    /* On a remote's branch, each result names its commit in a trailer. */
+    const char *const log[] = {"log", COMMITS_SEARCHED, TRAILER_AS_NOTE, target, "--", NULL};
+    (void)st_git_must(&t->git, &(struct st_git_call){.args = log, .out = &notes.text});
+
+    bool found = false;
+    for (struct st_str rest = st_buf_str(&commits); !found && rest.n > 0 && notes.text.n > 0;) {
+        struct st_str commit = st_take_until(&rest, '\n');
+        snprintf(out, ST_OBJECT_ID_SIZE, "%.*s", (int)commit.n, commit.p);
+        found = has_landed(t, st_buf_str(&notes.text), commit, target);
+    }
+    st_buf_release(&notes.text);
+    return found;
+}
+
+/* Strata writes tracked files into the tree. Without --autostash, they would stop Git. */
+static const char *update_command(strata *s, struct st_git_tree *t, const strata_landing_rule *rule)
+{
+    ST_AUTO(st_buf_release) struct st_buf command = st_buf_new();
+    const char *target = rule->target;
+
+    /* Only a fetch can tell whether a remote's branch has moved. */
+    if (is_remote(t, target)) {
+        char remote[ST_NAME_SIZE_MAX + 1];
+        snprintf(remote, sizeof remote, "%.*s", (int)strcspn(target, "/"), target);
+        st_buf_printf(&command, "git fetch %s && ", st_lib_shell_word(s, remote));
+    } else if (is_ancestor(t, target, "HEAD")) {
+        return "";
+    }
+
+    char landed[ST_OBJECT_ID_SIZE];
+    const char *word = st_lib_shell_word(s, target);
+    if (find_landed_part(s, t, target, landed))
+        st_buf_printf(&command, "git rebase --autostash --onto %s %.12s", word, landed);
+    else if (strcmp(rule->method, "merge") == 0)
+        st_buf_printf(&command, "git merge --autostash --no-edit %s", word);
+    else
+        st_buf_printf(&command, "git rebase --autostash %s", word);
+    return kept_command(s, &command);
+}
+
+/* An agent must not merge what comes with the target, nor the work that it reviews. */
+static void drop_needless_merges(struct st_git_tree *t, const char *target, strata_task_details *d)
+{
+    strata_commit *list = (strata_commit *)(uintptr_t)d->missing; /* st_task_commits() made it */
+    size_t kept = 0;
+    for (size_t i = 0; i < d->missing_count && !d->task.in_review; i++) {
+        bool is_own = strcmp(list[i].id, d->commit) == 0;
+        if (list[i].fetched ? !is_ancestor(t, list[i].id, target) : is_own)
+            list[kept++] = list[i];
+    }
+    d->missing_count = kept;
+}
+
+void st_task_advise_git(strata *s, const char *entity, const strata_landing_rule *rule,
+                        strata_task_details *d)
+{
+    bool is_handed_in = d->task.finished || d->task.in_review || strata_task_is_landing(&d->task);
+    bool has_target = rule->target[0] != '\0';
     bool needs_diff = d->task.in_review && d->commit[0] != '\0';
-    bool needs_changes = !d->task.in_review && d->uncommitted[0] != '\0';
+    bool needs_changes = !is_handed_in && d->uncommitted[0] != '\0';
     struct st_git_tree t;
-    if (!(needs_diff || needs_changes) || !st_git_tree_open(s->dir, &t))
+    if (!(needs_diff || needs_changes || has_target) || !st_git_tree_open(s->dir, &t))
         return;
 
     if (needs_diff)
-        d->diff_command = diff_command(s, &t, entity, "", d);
+        d->diff_command = diff_command(s, &t, entity, rule->target, d);
+    if (has_target)
+        drop_needless_merges(&t, rule->target, d);
+    if (has_target && !is_handed_in)
+        d->update_command = update_command(s, &t, rule);
     if (needs_changes)
         d->bring_command = bring_command(s, &t, d);
+}
+
+/* --- a work tree of one's own ----------------------------------------------------------------- */
+
+static int note_target(void *found, const char *channel, const char *task,
+                       const strata_landing_rule *rule)
+{
+    (void)channel;
+    (void)task;
+    if (rule->lands)
+        *(bool *)found = true;
+    return rule->lands;
+}
+
+static bool another_works_in(strata *s, const char *root)
+{
+    for (size_t i = 0; i < s->held.count; i++) {
+        const char *holder = s->held.list[i].holder;
+        char dir[ST_PATH_SIZE];
+        char tree[STRATA_PATH_SIZE];
+        if (strcmp(holder, s->agent) != 0 && st_leases_directory(s, holder, dir) &&
+            strata_work_tree(dir, tree) && st_is_same_file(tree, root))
+            return true;
+    }
+    return false;
+}
+
+int strata_agent_workplace(strata *s)
+{
+    bool lands = false;
+    struct st_git_tree t;
+    (void)strata_landing_rule_each(s, note_target, &lands);
+    if (!lands || !st_git_tree_open(s->dir, &t))
+        return STRATA_WORKPLACE_PLAIN;
+
+    bool is_main_tree = st_is_same_file(t.git.dir, t.common);
+    if (is_main_tree || st_task_held(s) != STRATA_OK || another_works_in(s, t.root))
+        return STRATA_WORKPLACE_SHARED;
+    return STRATA_WORKPLACE_OWN;
 }

@@ -1,4 +1,5 @@
 command_tests += {'land': files('land.bats')}
+command_tests += {'land-appends': files('land_appends.bats')}
 command_tests += {'land-checkout': files('land_checkout.bats')}
 command_tests += {'land-kills': files('land_kills.bats')}
 long_tests += ['land-kills']

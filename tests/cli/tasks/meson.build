@@ -6,6 +6,7 @@ command_tests += {'pending-work': files('work_tally.bats')}
 command_tests += {'plans-code': files('code.bats')}
 command_tests += {'plans-handover': files('handover.bats')}
 command_tests += {'plans-planning': files('planning.bats')}
+command_tests += {'plans-reviews': files('reviews.bats')}
 command_tests += {'plans-runs': files('runs.bats')}
 command_tests += {'plans-waiting': files('waiting.bats')}
 command_tests += {'recurring': files('recurring.bats')}

@@ -1,0 +1,165 @@
+/*
+ * inherited_files.c - a further work tree of a repository follows the files of the main one.
+ *
+ * A tree that has no list of its own takes the tracked files and adopted queues of the main tree,
+ * once. What Git has checked out there is no edit. So a text that Strata does not know is left alone.
+ */
+#include "lib/files/inherited_files.h"
+
+#include "lib/files/adopted_queue.h"
+#include "store/system/trace.h"
+
+#include <stdio.h>
+
+static bool is_further_tree(const strata *s)
+{
+    const char *name = strrchr(s->files->home, '/');
+    return strcmp(name, "/strata-views") == 0;
+}
+
+/* A check has to see exactly the commit, so Strata writes nothing into the tree of a lander. */
+static bool is_tree_of_lander(const strata *s)
+{
+    return is_further_tree(s) && strstr(s->files->root, "/strata-landing/") != NULL;
+}
+
+static void load_main_list(strata *s, const char *name, struct st_file_list *out)
+{
+    struct st_fault ignored; /* the main tree reports a damaged list itself */
+    struct st_pathname path = st_path_in(s->log.dir, "views/%s", name);
+    if (st_exists(path.text))
+        (void)st_file_list_load(out, path.text, &ignored);
+}
+
+bool st_files_tracked_for_lander(strata *s, const char *path)
+{
+    ST_AUTO(st_file_list_release) struct st_file_list main_list = {0};
+    if (is_tree_of_lander(s))
+        load_main_list(s, "tracked", &main_list);
+
+    for (size_t i = 0; i < main_list.count; i++)
+        if (main_list.list[i].kind == ST_ENTRY_FILE && strcmp(main_list.list[i].path, path) == 0)
+            return true;
+    return false;
+}
+
+/* --- tracked files ---------------------------------------------------------------------------- */
+
+static bool is_shared_text(struct st_tracked *t)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    uint64_t edits = 0;
+    (void)st_form_take_off(st_buf_str(&t->file), &lines);
+    return !lines.failed && st_tracked_read(t) == STRATA_OK &&
+           st_tracked_find(t, st_buf_str(&lines), &edits) == STRATA_OK &&
+           (edits > 0 || t->now.edits == 0);
+}
+
+static int inherit_file(strata *s, const char *path)
+{
+    struct st_file_entry *e =
+        st_files_add(s, &(struct st_file_entry){.kind = ST_ENTRY_FILE, .path = path});
+    if (e == NULL)
+        return s->error.code;
+
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    int code = st_files_path(s, path, t.path);
+    if (code == STRATA_OK)
+        code = st_files_read(s, t.path, &t.file, &t.stamp);
+    if (code == STRATA_NOT_FOUND) {
+        (void)st_directory_make_above(t.path, 0777);
+        return st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
+    }
+    if (code != STRATA_OK)
+        return code;
+
+    if (is_shared_text(&t) || !st_git_has_unchanged(s, path))
+        return st_document_update(s, e, ST_VIEW_DIRTY);
+
+    e->held = true;
+    st_files_looked(s, e, &t.stamp, st_buf_str(&t.file));
+    return STRATA_OK;
+}
+
+/* --- adopted queues --------------------------------------------------------------------------- */
+
+static bool is_adopted_queue(const struct st_file_entry *e)
+{
+    return e->kind == ST_ENTRY_VIEW && strcmp(e->name, st_view_adopted_queue.name) == 0;
+}
+
+/* Without its marker, the text is from before the adoption, and would undo what happened since. */
+static int inherit_queue(strata *s, const struct st_file_entry *from)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    char path[ST_PATH_SIZE];
+    struct st_file_stamp stamp;
+    if (st_files_path(s, from->path, path) != STRATA_OK ||
+        st_files_read(s, path, &text, &stamp) != STRATA_OK || !strata_has_view(text.p, text.n))
+        return STRATA_OK;
+
+    /* If Strata wrote the file after every change, each commit of each agent would have it. */
+    struct st_file_entry entry = {.kind = ST_ENTRY_VIEW,
+                                  .name = from->name,
+                                  .subject = from->subject,
+                                  .path = from->path,
+                                  .committed = true};
+    struct st_file_entry *e = st_files_add(s, &entry);
+    if (e == NULL)
+        return s->error.code;
+
+    /* An edit counts from the version that the marker names. */
+    ST_AUTO(st_queue_file_release) struct st_queue_file file = {0};
+    if (st_queue_file_read(st_buf_str(&text), &file) == ST_OK && file.marker_count == 1)
+        snprintf(e->rendering, sizeof e->rendering, "%s", file.name);
+
+    if (st_git_has_unchanged(s, from->path))
+        st_files_looked(s, e, &stamp, st_buf_str(&text));
+    return STRATA_OK;
+}
+
+/* --- all of them ------------------------------------------------------------------------------ */
+
+static bool has_heritage(const struct st_file_list *list)
+{
+    for (size_t i = 0; i < list->count; i++)
+        if (list->list[i].kind != ST_ENTRY_VIEW || is_adopted_queue(&list->list[i]))
+            return true;
+    return false;
+}
+
+static int inherit_entry(strata *s, const struct st_file_entry *from)
+{
+    if (from->kind == ST_ENTRY_FILE)
+        return inherit_file(s, from->path);
+    if (from->kind == ST_ENTRY_VIEW)
+        return is_adopted_queue(from) ? inherit_queue(s, from) : STRATA_OK;
+
+    struct st_file_entry pattern = {.kind = ST_ENTRY_GLOB, .path = from->path};
+    return st_files_add(s, &pattern) != NULL ? STRATA_OK : s->error.code;
+}
+
+int st_files_inherit(strata *s)
+{
+    if (!is_further_tree(s) || is_tree_of_lander(s))
+        return STRATA_OK;
+
+    ST_AUTO(st_file_list_release) struct st_file_list main_list = {0};
+    load_main_list(s, "files", &main_list);
+    load_main_list(s, "tracked", &main_list);
+    if (!has_heritage(&main_list))
+        return STRATA_OK;
+
+    int code = st_files_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    /* Another process may have been faster. */
+    bool has_list = s->files->loaded;
+    for (size_t i = 0; !has_list && i < main_list.count; i++) {
+        ST_TRACE("files: a new work tree follows %s", main_list.list[i].path);
+        if (inherit_entry(s, &main_list.list[i]) != STRATA_OK)
+            st_lib_notice(s, "%s: %s", main_list.list[i].path, s->error.message);
+    }
+    return st_files_end(s, STRATA_OK);
+}

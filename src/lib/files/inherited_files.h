@@ -1,0 +1,12 @@
+/* inherited_files.h - what a further work tree of a repository takes from the main one. */
+#ifndef ST_INHERITED_FILES_H
+#define ST_INHERITED_FILES_H
+
+#include "lib/files/tracked.h"
+
+/* For a work tree without a list of files. Takes the lock. */
+int st_files_inherit(strata *s);
+/* Whether this is the scratch tree of a lander, and the main tree tracks the file. */
+bool st_files_tracked_for_lander(strata *s, const char *path);
+
+#endif
