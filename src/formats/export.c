@@ -210,6 +210,11 @@ static int visit_attribute(void *arg, const strata_attribute *a)
     struct exporter *x = arg;
     if (x->facts_only && strata_entity_kind(a->entity) != STRATA_ENTITY_FACT)
         return leave_out(x, a);
+
+    /* An import would refuse the rules of landing, and with them the whole file. */
+    if (strcmp(a->entity, "strata:landing") == 0)
+        return STRATA_OK;
+
     x->counts->pending += a->pending;
     for (size_t i = 0; i < a->count; i++) {
         if (!graph_is_visible(&a->items[i]))

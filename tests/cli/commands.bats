@@ -24,6 +24,7 @@ answers() {
     answers doctor doctor
     answers audit audit
     answers land land
+    answers "landing list" landing list
     answers archive archive
     answers "archive auto" archive auto --off
     answers "archive list" archive list
@@ -148,7 +149,7 @@ answers() {
     printf 'cluster %s\n' start join invite prefer status leave recover end >>answered # compat/v4-cluster.bats
     # These run a command, speak another protocol or go on, or are for a person at a terminal.
     printf '%s\n' once work lock mcp hook merge-driver serve watch completion help "op settle" "op approve" \
-        top "notify add" "notify remove" "notify test" \
+        top "notify add" "notify remove" "notify test" "landing add" "landing retry" "landing waive" \
         spend "budget remove" "budget confirm" "budget ack" "op machine-off" \
         "op reject" "op again" "op accept" "coordinator move" "coordinator clear" "coordinator ack" >>answered
     strata help --man strata | sed -n '/^\.Ss Commands/,/^\.El/s/^\.It Cm \([a-z -]*\).*/\1/p' | sed 's/ *$//' |

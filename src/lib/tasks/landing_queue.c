@@ -251,8 +251,8 @@ int strata_landing_each(strata *s, int (*visit)(void *arg, const strata_landing 
 static int refuse_not_landing(strata *s, const char *entity)
 {
     st_lib_fail(s, ST_CONFLICT, "%s is not landing", entity + 1);
-    return st_lib_hint_format(s, "nothing was recorded; `strata show %s` shows its state",
-                              entity + 1);
+    st_lib_hint_format(s, "nothing was recorded; `strata show %s` shows its state", entity + 1);
+    return STRATA_CONFLICT;
 }
 
 /* Within a read. */

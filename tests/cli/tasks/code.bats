@@ -46,7 +46,7 @@ recorded() {
 @test "agents on one branch start no git" {
     commit base.c
     mkdir ../bin; printf '#!/bin/sh\n: >%q\n' "$PWD/ran" >../bin/git; chmod +x ../bin/git
-    PATH=$PWD/../bin strata done 1
+    PATH=$PWD/../bin strata done 1 --quiet # its note on uncommitted files needs git
     commit later.c
     PATH=$PWD/../bin strata next
     [ ! -e ran ]

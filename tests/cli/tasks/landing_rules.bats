@@ -234,3 +234,11 @@ refused() {
     strata 'done' "$id"
     is_state "$id" landing
 }
+
+@test "an export of the facts has no rule of landing, so it can be imported" {
+    person 0 rules --land main
+    strata fact set api port 1
+    strata export >../facts.jsonl
+    hasnt "$(cat ../facts.jsonl)" strata:landing
+    try 0 import ../facts.jsonl
+}
