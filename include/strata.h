@@ -45,6 +45,7 @@ extern "C" {
 #include "strata/import.h"
 #include "strata/files.h"
 #include "strata/operations.h"
+#include "strata/once_tools.h"
 #include "strata/locks.h"
 #include "strata/budgets.h"
 #include "strata/overview.h"

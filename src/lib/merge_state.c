@@ -36,6 +36,10 @@ int st_lib_received(strata *s, enum st_code code, const struct st_received *in)
                       "%s exists here and there with different records under the same numbers; the "
                       "records there were not received",
                       in->fork);
+
+    /* After an error, the next hook that reads the index does it. */
+    if (in->records > 0 || in->joined)
+        (void)strata_once_tools_refresh(s);
     return STRATA_OK;
 }
 

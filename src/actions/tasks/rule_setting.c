@@ -1,5 +1,6 @@
 /* rule_setting.c - the action `rules`: reviews, terms and limits, and the rules of landing. */
 #include "actions/tasks/field_params.h"
+#include "actions/tasks/once_tool_setting.h"
 #include "actions/tasks/task_answers.h"
 #include "output/landing_output.h"
 
@@ -156,6 +157,8 @@ static int rules(struct action_call *call)
     struct field_values values;
     int code = field_values_read(call, STRATA_FIELD_RULE, &values);
     if (code == STRATA_OK)
+        code = once_tool_change(call);
+    if (code == STRATA_OK)
         code = check_call(call, values.count);
     if (code == STRATA_OK && changes_landing(call))
         code = set_landing(call);
@@ -170,6 +173,8 @@ static int rules(struct action_call *call)
     code = strata_rules_each(call->s, visit_rules, call);
     if (code == STRATA_OK)
         code = strata_landing_rule_each(call->s, visit_landing, call);
+    if (code == STRATA_OK)
+        code = once_tool_list(call);
     if (code != STRATA_OK && (values.count > 0 || call->wrote))
         return action_fail_after_write(call);
     return action_listed(call, code, NULL, "no rules are set; see `strata help rules`");
@@ -179,7 +184,8 @@ const struct action rule_actions[] = {
     {
         .name = "rules",
         .params = {&param_task_channel, &param_target, &param_check, &param_check_timeout,
-                   &param_method, &param_ruled_task},
+                   &param_method, &param_ruled_task, &param_once_tool, &param_tool_key_from,
+                   &param_tool_approval, &param_tool_window, &param_tool_report, &param_tool_lift},
         .more_params = field_params_of_rules,
         .offered = TO_CLI,
         .who = WHO_DEPENDS,
@@ -191,12 +197,18 @@ const struct action rule_actions[] = {
             "With --land or --check, finished work is landing until `strata land` has checked it "
             "and moved the branch. Only a person at a terminal sets or removes these rules. The "
             "branch and the command stay on this machine, so set them on each machine that is to "
-            "land. The value `none` exempts a channel or a task from what it would inherit.",
+            "land. The value `none` exempts a channel or a task from what it would inherit.\n\n"
+            "With --once-tool, the hooks of `strata init --agents` refuse a second call of that "
+            "tool for the same task. If only the arguments of --key-from are the same, `strata "
+            "pending` asks you. Only a person at a terminal sets or lifts such a rule, and it "
+            "reaches all copies. Setting it again replaces the whole rule.",
         .examples = {{"strata rules", "show them"},
                      {"strata rules --review --term 30m", "for the whole workspace"},
                      {"strata rules --channel deploy --at-once 1", "one deployment at a time"},
                      {"strata rules --land main --check \"make test\"",
-                      "done means checked, and on main"}},
+                      "done means checked, and on main"},
+                     {"strata rules --once-tool mcp__mail__send --key-from to",
+                      "one mail for each task and receiver"}},
     },
     {0},
 };

@@ -44,6 +44,7 @@ static const char copilot_hooks[] = "{\"version\":1,\"hooks\":{"
     COPILOT("subagentStart", "session-start") ","
     COPILOT("preToolUse", "pre-tool") ","
     COPILOT("postToolUse", "post-tool") ","
+    COPILOT("postToolUseFailure", "post-tool") ","
     COPILOT("agentStop", "stop") ","
     COPILOT("sessionEnd", "session-end") "}}\n";
 

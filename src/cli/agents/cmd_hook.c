@@ -1,6 +1,7 @@
 /*
  * cmd_hook.c - `strata hook NAME`: what an agent's client calls by itself. Each call is a sign of
  * life. A hook never blocks the client by accident: its status is 0 even after an error.
+ * Only a call of a listed tool is refused after an error.
  */
 #include "cli/agents/hook.h"
 
@@ -10,6 +11,8 @@
 
 /* A session must not hang because another process holds a lock. Milliseconds. */
 #define HOOK_WAIT_MS 2000
+/* For a listed tool, giving up costs a call or its report. Milliseconds. */
+#define HOOK_LISTED_WAIT_MS 5000
 
 static const struct cli_option opt_client = {"--client", 0,
                                              "claude|codex|copilot|gemini|opencode|openclaw",
@@ -29,27 +32,29 @@ static const struct hook_kind {
     {"pre-edit", "PreToolUse", hook_pre_tool, HOOK_EDITS},
     {"post-read", "PostToolUse", hook_post_tool, HOOK_READS},
     {"post-edit", "PostToolUse", hook_post_tool, HOOK_EDITS},
+    {HOOK_LISTED_TOOL, "PreToolUse", hook_pre_tool, HOOK_OTHER},
     {0},
 };
 
-static bool open_in(struct cli *c, const char *dir)
+static bool open_in(struct hook *h, const char *dir, strata_error *error)
 {
-    strata_error error;
+    struct cli *c = h->c;
     c->dir = dir;
     if (cli_find_agent(c) != 0)
         return false;
     strata_options options = cli_open_options(c);
     options.program = "strata hook";
-    options.wait_ms = c->wait_ms != 0 ? c->wait_ms : HOOK_WAIT_MS;
-    return cli_open_as_agent(c, &options, &c->s, &error) == STRATA_OK;
+    if (c->wait_ms == 0)
+        options.wait_ms = h->is_listed ? HOOK_LISTED_WAIT_MS : HOOK_WAIT_MS;
+    return cli_open_as_agent(c, &options, &c->s, error) == STRATA_OK;
 }
 
-static bool open_for_hook(struct hook *h)
+static bool open_for_hook(struct hook *h, strata_error *error)
 {
     struct cli *c = h->c;
     /* An agent may have left the directory where the client's session began. */
-    const char *project = c->dir == NULL ? getenv("CLAUDE_PROJECT_DIR") : NULL;
-    if (!open_in(c, c->dir) && (project == NULL || !open_in(c, project)))
+    const char *project = c->dir == NULL && !h->is_listed ? getenv("CLAUDE_PROJECT_DIR") : NULL;
+    if (!open_in(h, c->dir, error) && (project == NULL || !open_in(h, project, error)))
         return false;
     const char *dot = c->agent != NULL ? strrchr(c->agent, '.') : NULL;
     if (c->named_by == CLI_NAMED_BY_SESSION && dot != NULL)
@@ -57,22 +62,74 @@ static bool open_for_hook(struct hook *h)
     return c->named_by != CLI_NAMED_BY_SESSION || c->agent != NULL;
 }
 
+/* The rules of the session's project follow an agent that has left its directory. */
+static bool find_listing(struct hook *h)
+{
+    struct cli *c = h->c;
+    const char *project = c->dir == NULL ? getenv("CLAUDE_PROJECT_DIR") : NULL;
+    if (h->tool_name == NULL)
+        return false;
+
+    bool has_left = project != NULL && !st_is_same_file(project, ".");
+    if (has_left && strata_once_tool_is_listed(project, c->state_dir, h->tool_name)) {
+        c->dir = project;
+        return true;
+    }
+    return strata_once_tool_is_listed(c->dir, c->state_dir, h->tool_name);
+}
+
+/* Returns the exit status, or -1 if the hook has given no answer. */
+static int run_kind(struct hook *h, const struct hook_kind *kind, bool is_second_process)
+{
+    bool refuses_errors = h->is_listed && kind->run == hook_pre_tool;
+    if (refuses_errors && !is_second_process)
+        return hook_once_supervise(h);
+
+    /* Where there is no workspace there is nothing to say. */
+    strata_error error = {.message = "the agent has no valid name"};
+    if (open_for_hook(h, &error))
+        kind->run(h);
+    else if (refuses_errors)
+        hook_once_fail(h, error.message);
+    return -1;
+}
+
+static int answer(struct hook *h, const struct hook_kind *kind, const char *text)
+{
+    if (h->verdict != HOOK_WAKES || !hook_is(h, "codex"))
+        return hook_answer(h, kind->event, text);
+
+    codex_wake(h->c, h->c->session.id, text);
+    return 0;
+}
+
+static int answer_without_memory(struct hook *h, const struct hook_kind *kind)
+{
+    if (!h->is_listed || kind->run != hook_pre_tool)
+        return 0;
+
+    h->verdict = HOOK_REFUSES;
+    return hook_answer(h, kind->event, "Strata: this call was NOT made: memory has run out.\n");
+}
+
 static int run_hook(struct hook *h, const struct hook_kind *kind)
 {
     char *text = NULL;
     size_t size;
-    int status = 0;
+    bool is_second_process = strcmp(kind->name, HOOK_LISTED_TOOL) == 0;
+    bool is_about_tool = kind->run == hook_pre_tool || kind->run == hook_post_tool;
+    h->is_listed = is_second_process || (is_about_tool && find_listing(h));
+
+    int status = -1;
     h->say = open_memstream(&text, &size);
-    if (h->say == NULL)
-        return 0;
-    kind->run(h);
-    bool said = fclose(h->say) == 0;
-    if (said && h->verdict == HOOK_WAKES && hook_is(h, "codex"))
-        codex_wake(h->c, h->c->session.id, text);
-    else if (said)
-        status = hook_answer(h, kind->event, text);
+    if (h->say != NULL)
+        status = run_kind(h, kind, is_second_process);
+
+    bool said = h->say != NULL && fclose(h->say) == 0;
+    if (status < 0)
+        status = said ? answer(h, kind, text) : answer_without_memory(h, kind);
     free(text);
-    return status;
+    return is_second_process && status == 0 ? HOOK_HAS_ANSWERED : status;
 }
 
 static int cmd_hook(struct cli *c)
@@ -91,9 +148,9 @@ static int cmd_hook(struct cli *c)
     }
 
     struct hook h = {.c = c, .client = client != NULL ? client : "claude", .tool = kind->tool};
+    h.began_ms = st_clock_ms(ST_CLOCK_AWAKE);
     hook_read(&h);
-    /* Where there is no workspace there is nothing to say. */
-    int status = open_for_hook(&h) ? run_hook(&h, kind) : 0;
+    int status = run_hook(&h, kind);
     json_decref(h.arguments);
     json_decref(h.input);
     return status;
@@ -109,6 +166,9 @@ const struct cli_command cli_hook_commands[] = {
      "messages. stop asks the agent about a task that it still holds. After `strata init --agents "
      "--wake`, idle waits for a task or a message, and wakes the agent. session-end frees the "
      "agent's tasks and reservations.\n\n"
+     "For a tool of `strata rules --once-tool`, pre-tool begins a once-only operation, and "
+     "post-tool reports its result. pre-tool refuses a repeat, and also refuses the call after any "
+     "error.\n\n"
      "pre-edit, post-read and post-edit are pre-tool and post-tool for one kind of tool.",
      {{"strata hook session-start",
        "in the client's settings; `strata init --agents` writes them"}},

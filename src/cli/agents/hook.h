@@ -7,6 +7,11 @@
 /* The exit status with which a hook refuses a tool call, or wakes an agent. */
 #define HOOK_INTERRUPTS 2
 
+/* The hook that pre-tool starts for a listed tool. It says with this status in place of 0 that it has
+ * done its work, because no error of the program ends so. */
+#define HOOK_LISTED_TOOL  "listed-tool"
+#define HOOK_HAS_ANSWERED 40
+
 enum hook_tool { HOOK_OTHER, HOOK_READS, HOOK_EDITS, HOOK_SHELL, HOOK_ASKS, HOOK_STRATA };
 
 struct hook {
@@ -14,6 +19,9 @@ struct hook {
     const char *client;
     json_t *input, *arguments; /* owned; either may be NULL */
     enum hook_tool tool;
+    const char *tool_name; /* may be NULL */
+    bool is_listed;        /* the tool must not run twice */
+    uint64_t began_ms;
     const char *call;   /* the id of the tool call, or else the name of its tool; may be NULL */
     const char *parent; /* of a sub-agent; else NULL */
 
@@ -28,6 +36,8 @@ struct hook {
 /* Reads standard input into h and h->c->session. */
 void hook_read(struct hook *h);
 bool hook_is(const struct hook *h, const char *client);
+/* The first member with one of these names that is a text and not empty, or NULL. */
+const char *hook_text(const json_t *object, const char *names);
 /* Visits the files that the tool reads or edits. */
 void hook_each_file(struct hook *h, void (*visit)(struct hook *h, const char *file));
 /* Prints the answer to an event, and returns the exit status. */
@@ -37,6 +47,25 @@ int hook_answer(struct hook *h, const char *event, const char *text);
 
 void hook_pre_tool(struct hook *h);
 void hook_post_tool(struct hook *h);
+
+/* --- hook_once.c, hook_once_deadline.c, hook_once_report.c: listed tools ---------------------- */
+
+/* Begins the operation of the call, or refuses the call. */
+void hook_once_begin(struct hook *h);
+/* Refuses the call because of an error. Needs no workspace. */
+void hook_once_fail(struct hook *h, const char *why);
+/* Has a second process run pre-tool, prints its answer, and returns the exit status.
+ * -1: there is no answer, and h has a refusal. */
+int hook_once_supervise(struct hook *h);
+
+/* Keeps what hook_once_report() needs. False: it could not be written. */
+bool hook_once_remember(struct hook *h, const char *key, uint64_t token);
+void hook_once_report(struct hook *h);
+/* Ends the session's calls that the client has denied without a hook. */
+void hook_once_close_denied(struct hook *h);
+/* The same, and puts its other calls without a report in doubt. */
+void hook_once_close_all(struct hook *h);
+bool hook_once_caller_is_gone(struct hook *h, const strata_operation *o);
 
 /* --- hook_session.c --------------------------------------------------------------------------- */
 

@@ -11,10 +11,26 @@
 /* A client may keep its end open. Milliseconds between two pieces of its input. */
 #define HOOK_INPUT_MS 2000
 
-/* One object; its end is enough, as not every client closes its end. NULL: there is none. */
-static json_t *read_input(void)
+/* A listed tool is refused even if its input cannot be parsed. Clients name the tool before its
+ * arguments, so the first name counts. NULL: there is none. */
+static const char *tool_name_in(struct hook *h, const char *text)
 {
-    char *text = malloc(HOOK_INPUT_MAX);
+    const char *label = hook_is(h, "copilot") ? "\"toolName\"" : "\"tool_name\"";
+    const char *name = strstr(text, label);
+    if (name == NULL)
+        return NULL;
+
+    name += strlen(label);
+    name += strspn(name, " \t\r\n:");
+    if (*name != '"')
+        return NULL;
+    return cli_format(h->c, "%.*s", (int)strcspn(name + 1, "\""), name + 1);
+}
+
+/* One object; its end is enough, as not every client closes its end. NULL: there is none. */
+static json_t *read_input(struct hook *h)
+{
+    char *text = malloc(HOOK_INPUT_MAX + 1);
     json_t *o = NULL;
     size_t n = 0;
     ssize_t got = text != NULL && !st_is_terminal(stdin);
@@ -28,6 +44,11 @@ static json_t *read_input(void)
         if (end > 0 && text[end - 1] == '}')
             o = json_loadb(text, end, 0, NULL);
     }
+
+    if (o == NULL && n > 0) {
+        text[n] = '\0';
+        h->tool_name = tool_name_in(h, text);
+    }
     free(text);
     return o;
 }
@@ -37,8 +58,7 @@ bool hook_is(const struct hook *h, const char *client)
     return strcmp(h->client, client) == 0;
 }
 
-/* The first member with one of these names that is a text and not empty, or NULL. */
-static const char *member(const json_t *object, const char *names)
+const char *hook_text(const json_t *object, const char *names)
 {
     for (struct st_str rest = st_str_of(names); rest.n > 0;) {
         struct st_str name = st_take_until(&rest, ' ');
@@ -72,20 +92,22 @@ static enum hook_tool tool_of(const char *name)
 
 void hook_read(struct hook *h)
 {
-    h->input = read_input();
+    h->input = read_input(h);
+    if (h->input != NULL)
+        h->tool_name = hook_text(h->input, "tool_name toolName");
     json_t *given = json_object_get(h->input, hook_is(h, "copilot") ? "toolArgs" : "tool_input");
     h->arguments = json_loads(json_string_value(given), 0, NULL);
     if (h->arguments == NULL)
         h->arguments = json_incref(given);
     /* A tool that has failed has neither read nor edited. */
-    if (h->tool == HOOK_OTHER && member(h->input, "error") == NULL)
-        h->tool = tool_of(member(h->input, "tool_name toolName"));
-    h->call = member(h->input, "tool_use_id tool_name toolName");
+    if (h->tool == HOOK_OTHER && hook_text(h->input, "error") == NULL)
+        h->tool = tool_of(h->tool_name);
+    h->call = hook_text(h->input, "tool_use_id tool_name toolName");
     h->c->session = (strata_session){
         .size = sizeof h->c->session,
         .client = h->client,
-        .id = member(h->input, "session_id parentAgentId sessionId"),
-        .sub = member(h->input, "agent_id agentId"),
+        .id = hook_text(h->input, "session_id parentAgentId sessionId"),
+        .sub = hook_text(h->input, "agent_id agentId"),
         .current = true,
     };
 }
@@ -93,7 +115,7 @@ void hook_read(struct hook *h)
 static void visit_path(struct hook *h, struct st_str path,
                        void (*visit)(struct hook *h, const char *file))
 {
-    const char *cwd = member(h->input, "cwd");
+    const char *cwd = hook_text(h->input, "cwd");
     bool relative = cwd != NULL && path.p[0] != '/';
     visit(h, cli_format(h->c, "%s%s%.*s", relative ? cwd : "", relative ? "/" : "", (int)path.n,
                         path.p));
@@ -101,10 +123,10 @@ static void visit_path(struct hook *h, struct st_str path,
 
 void hook_each_file(struct hook *h, void (*visit)(struct hook *h, const char *file))
 {
-    const char *file = member(h->arguments, "file_path notebook_path filePath path");
+    const char *file = hook_text(h->arguments, "file_path notebook_path filePath path");
     const char *patch = json_is_string(h->arguments)
                             ? json_string_value(h->arguments)
-                            : member(h->arguments, "command patchText input");
+                            : hook_text(h->arguments, "command patchText input");
     if (file != NULL)
         visit_path(h, st_str_of(file), visit);
     for (struct st_str rest = st_str_of(patch); rest.n > 0;) {
@@ -118,7 +140,7 @@ void hook_each_file(struct hook *h, void (*visit)(struct hook *h, const char *fi
 static json_t *answer_of(const struct hook *h, const char *event, const char *text)
 {
     const char *context = text[0] != '\0' ? text : NULL,
-               *named = member(h->input, "hook_event_name");
+               *named = hook_text(h->input, "hook_event_name");
     json_t *arguments = h->rewritten ? h->arguments : NULL;
     if (h->verdict == HOOK_CONTINUES)
         return json_pack("{s:s,s:s}", "decision", "block", "reason", text);

@@ -72,6 +72,8 @@ static void tell_environment(const struct cli *c)
 void hook_session_start(struct hook *h)
 {
     struct cli *c = h->c;
+    (void)strata_once_tools_refresh(c->s);
+    hook_once_close_all(h);
     if (shares_name(h))
         return;
     h->verdict = HOOK_STARTS;
@@ -129,6 +131,7 @@ static void release_in_tree(struct cli *c)
 void hook_session_end(struct hook *h)
 {
     struct cli *c = h->c;
+    hook_once_close_all(h);
     if (c->agent == NULL || shares_name(h))
         return;
     (void)st_file_remove(note_path(h, "idle"));
@@ -151,6 +154,7 @@ static bool is_under_work(void)
 void hook_stop(struct hook *h)
 {
     bool asked = json_is_true(json_object_get(h->input, "stop_hook_active"));
+    hook_once_close_all(h);
     if (shares_name(h))
         return;
     strata_agent_tool_call(h->c->s, NULL, false);

@@ -98,6 +98,8 @@ void hook_pre_tool(struct hook *h)
         hook_each_file(h, refuse_if_reserved);
     if (h->tool == HOOK_EDITS && h->verdict != HOOK_REFUSES)
         hook_each_file(h, warn_if_reserved);
+    if (h->is_listed && h->verdict != HOOK_REFUSES)
+        hook_once_begin(h);
     if (h->c->agent == NULL)
         return;
     /* OpenClaw does not report the end of a call. */
@@ -119,6 +121,8 @@ static void note_seen(struct hook *h, const char *file)
 void hook_post_tool(struct hook *h)
 {
     strata *s = h->c->s;
+    if (h->is_listed)
+        hook_once_report(h);
     if (h->c->agent == NULL || strata_is_read_only(s))
         return;
     strata_agent_tool_call(s, h->call, false);
@@ -132,6 +136,10 @@ void hook_post_tool(struct hook *h)
     }
     if (h->tool == HOOK_EDITS || h->tool == HOOK_READS)
         hook_each_file(h, note_seen);
+
+    /* The caller cannot pass a text on, so the messages have to stay unread. */
+    if (json_is_true(json_object_get(h->input, "quiet")))
+        return;
     hook_agent_works(h);
     out_new_messages(h->say, s, OUT_COMMANDS);
 }

@@ -185,6 +185,7 @@ int st_office_receive(struct st_office *o, const char *stage, struct st_str parc
         return st_lib_log_code(o->s, code);
     /* The next parcel waits for the index, so a command never has much to catch up on. */
     int indexed = strata_idle(s);
+    (void)strata_once_tools_refresh(s);
     st_lib_redact_due(s);
     return indexed;
 }

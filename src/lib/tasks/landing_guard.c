@@ -1,10 +1,12 @@
 /*
- * landing_guard.c - refuses the records that would get around a rule of landing.
+ * landing_guard.c - refuses the records that would get around a rule of landing, or change a
+ * rule for a once-only tool.
  *
  * Many calls write tasks and facts: updates, imports, edits of views, settled conflicts. All of them
  * end in st_lib_append(). So the guard sits there, and looks at the operations instead of the calls.
  */
 #include "lib/tasks/landing_state.h"
+#include "lib/tasks/once_tool_rules.h"
 
 #include <stdio.h>
 
@@ -16,6 +18,11 @@ static bool is_about(const struct st_op *op, const char *attribute)
 static bool writes_rule(const struct st_op *op)
 {
     return op->kind != ST_OP_COUNT && st_str_equal(op->entity, ST_STR(ST_LANDING_ENTITY));
+}
+
+static bool writes_tool_rule(const struct st_op *op)
+{
+    return op->kind != ST_OP_COUNT && st_str_equal(op->entity, ST_STR(ST_ONCE_TOOLS_ENTITY));
 }
 
 static bool sets_done(const struct st_op *op)
@@ -41,7 +48,7 @@ static bool is_suspect(const struct st_op *op)
 static bool needs_guard(const struct st_record *r)
 {
     for (size_t i = 0; i < r->op_count; i++)
-        if (writes_rule(&r->ops[i]) || is_suspect(&r->ops[i]))
+        if (writes_rule(&r->ops[i]) || writes_tool_rule(&r->ops[i]) || is_suspect(&r->ops[i]))
             return true;
     return false;
 }
@@ -170,8 +177,9 @@ static int check_record(strata *s, const struct st_record *r)
     bool used = st_landing_is_used(s);
     int code = STRATA_OK;
     for (size_t i = 0; i < r->op_count && code == STRATA_OK; i++) {
-        if (writes_rule(&r->ops[i])) {
-            st_lib_fail(s, ST_DENIED, "the rules of landing cannot be written as facts");
+        if (writes_rule(&r->ops[i]) || writes_tool_rule(&r->ops[i])) {
+            st_lib_fail(s, ST_DENIED, "the rules %s cannot be written as facts",
+                        writes_rule(&r->ops[i]) ? "of landing" : "for once-only tools");
             return st_lib_hint(s, "nothing was recorded; a person sets them with `strata rules`");
         }
         if (used && is_suspect(&r->ops[i]))
