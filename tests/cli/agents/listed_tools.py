@@ -1,0 +1,246 @@
+#!/usr/bin/env python3
+"""Tools that a person lists as once-only, with hook input in the form of each client."""
+import json
+import os
+import pty
+import signal
+import subprocess
+import time
+import unittest
+import uuid
+from pathlib import Path
+
+from session_world import Json, World
+
+MAIL = {"to": "ann", "text": "hello"}
+NAMES = {"claude": "mcp__mail__send", "codex": "mcp__mail__send", "gemini": "mcp_mail_send", "copilot": "mail-send",
+         "opencode": "mail_send", "openclaw": "mail__send"}
+CONTENT = [{"type": "text", "text": "sent, id 77"}]
+SUCCESS: Json = {
+    "claude": {"tool_response": CONTENT},
+    "codex": {"tool_response": {"content": CONTENT}},
+    "gemini": {"tool_response": {"llmContent": [{"text": "sent, id 77"}], "returnDisplay": "sent, id 77"}},
+    "copilot": {"toolResult": {"resultType": "success", "textResultForLlm": "sent, id 77"}},
+    "opencode": {"tool_response": {"content": "sent, id 77"}},
+    "openclaw": {"tool_response": {"content": "sent, id 77"}},
+}
+FAILURE: Json = {
+    "claude": {"error": "timed out", "is_interrupt": False},
+    "codex": {"tool_response": {"content": [{"type": "text", "text": "timed out"}], "isError": True}},
+    "gemini": {"tool_response": {"llmContent": "timed out", "error": {"message": "timed out"}}},
+    "copilot": {"error": "timed out"},
+    "opencode": {"tool_response": {"content": "timed out", "isError": True}},
+    "openclaw": {"error": "timed out"},
+}
+
+
+def as_person(world: World, words: str, status: int = 0) -> None:
+    keyboard, terminal = pty.openpty()
+    done = subprocess.run(["bash", "-c", "strata " + words], cwd=world.tree, env=world.env, stdin=terminal,
+                          stdout=terminal, stderr=subprocess.PIPE, text=True, check=False)
+    os.close(terminal)
+    os.close(keyboard)
+    world.assertEqual(done.returncode, status, done.stderr)
+
+
+def cases(world: World, kind: str) -> list[Json]:
+    done = subprocess.run(["strata", "pending", "--json"], cwd=world.tree, env=world.env, capture_output=True, check=False)
+    return [case for case in json.loads(done.stdout)["data"]["cases"] if case["kind"] == kind]
+
+
+class Call:
+    def __init__(self, world: World, client: str = "claude", arguments: Json | None = None, **more: object) -> None:
+        self.world, self.client, self.id = world, client, uuid.uuid4().hex
+        self.input: Json = {"session_id": "one", "tool_name": NAMES[client], "tool_input": arguments or MAIL}
+        if client == "copilot":
+            self.input = {"sessionId": "one", "toolName": NAMES[client], "toolArgs": json.dumps(arguments or MAIL)}
+        elif client != "gemini":
+            self.input["tool_use_id"] = self.id
+        self.input |= more
+
+    def hook(self, name: str, more: Json | None = None) -> str:
+        """The refusal, or "" if the call may be made."""
+        done = subprocess.run(["strata", "hook", name, "--client", self.client], cwd=self.world.tree, env=self.world.env,
+                              input=json.dumps(self.input | (more or {})), text=True, capture_output=True, check=False)
+        if self.client == "copilot":
+            return str(json.loads(done.stdout or "{}").get("permissionDecisionReason", ""))
+        self.world.assertIn(done.returncode, (0, 2), done.stderr)
+        return done.stderr if done.returncode == 2 else ""
+
+    def passes(self) -> "Call":
+        self.world.assertEqual(self.hook("pre-tool"), "")
+        return self
+
+    def runs(self) -> None:
+        self.passes().hook("post-tool", SUCCESS[self.client])
+
+    def is_refused(self, why: str) -> None:
+        self.world.assertRegex(self.hook("pre-tool"), f"^Strata: this call of .* was NOT made\\. .*{why}")
+
+
+class ListedTools(World):
+    def setUp(self) -> None:
+        super().setUp()
+        self.rule("--key-from to")
+
+    def rule(self, options: str) -> None:
+        as_person(self, f"rules --once-tool mcp__mail__send {options}")
+
+    def only_case(self, kind: str) -> str:
+        found = cases(self, kind)
+        self.assertEqual(len(found), 1)
+        return str(found[0]["subject"])
+
+    def test_a_repeat_is_refused_in_every_client(self) -> None:
+        for first in NAMES:
+            Call(self, first, {"to": first, "text": "x"}).runs()
+            for second in first, "codex":
+                Call(self, second, {"text": "x", "to": first}).is_refused(
+                    f'ALREADY DONE.* ran at 20.* \\({first}-1\\), and answered "sent, id 77".*Go on')
+        self.assertEqual(cases(self, "doubt") + cases(self, "approval"), [])
+
+    def test_an_error_is_in_doubt_in_every_client(self) -> None:
+        for client in NAMES:
+            call = Call(self, client, {"to": client}).passes()
+            call.hook("post-tool", FAILURE[client])
+            call.is_refused("unknown whether")
+        self.assertEqual([case["evidence"]["output"].count("timed out") > 0 for case in cases(self, "doubt")], 6 * [True])
+
+    def test_other_words_are_for_a_person(self) -> None:
+        Call(self).runs()
+        second = MAIL | {"text": "hello again"}
+        for _ in range(2):
+            Call(self, "claude", second).is_refused("same to, but other arguments.*id 77.*A person has been asked")
+        self.assertRegex(json.dumps(cases(self, "approval")), "hello again.*The first call.*hello")
+        as_person(self, f"op approve {self.only_case('approval')}")
+        Call(self, "claude", second).runs()
+        Call(self, "claude", second).is_refused("ALREADY DONE")
+
+    def test_the_key_is_of_the_task(self) -> None:
+        self.rule("--window 1s")
+        self.sh("strata add one && strata add two")
+        Call(self).hook("session-start")
+        self.sh("strata claim 1 --agent claude-1")
+        Call(self, agent_id="helper").runs()
+        time.sleep(1)
+        self.sh("strata release 1 --agent claude-1 && strata claim 1 --agent bob")
+        self.env["STRATA_AGENT"] = "bob"
+        Call(self, "codex").is_refused("ALREADY DONE")
+        Call(self, "codex", MAIL | {"text": "by default, all arguments count"}).runs()
+        self.sh("strata done 1 && strata claim 2")
+        Call(self, "codex").runs()
+
+    def test_a_task_without_a_claim_and_an_agent_without_its_task(self) -> None:
+        self.sh("strata add one --for bob@desk")
+        self.env["STRATA_AGENT"] = "bob"
+        Call(self).runs()
+        self.assertIn(":task-1:", self.sh("strata op list"))
+        self.env["STRATA_AGENT"] = "successor"
+        Call(self).is_refused("ALREADY DONE")
+
+    def test_an_occasion_of_the_client(self) -> None:
+        Call(self, "openclaw", occasion="brief 07:00").runs()
+        Call(self, "openclaw", occasion="brief 07:00", session_id="two").is_refused("ALREADY DONE")
+        Call(self, "openclaw", occasion="brief 08:00").runs()
+
+    def test_without_a_task_it_is_a_filter(self) -> None:
+        Call(self).runs()
+        self.rule("--key-from to --window 1s")
+        time.sleep(1)
+        Call(self).runs()
+        self.rule("--key-from to")
+        Call(self).is_refused("ALREADY DONE")
+
+    def test_a_call_without_a_report(self) -> None:
+        call = Call(self).passes()
+        Call(self, session_id="two").is_refused("has not reported")
+        call.hook("stop")
+        Call(self).is_refused("unknown whether")
+        as_person(self, f"op settle {self.only_case('doubt')} --outcome retry --evidence 'not in the outbox'")
+        Call(self).runs()
+
+    def test_a_late_report_ends_the_doubt(self) -> None:
+        self.rule("--report-within 1s")
+        call = Call(self).passes()
+        self.eventually(lambda: cases(self, "doubt"))
+        call.hook("post-tool", SUCCESS["claude"])
+        Call(self).is_refused("ALREADY DONE")
+
+    def test_a_denied_call_can_be_made_again(self) -> None:
+        Call(self, "copilot").passes().hook("post-tool", {"toolResult": {"resultType": "denied"}})
+        transcript = self.root / "transcript"
+        for kind in "permission-rule", "interrupted":
+            call = Call(self, "claude", MAIL | {"text": kind}, transcript_path=str(transcript)).passes()
+            result = {"type": "tool_result", "is_error": True, "tool_use_id": call.id}
+            transcript.write_text(json.dumps({"message": {"content": [result]}, "toolDenialKind": kind}) + "\n")
+        call.hook("stop")
+        call.is_refused("unknown whether")
+
+    def test_approval(self) -> None:
+        self.rule("--needs-approval --window 1s")
+        Call(self).is_refused("needs a person's approval")
+        as_person(self, f"op approve {self.only_case('approval')}")
+        time.sleep(1)  # an approval outlasts the window
+        Call(self).runs()
+        self.rule("--needs-approval")
+        Call(self, "claude", {"to": "bob"}).is_refused("approval")
+        as_person(self, f"op reject {self.only_case('approval')} --reason 'not to bob'")
+        Call(self, "claude", {"to": "bob"}).is_refused("decided against it.*not to bob")
+
+    def test_only_one_of_many_callers_passes(self) -> None:
+        hooks = [self.start(["strata", "hook", "pre-tool"], {"STRATA_AGENT": f"a{n}"}, stderr=subprocess.DEVNULL)
+                 for n in range(6)]
+        for hook in hooks:
+            self.send(hook, Call(self).input)
+        self.assertEqual(sorted(hook.wait() for hook in hooks), [0] + 5 * [2])
+
+    def test_an_error_refuses_only_listed_tools(self) -> None:
+        Call(self, "claude", MAIL | {"text": "x" * 5_000_000}).is_refused("over 4 MB")
+        Call(self, "claude", MAIL | {"text": "\ud800"}).is_refused("no valid JSON")
+        (self.tree / ".git/strata/identity").write_text("damaged")
+        for client in NAMES:
+            Call(self, client).is_refused("cannot check")
+        Call(self, tool_name="mcp__mail__read").passes()
+
+    @unittest.skipUnless(Path("/proc/self/task", str(os.getpid()), "children").exists(), "needs /proc")
+    def test_a_crash_or_a_hang_refuses(self) -> None:
+        for mishap in signal.SIGKILL, signal.SIGSTOP:
+            ended = None
+            while ended != 2:  # the second process may have been faster than the signal
+                hook = self.start(["strata", "hook", "pre-tool"], stderr=subprocess.PIPE)
+                self.send(hook, Call(self, "claude", {"to": uuid.uuid4().hex}).input)
+                children = Path(f"/proc/{hook.pid}/task/{hook.pid}/children")
+                while hook.poll() is None and not children.read_text():
+                    pass
+                subprocess.run(["sh", "-c", f"kill -{int(mishap)} $(cat {children})"], capture_output=True, check=False)
+                ended = hook.wait(self.patience)
+                self.assertTrue(ended == 2 or "executing" in self.sh("strata op list"))
+            assert hook.stderr
+            self.assertIn("cannot check", hook.stderr.read())
+
+    def test_only_a_person_sets_or_lifts(self) -> None:
+        for words in ("rules --once-tool other", "rules --once-tool mcp__mail__send --lift",
+                      "fact unset strata:once-tools mail_send", "fact set strata:once-tools mail_send x"):
+            self.assertIn("person", self.sh(f"strata {words} 2>&1 || true"))
+        (self.tree / ".git/strata/once-tools").unlink()
+        Call(self).hook("session-start")
+        Call(self).runs()
+        Call(self).is_refused("ALREADY DONE")
+        self.rule("--lift")
+        Call(self).passes()
+
+    def test_patterns_and_nested_arguments(self) -> None:
+        as_person(self, "rules --once-tool 'mcp__mail__*' --key-from head.to")
+        Call(self, "claude", {"head": {"to": "ann"}}, tool_name="mcp__mail__reply").runs()
+        Call(self, "claude", {"head": {"to": "bob"}}, tool_name="mcp__mail__reply").runs()
+        Call(self, "claude", {"head": {"to": "bob", "cc": "x"}}, tool_name="mcp__mail__reply").is_refused("same head.to")
+
+    def test_a_rule_reaches_another_copy(self) -> None:
+        self.sh("git init -q --bare ../hub && strata sync ../hub --yes && git init -q ../other && cd ../other && "
+                "strata init && strata sync ../hub --yes")
+        self.tree = self.root / "other"
+        Call(self).is_refused("cannot check")  # this copy does not decide
+
+
+if __name__ == "__main__":
+    unittest.main()
