@@ -428,13 +428,19 @@ static int merge_text(struct driver *d)
     int status = 0, conflicts = 0;
     if (merge_by_state(d, &status))
         return status;
-    if (d->only_additions && merge_additions(d))
+
+    /* Each version of an adopted queue has its own marker, and Strata sorts out what both changed. */
+    static const char marker[] = "<!-- strata:queue ";
+    struct st_str ours = d->text[ST_JSONL_OURS];
+    bool is_queue = ours.n > 0 && memmem(ours.p, ours.n, marker, sizeof marker - 1) != NULL;
+    bool is_strict = d->only_additions && !is_queue;
+    if (is_strict && merge_additions(d))
         return write_out(d, "text", true);
 
     status = merge_by_git(d, &conflicts);
     if (status != 0)
         return status;
-    if (conflicts > 0 && conflicts <= 127 && keeps_both(d) && !d->only_additions) {
+    if (conflicts > 0 && conflicts <= 127 && keeps_both(d) && !is_strict) {
         st_buf_reset(&d->out);
         return merge_both(d);
     }

@@ -1,6 +1,7 @@
 /* land_edits.c - see land_edits.h. */
 #include "cli/landing/land_edits.h"
 
+#include "markdown/line_merge.h"
 #include "store/system/file_replace.h"
 
 #include <stdlib.h>
@@ -105,6 +106,36 @@ static void note_overlap(void *overlaps, size_t line, const char *base, size_t b
     *(bool *)overlaps = true;
 }
 
+struct queue_search {
+    const char *path;
+    bool found;
+};
+
+static int find_adopted(void *arg, const strata_view *view)
+{
+    struct queue_search *search = arg;
+    search->found = view->adopted && strcmp(view->path, search->path) == 0;
+    return search->found;
+}
+
+/* The file shows the tasks as they are now, and the commit as they were. So where both have changed a
+ * line, the file wins. NULL: it is no adopted queue. */
+static char *merge_adopted_queue(struct edit_search *e, const char *path,
+                                 const struct st_str versions[3], size_t *size)
+{
+    struct queue_search search = {.path = path};
+    (void)strata_view_each(e->s, find_adopted, &search);
+    if (!search.found)
+        return NULL;
+
+    struct st_buf merged = {.alloc = st_alloc_libc()};
+    size_t overlaps;
+    out_need_memory(st_lines_merge(versions[0], versions[1], versions[2], ST_PREFER_A, &merged,
+                                   &overlaps) == ST_OK);
+    *size = merged.n;
+    return merged.p;
+}
+
 /* `versions`: the base, the file and the commit. NULL: the file is not Strata's, or a person has
  * changed the same prose as the commit. The caller frees the text. */
 static char *merge_versions(struct edit_search *e, const char *path,
@@ -112,7 +143,10 @@ static char *merge_versions(struct edit_search *e, const char *path,
 {
     const char *const texts[] = {versions[0].p, versions[1].p, versions[2].p};
     const size_t sizes[] = {versions[0].n, versions[1].n, versions[2].n};
-    char *merged = NULL;
+    char *merged = merge_adopted_queue(e, path, versions, size);
+    if (merged != NULL)
+        return merged;
+
     int code = strata_file_merge(e->s, path, texts, sizes, &merged, size);
 
     bool overlaps = false;

@@ -95,7 +95,11 @@ static int inherit_queue(strata *s, const struct st_file_entry *from)
     char path[ST_PATH_SIZE];
     struct st_file_stamp stamp;
     if (st_files_path(s, from->path, path) != STRATA_OK ||
-        st_files_read(s, path, &text, &stamp) != STRATA_OK || !strata_has_view(text.p, text.n))
+        st_files_read(s, path, &text, &stamp) != STRATA_OK)
+        return STRATA_OK;
+
+    ST_AUTO(st_queue_file_release) struct st_queue_file file = {0};
+    if (st_queue_file_read(st_buf_str(&text), &file) != ST_OK || file.marker_count != 1)
         return STRATA_OK;
 
     /* If Strata wrote the file after every change, each commit of each agent would have it. */
@@ -109,9 +113,7 @@ static int inherit_queue(strata *s, const struct st_file_entry *from)
         return s->error.code;
 
     /* An edit counts from the version that the marker names. */
-    ST_AUTO(st_queue_file_release) struct st_queue_file file = {0};
-    if (st_queue_file_read(st_buf_str(&text), &file) == ST_OK && file.marker_count == 1)
-        snprintf(e->rendering, sizeof e->rendering, "%s", file.name);
+    snprintf(e->rendering, sizeof e->rendering, "%s", file.name);
 
     if (st_git_has_unchanged(s, from->path))
         st_files_looked(s, e, &stamp, st_buf_str(&text));

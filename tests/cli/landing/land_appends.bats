@@ -113,8 +113,14 @@ all_lines_land() { # all_lines_land METHOD
     cd "$TOP/new"
     strata add four
     same "$(git status --porcelain)" ""
-    sed 's/\[ \] two/[x] two/' TODO.md >ticked && mv ticked TODO.md
+    sed '/two/s/\[ \]/[x]/' TODO.md >ticked && mv ticked TODO.md
     same "$(strata list --all --json | jq -r '[.data[].state] | join(" ")')" "ready done ready ready"
+
+    land_on main
+    strata claim 1; git commit -qam ticked; strata "done" 1
+    strata -C "$TOP/work" list
+    try 0 -C "$TOP/work" land --wait 0s
+    state_is 1 "done"
 }
 
 @test "prime tells an agent in its own work tree to commit, and nothing of locks" {
