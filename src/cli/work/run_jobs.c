@@ -73,12 +73,13 @@ static size_t add_options(const struct cli *c, const char **argv, size_t count)
     return count;
 }
 
-/* The caller frees the list. */
+/* The caller frees the list. NULL with errno. */
 static const char **command_of(struct cli *c, const struct run_job *job, const char *link)
 {
     size_t option_words = 2 * (sizeof c->given / sizeof *c->given + c->repeat_count);
     const char **argv = calloc(RUN_OWN_WORDS_MAX + option_words + c->arg_count + 8, sizeof *argv);
-    out_need_memory(argv != NULL);
+    if (argv == NULL)
+        return NULL;
 
     size_t count = add_options(c, argv, run_own_command(c, c->command->name, argv));
     argv[count++] = opt_agent.name;
@@ -112,7 +113,7 @@ bool run_job_start(struct cli *c, struct run_job *job, const char *name)
                                        .argv = argv,
                                        .environment = {of_leader},
                                        .inherit_fd = ends[1]};
-    bool started = st_process_start(&job->process);
+    bool started = argv != NULL && st_process_start(&job->process);
     free(argv);
     st_fd_close(&ends[1]);
 
