@@ -166,6 +166,14 @@ static json_t *list_of_costs(json_t *costs)
 
 /* --- tasks and cases -------------------------------------------------------------------------- */
 
+/* The further lines of a reason are output, and advice for the agent. */
+static struct out_excerpt first_line(const char *text)
+{
+    char line[2 * sizeof(struct out_excerpt)];
+    (void)snprintf(line, sizeof line, "%.*s", (int)strcspn(text, "\n"), text);
+    return out_excerpt(line);
+}
+
 static void list_task(json_t *list, const strata_task *t, json_t *time, size_t limit)
 {
     json_t *count = json_object_get(list, "count");
@@ -178,7 +186,7 @@ static void list_task(json_t *list, const strata_task *t, json_t *time, size_t l
                               "title", out_excerpt(t->title).text, "time", time, "commit",
                               strata_task_value(t, "commit"), "landed",
                               out_excerpt(strata_task_value(t, "landed")).text, "reason",
-                              out_excerpt(t->reason).text);
+                              first_line(t->reason).text);
     out_need_memory(json_array_append_new(tasks, entry) == 0);
 }
 
@@ -200,11 +208,51 @@ static int list_ended(strata *s, json_t *ended, size_t limit, json_t *report)
     return STRATA_OK;
 }
 
+struct open_tasks {
+    json_t *rules, *parents; /* both by task */
+};
+
+static int note_open(void *arg, const strata_task *t)
+{
+    struct open_tasks *open = arg;
+    const strata_recurrence *recurrence = strata_task_recurrence(t);
+    bool is_rule = recurrence != NULL && recurrence->is_rule;
+    json_t *list = is_rule ? open->rules : open->parents;
+    return json_object_set_new(list, t->id, json_string(t->parent)) == 0 ? STRATA_OK
+                                                                         : STRATA_NO_MEMORY;
+}
+
+/* A recurring rule never ends, and neither do the parts that each of its occurrences gets. */
+static bool is_part_of_rule(const struct open_tasks *open, const char *task)
+{
+    for (size_t steps = 0; task[0] != '\0' && steps <= json_object_size(open->parents); steps++) {
+        if (json_object_get(open->rules, task) != NULL)
+            return true;
+        task = out_json_get(open->parents, task);
+    }
+    return false;
+}
+
+int report_count_unfinished(strata *s, strata_task_query query, uint64_t *count)
+{
+    json_auto_t *rules = json_object();
+    json_auto_t *parents = json_object();
+    struct open_tasks open = {rules, parents};
+    query.view = STRATA_TASKS_UNFINISHED;
+    int code = strata_task_each(s, &query, note_open, &open);
+
+    *count = 0;
+    for (void *at = json_object_iter(parents); at != NULL; at = json_object_iter_next(parents, at))
+        *count += !is_part_of_rule(&open, json_object_iter_key(at));
+    return code;
+}
+
 static int add_present(strata *s, size_t limit, json_t *report)
 {
-    strata_task_totals totals;
+    uint64_t unfinished;
     json_auto_t *waiting = NULL;
-    int code = strata_task_totals_get(s, &totals);
+    int code = report_count_unfinished(s, (strata_task_query){.size = sizeof(strata_task_query)},
+                                       &unfinished);
     if (code == STRATA_OK)
         code = out_waiting(s, &(struct out_waiting_query){.limit = limit, .brief = true}, &waiting);
     if (code != STRATA_OK)
@@ -220,7 +268,7 @@ static int add_present(strata *s, size_t limit, json_t *report)
 
     json_auto_t *present =
         json_pack("{s:{s:O,s:o},s:I}", "waiting", "count", json_object_get(waiting, "total"),
-                  "cases", cases, "unfinished", (json_int_t)totals.unfinished);
+                  "cases", cases, "unfinished", (json_int_t)unfinished);
     out_need_memory(json_object_update(report, present) == 0);
     return STRATA_OK;
 }

@@ -27,6 +27,9 @@ struct report_period {
  * strata.h. */
 int report_make(strata *s, struct report_period period, size_t limit, json_t **out);
 
+/* Counts the unfinished tasks of the query, without recurring rules and their parts. */
+int report_count_unfinished(strata *s, strata_task_query query, uint64_t *count);
+
 /* Notes the period of this copy's last `run`; until_ms 0: it has not ended. False: see errno. */
 bool report_note_run(strata *s, struct report_period period);
 /* False: there was none. */

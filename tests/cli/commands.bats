@@ -138,6 +138,9 @@ answers() {
     answers blame blame notes.md
     answers revert revert notes.md --to 2100-01-01
     answers board board
+    answers report report
+    answers pause pause
+    answers resume resume
     answers chain chain 1
     answers untrack untrack notes.md
     git init -q --bare ../hub && git init -q ../clone && strata init ../clone --new --name clone >/dev/null
@@ -147,6 +150,7 @@ answers() {
     answers restore restore ../backup --dry-run
     answers uninit uninit
     printf 'cluster %s\n' start join invite prefer status leave recover end >>answered # compat/v4-cluster.bats
+    echo keep >>answered # compat/v5-keys.bats
     # These run a command, speak another protocol or go on, or are for a person at a terminal.
     printf '%s\n' once work lock mcp hook merge-driver serve watch completion help "op settle" "op approve" \
         top "notify add" "notify remove" "notify test" "landing add" "landing retry" "landing waive" \

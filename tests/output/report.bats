@@ -38,6 +38,14 @@ END
     json '.data.time | (.work_ms + .pause_ms + .wait_ms - 3600000) | . >= 0 and . < 60000'
 }
 
+@test "a recurring rule is not unfinished, and a failure shows only the first line of its reason" {
+    strata add digest --every yearly
+    strata add one
+    strata fail 2 --reason $'it broke\nlong output'
+    try 0 report --json
+    json '.data | .unfinished == 0 and .failed.tasks[0].reason == "it broke"'
+}
+
 @test "the last screen is the report, which has the cost without a budget too" {
     write_agent
     try 1 run -- ./agent

@@ -2,6 +2,7 @@
 #include "cli/work/run_outlook.h"
 
 #include "cli/work/work_settings.h"
+#include "output/report.h"
 
 /* A task that is deferred for longer belongs to another night. */
 #define DEFERRED_MS_MAX (12ull * 3600 * 1000)
@@ -51,44 +52,12 @@ struct run_outlook run_outlook_read(struct cli *c, const char *taker, const char
                                 .may_get_more = others_work || n.soon > 0};
 }
 
-struct open_tasks {
-    json_t *rules, *parents; /* both by task */
-};
-
-static int note_open(void *arg, const strata_task *t)
-{
-    struct open_tasks *open = arg;
-    const strata_recurrence *recurrence = strata_task_recurrence(t);
-    bool is_rule = recurrence != NULL && recurrence->is_rule;
-    json_t *list = is_rule ? open->rules : open->parents;
-    return json_object_set_new(list, t->id, json_string(t->parent)) == 0 ? STRATA_OK
-                                                                         : STRATA_NO_MEMORY;
-}
-
-/* A recurring rule never ends, and neither do the parts that each of its occurrences gets. */
-static bool is_part_of_rule(const struct open_tasks *open, const char *task)
-{
-    for (size_t steps = 0; task[0] != '\0' && steps <= json_object_size(open->parents); steps++) {
-        if (json_object_get(open->rules, task) != NULL)
-            return true;
-        task = out_json_get(open->parents, task);
-    }
-    return false;
-}
-
 bool run_all_is_done(struct cli *c)
 {
-    json_auto_t *rules = json_object();
-    json_auto_t *parents = json_object();
-    struct open_tasks open = {rules, parents};
     strata_task_query query = work_query(c, NULL);
-    query.view = STRATA_TASKS_UNFINISHED;
-    if (strata_task_each(c->s, &query, note_open, &open) != STRATA_OK)
+    uint64_t unfinished;
+    if (report_count_unfinished(c->s, query, &unfinished) != STRATA_OK || unfinished > 0)
         return false;
-
-    for (void *at = json_object_iter(parents); at != NULL; at = json_object_iter_next(parents, at))
-        if (!is_part_of_rule(&open, json_object_iter_key(at)))
-            return false;
 
     uint64_t failed = 0;
     query.view = STRATA_TASKS_FAILED;

@@ -95,9 +95,7 @@ static void add_event_text(struct st_buf *out, const struct run_event *event, co
     if (event->until_ms != 0)
         st_buf_printf(out, " until %s", st_local_time(event->until_ms).text);
 
-    /* The phrase has said already what a lander's text begins with. */
     struct st_str rest = st_str_of(text);
-    (void)st_take_text(&rest, "goes back: ");
     if (event->kind == RUN_LANDED)
         rest.n = MIN(rest.n, REPORT_COMMIT_SHOWN);
     if (rest.n > 0)
