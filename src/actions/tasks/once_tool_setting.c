@@ -162,13 +162,13 @@ static int visit_rule(void *arg, const strata_once_tool *rule)
     if (call->out == NULL)
         return add_rule_json(call, rule);
 
-    const char *key = rule->key_from[0] != '\0' ? rule->key_from : "set of arguments";
+    const char *key = rule->key_from[0] != '\0' ? rule->key_from : "all arguments";
     if (!call->caller.quiet)
         say_line(call->out,
-                 "tool %s  once for each task and %s%s; without a task, once in %s; in doubt "
+                 "tool %s  key: task, %s%s; without a task, once in %s; in doubt "
                  "after %s without a result",
                  say_name(rule->tool).text, say_shown(key).text,
-                 rule->needs_approval ? ", after approval" : "", say_span(rule->window_ms).text,
+                 rule->needs_approval ? "; needs approval" : "", say_span(rule->window_ms).text,
                  say_span(rule->report_ms).text);
     return 0;
 }

@@ -18,6 +18,8 @@
 #define ANSWER_KEPT_MAX 16384
 /* In a longer transcript, no denial is looked for. Bytes. */
 #define TRANSCRIPT_SIZE_MAX (256 * 1024 * 1024)
+/* From the start of the hook. Claude Code writes its transcript in batches. */
+#define TRANSCRIPT_WAIT_MS 500
 
 /* --- notes ------------------------------------------------------------------------------------ */
 
@@ -73,35 +75,49 @@ static uint64_t token_of(const json_t *note)
 
 /* --- what the client says --------------------------------------------------------------------- */
 
-/* Other kinds also stand for a call that a person interrupted while it ran. */
-static bool line_denies(const char *line, const char *call)
+enum transcript_says { SAYS_NOTHING, SAYS_DENIED, SAYS_ENDED };
+
+static enum transcript_says line_says(const char *line, const char *call)
 {
     json_auto_t *entry = json_loads(line, 0, NULL);
-    const char *kind = out_json_get(entry, "toolDenialKind");
     const json_t *content = json_object_get(json_object_get(entry, "message"), "content");
+    bool is_result = json_array_size(content) == 1 &&
+                     strcmp(out_json_get(json_array_get(content, 0), "tool_use_id"), call) == 0;
+    if (!is_result)
+        return SAYS_NOTHING;
 
-    bool before_the_call =
-        strcmp(kind, "permission-rule") == 0 || strcmp(kind, "automode-blocked") == 0;
-    return before_the_call && json_array_size(content) == 1 &&
-           strcmp(out_json_get(json_array_get(content, 0), "tool_use_id"), call) == 0;
+    /* The text of the result cannot tell a denial from an interruption of the running call. */
+    const char *decision = out_json_get(json_object_get(entry, "permissionDecision"), "decision");
+    return strcmp(decision, "reject") == 0 ? SAYS_DENIED : SAYS_ENDED;
 }
 
-/* Claude Code runs no hook after it has denied a call, but its transcript tells. */
+static enum transcript_says transcript_says(const char *path, const char *call)
+{
+    char *text = st_file_read(path, TRANSCRIPT_SIZE_MAX, NULL);
+    enum transcript_says says = SAYS_NOTHING;
+    for (char *rest = text; says == SAYS_NOTHING && rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        if (strstr(line, call) != NULL)
+            says = line_says(line, call);
+    }
+    free(text);
+    return says;
+}
+
+/* Claude Code runs no hook after it has denied a call, but its transcript tells, a little later. */
 static bool transcript_denies(const struct hook *h, const json_t *note)
 {
     const char *call = hook_text(note, "call");
     const char *path = hook_text(note, "transcript");
-    if (!hook_is(h, "claude") || call == NULL || path == NULL || !st_is_file(path))
+    if (!hook_is(h, "claude") || call == NULL || path == NULL)
         return false;
 
-    char *text = st_file_read(path, TRANSCRIPT_SIZE_MAX, NULL);
-    bool denied = false;
-    for (char *rest = text; !denied && rest != NULL;) {
-        const char *line = strsep(&rest, "\n");
-        denied = strstr(line, call) != NULL && line_denies(line, call);
+    enum transcript_says says = transcript_says(path, call);
+    while (says == SAYS_NOTHING && st_clock_ms(ST_CLOCK_AWAKE) - h->began_ms < TRANSCRIPT_WAIT_MS) {
+        st_sleep_ms(TRANSCRIPT_WAIT_MS / 5);
+        says = transcript_says(path, call);
     }
-    free(text);
-    return denied;
+    return says == SAYS_DENIED;
 }
 
 static const json_t *response_of(const struct hook *h)

@@ -169,10 +169,11 @@ class ListedTools(World):
     def test_a_denied_call_can_be_made_again(self) -> None:
         Call(self, "copilot").passes().hook("post-tool", {"toolResult": {"resultType": "denied"}})
         transcript = self.root / "transcript"
-        for kind in "permission-rule", "interrupted":
+        for kind in "reject", "accept":
             call = Call(self, "claude", MAIL | {"text": kind}, transcript_path=str(transcript)).passes()
             result = {"type": "tool_result", "is_error": True, "tool_use_id": call.id}
-            transcript.write_text(json.dumps({"message": {"content": [result]}, "toolDenialKind": kind}) + "\n")
+            transcript.write_text(json.dumps({"message": {"content": [result]}, "toolDenialKind": "user-rejected",
+                                              "permissionDecision": {"decision": kind}}) + "\n")
         call.hook("stop")
         call.is_refused("unknown whether")
 
