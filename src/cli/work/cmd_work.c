@@ -1,5 +1,6 @@
 /* cmd_work.c - `work` and `run`: a command for each task, by one worker or by the jobs of a leader. */
 #include "cli/work/run_leader.h"
+#include "cli/work/run_preflight.h"
 #include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
 
@@ -7,14 +8,18 @@ static int cmd_work(struct cli *c)
 {
     struct work_settings settings = work_settings_of(c);
     (void)work_budget_of(c); /* a leader refuses wrong options before it starts a job */
-    if (cli_given(c, &opt_work_dry_run))
-        return cli_open(c) != 0 ? c->status : work_attempt_show(c, &settings);
+    if (cli_given(c, &opt_work_dry_run)) {
+        int status = cli_open(c) != 0 ? c->status : run_preflight(c, &settings);
+        return status != 0 ? status : work_attempt_show(c, &settings);
+    }
 
     child_refuse(c, settings.program, child_check(c, settings.program));
     bool leads = settings.has_leader && !cli_given(c, &opt_work_link);
     if (!leads)
         return work_until_end(c, &settings);
-    return work_open(c) != 0 ? c->status : run_lead(c, &settings);
+
+    int status = work_open(c) != 0 ? c->status : run_preflight(c, &settings);
+    return status != 0 ? status : run_lead(c, &settings);
 }
 
 #define SHARED_OPTIONS                                                                             \

@@ -182,7 +182,7 @@ static bool has_landed(struct own_tree *t, const char *name, const char *handed_
 /* An agent may have made a branch of its own, and handed that in. */
 static bool holds_no_work(struct own_tree *t, const char *handed_in)
 {
-    if (!task_tree_is_clean(t) ||
+    if (!task_tree_is_clean(t) || !task_tree_holds_no_repository(t) ||
         tree_git(&t->caller, t->path.text, "rev-parse", "HEAD", NULL) != 0)
         return false;
 

@@ -64,6 +64,15 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
 /* False also if Git fails. What the set-up or Strata has written does not count. */
 bool task_tree_is_clean(struct own_tree *t);
 
+/* --- task_tree_nested.c ----------------------------------------------------------------------- */
+
+/* For a repository in the tree that is not committed yet. Returns false. */
+bool task_tree_refuse_nested(struct own_tree *t, const char *path);
+/* Whether others can get each repository that `git diff --raw -z` names. */
+bool task_tree_check_links(struct own_tree *t, struct st_str raw_diff);
+/* The same for all repositories that are committed in the tree. False also if Git fails. */
+bool task_tree_holds_no_repository(struct own_tree *t);
+
 /* --- task_tree_include.c ---------------------------------------------------------------------- */
 
 /* Copies the ignored files that .worktreeinclude names from the person's tree. */

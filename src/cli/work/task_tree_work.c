@@ -79,6 +79,10 @@ static bool read_changes(struct own_tree *t, const json_t *foreign, struct st_bu
         if (!is_in_conflict && json_object_get(foreign, path) != NULL)
             continue;
 
+        /* Git lists each file, but does not look into another repository. */
+        if (entry.p[entry.n - 1] == '/')
+            return task_tree_refuse_nested(t, path);
+
         *any = true;
         if (entry.p[1] != ' ' && unstaged != NULL)
             st_buf_add(unstaged, path, strlen(path) + 1);
@@ -92,12 +96,23 @@ static bool is_unchanged(struct own_tree *t, const json_t *foreign)
     return read_changes(t, foreign, NULL, &any) && !any && !is_rebasing(t);
 }
 
+/* No commit of this repository can hold the edits in a submodule. */
+static bool submodules_are_unedited(struct own_tree *t)
+{
+    if (!st_exists(task_tree_file(t, "/.gitmodules").text))
+        return true;
+
+    return GIT(t, "submodule", "--quiet", "foreach", "--recursive", "git diff --quiet HEAD") == 0 ||
+           tree_call_fail(&t->caller,
+                          "files in a submodule are edited, and such edits cannot land");
+}
+
 /* Strata keeps the text of a tracked file, and writes the lines of other agents into it. */
 bool task_tree_is_clean(struct own_tree *t)
 {
     json_auto_t *foreign = foreign_files(t);
     (void)strata_file_each(t->s, note_tracked, foreign);
-    return is_unchanged(t, foreign);
+    return is_unchanged(t, foreign) && submodules_are_unedited(t);
 }
 
 /* A rebase keeps the history linear. But an agent can resolve a merge just by editing files. */
@@ -197,12 +212,16 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
 {
     if (is_rebasing(t))
         return tree_call_fail(&t->caller, "a rebase was left unfinished");
+    if (!submodules_are_unedited(t))
+        return false;
     if (!commit_changes(t, message) || (linear && !flatten_merges(t, message)))
         return false;
 
     char range[sizeof t->start + 8];
     (void)snprintf(range, sizeof range, "%s...HEAD", t->start);
-    int status = GIT(t, "diff", "--quiet", "--no-ext-diff", range);
-    *changed = status == 1;
-    return status == 0 || status == 1;
+    if (GIT(t, "diff", "--raw", "-z", "--no-renames", "--ignore-submodules=none", range) != 0)
+        return false;
+
+    *changed = t->caller.out.n > 0;
+    return task_tree_check_links(t, st_buf_str(&t->caller.out));
 }

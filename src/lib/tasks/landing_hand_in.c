@@ -10,9 +10,14 @@
 #include "store/system/file_replace.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 /* An error has room for about this many names of files. */
 #define FILES_NAMED_MAX 8
+/* With the task's name, the branch of a work tree of `strata run`. */
+#define RUN_BRANCH "strata/task-"
+/* Each changed file is looked up in this list, line by line. */
+#define SETUP_LIST_SIZE_MAX (1 << 20)
 
 struct hand_in {
     const char *entity;
@@ -32,6 +37,22 @@ static bool is_skipped(struct st_str skipped, struct st_str path)
         if (st_str_equal(st_take_until(&skipped, '\n'), path))
             return true;
     return false;
+}
+
+/* Beside a tree of `strata run`, a file lists what the set-up command left there. */
+static void list_files_of_setup(const struct st_git_tree *tree, struct st_buf *paths)
+{
+    struct st_str branch = st_str_of(tree->branch);
+    if (!st_take_text(&branch, RUN_BRANCH))
+        return;
+
+    char list[sizeof tree->root + 8];
+    snprintf(list, sizeof list, "%s.ready", tree->root);
+    size_t size = 0;
+    char *text = st_file_read(list, SETUP_LIST_SIZE_MAX, &size);
+    for (struct st_str rest = {text, text != NULL ? size : 0}; rest.n > 0;)
+        st_buf_printf(paths, "%s\n", st_take_until(&rest, '\0').p);
+    free(text);
 }
 
 /* Appends the paths, one on each line. */
@@ -57,6 +78,7 @@ static int list_uncommitted(strata *s, struct st_git_tree *tree, struct st_buf *
      * change of one need not be this agent's work, and cannot get lost. */
     ST_AUTO(st_buf_release) struct st_buf skipped = st_buf_new();
     s->list_own_files(s, &skipped);
+    list_files_of_setup(tree, &skipped);
 
     /* An entry is two letters, a space and the path. */
     for (struct st_str rest = st_buf_str(&out); rest.n > 0;) {
@@ -156,6 +178,15 @@ static void find_remote(struct hand_in *h)
     }
 }
 
+static bool target_has_head(struct hand_in *h)
+{
+    char target[sizeof h->target + 16];
+    snprintf(target, sizeof target, "refs/%s/%s", h->remote[0] != '\0' ? "remotes" : "heads",
+             h->target);
+    return succeeds(
+        h, (const char *const[]){"merge-base", "--is-ancestor", h->tree.head, target, NULL});
+}
+
 /* An agent that has done nothing has a HEAD that the target contains. So has one that commits on the
  * target itself; but then that branch has moved since the task was made. */
 static bool has_nothing_new(struct hand_in *h)
@@ -163,11 +194,7 @@ static bool has_nothing_new(struct hand_in *h)
     if (h->target[0] == '\0' || h->was_handed_in)
         return false;
 
-    char target[sizeof h->target + 16];
-    snprintf(target, sizeof target, "refs/%s/%s", h->remote[0] != '\0' ? "remotes" : "heads",
-             h->target);
-    if (!succeeds(h,
-                  (const char *const[]){"merge-base", "--is-ancestor", h->tree.head, target, NULL}))
+    if (!target_has_head(h))
         return false;
 
     const char *const args[] = {"reflog", "-1", "--format=%gs", "HEAD", NULL};
@@ -228,6 +255,31 @@ static int find_commit(strata *s, struct hand_in *h, const char *revision)
     if (code == STRATA_OK && has_nothing_new(h))
         return refuse_without_commit(s, h, "the target has all that this work tree has");
     return code;
+}
+
+/* `strata run` has made this tree for the task alone, so all work in it is the task's. In any other
+ * tree, it may be another task's or a person's. */
+static int refuse_code_in_own_tree(strata *s, struct hand_in *h)
+{
+    if (!h->lands || h->target[0] == '\0' || !st_git_tree_open(s->dir, &h->tree))
+        return STRATA_OK;
+
+    st_git_tree_read_head(&h->tree);
+    struct st_str branch = st_str_of(h->tree.branch);
+    if (!st_take_text(&branch, RUN_BRANCH) || !st_str_equal(branch, st_str_of(h->entity + 1)))
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    int code = name_uncommitted(s, &h->tree, &names);
+    find_remote(h);
+    if (code != STRATA_OK || (names.n == 0 && target_has_head(h)))
+        return code;
+
+    struct st_str work = names.n > 0 ? st_buf_str(&names) : ST_STR("a commit");
+    st_lib_fail(s, ST_CONFLICT, "not accepted: with --no-code, this work would not land: %.*s",
+                (int)work.n, work.p);
+    return st_lib_hint(s, "nothing was recorded. To hand it in, just end, or commit it and leave "
+                          "out --no-code. If it is not needed, undo it first");
 }
 
 /* --- recording -------------------------------------------------------------------------------- */
@@ -316,8 +368,10 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
                     h.entity + 1);
         return st_lib_hint(s, "nothing was recorded; fix that work, commit it, and try again");
     }
-    if (h.no_code)
-        return record(s, &h);
+    if (h.no_code) {
+        code = refuse_code_in_own_tree(s, &h);
+        return code == STRATA_OK ? record(s, &h) : code;
+    }
 
     h.in_git = st_git_tree_open(s->dir, &h.tree);
     if (h.in_git)

@@ -287,6 +287,24 @@ static int add_dependencies(struct task_import *m, size_t i, const struct st_map
     return code;
 }
 
+/* Nobody ticks the boxes of a plan while its tasks land. So an open box says nothing against work that
+ * was handed in under a rule of landing, unless the key now stands for another task. */
+static bool keeps_its_work(struct task_import *m, size_t i, const strata_task *was)
+{
+    const struct imported *t = &m->tasks[i];
+    bool file_says_open = t->state == NULL || st_task_state_of(st_str_of(t->state)) == ST_TASK_OPEN;
+    bool is_handed_in =
+        was->in_review || strcmp(was->state, "done") == 0 || strcmp(was->state, "landing") == 0;
+    if (!file_says_open || !is_handed_in || strcmp(was->title, t->item->title) != 0)
+        return false;
+
+    struct st_attribute a;
+    struct st_str tree = {0}, no_code = {0};
+    (void)st_task_shown(m->s, t->entity, "work_tree", &tree, &a);
+    (void)st_task_shown(m->s, t->entity, "no_code", &no_code, &a);
+    return tree.n > 0 || no_code.n > 0;
+}
+
 /* Adds only the fields that differ. */
 static void change_fields(struct task_import *m, size_t i, const strata_task *was, bool is_open)
 {
@@ -302,7 +320,7 @@ static void change_fields(struct task_import *m, size_t i, const strata_task *wa
     }
     if (priority != NULL && was->priority != t->priority)
         add_text(m, i, "priority", st_str_of(priority));
-    if (state_differs(&m->tasks[i], was, is_open)) {
+    if (state_differs(&m->tasks[i], was, is_open) && !keeps_its_work(m, i, was)) {
         add_text(m, i, "state", st_str_of(state));
         if (was->finished && !st_task_finished(st_task_state_of(st_str_of(state))))
             count_surprise(&m->reopened, &m->tasks[i]);

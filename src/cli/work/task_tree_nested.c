@@ -1,0 +1,88 @@
+/* task_tree_nested.c - other repositories inside a task's tree; see task_tree.h.
+ *
+ * Of such a repository, a commit has only the name of one commit. So its files do not land, and they
+ * would be lost with the tree. */
+#include "cli/work/task_tree.h"
+
+#include "store/system/alloc.h"
+
+#define GITLINK_MODE "160000"
+
+static bool is_submodule(struct own_tree *t, const char *path)
+{
+    return tree_git(&t->caller, t->path.text, "--literal-pathspecs", "submodule", "status", "--",
+                    path, NULL) == 0;
+}
+
+static bool has_unpushed_commit(struct own_tree *t, const char *path)
+{
+    struct st_pathname dir = st_path_in(t->path.text, "%s", path);
+    if (!st_exists(st_path_in(dir.text, ".git").text))
+        return false;
+
+    int status =
+        tree_git(&t->caller, dir.text, "rev-list", "-1", "HEAD", "--not", "--remotes", NULL);
+    return status != 0 || t->caller.out.n > 0;
+}
+
+bool task_tree_refuse_nested(struct own_tree *t, const char *path)
+{
+    return tree_call_fail(&t->caller,
+                          "%s is a Git repository of its own, so its files would not land; remove "
+                          "the .git in it, or let .gitignore name it",
+                          path);
+}
+
+static bool check_link(struct own_tree *t, const char *path)
+{
+    if (!is_submodule(t, path))
+        return tree_call_fail(&t->caller,
+                              "%s is committed as a Git repository of its own, so its files would "
+                              "not land; run `git rm --cached` on it, and remove the .git in it",
+                              path);
+    if (has_unpushed_commit(t, path))
+        return tree_call_fail(&t->caller, "the submodule %s has a commit that its remote lacks",
+                              path);
+    return true;
+}
+
+bool task_tree_check_links(struct own_tree *t, struct st_str raw_diff)
+{
+    /* Further calls of Git replace the output that `raw_diff` may point into. */
+    ST_AUTO(st_buf_release) struct st_buf diff = {.alloc = st_alloc_libc()};
+    st_buf_add_str(&diff, raw_diff);
+    out_need_memory(!diff.failed);
+
+    /* An entry is ":OLD-MODE NEW-MODE ...", a NUL, the path and a NUL. */
+    for (struct st_str rest = st_buf_str(&diff); rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        const char *path = st_take_until(&rest, '\0').p;
+        (void)st_take_until(&entry, ' ');
+        if (st_take_text(&entry, GITLINK_MODE) && !check_link(t, path))
+            return false;
+    }
+    return true;
+}
+
+bool task_tree_holds_no_repository(struct own_tree *t)
+{
+    if (tree_git(&t->caller, t->path.text, "ls-files", "--stage", "-z", NULL) != 0)
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf entries = {.alloc = st_alloc_libc()};
+    st_buf_add_str(&entries, st_buf_str(&t->caller.out));
+    out_need_memory(!entries.failed);
+
+    /* An entry is "MODE OBJECT STAGE", a tab and the path. */
+    for (struct st_str rest = st_buf_str(&entries); rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        struct st_str mode = st_take_until(&entry, '\t');
+        if (!st_take_text(&mode, GITLINK_MODE))
+            continue;
+
+        bool is_filled = st_exists(st_path_in(t->path.text, "%s/.git", entry.p).text);
+        if (is_filled && !check_link(t, entry.p))
+            return false;
+    }
+    return true;
+}
