@@ -1,5 +1,6 @@
 # Each folder uses only those before it; tests/project/structure.py has the order.
 core_sources = files(
+  'core/agent_address.c',
   'core/base.c',
   'core/base64.c',
   'core/clock.c',
@@ -539,6 +540,8 @@ program_sources = files(
   'cli/agents/client_codex.c',
   'cli/agents/client_files.c',
   'cli/agents/client_hooks.c',
+  'cli/agents/client_openclaw.c',
+  'cli/agents/client_openclaw_script.c',
   'cli/agents/client_plugin.c',
   'cli/agents/client_script.c',
   'cli/agents/client_setup.c',
@@ -552,6 +555,7 @@ program_sources = files(
   'cli/agents/hook_protocol.c',
   'cli/agents/hook_session.c',
   'cli/agents/hook_tools.c',
+  'cli/agents/hook_waiting.c',
   'cli/agents/shell_naming.c',
   'cli/agents/tool_keys.c',
   'cli/base/child.c',

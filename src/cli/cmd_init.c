@@ -1,4 +1,5 @@
 /* cmd_init.c - init, uninit. */
+#include "cli/agents/client_openclaw.h"
 #include "cli/agents/client_setup.h"
 #include "cli/base/cli.h"
 #include "cli/base/git_call.h"
@@ -165,6 +166,9 @@ static int cmd_init(struct cli *c)
         return cli_usage(c, "give either --join or --new");
     if (cli_given(c, &opt_wake) + cli_given(c, &opt_no_wake) > cli_given(c, &opt_agents))
         return cli_usage(c, "give --agents, and either --wake or --no-wake");
+    if (cli_given(c, &opt_skip_heartbeats) &&
+        (!cli_given(c, &opt_agents) || cli_given(c, &opt_no_wake)))
+        return cli_usage(c, "--skip-heartbeats needs --agents, and does not go with --no-wake");
     if (c->repeat_count > 0 && git_driver_check(c) != 0)
         return c->status;
     char before[STRATA_PATH_SIZE] = "", after[STRATA_PATH_SIZE];
@@ -286,7 +290,7 @@ static int cmd_uninit(struct cli *c)
 const struct cli_command cli_init_commands[] = {
     {"init", "[DIR]", 0, 1,
      {&opt_name, &opt_dry_run, &opt_agents, &opt_agents_md, &opt_yes, &opt_join, &opt_new,
-      &opt_git_merge, &opt_git_records, &opt_wake, &opt_no_wake},
+      &opt_git_merge, &opt_git_records, &opt_wake, &opt_no_wake, &opt_skip_heartbeats},
      "set up a workspace, or say where it is",
      "Creates the state directory. In a Git repository it is inside .git, so all work trees share "
      "it and Git never tracks it. Elsewhere it is DIR/.strata. Your files stay unchanged. It is "
@@ -303,7 +307,10 @@ const struct cli_command cli_init_commands[] = {
      "--agents sets up each client that is installed: Claude Code, Codex, Copilot, Cursor, Gemini, "
      "OpenClaw and opencode. It asks before each change. Without a terminal, or with --dry-run, "
      "it prints what is left to do. At the end, it asks each client whether Strata is live. --yes "
-     "agrees to all but waking, which needs --wake.",
+     "agrees to all but waking, which needs --wake.\n\n"
+     "In OpenClaw's home (~/.openclaw, or a directory in it), --agents also gives all agents of the "
+     "Gateway this workspace, under their own ids. --skip-heartbeats saves the model call of a "
+     "heartbeat while nothing waits in Strata; --no-wake ends that too.",
      {{"strata init", "in this directory"},
       {"strata init --git-merge '*.jsonl'", "and merge trackers without loss"},
       {"strata init --dry-run", "only say what would be made"},

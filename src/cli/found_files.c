@@ -1,6 +1,7 @@
 /* found_files.c - see found_files.h. A file counts only if the import finds something in it. */
 #include "cli/found_files.h"
 
+#include "cli/facts/import_items.h"
 #include "formats/import.h"
 #include "store/system/file_io.h"
 
@@ -55,11 +56,20 @@ static enum import_format read_format(const char *path)
     return im.count + im.task_count > 0 ? format : IMPORT_UNKNOWN;
 }
 
+/* NULL: there is nothing to take in. */
+static const char *content_of(const char *path)
+{
+    enum import_format format = read_format(path);
+    if (format != IMPORT_UNKNOWN)
+        return import_format_what(format);
+    return import_is_items(path) ? "a knowledge graph" : NULL;
+}
+
 static void add_found(struct file_search *search, const char *path)
 {
     struct cli *c = search->c;
-    enum import_format format = read_format(path);
-    if (format == IMPORT_UNKNOWN || json_array_size(search->found) == FOUND_MAX)
+    const char *what = content_of(path);
+    if (what == NULL || json_array_size(search->found) == FOUND_MAX)
         return;
 
     const char *import[] = {"strata", "import", path, NULL};
@@ -67,9 +77,8 @@ static void add_found(struct file_search *search, const char *path)
     if (strcmp(path, "QUEUE.md") == 0)
         adopt[5] = NULL;
     const char *command = cli_shell_line(c, search->use == ADOPT ? adopt : import);
-    (void)cli_append(search->found,
-                     json_pack("{s:o,s:s,s:o}", "path", cli_string(path), "what",
-                               import_format_what(format), "command", cli_string(command)));
+    (void)cli_append(search->found, json_pack("{s:o,s:s,s:o}", "path", cli_string(path), "what",
+                                              what, "command", cli_string(command)));
 }
 
 static void search_in(struct file_search search, const char *dir, struct st_str wanted);

@@ -1,6 +1,7 @@
 /* client_files.c - Strata's files among a client's settings, and its entries in the client's files. */
 #include "cli/agents/client_setup.h"
 
+#include "cli/agents/client_openclaw.h"
 #include "cli/base/user_file.h"
 
 #include <errno.h>
@@ -105,8 +106,10 @@ void client_files_renew(const struct client_place *at, const struct client_part 
 {
     for (const struct client_file *f = part->files; f->path != NULL; f++) {
         const char *path = client_expand(at, f->path);
-        if (f->text == client_script && st_exists(path))
-            (void)save(at->c, path, client_script);
+        bool is_plugin =
+            f->text == client_script || f->text == openclaw_script || f->text == openclaw_manifest;
+        if (is_plugin && st_exists(path))
+            (void)save(at->c, path, f->text);
         else if (client_hooks_are_bare(path) && merge(at->c, path, "{}", true))
             cli_note(at->c, "updated Strata's hooks in %s", path);
     }

@@ -1,9 +1,9 @@
-/* client_script.c - the plugin for opencode and OpenClaw. tests/cli/agents/clients.sh checks its types. */
+/* client_script.c - the plugin for opencode. tests/cli/agents/clients.sh checks its types. */
 #include "cli/agents/client_setup.h"
 
 /* clang-format off */
 const char client_script[] =
-"// Written by `strata init --agents`. It passes the events of opencode and OpenClaw to `strata hook`.\n"
+"// Written by `strata init --agents`. It passes the events of opencode to `strata hook`.\n"
 "import { execFile } from 'node:child_process';\n"
 "\n"
 "/** @typedef {{text?: string, input?: object, interrupt?: string}} Answer */\n"
@@ -74,29 +74,5 @@ const char client_script[] =
 "  };\n"
 "};\n"
 "\n"
-"/** @param {{on: (event: string, handler: (event: any, context: any) => unknown) => void}} openclaw */\n"
-"const register = openclaw => {\n"
-"  /** @type {(name: string, context: any, more?: object) => Promise<Answer>} */\n"
-"  const call = async (name, { sessionId: id }, more) => places.has(id)\n"
-"    ? hook('openclaw', name, { cwd: places.get(id), session_id: id, ...more }) : {};\n"
-"  openclaw.on('before_prompt_build', async (_, context) => {\n"
-"    places.set(context.sessionId, context.workspaceDir);\n"
-"    return { prependContext: (await call('session-start', context)).text };\n"
-"  });\n"
-"  openclaw.on('resolve_exec_env', (_, context) => ({ STRATA_OPENCLAW_SESSION: context.sessionId }));\n"
-"  openclaw.on('before_tool_call', async ({ toolName, toolCallId, params }, context) => {\n"
-"    const answer = await call('pre-tool', context, { tool_name: toolName, tool_use_id: toolCallId, tool_input: params });\n"
-"    return answer.interrupt ? { block: true, blockReason: answer.interrupt } : { params: answer.input };\n"
-"  });\n"
-"  openclaw.on('after_tool_call', ({ toolName, toolCallId, params, result, error }, context) =>\n"
-"    call('post-tool', context, { tool_name: toolName, tool_use_id: toolCallId, tool_input: params, error, quiet: true,\n"
-"      tool_response: { content: brief(result?.content), isError: result?.isError } }));\n"
-"  openclaw.on('session_end', async (_, context) => {\n"
-"    await call('session-end', context);\n"
-"    places.delete(context.sessionId);\n"
-"  });\n"
-"};\n"
-"const places = new Map(); // the directory of each session of OpenClaw\n"
-"\n"
-"export default { id: 'strata', server, register };\n";
+"export default { id: 'strata', server };\n";
 /* clang-format on */

@@ -1,6 +1,7 @@
 /* client_setup.c - sets up the agents' clients, and undoes that. */
 #include "cli/agents/client_setup.h"
 
+#include "cli/agents/client_openclaw.h"
 #include "cli/base/child.h"
 #include "cli/base/user_file.h"
 
@@ -208,6 +209,63 @@ static int add_waking(const struct client_place *at, struct client_report *repor
     return note_change(c, at->state_dir, "wake");
 }
 
+/* A heartbeat may have other work than Strata's, so --yes does not cover this either. */
+static int add_skipping(const struct client_place *at, bool offer, struct client_report *report)
+{
+    struct cli *c = at->c;
+    if (cli_given(c, &opt_no_wake))
+        return forget_change(c, at->state_dir, OPENCLAW_SKIP_LINE);
+
+    bool agreed =
+        is_set_up(c, at->state_dir, OPENCLAW_SKIP_LINE) || cli_given(c, &opt_skip_heartbeats);
+    if (!agreed && offer)
+        agreed = ask(c, "skip OpenClaw's heartbeats while no task or message waits (their other "
+                        "checks then do not run)");
+    if (!agreed)
+        return 0;
+
+    add_text(report->settings.changes, OPENCLAW_SKIP_LINE);
+    return note_change(c, at->state_dir, OPENCLAW_SKIP_LINE);
+}
+
+static void warn_of(void *c, const char *what)
+{
+    cli_warn(c, "%s", what);
+}
+
+static int add_openclaw_home(const struct client_place *at, struct client_report *report)
+{
+    struct cli *c = at->c;
+    const char *line = cli_format(c, OPENCLAW_HOME_LINE "%s", at->tree);
+    const char *question =
+        "give all agents of OpenClaw this workspace, and let their memory search read its facts";
+    if (!openclaw_is_home(c, at->tree)) {
+        if (cli_given(c, &opt_skip_heartbeats))
+            cli_warn(c, "--skip-heartbeats works only in %s", client_expand(at, "<openclaw>"));
+        return 0;
+    }
+
+    openclaw_each_warning(c, warn_of, c);
+    bool is_new = !is_set_up(c, at->state_dir, line);
+    bool can_begin =
+        !cli_given(c, &opt_dry_run) && is_set_up(c, at->state_dir, "client openclaw-plugin");
+    bool agreed = can_begin && (!is_new || cli_given(c, &opt_yes) || ask(c, question));
+    if (!agreed || !openclaw_home_change(at, true)) {
+        leave_to_do(c, cli_format(c, "strata init --agents --yes # %s", question),
+                    &report->settings);
+        return 0;
+    }
+
+    add_text(report->settings.changes, line);
+    int status = note_change(c, at->state_dir, line);
+    bool offer = is_new && !cli_given(c, &opt_yes);
+    if (status == 0 && offer)
+        openclaw_offer_files(at, ask);
+    if (status == 0 && is_new)
+        cli_note(c, "if OpenClaw's Gateway runs, restart it: openclaw gateway restart");
+    return status == 0 ? add_skipping(at, offer, report) : status;
+}
+
 static int add_agents_md(struct cli *c, const char *state_dir, struct client_report *report)
 {
     char dir[ST_PATH_SIZE];
@@ -325,6 +383,8 @@ int client_setup_add(struct cli *c, const strata_init_result *made, struct clien
     int status = dry ? 0 : client_plugin_write(c, made->state_dir, market);
     for (const struct client_part *part = client_parts; status == 0 && part->name != NULL; part++)
         status = add_part(&at, made, part, lists_of(report, part));
+    if (status == 0)
+        status = add_openclaw_home(&at, report);
     if (status == 0 && !dry)
         status = add_waking(&at, report);
     if (status == 0 && !dry && cli_given(c, &opt_agents_md))
@@ -346,7 +406,7 @@ static bool undo_change(struct cli *c, const char *state_dir, const char *line,
     const char *other =
         part != NULL && !part->local ? client_shared_remove(c, part->name, state_dir) : NULL;
     struct client_lists *lists = lists_of(report, part);
-    bool undone = strcmp(line, "wake") == 0;
+    bool undone = strcmp(line, "wake") == 0 || strcmp(line, OPENCLAW_SKIP_LINE) == 0;
     if (other != NULL) {
         cli_note(c, "%s keeps its entry: another workspace needs it (%s)", part->name, other);
         add_text(lists->shared, line);
@@ -356,6 +416,10 @@ static bool undo_change(struct cli *c, const char *state_dir, const char *line,
         undone = (part->local && !st_exists(at.tree)) || change(&at, part, false, lists);
     else if (strncmp(line, "file ", 5) == 0)
         undone = !st_exists(line + 5) || agents_md_remove(c, line + 5);
+    if (strstr(line, OPENCLAW_HOME_LINE) == line) {
+        at.tree = line + strlen(OPENCLAW_HOME_LINE);
+        undone = openclaw_home_change(&at, false);
+    }
     if (undone)
         add_text(lists->changes, line);
     return undone;

@@ -4,6 +4,8 @@
  */
 #include "cli/agents/client_setup.h"
 
+#include "cli/agents/client_openclaw.h"
+
 #include <stdlib.h>
 
 #define SERVER  "{\"command\":\"strata\",\"args\":[\"mcp\"]}"
@@ -75,11 +77,10 @@ const struct client_part client_parts[] = {
      .add = {"openclaw mcp set strata " SERVER}, .remove = {"openclaw mcp unset strata"},
      .probe = "openclaw mcp probe strata", .live = " tools"},
     {"openclaw-plugin", "openclaw", .purpose = "let OpenClaw run Strata's plugin",
-     .files = {{"<config>/strata/openclaw/strata.js", client_script, false},
+     .files = {{"<config>/strata/openclaw/strata.js", openclaw_script, false},
                {"<config>/strata/openclaw/package.json",
                 "{\"name\":\"strata\",\"type\":\"module\",\"openclaw\":{\"extensions\":[\"./strata.js\"]}}\n", false},
-               {"<config>/strata/openclaw/openclaw.plugin.json",
-                "{\"id\":\"strata\",\"activation\":{\"onStartup\":true},\"configSchema\":{\"type\":\"object\"}}\n", false}},
+               {"<config>/strata/openclaw/openclaw.plugin.json", openclaw_manifest, false}},
      .add = {"openclaw plugins install --link <config>/strata/openclaw --force --accept-capabilities",
              "openclaw config set plugins.entries.strata.hooks.allowConversationAccess true"},
      .remove = {"openclaw plugins uninstall strata --force"},
@@ -125,6 +126,7 @@ const char *client_expand(const struct client_place *at, const char *text)
         {"<claude>", directory(c, "CLAUDE_CONFIG_DIR", "")},
         {"<codex>", directory(c, "CODEX_HOME", "/.codex")},
         {"<copilot>", directory(c, "COPILOT_HOME", "/.copilot")},
+        {"<openclaw>", directory(c, "OPENCLAW_STATE_DIR", "/.openclaw")},
         {"<gemini>", directory(c, "GEMINI_CLI_HOME", "")},
     };
     for (size_t i = 0; i < sizeof names / sizeof *names; i++)

@@ -5,7 +5,7 @@
  */
 #include "cli/agents/hook.h"
 
-#include "cli/agents/client_setup.h"
+#include "cli/agents/client_openclaw.h"
 
 #include <stdlib.h>
 
@@ -134,6 +134,9 @@ static int run_hook(struct hook *h, const struct hook_kind *kind)
 
 static int cmd_hook(struct cli *c)
 {
+    if (strcmp(c->args[0], "waiting") == 0)
+        return hook_waiting(c);
+
     const struct hook_kind *kind = kinds;
     while (kind->name != NULL && strcmp(kind->name, c->args[0]) != 0)
         kind++;
@@ -169,7 +172,8 @@ const struct cli_command cli_hook_commands[] = {
      "For a tool of `strata rules --once-tool`, pre-tool begins a once-only operation, and "
      "post-tool reports its result. pre-tool refuses a repeat, and also refuses the call after any "
      "error.\n\n"
-     "pre-edit, post-read and post-edit are pre-tool and post-tool for one kind of tool.",
+     "pre-edit, post-read and post-edit are pre-tool and post-tool for one kind of tool. "
+     "waiting tells the plugin for OpenClaw which tasks and messages wait for its agents.",
      {{"strata hook session-start",
        "in the client's settings; `strata init --agents` writes them"}},
      cmd_hook, CLI_READS},

@@ -254,10 +254,11 @@ static const char *stem_of(struct hook *h, const strata_once_tool *rule, const c
 
 static const char *scope_of(struct cli *c, const char *occasion, const char *task)
 {
-    if (occasion != NULL)
-        return cli_format(c, "job-%s", hash_of(c, occasion));
+    /* The next run for a task may be started by another job, or by none. */
     if (task != NULL)
         return cli_format(c, TASK_SCOPE "%s", task);
+    if (occasion != NULL)
+        return cli_format(c, "job-%s", hash_of(c, occasion));
     return FILTER_SCOPE;
 }
 

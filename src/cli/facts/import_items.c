@@ -89,6 +89,17 @@ static bool has_items(const char *path)
     return recognised;
 }
 
+bool import_is_items(const char *path)
+{
+    if (!st_is_directory(path))
+        return has_items(path);
+
+    ST_AUTO(import_release) struct import trial = {.skip_broken = true};
+    bool found = false;
+    (void)import_each_file(&trial, path, ITEMS_FILE, recognise_file, &found);
+    return found;
+}
+
 bool cli_is_items_import(struct cli *c, const char *format)
 {
     const char *path = c->args[0];
@@ -100,13 +111,7 @@ bool cli_is_items_import(struct cli *c, const char *format)
         return strcmp(format, "items") == 0;
     if (cli_given(c, &opt_items_entity))
         return true;
-    if (!st_is_directory(path))
-        return has_items(path);
-
-    ST_AUTO(import_release) struct import trial = {.skip_broken = true};
-    bool found = false;
-    (void)import_each_file(&trial, path, ITEMS_FILE, recognise_file, &found);
-    return found;
+    return import_is_items(path);
 }
 
 /* --- naming the entities ---------------------------------------------------------------------- */

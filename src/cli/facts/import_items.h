@@ -6,6 +6,7 @@
 
 extern const struct cli_option opt_items_entity;
 
+bool import_is_items(const char *path);
 /* Whether the command's FILE is such a file or tree. `format` is the value of --format, or NULL. */
 bool cli_is_items_import(struct cli *c, const char *format);
 /* Runs the whole command, and returns its exit status. */

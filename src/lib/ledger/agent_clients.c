@@ -23,7 +23,7 @@ static const struct client_variables {
     {"gemini", .mark = "GEMINI_CLI"},
     {"opencode", .session = "STRATA_OPENCODE_SESSION", .sub = "STRATA_OPENCODE_SUB",
      .process = "OPENCODE_PID"},
-    {"openclaw", .session = "STRATA_OPENCLAW_SESSION"},
+    {"openclaw", .session = "STRATA_OPENCLAW_SESSION", .process = "STRATA_OPENCLAW_PID"},
     {"cursor", .session = "CURSOR_CONVERSATION_ID"},
 };
 

@@ -9,6 +9,8 @@
  */
 #include "lib/ledger/agent_signs_of_life.h"
 
+#include "core/agent_address.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -109,9 +111,22 @@ static int take_name(strata *s, const char *name)
     return fd < 0 ? fd : s->log.env->close(s->log.env->ctx, fd);
 }
 
-static int name_session(strata *s, const char *client, char name[NAME_SIZE])
+/* The id of a run is "ADDRESS/RUN". Empty: the session is no such run. */
+static struct st_str address_of(const strata_session *x)
 {
-    struct st_pathname last = st_path_in(s->log.dir, "sessions/last-%s", client);
+    const char *slash = x->id != NULL ? strchr(x->id, '/') : NULL;
+    if (slash == NULL || strcmp(x->client, ST_RUN_CLIENT) != 0)
+        return ST_STR("");
+
+    struct st_str address = {x->id, (size_t)(slash - x->id)};
+    bool fits = address.n <= ST_ADDRESS_SIZE_MAX && st_agent_check(address) == ST_OK;
+    return fits ? address : ST_STR("");
+}
+
+static int name_session(strata *s, const strata_session *x, char name[NAME_SIZE])
+{
+    struct st_str address = address_of(x);
+    struct st_pathname last = st_path_in(s->log.dir, "sessions/last-%s", x->client);
     char text[16], copy[8] = "";
     int result = -EEXIST;
     (void)st_file_head(last.text, text, sizeof text);
@@ -119,7 +134,8 @@ static int name_session(strata *s, const char *client, char name[NAME_SIZE])
     if (s->log.identity.number_suffix[0] != '\0')
         snprintf(copy, sizeof copy, "-%.4s", s->replica_id);
     while (result == -EEXIST) {
-        snprintf(name, NAME_SIZE, "%s-%u%s", client, ++number, copy);
+        snprintf(name, NAME_SIZE, "%.*s%s%s-%u%s", (int)address.n, address.p,
+                 address.n > 0 ? "-" : "", x->client, ++number, copy);
         result = take_name(s, name);
     }
     (void)st_file_print(last.text, ST_FILE_IN_PLACE, "%u\n", number);
@@ -155,11 +171,11 @@ static int lock_names(strata *s)
 }
 
 /* If the handle has an agent, the new name is that of a sub-agent. */
-static int name_new(strata *s, const char *client, uint64_t key, char name[NAME_SIZE])
+static int name_new(strata *s, const strata_session *x, uint64_t key, char name[NAME_SIZE])
 {
     int fd = lock_names(s), result = fd;
     if (fd >= 0 && !name_read(s, key, name)) {
-        result = s->agent[0] != '\0' ? name_sub(s, name) : name_session(s, client, name);
+        result = s->agent[0] != '\0' ? name_sub(s, name) : name_session(s, x, name);
         if (result >= 0 && !name_write(s, key, name))
             result = -errno;
     }
@@ -173,8 +189,7 @@ static int name_new(strata *s, const char *client, uint64_t key, char name[NAME_
 static int become(strata *s, const strata_session *x, const struct st_client *client)
 {
     char name[NAME_SIZE];
-    int result =
-        name_read(s, client->session, name) ? 0 : name_new(s, x->client, client->session, name);
+    int result = name_read(s, client->session, name) ? 0 : name_new(s, x, client->session, name);
     if (result < 0)
         return st_lib_fail_system(s, result, "store the name of this session in", s->log.dir);
     strcpy(s->agent, name);
@@ -208,7 +223,8 @@ int strata_session_join(strata *s, const strata_session *x)
     if (code != STRATA_OK)
         return code;
     uint64_t process = process_key(&client.process);
-    if (x->current && !s->log.read_only &&
+    bool shares_process = strcmp(x->client, ST_RUN_CLIENT) == 0; /* with the Gateway's other runs */
+    if (x->current && !shares_process && !s->log.read_only &&
         !(name_read(s, process, name) && strcmp(name, s->agent) == 0))
         (void)name_write(s, process, s->agent);
     if (!is_sub(x))

@@ -2,6 +2,7 @@
  * instead of a title. */
 #include "lib/tasks/tasks.h"
 
+#include "core/agent_address.h"
 #include "lib/ledger/agent_signs_of_life.h"
 
 #include <stdio.h>
@@ -24,7 +25,7 @@ static int visit_holding(void *arg, const strata_holding *h)
 static int visit_author(void *arg, const strata_event *e)
 {
     struct looked_for *l = arg;
-    l->found = strcmp(e->agent, l->agent) == 0;
+    l->found = strcmp(st_agent_address(e->agent).text, l->agent) == 0;
     return l->found;
 }
 
@@ -35,7 +36,7 @@ static int visit_author(void *arg, const strata_event *e)
 
 static bool has_left_note(strata *s, const char *agent)
 {
-    static const char *const folders[] = {"board", "reads", "strong/claims"};
+    static const char *const folders[] = {"board", "reads", "strong/claims", "addresses"};
     for (size_t i = 0; i < sizeof folders / sizeof *folders; i++)
         if (st_exists(st_path_in(s->log.dir, "%s/%s", folders[i], agent).text))
             return true;
@@ -143,9 +144,10 @@ static int find_answered(strata *s, const char *id, struct answered *out)
         code = st_lib_fail(s, ST_NOT_FOUND, "%.90s is not a message", id);
     if (code == STRATA_OK) {
         struct st_str from = a.items[a.shown].agent;
+        struct st_address own = st_agent_address(s->agent);
         snprintf(out->from, sizeof out->from, "%.*s", (int)from.n, from.p);
         out->unread = st_task_summary(s, out->entity, &t) == ST_OK && st_task_in_inbox(&t) &&
-                      st_str_equal(t.to, st_str_of(s->agent));
+                      st_str_equal(t.to, st_str_of(own.text));
     }
     st_lib_end(s);
     return code;
@@ -157,6 +159,11 @@ static int post(strata *s, strata_message_new m, char id[STRATA_TASK_SIZE])
     struct answered answered = {.from = ""};
     int code = m.answers != NULL ? find_answered(s, m.answers, &answered) : STRATA_OK;
     const char *to = m.to != NULL ? m.to : answered.from;
+
+    /* A run may be over before the message arrives, so the next one has to get it. */
+    struct st_address address = st_agent_address(to);
+    if (st_agent_check(st_str_of(to)) == ST_OK)
+        to = address.text;
     if (code == STRATA_OK)
         code = check_message(s, to, text, data, m.create || m.to == NULL);
     if (code != STRATA_OK)
@@ -192,8 +199,9 @@ struct recipients {
 
 static void add_recipient(struct recipients *r, const char *name)
 {
-    size_t start = r->names.n - 1, size = strlen(name) + 1;
-    st_buf_add(&r->names, name, size);
+    struct st_address address = st_agent_address(name);
+    size_t start = r->names.n - 1, size = strlen(address.text) + 1;
+    st_buf_add(&r->names, address.text, size);
     if (!r->names.failed && memmem(r->names.p, start + 1, r->names.p + start, size + 1) != NULL)
         r->names.n -= size;
 }
@@ -237,7 +245,7 @@ int strata_message_post_all(strata *s, const strata_message_new *message,
     int code = list_recipients(s, &names);
     for (struct st_str rest = st_buf_str(&names); rest.n > 0 && code == STRATA_OK;) {
         m.to = st_take_until(&rest, '\0').p;
-        if (m.to[0] == '\0' || strcmp(m.to, s->agent) == 0)
+        if (m.to[0] == '\0' || strcmp(m.to, st_agent_address(s->agent).text) == 0)
             continue;
         code = post(s, m, id);
         if (code == STRATA_OK)
@@ -303,12 +311,13 @@ int strata_message_each(strata *s, const char *agent, size_t limit,
                         int (*visit)(void *arg, const strata_message *m), void *arg)
 {
     char entity[ST_NUMBERED_SIZE + 1] = "";
+    struct st_address address = st_agent_address(agent);
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
     for (size_t i = 0; code == STRATA_OK && (limit == 0 || i < limit); i++) {
         strata_message m;
-        enum st_code got = st_task_list_next(s, st_task_key_inbox, agent, entity);
+        enum st_code got = st_task_list_next(s, st_task_key_inbox, address.text, entity);
         if (got == ST_NOT_FOUND)
             break;
         st_arena_reset(&s->arena);

@@ -9,6 +9,7 @@
  */
 #include "lib/tasks/tasks.h"
 
+#include "core/agent_address.h"
 #include "core/state_rows.h"
 #include "lib/tasks/task_pauses.h"
 
@@ -30,6 +31,7 @@ struct listed {
 struct task_listing {
     strata *s;
     strata_task_query q;
+    struct st_address address;                    /* of the query's agent */
     char on_this_copy[2 * ST_AGENT_SIZE_MAX + 2]; /* "ann@laptop" */
     uint64_t now_ms;
     struct st_paused paused; /* what the listing leaves out */
@@ -65,9 +67,11 @@ static struct task_listing listing_of(strata *s, const strata_task_query *q)
     struct task_listing l = {.s = s, .q = st_task_query_whole(q), .run.alloc = st_alloc_libc()};
     l.paused.channels = st_buf_new();
     l.now_ms = s->log.env->wall_ms(s->log.env->ctx);
-    if (l.q.agent != NULL)
-        snprintf(l.on_this_copy, sizeof l.on_this_copy, "%.64s@%s", l.q.agent,
+    if (l.q.agent != NULL) {
+        l.address = st_agent_address(l.q.agent);
+        snprintf(l.on_this_copy, sizeof l.on_this_copy, "%s@%s", l.address.text,
                  s->log.identity.name);
+    }
     return l;
 }
 
@@ -83,6 +87,7 @@ static bool fits(const struct task_listing *l, struct st_str channel, struct st_
     if (!st_task_query_has_channel(&l->q, channel) || st_paused_covers(&l->paused, channel))
         return false;
     return l->q.agent == NULL || agent.n == 0 || st_str_equal(agent, st_str_of(l->q.agent)) ||
+           st_str_equal(agent, st_str_of(l->address.text)) ||
            st_str_equal(agent, st_str_of(l->on_this_copy));
 }
 

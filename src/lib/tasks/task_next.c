@@ -6,6 +6,7 @@
  */
 #include "lib/tasks/tasks.h"
 
+#include "core/agent_address.h"
 #include "lib/tasks/review_claims.h"
 #include "lib/tasks/task_pauses.h"
 #include "lib/tasks/task_trace.h"
@@ -320,7 +321,8 @@ static int find_message(struct taking *t)
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
-    enum st_code got = st_task_list_next(t->s, st_task_key_inbox, t->s->agent, entity);
+    struct st_address own = st_agent_address(t->s->agent);
+    enum st_code got = st_task_list_next(t->s, st_task_key_inbox, own.text, entity);
     st_lib_end(t->s);
     if (got == ST_OK)
         return found(t, STRATA_NEWS_MESSAGE, entity + 1);

@@ -7,6 +7,7 @@
  */
 #include "lib/tasks/task_trace.h"
 
+#include "core/agent_address.h"
 #include "lib/tasks/tasks.h"
 #include "store/system/trace.h"
 
@@ -23,9 +24,11 @@ static bool is_for_agent(const strata *s, const char *agent, struct st_str assig
     if (agent == NULL || assignee.n == 0)
         return true;
 
+    struct st_address address = st_agent_address(agent);
     char on_this_copy[2 * ST_AGENT_SIZE_MAX + 2];
-    snprintf(on_this_copy, sizeof on_this_copy, "%.64s@%s", agent, s->log.identity.name);
+    snprintf(on_this_copy, sizeof on_this_copy, "%s@%s", address.text, s->log.identity.name);
     return st_str_equal(assignee, st_str_of(agent)) ||
+           st_str_equal(assignee, st_str_of(address.text)) ||
            st_str_equal(assignee, st_str_of(on_this_copy));
 }
 
