@@ -126,7 +126,7 @@ answers() {
     strata -C ../other merge-state . >/dev/null
     answers merge-state merge-state ../other
     answers prime prime
-    answers run run --dry-run -- true
+    answers run run claude --dry-run
     answers whoami whoami
     answers "view add" view add facts
     answers "view list" view list
