@@ -276,7 +276,7 @@ int tool_keys_find(struct hook *h, const strata_once_tool *rule, struct tool_key
     const char *occasion = hook_text(h->input, "occasion");
 
     int code = find_task(h, &out->task);
-    if (code == STRATA_OK && out->task == NULL && occasion == NULL)
+    if (code == STRATA_OK && out->task == NULL)
         code = find_task_with_call(c, stem, rule->window_ms, &out->task);
     if (code != STRATA_OK)
         return code;

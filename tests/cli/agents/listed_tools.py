@@ -143,6 +143,11 @@ class ListedTools(World):
         Call(self, "openclaw", occasion="brief 07:00", session_id="two").is_refused("ALREADY DONE")
         Call(self, "openclaw", occasion="brief 08:00").runs()
 
+        self.sh("strata add one && strata claim 1 --agent openclaw-1")
+        Call(self, "openclaw", occasion="brief 09:00").runs()
+        Call(self, "openclaw").is_refused("ALREADY DONE")  # it resumes the task
+        Call(self, "openclaw", occasion="brief 09:00", session_id="two").is_refused("ALREADY DONE")
+
     def test_without_a_task_it_is_a_filter(self) -> None:
         Call(self).runs()
         self.rule("--key-from to --window 1s")
