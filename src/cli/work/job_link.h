@@ -34,6 +34,7 @@ struct job_report {
     enum job_news news;
     char task[STRATA_TASK_SIZE];
     char reason[JOB_REASON_SIZE]; /* of JOB_FAILED and JOB_NOT_NOW */
+    bool lost_claim;              /* during the run, as when the agent has released the task */
     bool was_quick;               /* it failed by itself, before it could have done much */
     uint64_t until_ms;            /* of JOB_NOT_NOW, on the wall clock; 0: no time was named */
     uint64_t amount;

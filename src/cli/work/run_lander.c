@@ -190,6 +190,29 @@ void run_lander_note_trees(struct run_lander *l)
         (void)env->list(env->ctx, l->trees->dir.text, note_tree, l);
 }
 
+static int name_kept_tree(void *lander, const char *name)
+{
+    struct run_lander *l = lander;
+    struct own_tree tree = {.s = l->c->s, .trees = l->trees, .task = name};
+    strata_task t;
+    bool is_done = name[0] != '.' && task_tree_is_ready(&tree) &&
+                   strata_task_get(l->c->s, name, &t) == STRATA_OK && strcmp(t.state, "done") == 0;
+
+    /* Another run that holds the tree may be about to remove it. */
+    if (is_done && task_tree_lock(&tree, false))
+        cli_warn(l->c, "task %s is done, but its work tree has more that has not landed: %s", name,
+                 tree.path.text);
+    task_tree_release(&tree);
+    return 0;
+}
+
+void run_lander_name_kept_trees(struct run_lander *l)
+{
+    const struct st_env *env = st_env_posix();
+    if (l->trees != NULL)
+        (void)env->list(env->ctx, l->trees->dir.text, name_kept_tree, l);
+}
+
 void run_lander_stop(struct run_lander *l)
 {
     if (!l->runs)

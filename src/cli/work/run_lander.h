@@ -27,6 +27,8 @@ void run_lander_read(struct run_lander *l);
 bool run_lander_tidy(struct run_lander *l);
 /* Notes all trees for run_lander_tidy(): other processes land, too. */
 void run_lander_note_trees(struct run_lander *l);
+/* Warns of each task that is done, although its tree has had to stay. */
+void run_lander_name_kept_trees(struct run_lander *l);
 void run_lander_stop(struct run_lander *l);
 void run_lander_release(struct run_lander *l);
 

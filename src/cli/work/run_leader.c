@@ -18,6 +18,8 @@
 #define OUTLOOK_MS 10000
 /* A review without a verdict uses no attempt of the task. After so many, it is left to a person. */
 #define REVIEW_TRIES_MAX 3
+/* A release with a new checkpoint uses no attempt. So many in one run are a loop, not progress. */
+#define RELEASES_MAX 20
 /* Jobs that die so often in a row would die again. */
 #define DEATHS_MAX 8
 
@@ -33,7 +35,7 @@ struct leader {
     struct run_screen screen;
 
     uint64_t attempts, amount;
-    json_t *review_tries; /* by task */
+    json_t *review_tries, *releases; /* by task */
     unsigned deaths;
     int status; /* of the first job that could not go on */
     bool is_ending;
@@ -155,6 +157,30 @@ static void count_review_try(struct leader *l, const char *task)
         run_announce(l->c, RUN_WAITS, task, "its review is left to a person", 0);
 }
 
+static void count_release(struct leader *l, const char *task)
+{
+    json_int_t releases = json_integer_value(json_object_get(l->releases, task)) + 1;
+    out_need_memory(json_object_set_new(l->releases, task, json_integer(releases)) == 0);
+
+    /* If a job has taken it again, its next release brings us back here. */
+    strata_task t;
+    if (releases < RELEASES_MAX || strata_task_get(l->c->s, task, &t) != STRATA_OK ||
+        strcmp(t.state, "ready") != 0)
+        return;
+
+    const char *reason = cli_format(l->c, "it was given back %d times in one run", (int)releases);
+    strata_task_end end = {.size = sizeof end,
+                           .id = task,
+                           .state = "failed",
+                           .text = reason,
+                           .text_size = strlen(reason)};
+    if (strata_task_finish(l->c->s, &end, NULL) != STRATA_OK)
+        return;
+
+    (void)json_object_del(l->releases, task);
+    run_announce(l->c, RUN_FAILED, task, reason, 0);
+}
+
 static void hear_end(struct leader *l, struct run_job *job, const struct job_report *report)
 {
     l->should_ask = true;
@@ -206,6 +232,9 @@ static void hear(struct leader *l, struct run_job *job)
 
     bool had_begun = job->state == JOB_BUSY;
     job->state = JOB_IDLE;
+    if (report.lost_claim && !job->reviews && l->settings->is_run)
+        count_release(l, report.task);
+
     if (report.news != JOB_NOTHING) {
         hear_end(l, job, &report);
     } else if (job->reviews) {
@@ -395,6 +424,7 @@ int run_lead(struct cli *c, const struct work_settings *settings)
                        .brakes = {.c = c, .settings = settings},
                        .lander = {.c = c},
                        .review_tries = json_object(),
+                       .releases = json_object(),
                        .should_ask = true,
                        .worked_ms = st_clock_ms(ST_CLOCK_AWAKE)};
     l.reviewer = cli_format(c, "%.40s-reviewer", l.name);
@@ -414,10 +444,12 @@ int run_lead(struct cli *c, const struct work_settings *settings)
     end_all(&l);
     if (settings->is_run)
         run_screen_end(c, &l.screen);
+    run_lander_name_kept_trees(&l.lander);
 
     run_lander_release(&l.lander);
     run_brakes_release(&l.brakes);
     json_decref(l.review_tries);
+    json_decref(l.releases);
     free(l.jobs);
     return exit_status(&l);
 }

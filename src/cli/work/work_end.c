@@ -166,6 +166,7 @@ static int give_back(struct worker *w, const char *why)
 static int note_loss(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
+    a->report.lost_claim = true;
     if (a->stop == WORK_CALLED_OFF) {
         cli_warn(w->c, "%s; the command was stopped", a->why.message);
         work_tally_add(&w->tally, a->task.id, WORK_FAILED);

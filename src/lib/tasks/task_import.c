@@ -129,7 +129,7 @@ static int place_all(struct task_import *m, const strata_task_item *items)
         struct imported *parent =
             items[i].parent != NULL ? *st_import_slot(m, items[i].parent) : NULL;
         if (parent != NULL && !st_task_finished(st_task_state_of(st_str_of(items[i].state))))
-            parent->has_open_part = true;
+            parent->open_parts++;
     }
     return STRATA_OK;
 }
@@ -227,7 +227,7 @@ static bool state_differs(const struct imported *task, const strata_task *is, bo
     if (st_task_state_of(st_str_of(state)) != ST_TASK_OPEN)
         return is_open || strcmp(state, is->state) != 0;
     /* A group without open parts would only end again. */
-    return !is_open && !(is->group && is->finished && !task->has_open_part);
+    return !is_open && !(is->group && is->finished && task->open_parts == 0);
 }
 
 static void change_time(struct task_import *m, size_t i, const strata_task *is)
@@ -342,6 +342,33 @@ static int read_known(struct task_import *m, size_t i, strata_task *was, struct 
     if (code == ST_OK)
         code = st_task_summary(m->s, m->tasks[i].entity, summary);
     return st_task_code(m->s, code);
+}
+
+static struct imported *group_of(struct task_import *m, const struct imported *t)
+{
+    return t->item->parent != NULL ? *st_import_slot(m, t->item->parent) : NULL;
+}
+
+/* A part that stays done is no reason to open its groups, which nothing would end again. */
+static int discount_landed_part(struct task_import *m, size_t i)
+{
+    struct imported *group = group_of(m, &m->tasks[i]);
+    if (group == NULL || !m->tasks[i].known)
+        return STRATA_OK;
+
+    struct st_task summary;
+    strata_task was = {.depends_count = 0};
+    int code = read_known(m, i, &was, &summary);
+    if (code != STRATA_OK || !was.finished || was.group || !keeps_its_work(m, i, &was))
+        return code;
+
+    for (; group != NULL && group->open_parts > 0; group = group_of(m, group)) {
+        group->open_parts--;
+        bool was_counted = !st_task_finished(st_task_state_of(st_str_of(group->state)));
+        if (group->open_parts > 0 || !was_counted)
+            break;
+    }
+    return STRATA_OK;
 }
 
 static int add_changes(struct task_import *m, size_t i, bool *changed)
@@ -468,6 +495,8 @@ static int run(struct task_import *m)
     if (code != STRATA_OK)
         return code;
     code = st_import_identify(m);
+    for (size_t i = 0; i < m->count && code == STRATA_OK; i++)
+        code = discount_landed_part(m, i);
     if (code == STRATA_OK)
         code = take_numbers(m);
     for (size_t i = 0; i < m->count && code == STRATA_OK; i++)

@@ -16,7 +16,7 @@ struct imported {
     bool known;                        /* the workspace has it already */
     bool has_former_key;               /* and under that key */
     bool takes_name;                   /* it has to record the name of its plan */
-    bool has_open_part;
+    size_t open_parts;
     const char *state;   /* the item's, or the one that holds it */
     const char *unknown; /* the first dependency that names no task */
     /* For the search for cycles. */

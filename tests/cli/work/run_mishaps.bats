@@ -57,6 +57,7 @@ teardown() {
            git add . && git commit -qm app && $S done 1'
     night 0
     same "$(task_trees)" 1
+    has "$stderr" "task 1 is done, but its work tree has more that has not landed"
 }
 
 @test "work in a submodule is not dropped, but a task may use one" {
@@ -84,4 +85,22 @@ teardown() {
     states_are done,done,done,ready
     night 0
     has_run 4
+}
+
+@test "an agent that releases its task with ever new checkpoints ends with a person" {
+    add_tasks 1
+    agent '$S checkpoint 1 --data "round $N"; $S release 1'
+    night 1
+    states_are failed
+    has_run 20
+}
+
+@test "a second import leaves a group done whose parts have landed" {
+    echo '{"tasks": [{"id": 1, "title": "garden", "status": "pending", "dependencies": [],
+           "subtasks": [{"id": 1, "title": "dig", "status": "pending"}]}]}' >../tasks.json
+    strata import ../tasks.json
+    agent 'touch work'
+    night 0
+    strata import ../tasks.json
+    states_are done,done
 }
