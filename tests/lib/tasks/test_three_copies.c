@@ -87,13 +87,30 @@ static void exchange_all(void)
     pass(2000);
 }
 
-static void expect_equal(void)
+/* A holder may still finish after its claim has lapsed. If another machine has replaced the
+ * occurrence meanwhile, both ends are kept for a person. There is no other conflict. */
+static int count_late_end(void *count, const strata_pending *p)
+{
+    assert_string_equal(p->attribute, "state");
+    for (size_t i = 0; i < p->count; i++)
+        if (strcmp(p->items[i].value, "cancelled") != 0)
+            assert_string_equal(p->items[i].value, "done");
+
+    ++*(unsigned *)count;
+    return 0;
+}
+
+/* Returns the number of late ends. */
+static unsigned expect_equal(void)
 {
     exchange_all();
     world_same_digest("a", "b");
     world_same_digest("a", "c");
-    assert_int_equal(
-        world_pending(copies[0], STRATA_PENDING_CONFLICT, &(strata_pending){.count = 0}), 0);
+
+    unsigned late = 0;
+    ok(copies[0],
+       strata_pending_each(copies[0], STRATA_PENDING_CONFLICT, 0, count_late_end, &late));
+    return late;
 }
 
 static void add(size_t c, const char *key, bool recurs, char id[STRATA_TASK_SIZE])
@@ -280,7 +297,7 @@ static void end_history(struct key_history *h)
         end.state = "cancelled";
         ok(copies[0], strata_task_update(copies[0], h->ids[0], &end, 0));
     }
-    expect_equal();
+    assert_int_equal(expect_equal(), 0); /* no claim lapses here */
     if (!h->recurs)
         expect_one_task(h);
 }
@@ -476,15 +493,15 @@ static void test_an_hourly_rule_with_restarts_and_partitions(void **state)
         }
     }
 
-    expect_equal();
+    unsigned late = expect_equal();
     char entity[STRATA_TASK_SIZE + 1];
     snprintf(entity, sizeof entity, "#%s", rule);
     ok(copies[0], strata_history(copies[0], entity, ST_SKIPS_ATTRIBUTE, 0, note_skips, run.hours));
     for (uint64_t hour = 1; hour <= count; hour++)
         check_hour(&run, rule, hour);
 
-    print_message("%u done, %u skipped, %u partitions, %u restarts\n", run.done, run.skipped,
-                  run.partitions, run.restarts);
+    print_message("%u done, %u skipped, %u partitions, %u restarts, %u late ends\n", run.done,
+                  run.skipped, run.partitions, run.restarts, late);
     assert_true(run.done > count / 2);
     free(run.hours);
 }
