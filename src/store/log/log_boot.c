@@ -10,6 +10,8 @@
  */
 #include "store/log/log_internal.h"
 
+#include "store/system/hidden_boot.h"
+
 #include <errno.h>
 
 /* Two readings of one boot time differ by far less; two boots differ by far more. */
@@ -26,10 +28,12 @@ void st_boot_recognize(struct st_log *log)
     if (page == NULL || st_atomic_load(&page->magic) != ST_PAGE_MAGIC)
         return;
     uint32_t ours = st_boot_time(log), distance = ours - st_atomic_load(&page->boot_time);
-    if (ours != 0 && (distance <= 1 || distance == UINT32_MAX))
+    if (ours != 0 && (distance <= 1 || distance == UINT32_MAX)) {
         memcpy(log->boot_id, page->boot_id, sizeof log->boot_id);
-    else if (!log->read_only && st_page_valid(log) && st_page_can_store(log))
+        st_hidden_boot_learn(log->boot_id);
+    } else if (!log->read_only && st_page_valid(log) && st_page_can_store(log)) {
         st_atomic_store(&page->boot_time, ours); /* the clock was set */
+    }
 }
 
 /* Whether a restart began the epoch, and it has at most the record with its context. */

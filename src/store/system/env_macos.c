@@ -10,6 +10,7 @@
 
 #include <fcntl.h>
 #include <mach-o/dyld.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/attr.h>
 #include <sys/mount.h>
@@ -146,11 +147,23 @@ int64_t st_os_boot_time_us(void)
     return st_clock_start_us(CLOCK_MONOTONIC);
 }
 
-/* The source is Apple's kernel, not its manual. bsd/kern/kern_sysctl.c declares a read-only string:
- * "SYSCTL_STRING(_kern, OID_AUTO, bootsessionuuid, CTLFLAG_RD". If a sandbox denies it, the time of
+/* No client's sandbox allows kern.bootsessionuuid, but those of Claude Code and Codex let a process
+ * ask when process 1 started. That time has microseconds, and stays when the clock is set. So it
+ * names the boot, inside and outside alike.
+ *
+ * For the other name, the source is Apple's kernel, not its manual. bsd/kern/kern_sysctl.c declares:
+ * "SYSCTL_STRING(_kern, OID_AUTO, bootsessionuuid, CTLFLAG_RD". If a sandbox denies both, the time of
  * the boot serves, as on Linux without /proc. */
 int st_os_boot_uuid(char *text, size_t size)
 {
+    /* A machine without a battery starts in 1970 each time. Microseconds. */
+    const uint64_t year_2020 = UINT64_C(1577836800000000);
+    struct st_process_facts first;
+    if (st_process_facts(1, &first) && first.start > year_2020) {
+        (void)snprintf(text, size, "%032llx", (unsigned long long)first.start);
+        return 0;
+    }
+
     return sysctlbyname("kern.bootsessionuuid", text, &size, NULL, 0);
 }
 

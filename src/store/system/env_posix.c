@@ -3,6 +3,7 @@
 
 #include "store/system/file_io.h"
 #include "store/system/group_access.h"
+#include "store/system/hidden_boot.h"
 #include "store/system/os_internal.h"
 
 #include <dirent.h>
@@ -283,21 +284,43 @@ static int posix_boot_id(void *ctx, uint8_t out[16])
     return 0;
 }
 
+static uint64_t fold_boot_id(const uint8_t boot_id[16])
+{
+    uint64_t half[2];
+    memcpy(half, boot_id, sizeof half);
+    return half[0] ^ (half[1] * 0x9e3779b97f4a7c15u);
+}
+
+/* The folded id of st_hidden_boot_learn(), for all threads. 0: none yet. */
+static uint64_t learnt_boot;
+
+void st_hidden_boot_learn(const uint8_t boot_id[16])
+{
+    uint64_t none = 0;
+    (void)__atomic_compare_exchange_n(&learnt_boot, &none, fold_boot_id(boot_id), false,
+                                      __ATOMIC_RELAXED, __ATOMIC_RELAXED);
+}
+
 static uint64_t posix_clock_id(void *ctx)
 {
     static _Thread_local uint64_t known;
     if (known != 0)
         return known;
-    uint64_t half[2] = {0, 0};
-    uint8_t boot[16];
-    if (posix_boot_id(ctx, boot) == 0)
-        memcpy(half, boot, sizeof half);
-    else
-        half[0] = posix_boot_time_us(ctx) / 1000000;
-    uint64_t name_space = st_os_clock_space();
-    uint64_t id = half[0] ^ (half[1] * 0x9e3779b97f4a7c15u) ^ (name_space * 0xff51afd7ed558ccdu);
-    known = id != 0 ? id : 1;
-    return known;
+
+    uint8_t boot_id[16];
+    uint64_t boot = posix_boot_id(ctx, boot_id) == 0
+                        ? fold_boot_id(boot_id)
+                        : __atomic_load_n(&learnt_boot, __ATOMIC_RELAXED);
+    bool may_be_learnt = boot == 0;
+    if (may_be_learnt)
+        boot = posix_boot_time_us(ctx) / 1000000;
+
+    uint64_t id = boot ^ (st_os_clock_space() * 0xff51afd7ed558ccdu);
+    if (id == 0)
+        id = 1;
+    if (!may_be_learnt)
+        known = id;
+    return id;
 }
 
 static bool posix_volume_id(void *ctx, const char *dir, uint64_t *out)

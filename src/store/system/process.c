@@ -16,8 +16,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* How often to look whether the process has ended, where the kernel cannot tell. Milliseconds. */
-#define LOOK_MS 2
+/* Where the kernel cannot tell that a process has ended, we look after pauses. Most commands are
+ * short, so the first pauses are too. macOS reports a process that wakes up 150 times a second, so
+ * they grow while nothing happens. Milliseconds. */
+#define PAUSE_MS_MIN 2
+#define PAUSE_MS_MAX 100
+/* A pause is this share of the silence before it, which limits how late we notice the end. */
+#define PAUSE_SHARE 4
 
 /* The channels to a new process. REPORT carries the errno of a failed execution. GO carries one
  * byte when the watchdog runs. */
@@ -182,6 +187,7 @@ bool st_process_start(struct st_process *p)
     p->orphan_guard = (struct st_watchdog){.until_ms = INT64_MAX};
     if (good && p->kind == ST_PROCESS_DETACHED && st_os_end_with_parent == NULL)
         (void)st_watchdog_start(&p->orphan_guard, p->id);
+    p->silent_ms = 0;
     p->fds[END] = good ? st_os_process_fd(p->id) : -1;
     return good;
 }
@@ -234,6 +240,18 @@ bool st_process_ended(struct st_process *p)
     return p->ended;
 }
 
+/* How long a step of at most `ms` (-1: no limit) may sleep. */
+static int sleep_ms(const struct st_process *p, int ms)
+{
+    if (p->fds[END] >= 0)
+        return ms;
+
+    int pause_ms = PAUSE_MS_MIN + p->silent_ms / PAUSE_SHARE;
+    if (pause_ms > PAUSE_MS_MAX)
+        pause_ms = PAUSE_MS_MAX;
+    return ms >= 0 && ms < pause_ms ? ms : pause_ms;
+}
+
 void st_process_step(struct st_process *p, int ms)
 {
     struct pollfd polls[END + 1];
@@ -241,7 +259,13 @@ void st_process_step(struct st_process *p, int ms)
         polls[i] = (struct pollfd){.fd = p->fds[i], .events = i == IN ? POLLOUT : POLLIN};
     if (p->keep_input && p->input.n == 0)
         polls[IN].fd = -1;
-    poll(polls, END + 1, p->fds[END] >= 0 ? ms : LOOK_MS);
+
+    int limit_ms = sleep_ms(p, ms);
+    if (poll(polls, END + 1, limit_ms) != 0)
+        p->silent_ms = 0;
+    else if (p->silent_ms < PAUSE_MS_MAX * PAUSE_SHARE)
+        p->silent_ms += limit_ms;
+
     if (polls[IN].revents != 0)
         feed(p);
     for (int i = OUT; i <= ERR; i++)

@@ -40,7 +40,8 @@ struct st_process {
     /* private */
     pid_t id;
     bool ended;
-    int fds[4]; /* our ends of its three streams, and st_os_process_fd(); -1: closed */
+    int silent_ms; /* how long the last steps have waited in vain */
+    int fds[4];    /* our ends of its three streams, and st_os_process_fd(); -1: closed */
     struct st_watchdog orphan_guard; /* ends a detached process if we die, unless the kernel does */
 };
 

@@ -54,6 +54,28 @@ one_epoch() {
     one_epoch
 }
 
+@test "a term ends on time across a sandbox that hides the boot's id, in both directions" {
+    : >../hidden
+    in_sandbox() {
+        unshare -rm sh -c 'mount --bind ../hidden /proc/sys/kernel/random/boot_id && exec "$@"' - "$STRATA" "$@"
+    }
+    in_sandbox lock acquire inside --ttl 1s --agent ann
+    strata lock acquire outside --ttl 1s --agent ann
+    in_sandbox lock acquire long --ttl 1h --agent ann
+    sleep 1.1
+    strata lock acquire inside --agent bob --wait 0s
+    in_sandbox lock acquire outside --agent bob --wait 0s
+    run -5 strata lock acquire long --agent bob --wait 0s
+    one_epoch
+}
+
+@test "where the kernel does not report a command's end, Strata seldom looks for it" {
+    [ -z "${STRATA_SANITIZE:-}" ] || skip "the sanitizers do not work under strace"
+    strace -o /dev/null true || skip "strace does not work here"
+    strace -o ../calls -e trace=pidfd_open,wait4 -e inject=pidfd_open:error=ENOSYS "$STRATA" lock z -- sleep 1
+    [ "$(grep -c WNOHANG ../calls)" -lt 100 ]
+}
+
 @test "XFS under another device number is the same place; a clone of the disk is not" {
     cd "$BATS_TEST_TMPDIR"
     mkdir disk other
