@@ -1,4 +1,4 @@
-/* client_codex.c - asks Codex about Strata's hooks, records that they are trusted, and wakes it. */
+/* client_codex.c - the settings that Codex has no command for, and waking it. */
 #include "cli/agents/client_setup.h"
 
 #include "store/system/alloc.h"
@@ -113,6 +113,51 @@ const char *codex_check_hooks(const struct client_place *at, const struct client
     return json_array_size(hooks) > 0
                ? NULL
                : "Codex does not list Strata's hooks: start `codex`, and look at /hooks";
+}
+
+/* The variables that Codex has to pass to Strata's server, or NULL if none is missing or Codex has
+ * no such server. Those that the person has listed stay. The result lives as long as c. */
+static json_t *completed_variables(const struct client_place *at)
+{
+    static const char *const needed[] = {"STRATA_AGENT", "STRATA_STATE_DIR"};
+    json_t *server = NULL;
+    if (json_unpack(ask_codex(at, "config/read", json_object()), "{s:{s:{s:o}}}", "config",
+                    "mcp_servers", "strata", &server) != 0)
+        return NULL;
+
+    json_t *listed = json_object_get(server, "env_vars");
+    json_t *all = cli_array(at->c);
+    (void)json_array_extend(all, listed);
+    for (size_t i = 0; i < sizeof needed / sizeof *needed; i++) {
+        json_auto_t *name = json_string(needed[i]);
+        bool is_listed = false;
+        for (size_t k = 0; k < json_array_size(listed); k++)
+            is_listed |= json_equal(json_array_get(listed, k), name) != 0;
+        if (!is_listed)
+            (void)json_array_append(all, name);
+    }
+    return json_array_size(all) > json_array_size(listed) ? all : NULL;
+}
+
+void codex_pass_variables(const struct client_place *at, const struct client_part *part)
+{
+    (void)part;
+    json_t *variables = completed_variables(at);
+    if (variables != NULL)
+        (void)ask_codex(at, "config/batchWrite",
+                        json_pack("{s:[{s:s,s:s,s:O}]}", "edits", "keyPath",
+                                  "mcp_servers.strata.env_vars", "mergeStrategy", "replace",
+                                  "value", variables));
+}
+
+const char *codex_check_variables(const struct client_place *at, const struct client_part *part)
+{
+    (void)part;
+    if (completed_variables(at) == NULL)
+        return NULL;
+
+    return "Codex hides STRATA_AGENT and STRATA_STATE_DIR from Strata's tools; "
+           "`strata init --agents` adds them to env_vars in its config.toml";
 }
 
 void codex_wake(struct cli *c, const char *thread, const char *text)

@@ -154,8 +154,9 @@ static void renew_part(const struct client_place *at, const struct client_part *
     }
 
     client_files_renew(at, part);
-    /* Codex trusts a hook by its text. */
-    if (unguarded != NULL && part->finish != NULL)
+    /* Codex trusts a hook by its text. A part without files has only its last step to renew. */
+    bool is_renewed = unguarded != NULL || part->files[0].path == NULL;
+    if (is_renewed && part->finish != NULL)
         part->finish(at, part);
 }
 

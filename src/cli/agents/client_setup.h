@@ -87,6 +87,9 @@ const char *claude_check_trust(const struct client_place *at, const struct clien
 /* client_codex.c */
 void codex_trust_hooks(const struct client_place *at, const struct client_part *part);
 const char *codex_check_hooks(const struct client_place *at, const struct client_part *part);
+/* Codex gives a server only the variables that its settings name. */
+void codex_pass_variables(const struct client_place *at, const struct client_part *part);
+const char *codex_check_variables(const struct client_place *at, const struct client_part *part);
 void codex_wake(struct cli *c, const char *thread, const char *text);
 
 /* client_files.c. False: a warning says why. */

@@ -150,6 +150,10 @@ static int cmd_hook(struct cli *c)
         return client == NULL ? status : 0;
     }
 
+    /* Copilot can load Claude Code's plugin beside its own hooks, which would give a second name. */
+    if (client == NULL && getenv("COPILOT_PLUGIN_ROOT") != NULL)
+        return 0;
+
     struct hook h = {.c = c, .client = client != NULL ? client : "claude", .tool = kind->tool};
     h.began_ms = st_clock_ms(ST_CLOCK_AWAKE);
     hook_read(&h);

@@ -60,12 +60,12 @@ one_epoch() {
         unshare -rm sh -c 'mount --bind ../hidden /proc/sys/kernel/random/boot_id && exec "$@"' - "$STRATA" "$@"
     }
     in_sandbox lock acquire inside --ttl 1s --agent ann
-    strata lock acquire outside --ttl 1s --agent ann
-    in_sandbox lock acquire long --ttl 1h --agent ann
     sleep 1.1
-    strata lock acquire inside --agent bob --wait 0s
-    in_sandbox lock acquire outside --agent bob --wait 0s
-    run -5 strata lock acquire long --agent bob --wait 0s
+    strata lock acquire inside --agent bob
+    strata lock acquire outside --ttl 1s --agent ann
+    sleep 1.1
+    in_sandbox lock acquire outside --agent bob
+    run -5 strata lock acquire outside --agent ann
     one_epoch
 }
 
