@@ -5,6 +5,10 @@
 
 #include <stdlib.h>
 
+/* How often to ask a client again that is still loading, and the pause before each time. */
+#define LATE_TRIES    10
+#define LATE_PAUSE_MS 1000
+
 struct client_command client_command(const struct client_place *at, const char *words)
 {
     struct client_command command = {0};
@@ -67,17 +71,40 @@ const char *claude_check_trust(const struct client_place *at, const struct clien
                : "start `claude` in this folder, and answer Yes when it asks whether you trust it";
 }
 
-const char *client_check(const struct client_place *at, const struct client_part *part)
+static bool shows_strata(const struct client_place *at, const struct client_part *part)
 {
-    const char *lack = part->check != NULL ? part->check(at, part) : NULL;
-    if (lack != NULL || part->probe == NULL)
-        return lack;
     struct client_command probe = client_command(at, part->probe);
     bool only_ours = strstr(part->probe, "strata") != NULL;
     for (char *rest = client_run(at->c, probe.argv, at->tree), *line;
          (line = strsep(&rest, "\n")) != NULL;)
         if ((only_ours || strstr(line, "strata") != NULL) && strstr(line, part->live) != NULL)
+            return true;
+    return false;
+}
+
+/* opencode 2 answers while its service still loads the plugins. Version 1 waits for them. */
+static bool loads_late(const struct client_place *at, const struct client_part *part)
+{
+    static const char *const argv[] = {"opencode", "--version", NULL};
+    if (strcmp(part->name, "opencode") != 0)
+        return false;
+
+    const char *version = client_run(at->c, argv, at->tree);
+    return version != NULL && strtol(version + strcspn(version, "0123456789"), NULL, 10) >= 2;
+}
+
+const char *client_check(const struct client_place *at, const struct client_part *part)
+{
+    const char *lack = part->check != NULL ? part->check(at, part) : NULL;
+    if (lack != NULL || part->probe == NULL || shows_strata(at, part))
+        return lack;
+
+    int tries = loads_late(at, part) ? LATE_TRIES : 0;
+    for (int i = 0; i < tries; i++) {
+        st_sleep_ms(LATE_PAUSE_MS);
+        if (shows_strata(at, part))
             return NULL;
+    }
     return cli_format(at->c, "`%s` does not show Strata as working; %s", part->probe,
                       part->asks_trust ? "start the client in this folder, and trust the folder"
                                        : "run it to see why");

@@ -1,6 +1,8 @@
 /* client_script.c - the plugin for opencode. tests/cli/agents/clients.sh checks its types. */
 #include "cli/agents/client_setup.h"
 
+#include "cli/agents/opencode2_script.h"
+
 /* clang-format off */
 const char client_script[] =
 "// Written by `strata init --agents`. It passes the events of opencode to `strata hook`.\n"
@@ -74,5 +76,6 @@ const char client_script[] =
 "  };\n"
 "};\n"
 "\n"
-"export default { id: 'strata', server };\n";
+OPENCODE2_SCRIPT
+"export default { id: 'strata', server, setup };\n";
 /* clang-format on */

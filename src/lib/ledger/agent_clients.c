@@ -23,6 +23,7 @@ static const struct client_variables {
     {"gemini", .mark = "GEMINI_CLI"},
     {"opencode", .session = "STRATA_OPENCODE_SESSION", .sub = "STRATA_OPENCODE_SUB",
      .process = "OPENCODE_PID"},
+    {"opencode", .session = "OPENCODE_SESSION_ID", .process = "STRATA_OPENCODE_PID"}, /* 2.x */
     {"openclaw", .session = "STRATA_OPENCLAW_SESSION", .process = "STRATA_OPENCLAW_PID"},
     {"cursor", .session = "CURSOR_CONVERSATION_ID"},
 };

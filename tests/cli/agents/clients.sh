@@ -1,6 +1,6 @@
 #!/bin/sh
-# clients.sh - installs six real clients from npm, and runs real_clients.py and real_runs.py with them. They get
-# a new HOME, and no network but loopback. The packages are large, so this is no part of `make check`:
+# clients.sh - installs six real clients from npm, and runs real_clients.py and the other real_*.py with them.
+# They get a new HOME, and no network but loopback. The packages are large, so this is no part of `make check`:
 #
 #   STRATA=build/strata tests/cli/agents/clients.sh DIR [-k CLIENT]      (make judges)
 #
@@ -25,5 +25,9 @@ for program in .bin/node .bin/codex .bin/gemini .bin/copilot .bin/openclaw \
     "@anthropic-ai/claude-code-$system/claude" "opencode-$system/bin/opencode"; do
     ln -sf "$dir/clients/node_modules/$program" "$dir/bin"
 done
+# opencode 2 has the same command as version 1.
+"$here/../../mcp/judges.sh" "$dir/opencode2" "@opencode/cli-$system@2.2.5"
+ln -sf "$dir/opencode2/node_modules/@opencode/cli-$system/bin/opencode" "$dir/bin/opencode2"
 cd "$here"
-isolated env CLIENTS="$dir/bin" STRATA="$strata" python3 -B -m unittest -v "$@" real_clients.py real_runs.py
+isolated env CLIENTS="$dir/bin" STRATA="$strata" python3 -B -m unittest -v "$@" real_clients.py real_runs.py \
+    real_listed_tools.py real_together.py real_opencode2.py

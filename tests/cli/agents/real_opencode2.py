@@ -1,0 +1,50 @@
+#!/usr/bin/env python3
+"""The real opencode 2, which has another interface for plugins. tests/cli/agents/clients.sh runs this."""
+import os
+import unittest
+from pathlib import Path
+
+from real_clients import NAME
+from real_together import Project
+from session_world import name_in
+
+
+class Opencode2(Project):
+    def test_opencode_2(self) -> None:
+        (self.bin / "opencode").symlink_to(Path(os.environ["CLIENTS"], "opencode2"))
+        self.sh("strata init --agents --wake")
+        self.wire()
+        self.sh("strata add job && strata reserve a.txt --agent bob")
+        s = self.prompt("opencode")
+        self.assertEqual(name_in(s.hears()), "opencode-1")
+
+        self.sh("strata send opencode-1 hello-there --agent bob")
+        seen = s.does(("shell", {"command": NAME}))[-2000:]
+        self.assertIn("name=opencode-1.", seen)
+        self.assertIn("hello-there", seen)
+        self.assertIn("Task 1", s.does(("strata_next", {}))[-2000:])
+        self.assertEqual(self.agents()["opencode-1"]["tasks"], 1)
+        self.assertIn("is reserved by bob", s.does(("write", {"path": "a.txt", "content": "x"}))[-2000:])
+        self.assertFalse((self.tree / "a.txt").exists())
+        self.assertIn("you still hold task 1", s.does(None)[-2000:])
+        self.ends_after_its_turn(s)
+
+        self.eventually((self.tree / ".git/strata/idle/opencode-1").exists)
+        self.sh("strata send opencode-1 again --agent bob")
+        self.eventually(lambda: not s.model.requests.empty())
+        self.assertIn("has arrived for you", s.hears()[-2000:])
+
+    def test_a_private_server_takes_the_name_of_its_caller(self) -> None:
+        (self.bin / "opencode").symlink_to(Path(os.environ["CLIENTS"], "opencode2"))
+        self.wire()
+        self.sh("strata add job")
+        s = self.sessions["opencode"]
+        s.start("opencode run --standalone go", {"STRATA_AGENT": "coder"})
+        self.assertEqual(name_in(s.hears()), "coder")
+        self.assertIn("name=coder.", s.does(("shell", {"command": NAME}))[-2000:])
+        s.does(("strata_next", {}))
+        self.assertEqual(self.agents()["coder"]["tasks"], 1)
+
+
+if __name__ == "__main__":
+    unittest.main()
