@@ -350,7 +350,8 @@ int st_twins_check_grant(strata *s, const char *entity)
 
 /* --- changes ---------------------------------------------------------------------------------- */
 
-/* A twin may still be on its way, with the title that both were added with. */
+/* A twin may still be on its way, with the title that both were added with. A copy that knows of no
+ * other stores nothing for that. If a twin comes all the same, a person gets the case. */
 static int keep_title(strata *s, const char *entity, struct st_str new_title)
 {
     ST_AUTO(st_buf_release) struct st_buf title = st_buf_new();
@@ -358,9 +359,17 @@ static int keep_title(strata *s, const char *entity, struct st_str new_title)
     if (code != STRATA_OK)
         return code;
 
+    const strata_replica_info *copies;
+    size_t copy_count = 0;
+    enum st_code got = st_lib_replicas(s, &copies, &copy_count);
+    bool of_further_copy = strchr(entity, '@') != NULL;
+    bool is_alone = copy_count < 2 && !of_further_copy;
+    if (got != ST_OK || is_alone)
+        return st_lib_end_with(s, got);
+
     struct st_attribute a;
     struct st_str value;
-    enum st_code got = st_task_shown(s, entity, "added_as", &value, &a);
+    got = st_task_shown(s, entity, "added_as", &value, &a);
     if (got == ST_OK && value.n == 0) {
         got = st_task_shown(s, entity, "title", &value, &a);
         st_buf_add_str(&title, value);
