@@ -7,7 +7,7 @@
 #include "cli/agents/client_openclaw.h"
 
 #include "cli/base/user_file.h"
-#include "cli/found_files.h"
+#include "cli/files/found_files.h"
 
 #include <stdlib.h>
 

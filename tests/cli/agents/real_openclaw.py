@@ -13,6 +13,7 @@ from pathlib import Path
 from mock_model import Model, Move
 from session_world import Json, Process, World, name_in
 
+LIST_MESSAGE = "script -qec 'strata rules --once-tool message --key-from target' /dev/null"
 SEND: Move = ("tool_call", {"id": "message", "args": {
     "action": "send", "channel": "telegram", "target": "42", "message": "the-brief"}})
 
@@ -71,9 +72,10 @@ class Machine(World):
             (self.bin / program).symlink_to(Path(os.environ["CLIENTS"], program))
         (self.home / ".profile").write_text(f"PATH={self.env['PATH']}\n")
         self.settings.write_text(json.dumps({
-            "gateway": {"mode": "local", "port": port, "auth": {"mode": "token", "token": "test"}},
+            "gateway": {"mode": "local", "bind": "loopback", "port": port, "auth": {"mode": "token", "token": "test"}},
             "agents": {"ownership": "explicit", "defaults": {"model": {"primary": "mock/mock"}, "heartbeat": {"every": "0m"}},
                        "entries": {"main": {"workspace": str(self.tree)}, "deploy": {}}},
+            "logging": {"file": str(self.root / "openclaw.log")},
             "bindings": [{"agentId": "deploy", "match": {"channel": "telegram"}}],
             "plugins": {"allow": ["telegram", "memory-core"]},
             "memory": {"search": {"provider": "none"}},
@@ -129,7 +131,7 @@ class Gateways(unittest.TestCase):
     def test_one_gateway(self) -> None:
         m = Machine(self, self.channel, 18800)
         m.wire("--skip-heartbeats")
-        m.sh("strata rules --once-tool message --key-from target && strata fact set zebra stripes forty-two")
+        m.sh(f"{LIST_MESSAGE} && strata fact set zebra stripes forty-two")
         m.sh("strata add job --for deploy")
         m.boot()
 
@@ -159,24 +161,39 @@ class Gateways(unittest.TestCase):
         m.eventually(lambda: m.agents()["deploy-openclaw-2"]["presence"] == "ended")
         self.assertEqual(self.channel.briefs, 1)
 
+        # A job has no task, so its name and time are in the key.
+        m.sh("openclaw cron add --name brief --at 5s --agent deploy --session isolated --message go --no-deliver")
+        self.assertEqual(name_in(m.hears()), "deploy-openclaw-3")
+        m.does(SEND)
+        m.has(m.does(SEND), "ALREADY DONE")
+        m.has(m.sh("strata op list"), ":job-")
+        m.model.moves.put(None)
+        self.assertEqual(self.channel.briefs, 2)
+
+        m.change({"heartbeat": {"every": "10s", "target": "none"}})
+        m.eventually(lambda: "its heartbeat is skipped" in m.log.read_text() or not m.model.requests.empty())
+        self.assertTrue(m.model.requests.empty())
+        m.sh("sed -i /skip-heartbeats/d .strata/wired")
+        m.has(m.hears(), "heartbeat")
+
         m.crash()
         m.sh("strata uninit --yes")
         self.assertNotIn(str(m.tree / "STRATA-FACTS.md"), m.settings.read_text())
         self.assertNotIn("STRATA_DIR", m.settings.read_text())
 
-    def occurrence(self, m: Machine) -> None:
+    def occurrence(self, m: Machine) -> str:
         """Adds a recurring task, and lets it come due once."""
         rule = m.sh("strata add brief --every yearly --for deploy --quiet")
-        m.sh(f"strata update {rule} --start-now")
+        return m.sh(f"strata update {rule} --start-now").split()[0]
 
     @unittest.skipUnless(os.environ.get("STRATA_ETCD"), "needs etcd")
     def test_two_gateways_are_killed(self) -> None:
-        box, pi = Machine(self, self.channel, 18800), Machine(self, self.channel, 18900)
+        box, pi = Machine(self, self.channel, 18700), Machine(self, self.channel, 18900)
         box.env["STRATA_ETCD"] = os.environ["STRATA_ETCD"]
         box.sh("strata init --name box && strata cluster start --address 127.0.0.1 --wait 150s")
         invitation = box.data("cluster invite pi --wait 150s")["invitation"]
         pi.sh(f"strata cluster join {invitation} --guest --address 127.0.0.2 --wait 150s")
-        box.sh("strata rules --once-tool message --key-from target")
+        box.sh(LIST_MESSAGE)
         for m in box, pi:
             m.wire()
             m.boot()
@@ -185,7 +202,7 @@ class Gateways(unittest.TestCase):
             m.has(m.runs("strata next --wait 100s && echo claimed=$?"), "claimed=0")
 
         # Both are woken, and one gets the task. It is killed before the send.
-        self.occurrence(box)
+        first = self.occurrence(box)
         for m in box, pi:
             m.has(m.hears(), "waiting for you: task")
         takes_over(box)
@@ -197,7 +214,7 @@ class Gateways(unittest.TestCase):
         self.assertEqual(self.channel.briefs, 1)
 
         # After the report.
-        pi.eventually(lambda: "committed" in pi.sh("strata op list --all --json"))
+        pi.eventually(lambda: "committed" in pi.sh("strata op list --json"))
         pi.crash()
         pi.boot()
         box.hears()
@@ -206,7 +223,7 @@ class Gateways(unittest.TestCase):
         self.assertEqual(self.channel.briefs, 1)
 
         # Between the send and the report.
-        box.runs("strata done $(strata list --claimed --quiet)")
+        box.has(box.runs(f"strata done {first}"), "is done")
         self.occurrence(box)
         takes_over(box)
         self.channel.answers.clear()

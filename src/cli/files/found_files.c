@@ -1,5 +1,5 @@
 /* found_files.c - see found_files.h. A file counts only if the import finds something in it. */
-#include "cli/found_files.h"
+#include "cli/files/found_files.h"
 
 #include "cli/facts/import_items.h"
 #include "formats/import.h"
