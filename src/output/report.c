@@ -53,6 +53,13 @@ struct report_reading {
     uint64_t own_ms; /* of the last of them that was read */
 };
 
+/* The report has a list for each of these states. */
+static bool is_end(const char *state)
+{
+    return strcmp(state, "done") == 0 || strcmp(state, "failed") == 0 ||
+           strcmp(state, "cancelled") == 0;
+}
+
 static bool is_within(struct report_period period, uint64_t ms)
 {
     return ms >= period.since_ms && ms <= period.until_ms;
@@ -112,7 +119,7 @@ static int visit_event(void *arg, const strata_event *e)
 
     bool sets_state = task_events_is(e) && e->kind == STRATA_SET && !e->repeats &&
                       strcmp(e->attribute, "state") == 0;
-    if (sets_state && (strcmp(e->value, "done") == 0 || strcmp(e->value, "failed") == 0)) {
+    if (sets_state && is_end(e->value)) {
         (void)json_object_del(r->ended, e->entity + 1); /* keeps the order of the ends */
         out_need_memory(json_object_set_new(r->ended, e->entity + 1, out_json_time(e->time_ms)) ==
                         0);
@@ -190,7 +197,7 @@ static void list_task(json_t *list, const strata_task *t, json_t *time, size_t l
     out_need_memory(json_array_append_new(tasks, entry) == 0);
 }
 
-/* A task that was reopened since is in neither list. */
+/* A task that was reopened since is in no list. */
 static int list_ended(strata *s, json_t *ended, size_t limit, json_t *report)
 {
     for (void *at = json_object_iter(ended); at != NULL; at = json_object_iter_next(ended, at)) {
@@ -201,8 +208,7 @@ static int list_ended(strata *s, json_t *ended, size_t limit, json_t *report)
         if (code != STRATA_OK)
             return code;
 
-        bool has_ended = strcmp(t.state, "done") == 0 || strcmp(t.state, "failed") == 0;
-        if (has_ended && !t.group)
+        if (is_end(t.state) && !t.group)
             list_task(json_object_get(report, t.state), &t, json_object_iter_value(at), limit);
     }
     return STRATA_OK;
@@ -278,8 +284,9 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
     json_auto_t *ended = json_object();
     json_auto_t *costs = json_object();
     json_auto_t *report = json_pack(
-        "{s:o,s:o,s:{s:i,s:[]},s:{s:i,s:[]}}", "since", out_json_time(period.since_ms), "until",
-        out_json_time(period.until_ms), "done", "count", 0, "tasks", "failed", "count", 0, "tasks");
+        "{s:o,s:o,s:{s:i,s:[]},s:{s:i,s:[]},s:{s:i,s:[]}}", "since", out_json_time(period.since_ms),
+        "until", out_json_time(period.until_ms), "done", "count", 0, "tasks", "failed", "count", 0,
+        "tasks", "cancelled", "count", 0, "tasks");
     out_need_memory(ended != NULL && costs != NULL && report != NULL);
 
     struct report_reading reading = {.period = period, .ended = ended, .costs = costs};

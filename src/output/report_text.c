@@ -38,6 +38,8 @@ json_t *report_summary(const json_t *report)
     st_buf_printf(&line, "%s done", say_count(count_of(report, "done"), "task", "tasks").text);
     if (count_of(report, "failed") > 0)
         st_buf_printf(&line, ", %" PRIu64 " failed", count_of(report, "failed"));
+    if (count_of(report, "cancelled") > 0)
+        st_buf_printf(&line, ", %" PRIu64 " cancelled", count_of(report, "cancelled"));
     if (number_at(report, "unfinished") > 0)
         st_buf_printf(&line, ", %" PRIu64 " unfinished", number_at(report, "unfinished"));
     if (count_of(report, "waiting") > 0)
@@ -59,7 +61,7 @@ static void put_rest(FILE *f, uint64_t count, const json_t *shown)
         say_line(f, "  and %" PRIu64 " more", count - json_array_size(shown));
 }
 
-static void put_task(FILE *f, const json_t *task, bool has_failed)
+static void put_task(FILE *f, const json_t *task, bool is_done)
 {
     const json_t *number = json_object_get(task, "seq");
     if (json_is_string(number))
@@ -71,9 +73,9 @@ static void put_task(FILE *f, const json_t *task, bool has_failed)
     const char *reason = out_json_get(task, "reason");
     const char *landed = out_json_get(task, "landed");
     const char *commit = out_json_get(task, "commit");
-    if (has_failed && reason[0] != '\0')
+    if (!is_done && reason[0] != '\0')
         say_put(f, ": %s", reason);
-    else if (!has_failed && landed[0] != '\0' && commit[0] != '\0')
+    else if (is_done && landed[0] != '\0' && commit[0] != '\0')
         say_put(f, " (%s, %.*s)", landed, REPORT_COMMIT_SHOWN, commit);
     (void)fputc('\n', f);
 }
@@ -86,7 +88,7 @@ static void put_tasks(FILE *f, const json_t *report, const char *list, const cha
 
     (void)fprintf(f, "\n%s\n", heading);
     for (size_t i = 0; i < json_array_size(tasks); i++)
-        put_task(f, json_array_get(tasks, i), strcmp(list, "failed") == 0);
+        put_task(f, json_array_get(tasks, i), strcmp(list, "done") == 0);
     put_rest(f, count_of(report, list), tasks);
 }
 
@@ -124,6 +126,7 @@ void report_put(FILE *f, const json_t *report)
     say_line(f, "%s", out_json_get(report, "summary"));
     put_tasks(f, report, "done", "Done:");
     put_tasks(f, report, "failed", "Failed:");
+    put_tasks(f, report, "cancelled", "Cancelled:");
     put_cases(f, report);
     put_time(f, report);
 }

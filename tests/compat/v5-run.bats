@@ -37,3 +37,15 @@ teardown() {
     night 0
     same "$(cat seen)" "agent-job-1 strata/task-1 $(pwd -P)"
 }
+
+@test "the fields of a report" {
+    in_directory
+    add_tasks 1
+    strata done 1
+    try 0 report --since 1h --limit 5 --json
+    json '.data | has("since") and has("until") and has("summary") and has("costs") and .unfinished == 0'
+    json '.data | [.done.count, .failed.count, .cancelled.count, .waiting.count] == [1, 0, 0, 0]'
+    json '.data.done.tasks[0] | keys | contains(["seq", "title", "time", "commit", "landed", "reason"])'
+    json '.data.time | keys | contains(["work_ms", "check_ms", "pause_ms", "wait_ms", "job_ms"])'
+    json '.data.chart | keys | contains(["step_ms", "jobs", "checks", "pauses"])'
+}

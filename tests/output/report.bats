@@ -46,6 +46,13 @@ END
     json '.data | .unfinished == 0 and .failed.tasks[0].reason == "it broke"'
 }
 
+@test "a cancelled task is in the report, with its reason" {
+    strata add hard && strata cancel 1 --reason "too hard" --agent ann
+    try 0 report
+    has "$output" "0 tasks done, 1 cancelled"
+    has "$output" "1  hard: too hard"
+}
+
 @test "the last screen is the report, which has the cost without a budget too" {
     write_agent
     try 1 run -- ./agent

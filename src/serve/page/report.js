@@ -88,9 +88,12 @@ const list = (title, total, rows) =>
     total > rows.length && h('p.soft', {}, `and ${total - rows.length} more`),
   );
 
+/** @param {ReportedTasks['tasks'][number]} task */
+const withReason = task => [taskLink(task), h('p.soft', {}, text(task.reason))];
+
 /** @param {PeriodReport} report */
 function content(report) {
-  const { time, done, failed, waiting } = report;
+  const { time, done, failed, cancelled, waiting } = report;
   return [
     h('p', {}, h('b', {}, text(capital(report.summary)))),
     chart(report),
@@ -106,11 +109,8 @@ function content(report) {
       waiting.count,
       waiting.cases.map(({ id, title }) => h('a.you', { href: href({ case: id }) }, text(title))),
     ),
-    list(
-      'Failed',
-      failed.count,
-      failed.tasks.map(task => [taskLink(task), h('p.soft', {}, text(task.reason))]),
-    ),
+    list('Failed', failed.count, failed.tasks.map(withReason)),
+    list('Cancelled', cancelled.count, cancelled.tasks.map(withReason)),
     list('Done', done.count, done.tasks.map(taskLink)),
   ];
 }

@@ -198,6 +198,7 @@ interface PeriodReport {
   summary: string;
   done: ReportedTasks;
   failed: ReportedTasks;
+  cancelled: ReportedTasks;
   waiting: { count: number; cases: { id: string; title: string }[] };
   attempts: number;
   time: Record<'work_ms' | 'check_ms' | 'pause_ms' | 'wait_ms' | 'job_ms', number>;
