@@ -634,6 +634,7 @@ program_sources = files(
   'cli/suggestions.c',
   'cli/version.c',
   'cli/work/cmd_work.c',
+  'cli/work/opencode_version.c',
   'cli/work/run_brakes.c',
   'cli/work/run_jobs.c',
   'cli/work/run_lander.c',

@@ -178,6 +178,10 @@ static void add_opencode(struct word_list *argv, const struct headless_request *
 {
     add(argv, "run");
     add_default(argv, request, "--format", "json");
+
+    /* The shared service of version 2 would see neither the worker's name nor its end. */
+    if (request->is_opencode_2 && !passes(request, "--server"))
+        add_default(argv, request, "--standalone", NULL);
 }
 
 /* Except for Git, a rule of Copilot allows a program with any arguments. That is too wide for `strata`

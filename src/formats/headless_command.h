@@ -22,9 +22,10 @@ enum headless_client headless_client_named(const char *name);
 /* All strings are borrowed. */
 struct headless_request {
     enum headless_client client;
-    const char *check;            /* the check's command; NULL or "": none */
-    const char *directory;        /* where the command will run */
-    bool review;                  /* it judges work, and so needs no right to edit */
+    const char *check;     /* the check's command; NULL or "": none */
+    const char *directory; /* where the command will run */
+    bool review;           /* it judges work, and so needs no right to edit */
+    bool is_opencode_2;
     const char *state_dir;        /* Strata's, which a sandbox has to leave writable */
     const char *const *arguments; /* the person's, ended by NULL; HEADLESS_OTHER: the command */
 };

@@ -2,6 +2,7 @@
 #include "cli/agents/client_setup.h"
 
 #include "cli/base/child.h"
+#include "cli/work/opencode_version.h"
 
 #include <stdlib.h>
 
@@ -82,24 +83,15 @@ static bool shows_strata(const struct client_place *at, const struct client_part
     return false;
 }
 
-/* opencode 2 answers while its service still loads the plugins. Version 1 waits for them. */
-static bool loads_late(const struct client_place *at, const struct client_part *part)
-{
-    static const char *const argv[] = {"opencode", "--version", NULL};
-    if (strcmp(part->name, "opencode") != 0)
-        return false;
-
-    const char *version = client_run(at->c, argv, at->tree);
-    return version != NULL && strtol(version + strcspn(version, "0123456789"), NULL, 10) >= 2;
-}
-
 const char *client_check(const struct client_place *at, const struct client_part *part)
 {
     const char *lack = part->check != NULL ? part->check(at, part) : NULL;
     if (lack != NULL || part->probe == NULL || shows_strata(at, part))
         return lack;
 
-    int tries = loads_late(at, part) ? LATE_TRIES : 0;
+    /* opencode 2 answers while its service still loads the plugins. Version 1 waits for them. */
+    bool loads_late = strcmp(part->name, "opencode") == 0 && opencode_is_version_2();
+    int tries = loads_late ? LATE_TRIES : 0;
     for (int i = 0; i < tries; i++) {
         st_sleep_ms(LATE_PAUSE_MS);
         if (shows_strata(at, part))

@@ -160,7 +160,8 @@ static const char *const agent_variables[] = {"STRATA_AGENT",
                                               "COPILOT_AGENT_SESSION_ID",
                                               "CURSOR_CONVERSATION_ID",
                                               "GEMINI_CLI",
-                                              "OPENCODE_PID"};
+                                              "OPENCODE_PID",
+                                              "OPENCODE_SESSION_ID"};
 
 const char *cli_agent_variable(void)
 {

@@ -1,4 +1,5 @@
 /* work_attempt.c - one run of a worker's command: its input, its environment and its output. */
+#include "cli/work/opencode_version.h"
 #include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
 #include "output/brief.h"
@@ -92,6 +93,7 @@ static struct headless_command make_command(const struct worker *w)
                                        .state_dir =
                                            is_found ? state_dir : strata_state_dir(w->c->s),
                                        .arguments = w->settings->arguments};
+    request.is_opencode_2 = request.client == HEADLESS_OPENCODE && opencode_is_version_2();
     return headless_command_make(&request);
 }
 

@@ -430,3 +430,24 @@ calls() {
     try 0 hook idle --client codex <<<'{"session_id":"s7"}'
     has "$(called)" "codex queue --thread s7 --message Strata: task 1 is ready"
 }
+
+@test "run gives opencode 2 a server of its own, and version 1 no such option" {
+    git config user.name t
+    git config user.email t@t
+    for version in "1.19.5" "opencode v2.2.5"; do
+        printf '#!/bin/sh\n[ "$1" = --version ] && echo "%s" || echo "$*" >%s\n' "$version" "$BATS_TEST_TMPDIR/words" \
+            >../bin/opencode
+        chmod +x ../bin/opencode
+        strata add "job for $version"
+        env -u STRATA_AGENT timeout 30 "$STRATA" run --json --jobs 1 opencode </dev/null || true
+        cat ../words >>../all
+    done
+    same "$(cat ../all)" "run --format json
+run --format json --standalone"
+}
+
+@test "a command of opencode 2 is no person's" {
+    unset STRATA_AGENT
+    OPENCODE_SESSION_ID=ses_1 run script -qec "strata rules --once-tool mcp__mail__send" /dev/null
+    has "$output" OPENCODE_SESSION_ID
+}
