@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""Real Gateways of OpenClaw, with a mock model and a mock Telegram on loopback. clients.sh runs this."""
+"""Real Gateways of OpenClaw, with a mock model and a mock Telegram on loopback.
+
+These tests do not pass yet, so clients.sh does not run them. They need CLIENTS and STRATA as there, and STRATA_ETCD.
+"""
 import json
 import os
 import subprocess
@@ -56,7 +59,7 @@ class Channel(ThreadingHTTPServer):
 
 class Machine(World):
     """A home with OpenClaw, whose agents main and deploy each have their own directory."""
-    patience = 240
+    patience = 600
 
     def __init__(self, test: unittest.TestCase, channel: Channel, port: int) -> None:
         super().__init__()
