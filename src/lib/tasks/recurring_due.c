@@ -223,6 +223,6 @@ int strata_recurring_start(strata *s, const char *name, char id[STRATA_TASK_SIZE
         code = st_occurrence_make(s, &rule, time_s, true);
     }
 
-    snprintf(id, STRATA_TASK_SIZE, "%s", found.entity + 1);
+    snprintf(id, STRATA_TASK_SIZE, "%.*s", STRATA_TASK_SIZE - 1, found.entity + 1);
     return code == STRATA_OK ? strata_flush(s) : code;
 }

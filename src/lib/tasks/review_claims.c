@@ -215,7 +215,7 @@ static int check_reviewable(strata *s, const char *id, uint64_t *term_ms, strata
 
     if (*term_ms == 0)
         *term_ms = now.rules.term_ms != 0 ? now.rules.term_ms : ST_TASK_TERM_MS;
-    snprintf(out->id, sizeof out->id, "%s", now.entity + 1);
+    snprintf(out->id, sizeof out->id, "%.*s", STRATA_TASK_SIZE - 1, now.entity + 1);
     return STRATA_OK;
 }
 

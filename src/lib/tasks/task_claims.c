@@ -267,7 +267,7 @@ int strata_task_claim_as(strata *s, const char *id, unsigned flags, uint64_t ter
     bool needs_no_claim = st_task_assigned(now.t.agent);
     code = check_not_paused(s, now.entity, &g.goes_on);
     if (code == STRATA_OK && needs_no_claim)
-        snprintf(out->id, sizeof out->id, "%s", now.entity + 1);
+        snprintf(out->id, sizeof out->id, "%.*s", STRATA_TASK_SIZE - 1, now.entity + 1);
     if (code != STRATA_OK || needs_no_claim)
         return code;
 

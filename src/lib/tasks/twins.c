@@ -256,7 +256,9 @@ static int read_state(strata *s, const char *entity, struct twin_state *out)
 
     enum st_code got = st_task_summary(s, entity, &out->task);
     out->folded = got == ST_OK && st_task_folded(&out->task);
-    struct st_str lead = out->folded ? out->task.twin.lead : st_str_of(entity);
+    struct st_str lead = {entity, strlen(entity)};
+    if (out->folded)
+        lead = out->task.twin.lead;
     snprintf(out->lead, sizeof out->lead, "%.*s", (int)lead.n, lead.p);
     return st_lib_end_with(s, got == ST_NOT_FOUND ? ST_OK : got);
 }
