@@ -59,10 +59,14 @@ static json_t *with_words_of_pause(json_t *entry, const strata_event *e)
     struct st_str reason = st_str_of(e->value);
     struct st_str until = st_take_until(&reason, '\n');
     (void)st_take_until(&reason, '\n');
-    json_t *text = out_json_line(
-        "%s%.*s %s by %s%s%.*s%s%s", name.n > 0 ? subject : "workspace", (int)name.n, name.p,
-        action, out_holder(e->agent), until.n > 0 ? " " : "", (int)until.n, until.p,
-        reason.n > 0 ? ": " : "", reason.n > 0 ? out_excerpt(reason.p).text : "");
+
+    const char *scope = name.n > 0 ? subject : "workspace";
+    const char *before_until = until.n > 0 ? " " : "";
+    const char *before_reason = reason.n > 0 ? ": " : "";
+    struct out_excerpt why = out_excerpt(reason.n > 0 ? reason.p : "");
+    json_t *text = out_json_line("%s%.*s %s by %s%s%.*s%s%s", scope, (int)name.n, name.p, action,
+                                 out_holder(e->agent), before_until, (int)until.n, until.p,
+                                 before_reason, why.text);
     return out_json_set(out_json_set(entry, "action", json_string(action)), "text", text);
 }
 

@@ -181,11 +181,12 @@ static int note_pause(void *arg, const strata_pause *pause)
     if (p->pauses || (pause->channel != NULL && !takes_from(&p->query, pause->channel)))
         return STRATA_OK;
 
-    bool has_reason = pause->reason != NULL && pause->reason[0] != '\0';
+    const char *scope = pause->channel != NULL ? "the channel " : "the workspace";
+    const char *channel = pause->channel != NULL ? pause->channel : "";
+    const char *reason = pause->reason != NULL ? pause->reason : "";
+    const char *before_reason = reason[0] != '\0' ? ": " : "";
     (void)snprintf(p->text, sizeof p->text, "%s%.80s is paused%s%.100s; `strata resume` ends that",
-                   pause->channel != NULL ? "the channel " : "the workspace",
-                   pause->channel != NULL ? pause->channel : "", has_reason ? ": " : "",
-                   has_reason ? pause->reason : "");
+                   scope, channel, before_reason, reason);
     p->pauses = true;
     p->until_ms = pause->until_ms;
     return STRATA_OK;

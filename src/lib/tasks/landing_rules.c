@@ -336,11 +336,11 @@ int strata_landing_rule_each(strata *s,
 
         strata_landing_rule rule;
         struct st_str channel = st_str_of(scope);
-        bool of_channel = st_take_text(&channel, CHANNEL_SCOPE);
+        const char *of_channel = st_take_text(&channel, CHANNEL_SCOPE) ? channel.p : "";
+        const char *of_task = scope[0] == '#' ? scope + 1 : "";
         code = own_rule(s, scope, &rule);
         if (code == ST_OK)
-            result =
-                visit(arg, of_channel ? channel.p : "", scope[0] == '#' ? scope + 1 : "", &rule);
+            result = visit(arg, of_channel, of_task, &rule);
     }
 
     free(list.scopes);

@@ -223,11 +223,12 @@ static int refuse_paused(strata *s, const strata_pause *p)
         (void)st_task_time(p->until_ms, until);
 
     ST_TRACE("pause: no task of %s is given out", p->channel != NULL ? p->channel : "any channel");
-    st_lib_fail(s, ST_TIMEOUT, "%s%s is paused by %s%s%s%s%.200s",
-                p->channel != NULL ? "channel " : "the workspace",
-                p->channel != NULL ? p->channel : "", st_agent_shown(p->by),
-                until[0] != '\0' ? " until " : "", until, p->reason[0] != '\0' ? ": " : "",
-                p->reason);
+    const char *scope = p->channel != NULL ? "channel " : "the workspace";
+    const char *channel = p->channel != NULL ? p->channel : "";
+    const char *before_until = until[0] != '\0' ? " until " : "";
+    const char *before_reason = p->reason[0] != '\0' ? ": " : "";
+    st_lib_fail(s, ST_TIMEOUT, "%s%s is paused by %s%s%s%s%.200s", scope, channel,
+                st_agent_shown(p->by), before_until, until, before_reason, p->reason);
     st_lib_hint(s, "finish the tasks that you hold, and begin no other; `strata wait` takes a task "
                    "when the pause has ended");
     st_lib_recommend(s, "wait");
@@ -297,8 +298,11 @@ static int name_attribute(strata *s, struct pause_change *c)
     if (code != STRATA_OK)
         return code;
 
-    snprintf(c->attribute, sizeof c->attribute, "%s%s%s", p->worker != NULL ? STOPPED : PAUSED,
-             name != NULL ? " " : "", name != NULL ? name : "");
+    const char *kind = p->worker != NULL ? STOPPED : PAUSED;
+    if (name != NULL)
+        snprintf(c->attribute, sizeof c->attribute, "%s %s", kind, name);
+    else
+        snprintf(c->attribute, sizeof c->attribute, "%s", kind);
     return st_lib_name(s, "pause with its channel", c->attribute);
 }
 
