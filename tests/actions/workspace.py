@@ -93,7 +93,8 @@ class Workspace:
         state = self.read(READS)
         tasks = state[" ".join(READS[0])]
         if tasks:
-            state.update(self.read([["show", str(task["seq"])] for task in tasks]))
+            shown = self.read([["show", str(task["seq"])] for task in tasks])
+            state.update({self.comparable(command): task for command, task in shown.items()})
 
         # Entries of one millisecond have no fixed order, and their ids count the ledger's entries.
         timeline = state.pop(" ".join(READS[-1]))["entries"]
