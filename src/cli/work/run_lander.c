@@ -56,7 +56,7 @@ static void show_event(struct run_lander *l, const json_t *e)
     struct st_str words = st_str_of(text);
     if (cli_is(l->c, "run") && st_take_text(&words, "goes back: "))
         text = words.p;
-    run_announce(l->c, kind, task[0] != '\0' && kind != RUN_NOTE ? task : NULL,
+    run_announce(l->c, (int)kind, task[0] != '\0' && kind != RUN_NOTE ? task : NULL,
                  needs_no_words ? NULL : text, 0);
 }
 

@@ -143,7 +143,14 @@ static int record_write(struct task_import *m, uint32_t new_count, struct st_rec
     m->op_count = m->bytes = 0;
     if (m->plan.dry_run || r->op_count == 0)
         return STRATA_OK;
-    int code = st_twins_before_record(m->s, r->ops, r->op_count);
+
+    /* A new task has no twin here yet. Looking for one would bring the index up to date after each
+     * record, and on a full disk that means reading the whole import again. */
+    int code = STRATA_OK;
+    if (m->changes_known_task)
+        code = st_twins_before_record(m->s, r->ops, r->op_count);
+    m->changes_known_task = false;
+
     if (code == STRATA_OK)
         code = st_lib_append(m->s, r, NULL, NULL, STRATA_NO_FLUSH);
     m->last = r->dot;
@@ -392,6 +399,7 @@ static int add_changes(struct task_import *m, size_t i, bool *changed)
     hold_if_unknown(m, &m->tasks[i]);
     change_fields(m, i, &was, summary.state == ST_TASK_OPEN);
     *changed |= m->op_count > before;
+    m->changes_known_task |= m->op_count > before;
 
     if (m->tasks[i].takes_name)
         add_text(m, i, "imported", st_str_of(m->from));

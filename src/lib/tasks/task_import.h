@@ -45,6 +45,7 @@ struct task_import {
     struct surprise reopened, renamed;
     struct st_op *ops;
     size_t op_count, bytes;
+    bool changes_known_task; /* one of `ops` does */
     struct st_dot last;
     strata_task_imported *out;
     char (*targets)[ST_NUMBERED_SIZE + 1]; /* of the links in the record */

@@ -50,7 +50,7 @@ class Project(World):
 
     def prompt(self, client: str, **env: str) -> Session:
         s = self.sessions[client]
-        words, settings = {
+        commands: dict[str, tuple[str, dict[str, str]]] = {
             "claude": ("claude -p go --allowedTools Bash", {
                 "ANTHROPIC_BASE_URL": s.model.url, "ANTHROPIC_API_KEY": "none",
                 "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC": "1"}),
@@ -62,7 +62,8 @@ class Project(World):
                 "GOOGLE_GEMINI_BASE_URL": s.model.url, "GEMINI_API_KEY": "none"}),
             "opencode": ("opencode run go", {}),
             "openclaw": ("openclaw agent --local --session-id one --message go", {}),
-        }[client]
+        }
+        words, settings = commands[client]
         s.start(words, settings | env)
         return s
 

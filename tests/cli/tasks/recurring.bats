@@ -264,8 +264,10 @@ work_once() {
     # shellcheck disable=SC2016 # for the worker's shell
     strata work -- sh -c 'echo "$STRATA_TASK_KEY/$STRATA_LAST_RESULT" >seen' >/dev/null 2>&1 3>&- &
     local worker=$!
-    eventually test -s seen || true
+    local came=0
+    eventually test -s seen || came=$?
     kill $worker
+    same $came 0
     wait $worker || true
     same "$(cat seen)" "brief@20310107T070000Z/three items"
 }
