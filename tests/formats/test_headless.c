@@ -180,8 +180,8 @@ static void test_no_command_allows_everything(void **state)
         "(strata)",    "(git:",      "(git)",        "git push",      "strata once",  "strata lock",
         "strata work", "strata run", "strata rules", "strata resume", "strata accept"};
     for (int client = HEADLESS_CLAUDE; client < HEADLESS_CLIENTS; client++) {
-        const char *command =
-            command_of((struct headless_request){.client = client, .check = "make"});
+        const char *command = command_of(
+            (struct headless_request){.client = (enum headless_client)client, .check = "make"});
         for (size_t i = 0; i < sizeof too_wide / sizeof *too_wide; i++)
             assert_null(strstr(command, too_wide[i]));
     }

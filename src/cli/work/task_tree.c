@@ -211,7 +211,7 @@ bool task_tree_remove_if_landed(struct own_tree *t)
 
     /* The directory goes last: as long as it is there, a later run finishes the removal. */
     (void)st_file_remove(task_tree_file(t, ".ready").text);
-    ST_AUTO(st_fd_close) int list = lock_list(t);
+    ST_AUTO(st_fd_close) __attribute__((unused)) int list = lock_list(t);
     if (tree_git(&t->caller, t->trees->root, "update-ref", "-d", branch, NULL) != 0)
         return false;
     if (tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL) == 0)
