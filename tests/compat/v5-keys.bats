@@ -39,6 +39,8 @@ in_old_workspace() {
         ["cancel-1", "cancel-2", "keep-1", "keep-2"]'
 
     try 0 keep 3@b --json
+    json '.data | .key == "mow" and .state == "done"'
+    try 0 show key:mow --json
     json '.data.result == "by b"'
     try 0 keep 4
     try 0 pending --json

@@ -66,9 +66,15 @@ static void read_command(struct cli *c, struct work_settings *settings)
 
     settings->client = headless_client_named(c->args[0]);
     settings->arguments = c->args + 1;
-    if (settings->client == HEADLESS_OTHER)
-        cli_usage(c, "`%s` is none of " HEADLESS_NAMES "; put -- before any other command",
-                  say_shown(c->args[0]).text);
+    if (settings->client != HEADLESS_OTHER)
+        return;
+
+    /* In other programs, `run` starts one command, and `run list` shows such runs. */
+    const char *meant = strcmp(c->args[0], "list") == 0 ? "op list" : "once";
+    cli_usage(c,
+              "`%s` is none of " HEADLESS_NAMES
+              "; put -- before any other agent. Or did you mean `strata %s`?",
+              say_shown(c->args[0]).text, meant);
 }
 
 static uint64_t read_count(struct cli *c, const struct cli_option *option, uint64_t max,

@@ -55,6 +55,15 @@ static void list_files_of_setup(const struct st_git_tree *tree, struct st_buf *p
     free(text);
 }
 
+/* A Mac leaves these in every folder that a person looks at. They are nobody's work. */
+static bool is_finder_file(struct st_str path)
+{
+    const char *slash = memrchr(path.p, '/', path.n);
+    if (slash != NULL)
+        (void)st_take_front(&path, (size_t)(slash + 1 - path.p));
+    return st_str_equal(path, ST_STR(".DS_Store")) || st_take_text(&path, "._");
+}
+
 /* Appends the paths, one on each line. */
 static int list_uncommitted(strata *s, struct st_git_tree *tree, struct st_buf *paths,
                             size_t *count)
@@ -87,7 +96,8 @@ static int list_uncommitted(strata *s, struct st_git_tree *tree, struct st_buf *
             continue;
 
         struct st_str path = {entry.p + 3, entry.n - 3};
-        if (is_skipped(st_buf_str(&skipped), path))
+        bool is_new = entry.p[0] == '?';
+        if (is_skipped(st_buf_str(&skipped), path) || (is_new && is_finder_file(path)))
             continue;
         st_buf_printf(paths, "%.*s\n", (int)path.n, path.p);
         ++*count;

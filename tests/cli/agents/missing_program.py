@@ -18,10 +18,11 @@ BAD_PROGRAMS = {
 }
 DRIVE_PLUGIN = """
 import plugin from './plugin.mjs';
+import openclaw from './openclaw.mjs';
 const hooks = await plugin.server({ directory: process.cwd() });
 await hooks['tool.execute.before']({ sessionID: 'a', tool: 'edit' }, { args: {} });
 const handlers = {}, context = { sessionId: 'a', workspaceDir: process.cwd() };
-plugin.register({ on: (event, handler) => { handlers[event] = handler; } });
+openclaw.register({ on: (event, handler) => { handlers[event] = handler; } });
 await handlers.before_prompt_build({}, context);
 console.log(JSON.stringify(await handlers.before_tool_call({ toolName: 'edit' }, context)));
 """
@@ -92,7 +93,9 @@ class MissingProgram(World):
 
     @unittest.skipUnless(shutil.which("node", path="/usr/bin:/bin"), "needs Node.js")
     def test_the_plugin_lets_tools_run(self) -> None:
+        self.install("openclaw", "")
         self.sh("strata init --agents --yes && cp ~/.config/opencode/plugin/strata.js plugin.mjs")
+        self.sh("cp ~/.config/strata/openclaw/strata.js openclaw.mjs")
         (self.tree / "drive.mjs").write_text(DRIVE_PLUGIN)
         (self.bin / "strata").unlink()
         self.assertEqual(self.sh("node drive.mjs"), "{}")

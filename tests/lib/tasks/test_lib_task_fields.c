@@ -124,6 +124,11 @@ static void test_redaction_spares_the_same_fields_as_ever(void **state)
 
 static const char *example_of(const strata_task_field *f, char room[24])
 {
+    if (strcmp(f->name, "every") == 0)
+        return "0 7 * * *";
+    if (strcmp(f->name, "tz") == 0)
+        return "UTC";
+
     switch (f->type) {
     case STRATA_FIELD_NUMBER:
     case STRATA_FIELD_DURATION:
