@@ -122,19 +122,19 @@ field() { # field TASK NAME
 }
 
 is_waiting() {
-    [ "$(strata agent list --json | jq -r ".data[] | select(.agent == \"$1\") | .presence")" = waiting ]
+    [ "$(strata agent list --json | jq -r ".data.agents[] | select(.agent == \"$1\") | .presence")" = waiting ]
 }
 
 @test "wait ends with the last open task, and its agent stays alive" {
     strata add a; strata next
     strata wait --wait 10m --agent bob 2>../said &
-    until is_waiting bob; do sleep 0.05; done
+    eventually is_waiting bob
     strata done 1
     status=0
     wait $! || status=$?
     same $status 5
     has "$(cat ../said)" "no work is left"
-    strata agent list --json | jq -e '.data[] | select(.agent == "bob") | .state == "alive"'
+    strata agent list --json | jq -e '.data.agents[] | select(.agent == "bob") | .state == "alive"'
 }
 
 @test "a wait through MCP ends with the last open task" {
@@ -146,7 +146,7 @@ is_waiting() {
         '"capabilities":{},"clientInfo":{"name":"test","version":"1"}}}' >&8
     echo '{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"next",' \
         '"arguments":{"agent":"bob","how":"or_message","wait_ms":50000}}}' >&8
-    until is_waiting bob; do sleep 0.05; done
+    eventually is_waiting bob
     strata done 1
     SECONDS=0
     until grep -q "no work is left" ../out || ((SECONDS > 30)); do sleep 0.05; done
