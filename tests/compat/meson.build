@@ -43,7 +43,8 @@ if has_cluster
 endif
 
 test('compat-state', files('state.py'), args: ['check', strata], suite: 'compat', timeout: 300)
-test('compat-beside', files('state.py'), args: ['beside', strata, old_dir], suite: 'compat', timeout: 600, priority: 75)
+test('compat-beside', files('state.py'), args: ['beside', strata, old_dir], suite: ['compat', 'long'], timeout: 600,
+  priority: 75)
 test('compat-cli', files('cli.py'), args: strata, suite: 'compat', timeout: 300)
 test('compat-api', files('check-api.sh'), args: meson.project_build_root(), env: cli_env, depends: libstrata,
   suite: 'compat', timeout: 300)

@@ -9,3 +9,4 @@ test('import', executable('test_import', 'test_import.c', include_directories: t
     dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]), timeout: 120)
 test('headless', executable('test_headless', 'test_headless.c', include_directories: test_inc,
     dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]))
+long_tests += ['transfer']

@@ -10,3 +10,4 @@ test('test_lines', executable('test_lines', 'test_lines.c', include_directories:
     dependencies: [cmocka, sqlite, xxhash], link_with: libstrata), timeout: 120)
 test('markdown-formatters', files('formatters.sh'), args: meson.project_build_root() / 'formatters',
   env: cli_env, depends: strata, suite: 'long', timeout: 600)
+long_tests += ['markdown-views']

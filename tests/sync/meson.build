@@ -3,5 +3,5 @@ command_tests += {'safety-sync': files('unsent.bats')}
 command_tests += {'sync': files('sync.bats')}
 library_tests += {'lib-fetched': files('test_lib_fetched.c')}
 
-long_tests += 'sync'
+long_tests += ['git_records', 'safety-sync', 'sync']
 tests_in_memory += ['git_records', 'sync']

@@ -4,7 +4,7 @@ command_tests += {'late-writes': files('late_writes.bats')}
 command_tests += {'merge': files('merge.bats')}
 command_tests += {'queue': files('queue.bats')}
 
-long_tests += 'merge'
+long_tests += ['files', 'merge']
 
 test('adopt-random-edits', files('random_edits.py'), env: cli_env + in_memory, depends: strata,
   suite: 'long', timeout: 300)

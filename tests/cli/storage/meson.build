@@ -18,3 +18,4 @@ if has_cluster
   test('redact-cluster', files('redact_in_cluster.py'), args: strata, env: cluster_env, depends: programs,
     suite: 'long', timeout: 900)
 endif
+long_tests += ['archive', 'redact', 'redact-copies']

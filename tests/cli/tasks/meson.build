@@ -15,3 +15,4 @@ command_tests += {'tasks': files('tasks.bats')}
 command_tests += {'tasks-data': files('tasks_data.sh')}
 command_tests += {'twins': files('twins.bats')}
 command_tests += {'work': files('work.bats')}
+long_tests += ['recurring-copies', 'twins']

@@ -3,3 +3,4 @@ command_tests += {'run-mishaps': files('run_mishaps.bats')}
 command_tests += {'run-trees': files('run_trees.bats')}
 
 test('run-night', files('night.py'), args: strata, suite: 'long', timeout: 900)
+long_tests += ['run-mishaps']

@@ -15,3 +15,4 @@ test('kill-log', executable('kill_log', 'kill_log.c', log_sources, dependencies:
 # Few epochs are allowed.
 test('epochs', executable('test_epochs', 'test_epochs.c', '../../../src/store/log/log_epoch.c',
     dependencies: library_test, c_args: '-DST_EPOCHS_MAX=8'), timeout: 120)
+long_tests += ['changed-state', 'mishaps']

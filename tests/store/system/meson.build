@@ -5,3 +5,4 @@ library_tests += {'assertion': files('test_assertion.c')}
 core_tests += {'sim': files('test_sim.c') + sim_sources}
 
 test('substitutes', executable('test_substitutes', 'test_substitutes.c', include_directories: inc, dependencies: cmocka))
+long_tests += ['disks']
