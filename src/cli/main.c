@@ -96,6 +96,7 @@ int main(int argc, char **argv)
 
     st_streams_open();
     cli_streams_guard();
+    cli_on_no_memory(&c, STRATA_NO_MEMORY);
     int status = cli_parse(&c, argc, argv);
     bool endless = cli_has(c.command, CLI_ENDLESS) || cli_given(&c, &opt_watch);
     /* The parent may have ignored SIGPIPE. If the reader leaves early, the process ends quietly,
