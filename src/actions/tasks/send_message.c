@@ -111,6 +111,11 @@ static int note_receiver(void *arg, const strata_agent *agent)
 
 static bool warn_if_gone(struct action_call *call, const char *to)
 {
+    /* The list grows with the agents. So it is read only if this copy has no recent sign. */
+    int presence = strata_agent_presence(call->s, to).state;
+    if (presence == STRATA_PRESENCE_ACTIVE || presence == STRATA_PRESENCE_WAITING)
+        return false;
+
     struct receiver receiver = {.name = to};
     if (strata_agent_each(call->s, note_receiver, &receiver) != STRATA_OK || !receiver.gone)
         return false;
