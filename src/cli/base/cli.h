@@ -179,8 +179,6 @@ struct st_str cli_text(struct cli *c, const char *what, const char *arg, size_t 
 struct st_str cli_bytes(struct cli *c, const char *what, const char *arg, size_t max, bool drain);
 /* cli_text() for an option, with the limit of a value. */
 struct st_str cli_text_option(struct cli *c, const struct cli_option *option);
-/* The same for what a command printed: any bytes, and of more than max the first max. */
-struct st_str cli_output_option(struct cli *c, const struct cli_option *option, size_t max);
 /* Refuses a name (never read from a file) that is empty or too long. */
 void cli_name_check(struct cli *c, const char *what, const char *name);
 
@@ -226,9 +224,6 @@ int cli_fail(struct cli *c, int code);
 int cli_fail_with(struct cli *c, int code, const strata_error *error);
 /* As cli_fail(), for the error of an action. */
 int cli_fail_action(struct cli *c, const struct action_error *error);
-/* For a write that succeeded, but whose result cannot be read. The exit status does not invite a
- * retry. */
-int cli_recorded(struct cli *c);
 /* As cli_fail(), for a command of several records that can be repeated. `recorded`: how much it
  * wrote. */
 int cli_fail_midway(struct cli *c, int code, size_t recorded);
@@ -257,8 +252,6 @@ json_t *cli_string(const char *text); /* lossy if it is not UTF-8 */
 int cli_done(struct cli *c, const char *id, const char *format, ...) CLI_PRINTF(3);
 /* Counts one more entry of the listing. False: --limit is reached, or the output fails. */
 bool cli_list_next(struct cli *c);
-/* How many entries to ask for: one more than --limit shows whether there are more. 0: all. */
-size_t cli_list_limit(const struct cli *c);
 /* Takes the entry. Returns what a visitor returns: 0 or STRATA_NO_MEMORY. */
 int cli_append(json_t *list, json_t *entry);
 /* Ends a listing that returned `code`. With --json prints c->list, as the member `key` unless that

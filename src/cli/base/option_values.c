@@ -150,14 +150,6 @@ struct st_str cli_bytes(struct cli *c, const char *what, const char *arg, size_t
     return text;
 }
 
-struct st_str cli_output_option(struct cli *c, const struct cli_option *option, size_t max)
-{
-    struct st_str text = cli_bytes(c, option->name, cli_value(c, option), max, true);
-    if (text.n > max)
-        text.n = max;
-    return text;
-}
-
 struct st_str cli_text(struct cli *c, const char *what, const char *arg, size_t max)
 {
     struct st_str text = read_bytes(c, what, arg, max);

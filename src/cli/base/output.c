@@ -117,12 +117,6 @@ int cli_fail(struct cli *c, int code)
     return cli_fail_with(c, code, e->code == code ? e : &none);
 }
 
-int cli_recorded(struct cli *c)
-{
-    return cli_error(c, STRATA_OUTCOME_UNKNOWN, "check the state before you do it again",
-                     "it is recorded, but cannot be shown: %s", strata_last_error(c->s)->message);
-}
-
 int cli_fail_midway(struct cli *c, int code, size_t recorded)
 {
     if (recorded == 0)
@@ -263,11 +257,6 @@ bool cli_list_next(struct cli *c)
     c->more = c->limit != 0 && c->listed == c->limit;
     c->listed += !c->more;
     return !c->more && !ferror(stdout);
-}
-
-size_t cli_list_limit(const struct cli *c)
-{
-    return c->limit != 0 ? c->limit + 1 : 0;
 }
 
 int cli_append(json_t *list, json_t *entry)
