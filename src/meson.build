@@ -511,6 +511,7 @@ program_sources = files(
   'actions/facts/write_facts.c',
   'actions/base/call.c',
   'actions/base/call_answer.c',
+  'actions/base/call_wire.c',
   'actions/base/param.c',
   'actions/base/typed_times.c',
   'mcp/actions.c',

@@ -4,7 +4,7 @@
  * A message must not be lost if its reader is killed, or if its output fails. So `inbox --ack` marks
  * a message as read only after it has reached the caller.
  */
-#include "actions/base/action.h"
+#include "actions/base/call_wire.h"
 
 #include "output/message_text.h"
 #include "output/task_output.h"
@@ -174,7 +174,7 @@ static int acknowledge_batch(struct action_call *call)
     if (count > STRATA_INBOX_MAX)
         count = STRATA_INBOX_MAX;
 
-    int code = strata_message_ack(call->s, inbox->ids + inbox->batch_start, count);
+    int code = call_wire_acknowledge(call, inbox->ids + inbox->batch_start, count);
     if (code != STRATA_OK)
         return code;
 

@@ -1,6 +1,7 @@
 /* taking.c - the actions that give an agent its work: next, wait and claim. */
 #include "actions/tasks/taking.h"
 
+#include "actions/base/call_wire.h"
 #include "actions/tasks/landing_advice.h"
 #include "output/idle_advice.h"
 #include "output/message_text.h"
@@ -293,7 +294,7 @@ static int keep_message(void *arg, const strata_message *message)
 
 static int acknowledge_message(struct action_call *call)
 {
-    return strata_message_ack(call->s, &task_answer_of(call)->message.id, 1);
+    return call_wire_acknowledge(call, &task_answer_of(call)->message.id, 1);
 }
 
 static int answer_message(struct action_call *call)
