@@ -175,11 +175,29 @@ bool run_lander_tidy(struct run_lander *l)
     return true;
 }
 
+/* A process that is killed after it has removed a tree leaves the tree's lock. */
+static void remove_stray_lock(struct run_lander *l, struct st_str task)
+{
+    char name[STRATA_TASK_SIZE];
+    (void)snprintf(name, sizeof name, "%.*s", (int)task.n, task.p);
+
+    struct own_tree tree = {.s = l->c->s, .trees = l->trees, .task = name};
+    if (!st_exists(task_tree_file(&tree, "").text))
+        (void)task_tree_lock(&tree, false);
+    task_tree_release(&tree);
+}
+
 static int note_tree(void *lander, const char *name)
 {
     struct run_lander *l = lander;
-    if (name[0] != '.' && st_is_directory(st_path_in(l->trees->dir.text, "%s", name).text))
+    if (name[0] == '.')
+        return 0;
+
+    const char *ending = strrchr(name, '.');
+    if (st_is_directory(st_path_in(l->trees->dir.text, "%s", name).text))
         note_landed(l, name);
+    else if (ending != NULL && strcmp(ending, ".lock") == 0)
+        remove_stray_lock(l, (struct st_str){name, (size_t)(ending - name)});
     return 0;
 }
 

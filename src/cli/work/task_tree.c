@@ -29,6 +29,15 @@ struct st_pathname task_tree_file(const struct own_tree *t, const char *ending)
     return st_path_in(t->trees->dir.text, "%s%s", t->task, ending);
 }
 
+/* The last holder may have removed the file with the tree. Then a lock on it excludes no process,
+ * even if another one has made a new file of that name. */
+static bool is_removed(int lock_fd, const char *path)
+{
+    const struct st_env *env = st_env_posix();
+    struct st_file_info info;
+    return !st_exists(path) || (env->fstat(env->ctx, lock_fd, &info) == 0 && info.unlinked);
+}
+
 bool task_tree_lock(struct own_tree *t, bool waits)
 {
     t->path = task_tree_file(t, "");
@@ -37,14 +46,13 @@ bool task_tree_lock(struct own_tree *t, bool waits)
         return tree_call_fail(&t->caller, "cannot make %s: %s", t->trees->dir.text,
                               strerror(errno));
 
-    /* The last holder may have removed the file with the tree. Then this lock excludes no process. */
     struct st_pathname lock = task_tree_file(t, ".lock");
     do {
         if (t->is_locked)
             st_fd_close(&t->lock_fd);
         t->lock_fd = tree_call_lock(&t->caller, lock.text, waits);
         t->is_locked = t->lock_fd >= 0;
-    } while (t->is_locked && !st_exists(lock.text));
+    } while (t->is_locked && is_removed(t->lock_fd, lock.text));
     return t->is_locked;
 }
 

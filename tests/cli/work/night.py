@@ -137,7 +137,8 @@ def check_night(top):
 
     assert "/trees/" not in call("git", "worktree", "list"), call("git", "worktree", "list")
     assert call("git", "branch") == "* main\n", call("git", "branch", "-v")
-    assert not [path for path in top.glob(".local/state/strata/trees/*/*") if path.name != "list-lock"]
+    left = [path for path in top.glob(".local/state/strata/trees/*/*") if path.name != "list-lock"]
+    assert not left, left
     assert not [pid for pid in set((top / "pids").read_text().split()) if is_alive(pid)]
     assert not [line for line in call("ps", "-eo", "args").splitlines() if str(top) in line]
 

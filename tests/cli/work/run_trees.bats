@@ -114,6 +114,16 @@ teardown() {
     test ! -e more
 }
 
+@test "the lock of a tree that a killed run has removed goes with the next run" {
+    add_tasks 1
+    agent 'pwd >"$T"'
+    night 0
+    touch "$(cat 1).lock"
+    add_tasks 1
+    night 0
+    test ! -e "$(cat 1).lock"
+}
+
 @test "a reviewer sees the task's tree, and the work lands after it" {
     strata rules --review
     add_tasks 1
