@@ -339,6 +339,7 @@ library_sources = files(
   'lib/tasks/recurring_archive.c',
   'lib/tasks/recurring_describe.c',
   'lib/tasks/recurring_due.c',
+  'lib/tasks/recurring_late_ends.c',
   'lib/tasks/recurring_make.c',
   'lib/tasks/recurring_policy.c',
   'lib/tasks/recurring_read.c',

@@ -12,6 +12,8 @@
 #include "lib/tasks/task_draft.h"
 #include "store/system/zone_files.h"
 
+/* The reasons of the policy's cancellations begin so. */
+#define ST_SKIPPED      "skipped: "
 #define ST_SKIP_EXPIRED "it expired before an agent asked for it"
 
 /* --- recurring_read.c: all of it runs within a read ------------------------------------------- */
@@ -121,10 +123,18 @@ int st_occurrence_make(strata *s, const struct st_recurring *rule, int64_t time_
 int st_recurring_advance(strata *s, const char *entity, int64_t now_s, struct st_recurring *rule,
                          int64_t *wake_s);
 
+/* An agent only happens to ask first. So the policy's records have no author. */
+struct st_acting st_act_without_name(strata *s);
+
 /* Within a read: a number that changes with `changed_at`. 0: the workspace has no rules. */
 uint64_t st_recurring_stamp(strata *s);
 /* Advances the rules that are due. */
 int st_recurring_settle(strata *s, uint64_t stamp);
+
+/* --- recurring_late_ends.c -------------------------------------------------------------------- */
+
+/* Makes each occurrence done that an agent has finished while the policy cancelled it elsewhere. */
+int st_recurring_keep_late_ends(strata *s);
 
 /* --- recurring_archive.c ---------------------------------------------------------------------- */
 

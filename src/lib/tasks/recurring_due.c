@@ -156,7 +156,9 @@ int st_recurring_settle(strata *s, uint64_t stamp)
     if (nothing_is_due(&pass, path))
         return STRATA_OK;
 
-    int code = visit_due(&pass, path);
+    int code = st_recurring_keep_late_ends(s);
+    if (code == STRATA_OK)
+        code = visit_due(&pass, path);
     if (code == STRATA_OK)
         write_cache(&pass, path);
 

@@ -20,9 +20,6 @@
 /* The same for a rule whose times it cannot tell. Each try prints a warning. */
 #define FAULT_RETRY_S 60
 
-/* The reasons of the policy's cancellations begin so. */
-#define SKIPPED "skipped: "
-
 #define NOT_ASKED "no agent asked for it"
 
 struct rule_step {
@@ -177,16 +174,16 @@ static const char *reason_to_cancel(struct rule_step *step, const struct st_occu
     if (st_task_finished(step->rule->state))
         return "its rule has ended";
     if (progress == ABANDONED)
-        return replaced ? SKIPPED "it was left unfinished, and a later time replaced it" : NULL;
+        return replaced ? ST_SKIPPED "it was left unfinished, and a later time replaced it" : NULL;
     if (is_late(step, offered_s))
-        return SKIPPED ST_SKIP_EXPIRED;
+        return ST_SKIPPED ST_SKIP_EXPIRED;
     if (replaced)
-        return SKIPPED "a later time replaced it before an agent asked for it";
+        return ST_SKIPPED "a later time replaced it before an agent asked for it";
 
     /* Another copy wrote it, and did not know what the keeper knows. */
     bool was_skipped = step->in_work[0] != '\0' || open->time_s <= step->rule->skips.last_s;
     if (was_skipped && reopened_s == 0)
-        return SKIPPED "the occurrence before it was still in work";
+        return ST_SKIPPED "the occurrence before it was still in work";
 
     if (step->rule->late_s != 0)
         wake_at(step, offered_s + step->rule->late_s + 1);
@@ -212,66 +209,99 @@ static int cancel_if_stale(struct rule_step *step, const struct st_occurrence *o
 
 /* --- skips ------------------------------------------------------------------------------------ */
 
+struct skip_record {
+    const struct rule_step *step;
+    struct st_skips skips;
+};
+
 /* Runs under the append lock: of two processes, only one records a skip. */
 static int check_not_recorded(strata *s, void *arg)
 {
-    const struct rule_step *step = arg;
+    const struct skip_record *record = arg;
+    const struct rule_step *step = record->step;
     ST_AUTO(st_recurring_release) struct st_recurring now = {.runs = false};
     int code = st_task_code(s, st_recurring_read(s, step->rule->entity, step->now_s, &now));
-    bool same = now.skips.last_s == step->rule->skips.last_s;
-    return code == STRATA_OK && !same ? STRATA_EXISTS : code;
+    bool is_recorded = now.skips.last_s >= record->skips.last_s;
+    return code == STRATA_OK && is_recorded ? STRATA_EXISTS : code;
 }
 
-static void count_skips(const struct rule_step *step, struct st_skips *skips)
+static int write_skips(const struct rule_step *step, struct st_skips skips)
 {
     const struct st_recurring *rule = step->rule;
-    skips->first_s = st_recurring_next(rule, step->handled_s);
-    for (int64_t time_s = skips->first_s;
-         time_s <= skips->last_s && skips->count < ST_SKIPS_COUNTED_MAX;
-         time_s = st_recurring_next(rule, time_s))
-        skips->count++;
-
-    bool row_goes_on = rule->skips.last_s == step->handled_s;
-    skips->in_a_row = skips->count + (row_goes_on ? rule->skips.in_a_row : 0);
-    skips->row_began_s = row_goes_on ? rule->skips.row_began_s : skips->first_s;
-}
-
-/* A machine that was cut off reaches the ledger before it has all records. Then it must not report
- * the work of the others as skipped. */
-static bool ran_elsewhere(const struct rule_step *step, int64_t time_s)
-{
-    char entity[ST_NUMBERED_SIZE + 1];
-    struct st_claim claim;
-    st_occurrence_name(step->rule->series, time_s, entity);
-    return strata_ledger_is_shared(step->s) &&
-           st_claims_look(step->s, entity, &claim) == STRATA_OK && claim.token != 0;
-}
-
-/* Records that the times after step->handled_s will not run, up to `until_s`. */
-static int record_skips(struct rule_step *step, int64_t until_s, const char *reason)
-{
-    const struct st_recurring *rule = step->rule;
-    struct st_skips skips = {.reason = st_str_of(reason)};
-    skips.last_s = st_schedule_latest(&rule->schedule, &rule->zone.zone, step->handled_s, until_s);
-    if (skips.last_s == 0)
+    if (skips.count == 0)
         return STRATA_OK;
 
-    count_skips(step, &skips);
-    if (ran_elsewhere(step, skips.first_s) || ran_elsewhere(step, skips.last_s)) {
-        wake_at(step, step->now_s + RETRY_S);
-        return STRATA_OK;
-    }
+    bool row_goes_on = rule->skips.last_s == step->handled_s &&
+                       skips.first_s == st_recurring_next(rule, step->handled_s);
+    skips.in_a_row = skips.count + (row_goes_on ? rule->skips.in_a_row : 0);
+    skips.row_began_s = row_goes_on ? rule->skips.row_began_s : skips.first_s;
 
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     st_skips_encode(&text, &skips);
     if (text.failed)
         return st_lib_no_memory(step->s);
 
-    ST_TRACE("recurring: %s skips %" PRIu64 " times: %s", rule->entity, skips.count, reason);
+    ST_TRACE("recurring: %s skips %" PRIu64 " times: %s", rule->entity, skips.count,
+             skips.reason.p);
+    struct skip_record record = {.step = step, .skips = skips};
     struct st_op op = st_task_op(ST_OP_SET, rule->entity, ST_SKIPS_ATTRIBUTE, st_buf_str(&text));
     struct st_record r = st_lib_record(step->s, &op, 1);
-    int code = st_lib_append(step->s, &r, check_not_recorded, step, STRATA_NO_FLUSH);
+    int code = st_lib_append(step->s, &r, check_not_recorded, &record, STRATA_NO_FLUSH);
     return code == STRATA_EXISTS ? STRATA_OK : code;
+}
+
+/* A machine that was cut off reaches the ledger before it has all records. So it asks the ledger
+ * what became of a time. The token is 0 if no agent has started it. */
+static struct st_claim claim_elsewhere(const struct rule_step *step, int64_t time_s,
+                                       char entity[ST_NUMBERED_SIZE + 1])
+{
+    struct st_claim claim;
+    st_occurrence_name(step->rule->series, time_s, entity);
+    if (strata_ledger_is_shared(step->s) && st_claims_look(step->s, entity, &claim) == STRATA_OK)
+        return claim;
+    return (struct st_claim){.token = 0};
+}
+
+static void note_work_elsewhere(struct rule_step *step)
+{
+    int64_t time_s = st_recurring_next(step->rule, step->handled_s);
+    for (int i = 0; time_s < step->latest_s && i < ST_SKIPS_COUNTED_MAX; i++) {
+        char entity[ST_NUMBERED_SIZE + 1];
+        if (claim_elsewhere(step, time_s, entity).held)
+            strcpy(step->in_work, entity);
+        time_s = st_recurring_next(step->rule, time_s);
+    }
+}
+
+/* Records that the times after step->handled_s will not run, up to `until_s`. A later occurrence
+ * hides the times before it from all further steps. So each stretch between the times that ran
+ * elsewhere gets its record now. */
+static int record_skips(struct rule_step *step, int64_t until_s, const char *reason)
+{
+    const struct st_recurring *rule = step->rule;
+    int64_t last_s =
+        st_schedule_latest(&rule->schedule, &rule->zone.zone, step->handled_s, until_s);
+    int64_t time_s = st_recurring_next(rule, step->handled_s);
+    struct st_skips skips = {.reason = st_str_of(reason)};
+
+    int code = STRATA_OK;
+    while (time_s <= last_s && skips.count < ST_SKIPS_COUNTED_MAX && code == STRATA_OK) {
+        char entity[ST_NUMBERED_SIZE + 1];
+        if (claim_elsewhere(step, time_s, entity).token != 0) {
+            code = write_skips(step, skips);
+            skips.count = 0;
+        } else {
+            if (skips.count == 0)
+                skips.first_s = time_s;
+            skips.last_s = time_s;
+            skips.count++;
+        }
+        time_s = st_recurring_next(rule, time_s);
+    }
+
+    if (skips.count == ST_SKIPS_COUNTED_MAX)
+        skips.last_s = last_s;
+    return code == STRATA_OK ? write_skips(step, skips) : code;
 }
 
 /* --- after a wrong clock ---------------------------------------------------------------------- */
@@ -286,7 +316,7 @@ static int was_skipped_ahead(const struct rule_step *step, bool *ahead)
     struct st_attribute a;
     struct st_str reason;
     enum st_code got = st_task_shown(s, step->last.entity, "reason", &reason, &a);
-    *ahead = st_take_text(&reason, SKIPPED) && st_written_ahead(&a.items[a.shown], step->now_s);
+    *ahead = st_take_text(&reason, ST_SKIPPED) && st_written_ahead(&a.items[a.shown], step->now_s);
     return st_lib_end_with(s, got);
 }
 
@@ -348,6 +378,9 @@ static int keep_rule(struct rule_step *step)
     int code = each_open(step, note_started);
     if (code != STRATA_OK)
         return code;
+
+    if (strata_ledger_is_shared(step->s))
+        note_work_elsewhere(step);
 
     char busy[ST_NUMBERED_SIZE + 32];
     snprintf(busy, sizeof busy, "%s was still in work", step->in_work + 1);
@@ -442,13 +475,17 @@ static enum st_code survey(struct rule_step *step)
     return ST_OK;
 }
 
-/* The agent only happened to ask first. So the records have no author. */
+struct st_acting st_act_without_name(strata *s)
+{
+    struct st_acting acting = st_act_as(s, "");
+    s->agent[0] = '\0';
+    s->incarnation = 0;
+    return acting;
+}
+
 static int act_without_name(struct rule_step *step)
 {
-    struct st_acting acting = st_act_as(step->s, "");
-    step->s->agent[0] = '\0';
-    step->s->incarnation = 0;
-
+    struct st_acting acting = st_act_without_name(step->s);
     int code = act(step);
 
     /* An older version or an edit of a view has opened the rule. It runs, so its state says that. */

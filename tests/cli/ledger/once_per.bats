@@ -64,3 +64,13 @@ needs_zones() { [ -f /usr/share/zoneinfo/Europe/Berlin ] || skip "needs tzdata";
     run ! "$STRATA" once --key "$(printf 'k%.0s' {1..250})" --per day -- touch ran
     [ ! -e ran ]
 }
+
+@test "spend pays once in each period" {
+    strata budget set ads 10 EUR
+    noon_s=$(($(date -u -d "2031-03-04 12:00" +%s) - $(date +%s)))
+    for days in 0 0 1; do
+        SOAK_CLOCK_S=$((noon_s + days * 86400)) try 0 spend ads 4 --key ad --per day --tz UTC -- sh -c 'echo paid >>ran'
+    done
+    ran paid paid
+    SOAK_CLOCK_S=$((noon_s + 2 * 86400)) try 114 spend ads 4 --key ad --per day --tz UTC -- true
+}

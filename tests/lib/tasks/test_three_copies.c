@@ -87,30 +87,20 @@ static void exchange_all(void)
     pass(2000);
 }
 
-/* A holder may still finish after its claim has lapsed. If another machine has replaced the
- * occurrence meanwhile, both ends are kept for a person. There is no other conflict. */
-static int count_late_end(void *count, const strata_pending *p)
+static int refuse_conflict(void *unused, const strata_pending *p)
 {
-    assert_string_equal(p->attribute, "state");
-    for (size_t i = 0; i < p->count; i++)
-        if (strcmp(p->items[i].value, "cancelled") != 0)
-            assert_string_equal(p->items[i].value, "done");
-
-    ++*(unsigned *)count;
+    (void)unused;
+    fail_msg("%s has a conflict in %s", p->entity, p->attribute);
     return 0;
 }
 
-/* Returns the number of late ends. */
-static unsigned expect_equal(void)
+static void expect_equal(void)
 {
     exchange_all();
     world_same_digest("a", "b");
     world_same_digest("a", "c");
-
-    unsigned late = 0;
     ok(copies[0],
-       strata_pending_each(copies[0], STRATA_PENDING_CONFLICT, 0, count_late_end, &late));
-    return late;
+       strata_pending_each(copies[0], STRATA_PENDING_CONFLICT, 0, refuse_conflict, NULL));
 }
 
 static void add(size_t c, const char *key, bool recurs, char id[STRATA_TASK_SIZE])
@@ -297,7 +287,7 @@ static void end_history(struct key_history *h)
         end.state = "cancelled";
         ok(copies[0], strata_task_update(copies[0], h->ids[0], &end, 0));
     }
-    assert_int_equal(expect_equal(), 0); /* no claim lapses here */
+    expect_equal();
     if (!h->recurs)
         expect_one_task(h);
 }
@@ -493,17 +483,111 @@ static void test_an_hourly_rule_with_restarts_and_partitions(void **state)
         }
     }
 
-    unsigned late = expect_equal();
+    expect_equal();
     char entity[STRATA_TASK_SIZE + 1];
     snprintf(entity, sizeof entity, "#%s", rule);
     ok(copies[0], strata_history(copies[0], entity, ST_SKIPS_ATTRIBUTE, 0, note_skips, run.hours));
     for (uint64_t hour = 1; hour <= count; hour++)
         check_hour(&run, rule, hour);
 
-    print_message("%u done, %u skipped, %u partitions, %u restarts, %u late ends\n", run.done,
-                  run.skipped, run.partitions, run.restarts, late);
+    print_message("%u done, %u skipped, %u partitions, %u restarts\n", run.done, run.skipped,
+                  run.partitions, run.restarts);
     assert_true(run.done > count / 2);
     free(run.hours);
+}
+
+static void next_hour(void)
+{
+    pass(HOUR_MS);
+    pass(0);
+}
+
+static void work_once(size_t c)
+{
+    strata_task_taken taken;
+    assert_true(take(c, "hourly", TERM_MS, &taken));
+    ok(copies[c], finish(c, &taken));
+    pass(2000);
+}
+
+static void test_a_machine_that_lacks_records_skips_only_what_did_not_run(void **state)
+{
+    (void)state;
+    char rule[STRATA_TASK_SIZE], entity[STRATA_TASK_SIZE + 1];
+    add(0, "hourly", true, rule);
+    exchange_all();
+
+    strata_task_taken lost;
+    next_hour();
+    assert_true(take(0, "hourly", HOUR_MS / 2, &lost));
+    next_hour(); /* no agent asks */
+    next_hour();
+    work_once(1);
+
+    struct rule_hour hours[4] = {{.skipped = false}};
+    snprintf(entity, sizeof entity, "#%s", rule);
+    ok(copies[1], strata_history(copies[1], entity, ST_SKIPS_ATTRIBUTE, 0, note_skips, hours));
+    assert_true(!hours[1].skipped && hours[2].skipped && !hours[3].skipped);
+}
+
+static void test_a_machine_that_lacks_records_waits_for_work_elsewhere(void **state)
+{
+    (void)state;
+    char rule[STRATA_TASK_SIZE];
+    strata_task_taken first, second;
+    add(0, "hourly", true, rule);
+    exchange_all();
+
+    next_hour();
+    assert_true(take(0, "hourly", TERM_MS, &first));
+    next_hour();
+    assert_false(take(1, "hourly", TERM_MS, &second));
+}
+
+static void test_an_end_after_the_term_outweighs_a_replacement(void **state)
+{
+    (void)state;
+    char rule[STRATA_TASK_SIZE];
+    strata_task_taken late;
+    add(0, "hourly", true, rule);
+    next_hour();
+    assert_true(take(0, "hourly", HOUR_MS / 2, &late));
+    exchange_all();
+
+    shared.machines[0].cut_off = true;
+    next_hour();
+    work_once(1);
+    ok(copies[0], finish(0, &late));
+    shared.machines[0].cut_off = false;
+    pass(2000);
+    strata_task_taken none;
+    assert_false(take(0, "another", TERM_MS, &none)); /* takes the end to the ledger */
+    exchange_all();
+    next_hour();
+    work_once(2);
+
+    strata_task t;
+    expect_equal();
+    ok(copies[0], strata_task_get(copies[0], late.id, &t));
+    assert_string_equal(t.state, "done");
+    assert_string_equal(t.reason, "");
+}
+
+static void test_a_rule_that_two_copies_add_is_one_rule(void **state)
+{
+    (void)state;
+    char first[STRATA_TASK_SIZE], second[STRATA_TASK_SIZE];
+    strata_task_taken taken;
+    add(0, "hourly", true, first);
+    pass(2000);
+    add(1, "hourly", true, second);
+    exchange_all();
+
+    next_hour();
+    assert_true(take(1, "hourly", TERM_MS, &taken));
+    pass(2000);
+    for (size_t c = 0; c < COPIES; c++)
+        assert_false(take(c, "hourly", TERM_MS, &taken));
 }
 
 /* --- once in each period ---------------------------------------------------------------------- */
@@ -526,6 +610,14 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_all_short_histories, setup, teardown),
         cmocka_unit_test_setup_teardown(test_long_random_histories, setup, teardown),
         cmocka_unit_test_setup_teardown(test_an_hourly_rule_with_restarts_and_partitions, setup,
+                                        teardown),
+        cmocka_unit_test_setup_teardown(
+            test_a_machine_that_lacks_records_skips_only_what_did_not_run, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_a_machine_that_lacks_records_waits_for_work_elsewhere,
+                                        setup, teardown),
+        cmocka_unit_test_setup_teardown(test_an_end_after_the_term_outweighs_a_replacement, setup,
+                                        teardown),
+        cmocka_unit_test_setup_teardown(test_a_rule_that_two_copies_add_is_one_rule, setup,
                                         teardown),
         cmocka_unit_test_setup_teardown(test_a_machine_with_a_wrong_clock_gets_no_period, setup,
                                         teardown),
