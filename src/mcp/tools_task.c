@@ -3,6 +3,7 @@
 
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
+#include "core/agent_address.h"
 #include "mcp/actions.h"
 #include "output/idle_advice.h"
 #include "output/recurring_output.h"
@@ -270,6 +271,13 @@ static int answer_no_task(struct mcp_call *call, struct action_call *action)
     return say_idle(call, &action->error);
 }
 
+/* OpenClaw closes the server after a turn, and a run may have a further one. So the claims of such a
+ * run end with the run itself, as those of its commands do. */
+static bool outlives_server(const struct mcp_agent *a)
+{
+    return strcmp(st_agent_address(a->name).text, a->name) != 0;
+}
+
 int tool_next(struct mcp_call *call)
 {
     struct mcp_agent *a = call->agent;
@@ -282,7 +290,8 @@ int tool_next(struct mcp_call *call)
     call->wait_ms = (uint64_t)json_integer_value(mcp_argument(call, "wait_ms"));
 
     /* With a run, a claim ends with this process, and the agent's calls renew it (renewals.c). */
-    if (!mcp_agent_run(a))
+    bool server_holds = !outlives_server(a);
+    if (server_holds && !mcp_agent_run(a))
         return strata_last_error(a->s)->code;
 
     ST_AUTO(action_release) struct action_call action;
@@ -294,7 +303,7 @@ int tool_next(struct mcp_call *call)
     /* The claim also holds if the task could not be read afterwards. */
     const struct task_answer *answer = task_answer_of(&action);
     bool holds_task = answer->taken.token != 0 && answer->news != STRATA_NEWS_REVIEW;
-    if (action.wrote && holds_task)
+    if (server_holds && action.wrote && holds_task)
         mcp_hold(call->context, a, MCP_HOLD_TASK, answer->taken.id, answer->taken.token, -1);
     if (code != STRATA_OK)
         return mcp_action_refuse(call, &action);

@@ -40,6 +40,16 @@ class Home(World):
         self.hook("session-end", {"session_id": "deploy/a"})
         self.assertEqual(self.waiting()["waiting"], {"deploy": ["task 1"], "main": []})
 
+    def test_a_claim_through_mcp_ends_with_the_run_and_not_with_the_server(self) -> None:
+        self.sh("strata add one --for deploy")
+        server = self.connect()
+        self.assertIn("Task 1", self.tool(server, "next", agent=self.begin("deploy/a")))
+        server.communicate()
+        self.assertEqual(self.waiting()["waiting"]["deploy"], [])
+
+        self.hook("session-end", {"session_id": "deploy/a"})
+        self.assertEqual(self.waiting()["waiting"]["deploy"], ["task 1"])
+
     def test_messages_and_answers_reach_a_later_run(self) -> None:
         self.waiting()
         self.sh("strata send deploy hello --agent bob")
