@@ -15,6 +15,7 @@ compat_tests += {'compat-v4-audit': files('v4-audit.bats')}
 compat_tests += {'compat-v4-backup': files('v4-backup.bats')}
 compat_tests += {'compat-v4-budgets': files('v4-budgets.bats')}
 compat_tests += {'compat-v5-once-tools': files('v5-once-tools.bats')}
+compat_tests += {'compat-v5-openclaw': files('v5-openclaw.bats')}
 compat_tests += {'compat-v4-growth': files('v4-growth.bats')}
 compat_tests += {'compat-v4-machines': files('v4-machines.bats')}
 compat_tests += {'compat-v4-redact': files('v4-redact.bats')}
