@@ -17,8 +17,8 @@ from mock_model import Model, Move
 from session_world import Json, Process, World, name_in
 
 LIST_MESSAGE = "script -qec 'strata rules --once-tool message --key-from target' /dev/null"
-SEND: Move = ("tool_call", {"id": "message", "args": {
-    "action": "send", "channel": "telegram", "target": "42", "message": "the-brief"}})
+BRIEF = {"action": "send", "channel": "telegram", "target": "42", "message": "the-brief"}
+SEND: Move = ("tool_call", {"id": "message", "args": BRIEF})
 
 
 class BotApi(BaseHTTPRequestHandler):
@@ -84,6 +84,7 @@ class Machine(World):
             "memory": {"search": {"provider": "none"}},
             "channels": {"telegram": {"botToken": "1:test", "apiRoot": f"http://127.0.0.1:{channel.server_port}"}},
             "models": {"providers": {"mock": {"baseUrl": self.model.url, "apiKey": "none", "api": "anthropic-messages",
+                                              "timeoutSeconds": 3600,  # the test answers when it is ready
                                               "models": [{"id": "mock", "name": "mock"}]}}}}))
 
     def wire(self, options: str = "") -> None:
@@ -165,11 +166,13 @@ class Gateways(unittest.TestCase):
         self.assertEqual(self.channel.briefs, 1)
 
         # A job has no task, so its name and time are in the key.
-        m.sh("openclaw cron add --name brief --at 5s --agent deploy --session isolated --message go --no-deliver")
+        job = m.sh("openclaw cron add --name brief --at 5s --agent deploy --session isolated --message go --no-deliver --json")
         self.assertEqual(name_in(m.hears()), "deploy-openclaw-3")
         m.does(SEND)
         m.has(m.does(SEND), "ALREADY DONE")
-        m.has(m.sh("strata op list"), ":job-")
+        minute = json.loads(job)["state"]["nextRunAtMs"] // 60_000
+        elsewhere = {"session_id": "deploy/x", "tool_name": "message", "tool_input": BRIEF, "occasion": f"brief {minute}"}
+        m.has(m.sh(f"echo '{json.dumps(elsewhere)}' | strata hook pre-tool --client openclaw", 2), "ALREADY DONE")
         m.model.moves.put(None)
         self.assertEqual(self.channel.briefs, 2)
 
