@@ -134,6 +134,7 @@ manual: all
 install: all
 	meson install -C $(BUILD)
 	@[ -n "$$DESTDIR" ] || ldconfig 2>/dev/null || true
+	@[ -n "$$DESTDIR" ] || ./scripts/install-etcd.sh $(BUILD)
 
 uninstall:
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)

@@ -10,6 +10,8 @@ rm -f "$bin/strata" "$bin/strata-serve" "$lib"/libstrata.* "$lib/pkgconfig/strat
     "$include/strata.h" "$include/strata_limits.h" "$include"/strata/*.h \
     "$data/bash-completion/completions/strata" "$data/zsh/site-functions/_strata" \
     "$data/fish/vendor_completions.d/strata.fish"
+spare=$bin/../libexec/strata
+[ ! -d "$spare" ] || { rm -f "$spare/etcd" && rmdir "$spare"; }
 [ ! -d "$include/strata" ] || rmdir "$include/strata"
 grep -ls '^\.Os Strata' "$man"/man1/strata*.1 | while read -r page; do
     rm "$page"

@@ -2,6 +2,7 @@
 #include "cli/cluster/etcd_program.h"
 
 #include "store/system/process.h"
+#include "store/system/this_process.h"
 
 #include <stdlib.h>
 
@@ -26,27 +27,85 @@ bool etcd_version_is_safe(const char *version)
     return number_of(version) >= number_of(ETCD_VERSION_MIN);
 }
 
-bool etcd_version_may_join(const char *version, const char *cluster)
+static uint64_t minor_of(const char *version)
 {
-    uint64_t minor = number_of(version) / PART_MAX, theirs = number_of(cluster) / PART_MAX;
-    return minor == theirs || minor == theirs + 1;
+    return number_of(version) / PART_MAX;
 }
 
-#define UPSTREAM "put `etcd` from https://github.com/etcd-io/etcd/releases on PATH"
+/* etcd's upgrade guides ask for these before the next minor version. For example, the early
+ * releases of 3.5 do not store that a learner was promoted, and 3.6 then refuses to start. */
+static const char *release_needed_to_leave(const char *version)
+{
+    static const char *const releases[] = {"3.5.32", "3.6.11"};
+    for (size_t i = 0; i < sizeof releases / sizeof releases[0]; i++)
+        if (minor_of(releases[i]) == minor_of(version))
+            return releases[i];
+    return version;
+}
+
+static bool is_ready_for_next_minor(const char *version)
+{
+    return number_of(version) >= number_of(release_needed_to_leave(version));
+}
+
+bool etcd_version_may_join(const char *version, const char *cluster)
+{
+    if (minor_of(version) == minor_of(cluster))
+        return true;
+    return minor_of(version) == minor_of(cluster) + 1 && is_ready_for_next_minor(cluster);
+}
+
+bool etcd_versions_share_minor(const char *a, const char *b)
+{
+    return minor_of(a) == minor_of(b);
+}
+
+bool etcd_program_may_follow(struct etcd_program *p, const char *version, const char *machine)
+{
+    if (number_of(version) == 0 || etcd_version_may_join(p->version, version))
+        return true;
+
+    unsigned major = (unsigned)(minor_of(version) / PART_MAX);
+    unsigned minor = (unsigned)(minor_of(version) % PART_MAX);
+    st_fail(&p->fault, ST_CONFLICT,
+            "etcd %s must not follow the %.31s of %.64s, so it is not started", p->version, version,
+            machine);
+    if (minor_of(p->version) < minor_of(version))
+        st_hint(&p->fault, "install etcd %u.%u again", major, minor);
+    else if (is_ready_for_next_minor(version))
+        st_hint(&p->fault, "first install the newest etcd %u.%u on all members", major, minor + 1);
+    else
+        st_hint(&p->fault, "first install etcd %s or a later %u.%u on all members",
+                release_needed_to_leave(version), major, minor);
+    return false;
+}
+
+/* --- installing ------------------------------------------------------------------------------- */
+
+/* It can be a member beside Debian 13's etcd, and can be upgraded later. */
+#define RELEASE  "v3.5.36"
+#define RELEASES "https://github.com/etcd-io/etcd/releases"
+#define DOWNLOAD(cpu)                                                                              \
+    "run `curl -fL " RELEASES "/download/" RELEASE "/etcd-" RELEASE "-linux-" cpu ".tar.gz | "     \
+    "sudo tar -xzo -C /usr/local/bin --strip-components=1 etcd-" RELEASE "-linux-" cpu "/etcd`"
+
+#if defined(__x86_64__)
+#define UPSTREAM DOWNLOAD("amd64")
+#elif defined(__aarch64__)
+#define UPSTREAM DOWNLOAD("arm64")
+#else
+#define UPSTREAM "put `etcd` from " RELEASES " on PATH"
+#endif
 
 static const char *how_to_install(void)
 {
+    /* The systems whose own package is new enough. Debian 12 and Ubuntu 24.04 have etcd 3.4. */
     static const struct {
         const char *system, *advice;
     } systems[] = {
-        {"=bookworm", "Debian 12 has only etcd 3.4: " UPSTREAM
-                      ", or upgrade to Debian 13 and run `sudo apt install etcd-server`"},
-        {"ubuntu", "if `apt policy etcd-server` shows " ETCD_VERSION_MIN
-                   " or newer, run `sudo apt install etcd-server`; otherwise " UPSTREAM},
-        {"debian", "run `sudo apt install etcd-server`"},
-        {"fedora", "run `sudo dnf install etcd`"},
-        {"suse", "run `sudo zypper install etcd`"},
-        {"alpine", "run `apk add etcd` as root"},
+        {"=trixie", "run `sudo apt install etcd-server`"},
+        {"=forky", "run `sudo apt install etcd-server`"},
+        {"\nID=fedora", "run `sudo dnf install etcd`"},
     };
     char release[2048];
     if (st_is_directory("/System/Library"))
@@ -58,10 +117,10 @@ static const char *how_to_install(void)
     return UPSTREAM;
 }
 
-static bool locate(struct st_pathname *out)
+/* --- finding ---------------------------------------------------------------------------------- */
+
+static bool locate(const char *name, struct st_pathname *out)
 {
-    const char *given = getenv("STRATA_ETCD");
-    const char *name = given != NULL && given[0] != '\0' ? given : "etcd";
     if (strchr(name, '/') != NULL)
         return st_real_path(name, out->text);
     for (struct st_str rest = st_str_of(getenv("PATH")); rest.n > 0;) {
@@ -71,6 +130,17 @@ static bool locate(struct st_pathname *out)
             return true;
     }
     return false;
+}
+
+/* See scripts/install-etcd.sh. */
+static bool locate_spare(struct st_pathname *out)
+{
+    char program[ST_PATH_SIZE];
+    if (!st_program_path(program))
+        return false;
+    *strrchr(program, '/') = '\0';
+    *out = st_path_in(program, "../libexec/strata/etcd");
+    return st_is_executable(out->text);
 }
 
 static void keep_start(void *arg, int stream, struct st_str bytes)
@@ -92,24 +162,57 @@ static void ask_version(struct etcd_program *p)
         p->version[0] = '\0';
 }
 
-bool etcd_program_find(struct etcd_program *p)
+static bool examine(struct etcd_program *p, const struct st_pathname *path)
 {
     struct st_file_stamp before = p->stamp;
-    if (!locate(&p->path)) {
-        *p = (struct etcd_program){0};
-        st_fail(&p->fault, ST_NOT_FOUND, "etcd is not installed");
-    } else {
-        p->stamp = st_file_stamp_follow(p->path.text);
-        if (p->version[0] == '\0' || !st_file_stamp_equal(&before, &p->stamp))
-            ask_version(p);
-        if (etcd_version_is_safe(p->version))
+    p->path = *path;
+    p->stamp = st_file_stamp_follow(path->text);
+    if (p->version[0] == '\0' || !st_file_stamp_equal(&before, &p->stamp))
+        ask_version(p);
+    if (etcd_version_is_safe(p->version))
+        return true;
+
+    if (p->version[0] == '\0')
+        st_fail(&p->fault, ST_NOT_FOUND, "%.300s does not run as etcd", p->path.text);
+    else
+        st_fail(&p->fault, ST_NOT_FOUND,
+                "etcd %s is too old; Strata needs " ETCD_VERSION_MIN " or newer", p->version);
+    return false;
+}
+
+static bool find_named(struct etcd_program *p, const char *name)
+{
+    struct st_pathname path;
+    if (locate(name, &path))
+        return examine(p, &path);
+    *p = (struct etcd_program){0};
+    st_fail(&p->fault, ST_NOT_FOUND, "etcd is not installed");
+    return false;
+}
+
+/* The system's etcd gets updates, so it comes before the spare one. */
+static bool find_by_default(struct etcd_program *p)
+{
+    struct st_pathname spare, path;
+    if (!locate_spare(&spare))
+        return find_named(p, "etcd");
+
+    if (locate("etcd", &path)) {
+        struct st_file_stamp stamp = st_file_stamp_follow(path.text);
+        if (!st_file_stamp_equal(&stamp, &p->passed_over) && examine(p, &path))
             return true;
-        if (p->version[0] == '\0')
-            st_fail(&p->fault, ST_NOT_FOUND, "%.300s does not run as etcd", p->path.text);
-        else
-            st_fail(&p->fault, ST_NOT_FOUND,
-                    "etcd %s is too old; Strata needs " ETCD_VERSION_MIN " or newer", p->version);
+        p->passed_over = stamp;
     }
-    st_hint(&p->fault, "%s", how_to_install());
+    return examine(p, &spare);
+}
+
+bool etcd_program_find(struct etcd_program *p)
+{
+    const char *given = getenv("STRATA_ETCD");
+    bool is_given = given != NULL && given[0] != '\0';
+    if (is_given ? find_named(p, given) : find_by_default(p))
+        return true;
+    st_hint(&p->fault, "%s%s", is_given ? "correct STRATA_ETCD; or unset it, and " : "",
+            how_to_install());
     return false;
 }

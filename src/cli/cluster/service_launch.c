@@ -41,7 +41,7 @@ const char *cli_find_cluster_server(struct cli *c)
         return server;
     cli_refuse(
         c, STRATA_NOT_FOUND,
-        "install Strata's Debian package; or install GnuTLS, libcurl and libmicrohttpd (Debian: "
+        "install a release of Strata; or install GnuTLS, libcurl and libmicrohttpd (Debian: "
         "libgnutls28-dev libcurl4-openssl-dev libmicrohttpd-dev), and build Strata from source",
         "this build of strata-serve has no TLS, and cannot run a cluster");
     return NULL;
@@ -77,12 +77,16 @@ static bool make_serve_line(const struct cli *c, const struct machine *m, struct
     return st_program_lasting_path(out->program) && strata_work_tree(c->dir, out->tree);
 }
 
+/* Only a person at a terminal is asked, and Enter agrees. */
 static bool ask_for_unit(const struct cli *c, const char *path)
 {
+    char answer[16];
     if (c->json || c->quiet || !st_is_terminal(stdin) || !st_is_terminal(stderr))
         return false;
-    (void)fprintf(stderr, "Start the service at each login? This writes %s.", path);
-    return cli_confirm();
+    (void)fprintf(stderr, "Start the service again after each reboot? This writes %s. [Y/n] ",
+                  path);
+    (void)fflush(stderr);
+    return fgets(answer, sizeof answer, stdin) != NULL && strchr("\nyY", answer[0]) != NULL;
 }
 
 void cli_offer_unit(struct cli *c, const struct machine *m)
@@ -92,16 +96,15 @@ void cli_offer_unit(struct cli *c, const struct machine *m)
     struct st_pathname path = service_unit_path(m->state_dir);
     if (!make_serve_line(c, m, &line) || (!cli_given(c, &opt_unit) && st_exists(path.text)))
         return;
-    if (!cli_given(c, &opt_unit) && !ask_for_unit(c, path.text))
+    if (!cli_given(c, &opt_unit) && !ask_for_unit(c, path.text)) {
         cli_note(c, "the service does not return after a reboot; `strata cluster start --unit` "
                     "changes that");
-    else if (service_unit_add(m->state_dir, line.argv, &fault) != ST_OK)
+    } else if (service_unit_add(m->state_dir, line.argv, &fault) != ST_OK) {
         cli_warn(c, "%s; after a reboot, run `strata cluster start`", fault.message);
-    else
-        cli_note(c, "enabled %s%s", path.text,
-                 strstr(path.text, "/systemd/") != NULL
-                     ? "; `loginctl enable-linger` keeps it running while you are logged out"
-                     : "");
+    } else {
+        const char *advice = service_unit_prepare_boot(m->state_dir);
+        cli_note(c, "enabled %s; %s", path.text, advice);
+    }
 }
 
 /* If a server runs already, the new one ends at once. */

@@ -141,6 +141,25 @@ bool service_unit_start(const char *state_dir)
     return run_on_unit(manager()->start, state_dir);
 }
 
+static bool has_desktop(void)
+{
+    return st_str_of(getenv("DISPLAY")).n > 0 || st_str_of(getenv("WAYLAND_DISPLAY")).n > 0;
+}
+
+const char *service_unit_prepare_boot(const char *state_dir)
+{
+    /* Since macOS 15, an agent of launchd needs this permission, though a terminal does not. */
+    if (manager() == &launchd)
+        return "allow Strata under System Settings > Privacy & Security > Local Network; the unit "
+               "starts when you log in, so a Mac that nobody sits at needs automatic login";
+    if (has_desktop())
+        return "it runs while you are logged in; after `loginctl enable-linger`, it runs from boot";
+    if (run_on_unit("loginctl --no-ask-password enable-linger", state_dir))
+        return "turned on lingering, so it starts at boot, also if you do not log in";
+    return "it runs only while you are logged in, until you run `sudo loginctl enable-linger "
+           "$USER`";
+}
+
 void service_unit_remove(const char *state_dir)
 {
     (void)run_on_unit(manager()->disable, state_dir);

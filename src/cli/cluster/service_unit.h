@@ -11,6 +11,9 @@ enum st_code service_unit_add(const char *state_dir, const char *const *argv,
                               struct st_fault *fault);
 /* False: there is no unit, or its manager failed. */
 bool service_unit_start(const char *state_dir);
+/* A user's units start with a login, and nobody logs in on a machine without a desktop. So there,
+ * this turns on systemd's lingering. Returns what the person has to know; static. */
+const char *service_unit_prepare_boot(const char *state_dir);
 /* Does not stop the service, which ends by itself. */
 void service_unit_remove(const char *state_dir);
 

@@ -23,7 +23,9 @@
 /* The etcd of this machine. Times are cluster_now_ms(). */
 struct local_member {
     struct etcd_program program;
-    bool installed, running;
+    bool installed; /* and it may start on this data */
+    bool running;
+    char data_version[ETCD_VERSION_SIZE]; /* the etcd that last worked on the data; "": unknown */
     struct st_process process;
     struct st_file_stamp started_from;
     uint64_t seat, mark; /* of its data; see member_data.c */

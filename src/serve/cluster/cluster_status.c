@@ -75,7 +75,8 @@ json_t *cluster_make_report(const struct cluster_service *v, const struct cluste
         {"stopped", view->ledger.state == ST_CLUSTER_STOPPED || view->following.code == ST_DAMAGED},
         {"full", has_space_alarm(view->etcd)},
         {"receiving", sum_up_exchange(v, view->roster).receiving},
-        {"has_etcd", m->installed || machine_uses_existing_etcd(&v->machine)},
+        {"has_etcd",
+         etcd_version_is_safe(m->program.version) || machine_uses_existing_etcd(&v->machine)},
         {"able", member_is_able(v)},
         {"running", m->running},
         {"healthy", view->healthy && m->running},
@@ -85,9 +86,8 @@ json_t *cluster_make_report(const struct cluster_service *v, const struct cluste
     };
     json_t *report = json_pack(
         "{s:s,s:s,s:s,s:s,s:I,s:I,s:o,s:o*}", "id", v->machine.id, "run", v->run.text, "version",
-        strata_version(), "etcd",
-        view->healthy ? out_json_get(view->etcd, "version") : m->program.version, "position",
-        (json_int_t)view->ledger.position, "lag", (json_int_t)lag_of(view), "lost_seat",
+        strata_version(), "etcd", m->data_version[0] != '\0' ? m->data_version : m->program.version,
+        "position", (json_int_t)view->ledger.position, "lag", (json_int_t)lag_of(view), "lost_seat",
         json_sprintf("%" PRIu64, m->lost_seat), "problem", member_problem(v));
     for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
         report = out_json_set(report, flags[i].name, json_boolean(flags[i].value));

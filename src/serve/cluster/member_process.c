@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdlib.h>
 
 /* etcd wants a port even in the name of a Unix socket. */
 #define SOCKET "etcd:0"
@@ -135,11 +136,26 @@ static json_t *command_line(const struct cluster_service *v, const json_t *roste
 
 /* --- starting and stopping -------------------------------------------------------------------- */
 
+/* "NAME=VALUE", or only the name if it is not set. */
+static struct cluster_text variable_of(const char *name)
+{
+    struct cluster_text variable;
+    const char *value = getenv(name);
+    if (value == NULL)
+        (void)snprintf(variable.text, sizeof variable.text, "%s", name);
+    else
+        (void)snprintf(variable.text, sizeof variable.text, "%s=%.100s", name, value);
+    return variable;
+}
+
 /* etcd inherits the lock. So if a service was killed, the next one waits for the old etcd to end.
  * After SIGTERM alone, that may never happen. */
 static void start(struct cluster_service *v, const json_t *roster)
 {
-    static const char *const environment[] = {"NO_PROXY=*", "no_proxy=*", NULL};
+    /* etcd takes each flag from a variable too, even the one that turns off flushing. Only the
+     * consent to run on a rare processor is the user's to give. */
+    struct cluster_text consent = variable_of("ETCD_UNSUPPORTED_ARCH");
+    const char *const environment[] = {"NO_PROXY=*", "no_proxy=*", "ETCD_*", consent.text, NULL};
     const struct st_env *env = st_env_posix();
     struct local_member *m = &v->member;
     ST_AUTO(st_fd_close)
@@ -162,7 +178,7 @@ static void start(struct cluster_service *v, const json_t *roster)
         st_fail_system(&m->failure, -errno, "cannot start etcd in %s", v->machine.private_dir.text);
         m->failures++;
     }
-    m->process.argv = NULL;
+    m->process.argv = m->process.environment[0] = NULL;
     m->started_from = m->program.stamp;
     m->started_ms = cluster_now_ms();
 }
@@ -188,16 +204,67 @@ static void note_failure(struct cluster_service *v)
     struct st_pathname path = machine_file(&v->machine, "etcd.log");
     size_t size = 0;
     char *log = st_file_read(path.text, 2 * LOG_SIZE_MAX, &size);
-    const char *line = log != NULL && size > 1 ? memrchr(log, '\n', size - 1) : NULL;
-    json_auto_t *last = log != NULL ? json_loads(line != NULL ? line : log, 0, NULL) : NULL;
+    const char *before = log != NULL && size > 1 ? memrchr(log, '\n', size - 1) : NULL;
+    const char *line = log != NULL ? log : "";
+    if (before != NULL)
+        line = before + 1;
+
+    json_auto_t *fields = json_loads(line, 0, NULL);
+    const char *reason = out_json_get(fields, "error");
+    if (reason[0] == '\0')
+        reason = out_json_get(fields, "msg");
+    if (reason[0] == '\0')
+        reason = line;
+    json_auto_t *text = out_json_line("%.*s", (int)strcspn(reason, "\n"), reason);
     st_alloc_free(st_alloc_libc(), log);
-    if (cluster_text_is(last, "error", ""))
-        st_fail(&v->member.failure, ST_IO, "etcd keeps ending; see %.400s", path.text);
+
+    if (json_string_length(text) > 0)
+        st_fail(&v->member.failure, ST_IO, "etcd keeps ending: %.400s", json_string_value(text));
     else
-        st_fail(&v->member.failure, ST_IO, "etcd keeps ending: %.400s",
-                out_json_get(last, "error"));
+        st_fail(&v->member.failure, ST_IO, "etcd keeps ending, with status %d and no message",
+                v->member.process.status);
     v->member.failures++;
 }
+
+/* --- the upgrade path ------------------------------------------------------------------------- */
+
+/* A new etcd that has never worked has not changed the cluster's version. So it is not noted, and
+ * the user can go back. The note is among the data, and goes with them. */
+static void note_data_version(struct cluster_service *v, const struct cluster_view *view)
+{
+    struct local_member *m = &v->member;
+    struct st_pathname path = machine_file(&v->machine, "data/etcd-version");
+    const char *running = out_json_get(view->etcd, "version");
+    struct st_fault fault;
+    if (st_file_head(path.text, m->data_version, sizeof m->data_version) < 0)
+        m->data_version[0] = '\0';
+    if (!view->healthy || strcmp(running, m->data_version) == 0)
+        return;
+    (void)st_file_put(st_env_posix(), path.text, st_str_of(running), true, &fault);
+    (void)snprintf(m->data_version, sizeof m->data_version, "%s", running);
+}
+
+/* Before one member takes the next minor version, all have to be ready for it. */
+static bool keeps_to_upgrade_path(struct cluster_service *v, const struct cluster_view *view)
+{
+    struct local_member *m = &v->member;
+    const char *name;
+    json_t *entry;
+    if (m->data_version[0] == '\0' ||
+        etcd_versions_share_minor(m->program.version, m->data_version))
+        return true;
+    if (!etcd_program_may_follow(&m->program, m->data_version, v->machine.name))
+        return false;
+    roster_foreach (view->roster, name, entry) {
+        const char *theirs = out_json_get(json_object_get(view->reports, name), "etcd");
+        bool other_voter = entry != view->entry && cluster_flag(entry, "voter");
+        if (other_voter && !etcd_program_may_follow(&m->program, theirs, name))
+            return false;
+    }
+    return true;
+}
+
+/* --- watching --------------------------------------------------------------------------------- */
 
 /* Members restart for a new etcd one at a time, in the order of their names. */
 static bool may_restart(const struct cluster_service *v, const struct cluster_view *view)
@@ -267,7 +334,8 @@ void member_step(struct cluster_service *v, const struct cluster_view *view)
 {
     struct local_member *m = &v->member;
     struct st_pathname log = machine_file(&v->machine, "etcd.log");
-    m->installed = etcd_program_find(&m->program);
+    note_data_version(v, view);
+    m->installed = etcd_program_find(&m->program) && keeps_to_upgrade_path(v, view);
     note_health(m, view->healthy,
                 view->leads && cluster_text_is(view->roster, "preferred", v->machine.name));
     if (hangs(m, view) || has_dead_connections(m, view))

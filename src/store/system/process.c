@@ -54,8 +54,9 @@ static size_t count_of(const char *const *list)
 static bool names(const char *const *list, const char *variable)
 {
     for (; list != NULL && *list != NULL; list++) {
-        size_t n = strcspn(*list, "=");
-        if (strncmp(variable, *list, n) == 0 && variable[n] == '=')
+        size_t n = strcspn(*list, "=*");
+        bool is_prefix = strcmp(*list + n, "*") == 0;
+        if (strncmp(variable, *list, n) == 0 && (is_prefix || variable[n] == '='))
             return true;
     }
     return false;

@@ -20,7 +20,7 @@ struct st_process {
     /* in; all borrowed, and lists end with NULL */
     enum st_process_kind kind;
     const char *const *argv;
-    const char *const *environment[2]; /* up to two lists: NAME=VALUE sets, NAME removes */
+    const char *const *environment[2]; /* NAME=VALUE sets; NAME and PREFIX* remove */
     const char *dir;                   /* NULL: here */
     struct st_str input;
     bool keep_input;  /* its input stays open after `input`, until st_process_finish() */

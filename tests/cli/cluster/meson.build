@@ -8,3 +8,5 @@ foreach name, file : {'cluster-commands': 'test_commands.py', 'cluster-members':
   test(name, files(file), args: strata, env: cluster_env, depends: programs,
     suite: 'long', timeout: 900, priority: 80)
 endforeach
+
+test('cluster-setup', files('test_setup.py'), args: strata, env: cluster_env, depends: programs, suite: 'long', timeout: 900)

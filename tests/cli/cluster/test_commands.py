@@ -3,8 +3,6 @@
 
 import json
 import re
-import shutil
-import subprocess
 import sys
 from pathlib import Path
 
@@ -164,7 +162,7 @@ def failed_starts_change_nothing(site: Site) -> None:
     command = (box.program, "cluster", "start", *address_of(box), *PATIENT)
     missing = box.run(*command, env={"STRATA_ETCD": "no-etcd"})
     refused(missing, 1, "not installed")
-    assert re.search("install etcd|on PATH", missing.err)
+    assert "correct STRATA_ETCD" in missing.err
     for version in ("3.4.23", "3.5.15"):
         old = add_program(site, "old-etcd", f"echo etcd Version: {version}")
         refused(box.run(*command, env={"STRATA_ETCD": str(old)}), 1, f"etcd {version} is too old")
@@ -179,24 +177,6 @@ def failed_starts_change_nothing(site: Site) -> None:
     add_program(site, "strata-serve", "exit 2")  # as in a build without TLS
     refused(box.run(*command), 1, "libgnutls28-dev")
     take(box, "a")
-
-
-def unit_needs_consent(site: Site) -> None:
-    add_program(site, "systemctl", 'echo "$@" | tee -a "$HOME/calls"')
-    box = site.add("box")
-    box.root = box.root.rename(box.root.with_name("50% of ann's " + "long " * 20 + "path"))
-    start(box)
-    units = box.disk.path / ".config/systemd/user"
-    for answer in "ny":
-        assert not units.exists()
-        asked = box.run("sh", "-c", f"echo {answer} | script -qec 'strata cluster start' /dev/null")
-        assert "[y/N]" in done(asked)
-    (unit,) = units.iterdir()
-    assert "50%% of" in unit.read_text() and f"enable --now {unit}" in (box.disk.path / "calls").read_text()
-    if shutil.which("systemd-analyze"):
-        subprocess.run(["systemd-analyze", "verify", unit], check=True)
-    done(box.at_terminal("cluster", "end", *PATIENT))
-    assert not unit.exists()
 
 
 def existing_etcd(site: Site) -> None:
@@ -268,5 +248,5 @@ def copied_or_moved_workspace(site: Site) -> None:
 
 
 run(ledger_moves_in_and_out, only_member_hands_over, full_ledger, existing_etcd, work_goes_on_through_both_moves,
-    invitations, through_ssh, failed_starts_change_nothing, unit_needs_consent, copied_or_moved_workspace,
+    invitations, through_ssh, failed_starts_change_nothing, copied_or_moved_workspace,
     a_failed_leave_can_be_undone, old_existing_etcd)
