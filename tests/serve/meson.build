@@ -1,3 +1,4 @@
+subdir('cluster')
 subdir('exchange')
 
 command_tests += {'overview': files('overview.bats')}

@@ -13,6 +13,8 @@ extern const struct cli_option opt_machine_name, opt_address, opt_cluster_port, 
 /* The given options, as members of a config. Sets c->status. */
 json_t *cli_cluster_settings(struct cli *c);
 void cli_check_machine_name(struct cli *c, const char *name);
+/* Gives a config without a port the one that this copy had in its last cluster, if that is free. */
+void cli_recall_port(struct cli *c, json_t *config);
 /* Gives a config without a port that of the `old` machine, or a free one. */
 void cli_choose_port(json_t *config, const struct machine *old);
 

@@ -4,6 +4,7 @@
 #include "cli/cluster/cluster_addresses.h"
 #include "store/system/listener.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 const struct cli_option opt_machine_name = {"--name", 0, "NAME",
@@ -12,7 +13,8 @@ const struct cli_option opt_address = {
     "--address", 0, "HOST", "where the others reach this machine; default: its current IP address",
     0};
 const struct cli_option opt_cluster_port = {
-    "--port", 0, "N", "use this port and the next two; default: 7421, or the next free ones", 0};
+    "--port", 0, "N", "use this port and the next two; default: as before, or free ones from 7421",
+    0};
 const struct cli_option opt_quota = {
     "--quota", 0, "MB", "the room for the ledger in this machine's etcd (default: 4000)", 0};
 const struct cli_option opt_unit = {
@@ -112,6 +114,23 @@ static bool ports_are_free(uint64_t first)
         st_fd_close(&fd);
     }
     return true;
+}
+
+void cli_recall_port(struct cli *c, json_t *config)
+{
+    const char *state_dir = strata_state_dir(c->s);
+    uint64_t port = former_cluster_port(state_dir);
+    if (port == 0 || cluster_number(config, "port") != 0)
+        return;
+
+    /* The last cluster's service may still run. It frees the ports before the next one starts. */
+    if (cli_service_holds_lock(state_dir) || ports_are_free(port))
+        json_object_set_new(config, "port", json_integer((json_int_t)port));
+    else
+        cli_warn(c,
+                 "this machine had the ports %" PRIu64 " to %" PRIu64
+                 ", but another program uses one now; it takes others, so check your firewall",
+                 port, port + PORT_OF_MEMBERS);
 }
 
 void cli_choose_port(json_t *config, const struct machine *old)

@@ -206,6 +206,8 @@ static int enter(struct cli *c, json_t *config, const json_t *welcome)
             config, json_pack("{s:O*,s:O*}", "address", json_object_get(old.config, "address"),
                               "guest", json_object_get(old.config, "guest")));
     }
+    if (old.config == NULL)
+        cli_recall_port(c, config);
     cli_choose_port(config, &old);
     const json_t *entry =
         roster_entry(json_object_get(welcome, "roster"), out_json_get(config, "name"));

@@ -1,6 +1,7 @@
 /* cmd_cluster_manage.c - cluster status, prefer, leave, end. */
 #include "cli/cluster/cli_cluster.h"
 
+#include "cli/cluster/etcd_program.h"
 #include "cli/ledger/cli_ledger.h"
 
 static const struct cli_option opt_leave_alone = {"--force", 0, NULL,
@@ -54,6 +55,58 @@ static bool is_preferred(const json_t *file, const char *name)
     return cluster_text_is(json_object_get(file, "roster"), "preferred", name);
 }
 
+/* Why a guest cannot become a member. NULL: nothing is known against it. */
+static const char *obstacle_of(struct cli *c, const json_t *file, const char *name)
+{
+    const json_t *entry = roster_entry(json_object_get(file, "roster"), name);
+    const json_t *report = json_object_get(json_object_get(file, "reports"), name);
+    const char *its_etcd = out_json_get(report, "etcd"), *our_etcd = out_json_get(file, "etcd");
+    if (report == NULL || roster_has_member(entry))
+        return NULL;
+    if (!cluster_text_is(report, "problem", ""))
+        return cli_format(c, "there, %s", out_json_get(report, "problem"));
+    if (!cluster_flag(report, "able"))
+        return "it joined with --guest; to change that, let it leave and join again";
+    if (our_etcd[0] != '\0' && !etcd_version_may_join(its_etcd, our_etcd))
+        return cli_format(c, "it has etcd %s, and the members have %s", its_etcd, our_etcd);
+    return NULL;
+}
+
+/* A guest behind NAT calls the others, but they cannot call it. */
+static bool takes_calls(const json_t *file, const char *name)
+{
+    const json_t *report = json_object_get(json_object_get(file, "reports"), name);
+    return report == NULL || cluster_flag(report, "dialled") ||
+           roster_has_member(roster_entry(json_object_get(file, "roster"), name)) ||
+           cluster_text_is(json_object_get(file, "overview"), "name", name);
+}
+
+/* A machine that has just joined needs a moment to be heard. */
+static bool is_known(const json_t *file, const char *name)
+{
+    return json_object_get(json_object_get(file, "reports"), name) != NULL ||
+           cluster_flag(file, "informed");
+}
+
+/* A machine that is off may be able to lead, so it passes with a note. */
+static int check_can_lead(struct cli *c, const struct machine *m, const char *name)
+{
+    if (cli_await_service(c, m, is_known, name, "the service") != 0)
+        return c->status;
+    json_auto_t *file = cluster_read(cluster_file(m->state_dir, "status.json").text);
+    const char *obstacle = obstacle_of(c, file, name);
+    if (obstacle != NULL)
+        return cli_refuse(c, STRATA_CONFLICT, obstacle, "%s cannot lead", name);
+
+    bool is_listed = roster_entry(json_object_get(file, "roster"), name) != NULL;
+    if (is_listed && json_object_get(json_object_get(file, "reports"), name) == NULL)
+        cli_note(c, "%s is unreachable; when it returns, `strata cluster status` shows if it leads",
+                 name);
+    const char *what = cli_format(c, "%s to accept a connection; without that, it cannot lead",
+                                  say_shown(name).text);
+    return cli_await_service(c, m, takes_calls, name, what);
+}
+
 static int cmd_cluster_prefer(struct cli *c)
 {
     ST_AUTO(machine_release) struct machine m = {0};
@@ -61,7 +114,8 @@ static int cmd_cluster_prefer(struct cli *c)
     if (open_machine(c, &m) == 0 && machine_uses_existing_etcd(&m))
         cli_refuse(c, STRATA_INVALID, NULL,
                    "this cluster uses an existing etcd, so none of its machines leads");
-    if (c->status != 0 || change_roster(c, &m, set_preferred, name) != 0 ||
+    if (c->status != 0 || check_can_lead(c, &m, name) != 0 ||
+        change_roster(c, &m, set_preferred, name) != 0 ||
         cli_await_service(c, &m, is_preferred, name, "the service") != 0)
         return c->status;
     return cli_show_cluster(c, cli_format(c, "%s leads whenever it is a healthy member", name));
@@ -125,6 +179,7 @@ static int become_plain_copy(struct cli *c, const struct machine *m)
     int code = st_cluster_detach(c->s);
     if (code != STRATA_OK)
         return cli_fail(c, code);
+    former_cluster_remember(m);
     machine_forget(m);
     return c->json
                ? cli_pack(c, "{s:s}", "left", m->name)
@@ -229,6 +284,7 @@ static int cmd_cluster_end(struct cli *c)
         return cli_fail(c, code);
     if (cli_await_service(c, &m, others_know_the_end, m.name, "the other machines; try again") != 0)
         return c->status;
+    former_cluster_remember(&m);
     machine_forget(&m);
     cli_note(c, "on a machine that is off now, run `strata cluster leave --force` later");
     return c->json ? cli_pack(c, "{s:b}", "here", true)
@@ -245,7 +301,7 @@ const struct cli_command cli_cluster_manage_commands[] = {
      cmd_cluster_status, CLI_READS | CLI_OPENS},
     {"cluster prefer", "NAME", 1, 1, {NULL}, "choose the machine that leads whenever it is healthy",
      "If it is a guest that has etcd, it takes the place of a member. So with two machines, this "
-     "chooses the one that has to stay on.",
+     "chooses the one that has to stay on. It refuses a guest that cannot become a member.",
      {{"strata cluster prefer box", "the machine that is always on"}}, cmd_cluster_prefer, 0},
     {"cluster leave", "[NAME]", 0, 1, {&opt_leave_alone},
      "take this machine, or another one, out of the cluster",
@@ -259,7 +315,8 @@ const struct cli_command cli_cluster_manage_commands[] = {
      cmd_cluster_leave, 0},
     {"cluster end", "", 0, 0, {&opt_by}, "end the cluster, and let this copy decide (people only)",
      "Moves the ledger out of etcd, with all claims, locks and tokens. The other machines become "
-     "plain copies. This needs a majority of the members.",
+     "plain copies. This needs a majority of the members.\n\n"
+     "A later `start` or `join` keeps the machine's ports, and the preferred leader.",
      {{"strata cluster end", "back to one machine"}}, cmd_cluster_end, 0},
     {0},
 };

@@ -13,6 +13,16 @@
 /* An outage that ends within this time was only an election. */
 #define ELECTION_MS 3000
 
+static void recall_preferred(struct cli *c, const struct machine *m, json_t *roster)
+{
+    struct cluster_text name = former_cluster_preferred(m->state_dir, m->name);
+    if (name.text[0] == '\0')
+        return;
+    json_object_set_new(roster, "preferred", json_string(name.text));
+    if (strcmp(name.text, m->name) != 0)
+        cli_note(c, "%s is still the preferred leader, once it has joined", name.text);
+}
+
 /* Takes the config, and completes it. */
 static int found(struct cli *c, json_t *config, const struct machine *old, struct machine *m)
 {
@@ -36,6 +46,8 @@ static int found(struct cli *c, json_t *config, const struct machine *old, struc
         return cli_refuse_for(c, &fault);
     json_auto_t *roster = json_pack("{s:i,s:{s:{s:s,s:b,s:b}}}", "version", 0, "machines", m->name,
                                     "id", m->id, "founder", own_etcd, "voter", own_etcd);
+    if (own_etcd && !cluster_flag(config, "recovered"))
+        recall_preferred(c, m, roster);
     if (cluster_write(machine_file(m, "roster.json").text, roster, true, &fault) != ST_OK ||
         machine_save(m, &fault) != ST_OK)
         return cli_refuse_for(c, &fault);
@@ -81,6 +93,7 @@ static int start_first(struct cli *c, json_t *settings, struct machine *m)
                           "this copy does not decide, so it cannot move the ledger into a cluster");
     json_object_set_new(settings, "cluster",
                         json_sprintf("%llu", strtoull(cluster_random(8).text, NULL, 16) | 1));
+    cli_recall_port(c, settings);
     return found(c, json_incref(settings), &(struct machine){0}, m);
 }
 

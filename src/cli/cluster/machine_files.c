@@ -124,3 +124,38 @@ bool machine_uses_existing_etcd(const struct machine *m)
 {
     return json_object_get(m->config, "existing") != NULL;
 }
+
+/* --- the former cluster ----------------------------------------------------------------------- */
+
+/* {"name": of this machine, "port": 7421, "preferred": NAME}. Agents can write it, so readers check it. */
+#define FORMER_FILE "former.json"
+
+void former_cluster_remember(const struct machine *m)
+{
+    if (m->config == NULL)
+        return;
+    struct st_fault fault;
+    json_auto_t *roster = cluster_read(machine_file(m, "roster.json").text);
+    json_auto_t *former =
+        json_pack("{s:s,s:O*,s:O*}", "name", m->name, "port", json_object_get(m->config, "port"),
+                  "preferred", json_object_get(roster, "preferred"));
+    (void)cluster_write(cluster_file(m->state_dir, FORMER_FILE).text, former, true, &fault);
+}
+
+uint64_t former_cluster_port(const char *state_dir)
+{
+    json_auto_t *former = cluster_read(cluster_file(state_dir, FORMER_FILE).text);
+    uint64_t port = cluster_number(former, "port");
+    return port <= UINT16_MAX - PORT_OF_MEMBERS ? port : 0;
+}
+
+struct cluster_text former_cluster_preferred(const char *state_dir, const char *own_name)
+{
+    json_auto_t *former = cluster_read(cluster_file(state_dir, FORMER_FILE).text);
+    const char *name = out_json_get(former, "preferred");
+    struct cluster_text out = {""};
+    if (cluster_name_valid(name))
+        (void)snprintf(out.text, sizeof out.text, "%s",
+                       cluster_text_is(former, "name", name) ? own_name : name);
+    return out;
+}

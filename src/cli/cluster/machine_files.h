@@ -5,6 +5,7 @@
  *       machine        the id of this machine
  *       service.lock   held by the running service
  *       status.json    what the service knows
+ *       former.json    what outlasts a cluster
  *   $XDG_STATE_HOME/strata/cluster/<id>/
  *       config.json    written by commands; the service restarts when it changes
  *       roster.json    the newest known roster (roster.h)
@@ -54,6 +55,13 @@ enum st_code machine_save(const struct machine *m, struct st_fault *fault);
 void machine_forget(const struct machine *m);
 void machine_release(struct machine *m);
 bool machine_uses_existing_etcd(const struct machine *m);
+
+/* People open ports in their firewalls, and choose the machine that stays on. So both outlast `end`.
+ * Call this before machine_forget(). It accepts a machine that failed to open. */
+void former_cluster_remember(const struct machine *m);
+uint64_t former_cluster_port(const char *state_dir); /* 0: none */
+/* "": none. `own_name` is this machine's name in the new cluster. */
+struct cluster_text former_cluster_preferred(const char *state_dir, const char *own_name);
 
 struct st_pathname machine_file(const struct machine *m, const char *name);
 struct st_pathname machine_invitation(const struct machine *m, const char *name);

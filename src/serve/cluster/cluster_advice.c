@@ -9,9 +9,13 @@
 
 #define say(advice, ...) json_array_append_new(advice, out_json_line(__VA_ARGS__))
 #define RECOVER          "see `strata help cluster recover`"
+#define OTHER_CAUSES                                                                               \
+    "If the cluster was recovered elsewhere, join it again; if it was ended, run `strata cluster " \
+    "leave --force`."
 
 struct head_count {
     size_t machines, voters, voters_up, voters_leaving;
+    const char *absent_voter; /* NULL: all report */
 };
 
 static struct head_count count_heads(const struct cluster_view *view)
@@ -23,6 +27,8 @@ static struct head_count count_heads(const struct cluster_view *view)
         const json_t *report = json_object_get(view->reports, name);
         n.machines += roster_has_joined(entry);
         n.voters += cluster_flag(entry, "voter");
+        if (cluster_flag(entry, "voter") && report == NULL)
+            n.absent_voter = name;
         n.voters_leaving += cluster_flag(entry, "voter") && cluster_flag(entry, "leaving");
         n.voters_up += cluster_flag(entry, "voter") && report != NULL &&
                        !member_has_lost_seat(entry, report) &&
@@ -43,11 +49,15 @@ static void explain_outage(json_t *advice, const struct machine *m, const struct
              (view->ledger.state == ST_CLUSTER_NONE && st_exists(machine_file(m, "ending").text)))
         say(advice, "the cluster has ended; if `strata cluster end` was interrupted here, run it "
                     "again, and otherwise `strata cluster leave --force`");
+    else if (n.voters == 1 && n.absent_voter != NULL)
+        say(advice,
+            "%s decides, and is unreachable; claims return when it is on and runs `strata cluster "
+            "start`. " OTHER_CAUSES " If it is lost for good, " RECOVER,
+            n.absent_voter);
     else if (n.voters > 0 && n.voters_up <= n.voters / 2)
         say(advice,
-            "no majority: %zu of %zu members can vote; bring the others back. If the cluster was "
-            "recovered elsewhere, join it again; if it was ended, run `strata cluster leave "
-            "--force`. If the others are lost for good, " RECOVER,
+            "no majority: %zu of %zu members can vote; bring the others back. " OTHER_CAUSES
+            " If the others are lost for good, " RECOVER,
             n.voters_up, n.voters);
     else if (view->etcd == NULL)
         say(advice, "%s; if this lasts, check the address and the firewall",
@@ -167,7 +177,9 @@ json_t *cluster_advice(const struct cluster_service *v, const struct cluster_vie
         judge_machine(advice, v, view, name);
     }
     if (view->available && view->leader != NULL && n.voters == 1 && n.machines == 2)
-        say(advice, "claims stop while %s is off; with a third machine, any one may fail",
+        say(advice,
+            "%s decides, so it must be on for claims, locks and `once`; the other machine may be "
+            "off. A third machine with etcd gives failover: then any one may be off",
             view->leader);
     return advice;
 }

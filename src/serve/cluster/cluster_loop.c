@@ -246,6 +246,7 @@ static enum st_code run_round(struct cluster_service *v, struct st_fault *fault)
 
     if (is_dismissed(v, &view)) {
         member_stop(&v->member);
+        former_cluster_remember(&v->machine);
         if (st_cluster_detach(v->s) == STRATA_OK)
             machine_forget(&v->machine);
         return ST_INTERRUPTED;

@@ -1,22 +1,14 @@
 /*
  * leader_duties.c - the leader's machine decides which machines are members.
  *
- * It ranks the machines, and wants the first 1, 3 or 5. An even number would survive no more
- * failures than one member fewer. Each round changes one thing. etcd orders the changes, and refuses
- * those that would cost the majority, so a deposed leader does no harm.
+ * Each round changes one thing, which member_choice.h chooses. etcd orders the changes.
  */
 #include "serve/cluster/cluster_service.h"
 
-#define MEMBERS_MAX 5
+#include "serve/cluster/member_choice.h"
 
-enum rank { PREFERRED, LEADER, VOTER, SILENT_VOTER, LEARNER, CANDIDATE, UNFIT };
-
-struct candidate {
-    const char *name;
-    const json_t *entry, *report;
-    enum rank rank;
-    bool member, voter, wanted;
-};
+/* A member that needs longer to answer counts as silent for this round. */
+#define PROBE_MS 2000
 
 /* Takes the request. If it fails, a later round repeats it. */
 static bool ask(const struct cluster_service *v, const char *path, json_t *request)
@@ -99,66 +91,50 @@ static bool roster_agrees(struct cluster_service *v, const struct cluster_view *
 
 /* --- choosing --------------------------------------------------------------------------------- */
 
-static enum rank rank_of(const struct cluster_view *view, const struct candidate *c)
+static struct candidate candidate_of(const struct cluster_view *view, const char *name)
 {
-    bool able =
-        cluster_flag(c->report, "able") && cluster_flag(c->report, "dialled") &&
-        etcd_version_may_join(out_json_get(c->report, "etcd"), out_json_get(view->etcd, "version"));
-    if (cluster_flag(c->entry, "leaving") || (!c->voter && !able))
-        return UNFIT;
-    if (c->voter && !cluster_flag(c->report, "running"))
-        return SILENT_VOTER;
-    if (cluster_text_is(view->roster, "preferred", c->name))
-        return PREFERRED;
-    if (c->voter)
-        return c->entry == view->entry ? LEADER : VOTER;
-    return c->member ? LEARNER : CANDIDATE;
+    const json_t *entry = roster_entry(view->roster, name);
+    const json_t *report = json_object_get(view->reports, name);
+    bool version_fits =
+        etcd_version_may_join(out_json_get(report, "etcd"), out_json_get(view->etcd, "version"));
+    return (struct candidate){
+        .leads = entry == view->entry,
+        .member = roster_has_member(entry),
+        .voter = cluster_flag(entry, "voter"),
+        .leaving = cluster_flag(entry, "leaving"),
+        .preferred = cluster_text_is(view->roster, "preferred", name),
+        .able = cluster_flag(report, "able") && cluster_flag(report, "dialled") && version_fits,
+        .running = cluster_flag(report, "running"),
+        .steady = cluster_flag(report, "steady"),
+        .lost_seat = member_has_lost_seat(entry, report),
+    };
 }
 
-/* Best first. Returns their count. */
-static size_t rank_all(const struct cluster_view *view, struct candidate out[ROSTER_MACHINES_MAX])
+struct roll_call {
+    const struct cluster_service *service;
+    const json_t *own_status; /* of our etcd, from the start of this round */
+    const json_t *entries[ROSTER_MACHINES_MAX];
+};
+
+/* A member that has just lost touch still names its leader. But it lacks the last entries. */
+static bool follows_us(void *arg, size_t index)
 {
-    const char *name;
-    json_t *entry;
-    size_t count = 0, fit = 0;
-    roster_foreach (view->roster, name, entry) {
-        struct candidate c = {name, entry, json_object_get(view->reports, name),
-                              .member = roster_has_member(entry),
-                              .voter = cluster_flag(entry, "voter")};
-        if (count == ROSTER_MACHINES_MAX)
-            break;
-        c.rank = rank_of(view, &c);
-        fit += c.rank != UNFIT;
-        size_t at = count++;
-        for (; at > 0 && out[at - 1].rank > c.rank; at--)
-            out[at] = out[at - 1];
-        out[at] = c;
-    }
-    size_t wanted = fit >= MEMBERS_MAX ? MEMBERS_MAX : fit >= 3 ? 3 : 1;
-    for (size_t i = 0; i < wanted && i < fit; i++)
-        out[i].wanted = true;
-    return count;
+    const struct roll_call *call = arg;
+    const json_t *entry = call->entries[index];
+    struct st_fault fault;
+    json_auto_t *request = json_object();
+    struct peer_client *client = peer_client_new(&call->service->keys);
+    json_auto_t *status = reports_post(client, roster_endpoint(entry, PORT_OF_CLIENTS).text,
+                                       "/v3/maintenance/status", request, PROBE_MS, &fault);
+    peer_client_free(client);
+
+    uint64_t answered = cluster_number(json_object_get(status, "header"), "member_id");
+    return answered == cluster_number(entry, "member") &&
+           cluster_number(status, "leader") == cluster_number(call->own_status, "leader") &&
+           cluster_number(status, "raftIndex") >= cluster_number(call->own_status, "raftIndex");
 }
 
-/* In the order of urgency. etcd adds no member while another one is down. */
-enum duty { DROP_BROKEN, PROMOTE, ADD, HAND_OVER, DROP_SPARE, NO_DUTY };
-
-static enum duty duty_for(const struct cluster_view *view, const struct candidate *c, bool first,
-                          bool leader_stays)
-{
-    bool spare = c->member && !c->wanted;
-    if (c->entry == view->entry)
-        return NO_DUTY;
-    if (member_has_lost_seat(c->entry, c->report) || (spare && !cluster_flag(c->report, "healthy")))
-        return DROP_BROKEN;
-    if (c->wanted && !c->voter)
-        return c->member ? PROMOTE : ADD;
-    if (first && c->wanted && cluster_flag(c->report, leader_stays ? "steady" : "healthy"))
-        return HAND_OVER;
-    return spare && leader_stays ? DROP_SPARE : NO_DUTY;
-}
-
-static bool carry_out(const struct cluster_service *v, enum duty duty, const json_t *entry)
+static bool carry_out(const struct cluster_service *v, enum member_duty duty, const json_t *entry)
 {
     const char *id = out_json_get(entry, "member");
     switch (duty) {
@@ -179,28 +155,26 @@ static bool carry_out(const struct cluster_service *v, enum duty duty, const jso
 
 bool leader_step(struct cluster_service *v, const struct cluster_view *view)
 {
-    struct candidate all[ROSTER_MACHINES_MAX];
     if (!roster_agrees(v, view))
         return true;
 
-    size_t count = rank_all(view, all);
-    bool leader_stays = false;
-    for (size_t i = 0; i < count; i++)
-        leader_stays |= all[i].entry == view->entry && all[i].wanted;
-
-    enum duty next = NO_DUTY;
-    const json_t *subject = NULL;
-    for (size_t i = 0; i < count; i++) {
-        enum duty duty = duty_for(view, &all[i], i == 0, leader_stays);
-        if (duty < next) {
-            next = duty;
-            subject = all[i].entry;
-        }
+    struct candidate all[ROSTER_MACHINES_MAX];
+    struct roll_call call = {.service = v, .own_status = view->etcd};
+    size_t count = 0;
+    const char *name;
+    json_t *entry;
+    roster_foreach (view->roster, name, entry) {
+        if (count == ROSTER_MACHINES_MAX)
+            break;
+        call.entries[count] = entry;
+        all[count++] = candidate_of(view, name);
     }
 
     /* Shortly after the start, a machine without a report may be well. So the leader waits. */
     bool all_reported = json_object_size(view->reports) == count;
     if (!view->informed && !all_reported)
         return false;
-    return carry_out(v, next, subject);
+
+    struct member_choice choice = member_choose(all, count, follows_us, &call);
+    return carry_out(v, choice.duty, call.entries[choice.index]);
 }

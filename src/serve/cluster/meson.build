@@ -9,6 +9,7 @@ cluster_sources = files(
   'forwarder.c',
   'leader_duties.c',
   'ledger_threads.c',
+  'member_choice.c',
   'member_data.c',
   'member_process.c',
 )

@@ -4,7 +4,8 @@ if not has_cluster
   subdir_done()
 endif
 
-foreach name, file : {'cluster-commands': 'test_commands.py', 'cluster-members': 'test_members.py', 'cut-off': 'test_cut_off.py'}
+foreach name, file : {'cluster-commands': 'test_commands.py', 'cluster-members': 'test_members.py', 'cut-off': 'test_cut_off.py',
+    'cluster-seats': 'test_seats.py'}
   test(name, files(file), args: strata, env: cluster_env, depends: programs,
     suite: 'long', timeout: 900, priority: 80)
 endforeach

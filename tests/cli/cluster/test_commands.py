@@ -25,7 +25,7 @@ def ledger_moves_in_and_out(site: Site) -> None:
     done(laptop.strata("once", "--key", "pay", "--", "mktemp", "paid.XXXX"))
     assert not list(laptop.root.glob("paid.*"))
     second = take(laptop, "inside")
-    wait_for("the advice", lambda: "claims stop while box is off" in advice(laptop))
+    wait_for("the advice", lambda: "box decides, so it must be on" in advice(laptop))
     roles = r"machine +box .*: member, leader\nmachine +laptop .*: guest"
     wait_for("the roles", lambda: re.search(roles, done(laptop.strata("status"))))
 

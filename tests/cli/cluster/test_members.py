@@ -263,7 +263,7 @@ def guest_recovers(site: Site) -> None:
     box.signal(signal.SIGSTOP, "etcd")
     wait_for("the refusal", lambda: "is still on" in recovery_refusal(laptop))
     box.power_off()
-    wait_for("the advice", lambda: "no majority: 0 of 1" in advice(laptop))
+    wait_for("the advice", lambda: "box decides, and is unreachable" in advice(laptop))
     done(laptop.at_terminal("cluster", "recover", "--reason", "the box burnt", *PATIENT))
     assert take(laptop, "new") > old
     await_leader(laptop, "laptop")
