@@ -20,6 +20,7 @@ extern const struct cli_command cli_coordinator_commands[];
 extern const struct cli_command cli_cluster_start_commands[];
 extern const struct cli_command cli_cluster_join_commands[];
 extern const struct cli_command cli_cluster_manage_commands[];
+extern const struct cli_command cli_access_commands[];
 extern const struct cli_command cli_top_commands[];
 extern const struct cli_command cli_serve_commands[];
 extern const struct cli_command cli_page_request_commands[];
@@ -57,6 +58,7 @@ const struct cli_command_table cli_command_tables[] = {
     {SUBJECT_MACHINES, cli_cluster_start_commands},
     {SUBJECT_MACHINES, cli_cluster_join_commands},
     {SUBJECT_MACHINES, cli_cluster_manage_commands},
+    {SUBJECT_MACHINES, cli_access_commands},
     {SUBJECT_OPERATOR, cli_top_commands},
     {SUBJECT_OPERATOR, cli_serve_commands},
     {SUBJECT_OPERATOR, cli_page_request_commands},

@@ -1,6 +1,9 @@
 /* http_routes.c - the life of a request: the checks, the body, and the function that answers. */
 #include "serve/serve.h"
 
+#include "serve/agents/agents.h"
+#include "serve/agents/agents_limits.h"
+
 #include <stdlib.h>
 
 static enum MHD_Result serve_page(const struct serve_request *r)
@@ -75,14 +78,22 @@ static enum MHD_Result on_request(void *server, struct MHD_Connection *connectio
                                   size_t *size, void **request)
 {
     struct serve_request *r = *request;
+    bool is_new = r == NULL;
     (void)version;
-    if (r == NULL) {
+    if (is_new) {
         *request = r = malloc(sizeof *r);
         if (r == NULL)
             return MHD_NO;
-        *r = (struct serve_request){server, connection, path, st_buf_new(), NULL};
-        return check_request(r, method);
+        *r = (struct serve_request){server, connection, path, st_buf_new(), NULL, NULL};
     }
+
+#ifdef HAVE_AGENTS
+    if (agents_have_route(path))
+        return agents_on_request(r->server->agents, connection, path, method, version, piece, size,
+                                 &r->of_agent);
+#endif
+    if (is_new)
+        return check_request(r, method);
     if (r->route == NULL || r->body.failed || r->body.n + *size > PAGE_REQUEST_SIZE_MAX)
         return MHD_NO;
     if (*size == 0)
@@ -97,8 +108,13 @@ static void on_completed(void *unused, struct MHD_Connection *connection, void *
 {
     struct serve_request *r = *request;
     (void)unused, (void)connection, (void)why;
-    if (r != NULL)
-        st_buf_release(&r->body);
+    if (r == NULL)
+        return;
+
+#ifdef HAVE_AGENTS
+    agents_on_completed(unused, connection, &r->of_agent, why);
+#endif
+    st_buf_release(&r->body);
     free(r);
     *request = NULL;
 }
@@ -107,13 +123,18 @@ bool serve_start(struct serve *server, int listener)
 {
     struct MHD_OptionItem options[] = {
         {MHD_OPTION_LISTEN_SOCKET, listener, NULL},
-        {MHD_OPTION_CONNECTION_LIMIT, SERVE_CONNECTIONS_MAX, NULL},
+        {MHD_OPTION_CONNECTION_LIMIT, AGENTS_CONNECTIONS_MAX, NULL},
         {MHD_OPTION_CONNECTION_TIMEOUT, SERVE_IDLE_SECONDS, NULL},
         {MHD_OPTION_THREAD_STACK_SIZE, 1 << 20, NULL}, /* the default of musl is too small */
         {MHD_OPTION_NOTIFY_COMPLETED, (intptr_t)on_completed, NULL},
         {MHD_OPTION_END, 0, NULL},
     };
     json_object_seed(0); /* before there are threads */
+#ifdef HAVE_AGENTS
+    server->agents = agents_start(server->state_dir);
+    if (server->agents == NULL)
+        return false;
+#endif
     return MHD_start_daemon(
                MHD_USE_AUTO_INTERNAL_THREAD | MHD_USE_THREAD_PER_CONNECTION | MHD_USE_ITC, 0, NULL,
                NULL, on_request, server, MHD_OPTION_ARRAY, options, MHD_OPTION_END) != NULL;

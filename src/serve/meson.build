@@ -80,6 +80,11 @@ if has_peers
   serve_sources += peers_sources + exchange_sources + cluster_sources
   serve_dependencies += declare_dependency(dependencies: peers_dependencies, compile_args: '-DHAVE_CLUSTER')
 endif
+if gnutls.found()
+  subdir('agents')
+  serve_sources += agents_sources
+  serve_dependencies += declare_dependency(dependencies: [gnutls, dependency('threads')], compile_args: '-DHAVE_AGENTS')
+endif
 
 # The linker takes from this archive only what the server uses.
 strata_parts = static_library('strata_parts', objects: strata.extract_all_objects(recursive: false))

@@ -4,6 +4,8 @@
  * Each connection has a thread. For data and actions it runs `strata page-request`, so the page
  * does exactly what the commands do. That process opens the workspace anew: a restore, a repair or
  * a full disk fails one request at worst. One more thread waits for changes.
+ *
+ * The routes for agents on other machines have their own rules, and are in agents/.
  */
 #ifndef ST_SERVE_H
 #define ST_SERVE_H
@@ -17,9 +19,8 @@
 #include <microhttpd.h>
 #include <stdatomic.h>
 
-/* A browser opens six connections. Streams get only a part, so that requests still find room. */
-#define SERVE_CONNECTIONS_MAX 128
-#define SERVE_STREAMS_MAX     32
+/* A browser opens six connections, and each page has one stream. */
+#define SERVE_STREAMS_MAX 32
 /* An idle connection is closed after this time. */
 #define SERVE_IDLE_SECONDS 60
 /* A page loads with about 30 requests, and then makes two a second. */
@@ -41,6 +42,7 @@ enum serve_access { SERVE_STRANGER, SERVE_READER, SERVE_PERSON, SERVE_ACCESS_LEV
 struct serve {
     const char *program, *own_program, *tree, *state_dir, *person;
     struct page_link link;
+    struct agents_server *agents;
     char cookie[32];    /* its name; cookies ignore ports, so each key has its own */
     uint32_t changes;   /* counts up; streams sleep on it */
     atomic_uint writes; /* the changes that a write caused, and not the timer */
@@ -54,6 +56,7 @@ struct serve_request {
     const char *path;
     struct st_buf body;
     const struct serve_route *route;
+    void *of_agent; /* the state of a request that agents/ answers */
 };
 
 /* --- embedded at build time ------------------------------------------------------------------- */

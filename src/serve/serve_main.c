@@ -4,6 +4,7 @@
  */
 #include "serve/serve.h"
 
+#include "serve/agents/agents.h"
 #include "serve/cluster/cluster_supervisor.h"
 #include "serve/notify.h"
 #include "store/system/listener.h"
@@ -56,6 +57,10 @@ int main(int argc, char **argv)
     int status;
     if (notify_main(argc, argv, &status))
         return status;
+#ifdef HAVE_AGENTS
+    if (agents_main(argc, argv, &status))
+        return status;
+#endif
 #ifdef HAVE_CLUSTER
     if (cluster_main(argc, argv, &status))
         return status;

@@ -145,7 +145,7 @@ const struct action agent_actions[] = {
     {
         .name = "beat",
         .params = {&param_status},
-        .offered = TO_CLI,
+        .offered = TO_CLI | TO_HTTP,
         .who = WHO_NAMED_AGENT,
         .run = beat,
         .text = beat_text,
@@ -157,7 +157,7 @@ const struct action agent_actions[] = {
     },
     {
         .name = "agent list",
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = agent_list,
         .summary = "list the agents, with their status and last sign of life",

@@ -36,7 +36,8 @@ static int prime(struct action_call *call)
 const struct action prime_actions[] = {
     {
         .name = "prime",
-        .offered = TO_MCP,
+        .offered = TO_MCP | TO_HTTP,
+        .needs = RIGHT_ALL_CHANNELS,
         .reads = true,
         .run = prime,
         .summary = "print what an agent needs to know when it starts",

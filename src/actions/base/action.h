@@ -37,7 +37,15 @@
 
 /* --- the row ---------------------------------------------------------------------------------- */
 
-enum action_front_end { TO_CLI = 1, TO_MCP = 2, TO_PAGE = 4 };
+/* TO_HTTP: a caller with a secret may run it, from any front end. Such an action must not read a file
+ * of a work tree, start a program, or store a command. */
+enum action_front_end { TO_CLI = 1, TO_MCP = 2, TO_PAGE = 4, TO_HTTP = 8 };
+
+/* What a secret must have for an action. A read-only one allows only what `reads`. */
+enum action_right {
+    RIGHT_TASKS = 1,        /* the action adds or edits tasks */
+    RIGHT_ALL_CHANNELS = 2, /* it shows tasks without regard to their channel */
+};
 
 enum action_who {
     WHO_ANYONE,      /* also a caller without a name */
@@ -61,6 +69,7 @@ struct action {
     const char *arguments; /* as the help shows them; NULL: made of the placeholders */
 
     unsigned offered; /* enum action_front_end */
+    unsigned needs;   /* enum action_right */
     enum action_who who;
     const char
         *listed_by; /* the command that shows a person what an agent was refused; NULL: pending */
@@ -79,6 +88,8 @@ struct action {
 size_t action_params(const struct action *action, const struct param *params[ACTION_PARAMS_MAX]);
 
 /* --- one call --------------------------------------------------------------------------------- */
+
+struct st_secret;
 
 /* What the front end knows about who calls. Texts are borrowed. */
 struct action_caller {
@@ -100,6 +111,18 @@ struct action_caller {
     /* Where the front end keeps the descriptor of a once-only operation, from its begin to its end.
      * NULL: it can keep none, so the operation has a term. */
     int *executor;
+
+    const struct st_secret *secret; /* of a caller on another machine; NULL: a local one */
+    /* The front end does the waiting: it runs the action again while call->awaited has time left. */
+    bool never_sleeps;
+    uint64_t waited_ms; /* before this try */
+};
+
+/* What a call has timed out on; see action_sleep_ms(). */
+struct action_awaited {
+    enum action_event { AWAITS_TASK = 1, AWAITS_NEWS, AWAITS_MESSAGE, AWAITS_LOCK } event;
+    uint64_t left_ms;         /* 0: the answer is final */
+    const char *const *names; /* the channels, or the lock; then NULL. May be NULL */
 };
 
 struct action_error {
@@ -140,6 +163,8 @@ struct action_call {
     /* A step that must wait until the answer has reached the caller, such as marking a message as
      * read. It may print more, and set a further step. See action_delivered(). */
     int (*after_delivery)(struct action_call *call);
+
+    struct action_awaited awaited;
 
     size_t listed; /* entries of the listing; see action_list_next() */
     bool more;     /* than the limit */
@@ -192,6 +217,11 @@ const char *action_task_number(struct action_call *call, const char *name);
 bool action_is(const struct action_call *call, const char *name);
 /* STRATA_NO_FLUSH or 0. */
 unsigned action_write_flags(const struct action_call *call);
+
+/* How long an action that wants to wait for `wait_ms` may sleep in the library. If the front end does
+ * the waiting, that is 0, and call->awaited tells it what for. Borrows the names. */
+uint64_t action_sleep_ms(struct action_call *call, uint64_t wait_ms, enum action_event event,
+                         const char *const *names);
 
 /* The person's name: that of `param_by`, or else the caller's. NULL: the call is refused. */
 const char *action_need_person(struct action_call *call);

@@ -1,6 +1,8 @@
 /* call.c - the steps of one call of an action, from its row to its text. */
 #include "actions/base/action.h"
 
+#include "actions/base/rights.h"
+
 const struct param param_limit = {
     .name = "limit",
     .option = "--limit",
@@ -124,6 +126,18 @@ bool action_only_reads(const struct action_call *call)
     return call->action->reads;
 }
 
+uint64_t action_sleep_ms(struct action_call *call, uint64_t wait_ms, enum action_event event,
+                         const char *const *names)
+{
+    if (!call->caller.never_sleeps)
+        return wait_ms;
+
+    uint64_t waited_ms = call->caller.waited_ms;
+    uint64_t left_ms = wait_ms > waited_ms ? wait_ms - waited_ms : 0;
+    call->awaited = (struct action_awaited){.event = event, .left_ms = left_ms, .names = names};
+    return 0;
+}
+
 /* --- who may call ----------------------------------------------------------------------------- */
 
 const char *action_need_person(struct action_call *call)
@@ -208,6 +222,9 @@ int action_run(struct action_call *call)
     if (action_check(call) != STRATA_OK)
         return call->error.code;
     if (action->who == WHO_NAMED_AGENT && action_need_agent(call) != STRATA_OK)
+        return call->error.code;
+
+    if (rights_check(call) != STRATA_OK)
         return call->error.code;
 
     resolve_tasks(call);

@@ -34,6 +34,14 @@ enum param_trait {
     PARAM_WRITES = 8,  /* with this parameter, an action that otherwise reads records something */
     PARAM_HIDDEN = 16, /* not in the help */
     PARAM_GLOBAL = 32, /* all commands have this option, so the command's help omits it */
+
+    /* For the check of a secret's rights (rights.h). */
+    PARAM_NAMES_CHANNEL = 64,
+    PARAM_NAMES_TASK = 128, /* for another type than PARAM_TASK */
+    PARAM_NAMES_TASK_KEY = 256,
+    PARAM_NAMES_ENTITY = 512,
+    PARAM_OVERRULES = 1024,   /* ends another agent's claim, so it needs the right to edit tasks */
+    PARAM_CLAIM_TOKEN = 2048, /* does the same, if it is the token of another agent */
 };
 
 struct param {

@@ -103,7 +103,7 @@ const struct action count_actions[] = {
     {
         .name = "count",
         .params = {&param_counter, &param_change},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = count,
         .text = count_text,

@@ -44,7 +44,7 @@ const struct action history_actions[] = {
     {
         .name = "history",
         .params = {&param_entity, &param_attribute_or_all, &param_limit},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = history,
         .summary = "list the writes to an entity or an attribute, newest first",

@@ -5,7 +5,7 @@ const struct param param_entity = {
     .name = "entity",
     .placeholder = "ENTITY",
     .type = PARAM_NAME,
-    .traits = PARAM_REQUIRED,
+    .traits = PARAM_REQUIRED | PARAM_NAMES_ENTITY,
 };
 const struct param param_attribute = {
     .name = "attribute",

@@ -5,6 +5,7 @@ static const struct param param_entity_or_all = {
     .name = "entity",
     .placeholder = "ENTITY",
     .type = PARAM_NAME,
+    .traits = PARAM_NAMES_ENTITY,
 };
 static const struct param param_only_attribute = {
     .name = "attribute",
@@ -234,7 +235,7 @@ const struct action fact_read_actions[] = {
     {
         .name = "fact get",
         .params = {&param_entity, &param_attribute, &param_as_of},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = fact_get,
         .text = fact_get_text,
@@ -249,7 +250,7 @@ const struct action fact_read_actions[] = {
         .name = "fact list",
         .params = {&param_entity_or_all, &param_only_attribute, &param_author, &param_since,
                    &param_until, &param_as_of, &param_limit, &param_after, &param_with_absent},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = fact_list,
         .summary = "list facts",

@@ -1,7 +1,7 @@
 /* search_words.c - the action `search`. */
 #include "actions/facts/search_words.h"
 
-#include "actions/base/action.h"
+#include "actions/base/rights.h"
 #include "output/search_output.h"
 
 /* Of all words together, with the spaces between them. */
@@ -54,6 +54,8 @@ static void begin_partial_matches(struct action_call *call)
 static int list_match(void *arg, const strata_match *match)
 {
     struct action_call *call = arg;
+    if (!rights_allow_entity(call, match->attribute->entity, NULL))
+        return 0;
     if (match->partial && call->listed == 0)
         begin_partial_matches(call);
     if (!action_list_next(call))
@@ -81,6 +83,10 @@ static int search(struct action_call *call)
         return action_refuse(call, STRATA_LIMIT, NULL, "%s is longer than the limit of %d bytes",
                              action_label(call, &param_words), WORDS_SIZE_MAX);
 
+    /* A secret does not open every match, so the library cannot know how many are enough. */
+    if (call->caller.secret != NULL)
+        query.limit = 0;
+
     /* JSON is promised to have all matches. So only the text hides the messages of others. */
     if (call->out != NULL)
         query.agent = call->caller.agent != NULL ? call->caller.agent : "";
@@ -106,7 +112,7 @@ const struct action search_actions[] = {
         .name = "search",
         .params = {&param_words, &param_limit, &param_partial},
         .arguments = "WORDS",
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = search,
         .summary = "search facts, tasks and tracked files for words",

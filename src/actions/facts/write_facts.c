@@ -326,7 +326,7 @@ const struct action fact_write_actions[] = {
         .name = "fact set",
         .params = {&param_entity, &param_attribute, &param_value, &param_link, &param_expect,
                    &param_expect_absent},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .run = fact_set,
         .text = writing_text,
         .summary = "set an attribute to one value",
@@ -345,7 +345,7 @@ const struct action fact_write_actions[] = {
     {
         .name = "fact add",
         .params = {&param_entity, &param_attribute, &param_value, &param_link},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .run = fact_add,
         .text = writing_text,
         .summary = "add a member to an attribute with several values",
@@ -356,7 +356,7 @@ const struct action fact_write_actions[] = {
     {
         .name = "fact remove",
         .params = {&param_entity, &param_attribute, &param_value, &param_link},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .run = fact_remove,
         .text = writing_text,
         .summary = "remove one member from an attribute",
@@ -365,7 +365,7 @@ const struct action fact_write_actions[] = {
     {
         .name = "fact unset",
         .params = {&param_entity, &param_attribute_or_all, &param_expect},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .run = fact_unset,
         .text = writing_text,
         .summary = "remove the value of an attribute, or all values of an entity",

@@ -298,7 +298,9 @@ static int spend_settle(struct action_call *call)
         return code;
 
     const char *key = action_text(call, &param_op_key);
-    code = strata_spend_settle(call->s, key, cost, person);
+    code = ledger_check_own_run(call, key, 0);
+    if (code == STRATA_OK)
+        code = strata_spend_settle(call->s, key, cost, person);
     if (code != STRATA_OK)
         return code;
 
@@ -312,7 +314,7 @@ const struct action budget_actions[] = {
     {
         .name = "budget",
         .params = {&param_listed_budget},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = budget_list,
         .summary = "list the budgets, and what is left of them",
@@ -371,7 +373,7 @@ const struct action budget_actions[] = {
     {
         .name = "spend settle",
         .params = {&param_op_key, &param_cost, &param_cost_option, &param_by},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .who = WHO_DEPENDS,
         .run = spend_settle,
         .summary = "record what a spend really cost",

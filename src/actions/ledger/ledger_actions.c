@@ -1,6 +1,8 @@
 /* ledger_actions.c - see ledger_actions.h. */
 #include "actions/ledger/ledger_actions.h"
 
+#include "actions/base/rights.h"
+
 #include "output/evidence.h"
 
 #include <inttypes.h>
@@ -138,4 +140,19 @@ void ledger_put_output(FILE *f, struct st_str text)
         }
         (void)fputc('\n', f);
     }
+}
+
+int ledger_check_own_run(struct action_call *call, const char *key, uint64_t token)
+{
+    if (call->caller.secret == NULL)
+        return STRATA_OK;
+
+    /* The step itself reports an unknown key or a wrong token. */
+    strata_operation operation;
+    int code = strata_op_get(call->s, key, &operation);
+    if (code != STRATA_OK)
+        return code == STRATA_NOT_FOUND ? STRATA_OK : code;
+    if (token != 0 && token != operation.token)
+        return STRATA_OK;
+    return rights_check_holder(call, operation.holder);
 }

@@ -31,4 +31,8 @@ void ledger_put_operation(FILE *f, const strata_operation *operation);
 /* Lines that a command wrote, with control characters spelled out. */
 void ledger_put_output(FILE *f, struct st_str text);
 
+/* Anyone can read a token in `op show`. So this refuses a secret if the run with this token (0: the
+ * last run) is not one of its own agents. Returns a code. */
+int ledger_check_own_run(struct action_call *call, const char *key, uint64_t token);
+
 #endif

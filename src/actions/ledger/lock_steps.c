@@ -1,6 +1,8 @@
 /* lock_steps.c - locks step by step: acquire, renew, release; and `lock list`, `unlock`, `fence`. */
 #include "actions/ledger/ledger_actions.h"
 
+#include "actions/base/rights.h"
+
 #include <inttypes.h>
 
 static const struct param param_lock = {
@@ -44,9 +46,12 @@ static int lock_acquire(struct action_call *call)
     uint64_t ttl_ms = action_number(call, &param_lock_ttl, LEDGER_TERM_MS_DEFAULT);
     uint64_t wait_ms = action_number(call, &param_wait, 0);
 
+    const char **names = action_memory(call, 2 * sizeof *names);
+    names[0] = action_text(call, &param_lock);
+    uint64_t sleep_ms = action_sleep_ms(call, wait_ms, AWAITS_LOCK, names);
+
     strata_lock lock;
-    int code = strata_lock_acquire(call->s, action_text(call, &param_lock), ttl_ms, wait_ms,
-                                   call->caller.run, &lock);
+    int code = strata_lock_acquire(call->s, names[0], ttl_ms, sleep_ms, call->caller.run, &lock);
     if (code != STRATA_OK)
         return code;
     return action_result(call, lock_json(&lock));
@@ -67,6 +72,27 @@ static int answer_if_renewed(void *arg, const strata_lock *lock)
     return 1;
 }
 
+struct lock_token_search {
+    struct action_call *call;
+    uint64_t token;
+};
+
+static int check_holder_of_token(void *arg, const strata_holding *lock)
+{
+    const struct lock_token_search *search = arg;
+    return lock->token == search->token ? rights_check_holder(search->call, lock->holder) : 0;
+}
+
+/* Anyone can read a token in `lock list`. So a secret may use only those of its own agents. */
+static int check_own_token(struct action_call *call, uint64_t token)
+{
+    if (call->caller.secret == NULL)
+        return STRATA_OK;
+
+    struct lock_token_search search = {call, token};
+    return strata_holding_each(call->s, NULL, STRATA_HOLDS_LOCKS, check_holder_of_token, &search);
+}
+
 static int lock_renew(struct action_call *call)
 {
     int code = ledger_need_token(call, "lock list");
@@ -76,7 +102,9 @@ static int lock_renew(struct action_call *call)
     const char *name = action_text(call, &param_lock);
     uint64_t token = action_number(call, &param_grant_token, 0);
     uint64_t ttl_ms = action_number(call, &param_lock_ttl, LEDGER_TERM_MS_DEFAULT);
-    code = strata_lock_renew(call->s, name, token, ttl_ms);
+    code = check_own_token(call, token);
+    if (code == STRATA_OK)
+        code = strata_lock_renew(call->s, name, token, ttl_ms);
     if (code != STRATA_OK)
         return code;
 
@@ -95,7 +123,9 @@ static int lock_renew(struct action_call *call)
 static int release_with(struct action_call *call, uint64_t token)
 {
     const char *name = action_text(call, &param_lock);
-    int code = strata_lock_release(call->s, name, token);
+    int code = check_own_token(call, token);
+    if (code == STRATA_OK)
+        code = strata_lock_release(call->s, name, token);
     if (code != STRATA_OK)
         return code;
     return ledger_answer_held(call, "name", name, token, false);
@@ -222,7 +252,7 @@ const struct action lock_actions[] = {
     {
         .name = "lock acquire",
         .params = {&param_lock, &param_lock_ttl, &param_wait},
-        .offered = TO_CLI,
+        .offered = TO_CLI | TO_HTTP,
         .run = lock_acquire,
         .text = lock_acquire_text,
         .summary = "take a lock; prints its token",
@@ -233,7 +263,7 @@ const struct action lock_actions[] = {
     {
         .name = "lock renew",
         .params = {&param_lock, &param_lock_ttl, &param_grant_token},
-        .offered = TO_CLI,
+        .offered = TO_CLI | TO_HTTP,
         .run = lock_renew,
         .summary = "restart the term of a lock",
         .details =
@@ -243,14 +273,14 @@ const struct action lock_actions[] = {
     {
         .name = "lock release",
         .params = {&param_lock, &param_grant_token},
-        .offered = TO_CLI,
+        .offered = TO_CLI | TO_HTTP,
         .run = lock_release,
         .summary = "give a lock back",
         .examples = {{"strata lock release deploy --token $token", "done"}},
     },
     {
         .name = "lock list",
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = lock_list,
         .summary = "list the locks, with their holders and remaining terms",
@@ -259,7 +289,7 @@ const struct action lock_actions[] = {
     {
         .name = "unlock",
         .params = {&param_lock, &param_force_unlock, &param_grant_token},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .run = unlock,
         .text = unlock_text,
         .summary = "give a lock back, without its token",
@@ -271,7 +301,7 @@ const struct action lock_actions[] = {
     {
         .name = "fence",
         .params = {&param_lock, &param_fence_token},
-        .offered = TO_CLI,
+        .offered = TO_CLI | TO_HTTP,
         .reads = true,
         .run = fence,
         .summary = "check that a token is the current one of a lock",

@@ -29,6 +29,7 @@ static const struct param param_of_task = {
     .placeholder = "TASK",
     .help = "only the operations of this task",
     .type = PARAM_TASK,
+    .traits = PARAM_NAMES_TASK,
 };
 
 /* --- op list ---------------------------------------------------------------------------------- */
@@ -172,7 +173,7 @@ const struct action op_list_actions[] = {
     {
         .name = "op list",
         .params = {&param_limit, &param_after_key, &param_op_state, &param_of_task},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = op_list,
         .summary = "list the once-only operations",
@@ -181,7 +182,7 @@ const struct action op_list_actions[] = {
     {
         .name = "op show",
         .params = {&param_op_key},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = op_show,
         .text = op_show_text,

@@ -265,7 +265,8 @@ static int read_step(struct action_call *call, struct op_step *step)
         .token = action_number(call, &param_grant_token, 0),
         .executor = call->caller.executor != NULL ? *call->caller.executor : -1,
     };
-    return ledger_need_token(call, NULL);
+    int code = ledger_need_token(call, NULL);
+    return code == STRATA_OK ? ledger_check_own_run(call, step->key, step->token) : code;
 }
 
 /* `code` is that of the step. People get no text, so the operation is read only for JSON. */
@@ -382,7 +383,7 @@ const struct action op_step_actions[] = {
         .params = {&param_new_key, &param_once_per, &param_period_zone, &param_class,
                    &param_valid_for, &param_needs_approval, &param_parameters, &param_op_term,
                    &param_private, &param_spend_budget, &param_spend_amount, &param_spend_up_to},
-        .offered = TO_CLI | TO_MCP,
+        .offered = TO_CLI | TO_MCP | TO_HTTP,
         .run = op_begin,
         .text = op_begin_text,
         .summary = "ask for the right to make a call that must not happen twice",
@@ -406,7 +407,7 @@ const struct action op_step_actions[] = {
     {
         .name = "op start",
         .params = {&param_op_key, &param_grant_token},
-        .offered = TO_CLI,
+        .offered = TO_CLI | TO_HTTP,
         .run = op_start,
         .summary = "record that the call starts now",
         .details = "Once the command has answered, the start is on disk. Strata accepts it only "
@@ -416,7 +417,7 @@ const struct action op_step_actions[] = {
     {
         .name = "op renew",
         .params = {&param_op_key, &param_grant_token, &param_op_term},
-        .offered = TO_CLI,
+        .offered = TO_CLI | TO_HTTP,
         .run = op_renew,
         .summary = "restart the term of an operation",
         .examples = {{"strata op renew mail-7 --token $token --term 10m", "ten more minutes"}},
@@ -424,7 +425,7 @@ const struct action op_step_actions[] = {
     {
         .name = "op report",
         .params = {&param_op_key, &param_op_result, &param_grant_token},
-        .offered = TO_CLI | TO_MCP,
+        .offered = TO_CLI | TO_MCP | TO_HTTP,
         .run = op_report,
         .summary = "record that the call happened, with its result",
         .details = "Every later caller of the key gets this result.",
@@ -434,7 +435,7 @@ const struct action op_step_actions[] = {
     {
         .name = "op refuse",
         .params = {&param_op_key, &param_ledger_evidence, &param_grant_token},
-        .offered = TO_CLI | TO_MCP,
+        .offered = TO_CLI | TO_MCP | TO_HTTP,
         .run = op_refuse,
         .summary = "record that nothing happened: the call was refused, or never made",
         .examples = {{"strata op refuse mail-7 --token $token --evidence \"550 no such user\"",
@@ -443,7 +444,7 @@ const struct action op_step_actions[] = {
     {
         .name = "op abandon",
         .params = {&param_op_key, &param_grant_token},
-        .offered = TO_MCP,
+        .offered = TO_MCP | TO_HTTP,
         .run = op_abandon,
         .summary = "record that the outcome of the call is unknown: the operation is in doubt",
     },

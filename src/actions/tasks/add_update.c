@@ -24,7 +24,7 @@ static const struct param param_depends = {
     .placeholder = "N",
     .help = "wait until task N is done; for several, write 141,142 or repeat the option",
     .type = PARAM_WORD,
-    .traits = PARAM_LIST,
+    .traits = PARAM_LIST | PARAM_NAMES_TASK,
 };
 static const struct param param_priority = {
     .name = "priority",
@@ -56,6 +56,7 @@ static const struct param param_task_key = {
     .placeholder = "KEY",
     .help = "your own name for the task; a second add with this key prints the first task's number",
     .type = PARAM_WORD,
+    .traits = PARAM_NAMES_TASK_KEY,
 };
 static const struct param param_state = {
     .name = "state",
@@ -325,7 +326,8 @@ const struct action add_update_actions[] = {
                    &param_priority, &param_not_before, &param_task_parent, &param_task_data,
                    &param_task_key, &param_task_for, &param_group},
         .more_params = field_params_of_add,
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
+        .needs = RIGHT_TASKS,
         .run = add,
         .text = add_text,
         .summary = "add a task; prints its number",
@@ -348,7 +350,8 @@ const struct action add_update_actions[] = {
                    &param_title, &param_reopen, &param_task_for, &param_group, &param_no_group,
                    &param_start_now},
         .more_params = field_params_of_update,
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
+        .needs = RIGHT_TASKS,
         .who = WHO_DEPENDS,
         .run = update,
         .text = task_changed_text,

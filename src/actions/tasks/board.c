@@ -120,7 +120,8 @@ const struct action board_actions[] = {
     {
         .name = "board",
         .params = {&param_selection, &param_limit},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
+        .needs = RIGHT_ALL_CHANNELS,
         .reads = true,
         .run = board,
         .text = board_text,
@@ -137,7 +138,8 @@ const struct action board_actions[] = {
     {
         .name = "chain",
         .params = {&param_task, &param_limit},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
+        .needs = RIGHT_ALL_CHANNELS,
         .reads = true,
         .run = chain,
         .summary = "list what a task waits for, and what waits for it",

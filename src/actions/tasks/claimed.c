@@ -1,11 +1,14 @@
 /* claimed.c - the actions on a claimed task: release, handoff, free and checkpoint. */
 #include "actions/tasks/task_answers.h"
 
+#include "actions/base/rights.h"
+
 static const struct param param_any_claim = {
     .name = "force",
     .option = "--force",
     .help = "end the claim of another agent",
     .type = PARAM_FLAG,
+    .traits = PARAM_OVERRULES,
 };
 static const struct param param_ask = {
     .name = "ask",
@@ -133,6 +136,9 @@ static void handoff_text(struct action_call *call, FILE *f)
 static int free_agent(struct action_call *call)
 {
     const char *agent = action_text(call, &param_holder);
+    if (rights_check_holder(call, agent) != STRATA_OK)
+        return call->error.code;
+
     strata_freed *freed = action_memory(call, sizeof *freed);
     int code = strata_agent_free(call->s, agent, action_text(call, &param_why_freed), freed);
     if (code != STRATA_OK)
@@ -163,7 +169,7 @@ const struct action claimed_actions[] = {
     {
         .name = "release",
         .params = {&param_task, &param_task_token, &param_any_claim, &param_ask},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .run = release,
         .text = brief_text,
         .summary = "give a task back, for others to take",
@@ -179,7 +185,7 @@ const struct action claimed_actions[] = {
     {
         .name = "handoff",
         .params = {&param_task, &param_task_assignee, &param_handoff_text},
-        .offered = TO_CLI | TO_MCP,
+        .offered = TO_CLI | TO_MCP | TO_HTTP,
         .run = handoff,
         .text = handoff_text,
         .summary = "pass your task on to another agent",
@@ -192,7 +198,7 @@ const struct action claimed_actions[] = {
     {
         .name = "free",
         .params = {&param_holder, &param_why_freed},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .run = free_agent,
         .text = free_text,
         .summary = "free all tasks, reservations and locks of an agent",
@@ -203,7 +209,7 @@ const struct action claimed_actions[] = {
     {
         .name = "checkpoint",
         .params = {&param_task, &param_task_token, &param_progress},
-        .offered = TO_CLI | TO_MCP,
+        .offered = TO_CLI | TO_MCP | TO_HTTP,
         .run = checkpoint,
         .text = brief_text,
         .summary = "save the progress of a task",

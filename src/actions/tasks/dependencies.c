@@ -109,7 +109,8 @@ const struct action dependency_actions[] = {
     {
         .name = "dep add",
         .params = {&param_task, &param_other, &param_kind},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
+        .needs = RIGHT_TASKS,
         .run = dep_add,
         .text = dep_text,
         .summary = "make task N wait for task M",
@@ -121,7 +122,8 @@ const struct action dependency_actions[] = {
     {
         .name = "dep remove",
         .params = {&param_task, &param_other, &param_kind},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
+        .needs = RIGHT_TASKS,
         .run = dep_remove,
         .text = dep_text,
         .summary = "stop task N from waiting for task M",

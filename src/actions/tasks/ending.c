@@ -53,6 +53,7 @@ static const struct param param_any_holder = {
     .option = "--force",
     .help = "even if another agent holds the task",
     .type = PARAM_FLAG,
+    .traits = PARAM_OVERRULES,
 };
 
 static strata_task_end end_of(const struct action_call *call, const char *state,
@@ -156,7 +157,7 @@ const struct action ending_actions[] = {
         .name = "done",
         .params = {&param_task, &param_task_result, &param_task_channels, &param_next,
                    &param_task_token, &param_commit, &param_no_code, &param_wait},
-        .offered = TO_CLI | TO_MCP,
+        .offered = TO_CLI | TO_MCP | TO_HTTP,
         .run = done,
         .text = done_text,
         .summary = "finish a task",
@@ -182,7 +183,7 @@ const struct action ending_actions[] = {
         .name = "fail",
         .params = {&param_task, &param_failure, &param_retry_in, &param_task_token,
                    &param_any_holder},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .run = fail,
         .text = task_changed_text,
         .summary = "report that a task failed",
@@ -195,7 +196,8 @@ const struct action ending_actions[] = {
     {
         .name = "cancel",
         .params = {&param_task, &param_reason},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
+        .needs = RIGHT_TASKS,
         .run = cancel,
         .text = task_changed_text,
         .summary = "cancel a task that is no longer needed",

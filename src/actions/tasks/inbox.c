@@ -106,7 +106,7 @@ static int find_messages(struct inbox_reading *inbox)
     struct action_call *call = inbox->call;
     const char *agent = call->caller.agent;
     uint64_t wait_ms = action_number(call, &param_wait, 0);
-    int code = collect_messages(inbox, wait_ms);
+    int code = collect_messages(inbox, action_sleep_ms(call, wait_ms, AWAITS_MESSAGE, NULL));
     if (code != STRATA_OK)
         return code;
 
@@ -219,7 +219,7 @@ const struct action inbox_actions[] = {
         .name = "inbox",
         .params = {&param_messages, &param_limit, &param_acknowledge, &param_wait},
         .arguments = "[N ...]",
-        .offered = TO_CLI | TO_MCP,
+        .offered = TO_CLI | TO_MCP | TO_HTTP,
         .who = WHO_NAMED_AGENT,
         .reads = true,
         .run = read_inbox,
@@ -232,7 +232,7 @@ const struct action inbox_actions[] = {
     {
         .name = "acknowledge",
         .params = {&param_messages},
-        .offered = TO_MCP,
+        .offered = TO_MCP | TO_HTTP,
         .who = WHO_NAMED_AGENT,
         .run = acknowledge,
         .summary = "mark messages as read",

@@ -12,6 +12,7 @@ static const struct param param_before = {
     .placeholder = "M",
     .help = "right before task M",
     .type = PARAM_WORD,
+    .traits = PARAM_NAMES_TASK,
 };
 static const struct param param_behind = {
     .name = "behind",
@@ -19,6 +20,7 @@ static const struct param param_behind = {
     .placeholder = "M",
     .help = "right behind task M",
     .type = PARAM_WORD,
+    .traits = PARAM_NAMES_TASK,
 };
 
 /* --- comment ---------------------------------------------------------------------------------- */
@@ -109,7 +111,7 @@ const struct action planning_actions[] = {
     {
         .name = "comment",
         .params = {&param_task, &param_comment},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .run = comment,
         .text = comment_text,
         .summary = "comment on a task, or read its comments",
@@ -122,7 +124,7 @@ const struct action planning_actions[] = {
     {
         .name = "accept",
         .params = {&param_task, &param_comment, &param_by},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .who = WHO_DEPENDS,
         .run = accept_work,
         .text = task_changed_text,
@@ -136,7 +138,7 @@ const struct action planning_actions[] = {
     {
         .name = "reject",
         .params = {&param_task, &param_comment, &param_reason, &param_by},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .who = WHO_DEPENDS,
         .run = reject_work,
         .text = task_changed_text,
@@ -150,7 +152,8 @@ const struct action planning_actions[] = {
     {
         .name = "move",
         .params = {&param_task, &param_before, &param_behind},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
+        .needs = RIGHT_TASKS,
         .run = move,
         .text = task_changed_text,
         .summary = "change the order in which agents get tasks",

@@ -48,7 +48,8 @@ const struct action reopen_assign_actions[] = {
     {
         .name = "reopen",
         .params = {&param_task, &param_task_for, &param_reason},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
+        .needs = RIGHT_TASKS,
         .run = reopen,
         .text = task_changed_text,
         .summary = "open a finished task again",
@@ -59,7 +60,8 @@ const struct action reopen_assign_actions[] = {
     {
         .name = "assign",
         .params = {&param_task, &param_task_assignee},
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
+        .needs = RIGHT_TASKS,
         .run = assign,
         .text = task_changed_text,
         .summary = "keep a task for one agent",

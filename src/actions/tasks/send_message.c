@@ -253,7 +253,7 @@ const struct action send_actions[] = {
         .params = {&param_recipient, &param_message, &param_attached, &param_create, &param_to_all,
                    &param_question, &param_also_answers},
         .arguments = "AGENT TEXT",
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .run = send_message,
         .summary = "send a message to an agent",
         .details = "The message stays in the agent's inbox, on every copy, until the agent "
@@ -269,7 +269,7 @@ const struct action send_actions[] = {
         .params = {&param_answered, &param_reply_text, &param_attached, &param_question,
                    &param_reply_option, &param_by},
         .arguments = "N TEXT",
-        .offered = TO_CLI | TO_MCP | TO_PAGE,
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .who = WHO_DEPENDS,
         .run = reply,
         .text = reply_text,

@@ -151,7 +151,7 @@ const struct action show_actions[] = {
     {
         .name = "show",
         .params = {&param_task},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = show,
         .summary = "show one task, with its history",

@@ -2,6 +2,7 @@
 #include "actions/tasks/taking.h"
 
 #include "actions/base/call_wire.h"
+#include "actions/base/rights.h"
 #include "actions/tasks/landing_advice.h"
 #include "output/idle_advice.h"
 #include "output/message_text.h"
@@ -43,6 +44,7 @@ static const struct param param_take_over = {
     .option = "--take-over",
     .help = "take the task from the agent that holds it",
     .type = PARAM_FLAG,
+    .traits = PARAM_OVERRULES,
 };
 static const struct param param_ahead = {
     .name = "ahead",
@@ -156,8 +158,8 @@ void task_taken_text(struct action_call *call, FILE *f)
 static int refuse_idle(struct action_call *call, const char *lead, bool waited)
 {
     /* The advice reads many tasks, and a waiting tool asks again and again. So MCP adds the advice
-     * itself, when it gives up. */
-    if (call->caller.interface == OUT_TOOLS)
+     * itself, when it gives up. A server needs it only for its last try. */
+    if (call->caller.interface == OUT_TOOLS || call->awaited.left_ms > 0)
         return action_fail(call, STRATA_TIMEOUT);
 
     strata_error why = *strata_last_error(call->s);
@@ -169,6 +171,10 @@ static int refuse_idle(struct action_call *call, const char *lead, bool waited)
         action_refuse(call, STRATA_TIMEOUT, why.hint, "%s%s", lead, why.message);
         return action_recommend(call, recommended);
     }
+
+    /* The advice names tasks of any channel. */
+    if (!rights_span_channels(call))
+        return action_refuse(call, STRATA_TIMEOUT, NULL, "%s%s", lead, why.message);
 
     struct out_advice advice = out_idle_advice(call->s, &query, OUT_COMMANDS);
     bool has_advice = advice.text[0] != '\0';
@@ -220,6 +226,7 @@ static int refuse_no_task(struct action_call *call, const strata_task_end *end, 
 {
     bool holds_one = task_answer_of(call)->taken.id[0] != '\0';
     if (holds_one) {
+        call->awaited.left_ms = 0;
         int code = action_fail(call, STRATA_TIMEOUT);
         task_note_blocking_review(call);
         return code;
@@ -242,7 +249,13 @@ int task_take_next(struct action_call *call, const strata_task_end *end)
     uint64_t term_ms = action_number(call, &param_claim_term, 0);
 
     strata_task_taken *taken = &task_answer_of(call)->taken;
-    int code = strata_task_next(call->s, &query, wait_ms, term_ms, call->caller.run, end, taken);
+    uint64_t sleep_ms = action_sleep_ms(call, wait_ms, AWAITS_TASK, query.channels);
+
+    /* If the front end does the waiting, an earlier try of this call may have recorded the end. */
+    bool has_ended = end != NULL && call->wrote;
+    int code = strata_task_next(call->s, &query, sleep_ms, term_ms, call->caller.run,
+                                has_ended ? NULL : end, taken);
+    taken->ended = taken->ended || has_ended;
     call->wrote = taken->ended;
     if (code != STRATA_OK && code != STRATA_TIMEOUT)
         return taken->ended ? action_fail_after_write(call) : code;
@@ -327,6 +340,7 @@ static int wait_for_news(struct action_call *call)
     struct task_answer *answer = task_answer_of(call);
     strata_task_query query = query_of(call, true);
     uint64_t wait_ms = action_number(call, &param_wait, WAIT_MS_DEFAULT);
+    uint64_t sleep_ms = action_sleep_ms(call, wait_ms, AWAITS_NEWS, query.channels);
     uint64_t term_ms = action_number(call, &param_claim_term, 0);
 
     if (action_given(call, &param_no_reviews))
@@ -335,8 +349,8 @@ static int wait_for_news(struct action_call *call)
     /* A hook may deliver the message before it is read here. Then the wait begins again. */
     while (answer->message.id == NULL) {
         int news;
-        int code =
-            strata_wait(call->s, &query, wait_ms, term_ms, call->caller.run, &news, &answer->taken);
+        int code = strata_wait(call->s, &query, sleep_ms, term_ms, call->caller.run, &news,
+                               &answer->taken);
         if (code == STRATA_TIMEOUT)
             return refuse_idle(call, "no message; ", true);
         if (code != STRATA_OK)
@@ -391,7 +405,7 @@ const struct action taking_actions[] = {
     {
         .name = "next",
         .params = {&param_task_channels, &param_claim_term, &param_more, &param_one, &param_wait},
-        .offered = TO_CLI | TO_MCP,
+        .offered = TO_CLI | TO_MCP | TO_HTTP,
         .who = WHO_NAMED_AGENT,
         .run = next,
         .text = task_taken_text,
@@ -414,7 +428,7 @@ const struct action taking_actions[] = {
         .name = "wait",
         .params = {&param_task_channels, &param_claim_term, &param_more, &param_no_reviews,
                    &param_wait},
-        .offered = TO_CLI | TO_MCP,
+        .offered = TO_CLI | TO_MCP | TO_HTTP,
         .who = WHO_NAMED_AGENT,
         .run = wait_for_news,
         .text = wait_text,
@@ -436,7 +450,7 @@ const struct action taking_actions[] = {
         .name = "claim",
         .params = {&param_task, &param_claim_term, &param_take_over, &param_ahead,
                    &param_claim_review},
-        .offered = TO_CLI | TO_MCP,
+        .offered = TO_CLI | TO_MCP | TO_HTTP,
         .who = WHO_NAMED_AGENT,
         .run = claim,
         .text = task_taken_text,

@@ -34,6 +34,7 @@ const struct param param_task_channel = {
     .placeholder = "NAME",
     .help = "the channel, a separate queue of tasks",
     .type = PARAM_WORD,
+    .traits = PARAM_NAMES_CHANNEL,
 };
 const struct param param_task_channels = {
     .name = "channel",
@@ -42,7 +43,7 @@ const struct param param_task_channels = {
     .placeholder = "NAME",
     .help = "only tasks of this channel; may be repeated; default: all channels",
     .type = PARAM_WORD,
-    .traits = PARAM_LIST,
+    .traits = PARAM_LIST | PARAM_NAMES_CHANNEL,
 };
 const struct param param_task_parent = {
     .name = "parent",
@@ -50,6 +51,7 @@ const struct param param_task_parent = {
     .placeholder = "N",
     .help = "part of task or group N",
     .type = PARAM_WORD,
+    .traits = PARAM_NAMES_TASK,
 };
 const struct param param_task_token = {
     .name = "token",
@@ -59,6 +61,7 @@ const struct param param_task_token = {
     .type = PARAM_NUMBER,
     .min = 1,
     .max = (uint64_t)1 << 53,
+    .traits = PARAM_CLAIM_TOKEN,
 };
 
 const char *task_assignee(const struct action_call *call)

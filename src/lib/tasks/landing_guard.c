@@ -1,6 +1,6 @@
 /*
  * landing_guard.c - refuses the records that would get around a rule of landing, or change a
- * rule for a once-only tool.
+ * rule for a once-only tool or a secret.
  *
  * Many calls write tasks and facts: updates, imports, edits of views, settled conflicts. All of them
  * end in st_lib_append(). So the guard sits there, and looks at the operations instead of the calls.
@@ -23,6 +23,11 @@ static bool writes_rule(const struct st_op *op)
 static bool writes_tool_rule(const struct st_op *op)
 {
     return op->kind != ST_OP_COUNT && st_str_equal(op->entity, ST_STR(ST_ONCE_TOOLS_ENTITY));
+}
+
+static bool writes_secret(const struct st_op *op)
+{
+    return op->kind != ST_OP_COUNT && st_str_equal(op->entity, ST_STR(ST_SECRETS_ENTITY));
 }
 
 static bool sets_done(const struct st_op *op)
@@ -48,7 +53,8 @@ static bool is_suspect(const struct st_op *op)
 static bool needs_guard(const struct st_record *r)
 {
     for (size_t i = 0; i < r->op_count; i++)
-        if (writes_rule(&r->ops[i]) || writes_tool_rule(&r->ops[i]) || is_suspect(&r->ops[i]))
+        if (writes_rule(&r->ops[i]) || writes_tool_rule(&r->ops[i]) || writes_secret(&r->ops[i]) ||
+            is_suspect(&r->ops[i]))
             return true;
     return false;
 }
@@ -181,6 +187,10 @@ static int check_record(strata *s, const struct st_record *r)
             st_lib_fail(s, ST_DENIED, "the rules %s cannot be written as facts",
                         writes_rule(&r->ops[i]) ? "of landing" : "for once-only tools");
             return st_lib_hint(s, "nothing was recorded; a person sets them with `strata rules`");
+        }
+        if (writes_secret(&r->ops[i])) {
+            st_lib_fail(s, ST_DENIED, "a secret cannot be written as a fact");
+            return st_lib_hint(s, "nothing was recorded; a person uses `strata access`");
         }
         if (used && is_suspect(&r->ops[i]))
             code = check_task(s, r, &r->ops[i]);

@@ -373,6 +373,13 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
     if (code != STRATA_OK)
         return code;
 
+    /* A check would run here, on work that is on another machine. */
+    if (s->dir == NULL && !(h.no_code && h.lands)) {
+        st_lib_fail(s, ST_DENIED, "not accepted: under its rule, %s is handed in from a work tree",
+                    h.entity + 1);
+        return st_lib_hint(s, "nothing was recorded; push your work, and name it in a checkpoint "
+                              "for an agent on a machine that has the workspace");
+    }
     if (h.no_code && h.lands && h.was_handed_in) {
         st_lib_fail(s, ST_DENIED, "not accepted: %s has code; a commit was handed in for it before",
                     h.entity + 1);

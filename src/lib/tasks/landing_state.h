@@ -19,6 +19,9 @@
 
 /* The entity whose facts are the rules and holds of landing. Only these files may write it. */
 #define ST_LANDING_ENTITY "strata:landing"
+/* The entity with the hashes of secrets (lib/cluster/service_access.c). Every version refuses to write
+ * facts of a name that looks like a number, and no task has this one. */
+#define ST_SECRETS_ENTITY "#0:secrets"
 
 /* --- landing_rules.c -------------------------------------------------------------------------- */
 

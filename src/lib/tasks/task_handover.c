@@ -135,7 +135,8 @@ void st_task_inherit_paths(strata *s, const char *entity)
         .size = sizeof r, .tree = tree, .reason = reason, .ttl_ms = INHERITED_TTL_MS};
     strata_task_details d;
     uint64_t token;
-    if (!read_left(s, entity, &d) || d.left_paths[0] == '\0' || !strata_work_tree(s->dir, tree))
+    bool has_paths = read_left(s, entity, &d) && d.left_paths[0] != '\0';
+    if (!has_paths || s->dir == NULL || !strata_work_tree(s->dir, tree))
         return;
     snprintf(reason, sizeof reason, "task %s", entity + 1);
     char *paths = strdup(d.left_paths), *rest = paths;

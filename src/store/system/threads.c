@@ -64,6 +64,11 @@ void st_monitor_wait(struct st_monitor *m, uint64_t ms)
 #endif
 }
 
+void st_monitor_wake_one(struct st_monitor *m)
+{
+    pthread_cond_signal(&m->changed);
+}
+
 void st_monitor_wake_all(struct st_monitor *m)
 {
     pthread_cond_broadcast(&m->changed);

@@ -29,6 +29,7 @@ void st_monitor_enter(struct st_monitor *m);
 void st_monitor_leave(struct st_monitor *m);
 /* Leaves the monitor while it waits. It may return early. The wall clock has no effect on it. */
 void st_monitor_wait(struct st_monitor *m, uint64_t ms);
+void st_monitor_wake_one(struct st_monitor *m);
 void st_monitor_wake_all(struct st_monitor *m);
 
 #endif

@@ -1,0 +1,12 @@
+# The routes for agents on other machines. A build without GnuTLS has none.
+agents_sources = files(
+  'agents_calls.c',
+  'agents_gate.c',
+  'agents_headers.c',
+  'agents_http.c',
+  'agents_replies.c',
+  'agents_secrets.c',
+  'agents_waiting.c',
+  'agents_watcher.c',
+  'agents_workers.c',
+)
