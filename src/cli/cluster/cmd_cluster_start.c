@@ -6,6 +6,7 @@
 
 #include "cli/cluster/etcd_program.h"
 #include "cli/ledger/cli_ledger.h"
+#include "store/system/alloc.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -65,12 +66,28 @@ static struct st_cluster_ledger ledger_of(struct cli *c)
 
 /* --- start ------------------------------------------------------------------------------------ */
 
+/* The machine's files go, but its logs may be all that explains the failure. */
+static void forget_but_logs(struct cli *c, const struct machine *m)
+{
+    static const char *const logs[] = {"etcd.log", "service.log"};
+    for (size_t i = 0; i < sizeof logs / sizeof logs[0]; i++) {
+        struct st_pathname kept = cluster_file(m->state_dir, logs[i]);
+        size_t size = 0;
+        char *text = st_file_read(machine_file(m, logs[i]).text, SIZE_MAX, &size);
+        if (text != NULL && size > 0 &&
+            st_file_write(kept.text, ST_FILE_OVERWRITE, (struct st_str){text, size}))
+            cli_note(c, "kept the log as %s", kept.text);
+        st_alloc_free(st_alloc_libc(), text);
+    }
+    machine_forget(m);
+}
+
 static int move_in(struct cli *c, const struct machine *m)
 {
     if (cli_await_service(c, m, cli_etcd_answers, NULL, "etcd") != 0) {
         /* Once the ledger is sealed, only this cluster can continue it. */
         if (ledger_of(c).state == ST_CLUSTER_NONE && strata_coordinator_here(c->s) == STRATA_OK)
-            machine_forget(m);
+            forget_but_logs(c, m);
         return c->status;
     }
     const char *person = st_user_name();

@@ -104,7 +104,10 @@ def failed_start_says_why(site: Site) -> None:
                         ("", "with status 7 and no message")):
         script = f'[ "$1" != --version ] || exec echo etcd Version: 3.5.16\n{said}\nexit 7'
         box.env["STRATA_ETCD"] = str(add_program(site, "bad-etcd", script))
-        refused(box.strata("cluster", "start", *address_of(box), *PATIENT), 6, words)
+        answer = box.strata("cluster", "start", *address_of(box), *PATIENT)
+        refused(answer, 6, words)
+        if "first" in said:
+            assert "first" in Path(re.findall("kept the log as (.*etcd.log)", answer.err)[0]).read_text()
         await_plain_copy(box)
 
 
