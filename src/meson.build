@@ -579,6 +579,7 @@ program_sources = files(
   'cli/cluster/cluster_overview.c',
   'cli/cluster/cluster_values.c',
   'cli/cluster/cmd_cluster_join.c',
+  'cli/cluster/cmd_cluster_keys.c',
   'cli/cluster/cmd_cluster_manage.c',
   'cli/cluster/cmd_cluster_start.c',
   'cli/cluster/etcd_program.c',

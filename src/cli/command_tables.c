@@ -20,6 +20,7 @@ extern const struct cli_command cli_coordinator_commands[];
 extern const struct cli_command cli_cluster_start_commands[];
 extern const struct cli_command cli_cluster_join_commands[];
 extern const struct cli_command cli_cluster_manage_commands[];
+extern const struct cli_command cli_cluster_keys_commands[];
 extern const struct cli_command cli_access_commands[];
 extern const struct cli_command cli_top_commands[];
 extern const struct cli_command cli_serve_commands[];
@@ -58,6 +59,7 @@ const struct cli_command_table cli_command_tables[] = {
     {SUBJECT_MACHINES, cli_cluster_start_commands},
     {SUBJECT_MACHINES, cli_cluster_join_commands},
     {SUBJECT_MACHINES, cli_cluster_manage_commands},
+    {SUBJECT_MACHINES, cli_cluster_keys_commands},
     {SUBJECT_MACHINES, cli_access_commands},
     {SUBJECT_OPERATOR, cli_top_commands},
     {SUBJECT_OPERATOR, cli_serve_commands},

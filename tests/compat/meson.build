@@ -41,6 +41,7 @@ if is_variable('strata_serve')
 endif
 if has_cluster
   compat_tests += {'compat-v4-cluster': files('v4-cluster.bats')}
+  compat_tests += {'compat-v5-cluster-keys': files('v5-cluster-keys.bats')}
 endif
 
 test('compat-state', files('state.py'), args: ['check', strata], suite: 'compat', timeout: 300)

@@ -166,18 +166,21 @@ static int make_copy(struct cli *c, const json_t *config)
 static enum st_code store_welcome(const struct machine *m, const json_t *welcome,
                                   struct st_fault *fault)
 {
-    static const char *const keys[] = {"ca.key", "ca.crt"};
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++)
-        if (!st_file_write(machine_file(m, keys[i]).text, ST_FILE_OVERWRITE | ST_FILE_FLUSH,
-                           st_str_of(out_json_get(welcome, keys[i]))))
+    static const char *const keys[] = {"machine.key", "ca.key", "ca.crt"};
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        struct st_str pem = st_str_of(out_json_get(welcome, keys[i]));
+        if (pem.n > 0 &&
+            !st_file_write(machine_file(m, keys[i]).text, ST_FILE_OVERWRITE | ST_FILE_FLUSH, pem))
             return st_fail(fault, ST_IO, "cannot write in %.300s", m->private_dir.text);
+    }
     return cluster_write(machine_file(m, "roster.json").text, json_object_get(welcome, "roster"),
                          true, fault);
 }
 
 static bool has_caught_up(const json_t *file, const char *name)
 {
-    return cli_cluster_available(file, name) && cluster_flag(file, "received");
+    return cli_cluster_available(file, name) && cluster_flag(file, "received") &&
+           cluster_flag(file, "keys_settled");
 }
 
 /* The cluster would refuse this ledger, but only after the copy had given up its role. */

@@ -1,6 +1,7 @@
 /* cmd_cluster_manage.c - cluster status, prefer, leave, end. */
 #include "cli/cluster/cli_cluster.h"
 
+#include "cli/cluster/cluster_keys.h"
 #include "cli/cluster/etcd_program.h"
 #include "cli/ledger/cli_ledger.h"
 
@@ -154,11 +155,6 @@ static bool has_handed_over(const json_t *file, const char *leaver)
     return false;
 }
 
-static bool is_gone(const json_t *file, const char *name)
-{
-    return roster_entry(json_object_get(file, "roster"), name) == NULL;
-}
-
 static bool can_do_without(const struct machine *m, const char *leaver)
 {
     json_auto_t *file = cluster_read(cluster_file(m->state_dir, "status.json").text);
@@ -248,12 +244,10 @@ static int cmd_cluster_leave(struct cli *c)
             0 ||
         change_roster(c, &m, remove_entry, name) != 0)
         return c->status;
-    if (strcmp(name, m.name) == 0)
-        return become_plain_copy(c, &m);
-    if (cli_await_service(c, &m, is_gone, name, "the service") != 0)
-        return c->status;
-    return c->json ? cli_pack(c, "{s:s}", "left", name)
-                   : cli_done(c, NULL, "%s has left the cluster", name);
+    if (strcmp(name, m.name) != 0)
+        return cli_finish_removal(c, &m, name);
+    (void)cli_warn_of_remaining_access(c, &m, name);
+    return become_plain_copy(c, &m);
 }
 
 /* --- end -------------------------------------------------------------------------------------- */
@@ -308,7 +302,9 @@ const struct cli_command cli_cluster_manage_commands[] = {
      "The other machines take over first. The machine keeps its records, and deletes its keys. If "
      "it is off, it does so when it returns. On the machine that invited NAME, this also "
      "withdraws the invitation.\n\n"
-     "This does not lock out a stolen machine. For that, end the cluster and start a new one.",
+     "The machine is then locked out, also if it kept a copy of its files. For that, the members "
+     "restart their etcd in turn. The command warns of what it cannot lock out: an existing etcd, "
+     "and a cluster of Strata 0.4.0 before `strata cluster pin-keys`.",
      {{"strata cluster leave", "this machine"},
       {"strata cluster leave desk", "a machine that broke"},
       {"strata cluster leave --force", "this machine, if the cluster is gone"}},

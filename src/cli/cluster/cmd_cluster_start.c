@@ -49,6 +49,7 @@ static int found(struct cli *c, json_t *config, const struct machine *old, struc
                                     "id", m->id, "founder", own_etcd, "voter", own_etcd);
     if (own_etcd && !cluster_flag(config, "recovered"))
         recall_preferred(c, m, roster);
+    json_object_set_new(roster, "pinned", json_true());
     if (cluster_write(machine_file(m, "roster.json").text, roster, true, &fault) != ST_OK ||
         machine_save(m, &fault) != ST_OK)
         return cli_refuse_for(c, &fault);

@@ -10,7 +10,8 @@
  *       config.json    written by commands; the service restarts when it changes
  *       roster.json    the newest known roster (roster.h)
  *       marks.json     see serve/cluster/member_data.c
- *       ca.crt ca.key machine.crt machine.key, invitation-<name>.json
+ *       machine.key machine.crt trusted.crt, invitation-<name>.json
+ *       ca.crt ca.key  only until the cluster is pinned
  *       data/ etcd.log service.log
  *
  * The second directory is private: sandboxed agents can write the first one, and people copy it.

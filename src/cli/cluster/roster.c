@@ -17,6 +17,16 @@ json_t *roster_entry(const json_t *roster, const char *name)
     return json_object_get(json_object_get(roster, "machines"), name);
 }
 
+bool roster_is_pinned(const json_t *roster)
+{
+    return cluster_flag(roster, "pinned");
+}
+
+bool roster_has_key(const json_t *entry)
+{
+    return !cluster_text_is(entry, "pin", "");
+}
+
 bool roster_has_joined(const json_t *entry)
 {
     return !cluster_text_is(entry, "address", "");

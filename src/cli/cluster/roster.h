@@ -2,14 +2,19 @@
  * roster.h - the list of a cluster's machines. It is one value in etcd, so changes have an order.
  * Each service keeps the newest version on disk and passes it on, also without a majority.
  *
- *   {"version": 7, "preferred": NAME, "machines": {NAME: ENTRY, ...}}
+ *   {"version": 7, "pinned": true, "preferred": NAME, "machines": {NAME: ENTRY, ...}}
  *
  *   in an ENTRY     written by
  *   id              the machine that invited it
+ *   pin,            the same, or the machine itself: its key; see serve/cluster/certificates.c
+ *   certificate
  *   address, port   the machine itself; until then, it has not joined
  *   member, voter   the leader: the id in etcd, and whether it is more than a learner
  *   founder         `start`: its member began the cluster; ends with that member
  *   leaving         `leave`
+ *
+ * In a *pinned* cluster, only these keys count. Otherwise the machines also share an authority, as
+ * in a cluster of 0.4.0.
  *
  * A change keeps the fields that this version does not know.
  */
@@ -25,7 +30,9 @@
     json_object_foreach(json_object_get(roster, "machines"), name, entry)
 
 json_t *roster_entry(const json_t *roster, const char *name); /* lent; NULL: none */
+bool roster_is_pinned(const json_t *roster);
 bool roster_has_joined(const json_t *entry);
+bool roster_has_key(const json_t *entry);
 bool roster_has_member(const json_t *entry); /* a voter or a learner */
 struct cluster_text roster_endpoint(const json_t *entry, unsigned port_index);
 

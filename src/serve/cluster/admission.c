@@ -1,10 +1,10 @@
 /*
- * admission.c - both sides of redeeming an invitation. The new machine sends its name and the
- * secret. The welcome has its config, the roster, the authority and the ledger's generation. An
- * invitation can be redeemed again until the machine has entered its address, so a failed join can
- * be repeated.
+ * admission.c - both sides of redeeming an invitation. The new machine makes its key, and sends its
+ * name, the secret and its certificate. The welcome has its config, the roster and the ledger's
+ * generation; in a cluster that is not pinned, also the shared authority. An invitation can be
+ * redeemed again until the machine has entered its address, so a failed join can be repeated.
  */
-#include "serve/cluster/cluster_service.h"
+#include "serve/cluster/certificates.h"
 
 #include <gnutls/gnutls.h>
 #include <stdlib.h>
@@ -37,12 +37,22 @@ static bool is_invited(const struct machine *m, const char *name, const char *se
            strlen(secret) == expected.n && gnutls_memcmp(secret, expected.p, expected.n) == 0;
 }
 
-static enum st_code add_entry(json_t *roster, const void *name, struct st_fault *fault)
+static enum st_code add_entry(json_t *roster, const void *asked, struct st_fault *fault)
 {
+    const char *name = out_json_get(asked, "name");
     json_t *machines = json_object_get(roster, "machines");
     if (roster_has_joined(roster_entry(roster, name)))
         return deny(fault);
-    json_object_set_new(machines, name, json_pack("{s:s}", "id", cluster_random(8).text));
+
+    json_auto_t *identity = certificates_read_identity(out_json_get(asked, "certificate"));
+    if (identity == NULL && roster_is_pinned(roster)) {
+        st_fail(fault, ST_UNAVAILABLE, "that cluster needs a newer Strata");
+        return st_hint(fault, "update Strata on this machine, and join again");
+    }
+
+    json_t *entry = json_pack("{s:s}", "id", cluster_random(8).text);
+    json_object_update(entry, identity);
+    json_object_set_new(machines, name, entry);
     if (json_object_size(machines) <= ROSTER_MACHINES_MAX)
         return ST_OK;
     st_fail(fault, ST_LIMIT, "the cluster has %d machines already", ROSTER_MACHINES_MAX);
@@ -76,16 +86,16 @@ static unsigned admit(void *arg, const struct peer_request *request, struct st_b
     else if (s != NULL && ledger.generation == 0)
         st_fail(&fault, ST_UNAVAILABLE, "that machine does not have the ledger yet; try again");
     json_t *roster =
-        ledger.generation != 0 ? roster_change(s, &v->machine, add_entry, name, &fault) : NULL;
+        ledger.generation != 0 ? roster_change(s, &v->machine, add_entry, asked, &fault) : NULL;
     strata_close(s);
     if (roster == NULL)
         return reports_reply(out, PEER_UNAVAILABLE, refusal(&fault));
     reports_learn_roster(v, json_incref(roster));
-    return reports_reply(out, PEER_OK,
-                         json_pack("{s:I,s:o,s:o,s:s,s:s}", "generation",
-                                   (json_int_t)ledger.generation, "config",
-                                   config_for(&v->machine, name), "roster", roster, "ca.crt",
-                                   v->keys.authority, "ca.key", v->authority_key));
+
+    json_t *welcome = json_pack("{s:I,s:o,s:o}", "generation", (json_int_t)ledger.generation,
+                                "config", config_for(&v->machine, name), "roster", roster);
+    json_object_update(welcome, v->shared_authority);
+    return reports_reply(out, PEER_OK, welcome);
 }
 
 struct peer_route admission_route(struct cluster_service *v)
@@ -98,6 +108,12 @@ int admission_ask(void)
     struct st_fault fault;
     struct cluster_text pin;
     json_auto_t *invitation = cluster_read(NULL);
+    json_auto_t *made = certificates_make_key();
+    if (made == NULL)
+        return 1;
+    json_object_set(invitation, "certificate",
+                    json_object_get(json_object_get(made, "identity"), "certificate"));
+
     (void)snprintf(pin.text, sizeof pin.text, "sha256//%s", out_json_get(invitation, "pin"));
     struct cluster_text endpoint =
         cluster_endpoint(out_json_get(invitation, "host"), cluster_number(invitation, "port"));
@@ -110,5 +126,6 @@ int admission_ask(void)
                         "`strata cluster start --address HOST` corrects its address");
         answer = refusal(&fault);
     }
+    json_object_set(answer, "machine.key", json_object_get(made, "key"));
     return json_dumpf(answer, stdout, 0) == 0 ? 0 : 1;
 }

@@ -1,6 +1,8 @@
 /* cluster_advice.c - what is wrong with the cluster, and what a person does about it. Worst first. */
 #include "serve/cluster/cluster_service.h"
 
+#include "serve/cluster/known_keys.h"
+
 #include <inttypes.h>
 
 #define FULL_PERCENT 80
@@ -181,5 +183,6 @@ json_t *cluster_advice(const struct cluster_service *v, const struct cluster_vie
             "%s decides, so it must be on for claims, locks and `once`; the other machine may be "
             "off. A third machine with etcd gives failover: then any one may be off",
             view->leader);
+    keys_advise(advice, v, view);
     return advice;
 }

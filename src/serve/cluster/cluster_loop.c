@@ -1,6 +1,8 @@
 /* cluster_loop.c - the start of the cluster's service, and its rounds. See cluster_service.h. */
 #include "serve/cluster/cluster_service.h"
 
+#include "serve/cluster/certificates.h"
+#include "serve/cluster/known_keys.h"
 #include "store/system/service_calls.h"
 #include "store/system/this_process.h"
 
@@ -65,7 +67,7 @@ static const char *loopback_of(const char *host)
 
 static bool is_listed(const struct cluster_service *v, const json_t *entry)
 {
-    return cluster_text_is(entry, "address", v->address.text) &&
+    return keys_are_entered(v, entry) && cluster_text_is(entry, "address", v->address.text) &&
            cluster_number(entry, "port") == cluster_number(v->machine.config, "port");
 }
 
@@ -73,6 +75,7 @@ static void enter_address(struct cluster_service *v, const json_t *known)
 {
     struct st_fault fault;
     json_auto_t *roster = json_deep_copy(known);
+    keys_enter(v, roster_entry(roster, v->machine.name));
     json_object_update_new(roster_entry(roster, v->machine.name),
                            json_pack("{s:s,s:O}", "address", v->address.text, "port",
                                      json_object_get(v->machine.config, "port")));
@@ -179,7 +182,7 @@ static bool is_dismissed(const struct cluster_service *v, const struct cluster_v
     if (view->ledger.state != ST_CLUSTER_ENDED ||
         st_exists(machine_file(&v->machine, "ending").text))
         open_ms = cluster_now_ms();
-    return !cluster_text_is(view->entry, "id", v->machine.id) ||
+    return view->removed || !cluster_text_is(view->entry, "id", v->machine.id) ||
            cluster_now_ms() - open_ms >= FAREWELL_MS;
 }
 
@@ -257,7 +260,7 @@ static enum st_code run_round(struct cluster_service *v, struct st_fault *fault)
 
     struct cluster_text address = choose_address(&v->machine, view.roster, v->address.text);
     bool address_changed = strcmp(address.text, v->address.text) != 0;
-    if (address_changed)
+    if (address_changed || keys_need_new_process(v, view.roster))
         return ST_INTERRUPTED;
 
     if (check_etcd(v, &view, fault) != ST_OK)
@@ -315,8 +318,10 @@ static enum st_code load(struct cluster_service *v, const char *state_dir, struc
         return st_fail(fault, ST_UNAVAILABLE,
                        "this machine has no network address; give one with --address");
     v->s = cluster_open_workspace(v, fault);
-    if (v->s == NULL || certificates_prepare(v, fault) != ST_OK ||
-        refuse_twin(v, entry, fault) != ST_OK)
+    if (v->s == NULL || certificates_prepare(v, fault) != ST_OK)
+        return fault->code;
+    keys_follow_roster(v);
+    if (refuse_twin(v, entry, fault) != ST_OK)
         return fault->code;
     return attach_once(v, fault);
 }

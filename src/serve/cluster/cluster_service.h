@@ -28,8 +28,10 @@ struct local_member {
     char data_version[ETCD_VERSION_SIZE]; /* the etcd that last worked on the data; "": unknown */
     struct st_process process;
     struct st_file_stamp started_from;
-    uint64_t seat, mark; /* of its data; see member_data.c */
-    uint64_t lost_seat;  /* its data for this seat is missing or old; 0: none */
+    uint64_t seat, mark;      /* of its data; see member_data.c */
+    uint64_t lost_seat;       /* its data for this seat is missing or old; 0: none */
+    uint64_t keys;            /* the checksum of those that it trusts; see known_keys.h */
+    uint64_t keys_current_ms; /* when they were last those of the roster */
     uint64_t started_ms, marked_ms, healthy_since_ms, leads_since_ms;
     uint64_t current_ms;           /* when it was last the installed version */
     uint64_t sound_ms;             /* when it was last healthy, or had a reason not to be */
@@ -42,11 +44,12 @@ struct cluster_service {
     /* Constant once threads run. */
     const char *tree;
     struct machine machine;
-    struct cluster_text address, pin;
+    struct cluster_text address;
     struct cluster_text run; /* differs for each process */
     const char *listens_at;  /* NULL: everywhere */
     struct peer_keys keys;
-    const char *authority_key;
+    json_t *identity;         /* see certificates.h */
+    json_t *shared_authority; /* {"ca.crt", "ca.key"}; NULL: the cluster is pinned */
     struct exchange *exchange;
     uint64_t began_ms;
 
@@ -58,6 +61,7 @@ struct cluster_service {
     struct st_monitor monitor;
     json_t *roster, *marks, *report;
     json_t *heard, *dialled; /* by name: its last report; when it last answered our call */
+    bool removed;            /* says a machine that no longer shows us the roster */
     struct st_fault following,
         upkeep; /* of the last read of the ledger, and the last announcement */
 };
@@ -72,8 +76,8 @@ struct cluster_view {
     const char *leader;  /* NULL: none, or not one of our machines */
     struct st_cluster_ledger ledger;
     struct st_fault following, upkeep;
-    bool available, leads;
-    bool listed;         /* the entry has our current address */
+    bool available, leads, removed;
+    bool listed;         /* the entry has our current address and key */
     bool healthy;        /* our own member answered, and knows a leader */
     bool others_healthy; /* that of some other machine did */
     bool informed;       /* the service has run long enough to hear from all */
@@ -88,11 +92,6 @@ static inline uint64_t cluster_now_ms(void)
 
 void cluster_run(const char *tree, const char *state_dir); /* ends the process */
 strata *cluster_open_workspace(const struct cluster_service *v, struct st_fault *fault);
-
-/* --- certificates.c --------------------------------------------------------------------------- */
-
-/* Makes what is missing, issues the certificate anew, and sets keys, authority_key and pin. */
-enum st_code certificates_prepare(struct cluster_service *v, struct st_fault *fault);
 
 /* --- admission.c ------------------------------------------------------------------------------ */
 

@@ -4,6 +4,7 @@
  */
 #include "serve/cluster/cluster_service.h"
 
+#include "serve/cluster/known_keys.h"
 #include "store/system/other_process.h"
 
 #include <inttypes.h>
@@ -91,7 +92,7 @@ json_t *cluster_make_report(const struct cluster_service *v, const struct cluste
         json_sprintf("%" PRIu64, m->lost_seat), "problem", member_problem(v));
     for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
         report = out_json_set(report, flags[i].name, json_boolean(flags[i].value));
-    return report;
+    return out_json_set(report, "keys", keys_report(v, view->roster));
 }
 
 static json_t *machines_of(const struct cluster_view *view)
@@ -153,11 +154,13 @@ static void write_if_new(const struct cluster_service *v, json_t *file)
 
 void cluster_write_status(const struct cluster_service *v, const struct cluster_view *view)
 {
-    write_if_new(v, json_pack("{s:o,s:O,s:O,s:s,s:s,s:b,s:b,s:b}", "overview", overview_of(v, view),
-                              "roster", view->roster, "reports", view->reports, "pin", v->pin.text,
-                              "etcd", out_json_get(view->etcd, "version"), "listed", view->listed,
-                              "informed", view->informed, "received",
-                              sum_up_exchange(v, view->roster).received));
+    json_t *file =
+        json_pack("{s:o,s:O,s:O,s:s,s:s,s:b,s:b,s:b}", "overview", overview_of(v, view), "roster",
+                  view->roster, "reports", view->reports, "pin", out_json_get(v->identity, "pin"),
+                  "etcd", out_json_get(view->etcd, "version"), "listed", view->listed, "informed",
+                  view->informed, "received", sum_up_exchange(v, view->roster).received);
+    json_object_set_new(file, "keys_settled", json_boolean(keys_are_settled(v, view)));
+    write_if_new(v, file);
 }
 
 void cluster_write_failure(const struct cluster_service *v, const struct st_fault *fault)

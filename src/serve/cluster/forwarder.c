@@ -7,6 +7,7 @@
  */
 #include "serve/cluster/cluster_service.h"
 
+#include "serve/peers/peer_trust.h"
 #include "store/system/service_calls.h"
 
 #include <errno.h>
@@ -27,7 +28,7 @@
 static struct {
     int listener;
     gnutls_certificate_credentials_t credentials;
-    bool checks_host;
+    const struct peer_keys *keys; /* NULL: an existing etcd, which has to prove its host name */
     atomic_size_t turn;
     atomic_uint idle_threads, threads;
     struct st_monitor monitor; /* guards the rest */
@@ -38,12 +39,18 @@ static struct {
 struct upstream {
     int fd;
     gnutls_session_t tls; /* NULL: plain */
+    struct peer_identity proof;
 };
 
 static void upstream_close(struct upstream *u)
 {
     gnutls_deinit(u->tls);
     st_fd_close(&u->fd);
+}
+
+static bool is_trusted(const struct upstream *u)
+{
+    return forwarder.keys == NULL || peer_identify(forwarder.keys, &u->proof).name[0] != '\0';
 }
 
 static int shake_hands(struct upstream *u, const char *host, int ms)
@@ -58,10 +65,16 @@ static int shake_hands(struct upstream *u, const char *host, int ms)
         code = gnutls_server_name_set(u->tls, GNUTLS_NAME_DNS, host, strlen(host));
     if (code != 0)
         return code;
-    gnutls_session_set_verify_cert(u->tls, forwarder.checks_host ? host : NULL, 0);
+    if (forwarder.keys == NULL)
+        gnutls_session_set_verify_cert(u->tls, host, 0);
     gnutls_transport_set_int(u->tls, u->fd);
     gnutls_handshake_set_timeout(u->tls, (unsigned)ms);
-    return gnutls_handshake(u->tls);
+    code = gnutls_handshake(u->tls);
+    if (code != 0 || forwarder.keys == NULL)
+        return code;
+
+    u->proof = peer_proof_of(forwarder.keys, u->tls);
+    return is_trusted(u) ? 0 : GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR;
 }
 
 static bool upstream_open(struct upstream *u, const json_t *target)
@@ -136,9 +149,12 @@ static void relay(int client)
             continue;
         for (bool open = true; open;) {
             unsigned ready = st_sockets_wait(client, u.fd, REPORT_MS);
-            open = ready == 0   ? is_unchanged(target)
-                   : ready == 1 ? pass_up(client, &u)
-                                : pass_down(client, &u, turn);
+            if (!is_trusted(&u))
+                open = false;
+            else if (ready == 0)
+                open = is_unchanged(target);
+            else
+                open = ready == 1 ? pass_up(client, &u) : pass_down(client, &u, turn);
         }
         return;
     }
@@ -195,17 +211,29 @@ static int load_keys(const char *authority, const char *certificate, const char 
     return code;
 }
 
+static int load_own_keys(const struct peer_keys *keys)
+{
+    int code = gnutls_certificate_allocate_credentials(&forwarder.credentials);
+    if (code >= 0 && keys->authority != NULL)
+        code = gnutls_certificate_set_x509_trust_file(forwarder.credentials, keys->authority,
+                                                      GNUTLS_X509_FMT_PEM);
+    if (code >= 0)
+        code = gnutls_certificate_set_x509_key_file(forwarder.credentials, keys->certificate,
+                                                    keys->key, GNUTLS_X509_FMT_PEM);
+    return code;
+}
+
 enum st_code forwarder_start(const struct cluster_service *v, struct st_fault *fault)
 {
     const json_t *existing = json_object_get(v->machine.config, "existing");
     st_monitor_init(&forwarder.monitor);
-    forwarder.checks_host = existing != NULL;
+    forwarder.keys = existing != NULL ? NULL : &v->keys;
     forwarder.targets = json_incref(json_object_get(existing, "targets"));
     forwarder_aim(v, &(struct cluster_view){.roster = v->roster});
     int code = existing != NULL
                    ? load_keys(out_json_get(existing, "authority"),
                                out_json_get(existing, "certificate"), out_json_get(existing, "key"))
-                   : load_keys(v->keys.authority, v->keys.certificate, v->keys.key);
+                   : load_own_keys(&v->keys);
     if (code < 0)
         return st_fail(fault, ST_INVALID, "cannot use the certificates for etcd: %s",
                        gnutls_strerror(code));

@@ -7,6 +7,7 @@
  */
 #include "serve/cluster/cluster_service.h"
 
+#include "serve/cluster/known_keys.h"
 #include "store/system/alloc.h"
 
 #include <inttypes.h>
@@ -50,6 +51,7 @@ static void keep_newer_roster(struct cluster_service *v, json_t *roster)
     if (cluster_number(roster, "version") <= cluster_number(v->roster, "version"))
         return;
     replace(&v->roster, json_incref(roster));
+    keys_follow_roster(v);
     st_monitor_wake_all(&v->monitor);
 }
 
@@ -91,6 +93,7 @@ static void hear(struct cluster_service *v, const char *name, json_t *news, bool
     json_object_set_new(report, "clock_differs", json_boolean(apart_ms > CLOCKS_APART_MS));
     json_auto_t *now = json_integer((json_int_t)cluster_now_ms());
     st_monitor_enter(&v->monitor);
+    v->removed |= dialled && keys_show_removal(v, news);
     keep_newer_roster(v, json_object_get(news, "roster"));
     keep_higher_marks(v, json_object_get(news, "marks"));
     if (report != NULL &&
@@ -104,6 +107,9 @@ static void hear(struct cluster_service *v, const char *name, json_t *news, bool
 
 static unsigned answer(void *arg, const struct peer_request *request, struct st_buf *out)
 {
+    if (request->caller[0] == '\0')
+        return reports_reply(out, PEER_FORBIDDEN, keys_tell_stranger(arg, request->pin));
+
     json_auto_t *news = json_loadb(request->body.p, request->body.n, 0, NULL);
     hear(arg, request->caller, news, false);
     return reports_reply(out, PEER_OK, tell(arg));
@@ -111,7 +117,7 @@ static unsigned answer(void *arg, const struct peer_request *request, struct st_
 
 struct peer_route reports_route(struct cluster_service *v)
 {
-    return (struct peer_route){.path = PATH, .answer = answer, .arg = v};
+    return (struct peer_route){.path = PATH, .answer = answer, .arg = v, .for_strangers = true};
 }
 
 /* Calls the machine that has this index in the roster. */
@@ -179,6 +185,7 @@ void reports_look(struct cluster_service *v, struct cluster_view *view)
     view->marks = json_incref(v->marks);
     view->following = v->following;
     view->upkeep = v->upkeep;
+    view->removed = v->removed;
     view->reports = json_object();
     roster_foreach (v->roster, name, entry) {
         const json_t *heard = json_object_get(v->heard, name);
@@ -197,6 +204,8 @@ void reports_publish(struct cluster_service *v, json_t *report)
     (void)snprintf(seat, sizeof seat, "%" PRIu64, v->member.seat);
     json_auto_t *own_mark = json_pack("{s:I}", seat, (json_int_t)v->member.mark);
     st_monitor_enter(&v->monitor);
+    if (!cluster_text_is(v->report, "keys", out_json_get(report, "keys")))
+        st_monitor_wake_all(&v->monitor); /* the next member waits for this */
     replace(&v->report, report);
     keep_higher_marks(v, own_mark);
     size_t count = json_object_size(json_object_get(v->roster, "machines"));

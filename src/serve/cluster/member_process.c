@@ -1,6 +1,7 @@
 /* member_process.c - runs this machine's etcd while the roster gives it a seat. */
 #include "serve/cluster/cluster_service.h"
 
+#include "serve/cluster/known_keys.h"
 #include "store/system/alloc.h"
 
 #include <errno.h>
@@ -78,11 +79,11 @@ static void add_addresses(json_t *words, const struct cluster_service *v)
              cluster_endpoint(address, port + PORT_OF_MEMBERS).text);
 }
 
-static void add_keys(json_t *words, const char *side, const char *dir)
+static void add_keys(json_t *words, const char *side, const struct cluster_service *v)
 {
-    add_word(words, "--%scert-file=%s/machine.crt", side, dir);
-    add_word(words, "--%skey-file=%s/machine.key", side, dir);
-    add_word(words, "--%strusted-ca-file=%s/ca.crt", side, dir);
+    add_word(words, "--%scert-file=%s", side, v->keys.certificate);
+    add_word(words, "--%skey-file=%s", side, v->keys.key);
+    add_word(words, "--%strusted-ca-file=%s", side, keys_file_for_etcd(v).text);
     add_word(words, "--%sclient-cert-auth", side);
 }
 
@@ -118,8 +119,8 @@ static json_t *command_line(const struct cluster_service *v, const json_t *roste
     add_word(words, "--data-dir=%s/data", dir);
     add_addresses(words, v);
     add_members(words, v, roster);
-    add_keys(words, "", dir);
-    add_keys(words, "peer-", dir);
+    add_keys(words, "", v);
+    add_keys(words, "peer-", v);
     /* A machine with several interfaces connects from another address than it listens on. */
     add_word(words, "--%speer-skip-client-san-verification",
              strncmp(v->member.program.version, "3.5.", 4) == 0 ? "experimental-" : "");
@@ -173,7 +174,8 @@ static void start(struct cluster_service *v, const json_t *roster)
                                      .environment = {environment},
                                      .kill_orphan = true,
                                      .inherit_fd = lock};
-    m->running = lock >= 0 && words != NULL && member_data_mark(v) && st_process_start(&m->process);
+    m->running = lock >= 0 && words != NULL && keys_prepare_etcd(v, roster) &&
+                 member_data_mark(v) && st_process_start(&m->process);
     if (!m->running) {
         st_fail_system(&m->failure, -errno, "cannot start etcd in %s", v->machine.private_dir.text);
         m->failures++;
@@ -344,6 +346,7 @@ void member_step(struct cluster_service *v, const struct cluster_view *view)
         member_stop(m);
         note_failure(v);
     }
+    keys_stop_stale_etcd(v, view);
     if (st_file_stamp_follow(log.text).size > LOG_SIZE_MAX)
         (void)st_file_write(log.text, ST_FILE_OVERWRITE, ST_STR(""));
     if (!roster_has_member(view->entry))

@@ -7,6 +7,7 @@ cluster_sources = files(
   'cluster_status.c',
   'machine_reports.c',
   'forwarder.c',
+  'known_keys.c',
   'leader_duties.c',
   'ledger_threads.c',
   'member_choice.c',

@@ -5,4 +5,5 @@ peers_dependencies = [microhttpd, curl, gnutls, dependency('threads')]
 peers_sources = files(
   'peer_client.c',
   'peer_server.c',
+  'peer_trust.c',
 )

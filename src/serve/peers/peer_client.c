@@ -1,6 +1,8 @@
 /* peer_client.c - sends requests to other machines. See peers.h. */
 #include "serve/peers/peers.h"
 
+#include "serve/peers/peer_trust.h"
+#include "store/system/alloc.h"
 #include "store/system/env.h"
 
 #include <curl/curl.h>
@@ -16,6 +18,7 @@
 #define PROBE_SECONDS 10L
 
 struct peer_client {
+    struct peer_keys keys;
     CURL *easy;
     CURLM *multi; /* unlike curl_easy_perform(), another thread can wake it */
     struct curl_slist *headers;
@@ -29,20 +32,35 @@ static size_t gather(char *bytes, size_t size, size_t count, void *arg)
     return answer->failed || answer->n > PEER_BODY_SIZE_MAX ? 0 : size * count;
 }
 
-static bool set_pem(CURL *easy, CURLoption option, const char *text)
+static bool set_own_keys(CURL *easy, const struct peer_keys *keys)
 {
-    struct curl_blob blob = {(void *)text, strlen(text), CURL_BLOB_COPY};
-    return curl_easy_setopt(easy, option, &blob) == CURLE_OK;
+    return curl_easy_setopt(easy, CURLOPT_SSLCERT, keys->certificate) == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_SSLKEY, keys->key) == CURLE_OK;
 }
 
-static bool set_keys(CURL *easy, const struct peer_keys *keys)
+/* Both NULL: any server. libcurl reuses a connection only if it was made under the same terms. */
+static bool require_of_server(CURL *easy, const char *pins, const char *authority)
 {
-    if (keys->pin != NULL)
-        return curl_easy_setopt(easy, CURLOPT_PINNEDPUBLICKEY, keys->pin) == CURLE_OK &&
-               curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, 0L) == CURLE_OK;
-    return set_pem(easy, CURLOPT_CAINFO_BLOB, keys->authority) &&
-           set_pem(easy, CURLOPT_SSLCERT_BLOB, keys->certificate) &&
-           set_pem(easy, CURLOPT_SSLKEY_BLOB, keys->key);
+    long verifies = authority != NULL;
+    return curl_easy_setopt(easy, CURLOPT_PINNEDPUBLICKEY, pins) == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_CAINFO, authority) == CURLE_OK &&
+           curl_easy_setopt(easy, CURLOPT_SSL_VERIFYPEER, verifies) == CURLE_OK;
+}
+
+/* The others may have dropped a shared authority, so it counts only while a pin is missing. */
+static bool follow_trust(struct peer_client *c)
+{
+    const struct peer_keys *keys = &c->keys;
+    if (keys->anonymous || keys->pin != NULL)
+        return require_of_server(c->easy, keys->pin, NULL);
+
+    ST_AUTO(st_buf_release) struct st_buf pins = {.alloc = st_alloc_libc()};
+    bool knows_all = keys->trust != NULL && peer_trust_add_pins(keys->trust, &pins);
+    if (keys->authority != NULL && !knows_all)
+        return require_of_server(c->easy, NULL, keys->authority);
+
+    st_buf_add_char(&pins, '\0');
+    return !pins.failed && pins.n > 1 && require_of_server(c->easy, pins.p, NULL);
 }
 
 struct peer_client *peer_client_new(const struct peer_keys *keys)
@@ -50,15 +68,15 @@ struct peer_client *peer_client_new(const struct peer_keys *keys)
     struct peer_client *c = calloc(1, sizeof *c);
     if (c == NULL)
         return NULL;
+    c->keys = *keys;
     c->easy = curl_easy_init();
     c->multi = curl_multi_init();
     c->headers = curl_slist_append(NULL, "Expect:");
-    if (c->easy == NULL || c->multi == NULL || c->headers == NULL || !set_keys(c->easy, keys)) {
+    if (c->easy == NULL || c->multi == NULL || c->headers == NULL || !set_own_keys(c->easy, keys)) {
         peer_client_free(c);
         return NULL;
     }
-    curl_easy_setopt(c->easy, CURLOPT_CAINFO, NULL); /* the system's authorities do not count */
-    curl_easy_setopt(c->easy, CURLOPT_CAPATH, NULL);
+    curl_easy_setopt(c->easy, CURLOPT_CAPATH, NULL); /* the system's authorities do not count */
     curl_easy_setopt(c->easy, CURLOPT_SSL_VERIFYHOST, 0L);
     curl_easy_setopt(c->easy, CURLOPT_PROXY, "");
     curl_easy_setopt(c->easy, CURLOPT_NOSIGNAL, 1L);
@@ -131,7 +149,7 @@ unsigned peer_post(struct peer_client *c, const char *address, const char *path,
     curl_easy_setopt(c->easy, CURLOPT_POSTFIELDS, body.n > 0 ? body.p : "");
     curl_easy_setopt(c->easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)body.n);
     curl_easy_setopt(c->easy, CURLOPT_WRITEDATA, answer);
-    bool added = curl_multi_add_handle(c->multi, c->easy) == CURLM_OK;
+    bool added = follow_trust(c) && curl_multi_add_handle(c->multi, c->easy) == CURLM_OK;
     CURLcode code = added ? transfer(c, silence_ms) : CURLE_OUT_OF_MEMORY;
     curl_easy_getinfo(c->easy, CURLINFO_RESPONSE_CODE, &status);
     curl_multi_remove_handle(c->multi, c->easy);

@@ -1,9 +1,9 @@
 /*
  * peers.h - HTTPS between the machines of a cluster. Each request is a POST of bytes to a path.
  *
- * Both sides show a certificate of the cluster's authority, and trust no other. Addresses change,
- * so they are not compared with the certificate. A machine that joins has no certificate yet: it
- * knows the server's public key, and may use only the routes for strangers.
+ * Both sides show a certificate, and know each other by its key (peer_trust.h). Addresses change, so
+ * they are not compared with the certificate. A machine that joins is not known yet: it has the pin
+ * of the server's key, and may use only the routes for strangers.
  */
 #ifndef SERVE_PEERS_H
 #define SERVE_PEERS_H
@@ -17,6 +17,8 @@
 #define PEER_ADDRESS_SIZE 264
 /* X.509 allows a common name of 64 bytes. */
 #define PEER_NAME_SIZE 65
+/* More than a cluster has. */
+#define PEER_MACHINES_MAX 64
 
 enum {
     PEER_OK = 200,
@@ -25,16 +27,23 @@ enum {
     PEER_UNAVAILABLE = 503,
 };
 
-/* PEM texts. They are borrowed for the life of a server or client. */
+struct peer_trust;
+
+/* All is borrowed for the life of a server or client. With GnuTLS, libcurl takes keys only as files. */
 struct peer_keys {
-    const char *authority, *certificate, *key;
-    const char *pin; /* instead of these, for a client that joins: "sha256//BASE64" */
+    const char *certificate, *key; /* paths of PEM files */
+    struct peer_trust *trust;      /* NULL: only the authority counts */
+    const char *authority;         /* a path; it vouches for any name that it signs. NULL: none */
+    /* Instead of all these, for a client: */
+    const char *pin; /* of the server, as "sha256//BASE64" */
+    bool anonymous;  /* any server will do, so the route has to prove its answer */
 };
 
 /* --- peer_server.c ---------------------------------------------------------------------------- */
 
 struct peer_request {
-    const char *caller; /* the common name in its certificate; "": a stranger */
+    const char *caller; /* the machine's name; "": a stranger */
+    const char *pin;    /* of its key; "": it has shown none */
     struct st_str body; /* with a NUL behind it */
 };
 

@@ -11,3 +11,8 @@ foreach name, file : {'cluster-commands': 'test_commands.py', 'cluster-members':
 endforeach
 
 test('cluster-setup', files('test_setup.py'), args: strata, env: cluster_env, depends: programs, suite: 'long', timeout: 900)
+test('cluster-keys', files('test_keys.py'), args: strata, env: cluster_env, depends: programs,
+  suite: 'long', timeout: 900, priority: 80)
+# The first run builds version 0.4.0.
+test('cluster-update', files('test_update.py'), args: strata, env: cluster_env, depends: programs,
+  suite: 'long', timeout: 1500, priority: 90)

@@ -33,19 +33,17 @@ static void obey(struct exchange *x, char *line)
     printf("%d %d %s\n", state.connected, state.current, state.problem);
 }
 
-static char *pem(const char *dir, const char *name, const char *kind)
-{
-    return st_file_read(st_path_in(dir, "%s.%s", name, kind).text, SIZE_MAX, NULL);
-}
-
 int main(int argc, char **argv)
 {
     char line[1024];
     struct st_fault fault;
     ST_ASSERT(argc == 5 && curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
     st_end_on_closed_pipe(false);
-    struct peer_keys keys = {pem(argv[4], "ca", "crt"), pem(argv[4], argv[1], "crt"),
-                             pem(argv[4], argv[1], "key"), NULL};
+    struct st_pathname authority = st_path_in(argv[4], "ca.crt");
+    struct st_pathname certificate = st_path_in(argv[4], "%s.crt", argv[1]);
+    struct st_pathname key = st_path_in(argv[4], "%s.key", argv[1]);
+    struct peer_keys keys = {
+        .certificate = certificate.text, .key = key.text, .authority = authority.text};
     uint16_t port = 0;
     struct exchange *x = exchange_start(argv[1], argv[2], argv[3], &keys);
     struct peer_route route = exchange_route(x);
