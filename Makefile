@@ -81,6 +81,7 @@ bench: all
 	bench/jobs.py $(BUILD)/strata
 	bench/landing.py $(BUILD)/strata
 	bench/failover.py $(BUILD)/strata
+	bench/held_claims.py $(BUILD)/strata
 	ninja -C $(BUILD) tests/ledger/etcd/cluster_load tests/serve/exchange/node
 	STRATA=$(BUILD)/strata NODE=$(BUILD)/tests/serve/exchange/node python3 -B tests/serve/exchange/measure.py
 	bench/cluster.py $(BUILD)

@@ -352,6 +352,7 @@ library_sources = files(
   'lib/tasks/task_board.c',
   'lib/tasks/task_claims.c',
   'lib/tasks/task_commits.c',
+  'lib/tasks/task_crowd.c',
   'lib/tasks/task_describe.c',
   'lib/tasks/task_draft.c',
   'lib/tasks/task_find.c',

@@ -1,6 +1,6 @@
 /*
  * count_work.c - linked into the program: counts its work, which no other load on the machine changes.
- * At the exit, the file $STRATA_COUNTS gets "<rows and reads> <processes>".
+ * At the exit, the file $STRATA_COUNTS gets "<rows and reads> <processes> <opened files>".
  */
 #include "store/system/env.h"
 #include "store/system/process.h"
@@ -16,7 +16,7 @@ bool __wrap_st_process_start(struct st_process *p);
 const struct st_env *__real_st_env_posix(void);
 const struct st_env *__wrap_st_env_posix(void);
 
-static unsigned long steps, processes;
+static unsigned long steps, processes, files;
 
 int __wrap_sqlite3_step(sqlite3_stmt *s)
 {
@@ -36,12 +36,19 @@ static ssize_t counted_pread(void *ctx, int fd, void *buf, size_t n, uint64_t of
     return __real_st_env_posix()->pread(ctx, fd, buf, n, offset);
 }
 
+static int counted_open(void *ctx, const char *path, int flags)
+{
+    files++;
+    return __real_st_env_posix()->open(ctx, path, flags);
+}
+
 const struct st_env *__wrap_st_env_posix(void)
 {
     static struct st_env env;
     if (env.pread == NULL) {
         env = *__real_st_env_posix();
         env.pread = counted_pread;
+        env.open = counted_open;
     }
     return &env;
 }
@@ -52,6 +59,6 @@ __attribute__((destructor)) static void report(void)
     FILE *f = path != NULL ? fopen(path, "w") : NULL;
     if (f == NULL)
         return;
-    fprintf(f, "%lu %lu\n", steps, processes);
+    fprintf(f, "%lu %lu %lu\n", steps, processes, files);
     fclose(f);
 }

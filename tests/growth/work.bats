@@ -9,15 +9,15 @@ load ../support/helpers
 load ../support/sync_helpers
 
 if [ -n "${STRATA_FULL_SIZE:-}" ]; then
-    TASKS=100000 AGENTS=10000 COPIES=200 FACTS=1000000
+    TASKS=100000 AGENTS=10000 COPIES=200 FACTS=1000000 CLAIMS=2000
 else
-    TASKS=4000 AGENTS=300 COPIES=36 FACTS=205000
+    TASKS=4000 AGENTS=300 COPIES=36 FACTS=205000 CLAIMS=300
 fi
 
-# counted ARGUMENT...: `try $EXIT`, by default 0, which also sets $steps and $processes
+# counted ARGUMENT...: `try $EXIT`, by default 0, which also sets $steps, $processes and $files
 counted() {
     STRATA_COUNTS=$BATS_TEST_TMPDIR/counts try "${EXIT:-0}" "$@"
-    read -r steps processes <"$BATS_TEST_TMPDIR/counts"
+    read -r steps processes files <"$BATS_TEST_TMPDIR/counts"
 }
 
 workspaces() {
@@ -56,6 +56,26 @@ facts() { # facts COUNT
         flat $line
     done
     same "$(grep -c 'waits for' <<<"$output")" 50
+}
+
+@test "next among many claims looks at few holders, and reads two rows for a claim" {
+    workspaces
+    jq -nc "range($CLAIMS + 100)"' | {id: "t-\(.)", title: "part"}' >tasks.jsonl
+    for place in small large; do
+        strata -C $place import --format beads tasks.jsonl
+        strata -C $place claim 1 --agent first --term 2h
+    done
+    for ((task = 2; task <= CLAIMS; task++)); do
+        strata -C large claim $task --agent "agent-$task" --term 2h --quiet
+    done
+
+    counted -C small next --agent ann
+    local few_steps=$steps few_files=$files
+    counted -C large next --agent ann
+    has "$output" "$((CLAIMS + 1))  P"
+    echo "$few_files and $files files, $few_steps and $steps steps"
+    ((few_files > 0 && files <= few_files * 3 / 2))
+    ((steps <= few_steps * 3 / 2 + 2 * CLAIMS))
 }
 
 @test "list --blocked at the head of a long chain, and a long cycle is still refused" {

@@ -4,6 +4,7 @@
  */
 #include "lib/cluster/service_tending.h"
 #include "lib/ledger/ledger_access.h"
+#include "lib/tasks/task_crowd.h"
 #include "shared_engine.h"
 #include "support/lib_world.h"
 
@@ -66,7 +67,7 @@ static void pass(uint64_t ms)
 static void tend(struct machine *m)
 {
     strata *service = open_on(m, NULL);
-    st_service_tend(service);
+    st_service_tend(service, &(struct st_tending){.place_size = 0});
     strata_close(service);
     pass(0);
 }
@@ -379,6 +380,45 @@ TEST(test_only_its_machine_sees_that_a_client_has_ended)
     ok(bob, next(bob));
 }
 
+/* The owner holds a crowd of tasks. Zed holds the last one, and its client has ended. */
+static void crowd_with_a_dead_holder(strata *owner, strata *zed, size_t crowd)
+{
+    for (size_t i = 0; i <= crowd; i++) {
+        add((strata_rules){0});
+        ok(owner, next(i < crowd ? owner : zed));
+    }
+    ok(zed, strata_session_join(zed, &session));
+    strata_session_end(zed, &session);
+    strata_close(zed);
+}
+
+TEST(test_the_service_looks_at_the_claims_in_turns)
+{
+    struct st_tending progress = {.place_size = 0};
+    crowd_with_a_dead_holder(ann, open_on(a, "zed"), ST_TENDED_CLAIMS_MAX);
+    world_merge("b", "a");
+    pass(0);
+
+    strata *service = open_on(a, NULL);
+    for (int turn = 0; turn < 2; turn++) {
+        expect_code(bob, next(bob), STRATA_TIMEOUT);
+        st_service_tend(service, &progress);
+        pass(0);
+    }
+    ok(bob, next(bob));
+    assert_int_equal(progress.place_size, 0);
+    strata_close(service);
+}
+
+TEST(test_without_a_service_next_finds_the_dead_holder_in_a_crowd)
+{
+    strata *owner = world_open("a", "owner");
+    crowd_with_a_dead_holder(owner, world_open("a", "zed"), ST_CROWD_MIN + 1);
+    ok(owner, next(owner));
+    assert_int_equal(strtoul(taken.id, NULL, 10), ST_CROWD_MIN + 2);
+    strata_close(owner);
+}
+
 TEST(test_a_tool_call_keeps_the_claim_everywhere)
 {
     strata_session running = session;
@@ -506,6 +546,8 @@ int main(void)
         T(test_a_claim_is_one_request),
         T(test_a_refusal_does_not_rest_on_old_rows),
         T(test_only_its_machine_sees_that_a_client_has_ended),
+        T(test_the_service_looks_at_the_claims_in_turns),
+        T(test_without_a_service_next_finds_the_dead_holder_in_a_crowd),
         T(test_a_tool_call_keeps_the_claim_everywhere),
         T(test_only_the_holders_machine_times_an_attempt),
         T(test_another_machine_copies_an_end_after_a_minute),

@@ -424,6 +424,11 @@ enum st_code st_lease_each(struct st_rules *l, enum st_lease_kind kind, st_lease
 /* The claims that an agent holds (holder empty: all that are held), in the order of names. */
 enum st_code st_claim_held_each(struct st_rules *l, struct st_str holder, st_lease_visit *visit,
                                 void *arg);
+/* Only their names, which is much cheaper. A name has a NUL behind it. `after` is empty, or the `place`
+ * of an earlier visit. The visitor must not read the store. */
+typedef enum st_code st_name_visit(void *arg, struct st_str place, struct st_str name);
+enum st_code st_claim_names_each(struct st_rules *l, struct st_str after, st_name_visit *visit,
+                                 void *arg);
 /* ST_NOT_FOUND: nothing was left. Lent until the next call on the store. */
 enum st_code st_claim_kept_read(struct st_rules *l, struct st_str name, struct st_claim_kept *out);
 /* Visits the outbox in order, after a position. The visitor may read the ledger. */

@@ -167,6 +167,28 @@ enum st_code st_claim_held_each(struct st_rules *l, struct st_str holder, st_lea
     return code;
 }
 
+struct name_visit {
+    st_name_visit *visit;
+    void *arg;
+};
+
+static enum st_code visit_held_name(void *arg, struct st_str key, struct st_str value)
+{
+    const struct name_visit *v = arg;
+    struct st_str rest = key, holder, name;
+    (void)value;
+    if (!st_row_take_name(&rest, &holder) || !key_name(rest, 0, 0, &name))
+        return ST_DAMAGED;
+    return v->visit(v->arg, key, name);
+}
+
+enum st_code st_claim_names_each(struct st_rules *l, struct st_str after, st_name_visit *visit,
+                                 void *arg)
+{
+    struct name_visit v = {visit, arg};
+    return l->kv->scan(l->kv->ctx, ST_STR("H"), after, visit_held_name, &v);
+}
+
 struct note_visit {
     struct st_rules *l;
     st_kept_visit *visit;

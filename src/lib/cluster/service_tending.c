@@ -43,6 +43,67 @@ static void tend_leases(strata *s, enum st_lease_kind kind)
         (void)st_request_submit(s, &r);
 }
 
+struct claim_turn {
+    strata *s;
+    struct st_tending *progress;
+    const char *names[ST_TENDED_CLAIMS_MAX];
+    size_t count;
+};
+
+static enum st_code add_to_turn(void *arg, struct st_str place, struct st_str name)
+{
+    struct claim_turn *turn = arg;
+    if (place.n > sizeof turn->progress->place)
+        return ST_DAMAGED;
+    if (!st_lib_keep(turn->s, &name))
+        return ST_NO_MEMORY;
+
+    turn->names[turn->count++] = name.p;
+    memcpy(turn->progress->place, place.p, place.n);
+    turn->progress->place_size = place.n;
+    return turn->count < ST_TENDED_CLAIMS_MAX ? ST_OK : ST_SCAN_STOP;
+}
+
+/* Within a read: the claims whose turn it is. */
+static enum st_code read_turn(struct claim_turn *turn, struct st_lease *leases)
+{
+    strata *s = turn->s;
+    const struct st_tending last = *turn->progress;
+    enum st_code code =
+        st_claim_names_each(st_ledger_rules(s->ledger),
+                            (struct st_str){last.place, last.place_size}, add_to_turn, turn);
+    if (turn->count < ST_TENDED_CLAIMS_MAX)
+        turn->progress->place_size = 0;
+
+    for (size_t i = 0; i < turn->count && code == ST_OK; i++) {
+        code = st_lib_lease_get(s, ST_LEASE_CLAIM, turn->names[i], &leases[i]);
+        leases[i].name = st_str_of(turn->names[i]);
+    }
+    return code;
+}
+
+static void tend_claims(strata *s, struct st_tending *progress)
+{
+    struct claim_turn turn = {.s = s, .progress = progress};
+    struct st_lease leases[ST_TENDED_CLAIMS_MAX];
+    if (st_lib_ledger_read(s) != STRATA_OK ||
+        st_lib_ledger_end(s, read_turn(&turn, leases)) != STRATA_OK)
+        return;
+
+    struct st_request r = {.count = 0};
+    for (size_t i = 0; i < turn.count; i++) {
+        if (st_ledger_is_own(s->ledger, leases[i].machine))
+            tend_lease(s, &leases[i], &r);
+
+        bool is_due = r.count == ST_REQUEST_COMMANDS_MAX || (r.count > 0 && i + 1 == turn.count);
+        if (!is_due)
+            continue;
+        if (st_request_submit(s, &r) != STRATA_OK)
+            return;
+        r.count = 0;
+    }
+}
+
 struct ended_runs {
     strata *s;
     struct st_request request;
@@ -77,13 +138,13 @@ static void tend_operations(strata *s, enum st_operation_state state)
         (void)st_request_submit(s, &e.request);
 }
 
-void st_service_tend(strata *s)
+void st_service_tend(strata *s, struct st_tending *progress)
 {
     (void)st_task_settle(s);
     if (!strata_ledger_is_shared(s) || st_lib_reaches(s) != STRATA_OK)
         return;
     tend_leases(s, ST_LEASE_LOCK);
-    tend_leases(s, ST_LEASE_CLAIM);
+    tend_claims(s, progress);
     tend_leases(s, ST_LEASE_PATH);
     tend_operations(s, ST_OPERATION_GRANTED);
     tend_operations(s, ST_OPERATION_EXECUTING);

@@ -93,13 +93,10 @@ static int compare_held(const void *a, const void *b)
     return strcmp(((const struct st_held_one *)a)->entity, ((const struct st_held_one *)b)->entity);
 }
 
-int st_task_held(strata *s)
+static int keep_held(strata *s, const struct st_leases *l)
 {
-    strata_error kept = s->error;
-    s->held.count = 0;
     size_t cap = 0;
-    struct st_leases *l;
-    int code = st_lib_leases(s, ST_LEASE_CLAIM, NULL, &l);
+    s->held.count = 0;
     for (; l != NULL; l = l->next) {
         if (!st_claims_holds(s, &l->lease))
             continue;
@@ -113,10 +110,55 @@ int st_task_held(strata *s)
     }
     if (s->held.count > 1)
         qsort(s->held.list, s->held.count, sizeof *s->held.list, compare_held);
-    if (code != STRATA_UNAVAILABLE)
-        return code;
-    s->error = kept;
     return STRATA_OK;
+}
+
+/* A copy without a ledger knows of no claim. `entity` NULL: of all tasks. */
+static int read_held(strata *s, const char *entity)
+{
+    strata_error kept = s->error;
+    struct st_leases one = {.next = NULL}, *list = NULL;
+    int code =
+        entity != NULL ? st_lib_ledger_open(s) : st_lib_leases(s, ST_LEASE_CLAIM, NULL, &list);
+    if (code == STRATA_OK && entity != NULL) {
+        code = st_lib_lease_read(s, ST_LEASE_CLAIM, entity, &one.lease);
+        one.lease.name = st_str_of(entity);
+        list = code == STRATA_OK && one.lease.held ? &one : NULL;
+    }
+
+    if (code == STRATA_UNAVAILABLE) {
+        s->error = kept;
+        code = STRATA_OK;
+    }
+    s->held.count = 0;
+    return code == STRATA_OK ? keep_held(s, list) : code;
+}
+
+int st_task_held(strata *s)
+{
+    return read_held(s, NULL);
+}
+
+/* What is shown of a recurring task depends on the claims of its occurrences. */
+static bool needs_only_own_claim(strata *s, const char *entity)
+{
+    struct st_attribute a;
+    struct st_str every, rule;
+    return st_task_shown(s, entity, "every", &every, &a) == ST_OK && every.n == 0 &&
+           st_task_shown(s, entity, "rule", &rule, &a) == ST_OK && rule.n == 0;
+}
+
+int st_task_held_for(strata *s, const char *id)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    code = st_task_find(s, id, entity);
+    bool is_alone = code == STRATA_OK && needs_only_own_claim(s, entity);
+    st_lib_end(s);
+    return code == STRATA_OK ? read_held(s, is_alone ? entity : NULL) : code;
 }
 
 const struct st_held_one *st_task_holder(const strata *s, struct st_str entity)

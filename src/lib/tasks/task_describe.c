@@ -154,7 +154,11 @@ int strata_task_describe(strata *s, const char *id, unsigned flags, strata_task_
         .update_command = "",
     };
     char entity[ST_NUMBERED_SIZE + 1];
-    int code = st_task_begin(s);
+    int code = st_task_settle(s);
+    if (code == STRATA_OK)
+        code = flags & STRATA_DETAILS_EFFECTS ? st_task_held(s) : st_task_held_for(s, id);
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
     code = st_task_find(s, id, entity);

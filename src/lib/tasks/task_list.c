@@ -11,6 +11,7 @@
 
 #include "core/agent_address.h"
 #include "core/state_rows.h"
+#include "lib/tasks/task_crowd.h"
 #include "lib/tasks/task_pauses.h"
 
 #include <stdio.h>
@@ -35,6 +36,8 @@ struct task_listing {
     char on_this_copy[2 * ST_AGENT_SIZE_MAX + 2]; /* "ann@laptop" */
     uint64_t now_ms;
     struct st_paused paused; /* what the listing leaves out */
+    struct st_crowd crowd;   /* also left out, except at the front of a run */
+    bool passed_over;        /* a task of the crowd */
     struct listed *found;
     size_t count, cap;
     struct st_buf run;         /* the prefix of the run that is being read */
@@ -66,6 +69,7 @@ static struct task_listing listing_of(strata *s, const strata_task_query *q)
 {
     struct task_listing l = {.s = s, .q = st_task_query_whole(q), .run.alloc = st_alloc_libc()};
     l.paused.channels = st_buf_new();
+    l.crowd.names = st_buf_new();
     l.now_ms = s->log.env->wall_ms(s->log.env->ctx);
     if (l.q.agent != NULL) {
         l.address = st_agent_address(l.q.agent);
@@ -78,6 +82,7 @@ static struct task_listing listing_of(strata *s, const strata_task_query *q)
 static void listing_release(struct task_listing *l)
 {
     free(l->found);
+    st_crowd_release(&l->crowd);
     st_buf_release(&l->run);
     st_buf_release(&l->paused.channels);
 }
@@ -138,6 +143,11 @@ static enum st_code visit_ready(void *arg, struct st_str key, struct st_str valu
     }
     if (l->run.failed)
         return ST_NO_MEMORY;
+    if (l->count - l->run_start >= ST_CROWD_FRONT && st_crowd_has(&l->crowd, k.id)) {
+        l->passed_over = true;
+        return ST_OK;
+    }
+
     struct listed one = {.priority = k.priority, .place = k.place};
     note_agent(l, &one, k.agent);
     l->skip = !fits(l, k.channel, k.agent) || l->count - l->run_start == l->run_max;
@@ -266,6 +276,9 @@ int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidat
 {
     ST_AUTO(listing_release) struct task_listing l = listing_of(s, q);
     s->held.count = 0; /* the ledger checks the claims later */
+    if (!c->whole_crowd && !c->only_assigned)
+        st_crowd_read(s, &l.crowd);
+
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
@@ -276,6 +289,7 @@ int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidat
         code = st_task_code(s, list_ready(&l, c->only_assigned ? 0 : c->max));
     st_lib_end(s);
     c->all = l.count < c->max;
+    c->passed_over = l.passed_over;
     choose_candidates(&l, c);
     return code;
 }

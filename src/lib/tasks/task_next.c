@@ -146,11 +146,12 @@ struct taking {
     const strata_task_query *q;
     uint64_t term_ms, run;
     strata_task_taken *out;
-    size_t window;   /* how many of the best tasks it looks at */
-    bool elsewhere;  /* another copy decides */
-    bool looked;     /* an earlier try found no free task */
-    char limit[160]; /* the limit on claims that was in the way; "": none */
-    int *news;       /* only for strata_wait() */
+    size_t window;    /* how many of the best tasks it looks at */
+    bool elsewhere;   /* another copy decides */
+    bool looked;      /* an earlier try found no free task */
+    bool whole_crowd; /* no task was free beside those that earlier tries passed over */
+    char limit[160];  /* the limit on claims that was in the way; "": none */
+    int *news;        /* only for strata_wait() */
 };
 
 /* Another copy decides, but a task assigned to this agent on this copy is still available. */
@@ -234,6 +235,8 @@ static int ask_for(struct taking *t, struct st_candidates *c, const char **names
      * try once more, and again if the only candidate has ended (STRATA_CONFLICT). */
     bool widen = !c->all && t->window < WINDOW_MAX;
     bool again = g.claim.outrun || widen || !t->looked || code == STRATA_CONFLICT;
+    if (c->passed_over && !widen && !g.claim.outrun)
+        t->whole_crowd = again = true;
     t->looked = true;
     if (widen)
         t->window *= 2;
@@ -245,16 +248,20 @@ static int ask_for(struct taking *t, struct st_candidates *c, const char **names
 
 static int try_next(struct taking *t)
 {
-    struct st_candidates c = {.entities = malloc(t->window * sizeof *c.entities), .max = t->window};
+    struct st_candidates c = {.entities = malloc(t->window * sizeof *c.entities),
+                              .max = t->window,
+                              .whole_crowd = t->whole_crowd};
     const char **names = malloc(t->window * sizeof *names);
     int code = c.entities != NULL && names != NULL ? st_task_candidates(t->s, t->q, &c)
                                                    : st_lib_no_memory(t->s);
-    if (code == STRATA_OK && c.count == 0)
-        code = NONE_FREE;
-    else if (code == STRATA_OK && c.assigned)
+    if (code == STRATA_OK && c.count == 0) {
+        t->whole_crowd = t->whole_crowd || c.passed_over;
+        code = c.passed_over ? TRY_AGAIN : NONE_FREE;
+    } else if (code == STRATA_OK && c.assigned) {
         snprintf(t->out->id, sizeof t->out->id, "%.95s", c.entities[0] + 1);
-    else if (code == STRATA_OK)
+    } else if (code == STRATA_OK) {
         code = ask_for(t, &c, names);
+    }
     free(c.entities);
     free(names);
     return code;

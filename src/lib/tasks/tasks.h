@@ -29,6 +29,8 @@ struct st_candidates {
     bool all;           /* there are no more than these */
     bool assigned;      /* the first is for the agent on this copy, and needs no claim */
     bool only_assigned; /* input: list only such tasks */
+    bool whole_crowd;   /* input: pass over no claimed task; see task_crowd.h */
+    bool passed_over;   /* some claimed tasks */
     bool ruled;         /* a limit or a rule of the workspace may apply to them */
 };
 int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidates *c);
@@ -230,6 +232,8 @@ enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out);
 const char *st_task_state_word(const struct st_task *t, bool claimed, uint64_t now_ms);
 /* Reads the live claims into s->held. Call it outside a read. */
 int st_task_held(strata *s);
+/* The same, for a caller that will fill only this task. It may leave out the claims of other tasks. */
+int st_task_held_for(strata *s, const char *id);
 /* NULL: the task is not claimed. */
 const struct st_held_one *st_task_holder(const strata *s, struct st_str entity);
 /* Whether the log allows a claim on the task. Within a read. */

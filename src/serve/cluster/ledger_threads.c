@@ -61,6 +61,7 @@ static void *keep_up(void *arg)
 {
     struct cluster_service *v = arg;
     uint64_t announce_ms = 0, upkeep_ms = 0, room_ms = 0;
+    struct st_tending tending = {.place_size = 0};
     int code = STRATA_OK;
     for (strata *s = NULL;;) {
         st_monitor_enter(&v->monitor);
@@ -77,7 +78,7 @@ static void *keep_up(void *arg)
             code = st_cluster_announce(s, v->machine.name);
             share_result(v, &v->upkeep, s, code);
         }
-        st_service_tend(s);
+        st_service_tend(s, &tending);
         if (is_due(&upkeep_ms, UPKEEP_MS))
             (void)st_cluster_upkeep(s);
     }
