@@ -1,5 +1,8 @@
 /* cmd_quarantine.c - `strata quarantine`: what was set aside from the logs. */
 #include "cli/base/cli.h"
+#include "cli/ledger/cli_ledger.h"
+#include "lib/cluster/service_recovery.h"
+#include "output/waiting_recovery.h"
 
 #include <inttypes.h>
 
@@ -31,8 +34,30 @@ static int cmd_quarantine_list(struct cli *c)
                       "nothing is in quarantine");
 }
 
+static int show_ledger(struct cli *c, const char *name)
+{
+    json_auto_t *operations = NULL;
+    int code = out_lost_operations(c->s, name, &operations);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_pack(c, "{s:o,s:O}", "name", cli_string(name), "operations", operations);
+
+    for (size_t i = 0; i < json_array_size(operations); i++) {
+        json_auto_t *line = out_lost_operation_line(json_array_get(operations, i));
+        out_need_memory(line != NULL);
+        cli_line("%s", json_string_value(line));
+    }
+    if (json_array_size(operations) == 0)
+        cli_note(c, "this copy's ledger knows each operation that %s has started", name);
+    return 0;
+}
+
 static int cmd_quarantine_show(struct cli *c)
 {
+    if (st_quarantined_is_ledger(c->s, c->args[0]))
+        return show_ledger(c, c->args[0]);
+
     struct st_str text;
     int code = strata_quarantine_read(c->s, c->args[0], &text.p, &text.n);
     if (code != STRATA_OK)
@@ -50,9 +75,39 @@ static int cmd_quarantine_show(struct cli *c)
     return 0;
 }
 
+static int restore_ledger(struct cli *c, const char *name, bool dry_run)
+{
+    struct st_lost_counts n;
+    const char *person = dry_run ? NULL : cli_need_person(c, "pending");
+    if (c->status != 0)
+        return c->status;
+
+    int code = st_quarantined_restore(c->s, name, person, dry_run, &n);
+    if (code == STRATA_OK && !dry_run && n.others == 0)
+        code = strata_quarantine_dismiss(c->s, name);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+
+    if (n.others > 0)
+        cli_note(c,
+                 "it stays in quarantine: this ledger has another run or command for %s; read "
+                 "`strata quarantine show %s`, and then dismiss it",
+                 say_count(n.others, "key", "keys").text, name);
+    if (c->json)
+        return cli_pack(c, "{s:o,s:b,s:I,s:i,s:I}", "name", cli_string(name), "dry_run", dry_run,
+                        "written", (json_int_t)n.recorded, "outdated", 0, "others",
+                        (json_int_t)n.others);
+    return cli_done(c, NULL, "%s %srecorded in the ledger",
+                    say_count(n.recorded, "operation", "operations").text,
+                    dry_run ? "would be " : "");
+}
+
 static int cmd_quarantine_restore(struct cli *c)
 {
     bool dry_run = cli_given(c, &opt_dry_run);
+    if (st_quarantined_is_ledger(c->s, c->args[0]))
+        return restore_ledger(c, c->args[0], dry_run);
+
     strata_quarantine_restored r;
     int code = strata_quarantine_restore(c->s, c->args[0], dry_run, &r);
     if (code != STRATA_OK)
@@ -90,14 +145,17 @@ const struct cli_command cli_quarantine_commands[] = {
      {{"strata quarantine list", "the names, with time and cause"}},
      cmd_quarantine_list, CLI_OPENS | CLI_READS},
     {"quarantine show", "NAME", 1, 1, {NULL},
-     "print the text that was set aside", NULL,
+     "print the text that was set aside",
+     "Of a whole ledger, this lists the operations whose start or result only that ledger has.",
      {{"strata quarantine show 00014df30e9a9dc4-1.changed", "its lines, as they were found"}},
      cmd_quarantine_show, CLI_OPENS | CLI_READS},
-    {"quarantine restore", "NAME", 1, 1, {&opt_dry_run},
-     "write the facts of a text in quarantine again",
+    {"quarantine restore", "NAME", 1, 1, {&opt_dry_run, &opt_by},
+     "take the facts or operations of something in quarantine back",
      "The facts become new writes of yours, which reach all copies. If an attribute has a later "
-     "write, Strata skips it. Strata never repeats counters, tasks, edits of files, or entries of "
-     "the ledger. If NAME has only facts, Strata then dismisses it.",
+     "write, Strata skips it. Strata never repeats counters, tasks, or edits of files. If NAME "
+     "has only facts, Strata then dismisses it.\n\n"
+     "If NAME is a whole ledger, a person records the operations that only it has. They do not "
+     "run; later callers get their results, or find them in doubt. Budgets do not count them.",
      {{"strata quarantine restore 00014df30e9a9dc4-1.changed", "keep the changed values"}},
      cmd_quarantine_restore, CLI_OPENS},
     {"quarantine dismiss", "NAME", 1, 1, {NULL},

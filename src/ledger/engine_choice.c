@@ -171,3 +171,12 @@ enum st_code st_ledger_open(struct st_ledger **out, const struct st_env *env,
     order->engine->close(order);
     return fault->code;
 }
+
+enum st_code st_ledger_open_aside(struct st_ledger **out, const struct st_env *env,
+                                  const struct st_alloc *alloc, const char *dir, const char *what,
+                                  struct st_fault *fault)
+{
+    struct st_order *order;
+    enum st_code code = st_file_open(&order, env, alloc, dir, true, what, 0, fault);
+    return code == ST_OK ? st_ledger_stand(out, order, env, alloc, NULL, fault) : code;
+}

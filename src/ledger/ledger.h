@@ -55,6 +55,10 @@ uint64_t st_ledger_moves(const struct st_env *env, const char *state_dir);
 enum st_code st_ledger_open(struct st_ledger **out, const struct st_env *env,
                             const struct st_alloc *alloc, const char *state_dir, bool read_only,
                             const char *what, uint64_t wait_ms, struct st_fault *fault);
+/* Opens for reading a ledger that was moved out of its state directory, to `dir`. */
+enum st_code st_ledger_open_aside(struct st_ledger **out, const struct st_env *env,
+                                  const struct st_alloc *alloc, const char *dir, const char *what,
+                                  struct st_fault *fault);
 /* Opens a ledger on an open engine (taken). run_dir is copied; if it is NULL, run files are
  * unavailable. */
 enum st_code st_ledger_stand(struct st_ledger **out, struct st_order *order,

@@ -8,9 +8,10 @@
 #include <stdlib.h>
 
 const char *const out_case_kinds[OUT_CASE_KINDS] = {
-    "conflict", "overlap",  "doubt",   "approval", "failed",    "review",      "silent",
-    "removal",  "budget",   "cost",    "command",  "storage",   "coordinator", "cluster",
-    "cycle",    "question", "stopped", "key",      "recurring", "landing",     "unlanded"};
+    "conflict",    "overlap", "doubt",    "approval",  "failed",  "review",
+    "silent",      "removal", "budget",   "cost",      "command", "storage",
+    "coordinator", "cluster", "cycle",    "question",  "stopped", "key",
+    "recurring",   "landing", "unlanded", "quarantine"};
 
 bool out_cases_want(const struct out_cases *all, enum out_case_kind kind)
 {

@@ -32,6 +32,7 @@ enum out_case_kind {
     OUT_RECURRING,
     OUT_LANDING,
     OUT_UNLANDED,
+    OUT_QUARANTINE,
     OUT_CASE_KINDS
 };
 extern const char *const out_case_kinds[OUT_CASE_KINDS]; /* "conflict", ... */

@@ -6,6 +6,7 @@
 #include "output/case.h"
 #include "output/evidence.h"
 #include "output/task_output.h"
+#include "output/waiting_recovery.h"
 
 #include <inttypes.h>
 
@@ -386,6 +387,8 @@ int out_cases_find(struct out_cases *all)
         code = out_cycle_cases_find(all);
     if (code == STRATA_OK && out_cases_want(all, OUT_KEY))
         code = out_key_cases_find(all);
+    if (code == STRATA_OK && out_cases_want(all, OUT_QUARANTINE))
+        code = out_quarantine_cases_find(all);
     if (code == STRATA_OK)
         code = out_request_cases_find(all);
     if (code == STRATA_OK)
@@ -451,6 +454,8 @@ int out_case_describe(strata *s, struct out_case *c)
         return out_recurring_case_describe(s, c);
     if (c->kind == OUT_LANDING || c->kind == OUT_UNLANDED)
         return out_landing_case_describe(s, c);
+    if (c->kind == OUT_QUARANTINE)
+        return out_quarantine_case_describe(s, c);
     if (out_case_is_stop(c))
         return out_stop_case_describe(s, c);
     if (c->kind == OUT_SILENT)

@@ -1,7 +1,7 @@
 /* waiting_stops.c - the cases in which a whole copy refuses work: of its state on disk, of the role
  * of the coordinator, and of its cluster. */
 #include "core/ledger/cluster_state.h"
-#include "output/case.h"
+#include "output/waiting_recovery.h"
 #include "store/system/file_replace.h"
 
 #include <errno.h>
@@ -51,7 +51,7 @@ static const struct stop_text {
     [STRATA_STOP_NEW_KEYS] =
         {OUT_COORDINATOR,
          "new-keys",
-         "after a forced move or a restore, every new once-only key starts in doubt",
+         "after a recovery, a forced move or a restore, every new once-only key starts in doubt",
          "a key that only the lost part of the ledger knew would run a second time; so let the "
          "agents repeat their unfinished work before you answer",
          "No new operation or spend runs.",
@@ -243,5 +243,5 @@ int out_stop_case_describe(strata *s, struct out_case *c)
     out_case_show(c, "advice", out_json_get(c->evidence, "advice"));
     out_case_offer(c, text->answers);
     out_case_set(c, c->json, "meanwhile", json_string(text->meanwhile));
-    return STRATA_OK;
+    return text == &texts[STRATA_STOP_NEW_KEYS] ? out_new_keys_case_describe(s, c) : STRATA_OK;
 }

@@ -10,3 +10,5 @@ foreach name, args : {'cluster_soak': ['--seconds', '0'], 'suspended_laptop': []
 endforeach
 test('cluster-histories', python, depends: programs, suite: 'long', timeout: 600,
   args: ['-B', files('../histories/record.py'), strata, '--cluster', '--kinds', 'lock', 'claim', 'operation'])
+test('recoveries', files('recoveries.py'), args: strata, env: cluster_env, depends: programs, suite: 'long', timeout: 900,
+  priority: 80)

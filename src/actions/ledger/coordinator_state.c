@@ -1,9 +1,19 @@
 /* coordinator_state.c - which copy decides, and what a person confirms about that. */
 #include "actions/ledger/ledger_actions.h"
 
+#include "lib/cluster/service_recovery.h"
 #include "output/waiting.h"
 
 #include <inttypes.h>
+
+static const struct param param_unstarted_keys = {
+    .name = "retry",
+    .option = "--retry",
+    .placeholder = "KEY",
+    .help = "this key in doubt has not run, so its next caller runs it; may be repeated",
+    .type = PARAM_NAME,
+    .traits = PARAM_LIST,
+};
 
 static int coordinator_show(struct action_call *call)
 {
@@ -51,11 +61,17 @@ static int coordinator_clear(struct action_call *call)
     if (evidence == NULL)
         return action_usage(call, LEDGER_EVIDENCE_MISSING);
 
-    int code = strata_coordinator_clear(call->s, action_need_person(call), evidence);
+    const struct param_value *keys = action_value(call, &param_unstarted_keys);
+    int code =
+        st_recovery_clear(call->s, keys->list, keys->count, action_need_person(call), evidence);
     if (code != STRATA_OK)
         return code;
 
-    action_note(call, "new keys run again; operations that are in doubt stay so");
+    if (keys->count > 0)
+        action_note(call, "settled %s; new keys run again; other operations in doubt stay so",
+                    say_count(keys->count, "key", "keys").text);
+    else
+        action_note(call, "new keys run again; operations that are in doubt stay so");
     if (call->out == NULL && coordinator_show(call) != STRATA_OK)
         return action_fail_after_write(call);
     return STRATA_OK;
@@ -106,16 +122,21 @@ const struct action coordinator_actions[] = {
     },
     {
         .name = "coordinator clear",
-        .params = {&param_ledger_evidence, &param_by},
+        .params = {&param_ledger_evidence, &param_unstarted_keys, &param_by},
         .offered = TO_CLI | TO_PAGE,
         .who = WHO_PEOPLE,
         .run = coordinator_clear,
-        .summary = "let new keys run again after a forced move or a restore (people only)",
-        .details = "After a forced move or a restore, every unknown key starts in doubt: it may "
-                   "have run in the part of the ledger that is lost. This ends that. If an agent "
-                   "then asks for a key that only the lost part knew, its command runs a second "
-                   "time. So let the agents repeat their unfinished work first: its keys are then "
-                   "in doubt, and stay so until you settle them.",
+        .summary = "let new keys run again after a recovery or a restore (people only)",
+        .details =
+            "After a recovery, a forced move or a restore, every unknown key starts in doubt: it "
+            "may "
+            "have run in the part of the ledger that is lost. This ends that. If an agent "
+            "then asks for a key that only the lost part knew, its command runs a second "
+            "time. So let the agents repeat their unfinished work first: its keys are then "
+            "in doubt, and stay so until you settle them.\n\n"
+            "--retry settles a key that this ledger has never started, with the same "
+            "evidence. `strata pending` lists these keys, and prints the whole command. In a "
+            "cluster, `work` and `run` pause until this command.",
         .examples =
             {{"strata coordinator clear --evidence \"the bank shows no payment since the backup\"",
               "after you have checked"}},

@@ -1,6 +1,8 @@
 /* cluster_overview.c - shows what the service knows about the cluster. */
 #include "cli/cluster/cli_cluster.h"
 
+#include "lib/cluster/service_recovery.h"
+
 #include <inttypes.h>
 
 bool cli_service_holds_lock(const char *state_dir)
@@ -27,11 +29,9 @@ static const char *why_no_overview(struct cli *c, const json_t *file, bool runni
     return "the service does not run here; a person starts it with `strata cluster start`";
 }
 
-json_t *cli_cluster_overview(struct cli *c)
+static json_t *overview_of_service(struct cli *c)
 {
     const char *state_dir = strata_state_dir(c->s);
-    if (!machine_is_named(state_dir))
-        return NULL;
     bool running = cli_service_holds_lock(state_dir);
     json_auto_t *file = cluster_read(cluster_file(state_dir, "status.json").text);
     json_t *last = json_object_get(file, "overview");
@@ -42,6 +42,31 @@ json_t *cli_cluster_overview(struct cli *c)
                      "service", "running", running, "pid", "cluster_pid", "etcd_pid", "ledger",
                      "position", "bytes", "quota_bytes", "machines", "advice",
                      cli_string(why_no_overview(c, file, running)));
+}
+
+/* The doubt comes from the ledger itself, so that the answer of a person shows at once. */
+json_t *cli_cluster_overview(struct cli *c)
+{
+    if (!machine_is_named(strata_state_dir(c->s)))
+        return NULL;
+
+    json_t *overview = overview_of_service(c);
+    bool recovering = st_recovery_is_open(c->s);
+    json_object_set_new(overview, "recovering", json_boolean(recovering));
+    if (recovering && cluster_flag(overview, "available"))
+        json_array_insert_new(json_object_get(overview, "advice"), 0,
+                              json_string("the recovery is not complete: `strata pending` lists "
+                                          "what is left, and the answer that ends it"));
+    return overview;
+}
+
+static const char *state_of(const json_t *overview)
+{
+    if (!cluster_flag(overview, "available"))
+        return "unavailable: no claims, locks or `once`; all else continues";
+    if (cluster_flag(overview, "recovering"))
+        return "recovering: every new key starts in doubt, and workers pause";
+    return "available";
 }
 
 static void put_machine(const json_t *overview, const json_t *machine)
@@ -65,9 +90,7 @@ void cli_put_cluster(const json_t *overview)
     const json_t *advice = json_object_get(overview, "advice");
     uint64_t quota = cluster_number(ledger, "quota_bytes"), bytes = cluster_number(ledger, "bytes");
     uint64_t pid = cluster_number(json_object_get(overview, "service"), "pid");
-    cli_line("cluster    %s", cluster_flag(overview, "available")
-                                  ? "available"
-                                  : "unavailable: no claims, locks or `once`; all else continues");
+    cli_line("cluster    %s", state_of(overview));
     for (size_t i = 0; i < json_array_size(machines); i++)
         put_machine(overview, json_array_get(machines, i));
     if (json_array_size(machines) > 0) {

@@ -119,6 +119,8 @@ static void put_waiting(const json_t *waiting)
                                                       [OUT_QUESTION] = "to answer",
                                                       [OUT_STOPPED] = "about a stopped worker",
                                                       [OUT_KEY] = "about a key",
+                                                      [OUT_QUARANTINE] =
+                                                          "about a ledger in quarantine",
                                                       [OUT_CYCLE] = "about a cycle of tasks"};
     const json_t *counts = json_object_get(waiting, "counts");
     const char *before = " (strata pending): ";

@@ -2,6 +2,8 @@
 #include "cli/work/run_brakes.h"
 
 #include "cli/work/run_screen.h"
+#include "cli/work/work_patience.h"
+#include "lib/cluster/service_recovery.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -206,6 +208,16 @@ static void read_pauses(struct run_brakes *b)
     b->has_stopped = p.stops && b->settings->knows_not_now;
 }
 
+static void read_recovery(struct run_brakes *b)
+{
+    bool is_open = st_recovery_is_open(b->c->s);
+    if (is_open && !b->awaits_recovery)
+        run_announce(b->c, RUN_PAUSED, NULL, WORK_RECOVERY_PAUSE, 0);
+    if (!is_open && b->awaits_recovery)
+        run_announce(b->c, RUN_RESUMED, NULL, "the recovery is complete", 0);
+    b->awaits_recovery = is_open;
+}
+
 /* --- all of them ------------------------------------------------------------------------------ */
 
 void run_brakes_begin(struct run_brakes *b, const char *name)
@@ -230,13 +242,14 @@ void run_brakes_release(struct run_brakes *b)
 void run_brakes_look(struct run_brakes *b)
 {
     read_pauses(b);
+    read_recovery(b);
     if (b->settings->knows_not_now)
         read_limit(b);
 }
 
 unsigned run_brakes_jobs(const struct run_brakes *b)
 {
-    if (b->has_stopped || out_now_ms() < b->limit_ends_ms)
+    if (b->has_stopped || b->awaits_recovery || out_now_ms() < b->limit_ends_ms)
         return 0;
     return b->limit_ends_ms != 0 ? 1 : b->settings->jobs;
 }

@@ -24,6 +24,7 @@ struct run_brakes {
     json_t *quick_failures; /* in a row: for each task, how many */
     bool has_stopped;       /* after those, until a person resumes */
     bool is_paused;         /* by `strata pause`, in a channel that the leader takes from */
+    bool awaits_recovery;   /* until a person has cleared its doubt */
 };
 
 void run_brakes_begin(struct run_brakes *b, const char *name);

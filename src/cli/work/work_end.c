@@ -1,6 +1,7 @@
 /* work_end.c - what becomes of a task when its worker's command has ended. */
 #include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
+#include "lib/cluster/service_recovery.h"
 
 #include <inttypes.h>
 
@@ -322,6 +323,8 @@ int work_conclude(struct worker *w)
     if (is_dismissed(w) && (failed || w->link >= 0))
         return give_back(w, "its worker was stopped");
 
+    if (failed && st_recovery_is_open(w->c->s))
+        return give_back(w, WORK_RECOVERY_PAUSE);
     if (work_is_not_now(w) && w->settings->knows_not_now)
         return say_not_now(w);
     if (work_is_not_now(w))

@@ -3,6 +3,7 @@
 #include "cli/work/work_directory.h"
 #include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
+#include "lib/cluster/service_recovery.h"
 #include "store/system/process_link.h"
 
 /* How long one look for work waits before signals are looked at. */
@@ -27,7 +28,22 @@ static void begin_term(struct worker *w)
     w->attempt.renewed_ms = st_clock_ms(ST_CLOCK_BOOT);
 }
 
-/* STRATA_TIMEOUT: nothing was ready within `wait_ms`. */
+static int take_unless_paused(struct worker *w, const strata_task_query *query, uint64_t wait_ms)
+{
+    if (st_recovery_is_open(w->c->s))
+        return STRATA_TIMEOUT;
+
+    int code = strata_task_next(w->c->s, query, wait_ms, w->settings->term_ms, w->run, NULL,
+                                &w->attempt.task);
+    if (code != STRATA_OK || !st_recovery_is_open(w->c->s))
+        return code;
+
+    /* The call has waited through the recovery. */
+    work_give_back(w, WORK_RECOVERY_PAUSE);
+    return STRATA_TIMEOUT;
+}
+
+/* STRATA_TIMEOUT: nothing was ready within `wait_ms`, or a recovery pauses the workers. */
 static int take(struct worker *w, const char *taker, uint64_t wait_ms)
 {
     strata_task_query query = work_query(w->c, taker);
@@ -35,8 +51,7 @@ static int take(struct worker *w, const char *taker, uint64_t wait_ms)
     uint64_t patience_ms = cli_ms(w->c, &opt_wait, UINT64_MAX);
     for (uint64_t left = wait_ms;;) {
         uint64_t step = left < WAIT_STEP_MS ? left : WAIT_STEP_MS;
-        int code = strata_task_next(w->c->s, &query, step, w->settings->term_ms, w->run, NULL,
-                                    &w->attempt.task);
+        int code = take_unless_paused(w, &query, step);
         begin_term(w);
         if (cli_given(w->c, &opt_work_assigned) && another_copy_decides(w, code)) {
             strata_agent_sign(w->c->s, "next");
@@ -49,7 +64,27 @@ static int take(struct worker *w, const char *taker, uint64_t wait_ms)
         left -= step;
         if (code != STRATA_TIMEOUT || work_end_asked != 0 || left == 0)
             return code;
+        if (st_recovery_is_open(w->c->s))
+            return code;
     }
+}
+
+/* Waits until a person has cleared the doubt of a recovery. False: the worker ends instead. */
+static bool outlast_recovery(struct worker *w, uint64_t wait_ms)
+{
+    if (!st_recovery_is_open(w->c->s))
+        return true;
+
+    cli_warn(w->c, "no task is taken: " WORK_RECOVERY_PAUSE);
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    while (st_recovery_is_open(w->c->s)) {
+        if (st_clock_ms(ST_CLOCK_AWAKE) - since_ms >= wait_ms || work_end_asked != 0)
+            return false;
+
+        strata_agent_sign(w->c->s, "next");
+        st_sleep_ms(WAIT_STEP_MS);
+    }
+    return true;
 }
 
 static int work_alone(struct worker *w)
@@ -58,12 +93,17 @@ static int work_alone(struct worker *w)
     uint64_t wait_ms = w->settings->follows ? UINT64_MAX : cli_ms(w->c, &opt_wait, 0);
     int status = 0;
     while (status == 0 && work_end_asked == 0 && (limit == 0 || w->tally.attempts < limit)) {
+        if (!outlast_recovery(w, wait_ms))
+            break;
+
         status = work_check_budget(w);
         if (status != 0)
             break;
 
         w->attempt = (struct work_attempt){0};
         int code = take(w, w->c->agent, wait_ms);
+        if (code == STRATA_TIMEOUT && st_recovery_is_open(w->c->s))
+            continue;
         if (code == STRATA_TIMEOUT)
             break;
         status = code == STRATA_OK ? work_attempt_run(w) : cannot_take(w, code);
@@ -170,7 +210,7 @@ static int work(struct worker *w)
             return cli_cannot_write(w->c, strata_state_dir(w->c->s));
     w->checkpoint = cli_format(w->c, "%s/checkpoint", directory.path.text);
 
-    int status = work_check_new_keys(w);
+    int status = st_recovery_is_open(w->c->s) ? 0 : work_check_new_keys(w);
     if (status == 0)
         status = find_trees(w);
     (void)strata_beat(w->c->s, NULL);

@@ -18,6 +18,9 @@ void work_watch_signals(void);
 bool work_try_again(struct cli *c, int code, uint64_t since_ms, uint64_t patience_ms);
 /* The same after a system call has failed: true only if errno says that the disk is full. */
 bool work_wait_for_room(struct cli *c);
+/* After a recovery, each task that needs a new key would fail. So workers pause, for this reason. */
+#define WORK_RECOVERY_PAUSE                                                                        \
+    "the cluster was recovered; a person ends this pause in `strata pending`"
 /* cli_open(), but waits while a full disk allows only reads. */
 int work_open(struct cli *c);
 

@@ -34,6 +34,7 @@ const KINDS = {
   recurring: 'Recurring task',
   landing: 'Landing is held',
   unlanded: 'Not landed',
+  quarantine: 'Ledger in quarantine',
 };
 
 const state = {

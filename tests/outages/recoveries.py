@@ -1,0 +1,145 @@
+#!/usr/bin/env python3
+"""recoveries.py - what follows `cluster recover`: the pause, the one case, and the machines that return."""
+
+import shlex
+from typing import Any
+
+from clusters import PATIENT, advice, boot, cluster_of, done, join, refused, run, status, take
+from machines import Machine, Site, wait_for
+
+IN_DOUBT = 117
+
+
+def recover(machine: Machine) -> None:
+    """Until the service misses the lost machines, the command refuses."""
+    wait_for("the recovery", lambda: machine.at_terminal("cluster", "recover", "--reason", "lost", *PATIENT).status == 0)
+
+
+def case_of(machine: Machine, kind: str) -> Any:
+    (found,) = (one for one in machine.ask("pending")["cases"] if one["kind"] == kind)
+    return found
+
+
+def answer_of(case: Any, name: str) -> list[str]:
+    (found,) = (one for one in case["answers"] if one["name"] == name)
+    assert shlex.split(found["command"])[1:] == found["argv"], found
+    return ["the bank shows nothing" if word == "TEXT" else word for word in found["argv"]]
+
+
+def pay(machine: Machine, key: str) -> int:
+    """Each effect is a file whose name begins with the key."""
+    return machine.strata(*PATIENT, "once", f"--key={key}", "--", "mktemp", f"{machine.site.home}/{key}.XXXX").status
+
+
+def effects(site: Site, key: str) -> int:
+    return len(list(site.home.glob(f"{key}.????")))
+
+
+def state(machine: Machine, task: str) -> str:
+    return str(machine.ask("show", f"key:{task}")["state"])
+
+
+def one_guided_step(site: Site) -> None:
+    box, laptop = cluster_of(site, "box", "laptop")
+    done(laptop.at_terminal("budget", "set", "ads", "10", "EUR"))
+    take(box, "deploy")
+    laptop.ask("op", "begin", "--key", "begun", "--params", "x")
+    commands = {"work": ["work"], "run": ["run"], "jobs": ["work", "--jobs", "2"]}
+    for name in commands:
+        laptop.ask("add", "a task", "--channel", name, "--key", name)
+    box.power_off()
+    recover(laptop)
+
+    assert status(laptop)["recovering"] and "strata pending" in advice(laptop)
+    assert "cluster    recovering: " in done(laptop.strata("status"))
+
+    script = f'echo >>{site.home}/attempts; exec {laptop.program} once --key "task-$STRATA_TASK" -- true'
+    workers = [
+        laptop.start(laptop.program, "--agent", name, *command, "-n", "1", "-c", name, "--", "sh", "-c", script)
+        for name, command in commands.items()
+    ]
+    impatient = laptop.strata("--agent", "brief", "work", "--wait", "3s", "--", "sh", "-c", script)
+    assert impatient.status == 0 and "the cluster was recovered" in impatient.err, impatient
+    assert [pay(laptop, key) for key in ("first", "-second one")] == [IN_DOUBT, IN_DOUBT]
+
+    case = case_of(laptop, "coordinator")
+    left = case["evidence"]
+    assert left["unstarted_keys"] == ["-second one", "first"] and left["started_keys"] == ["begun"], left
+    assert left["frozen_budgets"] == ["ads"] and [one["name"] for one in left["held_locks"]] == ["deploy"], left
+    assert pay(laptop, "later") == IN_DOUBT
+
+    answer = answer_of(case, "retry")
+    refused(laptop.at_terminal(*answer, "--retry", "begun"), 3, "a machine has begun it")
+    assert laptop.ask("op", "show", "first")["state"] == "in_doubt"
+    assert not (site.home / "attempts").exists() and all(worker.poll() is None for worker in workers)
+    done(laptop.at_terminal(*answer))
+
+    assert not status(laptop)["recovering"] and "cluster    available" in done(laptop.strata("status"))
+    assert [pay(laptop, key) for key in ("first", "-second one", "later", "new")] == [0, 0, IN_DOUBT, 0]
+    assert laptop.ask("op", "show", "begun")["state"] == "in_doubt"
+    assert [worker.wait(120) for worker in workers] == [0, 0, 0]
+    assert all(state(laptop, name) == "done" for name in commands)
+    assert (site.home / "attempts").read_text() == "\n" * 3
+
+
+def task_fails_during_recovery(site: Site) -> None:
+    box, laptop = cluster_of(site, "box", "laptop")
+    laptop.ask("add", "pay", "--key", "pay")
+    go, attempts = site.home / "go", site.home / "attempts"
+    script = f"echo >>{attempts}; until [ -e {go} ]; do sleep .2; done; exec {laptop.program} once --key bill -- true"
+    laptop.start(laptop.program, "--agent", "ann", "work", "--term", "10m", "--", "sh", "-c", script)
+    wait_for("the attempt", attempts.exists)
+    box.power_off()
+    recover(laptop)
+    go.touch()
+    wait_for("the end of the attempt", lambda: state(laptop, "pay") != "claimed")
+    assert state(laptop, "pay") == "ready"
+
+    done(laptop.at_terminal(*answer_of(case_of(laptop, "coordinator"), "retry")))
+    wait_for("the second attempt", lambda: state(laptop, "pay") == "done")
+
+
+def ledger_goes_to_quarantine(site: Site) -> None:
+    box, laptop = cluster_of(site, "box", "laptop")
+    assert pay(laptop, "known") == 0
+    token = laptop.ask("op", "begin", "--key", "ended", "--params", "x")["token"]
+    laptop.power_off()
+    assert [pay(box, key) for key in ("unknown", "asked", "twice")] == [0, 0, 0]
+    box.ask("op", "start", "ended", "--token", str(token))
+    box.ask("op", "report", "ended", "--token", str(token), "--result", "sent")
+    token = box.ask("op", "begin", "--key", "unfinished", "--params", "x")["token"]
+    box.ask("op", "start", "unfinished", "--token", str(token))
+    box.power_off()
+    boot(laptop)
+    recover(laptop)
+    assert pay(laptop, "asked") == IN_DOUBT
+    done(laptop.at_terminal("coordinator", "clear", "--evidence", "a guess"))
+    assert pay(laptop, "twice") == 0
+
+    box.power_on()
+    join(box, laptop)
+    case = case_of(box, "quarantine")
+    only_there = {one["key"]: (one["state"], one["started_twice"]) for one in case["evidence"]["operations"]}
+    assert only_there == {
+        "unknown": ("committed", False),
+        "asked": ("committed", False),
+        "ended": ("committed", False),
+        "unfinished": ("in doubt", False),
+        "twice": ("committed", True),
+    }, only_there
+    assert "unknown: committed" in done(box.strata("quarantine", "show", case["subject"]))
+
+    restore = answer_of(case, "restore")
+    assert box.strata("--agent", "ann", *restore).status != 0
+    assert box.ask(*restore, "--dry-run")["written"] == 4
+    assert "4 operations recorded" in done(box.at_terminal(*restore))
+    assert [pay(laptop, key) for key in ("unknown", "asked")] == [0, 0]
+    assert effects(site, "unknown") == effects(site, "asked") == 1
+    assert [laptop.ask("op", "show", key)["state"] for key in ("ended", "unfinished")] == ["committed", "in_doubt"]
+
+    assert [one["key"] for one in case_of(box, "quarantine")["evidence"]["operations"]] == ["twice"]
+    done(box.at_terminal(*answer_of(case, "dismiss")))
+    assert box.ask("pending")["counts"]["quarantine"] == 0
+
+
+run(one_guided_step, task_fails_during_recovery, ledger_goes_to_quarantine)
