@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# v5-cluster-keys.bats - what 0.5.0 adds to `strata cluster` for locking machines out.
+# v5-cluster-keys.bats - what 0.5.0 adds to `strata cluster` for locking machines out, and for finding them.
 
 load ../support/helpers
 
@@ -26,4 +26,9 @@ teardown() {
     json '.data | .name == "box" and (.machines | length) == 2'
     try 0 cluster leave desk --wait 2m --json
     json '.data | .left == "desk" and .locked_out == true and .unaware == []'
+}
+
+@test "start has --find" {
+    try 1 cluster start --find 127.0.0.2
+    try 2 cluster start --find 127.0.0.2:7421
 }

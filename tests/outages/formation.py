@@ -5,19 +5,39 @@ import uuid
 from typing import Any, Sequence
 
 from machines import Machine, wait_for
+from process import UNAVAILABLE, Stuck
 
 NAMES = ("desk", "box", "pi")
 PATIENT = "--wait=150s"
 
 
+def address_of(machine: Machine) -> list[str]:
+    """In namespaces, Strata has to find the address itself, and to follow its changes."""
+    return [] if machine.site.network.namespaces else ["--address", machine.address]
+
+
+def join(machine: Machine, inviter: Machine) -> None:
+    invitation = inviter.ask("cluster", "invite", machine.name, PATIENT)["invitation"]
+    machine.ask("cluster", "join", invitation, *address_of(machine), PATIENT)
+
+
 def form(machines: Sequence[Machine]) -> None:
     """The first machine has a workspace."""
     first, *others = machines
-    first.ask("cluster", "start", "--address", first.address, PATIENT)
+    first.ask("cluster", "start", *address_of(first), PATIENT)
     for machine in others:
-        invitation = first.strata("cluster", "invite", machine.name, "--quiet", PATIENT).out.strip()
-        machine.ask("cluster", "join", invitation, "--address", machine.address, PATIENT)
+        join(machine, first)
     wait_until_whole(machines)
+
+
+def removes(remover: Machine, machine: Machine) -> bool:
+    """During an election, the command may find no majority. Then a person repeats it."""
+    answer = remover.strata("cluster", "leave", machine.name, PATIENT)
+    if answer.status == UNAVAILABLE and "timed out waiting" not in answer.err:
+        return False
+    if answer.status != 0 and "has no machine" not in answer.err:
+        raise Stuck(f"{machine.name} cannot be removed: {answer.err}")
+    return True
 
 
 def serve(machine: Machine) -> None:

@@ -50,9 +50,9 @@ class Outages:
         self.random = random.Random(seed)
         self.linger_s_max = 1 if brief else 8
         self.kinds: list[Outage] = [self.member_killed, self.service_killed, self.power_cut]
-        self.kinds += [self.blackout, self.stop, self.full_disk, self.wrong_clock]
+        self.kinds += [self.blackout, self.stop, self.full_disk, self.wrong_clock, self.silent_removal]
         if self.network.namespaces:
-            self.kinds += [self.isolation, self.one_way_cut, self.broken_link]
+            self.kinds += [self.isolation, self.one_way_cut, self.broken_link, self.new_addresses]
         if self.network.delay_line:
             self.kinds.append(self.delay)
         if not brief:
@@ -116,6 +116,38 @@ class Outages:
             self.go_on_without(victim)
         finally:
             victim.thaw()
+
+    def silent_removal(self, victim: Machine) -> None:
+        """A person removes the machine before the others have noticed its silence. Later it joins again."""
+        remover = self.random.choice(self.others(victim))
+        with ExitStack() as until:
+            if self.random.random() < 0.5:
+                self.switch_off(victim, until)
+            else:
+                victim.freeze()
+                until.callback(victim.thaw)
+            wait_for("the removal", lambda: formation.removes(remover, victim))
+            self.go_on_without(victim)
+        wait_for("the machine learns of its removal", lambda: victim.ask("status")["cluster"] is None)
+        formation.join(victim, remover)
+
+    def new_addresses(self, victim: Machine) -> None:
+        """After a power cut. Either host names lead to the new addresses, or a person names that of the victim."""
+        site = self.world.site
+        has_names = self.random.random() < 0.5
+        with ExitStack() as until:
+            for machine in self.machines:
+                self.switch_off(machine, until)
+            # Some machines get the address that another one had.
+            free = [machine.address for machine in self.machines] + [site.new_address() for _ in range(2)]
+            while any(machine.address == address for machine, address in zip(self.machines, free)):
+                self.random.shuffle(free)
+            for machine, address in zip(self.machines, free):
+                machine.address = address
+            site.announce({machine.name: machine.address for machine in self.machines if has_names})
+        if not has_names:
+            for machine in self.others(victim):
+                machine.ask("cluster", "start", "--find", victim.address, formation.PATIENT)
 
     def long_absence(self, victim: Machine) -> None:
         with ExitStack() as until:

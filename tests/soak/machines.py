@@ -9,6 +9,7 @@
 If the block fails, the site keeps its directory. There, the file `trace` lists every command.
 """
 
+import itertools
 import os
 import random
 import shutil
@@ -29,7 +30,8 @@ from disk import Disk, Tmpfs
 from process import HANG_S, Answer, Stuck
 
 T = TypeVar("T")
-BOOT = 'hostname "$1" && mount --bind "$2" /proc/sys/kernel/random/boot_id && echo $$ && exec cat'
+BOOT = """hostname "$1" && mount --bind "$2" /proc/sys/kernel/random/boot_id &&
+    { [ ! -e /etc/hosts ] || mount --bind "$3" /etc/hosts; } && echo $$ && exec cat"""
 
 
 def wait_for(what: str, happened: Callable[[], T | None], seconds: float = HANG_S) -> T:
@@ -212,7 +214,7 @@ class Machine:
             offset_s = random.randrange(10_000_000)
             unshare = ["unshare", "--net", "--mount", "--uts", "--time", "--fork"]
             unshare += [f"--boottime={offset_s}", f"--monotonic={offset_s}"]
-            command = [*unshare, "sh", "-c", BOOT, "-", self.name, str(boot_id)]
+            command = [*unshare, "sh", "-c", BOOT, "-", self.name, str(boot_id), str(self.site.hosts_file)]
             pipe = subprocess.PIPE
             keeper = subprocess.Popen(command, stdin=pipe, stdout=pipe, start_new_session=True)
             assert keeper.stdout
@@ -229,7 +231,9 @@ class Site:
         self.began = time.monotonic()
         self.network = network.of_this_test()
         self.machines: list[Machine] = []
-        self._hosts = iter(range(1, 128))
+        self._hosts = itertools.cycle(range(1, 128))
+        self.hosts_file = self.home / "hosts"
+        self.announce({})
         # Copies of the programs, so that a build does not disturb the run.
         (self.home / "bin").mkdir()
         self.program = str(shutil.copy(strata, self.home / "bin/strata"))
@@ -243,6 +247,11 @@ class Site:
 
     def new_address(self) -> str:
         return f"{self.network.prefix}{next(self._hosts)}"
+
+    def announce(self, addresses: Mapping[str, str]) -> None:
+        """From now on, the machines resolve these names and no others. It needs namespaces."""
+        lines = [f"{address} {name}\n" for name, address in {"localhost": "127.0.0.1", **addresses}.items()]
+        self.hosts_file.write_text("".join(lines))
 
     def add(self, name: str, disk_mb: int | None = None) -> Machine:
         """Only a disk with a size can be full for etcd too, and only in namespaces."""

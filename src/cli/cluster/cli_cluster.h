@@ -8,7 +8,8 @@
 /* --- cluster_options.c ------------------------------------------------------------------------ */
 
 extern const struct cli_option opt_machine_name, opt_address, opt_cluster_port, opt_quota, opt_unit,
-    opt_guest, opt_etcd_url, opt_etcd_authority, opt_etcd_certificate, opt_etcd_key, opt_etcd_login;
+    opt_guest, opt_find, opt_etcd_url, opt_etcd_authority, opt_etcd_certificate, opt_etcd_key,
+    opt_etcd_login;
 
 /* The given options, as members of a config. Sets c->status. */
 json_t *cli_cluster_settings(struct cli *c);

@@ -12,6 +12,8 @@ const struct cli_option opt_machine_name = {"--name", 0, "NAME",
 const struct cli_option opt_address = {
     "--address", 0, "HOST", "where the others reach this machine; default: its current IP address",
     0};
+const struct cli_option opt_find = {
+    "--find", 0, "HOST", "after addresses have changed: the new one of another machine", 0};
 const struct cli_option opt_cluster_port = {
     "--port", 0, "N", "use this port and the next two; default: as before, or free ones from 7421",
     0};
@@ -94,12 +96,16 @@ json_t *cli_cluster_settings(struct cli *c)
         cli_check_machine_name(c, name);
     if (address != NULL && !cluster_host_valid(address))
         cli_usage(c, "--address is a host name or an IP address of this machine, without a port");
+    const char *find = cli_value(c, &opt_find);
+    if (find != NULL && !cluster_host_valid(find))
+        cli_usage(c, "--find is a host name or an IP address of another machine, without a port");
     json_t *existing = cli_given(c, &opt_etcd_url) ? read_existing(c) : NULL;
     if (existing == NULL && (cli_given(c, &opt_etcd_url) || cli_given(c, &opt_etcd_authority) ||
                              cli_given(c, &opt_etcd_certificate) || cli_given(c, &opt_etcd_key) ||
                              cli_given(c, &opt_etcd_login)))
         cli_usage(c, "--cacert, --cert, --key and --login need --url, and UTF-8 text");
-    return json_pack("{s:s*,s:s*,s:o*,s:o*,s:o*,s:o*}", "name", name, "address", address, "port",
+    return json_pack("{s:s*,s:s*,s:s*,s:o*,s:o*,s:o*,s:o*}", "name", name, "address", address,
+                     "find", find, "port",
                      read_count(c, &opt_cluster_port, UINT16_MAX - PORT_OF_MEMBERS), "quota_mb",
                      read_count(c, &opt_quota, QUOTA_MB_MAX), "guest",
                      cli_given(c, &opt_guest) ? json_true() : NULL, "existing", existing);

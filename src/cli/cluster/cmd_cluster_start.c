@@ -104,6 +104,9 @@ static int move_in(struct cli *c, const struct machine *m)
 
 static int start_first(struct cli *c, json_t *settings, struct machine *m)
 {
+    if (cli_given(c, &opt_find))
+        return cli_refuse(c, STRATA_NOT_FOUND, "see `strata help cluster join`",
+                          "--find looks for the other machines, but this one is in no cluster");
     if (ledger_of(c).state != ST_CLUSTER_NONE || strata_coordinator_here(c->s) != STRATA_OK)
         return cli_refuse(c, STRATA_UNAVAILABLE,
                           "start the cluster on the copy that decides, and join it from here; see "
@@ -154,6 +157,9 @@ static int cmd_cluster_start(struct cli *c)
         (state == ST_CLUSTER_NONE || state == ST_CLUSTER_MOVING))
         return move_in(c, &m);
     if (cli_await_service(c, &m, cli_service_runs, NULL, "the service") != 0)
+        return c->status;
+    if (cli_given(c, &opt_find) && cli_await_service(c, &m, cli_cluster_available, NULL,
+                                                     "a majority; the search goes on") != 0)
         return c->status;
     return cli_show_cluster(c, NULL);
 }
@@ -267,7 +273,8 @@ static int cmd_cluster_recover(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_cluster_start_commands[] = {
     {"cluster start", "", 0, 0,
-     {&opt_machine_name, &opt_address, &opt_cluster_port, &opt_unit, &opt_quota, &opt_etcd_url,
+     {&opt_machine_name, &opt_address, &opt_cluster_port, &opt_find,
+      &opt_unit, &opt_quota, &opt_etcd_url,
       &opt_etcd_authority, &opt_etcd_certificate, &opt_etcd_key, &opt_etcd_login},
      "let several machines claim: begin a cluster here",
      "Makes the certificates, starts `strata serve` and etcd in the background, and moves the "
@@ -278,6 +285,7 @@ const struct cli_command cli_cluster_start_commands[] = {
      "If this machine is in a cluster already, this starts its service and applies the options.",
      {{"strata cluster start", "on the first machine"},
       {"strata cluster start --address box.lan --unit", "with a lasting address, and a unit"},
+      {"strata cluster start --find 192.168.1.23", "if the machines have lost each other"},
       {"strata cluster start --url https://etcd.lan:2379 --cacert ca.pem", "on an existing etcd"}},
      cmd_cluster_start, 0},
     {"cluster recover", "", 0, 0, {&opt_reason, &opt_by, &opt_address, &opt_cluster_port},

@@ -9,6 +9,9 @@
  *   pin,            the same, or the machine itself: its key; see serve/cluster/certificates.c
  *   certificate
  *   address, port   the machine itself; until then, it has not joined
+ *   host            the machine itself: its host name, by which the others look for it
+ *   member_url      the leader: where etcd dials the member, until it has the new address
+ *   member_at       the leader: the host in that URL
  *   member, voter   the leader: the id in etcd, and whether it is more than a learner
  *   founder         `start`: its member began the cluster; ends with that member
  *   leaving         `leave`

@@ -166,6 +166,19 @@ static bool add_host(gnutls_x509_crt_t crt, const char *host)
                                                 (unsigned)strlen(host), GNUTLS_FSAN_APPEND) == 0;
 }
 
+/* Until a majority has entered a new address, etcd asks for the old one: see member_detour.c. */
+static bool add_hosts(gnutls_x509_crt_t crt, const struct cluster_service *v)
+{
+    const json_t *entry = roster_entry(v->roster, v->machine.name);
+    const char *const former[] = {out_json_get(entry, "address"), out_json_get(entry, "member_at")};
+    bool added = add_host(crt, v->address.text);
+    for (size_t i = 0; added && i < sizeof former / sizeof former[0]; i++) {
+        if (former[i][0] != '\0' && strcmp(former[i], v->address.text) != 0)
+            added = add_host(crt, former[i]);
+    }
+    return added;
+}
+
 /* etcd's gateway calls its own server with this certificate, so it needs both purposes. */
 static bool issue(const struct cluster_service *v, gnutls_x509_privkey_t key,
                   const struct credential *by)
@@ -177,7 +190,7 @@ static bool issue(const struct cluster_service *v, gnutls_x509_privkey_t key,
         return false;
 
     gnutls_x509_crt_t crt = issued.certificate;
-    return add_host(crt, v->address.text) &&
+    return add_hosts(crt, v) &&
            gnutls_x509_crt_set_key_purpose_oid(crt, GNUTLS_KP_TLS_WWW_SERVER, 0) == 0 &&
            gnutls_x509_crt_set_key_purpose_oid(crt, GNUTLS_KP_TLS_WWW_CLIENT, 0) == 0 &&
            sign(&issued, m->name, m->id, by) && export_certificate(crt, pem) &&

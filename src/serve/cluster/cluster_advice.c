@@ -3,6 +3,8 @@
 
 #include "serve/cluster/known_keys.h"
 
+#include "store/system/service_calls.h"
+
 #include <inttypes.h>
 
 #define FULL_PERCENT 80
@@ -74,6 +76,22 @@ static void explain_outage(json_t *advice, const struct machine *m, const struct
                     "ports of each other");
     else if (view->following.code != ST_OK)
         say(advice, "this machine has not caught up with the ledger: %s", view->following.message);
+}
+
+/* An address behind NAT is not local either, so this is said only while a member is missing. */
+static void explain_addresses(json_t *advice, const struct cluster_service *v)
+{
+    unsigned char ip[16];
+    const char *given = out_json_get(v->machine.config, "address");
+    if (st_address_bytes(given, ip) > 0 && !st_address_is_local(given))
+        say(advice,
+            "this machine was given the address %s, and does not have it; if it has changed, run "
+            "`strata cluster start --address NEW`",
+            given);
+    else if (v->listens_at == NULL)
+        say(advice,
+            "if addresses have changed, the machines look for each other by their host names; if "
+            "that fails, run `strata cluster start --find HOST` with the new address of a member");
 }
 
 static void judge_room(json_t *advice, const struct cluster_service *v,
@@ -172,6 +190,8 @@ json_t *cluster_advice(const struct cluster_service *v, const struct cluster_vie
         explain_outage(advice, &v->machine, view, n);
     else if (view->upkeep.code != ST_OK && view->upkeep.code != ST_UNAVAILABLE)
         say(advice, "%s", view->upkeep.message);
+    if (!view->available && view->informed && n.absent_voter != NULL)
+        explain_addresses(advice, v);
     roster_foreach (view->roster, name, entry) {
         if (json_object_get(view->reports, name) != NULL)
             judge_member(advice, view, name,

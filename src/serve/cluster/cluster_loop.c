@@ -77,8 +77,9 @@ static void enter_address(struct cluster_service *v, const json_t *known)
     json_auto_t *roster = json_deep_copy(known);
     keys_enter(v, roster_entry(roster, v->machine.name));
     json_object_update_new(roster_entry(roster, v->machine.name),
-                           json_pack("{s:s,s:O}", "address", v->address.text, "port",
-                                     json_object_get(v->machine.config, "port")));
+                           json_pack("{s:s,s:O,s:s}", "address", v->address.text, "port",
+                                     json_object_get(v->machine.config, "port"), "host",
+                                     search_own_host(v).text));
     if (roster_replace(v->s, &v->machine, roster, &fault) == ST_OK)
         reports_learn_roster(v, json_incref(roster));
 }
@@ -271,7 +272,9 @@ static enum st_code run_round(struct cluster_service *v, struct st_fault *fault)
         member_step(v, &view);
 
     report_state(v, &view);
-    if (!view.listed && view.etcd != NULL)
+    bool entry_is_current =
+        view.listed && cluster_text_is(view.entry, "host", search_own_host(v).text);
+    if (!entry_is_current && view.etcd != NULL)
         enter_address(v, view.roster);
 
     bool work_left = false;
@@ -337,7 +340,7 @@ static enum st_code start_threads(struct cluster_service *v, struct st_fault *fa
     if (forwarder_start(v, fault) != ST_OK)
         return fault->code;
     v->exchange = exchange_start(v->machine.name, v->tree, v->machine.state_dir, &v->keys);
-    if (v->exchange == NULL || !ledger_threads_start(v))
+    if (v->exchange == NULL || !ledger_threads_start(v) || !search_start(v))
         return st_fail(fault, ST_NO_MEMORY, "no memory or thread is left");
     const struct peer_route routes[] = {exchange_route(v->exchange), reports_route(v),
                                         admission_route(v)};

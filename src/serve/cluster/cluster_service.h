@@ -26,6 +26,7 @@ struct local_member {
     bool installed; /* and it may start on this data */
     bool running;
     char data_version[ETCD_VERSION_SIZE]; /* the etcd that last worked on the data; "": unknown */
+    bool detoured;                        /* it dials through member_detour.c */
     struct st_process process;
     struct st_file_stamp started_from;
     uint64_t seat, mark;      /* of its data; see member_data.c */
@@ -109,11 +110,29 @@ void reports_look(struct cluster_service *v, struct cluster_view *view);
 void reports_publish(struct cluster_service *v, json_t *report);
 /* Whether another process answers as this machine, at the entry's address. */
 bool reports_find_twin(const struct cluster_service *v, const json_t *entry);
+/* Exchanges reports with the named machine, if it answers at this endpoint. */
+void reports_call(struct cluster_service *v, struct peer_client *client, const char *name,
+                  const char *endpoint);
+bool reports_hears(struct cluster_service *v, const char *name);
+/* What has a machine's current address and port: its recent report, or else its entry. Lent. */
+const json_t *reports_place(const json_t *entry, const json_t *report);
 /* Takes the value, and returns the status. */
 unsigned reports_reply(struct st_buf *out, unsigned status, json_t *value);
 /* NULL: see the fault. */
 json_t *reports_post(struct peer_client *client, const char *address, const char *path,
                      const json_t *body, uint64_t silence_ms, struct st_fault *fault);
+
+/* --- machine_search.c, member_detour.c -------------------------------------------------------- */
+
+bool search_start(struct cluster_service *v);
+/* The name by which the others may find this machine; "": none. */
+struct cluster_text search_own_host(const struct cluster_service *v);
+
+/* Whether another member is no longer where etcd dials it. */
+bool detour_is_needed(const struct cluster_view *view);
+/* Returns the tunnel's port on loopback; 0: it cannot be opened. */
+uint16_t detour_open(const struct cluster_view *view);
+void detour_aim(const struct cluster_view *view);
 
 /* --- forwarder.c ------------------------------------------------------------------------------ */
 

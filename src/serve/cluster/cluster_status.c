@@ -90,6 +90,8 @@ json_t *cluster_make_report(const struct cluster_service *v, const struct cluste
         strata_version(), "etcd", m->data_version[0] != '\0' ? m->data_version : m->program.version,
         "position", (json_int_t)view->ledger.position, "lag", (json_int_t)lag_of(view), "lost_seat",
         json_sprintf("%" PRIu64, m->lost_seat), "problem", member_problem(v));
+    report = out_json_set(report, "address", json_string(v->address.text));
+    report = out_json_set(report, "port", json_incref(json_object_get(v->machine.config, "port")));
     for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
         report = out_json_set(report, flags[i].name, json_boolean(flags[i].value));
     return out_json_set(report, "keys", keys_report(v, view->roster));

@@ -31,6 +31,37 @@ static bool has_address(const json_t *member, const json_t *entry)
     return json_equal(urls, json_object_get(member, "peerURLs"));
 }
 
+/* etcd refuses a URL that another member still has, so members that have swapped their addresses
+ * would wait for each other. A zero before the port makes another URL for the same place. */
+static json_t *parking_urls_of(const json_t *entry)
+{
+    struct cluster_text endpoint = roster_endpoint(entry, PORT_OF_MEMBERS);
+    char *colon = strrchr(endpoint.text, ':');
+    *colon = '\0';
+    return json_pack("[s+++]", "https://", endpoint.text, ":0", colon + 1);
+}
+
+static bool is_parked(const json_t *member, const json_t *entry)
+{
+    json_auto_t *urls = parking_urls_of(entry);
+    return json_equal(urls, json_object_get(member, "peerURLs"));
+}
+
+/* Takes the URLs. */
+static bool set_urls(const struct cluster_service *v, const json_t *member, json_t *urls)
+{
+    struct st_fault fault;
+    json_t *request = json_pack("{s:s,s:o}", "ID", out_json_get(member, "ID"), "peerURLs", urls);
+    json_auto_t *answer = cluster_ask_etcd(v->s, "/v3/cluster/member/update", request, &fault);
+    return answer != NULL;
+}
+
+static void move_member(const struct cluster_service *v, const json_t *member, const json_t *entry)
+{
+    if (!set_urls(v, member, urls_of(entry)) && !is_parked(member, entry))
+        (void)set_urls(v, member, parking_urls_of(entry));
+}
+
 /* Takes the entry's member out of the list. NULL: it has none. */
 static json_t *take_member(json_t *members, const json_t *entry)
 {
@@ -53,12 +84,21 @@ static void copy_member(const struct cluster_service *v, json_t *entry, const js
     const char *id = out_json_get(member, "ID");
     bool voter = member != NULL && !cluster_flag(member, "isLearner");
     json_object_update_new(entry, json_pack("{s:s,s:b}", "member", id, "voter", voter));
-    if (member == NULL)
+    if (member == NULL) {
         json_object_del(entry, "founder");
-    else if (!has_address(member, entry) && voter)
-        ask(v, "/v3/cluster/member/update",
-            json_pack("{s:s,s:o}", "ID", id, "peerURLs", urls_of(entry)));
-    else if (!has_address(member, entry)) /* before 3.5.31, an update would promote it */
+        json_object_del(entry, "member_url");
+        json_object_del(entry, "member_at");
+        return;
+    }
+
+    json_object_set(entry, "member_url", json_array_get(json_object_get(member, "peerURLs"), 0));
+    if (has_address(member, entry) || is_parked(member, entry))
+        json_object_set(entry, "member_at", json_object_get(entry, "address"));
+    if (has_address(member, entry))
+        return;
+    if (voter)
+        move_member(v, member, entry);
+    else /* before 3.5.31, an update would promote it */
         ask(v, "/v3/cluster/member/remove", json_pack("{s:s}", "ID", id));
 }
 

@@ -120,6 +120,37 @@ struct peer_route reports_route(struct cluster_service *v)
     return (struct peer_route){.path = PATH, .answer = answer, .arg = v, .for_strangers = true};
 }
 
+void reports_call(struct cluster_service *v, struct peer_client *client, const char *name,
+                  const char *endpoint)
+{
+    struct st_fault fault;
+    json_auto_t *ours = tell(v);
+    json_auto_t *theirs = reports_post(client, endpoint, PATH, ours, SILENCE_MS / 2, &fault);
+    hear(v, name, theirs, true);
+}
+
+/* NULL: the machine is unreachable. */
+static json_t *recent_report(struct cluster_service *v, const char *name)
+{
+    st_monitor_enter(&v->monitor);
+    const json_t *heard = json_object_get(v->heard, name);
+    json_t *report = is_recent(heard, "ms") ? json_incref(json_object_get(heard, "report")) : NULL;
+    st_monitor_leave(&v->monitor);
+    return report;
+}
+
+bool reports_hears(struct cluster_service *v, const char *name)
+{
+    json_auto_t *report = recent_report(v, name);
+    return report != NULL;
+}
+
+/* Version 0.4.0 reports no address. */
+const json_t *reports_place(const json_t *entry, const json_t *report)
+{
+    return roster_has_joined(report) ? report : entry;
+}
+
 /* Calls the machine that has this index in the roster. */
 struct reporter {
     struct cluster_service *service;
@@ -132,19 +163,20 @@ static void *keep_calling(void *arg)
     const struct reporter *reporter = arg;
     struct cluster_service *v = reporter->service;
     struct peer_client *client = peer_client_new(&v->keys);
-    struct st_fault fault;
     for (;;) {
-        json_auto_t *ours = tell(v);
-        json_t *roster = json_object_get(ours, "roster"), *entry;
+        st_monitor_enter(&v->monitor);
+        json_auto_t *roster = json_incref(v->roster);
+        st_monitor_leave(&v->monitor);
+        json_t *entry;
         const char *name;
         size_t index = 0;
         roster_foreach (roster, name, entry) {
             if (index++ != reporter->index || !roster_has_joined(entry) ||
                 strcmp(name, v->machine.name) == 0)
                 continue;
-            json_auto_t *theirs = reports_post(client, roster_endpoint(entry, PORT_OF_SERVICE).text,
-                                               PATH, ours, SILENCE_MS / 2, &fault);
-            hear(v, name, theirs, true);
+            json_auto_t *report = recent_report(v, name);
+            const json_t *place = reports_place(entry, report);
+            reports_call(v, client, name, roster_endpoint(place, PORT_OF_SERVICE).text);
         }
         st_monitor_enter(&v->monitor);
         if (v->roster == roster)

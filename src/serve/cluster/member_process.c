@@ -149,14 +149,28 @@ static struct cluster_text variable_of(const char *name)
     return variable;
 }
 
+/* Its gateway calls etcd itself, at the addresses where it listens. Those need no tunnel. */
+static const char *const *choose_route(struct local_member *m, const struct cluster_view *view)
+{
+    static const char *const direct[] = {"NO_PROXY=*", "no_proxy=*", NULL};
+    static char proxy[64];
+    static const char *const detoured[] = {proxy, "https_proxy", "NO_PROXY=0.0.0.0,::,etcd",
+                                           "no_proxy", NULL};
+    uint16_t port = detour_is_needed(view) ? detour_open(view) : 0;
+    (void)snprintf(proxy, sizeof proxy, "HTTPS_PROXY=http://127.0.0.1:%u", port);
+    m->detoured = port != 0;
+    return m->detoured ? detoured : direct;
+}
+
 /* etcd inherits the lock. So if a service was killed, the next one waits for the old etcd to end.
  * After SIGTERM alone, that may never happen. */
-static void start(struct cluster_service *v, const json_t *roster)
+static void start(struct cluster_service *v, const struct cluster_view *view)
 {
+    const json_t *roster = view->roster;
     /* etcd takes each flag from a variable too, even the one that turns off flushing. Only the
      * consent to run on a rare processor is the user's to give. */
     struct cluster_text consent = variable_of("ETCD_UNSUPPORTED_ARCH");
-    const char *const environment[] = {"NO_PROXY=*", "no_proxy=*", "ETCD_*", consent.text, NULL};
+    const char *const environment[] = {"ETCD_*", consent.text, NULL};
     const struct st_env *env = st_env_posix();
     struct local_member *m = &v->member;
     ST_AUTO(st_fd_close)
@@ -171,7 +185,7 @@ static void start(struct cluster_service *v, const json_t *roster)
     (void)st_file_remove(SOCKET);
     m->process = (struct st_process){.kind = ST_PROCESS_DETACHED,
                                      .argv = argv,
-                                     .environment = {environment},
+                                     .environment = {environment, choose_route(m, view)},
                                      .kill_orphan = true,
                                      .inherit_fd = lock};
     m->running = lock >= 0 && words != NULL && keys_prepare_etcd(v, roster) &&
@@ -332,6 +346,15 @@ static bool has_dead_connections(const struct local_member *m, const struct clus
     return view->etcd != NULL && cluster_number(view->etcd, "leader") == 0;
 }
 
+/* A member that was started before the others were found dials in vain. While the cluster works, the
+ * majority enters the new addresses instead. */
+static bool dials_old_addresses(const struct local_member *m, const struct cluster_view *view)
+{
+    uint64_t hopeful_ms = m->in_touch_ms != 0 ? m->in_touch_ms : m->started_ms;
+    return !m->detoured && !view->others_healthy && cluster_now_ms() - hopeful_ms >= SILENCE_MS &&
+           detour_is_needed(view);
+}
+
 void member_step(struct cluster_service *v, const struct cluster_view *view)
 {
     struct local_member *m = &v->member;
@@ -340,7 +363,8 @@ void member_step(struct cluster_service *v, const struct cluster_view *view)
     m->installed = etcd_program_find(&m->program) && keeps_to_upgrade_path(v, view);
     note_health(m, view->healthy,
                 view->leads && cluster_text_is(view->roster, "preferred", v->machine.name));
-    if (hangs(m, view) || has_dead_connections(m, view))
+    detour_aim(view);
+    if (hangs(m, view) || has_dead_connections(m, view) || dials_old_addresses(m, view))
         member_stop(m);
     if (m->running && st_process_ended(&m->process)) {
         member_stop(m);
@@ -355,7 +379,7 @@ void member_step(struct cluster_service *v, const struct cluster_view *view)
         member_stop(m);
     else if (!m->running && m->installed &&
              (!member_keeps_failing(m) || cluster_now_ms() - m->started_ms >= RETRY_MS))
-        start(v, view->roster);
+        start(v, view);
     else if (m->running && cluster_now_ms() - m->marked_ms >= MARK_MS)
         (void)member_data_mark(v);
     if (m->running && cluster_flag(view->entry, "voter")) /* a learner refuses commands */

@@ -6,11 +6,13 @@ cluster_sources = files(
   'cluster_loop.c',
   'cluster_status.c',
   'machine_reports.c',
+  'machine_search.c',
   'forwarder.c',
   'known_keys.c',
   'leader_duties.c',
   'ledger_threads.c',
   'member_choice.c',
   'member_data.c',
+  'member_detour.c',
   'member_process.c',
 )

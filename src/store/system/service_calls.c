@@ -56,9 +56,18 @@ int st_socket_listen_local(const char *name)
     return fd;
 }
 
+/* A Unix socket refuses the option, and needs none. */
+static int without_delay(int fd)
+{
+    const int on = 1;
+    if (fd >= 0)
+        (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+    return fd;
+}
+
 int st_socket_accept(int listener)
 {
-    return with_time_limits(not_inherited(accept(listener, NULL, NULL)));
+    return with_time_limits(without_delay(not_inherited(accept(listener, NULL, NULL))));
 }
 
 static bool connects(int fd, const struct addrinfo *to, int ms)
@@ -92,11 +101,7 @@ static int open_socket(const char *host, uint16_t port, int type, int ms)
 
 int st_socket_connect(const char *host, uint16_t port, int ms)
 {
-    const int on = 1;
-    int fd = open_socket(host, port, SOCK_STREAM, ms);
-    if (fd >= 0)
-        (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    return with_time_limits(fd);
+    return with_time_limits(without_delay(open_socket(host, port, SOCK_STREAM, ms)));
 }
 
 unsigned st_sockets_wait(int a, int b, int ms)

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any, Callable
 
 import machines
+import network
 from machines import Machine, Site, wait_for
 from process import TIMEOUT, UNAVAILABLE, UNKNOWN, Answer
 
@@ -128,7 +129,7 @@ def passes_alone(name: str) -> bool:
     return child.returncode == 0
 
 
-def run(*tests: Callable[[Site], None]) -> None:
+def run(*tests: Callable[[Site], None], needs_namespaces: bool = False) -> None:
     """Each test gets a process and a network of its own. Name the slow ones first."""
     by_name = {test.__name__: test for test in tests}
     names = sys.argv[2:] or list(by_name)
@@ -136,6 +137,9 @@ def run(*tests: Callable[[Site], None]) -> None:
         with ThreadPoolExecutor(AT_ONCE) as pool:
             sys.exit(not all(list(pool.map(passes_alone, names))))
     machines.prepare()
+    if needs_namespaces and not network.of_this_test().namespaces:
+        print(f"skipped {names[0]}: it needs network namespaces", flush=True)
+        return
     began = time.monotonic()
     with Site(Path(sys.argv[1]).resolve()) as site:
         by_name[names[0]](site)
