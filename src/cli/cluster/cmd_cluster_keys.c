@@ -61,8 +61,10 @@ int cli_finish_removal(struct cli *c, const struct machine *m, const char *name)
     if (c->json)
         return cli_pack(c, "{s:s,s:b,s:O}", "left", name, "locked_out", locked_out, "unaware",
                         unaware);
-    return cli_done(c, NULL, "%s has left the cluster%s", name,
-                    locked_out ? ", and is locked out" : "");
+    if (!locked_out)
+        return cli_done(c, NULL, "%s has left the cluster", name);
+    return cli_done(c, NULL, "%s has left the cluster, and is locked out%s", name,
+                    json_array_size(unaware) > 0 ? " of the reachable machines" : "");
 }
 
 /* --- pin-keys --------------------------------------------------------------------------------- */

@@ -201,6 +201,8 @@ def existing_etcd(site: Site) -> None:
     box.power_off()
     take(desk, "b")
     assert holders(desk) == {"a": "box", "b": "desk"}
+    answer = desk.strata("--json", "cluster", "leave", "box", *PATIENT)
+    assert not answer.data["locked_out"] and "cannot lock box out of an existing etcd" in answer.err, answer
 
 
 def old_existing_etcd(site: Site) -> None:

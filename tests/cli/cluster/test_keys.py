@@ -51,7 +51,8 @@ def the_others_need_no_new_invitation(site: Site) -> None:
     take(a, "before")
     with SavedKeys(a, b, c).are_locked_out_by_this():
         answer = d.strata("cluster", "leave", "a", *PATIENT)
-    assert "locked out" in done(answer) and "absent is unreachable, and trusts a until" in answer.err, answer
+    assert "locked out of the reachable machines" in done(answer), answer
+    assert "absent is unreachable, and trusts a until" in answer.err, answer
 
     await_plain_copy(a)
     await_members(b, c, d)

@@ -3,7 +3,6 @@
 
 import itertools
 import os
-import shutil
 import subprocess
 import sys
 import threading
@@ -32,13 +31,14 @@ def build_old_release() -> Path:
     return Path(os.environ["STRATA_OLD_0_4"]).parent
 
 
-def install(machine: Machine, source: Path) -> Path:
+def install(machine: Machine, source: Path) -> None:
     place = machine.site.home / f"bin-{machine.name}"
     place.mkdir(exist_ok=True)
     for name in ("strata", "strata-serve"):
-        Path(shutil.copy(source / name, place / "new")).rename(place / name)
+        # Another thread's child could inherit a file that this process writes, and the program would then not start.
+        subprocess.run(["cp", source / name, place / "new"], check=True)
+        (place / "new").rename(place / name)
     machine.program = str(place / "strata")
-    return place / "strata-serve"
 
 
 def old_cluster(site: Site, *names: str) -> list[Machine]:
@@ -56,7 +56,7 @@ def update(machine: Machine) -> None:
     old = status(machine)["service"]["cluster_pid"]
     install(machine, machine.site.home / "bin")
     wait_for("a new service", lambda: status(machine)["service"]["cluster_pid"] not in (None, old))
-    wait_for("its key in the list", lambda: "pin-keys" in advice(machine) and status(machine)["available"])
+    wait_for("its return", lambda: "pin-keys" in advice(machine) and status(machine)["available"])
 
 
 class Load:
@@ -80,11 +80,12 @@ class Load:
 
     def work_on_a_task(self, machine: Machine, title: str) -> None:
         agent = ("--agent", machine.name, "--quiet")
-        self.added.add(done(machine.strata(*agent, "add", title)).strip())
+        done(machine.strata(*agent, "add", title))
+        self.added.add(title)
         taken = machine.strata(*agent, "next")
         task = taken.out.strip()
         if taken.status == 0 and task and machine.strata(*agent, "done", task, *PATIENT).status == 0:
-            self.finished.append(task)
+            self.finished.append(machine.ask("show", task)["title"])
 
     def work(self, machine: Machine) -> None:
         for number in itertools.count():
@@ -129,7 +130,7 @@ class Load:
         assert len(ran) == len(set(ran)) and set(self.results) <= set(ran), ran
 
         def states() -> dict[str, str]:
-            return {task["id"]: task["state"] for task in checker.ask("list", "--all", "--limit", "100000")}
+            return {task["title"]: task["state"] for task in checker.ask("list", "--all", "--limit", "100000")}
 
         assert self.finished and len(self.finished) == len(set(self.finished)), self.finished
         wait_for("all tasks", lambda: self.added <= states().keys())
