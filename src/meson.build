@@ -641,6 +641,7 @@ program_sources = files(
   'cli/notify_stop.c',
   'cli/notify_store.c',
   'cli/page_link.c',
+  'cli/serve_listen.c',
   'cli/suggestions.c',
   'cli/version.c',
   'cli/work/cmd_work.c',

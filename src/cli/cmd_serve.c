@@ -5,6 +5,7 @@
 #include "cli/cluster/cli_cluster.h"
 #include "cli/ledger/cli_ledger.h"
 #include "cli/page_link.h"
+#include "cli/serve_listen.h"
 #include "store/system/file_replace.h"
 #include "store/system/listener.h"
 #include "store/system/process.h"
@@ -33,18 +34,23 @@ static void open_browser(struct cli *c, const struct page_link *link, const char
         cli_warn(c, "cannot start a browser; open the link yourself");
 }
 
-static int show_link(struct cli *c, const struct page_link *link, bool started)
+/* `listening`: the server's answer to --listen, or NULL. */
+static int show_link(struct cli *c, const struct page_link *link, bool started,
+                     const json_t *listening)
 {
     bool person = cli_is_person();
     const char *url = cli_format(c, "http://127.0.0.1:%u/%s%s", link->port, person ? "?key=" : "",
                                  person ? link->key : "");
     if (c->json)
-        (void)cli_pack(c, "{s:s,s:i,s:b}", "url", url, "port", link->port, "started", started);
+        (void)cli_pack(c, "{s:s,s:i,s:b,s:o*}", "url", url, "port", link->port, "started", started,
+                       "agents", listening != NULL ? listen_json(listening) : NULL);
     else
         cli_line("%s", url);
     cli_note(c, started ? "the page is served until you press Ctrl-C" : "the server already runs");
     if (!person)
         cli_note(c, "this link lacks the key; a person gets it from `strata serve` at a terminal");
+    if (listening != NULL && !c->json)
+        listen_show(c, listening);
     if (cli_given(c, &opt_open_page))
         open_browser(c, link, url);
     (void)cli_flush(c);
@@ -97,20 +103,31 @@ static const char *person_name(struct cli *c)
     return name;
 }
 
-static int become_server(struct cli *c, struct page_link *link, int lock, uint16_t port)
+static int become_server(struct cli *c, struct page_link *link, int lock, uint16_t port,
+                         json_t *wish)
 {
     char program[ST_PATH_SIZE], tree[STRATA_PATH_SIZE], state[ST_PATH_SIZE];
     if (!st_program_path(program) || !strata_work_tree(c->dir, tree) ||
         !st_real_path(strata_state_dir(c->s), state))
         return cli_error(c, STRATA_IO, NULL, "cannot find this program or the work tree");
     const char *server = cli_find_server(c, program);
-    int listener = server != NULL ? take_port(c, &port) : -1;
+    if (server == NULL)
+        return c->status;
+
+    json_auto_t *listening = listen_prepare(c, link->dir.text, server, wish);
+    bool agents_have_port = port != 0 && cluster_number(listening, "port") == port;
+    if (agents_have_port && cli_given(c, &opt_port))
+        cli_usage(c, "--port is that of the page; give --listen another one");
+    if (agents_have_port)
+        port = 0;
+
+    int listener = c->status == 0 ? take_port(c, &port) : -1;
     if (listener < 0 || save_link(c, link, port) != 0)
         return c->status;
     cli_notices(c);
     strata_close(c->s);
     c->s = NULL;
-    (void)show_link(c, link, true);
+    (void)show_link(c, link, true, listening);
     if (st_fd_set_inherited(listener, true) && st_fd_set_inherited(lock, true))
         st_process_replace((const char *[]){server, program, tree, state, person_name(c),
                                             cli_format(c, "%d", listener),
@@ -123,6 +140,7 @@ static int cmd_serve(struct cli *c)
     const struct st_env *env = st_env_posix();
     struct page_link link;
     uint16_t port = (uint16_t)cli_number(c, "--port", cli_value(c, &opt_port), UINT16_MAX);
+    json_auto_t *wish = listen_read_wish(c);
     if (cli_open(c) != 0)
         return c->status;
     bool known = page_link_read(strata_state_dir(c->s), &link);
@@ -136,7 +154,7 @@ static int cmd_serve(struct cli *c)
     if (!cli_given(c, &opt_port))
         port = known ? link.port : FIRST_PORT;
     if (env->lock_try(env->ctx, lock) == 0)
-        return become_server(c, &link, lock, port);
+        return become_server(c, &link, lock, port, wish);
     if (!known)
         return cli_error(c, STRATA_TIMEOUT, "try again", "another server is starting");
     if (cli_given(c, &opt_new_key) || (port != 0 && port != link.port))
@@ -144,20 +162,28 @@ static int cmd_serve(struct cli *c)
                          "the server already runs on port %u", link.port);
     if (cli_given(c, &opt_by))
         cli_warn(c, "the running server keeps its name; stop it first to use --by");
-    return show_link(c, &link, false);
+
+    json_auto_t *listening = listen_change(c, link.dir.text, wish);
+    return c->status != 0 ? c->status : show_link(c, &link, false, listening);
 }
 
 /* clang-format off */
 const struct cli_command cli_serve_commands[] = {
-    {"serve", "", 0, 0, {&opt_open_page, &opt_port, &opt_by, &opt_new_key},
+    {"serve", "", 0, 0,
+     {&opt_open_page, &opt_port, &opt_by, &opt_new_key, &opt_listen, &opt_certificate,
+      &opt_certificate_key, &opt_self_signed, &opt_plain_http},
      "show the workspace on a live page, and answer what waits for you",
      "Prints the link of the page, and serves it until you stop it. If the server already runs, "
      "only prints the link. Only a person at a terminal gets the key in the link.\n\n"
      "The server listens on 127.0.0.1. From another machine, use `ssh -L 7420:127.0.0.1:7420 "
      "HOST`. It also offers /metrics, /events and /api, and sends what `strata notify` asks for.\n\n"
+     "Agents with a secret of `strata access grant` can work through the same port. --listen opens "
+     "a second one for other machines, without the page. Beyond loopback, it needs --certificate, "
+     "--self-signed or --plain-http. A server that runs already follows it, too.\n\n"
      "In a cluster, it also runs etcd and exchanges records; see `strata help cluster start`.",
      {{"strata serve --open", "start it, and open the page"},
-      {"strata serve --port 8000 --by ann", "on this port; answers carry the name ann"}},
+      {"strata serve --port 8000 --by ann", "on this port; answers carry the name ann"},
+      {"strata serve --listen 0.0.0.0 --self-signed", "also for agents elsewhere; prints the pin"}},
      cmd_serve, CLI_READS | CLI_ENDLESS},
     {0},
 };

@@ -13,7 +13,7 @@ bool task_events_is(const strata_event *e)
 {
     bool fact = e->kind == STRATA_SET || e->kind == STRATA_UNSET || e->kind == STRATA_ADD ||
                 e->kind == STRATA_REMOVE;
-    return fact && e->entity[0] == '#' && e->entity[1] >= '0' && e->entity[1] <= '9' &&
+    return fact && e->entity[0] == '#' && e->entity[1] >= '1' && e->entity[1] <= '9' &&
            strlen(e->entity) < STRATA_TASK_SIZE;
 }
 

@@ -101,6 +101,14 @@ json_t *out_entry_of_event(const strata_event *e)
         x.name = x.holder = e->attribute;
         x.action = "awaited";
         (void)snprintf(detail.text, sizeof detail.text, "until %.24s", e->value);
+    } else if (e->kind == STRATA_SET && strcmp(e->entity, "#0:secrets") == 0) {
+        /* A grant begins with the line "name NAME", and a revocation is only the name. */
+        struct st_str value = {e->value, e->value_size};
+        x.kind = "secret";
+        x.action = st_take_text(&value, "name ") ? "granted" : "revoked";
+        value = st_take_until(&value, '\n');
+        (void)snprintf(name, sizeof name, "%.*s", (int)value.n, value.p);
+        x.detail = "";
     } else if (strata_entity_kind(e->entity) == STRATA_ENTITY_DOCUMENT) {
         x.kind = x.member = "file";
         x.name = strchr(e->entity, ':') + 1;

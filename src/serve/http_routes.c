@@ -132,7 +132,7 @@ bool serve_start(struct serve *server, int listener)
     json_object_seed(0); /* before there are threads */
 #ifdef HAVE_AGENTS
     server->agents = agents_start(server->state_dir);
-    if (server->agents == NULL)
+    if (server->agents == NULL || !agents_listen(server->agents, server->link.dir.text))
         return false;
 #endif
     return MHD_start_daemon(

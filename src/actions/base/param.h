@@ -40,8 +40,9 @@ enum param_trait {
     PARAM_NAMES_TASK = 128, /* for another type than PARAM_TASK */
     PARAM_NAMES_TASK_KEY = 256,
     PARAM_NAMES_ENTITY = 512,
-    PARAM_OVERRULES = 1024,   /* ends another agent's claim, so it needs the right to edit tasks */
-    PARAM_CLAIM_TOKEN = 2048, /* does the same, if it is the token of another agent */
+    PARAM_NAMES_OWN_MESSAGE = 1024, /* which the action marks as read */
+    PARAM_OVERRULES = 2048,   /* ends another agent's claim, so it needs the right to edit tasks */
+    PARAM_CLAIM_TOKEN = 4096, /* does the same, if it is the token of another agent */
 };
 
 struct param {

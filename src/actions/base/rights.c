@@ -166,6 +166,17 @@ int rights_check_holder(struct action_call *call, const char *holder)
                          secret->name, holder[0] != '\0' ? say_shown(holder).text : "the holder");
 }
 
+/* The action itself reports a message that is not there. */
+static void check_own_message(struct action_call *call, const char *id)
+{
+    char recipient[STRATA_AGENT_SIZE_MAX + 1];
+    int code = st_service_recipient(call->s, id, recipient);
+    if (code == STRATA_OK)
+        (void)rights_check_holder(call, recipient);
+    else if (code != STRATA_NOT_FOUND && code != STRATA_INVALID)
+        action_fail(call, code);
+}
+
 /* --- the whole call --------------------------------------------------------------------------- */
 
 static void need_right_to_tasks(struct action_call *call, const char *what)
@@ -209,6 +220,8 @@ int rights_check(struct action_call *call)
             need_right_to_tasks(call, action_label(call, param));
         if (call->values[i].given && param_has(param, PARAM_CLAIM_TOKEN))
             check_claim_token(call, call->values[i].number);
+        if (param_has(param, PARAM_NAMES_OWN_MESSAGE))
+            check_words(call, &call->values[i], check_own_message);
         if (param_has(param, PARAM_NAMES_ENTITY))
             check_words(call, &call->values[i], check_entity);
     }

@@ -21,7 +21,7 @@ static const struct param param_messages = {
     .name = "ids",
     .placeholder = "N",
     .type = PARAM_WORD,
-    .traits = PARAM_LIST,
+    .traits = PARAM_LIST | PARAM_NAMES_OWN_MESSAGE,
 };
 static const struct param param_acknowledge = {
     .name = "ack",

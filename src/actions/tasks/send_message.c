@@ -12,7 +12,7 @@ static const struct param param_answered = {
     .name = "answers",
     .placeholder = "N",
     .type = PARAM_WORD,
-    .traits = PARAM_REQUIRED,
+    .traits = PARAM_REQUIRED | PARAM_NAMES_OWN_MESSAGE,
 };
 static const struct param param_message = {
     .name = "text",
@@ -65,7 +65,7 @@ static const struct param param_also_answers = {
     .placeholder = "N",
     .help = "the message that this one answers",
     .type = PARAM_WORD,
-    .traits = PARAM_HIDDEN,
+    .traits = PARAM_HIDDEN | PARAM_NAMES_OWN_MESSAGE,
 };
 
 static strata_message_new message_of(const struct action_call *call)

@@ -270,11 +270,10 @@ static int revoke_if_named(void *arg, const struct st_secret *secret)
         return 0;
 
     char attribute[REVOKED_SIZE];
-    char now[ST_TIME_SIZE] = "revoked";
     name_revocation(secret, attribute);
-    (void)st_task_time(s->log.env->wall_ms(s->log.env->ctx), now);
 
-    struct st_op op = st_task_op(ST_OP_SET, ST_SECRETS_ENTITY, attribute, st_str_of(now));
+    /* The time is that of the record. The name is for people that read the log. */
+    struct st_op op = st_task_op(ST_OP_SET, ST_SECRETS_ENTITY, attribute, st_str_of(secret->name));
     struct st_record r = st_lib_record(s, &op, 1);
     return st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
 }
@@ -320,6 +319,24 @@ int st_secret_free_agents(strata *s, const char *name, strata_freed *out)
         out->locks += freed.locks;
         out->reservations += freed.reservations;
     }
+    return code;
+}
+
+int st_service_recipient(strata *s, const char *id, char out[STRATA_AGENT_SIZE_MAX + 1])
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    char entity[ST_NUMBERED_SIZE + 1];
+    struct st_attribute a;
+    struct st_str to = {0};
+    code = st_number_find(s, id, entity);
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_task_shown(s, entity, "to", &to, &a));
+    if (code == STRATA_OK && !copy_text(st_take_until(&to, '@'), out, STRATA_AGENT_SIZE_MAX + 1))
+        code = st_lib_fail(s, ST_NOT_FOUND, "%.90s is not a message", id);
+    st_lib_end(s);
     return code;
 }
 

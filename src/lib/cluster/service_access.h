@@ -48,6 +48,9 @@ int st_secret_revoke(strata *s, const char *name);
 /* Ends the claims, locks and reservations of all agents under the name. Needs the ledger. */
 int st_secret_free_agents(strata *s, const char *name, strata_freed *out);
 
+/* The agent to which a message was sent. STRATA_NOT_FOUND: there is no such message. */
+int st_service_recipient(strata *s, const char *id, char out[STRATA_AGENT_SIZE_MAX + 1]);
+
 /* For a new handle. Without a work tree, no call on it runs Git, or looks at a user's file. */
 void st_service_leave_work_tree(strata *s);
 /* From now on, the handle is that agent's (NULL: no agent's). The name has to be valid. This is no

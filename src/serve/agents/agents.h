@@ -13,6 +13,10 @@ struct agents_server;
 /* Lives until the process ends. Borrows the path for that long. NULL: no memory or thread is left. */
 struct agents_server *agents_start(const char *state_dir);
 
+/* Serves what `strata serve --listen` asks for in the server's private directory, now and later.
+ * Borrows the path. False: no thread is left. */
+bool agents_listen(struct agents_server *server, const char *dir);
+
 bool agents_have_route(const char *path);
 
 /* The two callbacks of libmicrohttpd, for a daemon with a thread for each connection. */

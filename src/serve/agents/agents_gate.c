@@ -133,7 +133,7 @@ static bool book(struct agents_request *r, size_t size, struct agents_answer *re
 }
 
 /* The library has checked the syntax of the length. A body in chunks may have any size. */
-static uint64_t announced_size(const struct agents_request *r)
+uint64_t agents_announced_size(const struct agents_request *r)
 {
     if (agents_header(r, "Transfer-Encoding") != NULL)
         return AGENTS_BODY_SIZE_MAX;
@@ -142,13 +142,17 @@ static uint64_t announced_size(const struct agents_request *r)
     return length != NULL ? strtoull(length, NULL, 10) : 0;
 }
 
+bool agents_refuse_size(struct agents_answer *refusal)
+{
+    return agents_refuse(refusal, MHD_HTTP_CONTENT_TOO_LARGE, STRATA_LIMIT, NULL,
+                         "the request is larger than the limit of %zu bytes", AGENTS_BODY_SIZE_MAX);
+}
+
 static bool keep_to_limits(struct agents_request *r, struct agents_answer *refusal)
 {
-    uint64_t size = announced_size(r);
+    uint64_t size = agents_announced_size(r);
     if (size > AGENTS_BODY_SIZE_MAX)
-        return agents_refuse(refusal, MHD_HTTP_CONTENT_TOO_LARGE, STRATA_LIMIT, NULL,
-                             "the request is larger than the limit of %zu bytes",
-                             AGENTS_BODY_SIZE_MAX);
+        return agents_refuse_size(refusal);
 
     st_monitor_enter(&r->server->books);
     bool fits = book(r, (size_t)size, refusal);

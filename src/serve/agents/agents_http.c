@@ -2,6 +2,8 @@
 #include "serve/agents/agents_internal.h"
 
 #include "actions/table.h"
+#include "cli/access_link.h"
+#include "store/system/network_listener.h"
 
 #include <stdlib.h>
 
@@ -30,18 +32,35 @@ bool agents_have_route(const char *path)
     return route_of(path) != NULL;
 }
 
-/* Sets r->route, or refuses the request before its body is read. */
+/* Sets r->route or r->refusal. */
 static enum MHD_Result check_headers(struct agents_request *r)
 {
-    ST_AUTO(agents_answer_release) struct agents_answer refusal = agents_answer_new();
     const struct agents_route *route = route_of(r->path);
     if (route == NULL)
-        agents_refuse(&refusal, MHD_HTTP_NOT_FOUND, STRATA_NOT_FOUND,
+        agents_refuse(&r->refusal, MHD_HTTP_NOT_FOUND, STRATA_NOT_FOUND,
                       "docs/access.md lists the routes; the page is served only on loopback",
                       "there is no such address");
-    else if (agents_admit(r, &refusal))
+    else if (agents_admit(r, &r->refusal))
         r->route = route;
-    return r->route != NULL ? MHD_YES : agents_send(r, &refusal);
+
+    /* An answer before the body closes the connection, and a client that still sends may miss it. So
+     * a refusal waits for a body, unless that is too large. */
+    bool is_too_large = agents_announced_size(r) > AGENTS_BODY_SIZE_MAX;
+    return is_too_large ? agents_send(r, &r->refusal) : MHD_YES;
+}
+
+/* The body of a refused request is not kept. A body in chunks shows its size only here. */
+static enum MHD_Result take_piece(struct agents_request *r, const char *piece, size_t size)
+{
+    r->received_size += size;
+    if (r->route != NULL && r->received_size > AGENTS_BODY_SIZE_MAX) {
+        r->route = NULL;
+        agents_refuse_size(&r->refusal);
+    }
+
+    if (r->route != NULL)
+        st_buf_add(&r->body, piece, size);
+    return r->body.failed || r->received_size > 2 * AGENTS_BODY_SIZE_MAX ? MHD_NO : MHD_YES;
 }
 
 /* The library calls this for the headers, for each piece of the body, and at the end. */
@@ -62,19 +81,18 @@ enum MHD_Result agents_on_request(void *server, struct MHD_Connection *connectio
             .method = method,
             .path = path,
             .body = st_buf_new(),
+            .refusal = agents_answer_new(),
         };
         *request = r;
         return check_headers(r);
     }
 
-    if (r->route == NULL || r->body.failed || r->body.n + *size > r->booked_size)
-        return MHD_NO;
     if (*size == 0)
-        return r->route->answer(r);
+        return r->route != NULL ? r->route->answer(r) : agents_send(r, &r->refusal);
 
-    st_buf_add(&r->body, piece, *size);
+    size_t piece_size = *size;
     *size = 0;
-    return MHD_YES;
+    return take_piece(r, piece, piece_size);
 }
 
 void agents_on_completed(void *unused, struct MHD_Connection *connection, void **request,
@@ -88,6 +106,7 @@ void agents_on_completed(void *unused, struct MHD_Connection *connection, void *
     agents_wait_end(r);
     agents_dismiss(r);
     st_buf_release(&r->body);
+    agents_answer_release(&r->refusal);
     free(r);
     *request = NULL;
 }
@@ -109,6 +128,22 @@ struct agents_server *agents_start(const char *state_dir)
     st_monitor_init(&server.pool);
     st_monitor_init(&server.room);
     build_parameters();
+    st_allow_descriptors(AGENTS_DESCRIPTORS);
 
     return st_thread_start(&(struct st_thread){0}, agents_watch, &server) ? &server : NULL;
+}
+
+bool agents_main(int argc, char **argv, int *status)
+{
+    *status = 0;
+    if (argc == 3 && strcmp(argv[1], ACCESS_TRY_LISTENING) == 0) {
+        agents_try_listening(argv[2]);
+        return true;
+    }
+    if (argc != 2 || strcmp(argv[1], ACCESS_NEW_SECRET) != 0)
+        return false;
+
+    if (!agents_print_new_secret())
+        *status = strata_code_exit(STRATA_IO);
+    return true;
 }

@@ -65,14 +65,19 @@ bool agents_admit(struct agents_request *r, struct agents_answer *refusal);
 void agents_dismiss(struct agents_request *r);
 /* Reads r->secret again, by its hash. False: it is not valid; see *refusal. */
 bool agents_check_secret(struct agents_request *r, strata *s, struct agents_answer *refusal);
-/* For a state that cannot be read. Returns false. */
+uint64_t agents_announced_size(const struct agents_request *r);
+/* For a body that is too large, and for a state that cannot be read. Both return false. */
+bool agents_refuse_size(struct agents_answer *refusal);
 bool agents_refuse_for_state(struct agents_answer *refusal, int code);
 /* Within the monitor `books`. Opens the account if necessary. NULL: out of memory. */
 struct agents_account *agents_account_of(struct agents_server *server, const char *hash);
 
-/* --- agents_secrets.c ------------------------------------------------------------------------- */
+/* --- agents_secrets.c, agents_listener.c ------------------------------------------------------ */
 
 bool agents_hash_secret(struct st_str secret, char hash[ST_SECRET_HASH_SIZE]);
+/* The jobs of cli/access_link.h. */
+bool agents_print_new_secret(void);
+void agents_try_listening(const char *dir);
 
 /* --- agents_workers.c ------------------------------------------------------------------------- */
 

@@ -21,6 +21,8 @@
 
 /* Each has a thread. */
 #define AGENTS_CONNECTIONS_MAX 2048
+/* For the connections of two sockets, and for the handles. The usual limit is 1,024. */
+#define AGENTS_DESCRIPTORS (2 * AGENTS_CONNECTIONS_MAX + 1024)
 /* Actions that run at once. Each needs a handle of about a megabyte, and writers share a flush. */
 #define AGENTS_WORKERS_MAX 16
 /* A restore or a repair may replace the files of the state. So no handle is used for longer. */

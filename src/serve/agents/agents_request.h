@@ -18,6 +18,13 @@
 
 #define AGENTS_JSON_TYPE "application/json"
 
+/* An answer that is not sent yet. */
+struct agents_answer {
+    unsigned status;
+    const char *type; /* static */
+    struct st_buf body;
+};
+
 struct agents_request {
     struct agents_server *server;
     struct MHD_Connection *connection;
@@ -30,17 +37,11 @@ struct agents_request {
     const char *id; /* the header Idempotency-Key; NULL: none */
 
     /* private */
-    const struct agents_route *route;
+    const struct agents_route *route; /* NULL: `refusal` is the answer */
+    struct agents_answer refusal;
     struct agents_account *account;
-    size_t booked_size;
+    size_t booked_size, received_size;
     struct agents_waiter *waiter;
-};
-
-/* An answer that is not sent yet. */
-struct agents_answer {
-    unsigned status;
-    const char *type; /* static */
-    struct st_buf body;
 };
 
 /* --- agents_workers.c ------------------------------------------------------------------------- */

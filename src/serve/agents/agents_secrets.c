@@ -6,8 +6,6 @@
  */
 #include "serve/agents/agents_internal.h"
 
-#include "cli/access_link.h"
-
 #include <gnutls/crypto.h>
 
 #define PREFIX    "strata_"
@@ -29,7 +27,7 @@ bool agents_hash_secret(struct st_str secret, char hash[ST_SECRET_HASH_SIZE])
     return true;
 }
 
-static bool print_new_secret(void)
+bool agents_print_new_secret(void)
 {
     unsigned char random[BYTE_SIZE];
     if (gnutls_rnd(GNUTLS_RND_KEY, random, sizeof random) != 0)
@@ -39,13 +37,4 @@ static bool print_new_secret(void)
     char hash[ST_SECRET_HASH_SIZE];
     write_hex(random, secret + strlen(PREFIX));
     return agents_hash_secret(st_str_of(secret), hash) && printf("%s %s\n", secret, hash) > 0;
-}
-
-bool agents_main(int argc, char **argv, int *status)
-{
-    if (argc != 2 || strcmp(argv[1], ACCESS_NEW_SECRET) != 0)
-        return false;
-
-    *status = print_new_secret() ? 0 : strata_code_exit(STRATA_IO);
-    return true;
 }

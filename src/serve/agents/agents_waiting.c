@@ -5,12 +5,18 @@
 #include "serve/agents/agents_internal.h"
 
 #include "store/system/file_io.h"
+#include "store/system/network_listener.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
 /* An agent counts as waiting for ten seconds after a sign. */
 #define SIGN_MS 5000
+
+static int socket_of(const struct agents_request *r)
+{
+    return MHD_get_connection_info(r->connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
+}
 
 static bool book_wait(struct agents_request *r)
 {
@@ -58,6 +64,8 @@ bool agents_wait_begin(struct agents_request *r, const struct action_awaited *aw
                              r->secret.waiting_max);
 
     r->waiter = waiter_new(r, awaited);
+    /* A machine that vanishes closes nothing, and its call would keep its claims alive. */
+    st_socket_probe_silence(socket_of(r));
 
     struct agents_server *server = r->server;
     st_monitor_enter(&server->room);
@@ -117,9 +125,7 @@ static unsigned take_signals(struct agents_waiter *waiter, uint64_t wait_ms)
 /* A caller sends nothing while it waits. So anything to read is the end of its connection. */
 static bool caller_is_gone(const struct agents_request *r)
 {
-    const union MHD_ConnectionInfo *info =
-        MHD_get_connection_info(r->connection, MHD_CONNECTION_INFO_CONNECTION_FD);
-    return info == NULL || st_fd_wait(info->connect_fd, 0) > 0;
+    return st_fd_wait(socket_of(r), 0) > 0;
 }
 
 static void sign(struct agents_request *r)

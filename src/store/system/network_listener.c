@@ -8,7 +8,9 @@
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 
 static int listen_on(const struct addrinfo *at, uint16_t *port)
@@ -51,4 +53,28 @@ int st_listen_at(const char *host, uint16_t *port)
 {
     int fd = listen_by_name(host != NULL ? host : "::", port);
     return fd < 0 && host == NULL ? listen_by_name("0.0.0.0", port) : fd;
+}
+
+void st_socket_probe_silence(int fd)
+{
+#ifdef __APPLE__
+    const int idle_option = TCP_KEEPALIVE;
+#else
+    const int idle_option = TCP_KEEPIDLE;
+#endif
+    const int on = 1, idle_seconds = 10, interval_seconds = 5, probes = 4;
+    (void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+    (void)setsockopt(fd, IPPROTO_TCP, idle_option, &idle_seconds, sizeof idle_seconds);
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &interval_seconds, sizeof interval_seconds);
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof probes);
+}
+
+void st_allow_descriptors(unsigned count)
+{
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= count)
+        return;
+
+    limit.rlim_cur = limit.rlim_max < count ? limit.rlim_max : count;
+    (void)setrlimit(RLIMIT_NOFILE, &limit);
 }
