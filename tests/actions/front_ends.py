@@ -14,9 +14,8 @@ from dataclasses import dataclass, field
 
 import mcp_map
 import table
+from served import PERSON, Server
 from workspace import PATIENCE_S
-
-PERSON = "pat"
 
 # These answers are no success, but no refusal either. They say what is recorded: a request that
 # waits for a person's approval, or the end of a task when `done --next` finds no further one.
@@ -175,5 +174,57 @@ class Page:
         os.close(self.keyboard)
 
 
+# A person answers a task's question, and frees any agent or lock.
+FOR_A_PERSON = {"reply", "free", "unlock"}
+
+
+def json_arguments(call):
+    """None if the call has an option that is no parameter of its action."""
+    params = table.ACTIONS[call.action]["params"]
+    names = {param["option"]: param["name"] for param in params}
+    if any(f"--{option}" not in names for option in call.options):
+        return None
+    arguments = {names[f"--{option}"]: value for option, value in call.options.items()}
+
+    # A required argument may follow an optional one, and then gets its word first.
+    words = list(call.arguments)
+    positional = [param for param in params if param["option"] is None]
+    for index, param in enumerate(positional):
+        required_later = sum(later["required"] for later in positional[index + 1:])
+        if param["list"]:
+            arguments[param["name"]], words = words, []
+        elif len(words) > required_later:
+            arguments[param["name"]] = words.pop(0)
+    return None if words else arguments
+
+
+class Json:
+    name = "json"
+    actions = table.offered_to("http") & table.offered_to("cli")
+
+    def __init__(self, workspace):
+        self.secrets = workspace.secrets
+        self.server = Server(workspace)
+
+    @classmethod
+    def offers(cls, call):
+        """A secret stands for an agent, so the person's steps use it only if anyone may do them."""
+        needs_person = call.agent == PERSON and (call.action in FOR_A_PERSON or "by" in call.options)
+        return call.action in cls.actions and not needs_person and json_arguments(call) is not None
+
+    def do(self, call):
+        reply = self.server.call(self.secrets[call.agent], call.action, json_arguments(call))
+        result = json_result(reply.text)
+        assert result.done == (reply.status == 200), f"{reply.status}: {reply.text}"
+
+        # The command line has these on standard error, and in its exit status.
+        result.answer.pop("notes", None)
+        result.done = result.done and result.answer.pop("status", 0) == 0
+        return result
+
+    def close(self):
+        self.server.close()
+
+
 # Each of these is compared with the command line.
-OTHERS = [Mcp, Page]
+OTHERS = [Mcp, Page, Json]

@@ -17,11 +17,11 @@ static json_t *param_json(const struct param *param)
     ST_ASSERT(param->type < sizeof type_names / sizeof type_names[0]);
 
     /* JSON's integers are signed, so the bounds are texts. */
-    return json_pack("{s:s, s:s?, s:s?, s:s, s:o, s:o, s:b}", "name", param->name, "option",
+    return json_pack("{s:s, s:s?, s:s?, s:s, s:o, s:o, s:b, s:b}", "name", param->name, "option",
                      param->option, "placeholder", param->placeholder, "type",
                      type_names[param->type], "min", json_sprintf("%ju", (uintmax_t)param->min),
                      "max", json_sprintf("%ju", (uintmax_t)param_max(param)), "required",
-                     param_has(param, PARAM_REQUIRED));
+                     param_has(param, PARAM_REQUIRED), "list", param_has(param, PARAM_LIST));
 }
 
 static json_t *params_json(const struct action *action)
@@ -39,8 +39,9 @@ static json_t *params_json(const struct action *action)
 static json_t *action_json(const struct action *action)
 {
     json_t *offered =
-        json_pack("{s:b, s:b, s:b}", "cli", (action->offered & TO_CLI) != 0, "mcp",
-                  (action->offered & TO_MCP) != 0, "page", (action->offered & TO_PAGE) != 0);
+        json_pack("{s:b, s:b, s:b, s:b}", "cli", (action->offered & TO_CLI) != 0, "mcp",
+                  (action->offered & TO_MCP) != 0, "page", (action->offered & TO_PAGE) != 0, "http",
+                  (action->offered & TO_HTTP) != 0);
     return json_pack("{s:s, s:o, s:b, s:o, s:b}", "name", action->name, "offered", offered, "reads",
                      action->reads, "params", params_json(action), "for_people",
                      action->who == WHO_PEOPLE);
@@ -50,8 +51,8 @@ static json_t *plain_command_json(const struct cli_command *command)
 {
     bool page_reads = cli_has(command, CLI_PAGE_READS) || cli_has(command, CLI_PAGE_LISTS);
     bool on_page = page_reads || cli_has(command, CLI_PAGE_ACTS);
-    return json_pack("{s:s, s:{s:b, s:b, s:b}, s:b}", "name", command->name, "offered", "cli", true,
-                     "mcp", false, "page", on_page, "reads", page_reads);
+    return json_pack("{s:s, s:{s:b, s:b, s:b, s:b}, s:b}", "name", command->name, "offered", "cli",
+                     true, "mcp", false, "page", on_page, "http", false, "reads", page_reads);
 }
 
 static void print_row(json_t *row)

@@ -13,6 +13,7 @@ import tempfile
 from dataclasses import replace
 
 from front_ends import OTHERS, CommandLine
+from served import grant
 from story import read_stories, tell
 from workspace import Workspace, differences
 
@@ -24,12 +25,24 @@ MEANT = [
     r"and has in addition \[\]",
     # A look at the page is nobody's sign of life.
     r"page: pat: status: answer\.data\.agent is None, and not 'pat'",
+    # A wrong call names the member of JSON, and not the option or the help of a command.
+    r"json: .*: answer\.error\.message is '\w+ (is|takes) .*', and not '(--[a-z-]+|[A-Z]+) (is|takes) .*'",
+    r"json: .*: answer\.error\.hint is '', and not 'see: strata help [a-z ]+'",
+    r"json: .*: answer\.error\.recorded is False, and not '\(absent\)'",
+    # No secret opens a tracked file.
+    r"json: pat: ! fact set file:.*: answer\.error\.(message|hint|action) is .*",
+    # An agent with a secret has no directory on this machine, and so no work to hand in for landing.
+    r"json: .*\.(directory|left\.tree) is '', and not 'HOME/tree'",
+    r"json: state\.show \d\.history\[\d\]\.value is '(?P<left>.*)', and not '(?P=left)HOME/tree'",
+    r"json: ann: ! done 1: answer\.error\.\w+ is '(denied'|.*from a work tree'|.*push your work).*",
 ]
 
 
 def results_and_state(steps, front_end_class):
     with contextlib.ExitStack() as stack:
         workspace = Workspace(stack.enter_context(tempfile.TemporaryDirectory()))
+        agents = sorted({step.call.agent for step in steps if step.call})
+        workspace.secrets = {agent: grant(workspace, agent, "--tasks") for agent in agents}
         front_end = stack.enter_context(contextlib.closing(front_end_class(workspace)))
         results = [(step, replace(result, answer=workspace.comparable(result.answer)))
                    for step, result in tell(steps, workspace, front_end)]

@@ -226,10 +226,18 @@ static int view_of(const struct action_call *call)
     return action_given(call, &param_all_tasks) ? STRATA_TASKS_ALL : STRATA_TASKS_UNFINISHED;
 }
 
+static bool is_in_channels(const struct action_call *call, const strata_task *t)
+{
+    for (const char *const *name = action_list(call, &param_task_channels); *name != NULL; name++)
+        if (strcmp(t->channel, *name) == 0)
+            return true;
+    return !action_given(call, &param_task_channels);
+}
+
 static int visit_rule(void *call, const strata_task *t)
 {
-    const char *channel = action_text(call, &param_task_channel), *agent = task_assignee(call);
-    bool in_channel = channel == NULL || strcmp(t->channel, channel) == 0;
+    const char *agent = task_assignee(call);
+    bool in_channel = is_in_channels(call, t);
     bool for_agent = agent == NULL || t->agent[0] == '\0' || strcmp(t->agent, agent) == 0;
     bool wanted = !t->finished || action_given(call, &param_all_tasks);
     return in_channel && for_agent && wanted ? visit_task(call, t) : 0;

@@ -159,7 +159,8 @@ static int refuse_idle(struct action_call *call, const char *lead, bool waited)
 {
     /* The advice reads many tasks, and a waiting tool asks again and again. So MCP adds the advice
      * itself, when it gives up. A server needs it only for its last try. */
-    if (call->caller.interface == OUT_TOOLS || call->awaited.left_ms > 0)
+    bool is_tool = call->caller.interface == OUT_TOOLS && !call->caller.is_script;
+    if (is_tool || call->awaited.left_ms > 0)
         return action_fail(call, STRATA_TIMEOUT);
 
     strata_error why = *strata_last_error(call->s);

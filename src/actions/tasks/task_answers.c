@@ -1,6 +1,7 @@
 /* task_answers.c - see task_answers.h. */
 #include "actions/tasks/task_answers.h"
 
+#include "actions/base/rights.h"
 #include "output/recurring_output.h"
 
 #include "actions/tasks/landing_advice.h"
@@ -78,7 +79,8 @@ void task_note_unknown_agent(struct action_call *call, const char *agent)
 
 void task_note_blocking_review(struct action_call *call)
 {
-    if (call->caller.is_script || call->caller.interface == OUT_TOOLS)
+    if (call->caller.is_script || call->caller.interface == OUT_TOOLS ||
+        !rights_span_channels(call))
         return;
 
     struct out_advice advice = out_blocking_review(call->s, OUT_COMMANDS);
