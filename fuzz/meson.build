@@ -1,5 +1,6 @@
 # Each fuzz target runs over its corpus as a test, without a fuzzer. scripts/fuzz.sh does the fuzzing.
 fuzz_targets = [
+  'agents_request',
   'audit',
   'cluster_addresses',
   'costs',

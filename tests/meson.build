@@ -20,6 +20,7 @@ bats = find_program('bats')
 python = find_program('python3')
 test_inc = [inc, include_directories('.', '../sim', '..')]
 has_cluster = get_variable('has_peers', false) # strata-serve with TLS
+has_agents = is_variable('agents_sources') # strata-serve with the routes for agents
 
 # --- what the tests share
 

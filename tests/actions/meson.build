@@ -6,6 +6,6 @@ actions_env = cli_env + in_memory
 test('refusals', files('refusals.py'), env: actions_env, depends: [strata, print_table], timeout: 300)
 test('refusals-more', files('refusals.py'), args: ['--seed', '2', '--rounds', '3'], env: actions_env,
   depends: [strata, print_table], suite: 'long', timeout: 900)
-if is_variable('strata_serve')
-  test('same-stories', files('same_stories.py'), env: actions_env, depends: [programs, print_table], timeout: 300)
+if has_agents
+  test('same-stories', files('same_stories.py'), env: actions_env, depends: [programs, print_table], timeout: 600)
 endif

@@ -42,9 +42,11 @@ static json_t *action_json(const struct action *action)
         json_pack("{s:b, s:b, s:b, s:b}", "cli", (action->offered & TO_CLI) != 0, "mcp",
                   (action->offered & TO_MCP) != 0, "page", (action->offered & TO_PAGE) != 0, "http",
                   (action->offered & TO_HTTP) != 0);
-    return json_pack("{s:s, s:o, s:b, s:o, s:b}", "name", action->name, "offered", offered, "reads",
-                     action->reads, "params", params_json(action), "for_people",
-                     action->who == WHO_PEOPLE);
+    json_t *needs = json_pack("{s:b, s:b}", "tasks", (action->needs & RIGHT_TASKS) != 0,
+                              "all_channels", (action->needs & RIGHT_ALL_CHANNELS) != 0);
+    return json_pack("{s:s, s:o, s:o, s:b, s:o, s:b}", "name", action->name, "offered", offered,
+                     "needs", needs, "reads", action->reads, "params", params_json(action),
+                     "for_people", action->who == WHO_PEOPLE);
 }
 
 static json_t *plain_command_json(const struct cli_command *command)

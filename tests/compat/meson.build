@@ -39,6 +39,9 @@ if is_variable('strata_serve')
   compat_tests += {'compat-v3-notify': files('v3-notify.bats')}
   compat_tests += {'compat-v3-serve': files('v3-serve.bats')}
 endif
+if has_agents
+  compat_tests += {'compat-v5-access': files('v5-access.bats')}
+endif
 if has_cluster
   compat_tests += {'compat-v4-cluster': files('v4-cluster.bats')}
   compat_tests += {'compat-v5-cluster-keys': files('v5-cluster-keys.bats')}

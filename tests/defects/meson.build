@@ -25,6 +25,9 @@ defect_folders = {
   'store': 1,
   'sync': 3,
 }
+if has_agents
+  defect_folders += {'access': 3}
+endif
 if has_cluster
   defect_folders += {'cluster': 4, 'exchange': 1}
 endif

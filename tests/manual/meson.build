@@ -4,6 +4,7 @@ test('manual-bare-make', bats, args: files('bare_make.bats'))
 foreach name : ['guides', 'named_options']
   test('manual-' + name, files(name + '.py'), env: cli_env, depends: programs, timeout: 600)
 endforeach
+test('manual-routes', files('routes.py'), env: cli_env, depends: print_table)
 test('manual-reference', files('../../scripts/reference.py'), args: [strata, '--check'], timeout: 120)
 foreach name : ['hello', 'json', 'man', 'tour']
   test(name, files(name + '.sh'), env: cli_env, depends: [strata, libstrata],

@@ -1,4 +1,5 @@
 subdir('cluster')
+subdir('agents')
 subdir('exchange')
 
 command_tests += {'overview': files('overview.bats')}

@@ -188,6 +188,22 @@ static void need_right_to_tasks(struct action_call *call, const char *what)
                       secret->name);
 }
 
+int rights_check_own_task(struct action_call *call, const char *id)
+{
+    const struct st_secret *secret = call->caller.secret;
+    if (secret == NULL)
+        return STRATA_OK;
+
+    strata_task task;
+    int code = strata_task_get(call->s, id, &task);
+    if (code != STRATA_OK)
+        return code;
+
+    if (!st_secret_has_agent(secret->name, task.holder))
+        need_right_to_tasks(call, action_format(call, "`%s` without a claim", call->action->name));
+    return call->error.code;
+}
+
 /* Anyone can read a token in `show`. */
 static void check_claim_token(struct action_call *call, uint64_t token)
 {

@@ -18,5 +18,8 @@ bool rights_span_channels(const struct action_call *call);
 /* For an action that ends or renews what `holder` holds. Refuses a secret if that is not one of its
  * own agents. Returns a code. */
 int rights_check_holder(struct action_call *call, const char *holder);
+/* For an action that edits a task unless the caller holds it. Refuses a secret that may not edit tasks,
+ * if none of its agents holds this one. Returns a code. */
+int rights_check_own_task(struct action_call *call, const char *id);
 
 #endif

@@ -108,7 +108,9 @@ static int handoff(struct action_call *call)
 {
     const char *id = action_text(call, &param_task);
     const char *agent = action_text(call, &param_task_assignee);
-    int code = strata_task_handoff(call->s, id, agent, action_text(call, &param_handoff_text));
+    int code = rights_check_own_task(call, id);
+    if (code == STRATA_OK)
+        code = strata_task_handoff(call->s, id, agent, action_text(call, &param_handoff_text));
     if (code != STRATA_OK)
         return code;
 

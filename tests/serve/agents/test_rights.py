@@ -133,13 +133,15 @@ class Rights(AgentsCase):
 
     def test_adding_or_editing_tasks_is_a_right_of_its_own(self):
         self.local("add", "one")
+        self.local("add", "two")
         token = self.local("claim", "1", "--agent", "ann")["token"]
         secret = self.grant("ci")
         server = self.serve()
 
         calls = [(action, needed(OFFERED[action], "1")) for action in EDIT_TASKS]
         calls += [("claim", {"id": 1, "take_over": True}), ("release", {"id": 1, "force": True}),
-                  ("fail", {"id": 1, "force": True}), ("done", {"id": 1, "token": token})]
+                  ("fail", {"id": 1, "force": True}), ("done", {"id": 1, "token": token}),
+                  ("handoff", {"id": 2, "for": "bob", "text": "do harm"})]
         before = self.workspace.recorded()
         for action, arguments in calls:
             self.assert_refused(server.call(secret, action, arguments), 403, "right to add and edit", action)
