@@ -1,5 +1,5 @@
 if has_agents
-  foreach name : ['listen', 'rights', 'waiting']
-    test('agents-' + name, files(f'test_@name@.py'), env: actions_env, depends: [programs, print_table], timeout: 600)
+  foreach name, file : {'agents-listen': 'test_listen.py', 'agents-rights': 'test_rights.py', 'agents-waiting': 'test_waiting.py'}
+    test(name, files(file), env: actions_env, depends: [programs, print_table], timeout: 600)
   endforeach
 endif

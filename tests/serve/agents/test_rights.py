@@ -16,7 +16,7 @@ from agents_case import AgentsCase
 import served
 import table
 
-OFFERED = {name: row for name, row in table.ACTIONS.items() if row["offered"]["http"]}
+OFFERED = {name: row for name, row in table.ALL_ACTIONS.items() if row["offered"]["http"]}
 EDIT_TASKS = {"add", "update", "dep add", "dep remove", "cancel", "move", "reopen", "assign"}
 # They reach files or commands of the server, or steer all of its agents.
 LOCAL = {"rules", "revert", "resolve", "pending", "report", "output", "op output", "op prune",
@@ -82,7 +82,7 @@ class Rights(AgentsCase):
             (valid, {"Origin": "http://127.0.0.1:1"}, 403, "another origin"),
         ]
         before = self.workspace.logs()
-        for action, row in table.ACTIONS.items():
+        for action, row in table.ALL_ACTIONS.items():
             for secret, headers, status, words in cases:
                 reply = server.call(secret, action, needed(row, "1"), headers=headers)
                 self.assert_refused(reply, status, words, action)
@@ -91,7 +91,7 @@ class Rights(AgentsCase):
         self.assertEqual(server.call(valid, "show", {"id": 1}, headers={"Origin": server.url}).status, 200)
 
     def test_no_secret_allows_what_is_for_people_or_for_this_machine(self):
-        for_people = {name for name, row in table.ACTIONS.items() if row["for_people"]}
+        for_people = {name for name, row in table.ALL_ACTIONS.items() if row["for_people"]}
         self.assertEqual((for_people | LOCAL) & set(OFFERED), set())
 
         secret = self.grant("ci", "--tasks")
@@ -101,8 +101,8 @@ class Rights(AgentsCase):
         server = self.serve()
 
         before = self.workspace.recorded()
-        for action in table.ACTIONS.keys() - OFFERED.keys():
-            reply = server.call(secret, action, needed(table.ACTIONS[action], "1"))
+        for action in table.ALL_ACTIONS.keys() - OFFERED.keys():
+            reply = server.call(secret, action, needed(table.ALL_ACTIONS[action], "1"))
             self.assert_refused(reply, 403, "no secret allows", action)
         for command in ["access grant", "access revoke", "once", "import", "backup"]:
             self.assert_refused(server.call(secret, command), 404, "no action", command)
