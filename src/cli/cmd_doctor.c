@@ -15,6 +15,8 @@ static const struct cli_option opt_from_copy = {
     "--from", 0, "DIR", "with --fix: restore changed lines from this backup or copy", 0};
 static const struct cli_option opt_give_up_ledger = {
     "--give-up-ledger", 0, NULL, "with --fix: move a ledger that stays damaged to quarantine", 0};
+static const struct cli_option opt_fold_epochs = {
+    "--fold-epochs", 0, NULL, "make room for more restarts and clones, and check nothing", 0};
 
 struct examination {
     struct cli *c;
@@ -157,6 +159,23 @@ static int conclude(struct examination *x, int code)
     return printed != 0 ? printed : strata_code_exit(code);
 }
 
+static int fold_epochs(struct cli *c)
+{
+    int status = cli_open(c);
+    if (status != 0)
+        return status;
+    int code = strata_epochs_fold(c->s);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_pack(c, "{s:b}", "folded", true);
+    if (!c->quiet)
+        (void)puts("there is room for more epochs: this copy folds old ones by itself from now on\n"
+                   "other copies follow when they sync, and need Strata 0.5.0 or later\n"
+                   "if one of them already refuses writes, run this command there too");
+    return 0;
+}
+
 static int cmd_doctor(struct cli *c)
 {
     bool fix = cli_given(c, &opt_fix);
@@ -169,6 +188,10 @@ static int cmd_doctor(struct cli *c)
     if (cli_given(c, &opt_give_up_ledger) && !cli_is_person())
         return cli_error(c, STRATA_DENIED, "nothing was changed",
                          "--give-up-ledger is for a person at a terminal");
+    if (cli_given(c, &opt_fold_epochs))
+        return fix ? cli_usage(c, "run --fix and --fold-epochs one after the other")
+                   : fold_epochs(c);
+
     int status = fix ? repair(&x) : 0;
     if (status == 0)
         status = cli_open(c);
@@ -191,7 +214,8 @@ static int cmd_doctor(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_doctor_commands[] = {
-    {"doctor", "", 0, 0, {&opt_fix, &opt_replaced, &opt_with, &opt_from_copy, &opt_give_up_ledger},
+    {"doctor", "", 0, 0,
+     {&opt_fix, &opt_replaced, &opt_with, &opt_from_copy, &opt_give_up_ledger, &opt_fold_epochs},
      "check the workspace, and repair it with --fix",
      "Reads all logs and compares them with the index. If something needs repair, the exit status "
      "is 1. --fix moves damaged parts aside, and never deletes them. Doctor also asks each "
@@ -203,10 +227,14 @@ const struct cli_command cli_doctor_commands[] = {
      "them up, a person saves a copy of the file, empties it, and runs --fix again.\n\n"
      "A changed line of the ledger never counts. If it cannot be restored, a person gives the "
      "ledger up, and then runs `strata coordinator move --force`. After that, every unknown key "
-     "is in doubt.",
+     "is in doubt.\n\n"
+     "Each restart of a machine and each new copy uses one of 4,096 epochs. --fold-epochs raises "
+     "that limit to 100,000, also if writes are already refused. It removes nothing. Afterwards, "
+     "versions before 0.5.0 ask for an update.",
      {{"strata doctor", "check"}, {"strata doctor --fix", "check and repair"},
       {"strata doctor --fix --replaced east --with west", "after sed s/east/west/ on all files"},
-      {"strata doctor --fix --from ../backup", "restore lines from another copy"}},
+      {"strata doctor --fix --from ../backup", "restore lines from another copy"},
+      {"strata doctor --fold-epochs", "make room when epochs run low"}},
      cmd_doctor, 0},
     {0},
 };

@@ -146,10 +146,37 @@ bool st_vector_join(struct st_vector *v, const struct st_vector *other)
         missing += st_vector_get(v, other->entries[i].writer) == 0;
     if (missing > 0 && !vector_reserve(v, v->count + missing))
         return false;
-    for (size_t i = 0; i < other->count; i++)
-        if (!st_vector_raise(v, other->entries[i].writer, other->entries[i].counter))
-            return false;
+
+    /* Merges from the back, so that each entry moves once. */
+    size_t ours = v->count, free_end = v->count + missing;
+    v->count = free_end;
+    for (size_t i = other->count; i-- > 0;) {
+        struct st_vector_entry e = other->entries[i];
+        while (ours > 0 && st_writer_compare(v->entries[ours - 1].writer, e.writer) > 0)
+            v->entries[--free_end] = v->entries[--ours];
+
+        bool in_both = ours > 0 && st_writer_compare(v->entries[ours - 1].writer, e.writer) == 0;
+        ours -= in_both;
+        if (in_both && v->entries[ours].counter > e.counter)
+            e = v->entries[ours];
+        v->entries[--free_end] = e;
+    }
     return true;
+}
+
+bool st_vector_names_fold(const struct st_vector *v)
+{
+    for (size_t i = 0; i < v->count; i++)
+        if (st_writer_is_fold(v->entries[i].writer))
+            return true;
+    return false;
+}
+
+struct st_vector st_vector_part(const struct st_vector *v, size_t first)
+{
+    size_t left = v->count - first;
+    return (struct st_vector){.entries = v->entries + first,
+                              .count = left < ST_SEEN_MAX ? left : ST_SEEN_MAX};
 }
 
 bool st_vector_within(const struct st_vector *a, const struct st_vector *b)

@@ -7,6 +7,8 @@
  * dot      (writer, counter): names one record for ever. Counters start at 1.
  * vector   per writer the highest counter seen; records of a writer are received without
  *          gaps, so one number says it all.
+ * fold     a writer with one record, which only names other records. A context that names the fold
+ *          contains those records too, and need not list them. A fold names no fold.
  * hlc      hybrid logical clock (Kulkarni et al., "Logical Physical Clocks", 2014): wall
  *          clock milliseconds and a logical counter; stays near the wall clock, and grows
  *          along causality while no clock is far wrong. Used to order what is concurrent for
@@ -44,6 +46,15 @@ int st_hlc_compare(struct st_hlc a, struct st_hlc b);
 static inline uint64_t st_epoch_ordinal(uint64_t epoch)
 {
     return epoch >> 48;
+}
+
+/* The epoch of a fold has this mark and 40 random bits. Its ordinal is 0, which no other has. */
+#define ST_FOLD_MARK        (UINT64_C(0xfd) << 40)
+#define ST_FOLD_RANDOM_BITS ((UINT64_C(1) << 40) - 1)
+
+static inline bool st_writer_is_fold(struct st_writer w)
+{
+    return (w.epoch & ~ST_FOLD_RANDOM_BITS) == ST_FOLD_MARK;
 }
 
 /* Whether a is later than b. A time far ahead of the wall clock is wrong, and counts as earlier
@@ -84,6 +95,9 @@ static inline bool st_vector_has(const struct st_vector *v, struct st_dot d)
 {
     return d.counter <= st_vector_get(v, d.writer);
 }
+bool st_vector_names_fold(const struct st_vector *v);
+/* A view of up to ST_SEEN_MAX entries of v, from index `first` on. It borrows them. */
+struct st_vector st_vector_part(const struct st_vector *v, size_t first);
 /* a <= b in every entry. */
 bool st_vector_within(const struct st_vector *a, const struct st_vector *b);
 

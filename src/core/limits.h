@@ -28,9 +28,16 @@
  * byte of it is escaped as \u00XX (6 bytes each), with room for the rest. Bytes. */
 #define ST_LINE_SIZE_MAX (512 * 1024)
 
-/* Entries of one version vector: writers (replica epochs) one workspace can have seen.
- * A reboot makes one: 4096 are eleven years of daily reboots of one machine. */
-#define ST_WRITERS_MAX 4096
+/* Entries of one "seen" operation, as releases up to 0.4.0 read it. Without folds (clock.h), that is
+ * also the number of writers that a workspace can have. */
+#define ST_SEEN_MAX 4096
+
+/* Writers that a workspace with folds can have. The head of a snapshot has a line for each, and must
+ * fit one blob of 32 MB. A letter between machines has one too, and must fit 16 MB. */
+#define ST_FOLDED_EPOCHS_MAX 100000
+
+/* Entries of a vector in memory. Copies that do not know of each other may all use the last epochs. */
+#define ST_WRITERS_MAX (128 * 1024)
 
 /* Concurrent values that one register may hold: one per replica that wrote without having
  * seen the others. Beyond this a workspace is broken, and the record is refused. */

@@ -121,7 +121,7 @@ static enum st_code vector_check(const struct st_vector *v)
 {
     size_t i;
 
-    if (v->count > ST_WRITERS_MAX)
+    if (v->count > ST_SEEN_MAX)
         return ST_LIMIT;
     for (i = 0; i < v->count; i++) {
         const struct st_vector_entry *e = &v->entries[i];

@@ -24,6 +24,9 @@
  * size of the original. It begins with {"was":"<for><r><e><p>-<c>", in place of these five fields, and
  * spaces may follow its operations. If <for> is 0, the next record names the line's own checksum.
  *
+ * Each line of a *fold* (clock.h) has `"fold":true` before "o". So releases up to 0.4.0, which would
+ * misread every context that names the fold, ask for an update.
+ *
  * Operations (keys in this order; [..] optional):
  *   {"op":"set","e":E,"a":A,"v":TEXT|"l":ENTITY[,"at":["<dot>",..]][,"read":"<dot>"]}
  *   {"op":"unset","e":E,"a":A[,"at":["<dot>",..]][,"read":"<dot>"]}

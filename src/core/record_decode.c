@@ -300,6 +300,8 @@ static enum st_code take_author(struct st_str *s, struct st_buf *text, struct st
     if (st_take_text(s, ",\"i\":\"") &&
         !(take_hex64(s, &out->incarnation) && out->incarnation != 0 && st_take_text(s, "\"")))
         return ST_DAMAGED;
+    if (st_writer_is_fold(out->dot.writer) && !st_take_text(s, ",\"fold\":true"))
+        return ST_DAMAGED;
     return out->agent.n > 0 ? st_agent_check(out->agent) : ST_OK;
 }
 

@@ -216,6 +216,8 @@ void st_record_encode(const struct st_record *r, struct st_buf *out)
         st_buf_add_hex64(out, r->incarnation);
         st_buf_add_char(out, '"');
     }
+    if (st_writer_is_fold(r->dot.writer))
+        st_buf_add_text(out, ",\"fold\":true");
     st_buf_add_text(out, ",\"o\":[");
     for (size_t i = 0; i < r->op_count; i++) {
         if (i > 0)

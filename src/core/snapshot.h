@@ -5,7 +5,8 @@
  * applying its records, and later records apply to both alike. Each line ends with a checksum:
  *
  *   {"snapshot":1,"writers":W,"events":N,"number":N,"x":..}
- *   W lines, sorted: the dot and time of a writer's last record, with its checksum as "p"
+ *   W lines, sorted: the dot and time of a writer's last record, with its checksum as "p";
+ *                    the line of a fold (clock.h) keeps its "seen", because later contexts name it
  *   any number of lines of the kinds below
  *   {"lines":N,"x":..}        how many came before
  *
@@ -59,6 +60,7 @@ struct st_snapshot_end {
     struct st_dot dot;
     uint64_t checksum;
     struct st_hlc time;
+    struct st_vector folded; /* what the writer names, if it is a fold; the head owns it */
 };
 
 struct st_snapshot_head {

@@ -8,6 +8,8 @@ void st_snapshot_head_release(struct st_snapshot_head *h)
 {
     if (h->covers.alloc == NULL)
         return;
+    for (size_t i = 0; i < h->covers.count; i++)
+        st_vector_release(&h->ends[i].folded);
     st_alloc_free(h->covers.alloc, h->ends);
     st_vector_release(&h->covers);
     *h = (struct st_snapshot_head){0};
@@ -79,10 +81,13 @@ static enum st_code add_end(struct st_snapshot_head *h, const struct st_record *
     if (ends == NULL)
         return ST_NO_MEMORY;
     h->ends = ends;
-    h->ends[count] = (struct st_snapshot_end){r->dot, r->previous, r->time};
+    h->ends[count] =
+        (struct st_snapshot_end){r->dot, r->previous, r->time, .folded.alloc = h->covers.alloc};
     if (r->time.ms > h->until_ms)
         h->until_ms = r->time.ms;
-    return st_vector_raise(&h->covers, r->dot.writer, r->dot.counter) ? ST_OK : ST_NO_MEMORY;
+    bool added = st_vector_raise(&h->covers, r->dot.writer, r->dot.counter) &&
+                 st_vector_join(&h->ends[count].folded, &r->ops[0].vector);
+    return added ? ST_OK : ST_NO_MEMORY;
 }
 
 static bool is_write(const struct st_op *op)
@@ -154,10 +159,19 @@ enum st_code st_snapshot_parse(struct st_snapshot_parser *p, struct st_str line)
 enum st_code st_snapshot_apply_head(struct st_state *s, const struct st_snapshot_head *h)
 {
     enum st_code code = ST_OK;
-    for (size_t i = 0; code == ST_OK && i < h->covers.count; i++)
-        code = st_state_advance(s, &(struct st_record){.dot = h->ends[i].dot,
-                                                       .checksum = h->ends[i].checksum,
-                                                       .time = h->ends[i].time});
+    for (size_t i = 0; code == ST_OK && i < h->covers.count; i++) {
+        const struct st_snapshot_end *end = &h->ends[i];
+        struct st_op seen = {ST_OP_SEEN, .vector = end->folded};
+        struct st_record last = {.dot = end->dot,
+                                 .checksum = end->checksum,
+                                 .time = end->time,
+                                 .ops = &seen,
+                                 .op_count = 1};
+        if (st_writer_is_fold(end->dot.writer))
+            code = st_state_apply_ops(s, &last);
+        if (code == ST_OK)
+            code = st_state_advance(s, &last);
+    }
     return code;
 }
 
@@ -203,7 +217,7 @@ static void apply_overwriter(struct st_work *w, const struct st_record *r)
     nothing.kind = ST_OP_REMOVE;
     nothing.has_at = true;
     nothing.at_count = 0;
-    st_attribute_apply(&(struct st_change){w, r, &nothing, index, &nothing.vector, false});
+    st_attribute_apply(&(struct st_change){w, r, &nothing, index, .seen = &nothing.vector});
 }
 
 enum st_code st_snapshot_apply(struct st_state *s, enum st_snapshot_line kind,

@@ -88,8 +88,10 @@ static void put_head(struct writing *k)
         struct st_snapshot_end end =
             theirs_is_longer(k, writer)
                 ? st_snapshot_head_end(job->other, writer)
-                : (struct st_snapshot_end){{writer, w->counter}, w->checksum, w->time};
+                : (struct st_snapshot_end){{writer, w->counter}, w->checksum, w->time, w->seen};
         struct st_op op = gone;
+        if (st_writer_is_fold(writer))
+            op = (struct st_op){ST_OP_SEEN, .vector = end.folded};
         put_record(k,
                    &(struct st_record){end.dot, end.checksum, end.time, .ops = &op, .op_count = 1});
     }
@@ -180,8 +182,10 @@ static void put_context(struct writing *k, const struct st_record *r)
         if (e.counter > st_vector_get(&c->told, e.writer))
             (void)st_vector_raise(&news.vector, e.writer, e.counter);
     }
-    if (news.vector.count > 0 && st_vector_join(&c->told, &news.vector))
-        put_op(k, r->dot, news);
+    bool noted = st_vector_join(&c->told, &news.vector);
+    for (size_t first = 0; noted && first < news.vector.count; first += ST_SEEN_MAX)
+        put_op(k, r->dot,
+               (struct st_op){ST_OP_SEEN, .vector = st_vector_part(&news.vector, first)});
     st_vector_release(&news.vector);
 }
 

@@ -56,7 +56,7 @@ bool st_change_knows(const struct st_change *c, struct st_dot d)
     if (same_writer && d.counter < c->r->dot.counter)
         return true;
 
-    return c->seen == NULL ? !same_writer : st_vector_has(c->seen, d);
+    return c->seen == NULL ? !same_writer : st_state_context_has(c->state, c->seen, d);
 }
 
 void st_change_touch(const struct st_change *c)
@@ -226,7 +226,7 @@ enum st_code st_state_apply_ops(struct st_state *s, const struct st_record *r)
     for (uint32_t i = 0; i < r->op_count && code == ST_OK; i++) {
         struct st_work work;
         st_work_begin(&work, s->kv, s->alloc);
-        apply_op(&(struct st_change){&work, r, &r->ops[i], i, seen, .silent = false}, &task);
+        apply_op(&(struct st_change){&work, r, &r->ops[i], i, seen, .state = s}, &task);
         if (i + 1 == r->op_count)
             st_task_close(&work, &task);
         code = st_work_end(&work);

@@ -107,6 +107,7 @@ struct st_state {
     struct st_writer_state *writers; /* sorted by writer; loaded from 'w' rows */
     size_t writer_count, writer_cap;
     struct st_vector applied; /* the counters of `writers` as a vector */
+    struct st_vector folds;   /* those of `writers` that are folds */
     bool has_all_writers;     /* otherwise `writers` and `applied` have only the informed one */
     bool has_informed;
     struct st_writer informed;    /* its context contains all records that are applied */
@@ -117,13 +118,16 @@ struct st_state {
  * the rest. ST_DAMAGED when a row is not well-formed. */
 enum st_code st_state_open(struct st_state *s, const struct st_kv *kv,
                            const struct st_alloc *alloc);
-/* Completes `writers` and `applied`, without the contexts. */
+/* Completes `writers` and `applied`. Of the contexts, it loads only those of folds. */
 enum st_code st_state_load_writers(struct st_state *s);
 /* Both of the above. */
 enum st_code st_state_init(struct st_state *s, const struct st_kv *kv,
                            const struct st_alloc *alloc);
 /* Completes `seen` of a loaded writer. */
 enum st_code st_state_load_context(struct st_state *s, struct st_writer w);
+/* How many writers the saved context of w lists. It reads only a few of its rows. */
+enum st_code st_state_context_count(const struct st_kv *kv, const struct st_alloc *alloc,
+                                    struct st_writer w, size_t *count);
 void st_state_release(struct st_state *s);
 
 /* NULL when nothing of this writer was applied. Lent. */

@@ -68,6 +68,9 @@ enum st_code st_writer_make(struct st_state *s, struct st_writer w, struct st_wr
 enum st_code st_state_apply_ops(struct st_state *s, const struct st_record *r);
 enum st_code st_state_advance(struct st_state *s, const struct st_record *r);
 
+/* Whether a context lists the record d, or names a fold that does. Needs all writers. */
+bool st_state_context_has(const struct st_state *s, const struct st_vector *seen, struct st_dot d);
+
 /* One operation of a record, on its way into the store. */
 struct st_change {
     struct st_work *w;
@@ -76,6 +79,7 @@ struct st_change {
     uint32_t index;               /* of op within r */
     const struct st_vector *seen; /* of r's writer, r's own included; NULL: all in the store */
     bool silent;                  /* the history does not list it */
+    const struct st_state *state; /* has the folds; NULL if `seen` names none */
 };
 
 /* Whether the writer knew the record d when it wrote this record. */

@@ -61,6 +61,8 @@ enum st_code st_writer_make(struct st_state *s, struct st_writer w, struct st_wr
     if (p == NULL)
         return ST_NO_MEMORY;
     s->writers = p;
+    if (st_writer_is_fold(w) && !st_vector_raise(&s->folds, w, 1))
+        return ST_NO_MEMORY;
 
     size_t at = writer_place(s, w);
     memmove(&s->writers[at + 1], &s->writers[at], (s->writer_count - at) * sizeof(s->writers[0]));
@@ -69,6 +71,18 @@ enum st_code st_writer_make(struct st_state *s, struct st_writer w, struct st_wr
     s->writer_count++;
     *out = &s->writers[at];
     return ST_OK;
+}
+
+bool st_state_context_has(const struct st_state *s, const struct st_vector *seen, struct st_dot d)
+{
+    if (st_vector_has(seen, d))
+        return true;
+    for (size_t i = 0; s != NULL && i < s->folds.count; i++) {
+        struct st_writer fold = s->folds.entries[i].writer;
+        if (st_vector_get(seen, fold) > 0 && st_vector_has(&writer_find(s, fold)->seen, d))
+            return true;
+    }
+    return false;
 }
 
 bool st_state_is_informed(const struct st_state *s, struct st_writer w)
@@ -109,6 +123,7 @@ void st_state_release(struct st_state *s)
         st_vector_release(&s->writers[i].seen);
     st_alloc_free(s->alloc, s->writers);
     st_vector_release(&s->applied);
+    st_vector_release(&s->folds);
     *s = (struct st_state){.kv = s->kv, .alloc = s->alloc};
 }
 
@@ -148,6 +163,8 @@ enum st_code st_state_load_writers(struct st_state *s)
 
     enum st_code code =
         s->kv->scan(s->kv->ctx, ST_STR("w"), (struct st_str){NULL, 0}, load_writer, s);
+    for (size_t i = 0; code == ST_OK && i < s->folds.count; i++)
+        code = st_state_load_context(s, s->folds.entries[i].writer);
     s->has_all_writers = code == ST_OK;
     return code;
 }
@@ -175,6 +192,7 @@ enum st_code st_state_open(struct st_state *s, const struct st_kv *kv, const str
 {
     *s = (struct st_state){.kv = kv, .alloc = alloc};
     st_vector_init(&s->applied, alloc);
+    st_vector_init(&s->folds, alloc);
 
     enum st_code code = load_informed(s);
     return code != ST_OK || s->has_informed ? code : st_state_load_writers(s);
@@ -214,6 +232,33 @@ enum st_code st_state_load_context(struct st_state *s, struct st_writer writer)
     st_work_begin(&work, s->kv, s->alloc);
     writer_key(&work, 'x', writer);
     w->seen_loaded = st_work_note(&work, st_kv_each(s->kv, &work.key, load_context_part, &w->seen));
+    return st_work_end(&work);
+}
+
+/* The parts have no gaps, so a binary search finds the last one. */
+enum st_code st_state_context_count(const struct st_kv *kv, const struct st_alloc *alloc,
+                                    struct st_writer w, size_t *count)
+{
+    struct st_work work;
+    st_work_begin(&work, kv, alloc);
+    *count = 0;
+
+    size_t low = 0, high = ST_WRITERS_MAX / CONTEXT_PART_SIZE;
+    for (size_t part = 0; low < high; part = low + (high - low) / 2) {
+        writer_key(&work, 'x', w);
+        st_row_add_u64(&work.key, part * CONTEXT_PART_SIZE);
+        if (!st_work_get(&work, &work.row)) {
+            high = part;
+            continue;
+        }
+        struct st_str row = st_buf_str(&work.row);
+        uint64_t dots = 0;
+        st_work_expect(&work, st_take_varint(&row, &dots));
+        *count = part * CONTEXT_PART_SIZE + (size_t)dots;
+        if (dots < CONTEXT_PART_SIZE)
+            break;
+        low = part + 1;
+    }
     return st_work_end(&work);
 }
 
@@ -285,7 +330,7 @@ static bool knows_all(const struct st_state *s, const struct st_writer_state *w)
     for (size_t i = 0; i < s->applied.count; i++) {
         struct st_vector_entry e = s->applied.entries[i];
         bool own = st_writer_compare(e.writer, w->writer) == 0;
-        if (!own && st_vector_get(&w->seen, e.writer) < e.counter)
+        if (!own && !st_state_context_has(s, &w->seen, (struct st_dot){e.writer, e.counter}))
             return false;
     }
     return true;

@@ -4,7 +4,6 @@
 #include "lib/base/handle.h"
 #include "lib/files/file_list.h"
 #include "lib/storage/redact.h"
-#include "store/log/log_epoch.h"
 #include "store/log/snapshot_file.h"
 #include "store/system/mount_check.h"
 
@@ -76,15 +75,16 @@ static void check_writer(struct doctor *d, const struct st_state *state, struct 
     st_log_reader_close(&r);
 }
 
-/* A move to a new workspace needs planning. So the warning begins at three quarters of the limit. */
-static void check_epochs(struct doctor *d, size_t used)
+static void check_epochs(struct doctor *d)
 {
-    if (used >= st_epochs_max() / 4 * 3)
-        report(d, 1, "", false,
-               "this workspace has used %zu of its %zu epochs, and each restart of a machine takes "
-               "one; before writes are refused, move the facts and tasks to a new workspace with "
-               "`strata export` and `strata import`",
-               used, st_epochs_max());
+    strata_epochs epochs;
+    bool low = false;
+    if (strata_epochs_run_low(d->s, &low, &epochs) != STRATA_OK || !low)
+        return;
+    report(d, 1, "", false, "%s; before writes are refused, %s", epochs.text,
+           epochs.folded ? "move the facts and tasks to a new workspace with `strata export` and "
+                           "`strata import`"
+                         : "make room with `strata doctor --fold-epochs`");
 }
 
 static void check_logs(struct doctor *d)
@@ -107,7 +107,6 @@ static void check_logs(struct doctor *d)
         report(d, 2, d->s->log.dir, false, "the logs cannot be listed: %s", st_code_text(got));
     for (size_t i = 0; i < count; i++)
         check_writer(d, state, writers[i]);
-    check_epochs(d, state->applied.count);
     st_lib_end(d->s);
     free(writers);
 }
@@ -257,6 +256,8 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
         check_logs(&d);
     if (d.result == ST_VERSION) /* this version cannot judge the rest */
         return d.result;
+    if (whole)
+        check_epochs(&d);
     if (whole)
         check_index(&d);
     if (whole)

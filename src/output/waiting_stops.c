@@ -8,8 +8,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define NO_LEDGER "Claims, locks and once-only operations are refused on this copy."
-#define NO_WRITES "Writes are refused on this copy."
+#define NO_LEDGER    "Claims, locks and once-only operations are refused on this copy."
+#define NO_WRITES    "Writes are refused on this copy."
+#define WRITES_GO_ON "Writes go on until the limit."
 
 /* The service runs, but reaches no majority. Only its status file knows that. */
 #define STOP_NO_MAJORITY STRATA_STOPS
@@ -17,6 +18,19 @@
 #define STOP_LEDGER_DAMAGED (STRATA_STOPS + 1)
 /* It was given up, or deleted. */
 #define STOP_LEDGER_GONE (STRATA_STOPS + 2)
+/* Warnings: work still goes on. After `doctor --fold-epochs`, no command makes more room. */
+#define STOP_EPOCHS_LOW        (STRATA_STOPS + 3)
+#define STOP_FOLDED_EPOCHS_LOW (STRATA_STOPS + 4)
+
+#define FOLD_EPOCHS                                                                                \
+    {                                                                                              \
+        "fold", "Make room; all copies then need Strata 0.5.0", .terminal = true, .call = {        \
+            {"doctor"},                                                                            \
+            {"--fold-epochs"},                                                                     \
+            .subject = "",                                                                         \
+            .unguarded = true                                                                      \
+        }                                                                                          \
+    }
 
 #define ANOTHER_DECIDES                                                                            \
     {                                                                                              \
@@ -37,11 +51,23 @@ static const struct stop_text {
                                .call = {{"doctor"}, {"--fix"}, .subject = "", .unguarded = true}}}},
     [STRATA_STOP_EPOCHS] = {OUT_STORAGE,
                             "epochs",
-                            "this workspace has reached its limit of restarts",
-                            "export the facts and tasks, and import them into a new workspace",
+                            "this workspace has reached its limit of epochs",
+                            "",
                             NO_WRITES,
-                            {{"export", "See how", .terminal = true,
-                              .call = {{"help", "export"}, .subject = "", .unguarded = true}}}},
+                            {FOLD_EPOCHS}},
+    [STOP_EPOCHS_LOW] = {OUT_STORAGE,
+                         "epochs-low",
+                         "this workspace is running out of epochs",
+                         "",
+                         WRITES_GO_ON,
+                         {FOLD_EPOCHS}},
+    [STOP_FOLDED_EPOCHS_LOW] = {OUT_STORAGE,
+                                "epochs-end",
+                                "this workspace has to move to a new one before its epochs end",
+                                "",
+                                WRITES_GO_ON,
+                                {{"export", "See how", .terminal = true,
+                                  .call = {{"help", "export"}, .subject = "", .unguarded = true}}}},
     [STRATA_STOP_DISK_FULL] = {OUT_STORAGE,
                                "disk-full",
                                "the disk of this workspace is full",
@@ -208,6 +234,28 @@ static int add_ledger_loss(struct out_cases *all)
     return add_stop(all, STOP_LEDGER_GONE, since_ms, texts[STOP_LEDGER_GONE].advice);
 }
 
+/* The stop at the limit of epochs, or the warning before it. Both name the cause. */
+static int add_epochs(struct out_cases *all, const struct stops *stops)
+{
+    /* `prime` and `doctor` ask for these kinds to learn what stops work. A warning does not. */
+    bool stopped = stops->present[STRATA_STOP_EPOCHS];
+    if (!stopped && all->query->kinds == OUT_STOP_KINDS)
+        return STRATA_OK;
+
+    /* If damage hides the count, its own case says so. */
+    strata_epochs epochs = {0};
+    bool low = false;
+    (void)strata_epochs_run_low(all->s, &low, &epochs);
+    if (!stopped && !low)
+        return STRATA_OK;
+
+    int stop = stopped ? STRATA_STOP_EPOCHS : STOP_EPOCHS_LOW;
+    if (epochs.folded)
+        stop = STOP_FOLDED_EPOCHS_LOW;
+    struct st_pathname logs = st_path_in(strata_state_dir(all->s), "log");
+    return add_stop(all, stop, (uint64_t)st_file_mtime_ns(logs.text) / 1000000, epochs.text);
+}
+
 int out_stop_cases_find(struct out_cases *all)
 {
     if (all->query->kinds != 0 && (all->query->kinds & OUT_STOP_KINDS) == 0)
@@ -220,8 +268,10 @@ int out_stop_cases_find(struct out_cases *all)
     else if (code == STRATA_OK)
         code = add_ledger_loss(all);
     for (int stop = 0; stop < STRATA_STOPS && code == STRATA_OK; stop++)
-        if (stops.present[stop])
+        if (stops.present[stop] && stop != STRATA_STOP_EPOCHS)
             code = add_stop(all, stop, stops.since_ms[stop], texts[stop].advice);
+    if (code == STRATA_OK)
+        code = add_epochs(all, &stops);
 
     /* A service that is down has left an old status. */
     if (code == STRATA_OK && !stops.present[STRATA_STOP_SERVICE_DOWN])

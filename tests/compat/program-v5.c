@@ -54,6 +54,15 @@ static void use_fields(strata *s)
     SAME(strata_task_value(&task, "attempts"), "3");
 }
 
+static void use_epochs(strata *s)
+{
+    strata_epochs epochs;
+    bool low = true;
+    OK(strata_epochs_fold(s));
+    OK(strata_epochs_run_low(s, &low, &epochs));
+    SAME(low ? epochs.text : "", "");
+}
+
 int main(void)
 {
     strata *s;
@@ -64,6 +73,7 @@ int main(void)
     OK(strata_open(".", &(strata_options){.size = sizeof(strata_options), .agent = "ann"}, &s,
                    &error));
     use_fields(s);
+    use_epochs(s);
     strata_close(s);
     return 0;
 }

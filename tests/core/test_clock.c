@@ -242,7 +242,7 @@ static void test_vector_limit(void **state)
     (void)state;
     st_vector_init(&v, &heap);
     st_vector_init(&more, &heap);
-    for (i = ST_WRITERS_MAX; i > 0; i--)
+    for (i = 1; i <= ST_WRITERS_MAX; i++)
         assert_true(st_vector_raise(&v, (struct st_writer){i, 1}, i));
     assert_false(st_vector_raise(&v, (struct st_writer){ST_WRITERS_MAX + 1, 1}, 1));
     assert_true(st_vector_raise(&v, (struct st_writer){1, 1}, 9));

@@ -688,18 +688,18 @@ static void test_limit_of_at(void **state)
 
 static void test_limit_of_vectors(void **state)
 {
-    static struct st_vector_entry entries[ST_WRITERS_MAX + 1];
+    static struct st_vector_entry entries[ST_SEEN_MAX + 1];
     struct st_op op = {.kind = ST_OP_SEEN};
     struct st_record r = one_op(&op);
     struct fixture *f = *state;
     size_t i;
 
-    for (i = 0; i <= ST_WRITERS_MAX; i++)
+    for (i = 0; i <= ST_SEEN_MAX; i++)
         entries[i] = (struct st_vector_entry){{i / 2 + 1, i % 2 + 1}, i + 1};
-    op.vector = (struct st_vector){.entries = entries, .count = ST_WRITERS_MAX};
+    op.vector = (struct st_vector){.entries = entries, .count = ST_SEEN_MAX};
     assert_int_equal(verdict(f, &r), ST_OK);
-    assert_int_equal(f->record.ops[0].vector.count, ST_WRITERS_MAX);
-    for (i = 0; i < ST_WRITERS_MAX; i++) {
+    assert_int_equal(f->record.ops[0].vector.count, ST_SEEN_MAX);
+    for (i = 0; i < ST_SEEN_MAX; i++) {
         const struct st_vector_entry *e = &f->record.ops[0].vector.entries[i];
 
         assert_int_equal(st_writer_compare(e->writer, entries[i].writer), 0);

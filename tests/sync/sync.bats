@@ -1031,3 +1031,16 @@ EOF
     has "$output" doctor
     same "$(git -C hub for-each-ref)" "$before"
 }
+
+@test "a record does not wait for the note of a copy that has only received" {
+    clones a b c
+    "$STRATA" -C a fact set api port 1 >/dev/null
+    sync a
+    sync b
+    sync a # gets the note of b, which alone is not worth an answer
+    sync c
+    "$STRATA" -C c fact set api port 2 >/dev/null
+    sync c
+    sync a
+    same "$(get a api port)" 2
+}

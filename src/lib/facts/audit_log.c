@@ -25,6 +25,7 @@ struct log_walk {
     int result;
     struct st_arena keys;
     struct st_map contexts; /* two writers: how far the first has seen the second */
+    struct st_buf folds;    /* the writers so far that are folds */
     struct st_map newest;   /* an attribute: its list of live writes */
     struct live_write *writes;
     size_t count, cap;
@@ -64,6 +65,8 @@ static size_t *slot_of(struct log_walk *w, struct st_map *m, size_t scope, struc
 
 static void list_causes(struct log_walk *w, const struct st_record *r, const struct st_op *op)
 {
+    if (st_writer_is_fold(r->dot.writer))
+        st_buf_add(&w->folds, &r->dot.writer, sizeof r->dot.writer);
     if (op == r->ops && r->dot.counter > 1)
         add_id(w, (struct st_dot){r->dot.writer, r->dot.counter - 1});
     for (size_t i = 0; op->kind == ST_OP_SEEN && i < op->vector.count; i++) {
@@ -83,18 +86,30 @@ static int compare_dots(const void *a, const void *b)
     return st_dot_compare(*(const struct st_dot *)a, *(const struct st_dot *)b);
 }
 
+static bool has_listed(const struct log_walk *w, struct st_writer by, struct st_dot dot)
+{
+    struct st_writer pair[] = {by, dot.writer};
+    return st_map_get(&w->contexts, 0, (struct st_str){(char *)pair, sizeof pair}) >= dot.counter;
+}
+
+static bool has_seen(const struct log_walk *w, struct st_writer by, struct st_dot dot)
+{
+    const struct st_writer *folds = (const void *)w->folds.p;
+    for (size_t i = 0; i < w->folds.n / sizeof *folds; i++)
+        if (has_listed(w, by, (struct st_dot){folds[i], 1}) && has_listed(w, folds[i], dot))
+            return true;
+    return has_listed(w, by, dot);
+}
+
 static bool replaces(const struct log_walk *w, struct st_writer by, const struct st_op *op,
                      const struct live_write *old)
 {
-    struct st_writer pair[] = {by, old->dot.writer};
     if (op->kind == ST_OP_ADD && !old->unset)
         return false;
     if (op->has_at && (op->at_count == 0 || bsearch(&old->dot, op->at, op->at_count, sizeof *op->at,
                                                     compare_dots) == NULL))
         return false;
-    return st_writer_compare(by, old->dot.writer) == 0 ||
-           st_map_get(&w->contexts, 0, (struct st_str){(char *)pair, sizeof pair}) >=
-               old->dot.counter;
+    return st_writer_compare(by, old->dot.writer) == 0 || has_seen(w, by, old->dot);
 }
 
 /* For a set, an unset or an add. An add loses no value, so it stays an event of no type. */
@@ -154,7 +169,7 @@ static enum st_code visit_op(struct log_walk *w, const struct st_record *r, cons
     } else if (op->kind == ST_OP_SET || op->kind == ST_OP_UNSET || op->kind == ST_OP_ADD) {
         describe_write(w, r->dot, op, &e);
     }
-    if (w->failed || w->ids.failed || w->contexts.failed || w->newest.failed)
+    if (w->failed || w->ids.failed || w->folds.failed || w->contexts.failed || w->newest.failed)
         return ST_NO_MEMORY;
     e.after = (const char *const *)(void *)w->ids.p;
     e.replaces = e.type == STRATA_AUDIT_WRITE ? e.after + causes_end : NULL;
@@ -188,7 +203,7 @@ int strata_audit_log(strata *s, strata_audit_visit *visit, void *arg)
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    struct log_walk w = {s, visit, arg, .ids = st_buf_new()};
+    struct log_walk w = {s, visit, arg, .folds = st_buf_new(), .ids = st_buf_new()};
     uint64_t cursor = 0, end = st_index_cursor(s->index);
     enum st_code got = st_index_base(s->index).events > 0 ? st_archived_begin(s) : ST_OK;
     while (got == ST_OK && w.result == 0 && cursor < end)
@@ -196,6 +211,7 @@ int strata_audit_log(strata *s, strata_audit_visit *visit, void *arg)
     st_map_release(&w.contexts);
     st_map_release(&w.newest);
     st_arena_reset(&w.keys);
+    st_buf_release(&w.folds);
     st_buf_release(&w.ids);
     free(w.writes);
     return st_lib_end_visit(s, got, w.result);

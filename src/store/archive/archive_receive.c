@@ -1,6 +1,7 @@
 /* archive_receive.c - merges the snapshot of another copy into this one's. See archive.h. */
 #include "store/archive/archive_internal.h"
 
+#include "store/log/log_folds.h"
 #include "store/log/log_search.h"
 
 #include <inttypes.h>
@@ -96,7 +97,9 @@ static enum st_code check_fit(struct st_archiving *n)
     if (st_index_state(n->cut, &state) != ST_OK)
         return st_fail(&n->log->fault, ST_NO_MEMORY, "out of memory");
     enum st_code code = st_snapshot_each(n->log, n->other->path.text, NULL, NULL);
-    return code == ST_OK ? check_forks(n, state) : code;
+    if (code == ST_OK)
+        code = check_forks(n, state);
+    return code == ST_OK ? st_folds_admit(n->log, &state->applied, &n->other->head.covers) : code;
 }
 
 /* --- merging ---------------------------------------------------------------------------------- */
@@ -114,6 +117,8 @@ static enum st_code name_it(struct st_log *log, const struct st_snapshot_head *o
             !st_vector_raise(&ops[0].vector, end.writer, end.counter))
             code = st_fail(&log->fault, ST_NO_MEMORY, "out of memory");
     }
+    if (code == ST_OK)
+        code = st_folds_shorten(log, &log->identity, &ops[0].vector);
     if (code == ST_OK)
         code = st_log_append(log, &r, (struct st_hlc){other->until_ms + 1, 0});
     st_vector_release(&ops[0].vector);

@@ -3,8 +3,10 @@
  * first applies the records of other writers that the operation names.
  */
 #include "store/index/index_internal.h"
+#include "store/log/log_folds.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* The index does not fit its log. The empty message tells the caller so, which then rebuilds it. */
@@ -219,9 +221,30 @@ static enum st_code next_record(struct st_index *x, struct st_log_reader *r, str
     return code;
 }
 
-/* Applies records of one other writer up to `counter`; stops early where one has to wait. */
+/* The vector of the record's "seen" operation, or NULL. */
+static const struct st_vector *seen_of(const struct st_record *r)
+{
+    for (size_t i = 0; i < r->op_count; i++)
+        if (r->ops[i].kind == ST_OP_SEEN)
+            return &r->ops[i].vector;
+    return NULL;
+}
+
+/* A record that r has seen, and that is not applied. Counter 0: none was found. */
+static struct st_dot awaited_by(const struct st_index *x, const struct st_record *r)
+{
+    const struct st_vector *seen = seen_of(r);
+    for (size_t i = 0; seen != NULL && i < seen->count; i++) {
+        struct st_dot d = {seen->entries[i].writer, seen->entries[i].counter};
+        if (!st_vector_has(&x->state.applied, d))
+            return d;
+    }
+    return (struct st_dot){.counter = 0};
+}
+
+/* Applies records of one other writer up to `counter`. Stops early where one waits for *awaited. */
 static enum st_code apply_writer(struct st_index *x, struct st_writer w, uint64_t counter,
-                                 uint64_t limit, bool *progress)
+                                 uint64_t limit, bool *progress, struct st_dot *awaited)
 {
     size_t slot;
     enum st_code code = reader_of(x, w, &slot);
@@ -235,6 +258,7 @@ static enum st_code apply_writer(struct st_index *x, struct st_writer w, uint64_
             break;
         code = st_state_ready(&x->state, &record);
         if (code == ST_UNAVAILABLE) {
+            *awaited = awaited_by(x, &record);
             st_log_reader_seek(r, segment, offset, before, checksum);
             code = ST_OK;
             break;
@@ -250,21 +274,22 @@ static enum st_code apply_writer(struct st_index *x, struct st_writer w, uint64_
     return code;
 }
 
-/* Applies what `target` names, in causal order. *done: all of it. */
-static enum st_code apply_seen(struct st_index *x, const struct st_vector *target, uint64_t limit,
-                               bool *done)
+/* Applies what `target` names, in causal order. *done: all of it. A chain of copies needs about one pass
+ * for each. So `awaited` notes what each entry waits for, and no pass reads its record before then. */
+static enum st_code apply_in_passes(struct st_index *x, const struct st_vector *target,
+                                    struct st_dot *awaited, uint64_t limit, bool *done)
 {
     struct st_writer own = st_log_writer(x->log);
     bool progress = true;
-    *done = false;
     while (progress && !is_full(x, limit)) {
         progress = false;
         for (size_t i = 0; i < target->count; i++) {
             struct st_vector_entry e = target->entries[i];
             if (st_writer_compare(e.writer, own) == 0 ||
+                !st_vector_has(&x->state.applied, awaited[i]) ||
                 st_vector_get(&x->state.applied, e.writer) >= e.counter)
                 continue;
-            enum st_code code = apply_writer(x, e.writer, e.counter, limit, &progress);
+            enum st_code code = apply_writer(x, e.writer, e.counter, limit, &progress, &awaited[i]);
             if (code != ST_OK)
                 return code;
         }
@@ -279,23 +304,29 @@ static enum st_code apply_seen(struct st_index *x, const struct st_vector *targe
                    "records that this copy has received wait for records that it lacks");
 }
 
-/* The vector of the record's "seen" operation, or NULL. */
-static const struct st_vector *seen_of(const struct st_record *r)
+static enum st_code apply_seen(struct st_index *x, const struct st_vector *target, uint64_t limit,
+                               bool *done)
 {
-    for (size_t i = 0; i < r->op_count; i++)
-        if (r->ops[i].kind == ST_OP_SEEN)
-            return &r->ops[i].vector;
-    return NULL;
+    struct st_dot *awaited = calloc(target->count, sizeof *awaited);
+    enum st_code code =
+        awaited != NULL ? apply_in_passes(x, target, awaited, limit, done) : st_index_no_memory(x);
+    free(awaited);
+    return code;
 }
 
-/* The first record of an epoch names all that this copy had. If the index has more, it is ahead of
- * the log: records were lost, or the index comes from elsewhere. */
-static bool fits_first(struct st_index *x, const struct st_record *r)
+/* Fills *out with all that the "seen" of a record of this copy names, also through folds. */
+static enum st_code named_by(struct st_index *x, const struct st_vector *seen,
+                             struct st_vector *out)
 {
-    const struct st_vector *seen = seen_of(r);
-    if (seen != NULL)
-        return st_vector_within(&x->state.applied, seen);
-    return x->state.applied.count == 0;
+    enum st_code code = st_index_state_load(x);
+    if (code != ST_OK)
+        return code;
+    if (!st_vector_join(out, seen))
+        return st_index_no_memory(x);
+    code = st_folds_expand(x->log, out);
+    if (code != ST_OK)
+        x->fault = x->log->fault;
+    return code;
 }
 
 /* Applies the next record of this copy, unless what it has seen fills the transaction. */
@@ -309,21 +340,20 @@ static enum st_code apply_own(struct st_index *x, size_t slot, uint64_t limit)
     if (code != ST_OK)
         return code;
 
+    ST_AUTO(st_vector_release) struct st_vector named = {.alloc = x->alloc};
     const struct st_vector *seen = seen_of(&r);
     if (seen != NULL)
-        code = st_index_state_load(x);
+        code = named_by(x, seen, &named);
     if (code != ST_OK)
         return code;
 
-    if (r.dot.counter == 1 && !fits_first(x, &r))
+    /* The first record of an epoch names all that this copy had. If the index has more, it is ahead
+     * of the log: records were lost, or the index comes from elsewhere. */
+    if (r.dot.counter == 1 && !st_vector_within(&x->state.applied, &named))
         return misfit(x);
-    if (seen != NULL && !st_vector_within(seen, &x->state.applied)) {
-        struct st_vector target;
-        st_vector_init(&target, x->alloc);
+    if (!st_vector_within(&named, &x->state.applied)) {
         bool done = false;
-        code = st_vector_join(&target, seen) ? apply_seen(x, &target, limit, &done)
-                                             : st_index_no_memory(x);
-        st_vector_release(&target);
+        code = apply_seen(x, &named, limit, &done);
         /* The scratch was used meanwhile: read the record again, now or in the next batch. */
         reader = &x->writers[slot].reader;
         st_log_reader_seek(reader, segment, offset, before, checksum);
@@ -344,10 +374,11 @@ enum st_code st_index_apply_until(struct st_index *x, struct st_dot last)
     enum st_code code = ST_OK;
     while (code == ST_OK && !st_vector_has(&x->state.applied, last)) {
         bool progress = false;
+        struct st_dot awaited;
         code = st_index_spill(x);
         if (code == ST_OK)
             code = apply_writer(x, last.writer, last.counter,
-                                x->position.totals.records + ST_INDEX_BATCH, &progress);
+                                x->position.totals.records + ST_INDEX_BATCH, &progress, &awaited);
         if (code == ST_OK && !progress)
             code = misfit(x);
     }

@@ -2,6 +2,7 @@
 #include "store/log/changed_lines.h"
 
 #include "store/log/fork_repair.h"
+#include "store/log/log_folds.h"
 #include "store/log/log_internal.h"
 #include "store/log/segment_draft.h"
 #include "store/log/snapshot_file.h"
@@ -210,18 +211,30 @@ static struct st_tail current_end(const struct st_log *log)
     return (struct st_tail){.counter = st_page_durable(log->page)};
 }
 
+/* Repairs either the folds of the context, or its other writers. */
+static enum st_code repair_context(struct repair *m, bool folds)
+{
+    enum st_code code = ST_OK;
+    for (size_t i = 0; code == ST_OK && i < m->context.count; i++) {
+        struct st_vector_entry e = m->context.entries[i];
+        if (!is_current(m, e.writer) && st_writer_is_fold(e.writer) == folds)
+            code = repair_writer(m, e.writer, (struct st_tail){.counter = e.counter});
+    }
+    return code;
+}
+
 static enum st_code repair_all(struct repair *m)
 {
     struct st_tail end = current_end(&m->log);
     enum st_code code = st_snapshot_current(&m->log, &m->snapshot);
     if (code == ST_OK)
         code = repair_writer(m, st_log_writer(&m->log), end);
-    for (size_t i = 0; code == ST_OK && i < m->context.count; i++) {
-        struct st_vector_entry e = m->context.entries[i];
-        if (!is_current(m, e.writer))
-            code = repair_writer(m, e.writer, (struct st_tail){.counter = e.counter});
-    }
-    return code;
+    if (code == ST_OK)
+        code = repair_context(m, true);
+    if (code != ST_OK)
+        return code;
+    st_folds_expand_readable(&m->log, &m->context);
+    return repair_context(m, false);
 }
 
 enum st_code st_lines_repair(const struct st_env *env, const struct st_alloc *alloc,

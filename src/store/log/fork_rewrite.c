@@ -1,5 +1,6 @@
 /* fork_rewrite.c - writes the local branch of a fork again, as a new epoch. See fork_repair.h. */
 #include "store/log/fork_internal.h"
+#include "store/log/log_folds.h"
 
 #include "core/document.h"
 
@@ -136,7 +137,12 @@ static enum st_code record_put(struct st_fork *m, struct st_record *r)
 /* A segment begins with the whole context, if there is any. */
 static enum st_code segment_begin(struct st_fork *m)
 {
-    struct st_op op = {.kind = ST_OP_SEEN, .vector = m->context};
+    ST_AUTO(st_vector_release) struct st_vector listed = {.alloc = m->log->alloc};
+    if (!st_vector_join(&listed, &m->context))
+        return st_fork_no_memory(m);
+    st_folds_drop_implied(m->log, st_fork_writer(m), &listed);
+
+    struct st_op op = {.kind = ST_OP_SEEN, .vector = listed};
     struct st_record r = {.ops = &op,
                           .op_count = 1,
                           .number = m->tail.number,
@@ -151,16 +157,18 @@ static enum st_code segment_begin(struct st_fork *m)
 }
 
 /* The dry run also checks the records that come into the context. */
-static enum st_code context_extend(struct st_fork *m, const struct st_vector *seen)
+static enum st_code context_extend(struct st_fork *m, const struct st_vector *listed)
 {
-    enum st_code code = ST_OK;
-    for (size_t i = 0; m->trying && code == ST_OK && i < seen->count; i++) {
-        struct st_vector_entry e = seen->entries[i];
+    ST_AUTO(st_vector_release) struct st_vector seen = {.alloc = m->log->alloc};
+    enum st_code code =
+        st_vector_join(&seen, listed) ? st_folds_expand(m->log, &seen) : st_fork_no_memory(m);
+    for (size_t i = 0; m->trying && code == ST_OK && i < seen.count; i++) {
+        struct st_vector_entry e = seen.entries[i];
         uint64_t known = st_vector_get(&m->context, e.writer);
         if (e.counter > known && e.writer.replica != m->next.replica)
             code = needs_published(m, e.writer, known, e.counter);
     }
-    return code != ST_OK || st_vector_join(&m->context, seen) ? code : st_fork_no_memory(m);
+    return code != ST_OK || st_vector_join(&m->context, &seen) ? code : st_fork_no_memory(m);
 }
 
 /* Gives a record's references their new names, and drops a "seen" that adds nothing. */
@@ -226,6 +234,8 @@ static enum st_code common_tail(struct st_fork *m)
     st_walk_open(&walk, m->log, m->log->dir, last);
     if (st_walk_next(&walk, last.counter, ST_DECODE_HEAD)) {
         code = st_context_read(m->log, last.writer, NULL, &walk.tail, &m->context);
+        if (code == ST_OK)
+            code = st_folds_expand(m->log, &m->context);
         if (code == ST_OK && !st_vector_raise(&m->context, last.writer, last.counter))
             code = st_fork_no_memory(m);
     }

@@ -5,6 +5,7 @@
  * closed without a further record, the next one continues the log. But it may have seen records of
  * other copies, whose segments the restore has cut short.
  */
+#include "store/log/log_folds.h"
 #include "store/log/log_internal.h"
 
 static enum st_code has_records(struct st_log *log, struct st_dot first, uint64_t last, bool *has)
@@ -27,6 +28,8 @@ static enum st_code has_causes(struct st_log *log, const struct st_vector *cover
     enum st_code code = st_context_read(log, st_log_writer(log), NULL, before, &had);
     if (code == ST_OK)
         code = st_context_read(log, st_log_writer(log), NULL, end, &seen);
+    st_folds_expand_readable(log, &had);
+    st_folds_expand_readable(log, &seen);
     for (size_t i = 0; code == ST_OK && *has && i < seen.count; i++) {
         struct st_vector_entry last = seen.entries[i];
         struct st_dot first = {last.writer, st_vector_get(&had, last.writer) + 1};

@@ -1,4 +1,5 @@
 /* log_append.c - segments, and appending: take the next counter, write once. */
+#include "store/log/log_folds.h"
 #include "store/log/log_internal.h"
 
 enum st_code st_log_vector_fail(struct st_log *log, size_t count)
@@ -178,6 +179,8 @@ static enum st_code rotate(struct st_log *log, struct st_tail *tail)
     if (code == ST_OK)
         code = st_context_read(log, st_log_writer(log), NULL, tail, &context);
     if (code == ST_OK)
+        code = st_folds_shorten(log, &log->identity, &context);
+    if (code == ST_OK)
         code = segment_create(log, tail);
     if (code == ST_OK && tail->offset == 0 && (context.count > 0 || is_closing(log)))
         code = st_context_write(log, &context, tail);
@@ -301,5 +304,5 @@ enum st_code st_log_context(struct st_log *log, struct st_vector *out)
     if (code == ST_OK && !(st_vector_join(out, &log->context.seen) &&
                            st_vector_raise(out, log->context.writer, tail.counter)))
         code = st_log_vector_fail(log, out->count + log->context.seen.count + 1);
-    return code;
+    return code == ST_OK ? st_folds_expand(log, out) : code;
 }

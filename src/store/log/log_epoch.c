@@ -7,8 +7,7 @@
  * epoch, frozen, or the complete new one. If a process finds a page that is frozen or does not
  * match the identity, it repeats all steps. That may leave an unused directory with one record.
  */
-#include "store/log/log_epoch.h"
-
+#include "store/log/log_folds.h"
 #include "store/log/log_internal.h"
 #include "store/log/snapshot_file.h"
 #include "store/system/trace.h"
@@ -198,35 +197,25 @@ static bool suffix_is_due(const char *reason)
     return false;
 }
 
-#ifndef ST_EPOCHS_MAX /* a test has fewer */
-#define ST_EPOCHS_MAX ST_WRITERS_MAX
-#endif
-
-size_t st_epochs_max(void)
-{
-    return ST_EPOCHS_MAX;
-}
-
 enum st_code st_epochs_used_up(struct st_log *log)
 {
     log->epochs_used_up = true;
-    st_fail(
-        &log->fault, ST_READ_ONLY,
-        "this workspace was written to after %d restarts, which is the limit; it can still be read",
-        ST_EPOCHS_MAX);
-    return st_hint(&log->fault, "nothing was recorded; a person moves facts and tasks to a new "
-                                "workspace with `strata export` and `strata import`");
+    return st_folds_refuse(log, ST_READ_ONLY, "nothing was recorded");
 }
 
 /* Makes *id the identity of the next epoch, and writes its first record. */
-static enum st_code epoch_next(struct st_log *log, const char *reason, const struct old_epoch *old,
+static enum st_code epoch_next(struct st_log *log, const char *reason, struct old_epoch *old,
                                struct st_identity *id, struct st_tail *tail)
 {
-    if (old->context.count >= ST_EPOCHS_MAX)
+    st_folds_expand_readable(log, &old->context);
+    bool has_last_ordinal = st_epoch_ordinal(id->epoch) == UINT16_MAX;
+    if (old->context.count >= st_epochs_max(id->folds) || has_last_ordinal)
         return st_epochs_used_up(log);
     enum st_code code = st_epoch_advance(log, &id->epoch);
     if (code == ST_OK)
         code = st_fingerprint(log, id);
+    if (code == ST_OK)
+        code = st_folds_shorten(log, id, &old->context);
     if (code != ST_OK)
         return code;
     snprintf(id->reason, sizeof id->reason, "%s", reason);

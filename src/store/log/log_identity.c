@@ -20,6 +20,7 @@
 #include <stdlib.h>
 
 #define IDENTITY_SIZE_MAX 1024
+#define FORMAT_MAX        4
 /* A replaced number changes a few of a writer's 32 digits. Two epochs differ in 12 random ones. */
 #define CHANGED_DIGITS_MAX 6
 
@@ -38,14 +39,15 @@ static bool identity_parse(const char *text, struct st_identity *id)
         return false;
     /* clang-format off */
     int fields = sscanf(text,
-        "{" KEY "%1[12]" HEX HEX HEX TEXT("32[0-9a-f]") NUMBER NUMBER HEX NUMBER NUMBER
+        "{" KEY "%1[1-4]" HEX HEX HEX TEXT("32[0-9a-f]") NUMBER NUMBER HEX NUMBER NUMBER
         TEXT("64[A-Za-z0-9._-]") TEXT("31[A-Za-z0-9._-]") " %n" TEXT("71[A-Za-z0-9._-]") " %n",
         format, hex[0], hex[1], hex[2], boot, &id->inode, &id->birth_ns, hex[3], &id->page_inode,
         &id->page_birth_ns, id->name, id->reason, &end, id->number_suffix, &end);
     /* clang-format on */
     if (fields < 12 || text[end] != '}' || strlen(boot) != 32)
         return false;
-    id->raised_format = format[0] == '2';
+    id->raised_format = format[0] == '2' || format[0] == '4';
+    id->folds = format[0] >= '3';
     for (size_t i = 0; i < 16; i++)
         id->boot_id[i] = (uint8_t)strtoul((char[]){boot[2 * i], boot[2 * i + 1], '\0'}, NULL, 16);
     return st_parse_hex64(hex[0], &id->workspace) && st_parse_hex64(hex[1], &id->replica) &&
@@ -64,7 +66,7 @@ enum st_code st_identity_read(struct st_log *log, const char *dir, struct st_ide
     }
     if (r < 0)
         return st_io(log, r, "read", path.text);
-    if (strncmp(text, "{\"format\":", 10) == 0 && strtoul(text + 10, NULL, 10) > 2)
+    if (strncmp(text, "{\"format\":", 10) == 0 && strtoul(text + 10, NULL, 10) > FORMAT_MAX)
         return st_made_by_newer(&log->fault, "the state", path.text);
     struct st_identity id;
     if (!identity_parse(text, &id)) {
@@ -100,18 +102,18 @@ enum st_code st_log_describe(const struct st_env *env, const char *dir,
                              const struct st_identity *id, struct st_fault *fault)
 {
     char text[IDENTITY_SIZE_MAX], boot[33];
+    int format = 1 + id->raised_format + 2 * id->folds;
     bool suffix = id->number_suffix[0] != '\0';
     for (size_t i = 0; i < 16; i++)
         snprintf(boot + i * 2, 3, "%02x", id->boot_id[i]);
-    int n =
-        snprintf(text, sizeof text,
-                 "{\"format\":%d,\"workspace\":\"%016" PRIx64 "\",\"replica\":\"%016" PRIx64
-                 "\",\"epoch\":\"%016" PRIx64 "\",\"boot\":\"%s\",\"inode\":%" PRIu64
-                 ",\"birth\":%" PRIu64 ",\"fs\":\"%016" PRIx64 "\",\"page_inode\":%" PRIu64
-                 ",\"page_birth\":%" PRIu64 ",\"name\":\"%s\",\"reason\":\"%s\"%s%s%s}\n",
-                 id->raised_format ? 2 : 1, id->workspace, id->replica, id->epoch, boot, id->inode,
-                 id->birth_ns, id->fs_id, id->page_inode, id->page_birth_ns, id->name, id->reason,
-                 suffix ? ",\"number_suffix\":\"" : "", id->number_suffix, suffix ? "\"" : "");
+    int n = snprintf(text, sizeof text,
+                     "{\"format\":%d,\"workspace\":\"%016" PRIx64 "\",\"replica\":\"%016" PRIx64
+                     "\",\"epoch\":\"%016" PRIx64 "\",\"boot\":\"%s\",\"inode\":%" PRIu64
+                     ",\"birth\":%" PRIu64 ",\"fs\":\"%016" PRIx64 "\",\"page_inode\":%" PRIu64
+                     ",\"page_birth\":%" PRIu64 ",\"name\":\"%s\",\"reason\":\"%s\"%s%s%s}\n",
+                     format, id->workspace, id->replica, id->epoch, boot, id->inode, id->birth_ns,
+                     id->fs_id, id->page_inode, id->page_birth_ns, id->name, id->reason,
+                     suffix ? ",\"number_suffix\":\"" : "", id->number_suffix, suffix ? "\"" : "");
     ST_ASSERT(n > 0 && n < IDENTITY_SIZE_MAX);
     return replace(env, dir, "identity", st_str_of(text), fault);
 }

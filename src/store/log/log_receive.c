@@ -1,5 +1,6 @@
 #include "store/log/log_receive.h"
 
+#include "store/log/log_folds.h"
 #include "store/log/log_search.h"
 #include "store/log/parcel_internal.h"
 #include "store/log/redaction.h"
@@ -38,6 +39,7 @@ struct receiving {
     struct st_redactions redactions;
     struct record_run *runs;
     size_t run_count, run_cap;
+    struct st_vector run_numbers; /* for each writer: the index of its run, plus 1 */
     struct need *needs;
     size_t need_count, need_cap;
     struct st_hlc latest;
@@ -111,10 +113,8 @@ static enum st_code copy_line(struct receiving *k, const struct st_walk *from)
 
 static uint64_t end_of(const struct receiving *k, struct st_writer w)
 {
-    for (size_t i = 0; i < k->run_count; i++)
-        if (st_writer_compare(k->runs[i].writer, w) == 0)
-            return k->runs[i].end;
-    return st_vector_get(&k->context, w);
+    uint64_t number = st_vector_get(&k->run_numbers, w);
+    return number > 0 ? k->runs[number - 1].end : st_vector_get(&k->context, w);
 }
 
 /* Shortens the runs until each remaining record has its whole context here. */
@@ -241,6 +241,9 @@ static enum st_code run_begin(struct receiving *k, struct st_writer w)
 {
     if (!st_grow(&k->runs, &k->run_cap, k->run_count + 1, sizeof *k->runs))
         return no_memory(k->log);
+    bool is_first = st_vector_get(&k->run_numbers, w) == 0;
+    if (is_first && !st_vector_raise(&k->run_numbers, w, k->run_count + 1))
+        return st_log_vector_fail(k->log, k->run_numbers.count + 1);
     uint64_t named = st_vector_get(&k->context, w);
     k->runs[k->run_count] = (struct record_run){.writer = w, .named = named, .end = named};
     return scan_ours(k, k->run_count++);
@@ -253,6 +256,21 @@ static enum st_code receive_writer(struct st_log *log, struct st_writer w, void 
         return ST_OK;
     enum st_code code = run_begin(k, w);
     return code == ST_OK ? copy_theirs(k, k->run_count - 1) : code;
+}
+
+/* An earlier call may have copied records that were not worth naming then. Sync does not bring them
+ * again, so a record that has seen them finds them here. Each new run may add needs. */
+static enum st_code find_needed_here(struct receiving *k)
+{
+    enum st_code code = ST_OK;
+    for (size_t i = 0; code == ST_OK && i < k->need_count; i++) {
+        struct st_dot seen = k->needs[i].seen;
+        bool is_own = st_writer_compare(seen.writer, st_log_writer(k->log)) == 0;
+        bool has_run = st_vector_get(&k->run_numbers, seen.writer) > 0;
+        if (!is_own && !has_run && !st_vector_has(&k->context, seen))
+            code = run_begin(k, seen.writer);
+    }
+    return code;
 }
 
 /* --- the whole -------------------------------------------------------------------------------- */
@@ -308,10 +326,14 @@ static enum st_code name_them(struct receiving *k)
             code = st_log_vector_fail(k->log, op->vector.count + 1);
     }
     if (code == ST_OK)
+        code = st_folds_admit(k->log, &k->context, &op->vector);
+    if (code == ST_OK)
         code = st_log_lock(k->log);
     if (code == ST_OK) {
         struct st_record r = {.ops = ops, .op_count = count, .number = k->number};
-        code = st_log_append(k->log, &r, k->latest);
+        code = st_folds_shorten(k->log, &k->log->identity, &op->vector);
+        if (code == ST_OK)
+            code = st_log_append(k->log, &r, k->latest);
         st_log_unlock(k->log);
         if (code == ST_OK)
             code = st_log_wait_durable(k->log, r.dot.writer.epoch, r.dot.counter);
@@ -342,6 +364,8 @@ static enum st_code receive_all(struct receiving *k)
         code = st_log_context(k->log, &k->context);
     if (code == ST_OK)
         code = st_writers_each(k->log, k->other, receive_writer, k);
+    if (code == ST_OK)
+        code = find_needed_here(k);
     if (code != ST_OK)
         return code;
     close_causally(k);
@@ -372,6 +396,7 @@ static enum st_code receiving_begin(struct receiving *k)
     memset(k->out, 0, sizeof *k->out);
     k->log->fault.code = ST_OK;
     st_vector_init(&k->context, k->log->alloc);
+    st_vector_init(&k->run_numbers, k->log->alloc);
     st_buf_init(&k->gathered, k->log->alloc);
     enum st_code code = st_log_take(k->log, ST_LOCK_RECEIVE, k->log->wait_ms);
     k->redactions = st_redactions_load(k->log);
@@ -386,6 +411,7 @@ static void receiving_end(struct receiving *k)
     st_redactions_release(&k->redactions);
     st_snapshot_release(&k->snapshot);
     st_vector_release(&k->context);
+    st_vector_release(&k->run_numbers);
     st_buf_release(&k->gathered);
 }
 

@@ -217,7 +217,8 @@ static void add_stand_in(struct st_segment_draft *d, size_t i, struct st_record 
             .ops = &lost, .op_count = 1, .time = before->time, .number = before->number};
         note_lost(d, i);
         /* Without its first record, a segment would hide all that came before it. */
-        if (i == 0 && (found->first > 1 || st_epoch_ordinal(found->writer.epoch) > 1))
+        bool begins_replica = found->first == 1 && st_epoch_ordinal(found->writer.epoch) == 1;
+        if (i == 0 && !begins_replica)
             found->repairable = false;
     }
     r.dot = (struct st_dot){found->writer, found->first + i};

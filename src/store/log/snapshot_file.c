@@ -1,6 +1,7 @@
 /* snapshot_file.c - finds and reads the snapshots of a state. */
 #include "store/log/snapshot_file.h"
 
+#include "store/log/log_folds.h"
 #include "store/log/log_internal.h"
 #include "store/log/undo_replacements.h"
 
@@ -198,6 +199,8 @@ static enum st_code is_named(struct st_log *log, const struct st_vector *covers,
     enum st_code code = st_tail_from_files(log, &tail);
     if (code == ST_OK)
         code = st_context_read(log, st_log_writer(log), NULL, &tail, &context);
+    if (code == ST_OK)
+        code = st_folds_expand(log, &context);
     if (tail.counter > 0 && !st_vector_raise(&context, st_log_writer(log), tail.counter))
         code = st_fail(&log->fault, ST_NO_MEMORY, "out of memory");
     *named = st_vector_within(covers, &context);

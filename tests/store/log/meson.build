@@ -13,6 +13,8 @@ test('kill-log', executable('kill_log', 'kill_log.c', log_sources, dependencies:
   suite: 'long', timeout: 300, priority: 80)
 
 # Few epochs are allowed.
-test('epochs', executable('test_epochs', 'test_epochs.c', '../../../src/store/log/log_epoch.c',
-    dependencies: library_test, c_args: '-DST_EPOCHS_MAX=8'), timeout: 120)
+few_epochs = declare_dependency(sources: '../../../src/store/log/log_folds.c', dependencies: library_test,
+  compile_args: ['-DST_EPOCHS_MAX=8', '-DST_RECENT_EPOCHS=2'])
+test('epochs', executable('test_epochs', 'test_epochs.c', dependencies: few_epochs), timeout: 120)
+test('folds', executable('test_folds', 'test_folds.c', dependencies: few_epochs), env: in_memory, timeout: 600)
 long_tests += ['changed-state', 'mishaps']

@@ -28,7 +28,7 @@ static void test_at_the_limit_all_can_be_read(void **state)
         expect_code(s, world_write(s, STRATA_COUNT, "written", NULL, "1", NULL),
                     boot < ST_EPOCHS_MAX ? STRATA_OK : STRATA_READ_ONLY);
         if (boot >= ST_EPOCHS_MAX)
-            assert_non_null(strstr(strata_last_error(s)->hint, "strata export"));
+            assert_non_null(strstr(strata_last_error(s)->hint, "strata doctor --fold-epochs"));
         strata_close(s);
     }
     assert_int_equal(world_counted("a"), ST_EPOCHS_MAX);
@@ -36,11 +36,12 @@ static void test_at_the_limit_all_can_be_read(void **state)
 
 static int note_warning(void *warned, const strata_finding *f)
 {
-    *(bool *)warned |= f->severity == 1 && strstr(f->what, "of its 8 epochs") != NULL;
+    *(bool *)warned |=
+        f->severity == 1 && strstr(f->what, "of its 8 epochs, and most went to restarts") != NULL;
     return 0;
 }
 
-static void test_doctor_warns_at_three_quarters(void **state)
+static void test_doctor_warns_at_half(void **state)
 {
     (void)state;
     world_init("a");
@@ -50,7 +51,7 @@ static void test_doctor_warns_at_three_quarters(void **state)
         strata *s = world_open("a", "ann");
         world_set(s, "api", "port", "1");
         expect_code(s, strata_doctor(s, false, note_warning, &warned), STRATA_OK);
-        assert_int_equal(warned, 4 * epochs >= 3 * ST_EPOCHS_MAX);
+        assert_int_equal(warned, 2 * epochs >= ST_EPOCHS_MAX);
         strata_close(s);
     }
 }
@@ -82,7 +83,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_restarts_without_a_write_use_no_epoch),
         TEST(test_at_the_limit_all_can_be_read),
-        TEST(test_doctor_warns_at_three_quarters),
+        TEST(test_doctor_warns_at_half),
         TEST(test_a_full_disk_leaves_no_empty_epoch),
     };
     return cmocka_run_group_tests_name("epochs", tests, NULL, NULL);
