@@ -4,6 +4,8 @@
  */
 #include "cli/commands.h"
 
+#include "cli/remote/remote_call.h"
+
 #include <limits.h>
 #include <stdlib.h>
 
@@ -131,9 +133,15 @@ bool cli_action_only_reads(const struct cli *c)
     return true;
 }
 
-static void give_word(struct cli *c, struct action_call *call, const struct param *param,
+struct typed_call {
+    struct action_call *call;
+    json_t *for_server; /* gets the words too; NULL: the workspace is here */
+};
+
+static void give_word(struct cli *c, const struct typed_call *typed, const struct param *param,
                       const char *word)
 {
+    struct action_call *call = typed->call;
     if (word == NULL || call->error.code != STRATA_OK)
         return;
 
@@ -141,8 +149,12 @@ static void give_word(struct cli *c, struct action_call *call, const struct para
     bool is_output = param->type == PARAM_OUTPUT;
     if (param->type == PARAM_TEXT || is_output)
         text = cli_bytes(c, action_label(call, param), word, (size_t)param_max(param), is_output);
-    if (c->status == 0)
-        action_give_typed(call, param, text);
+    if (c->status != 0)
+        return;
+
+    action_give_typed(call, param, text);
+    if (typed->for_server != NULL)
+        call_wire_add_word(typed->for_server, param->name, text);
 }
 
 /* A required argument may follow an optional one, as in "[AGENT] TEXT". It then gets its word first. */
@@ -155,8 +167,9 @@ static size_t required_arguments_after(const struct action_call *call, size_t in
     return count;
 }
 
-static void give_words(struct cli *c, struct action_call *call)
+static void give_words(struct cli *c, const struct typed_call *typed)
 {
+    const struct action_call *call = typed->call;
     size_t position = 0;
     for (size_t i = 0; i < call->param_count; i++) {
         const struct param *param = call->params[i];
@@ -164,18 +177,18 @@ static void give_words(struct cli *c, struct action_call *call)
 
         if (param->option == NULL && is_list) {
             while (position < c->arg_count)
-                give_word(c, call, param, c->args[position++]);
+                give_word(c, typed, param, c->args[position++]);
         } else if (param->option == NULL) {
             size_t words_left = c->arg_count - position;
             if (words_left > required_arguments_after(call, i))
-                give_word(c, call, param, c->args[position++]);
+                give_word(c, typed, param, c->args[position++]);
         } else if (is_list) {
             const struct cli_option *option = cli_option_find(c->command, param->option);
             for (size_t k = 0; k < c->repeat_count; k++)
                 if (c->repeated_options[k] == option)
-                    give_word(c, call, param, c->repeated[k]);
+                    give_word(c, typed, param, c->repeated[k]);
         } else {
-            give_word(c, call, param, option_value(c, param));
+            give_word(c, typed, param, option_value(c, param));
         }
     }
 }
@@ -247,13 +260,16 @@ int cli_run_action(struct cli *c, const struct action *action)
     ST_AUTO(action_release) struct action_call call;
     action_begin(&call, action, &caller);
 
-    give_words(c, &call);
+    json_auto_t *for_server = remote_is_used() ? call_wire_request(&caller, !c->json) : NULL;
+    give_words(c, &(struct typed_call){&call, for_server});
     if (c->status != 0)
         return c->status;
     if (action_check(&call) != STRATA_OK)
         return cli_fail_action(c, &call.error);
     if (cli_open(c) != 0)
         return c->status;
+    if (for_server != NULL)
+        return cli_answer_remotely(c, &call, for_server);
 
     call.s = c->s;
     call.caller.agent = c->agent;

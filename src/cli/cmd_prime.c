@@ -1,11 +1,13 @@
 /* cmd_prime.c - whoami, and prime, which finds a name for its caller and then runs the action. */
 #include "cli/commands.h"
 
+#include "cli/remote/remote_step.h"
+
 /* The work tree's name is that of every caller without one. So this caller gets an unused name. */
 static int open_with_own_name(struct cli *c)
 {
     strata_error error;
-    if (cli_find_agent(c) != 0 || c->named_by != CLI_NAMED_BY_DIRECTORY)
+    if (cli_find_agent(c) != 0 || c->named_by != CLI_NAMED_BY_DIRECTORY || remote_is_used())
         return cli_open(c);
     c->agent = NULL;
     c->named_by = CLI_NAMED_BY_SESSION;
@@ -26,14 +28,28 @@ static int cmd_prime(struct cli *c)
     return cli_run_action(c, action_find("prime", TO_MCP));
 }
 
+/* The server puts the secret's name in front. Each of its answers has the whole name. */
+static int ask_server_for_name(struct cli *c)
+{
+    struct remote_request step = step_of("lock list");
+    step.only_reads = true;
+    int code = step_run(&step);
+    c->agent = cli_format(c, "%s", out_json_get(step_answer(), "agent"));
+    return c->agent[0] != '\0' ? 0 : cli_fail(c, code != STRATA_OK ? code : STRATA_INTERNAL);
+}
+
 static int cmd_whoami(struct cli *c)
 {
     static const char *const sources[] = {"directory", "session", "STRATA_AGENT", "--agent"};
+    int status = remote_is_used() ? ask_server_for_name(c) : 0;
+    if (status != 0)
+        return status;
+
     if (c->json)
         return cli_pack(c, "{s:s,s:s,s:s?}", "agent", c->agent, "source", sources[c->named_by],
                         "client", c->session.client);
     (void)puts(c->agent);
-    if (c->named_by == CLI_NAMED_BY_DIRECTORY)
+    if (c->named_by == CLI_NAMED_BY_DIRECTORY && !remote_is_used())
         cli_note(c, "this is the work tree's name, which all callers without a name share; `strata "
                     "prime` gives an agent its own");
     return 0;

@@ -24,6 +24,14 @@ int cli_run_action(struct cli *c, const struct action *action);
 /* Whether the command, as it is called here, records nothing that its caller asked for. */
 bool cli_action_only_reads(const struct cli *c);
 
+/* --- remote_commands.c ------------------------------------------------------------------------ */
+
+/* Refuses a command that does not work through STRATA_URL, if that is set. Returns c->status. */
+int cli_check_remote(struct cli *c);
+/* Has the server run a call, and prints its answer. `words` is from call_wire_request(), and
+ * borrowed. Returns an exit status. */
+int cli_answer_remotely(struct cli *c, const struct action_call *call, json_t *words);
+
 /* --- commands.c ------------------------------------------------------------------------------- */
 
 struct cli_command_cursor {

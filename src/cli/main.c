@@ -27,6 +27,9 @@ static int run(struct cli *c)
         cli_help_everyday(stderr);
         return strata_code_exit(STRATA_USAGE);
     }
+    if (cli_check_remote(c) != 0)
+        return c->status;
+
     c->arrays = json_array();
     c->list = cli_array(c);
     ST_AUTO(st_fd_close) int turn = -1;

@@ -5,7 +5,6 @@
 
 #include <stdarg.h>
 #include <stdlib.h>
-#include <strings.h>
 
 /* --- requests --------------------------------------------------------------------------------- */
 
@@ -31,78 +30,6 @@ void st_http_add(struct st_buf *out, const char *pattern, ...)
     va_end(values);
 }
 
-/* --- HTTP ------------------------------------------------------------------------------------- */
-
-/* Takes everything up to the end of `mark`. False: it is not there. */
-static bool take_through(struct st_str *s, const char *mark, struct st_str *before)
-{
-    const char *at = s->n > 0 ? memmem(s->p, s->n, mark, strlen(mark)) : NULL;
-    if (at == NULL)
-        return false;
-    *before = st_take_front(s, (size_t)(at - s->p));
-    return st_take_text(s, mark);
-}
-
-/* Takes headers or trailers, and the empty line. Sets *size if one of them gives it. */
-static enum st_http_progress take_headers(struct st_str *s, uint64_t *size)
-{
-    static const char name[] = "content-length: ";
-    for (struct st_str line; take_through(s, "\r\n", &line);) {
-        if (line.n == 0)
-            return ST_HTTP_WHOLE;
-        if (line.n < sizeof name || strncasecmp(line.p, name, sizeof name - 1) != 0)
-            continue;
-        st_take_front(&line, sizeof name - 1);
-        if (!st_take_digits(&line, ST_ETCD_REPLY_SIZE_MAX, size))
-            return ST_HTTP_BROKEN;
-    }
-    return ST_HTTP_PART;
-}
-
-static enum st_http_progress take_chunks(struct st_str s, struct st_buf *body)
-{
-    for (struct st_str line; take_through(&s, "\r\n", &line);) {
-        if (line.n == 0 || line.n > 8 || strspn(line.p, "0123456789abcdefABCDEF") != line.n)
-            return ST_HTTP_BROKEN;
-        uint64_t size = strtoull(line.p, NULL, 16);
-        if (size == 0)
-            return take_headers(&s, &size);
-        if (s.n < size + 2)
-            break;
-        st_buf_add_str(body, st_take_front(&s, size));
-        if (!st_take_text(&s, "\r\n"))
-            return ST_HTTP_BROKEN;
-    }
-    return ST_HTTP_PART;
-}
-
-enum st_http_progress st_http_response(struct st_str received, uint64_t *status,
-                                       struct st_buf *body)
-{
-    struct st_str line;
-    uint64_t size = UINT64_MAX;
-    if (received.n > ST_ETCD_REPLY_SIZE_MAX)
-        return ST_HTTP_BROKEN;
-    if (!take_through(&received, "\r\n", &line))
-        return ST_HTTP_PART;
-    if (!st_take_text(&line, "HTTP/1.1 ") || !st_take_digits(&line, 999, status))
-        return ST_HTTP_BROKEN;
-    enum st_http_progress progress = take_headers(&received, &size);
-    if (progress != ST_HTTP_WHOLE)
-        return progress;
-    st_buf_reset(body);
-    if (size == UINT64_MAX)
-        progress = take_chunks(received, body);
-    else if (received.n < size)
-        progress = ST_HTTP_PART;
-    else
-        st_buf_add(body, received.p, size);
-    if (!st_buf_reserve(body, 1))
-        return ST_HTTP_BROKEN;
-    body->p[body->n] = '\0';
-    return progress;
-}
-
 /* --- replies ---------------------------------------------------------------------------------- */
 
 static void skip_spaces(struct st_str *s)
@@ -114,7 +41,7 @@ static void skip_spaces(struct st_str *s)
 /* Moves to the value of a field. */
 static bool find_field(struct st_str *json, const char *name)
 {
-    for (struct st_str before; take_through(json, name, &before);)
+    for (struct st_str before; st_take_through(json, name, &before);)
         if (before.n > 0 && before.p[before.n - 1] == '"' && st_take_text(json, "\":")) {
             skip_spaces(json);
             return true;
@@ -126,7 +53,7 @@ struct st_str st_http_field(struct st_str json, const char *name)
 {
     struct st_str value = ST_STR("");
     if (find_field(&json, name) && st_take_text(&json, "\""))
-        (void)take_through(&json, "\"", &value);
+        (void)st_take_through(&json, "\"", &value);
     return value;
 }
 
@@ -161,7 +88,7 @@ static bool take_pairs(struct st_str json, struct st_etcd_reply *out)
     while (st_take_text(&json, "{")) {
         struct st_str object;
         struct st_etcd_pair pair;
-        if (!take_through(&json, "}", &object) ||
+        if (!st_take_through(&json, "}", &object) ||
             !base64_decode(st_http_field(object, "key"), &out->bytes, &pair.key) ||
             !base64_decode(st_http_field(object, "value"), &out->bytes, &pair.value))
             return false;

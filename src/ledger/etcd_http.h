@@ -7,19 +7,11 @@
 #ifndef ST_ETCD_HTTP_H
 #define ST_ETCD_HTTP_H
 
-#include "core/base.h"
-
-/* The largest reply has four segments, each a little over one batch, in base64. Bytes. */
-#define ST_ETCD_REPLY_SIZE_MAX (16u * 1024 * 1024)
+#include "store/system/http_response.h"
 
 /* Appends `pattern` with " for each '. %k stands for a C string and %v for a struct st_str, both as
  * base64 in quotes; %u stands for a uint64_t in quotes. */
 void st_http_add(struct st_buf *out, const char *pattern, ...);
-
-enum st_http_progress { ST_HTTP_PART, ST_HTTP_WHOLE, ST_HTTP_BROKEN };
-/* Reads an HTTP/1.1 response. If it is whole, *body is its body, with a NUL behind it. */
-enum st_http_progress st_http_response(struct st_str received, uint64_t *status,
-                                       struct st_buf *body);
 
 /* The value of the first field with this name, without quotes. Empty if there is none. */
 struct st_str st_http_field(struct st_str json, const char *name);

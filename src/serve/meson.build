@@ -57,6 +57,7 @@ embedded_page = custom_target(input: page_files, output: 'embedded_page.c',
 
 serve_sources = files(
   'api.c',
+  'carry_request.c',
   'event_stream.c',
   'http_access.c',
   'http_replies.c',

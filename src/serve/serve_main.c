@@ -5,6 +5,7 @@
 #include "serve/serve.h"
 
 #include "serve/agents/agents.h"
+#include "serve/carry_request.h"
 #include "serve/cluster/cluster_supervisor.h"
 #include "serve/notify.h"
 #include "store/system/listener.h"
@@ -55,7 +56,7 @@ int main(int argc, char **argv)
 {
     static struct serve server;
     int status;
-    if (notify_main(argc, argv, &status))
+    if (carry_main(argc, argv, &status) || notify_main(argc, argv, &status))
         return status;
 #ifdef HAVE_AGENTS
     if (agents_main(argc, argv, &status))

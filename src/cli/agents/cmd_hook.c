@@ -21,20 +21,27 @@ static const struct cli_option opt_client = {"--client", 0,
 static const struct hook_kind {
     const char *name, *event;
     void (*run)(struct hook *h);
-    enum hook_tool tool; /* HOOK_OTHER: the input says it */
+    void (*run_remotely)(struct hook *h); /* with STRATA_URL; NULL: it does nothing */
+    enum hook_tool tool;                  /* HOOK_OTHER: the input says it */
 } kinds[] = {
-    {"session-start", "SessionStart", hook_session_start, HOOK_OTHER},
-    {"pre-tool", "PreToolUse", hook_pre_tool, HOOK_OTHER},
-    {"post-tool", "PostToolUse", hook_post_tool, HOOK_OTHER},
-    {"stop", "Stop", hook_stop, HOOK_OTHER},
-    {"idle", "Stop", hook_idle, HOOK_OTHER},
-    {"session-end", "SessionEnd", hook_session_end, HOOK_OTHER},
-    {"pre-edit", "PreToolUse", hook_pre_tool, HOOK_EDITS},
-    {"post-read", "PostToolUse", hook_post_tool, HOOK_READS},
-    {"post-edit", "PostToolUse", hook_post_tool, HOOK_EDITS},
-    {HOOK_LISTED_TOOL, "PreToolUse", hook_pre_tool, HOOK_OTHER},
+    {"session-start", "SessionStart", hook_session_start, hook_remote_session_start, HOOK_OTHER},
+    {"pre-tool", "PreToolUse", hook_pre_tool, hook_remote_pre_tool, HOOK_OTHER},
+    {"post-tool", "PostToolUse", hook_post_tool, hook_remote_post_tool, HOOK_OTHER},
+    {"stop", "Stop", hook_stop, hook_stop, HOOK_OTHER},
+    {"idle", "Stop", hook_idle, NULL, HOOK_OTHER},
+    {"session-end", "SessionEnd", hook_session_end, hook_once_close_all, HOOK_OTHER},
+    {"pre-edit", "PreToolUse", hook_pre_tool, hook_remote_pre_tool, HOOK_EDITS},
+    {"post-read", "PostToolUse", hook_post_tool, hook_remote_post_tool, HOOK_READS},
+    {"post-edit", "PostToolUse", hook_post_tool, hook_remote_post_tool, HOOK_EDITS},
+    {HOOK_LISTED_TOOL, "PreToolUse", hook_pre_tool, hook_remote_pre_tool, HOOK_OTHER},
     {0},
 };
+
+int hook_run_step(struct hook *h, struct remote_request *step)
+{
+    step->is_brief = true;
+    return step_run_at(h->c->s, h->c->agent, step);
+}
 
 static bool open_in(struct hook *h, const char *dir, strata_error *error)
 {
@@ -52,6 +59,9 @@ static bool open_in(struct hook *h, const char *dir, strata_error *error)
 static bool open_for_hook(struct hook *h, strata_error *error)
 {
     struct cli *c = h->c;
+    if (remote_is_used())
+        return hook_open_remote(h, error);
+
     /* An agent may have left the directory where the client's session began. */
     const char *project = c->dir == NULL && !h->is_listed ? getenv("CLAUDE_PROJECT_DIR") : NULL;
     if (!open_in(h, c->dir, error) && (project == NULL || !open_in(h, project, error)))
@@ -63,8 +73,11 @@ static bool open_for_hook(struct hook *h, strata_error *error)
 }
 
 /* The rules of the session's project follow an agent that has left its directory. */
-static bool find_listing(struct hook *h)
+static bool find_listing(struct hook *h, const struct hook_kind *kind)
 {
+    if (remote_is_used())
+        return hook_may_be_listed_remotely(h, kind->run == hook_pre_tool);
+
     struct cli *c = h->c;
     const char *project = c->dir == NULL ? getenv("CLAUDE_PROJECT_DIR") : NULL;
     if (h->tool_name == NULL)
@@ -85,10 +98,14 @@ static int run_kind(struct hook *h, const struct hook_kind *kind, bool is_second
     if (refuses_errors && !is_second_process)
         return hook_once_supervise(h);
 
+    void (*run)(struct hook * h) = remote_is_used() ? kind->run_remotely : kind->run;
+    if (run == NULL)
+        return -1;
+
     /* Where there is no workspace there is nothing to say. */
     strata_error error = {.message = "the agent has no valid name"};
     if (open_for_hook(h, &error))
-        kind->run(h);
+        run(h);
     else if (refuses_errors)
         hook_once_fail(h, error.message);
     return -1;
@@ -118,7 +135,7 @@ static int run_hook(struct hook *h, const struct hook_kind *kind)
     size_t size;
     bool is_second_process = strcmp(kind->name, HOOK_LISTED_TOOL) == 0;
     bool is_about_tool = kind->run == hook_pre_tool || kind->run == hook_post_tool;
-    h->is_listed = is_second_process || (is_about_tool && find_listing(h));
+    h->is_listed = is_second_process || (is_about_tool && find_listing(h, kind));
 
     int status = -1;
     h->say = open_memstream(&text, &size);

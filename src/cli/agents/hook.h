@@ -3,6 +3,7 @@
 #define ST_CLI_HOOK_H
 
 #include "cli/base/cli.h"
+#include "cli/remote/remote_step.h"
 
 /* The exit status with which a hook refuses a tool call, or wakes an agent. */
 #define HOOK_INTERRUPTS 2
@@ -31,6 +32,11 @@ struct hook {
     bool rewritten; /* the arguments */
 };
 
+/* --- cmd_hook.c ------------------------------------------------------------------------------- */
+
+/* step_run_at() for the hook's workspace. A client does not wait long, so the step is brief. */
+int hook_run_step(struct hook *h, struct remote_request *step);
+
 /* --- hook_protocol.c: how the clients spell input and answer ---------------------------------- */
 
 /* Reads standard input into h and h->c->session. */
@@ -48,8 +54,10 @@ int hook_answer(struct hook *h, const char *event, const char *text);
 void hook_pre_tool(struct hook *h);
 void hook_post_tool(struct hook *h);
 
-/* --- hook_once.c, hook_once_deadline.c, hook_once_report.c: listed tools ---------------------- */
+/* --- hook_once.c, hook_once_deadline.c: listed tools ------------------------------------------ */
 
+/* Asks the workspace. False after an error. */
+bool hook_once_is_listed(struct hook *h);
 /* Begins the operation of the call, or refuses the call. */
 void hook_once_begin(struct hook *h);
 /* Refuses the call because of an error. Needs no workspace. */
@@ -58,14 +66,10 @@ void hook_once_fail(struct hook *h, const char *why);
  * -1: there is no answer, and h has a refusal. */
 int hook_once_supervise(struct hook *h);
 
-/* Keeps what hook_once_report() needs. False: it could not be written. */
-bool hook_once_remember(struct hook *h, const char *key, uint64_t token);
 void hook_once_report(struct hook *h);
-/* Ends the session's calls that the client has denied without a hook. */
-void hook_once_close_denied(struct hook *h);
-/* The same, and puts its other calls without a report in doubt. */
+/* Ends the session's calls that the client has denied without a hook, and puts its other calls
+ * without a report in doubt. */
 void hook_once_close_all(struct hook *h);
-bool hook_once_caller_is_gone(struct hook *h, const strata_operation *o);
 
 /* --- hook_session.c --------------------------------------------------------------------------- */
 
@@ -75,5 +79,17 @@ void hook_idle(struct hook *h);
 void hook_session_end(struct hook *h);
 /* The agent calls a tool: ends its idle hook, and gives it the rules that it still lacks. */
 void hook_agent_works(struct hook *h);
+/* A sub-agent of a session with a given name has that name too. Its start and end change nothing. */
+bool hook_shares_name(const struct hook *h);
+/* Gives the agent's name to the commands of a session of Claude Code. */
+void hook_tell_environment(const struct cli *c);
+
+/* --- hook_remote.c ---------------------------------------------------------------------------- */
+
+bool hook_open_remote(struct hook *h, strata_error *error);
+bool hook_may_be_listed_remotely(struct hook *h, bool is_before_call);
+void hook_remote_session_start(struct hook *h);
+void hook_remote_pre_tool(struct hook *h);
+void hook_remote_post_tool(struct hook *h);
 
 #endif

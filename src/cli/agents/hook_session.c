@@ -26,31 +26,18 @@ static bool note_write(const char *path, const char *text)
            st_file_write(path, ST_FILE_OVERWRITE, st_str_of(text));
 }
 
-struct own_task {
-    struct cli *c;
-    const char *id;
-};
-
-static int find_own(void *arg, const strata_task *t)
-{
-    struct own_task *own = arg;
-    if (strcmp(t->holder, own->c->agent) == 0)
-        own->id = cli_format(own->c, "%s", t->id);
-    return own->id != NULL;
-}
-
 /* A task that the agent holds, or NULL. */
-static const char *held_task(struct cli *c)
+static const char *held_task(struct hook *h)
 {
-    struct own_task own = {c, NULL};
-    strata_task_query claimed = {.size = sizeof claimed, .view = STRATA_TASKS_CLAIMED};
-    if (c->agent != NULL)
-        (void)strata_task_each(c->s, &claimed, find_own, &own);
-    return own.id;
+    struct remote_request step = step_of("hook held");
+    step.only_reads = true;
+    (void)hook_run_step(h, &step);
+
+    const char *id = hook_text(step_result(), "task");
+    return id != NULL ? cli_format(h->c, "%s", id) : NULL;
 }
 
-/* A sub-agent of a session with a given name has that name too. Its start and end change nothing. */
-static bool shares_name(const struct hook *h)
+bool hook_shares_name(const struct hook *h)
 {
     const strata_session *x = &h->c->session;
     return h->parent == NULL && x->sub != NULL && (x->id == NULL || strcmp(x->sub, x->id) != 0);
@@ -59,7 +46,7 @@ static bool shares_name(const struct hook *h)
 /* --- start and end ---------------------------------------------------------------------------- */
 
 /* A name needs no quotes: it has only letters, digits, dots and dashes. */
-static void tell_environment(const struct cli *c)
+void hook_tell_environment(const struct cli *c)
 {
     const char *path = getenv("CLAUDE_ENV_FILE");
     if (path == NULL || path[0] == '\0')
@@ -74,7 +61,7 @@ void hook_session_start(struct hook *h)
     struct cli *c = h->c;
     (void)strata_once_tools_refresh(c->s);
     hook_once_close_all(h);
-    if (shares_name(h))
+    if (hook_shares_name(h))
         return;
     h->verdict = HOOK_STARTS;
     strata_agent_tool_call(c->s, NULL, false);
@@ -88,10 +75,10 @@ void hook_session_start(struct hook *h)
     if (c->agent != NULL) {
         /* If a script has claimed a task and then started the client, its agent outlives the session. */
         if (c->named_by != CLI_NAMED_BY_SESSION && strata_session_find(&c->session) &&
-            held_task(c) == NULL)
+            held_task(h) == NULL)
             (void)strata_session_join(c->s, &c->session);
         if (hook_is(h, "claude"))
-            tell_environment(c);
+            hook_tell_environment(c);
         (void)strata_beat(c->s, NULL);
         if (!strata_agent_has_company(c->s))
             (void)note_write(note_path(h, "alone"), "");
@@ -132,7 +119,7 @@ void hook_session_end(struct hook *h)
 {
     struct cli *c = h->c;
     hook_once_close_all(h);
-    if (c->agent == NULL || shares_name(h))
+    if (c->agent == NULL || hook_shares_name(h))
         return;
     (void)st_file_remove(note_path(h, "idle"));
     (void)st_file_remove(note_path(h, "alone"));
@@ -155,10 +142,11 @@ void hook_stop(struct hook *h)
 {
     bool asked = json_is_true(json_object_get(h->input, "stop_hook_active"));
     hook_once_close_all(h);
-    if (shares_name(h))
+    if (hook_shares_name(h))
         return;
-    strata_agent_tool_call(h->c->s, NULL, false);
-    const char *id = asked || is_under_work() ? NULL : held_task(h->c);
+    if (h->c->s != NULL)
+        strata_agent_tool_call(h->c->s, NULL, false);
+    const char *id = asked || is_under_work() ? NULL : held_task(h);
     if (id == NULL) {
         if (h->parent != NULL)
             hook_session_end(h);
@@ -209,7 +197,7 @@ void hook_idle(struct hook *h)
     if (c->agent == NULL || h->parent != NULL || is_under_work() ||
         !client_may_wake(strata_state_dir(c->s)))
         return;
-    const char *path = note_path(h, "idle"), *held = held_task(c);
+    const char *path = note_path(h, "idle"), *held = held_task(h);
     const char *id = cli_format(c, "%" PRId64, st_clock_ns(ST_CLOCK_WALL));
     if (!note_write(path, cli_format(c, "%s\n", id)) || !reopen_without_agent(c))
         return;

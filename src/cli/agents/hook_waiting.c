@@ -65,7 +65,8 @@ int hook_waiting(struct cli *c)
     strata_options options = cli_open_options(c);
     options.agent = NULL;
     options.program = "strata hook";
-    if (strata_open(c->dir, &options, &c->s, &(strata_error){0}) == STRATA_OK) {
+    if (!remote_is_used() &&
+        strata_open(c->dir, &options, &c->s, &(strata_error){0}) == STRATA_OK) {
         /* A new line of the queue is a task, and a fact from another machine belongs in its view. */
         (void)strata_files_update(c->s, 0, NULL);
         answer_gateway(c, json_object_get(h.input, "agents"));

@@ -56,7 +56,7 @@ static void take(void *arg, int stream, struct st_str bytes)
 {
     struct child *c = arg;
     struct st_buf *kept = stream == 1 ? &c->out : &c->err;
-    strata_output_add(c->output, bytes.p, bytes.n);
+    reach_output_add(c->output, bytes);
     if (c->costs != NULL && stream == 1)
         agent_costs_add(c->costs, bytes);
     if (c->see != NULL)

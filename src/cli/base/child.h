@@ -9,6 +9,7 @@
 #define ST_CLI_CHILD_H
 
 #include "cli/base/cli.h"
+#include "cli/remote/reach.h"
 #include "formats/agent_costs.h"
 #include "store/system/process.h"
 
@@ -43,8 +44,8 @@ struct child {
     bool silent;        /* with keep: do not pass it on */
     /* Bytes to keep of standard output, and of standard error; 0: both go straight through. */
     size_t keep;
-    strata_output_writer *output; /* with keep: gets both streams; may be NULL */
-    struct agent_costs *costs;    /* with keep: gets all of standard output; may be NULL */
+    struct reach_output *output; /* with keep: gets both streams; may be NULL */
+    struct agent_costs *costs;   /* with keep: gets all of standard output; may be NULL */
     /* out */
     bool timed_out;
     struct st_buf out, err;

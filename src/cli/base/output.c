@@ -6,6 +6,8 @@
  */
 #include "cli/base/cli.h"
 
+#include "cli/remote/reach.h"
+
 #include <errno.h>
 #include <string.h>
 
@@ -113,7 +115,7 @@ int cli_fail_with(struct cli *c, int code, const strata_error *error)
 
 int cli_fail(struct cli *c, int code)
 {
-    const strata_error none = {0}, *e = c->s != NULL ? strata_last_error(c->s) : &none;
+    const strata_error none = {0}, *e = reach_last_error(c->s);
     return cli_fail_with(c, code, e->code == code ? e : &none);
 }
 

@@ -1,5 +1,5 @@
 /* workspace.c - opening the workspace: the agent's name and the options. */
-#include "cli/base/cli.h"
+#include "cli/base/remote_open.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -23,12 +23,21 @@ static void default_agent(struct cli *c)
         c->agent = cli_format(c, "%s", base + 1);
 }
 
+/* The names of sessions are kept in the state. So for a server, a whole job is one agent. */
+static void name_as_job(struct cli *c)
+{
+    char name[STRATA_AGENT_SIZE_MAX + 1];
+    remote_job_name(c->dir, name);
+    c->named_by = CLI_NAMED_BY_DIRECTORY;
+    c->agent = cli_format(c, "%s", name);
+}
+
 /* A hook exports the session's name in two variables. A client that the session starts inherits
  * them, and still needs a name of its own. */
 static bool is_from_hook(const char *name)
 {
     const char *exported = getenv("STRATA_SESSION_AGENT");
-    return exported != NULL && strcmp(exported, name) == 0;
+    return exported != NULL && strcmp(exported, name) == 0 && !remote_is_used();
 }
 
 int cli_find_agent(struct cli *c)
@@ -43,6 +52,10 @@ int cli_find_agent(struct cli *c)
         c->named_by = CLI_NAMED_BY_VARIABLE;
         bool unset = name == NULL || name[0] == '\0';
         c->session.size = sizeof c->session;
+        if (unset && remote_is_used()) {
+            name_as_job(c);
+            return 0;
+        }
         if ((unset || is_from_hook(name)) && strata_session_find(&c->session)) {
             c->named_by = CLI_NAMED_BY_SESSION;
             c->agent = NULL;
@@ -121,9 +134,13 @@ int cli_open(struct cli *c)
         return c->status;
     strata_options options = cli_open_options(c);
     strata_error error = {0};
-    int code = cli_open_as_agent(c, &options, &c->s, &error);
+    int code = remote_is_used() ? cli_open_remote(c, &error)
+                                : cli_open_as_agent(c, &options, &c->s, &error);
     if (code != STRATA_OK)
         return cli_refuse(c, code, error.hint, "%s", error.message);
+    if (c->s == NULL)
+        return 0;
+
     update_files(c, STRATA_FILES_EDITS);
     return cli_has(c->command, CLI_AGENT) ? cli_need_agent(c) : 0;
 }

@@ -3,6 +3,7 @@
 
 #include "cli/cluster/service_unit.h"
 #include "cli/ledger/cli_ledger.h"
+#include "cli/remote/remote_post.h"
 #include "store/system/listener.h"
 #include "store/system/process.h"
 
@@ -14,16 +15,12 @@
 /* The service must not keep the caller's pipes and locks open. Callers use numbers below this. */
 #define INHERITED_FD_MAX 1024
 
-/* Beside this program when installed, and below it in a build directory. */
 const char *cli_find_server(struct cli *c, const char *program)
 {
-    static const char *const places[] = {"", "src/serve/"};
-    int dir_size = (int)(strrchr(program, '/') - program);
-    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
-        const char *path = cli_format(c, "%.*s/%sstrata-serve", dir_size, program, places[i]);
-        if (st_is_executable(path))
-            return path;
-    }
+    struct st_pathname path;
+    if (remote_find_serve(program, &path))
+        return cli_format(c, "%s", path.text);
+
     cli_refuse(c, STRATA_NOT_FOUND,
                "docs/page.md says what its build needs; `strata top` works without it",
                "the program strata-serve is not installed beside %s", program);

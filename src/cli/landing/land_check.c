@@ -107,9 +107,9 @@ struct land_checked land_check_run(struct lander *l, const strata_landing *task,
                                        .task = task,
                                        .text = land_format(g, "checking %s", subject)});
 
-    strata_output_writer *output = strata_output_begin(s, STRATA_OUTPUT_TASK, task->id);
+    struct reach_output output = reach_output_begin(s, STRATA_OUTPUT_TASK, task->id);
     const char *heading = land_format(g, "--- the check of %s\n", subject);
-    strata_output_add(output, heading, strlen(heading));
+    reach_output_add(&output, st_str_of(heading));
     uint64_t skipped = output_total(s, task->id);
 
     /* One stream keeps the order of the lines. */
@@ -131,7 +131,7 @@ struct land_checked land_check_run(struct lander *l, const strata_landing *task,
         .success_stops = true,
         .silent = true,
         .keep = 1,
-        .output = output,
+        .output = &output,
     };
     child_run(l->c, &check.child);
     if (check.child.process.forwarded != 0)
@@ -140,7 +140,7 @@ struct land_checked land_check_run(struct lander *l, const strata_landing *task,
 
     struct land_checked run = verdict_of(l, &check.child);
     run.tail = run.verdict == LAND_CHECK_PASSED ? "" : output_tail(l, task->id, skipped);
-    strata_output_end(output, run.verdict == LAND_CHECK_PASSED);
+    reach_output_end(&output, run.verdict == LAND_CHECK_PASSED);
     child_release(&check.child);
 
     ST_TRACE("land: a check for task %s %s", task->id, run.how);

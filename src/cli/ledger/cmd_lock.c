@@ -15,7 +15,7 @@ static void renew(void *arg)
 {
     struct holding *h = arg;
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
-    int code = strata_lock_renew(h->c->s, h->c->args[0], h->token, h->term.ms);
+    int code = reach_lock_renew(h->c->s, h->c->args[0], h->token, h->term.ms);
     child_term_renewed(&h->term, code, asked_ms);
 }
 
@@ -33,15 +33,17 @@ static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, i
     };
     child_run(c, &child);
     if (!h.term.lost)
-        (void)strata_lock_release(c->s, c->args[0], h.token);
+        (void)reach_lock_release(c->s, c->args[0], h.token);
     if (child_refuse(c, c->args[1], child.process.error) != 0)
         return c->status;
-    if (h.term.lost)
-        return cli_error(c, STRATA_CONFLICT,
-                         "the process was delayed, and could not renew the lock in time; run it "
-                         "again if it is still wanted",
-                         "the lock %s was lost, the command was ended", c->args[0]);
-    return child.process.status;
+    if (!h.term.lost)
+        return child.process.status;
+
+    const char *why = c->s != NULL ? "the process was delayed, and could not renew the lock in time"
+                                   : "the server has not renewed the lock in time";
+    return cli_error(c, STRATA_CONFLICT,
+                     cli_format(c, "%s; run it again if it is still wanted", why),
+                     "the lock %s was lost, the command was ended", c->args[0]);
 }
 
 static int cmd_lock(struct cli *c)
@@ -57,9 +59,9 @@ static int cmd_lock(struct cli *c)
         return c->status;
     strata_lock lock;
     int run_fd = -1;
-    int code = strata_run_begin(c->s, &run, &run_fd);
+    int code = reach_run_begin(c->s, &run, &run_fd);
     if (code == STRATA_OK)
-        code = strata_lock_acquire(c->s, c->args[0], ttl_ms, cli_ms(c, &opt_wait, 0), run, &lock);
+        code = reach_lock_acquire(c->s, c->args[0], ttl_ms, cli_ms(c, &opt_wait, 0), run, &lock);
     int status = code == STRATA_OK ? run_locked(c, &lock, ttl_ms, run_fd) : cli_fail(c, code);
     if (run_fd >= 0)
         strata_run_end(c->s, run, run_fd);

@@ -4,10 +4,14 @@
  *
  * core/ledger/once_result.h says what is kept.
  *
+ * A server cannot see this process. So through STRATA_URL, the run has a term. After the term, the
+ * operation is in doubt and may be run again, so the command must not outlive it.
+ *
  * Exit: the command's own status, also for a repeat; Strata's are 110 plus the code.
  */
 #include "cli/base/child.h"
 #include "cli/base/typed_numbers.h"
+#include "cli/remote/remote_settings.h"
 #include "output/evidence.h"
 #include "output/once_advice.h"
 #include "store/system/alloc.h"
@@ -41,6 +45,15 @@ static const struct cli_option opt_up_to = {
     "--up-to", 0, NULL, "the amount is the most that it can cost; settle the real cost afterwards",
     0};
 
+static const struct cli_option opt_run_term = {
+    "--term", 0, "DURATION",
+    "with STRATA_URL: stop the command if the server is away for this long; default: 2m", 0};
+
+/* Long enough for a restart of the server. A job that vanishes is noticed after this time. */
+#define TERM_MS_DEFAULT  120000
+#define TERM_MS_MIN      1000
+#define RENEWALS_IN_TERM 8
+
 /* With the default pauses, this many retries take most of a day. */
 #define RETRIES_MAX      1000
 #define PAUSE_MS_DEFAULT 1000
@@ -48,7 +61,8 @@ static const struct cli_option opt_up_to = {
 #define PAUSE_MS_LONG 60000
 
 /* Interval between checks of another process's run. Milliseconds. */
-#define POLL_MS 50
+#define POLL_MS        50
+#define POLL_SERVER_MS 500
 
 /* Statuses of --nothing-happened-on; one program has no more ways to say no. */
 #define NOTHING_MAX 16
@@ -68,6 +82,11 @@ struct once {
     bool means_nothing[256]; /* by exit status */
     bool cost_unknown;       /* a spend has failed, and may or may not have paid */
     bool refused;            /* our last run ended with such a status, and that is recorded */
+
+    /* Of our own run. */
+    uint64_t token;
+    struct child_term term; /* only with a server */
+    bool came_late;         /* the term was over when the grant arrived */
 };
 
 /* --- arguments -------------------------------------------------------------------------------- */
@@ -84,6 +103,7 @@ static strata_op_request read_request(struct cli *c)
         .command = cli_given(c, &opt_private) ? "" : cli_shell_line(c, c->args),
         .directory = st_real_path(".", here) ? cli_format(c, "%s", here) : NULL,
         .task = getenv("STRATA_TASK"),
+        .term_ms = remote_is_used() ? cli_ms(c, &opt_run_term, TERM_MS_DEFAULT) : 0,
     };
 
     if (request.op_class < 0)
@@ -93,6 +113,8 @@ static strata_op_request read_request(struct cli *c)
         cli_usage(c, "--key names what must not happen twice");
     if (cli_given(c, &opt_valid_for) && request.op_class != STRATA_KEYED)
         cli_usage(c, "--valid-for is for --class keyed");
+    if (cli_ms(c, &opt_run_term, TERM_MS_DEFAULT) < TERM_MS_MIN)
+        cli_usage(c, "--term is at least 1s: a shorter one ends before its renewal");
     return request;
 }
 
@@ -166,15 +188,14 @@ static int record_end(struct once *o, uint64_t token, int executor, const char *
     struct cli *c = o->c;
     uint64_t start = st_clock_ms(ST_CLOCK_AWAKE);
     for (bool first = true;; first = false) {
-        int code = o->cost_unknown ? strata_spend_settle(c->s, o->key, STRATA_AMOUNT_NONE, NULL)
-                                   : STRATA_OK;
+        int code = o->cost_unknown ? reach_spend_make_unknown(c->s, o->key) : STRATA_OK;
         if (code == STRATA_OK)
-            code = proof != NULL
-                       ? strata_op_refuse(c->s, o->key, token, proof, executor)
-                       : strata_op_report(c->s, o->key, token, result.p, result.n, executor);
+            code = proof != NULL ? reach_op_refuse(c->s, o->key, token, proof, executor)
+                                 : reach_op_report(c->s, o->key, token, result, executor);
         bool unanswered =
             code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN || code == STRATA_TIMEOUT;
-        if (!unanswered || !strata_ledger_is_shared(c->s) ||
+        bool is_cluster = c->s != NULL && strata_ledger_is_shared(c->s);
+        if (!unanswered || !is_cluster ||
             st_clock_ms(ST_CLOCK_AWAKE) - start >= cli_ms(c, &opt_wait, REPORT_PATIENCE_MS))
             return code;
         if (first)
@@ -199,11 +220,24 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
                                "nothing happened", "%s", proof);
         return code == STRATA_OK ? status : cli_exit(c, code);
     }
+    if (o->came_late) {
+        const char *proof = "its term ended before the command could start";
+        code = record_end(o, token, executor, proof, ST_STR(""));
+        if (code != STRATA_OK)
+            return in_doubt(o, "it did not run, but that could not be recorded");
+        return cli_error(c, STRATA_UNAVAILABLE, once_again(o->key).text, "%s: %s", o->key, proof);
+    }
+    if (o->term.lost) {
+        (void)reach_op_abandon(c->s, o->key, token, executor);
+        return in_doubt(o,
+                        "it was stopped, because the server has not renewed its term; what it did "
+                        "until then is unknown");
+    }
     if (child->timed_out || p->signal != 0) {
         const char *how = child->timed_out ? "ended after its time-out"
                                            : cli_format(c, "killed (signal %d, %s)", p->signal,
                                                         strsignal(p->signal));
-        (void)strata_op_abandon(c->s, o->key, token, executor);
+        (void)reach_op_abandon(c->s, o->key, token, executor);
         return in_doubt(o, cli_format(c, "it was %s; what it did until then is unknown", how));
     }
     if (o->means_nothing[(uint8_t)p->status]) {
@@ -236,8 +270,27 @@ static int ask_for_cost(void *c, const strata_spend *x)
     return 0;
 }
 
-static int run(struct once *o, uint64_t token, int executor)
+static void renew(void *arg)
 {
+    struct once *o = arg;
+    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
+    int code = reach_op_renew(o->c->s, o->key, o->token, o->term.ms);
+    child_term_renewed(&o->term, code, asked_ms);
+}
+
+static void watch_term(struct once *o, uint64_t left_ms, struct child *child)
+{
+    o->term = child_term_begin(o->request.term_ms, left_ms);
+    o->came_late = st_clock_ms(ST_CLOCK_BOOT) >= o->term.until_ms;
+    child->term = &o->term;
+    child->tick = renew;
+    child->tick_arg = o;
+    child->tick_ms = o->term.ms / RENEWALS_IN_TERM;
+}
+
+static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
+{
+    struct reach_output output = reach_output_begin(o->c->s, STRATA_OUTPUT_OPERATION, o->key);
     const char *const environment[] = {
         cli_format(o->c, "STRATA_OP_KEY=%s", o->key),
         cli_format(o->c, "STRATA_FENCE=%" PRIu64, token),
@@ -249,13 +302,17 @@ static int run(struct once *o, uint64_t token, int executor)
         .process = {.argv = o->c->args, .environment = {environment}, .inherit_fd = executor},
         .timeout_ms = cli_ms(o->c, &opt_timeout, 0),
         .keep = CHILD_KEEP_ONCE,
-        .output = strata_output_begin(o->c->s, STRATA_OUTPUT_OPERATION, o->key),
+        .output = &output,
     };
+    o->token = token;
+    if (o->request.term_ms != 0)
+        watch_term(o, left_ms, &child);
+
     bool succeeded = child_run(o->c, &child);
-    strata_output_end(child.output, succeeded);
+    reach_output_end(&output, succeeded);
     int status = finish(o, token, executor, &child);
     if (o->request.budget != NULL)
-        (void)strata_spend_get(o->c->s, o->key, ask_for_cost, o->c);
+        (void)reach_spend_get(o->c->s, o->key, ask_for_cost, o->c);
     child_release(&child);
     return status;
 }
@@ -293,7 +350,7 @@ static bool checked(struct once *o)
               sizeof evidence);
     bool happened =
         child_run(o->c, &child) &&
-        strata_op_checked(o->c->s, o->key, evidence, child.out.p, child.out.n) == STRATA_OK;
+        reach_op_checked(o->c->s, o->key, evidence, st_buf_str(&child.out)) == STRATA_OK;
     child_release(&child);
     return happened;
 }
@@ -313,15 +370,16 @@ static int once_run(struct once *o)
     bool asked = !cli_given(o->c, &opt_check), may_retry = cli_given(o->c, &opt_retries);
     for (uint32_t retried_run = 0;;) {
         strata_op_answer a;
-        int code = strata_op_begin(o->c->s, &o->request, &a);
+        uint64_t left_ms;
+        int code = reach_op_begin(o->c->s, &o->request, &a, &left_ms);
         if (code != STRATA_OK)
             return cli_fail(o->c, code);
         o->class = a.operation.op_class;
         if (a.answer == STRATA_OP_RUN)
-            return run(o, a.token, a.executor);
+            return run(o, a.token, a.executor, left_ms);
         if (a.answer == STRATA_OP_ENDED && may_retry && a.operation.runs != retried_run) {
             retried_run = a.operation.runs;
-            code = strata_op_retry(o->c->s, o->key);
+            code = reach_op_retry(o->c->s, o->key);
             if (code != STRATA_OK && code != STRATA_CONFLICT)
                 return cli_fail(o->c, code);
             continue;
@@ -336,8 +394,8 @@ static int once_run(struct once *o)
         /* Only looking, until something changes: the ledger need not be written for that. */
         strata_operation op;
         do {
-            pause_for(o, POLL_MS);
-            code = strata_op_get(o->c->s, o->key, &op);
+            pause_for(o, o->c->s != NULL ? POLL_MS : POLL_SERVER_MS);
+            code = reach_op_get(o->c->s, o->key, &op);
         } while (code == STRATA_OK && st_clock_ms(ST_CLOCK_BOOT) - start < wait_ms &&
                  (op.state == STRATA_OP_GRANTED || op.state == STRATA_OP_EXECUTING) && op.alive);
     }
@@ -398,7 +456,7 @@ static int once(struct cli *c, const char *budget, uint64_t amount)
     char period_key[STRATA_NAME_SIZE_MAX + 1];
     if (per >= 0) {
         int code =
-            strata_op_period_key(c->s, o.key, per, cli_value(c, &opt_period_zone), period_key);
+            reach_op_period_key(c->s, o.key, per, cli_value(c, &opt_period_zone), period_key);
         if (code != STRATA_OK)
             return cli_fail(c, code);
         o.key = o.request.key = period_key;
@@ -434,7 +492,7 @@ const struct cli_command cli_once_commands[] = {
     {"once", "-- COMMAND [ARGUMENT ...]", 1, 4096,
      {&opt_key, &opt_once_per, &opt_period_zone, &opt_class, &opt_valid_for, &opt_timeout,
       &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause, &opt_check,
-      &opt_private},
+      &opt_private, &opt_run_term},
      "run a command at most once, across all agents and restarts",
      "The first caller of a key runs the command. While it runs, other callers wait; --wait "
      "limits that. As long as the result is kept, later callers get the same output and exit "
@@ -469,7 +527,7 @@ const struct cli_command cli_once_commands[] = {
     {"spend", "BUDGET AMOUNT -- COMMAND [ARGUMENT ...]", 3, 4096,
      {&opt_key, &opt_up_to, &opt_once_per, &opt_period_zone, &opt_class, &opt_valid_for,
       &opt_timeout, &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause,
-      &opt_check, &opt_private},
+      &opt_check, &opt_private, &opt_run_term},
      "run a command at most once, if its amount fits a budget",
      "This is `strata once` with an amount, which the command finds in STRATA_AMOUNT. Strata sets "
      "the amount aside before the command runs. If the command exits with 0, it is spent. After a "

@@ -1,11 +1,34 @@
 /* cmd_work.c - `work` and `run`: a command for each task, by one worker or by the jobs of a leader. */
+#include "cli/base/remote_open.h"
 #include "cli/work/run_leader.h"
 #include "cli/work/run_preflight.h"
 #include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
 
+/* These need a leader, work trees, or files in the state. */
+static void refuse_for_server(struct cli *c)
+{
+    static const struct cli_option *const options[] = {&opt_work_jobs,
+                                                       &opt_work_dry_run,
+                                                       &opt_work_setup,
+                                                       &opt_work_trees,
+                                                       &opt_work_not_now,
+                                                       &opt_work_land,
+                                                       &opt_work_reviews,
+                                                       &opt_work_budget,
+                                                       &opt_work_assigned,
+                                                       &opt_work_link,
+                                                       NULL};
+    for (const struct cli_option *const *option = options; *option != NULL; option++)
+        if (cli_given(c, *option))
+            (void)cli_needs_state(c, cli_format(c, "work %s", (*option)->name));
+}
+
 static int cmd_work(struct cli *c)
 {
+    if (remote_is_used())
+        refuse_for_server(c);
+
     struct work_settings settings = work_settings_of(c);
     (void)work_budget_of(c); /* a leader refuses wrong options before it starts a job */
     if (cli_given(c, &opt_work_dry_run)) {

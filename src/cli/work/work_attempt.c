@@ -11,7 +11,8 @@
 #include <stdlib.h>
 
 /* How soon the worker notices that its task was cancelled, or has timed out. */
-#define CHECK_MS 500
+#define CHECK_MS        500
+#define CHECK_SERVER_MS 2000
 /* With SHA-256, and the NUL. */
 #define COMMIT_SIZE 65
 
@@ -21,7 +22,7 @@ static int write_json(struct worker *w, struct st_buf *out)
 {
     strata_task_details d = {.size = sizeof d};
     unsigned flags = w->attempt.tree.is_locked ? 0 : STRATA_DETAILS_CODE;
-    int code = strata_task_describe(w->c->s, w->attempt.task.id, flags, &d);
+    int code = reach_task_describe(w->c->s, w->attempt.task.id, flags, &d);
     if (code != STRATA_OK)
         return code;
 
@@ -29,7 +30,7 @@ static int write_json(struct worker *w, struct st_buf *out)
         cli_warn(w->c, "this work tree lacks the commit of task %s; see `strata show %s`",
                  d.missing[i].task, w->attempt.task.id);
 
-    json_auto_t *task = out_json_task_details(&d);
+    json_auto_t *task = reach_task_json(w->c->s, &d);
     char *text = task != NULL ? json_dumps(task, JSON_COMPACT | JSON_PRESERVE_ORDER) : NULL;
     out_need_memory(text != NULL);
     st_buf_add_text(out, text);
@@ -48,7 +49,7 @@ static int write_brief(struct worker *w, const char *advice, struct st_buf *out)
                                     .last_failure = advice[0] != '\0' ? advice : NULL,
                                     .own_tree = lands && w->settings->has_trees,
                                     .review = a->is_review};
-    return brief_write(w->c->s, &request, out);
+    return reach_brief_write(w->c->s, &request, out);
 }
 
 /* `out` gets a NUL behind the text. */
@@ -82,7 +83,8 @@ static int give_input(struct worker *w, const char *advice)
 static struct headless_command make_command(const struct worker *w)
 {
     char state_dir[ST_PATH_SIZE];
-    bool is_found = st_real_path(strata_state_dir(w->c->s), state_dir);
+    const char *given_dir = w->c->s != NULL ? strata_state_dir(w->c->s) : "";
+    bool is_found = st_real_path(given_dir, state_dir);
     char here[ST_PATH_SIZE] = ".";
     (void)st_real_path(cli_dir(w->c), here);
     bool in_tree = w->attempt.tree.path.text[0] != '\0';
@@ -90,8 +92,7 @@ static struct headless_command make_command(const struct worker *w)
                                        .directory = in_tree ? w->attempt.tree.path.text : here,
                                        .review = w->attempt.is_review,
                                        .check = w->attempt.check,
-                                       .state_dir =
-                                           is_found ? state_dir : strata_state_dir(w->c->s),
+                                       .state_dir = is_found ? state_dir : given_dir,
                                        .arguments = w->settings->arguments};
     request.is_opencode_2 = request.client == HEADLESS_OPENCODE && opencode_is_version_2();
     return headless_command_make(&request);
@@ -108,7 +109,8 @@ static void see_output(void *worker, int stream, struct st_str bytes)
 static int run_child(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
-    a->child.output = strata_output_begin(w->c->s, STRATA_OUTPUT_TASK, a->task.id);
+    a->output = reach_output_begin(w->c->s, STRATA_OUTPUT_TASK, a->task.id);
+    a->child.output = &a->output;
     agent_costs_begin(&w->budget.costs);
     headless_result_begin(&a->result);
     a->began_ms = a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
@@ -120,7 +122,7 @@ static int run_child(struct worker *w)
 
     headless_result_end(&a->result, a->child.process.status);
     agent_costs_end(&w->budget.costs);
-    strata_output_end(a->child.output, succeeded && !a->child.stop);
+    reach_output_end(&a->output, succeeded && !a->child.stop);
 
     /* The cost comes first, because the end of the task lets other workers start. */
     uint64_t cost = a->child.process.error != 0 ? 0 : work_budget_cost(&w->budget);
@@ -191,6 +193,7 @@ static int run_command(struct worker *w)
     struct headless_command command = make_command(w);
     bool runs_here = !w->settings->is_run && !in_tree;
     char **of_command = runs_here ? NULL : command.environment;
+    uint64_t check_ms = w->c->s != NULL ? CHECK_MS : CHECK_SERVER_MS;
     a->child = (struct child){
         .process = {.argv = (const char *const *)command.argv,
                     .environment = {variables.list, (const char *const *)of_command},
@@ -201,7 +204,7 @@ static int run_command(struct worker *w)
         .tick = work_tick,
         .see = see_output,
         .tick_arg = w,
-        .tick_ms = a->term.ms / 5 < CHECK_MS ? a->term.ms / 5 : CHECK_MS,
+        .tick_ms = a->term.ms / 5 < check_ms ? a->term.ms / 5 : check_ms,
         .failure_stops = true,
         .success_stops = w->link >= 0, /* no person is there to end a server that it left running */
         .silent = w->settings->is_run,
@@ -222,11 +225,9 @@ static int run_command(struct worker *w)
 /* The limit becomes the task's own rule, so that rejections and failed landings count against it. */
 static void limit_attempts(struct worker *w)
 {
-    strata_task_change change = strata_task_no_change();
-    change.rules.attempts = w->settings->attempts;
-    if (strata_task_update(w->c->s, w->attempt.task.id, &change, STRATA_NO_FLUSH) != STRATA_OK)
+    if (reach_task_limit_attempts(w->c->s, w->attempt.task.id, w->settings->attempts) != STRATA_OK)
         cli_warn(w->c, "the attempts of %s were not limited: %s", w->attempt.task.id,
-                 strata_last_error(w->c->s)->message);
+                 reach_last_error(w->c->s)->message);
 }
 
 /* `commit` gets the work that was handed in earlier, or "". */
@@ -237,16 +238,15 @@ static int read_task(struct worker *w, char commit[COMMIT_SIZE])
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     int code;
     do
-        code = strata_task_describe(w->c->s, a->task.id, 0, &d);
+        code = reach_task_describe(w->c->s, a->task.id, 0, &d);
     while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
     if (code != STRATA_OK)
         return cli_fail(w->c, code);
 
     (void)snprintf(a->title, sizeof a->title, "%s", d.task.title);
     (void)snprintf(a->key, sizeof a->key, "%s", d.task.key);
-    const strata_recurrence *recurrence = strata_task_recurrence(&d.task);
-    if (recurrence != NULL)
-        (void)snprintf(a->last_result, sizeof a->last_result, "%s", recurrence->previous_result);
+    (void)snprintf(a->last_result, sizeof a->last_result, "%s",
+                   reach_task_last_result(w->c->s, &d));
     (void)snprintf(commit, COMMIT_SIZE, "%s", d.commit);
     bool times_out_itself = a->task.token != 0 && !a->is_review;
     a->timeout_ms = times_out_itself ? 0 : d.rules.timeout_ms;

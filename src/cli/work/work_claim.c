@@ -22,7 +22,8 @@ bool work_store_checkpoint(struct worker *w)
 
     a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
-    int code = strata_task_checkpoint(w->c->s, a->task.id, a->task.token, text, n, a->term.ms);
+    int code = reach_task_checkpoint(w->c->s, a->task.id, a->task.token, (struct st_str){text, n},
+                                     a->term.ms);
     free(text);
     if (code == STRATA_NO_SPACE)
         return false;
@@ -31,8 +32,12 @@ bool work_store_checkpoint(struct worker *w)
         child_term_renewed(&a->term, code, asked_ms);
     if (code != STRATA_OK && code != STRATA_CONFLICT)
         cli_warn(w->c, "the checkpoint of %s was not kept: %s", a->task.id,
-                 strata_last_error(w->c->s)->message);
-    w->stored = st_file_stamp_follow(w->checkpoint);
+                 reach_last_error(w->c->s)->message);
+
+    /* If the server was away, the next look sends it again. */
+    bool is_unanswered = code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN;
+    if (w->c->s != NULL || !is_unanswered)
+        w->stored = st_file_stamp_follow(w->checkpoint);
     return true;
 }
 
@@ -42,7 +47,7 @@ void work_give_back(struct worker *w, const char *why)
     if (w->attempt.is_review)
         (void)strata_review_release(w->c->s, task->id);
     else
-        (void)strata_task_not_now(w->c->s, task->id, task->token, why);
+        (void)reach_task_not_now(w->c->s, task->id, task->token, why);
 }
 
 enum work_standing work_standing(struct worker *w)
@@ -50,15 +55,15 @@ enum work_standing work_standing(struct worker *w)
     struct work_attempt *a = &w->attempt;
     strata_task t;
     if (a->is_review) {
-        bool is_decided = strata_task_get(w->c->s, a->task.id, &t) == STRATA_OK && !t.in_review;
+        bool is_decided = reach_task_get(w->c->s, a->task.id, &t) == STRATA_OK && !t.in_review;
         return is_decided ? WORK_HANDED_IN : WORK_HOLDS;
     }
 
-    if (strata_task_check(w->c->s, a->task.id, a->task.token) != STRATA_CONFLICT)
+    if (reach_task_check(w->c->s, a->task.id, a->task.token) != STRATA_CONFLICT)
         return WORK_HOLDS;
 
-    a->why = *strata_last_error(w->c->s);
-    if (strata_task_get(w->c->s, a->task.id, &t) != STRATA_OK)
+    a->why = *reach_last_error(w->c->s);
+    if (reach_task_get(w->c->s, a->task.id, &t) != STRATA_OK)
         return WORK_TAKEN_AWAY;
     if (strcmp(t.state, "done") == 0 || t.in_review || strcmp(t.state, "landing") == 0)
         return WORK_HANDED_IN;
@@ -95,7 +100,7 @@ static void renew(struct worker *w)
 
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
     int code = a->is_review ? strata_review_renew(w->c->s, a->task.id, a->task.token, a->term.ms)
-                            : strata_task_renew(w->c->s, a->task.id, a->task.token, a->term.ms);
+                            : reach_task_renew(w->c->s, a->task.id, a->task.token, a->term.ms);
 
     /* The command may have handed in its task since the last look. */
     bool may_go_on = code == STRATA_CONFLICT && w->settings->gives_brief && a->let_go_ms == 0;

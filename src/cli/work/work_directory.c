@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdlib.h>
 
 static int remove_if_left(void *parent, const char *name)
 {
@@ -16,8 +17,25 @@ static int remove_if_left(void *parent, const char *name)
     return 0;
 }
 
+static bool make_temporary(struct work_directory *d)
+{
+    const struct st_env *env = st_env_posix();
+    const char *temporary = getenv("TMPDIR");
+    if (temporary == NULL || temporary[0] != '/')
+        temporary = "/tmp";
+
+    uint64_t random = 0;
+    errno = -env->random(env->ctx, &random, sizeof random);
+    d->path = st_path_in(temporary, "strata-worker-%016" PRIx64, random);
+    d->lock_fd = -1;
+    return errno == 0 && st_directory_make(d->path.text, 0700);
+}
+
 bool work_directory_make(struct work_directory *d, const char *state_dir)
 {
+    if (state_dir == NULL)
+        return make_temporary(d);
+
     const struct st_env *env = st_env_posix();
     char state[ST_PATH_SIZE];
     if (!st_real_path(state_dir, state))

@@ -12,7 +12,7 @@ struct work_directory {
     int lock_fd;
 };
 
-/* False with errno. */
+/* Without a state directory (NULL), makes a private one among the temporary files. False with errno. */
 bool work_directory_make(struct work_directory *d, const char *state_dir);
 void work_directory_remove(struct work_directory *d);
 

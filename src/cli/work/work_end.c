@@ -1,7 +1,6 @@
 /* work_end.c - what becomes of a task when its worker's command has ended. */
 #include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
-#include "lib/cluster/service_recovery.h"
 
 #include <inttypes.h>
 
@@ -60,9 +59,9 @@ static int finish(struct worker *w, const char *state, struct st_str text, strat
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     int code;
     do {
-        code = has_commit ? finish_in_tree(w, &end, why) : strata_task_finish(w->c->s, &end, NULL);
+        code = has_commit ? finish_in_tree(w, &end, why) : reach_task_finish(w->c->s, &end);
         if (!has_commit)
-            *why = *strata_last_error(w->c->s);
+            *why = *reach_last_error(w->c->s);
     } while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
 
     cli_notices(w->c);
@@ -92,7 +91,7 @@ static int fail(struct worker *w, const char *reason)
 
     strata_task t;
     bool is_open =
-        a->retries && strata_task_get(w->c->s, a->task.id, &t) == STRATA_OK && !t.finished;
+        a->retries && reach_task_get(w->c->s, a->task.id, &t) == STRATA_OK && !t.finished;
     work_tally_add(&w->tally, a->task.id, is_open ? WORK_GIVEN_BACK : WORK_FAILED);
     if (code == STRATA_OK) {
         report(w, JOB_FAILED, reason);
@@ -104,7 +103,7 @@ static int fail(struct worker *w, const char *reason)
 static void show_handed_in(struct worker *w)
 {
     strata_task t;
-    if (w->settings->is_run && strata_task_get(w->c->s, w->attempt.task.id, &t) == STRATA_OK) {
+    if (w->settings->is_run && reach_task_get(w->c->s, w->attempt.task.id, &t) == STRATA_OK) {
         bool is_done = strcmp(t.state, "done") == 0;
         bool has_landed = is_done && w->attempt.target[0] != '\0' && w->attempt.let_go_ms != 0;
         if (!has_landed)
@@ -225,7 +224,7 @@ static bool set_aside(struct worker *w)
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     int code;
     do
-        code = strata_task_set_aside(w->c->s, a->task.id, a->task.token, &why);
+        code = reach_task_set_aside(w->c->s, a->task.id, a->task.token, &why);
     while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
     if (why == NULL)
         return false;
@@ -270,7 +269,7 @@ static bool describe_failure(const struct worker *w, char reason[JOB_REASON_SIZE
 static void show_verdict(struct worker *w)
 {
     strata_task t;
-    bool is_read = strata_task_get(w->c->s, w->attempt.task.id, &t) == STRATA_OK;
+    bool is_read = reach_task_get(w->c->s, w->attempt.task.id, &t) == STRATA_OK;
     if (is_read && strcmp(t.state, "done") == 0 && w->attempt.target[0] == '\0')
         work_show(w, RUN_DONE, NULL);
     else if (is_read && strcmp(t.state, "failed") == 0)
@@ -323,7 +322,7 @@ int work_conclude(struct worker *w)
     if (is_dismissed(w) && (failed || w->link >= 0))
         return give_back(w, "its worker was stopped");
 
-    if (failed && st_recovery_is_open(w->c->s))
+    if (failed && work_is_paused(w->c))
         return give_back(w, WORK_RECOVERY_PAUSE);
     if (work_is_not_now(w) && w->settings->knows_not_now)
         return say_not_now(w);

@@ -3,20 +3,21 @@
 #include "cli/work/work_directory.h"
 #include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
-#include "lib/cluster/service_recovery.h"
 #include "store/system/process_link.h"
 
 /* How long one look for work waits before signals are looked at. */
-#define WAIT_STEP_MS 1000
+#define WAIT_STEP_MS        1000
+#define WAIT_SERVER_STEP_MS 5000
 
 static bool another_copy_decides(struct worker *w, int code)
 {
-    return code == STRATA_UNAVAILABLE && strata_coordinator_here(w->c->s) == STRATA_UNAVAILABLE;
+    return code == STRATA_UNAVAILABLE && w->c->s != NULL &&
+           strata_coordinator_here(w->c->s) == STRATA_UNAVAILABLE;
 }
 
 static int cannot_take(struct worker *w, int code)
 {
-    strata_error why = *strata_last_error(w->c->s);
+    strata_error why = *reach_last_error(w->c->s);
     if (another_copy_decides(w, code))
         cli_note(w->c, "with --assigned, the worker waits here for tasks that are assigned to it");
     return cli_fail_with(w->c, code, &why);
@@ -30,12 +31,12 @@ static void begin_term(struct worker *w)
 
 static int take_unless_paused(struct worker *w, const strata_task_query *query, uint64_t wait_ms)
 {
-    if (st_recovery_is_open(w->c->s))
+    if (work_is_paused(w->c))
         return STRATA_TIMEOUT;
 
-    int code = strata_task_next(w->c->s, query, wait_ms, w->settings->term_ms, w->run, NULL,
-                                &w->attempt.task);
-    if (code != STRATA_OK || !st_recovery_is_open(w->c->s))
+    int code =
+        reach_task_next(w->c->s, query, wait_ms, w->settings->term_ms, w->run, &w->attempt.task);
+    if (code != STRATA_OK || !work_is_paused(w->c))
         return code;
 
     /* The call has waited through the recovery. */
@@ -49,8 +50,9 @@ static int take(struct worker *w, const char *taker, uint64_t wait_ms)
     strata_task_query query = work_query(w->c, taker);
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     uint64_t patience_ms = cli_ms(w->c, &opt_wait, UINT64_MAX);
+    uint64_t step_max = w->c->s != NULL ? WAIT_STEP_MS : WAIT_SERVER_STEP_MS;
     for (uint64_t left = wait_ms;;) {
-        uint64_t step = left < WAIT_STEP_MS ? left : WAIT_STEP_MS;
+        uint64_t step = left < step_max ? left : step_max;
         int code = take_unless_paused(w, &query, step);
         begin_term(w);
         if (cli_given(w->c, &opt_work_assigned) && another_copy_decides(w, code)) {
@@ -64,7 +66,7 @@ static int take(struct worker *w, const char *taker, uint64_t wait_ms)
         left -= step;
         if (code != STRATA_TIMEOUT || work_end_asked != 0 || left == 0)
             return code;
-        if (st_recovery_is_open(w->c->s))
+        if (work_is_paused(w->c))
             return code;
     }
 }
@@ -72,12 +74,12 @@ static int take(struct worker *w, const char *taker, uint64_t wait_ms)
 /* Waits until a person has cleared the doubt of a recovery. False: the worker ends instead. */
 static bool outlast_recovery(struct worker *w, uint64_t wait_ms)
 {
-    if (!st_recovery_is_open(w->c->s))
+    if (!work_is_paused(w->c))
         return true;
 
     cli_warn(w->c, "no task is taken: " WORK_RECOVERY_PAUSE);
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    while (st_recovery_is_open(w->c->s)) {
+    while (work_is_paused(w->c)) {
         if (st_clock_ms(ST_CLOCK_AWAKE) - since_ms >= wait_ms || work_end_asked != 0)
             return false;
 
@@ -102,7 +104,7 @@ static int work_alone(struct worker *w)
 
         w->attempt = (struct work_attempt){0};
         int code = take(w, w->c->agent, wait_ms);
-        if (code == STRATA_TIMEOUT && st_recovery_is_open(w->c->s))
+        if (code == STRATA_TIMEOUT && work_is_paused(w->c))
             continue;
         if (code == STRATA_TIMEOUT)
             break;
@@ -205,15 +207,16 @@ static int find_trees(struct worker *w)
 static int work(struct worker *w)
 {
     struct work_directory directory;
-    while (!work_directory_make(&directory, strata_state_dir(w->c->s)))
+    const char *state_dir = w->c->s != NULL ? strata_state_dir(w->c->s) : NULL;
+    while (!work_directory_make(&directory, state_dir))
         if (!work_wait_for_room(w->c))
-            return cli_cannot_write(w->c, strata_state_dir(w->c->s));
+            return cli_cannot_write(w->c, state_dir != NULL ? state_dir : directory.path.text);
     w->checkpoint = cli_format(w->c, "%s/checkpoint", directory.path.text);
 
-    int status = st_recovery_is_open(w->c->s) ? 0 : work_check_new_keys(w);
+    int status = work_is_paused(w->c) ? 0 : work_check_new_keys(w);
     if (status == 0)
         status = find_trees(w);
-    (void)strata_beat(w->c->s, NULL);
+    reach_beat(w->c->s);
     work_watch_signals();
     if (status == 0)
         status = w->link >= 0 ? work_for_leader(w) : work_alone(w);
@@ -237,7 +240,7 @@ int work_until_end(struct cli *c, const struct work_settings *settings)
 
     int code;
     do
-        code = strata_run_begin(c->s, &w.run, &w.run_fd);
+        code = reach_run_begin(c->s, &w.run, &w.run_fd);
     while (code == STRATA_NO_SPACE && work_try_again(c, code, 0, 0));
 
     int status = code == STRATA_OK || code == STRATA_UNAVAILABLE ? work(&w) : cli_fail(c, code);

@@ -1,6 +1,10 @@
 /* work_patience.c - see work_patience.h. */
 #include "cli/work/work_patience.h"
 
+#include "cli/remote/reach.h"
+#include "cli/remote/remote_call.h"
+#include "lib/cluster/service_recovery.h"
+
 #include <errno.h>
 
 #define SLOW_PAUSE_MS 200
@@ -18,6 +22,7 @@ static void on_signal(int number)
 void work_watch_signals(void)
 {
     st_on_end_signals(on_signal);
+    remote_give_up_when(&work_end_asked);
 }
 
 /* Returns false if the worker has to end. */
@@ -38,12 +43,14 @@ static bool pause_because(struct cli *c, const char *why, uint64_t pause_ms)
 
 bool work_try_again(struct cli *c, int code, uint64_t since_ms, uint64_t patience_ms)
 {
-    strata_error error = *strata_last_error(c->s);
+    strata_error error = *reach_last_error(c->s);
     if (code == STRATA_NO_SPACE)
         return pause_because(c, error.message, FULL_PAUSE_MS);
 
-    bool slow = code == STRATA_TIMEOUT || code == STRATA_OUTCOME_UNKNOWN ||
-                (code == STRATA_UNAVAILABLE && strata_coordinator_here(c->s) == STRATA_OK);
+    /* If another copy decides, waiting does not help. But a server or a cluster may come back. */
+    bool may_return =
+        code == STRATA_UNAVAILABLE && (c->s == NULL || strata_coordinator_here(c->s) == STRATA_OK);
+    bool slow = code == STRATA_TIMEOUT || code == STRATA_OUTCOME_UNKNOWN || may_return;
     bool patient = st_clock_ms(ST_CLOCK_AWAKE) - since_ms < patience_ms;
     return slow && patient && pause_because(c, error.message, SLOW_PAUSE_MS);
 }
@@ -57,11 +64,16 @@ bool work_wait_for_room(struct cli *c)
     return again;
 }
 
+bool work_is_paused(const struct cli *c)
+{
+    return c->s != NULL && st_recovery_is_open(c->s);
+}
+
 /* The first write after a restart needs room. A handle that found none stays read-only. */
 int work_open(struct cli *c)
 {
-    while (cli_open(c) == 0 && strata_is_read_only(c->s) && strata_check(c->s) == STRATA_NO_SPACE &&
-           work_try_again(c, STRATA_NO_SPACE, 0, 0)) {
+    while (cli_open(c) == 0 && c->s != NULL && strata_is_read_only(c->s) &&
+           strata_check(c->s) == STRATA_NO_SPACE && work_try_again(c, STRATA_NO_SPACE, 0, 0)) {
         strata_close(c->s);
         c->s = NULL;
     }

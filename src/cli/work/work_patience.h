@@ -21,6 +21,8 @@ bool work_wait_for_room(struct cli *c);
 /* After a recovery, each task that needs a new key would fail. So workers pause, for this reason. */
 #define WORK_RECOVERY_PAUSE                                                                        \
     "the cluster was recovered; a person ends this pause in `strata pending`"
+/* Whether that pause is in force. A worker with STRATA_URL does not learn of it. */
+bool work_is_paused(const struct cli *c);
 /* cli_open(), but waits while a full disk allows only reads. */
 int work_open(struct cli *c);
 

@@ -10,7 +10,8 @@
 int work_read_landing(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
-    if (!w->settings->has_trees && !w->settings->gives_brief)
+    bool needs_rule = w->settings->has_trees || w->settings->gives_brief;
+    if (!needs_rule || w->c->s == NULL)
         return 0;
 
     strata_landing_rule rule;

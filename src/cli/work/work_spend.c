@@ -21,7 +21,7 @@ int work_check_budget(struct worker *w)
     do
         code = work_budget_check(&w->budget, NULL);
     while (work_try_again(w->c, code, since_ms, cli_ms(w->c, &opt_wait, UINT64_MAX)));
-    strata_error why = *strata_last_error(w->c->s);
+    strata_error why = *reach_last_error(w->c->s);
     if (code != STRATA_OK)
         return code == STRATA_DENIED ? stop_for_budget(w, &why) : cli_fail(w->c, code);
     if (w->budget.amount <= w->budget.ask_above)

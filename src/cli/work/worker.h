@@ -53,6 +53,7 @@ struct work_attempt {
     uint64_t began_ms, sign_ms;
 
     struct child child; /* the command */
+    struct reach_output output;
     struct headless_result result;
     enum work_stop stop;
     strata_error why;

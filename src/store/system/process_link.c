@@ -18,6 +18,20 @@ int st_link_adopt(int fd)
     return fd;
 }
 
+int st_link_holding(const void *bytes, size_t size)
+{
+    int ends[2];
+    if (st_os_pipe(ends) < 0)
+        return -1;
+
+    bool is_whole =
+        fcntl(ends[1], F_SETFL, O_NONBLOCK) == 0 && write(ends[1], bytes, size) == (ssize_t)size;
+    st_fd_close(&ends[1]);
+    if (!is_whole)
+        st_fd_close(&ends[0]);
+    return ends[0];
+}
+
 bool st_link_send(int fd, const void *message, size_t size)
 {
     for (size_t sent = 0; sent < size;) {

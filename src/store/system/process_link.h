@@ -13,6 +13,10 @@ bool st_link_open(int ends[2]);
 /* For the child: keeps its own children from inheriting the end. Returns `fd`. */
 int st_link_adopt(int fd);
 
+/* The end of a pipe from which a child can read these bytes, as /dev/fd/N. Unlike arguments and
+ * files, no other user can see them. -1 with errno, also if they do not fit into the pipe. */
+int st_link_holding(const void *bytes, size_t size);
+
 /* Both wait for the whole message. False: the other end is closed, or a signal came before the message. */
 bool st_link_send(int fd, const void *message, size_t size);
 bool st_link_receive(int fd, void *message, size_t size);

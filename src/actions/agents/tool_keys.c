@@ -8,7 +8,7 @@
  * if the client has denied all calls of the last one, or if the window of the scope "any" is over.
  * Callers that race arrive at the same round, so the ledger lets only one of them run.
  */
-#include "cli/agents/tool_keys.h"
+#include "actions/agents/tool_keys.h"
 
 #include "store/system/file_io.h"
 
@@ -23,29 +23,16 @@
 
 /* --- arguments -------------------------------------------------------------------------------- */
 
-static const char *sorted_text(struct cli *c, const json_t *value)
+char *tool_arguments_spelled(const json_t *arguments)
 {
-    char *dumped = json_dumps(value, JSON_SORT_KEYS | JSON_COMPACT | JSON_ENCODE_ANY);
-    out_need_memory(dumped != NULL);
-
-    const char *text = cli_format(c, "%s", dumped);
-    free(dumped);
+    char *text = json_dumps(arguments, JSON_SORT_KEYS | JSON_COMPACT | JSON_ENCODE_ANY);
+    out_need_memory(text != NULL);
     return text;
 }
 
-static const char *hash_of(struct cli *c, const char *text)
+static const char *hash_of(struct action_call *call, const char *text)
 {
-    return cli_format(c, "%016" PRIx64, st_checksum(text, strlen(text)));
-}
-
-const char *tool_arguments_text(struct hook *h)
-{
-    json_auto_t *arguments = h->arguments != NULL ? json_copy(h->arguments) : json_object();
-
-    /* Gemini adds this one to every tool, to order its calls. */
-    if (hook_is(h, "gemini"))
-        (void)json_object_del(arguments, "wait_for_previous");
-    return sorted_text(h->c, arguments);
+    return action_format(call, "%016" PRIx64, st_checksum(text, strlen(text)));
 }
 
 /* A dot leads into an object, unless the argument has it in its name. NULL: the call lacks it. */
@@ -63,22 +50,29 @@ static json_t *argument_at(json_t *arguments, struct st_str path)
 }
 
 /* An object, so that the order of the names in the rule makes no difference. */
-static const char *key_arguments_text(struct hook *h, const char *key_from)
+static const char *key_arguments_text(struct action_call *call, const struct tool_use *use,
+                                      const char *key_from)
 {
+    json_auto_t *arguments = json_loads(use->arguments, JSON_DECODE_ANY, NULL);
+    out_need_memory(arguments != NULL);
     json_auto_t *chosen = json_object();
     for (struct st_str rest = st_str_of(key_from); rest.n > 0;) {
         struct st_str path = st_take_until(&rest, ',');
-        json_t *value = argument_at(h->arguments, path);
+        json_t *value = argument_at(arguments, path);
         if (value != NULL && !json_is_null(value))
             out_need_memory(json_object_setn(chosen, path.p, path.n, value) == 0);
     }
-    return sorted_text(h->c, chosen);
+
+    char *spelled = tool_arguments_spelled(chosen);
+    const char *text = action_format(call, "%s", spelled);
+    free(spelled);
+    return text;
 }
 
 /* --- the task --------------------------------------------------------------------------------- */
 
 struct caller_task {
-    struct cli *c;
+    struct action_call *call;
     const char *agent;
     const char *id;
     uint64_t token;
@@ -88,7 +82,7 @@ static int take_newest_claim(void *arg, const strata_task *t)
 {
     struct caller_task *found = arg;
     if (strcmp(t->holder, found->agent) == 0 && t->token >= found->token) {
-        found->id = cli_format(found->c, "%s", t->id);
+        found->id = action_format(found->call, "%s", t->id);
         found->token = t->token;
     }
     return 0;
@@ -99,44 +93,43 @@ static int take_assigned(void *arg, const strata_task *t)
 {
     struct caller_task *found = arg;
     if (strchr(t->agent, '@') != NULL)
-        found->id = cli_format(found->c, "%s", t->id);
+        found->id = action_format(found->call, "%s", t->id);
     return found->id != NULL;
 }
 
-static int find_task_of(struct cli *c, const char *agent, const char **id)
+static int find_task_of(struct action_call *call, const char *agent, const char **id)
 {
-    struct caller_task found = {.c = c, .agent = agent};
+    struct caller_task found = {.call = call, .agent = agent};
     strata_task_query claimed = {.size = sizeof claimed, .view = STRATA_TASKS_CLAIMED};
     strata_task_query ready = {.size = sizeof ready, .view = STRATA_TASKS_READY, .agent = agent};
 
-    int code = strata_task_each(c->s, &claimed, take_newest_claim, &found);
+    int code = strata_task_each(call->s, &claimed, take_newest_claim, &found);
     if (code == STRATA_OK && found.id == NULL)
-        code = strata_task_each(c->s, &ready, take_assigned, &found);
+        code = strata_task_each(call->s, &ready, take_assigned, &found);
 
     *id = found.id;
     return code;
 }
 
 /* A sub-agent without a task of its own works on that of its parent. */
-static int find_task(struct hook *h, const char **id)
+static int find_task(struct action_call *call, const struct tool_use *use, const char **id)
 {
-    struct cli *c = h->c;
-    const char *started_for = getenv("STRATA_TASK");
+    const char *started_for = call->caller.task;
     strata_task t;
     int code = STRATA_OK;
 
     *id = NULL;
     if (started_for != NULL && started_for[0] != '\0') {
-        code = strata_task_get(c->s, started_for, &t);
+        code = strata_task_get(call->s, started_for, &t);
         if (code == STRATA_OK)
-            *id = cli_format(c, "%s", t.id);
+            *id = action_format(call, "%s", t.id);
         return code;
     }
 
-    if (c->agent != NULL)
-        code = find_task_of(c, c->agent, id);
-    if (code == STRATA_OK && *id == NULL && h->parent != NULL)
-        code = find_task_of(c, h->parent, id);
+    if (call->caller.agent != NULL)
+        code = find_task_of(call, call->caller.agent, id);
+    if (code == STRATA_OK && *id == NULL && use->parent != NULL)
+        code = find_task_of(call, use->parent, id);
     return code;
 }
 
@@ -149,7 +142,7 @@ bool tool_call_was_not_made(const strata_operation *o)
 }
 
 struct earlier_calls {
-    struct cli *c;
+    struct action_call *call;
     const char *prefix;       /* up to the round */
     const char *variant_hash; /* of this call */
 
@@ -173,7 +166,7 @@ static int note_earlier_call(void *arg, const strata_operation *o)
     bool is_first = !st_take_text(&rest, ":");
     bool waits = o->state == STRATA_OP_PROPOSED;
     if (waits && !is_first && strcmp(rest.p, calls->variant_hash) == 0)
-        calls->variant = cli_format(calls->c, "%s", o->key);
+        calls->variant = action_format(calls->call, "%s", o->key);
 
     if (round > calls->round) {
         calls->round = round;
@@ -195,7 +188,7 @@ static int note_earlier_call(void *arg, const strata_operation *o)
 }
 
 struct task_call_search {
-    struct cli *c;
+    struct action_call *call;
     const char *prefix; /* up to the task */
     uint64_t latest_ms;
     const char *task;
@@ -211,27 +204,28 @@ static int note_call_of_task(void *arg, const strata_operation *o)
     if (o->started_ms > search->latest_ms && !tool_call_was_not_made(o)) {
         struct st_str task = st_take_until(&rest, ':');
         search->latest_ms = o->started_ms;
-        search->task = cli_format(search->c, "%.*s", (int)task.n, task.p);
+        search->task = action_format(search->call, "%.*s", (int)task.n, task.p);
     }
     return 0;
 }
 
 /* An agent may have lost its claim, or not have taken the task yet. So a call without a task counts
  * for an unfinished task that has made it within the window. */
-static int find_task_with_call(struct cli *c, const char *stem, uint64_t window_ms, const char **id)
+static int find_task_with_call(struct action_call *call, const char *stem, uint64_t window_ms,
+                               const char **id)
 {
     uint64_t now_ms = out_now_ms();
     struct task_call_search search = {
-        .c = c,
-        .prefix = cli_format(c, "%s" TASK_SCOPE, stem),
+        .call = call,
+        .prefix = action_format(call, "%s" TASK_SCOPE, stem),
         .latest_ms = now_ms > window_ms ? now_ms - window_ms : 0,
     };
-    int code = strata_op_each(c->s, 0, search.prefix, 0, note_call_of_task, &search);
+    int code = strata_op_each(call->s, 0, search.prefix, 0, note_call_of_task, &search);
     if (code != STRATA_OK || search.task == NULL)
         return code;
 
     strata_task t;
-    code = strata_task_get(c->s, search.task, &t);
+    code = strata_task_get(call->s, search.task, &t);
     if (code == STRATA_OK && !t.finished)
         *id = search.task;
     return code == STRATA_NOT_FOUND ? STRATA_OK : code;
@@ -240,59 +234,61 @@ static int find_task_with_call(struct cli *c, const char *stem, uint64_t window_
 /* --- keys ------------------------------------------------------------------------------------- */
 
 /* "tool:NAME:HASH:" */
-static const char *stem_of(struct hook *h, const strata_once_tool *rule, const char *arguments)
+static const char *stem_of(struct action_call *call, const struct tool_use *use,
+                           const strata_once_tool *rule)
 {
-    struct cli *c = h->c;
     char name[STRATA_ONCE_TOOL_SIZE];
-    strata_once_tool_plain_name(h->tool_name, name);
+    strata_once_tool_plain_name(use->name, name);
 
+    const char *arguments = use->arguments;
     if (rule->key_from[0] != '\0')
-        arguments = key_arguments_text(h, rule->key_from);
-    const char *hash = hash_of(c, cli_format(c, "%s %s", name, arguments));
-    return cli_format(c, "tool:%.*s:%s:", NAME_IN_KEY_MAX, name, hash);
+        arguments = key_arguments_text(call, use, rule->key_from);
+    const char *hash = hash_of(call, action_format(call, "%s %s", name, arguments));
+    return action_format(call, "tool:%.*s:%s:", NAME_IN_KEY_MAX, name, hash);
 }
 
-static const char *scope_of(struct cli *c, const char *occasion, const char *task)
+static const char *scope_of(struct action_call *call, const char *occasion, const char *task)
 {
     /* The next run for a task may be started by another job, or by none. */
     if (task != NULL)
-        return cli_format(c, TASK_SCOPE "%s", task);
+        return action_format(call, TASK_SCOPE "%s", task);
     if (occasion != NULL)
-        return cli_format(c, "job-%s", hash_of(c, occasion));
+        return action_format(call, "job-%s", hash_of(call, occasion));
     return FILTER_SCOPE;
 }
 
-static void set_round(struct cli *c, struct tool_keys *keys, struct st_str prefix, uint64_t round)
+static void set_round(struct action_call *call, struct tool_keys *keys, struct st_str prefix,
+                      uint64_t round)
 {
-    keys->first = cli_format(c, "%.*s%" PRIu64, (int)prefix.n, prefix.p, round);
-    keys->variant = cli_format(c, "%s:%s", keys->first, hash_of(c, keys->arguments));
+    keys->first = action_format(call, "%.*s%" PRIu64, (int)prefix.n, prefix.p, round);
+    keys->variant = action_format(call, "%s:%s", keys->first, hash_of(call, keys->arguments));
 }
 
-int tool_keys_find(struct hook *h, const strata_once_tool *rule, struct tool_keys *out)
+int tool_keys_find(struct action_call *call, const struct tool_use *use,
+                   const strata_once_tool *rule, struct tool_keys *out)
 {
-    struct cli *c = h->c;
-    *out = (struct tool_keys){.arguments = tool_arguments_text(h)};
-    const char *stem = stem_of(h, rule, out->arguments);
-    const char *occasion = hook_text(h->input, "occasion");
+    *out = (struct tool_keys){.arguments = use->arguments};
+    const char *stem = stem_of(call, use, rule);
+    const char *occasion = use->occasion;
 
-    int code = find_task(h, &out->task);
+    int code = find_task(call, use, &out->task);
     if (code == STRATA_OK && out->task == NULL)
-        code = find_task_with_call(c, stem, rule->window_ms, &out->task);
+        code = find_task_with_call(call, stem, rule->window_ms, &out->task);
     if (code != STRATA_OK)
         return code;
 
     struct earlier_calls calls = {
-        .c = c,
-        .prefix = cli_format(c, "%s%s:", stem, scope_of(c, occasion, out->task)),
-        .variant_hash = hash_of(c, out->arguments),
+        .call = call,
+        .prefix = action_format(call, "%s%s:", stem, scope_of(call, occasion, out->task)),
+        .variant_hash = hash_of(call, out->arguments),
     };
-    code = strata_op_each(c->s, 0, calls.prefix, 0, note_earlier_call, &calls);
+    code = strata_op_each(call->s, 0, calls.prefix, 0, note_earlier_call, &calls);
 
     out->is_filtered = out->task == NULL && occasion == NULL;
     bool window_is_over = out->is_filtered && !calls.round_is_open &&
                           calls.latest_ms + rule->window_ms <= out_now_ms();
     bool round_holds = calls.round_counts && !window_is_over;
-    set_round(c, out, st_str_of(calls.prefix), round_holds ? calls.round : calls.round + 1);
+    set_round(call, out, st_str_of(calls.prefix), round_holds ? calls.round : calls.round + 1);
 
     if (calls.variant != NULL) {
         out->variant = calls.variant;
@@ -301,9 +297,9 @@ int tool_keys_find(struct hook *h, const strata_once_tool *rule, struct tool_key
     return code;
 }
 
-void tool_keys_skip(struct hook *h, struct tool_keys *keys)
+void tool_keys_skip(struct action_call *call, struct tool_keys *keys)
 {
     const char *round = strrchr(keys->first, ':') + 1;
     struct st_str prefix = {keys->first, (size_t)(round - keys->first)};
-    set_round(h->c, keys, prefix, strtoull(round, NULL, 10) + 1);
+    set_round(call, keys, prefix, strtoull(round, NULL, 10) + 1);
 }

@@ -1,13 +1,21 @@
 /* tool_keys.h - which once-only operation a call of a listed tool is. */
-#ifndef ST_CLI_TOOL_KEYS_H
-#define ST_CLI_TOOL_KEYS_H
+#ifndef ST_ACTIONS_TOOL_KEYS_H
+#define ST_ACTIONS_TOOL_KEYS_H
 
-#include "cli/agents/hook.h"
+#include "actions/base/action.h"
 
 /* The evidence of an operation whose call certainly was not made begins with this. */
 #define TOOL_CALL_NOT_MADE "the call was not made"
 
-/* Texts live as long as the command. */
+/* A call of a tool, as its hook tells it. Texts are borrowed. */
+struct tool_use {
+    const char *name;
+    const char *arguments; /* from tool_arguments_spelled() */
+    const char *parent;    /* of a sub-agent; else NULL */
+    const char *occasion;  /* that the client names; may be NULL */
+};
+
+/* Texts live as long as the call. */
 struct tool_keys {
     const char *arguments; /* all of them, in one spelling */
     const char *task;      /* NULL: the call has none */
@@ -18,12 +26,14 @@ struct tool_keys {
 };
 
 /* Returns a code of strata.h. */
-int tool_keys_find(struct hook *h, const strata_once_tool *rule, struct tool_keys *out);
+int tool_keys_find(struct action_call *call, const struct tool_use *use,
+                   const strata_once_tool *rule, struct tool_keys *out);
 /* For a filtered call whose first key was pruned: goes on to the next keys. */
-void tool_keys_skip(struct hook *h, struct tool_keys *keys);
+void tool_keys_skip(struct action_call *call, struct tool_keys *keys);
 
-/* The arguments with sorted members, so that their order makes no difference. */
-const char *tool_arguments_text(struct hook *h);
+/* The arguments with sorted members, so that their order makes no difference. The caller frees the
+ * text, which is never NULL. */
+char *tool_arguments_spelled(const json_t *arguments);
 bool tool_call_was_not_made(const strata_operation *o);
 
 #endif

@@ -1,0 +1,177 @@
+/*
+ * worker_steps.c - what `strata work` on another machine needs beside `next` and `checkpoint`.
+ * Only cli/remote/reach_tasks.c calls these.
+ */
+#include "actions/base/call_wire.h"
+#include "actions/base/rights.h"
+#include "actions/ledger/once_steps.h"
+#include "actions/tasks/task_params.h"
+#include "output/brief.h"
+#include "output/task_output.h"
+#include "store/system/alloc.h"
+
+static const struct param param_worker_term = {
+    .name = "term_ms", .placeholder = "--term", .type = PARAM_DURATION};
+static const struct param param_worker_template = {
+    .name = "template", .placeholder = "--template", .type = PARAM_TEXT};
+static const struct param param_worker_why = {
+    .name = "why", .placeholder = "WHY", .type = PARAM_WORD};
+static const struct param param_worker_state = {.name = "state",
+                                                .placeholder = "done|failed|retry",
+                                                .type = PARAM_CHOICE,
+                                                .traits = PARAM_REQUIRED};
+/* The last byte shows that the text is too long. */
+static const struct param param_worker_text = {
+    .name = "text", .placeholder = "TEXT", .type = PARAM_OUTPUT, .max = STRATA_VALUE_SIZE_MAX + 1};
+static const struct param param_worker_retry_in = {
+    .name = "retry_in_ms", .placeholder = "--retry-in", .type = PARAM_DURATION};
+
+static const char *id_of(const struct action_call *call)
+{
+    return action_text(call, &param_task);
+}
+
+static uint64_t token_of(const struct action_call *call)
+{
+    return action_number(call, &param_task_token, 0);
+}
+
+static int work_read(struct action_call *call)
+{
+    strata_task_details details = {.size = sizeof details};
+    int code = strata_task_describe(call->s, id_of(call), 0, &details);
+    if (code != STRATA_OK)
+        return code;
+    return action_pack(call, "{s:o,s:b}", "task", out_json_task_details(&details), "finished",
+                       details.task.finished);
+}
+
+static int work_brief(struct action_call *call)
+{
+    const char *template = action_text(call, &param_worker_template);
+    if (template != NULL && brief_unknown_part(template).n > 0)
+        return action_usage(call, "the template has an unknown part");
+
+    const struct brief_request request = {.task = id_of(call), .template = template};
+    ST_AUTO(st_buf_release) struct st_buf brief = {.alloc = st_alloc_libc()};
+    int code = brief_write(call->s, &request, &brief);
+    if (code != STRATA_OK)
+        return code;
+    return action_pack(call, "{s:o}", "brief", call_wire_bytes(st_buf_str(&brief)));
+}
+
+static int work_check(struct action_call *call)
+{
+    return once_answer_nothing(call, strata_task_check(call->s, id_of(call), token_of(call)));
+}
+
+static int work_renew(struct action_call *call)
+{
+    uint64_t term_ms = action_number(call, &param_worker_term, 0);
+    int code = strata_task_renew(call->s, id_of(call), token_of(call), term_ms);
+    return once_answer_nothing(call, code);
+}
+
+static int work_return(struct action_call *call)
+{
+    const char *why = action_text(call, &param_worker_why);
+    int code = strata_task_not_now(call->s, id_of(call), token_of(call), why);
+    return once_answer_nothing(call, code);
+}
+
+static int work_aside(struct action_call *call)
+{
+    const char *why = NULL;
+    int code = strata_task_set_aside(call->s, id_of(call), token_of(call), &why);
+    return code == STRATA_OK ? action_pack(call, "{s:s?}", "why", why) : code;
+}
+
+/* The work was done elsewhere, so no commit of this machine belongs to it. */
+static int work_end(struct action_call *call)
+{
+    struct st_str text = action_value(call, &param_worker_text)->text;
+    const strata_task_end end = {
+        .size = sizeof end,
+        .id = id_of(call),
+        .token = token_of(call),
+        .state = action_text(call, &param_worker_state),
+        .text = text.p,
+        .text_size = text.n,
+        .retry_in_ms = action_number(call, &param_worker_retry_in, 0),
+        .commit = "",
+    };
+    return once_answer_nothing(call, strata_task_finish(call->s, &end, NULL));
+}
+
+static int work_output(struct action_call *call)
+{
+    strata_task task;
+    int code = strata_task_get(call->s, id_of(call), &task);
+    if (code == STRATA_OK)
+        code = rights_check_holder(call, task.holder);
+    return code == STRATA_OK ? once_keep_output(call, STRATA_OUTPUT_TASK, id_of(call)) : code;
+}
+
+const struct action worker_step_actions[] = {
+    {
+        .name = "work read",
+        .params = {&param_task},
+        .offered = TO_HTTP,
+        .reads = true,
+        .run = work_read,
+        .summary = "tell a task, as a worker gives it to its command",
+    },
+    {
+        .name = "work brief",
+        .params = {&param_task, &param_worker_template},
+        .offered = TO_HTTP,
+        .reads = true,
+        .run = work_brief,
+        .summary = "tell a task in Markdown",
+    },
+    {
+        .name = "work check",
+        .params = {&param_task, &param_task_token},
+        .offered = TO_HTTP,
+        .reads = true,
+        .run = work_check,
+        .summary = "check that the holder of a task should go on",
+    },
+    {
+        .name = "work renew",
+        .params = {&param_task, &param_task_token, &param_worker_term},
+        .offered = TO_HTTP,
+        .run = work_renew,
+        .summary = "restart the term of a claim",
+    },
+    {
+        .name = "work return",
+        .params = {&param_task, &param_task_token, &param_worker_why},
+        .offered = TO_HTTP,
+        .run = work_return,
+        .summary = "give a task back without using an attempt",
+    },
+    {
+        .name = "work aside",
+        .params = {&param_task, &param_task_token},
+        .offered = TO_HTTP,
+        .run = work_aside,
+        .summary = "give a task back if it was put on hold during its run",
+    },
+    {
+        .name = "work end",
+        .params = {&param_task, &param_worker_state, &param_task_token, &param_worker_text,
+                   &param_worker_retry_in},
+        .offered = TO_HTTP,
+        .run = work_end,
+        .summary = "end a task with what its command printed",
+    },
+    {
+        .name = "work output",
+        .params = {&param_task, &param_kept_output, &param_kept_success},
+        .offered = TO_HTTP,
+        .run = work_output,
+        .summary = "keep what the command of a task printed last",
+    },
+    {0},
+};
