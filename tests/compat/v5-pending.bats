@@ -34,12 +34,13 @@ setup() {
 }
 
 @test "the case new-keys lists what is left, and coordinator clear --retry" {
+    try 0 op begin --key begun --params x
     try 0 restored --by eve --reason snapshot
     try 117 once --key unknown -- true
     try 0 pending --json
     json '.data.counts.quarantine == 0'
     json '.data.cases[0] | [.answers[].name] == ["clear", "retry"] and
-        (.evidence | [.unstarted_keys, .started_keys, .frozen_budgets, .held_locks] == [["unknown"], [], [], []])'
+        (.evidence | [.unstarted_keys, .started_keys, .frozen_budgets, .held_locks] == [["unknown"], ["begun"], [], []])'
     person 0 coordinator clear --by eve --evidence checked --retry unknown
     try 0 once --key unknown -- true
 }

@@ -4,10 +4,10 @@
 import shlex
 from typing import Any
 
-from clusters import PATIENT, advice, boot, cluster_of, done, join, refused, run, status, take
+from clusters import PATIENT, address_of, advice, boot, cluster_of, done, invite, join, refused, run, start, status, take
 from machines import Machine, Site, wait_for
 
-IN_DOUBT = 117
+NOT_DECIDED, IN_DOUBT = 116, 117
 
 
 def recover(machine: Machine) -> None:
@@ -113,11 +113,12 @@ def ledger_goes_to_quarantine(site: Site) -> None:
     boot(laptop)
     recover(laptop)
     assert pay(laptop, "asked") == IN_DOUBT
-    done(laptop.at_terminal("coordinator", "clear", "--evidence", "a guess"))
+    clear(laptop)
     assert pay(laptop, "twice") == 0
 
     box.power_on()
-    join(box, laptop)
+    joined = box.strata("cluster", "join", invite(laptop, "box"), *address_of(box), *PATIENT)
+    assert joined.status == 0 and "with 5 operations that the cluster lacks" in joined.err, joined
     case = case_of(box, "quarantine")
     only_there = {one["key"]: (one["state"], one["started_twice"]) for one in case["evidence"]["operations"]}
     assert only_there == {
@@ -142,4 +143,88 @@ def ledger_goes_to_quarantine(site: Site) -> None:
     assert box.ask("pending")["counts"]["quarantine"] == 0
 
 
-run(one_guided_step, task_fails_during_recovery, ledger_goes_to_quarantine)
+def clear(machine: Machine) -> None:
+    done(machine.at_terminal("coordinator", "clear", "--evidence", "checked"))
+
+
+def has_stopped(machine: Machine) -> bool:
+    return "recovered without this machine" in advice(machine) and not status(machine)["available"]
+
+
+def try_to_pay(machine: Machine, key: str) -> int:
+    return machine.strata("--wait=2s", "once", f"--key={key}", "--", "mktemp", f"{machine.site.home}/{key}.XXXX").status
+
+
+def old_member_returns(site: Site) -> None:
+    desk, laptop = cluster_of(site, "desk", "laptop")
+    desk.power_off()
+    recover(laptop)
+    assert "desk: if it still works" in done(laptop.strata("pending"))
+    clear(laptop)
+    assert pay(laptop, "pay") == 0
+
+    desk.power_on()
+    started = done(desk.strata("cluster", "start", *PATIENT))
+    assert try_to_pay(desk, "pay") == NOT_DECIDED, "the old cluster decides"
+    assert f"strata cluster join USER@{laptop.address}" in started and has_stopped(desk), started
+    wait_for("the advice", lambda: "desk is back, and has stopped" in advice(laptop))
+    refused(desk.at_terminal("cluster", "recover", "--reason", "a guess", *PATIENT), 3, "laptop is in a recovered cluster")
+
+    # It remembers, although no machine can tell it again.
+    laptop.power_off()
+    desk.power_off()
+    desk.power_on()
+    done(desk.strata("cluster", "start", *PATIENT))
+    assert try_to_pay(desk, "pay") == NOT_DECIDED, "the old cluster decides"
+
+    boot(laptop)
+    join(desk, laptop)
+    assert pay(desk, "pay") == 0 and effects(site, "pay") == 1
+    wait_for("no advice about it", lambda: "desk is back" not in advice(laptop))
+
+
+def running_member_is_found(site: Site) -> None:
+    """The old member never starts again, and cannot call the recovered one at its new address."""
+    desk, laptop = cluster_of(site, "desk", "laptop")
+    desk.freeze()
+    laptop.power_off()
+    laptop.address = site.new_address()
+    laptop.power_on()
+    done(laptop.strata("cluster", "start", *address_of(laptop), *PATIENT))
+    recover(laptop)
+    desk.thaw()
+    wait_for("the news", lambda: has_stopped(desk))
+    assert try_to_pay(desk, "pay") == NOT_DECIDED
+
+
+def any_survivor_tells(site: Site) -> None:
+    desk, laptop, pi = (site.add(name) for name in ("desk", "laptop", "pi"))
+    start(desk)
+    join(laptop, desk)
+    join(pi, desk, "--guest")
+    desk.power_off()
+    recover(laptop)
+    wait_for("the news", lambda: has_stopped(pi))
+    join(pi, laptop)
+    laptop.power_off()
+    desk.power_on()
+    done(desk.strata("cluster", "start", *PATIENT))
+    assert has_stopped(desk) and "invitation from pi" in advice(desk)
+
+
+def removed_machine_stops_nothing(site: Site) -> None:
+    """It was off when it was removed, so it still has its files."""
+    desk, laptop = cluster_of(site, "desk", "laptop")
+    laptop.power_off()
+    desk.ask("cluster", "leave", "laptop", *PATIENT)
+    desk.freeze()
+    boot(laptop)
+    recover(laptop)
+    desk.thaw()
+    wait_for("the answer to its news", lambda: "desk is back" in advice(laptop))
+    assert "may still decide" in advice(laptop), "a removed machine has stopped the cluster"
+    assert pay(desk, "pay") == 0 and not has_stopped(desk)
+
+
+run(ledger_goes_to_quarantine, old_member_returns, one_guided_step, any_survivor_tells, task_fails_during_recovery,
+    running_member_is_found, removed_machine_stops_nothing)

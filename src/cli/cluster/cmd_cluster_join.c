@@ -10,6 +10,7 @@
 #include "cli/cluster/cluster_addresses.h"
 #include "cli/ledger/cli_ledger.h"
 #include "lib/cluster/service_joining.h"
+#include "output/waiting.h"
 #include "store/system/alloc.h"
 #include "store/system/process.h"
 
@@ -195,6 +196,24 @@ static int check_generation(struct cli *c, const json_t *welcome)
                       "that cluster is outdated: this copy's ledger was moved or recovered since");
 }
 
+static void warn_of_quarantine(struct cli *c)
+{
+    json_auto_t *waiting = NULL;
+    struct out_waiting_query query = {.kinds = 1U << OUT_QUARANTINE};
+    (void)out_waiting(c->s, &query, &waiting);
+
+    const json_t *cases = json_object_get(waiting, "cases");
+    for (size_t i = 0; i < json_array_size(cases); i++) {
+        const json_t *one = json_array_get(cases, i);
+        size_t count =
+            json_array_size(json_object_get(json_object_get(one, "evidence"), "operations"));
+        cli_warn(c,
+                 "this machine's earlier ledger is in quarantine as %s, with %s that the cluster "
+                 "lacks; see `strata pending`",
+                 out_json_get(one, "subject"), say_count(count, "operation", "operations").text);
+    }
+}
+
 /* After a recovery, this replaces the machine's part in the old cluster. */
 static int enter(struct cli *c, json_t *config, const json_t *welcome)
 {
@@ -216,13 +235,16 @@ static int enter(struct cli *c, json_t *config, const json_t *welcome)
         roster_entry(json_object_get(welcome, "roster"), out_json_get(config, "name"));
     if (machine_create(strata_state_dir(c->s), out_json_get(entry, "id"), json_incref(config), &m,
                        &fault) != ST_OK ||
-        store_welcome(&m, welcome, &fault) != ST_OK || machine_save(&m, &fault) != ST_OK)
+        store_welcome(&m, welcome, &fault) != ST_OK ||
+        recovery_carry_over(&old, &m, &fault) != ST_OK || machine_save(&m, &fault) != ST_OK)
         return cli_refuse_for(c, &fault);
     machine_forget(&old);
     cli_offer_unit(c, &m);
     if (cli_await_service(c, &m, has_caught_up, NULL,
                           "the cluster's records; the service keeps trying") != 0)
         return c->status;
+
+    warn_of_quarantine(c);
     return cli_show_cluster(c, NULL);
 }
 

@@ -51,7 +51,7 @@ static int found(struct cli *c, json_t *config, const struct machine *old, struc
         recall_preferred(c, m, roster);
     json_object_set_new(roster, "pinned", json_true());
     if (cluster_write(machine_file(m, "roster.json").text, roster, true, &fault) != ST_OK ||
-        machine_save(m, &fault) != ST_OK)
+        recovery_carry_over(old, m, &fault) != ST_OK || machine_save(m, &fault) != ST_OK)
         return cli_refuse_for(c, &fault);
     return 0;
 }
@@ -198,6 +198,10 @@ static int check_reports(struct cli *c, const struct machine *old, uint64_t posi
         return cli_refuse(
             c, STRATA_UNAVAILABLE, out_json_get(file, "failure"),
             "the service fails here, so the cluster may still work; nothing was changed");
+    if (!cluster_text_is(file, "successor", ""))
+        return cli_refuse(c, STRATA_CONFLICT, "nothing was changed; see `strata help cluster join`",
+                          "%s is in a recovered cluster already, so join that one",
+                          out_json_get(file, "successor"));
     json_object_foreach(json_object_get(file, "reports"), name, report)
     {
         if (cluster_flag(report, "available"))
@@ -266,8 +270,9 @@ static int cmd_cluster_recover(struct cli *c)
         return cli_fail(c, code);
     if (cli_await_service(c, &m, cli_cluster_available, NULL, "the ledger") != 0)
         return c->status;
-    return cli_show_cluster(c, "each other machine has to join again; unfinished operations and "
-                               "unknown keys are in doubt (`strata help coordinator clear`)");
+    return cli_show_cluster(
+        c, "let each other machine join again; then answer `strata pending`, which "
+           "lets new keys run and workers go on");
 }
 
 /* clang-format off */
@@ -290,11 +295,12 @@ const struct cli_command cli_cluster_start_commands[] = {
      cmd_cluster_start, 0},
     {"cluster recover", "", 0, 0, {&opt_reason, &opt_by, &opt_address, &opt_cluster_port},
      "continue alone after most members are lost for good (people only)",
-     "First make sure that the lost members stay off. If a majority of them returns, two clusters "
-     "decide, and an operation can run twice.\n\n"
+     "First make sure that the lost members are off. If they return, they stop deciding as soon as "
+     "they reach a machine of the recovered cluster. Until then, two clusters may decide, and an "
+     "operation can run twice.\n\n"
      "This machine becomes the only member, with new certificates and its own copy of the ledger. "
-     "That copy may lack the last entries. So unfinished operations and unknown keys are in doubt; "
-     "see `strata help coordinator clear`. Every other machine has to join again.",
+     "That copy may lack the last entries. So unfinished operations and unknown keys are in doubt, "
+     "and workers pause. Let every other machine join again, and then answer `strata pending`.",
      {{"strata cluster recover --reason \"the office was flooded\"", "on one survivor"}},
      cmd_cluster_recover, 0},
     {0},

@@ -1,6 +1,7 @@
 /* machine_files.c - see machine_files.h. */
 #include "cli/cluster/machine_files.h"
 
+#include "cli/cluster/roster.h"
 #include "cli/cluster/service_unit.h"
 #include "store/system/file_replace.h"
 #include "store/system/this_process.h"
@@ -158,4 +159,51 @@ struct cluster_text former_cluster_preferred(const char *state_dir, const char *
         (void)snprintf(out.text, sizeof out.text, "%s",
                        cluster_text_is(former, "name", name) ? own_name : name);
     return out;
+}
+
+/* --- for the news of a recovery --------------------------------------------------------------- */
+
+struct cluster_text recovery_secret(const struct machine *m)
+{
+    struct cluster_text secret;
+    if (st_file_head(machine_file(m, RECOVERY_SECRET_FILE).text, secret.text, sizeof secret.text) <
+        0)
+        secret.text[0] = '\0';
+    return secret;
+}
+
+static void leave_behind(const struct machine *old, json_t *left)
+{
+    json_t *secrets = json_object_get(left, "secrets"), *entry;
+    struct cluster_text secret = recovery_secret(old);
+    if (secret.text[0] != '\0')
+        json_array_insert_new(secrets, 0, json_string(secret.text));
+    json_array_remove(secrets, RECOVERY_SECRETS_MAX);
+
+    json_auto_t *roster = cluster_read(machine_file(old, "roster.json").text);
+    const char *name;
+    roster_foreach (roster, name, entry) {
+        if (roster_has_joined(entry) && strcmp(name, old->name) != 0)
+            json_object_set(json_object_get(left, "machines"), name, entry);
+    }
+}
+
+enum st_code recovery_carry_over(const struct machine *old, const struct machine *m,
+                                 struct st_fault *fault)
+{
+    /* A recovery keeps the cluster's number, and begins another roster. */
+    uint64_t cluster = cluster_number(m->config, "cluster");
+    if (old->config == NULL || cluster_number(old->config, "cluster") != cluster)
+        return ST_OK;
+
+    /* The old machines reach the recovered ledger in the same etcd, so there is no second one. */
+    if (machine_uses_existing_etcd(m))
+        return ST_OK;
+
+    json_auto_t *left = json_pack("{s:[],s:{}}", "secrets", "machines");
+    json_auto_t *earlier = cluster_read(machine_file(old, RECOVERY_LEFT_FILE).text);
+    json_object_update_existing(left, earlier);
+    if (!cluster_text_is(old->config, "roster", out_json_get(m->config, "roster")))
+        leave_behind(old, left);
+    return cluster_write(machine_file(m, RECOVERY_LEFT_FILE).text, left, true, fault);
 }

@@ -68,4 +68,22 @@ struct st_pathname machine_file(const struct machine *m, const char *name);
 struct st_pathname machine_invitation(const struct machine *m, const char *name);
 struct st_pathname cluster_file(const char *state_dir, const char *name);
 
+/* --- private files for the news of a recovery: serve/cluster/recovery_news.h ------------------ */
+
+#define RECOVERY_SECRET_FILE "recovery.secret"
+/* What this machine has left behind: {"secrets": [its earlier secrets, the newest first],
+ * "machines": {NAME: its last entry in a roster, ...}}. A machine that has joined since is removed. */
+#define RECOVERY_LEFT_FILE "left-behind.json"
+/* Its keys are the hashes of the secrets that other machines have told. */
+#define RECOVERY_TOLD_FILE "told.json"
+
+/* A machine may return after so many recoveries, and is still told. */
+#define RECOVERY_SECRETS_MAX 16
+
+struct cluster_text recovery_secret(const struct machine *m); /* "": it has none yet */
+/* For a machine that goes on from `old` in a recovery of that cluster, or joins it anew. Call it
+ * before machine_save(). */
+enum st_code recovery_carry_over(const struct machine *old, const struct machine *m,
+                                 struct st_fault *fault);
+
 #endif

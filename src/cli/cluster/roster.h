@@ -10,6 +10,7 @@
  *   certificate
  *   address, port   the machine itself; until then, it has not joined
  *   host            the machine itself: its host name, by which the others look for it
+ *   recovery_hash   the machine itself; see serve/cluster/recovery_news.h
  *   member_url      the leader: where etcd dials the member, until it has the new address
  *   member_at       the leader: the host in that URL
  *   member, voter   the leader: the id in etcd, and whether it is more than a learner

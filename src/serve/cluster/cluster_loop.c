@@ -3,6 +3,7 @@
 
 #include "serve/cluster/certificates.h"
 #include "serve/cluster/known_keys.h"
+#include "serve/cluster/recovery_news.h"
 #include "store/system/service_calls.h"
 #include "store/system/this_process.h"
 
@@ -76,6 +77,8 @@ static void enter_address(struct cluster_service *v, const json_t *known)
     struct st_fault fault;
     json_auto_t *roster = json_deep_copy(known);
     keys_enter(v, roster_entry(roster, v->machine.name));
+    json_object_set_new(roster_entry(roster, v->machine.name), "recovery_hash",
+                        json_string(recovery_hash()));
     json_object_update_new(roster_entry(roster, v->machine.name),
                            json_pack("{s:s,s:O,s:s}", "address", v->address.text, "port",
                                      json_object_get(v->machine.config, "port"), "host",
@@ -242,6 +245,17 @@ static void report_state(struct cluster_service *v, struct cluster_view *view)
     cluster_write_status(v, view);
 }
 
+/* The cluster was recovered elsewhere. This machine still hears the others, because a newer roster may
+ * show that the news came from a removed machine. */
+static void stand_aside(struct cluster_service *v, struct cluster_view *view)
+{
+    member_stop(&v->member);
+    view->available = view->healthy = false;
+    view->leader = NULL;
+    report_state(v, view);
+    rest(v, view, !view->informed);
+}
+
 /* ST_INTERRUPTED: the process has to end, and nothing is wrong. */
 static enum st_code run_round(struct cluster_service *v, struct st_fault *fault)
 {
@@ -268,12 +282,18 @@ static enum st_code run_round(struct cluster_service *v, struct st_fault *fault)
         return fault->code;
 
     forwarder_aim(v, &view);
+    if (recovery_successor(view.roster) != NULL) {
+        stand_aside(v, &view);
+        return ST_OK;
+    }
+
     if (!machine_uses_existing_etcd(&v->machine))
         member_step(v, &view);
 
     report_state(v, &view);
-    bool entry_is_current =
-        view.listed && cluster_text_is(view.entry, "host", search_own_host(v).text);
+    bool entry_is_current = view.listed &&
+                            cluster_text_is(view.entry, "host", search_own_host(v).text) &&
+                            cluster_text_is(view.entry, "recovery_hash", recovery_hash());
     if (!entry_is_current && view.etcd != NULL)
         enter_address(v, view.roster);
 
@@ -324,7 +344,7 @@ static enum st_code load(struct cluster_service *v, const char *state_dir, struc
     if (v->s == NULL || certificates_prepare(v, fault) != ST_OK)
         return fault->code;
     keys_follow_roster(v);
-    if (refuse_twin(v, entry, fault) != ST_OK)
+    if (recovery_prepare(v, fault) != ST_OK || refuse_twin(v, entry, fault) != ST_OK)
         return fault->code;
     return attach_once(v, fault);
 }
@@ -343,10 +363,14 @@ static enum st_code start_threads(struct cluster_service *v, struct st_fault *fa
     if (v->exchange == NULL || !ledger_threads_start(v) || !search_start(v))
         return st_fail(fault, ST_NO_MEMORY, "no memory or thread is left");
     const struct peer_route routes[] = {exchange_route(v->exchange), reports_route(v),
-                                        admission_route(v)};
+                                        admission_route(v), recovery_route(v)};
     if (peer_server_start(v->listens_at, &port, &v->keys, routes, sizeof routes / sizeof routes[0],
                           fault) == NULL)
         return st_hint(fault, "`strata cluster start --port N` chooses another port");
+
+    /* The first round starts etcd. By then, each machine that can tell of a recovery has done so. */
+    if (!recovery_start(v))
+        return st_fail(fault, ST_NO_MEMORY, "no thread is left");
     return ST_OK;
 }
 

@@ -5,6 +5,7 @@
 #include "serve/cluster/cluster_service.h"
 
 #include "serve/cluster/known_keys.h"
+#include "serve/cluster/recovery_news.h"
 #include "store/system/other_process.h"
 
 #include <inttypes.h>
@@ -137,7 +138,7 @@ static json_t *overview_of(const struct cluster_service *v, const struct cluster
                      view->available && !has_space_alarm(view->etcd), "leader", view->leader,
                      "preferred", json_object_get(view->roster, "preferred"), "service", service,
                      "ledger", ledger, "machines", machines_of(view), "advice",
-                     cluster_advice(v, view));
+                     recovery_advice(view, cluster_advice(v, view)));
 }
 
 /* Takes the file. On a full disk, no status is better than an old one. */
@@ -162,6 +163,7 @@ void cluster_write_status(const struct cluster_service *v, const struct cluster_
                   "etcd", out_json_get(view->etcd, "version"), "listed", view->listed, "informed",
                   view->informed, "received", sum_up_exchange(v, view->roster).received);
     json_object_set_new(file, "keys_settled", json_boolean(keys_are_settled(v, view)));
+    json_object_update_new(file, recovery_status(view));
     write_if_new(v, file);
 }
 

@@ -6,6 +6,7 @@
  * that repeats a request on a new connection reaches another member.
  */
 #include "serve/cluster/cluster_service.h"
+#include "serve/cluster/recovery_news.h"
 
 #include "serve/peers/peer_trust.h"
 #include "store/system/service_calls.h"
@@ -250,8 +251,9 @@ void forwarder_aim(const struct cluster_service *v, const struct cluster_view *v
     if (machine_uses_existing_etcd(&v->machine))
         return;
     json_t *targets = json_array();
+    bool may_decide = recovery_successor(view->roster) == NULL;
     roster_foreach (view->roster, name, entry) {
-        if (cluster_flag(entry, "voter") && strcmp(name, v->machine.name) != 0)
+        if (may_decide && cluster_flag(entry, "voter") && strcmp(name, v->machine.name) != 0)
             json_array_append_new(
                 targets,
                 json_pack("{s:s,s:I,s:b,s:b}", "host", out_json_get(entry, "address"), "port",

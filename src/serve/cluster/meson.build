@@ -15,4 +15,5 @@ cluster_sources = files(
   'member_data.c',
   'member_detour.c',
   'member_process.c',
+  'recovery_news.c',
 )

@@ -23,6 +23,13 @@ bool st_thread_start(struct st_thread *t, void *(*run)(void *arg), void *arg)
     return t->started;
 }
 
+void st_thread_join(struct st_thread *t)
+{
+    if (t->started)
+        (void)pthread_join(t->id, NULL);
+    t->started = false;
+}
+
 void st_monitor_init(struct st_monitor *m)
 {
     pthread_condattr_t attributes;

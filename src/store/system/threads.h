@@ -17,6 +17,8 @@ struct st_thread {
 
 /* The thread receives no signal from outside the process. */
 bool st_thread_start(struct st_thread *t, void *(*run)(void *arg), void *arg);
+/* Waits for its end, if it was started. */
+void st_thread_join(struct st_thread *t);
 
 /* A mutex, and a way to wait for a change of what it guards. */
 struct st_monitor {

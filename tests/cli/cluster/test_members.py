@@ -222,9 +222,10 @@ def both_lost_their_peers(site: Site) -> None:
         one.power_off()
     for one in (a, b, c):
         boot(one)
-    wait_for("c is locked out", lambda: "no majority: 1 of 3" in advice(c))
+    wait_for("c is locked out", lambda: "recovered without this machine" in advice(c))
     await_members(a)
     await_members(b)
+    wait_for("the warning", lambda: "b is in another recovery" in advice(a))
     join(b, a)
     join(c, b)
     for one in (a, b, c):
@@ -267,9 +268,11 @@ def guest_recovers(site: Site) -> None:
     done(laptop.at_terminal("cluster", "recover", "--reason", "the box burnt", *PATIENT))
     assert take(laptop, "new") > old
     await_leader(laptop, "laptop")
+    laptop.freeze()  # so box hears nothing of the recovery
     boot(box)
     await_members(box)
     box.ask("cluster", "leave", "laptop", *PATIENT)
+    laptop.thaw()
     refused(laptop.strata("cluster", "join", invite(box, "laptop")), 3, "outdated")
     join(box, laptop)
     assert holders(box)["new"] == "laptop"
