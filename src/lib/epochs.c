@@ -11,10 +11,16 @@ static struct st_pathname ledger_dir(const strata *s)
     return st_path_in(s->log.dir, "strong");
 }
 
-/* `status` and `pending` ask, so this avoids loading each writer. Without folds, the context of this
+/* Counts the epochs, unless they are surely below half of the limit: each has a record.
+ * `status` and `pending` ask, so this avoids loading each writer. Without folds, the context of this
  * copy lists all others. Without a snapshot, the index has counted them. */
-static enum st_code count_epochs(strata *s, size_t *used)
+static enum st_code count_epochs(strata *s, size_t limit, size_t *used)
 {
+    struct st_index_totals totals;
+    st_index_totals(s->index, &totals);
+    if (totals.records < limit / 2)
+        return ST_OK;
+
     if (!s->log.identity.folds) {
         enum st_code code = st_state_context_count(st_index_kv(s->index), s->log.alloc,
                                                    st_log_writer(&s->log), used);
@@ -22,10 +28,8 @@ static enum st_code count_epochs(strata *s, size_t *used)
         return code;
     }
 
-    struct st_index_totals totals;
-    st_index_totals(s->index, &totals);
     *used = totals.writers;
-    if (totals.base.generation == 0 || totals.records < st_epochs_max(true) / 2)
+    if (totals.base.generation == 0)
         return ST_OK;
 
     const struct st_state *state;
@@ -61,7 +65,7 @@ int strata_epochs_run_low(strata *s, bool *low, strata_epochs *out)
 
     size_t used = 0, limit = st_epochs_max(s->log.identity.folds);
     uint64_t copies = 0;
-    enum st_code got = count_epochs(s, &used);
+    enum st_code got = count_epochs(s, limit, &used);
     bool records_low = got == ST_OK && used >= limit / 2;
     if (records_low)
         got = st_index_each_replica(s->index, count_copy, &copies);
