@@ -19,6 +19,11 @@ setup() {
     strata -C desk fact set api port 1 >/dev/null
 }
 
+# Without its workspace, a service ends.
+teardown() {
+    rm -rf "$BATS_TEST_TMPDIR"/{desk/.git/strata,pi/.strata}/cluster/machine
+}
+
 # restart LOG: gives the log's identity another boot, so its next epoch is due
 restart() {
     sed -i -E "s/\"boot\":\"[0-9a-f]{8}/\"boot\":\"$(printf %08x $((RANDOM * 32768 + RANDOM)))/" "$1/identity"
@@ -120,12 +125,12 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
 
 @test "the ledger alone runs low, and still moves to another copy after a fold" {
     once desk deploy
-    for n in $(seq 9); do
+    for n in $(seq 13); do
         restart desk/.git/strata/strong
         strata -C desk lock acquire "gate$n" >/dev/null
     done
     try 0 -C desk pending
-    has "$output" "the ledger of this copy has used 10 of its 16 epochs"
+    has "$output" "the ledger of this copy has used 14 of its 16 epochs"
     strata -C desk doctor --fold-epochs
     ls -d desk/.git/strata/strong/log/*-0000fd*
 
@@ -237,4 +242,40 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
     restarts desk 1
     own=$(jq -r '.replica + "-" + .epoch' desk/.git/strata/identity)
     (($(cat "desk/.git/strata/log/$own"/* | wc -c) < 2000))
+}
+
+jobs_on_pi() { [ "$(strata -C pi count jobs 2>/dev/null)" = "$1" ]; }
+port_on_desk() { [ "$(strata -C desk fact get api port)" = "$1" ]; }
+patiently() { eventually "$@" || eventually "$@" || eventually "$@"; }
+
+@test "in a running cluster, a fold reaches the other machine, and keys stay" {
+    [ "${HAS_CLUSTER:-true}" = true ] || skip "needs strata-serve with TLS"
+    STRATA=$REAL_STRATA
+    STRATA_ETCD=${STRATA_ETCD:-$("$BATS_TEST_DIRNAME/../../scripts/debian-tool.sh" etcd)}
+    export STRATA_ETCD XDG_STATE_HOME=$BATS_TEST_TMPDIR/state
+    unset STRATA_AGENT
+    net=127.$((RANDOM % 250 + 1)).$((RANDOM % 250))
+    mkdir pi jobs
+    strata init --new jobs
+    strata -C jobs merge-state "$PWD/desk"
+    "$MANY_COPIES" 1 2100 jobs/.strata
+    try 0 -C desk cluster start --name desk --address "$net.1" --wait 2m
+    try 0 -C pi cluster join "$(strata -C desk cluster invite pi --quiet)" --address "$net.2" --wait 2m
+    once desk deploy
+
+    strata -C desk merge-state "$PWD/jobs"
+    try 0 -C desk doctor --fold-epochs
+    same "$(folds_in desk)" 1
+    strata -C desk count jobs +1
+    patiently jobs_on_pi 2101
+    same "$(jq .format pi/.strata/identity)" 3
+
+    strata -C pi fact set api port 2
+    patiently port_on_desk 2
+    try 0 -C desk fact get api port --json
+    json '.data.pending | not'
+    once pi deploy
+    once desk deploy
+    once desk another
+    ran 2
 }

@@ -13,8 +13,10 @@ many_copies = executable('many_copies', 'many_copies.c', include_directories: in
 strata_few_epochs = executable('strata_few_epochs', '../../src/store/log/log_folds.c',
   objects: strata.extract_all_objects(recursive: false), c_args: ['-DST_EPOCHS_MAX=16', '-DST_RECENT_EPOCHS=4'],
   include_directories: inc, dependencies: [jansson, sqlite, xxhash], link_with: libstrata)
-test('growth-folds', bats, args: files('folds.bats'), depends: [strata, strata_few_epochs, many_copies],
-  env: cli_env + in_memory + {'STRATA_FEW_EPOCHS': strata_few_epochs.full_path(), 'MANY_COPIES': many_copies.full_path()},
+test('growth-folds', bats, args: files('folds.bats'),
+  depends: [strata, strata_few_epochs, many_copies, get_variable('strata_serve', [])],
+  env: cli_env + in_memory + {'STRATA_FEW_EPOCHS': strata_few_epochs.full_path(), 'MANY_COPIES': many_copies.full_path(),
+    'HAS_CLUSTER': has_cluster.to_string()},
   suite: 'long', timeout: 600)
 test('growth-snapshots', bats, args: files('snapshots.bats'), depends: [strata, strata_mortal],
   env: cli_env + in_memory, suite: 'long', timeout: 600)

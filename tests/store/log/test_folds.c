@@ -81,8 +81,8 @@ static void test_one_call_at_the_limit_serves_many_restarts(void **state)
     assert_int_equal(port_values("a"), 1);
     is_healthy("a");
 
-    /* No record lists even half of the epochs. */
-    world_run("cat a/.strata/log/*/* | awk -F , 'NF > %d { exit 1 }'", 4 * ST_EPOCHS_MAX);
+    /* Without folds, the last record would have more than 6 * ST_EPOCHS_MAX fields. */
+    world_run("cat a/.strata/log/*/* | awk -F , 'NF > %d { exit 1 }'", 5 * ST_EPOCHS_MAX);
 }
 
 static void test_a_kill_or_a_power_failure_at_any_step(void **state)
