@@ -14,6 +14,10 @@ from machines import Machine, wait_for
 REQUESTS_PER_MEMBER = 4
 
 
+def endpoint_of(asked: Machine, name: str) -> str:
+    return next(f"{one['address']}:{one['port']}" for one in status(asked)["machines"] if one["name"] == name)
+
+
 class SavedKeys:
     def __init__(self, owner: Machine, *members: Machine) -> None:
         self.holder = owner.site.add(f"copy-of-{owner.name}")
@@ -21,9 +25,7 @@ class SavedKeys:
         for file in private_dir(owner).iterdir():
             if file.suffix in (".key", ".crt"):
                 shutil.copy(file, self.path)
-        names = {member.name for member in members}
-        listed = status(members[0])["machines"]
-        self.endpoints = [f"{one['address']}:{one['port']}" for one in listed if one["name"] in names]
+        self.endpoints = [endpoint_of(member, member.name) for member in members]
 
     def _try_ports(self) -> Any:
         script = Path(__file__).with_name("try_ports.py")

@@ -1,10 +1,13 @@
 #!/usr/bin/env python3
 """`cluster leave` locks a machine out, and no other one."""
 
+import sys
+from pathlib import Path
+
 from clusters import (PATIENT, add_program, advice, await_fact, await_members, await_plain_copy, boot, cluster_of, done,
-                      holders, join, private_dir, refused, run, status, take)
+                      holders, join, private_dir, refused, run, status, stop_service, take)
 from machines import Site, wait_for
-from saved_keys import SavedKeys
+from saved_keys import SavedKeys, endpoint_of
 
 
 def removed_sleeper_neither_reads_nor_writes(site: Site) -> None:
@@ -38,6 +41,26 @@ def saved_keys_open_nothing(site: Site) -> None:
     join(laptop, desk)
     take(laptop, "under its old name")
     saved.assert_locked_out()
+
+
+def saved_keys_get_no_calls(site: Site) -> None:
+    """They answer at the address of a machine that stays in the cluster."""
+    (desk,), laptop, spare = cluster_of(site, "desk"), site.add("laptop"), site.add("spare")
+    join(laptop, desk, "--guest")
+    join(spare, desk, "--guest")
+    saved = SavedKeys(laptop, desk)
+    stop_service(laptop)
+    stop_service(spare)
+    calls = saved.path / "calls"
+    calls.touch()
+    listener = Path(__file__).with_name("listen_with_keys.py")
+    spare.start(sys.executable, str(listener), str(saved.path), *endpoint_of(desk, "spare").split(":"))
+    wait_for("a request", lambda: "request" in calls.read_text())
+
+    desk.ask("cluster", "leave", "laptop", *PATIENT)
+    before = len(calls.read_text().split())
+    later = wait_for("more calls", lambda: calls.read_text().split()[before + 3 :])
+    assert "request" not in later, "the saved keys still get requests"
 
 
 def the_others_need_no_new_invitation(site: Site) -> None:
@@ -80,4 +103,4 @@ def no_success_while_etcd_cannot_restart(site: Site) -> None:
 
 
 run(the_others_need_no_new_invitation, no_success_while_etcd_cannot_restart, saved_keys_open_nothing,
-    removed_sleeper_neither_reads_nor_writes)
+    saved_keys_get_no_calls, removed_sleeper_neither_reads_nor_writes)
