@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 import mcp_map
 import table
 from served import PERSON, Server
-from workspace import PATIENCE_S
+from workspace import PATIENCE_S, STRATA
 
 # These answers are no success, but no refusal either. They say what is recorded: a request that
 # waits for a person's approval, or the end of a task when `done --next` finds no further one.
@@ -226,5 +226,22 @@ class Json:
         self.server.close()
 
 
+class Url(Json):
+    """The command line of a job. Each agent has a secret of its name, and so acts under that name."""
+    name = "url"
+
+    def __init__(self, workspace):
+        super().__init__(workspace)
+        self.env = workspace.env | {"STRATA_URL": self.server.url}
+
+    def do(self, call):
+        done = subprocess.run([STRATA, "--json", "--agent", call.agent, *call.words()], cwd="/",
+                              env=self.env | {"STRATA_SECRET": self.secrets[call.agent]}, text=True,
+                              stdin=subprocess.DEVNULL, capture_output=True, timeout=PATIENCE_S)
+        result = json_result(done.stdout or done.stderr)
+        result.done = done.returncode == 0
+        return result
+
+
 # Each of these is compared with the command line.
-OTHERS = [Mcp, Page, Json]
+OTHERS = [Mcp, Page, Json, Url]

@@ -30,11 +30,11 @@ MEANT = [
     r"json: .*: answer\.error\.hint is '', and not 'see: strata help [a-z ]+'",
     r"json: .*: answer\.error\.recorded is False, and not '\(absent\)'",
     # No secret opens a tracked file.
-    r"json: pat: ! fact set file:.*: answer\.error\.(message|hint|action) is .*",
+    r"(json|url): pat: ! fact set file:.*: answer\.error\.(message|hint|action) is .*",
     # An agent with a secret has no directory on this machine, and so no work to hand in for landing.
-    r"json: .*\.(directory|left\.tree) is '', and not 'HOME/tree'",
-    r"json: state\.show \d\.history\[\d\]\.value is '(?P<left>.*)', and not '(?P=left)HOME/tree'",
-    r"json: ann: ! done 1: answer\.error\.\w+ is '(denied'|.*from a work tree'|.*push your work).*",
+    r"(json|url): .*\.(directory|left\.tree) is '', and not 'HOME/tree'",
+    r"(json|url): state\.show \d\.history\[\d\]\.value is '(?P<left>.*)', and not '(?P=left)HOME/tree'",
+    r"(json|url): ann: ! done 1: answer\.error\.\w+ is '(denied'|.*from a work tree'|.*push your work).*",
 ]
 
 

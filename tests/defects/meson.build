@@ -26,6 +26,7 @@ defect_folders = {
   'sync': 3,
 }
 if has_agents
+  defect_folders += {'remote': 4}
   defect_folders += {'access': 3}
 endif
 if has_cluster

@@ -1,5 +1,4 @@
-# A server needs GnuTLS to make a secret.
-if has_cluster
+if has_agents
   command_tests += {'remote-commands': files('test_remote_commands.py')}
   command_tests += {'remote-hooks': files('test_remote_hooks.py')}
   command_tests += {'remote-leases': files('test_remote_leases.py')}
