@@ -1,6 +1,7 @@
 #!/bin/sh
-# node.sh lint | format | NAME [ARGUMENT...] - checks or lays out the JavaScript, or runs NAME.js of this
-# folder with the program $STRATA. First installs the pinned tools, unless they are there.
+# node.sh lint | format | compile FILE DIR | NAME [ARGUMENT...] - checks or lays out the JavaScript, compiles a
+# file of TypeScript, or runs NAME.js of this folder with the program $STRATA. First installs the
+# pinned tools, unless they are there.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 page=$here/../../src/serve/page
@@ -27,6 +28,10 @@ lint)
     layout --check
     "$tools/.bin/tsc" -p "$page"
     "$tools/.bin/tsc" -p "$here"
+    ;;
+compile)
+    cd "$here" # where the types of Node.js are
+    "$tools/.bin/tsc" --strict --skipLibCheck --module nodenext --target es2022 --lib es2022 --types node --outDir "$2" "$1"
     ;;
 *) exec node "$here/$name.js" "$@" ;;
 esac

@@ -182,6 +182,14 @@ class Revoking(ServedCase):
         until(lambda: not self.holder_of(1) and self.local("lock", "list") == [], "all is free")
         self.assertEqual(self.holder_of(2), "circle")
 
+    def test_an_archive_keeps_secrets_and_revocations(self):
+        old = self.grant("old")
+        self.revoke("old")
+        self.local("archive", "--older-than", "0s", "--drop", "--yes")
+
+        self.assertEqual(self.server.call(self.secret, "beat").status, 200)
+        self.assert_refused(self.server.call(old, "beat"), 401, "was revoked")
+
     def test_a_request_that_began_before_does_not_run(self):
         body = b'{"entity": "api", "attribute": "port", "value": "1"}'
         slow = self.server.send(self.secret, "fact set", body[:1], headers={"Content-Length": str(len(body))})
