@@ -28,16 +28,21 @@ class Gateway:
         self.world.send(self.process, {"event": event, "given": given, "context": self.context})
         return dict(json.loads(self.process.stdout.readline()))
 
-    def begin_run(self, **context: str) -> None:
+    def begin_run(self, job: str | None = None) -> None:
         run = uuid.uuid4().hex
-        self.context = {"agentId": "deploy", "runId": run, "sessionId": run, "sessionKey": run} | context
+        context = {"agentId": "deploy", "runId": run, "sessionId": run, "sessionKey": run}
+        if job:
+            self.context = context | {"trigger": "cron", "jobId": job}
+            self.emit("before_agent_reply")
+
+        self.context = context
         self.emit("before_prompt_build")
 
     def begin_job(self, name: str, due_ms: int, late_ms: int) -> None:
         job = uuid.uuid4().hex
         self.emit("cron_changed", action="started", jobId=job, runAtMs=due_ms + late_ms,
                   job={"name": name, "state": {"nextRunAtMs": due_ms}})
-        self.begin_run(jobId=job)
+        self.begin_run(job)
 
     def claim(self, task: str) -> None:
         self.world.sh(f"STRATA_OPENCLAW_SESSION=deploy/{self.context['runId']} strata claim {task}")

@@ -4,16 +4,17 @@ import { createInterface } from 'node:readline';
 
 const [path, workspace] = process.argv.slice(2);
 const { default: plugin } = await import(path);
-const handlers = {};
+const hooks = [];
 
 plugin.register({
   pluginConfig: { workspace },
   logger: { info: console.error, warn: console.error },
-  on: (event, handler) => { handlers[event] = handler; },
+  on: (event, handler, options) => hooks.push({ event, handler, triggers: options?.eligibleTriggers }),
   registerService: () => {},
 });
 
 for await (const line of createInterface({ input: process.stdin })) {
   const { event, given, context } = JSON.parse(line);
-  console.log(JSON.stringify(await handlers[event](given, context) ?? {}));
+  const hook = hooks.find(one => one.event === event && (one.triggers?.includes(context.trigger) ?? true));
+  console.log(JSON.stringify(await hook.handler(given, context) ?? {}));
 }
