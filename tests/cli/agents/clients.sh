@@ -28,6 +28,7 @@ done
 # opencode 2 has the same command as version 1.
 "$here/../../mcp/judges.sh" "$dir/opencode2" "@opencode/cli-$system@2.2.5"
 ln -sf "$dir/opencode2/node_modules/@opencode/cli-$system/bin/opencode" "$dir/bin/opencode2"
+etcd=$("$here/../../../scripts/debian-tool.sh" etcd)
 cd "$here"
-isolated env CLIENTS="$dir/bin" STRATA="$strata" python3 -B -m unittest -v "$@" real_clients.py real_runs.py \
-    real_listed_tools.py real_together.py real_opencode2.py
+isolated env CLIENTS="$dir/bin" STRATA="$strata" STRATA_ETCD="$etcd" python3 -B -m unittest -v "$@" real_clients.py \
+    real_runs.py real_listed_tools.py real_together.py real_opencode2.py real_openclaw.py

@@ -6,5 +6,5 @@ command_tests += {'openclaw-plugin': files('openclaw_plugin.py')}
 command_tests += {'sessions': files('sessions.py')}
 
 # The clients themselves, which are large: `make judges`.
-test('mcp-clients', files('clients.sh'), args: meson.project_build_root() / 'clients', env: cli_env, depends: strata,
-  suite: 'clients', timeout: 1800)
+test('mcp-clients', files('clients.sh'), args: meson.project_build_root() / 'clients', env: cli_env, depends: programs,
+  suite: 'clients', timeout: 7200)

@@ -264,6 +264,7 @@ class Clients(World):
         self.unwire("opencode")
 
     def test_openclaw(self) -> None:
+        self.patience = 900  # OpenClaw starts slowly
         s = Session(self)
         self.write(".openclaw/openclaw.json", {
             "agents": {"defaults": {"workspace": str(self.tree), "model": {"primary": "mock/mock"}}},

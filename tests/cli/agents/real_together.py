@@ -85,9 +85,9 @@ class Project(World):
 
 class Together(Project):
     def test_all_clients_in_one_project_and_then_without_strata(self) -> None:
-        clients = os.environ.get("CLIENTS_TOGETHER", " ".join(CLIENTS)).split()
-        self.wire(*clients)
-        for client in clients:
+        self.patience = 900  # OpenClaw starts slowly
+        self.wire(*CLIENTS)
+        for client in CLIENTS:
             with self.subTest(client, strata="on the PATH"):
                 known = set(self.agents())
                 s = self.prompt(client)
@@ -97,7 +97,7 @@ class Together(Project):
                 self.assertEqual(set(self.agents()) - known, {name})
 
         (self.bin / "strata").unlink()
-        for client in clients:
+        for client in CLIENTS:
             with self.subTest(client, strata="missing"):
                 s = self.prompt(client)
                 s.hears()
