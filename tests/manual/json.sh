@@ -74,6 +74,7 @@ row status status
 object Replica '.replicas[0]' status
 object Totals .tasks status
 row doctor doctor
+row 'doctor --fold-epochs' doctor --fold-epochs
 row audit audit
 row redact redact
 echo torn >"$("$STRATA" status --json | jq -r .data.state_dir)/quarantine/1.tail"
