@@ -23,6 +23,8 @@
 #define HOUR_MS   UINT64_C(3600000)
 #define TERM_MS   (200 * HOUR_MS)
 #define START_MS  UINT64_C(1798761600000) /* 2027-01-01 */
+/* 2027-10-31, 01:00 UTC: Berlin's clocks show 02:00 for the second time. */
+#define REPEATED_HOUR_S 1824944400
 /* Histories use one workspace, each with its own key and channel, until there are so many. */
 #define HISTORIES_IN_WORKSPACE 20
 
@@ -103,15 +105,19 @@ static void expect_equal(void)
        strata_pending_each(copies[0], STRATA_PENDING_CONFLICT, 0, refuse_conflict, NULL));
 }
 
+static bool has_zones(void)
+{
+    return access("/usr/share/zoneinfo/Europe/Berlin", R_OK) == 0;
+}
+
 static void add(size_t c, const char *key, bool recurs, char id[STRATA_TASK_SIZE])
 {
     const strata_field_value hourly[] = {{.name = "every", .text = "0 * * * *"},
                                          {.name = "tz", .text = "Europe/Berlin"}};
-    const bool has_zones = access("/usr/share/zoneinfo/Europe/Berlin", R_OK) == 0;
     const strata_field_value in_utc[] = {hourly[0], {.name = "tz", .text = "UTC"}};
     strata_task_new task = {.size = sizeof task, .title = "water", .key = key, .channel = key};
     task.priority = STRATA_PRIORITY_NONE;
-    task.values = has_zones ? hourly : in_utc;
+    task.values = has_zones() ? hourly : in_utc;
     task.value_count = recurs ? 2 : 0;
     ok(copies[c], strata_task_add(copies[c], &task, 0, id, NULL));
 }
@@ -441,6 +447,11 @@ static void check_hour(struct rule_run *run, const char *rule, uint64_t hour)
 
     strata_task t;
     bool exists = strata_task_get(copies[0], id, &t) == STRATA_OK;
+    if (has_zones() && time_s == REPEATED_HOUR_S) {
+        assert_false(exists);
+        return;
+    }
+
     bool done = exists && strcmp(t.state, "done") == 0;
     bool dropped = exists && strncmp(t.reason, "skipped", strlen("skipped")) == 0;
     if (!done && !dropped && !run->hours[hour].skipped)
