@@ -539,6 +539,7 @@ program_sources = files(
   'mcp/memory_read.c',
   'mcp/memory_service.c',
   'mcp/memory_write.c',
+  'mcp/remote_session.c',
   'mcp/renewals.c',
   'mcp/resources.c',
   'mcp/schema.c',

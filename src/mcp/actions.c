@@ -17,6 +17,8 @@ void mcp_action_begin(struct mcp_call *call, const char *name, struct action_cal
         .interface = OUT_TOOLS,
         .run = agent->run,
     };
+    if (session->remote != NULL)
+        caller = session->remote->caller;
 
     const struct action *row = action_find(name, TO_MCP);
     ST_ASSERT(row != NULL);

@@ -1,6 +1,8 @@
 /* agent_service.c - `strata mcp`: the tools and resources of agents that work together. */
 #include "mcp/tools.h"
 
+#include "actions/base/rights.h"
+#include "actions/table.h"
 #include "output/task_output.h"
 #include "output/waiting.h"
 
@@ -188,9 +190,42 @@ static int read_into(FILE *f, strata *s, const char *agent, const char *uri)
                                       : STRATA_NOT_FOUND;
 }
 
+/* A secret opens a resource if it allows the action that shows the same. */
+static bool secret_opens(const struct mcp_remote *remote, const char *uri,
+                         char message[MCP_FAULT_SIZE])
+{
+    char name[MCP_URI_SIZE_MAX];
+    const char *action = "board", *param = NULL;
+    if (name_in(uri, ENTITY, name)) {
+        action = "fact get";
+        param = "entity";
+    } else if (name_in(uri, TASK, name)) {
+        action = "show";
+        param = "id";
+    } else if (strcmp(uri, resources[2].uri) == 0) {
+        action = "pending";
+    }
+
+    ST_AUTO(action_release) struct action_call call;
+    action_begin(&call, action_find(action, TO_CLI), &remote->caller);
+    call.s = remote->s;
+    json_auto_t *value = param != NULL ? out_json_text(name, strlen(name)) : NULL;
+    if (param != NULL)
+        action_give_json(&call, param, value);
+
+    bool opens = rights_check(&call) == STRATA_OK;
+    if (!opens)
+        (void)snprintf(message, MCP_FAULT_SIZE, "%.*s", MCP_FAULT_SIZE - 1, call.error.message);
+    return opens;
+}
+
 static char *read_resource(void *context, const char *uri, const char **mime,
                            char message[MCP_FAULT_SIZE])
 {
+    const struct mcp_session *session = context;
+    if (session->remote != NULL && !secret_opens(session->remote, uri, message))
+        return NULL;
+
     strata_error error = {0};
     char *text = NULL;
     size_t size;

@@ -11,7 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define META_VERSION      "io.modelcontextprotocol/protocolVersion"
 #define META_CAPABILITIES "io.modelcontextprotocol/clientCapabilities"
 #define META_SERVER       "io.modelcontextprotocol/serverInfo"
 
@@ -102,14 +101,28 @@ const char *mcp_param(struct mcp_server *v, const struct request *r, const char 
 
 /* --- methods ---------------------------------------------------------------------------------- */
 
-static json_t *capabilities(void)
+static bool has_subscriptions(const struct mcp_server *v)
 {
-    return json_pack("{s:{}, s:{s:b}}", "tools", "resources", "subscribe", 1);
+    return v->service->look != NULL;
+}
+
+static json_t *capabilities(const struct mcp_server *v)
+{
+    return json_pack("{s:{}, s:{s:b}}", "tools", "resources", "subscribe", has_subscriptions(v));
+}
+
+const char *mcp_session_version(const char *asked)
+{
+    static const char *const versions[] = {MCP_VERSION_2025_11, "2025-06-18", VERSION_WITH_BATCHES,
+                                           "2024-11-05"};
+    for (size_t i = 0; i < sizeof versions / sizeof *versions; i++)
+        if (strcmp(asked, versions[i]) == 0)
+            return versions[i];
+    return NULL;
 }
 
 static void initialize(struct mcp_server *v, const struct request *r)
 {
-    static const char *const earlier[] = {"2025-06-18", VERSION_WITH_BATCHES, "2024-11-05"};
     const char *asked = mcp_param(v, r, "protocolVersion");
     if (asked == NULL)
         return;
@@ -117,13 +130,11 @@ static void initialize(struct mcp_server *v, const struct request *r)
         mcp_reply_error(v, r->id, MCP_INVALID_REQUEST, NULL, "initialized already");
         return;
     }
-    v->version = MCP_VERSION_2025_11;
-    for (size_t i = 0; i < sizeof earlier / sizeof *earlier; i++)
-        if (strcmp(asked, earlier[i]) == 0)
-            v->version = earlier[i];
+    const char *known = mcp_session_version(asked);
+    v->version = known != NULL ? known : MCP_VERSION_2025_11;
     mcp_reply(v, r->id, false,
               json_pack("{s:s, s:o, s:o, s:s}", "protocolVersion", v->version, "capabilities",
-                        capabilities(), "serverInfo", server_info(v), "instructions",
+                        capabilities(v), "serverInfo", server_info(v), "instructions",
                         v->service->instructions));
 }
 
@@ -136,7 +147,7 @@ static void discover(struct mcp_server *v, const struct request *r)
 {
     mcp_reply_cached(v, r,
                      json_pack("{s:[s], s:o, s:s}", "supportedVersions", MCP_VERSION_STATELESS,
-                               "capabilities", capabilities(), "instructions",
+                               "capabilities", capabilities(v), "instructions",
                                v->service->instructions),
                      MCP_STATIC_TTL_MS, true);
 }
@@ -147,18 +158,19 @@ static const struct method {
     const char *name;
     int eras;
     void (*run)(struct mcp_server *v, const struct request *r);
+    bool subscribes;
 } methods[] = {
-    {"initialize", SESSION, initialize},
-    {"ping", SESSION, ping},
-    {"server/discover", STATELESS, discover},
-    {"tools/list", BOTH, mcp_tools_list},
-    {"tools/call", BOTH, mcp_tools_call},
-    {"resources/list", BOTH, mcp_resources_list},
-    {"resources/templates/list", BOTH, mcp_resources_templates},
-    {"resources/read", BOTH, mcp_resources_read},
-    {"resources/subscribe", SESSION, mcp_resources_subscribe},
-    {"resources/unsubscribe", SESSION, mcp_resources_unsubscribe},
-    {"subscriptions/listen", STATELESS, mcp_listen},
+    {"initialize", SESSION, .run = initialize},
+    {"ping", SESSION, .run = ping},
+    {"server/discover", STATELESS, .run = discover},
+    {"tools/list", BOTH, .run = mcp_tools_list},
+    {"tools/call", BOTH, .run = mcp_tools_call},
+    {"resources/list", BOTH, .run = mcp_resources_list},
+    {"resources/templates/list", BOTH, .run = mcp_resources_templates},
+    {"resources/read", BOTH, .run = mcp_resources_read},
+    {"resources/subscribe", SESSION, .run = mcp_resources_subscribe, .subscribes = true},
+    {"resources/unsubscribe", SESSION, .run = mcp_resources_unsubscribe, .subscribes = true},
+    {"subscriptions/listen", STATELESS, .run = mcp_listen, .subscribes = true},
 };
 
 static const struct method *method_find(const char *name, int era)
@@ -174,10 +186,11 @@ static const struct method *method_find(const char *name, int era)
 /* What a request that names its version in _meta has to have there. */
 static bool check_meta(struct mcp_server *v, const struct request *r, const json_t *meta)
 {
-    const char *version = json_string_value(json_object_get(meta, META_VERSION));
+    const char *version = json_string_value(json_object_get(meta, MCP_META_VERSION));
     if (version == NULL)
         mcp_reply_error(v, r->id, MCP_INVALID_PARAMS, NULL,
-                        "params._meta has no \"" META_VERSION "\", and there was no `initialize`");
+                        "params._meta has no \"" MCP_META_VERSION
+                        "\", and there was no `initialize`");
     else if (strcmp(version, MCP_VERSION_STATELESS) != 0)
         mcp_reply_error(
             v, r->id, MCP_UNSUPPORTED_VERSION,
@@ -196,11 +209,11 @@ static void handle_request(struct mcp_server *v, const struct mcp_message *m, ui
     struct request r = {.id = m->id, .params = m->params, .now_ms = now_ms};
     const json_t *meta = json_object_get(m->params, "_meta");
     bool opens = strcmp(m->method, "initialize") == 0 || strcmp(m->method, "ping") == 0;
-    r.stateless = json_object_get(meta, META_VERSION) != NULL || (v->version == NULL && !opens);
+    r.stateless = json_object_get(meta, MCP_META_VERSION) != NULL || (v->version == NULL && !opens);
     if (r.stateless && !check_meta(v, &r, meta))
         return;
     const struct method *method = method_find(m->method, r.stateless ? STATELESS : SESSION);
-    if (method == NULL)
+    if (method == NULL || (method->subscribes && !has_subscriptions(v)))
         mcp_reply_error(v, r.id, MCP_METHOD_NOT_FOUND, NULL, "unknown method: %s", m->method);
     else if (mcp_calls_known(v, r.id) || mcp_watch_known(v, r.id))
         mcp_reply_error(v, r.id, MCP_INVALID_REQUEST, NULL,
@@ -286,6 +299,11 @@ struct mcp_server *mcp_server_new(const struct mcp_service *service,
     v->send = send;
     v->arg = arg;
     return v;
+}
+
+void mcp_server_resume(struct mcp_server *v, const char *version)
+{
+    v->version = version;
 }
 
 void mcp_server_tick(struct mcp_server *v, uint64_t now_ms)

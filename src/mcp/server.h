@@ -21,6 +21,7 @@
 
 #define MCP_VERSION_STATELESS "2026-07-28"
 #define MCP_VERSION_2025_11   "2025-11-25"
+#define MCP_META_VERSION      "io.modelcontextprotocol/protocolVersion"
 
 struct mcp_server;
 struct mcp_call;
@@ -85,7 +86,8 @@ struct mcp_service {
     /* The text of a known resource, allocated; NULL with *message: why not. */
     char *(*read)(void *context, const char *uri, const char **mime, char message[MCP_FAULT_SIZE]);
     bool (*known)(void *context, const char *uri); /* there can be such a resource */
-    /* Looks for changes since the last look; then `changed` tells for one resource. */
+    /* Looks for changes since the last look; then `changed` tells for one resource. Without these
+     * two, there are no subscriptions. */
     void (*look)(void *context);
     bool (*changed)(void *context, const char *uri);
     /* Is called every few seconds, or NULL. */
@@ -99,6 +101,10 @@ struct mcp_service {
 struct mcp_server *mcp_server_new(const struct mcp_service *service,
                                   void (*send)(void *arg, const char *line, size_t n), void *arg);
 void mcp_server_free(struct mcp_server *v);
+/* That revision as a static text, if `initialize` can agree on it; else NULL. */
+const char *mcp_session_version(const char *asked);
+/* Goes on as after an `initialize` that has agreed on this version. Keeps the pointer. */
+void mcp_server_resume(struct mcp_server *v, const char *version);
 /* One line of the client, or a line that was too long (NULL). */
 void mcp_server_line(struct mcp_server *v, const char *line, size_t n, uint64_t now_ms);
 /* Goes on with what waits and what is watched. */

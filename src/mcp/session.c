@@ -113,6 +113,20 @@ static void name_caller(struct mcp_session *x, const struct mcp_call *call)
     strata_close(s);
 }
 
+void mcp_say_news(const struct mcp_tool *tool, struct mcp_call *call)
+{
+    strata *s = call->agent->s;
+    for (const char *notice = strata_next_notice(s); notice != NULL;
+         notice = strata_next_notice(s)) {
+        (void)fputs("\nNote: ", mcp_say(call));
+        out_put_text(mcp_say(call), notice, strlen(notice), 0);
+    }
+
+    /* These two tools show the messages themselves. */
+    if (strcmp(tool->name, "prime") != 0 && strcmp(tool->name, "message") != 0)
+        out_new_messages(mcp_say(call), s, OUT_TOOLS);
+}
+
 int mcp_session_run(const struct mcp_tool *tool, struct mcp_call *call)
 {
     struct mcp_session *x = call->context;
@@ -131,13 +145,8 @@ int mcp_session_run(const struct mcp_tool *tool, struct mcp_call *call)
     if (x->options->memory)
         return code;
     strata_agent_sign(s, code == MCP_WAIT ? tool->name : NULL);
-    for (const char *notice; code != MCP_WAIT && (notice = strata_next_notice(s)) != NULL;) {
-        (void)fputs("\nNote: ", mcp_say(call));
-        out_put_text(mcp_say(call), notice, strlen(notice), 0);
-    }
-    /* These two tools show the messages themselves. */
-    if (code != MCP_WAIT && strcmp(tool->name, "prime") != 0 && strcmp(tool->name, "message") != 0)
-        out_new_messages(mcp_say(call), s, OUT_TOOLS);
+    if (code != MCP_WAIT)
+        mcp_say_news(tool, call);
     return code;
 }
 

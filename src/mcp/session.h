@@ -7,6 +7,7 @@
 #define ST_MCP_SESSION_H
 
 #include "mcp/mcp.h"
+#include "mcp/remote_session.h"
 #include "mcp/server.h"
 #include "mcp/server_limits.h"
 
@@ -39,6 +40,7 @@ struct mcp_news {
 
 struct mcp_session {
     const struct mcp_options *options;
+    const struct mcp_remote *remote;        /* NULL: the client has started this process */
     char tree[STRATA_PATH_SIZE];            /* root of the work tree, whose paths are reserved */
     char caller[STRATA_AGENT_SIZE_MAX + 1]; /* of the last call that named no agent; "": none */
     uint64_t caller_key, caller_until_ms;
@@ -52,6 +54,11 @@ struct mcp_session {
     bool looked;
     bool imported; /* the memory file was, or there is none */
 };
+
+static inline const struct mcp_remote *mcp_remote_of(const struct mcp_call *call)
+{
+    return ((const struct mcp_session *)call->context)->remote;
+}
 
 /* Both fill the service, lent for the life of the session. Each call reports errors of the
  * workspace. */
@@ -68,6 +75,8 @@ struct mcp_agent *mcp_session_agent(struct mcp_session *x, const char *name, uin
 /* Runs a tool for the agent that the call names. An error code refuses the call with the handle's
  * last error. */
 int mcp_session_run(const struct mcp_tool *tool, struct mcp_call *call);
+/* Adds the notices of the library and the agent's new messages to the answer. */
+void mcp_say_news(const struct mcp_tool *tool, struct mcp_call *call);
 /* mcp_refuse() with an error of the library. */
 int mcp_call_error(struct mcp_call *call, const strata_error *error);
 

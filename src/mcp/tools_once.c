@@ -2,7 +2,8 @@
  * tools_once.c - the tools once_begin and once_report, as a map to the steps of an operation.
  *
  * The executor's descriptor stays open in this server from the begin until the report. So if the
- * server dies first, the operation is in doubt at once.
+ * server dies first, the operation is in doubt at once. For a caller on another machine, it has a term
+ * instead.
  */
 #include "mcp/tools.h"
 
@@ -47,6 +48,20 @@ static bool is_amount(const char *text)
     return text != NULL && strata_amount_parse(text, &amount);
 }
 
+/* Of the operation that the agent has begun, and not reported. 0: there is none. */
+static uint64_t own_token(const struct mcp_call *call, const char *key)
+{
+    if (mcp_remote_of(call) == NULL)
+        return mcp_held(call->context, call->agent, MCP_HOLD_ONCE, key);
+
+    /* A report is still welcome after the term, when the operation is in doubt. */
+    strata_operation op;
+    if (strata_op_get(call->agent->s, key, &op) != STRATA_OK)
+        return 0;
+    bool is_open = op.state == STRATA_OP_EXECUTING || op.state == STRATA_OP_IN_DOUBT;
+    return is_open && strcmp(op.holder, call->agent->name) == 0 ? op.token : 0;
+}
+
 /* --- once_begin ------------------------------------------------------------------------------- */
 
 static void put_advice(FILE *f, const char *key, const strata_op_answer *answer)
@@ -66,7 +81,11 @@ static void put_advice(FILE *f, const char *key, const strata_op_answer *answer)
 static void put_answer(struct mcp_call *call, const char *key, const strata_op_answer *answer)
 {
     FILE *f = mcp_say(call);
-    bool begun_here = mcp_held(call->context, call->agent, MCP_HOLD_ONCE, key) != 0;
+    bool begun_here = answer->answer == STRATA_OP_BUSY &&
+                      strcmp(answer->operation.holder, call->agent->name) == 0;
+    if (mcp_remote_of(call) == NULL)
+        begun_here = own_token(call, key) != 0;
+
     if (answer->answer == STRATA_OP_RUN)
         (void)fprintf(f,
                       "Go: do it now, once, then once_report. If you cannot tell whether it "
@@ -207,7 +226,7 @@ static int record_end(struct mcp_call *call, const char *action, uint64_t token)
 int tool_once_report(struct mcp_call *call)
 {
     const char *key = mcp_text(call, "key");
-    uint64_t token = mcp_held(call->context, call->agent, MCP_HOLD_ONCE, key);
+    uint64_t token = own_token(call, key);
     if (token == 0)
         return mcp_refuse(call,
                           "once_report: %s was not begun here by you, or is reported already. "

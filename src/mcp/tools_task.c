@@ -1,6 +1,7 @@
 /* tools_task.c - the tools add, next, update and plan. Each names an action, and words its answer. */
 #include "mcp/tools.h"
 
+#include "actions/base/rights.h"
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
 #include "core/agent_address.h"
@@ -199,7 +200,8 @@ static void begin_taking(struct mcp_call *call, struct action_call *action)
     give(action, "more", json_boolean(argument_is(call, "how", "more")));
 
     /* The server must not block. So the action looks once, and the server repeats the call. */
-    give(action, "wait_ms", json_integer(0));
+    uint64_t wait_ms = action->caller.never_sleeps ? call->wait_ms : 0;
+    give(action, "wait_ms", json_integer((json_int_t)wait_ms));
 }
 
 static const char *next_step(const struct task_answer *answer)
@@ -226,17 +228,21 @@ static int say_taken(struct mcp_call *call, const struct task_answer *answer)
     return MCP_DONE;
 }
 
-static int say_idle(struct mcp_call *call, const struct action_error *error)
+static int say_idle(struct mcp_call *call, const struct action_call *action)
 {
     char why[ACTION_MESSAGE_SIZE];
-    out_clean(error->message, why, sizeof why);
+    (void)fputs(out_clean(action->error.message, why, sizeof why), mcp_say(call));
 
-    strata *s = call->agent->s;
-    strata_task_query query = {.size = sizeof query, .channel = mcp_text(call, "channel")};
-    struct out_advice advice = out_idle_advice(s, &query, OUT_TOOLS);
-    (void)fprintf(mcp_say(call), "%s%s%s%s. To wait: wait_ms (at most %d). Or stop.", why,
-                  out_bottleneck(s).text, advice.text[0] != '\0' ? "; " : "", advice.text,
-                  MCP_WAIT_MS_MAX);
+    /* The bottleneck may be a task of any channel. */
+    if (rights_span_channels(action)) {
+        strata *s = call->agent->s;
+        strata_task_query query = {.size = sizeof query, .channel = mcp_text(call, "channel")};
+        struct out_advice advice = out_idle_advice(s, &query, OUT_TOOLS);
+        (void)fprintf(mcp_say(call), "%s%s%s", out_bottleneck(s).text,
+                      advice.text[0] != '\0' ? "; " : "", advice.text);
+    }
+
+    (void)fprintf(mcp_say(call), ". To wait: wait_ms (at most %d). Or stop.", MCP_WAIT_MS_MAX);
     return MCP_DONE;
 }
 
@@ -250,6 +256,14 @@ static bool last_task_has_ended(struct mcp_call *call)
     bool had_open = call->saw_open_task;
     call->saw_open_task = strata_task_any_open(call->agent->s, &query);
     return had_open && !call->saw_open_task;
+}
+
+static bool goes_on_waiting(struct mcp_call *call, const struct action_call *action)
+{
+    const struct mcp_remote *remote = mcp_remote_of(call);
+    if (remote != NULL)
+        return action->awaited.left_ms > 0 && remote->begin_wait(remote->arg, &action->awaited);
+    return call->wait_ms > 0 && !call->last && !last_task_has_ended(call);
 }
 
 /* That no task is free is an ordinary answer for a tool, and no error. */
@@ -266,9 +280,7 @@ static int answer_no_task(struct mcp_call *call, struct action_call *action)
 
     if (action_is(action, "claim"))
         return mcp_action_refuse(call, action);
-    if (call->wait_ms > 0 && !call->last && !last_task_has_ended(call))
-        return MCP_WAIT;
-    return say_idle(call, &action->error);
+    return goes_on_waiting(call, action) ? MCP_WAIT : say_idle(call, action);
 }
 
 /* OpenClaw closes the server after a turn, and a run may have a further one. So the claims of such a
@@ -290,7 +302,7 @@ int tool_next(struct mcp_call *call)
     call->wait_ms = (uint64_t)json_integer_value(mcp_argument(call, "wait_ms"));
 
     /* With a run, a claim ends with this process, and the agent's calls renew it (renewals.c). */
-    bool server_holds = !outlives_server(a);
+    bool server_holds = mcp_remote_of(call) == NULL && !outlives_server(a);
     if (server_holds && !mcp_agent_run(a))
         return strata_last_error(a->s)->code;
 

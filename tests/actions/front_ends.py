@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 
 import mcp_map
 import table
-from served import PERSON, Server
+from served import PERSON, Server, await_server, reply_of
 from workspace import PATIENCE_S, STRATA
 
 # These answers are no success, but no refusal either. They say what is recorded: a request that
@@ -145,6 +145,7 @@ class Page:
             assert select.select([self.keyboard], [], [], PATIENCE_S)[0], "serve printed no link"
             line += os.read(self.keyboard, 1)
         self.link = urllib.parse.urlsplit(line.decode().strip())
+        await_server(self.link.netloc)
 
     @classmethod
     def offers(cls, call):
@@ -243,5 +244,26 @@ class Url(Json):
         return result
 
 
+class McpOverHttp(Mcp):
+    name = "mcp over http"
+    actions = Mcp.actions & table.offered_to("http")
+
+    def __init__(self, workspace):
+        self.secrets = workspace.secrets
+        self.server = Server(workspace)
+        self.costs = {}
+
+    @classmethod
+    def offers(cls, call):
+        return call.action in cls.actions and Mcp.offers(call)
+
+    def request(self, method, params):
+        secret = self.secrets[params["arguments"]["agent"]]
+        return json.loads(reply_of(self.server.send_mcp(secret, method, params)).text)
+
+    def close(self):
+        self.server.close()
+
+
 # Each of these is compared with the command line.
-OTHERS = [Mcp, Page, Json, Url]
+OTHERS = [Mcp, McpOverHttp, Page, Json, Url]

@@ -20,8 +20,8 @@ from workspace import Workspace, differences
 # The differences that are meant, as patterns of whole faults.
 MEANT = [
     # No command runs for once_begin, so there is no directory. It proposes and starts in one step.
-    r"mcp: .*\.directory is '', and not 'HOME/tree'",
-    r"mcp: state\.timeline lacks \[('operation \w+ proposed by \w+'(, )?)+\], "
+    r"mcp( over http)?: .*\.directory is '', and not 'HOME/tree'",
+    r"mcp( over http)?: state\.timeline lacks \[('operation \w+ proposed by \w+'(, )?)+\], "
     r"and has in addition \[\]",
     # A look at the page is nobody's sign of life.
     r"page: pat: status: answer\.data\.agent is None, and not 'pat'",
@@ -32,8 +32,8 @@ MEANT = [
     # No secret opens a tracked file.
     r"(json|url): pat: ! fact set file:.*: answer\.error\.(message|hint|action) is .*",
     # An agent with a secret has no directory on this machine, and so no work to hand in for landing.
-    r"(json|url): .*\.(directory|left\.tree) is '', and not 'HOME/tree'",
-    r"(json|url): state\.show \d\.history\[\d\]\.value is '(?P<left>.*)', and not '(?P=left)HOME/tree'",
+    r"(json|url|mcp over http): .*\.(directory|left\.tree) is '', and not 'HOME/tree'",
+    r"(json|url|mcp over http): state\.show \d\.history\[\d\]\.value is '(?P<left>.*)', and not '(?P=left)HOME/tree'",
     r"(json|url): ann: ! done 1: answer\.error\.\w+ is '(denied'|.*from a work tree'|.*push your work).*",
 ]
 

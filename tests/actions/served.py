@@ -60,6 +60,13 @@ def reply_of(connection):
         return Reply(response.status, response.read().decode(), dict(response.getheaders()))
 
 
+def await_server(address):
+    """The link comes before the server runs, and a test may move the state at once."""
+    connection = http.client.HTTPConnection(address, timeout=PATIENCE_S)
+    connection.request("GET", "/favicon.ico")
+    reply_of(connection)
+
+
 class Server:
     def __init__(self, workspace, *options):
         self.process = workspace.start(["serve", "--json", "-q", "--port", "0", *options],
@@ -67,16 +74,24 @@ class Server:
         assert select.select([self.process.stdout], [], [], PATIENCE_S)[0], "serve printed no link"
         self.started = json.loads(self.process.stdout.readline())["data"]
         self.url = self.started["url"].rstrip("/")
+        await_server(urllib.parse.urlsplit(self.url).netloc)
 
     def send(self, secret, action, arguments=None, agent=None, headers=None):
         """Returns the connection, for reply_of(). The arguments may also be bytes."""
+        return self.post("/v1/" + action.replace(" ", "/"), secret, arguments, agent, headers)
+
+    def send_mcp(self, secret, method, params, headers=None):
+        message = {"jsonrpc": "2.0", "id": 1, "method": method, "params": params}
+        return self.post("/mcp", secret, message, None, headers)
+
+    def post(self, path, secret, arguments, agent, headers):
         given = {"Authorization": secret and f"Bearer {secret}", "Strata-Agent": agent}
         headers = {name: value for name, value in given.items() if value} | (headers or {})
         body = json.dumps(arguments or {}) if isinstance(arguments or {}, dict) else arguments
 
         address = urllib.parse.urlsplit(self.url).netloc
         connection = http.client.HTTPConnection(address, timeout=PATIENCE_S)
-        connection.request("POST", "/v1/" + action.replace(" ", "/"), body, headers)
+        connection.request("POST", path, body, headers)
         return connection
 
     def call(self, *request, **more):

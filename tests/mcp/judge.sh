@@ -24,3 +24,6 @@ for revision in 2025-11-25 2026-07-28; do
     "$node" conformance.mjs "$dir" "$FIXTURE" "$revision"
 done
 "$node" memory.mjs "$dir" "$STRATA"
+if [ -n "${HAS_AGENTS:-}" ]; then
+    "$node" over_http.mjs "$dir" "$STRATA"
+fi

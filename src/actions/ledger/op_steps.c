@@ -4,7 +4,8 @@
  *
  * The ledger must learn when a caller has died. A script exits between the steps, so it gets a term
  * and starts the operation in a step of its own. A front end that lives as long as the operation
- * holds a descriptor instead (caller.executor), and `op begin` starts the operation at once.
+ * holds a descriptor instead (caller.executor), and `op begin` starts the operation at once. If its
+ * caller is on another machine, a descriptor here would prove nothing, so it gets -1 and a term.
  */
 #include "actions/ledger/ledger_actions.h"
 #include "actions/ledger/typed_amounts.h"
@@ -171,10 +172,10 @@ static int read_request(struct action_call *call, strata_op_request *request)
         .directory = caller_directory(call),
         .task = call->caller.task,
     };
-    if (call->caller.executor == NULL) {
+
+    request->only_grant = call->caller.executor == NULL;
+    if (request->only_grant || call->caller.secret != NULL)
         request->term_ms = action_number(call, &param_op_term, LEDGER_TERM_MS_DEFAULT);
-        request->only_grant = true;
-    }
 
     if (request->key == NULL)
         return action_usage(call, "--key names what must not happen twice");

@@ -9,6 +9,7 @@
 #include "serve/agents/agents_internal.h"
 
 #include "actions/base/call_wire.h"
+#include "serve/agents/agents_repeats.h"
 
 struct posted_call {
     struct agents_request *request;
@@ -20,6 +21,7 @@ struct posted_call {
     bool wrote;       /* an earlier try has recorded something: the end of `done --next` */
     uint64_t left_ms; /* of its wait; 0: `answer` is final */
     struct agents_answer answer;
+    struct repeat_guard guard;
 };
 
 /* --- one try ---------------------------------------------------------------------------------- */
@@ -113,7 +115,13 @@ static void try_call(void *arg, strata *s)
     else
         action_give_object(&call, posted->arguments);
 
+    posted->left_ms = 0;
+    if (!repeat_guard_before(&posted->guard, &call, &posted->answer))
+        return;
+
     run_and_answer(posted, &call);
+    if (!repeat_guard_after(&posted->guard, &call, &posted->answer))
+        posted->left_ms = 0;
 
     if (posted->left_ms > 0)
         begin_wait(posted, &call.awaited);
@@ -143,6 +151,17 @@ static bool try_until_final(struct posted_call *posted)
         bool is_last = waking == AGENTS_TRY_LAST;
         posted->waited_ms = is_last ? UINT64_MAX : st_clock_ms(ST_CLOCK_BOOT) - start_ms;
     }
+}
+
+/* The same, but a repeat gets the answer of its first arrival. */
+static bool answer_once(struct posted_call *posted)
+{
+    if (!repeat_guard_begin(&posted->guard, posted->request, &posted->answer))
+        return true;
+
+    bool has_answer = try_until_final(posted);
+    repeat_guard_end(&posted->guard, has_answer ? &posted->answer : NULL);
+    return has_answer;
 }
 
 /* False: posted->answer has the refusal. */
@@ -177,7 +196,7 @@ static bool read_call(struct posted_call *posted)
 enum MHD_Result agents_call_action(struct agents_request *r)
 {
     struct posted_call posted = {.request = r, .answer = agents_answer_new()};
-    bool has_answer = !read_call(&posted) || try_until_final(&posted);
+    bool has_answer = !read_call(&posted) || answer_once(&posted);
     agents_wait_end(r);
 
     enum MHD_Result sent = has_answer ? agents_send(r, &posted.answer) : MHD_NO;

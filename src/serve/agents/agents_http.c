@@ -3,6 +3,7 @@
 
 #include "actions/table.h"
 #include "cli/access_link.h"
+#include "mcp/remote_session.h"
 #include "store/system/network_listener.h"
 
 #include <stdlib.h>
@@ -14,6 +15,7 @@ struct agents_route {
 
 static const struct agents_route routes[] = {
     {AGENTS_ACTIONS_PATH, agents_call_action},
+    {"/mcp", agents_call_mcp},
 };
 
 static const struct agents_route *route_of(const char *path)
@@ -127,7 +129,9 @@ struct agents_server *agents_start(const char *state_dir)
     st_monitor_init(&server.books);
     st_monitor_init(&server.pool);
     st_monitor_init(&server.room);
+    request_ids_init(&server.request_ids, state_dir);
     build_parameters();
+    mcp_remote_prepare();
     st_allow_descriptors(AGENTS_DESCRIPTORS);
 
     return st_thread_start(&(struct st_thread){0}, agents_watch, &server) ? &server : NULL;

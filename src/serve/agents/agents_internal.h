@@ -4,6 +4,7 @@
 
 #include "serve/agents/agents_limits.h"
 #include "serve/agents/agents_request.h"
+#include "serve/agents/request_ids.h"
 #include "store/system/env.h"
 #include "store/system/threads.h"
 
@@ -56,6 +57,8 @@ struct agents_server {
 
     struct st_monitor room;
     struct agents_waiter *waiters; /* the oldest first */
+
+    struct request_ids request_ids;
 };
 
 /* --- agents_gate.c ---------------------------------------------------------------------------- */
@@ -94,5 +97,7 @@ void agents_signal(struct agents_waiter *waiter, enum agents_signal signal);
 void *agents_watch(void *server);
 /* The route /v1/. */
 enum MHD_Result agents_call_action(struct agents_request *r);
+/* The route /mcp (agents_mcp.c). */
+enum MHD_Result agents_call_mcp(struct agents_request *r);
 
 #endif

@@ -104,6 +104,7 @@ static bool add_headers(struct MHD_Response *response, const struct agents_answe
         {"Content-Type", answer->type, true},
         {"X-Content-Type-Options", "nosniff", true},
         {"Cache-Control", "no-store", true},
+        {"Mcp-Session-Id", answer->session, answer->session[0] != '\0'},
         {"WWW-Authenticate", "Bearer", answer->status == MHD_HTTP_UNAUTHORIZED},
         {"Allow", "POST", answer->status == MHD_HTTP_METHOD_NOT_ALLOWED},
         {"Retry-After", "1", answer->status == MHD_HTTP_TOO_MANY_REQUESTS},

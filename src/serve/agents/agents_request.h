@@ -22,6 +22,7 @@
 struct agents_answer {
     unsigned status;
     const char *type; /* static */
+    char session[24]; /* the header Mcp-Session-Id; "": none */
     struct st_buf body;
 };
 

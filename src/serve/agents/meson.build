@@ -5,10 +5,13 @@ agents_sources = files(
   'agents_headers.c',
   'agents_http.c',
   'agents_listener.c',
+  'agents_mcp.c',
+  'agents_repeats.c',
   'agents_replies.c',
   'agents_secrets.c',
   'agents_tls.c',
   'agents_waiting.c',
   'agents_watcher.c',
   'agents_workers.c',
+  'request_ids.c',
 )

@@ -2,6 +2,8 @@ if has_agents
   command_tests += {'remote-commands': files('test_remote_commands.py')}
   command_tests += {'remote-hooks': files('test_remote_hooks.py')}
   command_tests += {'remote-leases': files('test_remote_leases.py')}
-  tests_in_memory += ['remote-commands', 'remote-hooks', 'remote-leases']
-  long_tests += ['remote-leases']
+  command_tests += {'request-ids': files('test_request_ids.py')}
+  command_tests += {'storm-of-jobs': files('test_storm_of_jobs.py')}
+  tests_in_memory += ['request-ids', 'remote-commands', 'remote-hooks', 'remote-leases']
+  long_tests += ['remote-leases', 'storm-of-jobs']
 endif

@@ -1,0 +1,232 @@
+/* request_ids.c - the table of requests and their answers; see request_ids.h. */
+#include "serve/agents/request_ids.h"
+
+#include "store/system/env.h"
+#include "store/system/file_io.h"
+
+#include <sqlite3.h>
+#include <stdio.h>
+
+#define TABLE_FILE "requests.db"
+/* A repeat usually finds its first request about to end. One that waits for a task takes longer. */
+#define IN_PROGRESS_WAIT_MS 2000
+#define PRUNE_EVERY_MS      60000
+
+enum request_state { NOTED, RUNNING, ANSWERED };
+
+/* The file is a gigabyte at most. FULL makes SQLite flush the new files' names. */
+static const char schema[] =
+    "PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL;"
+    "PRAGMA secure_delete=ON; PRAGMA max_page_count=262144;"
+    "CREATE TABLE IF NOT EXISTS requests (secret TEXT, id TEXT, fingerprint INTEGER, state INTEGER,"
+    "  boot INTEGER, time_ms INTEGER, status INTEGER, body BLOB, UNIQUE (secret, id));"
+    "CREATE INDEX IF NOT EXISTS by_time ON requests (time_ms);"
+    "PRAGMA user_version=1; PRAGMA synchronous=NORMAL";
+
+/* --- the table; all of this runs within the monitor ------------------------------------------- */
+
+static struct st_pathname table_path(const struct request_ids *ids, const char *ending)
+{
+    return st_path_in(ids->state_dir, TABLE_FILE "%s", ending);
+}
+
+static bool open_table(struct request_ids *ids)
+{
+    if (ids->db != NULL)
+        return true;
+
+    /* SQLite would create it closed to a group that shares the workspace. */
+    struct st_pathname path = table_path(ids, "");
+    st_file_create(path.text);
+
+    int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX;
+    if (sqlite3_open_v2(path.text, &ids->db, flags, NULL) == SQLITE_OK &&
+        sqlite3_exec(ids->db, schema, NULL, NULL, NULL) == SQLITE_OK)
+        return true;
+
+    sqlite3_close(ids->db);
+    ids->db = NULL;
+    return false;
+}
+
+static void finalize(sqlite3_stmt **statement)
+{
+    sqlite3_finalize(*statement);
+}
+
+/* Binds ?1 and ?2 to the request's key. NULL if it fails; SQLite refuses each call on that. */
+static sqlite3_stmt *prepare(struct request_ids *ids, const struct request_id *request,
+                             const char *sql)
+{
+    sqlite3_stmt *statement = NULL;
+    sqlite3_prepare_v2(ids->db, sql, -1, &statement, NULL);
+    sqlite3_bind_text(statement, 1, request->secret_hash, -1, SQLITE_STATIC);
+    sqlite3_bind_text(statement, 2, request->id, -1, SQLITE_STATIC);
+    return statement;
+}
+
+static bool store(struct request_ids *ids, const struct request_id *request,
+                  enum request_state state, unsigned status, struct st_str body)
+{
+    ST_AUTO(finalize)
+    sqlite3_stmt *statement = prepare(
+        ids, request,
+        "INSERT INTO requests VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) ON CONFLICT (secret, id) "
+        "DO UPDATE SET state = ?4, boot = ?5, time_ms = ?6, status = ?7, body = ?8");
+    sqlite3_bind_int64(statement, 3, (sqlite3_int64)request->fingerprint);
+    sqlite3_bind_int(statement, 4, (int)state);
+    sqlite3_bind_int64(statement, 5, (sqlite3_int64)ids->boot);
+    sqlite3_bind_int64(statement, 6, (sqlite3_int64)st_clock_ms(ST_CLOCK_WALL));
+    sqlite3_bind_int(statement, 7, (int)status);
+    sqlite3_bind_blob64(statement, 8, body.p, body.n, SQLITE_STATIC);
+    return sqlite3_step(statement) == SQLITE_DONE;
+}
+
+static enum request_id_finding look_up(struct request_ids *ids, const struct request_id *request,
+                                       unsigned *status, struct st_buf *body)
+{
+    ST_AUTO(finalize)
+    sqlite3_stmt *row = prepare(ids, request,
+                                "SELECT fingerprint, state, boot, status, body FROM requests "
+                                "WHERE secret = ?1 AND id = ?2");
+    int result = sqlite3_step(row);
+    if (result != SQLITE_ROW)
+        return result == SQLITE_DONE ? REQUEST_IS_NEW : REQUEST_IDS_FAIL;
+    if ((uint64_t)sqlite3_column_int64(row, 0) != request->fingerprint)
+        return REQUEST_IS_ANOTHER;
+
+    int state = sqlite3_column_int(row, 1);
+    bool is_same_boot = (uint64_t)sqlite3_column_int64(row, 2) == ids->boot;
+    if (state != ANSWERED)
+        return state == NOTED && is_same_boot ? REQUEST_IS_NEW : REQUEST_WAS_INTERRUPTED;
+
+    *status = (unsigned)sqlite3_column_int(row, 3);
+    const void *bytes = sqlite3_column_blob(row, 4);
+    st_buf_add(body, bytes, (size_t)sqlite3_column_bytes(row, 4));
+    return REQUEST_IS_ANSWERED;
+}
+
+/* --- requests in progress --------------------------------------------------------------------- */
+
+static bool is_in_progress(const struct request_ids *ids, const struct request_id *request)
+{
+    for (const struct request_id *other = ids->in_progress; other != NULL; other = other->next)
+        if (strcmp(other->id, request->id) == 0 &&
+            strcmp(other->secret_hash, request->secret_hash) == 0)
+            return true;
+    return false;
+}
+
+static bool await_turn(struct request_ids *ids, const struct request_id *request)
+{
+    uint64_t until_ms = st_clock_ms(ST_CLOCK_BOOT) + IN_PROGRESS_WAIT_MS;
+    while (is_in_progress(ids, request)) {
+        uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+        if (now_ms >= until_ms)
+            return false;
+        st_monitor_wait(&ids->monitor, until_ms - now_ms);
+    }
+    return true;
+}
+
+static enum request_id_finding take(struct request_ids *ids, struct request_id *request,
+                                    unsigned *status, struct st_buf *body)
+{
+    if (!await_turn(ids, request))
+        return REQUEST_IS_IN_PROGRESS;
+    if (!open_table(ids))
+        return REQUEST_IDS_FAIL;
+
+    enum request_id_finding finding = look_up(ids, request, status, body);
+    if (finding == REQUEST_IS_NEW && !store(ids, request, NOTED, 0, ST_STR("")))
+        return REQUEST_IDS_FAIL;
+
+    if (finding == REQUEST_IS_NEW || finding == REQUEST_WAS_INTERRUPTED) {
+        request->next = ids->in_progress;
+        ids->in_progress = request;
+    }
+    return finding;
+}
+
+/* SQLite would flush within the monitor, one request after the other. Here they share a flush. If a
+ * checkpoint has taken the row out of the WAL meanwhile, SQLite has flushed it. */
+static bool flush(const struct request_ids *ids)
+{
+    const struct st_env *env = st_env_posix();
+    ST_AUTO(st_fd_close) int fd = env->open(env->ctx, table_path(ids, "-wal").text, ST_OPEN_WRITE);
+    return fd >= 0 && env->fdatasync(env->ctx, fd) == 0;
+}
+
+/* --- the interface ---------------------------------------------------------------------------- */
+
+void request_ids_init(struct request_ids *ids, const char *state_dir)
+{
+    const struct st_env *env = st_env_posix();
+    uint8_t boot[16] = {0};
+    if (env->boot_id(env->ctx, boot) != 0)
+        (void)env->random(env->ctx, boot, sizeof boot);
+
+    *ids = (struct request_ids){.state_dir = state_dir, .boot = st_checksum(boot, sizeof boot)};
+    st_monitor_init(&ids->monitor);
+}
+
+void request_ids_prune(struct request_ids *ids)
+{
+    st_monitor_enter(&ids->monitor);
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+    bool is_due = ids->pruned_ms == 0 || now_ms - ids->pruned_ms >= PRUNE_EVERY_MS;
+    if (is_due)
+        ids->pruned_ms = now_ms;
+
+    if (is_due && st_exists(table_path(ids, "").text) && open_table(ids)) {
+        char sql[80];
+        (void)snprintf(sql, sizeof sql, "DELETE FROM requests WHERE time_ms < %lld",
+                       (long long)st_clock_ms(ST_CLOCK_WALL) - REQUEST_ID_KEPT_MS);
+        if (sqlite3_exec(ids->db, sql, NULL, NULL, NULL) == SQLITE_OK &&
+            sqlite3_changes(ids->db) > 0)
+            sqlite3_wal_checkpoint_v2(ids->db, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);
+    }
+    st_monitor_leave(&ids->monitor);
+}
+
+enum request_id_finding request_id_begin(struct request_ids *ids, struct request_id *request,
+                                         unsigned *status, struct st_buf *body)
+{
+    st_monitor_enter(&ids->monitor);
+    enum request_id_finding finding = take(ids, request, status, body);
+    st_monitor_leave(&ids->monitor);
+
+    if (finding == REQUEST_IS_NEW && !flush(ids)) {
+        request_id_end(ids, request);
+        return REQUEST_IDS_FAIL;
+    }
+    return finding;
+}
+
+bool request_id_mark(struct request_ids *ids, const struct request_id *request, bool may_write)
+{
+    st_monitor_enter(&ids->monitor);
+    bool stored = store(ids, request, may_write ? RUNNING : NOTED, 0, ST_STR(""));
+    st_monitor_leave(&ids->monitor);
+    return stored;
+}
+
+void request_id_answer(struct request_ids *ids, const struct request_id *request, unsigned status,
+                       struct st_str body)
+{
+    st_monitor_enter(&ids->monitor);
+    (void)store(ids, request, ANSWERED, status, body);
+    st_monitor_leave(&ids->monitor);
+}
+
+void request_id_end(struct request_ids *ids, struct request_id *request)
+{
+    st_monitor_enter(&ids->monitor);
+    struct request_id **link = &ids->in_progress;
+    while (*link != request)
+        link = &(*link)->next;
+    *link = request->next;
+
+    st_monitor_wake_all(&ids->monitor);
+    st_monitor_leave(&ids->monitor);
+}
