@@ -9,9 +9,8 @@
 #define WAIT_MS_USUAL 90000
 
 /* Plain commands that reach the server themselves, or need no workspace. Git calls the last one. */
-static const char *const plain_commands[] = {"once",       "spend",       "lock",   "work",
-                                             "prime",      "hook",        "whoami", "help",
-                                             "completion", "merge-driver"};
+static const char *const plain_commands[] = {
+    "once", "spend", "lock", "work", "prime", "whoami", "help", "completion", "merge-driver"};
 
 static bool works_remotely(const struct cli *c)
 {
@@ -27,7 +26,8 @@ static bool works_remotely(const struct cli *c)
 
 int cli_check_remote(struct cli *c)
 {
-    if (!remote_is_used())
+    /* A client takes the status of a wrong call for a refusal of its tool. */
+    if (!remote_is_used() || cli_is(c, "hook"))
         return 0;
     if (cli_given(c, &opt_state_dir))
         return cli_usage(c, "--state-dir and STRATA_URL name two workspaces; give only one");

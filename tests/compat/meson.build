@@ -44,6 +44,7 @@ if is_variable('strata_serve')
 endif
 if has_agents
   compat_tests += {'compat-v5-access': files('v5-access.bats')}
+  compat_tests += {'compat-v5-remote': files('v5-remote.bats')}
 endif
 if has_cluster
   compat_tests += {'compat-v4-cluster': files('v4-cluster.bats')}

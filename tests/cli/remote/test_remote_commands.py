@@ -197,7 +197,7 @@ class Tls(RemoteWorld):
     def test_an_unproven_server_gets_no_secret(self) -> None:
         certificate, pin = self.make_certificate("other")
         for program in self.programs:
-            for env in {}, {"STRATA_PIN": pin}, {"STRATA_CERT": certificate}:
+            for env in None, {"STRATA_PIN": pin}, {"STRATA_CERT": certificate}:
                 self.assertIn(b"has not proved", self.job("add", "one", env=env, program=program, status=4).stderr)
         self.assertEqual(self.relay.requests, [])
 

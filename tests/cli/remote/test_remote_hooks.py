@@ -33,6 +33,7 @@ class Hooks(RemoteWorld):
         self.assertEqual(list(self.job_dir.iterdir()), [])
 
     def test_a_listed_tool_runs_once_across_jobs(self) -> None:
+        self.job_env["STRATA_STATE_DIR"] = str(self.job_dir / "unused")
         self.person("rules", "--once-tool", "mcp__mail__send")
         self.hook("pre-tool", MAIL)
         self.hook("post-tool", MAIL, {"tool_response": "sent, id 77"})

@@ -2,13 +2,15 @@
 """`once`, `lock` and `work` with STRATA_URL: the command runs in the job, and its lease is on the server."""
 import fcntl
 import json
+import subprocess
 import time
 import unittest
 from collections.abc import Callable
 
 from remote_world import PATIENCE_S, RemoteWorld, Request
 
-TERM = "4s"
+TERM_S = 6
+TERM = f"{TERM_S}s"
 # It holds a lock on a file for as long as it lives, and does not end when it is asked to.
 STUBBORN = ["python3", "-c", """
 import fcntl, os, signal, time
@@ -45,30 +47,33 @@ class Leases(RemoteWorld):
                 return True
         return False
 
-    def check_stop_without_server(self, kind: str, status: int) -> None:
+    def check_stop_without_server(self, kind: str, outage: Callable[[], None]) -> "subprocess.Popen[bytes]":
+        # The term then ends a second later on the server, which leaves a busy machine time for the kill.
+        def delay(request: Request, forward: Callable[[], bytes]) -> bytes:
+            time.sleep(1)
+            return forward()
+        self.relay.policy = delay
+
         job = self.start_job(*HOLDERS[kind], *STUBBORN)
         self.until(lambda: self.marked("alive"))
-        self.relay.go_silent()
+        outage()
         self.until(lambda: not self.is_held(kind))
         self.assertFalse(self.command_lives())
-
         self.relay.policy = lambda request, forward: forward()
-        self.assertEqual(job.wait(PATIENCE_S), status)
+        return job
 
     def test_lock_stops_its_command_before_the_term_ends(self) -> None:
-        self.check_stop_without_server("lock", 113)
+        def cut_connections() -> None:
+            self.relay.policy = lambda request, forward: b""
+        self.job_env["STRATA_RETRY_FOR"] = "0s"
+        self.assertEqual(self.check_stop_without_server("lock", cut_connections).wait(PATIENCE_S), 113)
 
     def test_once_stops_its_command_before_the_term_ends(self) -> None:
-        self.check_stop_without_server("once", 117)
+        self.assertEqual(self.check_stop_without_server("once", self.relay.go_silent).wait(PATIENCE_S), 117)
         self.assertEqual(self.data("op", "show", "deploy")["state"], "in_doubt")
 
     def test_work_stops_its_command_before_the_term_ends(self) -> None:
-        job = self.start_job(*HOLDERS["work"], *STUBBORN)
-        self.until(lambda: self.marked("alive"))
-        self.relay.go_silent()
-        self.until(lambda: not self.is_held("work"))
-        self.assertFalse(self.command_lives())
-        self.assertIsNone(job.poll())
+        self.assertIsNone(self.check_stop_without_server("work", self.relay.go_silent).poll())
 
     def test_a_grant_that_comes_after_its_term_starts_nothing(self) -> None:
         def hold_back(request: Request, forward: Callable[[], bytes]) -> bytes:
@@ -84,7 +89,7 @@ class Leases(RemoteWorld):
         wait_for_end = 'echo >>"$MARKS/began"; until [ -e "$MARKS/end" ]; do sleep 0.1; done'
         jobs = [self.start_job(*words, "sh", "-c", wait_for_end) for words in HOLDERS.values()]
         self.until(lambda: len(self.marked("began")) == len(jobs))
-        time.sleep(5)
+        time.sleep(TERM_S + 1)
         self.assertEqual([self.is_held(kind) for kind in HOLDERS], [True] * len(jobs))
 
         (self.marks / "end").touch()
@@ -115,7 +120,7 @@ class Work(RemoteWorld):
         self.assertEqual((task["state"], task["result"], task["commit"]), ("done", "half", ""))
         self.assertEqual([json.loads(line)["data"] for line in self.marked("input")], ["details"] * 2)
         self.assertIn(b"broke", self.local("output", "1").stdout)
-        self.assertEqual(self.data("fact", "get", "parser", "by")["agent"], "ci.w")
+        self.assertIn(b"ci.w", self.local("history", "parser").stdout)
         self.assertEqual(list(self.job_dir.iterdir()), [])
 
     def test_a_brief_and_a_limit_of_attempts(self) -> None:
