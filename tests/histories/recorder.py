@@ -60,7 +60,8 @@ class Client(Caller):
         while kinds and not self.world.stop.wait(self.random.uniform(0, self.recording.pause_s)):
             kind = self.random.choice(kinds)
             for _ in range(1 if kind in CAUSAL else 3):
-                self.step(kind, next(self.world.journal.numbers))
+                with self.copy.gate.shared():
+                    self.step(kind, next(self.world.journal.numbers))
 
     def step(self, kind: str, n: int) -> None:
         if kind in CAUSAL:

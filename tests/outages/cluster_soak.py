@@ -1,7 +1,8 @@
 """Agents work on a cluster of three machines, while outages befall it. See docs/checkers.md.
 
-A round has each kind of outage once, and each kind of work. After it, the soak's checker compares
-the copies with what Strata acknowledged, and the checkers of histories judge the round.
+A round has each kind of outage once, and each kind of work. Only the first has no recovery.
+After a round, the soak's checker compares the copies with what Strata acknowledged, and the
+checkers of histories judge it.
 """
 
 import argparse
@@ -58,9 +59,12 @@ def soak(world: ClusterWorld, seconds: int, seed: int, only: list[str]) -> None:
     kinds = [kind for kind in outages.kinds if not only or kind.__name__ in only]
     world.make()
     end = math.inf  # the first round is whole
+    recovers = outages.lost_members_return in kinds
+    others = [kind for kind in kinds if kind != outages.lost_members_return]
+    due = outages.random.sample(others, len(others))
     while True:
         recording = Recording(world, LINEARIZABLE + CAUSAL, pause_s=1.5)
-        play_round(outages, outages.random.sample(kinds, len(kinds)), recording, end)
+        play_round(outages, due, recording, end)
         end = world.began + seconds
         for name, why in checkers.objections(recording.events, world.home / "history.jsonl").items():
             if why:
@@ -69,14 +73,19 @@ def soak(world: ClusterWorld, seconds: int, seed: int, only: list[str]) -> None:
         say(f"round checked at {time.monotonic() - world.began:.0f} s")
         for title, names in (("acknowledged", WORK), ("outages", [k.__name__ for k in kinds])):
             say(f"  {title}: " + ", ".join(f"{name} {journal.tally[name]}" for name in names))
-        if journal.faults or time.monotonic() > end:
+        owes_recovery = recovers and not journal.tally["lost_members_return"]
+        if journal.faults or (time.monotonic() > end and not owes_recovery):
             return
+        due = outages.random.sample(others, len(others))
+        if recovers:
+            outages.lose_majority()
+            due.insert(0, outages.lost_members_return)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("strata", type=Path, help="the program")
-    parser.add_argument("--seconds", type=int, default=3600, help="0: one round")
+    parser.add_argument("--seconds", type=int, default=3600, help="0: each outage once")
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     parser.add_argument("--only", nargs="+", metavar="OUTAGE", help="as named in outages.py")
     args = parser.parse_args()

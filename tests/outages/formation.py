@@ -5,7 +5,7 @@ import uuid
 from typing import Any, Sequence
 
 from machines import Machine, wait_for
-from process import UNAVAILABLE, Stuck
+from process import UNAVAILABLE, Answer, Stuck
 
 NAMES = ("desk", "box", "pi")
 PATIENT = "--wait=150s"
@@ -16,9 +16,22 @@ def address_of(machine: Machine) -> list[str]:
     return [] if machine.site.network.namespaces else ["--address", machine.address]
 
 
+def insist(machine: Machine, *args: str) -> Answer:
+    """During an election or a redaction, etcd may not answer. Then a person repeats the command."""
+
+    def attempt() -> Answer | None:
+        answer = machine.strata(*args, PATIENT)
+        gave_up_early = answer.status == UNAVAILABLE and "timed out waiting" not in answer.err
+        return None if gave_up_early else answer
+
+    return wait_for(f"an answer to {args}", attempt)
+
+
 def join(machine: Machine, inviter: Machine) -> None:
     invitation = inviter.ask("cluster", "invite", machine.name, PATIENT)["invitation"]
-    machine.ask("cluster", "join", invitation, *address_of(machine), PATIENT)
+    answer = insist(machine, "cluster", "join", invitation, *address_of(machine))
+    if answer.status != 0:
+        raise Stuck(f"{machine.name} cannot join: {answer.err}")
 
 
 def form(machines: Sequence[Machine]) -> None:
@@ -30,14 +43,19 @@ def form(machines: Sequence[Machine]) -> None:
     wait_until_whole(machines)
 
 
-def removes(remover: Machine, machine: Machine) -> bool:
-    """During an election, the command may find no majority. Then a person repeats it."""
-    answer = remover.strata("cluster", "leave", machine.name, PATIENT)
-    if answer.status == UNAVAILABLE and "timed out waiting" not in answer.err:
-        return False
-    if answer.status != 0 and "has no machine" not in answer.err:
+def remove(machine: Machine, remover: Machine) -> None:
+    answer = insist(remover, "cluster", "leave", machine.name)
+    if answer.status != 0 and "has no machine" not in answer.err:  # after an attempt without an answer
         raise Stuck(f"{machine.name} cannot be removed: {answer.err}")
-    return True
+
+
+def recover(survivor: Machine) -> None:
+    """Until the service misses the lost machines, the command refuses."""
+    command = ("cluster", "recover", "--reason", "the others are lost", PATIENT)
+    wait_for("the recovery", lambda: survivor.at_terminal(*command).status == 0)
+    cleared = survivor.at_terminal("coordinator", "clear", "--evidence", "the copies were equal", PATIENT)
+    if cleared.status != 0:
+        raise Stuck(f"the doubt cannot be cleared: {cleared.err}")
 
 
 def serve(machine: Machine) -> None:
@@ -64,11 +82,16 @@ def leader(machines: Sequence[Machine]) -> Machine:
     return wait_for("the machines agree on a leader", agreed)
 
 
-def wait_for_ledger(machine: Machine) -> None:
-    def takes_a_lock() -> bool:
-        return machine.strata("lock", "acquire", uuid.uuid4().hex, "--ttl=1s").status == 0
+def knows_of_recovery(machine: Machine) -> bool:
+    return any("recovered without this machine" in line for line in status(machine).get("advice", []))
 
-    wait_for(f"{machine.name} takes a lock", takes_a_lock)
+
+def takes_a_lock(machine: Machine) -> bool:
+    return machine.strata("lock", "acquire", uuid.uuid4().hex, "--ttl=1s").status == 0
+
+
+def wait_for_ledger(machine: Machine) -> None:
+    wait_for(f"{machine.name} takes a lock", lambda: takes_a_lock(machine))
 
 
 def wait_until_whole(machines: Sequence[Machine]) -> None:

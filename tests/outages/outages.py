@@ -48,9 +48,12 @@ class Outages:
         self.machines = world.site.machines
         self.network = world.site.network
         self.random = random.Random(seed)
+        self.survivor: Machine | None = None  # of a recovery, until the lost members are back
+        self.lost_until = ExitStack()
         self.linger_s_max = 1 if brief else 8
         self.kinds: list[Outage] = [self.member_killed, self.service_killed, self.power_cut]
         self.kinds += [self.blackout, self.stop, self.full_disk, self.wrong_clock, self.silent_removal]
+        self.kinds.append(self.lost_members_return)
         if self.network.namespaces:
             self.kinds += [self.isolation, self.one_way_cut, self.broken_link, self.new_addresses]
         if self.network.delay_line:
@@ -58,9 +61,18 @@ class Outages:
         if not brief:
             self.kinds.append(self.long_absence)
 
+    def lose_majority(self) -> None:
+        """Call it between two rounds. A recovery may lose what the survivor lacks, and then it lacks nothing.
+        So the checkers excuse no loss. The next outage has to be lost_members_return."""
+        self.survivor = self.random.choice(self.machines)
+        formation.wait_until_equal(self.machines)
+        for machine in self.others(self.survivor):
+            self.switch_off(machine, self.lost_until)
+        formation.recover(self.survivor)
+
     def befall(self, outage: Outage) -> None:
         """Afterwards the cluster has to heal by itself. Then nothing excuses a refusal."""
-        victim = self.random.choice([formation.leader(self.machines), *self.machines])
+        victim = self.survivor or self.random.choice([formation.leader(self.machines), *self.machines])
         with self.world.undecided:
             self.world.trace(f"OUTAGE {outage.__name__} of {victim.name}")
             outage(victim)
@@ -117,6 +129,16 @@ class Outages:
         finally:
             victim.thaw()
 
+    def join_again(self, machines: list[Machine], inviter: Machine) -> None:
+        """One member serves all machines now. On a slow computer it has no time left for a join, so the agents pause."""
+        with ExitStack() as pause:
+            for copy in self.world.copies:
+                pause.enter_context(copy.gate.alone())
+            for machine in machines:
+                formation.join(machine, inviter)
+                self.world.copy_on(machine).has_joined_again = True
+            formation.wait_until_whole(self.machines)
+
     def silent_removal(self, victim: Machine) -> None:
         """A person removes the machine before the others have noticed its silence. Later it joins again."""
         remover = self.random.choice(self.others(victim))
@@ -126,10 +148,10 @@ class Outages:
             else:
                 victim.freeze()
                 until.callback(victim.thaw)
-            wait_for("the removal", lambda: formation.removes(remover, victim))
+            formation.remove(victim, remover)
             self.go_on_without(victim)
         wait_for("the machine learns of its removal", lambda: victim.ask("status")["cluster"] is None)
-        formation.join(victim, remover)
+        self.join_again([victim], remover)
 
     def new_addresses(self, victim: Machine) -> None:
         """After a power cut. Either host names lead to the new addresses, or a person names that of the victim."""
@@ -148,6 +170,22 @@ class Outages:
         if not has_names:
             for machine in self.others(victim):
                 machine.ask("cluster", "start", "--find", victim.address, formation.PATIENT)
+
+    def lost_members_return(self, survivor: Machine) -> None:
+        """They are a majority of the old cluster, and their agents start at once."""
+        lost = self.others(survivor)
+        self.linger()
+        self.lost_until.close()
+        self.survivor = None
+
+        def have_stopped() -> bool:
+            for machine in lost:
+                if formation.takes_a_lock(machine):
+                    raise Stuck(f"the old cluster still decides on {machine.name}")
+            return all(map(formation.knows_of_recovery, lost))
+
+        wait_for("the lost members learn of the recovery", have_stopped)
+        self.join_again(lost, survivor)
 
     def long_absence(self, victim: Machine) -> None:
         with ExitStack() as until:

@@ -32,6 +32,10 @@ def settle_doubts(world: World, copy: Copy) -> None:
         outcome = ["committed", "--result", tag(calls[0])] if calls else ["retry"]
         evidence = ["--by", "pat", "--evidence", "the file of effects"]
         answer = at_terminal(world, copy, "op", "settle", key, *evidence, "--outcome", *outcome)
+        if copy.has_joined_again and f"strata op machine-off {key}" in answer.err:
+            answer = at_terminal(world, copy, "op", "machine-off", key, *evidence)
+            judge(world, copy, "op", answer, [process.CONFLICT])
+            continue  # the next call settles it
         overtaken = [process.CONFLICT] if world.has_late_entries else []
         if judge(world, copy, "op", answer, overtaken) is Outcome.KEPT:
             world.journal.count("settled")

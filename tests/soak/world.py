@@ -104,6 +104,7 @@ class Copy:
         self.chores = Spans()  # commands that hold its locks for long
         self.misdated = Trouble()  # its machine has a wrong clock
         self.off = Trouble()  # its machine has no power
+        self.has_joined_again = False  # its cluster takes the machine that it was before for lost
         self.synced = -math.inf  # when the last acknowledged sync began
         # Messages that a restore made unread again, until a sync brings their reading back.
         self.unread_again: frozenset[int] = frozenset()
