@@ -111,6 +111,10 @@ static int run_carrier(const struct remote_post *post, const char *serve, struct
         st_process_step(&carrier, STEP_MS);
     }
     st_process_finish(&carrier);
+
+    /* If our caller ignores SIGCHLD, the status is lost, and looks like that of a missing program. */
+    if (carrier.status == CARRIER_MISSING && said[0].n > 0)
+        return 0;
     return carrier.signal != 0 ? -1 : carrier.status;
 }
 
@@ -147,7 +151,7 @@ static enum remote_fate fate_of(struct remote_post *post, int status, const stru
         return REMOTE_TOO_LONG;
     if (status == 0 && take_answer(post, st_buf_str(&said[0])))
         return REMOTE_ANSWERED;
-    if (status == CARRIER_MISSING && said[0].n == 0)
+    if (status == CARRIER_MISSING)
         return REMOTE_NO_CARRIER;
 
     struct st_str complaint =

@@ -8,6 +8,7 @@ import shutil
 import socket
 import ssl
 import subprocess
+import sys
 import unittest
 from collections.abc import Callable
 
@@ -193,6 +194,11 @@ class Tls(RemoteWorld):
                 self.job("fact", "set", "a", "b", value, env=env, program=program)
                 self.assertEqual(self.job("fact", "get", "a", "b", env=env, program=program).stdout.decode(), value + "\n")
         self.assertEqual(list(self.job_dir.iterdir()), [])
+
+    def test_a_caller_that_ignores_sigchld_gets_its_answer(self) -> None:
+        script = "import os, signal, sys; signal.signal(signal.SIGCHLD, signal.SIG_IGN); os.execv(sys.argv[1], sys.argv[1:])"
+        env = {"STRATA_PIN": self.pin, "STRATA_RETRY_FOR": "20s"}
+        self.assertEqual(self.job("-c", script, STRATA, "add", "one", "-q", program=sys.executable, env=env).stdout, b"1\n")
 
     def test_an_unproven_server_gets_no_secret(self) -> None:
         certificate, pin = self.make_certificate("other")
