@@ -109,7 +109,7 @@ class Client:
         address = urllib.parse.urlsplit(self.url)
         body = json.dumps(arguments)
         spans = []
-        with socket.create_connection((address.hostname, address.port)) as connection:
+        with socket.create_connection((address.hostname, address.port or 80)) as connection:
             answers = connection.makefile("rb")
             for _ in range(count):
                 request = (f"POST /v1/{action} HTTP/1.1\r\nHost: {address.netloc}\r\nStrata-Agent: {self.agent}\r\n"
