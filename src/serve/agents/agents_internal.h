@@ -12,6 +12,7 @@
 struct agents_handle {
     strata *s;
     uint64_t opened_ms;
+    uint64_t inode; /* of the state directory, which a restore may replace */
 };
 
 /* What one secret uses of this server. It lives as long as the server. */

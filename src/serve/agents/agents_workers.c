@@ -6,6 +6,8 @@
  */
 #include "serve/agents/agents_internal.h"
 
+#include "store/system/file_replace.h"
+
 #include <stdlib.h>
 
 /* A monitor needs a time limit, although each change wakes it. */
@@ -25,7 +27,9 @@ void agents_handle_close(struct agents_handle *handle)
 bool agents_handle_open(struct agents_handle *handle, const char *state_dir, strata_error *error)
 {
     uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
-    if (handle->s != NULL && now_ms - handle->opened_ms < AGENTS_HANDLE_MS_MAX)
+    uint64_t inode = st_file_stamp_follow(state_dir).inode;
+    bool is_fresh = inode == handle->inode && now_ms - handle->opened_ms < AGENTS_HANDLE_MS_MAX;
+    if (handle->s != NULL && is_fresh)
         return true;
 
     agents_handle_close(handle);
@@ -39,6 +43,7 @@ bool agents_handle_open(struct agents_handle *handle, const char *state_dir, str
 
     st_service_leave_work_tree(handle->s);
     handle->opened_ms = now_ms;
+    handle->inode = inode;
     return true;
 }
 

@@ -190,6 +190,16 @@ class Revoking(ServedCase):
         self.assertEqual(self.server.call(self.secret, "beat").status, 200)
         self.assert_refused(self.server.call(old, "beat"), 401, "was revoked")
 
+    def test_a_state_that_was_replaced_is_not_used_again(self):
+        self.assertEqual(self.server.call(self.secret, "add", {"title": "one"}).status, 200)
+        self.workspace.shell("cp -a .strata ../copy && mv .strata ../original && mv ../copy .strata")
+        fact = {"entity": "api", "attribute": "port", "value": "1"}
+        self.assertEqual(self.server.call(self.secret, "fact set", fact).status, 200)
+        self.assertEqual(self.local("fact", "get", "api", "port")["value"], "1")
+
+        self.revoke("ci")
+        self.assert_refused(self.server.call(self.secret, "beat"), 401, "was revoked")
+
     def test_a_request_that_began_before_does_not_run(self):
         body = b'{"entity": "api", "attribute": "port", "value": "1"}'
         slow = self.server.send(self.secret, "fact set", body[:1], headers={"Content-Length": str(len(body))})
