@@ -32,7 +32,7 @@ struct agents_waiter {
 
     /* The watcher's notes. */
     uint64_t woken_round, seen_round;
-    size_t held_count, unblocked_count; /* of the agent's tasks */
+    size_t unblocked_count; /* of the tasks that the agent holds */
     bool had_open_tasks;
 
     struct st_monitor monitor;

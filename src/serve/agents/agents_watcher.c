@@ -133,12 +133,11 @@ static int keep_held(void *arg, const strata_task *task)
 static void compare_held(struct agents_watcher *watcher, struct agents_waiter *w,
                          const struct held_tasks *held)
 {
-    size_t held_count = 0, unblocked_count = 0;
+    size_t unblocked_count = 0;
     for (const struct held_task *task = held->list; task < held->list + held->count; task++) {
         if (strcmp(task->holder, w->request->agent) != 0)
             continue;
 
-        held_count++;
         unblocked_count += !task->is_blocked;
         if (task->ends_soon)
             agents_signal(w, AGENTS_SIGNAL_SIGN);
@@ -146,7 +145,6 @@ static void compare_held(struct agents_watcher *watcher, struct agents_waiter *w
 
     if (takes_tasks(w) && unblocked_count != w->unblocked_count)
         wake(watcher, w);
-    w->held_count = held_count;
     w->unblocked_count = unblocked_count;
 }
 
