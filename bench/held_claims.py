@@ -17,6 +17,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -44,8 +45,12 @@ def fill(where: Path, claims: int) -> None:
     tasks = (json.dumps({"id": f"t-{i}", "title": f"part {i}"}) for i in range(CLAIMS + 2 * ROUNDS + 100))
     (where / "tasks.jsonl").write_text("\n".join(tasks))
     strata(where, "import", "--format", "beads", "tasks.jsonl")
-    for i in range(claims):
-        strata(where, "--agent", f"agent-{i}", "claim", str(i + 1), "--term", "2h")
+
+    def claim(number: int) -> None:
+        strata(where, "--agent", f"agent-{number}", "claim", str(number), "--term", "2h", "--wait", "60s")
+
+    with ThreadPoolExecutor(8) as pool:
+        list(pool.map(claim, range(1, claims + 1)))
 
 
 def next_ms(where: Path) -> tuple[float, float]:
@@ -53,7 +58,7 @@ def next_ms(where: Path) -> tuple[float, float]:
     began, used = time.perf_counter(), used_by_children_s()
     task = strata(where, "--agent", "ann", "next")
     spent = time.perf_counter() - began, used_by_children_s() - used
-    strata(where, "--agent", "ann", "done", str(task["id"]))
+    strata(where, "--agent", "ann", "done", str(task["seq"]))
     return spent[0] * 1000, spent[1] * 1000
 
 

@@ -151,8 +151,11 @@ def has_stopped(machine: Machine) -> bool:
     return "recovered without this machine" in advice(machine) and not status(machine)["available"]
 
 
-def try_to_pay(machine: Machine, key: str) -> int:
-    return machine.strata("--wait=2s", "once", f"--key={key}", "--", "mktemp", f"{machine.site.home}/{key}.XXXX").status
+def assert_decides_nothing(machine: Machine) -> None:
+    """An etcd that is slow to start would refuse the key too."""
+    assert status(machine)["service"]["etcd_pid"] is None, "the old cluster decides"
+    answer = machine.strata("--wait=2s", "once", "--key=pay", "--", "mktemp", f"{machine.site.home}/pay.XXXX")
+    assert answer.status == NOT_DECIDED, answer
 
 
 def old_member_returns(site: Site) -> None:
@@ -165,7 +168,7 @@ def old_member_returns(site: Site) -> None:
 
     desk.power_on()
     started = done(desk.strata("cluster", "start", *PATIENT))
-    assert try_to_pay(desk, "pay") == NOT_DECIDED, "the old cluster decides"
+    assert_decides_nothing(desk)
     assert f"strata cluster join USER@{laptop.address}" in started and has_stopped(desk), started
     wait_for("the advice", lambda: "desk is back, and has stopped" in advice(laptop))
     refused(desk.at_terminal("cluster", "recover", "--reason", "a guess", *PATIENT), 3, "laptop is in a recovered cluster")
@@ -175,7 +178,7 @@ def old_member_returns(site: Site) -> None:
     desk.power_off()
     desk.power_on()
     done(desk.strata("cluster", "start", *PATIENT))
-    assert try_to_pay(desk, "pay") == NOT_DECIDED, "the old cluster decides"
+    assert_decides_nothing(desk)
 
     boot(laptop)
     join(desk, laptop)
@@ -194,7 +197,7 @@ def running_member_is_found(site: Site) -> None:
     recover(laptop)
     desk.thaw()
     wait_for("the news", lambda: has_stopped(desk))
-    assert try_to_pay(desk, "pay") == NOT_DECIDED
+    assert_decides_nothing(desk)
 
 
 def any_survivor_tells(site: Site) -> None:
