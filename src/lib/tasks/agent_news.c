@@ -96,8 +96,33 @@ int strata_agent_news(strata *s, const char *agent, const strata_news *news)
     return told_close(&t, code == STRATA_OK ? strata_review_each(s, &q, see_task, &t) : code);
 }
 
+static enum st_code note_row(void *found, struct st_str key, struct st_str value)
+{
+    (void)key;
+    (void)value;
+    *(bool *)found = true;
+    return ST_SCAN_STOP;
+}
+
+/* Asks only the index. After an error, a review may exist. */
+static bool may_have_review(strata *s)
+{
+    if (st_lib_begin(s) != STRATA_OK)
+        return true;
+
+    bool found = false;
+    const struct st_kv *kv = st_index_kv(s->index);
+    enum st_code code = kv->scan(kv->ctx, ST_STR("qa"), ST_STR(""), note_row, &found);
+    st_lib_end(s);
+    return found || code != ST_OK;
+}
+
 int strata_review_blocking(strata *s, char id[STRATA_TASK_SIZE])
 {
+    /* A hook asks after each tool call, and listing tasks would open the ledger each time. */
+    if (!may_have_review(s))
+        return st_lib_fail(s, ST_NOT_FOUND, "no task is in review");
+
     const strata_task_query all = {.size = sizeof all};
     int code = st_review_find_blocking(s, &all, id);
     if (code != STRATA_OK)
