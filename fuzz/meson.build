@@ -25,6 +25,7 @@ fuzz_targets = [
   'redaction',
   'schedule',
   'segment_draft',
+  'server_url',
   'shell_naming',
   'snapshot',
   'text_form',

@@ -35,6 +35,7 @@ VARYING_TEXTS = [
     (re.compile(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d[\d:.]*Z?"), "TIME"),
     (re.compile(r"\b[0-9a-f]{6,}\b"), "HEX"),
     (re.compile(r"\b\d+ (ms|s|min)\b"), "SPAN"),
+    (re.compile(r"\bjust now\b"), "SPAN ago"),
 ]
 
 

@@ -126,6 +126,22 @@ class Clients(World):
         self.has(self.agents()["claude-1"]["presence_text"], "last seen")
         self.unwire("claude")
 
+    def test_claude_over_http(self) -> None:
+        self.sh("strata add deploy")
+        secret = self.sh("script -qec 'strata access grant ci -q' /dev/null </dev/null").strip()
+        server = self.start(["strata", "serve", "--json", "-q", "--port", "0"], stdin=subprocess.DEVNULL)
+        assert server.stdout
+        url = json.loads(server.stdout.readline())["data"]["url"].rstrip("/")
+
+        (self.bin / "claude").symlink_to(Path(os.environ["CLIENTS"], "claude"))
+        self.sh(f'claude mcp add --transport http strata {url}/mcp --header "Authorization: Bearer {secret}"')
+        s = self.claude("--allowedTools mcp__strata")
+        s.hears()
+        self.has(s.does(("mcp__strata__next", {})), "Task 1")
+        self.has(s.does(("mcp__strata__once_begin", {"key": "k", "what": "deploy"})), "Go: do it now")
+        self.has(s.does(("mcp__strata__once_report", {"key": "k", "outcome": "done"})), "k is done")
+        self.assertRegex(self.data("show 1")["holder"], "^ci")
+
     def test_claude_ends_after_one_prompt(self) -> None:
         self.wire_claude()
         self.sh("strata add job")
