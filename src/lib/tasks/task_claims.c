@@ -68,8 +68,11 @@ int st_task_over(strata *s, const strata_task *t)
 {
     const char *text =
         st_task_is_handed_in(t) || st_task_is(t, ST_TASK_DONE) ? t->result : t->reason;
-    st_lib_fail(s, ST_CONFLICT, "not accepted: %s is %s already%s%.200s", t->id,
-                t->in_review ? "in review" : t->state, text[0] != '\0' ? ": " : "", text);
+    const char *state = t->in_review ? "in review" : t->state;
+    size_t first_line = strcspn(text, "\n");
+    int shown = first_line < 200 ? (int)first_line : 200;
+    st_lib_fail(s, ST_CONFLICT, "not accepted: %s is %s already%s%.*s", t->id, state,
+                shown > 0 ? ": " : "", shown, text);
     if (!t->in_review)
         return st_lib_hint(s, "nothing was recorded; go on with other work");
     st_lib_hint_format(s,
