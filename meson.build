@@ -102,7 +102,7 @@ jansson = declare_dependency(dependencies: [jansson, yaml], version: jansson.ver
 programs = [strata]
 microhttpd = dependency('libmicrohttpd', required: get_option('serve'))
 curl = dependency('libcurl', required: false)
-if curl.found()
+if curl.found() and linking != 'static' # see notify_post.c
   curl = declare_dependency(dependencies: curl, compile_args: '-DHAVE_LIBCURL')
 endif
 if microhttpd.found()

@@ -14,8 +14,19 @@ platforms="linux-x86_64 macos-arm64 macos-x86_64"
 [ -n "$quick" ] || platforms="$platforms linux-arm64"
 
 licences() {
+    cat <<END
+strata-serve contains GNU libmicrohttpd, GnuTLS and libtasn1 under the GNU Lesser General Public License 2.1 or later, and
+Nettle, mini-gmp and libunistring under the GNU Lesser General Public License 3 or later. Their copyright belongs to the
+Free Software Foundation, Christian Grothoff, Nikos Mavrogiannopoulos, Niels Möller and the other authors that their sources
+name. The end of this file lists those sources.
+
+You may link strata-serve with your own versions of these libraries. In the source of Strata $version, name them in
+packaging/pins.txt and run packaging/build.sh. Or run make, which uses the shared libraries of your system.
+
+END
     for file in jansson/LICENSE xxhash/LICENSE md4c/LICENSE.md utf8proc/LICENSE.md yaml/License \
-        microhttpd/COPYING microhttpd/doc/ecos.texi zig/lib/zig/libc/musl/COPYRIGHT; do
+        microhttpd/COPYING gnutls/COPYING.LESSERv2 gnutls/lib/inih/LICENSE.txt nettle/COPYING.LESSERv3 nettle/COPYINGv3 \
+        curl/COPYING zig/lib/zig/libc/musl/COPYRIGHT; do
         printf '==== %s\n\n' "${file##*/libc/}"
         cat "$("$packaging/fetch.sh" "${file%%/*}")/${file#*/}"
     done
@@ -23,7 +34,7 @@ licences() {
         printf '==== %s\n\n' "${file##*/node_modules/}"
         cat "$file"
     done
-    printf '==== SQLite is in the public domain. The unchanged sources, in the pool of Debian:\n\n'
+    printf '==== SQLite is in the public domain. The sources of the libraries, in the pool of Debian:\n\n'
     awk '$1 == "debian" && $2 != "cmocka" { print $3 }' "$packaging/pins.txt"
 }
 

@@ -13,7 +13,8 @@ pins=$(awk -v name="$name" '$2 == name' "$packaging/pins.txt")
 from_debian() { # DIR PATH SHA256
     archive=$(debian_archive)
     /usr/lib/apt/apt-helper -qq -o APT::Sandbox::User="$(id -un)" \
-        download-file "$archive/pool/main/$2" "$1/archive" "SHA256:$3"
+        download-file "$archive/pool/main/$2" "$1/archive" "SHA256:$3" ||
+        die "cannot get $2. If Debian has replaced it, pin its successor in pins.txt: see docs/release.md"
     tar -xf "$1/archive" -C "$1" --strip-components=1 --no-same-owner
     rm "$1/archive"
 }

@@ -35,9 +35,11 @@ library() {
     printf 'Name: %s\nDescription: %s\nVersion: %s\nCflags: -isystem %s\nLibs: -L%s -l%s\n' \
         "$name" "$name" "$2" "$out/include" "$out/lib" "$short" >"$out/lib/$name.pc"
     shift 3
+    number=1000 # sources of several folders have the same name
     for source; do
+        number=$((number + 1))
         # shellcheck disable=SC2086 # a list of words
-        "$out/cc" "-O$level" $tables -w -DNDEBUG -U_DEBUG "-ffile-prefix-map=$cache=" $flags -c "$source" -o "$out/${source##*/}.o"
+        "$out/cc" "-O$level" $tables -w -DNDEBUG -U_DEBUG "-ffile-prefix-map=$cache=" $flags -c "$source" -o "$out/$number.o"
     done
     "$zig" ar rcs "$out/lib/lib$short.a" "$out"/*.o
     rm "$out"/*.o
@@ -97,16 +99,24 @@ yaml() {
         "$src/src/api.c" "$src/src/reader.c" "$src/src/scanner.c" "$src/src/parser.c"
 }
 
-# Without TLS, its licence allows static linking. Its configure script would take minutes with zig.
+# Its configure script would take minutes with zig.
 microhttpd() {
     cp "$src/src/include/microhttpd.h" "$out/include"
-    : >"$out/include/MHD_config.h"
+    # Strata uses neither shared keys nor classic Diffie-Hellman, so our GnuTLS lacks them.
+    cat >"$out/include/MHD_config.h" <<END
+#include <gnutls/gnutls.h>
+#define gnutls_psk_allocate_server_credentials(...) GNUTLS_E_UNIMPLEMENTED_FEATURE
+#define gnutls_psk_free_server_credentials(...) (void)0
+#define gnutls_psk_set_server_credentials_function(...) (void)0
+#define gnutls_certificate_set_dh_params(...) (void)0
+END
     case $system in
     linux) own="-DLINUX $(defines HAVE_ ACCEPT4 PIPE2_FUNC SOCK_NONBLOCK LISTEN_SHUTDOWN)" ;;
     darwin) own=$(defines HAVE_STRUCT_SOCKADDR_ SA_LEN IN_SIN_LEN IN6_SIN6_LEN STORAGE_SS_LEN) ;;
     esac
     # shellcheck disable=SC2046 # a list of words
-    library libmicrohttpd "$1" "$own -I$out/include -I$src/src/include -D_GNU_SOURCE -DBUILDING_MHD_LIB -DCOOKIE_SUPPORT
+    library libmicrohttpd "$1" "$own -I$out/include -I$src/src/include -D_GNU_SOURCE -DBUILDING_MHD_LIB
+        -DCOOKIE_SUPPORT -DHTTPS_SUPPORT
         $(defines _MHD_ ITC_PIPE NORETURN=_Noreturn static_inline=static)
         $(defines MHD_ USE_POSIX_THREADS USE_GETSOCKNAME USE_SYS_TSEARCH NO_THREAD_NAMES SYS_FD_SETSIZE_=1024)
         $(defines SIZEOF_ INT=4 UNSIGNED_INT=4 INT64_T=8 UINT64_T=8 SIZE_T=8 UNSIGNED_LONG_LONG=8 STRUCT_TIMEVAL_TV_SEC=8)
@@ -114,7 +124,7 @@ microhttpd() {
         $(defines HAVE_ SIGNAL_H STDBOOL_H STDDEF_H STDLIB_H STRING_H TIME_H UNISTD_H)
         $(defines HAVE_SYS_ IOCTL_H MMAN_H SELECT_H SOCKET_H STAT_H TIME_H TYPES_H)
         $(defines HAVE_ CALLOC CLOCK_GETTIME GMTIME_R INET6 MESSAGES POLL PREAD PTHREAD_SIGMASK SENDMSG SNPRINTF SYSCONF)" \
-        $(printf "$src/src/microhttpd/%s.c " connection daemon internal memorypool reason_phrase response \
+        $(printf "$src/src/microhttpd/%s.c " connection connection_https daemon internal memorypool reason_phrase response \
             mhd_compat mhd_itc mhd_mono_clock mhd_panic mhd_send mhd_sockets mhd_str mhd_threads)
 }
 
@@ -125,6 +135,9 @@ cmocka() {
         $(defines HAVE_ SIGNAL_H INTTYPES_H STRINGS_H SIGLONGJMP STRSIGNAL GCC_THREAD_LOCAL_STORAGE)" "$src/src/cmocka.c"
 }
 
+# shellcheck source=packaging/tls.sh
+. "$packaging/tls.sh"
+
 # The directory keeps its name when a recipe changes, so that build directories stay valid.
 out=$cache/$platform-O$level
 build() {
@@ -134,11 +147,11 @@ build() {
     echo '<?xml version="1.0" encoding="UTF-8"?><plist version="1.0"><dict/></plist>' >"$out/cc.plist"
     chmod +x "$out/cc"
     sed "s|@ZIG@|$zig|; s|@DIR@|$out|; s|@SYSTEM@|$system|; s|@CPU@|$cpu|" "$packaging/cross.ini" >"$out/cross.ini"
-    for recipe in sqlite jansson xxhash md4c utf8proc yaml microhttpd cmocka; do
+    for recipe in sqlite jansson xxhash md4c utf8proc yaml nettle gnutls curl microhttpd cmocka; do
         src=$("$packaging/fetch.sh" $recipe)
         $recipe "$(sed -n "s/^debian $recipe .*_\(.*\)\.orig.*/\1/p" "$packaging/pins.txt")"
     done
 }
 
-cached "$platform-O$level-$(cd "$packaging" && cat libraries.sh zig-cc.sh cross.ini pins.txt | digest)" build >/dev/null
+cached "$platform-O$level-$(cd "$packaging" && cat libraries.sh tls.sh zig-cc.sh cross.ini pins.txt | digest)" build >/dev/null
 echo "$out"

@@ -1,6 +1,7 @@
 /*
- * notify_post.c - one HTTP post, which follows no redirection. A static program cannot keep its TLS
- * up to date, so a build without libcurl runs the program curl.
+ * notify_post.c - one HTTP post, which follows no redirection. The libcurl of a static program knows
+ * neither the system's authorities nor its updates. So that build, like one without libcurl, runs the
+ * program curl.
  */
 #include "output/text.h"
 #include "serve/notify.h"

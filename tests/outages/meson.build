@@ -1,5 +1,6 @@
 # A cluster on test machines, and what befalls it: docs/checkers.md.
-if not has_cluster
+# The machines cannot shift the clocks of a static program.
+if not has_cluster or linking == 'static'
   subdir_done()
 endif
 

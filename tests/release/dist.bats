@@ -38,6 +38,17 @@ start_registry() {
     done
 }
 
+@test "each strata-serve has TLS and its licences, and strata has none" {
+    for archive in "$DIST"/*.tar.gz; do
+        platform=$(basename "${archive#*strata-"$version"-}" .tar.gz)
+        unpack "$platform"
+        grep -q TLS_AES_256_GCM_SHA384 "$platform/bin/strata-serve"
+        run ! grep TLS_AES_256_GCM_SHA384 "$platform/bin/strata"
+        has "$(cat "$platform/share/doc/strata/THIRD-PARTY")" "==== nettle/COPYING.LESSERv3"
+    done
+    linux-x86_64/bin/strata-serve --cluster-check
+}
+
 @test "the programs for macOS are signed, and need only what macOS 12 has" {
     symbols=$("$packaging/fetch.sh" macos12)/lib/zig/libc/darwin/libSystem.12.tbd
     for processor in x86_64 arm64; do

@@ -88,6 +88,12 @@ all_packages_work() {
     try 0 doctor
 }
 
+@test "a cluster forms from the archives alone: a member on x86-64, and a guest on arm64 under QEMU" {
+    unpack linux-x86_64
+    unpack linux-arm64
+    "$BATS_TEST_DIRNAME/cluster.sh" "$PWD/linux-x86_64/bin/strata" "$PWD/linux-arm64/bin/strata" 3>&-
+}
+
 @test "every program is under 4 MB" {
     for platform in {linux,macos}-{x86_64,arm64}; do
         unpack "$platform"
