@@ -117,8 +117,13 @@ class Limits(ServedCase):
         for size, count, words in [(10, 64, "64 requests at once"), (1 << 20, 32, "bytes of requests")]:
             unfinished = [self.server.send(few, "beat", b"{", headers={"Content-Length": str(size)})
                           for _ in range(count + 1)]
-            until(lambda: self.server.call(few, "lock list").status == 429, "the secret is at its limit")
-            self.assert_refused(self.server.call(few, "lock list"), 429, words)
+
+            # A probe takes a place too, so an unfinished request that arrives meanwhile may get none.
+            def is_full():
+                unfinished.append(self.server.send(few, "beat", b"{", headers={"Content-Length": str(size)}))
+                return self.server.call(few, "lock list").status == 429
+
+            until(lambda: is_full() and words in self.server.call(few, "lock list").text, words)
             self.assertEqual(self.server.call(self.secret, "lock list").status, 200)
 
             for connection in unfinished:
