@@ -34,8 +34,9 @@ start_registry() {
     for program in linux-x86_64/bin/{strata,strata-serve}; do
         run ! grep -E 'INTERP|DYNAMIC|symtab|debug_' <(readelf -lS "$program")
         run ! grep -F -e "$root/" -e "$cache" "$program"
-        [ "$(stat -c %s "$program")" -lt 4000000 ]
     done
+    [ "$(stat -c %s linux-x86_64/bin/strata)" -lt 4000000 ]
+    [ "$(stat -c %s linux-x86_64/bin/strata-serve)" -lt 6000000 ]
 }
 
 @test "each strata-serve has TLS and its licences, and strata has none" {

@@ -94,11 +94,12 @@ all_packages_work() {
     "$BATS_TEST_DIRNAME/cluster.sh" "$PWD/linux-x86_64/bin/strata" "$PWD/linux-arm64/bin/strata" 3>&-
 }
 
-@test "every program is under 4 MB" {
+@test "strata is under 4 MB, and strata-serve with its TLS under 6 MB" {
     for platform in {linux,macos}-{x86_64,arm64}; do
         unpack "$platform"
     done
-    same "$(find . -size +3999999c)" ""
+    same "$(find . ! -name strata-serve -size +3999999c)" ""
+    same "$(find . -size +5999999c)" ""
 }
 
 @test "lintian finds nothing, and the formula is Ruby" {
