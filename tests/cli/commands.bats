@@ -150,6 +150,7 @@ answers() {
     answers restore restore ../backup --dry-run
     answers uninit uninit
     printf 'cluster %s\n' start join invite prefer status leave recover end >>answered # compat/v4-cluster.bats
+    echo 'cluster pin-keys' >>answered # compat/v5-cluster-keys.bats
     printf 'access %s\n' grant list revoke >>answered # compat/v5-access.bats
     echo keep >>answered # compat/v5-keys.bats
     # These run a command, speak another protocol or go on, or are for a person at a terminal.
