@@ -17,6 +17,7 @@
 #include <stdlib.h>
 
 #define SECRET_BYTES 16
+#define ASK_AGAIN_MS 1000
 
 static int cmd_cluster_invite(struct cli *c)
 {
@@ -123,8 +124,7 @@ static json_t *get_invitation(struct cli *c, const char *name)
     return invitation;
 }
 
-/* Returns the welcome: see serve/cluster/admission.c. Sets c->status. */
-static json_t *redeem(struct cli *c, const char *server, const json_t *invitation)
+static json_t *ask_to_join(struct cli *c, const char *server, const json_t *invitation)
 {
     char *request = json_dumps(invitation, 0);
     const char *text =
@@ -134,7 +134,21 @@ static json_t *redeem(struct cli *c, const char *server, const json_t *invitatio
                                       .input = st_str_of(request)},
                   NULL);
     free(request);
-    json_t *welcome = text != NULL ? json_loads(text, 0, NULL) : NULL;
+    return text != NULL ? json_loads(text, 0, NULL) : NULL;
+}
+
+/* Returns the welcome: see serve/cluster/admission.c. Sets c->status. The members restart after each
+ * change of the machines, so --wait also covers a cluster that does not answer for a while. */
+static json_t *redeem(struct cli *c, const char *server, const json_t *invitation)
+{
+    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + c->wait_ms;
+    json_t *welcome = ask_to_join(c, server, invitation);
+    while (cluster_flag(welcome, "try_again") && st_clock_ms(ST_CLOCK_AWAKE) < until_ms) {
+        json_decref(welcome);
+        st_sleep_ms(ASK_AGAIN_MS);
+        welcome = ask_to_join(c, server, invitation);
+    }
+
     if (json_object_get(welcome, "config") == NULL)
         cli_refuse(c, cluster_flag(welcome, "denied") ? STRATA_DENIED : STRATA_UNAVAILABLE,
                    out_json_get(welcome, "hint"), "%s", out_json_get(welcome, "message"));

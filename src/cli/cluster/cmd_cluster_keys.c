@@ -104,7 +104,7 @@ static int cmd_cluster_pin_keys(struct cli *c)
     if (cli_await_service(c, &m, cli_cluster_available, NULL, "the cluster") != 0)
         return c->status;
 
-    json_auto_t *roster = roster_change(c->s, &m, set_pinned, NULL, &fault);
+    json_auto_t *roster = roster_change(c->s, &m, set_pinned, NULL, c->wait_ms, &fault);
     if (roster == NULL)
         return cli_refuse_for(c, &fault);
     if (cli_await_service(c, &m, works_with_pins, NULL, "the machines; they keep trying") != 0)

@@ -27,7 +27,7 @@ static int change_roster(struct cli *c, const struct machine *m, roster_edit *ed
                          const char *name)
 {
     struct st_fault fault;
-    json_auto_t *roster = roster_change(c->s, m, edit, name, &fault);
+    json_auto_t *roster = roster_change(c->s, m, edit, name, c->wait_ms, &fault);
     if (roster == NULL && fault.code == ST_UNAVAILABLE)
         st_hint(&fault, "this needs a majority; see `strata cluster status` and `strata help %s`",
                 c->command->name);

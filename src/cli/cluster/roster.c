@@ -9,7 +9,7 @@
 
 /* Longer than an election. */
 #define REQUEST_MS      2000
-#define CHANGE_MS_MAX   8000
+#define CHANGE_MS       8000
 #define CHANGE_PAUSE_MS 100
 
 json_t *roster_entry(const json_t *roster, const char *name)
@@ -114,9 +114,9 @@ enum st_code roster_replace(strata *s, const struct machine *m, json_t *roster,
 }
 
 json_t *roster_change(strata *s, const struct machine *m, roster_edit *edit, const void *arg,
-                      struct st_fault *fault)
+                      uint64_t wait_ms, struct st_fault *fault)
 {
-    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + CHANGE_MS_MAX;
+    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + (wait_ms > CHANGE_MS ? wait_ms : CHANGE_MS);
     do {
         json_auto_t *roster = roster_fetch(s, m, fault);
         if (roster != NULL && edit(roster, arg, fault) != ST_OK)

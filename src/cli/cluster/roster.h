@@ -45,10 +45,11 @@ json_t *roster_fetch(strata *s, const struct machine *m, struct st_fault *fault)
 /* Stores a fetched and edited roster, and raises its version. ST_CONFLICT: fetch it again. */
 enum st_code roster_replace(strata *s, const struct machine *m, json_t *roster,
                             struct st_fault *fault);
-/* Fetches, edits and replaces until that succeeds. Returns the new roster, or NULL and a fault. */
+/* Fetches, edits and replaces until that succeeds, for some seconds or a longer `wait_ms`.
+ * Returns the new roster, or NULL and a fault. */
 typedef enum st_code roster_edit(json_t *roster, const void *arg, struct st_fault *fault);
 json_t *roster_change(strata *s, const struct machine *m, roster_edit *edit, const void *arg,
-                      struct st_fault *fault);
+                      uint64_t wait_ms, struct st_fault *fault);
 
 /* One request to etcd, which it takes. NULL: see the fault. */
 json_t *cluster_ask_etcd(strata *s, const char *path, json_t *request, struct st_fault *fault);

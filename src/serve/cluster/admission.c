@@ -86,10 +86,13 @@ static unsigned admit(void *arg, const struct peer_request *request, struct st_b
     else if (s != NULL && ledger.generation == 0)
         st_fail(&fault, ST_UNAVAILABLE, "that machine does not have the ledger yet; try again");
     json_t *roster =
-        ledger.generation != 0 ? roster_change(s, &v->machine, add_entry, asked, &fault) : NULL;
+        ledger.generation != 0 ? roster_change(s, &v->machine, add_entry, asked, 0, &fault) : NULL;
     strata_close(s);
-    if (roster == NULL)
-        return reports_reply(out, PEER_UNAVAILABLE, refusal(&fault));
+    if (roster == NULL) {
+        json_t *answer = refusal(&fault);
+        json_object_set_new(answer, "try_again", json_boolean(fault.code == ST_UNAVAILABLE));
+        return reports_reply(out, PEER_UNAVAILABLE, answer);
+    }
     reports_learn_roster(v, json_incref(roster));
 
     json_t *welcome = json_pack("{s:I,s:o,s:o}", "generation", (json_int_t)ledger.generation,

@@ -25,7 +25,7 @@ def growth_and_leader(site: Site) -> None:
     e = site.add("e")
     join(e, d)
     await_members(a, b, c, d, e)
-    b.ask("cluster", "prefer", "c")
+    b.ask("cluster", "prefer", "c", *PATIENT)
     await_leader(a, "c")
     c.power_off()
     e.power_off()
