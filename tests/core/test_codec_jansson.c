@@ -531,7 +531,9 @@ static void require_record(const json_t *json, const struct st_record *r)
     if (r->incarnation != 0)
         require_hex(json_object_get(json, "i"), r->incarnation);
     require_hex(json_object_get(json, "x"), r->checksum);
-    REQUIRE(json_object_size(json) == 7u + (r->agent.n > 0) + (r->incarnation != 0));
+    bool is_fold = st_writer_is_fold(r->dot.writer);
+    REQUIRE(json_is_true(json_object_get(json, "fold")) == is_fold);
+    REQUIRE(json_object_size(json) == 7u + (r->agent.n > 0) + (r->incarnation != 0) + is_fold);
     REQUIRE(json_array_size(ops) == r->op_count);
     for (i = 0; i < r->op_count; i++)
         require_op(json_array_get(ops, i), &r->ops[i]);

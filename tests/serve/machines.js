@@ -1,6 +1,6 @@
 // The machines of a real cluster, on the page.
 
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -15,7 +15,7 @@ export function cluster() {
     const etcd = `${w.home}/bin/etcd`;
     mkdirSync(`${w.home}/bin`, { recursive: true });
     symlinkSync(process.env.STRATA_ETCD ?? execFileSync(TOOL, ['etcd']).toString().trim(), etcd);
-    const { service } = w.read('cluster', 'start', '--address', `${net}.1`);
+    w.read('cluster', 'start', '--address', `${net}.1`);
     const { invitation } = w.read('cluster', 'invite', 'desk');
     mkdirSync(w.otherCopy);
     w.read('--dir', w.otherCopy, 'cluster', 'join', invitation, '--address', `${net}.2`);
@@ -23,7 +23,8 @@ export function cluster() {
     takeAway(w.otherCopy);
     rmSync(etcd);
     writeFileSync(etcd, '#!/bin/sh\necho etcd Version: 3.4.23', { mode: 0o755 });
-    process.kill(service.etcd_pid);
+    // A join makes the member restart, so its etcd has another number by now, or has just ended.
+    spawnSync('kill', [String(w.read('cluster', 'status').service.etcd_pid)]);
     await sees('.trouble', 'unavailable here');
     await sees('#machines', /on laptop, etcd 3.4.23 is too old.*desk.*unreachable/s);
   });
