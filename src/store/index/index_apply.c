@@ -307,7 +307,8 @@ static enum st_code apply_in_passes(struct st_index *x, const struct st_vector *
 static enum st_code apply_seen(struct st_index *x, const struct st_vector *target, uint64_t limit,
                                bool *done)
 {
-    struct st_dot *awaited = calloc(target->count, sizeof *awaited);
+    /* One more, because calloc() may answer a size of 0 with NULL. */
+    struct st_dot *awaited = calloc(target->count + 1, sizeof *awaited);
     enum st_code code =
         awaited != NULL ? apply_in_passes(x, target, awaited, limit, done) : st_index_no_memory(x);
     free(awaited);
