@@ -180,8 +180,14 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
     restarts desk 20
     printf 'one\nthree\n' >desk/notes.md
     strata -C desk append notes.md four
+    earlier_folds=$(find desk/.git/strata/log -name '*-0000fd*')
+    [ -n "$earlier_folds" ]
     strata -C desk archive --older-than 0 --force
-    same "$(folds_in desk)" 0
+
+    # Archiving writes a record too, and that may need a new fold.
+    for fold in $earlier_folds; do
+        test ! -e "$fold"
+    done
     strata -C desk sync origin --yes
 
     join pi
