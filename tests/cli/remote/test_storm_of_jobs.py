@@ -19,6 +19,9 @@ JOBS = int(os.environ.get("STRATA_JOBS", 160))
 SEED = int(os.environ.get("STRATA_SEED", 1))
 REQUESTS_BETWEEN_KILLS = 400
 UNKNOWN = 7
+EFFECT = 'echo "$STRATA_OP_KEY" >>"$MARKS/ran"'
+# If a kill interrupts the begin of an operation, the other job with that key waits for this term.
+ONCE_TERM = "15s"
 
 
 class Storm(RemoteWorld):
@@ -68,7 +71,7 @@ class Storm(RemoteWorld):
             "count": step("count", f"job-{number}", "+1"),
             "add": step("add", f"job-{number}"),
             "next": step("next", "--quiet", "--term", "1d"),
-            "once": step("once", "--key", f"key-{number // 2}", "--", "sh", "-c", 'echo "$STRATA_OP_KEY" >>"$MARKS/ran"'),
+            "once": step("once", "--key", f"key-{number // 2}", "--term", ONCE_TERM, "--", "sh", "-c", EFFECT),
         }
         task = told["next"].stdout.decode().strip() if told["next"].returncode == 0 else None
         if task:
