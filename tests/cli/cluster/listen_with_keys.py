@@ -8,6 +8,9 @@ import ssl
 import sys
 from pathlib import Path
 
+# The two sides of a recovery share no keys. So this question goes to whoever answers, and tells nothing of the workspace.
+RECOVERY_QUESTION = b"POST /cluster/recovery "
+
 keys = Path(sys.argv[1])
 context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
 context.load_cert_chain(keys / "machine.crt", keys / "machine.key")
@@ -17,7 +20,8 @@ def brings_request(connection: socket.socket) -> bool:
     connection.settimeout(10)
     try:
         with context.wrap_socket(connection, server_side=True) as tls:
-            return bool(tls.recv(1))
+            start = tls.recv(4096)
+            return bool(start) and not start.startswith(RECOVERY_QUESTION)
     except OSError:
         return False
 
