@@ -35,6 +35,8 @@ typedef bool cli_condition(const json_t *file, const char *name);
 int cli_await_service(struct cli *c, const struct machine *m, cli_condition *holds,
                       const char *name, const char *what);
 cli_condition cli_service_runs, cli_etcd_answers, cli_cluster_available;
+/* Begins a change, opens this machine's files, and awaits its service. */
+int cli_open_machine(struct cli *c, struct machine *m, cli_condition *holds, const char *what);
 
 /* --- cluster_overview.c ----------------------------------------------------------------------- */
 

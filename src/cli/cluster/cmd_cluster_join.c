@@ -25,11 +25,7 @@ static int cmd_cluster_invite(struct cli *c)
     struct st_fault fault;
     const char *name = c->args[0];
     cli_check_machine_name(c, name);
-    if (cli_begin_cluster_change(c) != 0)
-        return c->status;
-    if (machine_open(strata_state_dir(c->s), &m, &fault) != ST_OK)
-        return cli_refuse_for(c, &fault);
-    if (cli_await_service(c, &m, cli_cluster_available, NULL, "the cluster") != 0)
+    if (cli_open_machine(c, &m, cli_cluster_available, "the cluster") != 0)
         return c->status;
     json_auto_t *file = cluster_read(cluster_file(m.state_dir, "status.json").text);
     json_auto_t *roster = cluster_read(machine_file(&m, "roster.json").text);

@@ -97,11 +97,7 @@ static int cmd_cluster_pin_keys(struct cli *c)
 {
     ST_AUTO(machine_release) struct machine m = {0};
     struct st_fault fault;
-    if (cli_begin_cluster_change(c) != 0)
-        return c->status;
-    if (machine_open(strata_state_dir(c->s), &m, &fault) != ST_OK)
-        return cli_refuse_for(c, &fault);
-    if (cli_await_service(c, &m, cli_cluster_available, NULL, "the cluster") != 0)
+    if (cli_open_machine(c, &m, cli_cluster_available, "the cluster") != 0)
         return c->status;
 
     json_auto_t *roster = roster_change(c->s, &m, set_pinned, NULL, c->wait_ms, &fault);

@@ -15,12 +15,7 @@ static int cmd_cluster_status(struct cli *c)
 
 static int open_machine(struct cli *c, struct machine *m)
 {
-    struct st_fault fault;
-    if (cli_begin_cluster_change(c) != 0)
-        return c->status;
-    if (machine_open(strata_state_dir(c->s), m, &fault) != ST_OK)
-        return cli_refuse_for(c, &fault);
-    return cli_await_service(c, m, cli_service_runs, NULL, "the service");
+    return cli_open_machine(c, m, cli_service_runs, "the service");
 }
 
 static int change_roster(struct cli *c, const struct machine *m, roster_edit *edit,

@@ -164,6 +164,16 @@ int cli_await_service(struct cli *c, const struct machine *m, cli_condition *hol
     }
 }
 
+int cli_open_machine(struct cli *c, struct machine *m, cli_condition *holds, const char *what)
+{
+    struct st_fault fault;
+    if (cli_begin_cluster_change(c) != 0)
+        return c->status;
+    if (machine_open(strata_state_dir(c->s), m, &fault) != ST_OK)
+        return cli_refuse_for(c, &fault);
+    return cli_await_service(c, m, holds, NULL, what);
+}
+
 /* It has also had the time to hear from the other machines. */
 bool cli_service_runs(const json_t *file, const char *name)
 {
