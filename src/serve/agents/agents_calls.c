@@ -188,8 +188,7 @@ static bool read_call(struct posted_call *posted)
         return agents_refuse(&posted->answer, MHD_HTTP_BAD_REQUEST, STRATA_USAGE, NULL,
                              "the body is not a JSON object: %s", error.text);
 
-    struct st_str type = st_str_of(agents_header(r, "Content-Type"));
-    posted->is_typed = st_take_text(&type, CALL_WIRE_TYPE);
+    posted->is_typed = agents_is_typed(r);
     return true;
 }
 

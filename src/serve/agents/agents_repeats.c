@@ -66,12 +66,6 @@ static bool refuse_for_table(struct agents_answer *answer)
                           "repeat the request with the same id; the server's disk may be full");
 }
 
-static bool is_typed(const struct agents_request *r)
-{
-    struct st_str type = st_str_of(agents_header(r, "Content-Type"));
-    return st_take_text(&type, CALL_WIRE_TYPE);
-}
-
 /* --- the steps -------------------------------------------------------------------------------- */
 
 static uint64_t fingerprint_of(const struct agents_request *r)
@@ -80,7 +74,7 @@ static uint64_t fingerprint_of(const struct agents_request *r)
         st_checksum(r->path, strlen(r->path)),
         st_checksum(r->agent, strlen(r->agent)),
         r->body.n > 0 ? st_checksum(r->body.p, r->body.n) : 0,
-        is_typed(r),
+        agents_is_typed(r),
     };
     return st_checksum(parts, sizeof parts);
 }
@@ -102,7 +96,7 @@ bool repeat_guard_begin(struct repeat_guard *guard, const struct agents_request 
         guard->was_interrupted = true;
         return true;
     case REQUEST_IS_ANSWERED:
-        if (is_typed(r) && answer->status == MHD_HTTP_OK)
+        if (agents_is_typed(r) && answer->status == MHD_HTTP_OK)
             answer->type = CALL_WIRE_TYPE;
         return false;
     case REQUEST_IS_IN_PROGRESS:

@@ -1,9 +1,17 @@
 /* agents_replies.c - the answers of the routes for agents, and their headers. */
 #include "serve/agents/agents_internal.h"
 
+#include "actions/base/call_wire.h"
+
 const char *agents_header(const struct agents_request *r, const char *name)
 {
     return MHD_lookup_connection_value(r->connection, MHD_HEADER_KIND, name);
+}
+
+bool agents_is_typed(const struct agents_request *r)
+{
+    struct st_str type = st_str_of(agents_header(r, "Content-Type"));
+    return st_take_text(&type, CALL_WIRE_TYPE);
 }
 
 struct agents_answer agents_answer_new(void)

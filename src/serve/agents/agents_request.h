@@ -77,6 +77,8 @@ void agents_wait_end(struct agents_request *r);
 
 /* Lent; NULL if the request has none. */
 const char *agents_header(const struct agents_request *r, const char *name);
+/* Whether the body has the words of a command line; see actions/base/call_wire.h. */
+bool agents_is_typed(const struct agents_request *r);
 
 struct agents_answer agents_answer_new(void);
 void agents_answer_release(struct agents_answer *answer);
