@@ -35,7 +35,9 @@ static int ask_server_for_name(struct cli *c)
     step.only_reads = true;
     int code = step_run(&step);
     c->agent = cli_format(c, "%s", out_json_get(step_answer(), "agent"));
-    return c->agent[0] != '\0' ? 0 : cli_fail(c, code != STRATA_OK ? code : STRATA_INTERNAL);
+    if (c->agent[0] != '\0')
+        return 0;
+    return cli_fail(c, code != STRATA_OK ? code : STRATA_INTERNAL);
 }
 
 static int cmd_whoami(struct cli *c)

@@ -161,7 +161,9 @@ int st_task_held_for(strata *s, const char *id)
     code = st_task_find(s, id, entity);
     bool is_alone = code == STRATA_OK && needs_only_own_claim(s, entity);
     st_lib_end(s);
-    return code == STRATA_OK ? read_held(s, is_alone ? entity : NULL) : code;
+    if (code != STRATA_OK)
+        return code;
+    return read_held(s, is_alone ? entity : NULL);
 }
 
 const struct st_held_one *st_task_holder(const strata *s, struct st_str entity)

@@ -103,7 +103,9 @@ enum st_code st_log_describe(const struct st_env *env, const char *dir,
 {
     char text[IDENTITY_SIZE_MAX], boot[33];
     int format = 1 + id->raised_format + 2 * id->folds;
-    bool suffix = id->number_suffix[0] != '\0';
+    bool has_suffix = id->number_suffix[0] != '\0';
+    const char *before_suffix = has_suffix ? ",\"number_suffix\":\"" : "";
+    const char *after_suffix = has_suffix ? "\"" : "";
     for (size_t i = 0; i < 16; i++)
         snprintf(boot + i * 2, 3, "%02x", id->boot_id[i]);
     int n = snprintf(text, sizeof text,
@@ -113,7 +115,7 @@ enum st_code st_log_describe(const struct st_env *env, const char *dir,
                      ",\"page_birth\":%" PRIu64 ",\"name\":\"%s\",\"reason\":\"%s\"%s%s%s}\n",
                      format, id->workspace, id->replica, id->epoch, boot, id->inode, id->birth_ns,
                      id->fs_id, id->page_inode, id->page_birth_ns, id->name, id->reason,
-                     suffix ? ",\"number_suffix\":\"" : "", id->number_suffix, suffix ? "\"" : "");
+                     before_suffix, id->number_suffix, after_suffix);
     ST_ASSERT(n > 0 && n < IDENTITY_SIZE_MAX);
     return replace(env, dir, "identity", st_str_of(text), fault);
 }
