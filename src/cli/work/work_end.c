@@ -283,6 +283,10 @@ static bool has_let_go(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
     enum work_standing standing = work_standing(w);
+
+    /* A quick command releases its task and ends before any look has noticed that. */
+    a->report.lost_claim = standing == WORK_TAKEN_AWAY;
+
     if (standing == WORK_ASKS) {
         work_show(w, RUN_WAITS, "asks a person");
         work_tally_add(&w->tally, a->task.id, WORK_SET_ASIDE);
