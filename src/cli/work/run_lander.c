@@ -175,15 +175,16 @@ bool run_lander_tidy(struct run_lander *l)
     return true;
 }
 
-/* A process that is killed after it has removed a tree leaves the tree's lock. */
-static void remove_stray_lock(struct run_lander *l, struct st_str task)
+/* A process that is killed after it has removed a tree's directory leaves the tree's lock, and
+ * perhaps Git's entry. */
+static void remove_remains(struct run_lander *l, struct st_str task)
 {
     char name[STRATA_TASK_SIZE];
     (void)snprintf(name, sizeof name, "%.*s", (int)task.n, task.p);
 
     struct own_tree tree = {.s = l->c->s, .trees = l->trees, .task = name};
-    if (!st_exists(task_tree_file(&tree, "").text))
-        (void)task_tree_lock(&tree, false);
+    if (!st_exists(task_tree_file(&tree, "").text) && task_tree_lock(&tree, false))
+        task_tree_forget_if_gone(&tree);
     task_tree_release(&tree);
 }
 
@@ -197,7 +198,7 @@ static int note_tree(void *lander, const char *name)
     if (st_is_directory(st_path_in(l->trees->dir.text, "%s", name).text))
         note_landed(l, name);
     else if (ending != NULL && strcmp(ending, ".lock") == 0)
-        remove_stray_lock(l, (struct st_str){name, (size_t)(ending - name)});
+        remove_remains(l, (struct st_str){name, (size_t)(ending - name)});
     return 0;
 }
 

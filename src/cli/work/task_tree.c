@@ -217,7 +217,7 @@ bool task_tree_remove_if_landed(struct own_tree *t)
         (task_tree_is_ready(t) && !holds_no_work(t, handed_in)))
         return false;
 
-    /* The directory goes last: as long as it is there, a later run finishes the removal. */
+    /* The directory and then the lock go last. While one is there, a later run finishes this. */
     (void)st_file_remove(task_tree_file(t, ".ready").text);
     ST_AUTO(st_fd_close) __attribute__((unused)) int list = lock_list(t);
     if (tree_git(&t->caller, t->trees->root, "update-ref", "-d", branch, NULL) != 0)
@@ -229,4 +229,13 @@ bool task_tree_remove_if_landed(struct own_tree *t)
     st_tree_remove(t->path.text);
     (void)tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL);
     return !st_exists(t->path.text);
+}
+
+void task_tree_forget_if_gone(struct own_tree *t)
+{
+    if (st_exists(t->path.text))
+        return;
+
+    ST_AUTO(st_fd_close) __attribute__((unused)) int list = lock_list(t);
+    (void)tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL);
 }

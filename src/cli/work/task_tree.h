@@ -48,6 +48,8 @@ bool task_tree_is_ready(const struct own_tree *t);
 bool task_tree_make(struct own_tree *t, const char *commit, const char *setup);
 /* Removes it if the task is finished, and nothing would be lost. Returns whether it is gone. */
 bool task_tree_remove_if_landed(struct own_tree *t);
+/* Git removes a tree's directory first, and its own entry second. This finishes the second step. */
+void task_tree_forget_if_gone(struct own_tree *t);
 void task_tree_release(struct own_tree *t);
 /* Sets t->start, and fetches it if it is a remote's. */
 bool task_tree_find_target(struct own_tree *t, bool fetches);

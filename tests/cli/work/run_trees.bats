@@ -114,14 +114,17 @@ teardown() {
     test ! -e more
 }
 
-@test "the lock of a tree that a killed run has removed goes with the next run" {
+@test "what a killed run has left of a removed tree goes with the next run" {
     add_tasks 1
     agent 'pwd >"$T"'
     night 0
+    git worktree add -q --detach "$(cat 1)"
+    rm -r "$(cat 1)"
     touch "$(cat 1).lock"
     add_tasks 1
     night 0
     test ! -e "$(cat 1).lock"
+    same "$(git worktree list | grep -c /trees/)" 0
 }
 
 @test "a reviewer sees the task's tree, and the work lands after it" {
