@@ -187,7 +187,10 @@ class Links(unittest.TestCase):
         connect(a, b, c)
         reaches(a, c)
         agree(a, b, c)
+        # The order arrives as a record, and the service carries it out afterwards.
+        wait_for("its end", lambda: "not finished" not in c.run(STRATA, "doctor", check=False))
         c.strata("doctor")
+        self.assertEqual(c.run("grep", "-rl", "hunter2", ".", check=False), "")
 
     def test_the_service_finishes_a_killed_redaction(self) -> None:
         (a,) = self.nodes.add("a")

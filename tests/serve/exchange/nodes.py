@@ -47,7 +47,7 @@ class Node:
         done = subprocess.run(
             command, cwd=self.root, env=self.env, stdin=subprocess.DEVNULL, capture_output=True, text=True
         )
-        assert done.returncode == 0 or not check, f"{command}: {done.stderr}"
+        assert done.returncode == 0 or not check, f"{command}: {done.stdout}{done.stderr}"
         return done.stdout
 
     def strata(self, *args: str) -> str:
