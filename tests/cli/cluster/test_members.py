@@ -19,6 +19,10 @@ def await_leader(machine: Machine, name: str) -> None:
     wait_for(f"{name} leads", lambda: bool(status(machine)["leader"] == name))
 
 
+def guests_of(machine: Machine) -> set[str]:
+    return {one["name"] for one in status(machine)["machines"] if one["role"] == "guest"}
+
+
 def growth_and_leader(site: Site) -> None:
     a, b, c, d = cluster_of(site, "a", "b", "c", "d")
     wait_for("three members", lambda: len(members(a)) == 3)
@@ -34,13 +38,16 @@ def growth_and_leader(site: Site) -> None:
     boot(c)
     await_leader(a, "c")
     a.ask("cluster", "leave", "e", *PATIENT)
-    await_members(a, b, c)
-    take(d, "as a guest")
+    # The seat goes from whichever member answers late, so any but the leader may become the guest.
+    (name,) = wait_for("a guest", lambda: guests_of(c) - {"e"})
+    guest = {"a": a, "b": b, "d": d}[name]
+    await_members(*(one for one in (a, b, c, d) if one is not guest))
+    take(guest, "as a guest")
     c.ask("cluster", "leave", *PATIENT)
     await_members(a, b, d)
     boot(e)
     await_plain_copy(e)
-    wait_for("both locks", lambda: holders(b) == {"without two": "a", "as a guest": "d"})
+    wait_for("both locks", lambda: holders(b) == {"without two": "a", "as a guest": guest.name})
 
 
 def etcd_ends_with_a_killed_service(site: Site) -> None:
