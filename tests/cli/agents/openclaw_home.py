@@ -98,7 +98,8 @@ class Home(World):
         self.enter_home()
         self.sh("git init -q . && mkdir -p tasks life/areas/people/ann && echo '- [ ] water' >tasks/QUEUE.md")
         (self.tree / "life/areas/people/ann/items.json").write_text('[{"id": "a-1", "fact": "likes tea", "status": "active"}]')
-        self.sh("yes | script -qec 'strata init --agents' /dev/null")
+        # Endless input would fill the terminal, and `script` would never end.
+        self.sh("yes | head | script -qec 'strata init --agents' /dev/null")
         self.assertIn("water", self.sh("strata ready"))
         self.assertIn("likes tea", (self.tree / "STRATA-FACTS.md").read_text())
 
