@@ -44,6 +44,12 @@ strata_mortal = executable('strata_mortal', 'support/die_at.c', 'support/suspend
   include_directories: inc, dependencies: [jansson, sqlite], link_with: libstrata,
   link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=clock_gettime', '-Wl,--wrap=fdatasync'])
 
+if has_agents
+  serve_mortal = executable('serve_mortal', 'support/die_at.c', objects: strata_serve.extract_all_objects(recursive: false),
+    include_directories: inc, dependencies: serve_dependencies, link_with: [strata_parts, libstrata],
+    link_args: '-Wl,--wrap=st_env_posix')
+endif
+
 old_dir = meson.project_build_root() / 'old'
 cli_env = {
   'STRATA': strata.full_path(),

@@ -294,15 +294,23 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_c
 {
     struct st_command all[ST_ENTRY_COMMANDS_MAX];
     struct st_ledger_result verdicts[ST_ENTRY_COMMANDS_MAX];
-    if (!st_ledger_is_shared(s))
+    bool is_shared = st_ledger_is_shared(s);
+    if (!is_shared && s->tag == 0)
         return order(s, e, commands, count, results);
+
     ST_ASSERT(count <= ST_REQUEST_COMMANDS_MAX);
-    all[0] = st_machine_origin(s);
-    memcpy(all + 1, commands, count * sizeof *commands);
-    enum st_code code = order(s, e, all, count + 1, verdicts);
+    size_t first = 0;
+    if (is_shared)
+        all[first++] = st_machine_origin(s);
+    memcpy(all + first, commands, count * sizeof *commands);
+    size_t total = first + count;
+    if (s->tag != 0)
+        all[total++] = st_tag_command(s->tag);
+
+    enum st_code code = order(s, e, all, total, verdicts);
     if (code == ST_OK)
-        memcpy(results, verdicts + 1, count * sizeof *results);
-    if (code == ST_OK || code == ST_UNAVAILABLE || code == ST_OUTCOME_UNKNOWN)
+        memcpy(results, verdicts + first, count * sizeof *results);
+    if (is_shared && (code == ST_OK || code == ST_UNAVAILABLE || code == ST_OUTCOME_UNKNOWN))
         st_machine_answered(s, code == ST_OK);
     return code;
 }

@@ -32,8 +32,8 @@
 
 struct st_ledger;
 
-/* Commands that a caller may submit at once. In a cluster, the origin takes one place. */
-#define ST_REQUEST_COMMANDS_MAX (ST_ENTRY_COMMANDS_MAX - 1)
+/* Commands that a caller may submit at once. A cluster's origin and a request's tag take a place each. */
+#define ST_REQUEST_COMMANDS_MAX (ST_ENTRY_COMMANDS_MAX - 2)
 
 /* Creates the ledger if there is none. With `decides`, gives this directory the role, unless the
  * role was assigned before. Only `init` asks for the role, before the workspace exists. A workspace
@@ -137,6 +137,23 @@ struct st_ledger_event {
 enum st_code st_ledger_events(struct st_ledger *s, uint64_t after, uint64_t limit,
                               enum st_code (*visit)(void *arg, const struct st_ledger_event *e),
                               void *arg);
+
+/* --- the entries of one request (entry_tags.c) ------------------------------------------------ */
+
+/* From now on, each entry of this handle carries the tag. 0: none. */
+void st_ledger_set_tag(struct st_ledger *s, uint64_t tag);
+/* Of the last entry at hand. It need not be durable. */
+enum st_code st_ledger_position(struct st_ledger *s, uint64_t *position);
+/* Orders an entry without an effect. An entry that a killed process has left halfway is then either
+ * at hand, or lost for good. */
+enum st_code st_ledger_barrier(struct st_ledger *s);
+
+typedef enum st_code st_tagged_visit(void *arg, const struct st_command *commands,
+                                     const struct st_ledger_result *results, size_t count);
+/* Visits the entries after a position that carry the handle's tag. ST_NOT_FOUND: the ledger was
+ * shrunk or redacted since, and no longer tells. */
+enum st_code st_ledger_tagged_each(struct st_ledger *s, uint64_t after, st_tagged_visit *visit,
+                                   void *arg);
 
 /* --- moving (handover.c) ---------------------------------------------------------------------- */
 

@@ -27,6 +27,7 @@ struct st_ledger {
     struct st_buf key;                    /* of a deadline */
     struct st_buf names;                  /* of what is due */
     struct st_fault *fault;               /* the engine's */
+    uint64_t tag;                         /* of the request that it works for; 0: none */
     /* In a cluster. */
     struct st_mark seen; /* by the last read */
     uint64_t founder;
@@ -44,6 +45,11 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_c
 /* If the ledger names another place, returns ST_UNAVAILABLE with a fault that names it. Else
  * ST_OK. */
 enum st_code st_ledger_elsewhere(struct st_ledger *s);
+
+/* --- entry_tags.c ----------------------------------------------------------------------------- */
+
+/* The last command of an entry that belongs to a request. */
+struct st_command st_tag_command(uint64_t tag);
 
 /* --- machines.c ------------------------------------------------------------------------------- */
 

@@ -8,4 +8,7 @@ test('refusals-more', files('refusals.py'), args: ['--seed', '2', '--rounds', '3
   depends: [strata, print_table], suite: 'long', timeout: 900)
 if has_agents
   test('same-stories', files('same_stories.py'), env: actions_env, depends: [programs, print_table], timeout: 600)
+  test('interrupted-stories', files('same_stories.py'), args: '--interrupted',
+    env: actions_env + {'STRATA_SERVE_MORTAL': serve_mortal.full_path()},
+    depends: [programs, print_table, serve_mortal], suite: 'long', timeout: 900)
 endif

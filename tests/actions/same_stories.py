@@ -3,7 +3,9 @@
 the result of each step, and the state at the end. It also fails if the table of actions has
 one that MCP or the page offers, and that no story takes through it.
 
-    STRATA=build/strata tests/actions/same_stories.py [WORDS OF A STORY'S NAME]
+    STRATA=build/strata tests/actions/same_stories.py [--interrupted] [WORDS OF A STORY'S NAME]
+
+With --interrupted, the only other front end is JSON with a server that is killed after each write.
 """
 
 import contextlib
@@ -13,6 +15,7 @@ import tempfile
 from dataclasses import replace
 
 from front_ends import OTHERS, CommandLine
+from interrupted import Interrupted
 from served import grant
 from story import read_stories, tell
 from workspace import Workspace, differences
@@ -65,9 +68,9 @@ def faults_of_step(step, result, reference):
                                "data")
 
 
-def faults_of_story(steps):
+def faults_of_story(steps, others):
     calls = [step.call for step in steps if step.call]
-    told = {front_end: results_and_state(steps, front_end) for front_end in [CommandLine, *OTHERS]
+    told = {front_end: results_and_state(steps, front_end) for front_end in [CommandLine, *others]
             if any(map(front_end.offers, calls))}
     reference_results, reference_state = told[CommandLine]
 
@@ -79,9 +82,9 @@ def faults_of_story(steps):
             yield f"{front_end.name}: {fault}"
 
 
-def faults_of_coverage(stories):
+def faults_of_coverage(stories, others):
     calls = [step.call for steps in stories.values() for step in steps if step.call and step.done]
-    for front_end in OTHERS:
+    for front_end in others:
         told = {call.action for call in calls if front_end.offers(call)}
         for action in sorted(front_end.actions - told):
             yield f"{front_end.name}: `{action}` is done in no story"
@@ -89,9 +92,11 @@ def faults_of_coverage(stories):
 
 def main():
     stories = read_stories("stories.txt")
-    wanted = " ".join(sys.argv[1:])
-    checks = {name: faults_of_story(steps) for name, steps in stories.items()}
-    checks["each action has a story"] = faults_of_coverage(stories)
+    interrupts = sys.argv[1:2] == ["--interrupted"]
+    others = [Interrupted] if interrupts else OTHERS
+    wanted = " ".join(sys.argv[1 + interrupts:])
+    checks = {name: faults_of_story(steps, others) for name, steps in stories.items()}
+    checks["each action has a story"] = faults_of_coverage(stories, others)
 
     failed = False
     for name, check in checks.items():
@@ -100,6 +105,10 @@ def main():
             print("not ok" if faults else "ok", name, flush=True)
             print("".join(f"    {fault}\n" for fault in faults), end="")
             failed = failed or bool(faults)
+
+    if interrupts:
+        print(f"# the server was killed {Interrupted.kills} times")
+        failed = failed or Interrupted.kills == 0
     return 1 if failed else 0
 
 

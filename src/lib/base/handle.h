@@ -4,6 +4,7 @@
 #define ST_HANDLE_H
 
 #include "core/task.h"
+#include "lib/base/request_tag.h"
 #include "markdown/text_scan.h"
 #include "store/index/index.h"
 #include "store/log/log.h"
@@ -39,6 +40,7 @@ struct strata {
     struct st_past *past;     /* NULL until the archived history is read */
     char agent[ST_AGENT_SIZE_MAX + 1];
     uint64_t incarnation;
+    struct st_request_tag request;
     uint64_t signed_ms; /* its last sign of life */
     bool waits;         /* that sign announced a wait */
     strata_error error;
@@ -196,6 +198,9 @@ struct st_record st_lib_record(const strata *s, struct st_op *ops, size_t count)
 typedef int st_lib_check(strata *s, void *arg);
 /* A flag beside the public ones: a person asks for this record, so the handle's guard skips it. */
 #define ST_APPEND_UNGUARDED (1U << 30)
+/* Another one: a second such record would double the effect. So a resumed request takes the one
+ * that it has appended before, without `check` (request_tag.h). */
+#define ST_APPEND_ONCE (1U << 28)
 /* Appends a record if `check` (may be NULL) agrees. Without STRATA_NO_FLUSH, waits until it is
  * durable. If the call fails and r->dot is set, the record is still in the log. */
 int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg, unsigned flags);

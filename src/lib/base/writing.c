@@ -33,6 +33,12 @@ int st_lib_wait(strata *s, const struct st_record *r)
 
 int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg, unsigned flags)
 {
+    bool flushes = (flags & STRATA_NO_FLUSH) == 0;
+    bool once = (flags & ST_APPEND_ONCE) != 0;
+    if (once && st_earlier_record_recall(&s->request, r))
+        return flushes ? strata_flush(s) : STRATA_OK;
+    st_request_tag_record(&s->request, r, once);
+
     bool guarded = (flags & ST_APPEND_UNGUARDED) == 0;
     bool reads = check != NULL || (guarded && s->needs_guard(r));
 
@@ -50,7 +56,7 @@ int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg
         code = st_lib_fault(s, &s->log.fault);
     }
     st_lib_log_notices(s);
-    return code == STRATA_OK && (flags & STRATA_NO_FLUSH) == 0 ? st_lib_wait(s, r) : code;
+    return code == STRATA_OK && flushes ? st_lib_wait(s, r) : code;
 }
 
 int strata_check(strata *s)

@@ -103,17 +103,40 @@ static enum st_code is_unseen(strata *s, struct st_dot dot, uint32_t op, bool *o
     return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
-/* Whether an add or a remove changes anything, judged by the state before the write. */
-static enum st_code answer_before(strata *s, const struct st_op *op, strata_written *w)
+static enum st_code has_member(strata *s, const struct st_op *op, bool *there)
 {
     struct st_item member = {
         .kind = ST_ITEM_MEMBER, .value_kind = op->value_kind, .value = op->value};
     struct st_attribute a;
-    bool there = false;
     enum st_code code = st_fact_read(s, op->entity.p, op->attribute.p, &a);
     for (size_t k = 0; code == ST_OK && k < a.count; k++)
-        there = there || st_item_same(&a.items[k], &member);
-    w->changed = op->kind == ST_OP_ADD ? !there : there;
+        *there |= st_item_same(&a.items[k], &member);
+    return code;
+}
+
+static enum st_code had_member(strata *s, const struct st_record *r, uint32_t i, bool *there)
+{
+    const struct st_op *op = &r->ops[i];
+    strata_attribute before;
+    enum st_code code = st_history_before(s, r, i, &before);
+    for (size_t k = 0; code == ST_OK && k < before.count; k++) {
+        const strata_item *item = &before.items[k];
+        *there |= item->kind == STRATA_ITEM_MEMBER &&
+                  item->link == (op->value_kind == ST_VALUE_LINK) &&
+                  st_str_equal((struct st_str){item->value, item->value_size}, op->value);
+    }
+    return code;
+}
+
+/* Whether an add or a remove changes anything, judged by the state before the write. If the record is
+ * in the log already, only the history has that state. */
+static enum st_code answer_before(strata *s, const struct st_record *r, uint32_t i,
+                                  strata_written *w)
+{
+    bool there = false;
+    enum st_code code =
+        r->dot.counter == 0 ? has_member(s, &r->ops[i], &there) : had_member(s, r, i, &there);
+    w->changed = r->ops[i].kind == ST_OP_ADD ? !there : there;
     return code;
 }
 
@@ -161,8 +184,7 @@ static int answer(strata *s, const struct st_record *r, bool before, strata_writ
         return code;
     for (uint32_t i = 0; got == ST_OK && i < r->op_count; i++)
         if (is_about_member(&r->ops[i]) == before)
-            got = before ? answer_before(s, &r->ops[i], &written[i])
-                         : answer_after(s, r, i, &written[i]);
+            got = before ? answer_before(s, r, i, &written[i]) : answer_after(s, r, i, &written[i]);
     return st_lib_end_with(s, got);
 }
 
@@ -189,9 +211,14 @@ static int write_record(strata *s, const strata_op *ops, struct st_record *r, un
     size_t members = 0;
     for (size_t i = 0; i < r->op_count; i++)
         members += is_about_member(&r->ops[i]);
+
+    bool was_written = st_earlier_record_recall(&s->request, r);
     int code = want && members > 0 ? answer(s, r, true, written) : STRATA_OK;
-    if (code == STRATA_OK)
-        code = st_lib_append(s, r, expect != NULL ? check_expected : NULL, &x, flags);
+    if (code == STRATA_OK && was_written)
+        code = strata_flush(s);
+    else if (code == STRATA_OK)
+        code =
+            st_lib_append(s, r, expect != NULL ? check_expected : NULL, &x, flags | ST_APPEND_ONCE);
     if (r->dot.counter != 0) /* it is in the log, whether on disk or not */
         note_own(s, ops, r, written);
     if (code != STRATA_OK || !want || members == r->op_count)

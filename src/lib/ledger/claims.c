@@ -4,6 +4,7 @@
  */
 #include "lib/ledger/claims.h"
 
+#include "lib/ledger/earlier_entries.h"
 #include "store/system/trace.h"
 
 #include <inttypes.h>
@@ -349,6 +350,34 @@ static int none_free(strata *s, const struct choice *x)
     return st_lib_fail(s, ST_TIMEOUT, "none of %zu is free: %s", x->count, reason);
 }
 
+static void note_grant(strata *s, const struct st_command *acquire, uint64_t token,
+                       struct st_claim *out)
+{
+    out->name = acquire->key.p;
+    out->token = token;
+    out->held = true;
+    out->deadline = acquire->deadline;
+    out->left_ms = st_ledger_term(s->ledger, &(struct st_term){{acquire->deadline}}).left_ms;
+    out->term_ms = acquire->deadline.term_ns / ST_NS_PER_MS;
+    out->run = acquire->run;
+    st_leases_schedule(s, out->run == 0 && out->term_ms >= ST_TERM_SHORT_MS ? out->term_ms : 0);
+}
+
+bool st_claims_taken_earlier(strata *s, struct st_claim *out)
+{
+    struct st_command acquire;
+    struct st_claim now;
+    bool still_holds = st_earlier_claim_taken(&s->request, &acquire) &&
+                       st_claims_look(s, acquire.key.p, &now) == STRATA_OK && now.held &&
+                       now.token == acquire.token;
+    if (!still_holds)
+        return false;
+
+    *out = (struct st_claim){.holder = s->agent};
+    note_grant(s, &acquire, acquire.token, out);
+    return true;
+}
+
 static int take(strata *s, struct choice *x, struct st_claim *out)
 {
     struct st_request e;
@@ -369,17 +398,10 @@ static int take(strata *s, struct choice *x, struct st_claim *out)
             return st_lib_replaced(s);
         if (!c->alternative || e.results[i].verdict != ST_VERDICT_DONE)
             continue;
-        out->name = c->key.p;
-        out->token = e.results[i].token;
-        out->held = true;
-        out->deadline = c->deadline;
-        out->left_ms = st_ledger_term(s->ledger, &(struct st_term){{c->deadline}}).left_ms;
-        out->term_ms = c->deadline.term_ns / ST_NS_PER_MS;
-        out->run = x->run;
+        note_grant(s, c, e.results[i].token, out);
         out->lost = x->lost[i];
         if (out->lost.why != NULL)
             ST_TRACE("claim: %s had lapsed for %s: %s", out->name, out->lost.holder, out->lost.why);
-        st_leases_schedule(s, x->run == 0 && out->term_ms >= ST_TERM_SHORT_MS ? out->term_ms : 0);
         return STRATA_OK;
     }
     out->none_free = true;

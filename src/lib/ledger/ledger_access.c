@@ -1,6 +1,8 @@
 /* ledger_access.c - opening the ledger, reading it and submitting commands. */
 #include "lib/ledger/ledger_access.h"
 
+#include "lib/ledger/earlier_entries.h"
+
 int st_lib_ledger_code(strata *s, enum st_code code)
 {
     if (code != ST_OK)
@@ -29,6 +31,7 @@ int st_lib_ledger_open(strata *s)
                                        s->log.read_only, s->log.what, s->log.wait_ms, &fault);
     if (code != ST_OK)
         return st_lib_fault(s, &fault);
+    st_ledger_set_tag(s->ledger, s->request.tag);
     if (opened_joined(s))
         return STRATA_OK;
     st_ledger_close(s->ledger);
@@ -75,6 +78,9 @@ int st_lib_ledger_end(strata *s, enum st_code got)
 int st_lib_submit(strata *s, struct st_command *commands, size_t count,
                   struct st_ledger_result *results)
 {
+    if (st_earlier_entry_recall(&s->request, commands, count, results))
+        return STRATA_OK;
+
     enum st_code code =
         st_ledger_submit(s->ledger, st_str_of(s->agent), s->incarnation, commands, count, results);
     return st_lib_ledger_code(s, code);
@@ -141,6 +147,29 @@ int st_lib_text_check(strata *s, const char *what, const char *text, bool needed
 const char *st_agent_shown(const char *agent)
 {
     return agent[0] != '\0' ? agent : "an unnamed agent";
+}
+
+/* --- tags ------------------------------------------------------------------------------------- */
+
+void st_lib_set_tag(strata *s, uint64_t tag)
+{
+    s->request.tag = tag;
+    if (s->ledger != NULL)
+        st_ledger_set_tag(s->ledger, tag);
+}
+
+struct st_untagged st_untagged_begin(strata *s)
+{
+    struct st_untagged untagged = {s, s->request};
+    s->request = (struct st_request_tag){0};
+    st_lib_set_tag(s, 0);
+    return untagged;
+}
+
+void st_untagged_end(struct st_untagged *untagged)
+{
+    untagged->s->request = untagged->request;
+    st_lib_set_tag(untagged->s, untagged->request.tag);
 }
 
 /* --- leases ----------------------------------------------------------------------------------- */

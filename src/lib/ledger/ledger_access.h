@@ -37,6 +37,17 @@ int st_lib_replaced(strata *s);
 /* Checks evidence, a reason or a person's name. Errors call the text `what`. */
 int st_lib_text_check(strata *s, const char *what, const char *text, bool needed);
 
+/* Sets the tag of the handle's records and entries (lib/base/request_tag.h). 0: none. */
+void st_lib_set_tag(strata *s, uint64_t tag);
+/* Upkeep writes what others have caused. If it had the tag, a resumed request would take that for
+ * its own work. So the handle works for no request until st_untagged_end(). */
+struct st_untagged {
+    strata *s;
+    struct st_request_tag request;
+};
+struct st_untagged st_untagged_begin(strata *s);
+void st_untagged_end(struct st_untagged *untagged);
+
 /* The agent's name for a message. */
 const char *st_agent_shown(const char *agent);
 

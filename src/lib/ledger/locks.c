@@ -43,7 +43,7 @@ static int lock_ask(strata *s, struct st_lease *lease, uint64_t ttl_ms, uint64_t
                                .holder = st_str_of(s->agent),
                                .token = r.last.token,
                                .held = true,
-                               .term = {{c.deadline}},
+                               .term = {{r.commands[r.count - 1].deadline}},
                                .since_ms = s->log.env->wall_ms(s->log.env->ctx)};
     return STRATA_OK;
 }

@@ -330,7 +330,7 @@ static int record(strata *s, struct hand_in *h)
         set_or_unset(h, "sent_back", ""),
     };
     struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops - !h->was_sent_back);
-    int code = st_lib_append(s, &r, check_still_open, h, 0);
+    int code = st_lib_append(s, &r, check_still_open, h, ST_APPEND_ONCE);
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }
 

@@ -181,7 +181,7 @@ static int post(strata *s, strata_message_new m, char id[STRATA_TASK_SIZE])
     }
     if (answered.unread)
         ops[r.op_count++] = st_task_op(ST_OP_SET, answered.entity, "acknowledged", ST_STR("yes"));
-    code = st_lib_append(s, &r, check_room, (void *)(uintptr_t)to, 0);
+    code = st_lib_append(s, &r, check_room, (void *)(uintptr_t)to, ST_APPEND_ONCE);
     if (code == STRATA_OK)
         snprintf(id, STRATA_TASK_SIZE, "%.*s", (int)ops[0].entity.n - 1, ops[0].entity.p + 1);
     return code;
@@ -307,6 +307,28 @@ static enum st_code message_of(strata *s, const char *entity, const char *agent,
     return whole ? code : ST_NO_MEMORY;
 }
 
+const struct st_earlier_record *st_messages_read_earlier(const strata *s)
+{
+    for (const struct st_earlier_record *e = s->request.records; e != NULL; e = e->next)
+        if (st_str_equal(e->ops[0].attribute, ST_STR("acknowledged")))
+            return e;
+    return NULL;
+}
+
+/* A resumed request may have marked messages as read that its caller never got. Then it lists those. */
+static enum st_code next_message(strata *s, const char *address, size_t index,
+                                 char entity[ST_NUMBERED_SIZE + 1])
+{
+    const struct st_earlier_record *read = st_messages_read_earlier(s);
+    if (read == NULL)
+        return st_task_list_next(s, st_task_key_inbox, address, entity);
+    if (index == read->op_count || read->ops[index].kind != ST_OP_SET)
+        return ST_NOT_FOUND;
+
+    snprintf(entity, ST_NUMBERED_SIZE + 1, "%s", read->ops[index].entity.p);
+    return ST_OK;
+}
+
 int strata_message_each(strata *s, const char *agent, size_t limit,
                         int (*visit)(void *arg, const strata_message *m), void *arg)
 {
@@ -317,7 +339,7 @@ int strata_message_each(strata *s, const char *agent, size_t limit,
         return code;
     for (size_t i = 0; code == STRATA_OK && (limit == 0 || i < limit); i++) {
         strata_message m;
-        enum st_code got = st_task_list_next(s, st_task_key_inbox, address.text, entity);
+        enum st_code got = next_message(s, address.text, i, entity);
         if (got == ST_NOT_FOUND)
             break;
         st_arena_reset(&s->arena);
@@ -359,5 +381,5 @@ int strata_message_ack(strata *s, const char *const *ids, size_t count)
     if (code != STRATA_OK)
         return code;
     struct st_record r = st_task_record(s, ops, count);
-    return st_lib_append(s, &r, NULL, NULL, 0);
+    return st_lib_append(s, &r, NULL, NULL, ST_APPEND_ONCE);
 }

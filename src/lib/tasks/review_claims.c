@@ -338,6 +338,9 @@ void st_review_end_claim(strata *s, const char *id)
 
 static int release_own(strata *s, const char *id)
 {
+    if (st_earlier_lease_ended(&s->request, lock_name(id).text))
+        return STRATA_OK;
+
     struct review_lock lock = read_lock(s, id);
     if (lock.holder[0] == '\0' || strcmp(lock.holder, s->agent) != 0)
         return st_lib_fail(s, ST_CONFLICT, "you have not claimed the review of %s", id);

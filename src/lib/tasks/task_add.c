@@ -100,7 +100,7 @@ static int write_task(const struct st_task_draft *d, const struct dependencies *
 
     struct key_search search = {.key = d->values[ST_TASK_FIELD_KEY].p};
     bool keyed = st_draft_sets(d, ST_TASK_FIELD_KEY);
-    int code = st_lib_append(s, &r, keyed ? check_key : NULL, &search, flags);
+    int code = st_lib_append(s, &r, keyed ? check_key : NULL, &search, flags | ST_APPEND_ONCE);
     if (code != STRATA_OK && code != STRATA_EXISTS)
         return code;
 

@@ -266,6 +266,9 @@ static void describe_holder(strata *s, const char *entity)
 static int ask_ledger(strata *s, const char *entity, unsigned flags, uint64_t term_ms, uint64_t run,
                       struct st_claim *out)
 {
+    if (st_claims_taken_earlier(s, out))
+        return STRATA_OK;
+
     bool opened = false;
     int code = (flags & STRATA_CLAIM_TAKE_OVER)
                    ? st_claims_take_over(s, entity, term_ms, run, out)
@@ -438,5 +441,5 @@ int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char
         return st_task_explain_loss(s, now.entity, checkpoint_claimed(s, &now, token, v, term_ms));
     struct st_op op = st_task_op(ST_OP_SET, now.entity, "checkpoint", v);
     struct st_record r = st_task_record(s, &op, 1);
-    return st_lib_append(s, &r, NULL, NULL, 0);
+    return st_lib_append(s, &r, NULL, NULL, ST_APPEND_ONCE);
 }

@@ -132,6 +132,14 @@ static int still_waits(strata *s, const strata_task *t)
     return STRATA_CONFLICT;
 }
 
+/* For a resumed request, the task's state and attempts may show its own end already. */
+static bool has_ended_it(const strata *s, const char *entity)
+{
+    return st_earlier_lease_ended(&s->request, entity) ||
+           st_earlier_record_writes(&s->request, entity, "state") ||
+           st_earlier_record_writes(&s->request, entity, "retries");
+}
+
 /* `text` is that of the end, fit for storing, or NULL. */
 static int finish(strata *s, const struct st_task_now *now, const strata_task_end *asked,
                   const char *text, bool *accepted)
@@ -141,6 +149,8 @@ static int finish(strata *s, const struct st_task_now *now, const strata_task_en
     bool done = outcome_of(asked) == ST_OUTCOME_COMMITTED;
     bool retry = outcome_of(asked) == ST_OUTCOME_RETRY;
     bool unclaimed = t->group || st_task_assigned(t->agent);
+    if (has_ended_it(s, now->entity))
+        return strata_flush(s);
     if (st_task_is_handed_in(t) || (t->finished && (retry || !unclaimed)))
         return finish_again(s, now, asked, text);
     if (st_recurring_is_rule(t))

@@ -96,7 +96,12 @@ int st_task_leave(strata *s, const char *entity, const char *agent, bool here, c
         why != NULL || text.n > before_paths || (known && st_task_uncommitted(s, tree)[0] != '\0');
     if (code != STRATA_OK || !noted)
         return code;
-    return text.failed ? st_lib_no_memory(s) : st_task_note(s, entity, "left", st_buf_str(&text));
+    if (text.failed)
+        return st_lib_no_memory(s);
+
+    struct st_op op = st_task_op(ST_OP_SET, entity, "left", st_buf_str(&text));
+    struct st_record r = st_lib_record(s, &op, 1);
+    return st_lib_append(s, &r, NULL, NULL, STRATA_NO_FLUSH | ST_APPEND_ONCE);
 }
 
 enum st_code st_task_left(strata *s, const char *entity, strata_task_details *d)
@@ -210,7 +215,7 @@ static int release_own(strata *s, const char *id, uint64_t token, const char *wh
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
     int code = st_task_look(s, id, entity, &t);
-    if (code != STRATA_OK)
+    if (code != STRATA_OK || st_earlier_lease_ended(&s->request, entity))
         return code;
     if (t.in_review && token == 0 && strata_review_release(s, entity) == STRATA_OK)
         return STRATA_OK;
@@ -239,7 +244,9 @@ int strata_task_free(strata *s, const char *id)
     strata_task t;
     snprintf(why, sizeof why, "freed by %s", st_agent_shown(s->agent));
     int code = st_task_look(s, id, entity, &t);
-    return code == STRATA_OK ? release(s, entity, 0, why, FREE_OF_ATTEMPTS) : code;
+    if (code != STRATA_OK || st_earlier_lease_ended(&s->request, entity))
+        return code;
+    return release(s, entity, 0, why, FREE_OF_ATTEMPTS);
 }
 
 static int count_holding(void *arg, const strata_holding *h)

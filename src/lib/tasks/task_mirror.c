@@ -353,7 +353,7 @@ int st_task_write_retry(strata *s, const char *entity, uint64_t retried, struct 
     struct outcome_record t = {.entity = entity};
     add_retry(&t, retried, text);
     struct st_record r = st_task_record(s, t.ops, t.count);
-    return st_lib_append(s, &r, NULL, NULL, 0);
+    return st_lib_append(s, &r, NULL, NULL, ST_APPEND_ONCE);
 }
 
 /* --- settling --------------------------------------------------------------------------------- */
@@ -379,6 +379,8 @@ int st_task_settle(strata *s)
     uint64_t rules = 0;
     if (s->log.read_only)
         return STRATA_OK;
+
+    ST_AUTO(st_untagged_end) __attribute__((unused)) struct st_untagged u = st_untagged_begin(s);
     strata_error kept = s->error;
     /* The order matters. If another process decides a report meanwhile, it removes the report only
      * after the end is in the ledger. So the second step finds that end. */

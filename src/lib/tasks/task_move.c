@@ -115,7 +115,7 @@ int strata_task_move(strata *s, const char *id, const char *other, bool behind)
         st_lib_end(s);
     }
     if (code == STRATA_OK)
-        code = st_lib_append(s, &m->record, NULL, NULL, 0);
+        code = st_lib_append(s, &m->record, NULL, NULL, ST_APPEND_ONCE);
     free(m->list);
     free(m);
     return code;

@@ -211,10 +211,15 @@ static int foresee_rules(struct taking *t, struct st_candidates *c, uint64_t *te
     return code;
 }
 
+static struct st_grant grant_for(const struct taking *t)
+{
+    return (struct st_grant){.asked_ms = t->term_ms,
+                             .by_script = (t->q->flags & STRATA_QUERY_EXTENDED) == 0};
+}
+
 static int ask_for(struct taking *t, struct st_candidates *c, const char **names)
 {
-    struct st_grant g = {.asked_ms = t->term_ms,
-                         .by_script = (t->q->flags & STRATA_QUERY_EXTENDED) == 0};
+    struct st_grant g = grant_for(t);
     uint64_t term_ms = t->term_ms;
     int code = c->ruled ? foresee_rules(t, c, &term_ms) : STRATA_OK;
     for (size_t i = 0; i < c->count; i++)
@@ -324,6 +329,10 @@ static int found(struct taking *t, int news, const char *id)
 
 static int find_message(struct taking *t)
 {
+    const struct st_earlier_record *read = st_messages_read_earlier(t->s);
+    if (read != NULL)
+        return found(t, STRATA_NEWS_MESSAGE, read->ops[0].entity.p + 1);
+
     char entity[ST_NUMBERED_SIZE + 1] = "";
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
@@ -425,7 +434,13 @@ static int take_next(struct taking *t, uint64_t wait_ms)
 {
     const struct st_env *env = t->s->log.env;
     uint64_t start = env->boot_ns(env->ctx), cursor = 0;
-    int code = STRATA_OK;
+
+    struct st_grant earlier = grant_for(t);
+    int code = st_claims_taken_earlier(t->s, &earlier.claim) ? keep_taken(t, &earlier) : TRY_AGAIN;
+    if (code != TRY_AGAIN)
+        return code;
+
+    code = STRATA_OK;
     bool had_open = false;
     st_task_trace_passed_over(t->s, t->q);
     while (code == STRATA_OK) {

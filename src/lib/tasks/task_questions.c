@@ -84,7 +84,7 @@ static int write_step(strata *s, const char *entity, const struct st_buf *commen
     };
     struct question_step step = {entity, asks, {&ops[1], st_buf_new()}};
     struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops);
-    code = st_lib_append(s, &r, check_step, &step, 0);
+    code = st_lib_append(s, &r, check_step, &step, ST_APPEND_ONCE);
     st_comment_release(&step.comment);
     return code;
 }
@@ -96,7 +96,7 @@ int strata_task_ask(strata *s, const char *id, uint64_t token, const char *quest
     int code = st_comment_check(s, "question", question);
     if (code == STRATA_OK)
         code = st_task_now(s, id, &now);
-    if (code != STRATA_OK)
+    if (code != STRATA_OK || st_earlier_lease_ended(&s->request, now.entity))
         return code;
 
     if (token != 0)

@@ -75,7 +75,7 @@ int strata_task_comment(strata *s, const char *id, const char *text)
     struct st_op op = st_task_op(ST_OP_ADD, entity, "comment", st_str_of(text));
     struct st_record r = st_lib_record(s, &op, 1);
     ST_AUTO(st_comment_release) struct st_comment comment = {&op, st_buf_new()};
-    code = st_lib_append(s, &r, st_comment_make_distinct, &comment, 0);
+    code = st_lib_append(s, &r, st_comment_make_distinct, &comment, ST_APPEND_ONCE);
     if (code == STRATA_OK)
         st_comment_tell(s, holder, entity, text);
     return code;
@@ -124,6 +124,13 @@ static int check_review(strata *s, void *arg)
     return code;
 }
 
+static int note_submitter(void *arg, const strata_event *e)
+{
+    struct review *r = arg;
+    snprintf(r->submitter, sizeof r->submitter, "%s", e->value);
+    return e->kind == STRATA_SET;
+}
+
 int strata_task_review(strata *s, const char *id, bool accept, const char *person, const char *text)
 {
     struct st_task_now now;
@@ -159,13 +166,18 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
     ST_AUTO(st_comment_release) struct st_comment comment = {&ops[2], st_buf_new()};
     review.comment = &comment;
     review.acceptance = accept ? &r : NULL;
-    code = st_lib_append(s, &r, check_review, &review, 0);
+
+    /* If a resumed request has decided already, the task shows that decision, and no submitter. */
+    bool was_decided = st_earlier_record_writes(&s->request, now.entity, "state");
+    if (was_decided)
+        (void)strata_history(s, now.entity, "submitted", 0, note_submitter, &review);
+    code = st_lib_append(s, &r, check_review, &review, ST_APPEND_ONCE);
     if (code != STRATA_OK)
         return code;
     st_review_end_claim(s, now.entity + 1);
 
     /* If these steps fail, a later command takes them. */
-    if (fails) {
+    if (fails && !was_decided) {
         st_lib_notice(s, "%s has failed: that was its last attempt; `strata reopen %s` grants more",
                       now.entity + 1, now.entity + 1);
         st_task_open_fallbacks(s, now.entity);

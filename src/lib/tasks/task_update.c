@@ -274,7 +274,7 @@ static int write_record(strata *s, struct task_update *u, unsigned flags)
     bool needs_check = u->has_state || u->comment.op != NULL || u->is_rule;
     int code = st_twins_before_record(s, r->ops, r->op_count);
     if (code == STRATA_OK)
-        code = st_lib_append(s, r, needs_check ? check_locked : NULL, u, flags);
+        code = st_lib_append(s, r, needs_check ? check_locked : NULL, u, flags | ST_APPEND_ONCE);
     if (code == STRATA_EXISTS) {
         u->comment.op = NULL;
         return strata_flush(s); /* another process may have written that state, without a flush */
@@ -443,7 +443,7 @@ int strata_task_depend(strata *s, const char *id, const char *on, bool remove, b
         st_task_op(remove ? ST_OP_REMOVE : ST_OP_ADD, entity, "depends", st_str_of(target));
     op.value_kind = ST_VALUE_LINK;
     struct st_record r = st_task_record(s, &op, 1);
-    code = st_lib_append(s, &r, check_link, &op, 0);
+    code = st_lib_append(s, &r, check_link, &op, ST_APPEND_ONCE);
     if (changed != NULL)
         *changed = r.dot.counter != 0;
     return code == STRATA_EXISTS ? strata_flush(s) : code;

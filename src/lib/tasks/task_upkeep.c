@@ -237,6 +237,7 @@ static int upkeep_pass(strata *s, bool *again)
 
 int st_task_upkeep(strata *s)
 {
+    ST_AUTO(st_untagged_end) __attribute__((unused)) struct st_untagged u = st_untagged_begin(s);
     int code = STRATA_OK;
     bool again = true;
     for (int pass = 0; pass < ST_GROUP_DEPTH_MAX && again && code == STRATA_OK; pass++)

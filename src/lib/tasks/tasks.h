@@ -10,6 +10,7 @@
 
 #include "core/task_fields.h"
 #include "lib/ledger/claims.h"
+#include "lib/ledger/earlier_entries.h"
 
 /* "2026-11-26T09:00:00.000Z" */
 #define ST_TIME_SIZE 32
@@ -171,6 +172,11 @@ void st_comment_release(struct st_comment *c);
 int st_comment_make_distinct(strata *s, void *comment);
 /* Sends a comment that is recorded to the task's holder, unless that is "" or the author. */
 void st_comment_tell(strata *s, const char *holder, const char *entity, const char *text);
+
+/* --- messages.c ------------------------------------------------------------------------------- */
+
+/* The record with which a resumed request has marked messages as read. NULL: there is none. */
+const struct st_earlier_record *st_messages_read_earlier(const strata *s);
 
 /* --- finding and reading ---------------------------------------------------------------------- */
 

@@ -5,12 +5,9 @@
 #include "serve/agents/agents_internal.h"
 #include "store/system/file_io.h"
 
-/* The ledger refuses the second of two such calls, or takes it for the first. So if one succeeds
- * after an interruption, its answer is right, whatever the interrupted one did. */
-static const char *const self_guarding_actions[] = {
-    "claim",      "done",         "fail",        "release",    "op start",
-    "op renew",   "op report",    "op refuse",   "op abandon", "lock acquire",
-    "lock renew", "lock release", "acknowledge", "beat",
+/* These begin by looking for their work. If an earlier arrival has done it, they cannot say what it was. */
+static const char *const unresumable_actions[] = {
+    "fact unset", "free", "hook begin", "hook end", "hook close",
 };
 
 static bool is_given(const struct action_call *call, const char *name)
@@ -21,18 +18,15 @@ static bool is_given(const struct action_call *call, const char *name)
     return false;
 }
 
-static bool guards_itself(const struct action_call *call)
+static bool can_resume(const struct action_call *call)
 {
-    if (action_only_reads(call))
-        return true;
-    if (action_is(call, "add"))
-        return is_given(call, "key");
+    if (action_is(call, "unlock"))
+        return is_given(call, "token");
 
-    /* Like `next`, `done --next` may give the agent a further task at each call. */
-    for (size_t i = 0; i < sizeof self_guarding_actions / sizeof self_guarding_actions[0]; i++)
-        if (action_is(call, self_guarding_actions[i]))
-            return !is_given(call, "next");
-    return false;
+    for (size_t i = 0; i < sizeof unresumable_actions / sizeof unresumable_actions[0]; i++)
+        if (action_is(call, unresumable_actions[i]))
+            return false;
+    return !is_given(call, "start_now") && !is_given(call, "take_over");
 }
 
 /* --- answers ---------------------------------------------------------------------------------- */
@@ -87,7 +81,11 @@ bool repeat_guard_begin(struct repeat_guard *guard, const struct agents_request 
 
     guard->ids = &r->server->request_ids;
     guard->request = (struct request_id){
-        .secret_hash = r->secret.hash, .id = r->id, .fingerprint = fingerprint_of(r)};
+        .secret_hash = r->secret.hash,
+        .id = r->id,
+        .fingerprint = fingerprint_of(r),
+        .tag = st_service_new_tag(),
+    };
 
     switch (request_id_begin(guard->ids, &guard->request, &answer->status, &answer->body)) {
     case REQUEST_IS_NEW:
@@ -112,14 +110,49 @@ bool repeat_guard_begin(struct repeat_guard *guard, const struct agents_request 
     }
 }
 
+/* False: the action must not run again. */
+static bool resume(struct repeat_guard *guard, const struct action_call *call)
+{
+    enum st_earlier_writes writes = st_service_request_resume(call->s, guard->request.since);
+    guard->was_interrupted = writes != ST_WROTE_NOTHING;
+    return writes == ST_WROTE_NOTHING || (writes == ST_MAY_HAVE_WRITTEN && can_resume(call));
+}
+
+/* The search after a kill begins at `since`. So that moves on while a call waits and writes nothing. It
+ * goes back if a power cut has shortened the log or the ledger. */
+static void move_since(struct repeat_guard *guard, strata *s)
+{
+    struct st_write_ends *since = &guard->request.since;
+    struct st_write_ends now = st_service_write_ends(s);
+    bool has_writes = guard->was_interrupted || guard->may_have_written;
+    if (!has_writes || now.cursor < since->cursor)
+        since->cursor = now.cursor;
+    if (!has_writes || now.position < since->position)
+        since->position = now.position;
+}
+
+static bool prepare_try(struct repeat_guard *guard, const struct action_call *call,
+                        struct agents_answer *answer)
+{
+    if (guard->was_interrupted && !resume(guard, call))
+        return answer_interrupted(answer);
+
+    move_since(guard, call->s);
+    return request_id_note(guard->ids, &guard->request) || refuse_for_table(answer);
+}
+
 bool repeat_guard_before(struct repeat_guard *guard, const struct action_call *call,
                          struct agents_answer *answer)
 {
-    if (guard->ids == NULL)
+    if (guard->ids == NULL || action_only_reads(call))
         return true;
-    if (guard->was_interrupted)
-        return guards_itself(call) || answer_interrupted(answer);
-    return request_id_mark(guard->ids, &guard->request, true) || refuse_for_table(answer);
+
+    st_service_request_begin(call->s, guard->request.tag);
+    if (prepare_try(guard, call, answer))
+        return true;
+
+    st_service_request_end(call->s);
+    return false;
 }
 
 bool repeat_guard_after(struct repeat_guard *guard, const struct action_call *call,
@@ -127,18 +160,14 @@ bool repeat_guard_after(struct repeat_guard *guard, const struct action_call *ca
 {
     if (guard->ids == NULL)
         return true;
+    st_service_request_end(call->s);
 
-    /* After an interruption, a refusal may be due to what the interrupted call has written. */
-    bool succeeded = call->error.code == STRATA_OK;
-    if (guard->was_interrupted && (!succeeded || call->status != 0))
+    /* A refusal may be due to what the earlier arrival has written, and would deny that write. */
+    bool admits_write = call->error.code == STRATA_OK || call->wrote;
+    if (guard->was_interrupted && !admits_write)
         return answer_interrupted(answer);
 
-    guard->may_have_written |=
-        succeeded || call->wrote || call->error.recorded != STRATA_RECORDED_NOTHING;
-
-    /* A call may wait for hours. If the server stops meanwhile, a repeat can begin anew. */
-    if (!guard->may_have_written)
-        (void)request_id_mark(guard->ids, &guard->request, false);
+    guard->may_have_written |= admits_write || call->error.recorded != STRATA_RECORDED_NOTHING;
     return true;
 }
 

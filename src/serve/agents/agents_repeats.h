@@ -9,17 +9,17 @@
 struct repeat_guard {
     struct request_ids *ids;
     struct request_id request;
-    bool was_interrupted; /* an earlier arrival may have written */
-    bool may_have_written;
+    bool was_interrupted;  /* an earlier arrival may have written */
+    bool may_have_written; /* in this arrival */
 };
 
 /* False: the call must not run, and *answer is final. Otherwise call repeat_guard_end() later. */
 bool repeat_guard_begin(struct repeat_guard *guard, const struct agents_request *r,
                         struct agents_answer *answer);
-/* Before each try, when the call has its arguments. False: as above. */
+/* Before each try, when the call has its arguments and its handle. False: as above. */
 bool repeat_guard_before(struct repeat_guard *guard, const struct action_call *call,
                          struct agents_answer *answer);
-/* After each try. False: it has replaced *answer, which is final. */
+/* After each try that has run. False: it has replaced *answer, which is final. */
 bool repeat_guard_after(struct repeat_guard *guard, const struct action_call *call,
                         struct agents_answer *answer);
 /* Before the answer is sent. NULL: the caller is gone, and the call has none. */

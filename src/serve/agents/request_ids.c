@@ -12,14 +12,16 @@
 #define IN_PROGRESS_WAIT_MS 2000
 #define PRUNE_EVERY_MS      60000
 
-enum request_state { NOTED, RUNNING, ANSWERED };
+/* In place of a status of HTTP. */
+#define NO_ANSWER 0
 
 /* The file is a gigabyte at most. FULL makes SQLite flush the new files' names. */
 static const char schema[] =
     "PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL;"
     "PRAGMA secure_delete=ON; PRAGMA max_page_count=262144;"
-    "CREATE TABLE IF NOT EXISTS requests (secret TEXT, id TEXT, fingerprint INTEGER, state INTEGER,"
-    "  boot INTEGER, time_ms INTEGER, status INTEGER, body BLOB, UNIQUE (secret, id));"
+    "CREATE TABLE IF NOT EXISTS requests (secret TEXT, id TEXT, fingerprint INTEGER, tag INTEGER,"
+    "  cursor INTEGER, position INTEGER, time_ms INTEGER, status INTEGER, body BLOB,"
+    "  UNIQUE (secret, id));"
     "CREATE INDEX IF NOT EXISTS by_time ON requests (time_ms);"
     "PRAGMA user_version=1; PRAGMA synchronous=NORMAL";
 
@@ -65,44 +67,47 @@ static sqlite3_stmt *prepare(struct request_ids *ids, const struct request_id *r
     return statement;
 }
 
-static bool store(struct request_ids *ids, const struct request_id *request,
-                  enum request_state state, unsigned status, struct st_str body)
+static bool store(struct request_ids *ids, const struct request_id *request, unsigned status,
+                  struct st_str body)
 {
     ST_AUTO(finalize)
     sqlite3_stmt *statement = prepare(
         ids, request,
-        "INSERT INTO requests VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8) ON CONFLICT (secret, id) "
-        "DO UPDATE SET state = ?4, boot = ?5, time_ms = ?6, status = ?7, body = ?8");
+        "INSERT INTO requests VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9) ON CONFLICT (secret, id) "
+        "DO UPDATE SET cursor = ?5, position = ?6, time_ms = ?7, status = ?8, body = ?9");
     sqlite3_bind_int64(statement, 3, (sqlite3_int64)request->fingerprint);
-    sqlite3_bind_int(statement, 4, (int)state);
-    sqlite3_bind_int64(statement, 5, (sqlite3_int64)ids->boot);
-    sqlite3_bind_int64(statement, 6, (sqlite3_int64)st_clock_ms(ST_CLOCK_WALL));
-    sqlite3_bind_int(statement, 7, (int)status);
-    sqlite3_bind_blob64(statement, 8, body.p, body.n, SQLITE_STATIC);
+    sqlite3_bind_int64(statement, 4, (sqlite3_int64)request->tag);
+    sqlite3_bind_int64(statement, 5, (sqlite3_int64)request->since.cursor);
+    sqlite3_bind_int64(statement, 6, (sqlite3_int64)request->since.position);
+    sqlite3_bind_int64(statement, 7, (sqlite3_int64)st_clock_ms(ST_CLOCK_WALL));
+    sqlite3_bind_int(statement, 8, (int)status);
+    sqlite3_bind_blob64(statement, 9, body.p, body.n, SQLITE_STATIC);
     return sqlite3_step(statement) == SQLITE_DONE;
 }
 
-static enum request_id_finding look_up(struct request_ids *ids, const struct request_id *request,
+static enum request_id_finding look_up(struct request_ids *ids, struct request_id *request,
                                        unsigned *status, struct st_buf *body)
 {
     ST_AUTO(finalize)
     sqlite3_stmt *row = prepare(ids, request,
-                                "SELECT fingerprint, state, boot, status, body FROM requests "
-                                "WHERE secret = ?1 AND id = ?2");
+                                "SELECT fingerprint, tag, cursor, position, status, body "
+                                "FROM requests WHERE secret = ?1 AND id = ?2");
     int result = sqlite3_step(row);
     if (result != SQLITE_ROW)
         return result == SQLITE_DONE ? REQUEST_IS_NEW : REQUEST_IDS_FAIL;
     if ((uint64_t)sqlite3_column_int64(row, 0) != request->fingerprint)
         return REQUEST_IS_ANOTHER;
 
-    int state = sqlite3_column_int(row, 1);
-    bool is_same_boot = (uint64_t)sqlite3_column_int64(row, 2) == ids->boot;
-    if (state != ANSWERED)
-        return state == NOTED && is_same_boot ? REQUEST_IS_NEW : REQUEST_WAS_INTERRUPTED;
+    if (sqlite3_column_int(row, 4) == NO_ANSWER) {
+        request->tag = (uint64_t)sqlite3_column_int64(row, 1);
+        request->since.cursor = (uint64_t)sqlite3_column_int64(row, 2);
+        request->since.position = (uint64_t)sqlite3_column_int64(row, 3);
+        return REQUEST_WAS_INTERRUPTED;
+    }
 
-    *status = (unsigned)sqlite3_column_int(row, 3);
-    const void *bytes = sqlite3_column_blob(row, 4);
-    st_buf_add(body, bytes, (size_t)sqlite3_column_bytes(row, 4));
+    *status = (unsigned)sqlite3_column_int(row, 4);
+    const void *bytes = sqlite3_column_blob(row, 5);
+    st_buf_add(body, bytes, (size_t)sqlite3_column_bytes(row, 5));
     return REQUEST_IS_ANSWERED;
 }
 
@@ -138,9 +143,6 @@ static enum request_id_finding take(struct request_ids *ids, struct request_id *
         return REQUEST_IDS_FAIL;
 
     enum request_id_finding finding = look_up(ids, request, status, body);
-    if (finding == REQUEST_IS_NEW && !store(ids, request, NOTED, 0, ST_STR("")))
-        return REQUEST_IDS_FAIL;
-
     if (finding == REQUEST_IS_NEW || finding == REQUEST_WAS_INTERRUPTED) {
         request->next = ids->in_progress;
         ids->in_progress = request;
@@ -161,12 +163,7 @@ static bool flush(const struct request_ids *ids)
 
 void request_ids_init(struct request_ids *ids, const char *state_dir)
 {
-    const struct st_env *env = st_env_posix();
-    uint8_t boot[16] = {0};
-    if (env->boot_id(env->ctx, boot) != 0)
-        (void)env->random(env->ctx, boot, sizeof boot);
-
-    *ids = (struct request_ids){.state_dir = state_dir, .boot = st_checksum(boot, sizeof boot)};
+    *ids = (struct request_ids){.state_dir = state_dir};
     st_monitor_init(&ids->monitor);
 }
 
@@ -195,27 +192,22 @@ enum request_id_finding request_id_begin(struct request_ids *ids, struct request
     st_monitor_enter(&ids->monitor);
     enum request_id_finding finding = take(ids, request, status, body);
     st_monitor_leave(&ids->monitor);
-
-    if (finding == REQUEST_IS_NEW && !flush(ids)) {
-        request_id_end(ids, request);
-        return REQUEST_IDS_FAIL;
-    }
     return finding;
 }
 
-bool request_id_mark(struct request_ids *ids, const struct request_id *request, bool may_write)
+bool request_id_note(struct request_ids *ids, const struct request_id *request)
 {
     st_monitor_enter(&ids->monitor);
-    bool stored = store(ids, request, may_write ? RUNNING : NOTED, 0, ST_STR(""));
+    bool stored = store(ids, request, NO_ANSWER, ST_STR(""));
     st_monitor_leave(&ids->monitor);
-    return stored;
+    return stored && flush(ids);
 }
 
 void request_id_answer(struct request_ids *ids, const struct request_id *request, unsigned status,
                        struct st_str body)
 {
     st_monitor_enter(&ids->monitor);
-    (void)store(ids, request, ANSWERED, status, body);
+    (void)store(ids, request, status, body);
     st_monitor_leave(&ids->monitor);
 }
 

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from remote_world import PATIENCE_S, RemoteWorld
 
-NOTED, RUNNING = 0, 1
+FORGET_ANSWERS = "UPDATE requests SET status = 0"
 
 
 class RequestIds(RemoteWorld):
@@ -69,29 +69,74 @@ class RequestIds(RemoteWorld):
         self.assertEqual(self.post("add", {"title": "deploy"}, "a", other)[0], 200)
         self.assertEqual(self.task_count(), 2)
 
+    def assert_resumes(self, action, arguments):
+        """Other writes may follow between the kill and the repeat."""
+        first = self.post(action, arguments, action)
+        self.assertEqual(first[0], 200, first)
+        self.restart_with(FORGET_ANSWERS)
+        self.local("count", "others", "+1")
+        again = self.post(action, arguments, action)
+        self.assertEqual(again[0], 200, again)
+        return first[1]["data"], again[1]["data"]
+
     def test_a_kill_between_the_write_and_its_answer_repeats_no_write(self):
-        self.add("a")
-        self.restart_with(f"UPDATE requests SET state = {RUNNING}")
-        self.assert_unknown(self.add("a"))
+        self.assertEqual(*self.assert_resumes("add", {"title": "deploy"}))
         self.assertEqual(self.task_count(), 1)
+        self.assertEqual(*self.assert_resumes("count", {"name": "builds", "change": "+1"}))
 
-    def test_a_power_cut_repeats_no_write(self):
-        self.add("a")
-        self.restart_with(f"UPDATE requests SET state = {NOTED}, boot = 0")
-        self.assert_unknown(self.add("a"))
-        self.assertEqual(self.task_count(), 1)
+    def test_a_write_that_a_power_cut_has_lost_is_made_again(self):
+        """Then the id is on the disk, but no write with its tag, and the log ends before it did."""
+        self.post("count", {"name": "builds", "change": "+1"}, "a")
+        self.restart_with(FORGET_ANSWERS + ", tag = 2, cursor = 1000, position = 1000")
+        self.assertEqual(self.post("count", {"name": "builds", "change": "+1"}, "a")[1]["data"]["total"], 2)
 
-    def test_an_interrupted_end_is_accepted_and_an_interrupted_claim_takes_no_second_task(self):
+    def test_an_interrupted_claim_takes_no_second_task(self):
         for title in "one", "two", "three":
             self.local("add", title)
-        self.post("next", {}, "take")
-        self.restart_with(f"UPDATE requests SET state = {RUNNING}")
-        self.assert_unknown(self.post("next", {}, "take"))
+        first, again = self.assert_resumes("next", {})
+        self.assertEqual((again["seq"], again["token"]), (1, first["token"]))
+        first, again = self.assert_resumes("done", {"id": "1", "next": True})
+        self.assertEqual((again["seq"], again["token"], again["ended"]), (2, first["token"], 1))
+        self.assertEqual(len(self.data("ready")), 1)
 
-        self.post("done", {"id": "1"}, "end")
-        self.restart_with(f"UPDATE requests SET state = {RUNNING}")
-        self.assertEqual(self.post("done", {"id": "1"}, "end")[0], 200)
-        self.assertEqual(len(self.data("ready")), 2)
+    def test_an_interrupted_claim_that_has_ended_is_not_handed_out(self):
+        self.local("add", "one")
+        self.post("next", {}, "a")
+        self.restart_with(FORGET_ANSWERS)
+        self.local("claim", "1", "--take-over", "--agent", "ann")
+        self.assert_unknown(self.post("next", {}, "a"))
+
+    def test_an_interrupted_failure_uses_one_attempt(self):
+        self.local("add", "claimed", "--attempts", "2")
+        self.local("add", "assigned", "--attempts", "2", "--for", "ci@box")
+        self.post("claim", {"id": "1"}, "take")
+        for task in "1", "2":
+            self.assertEqual(self.post("fail", {"id": task, "retry_in_ms": 1}, task)[0], 200)
+            self.restart_with(FORGET_ANSWERS)
+            self.assertEqual(self.post("fail", {"id": task, "retry_in_ms": 1}, task)[0], 200)
+            shown = self.data("show", task)
+            self.assertEqual((shown["retries"], shown["state"] == "failed"), (1, False))
+
+    def test_an_interrupted_reader_gets_the_messages_that_it_has_marked_as_read(self):
+        for action, arguments in ("inbox", {"ack": True}), ("wait", {}):
+            self.local("send", "ci", "first", "--create")
+            first = self.post(action, arguments, action)
+            self.restart_with(FORGET_ANSWERS)
+            self.local("send", "ci", "second")
+            self.assertEqual(self.post(action, arguments, action), first)
+            self.assertEqual([message["text"] for message in self.data("inbox", "--ack", "--agent", "ci")], ["second"])
+
+    def test_an_interrupted_operation_gets_its_own_grant(self):
+        first, again = self.assert_resumes("op/begin", {"key": "mail"})
+        self.assertEqual((again["answer"], again["token"]), ("run", first["token"]))
+        self.assertEqual(self.post("op/begin", {"key": "mail"}, "another")[1]["data"]["answer"], "in_progress")
+
+    def test_writes_that_are_archived_since_are_not_made_again(self):
+        self.add("a")
+        self.restart_with(FORGET_ANSWERS)
+        self.person("archive", "--older-than", "0s")
+        self.assert_unknown(self.add("a"))
+        self.assertEqual(self.task_count(), 1)
 
     def test_a_job_that_waits_outlasts_a_kill_of_the_server(self):
         job = self.start_job("next", "--wait", "1m", "--agent", "patient")
@@ -108,11 +153,12 @@ class RequestIds(RemoteWorld):
             answer = forward()
             if len(self.relay.requests) > 1:
                 return answer
-            self.restart_with(f"UPDATE requests SET state = {RUNNING}")
+            self.restart_with(FORGET_ANSWERS)
             return b""
+        self.local("fact", "set", "api", "port", "8080")
         self.relay.policy = lose_first_answer
-        self.job("add", "deploy", status=7)
-        self.assertEqual(self.task_count(), 1)
+        self.job("fact", "unset", "api", status=7)
+        self.local("fact", "get", "api", "port", status=1)
 
     def test_an_answer_goes_after_an_hour(self):
         self.post("add", {"title": "a private title"}, "a")

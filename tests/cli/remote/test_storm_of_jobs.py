@@ -20,7 +20,7 @@ SEED = int(os.environ.get("STRATA_SEED", 1))
 REQUESTS_BETWEEN_KILLS = 400
 UNKNOWN = 7
 EFFECT = 'echo "$STRATA_OP_KEY" >>"$MARKS/ran"'
-# If a kill interrupts the begin of an operation, the other job with that key waits for this term.
+# If the job that has begun an operation gives up, the other job with that key waits for this term.
 ONCE_TERM = "15s"
 
 
