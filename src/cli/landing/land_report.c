@@ -51,8 +51,10 @@ static const char *steps_to_go_on(struct land_git *g, const strata_landing *task
                                   const struct land_target *target, const struct land_merge *merge,
                                   const char *repair)
 {
-    const char *steps =
-        land_format(g, "To go on:\n  strata claim %s  # unless you hold it\n", task->id);
+    const char *steps = land_format(g,
+                                    "To go on:\n  strata claim %s  # unless you hold it; if it has "
+                                    "failed, first: strata reopen %s\n",
+                                    task->id, task->id);
     if (target != NULL && target->remote != NULL)
         steps = land_format(g, "%s  git fetch %s %s " STRATA_LANDING_PINS "%s\n", steps,
                             target->remote, target->branch, task->commit);
