@@ -45,6 +45,7 @@ endif
 if has_agents
   compat_tests += {'compat-v5-access': files('v5-access.bats')}
   compat_tests += {'compat-v5-remote': files('v5-remote.bats')}
+  long_tests += ['compat-v5-remote'] # it builds 0.4.0
 endif
 if has_cluster
   compat_tests += {'compat-v4-cluster': files('v4-cluster.bats')}

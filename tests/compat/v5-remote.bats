@@ -40,3 +40,18 @@ step() {
     step fact/get '{"words": [["entity", "a"], ["attribute", "x"]], "text": true}'
     json '.error | .code == "not_found" and .recorded == false'
 }
+
+@test "0.4.0 reads writes that carry a request's tag, and shows nothing new" {
+    [ -n "${STRATA_OLD_DIR:-}" ] || skip "needs a place to build the old program"
+    old=$("$BATS_TEST_DIRNAME/build-old.sh" "$STRATA_OLD_DIR" 0.4.0) || { [ $? -eq 77 ] && skip "it is not in this history"; }
+    STRATA_URL=$url STRATA_SECRET=$secret "$STRATA" once --key k -- true
+    STRATA_URL=$url STRATA_SECRET=$secret "$STRATA" count builds +1
+    grep -q strata:request .strata/strong/log/*/*.jsonl
+
+    cp -R .strata "$BATS_TEST_TMPDIR/copy"
+    rm "$BATS_TEST_TMPDIR"/copy/{,strong/}index-*
+    "$old" --state-dir "$BATS_TEST_TMPDIR/copy" log verify
+    same "$("$old" --state-dir "$BATS_TEST_TMPDIR/copy" -q count builds)" 1
+    same "$("$old" log --ops --json | jq '.data | length')" "$("$STRATA" log --ops --json | jq '.data | length')"
+    same "$("$old" op list --json | jq -c '[.. | .key? // empty]')" '["k"]'
+}
