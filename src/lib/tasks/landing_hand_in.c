@@ -6,6 +6,7 @@
  */
 #include "lib/tasks/landing_state.h"
 
+#include "lib/facts/facts.h"
 #include "lib/tasks/git_tree.h"
 #include "store/system/file_replace.h"
 
@@ -197,9 +198,40 @@ static bool target_has_head(struct hand_in *h)
         h, (const char *const[]){"merge-base", "--is-ancestor", h->tree.head, target, NULL});
 }
 
+static bool records_commit(const struct st_op *op, const char *commit)
+{
+    struct st_str value = op->value;
+    return st_entity_kind(op->entity) == ST_ENTITY_NUMBERED &&
+           st_str_equal(op->attribute, ST_STR("commit")) && st_take_text(&value, commit);
+}
+
+/* Whether some task has got this commit, which was made at `made_ms`. */
+static bool is_of_a_task(strata *s, const char *commit, uint64_t made_ms)
+{
+    if (st_lib_begin(s) != STRATA_OK)
+        return false;
+
+    struct st_index_totals totals;
+    st_index_totals(s->index, &totals);
+    bool is_found = false;
+    for (uint64_t number = totals.entries; number > totals.base.entries && !is_found; number--) {
+        struct st_past_op past;
+        if (st_history_read(s, number, &past) != ST_OK)
+            break;
+
+        /* Records of other copies may arrive late, so only our own tell how far back this is. */
+        bool is_own = past.record.dot.writer.replica == s->log.identity.replica;
+        if (is_own && past.record.time.ms < made_ms)
+            break;
+        is_found = records_commit(&past.record.ops[past.entry.op], commit);
+    }
+    st_lib_end(s);
+    return is_found;
+}
+
 /* An agent that has done nothing has a HEAD that the target contains. So has one that commits on the
- * target itself; but then that branch has moved since the task was made. */
-static bool has_nothing_new(struct hand_in *h)
+ * target itself; but then that branch has moved since the task was made, and not for another task. */
+static bool has_nothing_new(strata *s, struct hand_in *h)
 {
     if (h->target[0] == '\0' || h->was_handed_in)
         return false;
@@ -213,8 +245,9 @@ static bool has_nothing_new(struct hand_in *h)
         return true;
 
     int64_t moved_ns = st_file_mtime_ns(st_path_in(h->tree.git.dir, "logs/HEAD").text);
+    uint64_t moved_ms = (uint64_t)moved_ns / ST_NS_PER_MS;
     bool committed_here = strncmp(last_move, "commit", strlen("commit")) == 0;
-    return !committed_here || (uint64_t)moved_ns / ST_NS_PER_MS < h->created_ms;
+    return !committed_here || moved_ms < h->created_ms || is_of_a_task(s, h->tree.head, moved_ms);
 }
 
 static int pin(strata *s, struct hand_in *h)
@@ -262,7 +295,7 @@ static int find_commit(strata *s, struct hand_in *h, const char *revision)
     int code = refuse_uncommitted(s, h);
     if (code == STRATA_OK && h->tree.head[0] == '\0')
         return refuse_without_commit(s, h, "this branch has none");
-    if (code == STRATA_OK && has_nothing_new(h))
+    if (code == STRATA_OK && has_nothing_new(s, h))
         return refuse_without_commit(s, h, "the target has all that this work tree has");
     return code;
 }

@@ -49,6 +49,18 @@ setup() {
     states claimed
 }
 
+@test "the commit that has landed for one task is no work for the next" {
+    person 0 rules --land main
+    strata add parser; strata add tests; strata next
+    commit parser.c
+    try 0 'done' 1
+    try 0 land
+    strata next
+    try 3 'done' 2
+    has "$stderr" "the target has all that this work tree has"
+    try 0 'done' 2 --commit HEAD
+}
+
 @test "a view that Strata writes is no uncommitted work" {
     person 0 rules --land main
     strata view add queue --file QUEUE.md
