@@ -273,8 +273,10 @@ int out_stop_cases_find(struct out_cases *all)
     if (code == STRATA_OK)
         code = add_epochs(all, &stops);
 
-    /* A service that is down has left an old status. */
-    if (code == STRATA_OK && !stops.present[STRATA_STOP_SERVICE_DOWN])
+    /* A service that is down has left an old status, and so may one whose cluster has ended. */
+    struct st_pathname machine = st_path_in(strata_state_dir(all->s), ST_CLUSTER_DIR "/machine");
+    bool has_service = st_exists(machine.text) && !stops.present[STRATA_STOP_SERVICE_DOWN];
+    if (code == STRATA_OK && has_service)
         code = add_outage(all);
     return code;
 }

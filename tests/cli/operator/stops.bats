@@ -268,6 +268,13 @@ with open(sys.argv[1], "r+b") as log:
     nothing_waits
 }
 
+@test "the last status of a cluster that has ended is no case" {
+    mkdir .strata/cluster
+    echo '{"overview": {"available": false, "advice": ["the cluster has ended"]}}' >.strata/cluster/status.json
+    try 0 pending --json
+    json '.data.cases == []'
+}
+
 @test "hints name the real task and file" {
     strata add one
     try 3 checkpoint 1 --data x
