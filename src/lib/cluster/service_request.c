@@ -40,6 +40,17 @@ void st_service_request_end(strata *s)
 
 /* --- resuming --------------------------------------------------------------------------------- */
 
+bool st_service_settle_writes(strata *s)
+{
+    /* Locking the log takes in a record beyond its tail. A ledger that is not ours has none of ours. */
+    bool is_settled = strata_check(s) == STRATA_OK;
+    if (is_settled && st_lib_ledger_open(s) == STRATA_OK && st_ledger_here(s->ledger))
+        is_settled = st_ledger_barrier(s->ledger) == ST_OK;
+
+    s->error = (strata_error){0};
+    return is_settled;
+}
+
 /* Within a read. */
 static enum st_code collect_records(strata *s, uint64_t after, bool *has_written)
 {
@@ -65,11 +76,10 @@ static enum st_code collect_records(strata *s, uint64_t after, bool *has_written
     return ST_OK;
 }
 
-/* The killed process may have left its last record beyond the log's tail. A lock takes that in. */
-static bool find_records(strata *s, uint64_t after, bool *has_written)
+static int find_records(strata *s, uint64_t after, bool *has_written)
 {
-    return strata_check(s) == STRATA_OK && st_lib_begin(s) == STRATA_OK &&
-           st_lib_end_with(s, collect_records(s, after, has_written)) == STRATA_OK;
+    int code = st_lib_begin(s);
+    return code == STRATA_OK ? st_lib_end_with(s, collect_records(s, after, has_written)) : code;
 }
 
 static enum st_code add_entry(void *request, const struct st_command *commands,
@@ -78,29 +88,26 @@ static enum st_code add_entry(void *request, const struct st_command *commands,
     return st_earlier_entry_add(request, commands, results, count) ? ST_OK : ST_NO_MEMORY;
 }
 
-static bool find_entries(strata *s, uint64_t after, bool *has_written)
+static int find_entries(strata *s, uint64_t after)
 {
     /* Without a ledger of this workspace, there are no entries. */
     int code = st_lib_ledger_open(s);
     if (code != STRATA_OK)
-        return code == STRATA_UNAVAILABLE;
-
-    bool may_lack_some = st_ledger_here(s->ledger) && st_ledger_barrier(s->ledger) != ST_OK;
-    if (st_ledger_tagged_each(s->ledger, after, add_entry, &s->request) != ST_OK)
-        return false;
-
-    *has_written |= may_lack_some || s->request.entries != NULL;
-    return true;
+        return code == STRATA_UNAVAILABLE ? STRATA_OK : code;
+    return st_lib_code(st_ledger_tagged_each(s->ledger, after, add_entry, &s->request));
 }
 
 enum st_earlier_writes st_service_request_resume(strata *s, struct st_write_ends since)
 {
-    bool has_written = false;
-    bool are_known = find_records(s, since.cursor, &has_written) &&
-                     find_entries(s, since.position, &has_written);
+    bool has_records = false;
+    int code = find_records(s, since.cursor, &has_records);
+    if (code == STRATA_OK)
+        code = find_entries(s, since.position);
 
     s->error = (strata_error){0};
-    if (!are_known)
-        return ST_WRITES_UNKNOWN;
-    return has_written ? ST_MAY_HAVE_WRITTEN : ST_WROTE_NOTHING;
+    if (code == STRATA_NOT_FOUND)
+        return ST_WRITES_FORGOTTEN;
+    if (code != STRATA_OK)
+        return ST_WRITES_UNREADABLE;
+    return has_records || s->request.entries != NULL ? ST_WROTE_SOME : ST_WROTE_NOTHING;
 }

@@ -12,13 +12,12 @@ struct st_write_ends {
     uint64_t cursor, position;
 };
 
-/* What an interrupted request had done. */
+/* What an interrupted request had put into the log and the ledger. */
 enum st_earlier_writes {
     ST_WROTE_NOTHING,
-    /* If the action runs again now, it makes no write a second time. A cluster that does not answer
-     * may also have entries that this machine lacks, and refuses their repeats. */
-    ST_MAY_HAVE_WRITTEN,
-    ST_WRITES_UNKNOWN, /* they cannot be read, or are archived: the action must not run */
+    ST_WROTE_SOME,        /* if the action runs again now, it makes none of them a second time */
+    ST_WRITES_UNREADABLE, /* for now */
+    ST_WRITES_FORGOTTEN,  /* an archive has taken them, or the ledger was shrunk */
 };
 
 /* A random tag. */
@@ -27,7 +26,10 @@ uint64_t st_service_new_tag(void);
 struct st_write_ends st_service_write_ends(strata *s);
 
 void st_service_request_begin(strata *s, uint64_t tag);
-/* After the begin of a repeat: collects the writes with its tag. */
+/* A killed process may have left a write halfway. After this, it is either there or lost for good.
+ * False: that cannot be decided now, for example because the cluster does not answer. */
+bool st_service_settle_writes(strata *s);
+/* After that: collects the writes with its tag. */
 enum st_earlier_writes st_service_request_resume(strata *s, struct st_write_ends since);
 void st_service_request_end(strata *s);
 

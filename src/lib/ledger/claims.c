@@ -363,19 +363,26 @@ static void note_grant(strata *s, const struct st_command *acquire, uint64_t tok
     st_leases_schedule(s, out->run == 0 && out->term_ms >= ST_TERM_SHORT_MS ? out->term_ms : 0);
 }
 
-bool st_claims_taken_earlier(strata *s, struct st_claim *out)
+int st_claims_taken_earlier(strata *s, struct st_claim *out)
 {
     struct st_command acquire;
+    bool has_kept_one = st_earlier_claim_taken(&s->request, &acquire) &&
+                        !st_earlier_lease_ended(&s->request, acquire.key.p);
+    if (!has_kept_one)
+        return STRATA_NOT_FOUND;
+
     struct st_claim now;
-    bool still_holds = st_earlier_claim_taken(&s->request, &acquire) &&
-                       st_claims_look(s, acquire.key.p, &now) == STRATA_OK && now.held &&
-                       now.token == acquire.token;
-    if (!still_holds)
-        return false;
+    int code = st_claims_look(s, acquire.key.p, &now);
+    if (code != STRATA_OK)
+        return code;
+    if (!now.held || now.token != acquire.token)
+        return st_lib_fail(s, ST_OUTCOME_UNKNOWN,
+                           "%s was claimed for you, but that claim has ended",
+                           id_of(acquire.key.p));
 
     *out = (struct st_claim){.holder = s->agent};
     note_grant(s, &acquire, acquire.token, out);
-    return true;
+    return STRATA_OK;
 }
 
 static int take(strata *s, struct choice *x, struct st_claim *out)

@@ -75,8 +75,9 @@ struct st_claim_end {
 int st_claims_take(strata *s, const char *const *names, size_t count, size_t wanted,
                    uint64_t term_ms, uint64_t run, struct st_claim *out);
 
-/* For a resumed request: the claim that it had taken before its interruption, if that still holds. */
-bool st_claims_taken_earlier(strata *s, struct st_claim *out);
+/* For a resumed request: the claim that it had taken before its interruption. STRATA_NOT_FOUND, without
+ * an error in the handle: there is none. STRATA_OUTCOME_UNKNOWN: it has ended since. */
+int st_claims_taken_earlier(strata *s, struct st_claim *out);
 /* Ends the current claim and takes the next, in one entry. */
 int st_claims_take_over(strata *s, const char *name, uint64_t term_ms, uint64_t run,
                         struct st_claim *out);

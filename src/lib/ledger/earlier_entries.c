@@ -151,18 +151,19 @@ bool st_earlier_claim_taken(const struct st_request_tag *request, struct st_comm
     return is_found;
 }
 
-static bool ends_lease(const struct earlier_command *c, const char *name)
+bool st_earlier_command_done(const struct st_request_tag *request, enum st_command_kind kind,
+                             const char *key)
 {
-    bool ends = c->command.kind == ST_CMD_LEASE_RELEASE || c->command.kind == ST_CMD_CLAIM_FINISH;
-    return ends && c->result.verdict == ST_VERDICT_DONE &&
-           st_str_equal(c->command.key, st_str_of(name));
+    for (const struct st_earlier_entry *e = request->entries; e != NULL; e = e->next)
+        for (const struct earlier_command *c = e->commands; c < e->commands + e->count; c++)
+            if (c->command.kind == kind && c->result.verdict == ST_VERDICT_DONE &&
+                st_str_equal(c->command.key, st_str_of(key)))
+                return true;
+    return false;
 }
 
 bool st_earlier_lease_ended(const struct st_request_tag *request, const char *name)
 {
-    for (const struct st_earlier_entry *e = request->entries; e != NULL; e = e->next)
-        for (size_t i = 0; i < e->count; i++)
-            if (ends_lease(&e->commands[i], name))
-                return true;
-    return false;
+    return st_earlier_command_done(request, ST_CMD_LEASE_RELEASE, name) ||
+           st_earlier_command_done(request, ST_CMD_CLAIM_FINISH, name);
 }

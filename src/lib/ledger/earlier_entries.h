@@ -17,6 +17,9 @@ bool st_earlier_entry_recall(struct st_request_tag *request, struct st_command *
 
 /* The last claim that the request has taken, with its token. False: it has taken none. */
 bool st_earlier_claim_taken(const struct st_request_tag *request, struct st_command *acquire);
+/* Whether the ledger has carried out such a command of the request. */
+bool st_earlier_command_done(const struct st_request_tag *request, enum st_command_kind kind,
+                             const char *key);
 /* Whether the request has finished or released this claim or lock. */
 bool st_earlier_lease_ended(const struct st_request_tag *request, const char *name);
 

@@ -266,13 +266,13 @@ static void describe_holder(strata *s, const char *entity)
 static int ask_ledger(strata *s, const char *entity, unsigned flags, uint64_t term_ms, uint64_t run,
                       struct st_claim *out)
 {
-    if (st_claims_taken_earlier(s, out))
-        return STRATA_OK;
+    int code = st_claims_taken_earlier(s, out);
+    if (code != STRATA_NOT_FOUND)
+        return code;
 
     bool opened = false;
-    int code = (flags & STRATA_CLAIM_TAKE_OVER)
-                   ? st_claims_take_over(s, entity, term_ms, run, out)
-                   : st_claims_take(s, &entity, 1, 1, term_ms, run, out);
+    code = (flags & STRATA_CLAIM_TAKE_OVER) ? st_claims_take_over(s, entity, term_ms, run, out)
+                                            : st_claims_take(s, &entity, 1, 1, term_ms, run, out);
     if (out->ended != NULL && st_task_follow_reopening(s, entity, &opened) == STRATA_OK && opened)
         code = st_claims_take(s, &entity, 1, 1, term_ms, run, out);
     if (code == STRATA_TIMEOUT && out->none_free)

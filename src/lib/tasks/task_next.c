@@ -217,6 +217,15 @@ static struct st_grant grant_for(const struct taking *t)
                              .by_script = (t->q->flags & STRATA_QUERY_EXTENDED) == 0};
 }
 
+static int keep_taken_earlier(struct taking *t)
+{
+    struct st_grant g = grant_for(t);
+    int code = st_claims_taken_earlier(t->s, &g.claim);
+    if (code == STRATA_NOT_FOUND)
+        return TRY_AGAIN;
+    return code == STRATA_OK ? keep_taken(t, &g) : code;
+}
+
 static int ask_for(struct taking *t, struct st_candidates *c, const char **names)
 {
     struct st_grant g = grant_for(t);
@@ -434,9 +443,7 @@ static int take_next(struct taking *t, uint64_t wait_ms)
 {
     const struct st_env *env = t->s->log.env;
     uint64_t start = env->boot_ns(env->ctx), cursor = 0;
-
-    struct st_grant earlier = grant_for(t);
-    int code = st_claims_taken_earlier(t->s, &earlier.claim) ? keep_taken(t, &earlier) : TRY_AGAIN;
+    int code = keep_taken_earlier(t);
     if (code != TRY_AGAIN)
         return code;
 

@@ -74,10 +74,21 @@ int st_task_prepare_reopening(strata *s, const char *entity)
     return refuse_if_claimed(s, entity);
 }
 
+/* For a resumed request: the task may have ended again since, and that end must stay. A cancellation
+ * is in the log alone, so it outlasts the ledger's entry until our record follows. */
+static bool has_reopened_it(const strata *s, const struct st_task_now *now)
+{
+    bool has_ended_again = st_task_has_ended(&now->t) && !st_task_is(&now->t, ST_TASK_CANCELLED) &&
+                           st_earlier_command_done(&s->request, ST_CMD_CLAIM_REOPEN, now->entity);
+    return has_ended_again || st_earlier_record_writes(&s->request, now->entity, "state");
+}
+
 int strata_task_reopen(strata *s, const char *id, const char *reason)
 {
     struct st_task_now now;
     int code = st_task_now(s, id, &now);
+    if (code == STRATA_OK && has_reopened_it(s, &now))
+        return strata_flush(s);
     if (code == STRATA_OK)
         code = st_lib_text_check(s, "reason", reason, false);
     if (code == STRATA_OK)

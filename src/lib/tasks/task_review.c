@@ -124,6 +124,7 @@ static int check_review(strata *s, void *arg)
     return code;
 }
 
+/* The history begins with the newest, so this stops at the last agent that handed the work in. */
 static int note_submitter(void *arg, const strata_event *e)
 {
     struct review *r = arg;
@@ -169,12 +170,14 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
 
     /* If a resumed request has decided already, the task shows that decision, and no submitter. */
     bool was_decided = st_earlier_record_writes(&s->request, now.entity, "state");
+    bool is_next_review = was_decided && now.t.in_review;
     if (was_decided)
         (void)strata_history(s, now.entity, "submitted", 0, note_submitter, &review);
     code = st_lib_append(s, &r, check_review, &review, ST_APPEND_ONCE);
     if (code != STRATA_OK)
         return code;
-    st_review_end_claim(s, now.entity + 1);
+    if (!is_next_review)
+        st_review_end_claim(s, now.entity + 1);
 
     /* If these steps fail, a later command takes them. */
     if (fails && !was_decided) {

@@ -53,6 +53,13 @@ static bool answer_interrupted(struct agents_answer *answer)
                           "it may have been recorded; look before you send it anew");
 }
 
+static bool refuse_for_now(struct agents_answer *answer)
+{
+    return answer_unknown(answer, MHD_HTTP_SERVICE_UNAVAILABLE,
+                          "the server cannot look up yet what it had done for this request",
+                          "repeat the request with the same id");
+}
+
 static bool refuse_for_table(struct agents_answer *answer)
 {
     return answer_unknown(answer, MHD_HTTP_SERVICE_UNAVAILABLE,
@@ -91,7 +98,7 @@ bool repeat_guard_begin(struct repeat_guard *guard, const struct agents_request 
     case REQUEST_IS_NEW:
         return true;
     case REQUEST_WAS_INTERRUPTED:
-        guard->was_interrupted = true;
+        guard->resumes = true;
         return true;
     case REQUEST_IS_ANSWERED:
         if (agents_is_typed(r) && answer->status == MHD_HTTP_OK)
@@ -110,12 +117,34 @@ bool repeat_guard_begin(struct repeat_guard *guard, const struct agents_request 
     }
 }
 
-/* False: the action must not run again. */
-static bool resume(struct repeat_guard *guard, const struct action_call *call)
+/* A command's output goes into a file, and no tag tells whether it is there. */
+static bool writes_without_tag(const struct action_call *call)
 {
-    enum st_earlier_writes writes = st_service_request_resume(call->s, guard->request.since);
-    guard->was_interrupted = writes != ST_WROTE_NOTHING;
-    return writes == ST_WROTE_NOTHING || (writes == ST_MAY_HAVE_WRITTEN && can_resume(call));
+    return action_is(call, "work output") || action_is(call, "once output");
+}
+
+/* False: the action must not run again, and *answer says why. */
+static bool resume(struct repeat_guard *guard, const struct action_call *call,
+                   struct agents_answer *answer)
+{
+    if (writes_without_tag(call))
+        return answer_interrupted(answer);
+
+    guard->is_settled = guard->is_settled || st_service_settle_writes(call->s);
+    if (!guard->is_settled)
+        return refuse_for_now(answer);
+
+    switch (st_service_request_resume(call->s, guard->request.since)) {
+    case ST_WROTE_NOTHING:
+        guard->resumes = false;
+        return true;
+    case ST_WROTE_SOME:
+        return can_resume(call) || answer_interrupted(answer);
+    case ST_WRITES_UNREADABLE:
+        return refuse_for_now(answer);
+    default:
+        return answer_interrupted(answer);
+    }
 }
 
 /* The search after a kill begins at `since`. So that moves on while a call waits and writes nothing. It
@@ -124,7 +153,7 @@ static void move_since(struct repeat_guard *guard, strata *s)
 {
     struct st_write_ends *since = &guard->request.since;
     struct st_write_ends now = st_service_write_ends(s);
-    bool has_writes = guard->was_interrupted || guard->may_have_written;
+    bool has_writes = guard->resumes || guard->may_have_written;
     if (!has_writes || now.cursor < since->cursor)
         since->cursor = now.cursor;
     if (!has_writes || now.position < since->position)
@@ -134,8 +163,8 @@ static void move_since(struct repeat_guard *guard, strata *s)
 static bool prepare_try(struct repeat_guard *guard, const struct action_call *call,
                         struct agents_answer *answer)
 {
-    if (guard->was_interrupted && !resume(guard, call))
-        return answer_interrupted(answer);
+    if (guard->resumes && !resume(guard, call, answer))
+        return false;
 
     move_since(guard, call->s);
     return request_id_note(guard->ids, &guard->request) || refuse_for_table(answer);
@@ -164,7 +193,7 @@ bool repeat_guard_after(struct repeat_guard *guard, const struct action_call *ca
 
     /* A refusal may be due to what the earlier arrival has written, and would deny that write. */
     bool admits_write = call->error.code == STRATA_OK || call->wrote;
-    if (guard->was_interrupted && !admits_write)
+    if (guard->resumes && !admits_write)
         return answer_interrupted(answer);
 
     guard->may_have_written |= admits_write || call->error.recorded != STRATA_RECORDED_NOTHING;

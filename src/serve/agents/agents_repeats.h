@@ -9,7 +9,8 @@
 struct repeat_guard {
     struct request_ids *ids;
     struct request_id request;
-    bool was_interrupted;  /* an earlier arrival may have written */
+    bool resumes;          /* an earlier arrival has written, or that is not known yet */
+    bool is_settled;       /* st_service_settle_writes() */
     bool may_have_written; /* in this arrival */
 };
 

@@ -100,11 +100,33 @@ class RequestIds(RemoteWorld):
         self.assertEqual(len(self.data("ready")), 1)
 
     def test_an_interrupted_claim_that_has_ended_is_not_handed_out(self):
-        self.local("add", "one")
+        for title in "one", "two":
+            self.local("add", title)
         self.post("next", {}, "a")
         self.restart_with(FORGET_ANSWERS)
         self.local("claim", "1", "--take-over", "--agent", "ann")
         self.assert_unknown(self.post("next", {}, "a"))
+        self.assertEqual(len(self.data("ready")), 1)
+
+    def test_an_interrupted_reopening_keeps_a_later_result(self):
+        for task, end in ("1", "done"), ("2", "cancel"):
+            self.local("add", end)
+            self.local(end, task)
+            self.assertEqual(self.post("reopen", {"id": task}, end)[0], 200)
+            self.restart_with(FORGET_ANSWERS)
+            self.local("done", task, "--result", "later")
+            self.assertEqual(self.post("reopen", {"id": task}, end)[0], 200)
+            self.assertEqual(self.data("show", task)["result"], "later")
+
+    def test_an_interrupted_rejection_leaves_the_next_review_alone(self):
+        self.local("add", "one", "--review")
+        self.local("done", "1", "--agent", "ann")
+        self.assertEqual(self.post("reject", {"id": "1", "text": "no"}, "a")[0], 200)
+        self.restart_with(FORGET_ANSWERS)
+        self.local("done", "1", "--agent", "ann")
+        self.local("claim", "1", "--review", "--agent", "bob")
+        self.assertEqual(self.post("reject", {"id": "1", "text": "no"}, "a")[0], 200)
+        self.local("claim", "1", "--review", "--agent", "cid", status=5)
 
     def test_an_interrupted_failure_uses_one_attempt(self):
         self.local("add", "claimed", "--attempts", "2")
