@@ -47,6 +47,15 @@ elsewhere() {
     same "$(strata list | grep -c 'first\|second\|third')" 3
 }
 
+@test "a backup leaves out the server's answers, which no redaction reaches" {
+    state=$(strata status --json | jq -r .data.state_dir)
+    echo "an old answer" | tee "$state/requests.db" >"$state/requests.db-wal"
+    try 0 backup "$FILE"
+    elsewhere
+    person 0 restore "$FILE"
+    same "$(find . -name 'requests.db*')" ""
+}
+
 @test "a state with dropped archives and a shrunk ledger" {
     pay 0 one
     person 0 archive --older-than 0 --drop --yes
