@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# systems.bats - a whole release on bare systems, which have no /proc. It needs root, and takes minutes.
+# systems.bats - a whole release on bare systems, most of them without /proc. It needs root, and takes minutes.
 load release
 
 bootstrap() { # DIR SUITE
@@ -19,11 +19,38 @@ add_release() {
     cp -R "$DIST" system/dist
 }
 
-debian() { # SUITE
+bare_debian() { # SUITE
     base=$(cached "debian-$1" bootstrap "$1")
     cp -a "$base" system
     cp /etc/hosts /etc/resolv.conf system/etc
+}
+
+debian() { # SUITE
+    bare_debian "$1"
     add_release
+}
+
+# Tests make namespaces of their own, which the kernel refuses in a chroot. So this changes the root of a mount namespace.
+as_newcomer() { # COMMANDS
+    unshare -m sh -ec '
+        mount --bind system system
+        cd system
+        mount -t proc proc proc
+        mount --rbind /dev dev
+        mount --rbind /sys sys
+        pivot_root . mnt
+        cd /root
+        umount -l /mnt
+        exec env -i HOME=/root TERM=xterm PATH=/usr/local/bin:/usr/bin:/usr/sbin:/bin:/sbin \
+            DEBIAN_FRONTEND=noninteractive NODE_EXTRA_CA_CERTS=/trusted.crt sh -ec "$1"' sh "$1" </dev/null 3>&-
+}
+
+# Its downloads take the same way as ours, so it trusts the same authorities.
+debian_with_git_and_make() {
+    bare_debian bookworm
+    cp /etc/ssl/certs/ca-certificates.crt system/trusted.crt
+    cp "$BATS_TEST_DIRNAME/first_use.sh" system
+    as_newcomer 'apt-get -qq update && apt-get -qq install --no-install-recommends git make'
 }
 
 races_and_leaves() { # COMMAND_THAT_UNINSTALLS
@@ -68,6 +95,19 @@ all_packages_work() {
 @test "Debian 12: all packages, and deps.sh" {
     debian bookworm
     all_packages_work
+}
+
+@test "Debian 12 with only git and make: the README's commands in a clone, and a first use outside it" {
+    debian_with_git_and_make
+    git clone -q --bare "$root" system/srv/strata.git
+    as_newcomer 'git clone -q file:///srv/strata.git && cd strata && make demo && make check && make && make install'
+    as_newcomer 'rm -r strata && /first_use.sh'
+}
+
+@test "Debian 12 with only git and make: a first use after installing the package" {
+    debian_with_git_and_make
+    cp "$DIST"/strata_*.deb system/root
+    as_newcomer 'apt-get -qq install --no-install-recommends ./strata_*.deb && /first_use.sh'
 }
 
 @test "Debian 13: all packages, and deps.sh" {
