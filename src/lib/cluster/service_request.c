@@ -8,7 +8,9 @@
 uint64_t st_service_new_tag(void)
 {
     const struct st_env *env = st_env_posix();
-    uint64_t random = 0;
+
+    /* Two requests must not share a tag, even if the system has no random numbers. */
+    uint64_t random = env->boot_ns(env->ctx) << 1;
     (void)env->random(env->ctx, &random, sizeof random);
 
     /* 0 means no tag. */
