@@ -371,7 +371,7 @@ int st_claims_taken_earlier(strata *s, struct st_claim *out)
     if (!has_kept_one)
         return STRATA_NOT_FOUND;
 
-    struct st_claim now;
+    struct st_claim now = {.held = false};
     int code = st_claims_look(s, acquire.key.p, &now);
     if (code != STRATA_OK)
         return code;

@@ -50,12 +50,12 @@ def an_interrupted_claim_goes_on(site: Site) -> None:
     def take() -> Any:
         return post(desk, url, secret, "next", "job", "-H", "Idempotency-Key: a").get("data")
 
-    first = wait_for("the claim", take)
+    first: Any = wait_for("the claim", take)
     stop_service(desk)
     with contextlib.closing(sqlite3.connect(desk.disk.path / "main/.strata/requests.db")) as table, table:
         assert table.execute("UPDATE requests SET status = 0").rowcount == 1
     desk.ask("cluster", "start", "--wait", "150s")
-    again = wait_for("its answer", take)
+    again: Any = wait_for("its answer", take)
     assert (again["seq"], again["token"]) == (first["seq"], first["token"]), again
     assert [task["state"] for task in desk.ask("list")] == ["claimed", "ready"]
 
