@@ -48,6 +48,15 @@ def cases(world: World, kind: str) -> list[Json]:
     return [case for case in json.loads(done.stdout)["data"]["cases"] if case["kind"] == kind]
 
 
+def runs_its_own_program(children: Path) -> bool:
+    """A child that is stopped before its exec would hold up its parent's start of it, and no hang does that."""
+    try:
+        words = Path("/proc", children.read_text().strip() or "none", "cmdline").read_bytes()
+    except OSError:
+        return False
+    return words != b"" and b"pre-tool" not in words
+
+
 class Call:
     def __init__(self, world: World, client: str = "claude", arguments: Json | None = None, **more: object) -> None:
         self.world, self.client, self.id = world, client, uuid.uuid4().hex
@@ -216,7 +225,7 @@ class ListedTools(World):
                 hook = self.start(["strata", "hook", "pre-tool"], stderr=subprocess.PIPE)
                 self.send(hook, Call(self, "claude", {"to": uuid.uuid4().hex}).input)
                 children = Path(f"/proc/{hook.pid}/task/{hook.pid}/children")
-                while hook.poll() is None and not children.read_text():
+                while hook.poll() is None and not runs_its_own_program(children):
                     pass
                 subprocess.run(["sh", "-c", f"kill -{int(mishap)} $(cat {children})"], capture_output=True, check=False)
                 ended = hook.wait(self.patience)
