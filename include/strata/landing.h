@@ -18,8 +18,8 @@
 
 /* --- rules ------------------------------------------------------------------------------------ */
 
-/* NULL keeps a part. "" removes it, so the part is inherited again. The target or check "none"
- * exempts from an inherited one. */
+/* NULL keeps a part. "" removes it, so the part is inherited again. For any text but the method,
+ * "none" exempts from an inherited one. */
 typedef struct strata_landing_change {
     size_t size;
     const char *channel, *task; /* at most one of them; neither: the workspace */
@@ -27,16 +27,18 @@ typedef struct strata_landing_change {
     const char *check;          /* a command for the shell */
     const char *method;         /* "rebase", "merge" or "squash" */
     uint64_t check_timeout_ms;  /* 0 keeps it; STRATA_RULE_REMOVE */
+    /* Since 0.6.0; see strata_landing_settings. */
+    const char *setup, *setup_when, *folder, *message;
 } strata_landing_change;
 
-/* The caller must have made sure that a person asks for this. The target and the check go to the
+/* The caller must have made sure that a person asks for this. All texts but the method go to the
  * user's configuration on this machine. The log learns only that they exist. */
 int strata_landing_rule_set(strata *s, const strata_landing_change *change);
 
 /* Strings are lent; "" when there is nothing. */
 typedef struct strata_landing_rule {
     bool lands, checks;         /* the rule has a target; it has a check */
-    bool known;                 /* this machine has all of them; otherwise it must land nothing */
+    bool known;                 /* this machine has all parts; otherwise it must land nothing */
     const char *target, *check; /* as this machine has them */
     const char *method;
     uint64_t check_timeout_ms;
@@ -50,6 +52,23 @@ int strata_landing_rule_each(strata *s,
                              int (*visit)(void *arg, const char *channel, const char *task,
                                           const strata_landing_rule *r),
                              void *arg);
+
+/* A rule with the parts that have come since 0.6.0. Strings are lent; "" when there is nothing. */
+typedef struct strata_landing_settings {
+    size_t size;
+    strata_landing_rule rule;
+    const char *setup;      /* a command for the shell, which prepares a work tree */
+    const char *setup_when; /* Git's pathspecs, one on each line: only their changes repeat it */
+    const char *folder;     /* below the top of a work tree; commands start there */
+    const char *message;    /* a template for the messages of commits */
+} strata_landing_settings;
+
+/* As strata_landing_rule_get() and strata_landing_rule_each(). Since 0.6.0. */
+int strata_landing_settings_get(strata *s, const char *id, strata_landing_settings *out);
+int strata_landing_settings_each(strata *s,
+                                 int (*visit)(void *arg, const char *channel, const char *task,
+                                              const strata_landing_settings *settings),
+                                 void *arg);
 
 /* --- the queue -------------------------------------------------------------------------------- */
 
@@ -111,6 +130,8 @@ typedef struct strata_landing_halt {
     int kind;
     const char *task, *commit, *text; /* task and commit: NULL or "" if there is none */
     uint64_t since_ms;                /* only when it is read */
+    /* Of STRATA_HOLD_CANNOT: the remote can be read, but refuses the push. Since 0.6.0. */
+    bool push_refused;
 } strata_landing_halt;
 
 /* Opens the one case of this target in `pending`, or updates it. A repeat writes nothing. */

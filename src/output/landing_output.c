@@ -24,6 +24,28 @@ json_t *out_json_landing_rule(const strata_landing_rule *rule)
                      "check_timeout_ms", ms != 0 ? json_integer((json_int_t)ms) : json_null());
 }
 
+static json_t *with_text(json_t *object, const char *key, const char *text)
+{
+    return text[0] != '\0' ? out_json_set(object, key, text_or_null(text)) : object;
+}
+
+json_t *out_json_landing_settings(const strata_landing_settings *settings)
+{
+    json_t *rule = out_json_landing_rule(&settings->rule);
+    rule = with_text(rule, "setup", settings->setup);
+    rule = with_text(rule, "folder", settings->folder);
+    rule = with_text(rule, "message", settings->message);
+    if (settings->setup_when[0] == '\0')
+        return rule;
+
+    json_t *paths = json_array();
+    for (struct st_str rest = st_str_of(settings->setup_when); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\n');
+        paths = out_json_append(paths, out_json_text(path.p, path.n));
+    }
+    return out_json_set(rule, "setup_when", paths);
+}
+
 static bool is_true(const json_t *object, const char *key)
 {
     return json_is_true(json_object_get(object, key));
@@ -35,6 +57,25 @@ static const char *local_part(const json_t *rule, const char *key, const char *f
     return text[0] == '\0' && is_true(rule, flag) ? "(not set on this machine)" : text;
 }
 
+static void put_setup_paths(FILE *f, const char *before, const json_t *paths)
+{
+    for (size_t i = 0; i < json_array_size(paths); i++) {
+        const char *path = json_string_value(json_array_get(paths, i));
+        if (i == 0)
+            say_put(f, "%sset-up again after a change of: %s", before, path);
+        else
+            say_put(f, " %s", path);
+    }
+}
+
+/* The listing says so itself if the target or the check is missing. */
+static bool lacks_other_part(const json_t *rule)
+{
+    bool lacks_target = is_true(rule, "lands") && out_json_get(rule, "target")[0] == '\0';
+    bool lacks_check = is_true(rule, "checks") && out_json_get(rule, "check")[0] == '\0';
+    return !is_true(rule, "known") && !lacks_target && !lacks_check;
+}
+
 void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
 {
     uint64_t ms = (uint64_t)json_integer_value(json_object_get(rule, "check_timeout_ms"));
@@ -44,8 +85,11 @@ void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
     } parts[] = {
         {"land", local_part(rule, "target", "lands")},
         {"method", out_json_get(rule, "method")},
+        {"folder", out_json_get(rule, "folder")},
+        {"set-up", out_json_get(rule, "setup")},
         {"check", local_part(rule, "check", "checks")},
         {"check timeout", ms != 0 ? timeout.text : ""},
+        {"message", out_json_get(rule, "message")},
     };
 
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
@@ -54,6 +98,12 @@ void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
         say_put(f, "%s%s: %s", before, parts[i].name, parts[i].text);
         before = ", ";
     }
+
+    const json_t *paths = json_object_get(rule, "setup_when");
+    put_setup_paths(f, before, paths);
+    if (lacks_other_part(rule))
+        say_put(f, "%s(its set-up, folder or message is not set on this machine)",
+                paths != NULL ? ", " : before);
     (void)fputc('\n', f);
 }
 
@@ -133,7 +183,8 @@ static json_t *progress_of(const json_t *overview, const json_t *entry)
     }
 
     if (!is_true(rule, "known"))
-        return json_string("this machine lacks the target or the check; see `strata rules`");
+        return json_string("this machine lacks the target or the check, or another part of the "
+                           "rule; see `strata rules`");
     if (is_held(overview, out_json_get(rule, "target")))
         return json_string("the queue is held; see `strata pending`");
     if (!is_true(overview, "lander_runs"))

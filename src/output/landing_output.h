@@ -7,6 +7,8 @@
 
 json_t *out_json_landing_rule(const strata_landing_rule *rule);
 /* Such an object as one line: "land: main, check: make test". */
+/* The same, with each further part that is set. */
+json_t *out_json_landing_settings(const strata_landing_settings *settings);
 void out_put_landing_rule(FILE *f, const char *before, const json_t *rule);
 
 /* Sets *out to a new {"lander_runs", "holds", "queue"}. The task that a lander works on has its step

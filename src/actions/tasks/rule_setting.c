@@ -1,87 +1,20 @@
 /* rule_setting.c - the action `rules`: reviews, terms and limits, and the rules of landing. */
 #include "actions/tasks/field_params.h"
+#include "actions/tasks/landing_setting.h"
 #include "actions/tasks/once_tool_setting.h"
 #include "actions/tasks/task_answers.h"
+#include "output/commit_message.h"
 #include "output/landing_output.h"
-
-static const struct param param_target = {
-    .name = "land",
-    .option = "--land",
-    .placeholder = "BRANCH",
-    .help = "a task is done when its commit is on this branch, such as main or origin/main",
-    .type = PARAM_WORD,
-};
-static const struct param param_check = {
-    .name = "check",
-    .option = "--check",
-    .placeholder = "COMMAND",
-    .help = "a task is done when this shell command has passed on its result",
-    .type = PARAM_TEXT,
-};
-static const struct param param_check_timeout = {
-    .name = "check_timeout_ms",
-    .option = "--check-timeout",
-    .placeholder = "DURATION",
-    .help = "a check is stopped after this time; default: 30m",
-    .type = PARAM_DURATION,
-};
-static const struct param param_method = {
-    .name = "method",
-    .option = "--method",
-    .placeholder = "rebase|merge|squash",
-    .help = "how a commit gets onto the branch; default: rebase",
-    .type = PARAM_WORD,
-};
-static const struct param param_ruled_task = {
-    .name = "task",
-    .option = "--task",
-    .placeholder = "N",
-    .help = "the rules of landing are for this task or group",
-    .type = PARAM_TASK,
-};
-
-/* --- setting ---------------------------------------------------------------------------------- */
-
-static bool changes_landing(const struct action_call *call)
-{
-    return action_given(call, &param_target) || action_given(call, &param_check) ||
-           action_given(call, &param_check_timeout) || action_given(call, &param_method);
-}
-
-/* 0 removes the other rules, so it does that here too. */
-static const char *text_or_removal(const struct action_call *call, const struct param *param)
-{
-    const char *text = action_text(call, param);
-    return text != NULL && strcmp(text, "0") == 0 ? "" : text;
-}
-
-static int set_landing(struct action_call *call)
-{
-    strata_landing_change change = {
-        .size = sizeof change,
-        .channel = action_text(call, &param_task_channel),
-        .task = action_text(call, &param_ruled_task),
-        .target = text_or_removal(call, &param_target),
-        .check = text_or_removal(call, &param_check),
-        .method = text_or_removal(call, &param_method),
-        .check_timeout_ms = action_number(call, &param_check_timeout, 0),
-    };
-    if (action_given(call, &param_check_timeout) && change.check_timeout_ms == 0)
-        change.check_timeout_ms = STRATA_RULE_REMOVE;
-
-    int code = strata_landing_rule_set(call->s, &change);
-    call->wrote = code == STRATA_OK;
-    return code;
-}
 
 static int check_call(struct action_call *call, size_t other_rules)
 {
     bool for_task = action_given(call, &param_ruled_task);
-    if (for_task && (other_rules > 0 || !changes_landing(call)))
-        return action_usage(call, "--task goes with --land, --check, --check-timeout or --method; "
-                                  "`strata update N` sets the other rules of a task");
+    if (for_task && (other_rules > 0 || !landing_is_changed(call)))
+        return action_usage(call,
+                            "--task goes with the rules of landing, such as --land and --check; "
+                            "`strata update N` sets the other rules of a task");
 
-    if (changes_landing(call) && call->caller.person == NULL) {
+    if (landing_is_changed(call) && call->caller.person == NULL) {
         const char *why = call->caller.why_no_person != NULL ? call->caller.why_no_person : "";
         return action_refuse(call, STRATA_DENIED, "nothing was changed; `strata rules` shows them",
                              "the rules of landing are for a person%s", why);
@@ -130,13 +63,13 @@ static int add_landing_json(struct action_call *call, const char *channel, const
 }
 
 static int visit_landing(void *arg, const char *channel, const char *task,
-                         const strata_landing_rule *rule)
+                         const strata_landing_settings *rule)
 {
     struct action_call *call = arg;
     if (!action_list_next(call))
         return 1;
 
-    json_auto_t *landing = out_json_landing_rule(rule);
+    json_auto_t *landing = out_json_landing_settings(rule);
     if (call->out == NULL)
         return add_landing_json(call, channel, task, landing);
 
@@ -160,8 +93,8 @@ static int rules(struct action_call *call)
         code = once_tool_change(call);
     if (code == STRATA_OK)
         code = check_call(call, values.count);
-    if (code == STRATA_OK && changes_landing(call))
-        code = set_landing(call);
+    if (code == STRATA_OK && landing_is_changed(call))
+        code = landing_change(call);
     if (code != STRATA_OK)
         return code;
 
@@ -172,7 +105,7 @@ static int rules(struct action_call *call)
 
     code = strata_rules_each(call->s, visit_rules, call);
     if (code == STRATA_OK)
-        code = strata_landing_rule_each(call->s, visit_landing, call);
+        code = strata_landing_settings_each(call->s, visit_landing, call);
     if (code == STRATA_OK)
         code = once_tool_list(call);
     if (code != STRATA_OK && (values.count > 0 || call->wrote))
@@ -184,7 +117,8 @@ const struct action rule_actions[] = {
     {
         .name = "rules",
         .params = {&param_task_channel, &param_target, &param_check, &param_check_timeout,
-                   &param_method, &param_ruled_task, &param_once_tool, &param_tool_key_from,
+                   &param_method, &param_setup, &param_setup_when, &param_folder,
+                   &param_commit_message, &param_ruled_task, &param_once_tool, &param_tool_key_from,
                    &param_tool_approval, &param_tool_window, &param_tool_report, &param_tool_lift},
         .more_params = field_params_of_rules,
         .offered = TO_CLI,
@@ -198,6 +132,10 @@ const struct action rule_actions[] = {
             "and moved the branch. Only a person at a terminal sets or removes these rules. The "
             "branch and the command stay on this machine, so set them on each machine that is to "
             "land. The value `none` exempts a channel or a task from what it would inherit.\n\n"
+            "A new work tree has only committed files, and the ignored ones that .worktreeinclude "
+            "names. --setup installs the rest. It runs again before each check, and when a retry "
+            "has brought in the target. The parts of --message are " COMMIT_MESSAGE_PARTS ": the "
+            "subject is the title as commitlint wants it. These rules stay on this machine too.\n\n"
             "With --once-tool, the hooks of `strata init --agents` refuse a second call of that "
             "tool for the same task. If only the arguments of --key-from are the same, `strata "
             "pending` asks you. Only a person at a terminal sets or lifts such a rule, and it "
@@ -205,7 +143,7 @@ const struct action rule_actions[] = {
         .examples = {{"strata rules", "show them"},
                      {"strata rules --review --term 30m", "for the whole workspace"},
                      {"strata rules --channel deploy --at-once 1", "one deployment at a time"},
-                     {"strata rules --land main --check \"make test\"",
+                     {"strata rules --land main --setup \"npm ci\" --check \"npm test\"",
                       "done means checked, and on main"},
                      {"strata rules --once-tool mcp__mail__send --key-from to",
                       "one mail for each task and receiver"}},

@@ -54,10 +54,10 @@ static void put_details(FILE *f, const strata_task_details *d)
 /* Sets *rule and *entry to new objects. They stay NULL if no rule applies, or the task is not landing. */
 static int read_landing(strata *s, const char *id, bool is_landing, json_t **rule, json_t **entry)
 {
-    strata_landing_rule applied;
-    int code = strata_landing_rule_get(s, id, &applied);
-    if (code == STRATA_OK && (applied.lands || applied.checks))
-        *rule = out_json_landing_rule(&applied);
+    strata_landing_settings applied = {.size = sizeof applied};
+    int code = strata_landing_settings_get(s, id, &applied);
+    if (code == STRATA_OK && (applied.rule.lands || applied.rule.checks))
+        *rule = out_json_landing_settings(&applied);
     if (code != STRATA_OK || !is_landing)
         return code;
 

@@ -3,13 +3,15 @@
  * an older program finished without landing it.
  *
  * A hold is the attribute "hold TARGET" of ST_LANDING_ENTITY. Its value is "KIND TASK COMMIT\nTEXT",
- * with "-" for a missing word. The target is only a name to show there: no lander takes it from a hold.
+ * with "-" for a missing word. If a remote refuses the push, " refused" follows the commit. The target
+ * is only a name to show there: no lander takes it from a hold.
  */
 #include "lib/tasks/landing_state.h"
 
 #include <stdio.h>
 
-#define HOLD "hold"
+#define HOLD    "hold"
+#define REFUSED "refused"
 
 static const char *const kind_words[] = {
     [STRATA_HOLD_RED] = "red",
@@ -58,8 +60,9 @@ int strata_landing_hold(strata *s, const strata_landing_halt *halt)
         return st_lib_fail(s, ST_USAGE, "no hold has the kind %d", halt->kind);
 
     ST_AUTO(st_buf_release) struct st_buf value = st_buf_new();
-    st_buf_printf(&value, "%s %.100s %.100s\n", kind_words[halt->kind], word_or_dash(halt->task),
-                  word_or_dash(halt->commit));
+    bool is_refused = ST_HAS(halt, push_refused) && halt->push_refused;
+    st_buf_printf(&value, "%s %.100s %.100s%s\n", kind_words[halt->kind], word_or_dash(halt->task),
+                  word_or_dash(halt->commit), is_refused ? " " REFUSED : "");
     int code = st_lib_fit(s, "text", st_str_of(halt->text), ST_VALUE_SIZE_MAX - value.n, &value);
     return code == STRATA_OK ? write_hold(s, halt->target, st_buf_str(&value)) : code;
 }
@@ -101,6 +104,7 @@ static enum st_code visit_hold(void *arg, const struct st_attribute *a)
     halt.target = st_arena_text(&l->s->arena, target);
     halt.task = take_word(l->s, &head);
     halt.commit = take_word(l->s, &head);
+    halt.push_refused = st_str_equal(head, ST_STR(REFUSED));
     halt.text = st_arena_text(&l->s->arena, text);
     halt.since_ms = a->items[a->shown].time.ms;
     if (halt.target == NULL || halt.task == NULL || halt.commit == NULL || halt.text == NULL)

@@ -96,11 +96,19 @@ static bool keeps_part(const struct st_landing_rule *before, const struct st_lan
            strcmp(before->parts[part].value, after->parts[part].value) == 0;
 }
 
+/* The set-up and the folder decide what the check sees. */
+static bool keeps_check(const struct st_landing_rule *before, const struct st_landing_rule *after)
+{
+    return keeps_part(before, after, ST_LAND_CHECK) && keeps_part(before, after, ST_LAND_SETUP) &&
+           keeps_part(before, after, ST_LAND_SETUP_WHEN) &&
+           keeps_part(before, after, ST_LAND_FOLDER);
+}
+
 /* A task may come under a rule. But another scope may have a weaker check, so it may not change it. */
 static bool keeps_rule(const struct st_landing_rule *before, const struct st_landing_rule *after)
 {
     return (!before->lands || keeps_part(before, after, ST_LAND_TARGET)) &&
-           (!before->checks || keeps_part(before, after, ST_LAND_CHECK));
+           (!before->checks || keeps_check(before, after));
 }
 
 static int check_move(strata *s, const struct st_record *r, const char *entity,

@@ -2,8 +2,9 @@
  * landing_rules.c - the rules of landing: which part comes from where, and what this machine knows.
  *
  * An attribute of ST_LANDING_ENTITY is the name of a part, a space and a scope: "check channel docs".
- * For the target and the check, its value is only "yes" or "no". An agent may be able to write to the
- * state directory, so their texts are files in the user's own directory, one for each attribute.
+ * Except for the method and the time limit, its value is only "yes" or "no". An agent may be able to
+ * write to the state directory, so the texts are files in the user's own directory, one for each
+ * attribute.
  */
 #include "lib/tasks/landing_state.h"
 
@@ -15,7 +16,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-static const char *const part_names[ST_LAND_PARTS] = {"target", "check", "method", "timeout_ms"};
+static const char *const part_names[ST_LAND_PARTS] = {
+    "target", "check", "method", "timeout_ms", "setup", "setup_when", "folder", "message"};
 static const char *const methods[] = {"rebase", "merge", "squash"};
 
 #define CHANNEL_SCOPE  "channel "
@@ -32,7 +34,7 @@ static void attribute_of(enum st_landing_part part, const char *scope, char out[
 
 static bool is_kept_locally(enum st_landing_part part)
 {
-    return part == ST_LAND_TARGET || part == ST_LAND_CHECK;
+    return part != ST_LAND_METHOD && part != ST_LAND_TIMEOUT;
 }
 
 /* NULL: there is no such method. */
@@ -215,41 +217,76 @@ static const char *local_text(strata *s, const struct st_landing_rule *rule,
     return kept;
 }
 
-/* Without the defaults. */
-static enum st_code lend_as_set(strata *s, const struct st_landing_rule *rule,
-                                strata_landing_rule *out)
+/* Without the defaults. `exempt` stands for a part that the rule exempts from. */
+static enum st_code lend_as_set(strata *s, const struct st_landing_rule *rule, const char *exempt,
+                                strata_landing_settings *out)
 {
-    const char *method = method_named(rule->parts[ST_LAND_METHOD].value);
-    *out = (strata_landing_rule){
-        .lands = rule->lands,
-        .checks = rule->checks,
-        .target = local_text(s, rule, ST_LAND_TARGET),
-        .check = local_text(s, rule, ST_LAND_CHECK),
-        .method = method != NULL ? method : "",
-        .check_timeout_ms = st_task_number_in(st_str_of(rule->parts[ST_LAND_TIMEOUT].value)),
-    };
-    if (out->target == NULL || out->check == NULL)
-        return ST_NO_MEMORY;
+    const char *texts[ST_LAND_PARTS] = {NULL};
+    bool is_known = true;
+    for (enum st_landing_part part = 0; part < ST_LAND_PARTS; part++) {
+        if (!is_kept_locally(part))
+            continue;
 
-    bool lacks_target = out->lands && out->target[0] == '\0';
-    bool lacks_check = out->checks && out->check[0] == '\0';
-    out->known = !lacks_target && !lacks_check;
+        bool is_exempt = strcmp(rule->parts[part].value, "no") == 0;
+        texts[part] = is_exempt ? exempt : local_text(s, rule, part);
+        if (texts[part] == NULL)
+            return ST_NO_MEMORY;
+        if (is_on(rule, part) && texts[part][0] == '\0')
+            is_known = false;
+    }
+
+    const char *method = method_named(rule->parts[ST_LAND_METHOD].value);
+    uint64_t timeout_ms = st_task_number_in(st_str_of(rule->parts[ST_LAND_TIMEOUT].value));
+    *out = (strata_landing_settings){
+        .size = sizeof *out,
+        .rule = {.lands = rule->lands,
+                 .checks = rule->checks,
+                 .known = is_known,
+                 .target = texts[ST_LAND_TARGET],
+                 .check = texts[ST_LAND_CHECK],
+                 .method = method != NULL ? method : "",
+                 .check_timeout_ms = timeout_ms},
+        .setup = texts[ST_LAND_SETUP],
+        .setup_when = texts[ST_LAND_SETUP_WHEN],
+        .folder = texts[ST_LAND_FOLDER],
+        .message = texts[ST_LAND_MESSAGE],
+    };
+    return ST_OK;
+}
+
+static enum st_code lend_with_defaults(strata *s, const struct st_landing_rule *rule,
+                                       strata_landing_settings *out)
+{
+    enum st_code code = lend_as_set(s, rule, "", out);
+    if (code != ST_OK)
+        return code;
+
+    if (out->rule.method[0] == '\0')
+        out->rule.method = methods[0];
+    if (out->rule.check_timeout_ms == 0)
+        out->rule.check_timeout_ms = STRATA_CHECK_TIMEOUT_MS;
+
+    /* Without a target and a check, the other parts have no use, so none is missed. */
+    if (!st_landing_applies(rule))
+        out->rule.known = true;
     return ST_OK;
 }
 
 enum st_code st_landing_rule_lend(strata *s, const struct st_landing_rule *rule,
                                   strata_landing_rule *out)
 {
-    enum st_code code = lend_as_set(s, rule, out);
-    if (out->method[0] == '\0')
-        out->method = methods[0];
-    if (out->check_timeout_ms == 0)
-        out->check_timeout_ms = STRATA_CHECK_TIMEOUT_MS;
+    strata_landing_settings settings;
+    enum st_code code = lend_with_defaults(s, rule, &settings);
+    if (code == ST_OK)
+        *out = settings.rule;
     return code;
 }
 
-int strata_landing_rule_get(strata *s, const char *id, strata_landing_rule *out)
+int strata_landing_settings_get(strata *s, const char *id, strata_landing_settings *out)
 {
+    if (!ST_HAS(out, message))
+        return st_lib_fail(s, ST_USAGE, "the size of strata_landing_settings is not set");
+
     char entity[ST_NUMBERED_SIZE + 1];
     struct st_landing_rule rule;
     int code = st_lib_begin(s);
@@ -261,9 +298,18 @@ int strata_landing_rule_get(strata *s, const char *id, strata_landing_rule *out)
     if (code == STRATA_OK)
         code = st_task_code(s, st_landing_rule_read(s, id != NULL ? entity : NULL, &rule));
     if (code == STRATA_OK)
-        code = st_task_code(s, st_landing_rule_lend(s, &rule, out));
+        code = st_task_code(s, lend_with_defaults(s, &rule, out));
 
     st_lib_end(s);
+    return code;
+}
+
+int strata_landing_rule_get(strata *s, const char *id, strata_landing_rule *out)
+{
+    strata_landing_settings settings = {.size = sizeof settings};
+    int code = strata_landing_settings_get(s, id, &settings);
+    if (code == STRATA_OK)
+        *out = settings.rule;
     return code;
 }
 
@@ -299,25 +345,18 @@ static int compare_scopes(const void *a, const void *b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-static enum st_code own_rule(strata *s, const char *scope, strata_landing_rule *out)
+static enum st_code own_rule(strata *s, const char *scope, strata_landing_settings *out)
 {
     struct st_landing_rule rule = {0};
     enum st_code code = read_scope(s, scope, &rule);
     conclude(&rule);
-    if (code == ST_OK)
-        code = lend_as_set(s, &rule, out);
-
-    if (!rule.lands && rule.parts[ST_LAND_TARGET].value[0] != '\0')
-        out->target = "none";
-    if (!rule.checks && rule.parts[ST_LAND_CHECK].value[0] != '\0')
-        out->check = "none";
-    return code;
+    return code == ST_OK ? lend_as_set(s, &rule, "none", out) : code;
 }
 
-int strata_landing_rule_each(strata *s,
-                             int (*visit)(void *arg, const char *channel, const char *task,
-                                          const strata_landing_rule *r),
-                             void *arg)
+int strata_landing_settings_each(strata *s,
+                                 int (*visit)(void *arg, const char *channel, const char *task,
+                                              const strata_landing_settings *settings),
+                                 void *arg)
 {
     int result = st_lib_begin(s);
     if (result != STRATA_OK)
@@ -334,7 +373,7 @@ int strata_landing_rule_each(strata *s,
         if (i > 0 && strcmp(scope, list.scopes[i - 1]) == 0)
             continue;
 
-        strata_landing_rule rule;
+        strata_landing_settings rule;
         struct st_str channel = st_str_of(scope);
         const char *of_channel = st_take_text(&channel, CHANNEL_SCOPE) ? channel.p : "";
         const char *of_task = scope[0] == '#' ? scope + 1 : "";
@@ -345,6 +384,26 @@ int strata_landing_rule_each(strata *s,
 
     free(list.scopes);
     return st_lib_end_visit(s, code, result);
+}
+
+struct rule_visitor {
+    int (*visit)(void *arg, const char *channel, const char *task, const strata_landing_rule *r);
+    void *arg;
+};
+
+static int visit_rule(void *arg, const char *channel, const char *task,
+                      const strata_landing_settings *settings)
+{
+    const struct rule_visitor *visitor = arg;
+    return visitor->visit(visitor->arg, channel, task, &settings->rule);
+}
+
+int strata_landing_rule_each(strata *s,
+                             int (*visit)(void *arg, const char *channel, const char *task,
+                                          const strata_landing_rule *r),
+                             void *arg)
+{
+    return strata_landing_settings_each(s, visit_rule, &(struct rule_visitor){visit, arg});
 }
 
 /* --- writing ---------------------------------------------------------------------------------- */
@@ -387,6 +446,37 @@ static int check_change(strata *s, const strata_landing_change *c)
     if (sets_time && (ms < TIMEOUT_FIELD->min || ms > TIMEOUT_FIELD->max))
         return st_lib_fail(s, ST_INVALID, "the time limit of a check is 1 second to 30 days");
     return is_given(c->check) ? st_lib_value(s, "check", st_str_of(c->check)) : STRATA_OK;
+}
+
+/* A tree's commands start there, so it must not lead out of the tree. */
+static bool is_folder_name(const char *folder)
+{
+    for (struct st_str rest = st_str_of(folder); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, '/');
+        if (name.n == 0 || st_str_equal(name, ST_STR("..")) || st_str_equal(name, ST_STR(".git")))
+            return false;
+    }
+    return true;
+}
+
+static int check_tree_parts(strata *s, const char *const texts[ST_LAND_PARTS])
+{
+    for (enum st_landing_part part = ST_LAND_SETUP; part < ST_LAND_PARTS; part++) {
+        if (!is_given(texts[part]))
+            continue;
+        if (st_task_blank(texts[part]))
+            return st_lib_fail(s, ST_INVALID, "the rule `%s` is empty", part_names[part]);
+
+        int code = st_lib_value(s, part_names[part], st_str_of(texts[part]));
+        if (code != STRATA_OK)
+            return code;
+    }
+
+    const char *folder = texts[ST_LAND_FOLDER];
+    if (is_given(folder) && !is_folder_name(folder))
+        return st_lib_fail(s, ST_INVALID, "'%.100s' is no folder below the top of the repository",
+                           folder);
+    return STRATA_OK;
 }
 
 static int find_scope(strata *s, const strata_landing_change *c, char scope[ST_SCOPE_SIZE],
@@ -454,17 +544,25 @@ static void warn_of_old_copies(strata *s)
 
 int strata_landing_rule_set(strata *s, const strata_landing_change *change)
 {
+    char timeout[24] = "";
+    if (change->check_timeout_ms != STRATA_RULE_REMOVE)
+        snprintf(timeout, sizeof timeout, "%" PRIu64, change->check_timeout_ms);
+    const char *texts[ST_LAND_PARTS] = {change->target, change->check, change->method,
+                                        change->check_timeout_ms != 0 ? timeout : NULL};
+    if (ST_HAS(change, message)) {
+        texts[ST_LAND_SETUP] = change->setup;
+        texts[ST_LAND_SETUP_WHEN] = change->setup_when;
+        texts[ST_LAND_FOLDER] = change->folder;
+        texts[ST_LAND_MESSAGE] = change->message;
+    }
+
     char scope[ST_SCOPE_SIZE] = "";
     struct st_landing_rule before = {0};
     int code = check_change(s, change);
     if (code == STRATA_OK)
+        code = check_tree_parts(s, texts);
+    if (code == STRATA_OK)
         code = find_scope(s, change, scope, &before);
-
-    char timeout[24] = "";
-    if (change->check_timeout_ms != STRATA_RULE_REMOVE)
-        snprintf(timeout, sizeof timeout, "%" PRIu64, change->check_timeout_ms);
-    const char *const texts[ST_LAND_PARTS] = {change->target, change->check, change->method,
-                                              change->check_timeout_ms != 0 ? timeout : NULL};
 
     /* A value that stays is not written again, because its time tells since when the rule holds. */
     char attributes[ST_LAND_PARTS][ATTRIBUTE_SIZE];

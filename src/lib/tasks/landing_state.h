@@ -30,6 +30,10 @@ enum st_landing_part {
     ST_LAND_CHECK,
     ST_LAND_METHOD,
     ST_LAND_TIMEOUT,
+    ST_LAND_SETUP,
+    ST_LAND_SETUP_WHEN,
+    ST_LAND_FOLDER,
+    ST_LAND_MESSAGE,
     ST_LAND_PARTS
 };
 

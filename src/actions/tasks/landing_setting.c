@@ -1,0 +1,217 @@
+/* landing_setting.c - see landing_setting.h. */
+#include "actions/tasks/landing_setting.h"
+
+#include "actions/tasks/field_params.h"
+#include "actions/tasks/task_answers.h"
+#include "output/commit_message.h"
+#include "store/system/file_io.h"
+
+const struct param param_target = {
+    .name = "land",
+    .option = "--land",
+    .placeholder = "BRANCH",
+    .help = "a task is done when its commit is on this branch, such as main or origin/main",
+    .type = PARAM_WORD,
+};
+const struct param param_check = {
+    .name = "check",
+    .option = "--check",
+    .placeholder = "COMMAND",
+    .help = "a task is done when this shell command has passed on its result",
+    .type = PARAM_TEXT,
+};
+const struct param param_check_timeout = {
+    .name = "check_timeout_ms",
+    .option = "--check-timeout",
+    .placeholder = "DURATION",
+    .help = "a check is stopped after this time; default: 30m",
+    .type = PARAM_DURATION,
+};
+const struct param param_method = {
+    .name = "method",
+    .option = "--method",
+    .placeholder = "rebase|merge|squash",
+    .help = "how a commit gets onto the branch; default: rebase",
+    .type = PARAM_WORD,
+};
+const struct param param_setup = {
+    .name = "setup",
+    .option = "--setup",
+    .placeholder = "COMMAND",
+    .help = "a shell command that prepares the work tree of each task, and of each check",
+    .type = PARAM_TEXT,
+};
+const struct param param_setup_when = {
+    .name = "setup_when",
+    .option = "--setup-when",
+    .placeholder = "PATH",
+    .help = "repeat the set-up in a tree only if such a file has changed; can be repeated",
+    .type = PARAM_WORD,
+    .traits = PARAM_LIST,
+};
+const struct param param_folder = {
+    .name = "folder",
+    .option = "--folder",
+    .placeholder = "DIR",
+    .help = "the agents, the set-up and the check start in this folder of the repository",
+    .type = PARAM_WORD,
+};
+const struct param param_commit_message = {
+    .name = "message",
+    .option = "--message",
+    .placeholder = "TEMPLATE",
+    .help = "the message of Strata's commits, such as 'feat: {{subject}}'; default: the title",
+    .type = PARAM_TEXT,
+};
+const struct param param_ruled_task = {
+    .name = "task",
+    .option = "--task",
+    .placeholder = "N",
+    .help = "the rules of landing are for this task or group",
+    .type = PARAM_TASK,
+};
+
+bool landing_is_changed(const struct action_call *call)
+{
+    static const struct param *const parts[] = {
+        &param_target,     &param_check,  &param_check_timeout,  &param_method, &param_setup,
+        &param_setup_when, &param_folder, &param_commit_message, NULL};
+    for (const struct param *const *part = parts; *part != NULL; part++)
+        if (action_given(call, *part))
+            return true;
+    return false;
+}
+
+/* 0 removes the other rules, so it does that here too. */
+static const char *or_removal(const char *text)
+{
+    return text != NULL && strcmp(text, "0") == 0 ? "" : text;
+}
+
+static const char *text_or_removal(const struct action_call *call, const struct param *param)
+{
+    return or_removal(action_text(call, param));
+}
+
+static bool names_something(const char *text)
+{
+    return text != NULL && text[0] != '\0' && strcmp(text, "none") != 0;
+}
+
+/* One on each line. NULL: none is given. */
+static const char *setup_paths(struct action_call *call)
+{
+    if (!action_given(call, &param_setup_when))
+        return NULL;
+
+    const char *const *paths = action_list(call, &param_setup_when);
+    const char *lines = paths[0];
+    for (size_t i = 1; paths[i] != NULL; i++)
+        lines = action_format(call, "%s\n%s", lines, paths[i]);
+    return or_removal(lines);
+}
+
+/* --- the folder ------------------------------------------------------------------------------- */
+
+/* The path of `dir` from the top of the caller's work tree: "" for the top itself. NULL: it is no
+ * directory in that tree. */
+static const char *from_the_top(struct action_call *call, const char *top, const char *dir)
+{
+    char real_top[ST_PATH_SIZE];
+    char real[ST_PATH_SIZE];
+    if (!st_real_path(top, real_top) || !st_real_path(dir, real) || !st_is_directory(real))
+        return NULL;
+
+    struct st_str rest = st_str_of(real);
+    bool is_inside = st_take_text(&rest, real_top) && (rest.n == 0 || st_take_text(&rest, "/"));
+    return is_inside ? action_format(call, "%s", rest.p) : NULL;
+}
+
+/* A person may name the folder from where they are, or from the top, as the listing shows it. */
+static int find_folder(struct action_call *call, const char **folder)
+{
+    const char *here = call->caller.dir;
+    char top[STRATA_PATH_SIZE];
+    if (!names_something(*folder) || here == NULL || !strata_work_tree(here, top))
+        return STRATA_OK;
+
+    const char *typed = *folder;
+    *folder = from_the_top(call, top, typed[0] == '/' ? typed : st_path_in(here, "%s", typed).text);
+    if (*folder == NULL)
+        *folder = from_the_top(call, top, st_path_in(top, "%s", typed).text);
+    if (*folder == NULL)
+        return action_refuse(call, STRATA_INVALID, "nothing was changed",
+                             "`%s` is no folder of this repository", say_shown(typed).text);
+
+    /* A channel or a task that asks for the top must not inherit a folder. */
+    bool inherits =
+        action_given(call, &param_task_channel) || action_given(call, &param_ruled_task);
+    if ((*folder)[0] == '\0' && inherits)
+        *folder = "none";
+    return STRATA_OK;
+}
+
+/* Who gives a command in a folder has probably tried it there. */
+static void offer_folder(struct action_call *call, const strata_landing_change *change)
+{
+    const char *here = call->caller.dir;
+    char top[STRATA_PATH_SIZE];
+    bool gives_command = names_something(change->check) || names_something(change->setup);
+    bool starts_commands = gives_command || names_something(change->target);
+    if (!starts_commands || change->folder != NULL || here == NULL || !strata_work_tree(here, top))
+        return;
+
+    const char *folder = from_the_top(call, top, here);
+    strata_landing_settings now = {.size = sizeof now};
+    if (folder == NULL || folder[0] == '\0' ||
+        strata_landing_settings_get(call->s, change->task, &now) != STRATA_OK ||
+        now.folder[0] != '\0')
+        return;
+
+    action_note(call,
+                "the agents, the set-up and the check start at the top of the repository. To "
+                "start them here, in %s, give the same command with: --folder .",
+                say_shown(folder).text);
+}
+
+/* --- the change ------------------------------------------------------------------------------- */
+
+static int check_message(struct action_call *call, const char *template)
+{
+    struct st_str unknown = commit_message_unknown_part(template != NULL ? template : "");
+    if (unknown.n == 0)
+        return STRATA_OK;
+    return action_refuse(call, STRATA_INVALID,
+                         "nothing was changed; the parts are " COMMIT_MESSAGE_PARTS,
+                         "the message has the unknown part %.*s", (int)unknown.n, unknown.p);
+}
+
+int landing_change(struct action_call *call)
+{
+    strata_landing_change change = {
+        .size = sizeof change,
+        .channel = action_text(call, &param_task_channel),
+        .task = action_text(call, &param_ruled_task),
+        .target = text_or_removal(call, &param_target),
+        .check = text_or_removal(call, &param_check),
+        .method = text_or_removal(call, &param_method),
+        .check_timeout_ms = action_number(call, &param_check_timeout, 0),
+        .setup = text_or_removal(call, &param_setup),
+        .setup_when = setup_paths(call),
+        .folder = text_or_removal(call, &param_folder),
+        .message = text_or_removal(call, &param_commit_message),
+    };
+    if (action_given(call, &param_check_timeout) && change.check_timeout_ms == 0)
+        change.check_timeout_ms = STRATA_RULE_REMOVE;
+
+    int code = check_message(call, change.message);
+    if (code == STRATA_OK)
+        code = find_folder(call, &change.folder);
+    if (code == STRATA_OK)
+        code = strata_landing_rule_set(call->s, &change);
+
+    call->wrote = code == STRATA_OK;
+    if (call->wrote)
+        offer_folder(call, &change);
+    return code;
+}

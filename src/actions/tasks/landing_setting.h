@@ -1,0 +1,14 @@
+/* landing_setting.h - the part of the action `rules` that sets the rules of landing. */
+#ifndef ST_ACTIONS_LANDING_SETTING_H
+#define ST_ACTIONS_LANDING_SETTING_H
+
+#include "actions/base/action.h"
+
+extern const struct param param_target, param_check, param_check_timeout, param_method, param_setup,
+    param_setup_when, param_folder, param_commit_message, param_ruled_task;
+
+bool landing_is_changed(const struct action_call *call);
+/* The caller has made sure that a person asks. Returns a code. */
+int landing_change(struct action_call *call);
+
+#endif
