@@ -15,19 +15,29 @@ static json_t *title_of(const strata_landing_halt *halt)
         return out_json_line("%s itself fails the check", target);
     if (halt->kind == STRATA_HOLD_EDITS)
         return out_json_line("uncommitted edits keep tasks from landing on %s", target);
+    if (halt->push_refused)
+        return out_json_line("nothing can land on %s: the remote refuses the push", target);
     if (target[0] == '\0')
         return json_string("the check cannot run");
     return out_json_line("nothing can land on %s: the check cannot run, or Git fails", target);
 }
 
-static const char *advice_of(int kind)
+static const char *advice_of(const strata_landing_halt *halt)
 {
-    if (kind == STRATA_HOLD_RED)
+    if (halt->push_refused)
+        return "if the branch is protected, push a branch for the night, land there (strata rules "
+               "--land origin/night), and open one pull request from it; otherwise check your "
+               "right "
+               "to push. No work is lost";
+    if (halt->kind == STRATA_HOLD_RED)
         return "commit a fix to the target, or add a task for it: work that passes the check still "
-               "lands";
-    if (kind == STRATA_HOLD_EDITS)
+               "lands. If the check passes in your own tree, it needs files that Git does not "
+               "have: "
+               "install them with `strata rules --setup COMMAND`, or name them in .worktreeinclude";
+    if (halt->kind == STRATA_HOLD_EDITS)
         return "commit or stash the edits; Strata never discards them";
-    return "remove the cause; `strata rules` shows and sets the check and its time limit";
+    return "remove the cause; `strata rules` shows and sets the check and its time limit. If the "
+           "check lacks packages, install them with `strata rules --setup COMMAND`";
 }
 
 static int add_hold(void *all, const strata_landing_halt *halt)
@@ -35,7 +45,7 @@ static int add_hold(void *all, const strata_landing_halt *halt)
     json_t *evidence =
         json_pack("{s:s,s:s,s:s,s:o,s:s}", "target", halt->target, "landing_task", halt->task,
                   "commit", halt->commit, "text", out_json_text(halt->text, strlen(halt->text)),
-                  "advice", advice_of(halt->kind));
+                  "advice", advice_of(halt));
     const char *subject = halt->target[0] != '\0' ? halt->target : ONLY_CHECKED;
     return out_cases_add(all, OUT_LANDING, NULL, subject, halt->since_ms, title_of(halt), evidence);
 }

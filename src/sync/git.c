@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 /* Arguments of one call: long lists go through standard input. */
-#define ARGS_MAX 64
+#define ARGS_MAX 72
 /* Between asking a process to end, so that it removes its locks, and ending it. Milliseconds. */
 #define GRACE_MS 2000
 /* How often a long call shows its progress. */
@@ -85,6 +85,9 @@ static uint64_t wait_of(const struct st_git *g, const struct st_git_call *call)
  * reference, wait briefly for a locked reference, and write an index as one plain file. */
 static const char *const settings[] = {"-c", "credential.interactive=false",
                                        "-c", "core.hooksPath=/dev/null",
+                                       "-c", "hook.reference-transaction.enabled=false",
+                                       "-c", "hook.pre-push.enabled=false",
+                                       "-c", "hook.post-index-change.enabled=false",
                                        "-c", "core.fsync=committed,reference",
                                        "-c", "core.filesRefLockTimeout=1000",
                                        "-c", "core.fsmonitor=",

@@ -14,7 +14,7 @@ import layout
 ORDER = """core core/ledger store/system store/log store/index store/archive ledger markdown sync
     lib/base lib/facts lib/ledger lib/tasks lib/files lib/storage lib/cluster lib output formats audit
     actions/base actions/facts actions/agents actions/ledger actions/tasks actions/operator actions mcp
-    cli/remote cli/base cli/facts cli/ledger cli/tasks cli/work cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli
+    cli/remote cli/base cli/facts cli/ledger cli/tasks cli/trees cli/work cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli
     serve/peers serve/exchange serve/cluster serve/agents serve""".split()
 # These reach a workspace through strata.h only, and through the headers for the service, which are not installed.
 FRONT = ("output", "formats", "audit", "actions", "mcp", "cli", "serve")

@@ -28,21 +28,29 @@ int child_refuse(struct cli *c, const char *program, int error)
     return c->status;
 }
 
-int child_check(struct cli *c, const char *program)
+const char *child_find(struct cli *c, const char *program)
 {
     if (strchr(program, '/') != NULL)
-        return st_is_executable(program) ? 0 : errno;
+        return st_is_executable(program) ? program : NULL;
+
     const char *path = getenv("PATH");
     int error = ENOENT;
     for (char *rest = cli_format(c, "%s", path != NULL ? path : "/usr/bin:/bin");
          rest != NULL && *rest != '\0';) {
         const char *dir = strsep(&rest, ":");
-        if (st_is_executable(cli_format(c, "%s/%s", dir[0] != '\0' ? dir : ".", program)))
-            return 0;
+        const char *file = cli_format(c, "%s/%s", dir[0] != '\0' ? dir : ".", program);
+        if (st_is_executable(file))
+            return file;
         if (errno == EACCES)
             error = EACCES;
     }
-    return error;
+    errno = error;
+    return NULL;
+}
+
+int child_check(struct cli *c, const char *program)
+{
+    return child_find(c, program) != NULL ? 0 : errno;
 }
 
 /* A tenth of the term is the margin; the last bit of it is for the watchdog itself. */

@@ -55,6 +55,8 @@ struct child {
 
 /* Whether `program` can be executed (looks along PATH). 0 or an errno value. */
 int child_check(struct cli *c, const char *program);
+/* The path under which PATH has `program`; see cli_format(). NULL with errno. */
+const char *child_find(struct cli *c, const char *program);
 /* Refuses the call (see cli_refuse()) if `error`, an errno value, is not 0. Returns c->status. */
 int child_refuse(struct cli *c, const char *program, int error);
 /* Runs it to its end. Returns whether it exited with 0 in time. If it could not be started,

@@ -6,13 +6,25 @@
 static const struct cli_option opt_follow = {"--follow", 'f', NULL,
                                              "keep running, and land each task as it comes", 0};
 
+static const struct cli_option opt_of_run = {"--of-run", 0, NULL, "this lander serves a run",
+                                             CLI_OPTION_HIDDEN};
+static const struct cli_option opt_run_setup = {"--run-setup", 0, "COMMAND",
+                                                "the value of `run --setup`", CLI_OPTION_HIDDEN};
+
 static int cmd_land(struct cli *c)
 {
     if (work_open(c) != 0)
         return c->status;
 
-    struct lander l = {
-        .c = c, .follows = cli_given(c, &opt_follow), .run_fd = -1, .events = cli_array(c)};
+    struct lander l = {.c = c,
+                       .follows = cli_given(c, &opt_follow),
+                       .serves_run = cli_given(c, &opt_of_run),
+                       .run_setup = cli_value(c, &opt_run_setup),
+                       .run_fd = -1,
+                       .events = cli_array(c)};
+
+    /* A user without a home directory has no rules either, so nothing needs a tree. */
+    (void)task_trees_find(c, &l.trees);
     int code = strata_run_begin(c->s, &l.run, &l.run_fd);
     if (code == STRATA_OK)
         code = strata_lander_begin(c->s);
@@ -27,6 +39,7 @@ static int cmd_land(struct cli *c)
         status = land_queue_work(&l, cli_ms(c, &opt_wait, 0));
         strata_lander_end(c->s);
         land_git_close(&l.git);
+        tree_rules_release(&l.rules);
     }
 
     if (l.run_fd >= 0)
@@ -36,11 +49,11 @@ static int cmd_land(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_land_commands[] = {
-    {"land", "", 0, 0, {&opt_follow},
+    {"land", "", 0, 0, {&opt_follow, &opt_of_run, &opt_run_setup},
      "check finished tasks, and put their commits on the target",
      "Under `strata rules --land BRANCH` or `--check COMMAND`, a finished task waits for this "
      "command. It takes such tasks by priority, then the oldest first, until none is left. For each, "
-     "it merges the commit with the target in a scratch work tree, runs the check there, and moves "
+     "it merges the commit with the target in a scratch work tree, runs the set-up and the check there, and moves "
      "the target. Then the task is done. `strata output TASK` shows the check's output, also while "
      "it runs.\n\n"
      "After a conflict or a failed check, the task goes back to its agent, and the queue goes on. If "

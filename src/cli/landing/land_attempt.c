@@ -127,8 +127,8 @@ struct check_subject {
 static struct land_checked check_commit(struct land_job *job, struct check_subject subject)
 {
     struct land_git *g = job->git;
-    const char *check = job->task->rule.check;
-    if (!subject.afresh && land_scratch_has_passed(g, job->scratch, subject.tree, check)) {
+    uint64_t rules_mark = tree_rules_mark(&job->lander->rules);
+    if (!subject.afresh && land_scratch_has_passed(g, job->scratch, subject.tree, rules_mark)) {
         ST_TRACE("land: the tree %.12s has passed before", subject.tree);
         return (struct land_checked){.verdict = LAND_CHECK_PASSED};
     }
@@ -138,9 +138,9 @@ static struct land_checked check_commit(struct land_job *job, struct check_subje
                                      .tail = ""};
 
     struct land_checked run =
-        land_check_run(job->lander, job->task, job->scratch->tree.text, subject.name);
+        land_check_scratch(job->lander, job->task, subject.commit, subject.name);
     if (run.verdict == LAND_CHECK_PASSED)
-        land_scratch_note_pass(g, job->scratch, subject.tree, check);
+        land_scratch_note_pass(g, job->scratch, subject.tree, rules_mark);
     return run;
 }
 
@@ -157,7 +157,7 @@ static enum land_outcome find_the_fault(struct land_job *job, const struct land_
     if (!has_failed(run) && !is_missing)
         return cannot_check(job, run);
 
-    uint64_t check = st_checksum(job->task->rule.check, strlen(job->task->rule.check));
+    uint64_t check = tree_rules_mark(&l->rules);
     if (strcmp(l->red.text, target->tip.text) == 0 && l->red_check == check) {
         job->git->trouble = NULL;
         return LAND_RED;
@@ -219,11 +219,13 @@ static bool resume_recorded(struct land_job *job)
 /* A person may have changed the rule while the check ran. */
 static bool rule_is_unchanged(struct land_job *job)
 {
+    struct lander *l = job->lander;
     const strata_landing_rule *used = &job->task->rule;
-    strata_landing_rule now;
-    return strata_landing_rule_get(job->lander->c->s, job->task->id, &now) == STRATA_OK &&
-           now.known && strcmp(now.target, used->target) == 0 &&
-           strcmp(now.check, used->check) == 0;
+    ST_AUTO(tree_rules_release) struct tree_rules now = {0};
+    return tree_rules_read(l->c->s, job->task->id, l->run_setup, &now) == STRATA_OK &&
+           now.rule.known && strcmp(now.rule.target, used->target) == 0 &&
+           strcmp(now.rule.check, used->check) == 0 &&
+           tree_rules_mark(&now) == tree_rules_mark(&l->rules);
 }
 
 static int look_again_and_record(struct land_job *job)
@@ -258,6 +260,8 @@ static enum land_outcome move_target(struct land_job *job)
         return LAND_AGAIN;
     case LAND_MOVE_WAITS:
         return LAND_EDITS;
+    case LAND_MOVE_REFUSED:
+        return LAND_REFUSED;
     case LAND_MOVE_TROUBLE:
         break;
     }
@@ -296,6 +300,7 @@ static enum land_outcome land(struct land_job *job)
                                      .commit = task->commit,
                                      .task = task->id,
                                      .title = task->title,
+                                     .template = job->lander->rules.message,
                                      .is_shared = job->target.remote != NULL};
     int has_landed = has_record(task) ? land_history_has(g, job->merge.base, task->result) : 0;
     if (has_landed > 0)
@@ -352,7 +357,7 @@ static enum land_outcome only_check(struct land_job *job)
             check_commit(job, (struct check_subject){
                                   .commit = task->commit, .tree = tree.text, .name = "its commit"});
     } else if (st_is_directory(task->dir)) {
-        run = land_check_run(job->lander, task, task->dir, task->dir);
+        run = land_check_in_place(job->lander, task);
     } else {
         land_trouble(g, "task %s has no commit, and its directory is not on this machine",
                      task->id);

@@ -1,4 +1,4 @@
-/* land_check.c - runs the check, with a time limit, and says what its end means. */
+/* land_check.c - runs the check or its set-up, with a time limit, and says what its end means. */
 #include "cli/landing/lander.h"
 
 #include "cli/work/work_patience.h"
@@ -97,30 +97,24 @@ static struct land_checked verdict_of(struct lander *l, const struct child *chil
     return run;
 }
 
-struct land_checked land_check_run(struct lander *l, const strata_landing *task, const char *dir,
-                                   const char *subject)
+struct land_checked land_command_run(struct lander *l, const strata_landing *task,
+                                     const struct land_command *command)
 {
     struct land_git *g = &l->git;
     strata *s = l->c->s;
-    strata_lander_step(s, task->id, "checking");
-    land_report(l, (struct land_event){.name = "checking",
-                                       .task = task,
-                                       .text = land_format(g, "checking %s", subject)});
-
     struct reach_output output = reach_output_begin(s, STRATA_OUTPUT_TASK, task->id);
-    const char *heading = land_format(g, "--- the check of %s\n", subject);
+    const char *heading = land_format(g, "--- the %s of %s\n", command->name, command->subject);
     reach_output_add(&output, st_str_of(heading));
     uint64_t skipped = output_total(s, task->id);
 
     /* One stream keeps the order of the lines. */
-    const char *script = land_format(g, "exec </dev/null 2>&1; %s", task->rule.check);
+    const char *script = land_format(g, "exec </dev/null 2>&1; %s", command->script);
     const char *const argv[] = {"/bin/sh", "-c", script, NULL};
-    const char *const variables[] = {land_format(g, "STRATA_TASK=%s", task->id), NULL};
     struct running_check check = {.lander = l, .task = task};
     check.child = (struct child){
         .process = {.argv = argv,
-                    .environment = {land_foreign_variables, variables},
-                    .dir = dir,
+                    .environment = {land_foreign_variables, command->environment->list},
+                    .dir = command->dir,
                     .inherit_fd = l->run_fd},
         .timeout_ms = task->rule.check_timeout_ms,
         .term = &l->turn.term,
@@ -143,7 +137,7 @@ struct land_checked land_check_run(struct lander *l, const strata_landing *task,
     reach_output_end(&output, run.verdict == LAND_CHECK_PASSED);
     child_release(&check.child);
 
-    ST_TRACE("land: a check for task %s %s", task->id, run.how);
+    ST_TRACE("land: a %s for task %s %s", command->name, task->id, run.how);
     return run;
 }
 

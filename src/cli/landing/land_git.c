@@ -36,6 +36,8 @@ static const char *const settings[] = {"core.hooksPath=/dev/null",
                                        "submodule.recurse=false",
                                        "log.showSignature=false"};
 #define SETTING_COUNT (sizeof settings / sizeof settings[0])
+/* No repository has more hooks in its configuration. Each takes two arguments of each call. */
+#define CONFIGURED_HOOKS_MAX 100
 
 static char *format_list(struct land_git *g, const char *format, va_list args)
 {
@@ -84,6 +86,36 @@ void land_git_open(struct land_git *g, struct cli *c)
     g->nameless = git_call(c, "var", "GIT_COMMITTER_IDENT", NULL) == NULL;
 }
 
+static void add_setting(const char **options, size_t *count, const char *setting)
+{
+    options[(*count)++] = "-c";
+    options[(*count)++] = setting;
+    options[*count] = NULL;
+}
+
+/* Since Git 2.54, the configuration can define hooks, and core.hooksPath does not reach those. */
+void land_git_begin(struct land_git *g)
+{
+    g->options = st_arena_take(&g->texts, (2 * (SETTING_COUNT + CONFIGURED_HOOKS_MAX) + 1) *
+                                              sizeof *g->options);
+    out_need_memory(g->options != NULL);
+
+    size_t count = 0;
+    for (size_t i = 0; i < SETTING_COUNT; i++)
+        add_setting(g->options, &count, settings[i]);
+
+    bool has_hooks =
+        g->common != NULL && land_git(g, g->root, "config", "-z", "--name-only", "--get-regexp",
+                                      "^hook\\..*\\.command$", NULL) == 0;
+    struct st_str keys = has_hooks ? st_buf_str(&g->out) : ST_STR("");
+    for (size_t i = 0; keys.n > 0 && i < CONFIGURED_HOOKS_MAX; i++) {
+        struct st_str key = st_take_until(&keys, '\0');
+        int name_size = (int)(key.n - strlen(".command"));
+        add_setting(g->options, &count, land_format(g, "%.*s.enabled=false", name_size, key.p));
+    }
+    g->trouble = NULL;
+}
+
 void land_git_close(struct land_git *g)
 {
     st_buf_release(&g->out);
@@ -91,32 +123,43 @@ void land_git_close(struct land_git *g)
     st_arena_reset(&g->texts);
 }
 
-static const char **arguments_of(struct land_git *g, const struct land_call *call)
+static size_t count_words(const char *const *words)
 {
     size_t count = 0;
-    while (call->args[count] != NULL)
+    while (words[count] != NULL)
         count++;
-    const char **argv = st_arena_take(&g->texts, (count + 2 * SETTING_COUNT + 8) * sizeof *argv);
+    return count;
+}
+
+/* A script gets Git's options as its first arguments, so that the shell never reads them as code. */
+static const char *script_with_git(struct land_git *g, const char *script, size_t option_count)
+{
+    const char *keep = "";
+    const char *options = "";
+    for (size_t i = 0; i < option_count; i++) {
+        keep = land_format(g, "%so%zu=$1; shift\n", keep, i);
+        options = land_format(g, "%s \"$o%zu\"", options, i);
+    }
+    return land_format(g, "%sgit() { command git%s \"$@\"; }\n%s", keep, options, script);
+}
+
+static const char **arguments_of(struct land_git *g, const struct land_call *call)
+{
+    size_t count = count_words(call->args);
+    size_t option_count = count_words(g->options);
+    const char **argv = st_arena_take(&g->texts, (count + option_count + 8) * sizeof *argv);
     out_need_memory(argv != NULL);
 
     size_t n = 0;
     if (call->script != NULL) {
-        const char *options = "";
-        for (size_t i = 0; i < SETTING_COUNT; i++)
-            options = land_format(g, "%s -c %s", options, settings[i]);
         argv[n++] = "/bin/sh";
         argv[n++] = "-c";
-        argv[n++] = land_format(g, "git() { command git%s \"$@\"; }\n%s", options, call->script);
-        argv[n++] = "sh";
-    } else {
-        argv[n++] = "git";
-        for (size_t i = 0; i < SETTING_COUNT; i++) {
-            argv[n++] = "-c";
-            argv[n++] = settings[i];
-        }
+        argv[n++] = script_with_git(g, call->script, option_count);
     }
+    argv[n++] = call->script != NULL ? "sh" : "git";
 
-    memcpy(argv + n, call->args, (count + 1) * sizeof *argv);
+    memcpy(argv + n, g->options, option_count * sizeof *argv);
+    memcpy(argv + n + option_count, call->args, (count + 1) * sizeof *argv);
     return argv;
 }
 

@@ -22,6 +22,8 @@ struct land_git {
     void (*tick)(void *arg); /* called while Git works */
     void *tick_arg;
 
+    const char **options; /* before each command; see land_git_begin() */
+
     struct st_buf out, err; /* of the last call, each with a NUL behind it */
     const char *trouble;    /* why the last step has failed */
     struct st_arena texts;  /* see land_format() */
@@ -41,6 +43,8 @@ extern const char *const land_foreign_variables[];
 
 void land_git_open(struct land_git *g, struct cli *c);
 void land_git_close(struct land_git *g);
+/* Begins the work on a task: looks for hooks to switch off. It holds until g->texts is reset. */
+void land_git_begin(struct land_git *g);
 
 /* The text lives until g->texts is reset, which is after each task. Never NULL. */
 char *land_format(struct land_git *g, const char *format, ...) CLI_PRINTF(2);

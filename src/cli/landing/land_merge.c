@@ -11,6 +11,7 @@
 #include "cli/landing/land_merge.h"
 
 #include "cli/landing/land_notes.h"
+#include "output/commit_message.h"
 #include "store/system/trace.h"
 
 /* How many commits of a task give their messages to a squash. */
@@ -121,12 +122,20 @@ static enum land_merged why_not_merged(struct land_git *g, const char *tree, str
 
 static const char *subject_of(struct land_git *g, const struct land_merge *m)
 {
-    return land_format(g, "%.*s (task %s)", (int)strcspn(m->title, "\r\n"), m->title, m->task);
+    const char *title = land_format(g, "%.*s", (int)strcspn(m->title, "\r\n"), m->title);
+    if (m->template[0] == '\0')
+        return land_format(g, "%s (task %s)", title, m->task);
+
+    ST_AUTO(st_buf_release) struct st_buf message = {.alloc = g->out.alloc};
+    commit_message_write(m->template, m->task, title, &message);
+    out_need_memory(!message.failed);
+    return land_format(g, "%s", message.p);
 }
 
 static enum land_merged by_merge(struct land_git *g, const char *tree, struct land_merge *m)
 {
-    const char *message = land_format(g, "Merge: %s", subject_of(g, m));
+    const char *message =
+        land_format(g, "%s%s", m->template[0] != '\0' ? "" : "Merge: ", subject_of(g, m));
     if (land_git(g, tree, "merge", "--quiet", "--no-ff", "--no-edit", "--no-stat", "--no-autostash",
                  "-m", message, m->commit, NULL) != 0)
         return why_not_merged(g, tree, m);

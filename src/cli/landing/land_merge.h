@@ -18,8 +18,8 @@ struct land_merge {
     /* in */
     enum land_method method;
     const char *base, *base_tree, *commit;
-    const char *task, *title; /* for the message of a new commit */
-    bool is_shared;           /* other machines land on this target too */
+    const char *task, *title, *template; /* for the message of a new commit */
+    bool is_shared;                      /* other machines land on this target too */
     /* out; see land_format() */
     struct land_hash result,
         tree;                /* if the merge is needless, the result is a commit of the base */

@@ -82,10 +82,15 @@ static void aside_remove(struct land_queue *q, struct aside *a)
     *a = q->asides[--q->count];
 }
 
+static bool is_trouble(const struct aside *a)
+{
+    return a->why == LAND_TROUBLE || a->why == LAND_REFUSED;
+}
+
 /* Whether the lander itself will get further with it, without a person. */
 static bool will_pass(const struct aside *a)
 {
-    return a->why == LAND_BUSY || (a->why == LAND_TROUBLE && a->tries < TRIES_MAX);
+    return a->why == LAND_BUSY || (is_trouble(a) && a->tries < TRIES_MAX);
 }
 
 static bool may_try_again(const struct land_queue *q, const struct aside *a)
@@ -100,7 +105,7 @@ static uint64_t pause_of(const struct aside *a)
     if (will_pass(a))
         return TRY_PAUSE_MS;
 
-    uint64_t most_ms = a->why == LAND_TROUBLE ? TROUBLE_PAUSE_MS_MAX : LOOK_PAUSE_MS_MAX;
+    uint64_t most_ms = is_trouble(a) ? TROUBLE_PAUSE_MS_MAX : LOOK_PAUSE_MS_MAX;
     uint64_t pause_ms = FIRST_PAUSE_MS;
     for (unsigned i = 1; i < a->tries && pause_ms < most_ms; i++)
         pause_ms *= 2;
@@ -124,6 +129,7 @@ static int open_case(struct land_queue *q, const struct aside *a, const char *te
     strata_landing_halt halt = {
         .size = sizeof halt, .target = a->target, .task = a->task, .text = text};
     halt.kind = a->why == LAND_EDITS ? STRATA_HOLD_EDITS : STRATA_HOLD_CANNOT;
+    halt.push_refused = a->why == LAND_REFUSED;
     if (a->why == LAND_RED) {
         halt.kind = STRATA_HOLD_RED;
         halt.task = NULL;
@@ -256,7 +262,8 @@ static void report_aside(struct land_queue *q, const struct aside *a, const char
     } else if (a->why == LAND_UNKNOWN) {
         event.name = "trouble";
         event.reason = "rule";
-        event.text = "cannot land here: this machine lacks the target or the check of its rule";
+        event.text = "cannot land here: this machine lacks the target or the check of its rule, or "
+                     "another part";
     } else {
         event.name = "trouble";
     }
@@ -297,8 +304,7 @@ static bool is_still_red(struct land_queue *q)
         return false;
 
     struct land_target target;
-    const char *check = q->next.rule.check;
-    bool is_same = q->lander->red_check == st_checksum(check, strlen(check)) &&
+    bool is_same = q->lander->red_check == tree_rules_mark(&q->lander->rules) &&
                    land_target_read(&q->lander->git, a->target, &target) &&
                    strcmp(target.tip.text, a->red.text) == 0;
     if (!is_same) {
@@ -330,6 +336,12 @@ static int work_on_next(struct land_queue *q)
 {
     struct lander *l = q->lander;
     size_t done_before = l->done_count;
+    if (tree_rules_read(l->c->s, q->next.id, l->run_setup, &l->rules) != STRATA_OK) {
+        land_failed(l);
+        return l->error.code;
+    }
+
+    land_git_begin(&l->git);
     if (is_still_red(q))
         return STRATA_OK;
 
@@ -407,7 +419,7 @@ static int work(struct land_queue *q)
 
     while (!must_end(l)) {
         st_arena_reset(&l->git.texts);
-        l->git.trouble = NULL;
+        l->git.options = NULL;
 
         uint64_t cursor = 0;
         int code = strata_events_end(l->c->s, &cursor);
@@ -454,13 +466,19 @@ static int say_what_is_left(struct land_queue *q)
     switch (q->asides[0].why) {
     case LAND_RED:
         return cli_error(
-            c, STRATA_CONFLICT, "fix it there, or hand in a task that does; see: strata pending",
+            c, STRATA_CONFLICT,
+            "fix it there, or hand in a task that does. If it passes in your own tree, the check's "
+            "tree lacks something; see: strata pending",
             "%s cannot land: %s itself fails the check", left.text, q->asides[0].target);
     case LAND_EDITS:
         return cli_error(
             c, STRATA_TIMEOUT,
             "their author commits or stashes them; `strata land --wait 10m` waits for that",
             "%s cannot land yet: a person's edits are in the way", left.text);
+    case LAND_REFUSED:
+        return cli_error(c, STRATA_UNAVAILABLE, "see: strata pending",
+                         "%s cannot land: the remote refuses the push to %s", left.text,
+                         q->asides[0].target);
     case LAND_UNKNOWN:
         return cli_error(c, STRATA_DENIED,
                          "a person gives them on this machine: strata rules --land BRANCH --check "

@@ -2,6 +2,7 @@
 #include "cli/landing/land_scratch.h"
 
 #include "cli/landing/land_notes.h"
+#include "cli/trees/tree_prepare.h"
 #include "store/system/trace.h"
 
 #include <errno.h>
@@ -9,6 +10,8 @@
 
 /* Of a target's name, in the name of its directory. Bytes. */
 #define NAME_SHOWN_MAX 40
+/* By this name in its path, the library knows a scratch tree, and writes no views into it. */
+#define HOMES "strata-landing"
 
 /* A branch may have slashes, and may differ from another one only in case. So a hash follows. */
 static const char *directory_name(struct land_git *g, const char *target)
@@ -23,26 +26,60 @@ static const char *directory_name(struct land_git *g, const char *target)
     return land_format(g, "%s-%08" PRIx32, name, (uint32_t)st_checksum(target, strlen(target)));
 }
 
-enum land_guard land_scratch_enter(struct land_git *g, const char *target, struct land_scratch *out)
+/* Returns the descriptor that holds the guard, or a negative errno value. */
+static int try_guard(const char *home)
 {
     const struct st_env *env = st_env_posix();
-    out->home = st_path_in(g->common, "strata-landing/%s", directory_name(g, target));
-    out->tree = st_path_in(out->home.text, "tree");
-
-    struct st_pathname guard = st_path_in(out->home.text, "guard");
+    struct st_pathname guard = st_path_in(home, "guard");
     (void)st_directory_make_above(guard.text, 0777);
     int fd = env->open(env->ctx, guard.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
     int error = fd < 0 ? fd : env->lock_try(env->ctx, fd);
-    if (error == 0) {
+    if (error == 0)
+        return fd;
+
+    if (fd >= 0)
+        st_fd_close(&fd);
+    return error;
+}
+
+/* Landers before 0.6.0 keep their tree beside the guard, inside the project. */
+static int remove_inner_tree(void *git, const char *name)
+{
+    struct land_git *g = git;
+    const char *home = land_format(g, "%s/" HOMES "/%s", g->common, name);
+    const char *tree = land_format(g, "%s/tree", home);
+    int guard_fd = st_exists(tree) ? try_guard(home) : -1;
+    if (guard_fd < 0)
+        return 0;
+
+    /* Git refuses a tree that is broken, but forgets one that is gone. */
+    ST_TRACE("land: removes the old scratch tree of %s", name);
+    if (land_git_to_the_end(g, "worktree", "remove", "--force", "--force", tree, NULL) != 0) {
+        st_tree_remove(tree);
+        (void)land_git_to_the_end(g, "worktree", "remove", "--force", "--force", tree, NULL);
+    }
+    g->trouble = NULL;
+    st_fd_close(&guard_fd);
+    return 0;
+}
+
+enum land_guard land_scratch_enter(struct land_git *g, const char *trees_dir, const char *target,
+                                   struct land_scratch *out)
+{
+    const struct st_env *env = st_env_posix();
+    (void)env->list(env->ctx, st_path_in(g->common, HOMES).text, remove_inner_tree, g);
+
+    out->home = st_path_in(g->common, HOMES "/%s", directory_name(g, target));
+    out->tree = st_path_in(trees_dir, HOMES "/%s", directory_name(g, target));
+    int fd = try_guard(out->home.text);
+    if (fd >= 0) {
         g->guard_fd = fd;
         return LAND_GUARD_HELD;
     }
 
-    if (fd >= 0)
-        st_fd_close(&fd);
-    if (error == -EWOULDBLOCK)
+    if (fd == -EWOULDBLOCK)
         return LAND_GUARD_BUSY;
-    land_trouble(g, "cannot lock %s: %s", guard.text, strerror(-error));
+    land_trouble(g, "cannot lock %s/guard: %s", out->home.text, strerror(-fd));
     return LAND_GUARD_FAILED;
 }
 
@@ -81,17 +118,18 @@ static bool make_anew(struct land_git *g, const struct land_scratch *scratch, co
     const char *tree = scratch->tree.text;
     ST_TRACE("land: makes the scratch work tree");
     st_tree_remove(tree);
+    (void)st_directory_make_above(tree, 0700); /* if it fails, Git says why */
 
     if (land_git_to_the_end(g, "worktree", "add", "--quiet", "--force", "--force", "--detach",
                             "--no-checkout", "--lock", "--reason",
                             "strata land merges and checks here", tree, commit, NULL) != 0)
         return false;
 
-    /* A new tree inherits a sparse checkout, but the check needs all files. */
-    const char *git_dir = own_git_dir(g, scratch);
-    if (git_dir == NULL)
+    if (own_git_dir(g, scratch) == NULL)
         return land_trouble(g, "Git has not made the work tree %s", tree);
-    (void)st_file_remove(land_format(g, "%s/info/sparse-checkout", git_dir));
+
+    /* The check needs all files, also if the person has a sparse checkout. */
+    tree_before_checkout(tree, true);
     return true;
 }
 
@@ -102,6 +140,12 @@ static bool check_out(struct land_git *g, const char *tree, const char *commit)
            land_git(g, tree, "clean", "--quiet", "-ffd", NULL) == 0;
 }
 
+bool land_scratch_show_fresh(struct land_git *g, const struct land_scratch *scratch,
+                             const char *commit)
+{
+    return make_anew(g, scratch, commit) && check_out(g, scratch->tree.text, commit);
+}
+
 bool land_scratch_show(struct land_git *g, const struct land_scratch *scratch, const char *commit)
 {
     const char *git_dir = own_git_dir(g, scratch);
@@ -110,23 +154,24 @@ bool land_scratch_show(struct land_git *g, const struct land_scratch *scratch, c
         if (check_out(g, scratch->tree.text, commit))
             return true;
     }
-    return make_anew(g, scratch, commit) && check_out(g, scratch->tree.text, commit);
+    return land_scratch_show_fresh(g, scratch, commit);
 }
 
-static const char *pass_key(struct land_git *g, const char *tree, const char *check)
+static const char *pass_key(struct land_git *g, const char *tree, uint64_t rules_mark)
 {
-    return land_format(g, "%s-%016" PRIx64, tree, st_checksum(check, strlen(check)));
+    return land_format(g, "%s-%016" PRIx64, tree, rules_mark);
 }
 
 bool land_scratch_has_passed(struct land_git *g, const struct land_scratch *scratch,
-                             const char *tree, const char *check)
+                             const char *tree, uint64_t rules_mark)
 {
     const char *notes = land_notes_read(g, st_path_in(scratch->home.text, "passed").text);
-    return land_note_find(g, notes, pass_key(g, tree, check)) != NULL;
+    return land_note_find(g, notes, pass_key(g, tree, rules_mark)) != NULL;
 }
 
 void land_scratch_note_pass(struct land_git *g, const struct land_scratch *scratch,
-                            const char *tree, const char *check)
+                            const char *tree, uint64_t rules_mark)
 {
-    land_note_add(st_path_in(scratch->home.text, "passed").text, pass_key(g, tree, check), "ok");
+    land_note_add(st_path_in(scratch->home.text, "passed").text, pass_key(g, tree, rules_mark),
+                  "ok");
 }

@@ -1,10 +1,12 @@
 /*
  * land_scratch.h - the work tree in which the lander merges and checks.
  *
- * Each target has a directory <common Git directory>/strata-landing/NAME, with:
+ * Each target has such a tree beside those of the tasks (tree_prepare.h), as strata-landing/NAME. What Git
+ * ignores stays there between runs, so builds stay warm.
  *
- *   tree/    the scratch work tree. What Git ignores stays there between runs, so builds stay warm
- *   guard    locked by the lander and its calls of Git. Whoever gets it has the directory alone
+ * It also has a directory <common Git directory>/strata-landing/NAME, with:
+ *
+ *   guard    locked by the lander and its calls of Git. Whoever gets it has the directory and the tree
  *   passed   notes: the trees that have passed a check
  *   landed   notes: the result that was made from a commit
  *   pins     notes: the commits with which a task has come back
@@ -21,17 +23,21 @@ struct land_scratch {
 enum land_guard { LAND_GUARD_HELD, LAND_GUARD_BUSY, LAND_GUARD_FAILED };
 
 /* Tries to get the guard of the target's directory, and sets g->guard_fd. */
-enum land_guard land_scratch_enter(struct land_git *g, const char *target,
+enum land_guard land_scratch_enter(struct land_git *g, const char *trees_dir, const char *target,
                                    struct land_scratch *out);
 void land_scratch_leave(struct land_git *g);
 
 /* Gives the tree exactly the files of the commit, apart from those that Git ignores. Makes the tree
  * if it is missing or broken, and clears away what a killed Git has left. */
 bool land_scratch_show(struct land_git *g, const struct land_scratch *scratch, const char *commit);
+/* The same, but nothing of the old tree stays. */
+bool land_scratch_show_fresh(struct land_git *g, const struct land_scratch *scratch,
+                             const char *commit);
 
+/* `rules_mark`: see tree_rules_mark(). */
 bool land_scratch_has_passed(struct land_git *g, const struct land_scratch *scratch,
-                             const char *tree, const char *check);
+                             const char *tree, uint64_t rules_mark);
 void land_scratch_note_pass(struct land_git *g, const struct land_scratch *scratch,
-                            const char *tree, const char *check);
+                            const char *tree, uint64_t rules_mark);
 
 #endif

@@ -84,16 +84,28 @@ bool land_target_fetch(struct land_git *g, const struct land_target *target, con
     return fetch(g, target->remote, pin, pin);
 }
 
-/* A refusal does not say why. And after a broken connection, the push may have arrived. */
-static enum land_moved why_not_moved(struct land_git *g, const struct land_target *target)
+/* A failure does not say why. After a broken connection, the push may have arrived. And a remote that
+ * can no longer be read has not refused anything. */
+static enum land_moved why_not_moved(struct land_git *g, const struct land_target *target,
+                                     enum land_moved moved)
 {
     const char *trouble = g->trouble;
     struct land_target now;
-    bool has_moved =
-        land_target_read(g, target->name, &now) && strcmp(now.tip.text, target->tip.text) != 0;
-
+    bool is_read = land_target_read(g, target->name, &now);
     g->trouble = trouble;
-    return has_moved ? LAND_MOVE_OVERTAKEN : LAND_MOVE_TROUBLE;
+
+    if (!is_read)
+        return moved == LAND_MOVE_REFUSED ? LAND_MOVE_TROUBLE : moved;
+    return strcmp(now.tip.text, target->tip.text) != 0 ? LAND_MOVE_OVERTAKEN : moved;
+}
+
+/* Git LFS uploads its objects in a hook, and the lander runs none. */
+static bool push_large_files(struct land_git *g, const char *remote, const char *result)
+{
+    bool uses_lfs = st_is_directory(land_format(g, "%s/lfs/objects", g->common)) &&
+                    land_git(g, g->root, "config", "filter.lfs.clean", NULL) == 0;
+    const char *const args[] = {"lfs", "push", remote, result, NULL};
+    return !uses_lfs || ask_remote(g, args) == 0;
 }
 
 /* Without force, the remote refuses if its branch has a commit that the result lacks. But it would
@@ -102,13 +114,13 @@ static enum land_moved move_remote(struct land_git *g, const struct land_target 
                                    const char *result)
 {
     struct land_target now;
-    if (!land_target_read(g, target->name, &now))
+    if (!push_large_files(g, target->remote, result) || !land_target_read(g, target->name, &now))
         return LAND_MOVE_TROUBLE;
     if (strcmp(now.tip.text, target->tip.text) != 0)
         return LAND_MOVE_OVERTAKEN;
 
     bool pushed = push(g, target->remote, land_format(g, "%s:%s", result, target->branch));
-    return pushed ? LAND_MOVED : LAND_MOVE_TROUBLE;
+    return pushed ? LAND_MOVED : LAND_MOVE_REFUSED;
 }
 
 static enum land_moved move_local(struct land_git *g, const struct land_scratch *scratch,
@@ -135,7 +147,7 @@ enum land_moved land_target_move(struct land_git *g, const struct land_scratch *
                                                    : move_local(g, scratch, target, result);
     if (moved == LAND_MOVED || moved == LAND_MOVE_OVERTAKEN)
         return moved;
-    return why_not_moved(g, target) == LAND_MOVE_OVERTAKEN ? LAND_MOVE_OVERTAKEN : moved;
+    return why_not_moved(g, target, moved);
 }
 
 /* The commits with which the task has come back, with a comma behind each. */

@@ -16,6 +16,7 @@ enum land_moved {
     LAND_MOVED,
     LAND_MOVE_OVERTAKEN, /* the target is no longer at its tip */
     LAND_MOVE_WAITS,     /* for a person's work; g->trouble says which */
+    LAND_MOVE_REFUSED,   /* the remote can be read, but does not take the push */
     LAND_MOVE_TROUBLE,
 };
 

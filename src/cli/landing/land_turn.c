@@ -31,7 +31,8 @@ static bool take_guard(struct lander *l, const char *target, enum land_outcome *
     if (l->git.common == NULL)
         return true;
 
-    enum land_guard guard = land_scratch_enter(&l->git, target, &l->turn.scratch);
+    enum land_guard guard =
+        land_scratch_enter(&l->git, l->trees.dir.text, target, &l->turn.scratch);
     *why = guard == LAND_GUARD_BUSY ? LAND_BUSY : LAND_TROUBLE;
     return guard == LAND_GUARD_HELD;
 }

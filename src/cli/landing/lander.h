@@ -11,6 +11,7 @@
 #include "cli/base/child.h"
 #include "cli/landing/land_merge.h"
 #include "cli/landing/land_target.h"
+#include "cli/trees/tree_prepare.h"
 
 /* How an attempt at a task has ended. */
 enum land_outcome {
@@ -20,6 +21,7 @@ enum land_outcome {
     LAND_RED,     /* the target itself fails the check */
     LAND_EDITS,   /* a person's work is in the way */
     LAND_TROUBLE, /* the check cannot run, or Git fails */
+    LAND_REFUSED, /* the remote can be read, but refuses the push */
     LAND_UNKNOWN, /* this machine lacks the target or the check */
     LAND_FAILED,  /* a call of the library has failed; see `error` */
 };
@@ -35,13 +37,18 @@ struct land_turn {
 struct lander {
     struct cli *c;
     bool follows;
-    struct land_git git; /* after LAND_RED, LAND_EDITS and LAND_TROUBLE, git.trouble says why */
+    bool serves_run;       /* the run has warned of all that it could know at its start */
+    const char *run_setup; /* see tree_rules_read() */
+    struct task_trees trees;
+    struct tree_rules rules; /* of the current task */
+    bool has_warned;
+    struct land_git git; /* after LAND_RED to LAND_REFUSED, git.trouble says why */
     uint64_t run;
     int run_fd;
     struct land_turn turn;
     strata_error error;
 
-    /* The commit of a target that has failed its check, and a hash of that check. */
+    /* The commit of a target that has failed its check, and the mark of its rules. */
     struct land_hash red;
     uint64_t red_check;
 
@@ -78,7 +85,7 @@ enum land_verdict {
     LAND_CHECK_PASSED,
     LAND_CHECK_FAILED,
     LAND_CHECK_TIMED_OUT,
-    LAND_CHECK_MISSING, /* the shell found no such command, or may not run it */
+    LAND_CHECK_MISSING, /* its set-up failed, or the shell found no such command, or may not run it */
     LAND_CHECK_BROKEN,  /* it could not start, was killed from outside, or said "not now" */
     LAND_CHECK_STOPPED, /* by us: the lander has to end, has lost its turn, or the task has left */
 };
@@ -90,12 +97,27 @@ struct land_checked {
     const char *tail; /* the last lines of its output */
 };
 
-/* Runs the task's check in `dir`. `subject` says in its output what is checked. */
-struct land_checked land_check_run(struct lander *l, const strata_landing *task, const char *dir,
-                                   const char *subject);
+struct land_command {
+    const char *name; /* "check" or "set-up" */
+    const char *script, *dir;
+    const char *subject; /* says in the output what is checked */
+    const struct tree_environment *environment;
+};
+
+/* Runs the check or its set-up, within the check's time limit. */
+struct land_checked land_command_run(struct lander *l, const strata_landing *task,
+                                     const struct land_command *command);
 /* Puts the end of a failed check behind the task's output again, after that of another check. */
 void land_check_recall(struct lander *l, const strata_landing *task,
                        const struct land_checked *run);
+
+/* --- land_prepare.c --------------------------------------------------------------------------- */
+
+/* Prepares the scratch tree, which shows `commit`, and runs the check there. */
+struct land_checked land_check_scratch(struct lander *l, const strata_landing *task,
+                                       const char *commit, const char *subject);
+/* Runs the check in the directory where the task was handed in, as that is. */
+struct land_checked land_check_in_place(struct lander *l, const strata_landing *task);
 
 /* --- land_report.c ---------------------------------------------------------------------------- */
 

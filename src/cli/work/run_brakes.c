@@ -218,6 +218,52 @@ static void read_recovery(struct run_brakes *b)
     b->awaits_recovery = is_open;
 }
 
+/* --- a remote that refuses the push ----------------------------------------------------------- */
+
+struct refusal {
+    json_t *targets;
+    char target[STRATA_NAME_SIZE_MAX + 1]; /* one of them that a task waits for; "": none */
+};
+
+static int note_refusal(void *arg, const strata_landing_halt *halt)
+{
+    struct refusal *r = arg;
+    if (halt->push_refused)
+        (void)json_object_set_new_nocheck(r->targets, halt->target, json_true());
+    return 0;
+}
+
+static int note_refused_task(void *arg, const strata_landing *task)
+{
+    struct refusal *r = arg;
+    if (json_object_get(r->targets, task->rule.target) == NULL)
+        return 0;
+
+    (void)snprintf(r->target, sizeof r->target, "%s", task->rule.target);
+    return 1;
+}
+
+/* Only a lander closes the case, and one runs only while a task waits. So a case without one is old. */
+static void read_refusals(struct run_brakes *b)
+{
+    json_auto_t *targets = json_object();
+    struct refusal r = {.targets = targets};
+    (void)strata_landing_hold_each(b->c->s, note_refusal, &r);
+    if (json_object_size(targets) > 0)
+        (void)strata_landing_each(b->c->s, note_refused_task, &r);
+
+    char text[sizeof r.target + 128];
+    bool is_refused = r.target[0] != '\0';
+    (void)snprintf(text, sizeof text,
+                   "the push to %s is refused, so no more agents start; see `strata pending`",
+                   r.target);
+    if (is_refused && !b->is_refused)
+        run_announce(b->c, RUN_PAUSED, NULL, text, 0);
+    if (!is_refused && b->is_refused)
+        run_announce(b->c, RUN_RESUMED, NULL, "no push is refused any more", 0);
+    b->is_refused = is_refused;
+}
+
 /* --- all of them ------------------------------------------------------------------------------ */
 
 void run_brakes_begin(struct run_brakes *b, const char *name)
@@ -243,13 +289,15 @@ void run_brakes_look(struct run_brakes *b)
 {
     read_pauses(b);
     read_recovery(b);
+    if (b->settings->lands)
+        read_refusals(b);
     if (b->settings->knows_not_now)
         read_limit(b);
 }
 
 unsigned run_brakes_jobs(const struct run_brakes *b)
 {
-    if (b->has_stopped || b->awaits_recovery || out_now_ms() < b->limit_ends_ms)
+    if (b->has_stopped || b->is_refused || b->awaits_recovery || out_now_ms() < b->limit_ends_ms)
         return 0;
     return b->limit_ends_ms != 0 ? 1 : b->settings->jobs;
 }

@@ -1,5 +1,6 @@
 /*
- * run_brakes.h - what keeps a leader from starting jobs: a usage limit, quick failures, or a pause.
+ * run_brakes.h - what keeps a leader from starting jobs: a usage limit, quick failures, a pause, or a
+ * remote that refuses the push.
  *
  * The end of a usage limit is a fact. So it binds all leaders of that name on this copy, and outlasts
  * them. The fact stays until one job, the probe, has got through.
@@ -24,6 +25,7 @@ struct run_brakes {
     json_t *quick_failures; /* in a row: for each task, how many */
     bool has_stopped;       /* after those, until a person resumes */
     bool is_paused;         /* by `strata pause`, in a channel that the leader takes from */
+    bool is_refused;        /* by the remote, so no work could land */
     bool awaits_recovery;   /* until a person has cleared its doubt */
 };
 

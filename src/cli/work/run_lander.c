@@ -82,10 +82,15 @@ static void take(void *lander, int stream, struct st_str bytes)
 
 static void start(struct run_lander *l)
 {
-    const char *argv[RUN_OWN_WORDS_MAX + 3] = {NULL};
+    const char *argv[RUN_OWN_WORDS_MAX + 6] = {NULL};
     size_t count = run_own_command(l->c, "land", argv);
     argv[count++] = "--follow";
-    argv[count] = "--json";
+    argv[count++] = "--json";
+    argv[count++] = "--of-run";
+    if (l->setup != NULL) {
+        argv[count++] = "--run-setup";
+        argv[count] = l->setup;
+    }
 
     l->line = (struct st_buf){.alloc = st_alloc_libc()};
     l->process =

@@ -8,6 +8,7 @@
 struct run_lander {
     struct cli *c;
     const struct task_trees *trees; /* NULL: tasks have none */
+    const char *setup;              /* that of --setup; NULL: none */
     bool runs;
     struct st_process process;
     struct st_buf line; /* the part of an event that has come */

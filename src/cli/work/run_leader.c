@@ -291,7 +291,7 @@ static bool is_worth_waiting(struct leader *l)
 {
     if (l->settings->follows)
         return true;
-    if (l->brakes.has_stopped)
+    if (l->brakes.has_stopped || l->brakes.is_refused)
         return false;
 
     update_outlook(l);
@@ -308,8 +308,9 @@ static bool is_worth_waiting(struct leader *l)
 static bool decide(struct leader *l)
 {
     l->looked_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    run_brakes_look(&l->brakes);
     bool lands = l->settings->lands && run_lander_look(&l->lander);
+    run_brakes_look(
+        &l->brakes); /* afterwards, because the lander's last step may release a brake */
     bool is_quiet = has_no_job_at_work(l) && !lands;
 
     bool is_at_limit = l->settings->limit != 0 && l->attempts >= l->settings->limit;
@@ -422,7 +423,7 @@ int run_lead(struct cli *c, const struct work_settings *settings)
                        .name = name_of(c, settings),
                        .job_count = 2 * (size_t)settings->jobs,
                        .brakes = {.c = c, .settings = settings},
-                       .lander = {.c = c},
+                       .lander = {.c = c, .setup = settings->setup},
                        .review_tries = json_object(),
                        .releases = json_object(),
                        .should_ask = true,

@@ -2,27 +2,9 @@
 #include "cli/work/task_tree.h"
 
 #include <errno.h>
-#include <inttypes.h>
 
 /* With SHA-256, and the NUL. */
 #define COMMIT_SIZE 65
-
-bool task_trees_find(struct cli *c, struct task_trees *trees)
-{
-    struct st_pathname home;
-    char state[ST_PATH_SIZE];
-    strata_status status;
-    if (!st_user_state_dir(&home) || !strata_work_tree(cli_dir(c), trees->root) ||
-        !st_real_path(strata_state_dir(c->s), state) ||
-        strata_status_get(c->s, &status) != STRATA_OK)
-        return false;
-
-    /* A clone has the same workspace, and a new workspace may have the path of an earlier one. */
-    uint64_t mark =
-        st_checksum(state, strlen(state)) ^ st_checksum(status.workspace, strlen(status.workspace));
-    trees->dir = st_path_in(home.text, "trees/%012" PRIx64, mark >> 16);
-    return true;
-}
 
 struct st_pathname task_tree_file(const struct own_tree *t, const char *ending)
 {
@@ -122,36 +104,15 @@ static bool add_empty(struct own_tree *t, const char *commit)
                     "--no-track", "-b", t->branch, t->path.text, start, NULL) == 0;
 }
 
-/* What the set-up leaves is not the agent's work. So its changes to tracked files are undone, and the
- * files that Git does not ignore stay in t->caller.out, to be left out of commits. */
-static bool set_up(struct own_tree *t, const char *setup)
+bool task_tree_make(struct own_tree *t, const char *commit)
 {
-    const char *const shell[] = {"/bin/sh", "-c", setup, NULL};
-    if (tree_call(&t->caller, t->path.text, shell) != 0) {
-        char words[TREE_ERROR_SIZE];
-        memcpy(words, t->caller.error, sizeof words);
-        return tree_call_fail(&t->caller, "the set-up command failed: %s", words);
-    }
-    return tree_git(&t->caller, t->path.text, "reset", "--quiet", "--hard", NULL) == 0 &&
-           tree_git(&t->caller, t->path.text, "ls-files", "-z", "--others", "--exclude-standard",
-                    NULL) == 0;
-}
-
-bool task_tree_make(struct own_tree *t, const char *commit, const char *setup)
-{
-    struct st_pathname ready = task_tree_file(t, ".ready");
-    (void)st_file_remove(ready.text);
+    (void)st_file_remove(task_tree_file(t, ".ready").text);
     st_tree_remove(t->path.text);
-
-    bool made = task_tree_find_target(t, true) && add_empty(t, commit) &&
-                tree_git(&t->caller, t->path.text, "checkout", "--quiet", "--force", NULL) == 0 &&
-                task_tree_include(t) && (setup == NULL || set_up(t, setup));
-    if (!made)
+    if (!add_empty(t, commit))
         return false;
 
-    struct st_str left = setup != NULL ? st_buf_str(&t->caller.out) : ST_STR("");
-    return st_file_write(ready.text, ST_FILE_OVERWRITE | ST_FILE_FLUSH, left) ||
-           tree_call_fail(&t->caller, "cannot write %s: %s", ready.text, strerror(errno));
+    tree_before_checkout(t->path.text, false);
+    return tree_git(&t->caller, t->path.text, "checkout", "--quiet", "--force", NULL) == 0;
 }
 
 /* A rebase or a squash lands another commit than the one that was handed in. The lander's last step,

@@ -8,7 +8,7 @@
  *     7.ready    exists once the set-up has ended, and lists the files that it left
  *     7.lock     held by the one process that uses the tree
  *
- * No agent has seen a tree that is not ready, so such a tree can be made again. A ready one is removed
+ * A tree that is not ready has nothing that its branch lacks, so it can be made again. A ready one is removed
  * only if it is clean, and its commit has landed.
  *
  * A function that returns false leaves the reason in caller.error.
@@ -16,20 +16,13 @@
 #ifndef ST_CLI_TASK_TREE_H
 #define ST_CLI_TASK_TREE_H
 
-#include "cli/work/tree_call.h"
-
-struct task_trees {
-    char root[STRATA_PATH_SIZE]; /* the person's work tree */
-    struct st_pathname dir;
-};
-
-/* False: the user has no home directory. */
-bool task_trees_find(struct cli *c, struct task_trees *trees);
+#include "cli/trees/tree_prepare.h"
 
 struct own_tree {
     strata *s;
     const struct task_trees *trees;
-    const char *task, *target; /* borrowed */
+    const char *task, *target;      /* borrowed */
+    const struct tree_rules *rules; /* borrowed; only to enter the tree */
     struct tree_caller caller;
     /* Set by task_tree_lock(). */
     bool is_locked;
@@ -44,8 +37,8 @@ struct own_tree {
 
 bool task_tree_lock(struct own_tree *t, bool waits);
 bool task_tree_is_ready(const struct own_tree *t);
-/* Makes the tree from the target, or from `commit` if that is not "". `setup` may be NULL. */
-bool task_tree_make(struct own_tree *t, const char *commit, const char *setup);
+/* Checks the tree out from its branch, or else from `commit` if that is not "", or from the target. */
+bool task_tree_make(struct own_tree *t, const char *commit);
 /* Removes it if the task is finished, and nothing would be lost. Returns whether it is gone. */
 bool task_tree_remove_if_landed(struct own_tree *t);
 /* Git removes a tree's directory first, and its own entry second. This finishes the second step. */
@@ -55,11 +48,19 @@ void task_tree_release(struct own_tree *t);
 bool task_tree_find_target(struct own_tree *t, bool fetches);
 struct st_pathname task_tree_file(const struct own_tree *t, const char *ending);
 
+/* --- task_tree_enter.c ------------------------------------------------------------------------ */
+
+/* Gets the locked tree ready for an attempt: makes it, brings in what has landed meanwhile, and prepares
+ * it. A reviewer sees the work as it was handed in. Appends to `advice` what the agent has to know. */
+bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice);
+
 /* --- task_tree_work.c ------------------------------------------------------------------------- */
 
-/* Before a further attempt: brings in what has landed meanwhile. If that conflicts, the merge stays
- * open for the agent, and `conflicts` gets the files, one on each line. */
-bool task_tree_update(struct own_tree *t, struct st_buf *conflicts);
+bool task_tree_is_merging(const struct own_tree *t);
+bool task_tree_is_rebasing(const struct own_tree *t);
+/* Whether all of the agent's work is committed. False also if Git fails. */
+bool task_tree_is_committed(struct own_tree *t);
+bool task_tree_submodules_are_unedited(struct own_tree *t);
 /* Commits what the agent has left. `linear`: the commits must be fit for a rebase.
  * *changed: the tree differs from the target that it builds on. */
 bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed);
@@ -68,16 +69,18 @@ bool task_tree_is_clean(struct own_tree *t);
 
 /* --- task_tree_nested.c ----------------------------------------------------------------------- */
 
+/* Moves the submodules that are checked out to the commits that the tree names, as far as that works. */
+void task_tree_follow_submodules(struct own_tree *t);
+/* Notes where the submodules are, before the agent starts. */
+void task_tree_note_submodules(struct own_tree *t);
+/* Adds those that are still there to the keys of an object. If the tree names another commit for one,
+ * that has come with the target. To commit the submodule would take it back. */
+void task_tree_unmoved_submodules(struct own_tree *t, json_t *paths);
 /* For a repository in the tree that is not committed yet. Returns false. */
 bool task_tree_refuse_nested(struct own_tree *t, const char *path);
 /* Whether others can get each repository that `git diff --raw -z` names. */
 bool task_tree_check_links(struct own_tree *t, struct st_str raw_diff);
 /* The same for all repositories that are committed in the tree. False also if Git fails. */
 bool task_tree_holds_no_repository(struct own_tree *t);
-
-/* --- task_tree_include.c ---------------------------------------------------------------------- */
-
-/* Copies the ignored files that .worktreeinclude names from the person's tree. */
-bool task_tree_include(struct own_tree *t);
 
 #endif

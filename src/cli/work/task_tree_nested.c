@@ -7,6 +7,8 @@
 #include "store/system/alloc.h"
 
 #define GITLINK_MODE "160000"
+/* In Git's directory of the tree: where the submodules were when the agent started. */
+#define SUBMODULES_FILE "strata-submodules"
 
 static bool is_submodule(struct own_tree *t, const char *path)
 {
@@ -23,6 +25,45 @@ static bool has_unpushed_commit(struct own_tree *t, const char *path)
     int status =
         tree_git(&t->caller, dir.text, "rev-list", "-1", "HEAD", "--not", "--remotes", NULL);
     return status != 0 || t->caller.out.n > 0;
+}
+
+/* Leaves a line "COMMIT PATH" in t->caller.out for each submodule that is checked out. */
+static bool list_submodules(struct own_tree *t)
+{
+    return st_exists(task_tree_file(t, "/.gitmodules").text) &&
+           tree_git(&t->caller, t->path.text, "submodule", "--quiet", "foreach",
+                    "printf '%s %s\\n' \"$(git rev-parse HEAD)\" \"$sm_path\"", NULL) == 0;
+}
+
+void task_tree_follow_submodules(struct own_tree *t)
+{
+    /* Without a path, Git would also clone those that only the person's tree has checked out. */
+    if (st_exists(task_tree_file(t, "/.gitmodules").text))
+        (void)tree_git(&t->caller, t->path.text, "submodule", "--quiet", "foreach",
+                       "git -C \"$toplevel\" --literal-pathspecs submodule --quiet update "
+                       "--checkout --recursive -- \"$sm_path\" || :",
+                       NULL);
+}
+
+void task_tree_note_submodules(struct own_tree *t)
+{
+    if (list_submodules(t))
+        (void)st_file_write(tree_git_file(t->path.text, SUBMODULES_FILE).text, ST_FILE_OVERWRITE,
+                            st_buf_str(&t->caller.out));
+}
+
+void task_tree_unmoved_submodules(struct own_tree *t, json_t *paths)
+{
+    struct st_pathname noted = tree_git_file(t->path.text, SUBMODULES_FILE);
+    if (!st_exists(noted.text) || !list_submodules(t))
+        return;
+
+    for (char *rest = t->caller.out.p; rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        const char *space = strchr(line, ' ');
+        if (space != NULL && st_file_has_line(noted.text, line))
+            (void)json_object_set_new_nocheck(paths, space + 1, json_true());
+    }
 }
 
 bool task_tree_refuse_nested(struct own_tree *t, const char *path)

@@ -1,4 +1,4 @@
-/* task_tree_work.c - updating and committing the work in a task's tree; see task_tree.h. */
+/* task_tree_work.c - committing the work in a task's tree; see task_tree.h. */
 #include "cli/work/task_tree.h"
 
 #include "cli/base/user_file.h"
@@ -8,29 +8,21 @@
 
 #define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
 
-/* A file that Git keeps for this tree, such as MERGE_HEAD. */
-static struct st_pathname git_file(const struct own_tree *t, const char *name)
-{
-    char line[ST_PATH_SIZE];
-    (void)st_file_head(task_tree_file(t, "/.git").text, line, sizeof line);
-    line[strcspn(line, "\n")] = '\0';
+/* A formatter needs two commits: one to change the files, and one to accept them. A second formatter
+ * may then change them again. */
+#define COMMIT_ROUNDS_MAX 4
+/* With SHA-256, a newline and the NUL. */
+#define HASH_LINE_SIZE 66
 
-    struct st_str dir = st_str_of(line);
-    (void)st_take_text(&dir, "gitdir: ");
-    if (dir.p[0] == '/')
-        return st_path_in(dir.p, "%s", name);
-    return st_path_in(t->path.text, "%s/%s", dir.p, name);
+bool task_tree_is_rebasing(const struct own_tree *t)
+{
+    return st_exists(tree_git_file(t->path.text, "rebase-merge").text) ||
+           st_exists(tree_git_file(t->path.text, "rebase-apply").text);
 }
 
-static bool is_rebasing(const struct own_tree *t)
+bool task_tree_is_merging(const struct own_tree *t)
 {
-    return st_exists(git_file(t, "rebase-merge").text) ||
-           st_exists(git_file(t, "rebase-apply").text);
-}
-
-static bool is_merging(const struct own_tree *t)
-{
-    return st_exists(git_file(t, "MERGE_HEAD").text);
+    return st_exists(tree_git_file(t->path.text, "MERGE_HEAD").text);
 }
 
 static int note_view(void *files, const strata_view *view)
@@ -44,8 +36,8 @@ static int note_tracked(void *files, const strata_tracked *file)
 }
 
 /* The files whose changes are not the agent's work, as the keys of an object: those that the set-up
- * left, and the views that Strata writes into every work tree. */
-static json_t *foreign_files(const struct own_tree *t)
+ * left, the views that Strata writes into every work tree, and submodules that it has not moved. */
+static json_t *foreign_files(struct own_tree *t)
 {
     json_t *files = json_object();
     size_t size = 0;
@@ -55,6 +47,7 @@ static json_t *foreign_files(const struct own_tree *t)
     free(text);
 
     (void)strata_view_each(t->s, note_view, files);
+    task_tree_unmoved_submodules(t, files);
     return files;
 }
 
@@ -68,7 +61,7 @@ static bool read_changes(struct own_tree *t, const json_t *foreign, struct st_bu
         return false;
 
     /* An entry is a letter for the index, one for the work tree, a space and the path. */
-    *any = is_merging(t);
+    *any = task_tree_is_merging(t);
     for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
         struct st_str entry = st_take_until(&rest, '\0');
         if (entry.n <= 3)
@@ -93,11 +86,11 @@ static bool read_changes(struct own_tree *t, const json_t *foreign, struct st_bu
 static bool is_unchanged(struct own_tree *t, const json_t *foreign)
 {
     bool any = true;
-    return read_changes(t, foreign, NULL, &any) && !any && !is_rebasing(t);
+    return read_changes(t, foreign, NULL, &any) && !any && !task_tree_is_rebasing(t);
 }
 
 /* No commit of this repository can hold the edits in a submodule. */
-static bool submodules_are_unedited(struct own_tree *t)
+bool task_tree_submodules_are_unedited(struct own_tree *t)
 {
     if (!st_exists(task_tree_file(t, "/.gitmodules").text))
         return true;
@@ -112,44 +105,13 @@ bool task_tree_is_clean(struct own_tree *t)
 {
     json_auto_t *foreign = foreign_files(t);
     (void)strata_file_each(t->s, note_tracked, foreign);
-    return is_unchanged(t, foreign) && submodules_are_unedited(t);
+    return is_unchanged(t, foreign) && task_tree_submodules_are_unedited(t);
 }
 
-/* A rebase keeps the history linear. But an agent can resolve a merge just by editing files. */
-static void bring_in_target(struct own_tree *t)
+bool task_tree_is_committed(struct own_tree *t)
 {
-    if (GIT(t, "merge-base", "--is-ancestor", t->start, "HEAD") == 0)
-        return;
-
-    (void)GIT(t, "reset", "--quiet", "--hard"); /* only views have changed */
-    if (GIT(t, "rebase", "--quiet", t->start) == 0)
-        return;
-
-    (void)GIT(t, "rebase", "--abort");
-    (void)GIT(t, "merge", "--quiet", "--no-edit", "--ff", t->start);
-}
-
-bool task_tree_update(struct own_tree *t, struct st_buf *conflicts)
-{
-    /* The processes of earlier attempts have ended, so these are the traces of a kill. */
-    (void)st_file_remove(git_file(t, "index.lock").text);
-    if (is_rebasing(t))
-        (void)GIT(t, "rebase", "--abort");
-
-    if (!task_tree_find_target(t, true))
-        return false;
-
-    /* An agent that was interrupted goes on exactly where it was. */
     json_auto_t *foreign = foreign_files(t);
-    if (is_unchanged(t, foreign))
-        bring_in_target(t);
-    if (!is_merging(t))
-        return true;
-
-    if (GIT(t, "diff", "--name-only", "--diff-filter=U") != 0)
-        return false;
-    st_buf_add_str(conflicts, st_buf_str(&t->caller.out));
-    return true;
+    return is_unchanged(t, foreign);
 }
 
 /* An agent may not be allowed to run `git add`. So the markers tell whether a conflict is resolved. */
@@ -171,26 +133,66 @@ static bool conflicts_are_resolved(struct own_tree *t)
     return true;
 }
 
-static bool commit_changes(struct own_tree *t, const char *message)
+/* *any: there is something to commit. */
+static bool stage_changes(struct own_tree *t, bool *any)
 {
     ST_AUTO(st_buf_release) struct st_buf added = {.alloc = st_alloc_libc()};
-    bool any = false;
     json_auto_t *foreign = foreign_files(t);
-    if (!read_changes(t, foreign, &added, &any))
+    if (!read_changes(t, foreign, &added, any))
         return false;
-    if (!any)
-        return true;
-    if (is_merging(t) && !conflicts_are_resolved(t))
+    if (*any && task_tree_is_merging(t) && !conflicts_are_resolved(t))
         return false;
 
     out_need_memory(!added.failed);
+    if (added.n == 0)
+        return true;
+
+    /* Without --sparse, Git refuses a file outside a sparse checkout. */
     t->caller.input = st_buf_str(&added);
-    if (added.n > 0 &&
-        GIT(t, "--literal-pathspecs", "add", "--pathspec-from-file=-", "--pathspec-file-nul") != 0)
+    return GIT(t, "--literal-pathspecs", "add", "--sparse", "--pathspec-from-file=-",
+               "--pathspec-file-nul") == 0;
+}
+
+static bool read_staged(struct own_tree *t, char hash[HASH_LINE_SIZE])
+{
+    if (GIT(t, "write-tree") != 0)
         return false;
 
-    t->caller.input = st_str_of(message);
-    return GIT(t, "commit", "--quiet", "--allow-empty", "--cleanup=whitespace", "--file=-") == 0;
+    (void)snprintf(hash, HASH_LINE_SIZE, "%s", t->caller.out.p);
+    return true;
+}
+
+/* A hook may format files. Some hooks then refuse the commit, and others let it pass without their
+ * changes. So we commit again for as long as a hook changes something. */
+static bool commit_changes(struct own_tree *t, const char *message)
+{
+    char tried[HASH_LINE_SIZE] = "";
+    char refusal[TREE_ERROR_SIZE] = "";
+    bool has_committed = false;
+
+    for (int round = 0; round < COMMIT_ROUNDS_MAX; round++) {
+        char staged[HASH_LINE_SIZE];
+        bool any = false;
+        if (!stage_changes(t, &any))
+            return false;
+        if (!any && refusal[0] == '\0')
+            return true;
+        if (!read_staged(t, staged))
+            return false;
+        if (!any || strcmp(staged, tried) == 0)
+            break;
+
+        memcpy(tried, staged, sizeof tried);
+        t->caller.input = st_str_of(message);
+        int status = GIT(t, "commit", "--quiet", "--allow-empty", "--cleanup=whitespace",
+                         "--file=-", has_committed ? "--amend" : NULL);
+        if (status < 0)
+            return false;
+
+        has_committed |= status == 0;
+        (void)snprintf(refusal, sizeof refusal, "%s", status != 0 ? t->caller.error : "");
+    }
+    return refusal[0] == '\0' || tree_call_fail(&t->caller, "%s", refusal);
 }
 
 /* A rebase drops a merge, and would meet the conflict again that the merge has resolved. */
@@ -210,9 +212,9 @@ static bool flatten_merges(struct own_tree *t, const char *message)
 
 bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed)
 {
-    if (is_rebasing(t))
+    if (task_tree_is_rebasing(t))
         return tree_call_fail(&t->caller, "a rebase was left unfinished");
-    if (!submodules_are_unedited(t))
+    if (!task_tree_submodules_are_unedited(t))
         return false;
     if (!commit_changes(t, message) || (linear && !flatten_merges(t, message)))
         return false;

@@ -80,6 +80,14 @@ static int give_input(struct worker *w, const char *advice)
 
 /* --- the command ------------------------------------------------------------------------------ */
 
+/* If the task's work has removed the rule's folder, the agent has to put it back from the top. */
+static struct st_pathname start_dir_in_tree(const struct work_attempt *a)
+{
+    struct st_pathname dir = tree_start_dir(a->tree.path.text, &a->rules);
+    bool is_missing = a->tree.is_locked && !st_is_directory(dir.text);
+    return is_missing ? a->tree.path : dir;
+}
+
 static struct headless_command make_command(const struct worker *w)
 {
     char state_dir[ST_PATH_SIZE];
@@ -88,8 +96,9 @@ static struct headless_command make_command(const struct worker *w)
     char here[ST_PATH_SIZE] = ".";
     (void)st_real_path(cli_dir(w->c), here);
     bool in_tree = w->attempt.tree.path.text[0] != '\0';
+    struct st_pathname start = in_tree ? start_dir_in_tree(&w->attempt) : w->attempt.tree.path;
     struct headless_request request = {.client = w->settings->client,
-                                       .directory = in_tree ? w->attempt.tree.path.text : here,
+                                       .directory = in_tree ? start.text : here,
                                        .review = w->attempt.is_review,
                                        .check = w->attempt.check,
                                        .state_dir = is_found ? state_dir : given_dir,
@@ -142,7 +151,7 @@ static int run_child(struct worker *w)
 
 /* For st_process.environment: NAME=VALUE sets a variable, and NAME removes it. */
 struct variables {
-    const char *list[VARIABLES_MAX + 1];
+    const char *list[VARIABLES_MAX + TREE_VARIABLES_MAX + 1];
     char texts[VARIABLES_MAX][WORK_TEXT_SIZE + 32];
     size_t count;
 };
@@ -174,12 +183,27 @@ static void describe_attempt(const struct worker *w, struct variables *v)
     add_variable(v, "STRATA_REVIEW", a->is_review ? "1" : NULL);
     if (cli_given(w->c, &opt_work_up_to))
         add_variable(v, "STRATA_AMOUNT", strata_amount_text(w->budget.amount).text);
-    if (!a->tree.is_locked)
+    if (!a->tree.is_locked) {
+        add_variable(v, tree_slot_setting(), NULL);
+        return;
+    }
+
+    for (size_t i = 0; i < a->environment.count; i++)
+        v->list[v->count++] = a->environment.list[i];
+    v->list[v->count] = NULL;
+}
+
+/* The PATH of a tree with a set-up lacks the person's own folders, and the command may be in one. */
+static void anchor_program(const struct worker *w, struct headless_command *command)
+{
+    const struct work_attempt *a = &w->attempt;
+    bool has_other_path = a->tree.is_locked && a->rules.setup[0] != '\0';
+    if (!has_other_path || w->program == NULL || w->program[0] != '/')
         return;
 
-    add_variable(v, "STRATA_DIR", NULL);
-    for (const char *const *setting = w->tree_environment; *setting != NULL; setting++)
-        add_variable(v, *setting, NULL);
+    free(command->argv[0]);
+    command->argv[0] = strdup(w->program);
+    out_need_memory(command->argv[0] != NULL);
 }
 
 static int run_command(struct worker *w)
@@ -191,13 +215,15 @@ static int run_command(struct worker *w)
 
     const char *shared_dir = w->settings->is_run ? w->c->dir : NULL;
     struct headless_command command = make_command(w);
+    anchor_program(w, &command);
+    struct st_pathname start = in_tree ? start_dir_in_tree(a) : a->tree.path;
     bool runs_here = !w->settings->is_run && !in_tree;
     char **of_command = runs_here ? NULL : command.environment;
     uint64_t check_ms = w->c->s != NULL ? CHECK_MS : CHECK_SERVER_MS;
     a->child = (struct child){
         .process = {.argv = (const char *const *)command.argv,
                     .environment = {variables.list, (const char *const *)of_command},
-                    .dir = in_tree ? a->tree.path.text : shared_dir,
+                    .dir = in_tree ? start.text : shared_dir,
                     .inherit_fd = w->run_fd},
         .term = a->task.token != 0 ? &a->term : NULL,
         .timeout_ms = a->timeout_ms,

@@ -1,6 +1,8 @@
 /* work_end.c - what becomes of a task when its worker's command has ended. */
 #include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
+#include "output/commit_message.h"
+#include "store/system/alloc.h"
 
 #include <inttypes.h>
 
@@ -123,11 +125,21 @@ static struct st_str answer_of(const struct worker *w)
     return answer;
 }
 
+static bool commit_work(struct work_attempt *a, bool *changed)
+{
+    ST_AUTO(st_buf_release) struct st_buf message = {.alloc = st_alloc_libc()};
+    commit_message_write(a->rules.message, a->task.id, a->title, &message);
+    out_need_memory(!message.failed);
+
+    bool lands_by_rebase = strcmp(a->rules.rule.method, "rebase") == 0;
+    return task_tree_commit(&a->tree, message.p, lands_by_rebase, changed);
+}
+
 static int hand_in(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
     bool changed = true;
-    if (a->tree.is_locked && !task_tree_commit(&a->tree, a->title, a->lands_by_rebase, &changed))
+    if (a->tree.is_locked && !commit_work(a, &changed))
         return work_fail_in_tree(w, "its work could not be committed");
 
     /* A client that was denied its tools also exits with 0. */

@@ -178,29 +178,18 @@ static int work_for_leader(struct worker *w)
 
 static int find_trees(struct worker *w)
 {
-    char state_dir[ST_PATH_SIZE];
     if (!w->settings->has_trees)
         return 0;
-    if (!task_trees_find(w->c, &w->trees) || !st_real_path(strata_state_dir(w->c->s), state_dir))
+    if (!task_trees_find(w->c, &w->trees))
         return cli_error(w->c, STRATA_IO, "set HOME or XDG_STATE_HOME",
                          "there is no place for work trees");
 
-    const char **setting = w->tree_environment;
-    *setting++ = cli_format(w->c, "STRATA_ROOT=%s", w->trees.root);
-
-    /* From another work tree, only the state in Git's own directory is found. */
-    bool is_found = w->c->state_dir == NULL && out_ends_with(state_dir, ".git/strata");
-    if (!is_found)
-        *setting++ = cli_format(w->c, "STRATA_STATE_DIR=%s", state_dir);
-
     /* Git would refuse each commit, but only after the agent has done its work. */
     bool in_git = st_exists(st_path_in(w->trees.root, ".git").text);
-    if (in_git && git_call(w->c, "var", "GIT_COMMITTER_IDENT", NULL) == NULL) {
-        *setting++ = cli_format(w->c, "GIT_AUTHOR_NAME=%s", w->c->agent);
-        *setting++ = "GIT_AUTHOR_EMAIL=strata@localhost";
-        *setting++ = "GIT_COMMITTER_NAME=Strata";
-        *setting = "GIT_COMMITTER_EMAIL=strata@localhost";
-    }
+    if (in_git && git_call(w->c, "var", "GIT_COMMITTER_IDENT", NULL) == NULL)
+        w->author = cli_format(w->c, "GIT_AUTHOR_NAME=%s", w->c->agent);
+
+    w->program = child_find(w->c, w->settings->program);
     return 0;
 }
 

@@ -2,8 +2,6 @@
 #include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
 
-#include <stdlib.h>
-
 /* How often the claim is looked at while Git or the set-up runs: below a sixth of any term. */
 #define LOOK_MS 80
 
@@ -14,22 +12,22 @@ int work_read_landing(struct worker *w)
     if (!needs_rule || w->c->s == NULL)
         return 0;
 
-    strata_landing_rule rule;
-    int code = strata_landing_rule_get(w->c->s, a->task.id, &rule);
+    int code = tree_rules_read(w->c->s, a->task.id, w->settings->setup, &a->rules);
     if (code != STRATA_OK)
         return cli_fail(w->c, code);
-    if (rule.lands && !rule.known && w->settings->has_trees)
-        return cli_error(w->c, STRATA_DENIED,
-                         "a person sets them here: strata rules --land BRANCH --check COMMAND",
-                         "task %s has to land, but this machine lacks its target or its check",
-                         a->task.id);
 
-    (void)snprintf(a->target, sizeof a->target, "%s", rule.lands ? rule.target : "");
-    a->lands_by_rebase = strcmp(rule.method, "rebase") == 0;
-    if (rule.checks && rule.known) {
-        a->check = strdup(rule.check);
-        out_need_memory(a->check != NULL);
-    }
+    const strata_landing_rule *rule = &a->rules.rule;
+    if (rule->lands && !rule->known && w->settings->has_trees)
+        return cli_error(
+            w->c, STRATA_DENIED,
+            "`strata rules` shows what is missing; a person sets it here: strata rules "
+            "--land BRANCH --check COMMAND",
+            "task %s has to land, but this machine lacks its target or its check, or "
+            "another part of its rule",
+            a->task.id);
+
+    (void)snprintf(a->target, sizeof a->target, "%s", rule->lands ? rule->target : "");
+    a->check = rule->checks && rule->known ? rule->check : NULL;
     return 0;
 }
 
@@ -46,21 +44,17 @@ static bool keeps_claim(void *worker)
     return a->stop == WORK_NOT_STOPPED && !a->term.lost;
 }
 
-static bool update_tree(struct work_attempt *a, struct st_buf *advice)
+static void make_environment(struct worker *w)
 {
-    ST_AUTO(st_buf_release) struct st_buf conflicts = {.alloc = advice->alloc};
-    if (!task_tree_update(&a->tree, &conflicts))
-        return false;
-    if (conflicts.n == 0)
-        return true;
+    struct tree_environment *environment = &w->attempt.environment;
+    tree_environment_make(w->c, &w->trees, &w->attempt.rules, environment);
+    if (w->author == NULL)
+        return;
 
-    st_buf_add_text(advice, "The merge of ");
-    st_buf_add_text(advice, a->target);
-    st_buf_add_text(
-        advice, " into this work tree has begun, so do not merge or rebase yourself. Resolve the "
-                "conflicts in these files, and remove their markers:\n");
-    st_buf_add_str(advice, st_buf_str(&conflicts));
-    return true;
+    tree_environment_add(environment, w->author);
+    tree_environment_add(environment, "GIT_AUTHOR_EMAIL=strata@localhost");
+    tree_environment_add(environment, "GIT_COMMITTER_NAME=Strata");
+    tree_environment_add(environment, "GIT_COMMITTER_EMAIL=strata@localhost");
 }
 
 bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice)
@@ -69,22 +63,16 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
     if (!w->settings->has_trees || a->target[0] == '\0')
         return true;
 
+    make_environment(w);
     a->tree = (struct own_tree){
         .s = w->c->s,
         .trees = &w->trees,
         .task = a->task.id,
         .target = a->target,
-        .caller = {.goes_on = keeps_claim, .arg = w, .environment = w->tree_environment}};
-    if (!task_tree_lock(&a->tree, true))
-        return false;
-
-    bool is_new = !task_tree_is_ready(&a->tree);
-    if (is_new && !task_tree_make(&a->tree, commit, w->settings->setup))
-        return false;
-
-    /* A reviewer sees the work as it was handed in. */
-    bool is_current = a->is_review || (is_new && a->tree.is_from_target);
-    return is_current || update_tree(a, advice);
+        .rules = &a->rules,
+        .caller = {.goes_on = keeps_claim, .arg = w, .environment = a->environment.list}};
+    return task_tree_lock(&a->tree, true) &&
+           task_tree_enter(&a->tree, commit, a->is_review, advice);
 }
 
 void work_leave_tree(struct worker *w)
@@ -97,6 +85,7 @@ void work_leave_tree(struct worker *w)
         (void)task_tree_remove_if_landed(&a->tree);
 
     task_tree_release(&a->tree);
-    free(a->check);
+    tree_environment_release(&a->environment);
+    tree_rules_release(&a->rules);
     a->check = NULL;
 }

@@ -41,9 +41,10 @@ struct work_attempt {
     char title[WORK_TEXT_SIZE], key[WORK_TEXT_SIZE];
     char last_result[WORK_TEXT_SIZE];      /* of a recurring task */
     char target[STRATA_NAME_SIZE_MAX + 1]; /* "": its work does not land */
-    char *check;                           /* owned; NULL: none */
-    bool lands_by_rebase;
-    struct own_tree tree; /* the command runs in it, if it is locked */
+    const char *check;                     /* NULL: none */
+    struct tree_rules rules;               /* only if it has a target or a check */
+    struct own_tree tree;                  /* the command runs in it, if it is locked */
+    struct tree_environment environment;   /* of that tree */
 
     /* On ST_CLOCK_BOOT. */
     uint64_t renewed_ms, looked_ms;
@@ -64,8 +65,9 @@ struct worker {
     struct cli *c;
     const struct work_settings *settings;
     struct task_trees trees;
-    const char *tree_environment[7]; /* for what runs in a task's tree; ends with NULL */
-    int link;                        /* to the leader; -1: it has none */
+    const char *author;  /* GIT_AUTHOR_NAME=..., if Git knows no name for commits; else NULL */
+    const char *program; /* the command's, as the person's PATH finds it; NULL: not found */
+    int link;            /* to the leader; -1: it has none */
     uint64_t run;
     int run_fd;
     const char *checkpoint;      /* path of the file */

@@ -250,6 +250,13 @@ static bool has_nothing_new(strata *s, struct hand_in *h)
     return !committed_here || moved_ms < h->created_ms || is_of_a_task(s, h->tree.head, moved_ms);
 }
 
+/* Git LFS uploads its objects in a hook, and we run none. A lander on another machine needs them. */
+static bool uses_lfs(struct hand_in *h)
+{
+    return st_is_directory(st_path_in(h->tree.common, "lfs/objects").text) &&
+           succeeds(h, (const char *const[]){"config", "filter.lfs.clean", NULL});
+}
+
 static int pin(strata *s, struct hand_in *h)
 {
     char name[sizeof STRATA_LANDING_PINS + ST_OBJECT_ID_SIZE];
@@ -260,8 +267,12 @@ static int pin(strata *s, struct hand_in *h)
         return STRATA_OK;
 
     const char *const args[] = {"push", "--quiet", "--no-follow-tags", "--", h->remote, name, NULL};
-    struct st_git_call push = {.args = args, .network = true};
-    if (st_git_must(&h->tree.git, &push) == ST_OK)
+    const char *const upload[] = {"lfs", "push", h->remote, h->tree.head, NULL};
+    struct st_git_call push = {.args = upload, .network = true};
+    bool has_objects = !uses_lfs(h) || st_git_must(&h->tree.git, &push) == ST_OK;
+
+    push.args = args;
+    if (has_objects && st_git_must(&h->tree.git, &push) == ST_OK)
         return STRATA_OK;
 
     /* A sandbox may have no network. The pin keeps the commit, and this machine can still land it. */

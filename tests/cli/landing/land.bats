@@ -177,7 +177,7 @@ teardown() {
     hand_in two 'touch two' && try 0 land
     [ "$(wc -l <"$TOP/built")" -eq 2 ]
 
-    rm .git/strata-landing/*/tree/.git
+    rm "$XDG_STATE_HOME"/strata/trees/*/strata-landing/*/.git
     hand_in three 'touch three' && try 0 land
     history_is start,one,two,three
 }

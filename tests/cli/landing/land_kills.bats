@@ -108,7 +108,7 @@ kill_at_each_point() { # kill_at_each_point TARGET
     land_on main
     hand_in one 'touch one && echo task >>file'
     killed_at land:recorded
-    git -C .git/strata-landing/*/tree rev-parse HEAD >.git/refs/heads/main.lock
+    git -C "$XDG_STATE_HOME"/strata/trees/*/strata-landing/* rev-parse HEAD >.git/refs/heads/main.lock
     touch .git/HEAD.lock .git/index.lock
     echo task >>file
 

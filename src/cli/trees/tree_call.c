@@ -1,5 +1,5 @@
 /* tree_call.c - see tree_call.h. */
-#include "cli/work/tree_call.h"
+#include "cli/trees/tree_call.h"
 
 #include "store/system/alloc.h"
 #include "store/system/process.h"
@@ -12,7 +12,7 @@
 #define CALL_MS_MAX (30ull * 60 * 1000)
 /* Of a failed program's words, the end has the reason. Bytes. */
 #define WORDS_KEPT   600
-#define GIT_ARGS_MAX 16
+#define GIT_ARGS_MAX 256
 
 /* We may have been started from a hook of another repository, or with --dir. */
 static const char *const elsewhere[] = {
@@ -74,6 +74,7 @@ int tree_call(struct tree_caller *caller, const char *dir, const char *const *ar
                            .environment = {elsewhere, caller->environment},
                            .dir = dir,
                            .input = caller->input,
+                           .inherit_fd = caller->inherit_fd,
                            .take = st_process_take_both,
                            .arg = streams};
     int status = -1;
@@ -102,6 +103,11 @@ int tree_git(struct tree_caller *caller, const char *dir, ...)
     /* Upkeep in the background would outlive the run, and lock references that other jobs need. */
     const char *argv[GIT_ARGS_MAX] = {"git", "-c", "gc.auto=0", "-c", "maintenance.auto=false"};
     size_t count = 5;
+    for (const char *const *option = caller->git_options; option != NULL && *option != NULL;
+         option++) {
+        ST_ASSERT(count < GIT_ARGS_MAX);
+        argv[count++] = *option;
+    }
 
     va_list args;
     va_start(args, dir);
@@ -111,6 +117,19 @@ int tree_git(struct tree_caller *caller, const char *dir, ...)
     } while (argv[count++] != NULL);
     va_end(args);
     return tree_call(caller, dir, argv);
+}
+
+struct st_pathname tree_git_file(const char *tree, const char *name)
+{
+    char line[ST_PATH_SIZE];
+    (void)st_file_head(st_path_in(tree, ".git").text, line, sizeof line);
+    line[strcspn(line, "\n")] = '\0';
+
+    struct st_str dir = st_str_of(line);
+    (void)st_take_text(&dir, "gitdir: ");
+    if (dir.p[0] == '/')
+        return st_path_in(dir.p, "%s", name);
+    return st_path_in(tree, "%s/%s", dir.p, name);
 }
 
 int tree_call_lock(struct tree_caller *caller, const char *path, bool waits)

@@ -1,0 +1,167 @@
+/* task_tree_enter.c - gets a task's tree ready for an attempt; see task_tree.h. */
+#include "cli/work/task_tree.h"
+
+#include "markdown/text_scan.h"
+
+#include <errno.h>
+
+#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
+
+/* Two hashes with SHA-256, each on its line. */
+#define VERSION_SIZE 140
+
+/* A rebase keeps the history linear. But an agent can resolve a merge just by editing files. */
+static void bring_in_target(struct own_tree *t)
+{
+    if (t->is_from_target || GIT(t, "merge-base", "--is-ancestor", t->start, "HEAD") == 0)
+        return;
+
+    (void)GIT(t, "reset", "--quiet", "--hard"); /* only views have changed */
+    if (GIT(t, "rebase", "--quiet", t->start) != 0) {
+        (void)GIT(t, "rebase", "--abort");
+        (void)GIT(t, "merge", "--quiet", "--no-edit", "--ff", t->start);
+    }
+    task_tree_follow_submodules(t);
+}
+
+/* The processes of earlier attempts have ended, so these are the traces of a kill. */
+static void clear_traces(struct own_tree *t)
+{
+    (void)st_file_remove(tree_git_file(t->path.text, "index.lock").text);
+    if (task_tree_is_rebasing(t))
+        (void)GIT(t, "rebase", "--abort");
+}
+
+/* --- preparing -------------------------------------------------------------------------------- */
+
+/* The last commit of the target that the tree has. The set-up runs again when that changes. */
+static void read_version(struct own_tree *t, char version[VERSION_SIZE])
+{
+    version[0] = '\0';
+    if (t->rules->setup[0] == '\0')
+        return;
+
+    const char *head = task_tree_is_merging(t) ? "MERGE_HEAD" : "HEAD";
+    if (GIT(t, "merge-base", head, t->start) == 0)
+        (void)snprintf(version, VERSION_SIZE, "%s", t->caller.out.p);
+}
+
+static struct tree_preparation preparation_of(struct own_tree *t, const char *version)
+{
+    return (struct tree_preparation){.caller = &t->caller,
+                                     .root = t->trees->root,
+                                     .tree = t->path.text,
+                                     .rules = t->rules,
+                                     .gets_hooks = true,
+                                     .version = version};
+}
+
+static bool setup_is_due(struct own_tree *t)
+{
+    char version[VERSION_SIZE];
+    read_version(t, version);
+    struct tree_preparation preparation = preparation_of(t, version);
+    return tree_setup_is_due(&preparation);
+}
+
+/* What the set-up leaves is not the agent's work. So the file .ready lists it, to be left out of
+ * commits. */
+static bool prepare(struct own_tree *t, struct st_buf *advice)
+{
+    char version[VERSION_SIZE];
+    read_version(t, version);
+    struct tree_preparation preparation = preparation_of(t, version);
+    enum tree_prepared prepared = tree_prepare(&preparation);
+
+    /* If the tree has earlier work, that may have broken the set-up, and only its agent can mend it. */
+    if (prepared == TREE_TROUBLE || (prepared == TREE_SETUP_FAILED && t->is_from_target))
+        return false;
+    if (prepared == TREE_SETUP_FAILED)
+        st_buf_printf(advice,
+                      "This work tree may lack packages. Its set-up is `%s`, and must pass with "
+                      "your work. Just now, %s\n",
+                      t->rules->setup, t->caller.error);
+
+    struct st_pathname ready = task_tree_file(t, ".ready");
+    return st_file_write(ready.text, ST_FILE_OVERWRITE | ST_FILE_FLUSH,
+                         st_buf_str(&t->caller.out)) ||
+           tree_call_fail(&t->caller, "cannot write %s: %s", ready.text, strerror(errno));
+}
+
+static bool make_and_prepare(struct own_tree *t, const char *commit, bool is_review,
+                             struct st_buf *advice)
+{
+    if (!task_tree_make(t, commit))
+        return false;
+    if (!is_review)
+        bring_in_target(t);
+    return prepare(t, advice);
+}
+
+/* For a tree whose work is committed: whether its branch has all of it. */
+static bool can_be_made_again(struct own_tree *t)
+{
+    if (GIT(t, "branch", "--show-current") != 0)
+        return false;
+
+    struct st_str line = st_buf_str(&t->caller.out);
+    return st_str_equal(st_take_until(&line, '\n'), st_str_of(t->branch)) &&
+           task_tree_holds_no_repository(t) && task_tree_submodules_are_unedited(t);
+}
+
+static bool update_and_prepare(struct own_tree *t, struct st_buf *advice)
+{
+    bring_in_target(t);
+    if (!setup_is_due(t))
+        return true;
+
+    bool is_replaceable = can_be_made_again(t);
+    if (t->rules->setup_runs_once)
+        return !is_replaceable || make_and_prepare(t, "", false, advice);
+
+    /* If we are killed during the set-up, its changes would look like the agent's. */
+    if (is_replaceable)
+        (void)st_file_remove(task_tree_file(t, ".ready").text);
+    return prepare(t, advice);
+}
+
+/* --- entering --------------------------------------------------------------------------------- */
+
+static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
+{
+    if (!task_tree_is_merging(t))
+        return true;
+    if (GIT(t, "diff", "--name-only", "--diff-filter=U") != 0)
+        return false;
+
+    if (t->caller.out.n > 0)
+        st_buf_printf(
+            advice,
+            "The merge of %s into this work tree has begun, so do not merge or rebase "
+            "yourself. Resolve the conflicts in these files, and remove their markers:\n%s",
+            t->target, t->caller.out.p);
+    return true;
+}
+
+bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice)
+{
+    bool is_new = !task_tree_is_ready(t);
+    if (is_review && !is_new)
+        return true;
+    if (!is_new)
+        clear_traces(t);
+    if (!task_tree_find_target(t, true))
+        return false;
+
+    /* An agent that was interrupted goes on exactly where it was. */
+    if (!is_new && !task_tree_is_committed(t))
+        return name_conflicts(t, advice);
+
+    bool is_prepared =
+        is_new ? make_and_prepare(t, commit, is_review, advice) : update_and_prepare(t, advice);
+    if (!is_prepared)
+        return false;
+
+    task_tree_note_submodules(t);
+    return name_conflicts(t, advice);
+}
