@@ -64,6 +64,14 @@ static bool setup_is_due(struct own_tree *t)
     return tree_setup_is_due(&preparation);
 }
 
+/* Keeps the caller's last output and error. */
+static bool has_own_commits(const struct own_tree *t)
+{
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {.environment = t->caller.environment};
+    return tree_git(&caller, t->path.text, "merge-base", "--is-ancestor", "HEAD", t->start, NULL) ==
+           1;
+}
+
 /* What the set-up leaves is not the agent's work. So the file .ready lists it, to be left out of
  * commits. */
 static bool prepare(struct own_tree *t, struct st_buf *advice)
@@ -74,7 +82,7 @@ static bool prepare(struct own_tree *t, struct st_buf *advice)
     enum tree_prepared prepared = tree_prepare(&preparation);
 
     /* If the tree has earlier work, that may have broken the set-up, and only its agent can mend it. */
-    if (prepared == TREE_TROUBLE || (prepared == TREE_SETUP_FAILED && t->is_from_target))
+    if (prepared == TREE_TROUBLE || (prepared == TREE_SETUP_FAILED && !has_own_commits(t)))
         return false;
     if (prepared == TREE_SETUP_FAILED)
         st_buf_printf(advice,

@@ -173,7 +173,7 @@ teardown() {
     land_on main
     echo 'echo >>built; cp built "$TOP"; [ ! -e litter ] || exit 1; touch litter' >"$TOP/before"
     hand_in one 'touch one' && try 0 land
-    touch .git/worktrees/tree/index.lock
+    touch "$(echo .git/worktrees/main-*)/index.lock"
     hand_in two 'touch two' && try 0 land
     [ "$(wc -l <"$TOP/built")" -eq 2 ]
 

@@ -124,7 +124,7 @@ teardown() {
     add_tasks 1
     night 0
     test ! -e "$(cat 1).lock"
-    same "$(git worktree list | grep -c /trees/)" 0
+    same "$(git worktree list | grep -c '/trees/[0-9a-f]*/[0-9]')" 0
 }
 
 @test "a reviewer sees the task's tree, and the work lands after it" {
