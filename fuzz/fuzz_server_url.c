@@ -1,6 +1,6 @@
 /* fuzz_server_url.c - any bytes as STRATA_URL. */
-#include "cli/remote/remote_settings.h"
 #include "core/base.h"
+#include "remote/remote_settings.h"
 
 #include <stdlib.h>
 

@@ -87,6 +87,7 @@ subdir('formats')
 subdir('audit')
 subdir('actions')
 subdir('mcp')
+subdir('remote')
 subdir('cli')
 subdir('serve')
 

@@ -4,7 +4,7 @@
  */
 #include "cli/commands.h"
 
-#include "cli/remote/remote_call.h"
+#include "remote/remote_call.h"
 
 #include <limits.h>
 #include <stdlib.h>

@@ -1,8 +1,8 @@
 /* cmd_notify.c - `strata notify`: the commands and addresses to which `serve` sends events. */
-#include "cli/base/child.h"
 #include "cli/cluster/cli_cluster.h"
 #include "cli/ledger/cli_ledger.h"
 #include "cli/notify_stop.h"
+#include "host/child.h"
 
 #include <errno.h>
 
@@ -103,7 +103,7 @@ static json_t *read_command(struct cli *c)
 {
     char tree[STRATA_PATH_SIZE], here[ST_PATH_SIZE];
     json_t *argv = json_array();
-    child_refuse(c, c->args[0], child_check(c, c->args[0]));
+    cli_refuse_program(c, c->args[0], child_check(cli_host(c), c->args[0]));
     if (c->args[0][0] != '/' && strchr(c->args[0], '/') != NULL && st_real_path(".", here))
         c->args[0] = cli_format(c, "%s/%s", here, c->args[0]);
     for (size_t i = 0; i < c->arg_count; i++) {
@@ -268,7 +268,7 @@ static int test_target(struct cli *c, const char *server, const char *tree, json
     const char *const argv[] = {server, NOTIFY_TEST, tree, strata_state_dir(c->s), number, NULL};
     ST_AUTO(child_release)
     struct child sender = {.process = {.argv = argv}, .keep = SAY_CUT_MAX, .silent = true};
-    if (!child_run(c, &sender))
+    if (!child_run(cli_host(c), &sender))
         return cli_error(c, STRATA_UNAVAILABLE, NULL, "target %s failed: %.*s", number,
                          (int)sender.err.n, sender.err.n > 0 ? sender.err.p : "");
     out_need_memory(cli_append(c->list, json_integer(id)) == 0);

@@ -1,7 +1,7 @@
 /* cmd_prime.c - whoami, and prime, which finds a name for its caller and then runs the action. */
 #include "cli/commands.h"
 
-#include "cli/remote/remote_step.h"
+#include "remote/remote_step.h"
 
 /* The work tree's name is that of every caller without one. So this caller gets an unused name. */
 static int open_with_own_name(struct cli *c)

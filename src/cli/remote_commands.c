@@ -3,7 +3,7 @@
 
 #include "cli/base/remote_open.h"
 #include "cli/operator/cli_operator.h"
-#include "cli/remote/remote_step.h"
+#include "remote/remote_step.h"
 
 /* `wait` waits this long unless it is told otherwise; see actions/tasks/taking.c. */
 #define WAIT_MS_USUAL 90000

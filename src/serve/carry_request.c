@@ -2,7 +2,7 @@
 #include "serve/carry_request.h"
 
 #ifdef HAVE_LIBCURL
-#include "cli/remote/remote_post.h"
+#include "remote/remote_post.h"
 #include "store/system/http_response.h"
 
 #include <curl/curl.h>

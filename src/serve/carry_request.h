@@ -1,4 +1,4 @@
-/* carry_request.h - strata-serve posts a request for `strata`; cli/remote/remote_post.h says how. */
+/* carry_request.h - strata-serve posts a request for `strata`; remote/remote_post.h says how. */
 #ifndef ST_SERVE_CARRY_REQUEST_H
 #define ST_SERVE_CARRY_REQUEST_H
 

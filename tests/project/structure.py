@@ -11,13 +11,16 @@ from pathlib import Path, PurePath
 import layout
 
 # A folder may use itself and those before it. So no cycle can span two folders.
-ORDER = """core core/ledger store/system store/log store/index store/archive ledger markdown sync
-    lib/base lib/facts lib/ledger lib/tasks lib/files lib/storage lib/cluster lib output formats audit
+ORDER = """core core/ledger store/system store/log store/index store/archive ledger markdown git sync
+    lib/base lib/facts lib/ledger lib/tasks lib/landing lib/recurring lib/imports lib/files lib/storage lib/cluster lib
+    output formats audit machine cases
     actions/base actions/facts actions/agents actions/ledger actions/tasks actions/operator actions mcp
-    cli/remote cli/base cli/facts cli/ledger cli/tasks cli/trees cli/work cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli
+    remote clients host trees landing run
+    cli/base cli/facts cli/ledger cli/work cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli
     serve/peers serve/exchange serve/cluster serve/agents serve""".split()
 # These reach a workspace through strata.h only, and through the headers for the service, which are not installed.
-FRONT = ("output", "formats", "audit", "actions", "mcp", "cli", "serve")
+FRONT = ("output", "formats", "audit", "machine", "cases", "actions", "mcp", "remote", "clients", "host", "trees",
+         "landing", "run", "cli", "serve")
 PRIVATE = ("store/log", "store/index", "store/archive", "ledger", "sync", "lib")
 SERVICE_HEADERS = "lib/cluster/service_"
 CORE_HEADERS = ("strata_limits.h", "stddef.h", "stdint.h", "stdbool.h", "limits.h", "string.h")

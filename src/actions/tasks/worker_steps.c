@@ -1,6 +1,6 @@
 /*
  * worker_steps.c - what `strata work` on another machine needs beside `next` and `checkpoint`.
- * Only cli/remote/reach_tasks.c calls these.
+ * Only remote/reach_tasks.c calls these.
  */
 #include "actions/base/call_wire.h"
 #include "actions/base/rights.h"

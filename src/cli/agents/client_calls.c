@@ -1,8 +1,8 @@
 /* client_calls.c - runs the clients' own programs, and asks them whether the set-up is live. */
 #include "cli/agents/client_setup.h"
 
-#include "cli/base/child.h"
 #include "cli/work/opencode_version.h"
+#include "host/child.h"
 
 #include <stdlib.h>
 
@@ -40,7 +40,7 @@ char *client_run(struct cli *c, const char *const *argv, const char *dir)
         .keep = CHILD_KEEP_ONCE,
         .silent = true, /* our standard output is data */
     };
-    bool good = child_run(c, &child);
+    bool good = child_run(cli_host(c), &child);
     if (child.timed_out)
         cli_warn(c, "%s did not end within %d s", argv[0], CLIENT_CALL_MS / 1000);
     else if (!good)

@@ -2,8 +2,8 @@
 #include "cli/agents/client_setup.h"
 
 #include "cli/agents/client_openclaw.h"
-#include "cli/base/child.h"
 #include "cli/base/user_file.h"
+#include "host/child.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -176,7 +176,7 @@ static int add_part(const struct client_place *at, const strata_init_result *mad
     if (further && cli_given(c, &opt_yes) && !cli_given(c, &opt_dry_run) &&
         !is_set_up(c, at->state_dir, line_of(at, part - 1)))
         return 0;
-    if (child_check(c, part->program) != 0) {
+    if (child_check(cli_host(c), part->program) != 0) {
         if (!further)
             add_text(lists->missing, part->name);
         return 0;
@@ -303,9 +303,9 @@ static const char *lack_of(const struct client_place *at, const struct client_pa
     const char *advice = old_hooks_advice(at, part);
     if (advice != NULL)
         return advice;
-    if (child_check(at->c, part->program) != 0)
+    if (child_check(cli_host(at->c), part->program) != 0)
         return "the client is not in PATH";
-    if (child_check(at->c, "strata") != 0)
+    if (child_check(cli_host(at->c), "strata") != 0)
         return "`strata` is not in PATH";
     return client_check(at, part);
 }
@@ -333,7 +333,7 @@ void client_setup_check(struct cli *c, const char *state_dir,
             continue;
 
         const char *advice = old_hooks_advice(&here, part);
-        if (advice != NULL && child_check(c, part->program) == 0)
+        if (advice != NULL && child_check(cli_host(c), part->program) == 0)
             visit(arg, part->name, advice);
     }
 }
@@ -379,7 +379,7 @@ int client_setup_add(struct cli *c, const strata_init_result *made, struct clien
     const struct client_place at = {c, made->state_dir, market, tree};
     if (!strata_work_tree(cli_dir(c), tree))
         return cli_error(c, STRATA_IO, NULL, "%s: %s", cli_dir(c), strerror(errno));
-    if (child_check(c, "strata") != 0)
+    if (child_check(cli_host(c), "strata") != 0)
         cli_warn(c, "`strata` is not in PATH: clients start it by that name");
     int status = dry ? 0 : client_plugin_write(c, made->state_dir, market);
     for (const struct client_part *part = client_parts; status == 0 && part->name != NULL; part++)

@@ -3,7 +3,7 @@
 #define ST_CLI_HOOK_H
 
 #include "cli/base/cli.h"
-#include "cli/remote/remote_step.h"
+#include "remote/remote_step.h"
 
 /* The exit status with which a hook refuses a tool call, or wakes an agent. */
 #define HOOK_INTERRUPTS 2

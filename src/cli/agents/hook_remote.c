@@ -6,7 +6,7 @@
 #include "cli/agents/hook.h"
 
 #include "cli/base/remote_open.h"
-#include "cli/remote/reach.h"
+#include "remote/reach.h"
 
 #include <stdlib.h>
 

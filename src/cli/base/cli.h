@@ -30,6 +30,7 @@
 #include "actions/base/action.h"
 #include "cli/base/stdout_lines.h"
 #include "cli/base/streams.h"
+#include "host/host.h"
 #include "output/json.h"
 #include "output/text.h"
 #include "store/system/arena.h"
@@ -138,6 +139,7 @@ struct cli {
     strata *s;             /* set by cli_open() */
     bool stdin_used;       /* some argument was `-` */
     int output_error;      /* see cli_flush() */
+    struct host host;      /* see cli_host() */
 };
 
 /* --- shared_options.c ------------------------------------------------------------------------- */
@@ -204,6 +206,15 @@ const char *cli_why_no_person(struct cli *c);
 const char *cli_agent_variable(void);
 /* Fails (usage) when no agent is known. After cli_open(). */
 int cli_need_agent(struct cli *c);
+
+/* --- cli_host.c ------------------------------------------------------------------------------- */
+
+/* Has c->s and c->agent as they are at this call. */
+struct host *cli_host(struct cli *c);
+/* cli_open(), but waits while a full disk allows only reads. */
+int cli_open_with_room(struct cli *c);
+/* Refuses the call (see cli_refuse()) if `error`, an errno value, is not 0. Returns c->status. */
+int cli_refuse_program(struct cli *c, const char *program, int error);
 
 /* --- output.c --------------------------------------------------------------------------------- */
 

@@ -6,7 +6,7 @@
  */
 #include "cli/base/cli.h"
 
-#include "cli/remote/reach.h"
+#include "remote/reach.h"
 
 #include <errno.h>
 #include <string.h>
@@ -18,13 +18,9 @@ char *cli_format(struct cli *c, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    size_t size = (size_t)vsnprintf(NULL, 0, format, args) + 1;
+    char *text = st_arena_format(&c->texts, format, args);
     va_end(args);
-    char *text = st_arena_take(&c->texts, size);
     out_need_memory(text != NULL);
-    va_start(args, format);
-    (void)vsnprintf(text, size, format, args);
-    va_end(args);
     return text;
 }
 

@@ -1,7 +1,7 @@
 /* remote_open.c - see remote_open.h. */
 #include "cli/base/remote_open.h"
 
-#include "cli/remote/remote_call.h"
+#include "remote/remote_call.h"
 
 static void warn_of_delay(void *c, const char *why)
 {

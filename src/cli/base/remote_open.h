@@ -3,7 +3,7 @@
 #define ST_CLI_REMOTE_OPEN_H
 
 #include "cli/base/cli.h"
-#include "cli/remote/remote_settings.h"
+#include "remote/remote_settings.h"
 
 /* The part of cli_open() for a server. After cli_find_agent(). Sends nothing. Returns a code. */
 int cli_open_remote(struct cli *c, strata_error *why);

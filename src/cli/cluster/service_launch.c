@@ -3,7 +3,7 @@
 
 #include "cli/cluster/service_unit.h"
 #include "cli/ledger/cli_ledger.h"
-#include "cli/remote/remote_post.h"
+#include "remote/remote_post.h"
 #include "store/system/listener.h"
 #include "store/system/process.h"
 

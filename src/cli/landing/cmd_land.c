@@ -1,7 +1,7 @@
 /* cmd_land.c - `land`: checks the tasks that wait to land, and moves their target. */
 #include "cli/landing/lander.h"
 
-#include "cli/work/work_patience.h"
+#include "host/retrying.h"
 
 static const struct cli_option opt_follow = {"--follow", 'f', NULL,
                                              "keep running, and land each task as it comes", 0};
@@ -13,7 +13,7 @@ static const struct cli_option opt_run_setup = {"--run-setup", 0, "COMMAND",
 
 static int cmd_land(struct cli *c)
 {
-    if (work_open(c) != 0)
+    if (cli_open_with_room(c) != 0)
         return c->status;
 
     struct lander l = {.c = c,
@@ -24,7 +24,7 @@ static int cmd_land(struct cli *c)
                        .events = cli_array(c)};
 
     /* A user without a home directory has no rules either, so nothing needs a tree. */
-    (void)task_trees_find(c, &l.trees);
+    (void)task_trees_find(cli_host(c), &l.trees);
     int code = strata_run_begin(c->s, &l.run, &l.run_fd);
     if (code == STRATA_OK)
         code = strata_lander_begin(c->s);
@@ -35,7 +35,7 @@ static int cmd_land(struct cli *c)
         l.git.tick = land_turn_keep;
         l.git.tick_arg = &l;
 
-        work_watch_signals();
+        host_watch_signals();
         status = land_queue_work(&l, cli_ms(c, &opt_wait, 0));
         strata_lander_end(c->s);
         land_git_close(&l.git);

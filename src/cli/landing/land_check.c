@@ -1,7 +1,7 @@
 /* land_check.c - runs the check or its set-up, with a time limit, and says what its end means. */
 #include "cli/landing/lander.h"
 
-#include "cli/work/work_patience.h"
+#include "host/retrying.h"
 #include "store/system/trace.h"
 
 /* How soon the lander notices that the task has left the queue. */
@@ -26,7 +26,7 @@ static void tick(void *arg)
     land_turn_keep(check->lander);
 
     int code = strata_landing_verify(check->lander->c->s, task->id, task->token);
-    bool end_asked = work_end_asked != 0 || st_process_was_asked_to_end();
+    bool end_asked = host_end_asked != 0 || st_process_was_asked_to_end();
     check->child.stop = code == STRATA_CONFLICT || end_asked;
 }
 
@@ -75,7 +75,7 @@ static struct land_checked verdict_of(struct lander *l, const struct child *chil
 {
     struct land_git *g = &l->git;
     const struct st_process *p = &child->process;
-    if (child->stop || l->turn.term.lost || work_end_asked != 0)
+    if (child->stop || l->turn.term.lost || host_end_asked != 0)
         return (struct land_checked){.verdict = LAND_CHECK_STOPPED, .how = "was stopped"};
     if (p->error != 0)
         return (struct land_checked){.verdict = LAND_CHECK_BROKEN,
@@ -127,10 +127,10 @@ struct land_checked land_command_run(struct lander *l, const strata_landing *tas
         .keep = 1,
         .output = &output,
     };
-    child_run(l->c, &check.child);
+    child_run(cli_host(l->c), &check.child);
     if (check.child.process.forwarded != 0)
-        work_end_asked = check.child.process.forwarded;
-    work_watch_signals();
+        host_end_asked = check.child.process.forwarded;
+    host_watch_signals();
 
     struct land_checked run = verdict_of(l, &check.child);
     run.tail = run.verdict == LAND_CHECK_PASSED ? "" : output_tail(l, task->id, skipped);

@@ -41,14 +41,8 @@ static const char *const settings[] = {"core.hooksPath=/dev/null",
 
 static char *format_list(struct land_git *g, const char *format, va_list args)
 {
-    va_list again;
-    va_copy(again, args);
-    int size = vsnprintf(NULL, 0, format, again);
-    va_end(again);
-
-    char *text = size >= 0 ? st_arena_take(&g->texts, (size_t)size + 1) : NULL;
+    char *text = st_arena_format(&g->texts, format, args);
     out_need_memory(text != NULL);
-    (void)vsnprintf(text, (size_t)size + 1, format, args);
     return text;
 }
 

@@ -110,11 +110,11 @@ struct land_checked land_check_scratch(struct lander *l, const strata_landing *t
                                        const char *commit, const char *subject)
 {
     if (!l->serves_run && !l->has_warned)
-        tree_warn_of_borrowing(l->c, &l->trees, &l->rules);
+        tree_warn_of_borrowing(cli_host(l->c), &l->trees, &l->rules);
     l->has_warned = true;
 
     struct check_run run = {.lander = l, .task = task, .subject = subject};
-    tree_environment_make(l->c, &l->trees, &l->rules, &run.environment);
+    tree_environment_make(cli_host(l->c), &l->trees, &l->rules, &run.environment);
     tree_environment_add(&run.environment, land_format(&l->git, "STRATA_TASK=%s", task->id));
     struct tree_caller caller = {.goes_on = keep_turn,
                                  .arg = l,

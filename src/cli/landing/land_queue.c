@@ -6,7 +6,7 @@
  */
 #include "cli/landing/lander.h"
 
-#include "cli/work/work_patience.h"
+#include "host/retrying.h"
 #include "store/system/alloc.h"
 #include "store/system/trace.h"
 
@@ -375,7 +375,7 @@ static uint64_t next_due_ms(const struct land_queue *q)
 
 static bool must_end(const struct lander *l)
 {
-    if (work_end_asked != 0)
+    if (host_end_asked != 0)
         return true;
 
     int streams = l->follows ? st_streams_wait(false, false, 0) : 0;
@@ -431,7 +431,7 @@ static int work(struct land_queue *q)
             code = work_on_next(q);
 
         if (code != STRATA_OK &&
-            !work_try_again(l->c, code, well_ms, l->follows ? UINT64_MAX : PATIENCE_MS))
+            !host_try_again(cli_host(l->c), code, well_ms, l->follows ? UINT64_MAX : PATIENCE_MS))
             return code;
         if (code == STRATA_OK)
             well_ms = now_ms();
@@ -457,7 +457,7 @@ static int say_what_is_left(struct land_queue *q)
 {
     struct cli *c = q->lander->c;
     struct say_words left = say_count(q->queued, "task", "tasks");
-    if (work_end_asked != 0)
+    if (host_end_asked != 0)
         return cli_error(c, STRATA_INTERRUPTED, "`strata land` goes on from here",
                          "the lander was asked to end");
     if (q->count == 0)

@@ -2,8 +2,8 @@
 #include "cli/landing/land_scratch.h"
 
 #include "cli/landing/land_notes.h"
-#include "cli/trees/tree_prepare.h"
 #include "store/system/trace.h"
+#include "trees/tree_prepare.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -8,10 +8,11 @@
 #ifndef ST_CLI_LANDER_H
 #define ST_CLI_LANDER_H
 
-#include "cli/base/child.h"
+#include "cli/base/cli.h"
 #include "cli/landing/land_merge.h"
 #include "cli/landing/land_target.h"
-#include "cli/trees/tree_prepare.h"
+#include "host/child.h"
+#include "trees/tree_prepare.h"
 
 /* How an attempt at a task has ended. */
 enum land_outcome {

@@ -1,5 +1,6 @@
 /* cmd_lock.c - `lock NAME -- COMMAND`: the lock is held and renewed while the command lives. */
-#include "cli/base/child.h"
+#include "cli/base/cli.h"
+#include "host/child.h"
 
 #include <inttypes.h>
 
@@ -31,10 +32,10 @@ static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, i
         .tick_arg = &h,
         .tick_ms = ttl_ms / 4,
     };
-    child_run(c, &child);
+    child_run(cli_host(c), &child);
     if (!h.term.lost)
         (void)reach_lock_release(c->s, c->args[0], h.token);
-    if (child_refuse(c, c->args[1], child.process.error) != 0)
+    if (cli_refuse_program(c, c->args[1], child.process.error) != 0)
         return c->status;
     if (!h.term.lost)
         return child.process.status;
@@ -54,7 +55,7 @@ static int cmd_lock(struct cli *c)
     if (c->arg_count < 2)
         return cli_usage(
             c, "which command? strata lock NAME -- COMMAND; or did you mean `strata lock list`?");
-    child_refuse(c, c->args[1], child_check(c, c->args[1]));
+    cli_refuse_program(c, c->args[1], child_check(cli_host(c), c->args[1]));
     if (cli_open(c) != 0)
         return c->status;
     strata_lock lock;

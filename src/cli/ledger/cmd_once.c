@@ -9,11 +9,11 @@
  *
  * Exit: the command's own status, also for a repeat; Strata's are 110 plus the code.
  */
-#include "cli/base/child.h"
 #include "cli/base/typed_numbers.h"
-#include "cli/remote/remote_settings.h"
+#include "host/child.h"
 #include "output/evidence.h"
 #include "output/once_advice.h"
+#include "remote/remote_settings.h"
 #include "store/system/alloc.h"
 
 #include <inttypes.h>
@@ -308,7 +308,7 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
     if (o->request.term_ms != 0)
         watch_term(o, left_ms, &child);
 
-    bool succeeded = child_run(o->c, &child);
+    bool succeeded = child_run(cli_host(o->c), &child);
     reach_output_end(&output, succeeded);
     int status = finish(o, token, executor, &child);
     if (o->request.budget != NULL)
@@ -349,7 +349,7 @@ static bool checked(struct once *o)
     out_clean(cli_format(o->c, "the check command ended with 0: %.300s", argv[2]), evidence,
               sizeof evidence);
     bool happened =
-        child_run(o->c, &child) &&
+        child_run(cli_host(o->c), &child) &&
         reach_op_checked(o->c->s, o->key, evidence, st_buf_str(&child.out)) == STRATA_OK;
     child_release(&child);
     return happened;
@@ -445,7 +445,7 @@ static int once(struct cli *c, const char *budget, uint64_t amount)
     if (cli_given(c, &opt_check) && o.request.op_class != STRATA_QUERYABLE)
         cli_usage(c, "--check is for --class queryable");
     int per = read_period(c);
-    int error = child_check(c, c->args[0]);
+    int error = child_check(cli_host(c), c->args[0]);
     if (error != 0)
         cli_refuse(c, STRATA_USAGE, "nothing was recorded", "cannot run %s: %s", c->args[0],
                    strerror(error));

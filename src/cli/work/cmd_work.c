@@ -2,8 +2,8 @@
 #include "cli/base/remote_open.h"
 #include "cli/work/run_leader.h"
 #include "cli/work/run_preflight.h"
-#include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
+#include "host/retrying.h"
 
 /* These need a leader, work trees, or files in the state. */
 static void refuse_for_server(struct cli *c)
@@ -36,12 +36,12 @@ static int cmd_work(struct cli *c)
         return status != 0 ? status : work_attempt_show(c, &settings);
     }
 
-    child_refuse(c, settings.program, child_check(c, settings.program));
+    cli_refuse_program(c, settings.program, child_check(cli_host(c), settings.program));
     bool leads = settings.has_leader && !cli_given(c, &opt_work_link);
     if (!leads)
         return work_until_end(c, &settings);
 
-    int status = work_open(c) != 0 ? c->status : run_preflight(c, &settings);
+    int status = cli_open_with_room(c) != 0 ? c->status : run_preflight(c, &settings);
     return status != 0 ? status : run_lead(c, &settings);
 }
 

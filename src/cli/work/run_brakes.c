@@ -2,7 +2,7 @@
 #include "cli/work/run_brakes.h"
 
 #include "cli/work/run_screen.h"
-#include "cli/work/work_patience.h"
+#include "host/retrying.h"
 #include "lib/cluster/service_recovery.h"
 
 #include <inttypes.h>
@@ -212,7 +212,7 @@ static void read_recovery(struct run_brakes *b)
 {
     bool is_open = st_recovery_is_open(b->c->s);
     if (is_open && !b->awaits_recovery)
-        run_announce(b->c, RUN_PAUSED, NULL, WORK_RECOVERY_PAUSE, 0);
+        run_announce(b->c, RUN_PAUSED, NULL, HOST_RECOVERY_PAUSE, 0);
     if (!is_open && b->awaits_recovery)
         run_announce(b->c, RUN_RESUMED, NULL, "the recovery is complete", 0);
     b->awaits_recovery = is_open;

@@ -431,7 +431,7 @@ int run_lead(struct cli *c, const struct work_settings *settings)
     l.reviewer = cli_format(c, "%.40s-reviewer", l.name);
     l.jobs = calloc(l.job_count, sizeof *l.jobs);
     out_need_memory(l.jobs != NULL);
-    if (settings->has_trees && task_trees_find(c, &l.trees))
+    if (settings->has_trees && task_trees_find(cli_host(c), &l.trees))
         l.lander.trees = &l.trees;
 
     st_on_end_signals_but_nohup(on_signal);

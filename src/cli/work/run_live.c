@@ -6,7 +6,7 @@
  */
 #include "cli/work/run_screen.h"
 
-#include "cli/work/work_patience.h"
+#include "host/retrying.h"
 #include "lib/cluster/service_recovery.h"
 #include "markdown/text_scan.h"
 #include "output/report.h"
@@ -231,7 +231,7 @@ static void add_pauses(strata *s, struct live_frame *frame)
     strata_fact_query limits = {.size = sizeof limits, .entity = "strata:usage-limit"};
     (void)strata_pause_each(s, visit_pause, frame);
     if (st_recovery_is_open(s))
-        add_line(frame, "  paused: %s", WORK_RECOVERY_PAUSE);
+        add_line(frame, "  paused: %s", HOST_RECOVERY_PAUSE);
     (void)strata_fact_each(s, &limits, visit_usage_limit, frame);
 }
 

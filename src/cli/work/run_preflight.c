@@ -27,7 +27,7 @@ int run_preflight(struct cli *c, const struct work_settings *settings)
 {
     struct task_trees trees;
     strata_landing_rule rule;
-    if (!settings->has_trees || !task_trees_find(c, &trees) ||
+    if (!settings->has_trees || !task_trees_find(cli_host(c), &trees) ||
         strata_landing_rule_get(c->s, NULL, &rule) != STRATA_OK || !rule.lands || !rule.known)
         return 0;
 

@@ -16,7 +16,8 @@
 #ifndef ST_CLI_TASK_TREE_H
 #define ST_CLI_TASK_TREE_H
 
-#include "cli/trees/tree_prepare.h"
+#include "cli/base/cli.h"
+#include "trees/tree_prepare.h"
 
 struct own_tree {
     strata *s;

@@ -1,7 +1,7 @@
 /* work_attempt.c - one run of a worker's command: its input, its environment and its output. */
 #include "cli/work/opencode_version.h"
-#include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
+#include "host/retrying.h"
 #include "output/brief.h"
 #include "output/task_output.h"
 #include "store/system/alloc.h"
@@ -60,7 +60,7 @@ static int write_input(struct worker *w, const char *advice, struct st_buf *out)
     do {
         st_buf_reset(out);
         code = w->settings->gives_brief ? write_brief(w, advice, out) : write_json(w, out);
-    } while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
+    } while (host_try_again(cli_host(w->c), code, since_ms, HOST_PATIENCE_MS));
 
     st_buf_add_char(out, '\0');
     out_need_memory(!out->failed);
@@ -72,7 +72,7 @@ static int give_input(struct worker *w, const char *advice)
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
     int status = write_input(w, advice, &text);
     while (status == 0 && !st_input_replace(text.p))
-        if (!work_wait_for_room(w->c))
+        if (!host_wait_for_room(cli_host(w->c)))
             return cli_error(w->c, STRATA_IO, NULL, "cannot give the task to the command: %s",
                              strerror(errno));
     return status;
@@ -124,10 +124,10 @@ static int run_child(struct worker *w)
     headless_result_begin(&a->result);
     a->began_ms = a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
 
-    bool succeeded = child_run(w->c, &a->child);
+    bool succeeded = child_run(cli_host(w->c), &a->child);
     if (a->child.process.forwarded != 0)
-        work_end_asked = a->child.process.forwarded;
-    work_watch_signals();
+        host_end_asked = a->child.process.forwarded;
+    host_watch_signals();
 
     headless_result_end(&a->result, a->child.process.status);
     agent_costs_end(&w->budget.costs);
@@ -265,7 +265,7 @@ static int read_task(struct worker *w, char commit[COMMIT_SIZE])
     int code;
     do
         code = reach_task_describe(w->c->s, a->task.id, 0, &d);
-    while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
+    while (host_try_again(cli_host(w->c), code, since_ms, HOST_PATIENCE_MS));
     if (code != STRATA_OK)
         return cli_fail(w->c, code);
 
@@ -280,7 +280,8 @@ static int read_task(struct worker *w, char commit[COMMIT_SIZE])
         cli_given(w->c, &opt_retry_in) || d.rules.attempts != 0 || w->settings->attempts != 0;
 
     struct st_str checkpoint = {d.task.checkpoint, d.task.checkpoint_size};
-    while (!st_file_write(w->checkpoint, ST_FILE_OVERWRITE, checkpoint) && work_wait_for_room(w->c))
+    while (!st_file_write(w->checkpoint, ST_FILE_OVERWRITE, checkpoint) &&
+           host_wait_for_room(cli_host(w->c)))
         continue;
     w->stored = st_file_stamp_follow(w->checkpoint);
 
@@ -382,7 +383,7 @@ int work_attempt_show(struct cli *c, const struct work_settings *settings)
     ST_AUTO(st_buf_release) struct st_buf input = {.alloc = st_alloc_libc()};
     int status = work_read_landing(&w);
     if (status == 0 && settings->has_trees && w.attempt.target[0] != '\0' &&
-        task_trees_find(c, &w.trees))
+        task_trees_find(cli_host(c), &w.trees))
         w.attempt.tree.path = st_path_in(w.trees.dir.text, "%s", w.attempt.task.id);
     if (status == 0)
         status = write_input(&w, "", &input);

@@ -1,6 +1,6 @@
 /* work_claim.c - keeps the claim and the checkpoint of a worker while its command runs. */
-#include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
+#include "host/retrying.h"
 
 #include <stdlib.h>
 

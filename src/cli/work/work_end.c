@@ -1,6 +1,6 @@
 /* work_end.c - what becomes of a task when its worker's command has ended. */
-#include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
+#include "host/retrying.h"
 #include "output/commit_message.h"
 #include "store/system/alloc.h"
 
@@ -64,7 +64,7 @@ static int finish(struct worker *w, const char *state, struct st_str text, strat
         code = has_commit ? finish_in_tree(w, &end, why) : reach_task_finish(w->c->s, &end);
         if (!has_commit)
             *why = *reach_last_error(w->c->s);
-    } while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
+    } while (host_try_again(cli_host(w->c), code, since_ms, HOST_PATIENCE_MS));
 
     cli_notices(w->c);
     return code;
@@ -165,7 +165,7 @@ static int hand_in(struct worker *w)
 
 static bool is_dismissed(const struct worker *w)
 {
-    return w->attempt.stop == WORK_DISMISSED || work_end_asked != 0;
+    return w->attempt.stop == WORK_DISMISSED || host_end_asked != 0;
 }
 
 static int give_back(struct worker *w, const char *why)
@@ -237,7 +237,7 @@ static bool set_aside(struct worker *w)
     int code;
     do
         code = reach_task_set_aside(w->c->s, a->task.id, a->task.token, &why);
-    while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
+    while (host_try_again(cli_host(w->c), code, since_ms, HOST_PATIENCE_MS));
     if (why == NULL)
         return false;
 
@@ -321,11 +321,11 @@ int work_conclude(struct worker *w)
         return note_loss(w);
     if (p->error != 0) {
         work_give_back(w, "its command could not run");
-        return child_refuse(w->c, p->argv[0], p->error);
+        return cli_refuse_program(w->c, p->argv[0], p->error);
     }
 
     while (!a->term.lost && !work_store_checkpoint(w) &&
-           work_try_again(w->c, STRATA_NO_SPACE, 0, 0))
+           host_try_again(cli_host(w->c), STRATA_NO_SPACE, 0, 0))
         continue;
     if (has_let_go(w))
         return 0;
@@ -338,8 +338,8 @@ int work_conclude(struct worker *w)
     if (is_dismissed(w) && (failed || w->link >= 0))
         return give_back(w, "its worker was stopped");
 
-    if (failed && work_is_paused(w->c))
-        return give_back(w, WORK_RECOVERY_PAUSE);
+    if (failed && host_awaits_recovery(cli_host(w->c)))
+        return give_back(w, HOST_RECOVERY_PAUSE);
     if (work_is_not_now(w) && w->settings->knows_not_now)
         return say_not_now(w);
     if (work_is_not_now(w))

@@ -1,8 +1,8 @@
 /* work_loop.c - a worker's loop. It takes tasks by itself, or when its leader says so. */
 #include "cli/base/git_call.h"
 #include "cli/work/work_directory.h"
-#include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
+#include "host/retrying.h"
 #include "store/system/process_link.h"
 
 /* How long one look for work waits before signals are looked at. */
@@ -31,16 +31,16 @@ static void begin_term(struct worker *w)
 
 static int take_unless_paused(struct worker *w, const strata_task_query *query, uint64_t wait_ms)
 {
-    if (work_is_paused(w->c))
+    if (host_awaits_recovery(cli_host(w->c)))
         return STRATA_TIMEOUT;
 
     int code =
         reach_task_next(w->c->s, query, wait_ms, w->settings->term_ms, w->run, &w->attempt.task);
-    if (code != STRATA_OK || !work_is_paused(w->c))
+    if (code != STRATA_OK || !host_awaits_recovery(cli_host(w->c)))
         return code;
 
     /* The call has waited through the recovery. */
-    work_give_back(w, WORK_RECOVERY_PAUSE);
+    work_give_back(w, HOST_RECOVERY_PAUSE);
     return STRATA_TIMEOUT;
 }
 
@@ -60,13 +60,13 @@ static int take(struct worker *w, const char *taker, uint64_t wait_ms)
             st_sleep_ms(step);
             code = STRATA_TIMEOUT;
         }
-        if (code != STRATA_TIMEOUT && work_try_again(w->c, code, since_ms, patience_ms))
+        if (code != STRATA_TIMEOUT && host_try_again(cli_host(w->c), code, since_ms, patience_ms))
             continue;
 
         left -= step;
-        if (code != STRATA_TIMEOUT || work_end_asked != 0 || left == 0)
+        if (code != STRATA_TIMEOUT || host_end_asked != 0 || left == 0)
             return code;
-        if (work_is_paused(w->c))
+        if (host_awaits_recovery(cli_host(w->c)))
             return code;
     }
 }
@@ -74,13 +74,13 @@ static int take(struct worker *w, const char *taker, uint64_t wait_ms)
 /* Waits until a person has cleared the doubt of a recovery. False: the worker ends instead. */
 static bool outlast_recovery(struct worker *w, uint64_t wait_ms)
 {
-    if (!work_is_paused(w->c))
+    if (!host_awaits_recovery(cli_host(w->c)))
         return true;
 
-    cli_warn(w->c, "no task is taken: " WORK_RECOVERY_PAUSE);
+    cli_warn(w->c, "no task is taken: " HOST_RECOVERY_PAUSE);
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    while (work_is_paused(w->c)) {
-        if (st_clock_ms(ST_CLOCK_AWAKE) - since_ms >= wait_ms || work_end_asked != 0)
+    while (host_awaits_recovery(cli_host(w->c))) {
+        if (st_clock_ms(ST_CLOCK_AWAKE) - since_ms >= wait_ms || host_end_asked != 0)
             return false;
 
         strata_agent_sign(w->c->s, "next");
@@ -94,7 +94,7 @@ static int work_alone(struct worker *w)
     uint64_t limit = w->settings->limit;
     uint64_t wait_ms = w->settings->follows ? UINT64_MAX : cli_ms(w->c, &opt_wait, 0);
     int status = 0;
-    while (status == 0 && work_end_asked == 0 && (limit == 0 || w->tally.attempts < limit)) {
+    while (status == 0 && host_end_asked == 0 && (limit == 0 || w->tally.attempts < limit)) {
         if (!outlast_recovery(w, wait_ms))
             break;
 
@@ -104,7 +104,7 @@ static int work_alone(struct worker *w)
 
         w->attempt = (struct work_attempt){0};
         int code = take(w, w->c->agent, wait_ms);
-        if (code == STRATA_TIMEOUT && work_is_paused(w->c))
+        if (code == STRATA_TIMEOUT && host_awaits_recovery(cli_host(w->c)))
             continue;
         if (code == STRATA_TIMEOUT)
             break;
@@ -165,7 +165,7 @@ static int work_for_leader(struct worker *w)
 {
     struct job_order order;
     int status = 0;
-    while (status == 0 && work_end_asked == 0 && st_link_receive(w->link, &order, sizeof order)) {
+    while (status == 0 && host_end_asked == 0 && st_link_receive(w->link, &order, sizeof order)) {
         w->attempt = (struct work_attempt){.report = {.news = JOB_NOTHING}};
         status = follow_order(w, &order);
         w->attempt.report.status = status;
@@ -180,7 +180,7 @@ static int find_trees(struct worker *w)
 {
     if (!w->settings->has_trees)
         return 0;
-    if (!task_trees_find(w->c, &w->trees))
+    if (!task_trees_find(cli_host(w->c), &w->trees))
         return cli_error(w->c, STRATA_IO, "set HOME or XDG_STATE_HOME",
                          "there is no place for work trees");
 
@@ -189,7 +189,7 @@ static int find_trees(struct worker *w)
     if (in_git && git_call(w->c, "var", "GIT_COMMITTER_IDENT", NULL) == NULL)
         w->author = cli_format(w->c, "GIT_AUTHOR_NAME=%s", w->c->agent);
 
-    w->program = child_find(w->c, w->settings->program);
+    w->program = child_find(cli_host(w->c), w->settings->program);
     return 0;
 }
 
@@ -198,15 +198,15 @@ static int work(struct worker *w)
     struct work_directory directory;
     const char *state_dir = w->c->s != NULL ? strata_state_dir(w->c->s) : NULL;
     while (!work_directory_make(&directory, state_dir))
-        if (!work_wait_for_room(w->c))
+        if (!host_wait_for_room(cli_host(w->c)))
             return cli_cannot_write(w->c, state_dir != NULL ? state_dir : directory.path.text);
     w->checkpoint = cli_format(w->c, "%s/checkpoint", directory.path.text);
 
-    int status = work_is_paused(w->c) ? 0 : work_check_new_keys(w);
+    int status = host_awaits_recovery(cli_host(w->c)) ? 0 : work_check_new_keys(w);
     if (status == 0)
         status = find_trees(w);
     reach_beat(w->c->s);
-    work_watch_signals();
+    host_watch_signals();
     if (status == 0)
         status = w->link >= 0 ? work_for_leader(w) : work_alone(w);
 
@@ -224,13 +224,13 @@ int work_until_end(struct cli *c, const struct work_settings *settings)
     if (cli_given(c, &opt_work_link))
         w.link = st_link_adopt(
             (int)cli_number(c, "--job-link", cli_value(c, &opt_work_link), INT32_MAX));
-    if (work_open(c) != 0)
+    if (cli_open_with_room(c) != 0)
         return c->status;
 
     int code;
     do
         code = reach_run_begin(c->s, &w.run, &w.run_fd);
-    while (code == STRATA_NO_SPACE && work_try_again(c, code, 0, 0));
+    while (code == STRATA_NO_SPACE && host_try_again(cli_host(c), code, 0, 0));
 
     int status = code == STRATA_OK || code == STRATA_UNAVAILABLE ? work(&w) : cli_fail(c, code);
     if (w.run_fd >= 0)

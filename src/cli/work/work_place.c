@@ -1,6 +1,6 @@
 /* work_place.c - where a worker's command runs: in the task's own work tree, or in the shared one. */
-#include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
+#include "host/retrying.h"
 
 /* How often the claim is looked at while Git or the set-up runs: below a sixth of any term. */
 #define LOOK_MS 80
@@ -47,7 +47,7 @@ static bool keeps_claim(void *worker)
 static void make_environment(struct worker *w)
 {
     struct tree_environment *environment = &w->attempt.environment;
-    tree_environment_make(w->c, &w->trees, &w->attempt.rules, environment);
+    tree_environment_make(cli_host(w->c), &w->trees, &w->attempt.rules, environment);
     if (w->author == NULL)
         return;
 

@@ -1,6 +1,6 @@
 /* work_spend.c - what a worker does when its budget grants a run, or refuses one. */
-#include "cli/work/work_patience.h"
 #include "cli/work/worker.h"
+#include "host/retrying.h"
 #include "output/budget_output.h"
 
 /* The ledger does not record a refusal. So this fact lets `pending` tell why the work has stopped. */
@@ -20,7 +20,7 @@ int work_check_budget(struct worker *w)
     int code;
     do
         code = work_budget_check(&w->budget, NULL);
-    while (work_try_again(w->c, code, since_ms, cli_ms(w->c, &opt_wait, UINT64_MAX)));
+    while (host_try_again(cli_host(w->c), code, since_ms, cli_ms(w->c, &opt_wait, UINT64_MAX)));
     strata_error why = *reach_last_error(w->c->s);
     if (code != STRATA_OK)
         return code == STRATA_DENIED ? stop_for_budget(w, &why) : cli_fail(w->c, code);
@@ -80,7 +80,7 @@ int work_spend_begin(struct worker *w, bool *granted)
 {
     int code = work_budget_begin(&w->budget, w->attempt.task.id, w->run + w->spends++);
     *granted = code == STRATA_OK && w->budget.grant.answer == STRATA_OP_RUN;
-    if (code == STRATA_NO_SPACE && work_try_again(w->c, code, 0, 0)) {
+    if (code == STRATA_NO_SPACE && host_try_again(cli_host(w->c), code, 0, 0)) {
         work_give_back(w, "the disk was full");
         return 0;
     }
@@ -94,7 +94,7 @@ int work_spend_end(struct worker *w, uint64_t cost, bool succeeded)
     int code;
     do
         code = work_budget_end(&w->budget, cost);
-    while (work_try_again(w->c, code, since_ms, WORK_PATIENCE_MS));
+    while (host_try_again(cli_host(w->c), code, since_ms, HOST_PATIENCE_MS));
     if (code != STRATA_OK)
         return cli_fail(w->c, code);
     if (w->budget.name == NULL || cost != STRATA_AMOUNT_NONE)

@@ -11,7 +11,6 @@
 #ifndef ST_CLI_WORKER_H
 #define ST_CLI_WORKER_H
 
-#include "cli/base/child.h"
 #include "cli/work/job_link.h"
 #include "cli/work/run_screen.h"
 #include "cli/work/task_tree.h"
@@ -19,6 +18,7 @@
 #include "cli/work/work_settings.h"
 #include "cli/work/work_tally.h"
 #include "formats/headless_result.h"
+#include "host/child.h"
 #include "store/system/file_replace.h"
 
 /* Of a text in the command's environment. Bytes, with the NUL. */

@@ -1,6 +1,7 @@
 /* arena.c - see arena.h. */
 #include "store/system/arena.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #define BLOCK_SIZE 16384
@@ -45,4 +46,17 @@ const char *st_arena_text(struct st_arena *a, struct st_str text)
         memcpy(p, text.p, text.n);
     p[text.n] = '\0';
     return p;
+}
+
+char *st_arena_format(struct st_arena *a, const char *format, va_list args)
+{
+    va_list again;
+    va_copy(again, args);
+    int size = vsnprintf(NULL, 0, format, again);
+    va_end(again);
+
+    char *text = size >= 0 ? st_arena_take(a, (size_t)size + 1) : NULL;
+    if (text != NULL)
+        (void)vsnprintf(text, (size_t)size + 1, format, args);
+    return text;
 }

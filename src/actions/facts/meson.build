@@ -1,0 +1,9 @@
+program_sources += files(
+  'count.c',
+  'fact_history.c',
+  'fact_params.c',
+  'read_facts.c',
+  'revert.c',
+  'search_words.c',
+  'write_facts.c',
+)

@@ -1,0 +1,4 @@
+program_sources += files(
+  'audit_check.c',
+  'audit_json.c',
+)

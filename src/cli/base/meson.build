@@ -1,0 +1,15 @@
+program_sources += files(
+  'cli_host.c',
+  'git_call.c',
+  'option_values.c',
+  'output.c',
+  'remote_open.c',
+  'shared_options.c',
+  'stdout_lines.c',
+  'streams.c',
+  'sync_progress.c',
+  'typed_numbers.c',
+  'unsent_records.c',
+  'user_file.c',
+  'workspace.c',
+)

@@ -1,0 +1,11 @@
+program_sources += files(
+  'cmd_blame.c',
+  'cmd_merge_driver.c',
+  'cmd_track.c',
+  'cmd_view.c',
+  'cmd_watch.c',
+  'found_files.c',
+  'git_driver_setup.c',
+  'git_records_setup.c',
+  'merge_conflicts.c',
+)

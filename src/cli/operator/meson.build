@@ -1,0 +1,11 @@
+program_sources += files(
+  'answer.c',
+  'cmd_audit.c',
+  'cmd_log.c',
+  'cmd_status.c',
+  'cmd_top.c',
+  'log_timeline.c',
+  'top_keys.c',
+  'top_screen.c',
+  'top_state.c',
+)

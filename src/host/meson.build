@@ -1,0 +1,5 @@
+program_sources += files(
+  'child.c',
+  'host.c',
+  'retrying.c',
+)

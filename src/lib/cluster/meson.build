@@ -1,0 +1,13 @@
+library_sources += files(
+  'exchange_contact.c',
+  'exchange_files.c',
+  'exchange_letter.c',
+  'exchange_notes.c',
+  'exchange_office.c',
+  'quarantined_ledger.c',
+  'service_access.c',
+  'service_ledger.c',
+  'service_recovery.c',
+  'service_request.c',
+  'service_tending.c',
+)

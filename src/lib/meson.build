@@ -1,0 +1,15 @@
+library_sources += files(
+  'doctor.c',
+  'epochs.c',
+  'init.c',
+  'line_repair.c',
+  'line_sources.c',
+  'merge_state.c',
+  'open.c',
+  'pending.c',
+  'quarantine.c',
+  'status.c',
+  'stops.c',
+  'sync_backlog.c',
+  'sync_remote.c',
+)
