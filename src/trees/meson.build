@@ -1,4 +1,8 @@
 program_sources += files(
+  'task_tree.c',
+  'task_tree_enter.c',
+  'task_tree_nested.c',
+  'task_tree_work.c',
   'tree_call.c',
   'tree_copy.c',
   'tree_environment.c',

@@ -2,8 +2,9 @@
 #ifndef ST_CLI_RUN_LANDER_H
 #define ST_CLI_RUN_LANDER_H
 
-#include "cli/work/task_tree.h"
+#include "cli/base/cli.h"
 #include "store/system/process.h"
+#include "trees/task_tree.h"
 
 struct run_lander {
     struct cli *c;

@@ -1,7 +1,7 @@
 /* run_preflight.c - see run_preflight.h. */
 #include "cli/work/run_preflight.h"
 
-#include "cli/work/task_tree.h"
+#include "trees/task_tree.h"
 
 static bool target_exists(struct own_tree *t)
 {

@@ -13,13 +13,13 @@
 
 #include "cli/work/job_link.h"
 #include "cli/work/run_screen.h"
-#include "cli/work/task_tree.h"
 #include "cli/work/work_budget.h"
 #include "cli/work/work_settings.h"
 #include "cli/work/work_tally.h"
 #include "formats/headless_result.h"
 #include "host/child.h"
 #include "store/system/file_replace.h"
+#include "trees/task_tree.h"
 
 /* Of a text in the command's environment. Bytes, with the NUL. */
 #define WORK_TEXT_SIZE 4097

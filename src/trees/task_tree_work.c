@@ -1,8 +1,8 @@
 /* task_tree_work.c - committing the work in a task's tree; see task_tree.h. */
-#include "cli/work/task_tree.h"
+#include "trees/task_tree.h"
 
-#include "cli/base/user_file.h"
 #include "store/system/alloc.h"
+#include "store/system/file_replace.h"
 
 #include <stdlib.h>
 
@@ -41,7 +41,7 @@ static json_t *foreign_files(struct own_tree *t)
 {
     json_t *files = json_object();
     size_t size = 0;
-    char *text = st_file_read(task_tree_file(t, ".ready").text, USER_FILE_SIZE_MAX, &size);
+    char *text = st_file_read(task_tree_file(t, ".ready").text, ST_FILE_SIZE_MAX, &size);
     for (struct st_str rest = {text, text != NULL ? size : 0}; rest.n > 0;)
         (void)json_object_set_new_nocheck(files, st_take_until(&rest, '\0').p, json_true());
     free(text);
@@ -123,7 +123,7 @@ static bool conflicts_are_resolved(struct own_tree *t)
     for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
         const char *name = st_take_until(&rest, '\0').p;
         char *text =
-            st_file_read(st_path_in(t->path.text, "%s", name).text, USER_FILE_SIZE_MAX, NULL);
+            st_file_read(st_path_in(t->path.text, "%s", name).text, ST_FILE_SIZE_MAX, NULL);
         bool has_marker = text != NULL &&
                           (strncmp(text, "<<<<<<< ", 8) == 0 || strstr(text, "\n<<<<<<< ") != NULL);
         free(text);

@@ -1,5 +1,5 @@
 /* task_tree.c - making and removing the work tree of a task; see task_tree.h. */
-#include "cli/work/task_tree.h"
+#include "trees/task_tree.h"
 
 #include <errno.h>
 

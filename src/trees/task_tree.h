@@ -13,10 +13,9 @@
  *
  * A function that returns false leaves the reason in caller.error.
  */
-#ifndef ST_CLI_TASK_TREE_H
-#define ST_CLI_TASK_TREE_H
+#ifndef ST_TASK_TREE_H
+#define ST_TASK_TREE_H
 
-#include "cli/base/cli.h"
 #include "trees/tree_prepare.h"
 
 struct own_tree {

@@ -2,7 +2,7 @@
  *
  * Of such a repository, a commit has only the name of one commit. So its files do not land, and they
  * would be lost with the tree. */
-#include "cli/work/task_tree.h"
+#include "trees/task_tree.h"
 
 #include "store/system/alloc.h"
 

@@ -1,5 +1,5 @@
 /* task_tree_enter.c - gets a task's tree ready for an attempt; see task_tree.h. */
-#include "cli/work/task_tree.h"
+#include "trees/task_tree.h"
 
 #include "markdown/text_scan.h"
 
