@@ -3,7 +3,7 @@
  *
  * Options stand anywhere, `--` ends them, `--name=value` and `--name value` are the same. An
  * argument that starts with a dash and a digit or a space is no option, so that `count builds -3`
- * and `append MEMORY.md "- learned this"` work.
+ * and `append MEMORY.md "- learned this"` work. As for make, `-j4` is `-j 4`.
  */
 #include "cli/base/typed_numbers.h"
 #include "cli/commands.h"
@@ -21,13 +21,27 @@ static bool takes(const struct cli_command *command, const struct cli_option *op
     return false;
 }
 
+/* A client of `run` may have any other word that begins with one of our letters. */
+static bool has_attached_count(const char *arg)
+{
+    bool has_more = strncmp(arg, "-j", 2) == 0 && arg[2] != '\0';
+    return has_more && arg[2 + strspn(arg + 2, "0123456789")] == '\0';
+}
+
+static bool is_short_form(const struct cli_option *option, const char *arg)
+{
+    if (option->letter == 0 || arg[1] != option->letter)
+        return false;
+    return arg[2] == '\0' || (option->arg != NULL && has_attached_count(arg));
+}
+
 static const struct cli_option *find_in(const struct cli_option *const *list, const char *arg)
 {
     size_t n = strcspn(arg, "=");
     for (; *list != NULL; list++) {
         const struct cli_option *o = *list;
         bool match = arg[1] == '-' ? strlen(o->name) == n && strncmp(arg, o->name, n) == 0
-                                   : o->letter != 0 && arg[1] == o->letter && arg[2] == '\0';
+                                   : is_short_form(o, arg);
         if (match)
             return o;
     }
@@ -124,6 +138,8 @@ static int take_option(struct cli *c, int argc, char **argv, int *i)
         given->value = "";
     } else if (is_long && equals != NULL) {
         given->value = equals + 1;
+    } else if (has_attached_count(arg)) {
+        given->value = arg + 2;
     } else if (*i + 1 < argc) {
         given->value = argv[++*i];
     } else {
@@ -259,7 +275,11 @@ static bool is_passed_on(struct cli *c, const char *arg)
         return false;
 
     const char *name = cli_format(c, "%.*s", (int)strcspn(arg, "="), arg);
-    return cli_option_find(c->command, arg) == NULL && suggest_option(c, name) == NULL;
+    if (cli_option_find(c->command, arg) != NULL)
+        return false;
+
+    const struct cli_option *meant = suggest_option(c, name);
+    return meant == NULL || (meant->traits & CLI_OPTION_EXACT) != 0;
 }
 
 int cli_parse(struct cli *c, int argc, char **argv)

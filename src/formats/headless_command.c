@@ -199,10 +199,13 @@ static void add_copilot(struct word_list *argv, const struct headless_request *r
 static const struct headless_adapter {
     const char *name;
     void (*add_options)(struct word_list *argv, const struct headless_request *request);
+    bool reports[COST_MEASURES];
 } adapters[HEADLESS_CLIENTS] = {
-    [HEADLESS_CLAUDE] = {"claude", add_claude},    [HEADLESS_CODEX] = {"codex", add_codex},
-    [HEADLESS_GEMINI] = {"gemini", add_gemini},    [HEADLESS_OPENCODE] = {"opencode", add_opencode},
-    [HEADLESS_COPILOT] = {"copilot", add_copilot},
+    [HEADLESS_CLAUDE] = {"claude", add_claude, {[COST_DOLLARS] = true, [COST_TOKENS] = true}},
+    [HEADLESS_CODEX] = {"codex", add_codex, {[COST_TOKENS] = true}},
+    [HEADLESS_GEMINI] = {"gemini", add_gemini, {[COST_TOKENS] = true}},
+    [HEADLESS_OPENCODE] = {"opencode", add_opencode, {[COST_DOLLARS] = true, [COST_TOKENS] = true}},
+    [HEADLESS_COPILOT] = {"copilot", add_copilot, {[COST_REQUESTS] = true}},
 };
 
 enum headless_client headless_client_named(const char *name)
@@ -211,6 +214,11 @@ enum headless_client headless_client_named(const char *name)
         if (strcmp(adapters[client].name, name) == 0)
             return (enum headless_client)client;
     return HEADLESS_OTHER;
+}
+
+bool headless_client_reports(enum headless_client client, enum cost_measure measure)
+{
+    return adapters[client].reports[measure];
 }
 
 struct headless_command headless_command_make(const struct headless_request *request)

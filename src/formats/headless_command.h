@@ -2,7 +2,7 @@
 #ifndef ST_HEADLESS_COMMAND_H
 #define ST_HEADLESS_COMMAND_H
 
-#include <stdbool.h>
+#include "formats/agent_costs.h"
 
 enum headless_client {
     HEADLESS_OTHER, /* any command of the person's */
@@ -18,6 +18,8 @@ enum headless_client {
 
 /* HEADLESS_OTHER if no client has this name. */
 enum headless_client headless_client_named(const char *name);
+/* Whether the client prints its cost in this measure. Of HEADLESS_OTHER, nothing is known. */
+bool headless_client_reports(enum headless_client client, enum cost_measure measure);
 
 /* All strings are borrowed. */
 struct headless_request {

@@ -49,6 +49,7 @@
 enum cli_option_trait {
     CLI_OPTION_HIDDEN = 1,  /* not in help, man pages and suggestions */
     CLI_OPTION_REPEATS = 2, /* may be given several times */
+    CLI_OPTION_EXACT = 4,   /* with CLI_PASSES_ON: a similar word is passed on, and is no typo */
 };
 
 struct cli_option {
@@ -273,5 +274,14 @@ int cli_json_line(struct cli *c, json_t *value);
 
 /* Ends a question on standard error with " [y/N] ", and reads the answer. */
 bool cli_confirm(void);
+
+/* --- timed_question.c ------------------------------------------------------------------------- */
+
+enum cli_answer { CLI_ANSWER_YES, CLI_ANSWER_NO, CLI_ANSWER_NONE };
+
+/* Whether a person would see a question, and could answer it. */
+bool cli_can_ask(void);
+/* As cli_confirm(), but the person may have left. NONE: a minute has passed, or the input has ended. */
+enum cli_answer cli_confirm_in_time(void);
 
 #endif

@@ -8,6 +8,7 @@ program_sources += files(
   'stdout_lines.c',
   'streams.c',
   'sync_progress.c',
+  'timed_question.c',
   'typed_numbers.c',
   'unsent_records.c',
   'user_file.c',

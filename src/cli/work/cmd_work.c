@@ -1,7 +1,10 @@
 /* cmd_work.c - `work` and `run`: a command for each task, by one worker or by the jobs of a leader. */
 #include "cli/base/remote_open.h"
 #include "cli/work/run_leader.h"
+#include "cli/work/run_outlook.h"
 #include "cli/work/run_preflight.h"
+#include "cli/work/run_proposal.h"
+#include "cli/work/run_try.h"
 #include "cli/work/worker.h"
 #include "host/retrying.h"
 
@@ -24,6 +27,31 @@ static void refuse_for_server(struct cli *c)
             (void)cli_needs_state(c, cli_format(c, "work %s", (*option)->name));
 }
 
+static int only_try(struct cli *c, const struct work_settings *settings)
+{
+    int status = cli_open(c) != 0 ? c->status : run_propose_rule(c, settings);
+    return status != 0 ? status : run_try(c, settings);
+}
+
+static bool may_start_agent(struct cli *c, const struct work_settings *settings)
+{
+    struct run_outlook outlook = run_outlook_read(c, NULL, NULL);
+    return settings->follows || outlook.has_ready || outlook.may_get_more;
+}
+
+static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
+{
+    if (cli_open_with_room(c) != 0)
+        return c->status;
+    if (!settings->is_run || !may_start_agent(c, settings))
+        return run_preflight(c, settings);
+
+    int status = run_propose_rule(c, settings);
+    if (status == 0)
+        status = run_preflight(c, settings);
+    return status != 0 ? status : run_try_before_agents(c, settings);
+}
+
 static int cmd_work(struct cli *c)
 {
     if (remote_is_used())
@@ -31,6 +59,8 @@ static int cmd_work(struct cli *c)
 
     struct work_settings settings = work_settings_of(c);
     (void)work_budget_of(c); /* a leader refuses wrong options before it starts a job */
+    if (cli_given(c, &opt_work_try))
+        return only_try(c, &settings);
     if (cli_given(c, &opt_work_dry_run)) {
         int status = cli_open(c) != 0 ? c->status : run_preflight(c, &settings);
         return status != 0 ? status : work_attempt_show(c, &settings);
@@ -41,7 +71,7 @@ static int cmd_work(struct cli *c)
     if (!leads)
         return work_until_end(c, &settings);
 
-    int status = cli_open_with_room(c) != 0 ? c->status : run_preflight(c, &settings);
+    int status = prepare_to_lead(c, &settings);
     return status != 0 ? status : run_lead(c, &settings);
 }
 
@@ -88,7 +118,7 @@ const struct cli_command cli_work_commands[] = {
       {"strata work --budget llm --up-to 2 -- claude -p --output-format json", "within a budget"}},
      cmd_work, CLI_WRAPS | CLI_AGENT},
     {"run", "CLIENT [ARGUMENT ...] | -- COMMAND [ARGUMENT ...]", 1, 4096,
-     {SHARED_OPTIONS},
+     {SHARED_OPTIONS, &opt_work_try},
      "take a plan to its end, with agents that need no person",
      "CLIENT is " HEADLESS_NAMES ". It runs headless, once for each task, and may edit files, "
      "commit, run the check and use Strata's everyday commands. Further arguments reach the "
@@ -98,6 +128,10 @@ const struct cli_command cli_work_commands[] = {
      "ignored files that .worktreeinclude lists are copied into it, and --setup prepares it. What "
      "the agent leaves there is committed and landed. Without such a rule, all jobs share this "
      "directory. Under a rule for reviews, another job reviews.\n\n"
+     "--try starts no agent. It says whether the client, the budget, the target, the set-up, the "
+     "check and the repository's hooks would work, and exits with 0 or 1. Each run tries that "
+     "before its first agent, but skips what has passed for the same files. At a terminal, in a "
+     "repository without a rule for landing, it first proposes one.\n\n"
      "An attempt fails if the agent exits with an error, shows no sign for too long, or changes "
      "nothing in its work tree. Exit status 75 or a usage limit uses no attempt: all jobs pause "
      "until the time that the client names, or for a while that begins at --retry-in (1m) and "
@@ -110,6 +144,7 @@ const struct cli_command cli_work_commands[] = {
      "signal, and otherwise with 1.",
      {{"strata run claude --jobs 4 --budget llm", "four agents, within a budget"},
       {"strata run codex --setup 'npm ci' --model gpt-5", "prepare each work tree; choose a model"},
+      {"strata run claude --try", "learn whether the run would work"},
       {"strata run claude --dry-run", "see the command and the first brief"},
       {"strata run -- ./solve.sh", "any other command"}},
      cmd_work, CLI_PASSES_ON},

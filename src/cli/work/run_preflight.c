@@ -1,26 +1,54 @@
 /* run_preflight.c - see run_preflight.h. */
 #include "cli/work/run_preflight.h"
 
-#include "trees/task_tree.h"
-
-static bool target_exists(struct own_tree *t)
+bool run_target_exists(struct own_tree *t)
 {
     return task_tree_find_target(t, true) &&
            tree_git(&t->caller, t->trees->root, "cat-file", "-e", t->start, NULL) == 0;
 }
 
-static void name_unseen_work(struct cli *c, struct own_tree *t)
+const char *run_current_folder(struct cli *c, const char *root)
 {
+    char top[ST_PATH_SIZE], here[ST_PATH_SIZE];
+    if (!st_real_path(root, top) || !st_real_path(cli_dir(c), here))
+        return "";
+
+    struct st_str folder = st_str_of(here);
+    bool is_below = st_take_text(&folder, top) && st_take_text(&folder, "/");
+    return is_below ? cli_format(c, "%s", folder.p) : "";
+}
+
+struct unseen_work run_unseen_work(struct cli *c, struct own_tree *t)
+{
+    struct unseen_work unseen = {0};
     const char *root = t->trees->root;
     if (tree_git(&t->caller, root, "merge-base", "--is-ancestor", "HEAD", t->start, NULL) == 1)
-        cli_note(c, "agents start from %s, which lacks commits of your branch", t->target);
+        unseen.commits =
+            cli_format(c, "agents start from %s, which lacks commits of your branch", t->target);
 
     const char *names;
     if (strata_uncommitted_files(c->s, &names) == STRATA_OK && names[0] != '\0')
-        cli_note(c,
-                 "agents do not see what you have not committed, and a task that changes such a "
-                 "file cannot land: %s",
-                 names);
+        unseen.files = cli_format(c,
+                                  "agents do not see what you have not committed, and a task that "
+                                  "changes such a file cannot land: %s",
+                                  names);
+    return unseen;
+}
+
+static void name_unseen_work(struct cli *c, struct own_tree *t)
+{
+    struct unseen_work unseen = run_unseen_work(c, t);
+    if (unseen.commits != NULL)
+        cli_note(c, "%s", unseen.commits);
+    if (unseen.files != NULL)
+        cli_note(c, "%s", unseen.files);
+}
+
+static void name_borrowing(struct cli *c, const struct task_trees *trees, const char *setup)
+{
+    ST_AUTO(tree_rules_release) struct tree_rules rules = {0};
+    if (tree_rules_read(c->s, NULL, setup, &rules) == STRATA_OK)
+        tree_warn_of_borrowing(cli_host(c), trees, &rules);
 }
 
 int run_preflight(struct cli *c, const struct work_settings *settings)
@@ -31,18 +59,19 @@ int run_preflight(struct cli *c, const struct work_settings *settings)
         strata_landing_rule_get(c->s, NULL, &rule) != STRATA_OK || !rule.lands || !rule.known)
         return 0;
 
+    /* For `run`, its trial does this, and for each rule. */
+    if (!settings->is_run)
+        name_borrowing(c, &trees, settings->setup);
+
     const char *target = cli_format(c, "%s", rule.target);
     struct own_tree t = {.s = c->s, .trees = &trees, .target = target};
 
     /* Without the target, each task would use up its attempts before any agent has started. */
     int status = 0;
-    if (target_exists(&t))
+    if (run_target_exists(&t))
         name_unseen_work(c, &t);
     else
-        status = cli_error(c, STRATA_INVALID,
-                           "`git branch --all` lists the branches; a new repository needs a first "
-                           "commit. To name another: strata rules --land BRANCH",
-                           "tasks are to land on %s, but there is no such branch", target);
+        status = cli_error(c, STRATA_INVALID, RUN_NO_TARGET_HINT, RUN_NO_TARGET, target);
 
     tree_caller_release(&t.caller);
     return status;

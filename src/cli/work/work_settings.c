@@ -22,6 +22,8 @@ const struct cli_option opt_work_follow = {
     "--follow", 0, NULL, "keep waiting when nothing can go on without a person", 0};
 const struct cli_option opt_work_dry_run = {
     "--dry-run", 0, NULL, "print the command and its first input, and do nothing", 0};
+const struct cli_option opt_work_try = {
+    "--try", 0, NULL, "say whether the run would work, and start no agent", CLI_OPTION_EXACT};
 const struct cli_option opt_work_trees = {
     "--trees", 0, NULL, "give each task that lands a work tree, and commit what is left in it", 0};
 const struct cli_option opt_work_setup = {"--setup", 0, "COMMAND",
@@ -128,6 +130,8 @@ struct work_settings work_settings_of(struct cli *c)
     settings.reviews = is_run || cli_given(c, &opt_work_reviews);
 
     read_command(c, &settings);
+    if (cli_given(c, &opt_work_try) && cli_given(c, &opt_work_dry_run))
+        cli_usage(c, "pass either --try or --dry-run");
 
     /* Only the brief tells a command that it is to review. */
     settings.gives_brief =

@@ -9,7 +9,7 @@
 #define WORK_JOBS_MAX 256
 
 extern const struct cli_option opt_work_channel, opt_work_limit, opt_work_assigned, opt_work_jobs,
-    opt_work_follow, opt_work_dry_run, opt_work_trees, opt_work_setup, opt_work_brief,
+    opt_work_follow, opt_work_dry_run, opt_work_try, opt_work_trees, opt_work_setup, opt_work_brief,
     opt_work_template, opt_work_attempts, opt_work_silence, opt_work_not_now, opt_work_land,
     opt_work_reviews, opt_work_link;
 

@@ -1,0 +1,137 @@
+/* run_try_command.c - runs a person's command in a trial, with a time limit and signs of progress. */
+#include "cli/work/run_trial.h"
+
+#include "store/system/alloc.h"
+#include "store/system/process.h"
+
+#include <errno.h>
+#include <signal.h>
+
+#define LOOK_MS 100
+/* Before a run, a command is named only if the person would begin to wonder. */
+#define WONDER_MS 2000
+/* More than the lines that are shown. Bytes. */
+#define OUTPUT_KEPT ((size_t)16 * 1024)
+
+static volatile sig_atomic_t is_interrupted;
+
+static void on_signal(int number)
+{
+    (void)number;
+    is_interrupted = 1;
+}
+
+void trial_signals_catch(void)
+{
+    st_on_end_signals_but_nohup(on_signal);
+}
+
+void trial_signals_release(void)
+{
+    st_on_end_signals_but_nohup(SIG_DFL);
+}
+
+bool trial_is_interrupted(void)
+{
+    return is_interrupted != 0;
+}
+
+static void keep_end(void *arg, int stream, struct st_str bytes)
+{
+    (void)stream;
+    struct st_buf *output = arg;
+    st_buf_add_str(output, bytes);
+    if (output->n > 2 * OUTPUT_KEPT) {
+        memmove(output->p, output->p + output->n - OUTPUT_KEPT, OUTPUT_KEPT);
+        output->n = OUTPUT_KEPT;
+    }
+}
+
+/* False: its time is over, or a signal has come. */
+static bool await_end(struct trial *t, const struct trial_command *command, struct st_process *p)
+{
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    uint64_t name_after_ms = t->is_asked_for ? 0 : WONDER_MS;
+    bool will_name = !t->c->json && (t->is_asked_for || st_is_terminal(stderr));
+
+    do {
+        uint64_t spent_ms = st_clock_ms(ST_CLOCK_AWAKE) - since_ms;
+        if (will_name && spent_ms >= name_after_ms) {
+            cli_note(t->c, "trying %s in a fresh work tree: %s", command->name, command->line);
+            will_name = false;
+        }
+        if (trial_is_interrupted() || spent_ms >= command->timeout_ms)
+            return false;
+
+        st_process_step(p, LOOK_MS);
+    } while (!st_process_ended(p));
+    return true;
+}
+
+/* st_process_stop() would spare a group whose shell has ended, such as a server of the tests. */
+static void end_group(struct st_process *p)
+{
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    (void)kill(-p->id, SIGTERM);
+
+    while (!st_process_ended(p) || st_process_group_lives(p)) {
+        if (st_clock_ms(ST_CLOCK_AWAKE) - since_ms >= ST_COMMAND_GRACE_MS) {
+            (void)kill(-p->id, SIGKILL);
+            return;
+        }
+        st_process_step(p, 0);
+        st_sleep_ms(LOOK_MS / 10);
+    }
+}
+
+struct trial_point trial_command_run(struct trial *t, const struct trial_command *command)
+{
+    struct cli *c = t->c;
+    const char *subject = cli_format(c, "%s `%s`", command->name, command->line);
+    struct trial_point point = {.result = TRIAL_FAILED};
+
+    /* One stream keeps the order of the lines. */
+    const char *const argv[] = {"/bin/sh", "-c",
+                                cli_format(c, "exec </dev/null 2>&1; %s", command->line), NULL};
+    ST_AUTO(st_buf_release) struct st_buf output = {.alloc = st_alloc_libc()};
+    struct st_process p = {.kind = ST_PROCESS_DETACHED,
+                           .argv = argv,
+                           .environment = {command->environment},
+                           .dir = command->dir,
+                           .take = keep_end,
+                           .arg = &output};
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    if (!st_process_start(&p)) {
+        point.text = cli_format(c, "%s could not start: %s", subject, strerror(errno));
+        return point;
+    }
+
+    /* If we are killed, the system ends only the shell. The watchdog ends what that has started. */
+    struct st_watchdog watchdog = {.until_ms = INT64_MAX, .grace_ms = ST_COMMAND_GRACE_MS};
+    bool is_watched = st_watchdog_start(&watchdog, p.id);
+
+    bool has_ended = await_end(t, command, &p);
+    point.is_timed = true;
+    point.duration_ms = st_clock_ms(ST_CLOCK_AWAKE) - since_ms;
+
+    end_group(&p);
+    if (is_watched)
+        st_watchdog_end(&watchdog);
+    st_process_finish(&p);
+
+    uint64_t shown_ms = has_ended ? point.duration_ms : command->timeout_ms;
+    const char *span =
+        shown_ms < 1000 ? "less than 1 s" : cli_format(c, "%s", say_span(shown_ms).text);
+    if (has_ended && p.status == 0) {
+        point.result = TRIAL_OK;
+        point.text = cli_format(c, "%s passes in %s", subject, span);
+        return point;
+    }
+
+    point.output = trial_last_lines(t, st_buf_str(&output));
+    point.text = has_ended
+                     ? cli_format(c, "%s fails on %s in a fresh work tree: status %d after %s",
+                                  subject, t->rule->parts.rule.target, p.status, span)
+                     : cli_format(c, "%s did not end within %s", subject, span);
+    return point;
+}
