@@ -11,7 +11,7 @@
  *
  *   added_as   the title before the first renaming; it counts instead of the title
  *   started    an agent has held the task; the ledger knows that, and other copies would not
- *   lead_at    a time: a copy that knew the twins chose this one (lib/tasks/twins.h)
+ *   lead_at    a time: a copy that knew the twins chose this one (lib/tasks/task_duplicates.h)
  *   aside      a person has seen the case, and kept another task of this key
  *
  * The lead is the first twin in this order: not set aside; done; in review or reported; the latest

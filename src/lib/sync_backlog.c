@@ -1,7 +1,7 @@
 /* sync_backlog.c - what the agreed remotes lack, without asking them. */
 #include "lib/base/handle.h"
 
-#include "sync/holding.h"
+#include "sync/unsent.h"
 
 struct backlog_visit {
     strata *s;

@@ -5,7 +5,7 @@
 #include "lib/storage/retired_copies.h"
 #include "lib/workspace.h"
 #include "store/system/trace.h"
-#include "sync/holding.h"
+#include "sync/unsent.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* agent_service.c - `strata mcp`: the tools and resources of agents that work together. */
 #include "mcp/tools.h"
 
-#include "actions/base/rights.h"
+#include "actions/base/secret_scope.h"
 #include "actions/table.h"
 #include "output/task_output.h"
 #include "output/waiting.h"

@@ -1,7 +1,7 @@
 /* tools_task.c - the tools add, next, update and plan. Each names an action, and words its answer. */
 #include "mcp/tools.h"
 
-#include "actions/base/rights.h"
+#include "actions/base/secret_scope.h"
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
 #include "core/agent_address.h"

@@ -7,7 +7,6 @@ library_sources += files(
   'fetch.c',
   'fetch_detect.c',
   'git.c',
-  'holding.c',
   'publish.c',
   'publish_heartbeats.c',
   'publish_pieces.c',
@@ -20,4 +19,5 @@ library_sources += files(
   'signposts.c',
   'stale_locks.c',
   'sync.c',
+  'unsent.c',
 )

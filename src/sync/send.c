@@ -9,8 +9,8 @@
  * loses nothing, as the log has the records. It needs no force, as the remote's reference only grows.
  */
 #include "store/system/trace.h"
-#include "sync/holding.h"
 #include "sync/sync_internal.h"
+#include "sync/unsent.h"
 
 #include <inttypes.h>
 #include <stdio.h>

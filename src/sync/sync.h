@@ -186,7 +186,7 @@ enum st_code st_sync_stage_ledger(struct st_sync *y, const struct st_remote_ref 
  * replaces them. */
 void st_sync_take_board(struct st_sync *y);
 enum st_code st_sync_taken(struct st_sync *y);
-/* Reads what was published so far, for the counts of holding.h without st_sync_collect(). */
+/* Reads what was published so far, for the counts of unsent.h without st_sync_collect(). */
 enum st_code st_sync_base(struct st_sync *y);
 
 struct st_sent {

@@ -4,7 +4,7 @@
  */
 #include "lib/cluster/service_tending.h"
 #include "lib/ledger/ledger_access.h"
-#include "lib/tasks/task_crowd.h"
+#include "lib/tasks/task_many_claims.h"
 #include "shared_engine.h"
 #include "support/lib_world.h"
 

@@ -1,7 +1,7 @@
 /* call.c - the steps of one call of an action, from its row to its text. */
 #include "actions/base/action.h"
 
-#include "actions/base/rights.h"
+#include "actions/base/secret_scope.h"
 
 const struct param param_limit = {
     .name = "limit",

@@ -3,6 +3,6 @@ program_sources += files(
   'call_answer.c',
   'call_wire.c',
   'param.c',
-  'rights.c',
+  'secret_scope.c',
   'typed_times.c',
 )

@@ -35,7 +35,7 @@ enum param_trait {
     PARAM_HIDDEN = 16, /* not in the help */
     PARAM_GLOBAL = 32, /* all commands have this option, so the command's help omits it */
 
-    /* For the check of a secret's rights (rights.h). */
+    /* For the check of a secret's rights (secret_scope.h). */
     PARAM_NAMES_CHANNEL = 64,
     PARAM_NAMES_TASK = 128, /* for another type than PARAM_TASK */
     PARAM_NAMES_TASK_KEY = 256,

@@ -1,7 +1,7 @@
 /* search_words.c - the action `search`. */
 #include "actions/facts/search_words.h"
 
-#include "actions/base/rights.h"
+#include "actions/base/secret_scope.h"
 #include "output/search_output.h"
 
 /* Of all words together, with the spaces between them. */

@@ -1,7 +1,7 @@
 /* ledger_actions.c - see ledger_actions.h. */
 #include "actions/ledger/ledger_actions.h"
 
-#include "actions/base/rights.h"
+#include "actions/base/secret_scope.h"
 
 #include "output/evidence.h"
 

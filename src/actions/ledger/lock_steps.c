@@ -1,7 +1,7 @@
 /* lock_steps.c - locks step by step: acquire, renew, release; and `lock list`, `unlock`, `fence`. */
 #include "actions/ledger/ledger_actions.h"
 
-#include "actions/base/rights.h"
+#include "actions/base/secret_scope.h"
 
 #include <inttypes.h>
 

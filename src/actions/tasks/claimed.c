@@ -1,7 +1,7 @@
 /* claimed.c - the actions on a claimed task: release, handoff, free and checkpoint. */
 #include "actions/tasks/task_answers.h"
 
-#include "actions/base/rights.h"
+#include "actions/base/secret_scope.h"
 
 static const struct param param_any_claim = {
     .name = "force",

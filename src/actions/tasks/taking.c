@@ -2,7 +2,7 @@
 #include "actions/tasks/taking.h"
 
 #include "actions/base/call_wire.h"
-#include "actions/base/rights.h"
+#include "actions/base/secret_scope.h"
 #include "actions/tasks/landing_advice.h"
 #include "output/idle_advice.h"
 #include "output/message_text.h"

@@ -1,7 +1,7 @@
 /* task_answers.c - see task_answers.h. */
 #include "actions/tasks/task_answers.h"
 
-#include "actions/base/rights.h"
+#include "actions/base/secret_scope.h"
 #include "output/recurring_output.h"
 
 #include "actions/tasks/landing_advice.h"

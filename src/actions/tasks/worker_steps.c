@@ -3,7 +3,7 @@
  * Only remote/reach_tasks.c calls these.
  */
 #include "actions/base/call_wire.h"
-#include "actions/base/rights.h"
+#include "actions/base/secret_scope.h"
 #include "actions/ledger/once_steps.h"
 #include "actions/tasks/task_params.h"
 #include "output/brief.h"

@@ -5,7 +5,7 @@
 
 #include "lib/files/inherited_files.h"
 #include "lib/ledger/claims.h"
-#include "lib/tasks/twins.h"
+#include "lib/tasks/task_duplicates.h"
 #include "store/system/path_names.h"
 
 #include <errno.h>

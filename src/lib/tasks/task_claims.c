@@ -1,7 +1,7 @@
 /*
  * task_claims.c - claiming a given task, and keeping it.
  *
- * The ledger first accepts a claim, a checkpoint or an end (claims.h). Then task_mirror.c repeats
+ * The ledger first accepts a claim, a checkpoint or an end (claims.h). Then task_ledger_to_log.c repeats
  * the result in the log. A task for `agent@copy` belongs to that agent on that copy, without
  * a claim.
  */

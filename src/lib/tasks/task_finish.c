@@ -1,7 +1,7 @@
 /*
  * task_finish.c - ending a task: done, failed, or to be tried again.
  *
- * The ledger accepts the end, and task_mirror.c repeats it in the log. If another copy
+ * The ledger accepts the end, and task_ledger_to_log.c repeats it in the log. If another copy
  * decides, the log keeps the end as `reported`. A group and a task for `agent@copy` have no claim,
  * and end in the log alone.
  */

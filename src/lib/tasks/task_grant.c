@@ -1,6 +1,6 @@
 /* task_grant.c - what follows when the ledger has granted a claim: the task's rules are applied. */
+#include "lib/tasks/task_duplicates.h"
 #include "lib/tasks/task_pauses.h"
-#include "lib/tasks/twins.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
  * The start of a task waits for the end of its dependencies, and for the start of its group. Its end
  * waits for its start. The end of a group also waits for the end of its parts.
  */
-#include "lib/tasks/twins.h"
+#include "lib/tasks/task_duplicates.h"
 
 #include "core/state_rows.h"
 #include "markdown/text_map.h"

@@ -7,7 +7,7 @@
  */
 #include "lib/tasks/task_import.h"
 
-#include "lib/tasks/twins.h"
+#include "lib/tasks/task_duplicates.h"
 
 #include "markdown/text_map.h"
 

@@ -11,7 +11,7 @@
 
 #include "core/agent_address.h"
 #include "core/state_rows.h"
-#include "lib/tasks/task_crowd.h"
+#include "lib/tasks/task_many_claims.h"
 #include "lib/tasks/task_pauses.h"
 
 #include <stdio.h>

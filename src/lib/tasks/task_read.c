@@ -6,7 +6,7 @@
  * there are none. In place of a text, RECURRENCE has a pointer to a strata_recurrence.
  */
 #include "lib/tasks/recurring.h"
-#include "lib/tasks/twins.h"
+#include "lib/tasks/task_duplicates.h"
 
 #include <stdio.h>
 

@@ -6,7 +6,7 @@
  * may get the task before those fields are set. The ledger then follows, at the latest when an agent
  * asks for the task.
  */
-#include "lib/tasks/twins.h"
+#include "lib/tasks/task_duplicates.h"
 
 #include <stdio.h>
 

@@ -1,7 +1,7 @@
 /*
  * task_review.c - comments and reviews.
  *
- * For the ledger, work in review is done. Only the log says "review" (task_mirror.c), and a
+ * For the ledger, work in review is done. Only the log says "review" (task_ledger_to_log.c), and a
  * decision is a record of the log. So of two decisions on one copy, the first wins.
  */
 #include "lib/tasks/landing_state.h"

@@ -7,8 +7,8 @@
 #include "lib/facts/facts.h"
 #include "lib/tasks/landing_state.h"
 #include "lib/tasks/recurring.h"
+#include "lib/tasks/task_duplicates.h"
 #include "lib/tasks/task_if_failed.h"
-#include "lib/tasks/twins.h"
 
 #include <stdio.h>
 

@@ -30,7 +30,7 @@ struct st_candidates {
     bool all;           /* there are no more than these */
     bool assigned;      /* the first is for the agent on this copy, and needs no claim */
     bool only_assigned; /* input: list only such tasks */
-    bool whole_crowd;   /* input: pass over no claimed task; see task_crowd.h */
+    bool whole_crowd;   /* input: pass over no claimed task; see task_many_claims.h */
     bool passed_over;   /* some claimed tasks */
     bool ruled;         /* a limit or a rule of the workspace may apply to them */
 };
@@ -62,7 +62,7 @@ void st_task_id_text(struct st_task_id id, char out[ST_NUMBERED_SIZE + 1]);
 /* Brings the log and s->held up to date with the ledger, and begins a read. */
 int st_task_begin(strata *s);
 
-/* --- task_mirror.c -------------------------------------------------------------------------- */
+/* --- task_ledger_to_log.c -------------------------------------------------------------------------- */
 
 /* In a cluster, a record reaches the other machines within a second. A command that needs it waits
  * so long. After a minute, its machine is taken to be cut off. */

@@ -11,7 +11,7 @@
 #ifndef SERVE_AGENTS_REQUEST_H
 #define SERVE_AGENTS_REQUEST_H
 
-#include "actions/base/rights.h"
+#include "actions/base/secret_scope.h"
 #include "markdown/text_scan.h"
 #include "serve/agents/agents.h"
 #include "serve/agents/agents_headers.h"

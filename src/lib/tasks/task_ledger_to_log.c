@@ -1,5 +1,5 @@
 /*
- * task_mirror.c - repeats in the log what the ledger has accepted about tasks.
+ * task_ledger_to_log.c - repeats in the log what the ledger has accepted about tasks.
  *
  * Only the log reaches every copy of the workspace. So when the ledger has accepted a checkpoint, an
  * end or a reopening, an ordinary record repeats it. We say that the record mirrors the change.
@@ -16,8 +16,8 @@
  */
 #include "lib/tasks/landing_state.h"
 #include "lib/tasks/recurring.h"
+#include "lib/tasks/task_duplicates.h"
 #include "lib/tasks/task_if_failed.h"
-#include "lib/tasks/twins.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
-/* rights.h - what a caller with a secret may do. action_run() checks it, so each front end does. */
-#ifndef ST_ACTIONS_RIGHTS_H
-#define ST_ACTIONS_RIGHTS_H
+/* secret_scope.h - what a caller with a secret may do. action_run() checks it, so each front end does. */
+#ifndef ST_ACTIONS_SECRET_SCOPE_H
+#define ST_ACTIONS_SECRET_SCOPE_H
 
 #include "actions/base/action.h"
 #include "lib/cluster/service_access.h"

@@ -1,5 +1,5 @@
 /*
- * holding.h - what a remote has of this copy, and so what it lacks.
+ * unsent.h - what a remote has of this copy, and so what it lacks.
  *
  * Our reference in the clone is no proof of that: a push may have failed, or gone to another remote.
  * So all counts start from the reference on the remote.
@@ -9,8 +9,8 @@
  *   has-<remote>      lines of <epoch, 16 hex> <counter>: the records of this replica that it has
  *   failed-<remote>   <time, ms> <message>, if the last sync failed
  */
-#ifndef ST_SYNC_HOLDING_H
-#define ST_SYNC_HOLDING_H
+#ifndef ST_SYNC_UNSENT_H
+#define ST_SYNC_UNSENT_H
 
 #include "sync/sync.h"
 

@@ -1,5 +1,5 @@
-/* holding.c - see holding.h. */
-#include "sync/holding.h"
+/* unsent.c - see unsent.h. */
+#include "sync/unsent.h"
 
 #include "markdown/text_scan.h"
 #include "store/system/file_replace.h"

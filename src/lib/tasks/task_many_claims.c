@@ -1,5 +1,5 @@
-/* task_crowd.c - see task_crowd.h. */
-#include "lib/tasks/task_crowd.h"
+/* task_many_claims.c - see task_many_claims.h. */
+#include "lib/tasks/task_many_claims.h"
 
 #include "lib/ledger/ledger_access.h"
 

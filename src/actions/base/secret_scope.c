@@ -1,10 +1,10 @@
 /*
- * rights.c - see rights.h.
+ * secret_scope.c - see secret_scope.h.
  *
  * The rows say what an action needs, and the traits of its parameters say which of them name a
  * channel, a task or an entity. So a new action is checked without a line in this file.
  */
-#include "actions/base/rights.h"
+#include "actions/base/secret_scope.h"
 
 /* The facts of these entities are Strata's own settings, such as rules and pauses. */
 #define SETTINGS_PREFIX "strata:"

@@ -1,5 +1,5 @@
-/* twins.c - see twins.h. */
-#include "lib/tasks/twins.h"
+/* task_duplicates.c - see task_duplicates.h. */
+#include "lib/tasks/task_duplicates.h"
 
 #include "store/system/trace.h"
 

@@ -1,12 +1,12 @@
 /*
- * task_crowd.h - lets `next` pass over very many claimed tasks without looking at their holders.
+ * task_many_claims.h - lets `next` pass over very many claimed tasks without looking at their holders.
  *
  * A claimed task stays among the ready ones, and whether its holder lives costs a file or two to find
  * out. In a crowd, `next` does that only for the best few, unless it finds no other task. Any other
  * claim of a dead holder ends with its term, or when the service of a cluster notices.
  */
-#ifndef ST_TASK_CROWD_H
-#define ST_TASK_CROWD_H
+#ifndef ST_TASK_MANY_CLAIMS_H
+#define ST_TASK_MANY_CLAIMS_H
 
 #include "core/task.h"
 #include "lib/base/handle.h"

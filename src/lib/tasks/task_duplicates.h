@@ -1,12 +1,12 @@
 /*
- * twins.h - what the library adds to core/task_twins.h, where tasks with one key and title become one.
+ * task_duplicates.h - what the library adds to core/task_twins.h, where tasks with one key and title become one.
  *
  * The index chooses the lead from the log alone. Two things are not in the log, so records note them.
  * First, only the ledger knows claims: a twin that an agent holds becomes the lead. Second, a change
  * of the lead must not bring a folded twin back: so the lead is confirmed before it is changed.
  */
-#ifndef ST_LIB_TWINS_H
-#define ST_LIB_TWINS_H
+#ifndef ST_TASK_DUPLICATES_H
+#define ST_TASK_DUPLICATES_H
 
 #include "lib/tasks/tasks.h"
 
