@@ -1,2 +1,17 @@
 program_sources += files(
+  'land_advice.c',
+  'land_attempt.c',
+  'land_check.c',
+  'land_checkout.c',
+  'land_edits.c',
+  'land_git.c',
+  'land_merge.c',
+  'land_notes.c',
+  'land_prepare.c',
+  'land_queue.c',
+  'land_scratch.c',
+  'land_target.c',
+  'land_turn.c',
+  'lander.c',
+  'landing_events.c',
 )

@@ -1,1 +1,10 @@
-# The tests of src/landing/.
+command_tests += {'land': files('land.bats')}
+command_tests += {'land-appends': files('land_appends.bats')}
+command_tests += {'land-checkout': files('land_checkout.bats')}
+command_tests += {'land-kills': files('land_kills.bats')}
+long_tests += ['land-appends', 'land-kills']
+
+foreach name : has_cluster ? ['on_one_machine', 'on_a_cluster'] : ['on_one_machine']
+  test('land-' + name.replace('_', '-'), files('land_storm.py'), args: [strata, name], env: cluster_env,
+    depends: programs, suite: 'long', timeout: 900)
+endforeach

@@ -1,7 +1,8 @@
 /* cmd_land.c - `land`: checks the tasks that wait to land, and moves their target. */
-#include "cli/landing/lander.h"
-
+#include "cli/base/cli.h"
+#include "cli/files/git_driver_setup.h"
 #include "host/retrying.h"
+#include "landing/landing.h"
 
 static const struct cli_option opt_follow = {"--follow", 'f', NULL,
                                              "keep running, and land each task as it comes", 0};
@@ -11,40 +12,107 @@ static const struct cli_option opt_of_run = {"--of-run", 0, NULL, "this lander s
 static const struct cli_option opt_run_setup = {"--run-setup", 0, "COMMAND",
                                                 "the value of `run --setup`", CLI_OPTION_HIDDEN};
 
+struct land_output {
+    struct cli *c;
+    json_t *events; /* for the summary of --json */
+};
+
+static void print_event(void *arg, const struct landing_event *event)
+{
+    struct land_output *output = arg;
+    struct cli *c = output->c;
+    bool is_for_run = cli_given(c, &opt_of_run);
+
+    if (c->json && cli_given(c, &opt_follow))
+        (void)cli_json_line(c, landing_event_to_json(event, is_for_run));
+    else if (c->json)
+        (void)cli_append(output->events, landing_event_to_json(event, is_for_run));
+    else if (!c->quiet && event->task != NULL)
+        cli_line("%s: %s", event->task, event->text);
+    else if (!c->quiet)
+        cli_line("%s", event->text);
+    (void)cli_flush(c);
+}
+
+static bool set_up_merge_driver(void *arg, const char *common)
+{
+    struct land_output *output = arg;
+    return git_driver_for_landing(output->c, common);
+}
+
+/* The exit status says why the queue is not empty. */
+static int say_what_is_left(struct cli *c, const struct landing_summary *summary)
+{
+    struct say_words left = say_count(summary->left_count, "task", "tasks");
+    if (host_end_asked != 0)
+        return cli_error(c, STRATA_INTERRUPTED, "`strata land` goes on from here",
+                         "the lander was asked to end");
+
+    switch (summary->obstacle) {
+    case LAND_ENDED:
+        return 0;
+    case LAND_RED:
+        return cli_error(
+            c, STRATA_CONFLICT,
+            "fix it there, or hand in a task that does. If it passes in your own tree, the check's "
+            "tree lacks something; see: strata pending",
+            "%s cannot land: %s itself fails the check", left.text, summary->target);
+    case LAND_EDITS:
+        return cli_error(
+            c, STRATA_TIMEOUT,
+            "their author commits or stashes them; `strata land --wait 10m` waits for that",
+            "%s cannot land yet: a person's edits are in the way", left.text);
+    case LAND_REFUSED:
+        return cli_error(c, STRATA_UNAVAILABLE, "see: strata pending",
+                         "%s cannot land: the remote refuses the push to %s", left.text,
+                         summary->target);
+    case LAND_UNKNOWN:
+        return cli_error(c, STRATA_DENIED,
+                         "a person gives them on this machine: strata rules --land BRANCH --check "
+                         "COMMAND",
+                         "%s cannot land here: this machine lacks the target or the check",
+                         left.text);
+    default:
+        return cli_error(c, STRATA_UNAVAILABLE, "see: strata pending",
+                         "%s cannot land: the check cannot run, or Git fails", left.text);
+    }
+}
+
+static int summarise(const struct land_output *output, const struct landing_summary *summary)
+{
+    struct cli *c = output->c;
+    int status = 0;
+    if (c->json)
+        status = cli_pack(c, "{s:I,s:I,s:I,s:O}", "done", (json_int_t)summary->done_count,
+                          "returned", (json_int_t)summary->returned_count, "left",
+                          (json_int_t)summary->left_count, "events", output->events);
+    else if (summary->event_count == 0)
+        cli_note(c, "no task waits to land");
+    else if (!c->quiet)
+        cli_line("%zu done, %zu sent back, %zu left", summary->done_count, summary->returned_count,
+                 summary->left_count);
+
+    (void)cli_flush(c);
+    return status != 0 ? status : say_what_is_left(c, summary);
+}
+
 static int cmd_land(struct cli *c)
 {
     if (cli_open_with_room(c) != 0)
         return c->status;
 
-    struct lander l = {.c = c,
-                       .follows = cli_given(c, &opt_follow),
-                       .serves_run = cli_given(c, &opt_of_run),
-                       .run_setup = cli_value(c, &opt_run_setup),
-                       .run_fd = -1,
-                       .events = cli_array(c)};
+    struct land_output output = {.c = c, .events = cli_array(c)};
+    struct landing_options options = {.follows = cli_given(c, &opt_follow),
+                                      .wait_ms = cli_ms(c, &opt_wait, 0),
+                                      .serves_run = cli_given(c, &opt_of_run),
+                                      .run_setup = cli_value(c, &opt_run_setup),
+                                      .arg = &output,
+                                      .report = print_event,
+                                      .set_up_merge_driver = set_up_merge_driver};
 
-    /* A user without a home directory has no rules either, so nothing needs a tree. */
-    (void)task_trees_find(cli_host(c), &l.trees);
-    int code = strata_run_begin(c->s, &l.run, &l.run_fd);
-    if (code == STRATA_OK)
-        code = strata_lander_begin(c->s);
-    int status = code == STRATA_OK ? 0 : cli_fail(c, code);
-
-    if (status == 0) {
-        land_git_open(&l.git, c);
-        l.git.tick = land_turn_keep;
-        l.git.tick_arg = &l;
-
-        host_watch_signals();
-        status = land_queue_work(&l, cli_ms(c, &opt_wait, 0));
-        strata_lander_end(c->s);
-        land_git_close(&l.git);
-        tree_rules_release(&l.rules);
-    }
-
-    if (l.run_fd >= 0)
-        strata_run_end(c->s, l.run, l.run_fd);
-    return status;
+    struct landing_summary summary;
+    int status = landing_work(cli_host(c), &options, &summary);
+    return status != 0 || options.follows ? status : summarise(&output, &summary);
 }
 
 /* clang-format off */

@@ -1,16 +1,3 @@
 program_sources += files(
   'cmd_land.c',
-  'land_attempt.c',
-  'land_check.c',
-  'land_checkout.c',
-  'land_edits.c',
-  'land_git.c',
-  'land_merge.c',
-  'land_notes.c',
-  'land_prepare.c',
-  'land_queue.c',
-  'land_report.c',
-  'land_scratch.c',
-  'land_target.c',
-  'land_turn.c',
 )

@@ -8,9 +8,9 @@
  * Another machine lacks these notes, and the task's record may reach it later than the commit does.
  * So on a remote's branch, the result itself says what it was made from, in a trailer.
  */
-#include "cli/landing/land_merge.h"
+#include "landing/land_merge.h"
 
-#include "cli/landing/land_notes.h"
+#include "landing/land_notes.h"
 #include "output/commit_message.h"
 #include "store/system/trace.h"
 

@@ -1,5 +1,5 @@
 /* land_prepare.c - gives the check what a task's agent had: included files, the set-up, the environment. */
-#include "cli/landing/lander.h"
+#include "landing/lander.h"
 
 struct check_run {
     struct lander *lander;
@@ -12,10 +12,10 @@ struct check_run {
 static void announce(struct check_run *run)
 {
     struct lander *l = run->lander;
-    strata_lander_step(l->c->s, run->task->id, "checking");
-    land_report(l, (struct land_event){.name = "checking",
-                                       .task = run->task,
-                                       .text = land_format(&l->git, "checking %s", run->subject)});
+    strata_lander_step(l->host->s, run->task->id, "checking");
+    const char *text = land_format(&l->git, "checking %s", run->subject);
+    land_report(l, run->task,
+                (struct landing_event){.kind = LANDING_CHECKING, .explanation = text});
 }
 
 static struct land_checked run_script(struct check_run *run, const char *name, const char *script,
@@ -110,11 +110,11 @@ struct land_checked land_check_scratch(struct lander *l, const strata_landing *t
                                        const char *commit, const char *subject)
 {
     if (!l->serves_run && !l->has_warned)
-        tree_warn_of_borrowing(cli_host(l->c), &l->trees, &l->rules);
+        tree_warn_of_borrowing(l->host, &l->trees, &l->rules);
     l->has_warned = true;
 
     struct check_run run = {.lander = l, .task = task, .subject = subject};
-    tree_environment_make(cli_host(l->c), &l->trees, &l->rules, &run.environment);
+    tree_environment_make(l->host, &l->trees, &l->rules, &run.environment);
     tree_environment_add(&run.environment, land_format(&l->git, "STRATA_TASK=%s", task->id));
     struct tree_caller caller = {.goes_on = keep_turn,
                                  .arg = l,

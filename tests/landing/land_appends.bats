@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
 # land_appends.bats - agents in work trees of their own: shared files, and what they are told.
 
-load ../../support/helpers
-load ../../support/lander
+load ../support/helpers
+load ../support/lander
 
 setup() {
     in_repository

@@ -1,5 +1,5 @@
 /* land_edits.c - see land_edits.h. */
-#include "cli/landing/land_edits.h"
+#include "landing/land_edits.h"
 
 #include "markdown/line_merge.h"
 #include "store/system/file_replace.h"

@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
 # `strata land`: the queue, the three methods, and who gets each kind of failure.
 
-load ../../support/helpers
-load ../../support/lander
+load ../support/helpers
+load ../support/lander
 
 setup() {
     in_repository

@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
 # `strata land` and a target that is checked out: a person's work is waited for, and never lost.
 
-load ../../support/helpers
-load ../../support/lander
+load ../support/helpers
+load ../support/lander
 
 setup() {
     in_repository

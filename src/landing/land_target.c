@@ -1,8 +1,8 @@
 /* land_target.c - see land_target.h. */
-#include "cli/landing/land_target.h"
+#include "landing/land_target.h"
 
-#include "cli/landing/land_checkout.h"
-#include "cli/landing/land_notes.h"
+#include "landing/land_checkout.h"
+#include "landing/land_notes.h"
 #include "store/system/trace.h"
 
 static int ask_remote(struct land_git *g, const char *const *args)

@@ -1,7 +1,6 @@
 /* land_git.c - see land_git.h. */
-#include "cli/landing/land_git.h"
+#include "landing/land_git.h"
 
-#include "cli/base/git_call.h"
 #include "store/system/alloc.h"
 #include "store/system/process.h"
 
@@ -64,20 +63,23 @@ bool land_trouble(struct land_git *g, const char *format, ...)
     return false;
 }
 
-void land_git_open(struct land_git *g, struct cli *c)
+void land_git_open(struct land_git *g, struct host *host)
 {
     char root[STRATA_PATH_SIZE];
-    g->root = strata_work_tree(cli_dir(c), root) ? cli_format(c, "%s", root) : cli_dir(c);
+    const char *dir = host_dir(host);
+    g->root = strata_work_tree(dir, root) ? host_format(host, "%s", root) : dir;
     g->out = g->err = (struct st_buf){.alloc = st_alloc_libc()};
 
-    char real[ST_PATH_SIZE];
-    const char *common =
-        git_call(c, "rev-parse", "--path-format=absolute", "--git-common-dir", NULL);
-    if (common == NULL || !st_real_path(common, real))
+    land_git_begin(g);
+    if (land_git(g, g->root, "rev-parse", "--path-format=absolute", "--git-common-dir", NULL) != 0)
         return;
 
-    g->common = cli_format(c, "%s", real);
-    g->nameless = git_call(c, "var", "GIT_COMMITTER_IDENT", NULL) == NULL;
+    char real[ST_PATH_SIZE];
+    if (!st_real_path(land_format(g, "%.*s", (int)strcspn(g->out.p, "\n"), g->out.p), real))
+        return;
+
+    g->common = host_format(host, "%s", real);
+    g->nameless = land_git(g, g->root, "var", "GIT_COMMITTER_IDENT", NULL) != 0;
 }
 
 static void add_setting(const char **options, size_t *count, const char *setting)

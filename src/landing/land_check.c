@@ -1,5 +1,5 @@
 /* land_check.c - runs the check or its set-up, with a time limit, and says what its end means. */
-#include "cli/landing/lander.h"
+#include "landing/lander.h"
 
 #include "host/retrying.h"
 #include "store/system/trace.h"
@@ -25,7 +25,7 @@ static void tick(void *arg)
     const strata_landing *task = check->task;
     land_turn_keep(check->lander);
 
-    int code = strata_landing_verify(check->lander->c->s, task->id, task->token);
+    int code = strata_landing_verify(check->lander->host->s, task->id, task->token);
     bool end_asked = host_end_asked != 0 || st_process_was_asked_to_end();
     check->child.stop = code == STRATA_CONFLICT || end_asked;
 }
@@ -40,7 +40,7 @@ static uint64_t output_total(strata *s, const char *id)
 static const char *output_tail(struct lander *l, const char *id, uint64_t skipped)
 {
     strata_output output = {0};
-    if (strata_output_read(l->c->s, STRATA_OUTPUT_TASK, id, &output) != STRATA_OK ||
+    if (strata_output_read(l->host->s, STRATA_OUTPUT_TASK, id, &output) != STRATA_OK ||
         output.total <= skipped)
         return "";
 
@@ -101,7 +101,7 @@ struct land_checked land_command_run(struct lander *l, const strata_landing *tas
                                      const struct land_command *command)
 {
     struct land_git *g = &l->git;
-    strata *s = l->c->s;
+    strata *s = l->host->s;
     struct reach_output output = reach_output_begin(s, STRATA_OUTPUT_TASK, task->id);
     const char *heading = land_format(g, "--- the %s of %s\n", command->name, command->subject);
     reach_output_add(&output, st_str_of(heading));
@@ -127,7 +127,7 @@ struct land_checked land_command_run(struct lander *l, const strata_landing *tas
         .keep = 1,
         .output = &output,
     };
-    child_run(cli_host(l->c), &check.child);
+    child_run(l->host, &check.child);
     if (check.child.process.forwarded != 0)
         host_end_asked = check.child.process.forwarded;
     host_watch_signals();
@@ -145,7 +145,7 @@ void land_check_recall(struct lander *l, const strata_landing *task, const struc
 {
     const char *text = land_format(&l->git, "--- %s alone passes. With task %s, the check %s:\n%s",
                                    task->rule.target, task->id, run->how, run->tail);
-    strata_output_writer *output = strata_output_begin(l->c->s, STRATA_OUTPUT_TASK, task->id);
+    strata_output_writer *output = strata_output_begin(l->host->s, STRATA_OUTPUT_TASK, task->id);
     strata_output_add(output, text, strlen(text));
     strata_output_end(output, false);
 }

@@ -6,10 +6,10 @@
  * So Git locks the branch at its expected commit, then the files change, and then the branch moves.
  * A commit in between fails, and can be repeated.
  */
-#include "cli/landing/land_checkout.h"
+#include "landing/land_checkout.h"
 
-#include "cli/landing/land_edits.h"
-#include "cli/landing/land_notes.h"
+#include "landing/land_edits.h"
+#include "landing/land_notes.h"
 #include "store/system/file_replace.h"
 #include "store/system/trace.h"
 

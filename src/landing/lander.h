@@ -1,31 +1,19 @@
 /*
- * lander.h - what the files of `strata land` share.
+ * lander.h - what the files of this folder share.
  *
  * land_queue.c chooses the next task and gets the right to land it (land_turn.c). land_attempt.c takes
  * that task through the steps. The queue is the state of the tasks, and each step can be repeated, so
  * a lander keeps nothing that it could lose.
  */
-#ifndef ST_CLI_LANDER_H
-#define ST_CLI_LANDER_H
+#ifndef ST_LANDING_LANDER_H
+#define ST_LANDING_LANDER_H
 
-#include "cli/base/cli.h"
-#include "cli/landing/land_merge.h"
-#include "cli/landing/land_target.h"
 #include "host/child.h"
+#include "host/host.h"
+#include "landing/land_merge.h"
+#include "landing/land_target.h"
+#include "landing/landing.h"
 #include "trees/tree_prepare.h"
-
-/* How an attempt at a task has ended. */
-enum land_outcome {
-    LAND_ENDED,   /* the task has left the queue */
-    LAND_AGAIN,   /* something has changed meanwhile: begin anew */
-    LAND_BUSY,    /* another lander works on the target */
-    LAND_RED,     /* the target itself fails the check */
-    LAND_EDITS,   /* a person's work is in the way */
-    LAND_TROUBLE, /* the check cannot run, or Git fails */
-    LAND_REFUSED, /* the remote can be read, but refuses the push */
-    LAND_UNKNOWN, /* this machine lacks the target or the check */
-    LAND_FAILED,  /* a call of the library has failed; see `error` */
-};
 
 /* The right to land on one target: its lock in the ledger, and the guard of its scratch tree. */
 struct land_turn {
@@ -36,10 +24,10 @@ struct land_turn {
 };
 
 struct lander {
-    struct cli *c;
-    bool follows;
-    bool serves_run;       /* the run has warned of all that it could know at its start */
-    const char *run_setup; /* see tree_rules_read() */
+    struct host *host;
+    bool follows, serves_run; /* these three come from the options */
+    const char *run_setup;
+    const struct landing_options *options;
     struct task_trees trees;
     struct tree_rules rules; /* of the current task */
     bool has_warned;
@@ -53,15 +41,13 @@ struct lander {
     struct land_hash red;
     uint64_t red_check;
 
-    json_t *events; /* for the summary of --json */
     size_t event_count, done_count, returned_count;
 };
 
 /* --- land_queue.c ----------------------------------------------------------------------------- */
 
-/* Works the queue, and returns the exit status. Without l->follows, it waits at most `wait_ms` for a
- * task that cannot land now. */
-int land_queue_work(struct lander *l, uint64_t wait_ms);
+/* Works the queue. Returns the code of l->error if a call of the library has failed for good. */
+int land_queue_work(struct lander *l, struct landing_summary *summary);
 
 /* --- land_turn.c ------------------------------------------------------------------------------ */
 
@@ -120,16 +106,13 @@ struct land_checked land_check_scratch(struct lander *l, const strata_landing *t
 /* Runs the check in the directory where the task was handed in, as that is. */
 struct land_checked land_check_in_place(struct lander *l, const strata_landing *task);
 
-/* --- land_report.c ---------------------------------------------------------------------------- */
+/* --- lander.c --------------------------------------------------------------------------------- */
 
-struct land_event {
-    const char *name;            /* see docs/json.md */
-    const strata_landing *task;  /* may be NULL */
-    const char *commit, *reason; /* may be NULL */
-    const char *text;            /* only its first line is shown */
-};
+/* Tells the first line of the event's explanation, and sets its other texts. `task` may be NULL. */
+void land_report(struct lander *l, const strata_landing *task, struct landing_event event);
 
-void land_report(struct lander *l, struct land_event event);
+/* --- land_advice.c ---------------------------------------------------------------------------- */
+
 /* What the agent of a task reads when it comes back; see land_format(). */
 const char *land_conflict_text(struct lander *l, const strata_landing *task,
                                const struct land_target *target, const struct land_merge *merge);

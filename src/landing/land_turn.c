@@ -5,7 +5,7 @@
  * check, or when its term is over. A lander that was only delayed may then still use the scratch tree.
  * So that tree has a guard of its own, which no time ends.
  */
-#include "cli/landing/lander.h"
+#include "landing/lander.h"
 
 #include "store/system/trace.h"
 
@@ -17,7 +17,7 @@
 
 enum land_outcome land_failed(struct lander *l)
 {
-    l->error = *strata_last_error(l->c->s);
+    l->error = *strata_last_error(l->host->s);
     return LAND_FAILED;
 }
 
@@ -49,7 +49,7 @@ bool land_turn_take(struct lander *l, const char *target, enum land_outcome *why
         return false;
 
     strata_lock lock;
-    int code = strata_lock_acquire(l->c->s, lock_name(l, target), TERM_MS, 0, l->run, &lock);
+    int code = strata_lock_acquire(l->host->s, lock_name(l, target), TERM_MS, 0, l->run, &lock);
     if (code != STRATA_OK) {
         *why = code == STRATA_TIMEOUT ? LAND_BUSY : land_failed(l);
         land_scratch_leave(&l->git);
@@ -75,14 +75,14 @@ void land_turn_keep(void *lander)
         return;
 
     turn->renewed_ms = now_ms;
-    int code = strata_lock_renew(l->c->s, lock_name(l, turn->target), turn->token, TERM_MS);
+    int code = strata_lock_renew(l->host->s, lock_name(l, turn->target), turn->token, TERM_MS);
     child_term_renewed(&turn->term, code, now_ms);
 }
 
 bool land_turn_confirm(struct lander *l)
 {
     struct land_turn *turn = &l->turn;
-    if (strata_fence(l->c->s, lock_name(l, turn->target), turn->token) != STRATA_OK)
+    if (strata_fence(l->host->s, lock_name(l, turn->target), turn->token) != STRATA_OK)
         turn->term.lost = true;
 
     if (turn->term.lost)
@@ -94,7 +94,7 @@ void land_turn_end(struct lander *l)
 {
     struct land_turn *turn = &l->turn;
     if (turn->target != NULL)
-        (void)strata_lock_release(l->c->s, lock_name(l, turn->target), turn->token);
+        (void)strata_lock_release(l->host->s, lock_name(l, turn->target), turn->token);
 
     free(turn->target);
     turn->target = NULL;

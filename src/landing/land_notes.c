@@ -1,5 +1,5 @@
 /* land_notes.c - see land_notes.h. */
-#include "cli/landing/land_notes.h"
+#include "landing/land_notes.h"
 
 #include "store/system/file_replace.h"
 

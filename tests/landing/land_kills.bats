@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
 # `strata land` is killed, or overtaken, at each of its steps. land_storm.py does that at random moments.
 
-load ../../support/helpers
-load ../../support/lander
+load ../support/helpers
+load ../support/lander
 
 POINTS=(locked read merged checked recorded moved unpinned ended)
 

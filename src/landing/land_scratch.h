@@ -11,10 +11,10 @@
  *   landed   notes: the result that was made from a commit
  *   pins     notes: the commits with which a task has come back
  */
-#ifndef ST_CLI_LAND_SCRATCH_H
-#define ST_CLI_LAND_SCRATCH_H
+#ifndef ST_LANDING_LAND_SCRATCH_H
+#define ST_LANDING_LAND_SCRATCH_H
 
-#include "cli/landing/land_git.h"
+#include "landing/land_git.h"
 
 struct land_scratch {
     struct st_pathname home, tree;

@@ -4,10 +4,10 @@
  * Git asks no questions and runs no hooks: a hook may come from the commit that waits to land, and
  * the check is the only command that a person has given. If the lander dies, Git is asked to end.
  */
-#ifndef ST_CLI_LAND_GIT_H
-#define ST_CLI_LAND_GIT_H
+#ifndef ST_LANDING_LAND_GIT_H
+#define ST_LANDING_LAND_GIT_H
 
-#include "cli/base/cli.h"
+#include "host/host.h"
 
 /* The hash of a commit or a tree; "": none. */
 struct land_hash {
@@ -41,15 +41,15 @@ struct land_call {
 /* The variables that would lead Git to another repository, as a list that removes them. */
 extern const char *const land_foreign_variables[];
 
-void land_git_open(struct land_git *g, struct cli *c);
+void land_git_open(struct land_git *g, struct host *host);
 void land_git_close(struct land_git *g);
 /* Begins the work on a task: looks for hooks to switch off. It holds until g->texts is reset. */
 void land_git_begin(struct land_git *g);
 
 /* The text lives until g->texts is reset, which is after each task. Never NULL. */
-char *land_format(struct land_git *g, const char *format, ...) CLI_PRINTF(2);
+char *land_format(struct land_git *g, const char *format, ...) OUT_PRINTF(2);
 /* Sets g->trouble, and returns false. */
-bool land_trouble(struct land_git *g, const char *format, ...) CLI_PRINTF(2);
+bool land_trouble(struct land_git *g, const char *format, ...) OUT_PRINTF(2);
 
 /* Both return the exit status, or -1. Unless that is 0, they set g->trouble. */
 int land_git_call(struct land_git *g, const struct land_call *call);

@@ -11,9 +11,8 @@
  * After a kill, the next attempt starts from the top. If the target has the recorded result, only step
  * 6 is left. So a commit lands once, even if a squash has hidden it.
  */
-#include "cli/landing/lander.h"
+#include "landing/lander.h"
 
-#include "cli/files/git_driver_setup.h"
 #include "store/system/trace.h"
 
 struct land_job {
@@ -38,20 +37,20 @@ static enum land_outcome refused(struct land_job *job, int code)
     return LAND_AGAIN;
 }
 
-static enum land_outcome end_as_done(struct land_job *job, struct land_event event)
+static enum land_outcome end_as_done(struct land_job *job, struct landing_event event)
 {
     struct lander *l = job->lander;
     const strata_landing *task = job->task;
     int code =
-        strata_landing_end(l->c->s, task->id, task->token, STRATA_LANDED, event.commit, NULL);
+        strata_landing_end(l->host->s, task->id, task->token, STRATA_LANDED, event.commit, NULL);
     if (code != STRATA_OK)
         return refused(job, code);
 
     land_point("land:ended");
-    ST_TRACE("land: task %s is done: %s", task->id, event.name);
+    ST_TRACE("land: task %s is done: %s", task->id,
+             event.kind == LANDING_LANDED ? "landed" : "checked");
     l->done_count++;
-    event.task = task;
-    land_report(l, event);
+    land_report(l, task, event);
     return LAND_ENDED;
 }
 
@@ -65,14 +64,16 @@ static enum land_outcome end_as_landed(struct land_job *job, const char *result,
     const char *format = was_there ? "is on" : "landed on";
     const char *text = land_format(job->git, "%s %s as %.12s%s", format, job->target.name, result,
                                    was_there ? " already" : "");
-    return end_as_done(job, (struct land_event){.name = "landed",
-                                                .commit = result,
-                                                .reason = was_there ? "present" : NULL,
-                                                .text = text});
+    return end_as_done(
+        job, (struct landing_event){.kind = LANDING_LANDED,
+                                    .commit = result,
+                                    .reason = was_there ? LANDING_WAS_PRESENT : LANDING_NO_REASON,
+                                    .explanation = text});
 }
 
 /* The pin stays, because the next holder needs the commit. */
-static enum land_outcome send_back(struct land_job *job, const char *reason, const char *text)
+static enum land_outcome send_back(struct land_job *job, enum landing_reason reason,
+                                   const char *text)
 {
     struct lander *l = job->lander;
     const strata_landing *task = job->task;
@@ -81,17 +82,18 @@ static enum land_outcome send_back(struct land_job *job, const char *reason, con
     if (task->commit[0] != '\0')
         land_target_note_pin(job->git, job->scratch, task->id, task->commit);
 
-    int code = strata_landing_end(l->c->s, task->id, task->token, STRATA_LANDING_BACK, NULL, text);
+    int code =
+        strata_landing_end(l->host->s, task->id, task->token, STRATA_LANDING_BACK, NULL, text);
     if (code != STRATA_OK)
         return refused(job, code);
 
-    ST_TRACE("land: task %s goes back: %s", task->id, reason);
+    ST_TRACE("land: task %s goes back: %s", task->id, landing_reason_word(reason));
     l->returned_count++;
-    land_report(l, (struct land_event){.name = "returned",
-                                       .task = task,
+    land_report(l, task,
+                (struct landing_event){.kind = LANDING_RETURNED,
                                        .commit = task->commit,
                                        .reason = reason,
-                                       .text = land_format(job->git, "goes back: %s", text)});
+                                       .explanation = text});
     return LAND_ENDED;
 }
 
@@ -99,7 +101,9 @@ static enum land_outcome send_back_failed(struct land_job *job, const struct lan
 {
     const struct land_target *target = job->task->rule.lands ? &job->target : NULL;
     const char *text = land_failure_text(job->lander, job->task, target, &job->merge, run);
-    return send_back(job, run->verdict == LAND_CHECK_TIMED_OUT ? "timeout" : "check", text);
+    return send_back(
+        job, run->verdict == LAND_CHECK_TIMED_OUT ? LANDING_CHECK_TIMEOUT : LANDING_CHECK_FAILED,
+        text);
 }
 
 static enum land_outcome cannot_check(struct land_job *job, const struct land_checked *run)
@@ -222,7 +226,7 @@ static bool rule_is_unchanged(struct land_job *job)
     struct lander *l = job->lander;
     const strata_landing_rule *used = &job->task->rule;
     ST_AUTO(tree_rules_release) struct tree_rules now = {0};
-    return tree_rules_read(l->c->s, job->task->id, l->run_setup, &now) == STRATA_OK &&
+    return tree_rules_read(l->host->s, job->task->id, l->run_setup, &now) == STRATA_OK &&
            now.rule.known && strcmp(now.rule.target, used->target) == 0 &&
            strcmp(now.rule.check, used->check) == 0 &&
            tree_rules_mark(&now) == tree_rules_mark(&l->rules);
@@ -230,7 +234,7 @@ static bool rule_is_unchanged(struct land_job *job)
 
 static int look_again_and_record(struct land_job *job)
 {
-    strata *s = job->lander->c->s;
+    strata *s = job->lander->host->s;
     const strata_landing *task = job->task;
     if (job->is_recorded)
         return strata_landing_verify(s, task->id, task->token);
@@ -242,7 +246,7 @@ static int look_again_and_record(struct land_job *job)
 static enum land_outcome move_target(struct land_job *job)
 {
     const char *result = job->merge.result.text;
-    strata_lander_step(job->lander->c->s, job->task->id, "moving");
+    strata_lander_step(job->lander->host->s, job->task->id, "moving");
     if (!land_turn_confirm(job->lander) || !rule_is_unchanged(job))
         return LAND_AGAIN;
 
@@ -317,7 +321,7 @@ static enum land_outcome land(struct land_job *job)
         return LAND_TROUBLE;
 
     /* Without the driver, appended lines may conflict. That sends the task back, and loses nothing. */
-    if (!git_driver_for_landing(job->lander->c, g->common))
+    if (!job->lander->options->set_up_merge_driver(job->lander->options->arg, g->common))
         ST_TRACE("land: cannot set up the merge driver for appended lines");
 
     switch (land_merge(g, job->scratch, &job->merge)) {
@@ -326,10 +330,10 @@ static enum land_outcome land(struct land_job *job)
     case LAND_MERGE_NEEDLESS:
         return end_as_landed(job, job->merge.result.text, true);
     case LAND_MERGE_CONFLICT:
-        return send_back(job, "conflict",
+        return send_back(job, LANDING_CONFLICT,
                          land_conflict_text(job->lander, task, &job->target, &job->merge));
     case LAND_MERGE_UNRELATED:
-        return send_back(job, "unrelated",
+        return send_back(job, LANDING_UNRELATED,
                          land_format(g,
                                      "its commit shares no history with %s\nRedo the work on a "
                                      "branch that starts there, and run: strata done %s",
@@ -373,8 +377,8 @@ static enum land_outcome only_check(struct land_job *job)
     if (!rule_is_unchanged(job))
         return LAND_AGAIN;
 
-    enum land_outcome outcome =
-        end_as_done(job, (struct land_event){.name = "checked", .text = "passed the check"});
+    enum land_outcome outcome = end_as_done(
+        job, (struct landing_event){.kind = LANDING_CHECKED, .explanation = "passed the check"});
     if (outcome == LAND_ENDED && task->commit[0] != '\0')
         land_target_unpin(g, job->scratch, &job->target, task->id, task->commit);
     return outcome;
@@ -385,12 +389,13 @@ enum land_outcome land_attempt(struct lander *l, const strata_landing *task)
     struct land_job job = {.lander = l, .git = &l->git, .scratch = &l->turn.scratch, .task = task};
     bool has_commit = task->commit[0] != '\0';
     if (!task->rule.lands && !task->rule.checks)
-        return end_as_done(&job, (struct land_event){.name = "checked",
-                                                     .reason = "needless",
-                                                     .text = "has nothing to land or check"});
+        return end_as_done(&job,
+                           (struct landing_event){.kind = LANDING_CHECKED,
+                                                  .reason = LANDING_NEEDLESS,
+                                                  .explanation = "has nothing to land or check"});
 
     if (task->rule.lands && !has_commit)
-        return send_back(&job, "uncommitted",
+        return send_back(&job, LANDING_UNCOMMITTED,
                          land_format(&l->git,
                                      "it has no commit to land\nCommit the work, and run `strata "
                                      "done %s`. If the task has no code, add --no-code.",
@@ -405,6 +410,6 @@ enum land_outcome land_attempt(struct lander *l, const strata_landing *task)
         return LAND_TROUBLE;
     }
 
-    strata_lander_step(l->c->s, task->id, "merging");
+    strata_lander_step(l->host->s, task->id, "merging");
     return task->rule.lands ? land(&job) : only_check(&job);
 }

@@ -1,40 +1,8 @@
-/* land_report.c - what the lander tells the person who runs it, and the agent whose task comes back. */
-#include "cli/landing/lander.h"
+/* land_advice.c - what the agent of a task reads when the task comes back. */
+#include "landing/lander.h"
 
 /* The files in conflict that an agent is told. Git shows it the rest. */
 #define CONFLICTS_NAMED_MAX 30
-
-static json_t *text_or_null(const char *text)
-{
-    return text != NULL && text[0] != '\0' ? cli_string(text) : json_null();
-}
-
-static json_t *json_of(const struct land_event *event, const char *line)
-{
-    const strata_landing *task = event->task;
-    return json_pack("{s:s,s:o,s:o,s:o,s:o,s:o}", "event", event->name, "task",
-                     text_or_null(task != NULL ? task->id : NULL), "target",
-                     text_or_null(task != NULL ? task->rule.target : NULL), "commit",
-                     text_or_null(event->commit), "reason", text_or_null(event->reason), "text",
-                     cli_string(line));
-}
-
-void land_report(struct lander *l, struct land_event event)
-{
-    struct cli *c = l->c;
-    const char *line = land_format(&l->git, "%.*s", (int)strcspn(event.text, "\n"), event.text);
-
-    l->event_count++;
-    if (c->json && l->follows)
-        (void)cli_json_line(c, json_of(&event, line));
-    else if (c->json)
-        (void)cli_append(l->events, json_of(&event, line));
-    else if (!c->quiet && event.task != NULL)
-        cli_line("%s: %s", event.task->id, line);
-    else if (!c->quiet)
-        cli_line("%s", line);
-    (void)cli_flush(c);
-}
 
 /* The command that puts the work on top of the target, without a part that has landed already. */
 static const char *update_command(struct land_git *g, const struct land_target *target,

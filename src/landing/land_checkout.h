@@ -3,10 +3,10 @@
  *
  * That tree belongs to a person. Nothing in it is overwritten unless Git has the same bytes.
  */
-#ifndef ST_CLI_LAND_CHECKOUT_H
-#define ST_CLI_LAND_CHECKOUT_H
+#ifndef ST_LANDING_LAND_CHECKOUT_H
+#define ST_LANDING_LAND_CHECKOUT_H
 
-#include "cli/landing/land_target.h"
+#include "landing/land_target.h"
 
 /* Sets *tree to the work tree that has the target checked out, or to NULL. Returns LAND_MOVED if
  * nothing speaks against a move, such as a rebase of the target that is not finished. */

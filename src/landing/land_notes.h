@@ -4,10 +4,10 @@
  * The notes only save work, so they are not flushed, and the oldest are dropped. The caller holds
  * the guard of their directory.
  */
-#ifndef ST_CLI_LAND_NOTES_H
-#define ST_CLI_LAND_NOTES_H
+#ifndef ST_LANDING_LAND_NOTES_H
+#define ST_LANDING_LAND_NOTES_H
 
-#include "cli/landing/land_git.h"
+#include "landing/land_git.h"
 
 /* Neither the key nor the value has a space or a newline. */
 void land_note_add(const char *path, const char *key, const char *value);

@@ -8,10 +8,10 @@
  * - A tracked file or a view. Strata itself writes these, so to wait would be to wait for ever. The
  *   commit's changes are merged into the file, as the merge driver would do it.
  */
-#ifndef ST_CLI_LAND_EDITS_H
-#define ST_CLI_LAND_EDITS_H
+#ifndef ST_LANDING_LAND_EDITS_H
+#define ST_LANDING_LAND_EDITS_H
 
-#include "cli/landing/land_target.h"
+#include "landing/land_target.h"
 
 /* Returns LAND_MOVED if nothing is in the way. For the two kinds above, appends to `stages` what
  * `git update-index -z --index-info` needs, so that Git leaves them alone. */

@@ -1,7 +1,7 @@
 /* land_scratch.c - see land_scratch.h. */
-#include "cli/landing/land_scratch.h"
+#include "landing/land_scratch.h"
 
-#include "cli/landing/land_notes.h"
+#include "landing/land_notes.h"
 #include "store/system/trace.h"
 #include "trees/tree_prepare.h"
 

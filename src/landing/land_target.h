@@ -1,8 +1,8 @@
 /* land_target.h - the branch on which commits land, here or on a remote: reading it and moving it. */
-#ifndef ST_CLI_LAND_TARGET_H
-#define ST_CLI_LAND_TARGET_H
+#ifndef ST_LANDING_LAND_TARGET_H
+#define ST_LANDING_LAND_TARGET_H
 
-#include "cli/landing/land_scratch.h"
+#include "landing/land_scratch.h"
 
 /* The texts come from land_format(). */
 struct land_target {

@@ -1,8 +1,8 @@
 /* land_merge.h - makes the commit that would land, in the scratch work tree. */
-#ifndef ST_CLI_LAND_MERGE_H
-#define ST_CLI_LAND_MERGE_H
+#ifndef ST_LANDING_LAND_MERGE_H
+#define ST_LANDING_LAND_MERGE_H
 
-#include "cli/landing/land_scratch.h"
+#include "landing/land_scratch.h"
 
 enum land_method { LAND_BY_REBASE, LAND_BY_MERGE, LAND_BY_SQUASH };
 

@@ -4,7 +4,7 @@
  * Such a task is *set aside*, in memory only, and the queue goes on. So a fix gets its turn while the
  * target is red. Each target has one case in `pending` for as long as one of its tasks is set aside.
  */
-#include "cli/landing/lander.h"
+#include "landing/lander.h"
 
 #include "host/retrying.h"
 #include "store/system/alloc.h"
@@ -135,7 +135,7 @@ static int open_case(struct land_queue *q, const struct aside *a, const char *te
         halt.task = NULL;
         halt.commit = a->red.text;
     }
-    return strata_landing_hold(q->lander->c->s, &halt);
+    return strata_landing_hold(q->lander->host->s, &halt);
 }
 
 static bool needs_case(const struct land_queue *q, const char *target)
@@ -161,7 +161,7 @@ static int drop_queued_target(void *targets, const strata_landing *task)
 /* A person who closes a case asks for a new try. A case for which no task waits is over. */
 static int review_cases(struct land_queue *q)
 {
-    strata *s = q->lander->c->s;
+    strata *s = q->lander->host->s;
     json_t *held = json_object();
     int code = strata_landing_hold_each(s, list_held_target, held);
 
@@ -234,7 +234,7 @@ static int look(struct land_queue *q)
     q->has_next = false;
     for (size_t i = 0; i < q->count; i++)
         q->asides[i].is_queued = false;
-    code = strata_landing_each(q->lander->c->s, consider, q);
+    code = strata_landing_each(q->lander->host->s, consider, q);
 
     for (size_t i = q->count; code == STRATA_OK && i-- > 0;)
         if (!q->asides[i].is_queued)
@@ -247,27 +247,26 @@ static int look(struct land_queue *q)
 static void report_aside(struct land_queue *q, const struct aside *a, const char *trouble)
 {
     struct land_git *g = &q->lander->git;
-    struct land_event event = {.name = "waiting", .task = &q->next, .text = trouble};
+    struct landing_event event = {.kind = LANDING_TROUBLE, .explanation = trouble};
 
     if (a->why == LAND_BUSY) {
-        event.reason = "lander";
-        event.text = "waits for another lander";
+        event.kind = LANDING_DELAYED;
+        event.reason = LANDING_OTHER_LANDER;
+        event.explanation = "waits for another lander";
     } else if (a->why == LAND_EDITS) {
-        event.reason = "edits";
-        event.text = land_format(g, "waits: %s", trouble);
+        event.kind = LANDING_DELAYED;
+        event.reason = LANDING_EDITS;
     } else if (a->why == LAND_RED) {
-        event.name = "holding";
+        event.kind = LANDING_HALTED;
         event.commit = a->red.text;
-        event.text = land_format(g, "waits for a fix: %s itself fails the check", a->target);
+        event.explanation = land_format(g, "%s itself fails the check", a->target);
     } else if (a->why == LAND_UNKNOWN) {
-        event.name = "trouble";
-        event.reason = "rule";
-        event.text = "cannot land here: this machine lacks the target or the check of its rule, or "
-                     "another part";
-    } else {
-        event.name = "trouble";
+        event.reason = LANDING_RULE_UNKNOWN;
+        event.explanation =
+            "cannot land here: this machine lacks the target or the check of its rule, or "
+            "another part";
     }
-    land_report(q->lander, event);
+    land_report(q->lander, &q->next, event);
 }
 
 static int set_aside(struct land_queue *q, enum land_outcome why)
@@ -329,14 +328,14 @@ static int after_end(struct land_queue *q, bool has_landed)
     if (has_landed)
         forget_target(q, target, true);
 
-    return needs_case(q, target) ? STRATA_OK : strata_landing_resume(q->lander->c->s, target);
+    return needs_case(q, target) ? STRATA_OK : strata_landing_resume(q->lander->host->s, target);
 }
 
 static int work_on_next(struct land_queue *q)
 {
     struct lander *l = q->lander;
     size_t done_before = l->done_count;
-    if (tree_rules_read(l->c->s, q->next.id, l->run_setup, &l->rules) != STRATA_OK) {
+    if (tree_rules_read(l->host->s, q->next.id, l->run_setup, &l->rules) != STRATA_OK) {
         land_failed(l);
         return l->error.code;
     }
@@ -388,10 +387,10 @@ static void rest(struct lander *l, uint64_t cursor, uint64_t due_ms)
     uint64_t end = cursor;
     do {
         uint64_t left_ms = due_ms > now_ms() ? due_ms - now_ms() : 1;
-        (void)strata_events_wait(l->c->s, cursor,
+        (void)strata_events_wait(l->host->s, cursor,
                                  left_ms < IDLE_STEP_MS ? (uint32_t)left_ms : IDLE_STEP_MS);
-    } while (!must_end(l) && now_ms() < due_ms && strata_events_end(l->c->s, &end) == STRATA_OK &&
-             end == cursor);
+    } while (!must_end(l) && now_ms() < due_ms &&
+             strata_events_end(l->host->s, &end) == STRATA_OK && end == cursor);
 }
 
 static bool pauses(const struct land_queue *q)
@@ -405,10 +404,12 @@ static bool pauses(const struct land_queue *q)
 static void become_idle(struct land_queue *q)
 {
     struct lander *l = q->lander;
-    cli_update_files(l->c);
-    cli_notices(l->c);
+    l->host->update_files(l->host);
+    l->host->show_notices(l->host);
     if (l->follows)
-        land_report(l, (struct land_event){.name = "idle", .text = "waiting for tasks to land"});
+        land_report(l, NULL,
+                    (struct landing_event){.kind = LANDING_IDLE,
+                                           .explanation = "waiting for tasks to land"});
 }
 
 static int work(struct land_queue *q)
@@ -422,7 +423,7 @@ static int work(struct land_queue *q)
         l->git.options = NULL;
 
         uint64_t cursor = 0;
-        int code = strata_events_end(l->c->s, &cursor);
+        int code = strata_events_end(l->host->s, &cursor);
         if (code == STRATA_OK)
             code = look(q);
         if (code != STRATA_OK)
@@ -431,7 +432,7 @@ static int work(struct land_queue *q)
             code = work_on_next(q);
 
         if (code != STRATA_OK &&
-            !host_try_again(cli_host(l->c), code, well_ms, l->follows ? UINT64_MAX : PATIENCE_MS))
+            !host_try_again(l->host, code, well_ms, l->follows ? UINT64_MAX : PATIENCE_MS))
             return code;
         if (code == STRATA_OK)
             well_ms = now_ms();
@@ -439,7 +440,7 @@ static int work(struct land_queue *q)
             continue;
 
         land_turn_end(l);
-        strata_lander_step(l->c->s, NULL, NULL);
+        strata_lander_step(l->host->s, NULL, NULL);
         uint64_t due_ms = next_due_ms(q);
         if (!l->follows && due_ms == UINT64_MAX)
             break;
@@ -452,74 +453,19 @@ static int work(struct land_queue *q)
     return STRATA_OK;
 }
 
-/* The exit status says why the queue is not empty. */
-static int say_what_is_left(struct land_queue *q)
+int land_queue_work(struct lander *l, struct landing_summary *summary)
 {
-    struct cli *c = q->lander->c;
-    struct say_words left = say_count(q->queued, "task", "tasks");
-    if (host_end_asked != 0)
-        return cli_error(c, STRATA_INTERRUPTED, "`strata land` goes on from here",
-                         "the lander was asked to end");
-    if (q->count == 0)
-        return 0;
-
-    switch (q->asides[0].why) {
-    case LAND_RED:
-        return cli_error(
-            c, STRATA_CONFLICT,
-            "fix it there, or hand in a task that does. If it passes in your own tree, the check's "
-            "tree lacks something; see: strata pending",
-            "%s cannot land: %s itself fails the check", left.text, q->asides[0].target);
-    case LAND_EDITS:
-        return cli_error(
-            c, STRATA_TIMEOUT,
-            "their author commits or stashes them; `strata land --wait 10m` waits for that",
-            "%s cannot land yet: a person's edits are in the way", left.text);
-    case LAND_REFUSED:
-        return cli_error(c, STRATA_UNAVAILABLE, "see: strata pending",
-                         "%s cannot land: the remote refuses the push to %s", left.text,
-                         q->asides[0].target);
-    case LAND_UNKNOWN:
-        return cli_error(c, STRATA_DENIED,
-                         "a person gives them on this machine: strata rules --land BRANCH --check "
-                         "COMMAND",
-                         "%s cannot land here: this machine lacks the target or the check",
-                         left.text);
-    default:
-        return cli_error(c, STRATA_UNAVAILABLE, "see: strata pending",
-                         "%s cannot land: the check cannot run, or Git fails", left.text);
-    }
-}
-
-static int summarise(struct land_queue *q)
-{
-    struct lander *l = q->lander;
-    int status = 0;
-    if (l->c->json)
-        status = cli_pack(l->c, "{s:I,s:I,s:I,s:O}", "done", (json_int_t)l->done_count, "returned",
-                          (json_int_t)l->returned_count, "left", (json_int_t)q->queued, "events",
-                          l->events);
-    else if (l->event_count == 0)
-        cli_note(l->c, "no task waits to land");
-    else if (!l->c->quiet)
-        cli_line("%zu done, %zu sent back, %zu left", l->done_count, l->returned_count, q->queued);
-
-    (void)cli_flush(l->c);
-    return status != 0 ? status : say_what_is_left(q);
-}
-
-int land_queue_work(struct lander *l, uint64_t wait_ms)
-{
-    struct land_queue q = {.lander = l, .until_ms = l->follows ? UINT64_MAX : now_ms() + wait_ms};
+    uint64_t until_ms = l->follows ? UINT64_MAX : now_ms() + l->options->wait_ms;
+    struct land_queue q = {.lander = l, .until_ms = until_ms};
     int code = work(&q);
     land_turn_end(l);
 
-    int status = 0;
-    if (code != STRATA_OK)
-        status = cli_fail_with(l->c, code, &l->error);
-    else if (!l->follows)
-        status = summarise(&q);
+    summary->left_count = q.queued;
+    if (q.count > 0) {
+        summary->obstacle = q.asides[0].why;
+        summary->target = host_format(l->host, "%s", q.asides[0].target);
+    }
 
     free(q.asides);
-    return status;
+    return code;
 }

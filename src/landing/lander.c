@@ -1,0 +1,71 @@
+/* lander.c - a lander's beginning and end, and its reports. */
+#include "landing/lander.h"
+
+#include "host/retrying.h"
+
+/* What a person reads before the explanation. */
+static const char *lead_of(const struct landing_event *event)
+{
+    if (event->kind == LANDING_RETURNED)
+        return "goes back: ";
+    if (event->kind == LANDING_HALTED)
+        return "waits for a fix: ";
+    return event->reason == LANDING_EDITS ? "waits: " : "";
+}
+
+void land_report(struct lander *l, const strata_landing *task, struct landing_event event)
+{
+    int line_size = (int)strcspn(event.explanation, "\n");
+    event.explanation = land_format(&l->git, "%.*s", line_size, event.explanation);
+    event.text = land_format(&l->git, "%s%s", lead_of(&event), event.explanation);
+    if (task != NULL) {
+        event.task = task->id;
+        event.target = task->rule.target;
+    }
+
+    l->event_count++;
+    l->options->report(l->options->arg, &event);
+}
+
+static int work(struct lander *l, struct landing_summary *summary)
+{
+    land_git_open(&l->git, l->host);
+    l->git.tick = land_turn_keep;
+    l->git.tick_arg = l;
+
+    host_watch_signals();
+    int code = land_queue_work(l, summary);
+    int status = code == STRATA_OK ? 0 : host_fail_with(l->host, code, &l->error);
+    summary->event_count = l->event_count;
+    summary->done_count = l->done_count;
+    summary->returned_count = l->returned_count;
+
+    strata_lander_end(l->host->s);
+    land_git_close(&l->git);
+    tree_rules_release(&l->rules);
+    return status;
+}
+
+int landing_work(struct host *host, const struct landing_options *options,
+                 struct landing_summary *summary)
+{
+    struct lander l = {.host = host,
+                       .options = options,
+                       .follows = options->follows,
+                       .serves_run = options->serves_run,
+                       .run_setup = options->run_setup,
+                       .run_fd = -1};
+    *summary = (struct landing_summary){0};
+
+    /* A user without a home directory has no rules either, so nothing needs a tree. */
+    (void)task_trees_find(host, &l.trees);
+
+    int code = strata_run_begin(host->s, &l.run, &l.run_fd);
+    if (code == STRATA_OK)
+        code = strata_lander_begin(host->s);
+    int status = code == STRATA_OK ? work(&l, summary) : host_fail(host, code);
+
+    if (l.run_fd >= 0)
+        strata_run_end(host->s, l.run, l.run_fd);
+    return status;
+}
