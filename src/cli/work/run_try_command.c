@@ -68,20 +68,21 @@ static bool await_end(struct trial *t, const struct trial_command *command, stru
     return true;
 }
 
-/* st_process_stop() would spare a group whose shell has ended, such as a server of the tests. */
-static void end_group(struct st_process *p)
+/* st_process_stop() would spare a group whose shell has ended, such as a server of the tests. So the
+ * watchdog ends it: it asks first, and kills after its grace. */
+static void end_group(struct st_process *p, struct st_watchdog *watchdog)
 {
-    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    (void)kill(-p->id, SIGTERM);
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_BOOT);
+    st_watchdog_extend(watchdog, since_ms);
 
     while (!st_process_ended(p) || st_process_group_lives(p)) {
-        if (st_clock_ms(ST_CLOCK_AWAKE) - since_ms >= ST_COMMAND_GRACE_MS) {
-            (void)kill(-p->id, SIGKILL);
-            return;
-        }
+        if (st_clock_ms(ST_CLOCK_BOOT) - since_ms >= 2 * watchdog->grace_ms)
+            break;
+
         st_process_step(p, 0);
         st_sleep_ms(LOOK_MS / 10);
     }
+    st_watchdog_end(watchdog);
 }
 
 struct trial_point trial_command_run(struct trial *t, const struct trial_command *command)
@@ -114,9 +115,9 @@ struct trial_point trial_command_run(struct trial *t, const struct trial_command
     point.is_timed = true;
     point.duration_ms = st_clock_ms(ST_CLOCK_AWAKE) - since_ms;
 
-    end_group(&p);
     if (is_watched)
-        st_watchdog_end(&watchdog);
+        end_group(&p, &watchdog);
+    st_process_stop(&p, true);
     st_process_finish(&p);
 
     uint64_t shown_ms = has_ended ? point.duration_ms : command->timeout_ms;
