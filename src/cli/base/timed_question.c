@@ -3,16 +3,12 @@
 
 #include "store/system/terminal.h"
 
-#include <unistd.h>
-
 #define PATIENCE_MS 60000
 #define LOOK_MS     200
 
 bool cli_can_ask(void)
 {
-    /* The terminal stops a job in the background that reads from it. */
-    bool is_in_front = tcgetpgrp(STDIN_FILENO) == getpgrp();
-    return is_in_front && st_is_terminal(stderr) && cli_agent_variable() == NULL;
+    return st_is_terminal(stdin) && st_is_terminal(stderr) && cli_agent_variable() == NULL;
 }
 
 enum cli_answer cli_confirm_in_time(void)
