@@ -1,5 +1,5 @@
 /* open.c - opening and closing a workspace. */
-#include "lib/tasks/landing_state.h"
+#include "lib/landing/landing_state.h"
 #include "lib/workspace.h"
 
 #include "ledger/ledger.h"

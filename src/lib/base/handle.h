@@ -62,7 +62,7 @@ struct strata {
     /* Tracked files call it, so that the records of a commit are here before its text
      * (lib/workspace.h). */
     int (*take_fetched)(strata *s, bool *took);
-    /* The rules of landing forbid some records (lib/tasks/landing_guard.c). If `needs_guard` says so,
+    /* The rules of landing forbid some records (lib/landing/landing_guard.c). If `needs_guard` says so,
      * `guard` runs under the append lock, and only STRATA_OK allows the write. */
     bool (*needs_guard)(const struct st_record *r);
     int (*guard)(strata *s, const struct st_record *r);

@@ -16,9 +16,9 @@
  */
 #include "lib/cluster/service_access.h"
 
+#include "lib/landing/landing_state.h"
 #include "lib/ledger/agent_signs_of_life.h"
 #include "lib/ledger/ledger_access.h"
-#include "lib/tasks/landing_state.h"
 
 #include <inttypes.h>
 #include <stdio.h>

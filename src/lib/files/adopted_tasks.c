@@ -7,7 +7,7 @@
  */
 #include "lib/files/adopted_queue.h"
 
-#include "lib/tasks/task_import.h"
+#include "lib/imports/task_import.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -7,7 +7,7 @@
  */
 #include "lib/files/appended_files.h"
 
-#include "lib/tasks/landing_state.h"
+#include "lib/landing/landing_state.h"
 
 #include <inttypes.h>
 

@@ -8,7 +8,7 @@
 #include "lib/files/adopted_queue.h"
 
 #include "core/text_form.h"
-#include "lib/tasks/recurring.h"
+#include "lib/recurring/recurring.h"
 #include "markdown/line_merge.h"
 #include "markdown/view_renderings.h"
 

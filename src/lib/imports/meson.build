@@ -1,2 +1,4 @@
 library_sources += files(
+  'task_import.c',
+  'task_import_identity.c',
 )

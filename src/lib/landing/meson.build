@@ -1,2 +1,9 @@
 library_sources += files(
+  'landing_cases.c',
+  'landing_guard.c',
+  'landing_hand_in.c',
+  'landing_presence.c',
+  'landing_queue.c',
+  'landing_rules.c',
+  'task_git_advice.c',
 )

@@ -6,9 +6,9 @@
 #include "store/archive/archive.h"
 
 #include "lib/base/handle.h"
+#include "lib/recurring/recurring.h"
 #include "lib/storage/ledger_shrink.h"
 #include "lib/storage/redact.h"
-#include "lib/tasks/recurring.h"
 #include "store/archive/archive_files.h"
 #include "store/system/file_replace.h"
 

@@ -1,5 +1,5 @@
 /* task_add.c - adding a task. See core/task.h for what a task is. */
-#include "lib/tasks/recurring.h"
+#include "lib/recurring/recurring.h"
 
 #include <stdio.h>
 #include <stdlib.h>

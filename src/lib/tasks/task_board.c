@@ -2,7 +2,7 @@
  * task_board.c - the tasks by state. A live page asks for them after every change. So the board
  * scans only summaries, a search adds the titles, and only the tasks that are shown are read whole.
  */
-#include "lib/tasks/recurring.h"
+#include "lib/recurring/recurring.h"
 
 #include <stdlib.h>
 #include <utf8proc.h>

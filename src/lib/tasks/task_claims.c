@@ -5,8 +5,8 @@
  * the result in the log. A task for `agent@copy` belongs to that agent on that copy, without
  * a claim.
  */
-#include "lib/tasks/landing_state.h"
-#include "lib/tasks/recurring.h"
+#include "lib/landing/landing_state.h"
+#include "lib/recurring/recurring.h"
 #include "lib/tasks/task_pauses.h"
 
 #include <inttypes.h>

@@ -3,8 +3,8 @@
  *
  * The attribute `commit` is "ID BRANCH"; the branch may be missing.
  */
+#include "lib/landing/landing_state.h"
 #include "lib/tasks/git_tree.h"
-#include "lib/tasks/landing_state.h"
 
 #include <stdio.h>
 

@@ -1,7 +1,7 @@
 /* task_describe.c - all that is known about one task, from one read. */
+#include "lib/landing/task_git_advice.h"
 #include "lib/tasks/review_claims.h"
 #include "lib/tasks/task_duplicates.h"
-#include "lib/tasks/task_git_advice.h"
 
 #include <stdlib.h>
 

@@ -5,8 +5,8 @@
  * decides, the log keeps the end as `reported`. A group and a task for `agent@copy` have no claim,
  * and end in the log alone.
  */
-#include "lib/tasks/landing_state.h"
-#include "lib/tasks/recurring.h"
+#include "lib/landing/landing_state.h"
+#include "lib/recurring/recurring.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -14,8 +14,8 @@
  *
  * Reports from copies that do not decide go the other way (task_reports.c).
  */
-#include "lib/tasks/landing_state.h"
-#include "lib/tasks/recurring.h"
+#include "lib/landing/landing_state.h"
+#include "lib/recurring/recurring.h"
 #include "lib/tasks/task_duplicates.h"
 #include "lib/tasks/task_if_failed.h"
 

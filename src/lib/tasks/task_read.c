@@ -5,7 +5,7 @@
  * last entry of `depends`: a name, its text, the next name, and finally NULL. If `depends` is NULL,
  * there are none. In place of a text, RECURRENCE has a pointer to a strata_recurrence.
  */
-#include "lib/tasks/recurring.h"
+#include "lib/recurring/recurring.h"
 #include "lib/tasks/task_duplicates.h"
 
 #include <stdio.h>

@@ -4,7 +4,7 @@
  * For the ledger, work in review is done. Only the log says "review" (task_ledger_to_log.c), and a
  * decision is a record of the log. So of two decisions on one copy, the first wins.
  */
-#include "lib/tasks/landing_state.h"
+#include "lib/landing/landing_state.h"
 #include "lib/tasks/review_claims.h"
 #include "lib/tasks/task_if_failed.h"
 #include "lib/tasks/tasks.h"

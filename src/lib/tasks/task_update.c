@@ -5,8 +5,8 @@
  * lock, because another process may end the task at any moment.
  */
 #include "lib/facts/facts.h"
-#include "lib/tasks/landing_state.h"
-#include "lib/tasks/recurring.h"
+#include "lib/landing/landing_state.h"
+#include "lib/recurring/recurring.h"
 #include "lib/tasks/task_duplicates.h"
 #include "lib/tasks/task_if_failed.h"
 

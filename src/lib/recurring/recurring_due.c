@@ -10,7 +10,7 @@
  * command reads only the first line. The stamp includes the epoch of the log. So the file does not
  * outlast a crash that took back the records of its steps.
  */
-#include "lib/tasks/recurring.h"
+#include "lib/recurring/recurring.h"
 
 #include "store/system/file_replace.h"
 

@@ -7,7 +7,7 @@
  * Each task is one record. A group gets its title after all its parts. Until then it is no task, so
  * it cannot end early, and the next process completes what a dead one has begun.
  */
-#include "lib/tasks/recurring.h"
+#include "lib/recurring/recurring.h"
 
 #include <stdio.h>
 #include <stdlib.h>

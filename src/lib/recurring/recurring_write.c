@@ -1,5 +1,5 @@
 /* recurring_write.c - what adding and changing a task has to do for a rule. */
-#include "lib/tasks/recurring.h"
+#include "lib/recurring/recurring.h"
 
 #include <stdio.h>
 

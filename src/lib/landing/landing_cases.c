@@ -6,7 +6,7 @@
  * with "-" for a missing word. If a remote refuses the push, " refused" follows the commit. The target
  * is only a name to show there: no lander takes it from a hold.
  */
-#include "lib/tasks/landing_state.h"
+#include "lib/landing/landing_state.h"
 
 #include <stdio.h>
 

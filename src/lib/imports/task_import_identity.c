@@ -8,7 +8,7 @@
  * A task records the name of its plan. But a file may be moved or piped, and releases before 0.5.0
  * recorded no name. So a plan with another name, or with none, is compared by its titles.
  */
-#include "lib/tasks/task_import.h"
+#include "lib/imports/task_import.h"
 
 #include "markdown/text_map.h"
 #include "markdown/text_scan.h"

@@ -4,7 +4,7 @@
  * Each lander locks a file of its own in <state>/landers, so its death ends its presence. The file has
  * one line of a fixed size: "SINCE_MS TASK STEP".
  */
-#include "lib/tasks/landing_state.h"
+#include "lib/landing/landing_state.h"
 
 #include <errno.h>
 #include <inttypes.h>

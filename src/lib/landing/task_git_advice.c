@@ -1,9 +1,9 @@
 /* task_git_advice.c - see task_git_advice.h. */
-#include "lib/tasks/task_git_advice.h"
+#include "lib/landing/task_git_advice.h"
 
 #include "core/shell_word.h"
+#include "lib/landing/landing_state.h"
 #include "lib/tasks/git_tree.h"
-#include "lib/tasks/landing_state.h"
 #include "store/system/file_replace.h"
 
 #include <inttypes.h>

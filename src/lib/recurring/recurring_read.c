@@ -1,5 +1,5 @@
 /* recurring_read.c - reading rules, and finding their occurrences. */
-#include "lib/tasks/recurring.h"
+#include "lib/recurring/recurring.h"
 
 #include <stdio.h>
 

@@ -5,7 +5,7 @@
  * Many calls write tasks and facts: updates, imports, edits of views, settled conflicts. All of them
  * end in st_lib_append(). So the guard sits there, and looks at the operations instead of the calls.
  */
-#include "lib/tasks/landing_state.h"
+#include "lib/landing/landing_state.h"
 #include "lib/tasks/once_tool_rules.h"
 
 #include <stdio.h>

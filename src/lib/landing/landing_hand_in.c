@@ -4,7 +4,7 @@
  * It makes sure that the work is committed, pins the commit, and records where the work is. It runs
  * git, but never the check: `done` may run outside the agent's sandbox.
  */
-#include "lib/tasks/landing_state.h"
+#include "lib/landing/landing_state.h"
 
 #include "lib/facts/facts.h"
 #include "lib/tasks/git_tree.h"

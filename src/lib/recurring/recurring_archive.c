@@ -4,7 +4,7 @@
  * An occurrence loses its title and its texts, so it is no task any more; its history keeps them.
  * Its state stays. That keeps any copy from writing it again, and its dependents from waiting.
  */
-#include "lib/tasks/recurring.h"
+#include "lib/recurring/recurring.h"
 
 static const char *const removed[] = {"title", "data", "key", "result", "reason", "checkpoint"};
 

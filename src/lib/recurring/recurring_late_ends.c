@@ -5,7 +5,7 @@
  * it hears of that, the two states conflict. The policy only assumed that the work would not be
  * done, so there is nothing for a person to decide.
  */
-#include "lib/tasks/recurring.h"
+#include "lib/recurring/recurring.h"
 
 #include "store/system/trace.h"
 

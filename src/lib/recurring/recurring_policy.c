@@ -8,7 +8,7 @@
  *
  * A step ignores all that lies after its own clock. So a clock that is ahead uses up nothing.
  */
-#include "lib/tasks/recurring.h"
+#include "lib/recurring/recurring.h"
 
 #include "store/system/trace.h"
 

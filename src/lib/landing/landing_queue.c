@@ -4,7 +4,7 @@
  * The queue is nothing but the tasks whose state says so. So no message can get lost on its way to a
  * lander, and a task that is cancelled or reopened has left the queue.
  */
-#include "lib/tasks/landing_state.h"
+#include "lib/landing/landing_state.h"
 
 #include "lib/tasks/task_if_failed.h"
 #include "store/system/trace.h"

@@ -1,5 +1,5 @@
 /* recurring_describe.c - what callers and views learn about a rule or an occurrence. */
-#include "lib/tasks/recurring.h"
+#include "lib/recurring/recurring.h"
 
 #include <stdio.h>
 

@@ -6,7 +6,7 @@
  * write to the state directory, so the texts are files in the user's own directory, one for each
  * attribute.
  */
-#include "lib/tasks/landing_state.h"
+#include "lib/landing/landing_state.h"
 
 #include "core/occurrence.h"
 #include "store/system/file_replace.h"

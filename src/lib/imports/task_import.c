@@ -5,7 +5,7 @@
  * task and its links are in one record. If a task depends on one that is not yet written, it waits
  * for an unknown task, and is not ready meanwhile.
  */
-#include "lib/tasks/task_import.h"
+#include "lib/imports/task_import.h"
 
 #include "lib/tasks/task_duplicates.h"
 
