@@ -1,10 +1,12 @@
 /* open.c - opening and closing a workspace. */
-#include "lib/landing/landing_state.h"
 #include "lib/workspace.h"
 
 #include "ledger/ledger.h"
 #include "lib/files/files.h"
+#include "lib/landing/landing_state.h"
+#include "lib/landing/task_git_advice.h"
 #include "lib/ledger/agent_signs_of_life.h"
+#include "lib/recurring/recurring.h"
 #include "store/archive/archive.h"
 #include "store/archive/past_events.h"
 
@@ -89,6 +91,20 @@ static void list_own_files(strata *s, struct st_buf *paths)
     (void)strata_file_each(s, add_tracked_path, paths);
 }
 
+static const struct st_task_hooks task_hooks = {
+    .must_land = st_landing_is_required,
+    .hand_in = st_landing_hand_in,
+    .instead_of_done = st_landing_instead_of_done,
+    .read_target = st_task_read_target,
+    .advise_git = st_task_advise_git,
+
+    .complete_draft = st_draft_schedule,
+    .complete_record = st_recurring_add_ops,
+    .read_recurrence = st_recurrence_read,
+    .schedules_stamp = st_recurring_stamp,
+    .make_due = st_recurring_settle,
+};
+
 int strata_open(const char *dir, const strata_options *options, strata **out, strata_error *error)
 {
     struct st_fault fault = {0};
@@ -99,6 +115,7 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
     }
     s->take_fetched = st_sync_take_fetched;
     s->list_own_files = list_own_files;
+    s->task_hooks = &task_hooks;
     st_landing_guard_install(s);
     s->marks_fd = s->slot_fd = s->lander_fd = -1;
     st_read_scratch_init(&s->read, st_alloc_libc());

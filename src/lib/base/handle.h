@@ -18,6 +18,7 @@
 
 struct st_ledger;
 struct st_files;
+struct st_task_hooks;
 
 /* Each notice is reported once. More than these at one open would be noise. */
 #define ST_NOTICES_MAX 8
@@ -66,6 +67,7 @@ struct strata {
      * `guard` runs under the append lock, and only STRATA_OK allows the write. */
     bool (*needs_guard)(const struct st_record *r);
     int (*guard)(strata *s, const struct st_record *r);
+    const struct st_task_hooks *task_hooks; /* lib/tasks/task_hooks.h */
     /* Appends the paths of the views and tracked files, one on each line. */
     void (*list_own_files)(strata *s, struct st_buf *paths);
     int lander_fd; /* -1: this handle is no lander */

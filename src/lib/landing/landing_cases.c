@@ -176,7 +176,7 @@ static enum st_code find_skipped(strata *s, const char *entity, uint64_t *done_m
         return code;
 
     struct st_item landed;
-    code = st_landing_beside_state(s, entity, "landed", &landed);
+    code = st_task_beside_state(s, entity, "landed", &landed);
     if (code != ST_OK || landed.value.n > 0)
         return code;
 

@@ -73,13 +73,6 @@ static const struct st_op *written(const struct st_record *r, struct st_str enti
 
 /* --- refusals --------------------------------------------------------------------------------- */
 
-int st_landing_refuse_done(strata *s, const char *entity)
-{
-    st_lib_fail(s, ST_DENIED, "%s is done only when its work has landed", entity + 1);
-    st_lib_hint_format(s, "nothing was recorded; `strata done %s` hands the work in", entity + 1);
-    return st_lib_recommend(s, "done");
-}
-
 static int refuse_change(strata *s, const char *entity)
 {
     st_lib_fail(s, ST_DENIED, "that change would lift a rule of landing from %s", entity + 1);
@@ -183,7 +176,7 @@ static int check_task(strata *s, const struct st_record *r, const struct st_op *
     bool done_by_parts = t.is_group && t.parts > 0;
     if (done_by_parts || written(r, op->entity, "landed") != NULL)
         return STRATA_OK;
-    return st_landing_refuse_done(s, entity);
+    return st_task_refuse_unlanded(s, entity);
 }
 
 static int check_record(strata *s, const struct st_record *r)

@@ -42,46 +42,7 @@ enum st_code st_landing_instead_of_done(strata *s, const char *entity, const cha
     return code;
 }
 
-int st_landing_divert(strata *s, const char *entity, const char *agent, struct st_record *r)
-{
-    const char *state;
-    struct st_op marker;
-    int code = st_task_code(s, st_landing_instead_of_done(s, entity, agent, &state, &marker));
-    if (code != STRATA_OK || marker.attribute.n == 0)
-        return code;
-
-    for (size_t i = 0; i < r->op_count; i++)
-        if (st_str_equal(r->ops[i].attribute, ST_STR("state")))
-            r->ops[i].value = st_str_of(state);
-    r->ops[r->op_count++] = marker;
-    return STRATA_OK;
-}
-
 /* --- reading ---------------------------------------------------------------------------------- */
-
-enum st_code st_landing_beside_state(strata *s, const char *entity, const char *attribute,
-                                     struct st_item *out)
-{
-    *out = (struct st_item){.value = ST_STR("")};
-
-    struct st_attribute a;
-    struct st_str value;
-    enum st_code code = st_task_shown(s, entity, "state", &value, &a);
-    if (code != ST_OK || value.n == 0)
-        return code;
-
-    const struct st_item *state = &a.items[a.shown];
-    for (size_t i = 0; i < a.count; i++)
-        if (a.items[i].kind == ST_ITEM_VALUE && st_task_state_better(&a.items[i], state))
-            state = &a.items[i];
-    struct st_dot written = state->dot;
-
-    code = st_task_shown(s, entity, attribute, &value, &a);
-    for (size_t i = 0; code == ST_OK && i < a.count; i++)
-        if (a.items[i].kind == ST_ITEM_VALUE && st_dot_compare(a.items[i].dot, written) == 0)
-            *out = a.items[i];
-    return code;
-}
 
 /* Never 0, and exact as a number of JSON. */
 static uint64_t token_of(struct st_dot dot)
@@ -148,7 +109,7 @@ static enum st_code fill_place(strata *s, const char *entity, strata_landing *ou
         return ST_NOT_FOUND;
 
     struct st_item marker;
-    code = st_landing_beside_state(s, entity, "landing", &marker);
+    code = st_task_beside_state(s, entity, "landing", &marker);
     if (code != ST_OK || marker.value.n == 0)
         return code != ST_OK ? code : ST_NOT_FOUND;
 

@@ -185,6 +185,14 @@ enum st_code st_landing_rule_read(strata *s, const char *entity, struct st_landi
     return st_landing_rule_at(s, entity, t.channel, t.parent, out);
 }
 
+enum st_code st_landing_is_required(strata *s, const char *entity, bool *out)
+{
+    struct st_landing_rule rule;
+    enum st_code code = st_landing_rule_read(s, entity, &rule);
+    *out = code == ST_OK && st_landing_applies(&rule);
+    return code;
+}
+
 /* --- what this machine knows ------------------------------------------------------------------ */
 
 /* The path of the state tells two copies apart. The id tells a workspace from an earlier one at the

@@ -55,12 +55,14 @@ static inline bool st_landing_applies(const struct st_landing_rule *rule)
     return rule->lands || rule->checks;
 }
 
-/* These three are for use within a read. They leave s->read and the arena alone. */
+/* These four are for use within a read. They leave s->read and the arena alone. */
 
 /* Whether any rule or hold was ever written. Most workspaces pay only for this. */
 bool st_landing_is_used(strata *s);
 /* The rule of a task; entity NULL: of the workspace. */
 enum st_code st_landing_rule_read(strata *s, const char *entity, struct st_landing_rule *out);
+/* Whether that rule has a target or a check. */
+enum st_code st_landing_is_required(strata *s, const char *entity, bool *out);
 /* The rule that the task would have with this channel and this parent. */
 enum st_code st_landing_rule_at(strata *s, const char *entity, struct st_str channel,
                                 struct st_str parent, struct st_landing_rule *out);
@@ -70,16 +72,10 @@ enum st_code st_landing_rule_lend(strata *s, const struct st_landing_rule *rule,
 
 /* --- landing_queue.c -------------------------------------------------------------------------- */
 
-/* Within a read: the attribute, if the record that wrote the task's state wrote it too. Otherwise
- * out->value is empty. It is lent by s->read. */
-enum st_code st_landing_beside_state(strata *s, const char *entity, const char *attribute,
-                                     struct st_item *out);
 /* Within a read: what "done" means for this task now. It is the state, and an operation for the same
  * record, which has no attribute if no rule applies. `agent` is borrowed by the operation. */
 enum st_code st_landing_instead_of_done(strata *s, const char *entity, const char *agent,
                                         const char **state, struct st_op *marker);
-/* The same for a record that sets the state "done", and has room for one more operation. */
-int st_landing_divert(strata *s, const char *entity, const char *agent, struct st_record *r);
 
 /* --- landing_hand_in.c ------------------------------------------------------------------------ */
 
@@ -90,6 +86,5 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
 
 /* Makes st_lib_append() refuse the records that would get around a rule. */
 void st_landing_guard_install(strata *s);
-int st_landing_refuse_done(strata *s, const char *entity);
 
 #endif

@@ -97,19 +97,10 @@ enum st_code st_recurrence_read(strata *s, const strata_task *t, const strata_re
  * *is_rule: after the change. */
 int st_draft_schedule(struct st_task_draft *d, const char *entity, bool *is_rule);
 
-/* Completes any record that writes to a rule. It needs room for so many more operations. */
-#define ST_RECURRING_OPS 3
+/* Completes any record that writes to a rule. It needs room for ST_RECURRING_OPS more operations. */
 void st_recurring_add_ops(strata *s, const char *entity, struct st_record *r);
 /* The operation that makes every copy look at all rules. */
 struct st_op st_recurring_changed_op(void);
-
-static inline bool st_recurring_is_rule(const strata_task *t)
-{
-    const strata_recurrence *recurrence = strata_task_recurrence(t);
-    return recurrence != NULL && recurrence->is_rule;
-}
-/* Refuses to claim or finish a rule. */
-int st_recurring_refuse_work(strata *s, const strata_task *t);
 
 /* --- recurring_make.c ------------------------------------------------------------------------- */
 

@@ -158,7 +158,7 @@ const char *st_recurring_mark(void *handle, struct st_str entity)
 {
     strata *s = handle;
     strata_task t;
-    if (st_task_fill(s, entity, &t) != ST_OK || !st_recurring_is_rule(&t))
+    if (st_task_fill(s, entity, &t) != ST_OK || !st_task_recurs(&t))
         return NULL;
 
     ST_AUTO(st_zone_file_release) struct st_zone_file file = {.bytes = NULL};
@@ -199,7 +199,7 @@ int strata_recurring_each(strata *s, int (*visit)(void *arg, const strata_task *
         st_arena_reset(&s->arena);
         enum st_code got = st_task_fill(s, st_take_until(&rest, '\0'), &t);
         bool is_twin = got == ST_OK && strata_task_value(&t, "same_as")[0] != '\0';
-        if (got == ST_OK && st_recurring_is_rule(&t) && !is_twin)
+        if (got == ST_OK && st_task_recurs(&t) && !is_twin)
             code = visit(arg, &t);
         else if (got != ST_NOT_FOUND)
             code = st_task_code(s, got);

@@ -159,13 +159,3 @@ void st_recurring_add_ops(strata *s, const char *entity, struct st_record *r)
         add_links(s, entity, r);
     r->ops[r->op_count++] = st_recurring_changed_op();
 }
-
-int st_recurring_refuse_work(strata *s, const strata_task *t)
-{
-    const strata_recurrence *r = strata_task_recurrence(t);
-    st_lib_fail(s, ST_CONFLICT, "%s is a recurring rule: agents work on its occurrences%s%s", t->id,
-                r->last[0] != '\0' ? ", and the last one is " : "", r->last);
-    st_lib_hint(s, "nothing was recorded; `strata list` shows the occurrences that are open");
-    st_lib_recommend(s, "list");
-    return STRATA_CONFLICT;
-}

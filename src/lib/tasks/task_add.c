@@ -1,5 +1,5 @@
 /* task_add.c - adding a task. See core/task.h for what a task is. */
-#include "lib/recurring/recurring.h"
+#include "lib/tasks/task_draft.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -96,7 +96,7 @@ static int write_task(const struct st_task_draft *d, const struct dependencies *
     }
     st_draft_add_ops(d, NULL, ST_TASK_FIELD_DEPENDS, st_task_field_count, &r);
     if (st_draft_sets(d, ST_TASK_FIELD_EVERY))
-        st_recurring_add_ops(s, NULL, &r);
+        s->task_hooks->complete_record(s, NULL, &r);
 
     struct key_search search = {.key = d->values[ST_TASK_FIELD_KEY].p};
     bool keyed = st_draft_sets(d, ST_TASK_FIELD_KEY);
@@ -153,9 +153,9 @@ int strata_task_add(strata *s, const strata_task_new *task, unsigned flags,
         code = find_references(&d, t.after, &after);
     if (code == STRATA_OK)
         code = st_draft_check_at_once(&d, st_draft_sets(&d, ST_TASK_FIELD_GROUP));
-    bool is_rule;
+    bool recurs;
     if (code == STRATA_OK)
-        code = st_draft_schedule(&d, NULL, &is_rule);
+        code = s->task_hooks->complete_draft(&d, NULL, &recurs);
     if (code == STRATA_OK)
         code = st_draft_check(&d);
     if (code == STRATA_OK)

@@ -2,7 +2,8 @@
  * task_board.c - the tasks by state. A live page asks for them after every change. So the board
  * scans only summaries, a search adds the titles, and only the tasks that are shown are read whole.
  */
-#include "lib/recurring/recurring.h"
+#include "core/occurrence.h"
+#include "lib/tasks/tasks.h"
 
 #include <stdlib.h>
 #include <utf8proc.h>

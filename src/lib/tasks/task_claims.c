@@ -5,9 +5,8 @@
  * the result in the log. A task for `agent@copy` belongs to that agent on that copy, without
  * a claim.
  */
-#include "lib/landing/landing_state.h"
-#include "lib/recurring/recurring.h"
 #include "lib/tasks/task_pauses.h"
+#include "lib/tasks/tasks.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -54,10 +53,9 @@ int st_task_now(strata *s, const char *id, struct st_task_now *out)
         code = st_task_code(s, st_task_shown(s, out->entity, "ahead", &ahead, &a));
     out->ahead = ahead.n > 0;
 
-    struct st_landing_rule landing;
+    out->may_land = false;
     if (code == STRATA_OK)
-        code = st_task_code(s, st_landing_rule_read(s, out->entity, &landing));
-    out->may_land = code == STRATA_OK && st_landing_applies(&landing);
+        code = st_task_code(s, s->task_hooks->must_land(s, out->entity, &out->may_land));
 
     out->reported = code == STRATA_OK && strata_task_value(&out->t, "reported")[0] != '\0';
     st_lib_end(s);
@@ -80,6 +78,23 @@ int st_task_over(strata *s, const strata_task *t)
                        "`strata accept %s` or `strata reject %s`",
                        t->id, t->id);
     return st_lib_recommend(s, "accept");
+}
+
+int st_task_refuse_unlanded(strata *s, const char *entity)
+{
+    st_lib_fail(s, ST_DENIED, "%s is done only when its work has landed", entity + 1);
+    st_lib_hint_format(s, "nothing was recorded; `strata done %s` hands the work in", entity + 1);
+    return st_lib_recommend(s, "done");
+}
+
+int st_task_refuse_recurring(strata *s, const strata_task *t)
+{
+    const strata_recurrence *r = strata_task_recurrence(t);
+    st_lib_fail(s, ST_CONFLICT, "%s is a recurring rule: agents work on its occurrences%s%s", t->id,
+                r->last[0] != '\0' ? ", and the last one is " : "", r->last);
+    st_lib_hint(s, "nothing was recorded; `strata list` shows the occurrences that are open");
+    st_lib_recommend(s, "list");
+    return STRATA_CONFLICT;
 }
 
 int st_task_refuse_group(strata *s, const char *id)
@@ -231,8 +246,8 @@ static int read_open(strata *s, const char *id, unsigned flags, struct st_task_n
         return code;
     if (st_task_has_ended(t))
         return st_task_over(s, t);
-    if (st_recurring_is_rule(t))
-        return st_recurring_refuse_work(s, t);
+    if (st_task_recurs(t))
+        return st_task_refuse_recurring(s, t);
     if (t->group)
         return st_task_refuse_group(s, t->id);
     if (t->waits == 0 || (flags & STRATA_CLAIM_AHEAD))

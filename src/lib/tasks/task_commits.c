@@ -3,8 +3,8 @@
  *
  * The attribute `commit` is "ID BRANCH"; the branch may be missing.
  */
-#include "lib/landing/landing_state.h"
 #include "lib/tasks/git_tree.h"
+#include "lib/tasks/tasks.h"
 
 #include <stdio.h>
 
@@ -45,7 +45,7 @@ static int check_not_over(strata *s, void *arg)
 
     struct st_item landing = {0};
     if (t.state == ST_TASK_HELD)
-        code = st_task_code(s, st_landing_beside_state(s, r->entity, "landing", &landing));
+        code = st_task_code(s, st_task_beside_state(s, r->entity, "landing", &landing));
 
     bool over = st_task_finished(t.state) || st_task_in_review(&t) || landing.value.n > 0;
     return over ? STRATA_EXISTS : code;

@@ -1,7 +1,7 @@
 /* task_describe.c - all that is known about one task, from one read. */
-#include "lib/landing/task_git_advice.h"
 #include "lib/tasks/review_claims.h"
 #include "lib/tasks/task_duplicates.h"
+#include "lib/tasks/tasks.h"
 
 #include <stdlib.h>
 
@@ -167,14 +167,14 @@ int strata_task_describe(strata *s, const char *id, unsigned flags, strata_task_
 
     strata_landing_rule rule;
     if (code == STRATA_OK && (flags & STRATA_DETAILS_CODE))
-        code = st_task_code(s, st_task_read_target(s, entity, &rule));
+        code = st_task_code(s, s->task_hooks->read_target(s, entity, &rule));
     st_lib_end(s);
 
     if (code == STRATA_OK && d.task.in_review)
         read_reviewer(s, &d);
     if (code == STRATA_OK && (flags & STRATA_DETAILS_CODE)) {
         st_task_ask_git(s, &d);
-        st_task_advise_git(s, entity, &rule, &d);
+        s->task_hooks->advise_git(s, entity, &rule, &d);
     }
     memcpy(out, &d, d.size < sizeof d ? d.size : sizeof d);
     return code;

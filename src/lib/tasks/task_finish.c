@@ -5,8 +5,7 @@
  * decides, the log keeps the end as `reported`. A group and a task for `agent@copy` have no claim,
  * and end in the log alone.
  */
-#include "lib/landing/landing_state.h"
-#include "lib/recurring/recurring.h"
+#include "lib/tasks/tasks.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -32,6 +31,21 @@ void st_acting_end(struct st_acting *a)
 }
 
 /* --- ending ----------------------------------------------------------------------------------- */
+
+int st_task_divert_done(strata *s, const char *entity, const char *agent, struct st_record *r)
+{
+    const char *state;
+    struct st_op marker;
+    int code = st_task_code(s, s->task_hooks->instead_of_done(s, entity, agent, &state, &marker));
+    if (code != STRATA_OK || marker.attribute.n == 0)
+        return code;
+
+    for (size_t i = 0; i < r->op_count; i++)
+        if (st_str_equal(r->ops[i].attribute, ST_STR("state")))
+            r->ops[i].value = st_str_of(state);
+    r->ops[r->op_count++] = marker;
+    return STRATA_OK;
+}
 
 /* The outcome that the caller asks for. A word that we do not know counts as a failure. */
 static enum st_outcome outcome_of(const strata_task_end *asked)
@@ -60,7 +74,7 @@ static int record_commit(strata *s, const struct st_task_now *now, const struct 
     if (asked->token != 0 && is_stale(s, end))
         return STRATA_OK;
     if (now->may_land)
-        return st_landing_hand_in(s, now, asked);
+        return s->task_hooks->hand_in(s, now, asked);
     return st_task_record_done(s, now, ST_HAS(asked, commit) ? asked->commit : NULL);
 }
 
@@ -153,8 +167,8 @@ static int finish(strata *s, const struct st_task_now *now, const strata_task_en
         return strata_flush(s);
     if (st_task_is_handed_in(t) || (t->finished && (retry || !unclaimed)))
         return finish_again(s, now, asked, text);
-    if (st_recurring_is_rule(t))
-        return st_recurring_refuse_work(s, t);
+    if (st_task_recurs(t))
+        return st_task_refuse_recurring(s, t);
     if (done && now->ahead)
         return still_waits(s, t);
     struct st_claim_end end = {now->entity, asked->token,

@@ -14,10 +14,9 @@
  *
  * Reports from copies that do not decide go the other way (task_reports.c).
  */
-#include "lib/landing/landing_state.h"
-#include "lib/recurring/recurring.h"
 #include "lib/tasks/task_duplicates.h"
 #include "lib/tasks/task_if_failed.h"
+#include "lib/tasks/tasks.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -122,8 +121,8 @@ static int look_at(strata *s, struct claim_change *c, uint64_t patience_ms)
     if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_DONE)
         code = st_task_rules(s, c->entity, &c->rules);
     if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_DONE)
-        code =
-            st_landing_instead_of_done(s, c->entity, c->kept.by.p, &c->done_state, &c->done_marker);
+        code = s->task_hooks->instead_of_done(s, c->entity, c->kept.by.p, &c->done_state,
+                                              &c->done_marker);
     if (code == ST_OK && c->due && st_task_summary(s, c->entity, &t) == ST_OK) {
         c->open = t.state == ST_TASK_OPEN;
         c->is_part = t.parent.n > 0;
@@ -369,7 +368,7 @@ static int find_due(strata *s, bool *reports, bool *twins, bool *upkeep, uint64_
     *reports = st_task_list_next(s, st_buf_add_str, "qw", reported) != ST_NOT_FOUND;
     *twins = st_task_list_next(s, st_buf_add_str, "qh", folded) != ST_NOT_FOUND;
     *upkeep = st_task_list_next(s, st_buf_add_str, "qc", due) != ST_NOT_FOUND;
-    *rules = st_recurring_stamp(s);
+    *rules = s->task_hooks->schedules_stamp(s);
     return st_lib_end_with(s, ST_OK);
 }
 
@@ -397,5 +396,5 @@ int st_task_settle(strata *s)
     }
     if (code == STRATA_OK && upkeep)
         code = st_task_upkeep(s);
-    return code == STRATA_OK && rules != 0 ? st_recurring_settle(s, rules) : code;
+    return code == STRATA_OK && rules != 0 ? s->task_hooks->make_due(s, rules) : code;
 }

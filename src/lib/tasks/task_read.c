@@ -5,7 +5,7 @@
  * last entry of `depends`: a name, its text, the next name, and finally NULL. If `depends` is NULL,
  * there are none. In place of a text, RECURRENCE has a pointer to a strata_recurrence.
  */
-#include "lib/recurring/recurring.h"
+#include "core/occurrence.h"
 #include "lib/tasks/task_duplicates.h"
 
 #include <stdio.h>
@@ -46,6 +46,30 @@ enum st_code st_task_shown_number(strata *s, const char *entity, const char *att
     *out = st_task_number_in(v);
     if (dot != NULL)
         *dot = code == ST_OK && v.n > 0 ? a.items[a.shown].dot : (struct st_dot){.counter = 0};
+    return code;
+}
+
+enum st_code st_task_beside_state(strata *s, const char *entity, const char *attribute,
+                                  struct st_item *out)
+{
+    *out = (struct st_item){.value = ST_STR("")};
+
+    struct st_attribute a;
+    struct st_str value;
+    enum st_code code = st_task_shown(s, entity, "state", &value, &a);
+    if (code != ST_OK || value.n == 0)
+        return code;
+
+    const struct st_item *state = &a.items[a.shown];
+    for (size_t i = 0; i < a.count; i++)
+        if (a.items[i].kind == ST_ITEM_VALUE && st_task_state_better(&a.items[i], state))
+            state = &a.items[i];
+    struct st_dot written = state->dot;
+
+    code = st_task_shown(s, entity, attribute, &value, &a);
+    for (size_t i = 0; code == ST_OK && i < a.count; i++)
+        if (a.items[i].kind == ST_ITEM_VALUE && st_dot_compare(a.items[i].dot, written) == 0)
+            *out = a.items[i];
     return code;
 }
 
@@ -197,7 +221,7 @@ static enum st_code fill_attribute(void *arg, const struct st_attribute *a)
 static enum st_code add_recurrence(struct filling *f)
 {
     const strata_recurrence *recurrence = NULL;
-    enum st_code code = st_recurrence_read(f->s, f->out, &recurrence);
+    enum st_code code = f->s->task_hooks->read_recurrence(f->s, f->out, &recurrence);
     if (code == ST_OK) {
         f->extras[f->extra_count++] = RECURRENCE;
         f->extras[f->extra_count++] = (const char *)recurrence;

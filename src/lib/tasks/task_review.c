@@ -4,7 +4,6 @@
  * For the ledger, work in review is done. Only the log says "review" (task_ledger_to_log.c), and a
  * decision is a record of the log. So of two decisions on one copy, the first wins.
  */
-#include "lib/landing/landing_state.h"
 #include "lib/tasks/review_claims.h"
 #include "lib/tasks/task_if_failed.h"
 #include "lib/tasks/tasks.h"
@@ -120,7 +119,7 @@ static int check_review(strata *s, void *arg)
 
     code = st_comment_make_distinct(s, r->comment);
     if (code == STRATA_OK && r->acceptance != NULL)
-        code = st_landing_divert(s, r->entity, r->submitter, r->acceptance);
+        code = st_task_divert_done(s, r->entity, r->submitter, r->acceptance);
     return code;
 }
 

@@ -5,8 +5,7 @@
  * lock, because another process may end the task at any moment.
  */
 #include "lib/facts/facts.h"
-#include "lib/landing/landing_state.h"
-#include "lib/recurring/recurring.h"
+#include "lib/tasks/task_draft.h"
 #include "lib/tasks/task_duplicates.h"
 #include "lib/tasks/task_if_failed.h"
 
@@ -22,7 +21,7 @@ struct task_update {
     const strata_task_change *change;
     struct st_task_draft draft;
     char entity[ST_NUMBERED_SIZE + 1];
-    bool group, is_rule; /* after the change */
+    bool group, recurs; /* after the change */
     bool has_state, handed_in;
     enum st_task_state state;
     struct st_record record;
@@ -127,7 +126,7 @@ static int check_values(strata *s, struct task_update *u, const char *id)
     if (code == STRATA_OK)
         code = st_draft_check_at_once(d, u->group);
     if (code == STRATA_OK)
-        code = st_draft_schedule(d, u->entity, &u->is_rule);
+        code = s->task_hooks->complete_draft(d, u->entity, &u->recurs);
     if (code == STRATA_OK)
         code = st_draft_check(d);
     if (code == STRATA_OK && u->change->comment != NULL)
@@ -176,19 +175,19 @@ static int check_done(strata *s, struct task_update *u)
     if (t.is_group)
         add_op(u, "complete", ST_STR("yes"));
 
-    struct st_landing_rule landing;
-    code = st_task_code(s, st_landing_rule_read(s, u->entity, &landing));
+    bool must_land;
+    code = st_task_code(s, s->task_hooks->must_land(s, u->entity, &must_land));
     if (code != STRATA_OK)
         return code;
-    if (st_landing_applies(&landing) && !t.is_group && !u->handed_in)
-        return st_landing_refuse_done(s, u->entity);
+    if (must_land && !t.is_group && !u->handed_in)
+        return st_task_refuse_unlanded(s, u->entity);
 
     strata_rules rules;
     code = st_task_code(s, st_task_rules(s, u->entity, &rules));
     if (code != STRATA_OK)
         return code;
     if (rules.review != STRATA_YES)
-        return st_landing_divert(s, u->entity, s->agent, &u->record);
+        return st_task_divert_done(s, u->entity, s->agent, &u->record);
 
     for (size_t i = 0; i < u->record.op_count; i++)
         if (st_str_equal(u->record.ops[i].attribute, ST_STR("state")))
@@ -243,8 +242,8 @@ static int check_locked(strata *s, void *arg)
     int code = u->has_state ? check_state(s, u) : STRATA_OK;
     if (code == STRATA_OK && u->comment.op != NULL)
         code = st_comment_make_distinct(s, &u->comment);
-    if (code == STRATA_OK && u->is_rule)
-        st_recurring_add_ops(s, u->entity, &u->record);
+    if (code == STRATA_OK && u->recurs)
+        s->task_hooks->complete_record(s, u->entity, &u->record);
     return code;
 }
 
@@ -271,7 +270,7 @@ static int write_record(strata *s, struct task_update *u, unsigned flags)
         u->comment.op =
             st_draft_add_op(s, r, ST_OP_ADD, u->entity, "comment", st_str_of(u->change->comment));
 
-    bool needs_check = u->has_state || u->comment.op != NULL || u->is_rule;
+    bool needs_check = u->has_state || u->comment.op != NULL || u->recurs;
     int code = st_twins_before_record(s, r->ops, r->op_count);
     if (code == STRATA_OK)
         code = st_lib_append(s, r, needs_check ? check_locked : NULL, u, flags | ST_APPEND_ONCE);

@@ -11,6 +11,7 @@
 #include "core/task_fields.h"
 #include "lib/ledger/claims.h"
 #include "lib/ledger/earlier_entries.h"
+#include "lib/tasks/task_hooks.h"
 
 /* "2026-11-26T09:00:00.000Z" */
 #define ST_TIME_SIZE 32
@@ -114,6 +115,13 @@ int st_task_now(strata *s, const char *id, struct st_task_now *out);
 int st_task_over(strata *s, const strata_task *t);
 /* Refuses to claim or finish a group. */
 int st_task_refuse_group(strata *s, const char *id);
+/* The same for a task that st_task_recurs(). */
+int st_task_refuse_recurring(strata *s, const strata_task *t);
+/* Refuses to set the state "done" for a task that must land. */
+int st_task_refuse_unlanded(strata *s, const char *entity);
+/* Within a read, for a record that sets the state "done" and has room for one more operation: applies
+ * the hook `instead_of_done`. */
+int st_task_divert_done(strata *s, const char *entity, const char *agent, struct st_record *r);
 /* The claim that a command without a token means: that of this agent, even if it has lapsed. If the
  * task is unclaimed and no claim is `needed`, *token stays 0. */
 int st_task_own_token(strata *s, const char *entity, bool needed, uint64_t *token);
@@ -193,6 +201,10 @@ enum st_code st_task_shown(strata *s, const char *entity, const char *attribute,
 /* The same as a number. *dot (may be NULL): the record that wrote it. */
 enum st_code st_task_shown_number(strata *s, const char *entity, const char *attribute,
                                   uint64_t *out, struct st_dot *dot);
+/* Within a read: the attribute, if the record that wrote the task's state wrote it too. Otherwise
+ * out->value is empty. It is lent by s->read. */
+enum st_code st_task_beside_state(strata *s, const char *entity, const char *attribute,
+                                  struct st_item *out);
 /* The number that a text begins with, or 0. */
 uint64_t st_task_number_in(struct st_str text);
 /* Whether the task has ended in this way. */
@@ -209,6 +221,12 @@ static inline bool st_task_is_handed_in(const strata_task *t)
 static inline bool st_task_has_ended(const strata_task *t)
 {
     return t->finished || st_task_is_handed_in(t);
+}
+/* Whether it has a schedule, even a paused one. Its occurrences have none. */
+static inline bool st_task_recurs(const strata_task *t)
+{
+    const strata_recurrence *recurrence = strata_task_recurrence(t);
+    return recurrence != NULL && recurrence->is_rule;
 }
 /* Reads the summary of a task or message, as st_task_read() does. */
 enum st_code st_task_summary(strata *s, const char *entity, struct st_task *out);
