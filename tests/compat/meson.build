@@ -38,6 +38,7 @@ compat_tests += {'compat-v5-search': files('v5-search.bats')}
 compat_tests += {'compat-v5-task-lists': files('v5-task-lists.bats')}
 compat_tests += {'compat-v5-text': files('v5-text.bats')}
 compat_tests += {'compat-v6-try': files('v6-try.bats')}
+compat_tests += {'compat-v6-setup': files('v6-setup.bats')}
 
 if is_variable('strata_serve')
   compat_tests += {'compat-v3-notify': files('v3-notify.bats')}

@@ -24,6 +24,7 @@ defect_folders = {
   'serve': 1,
   'store': 1,
   'sync': 3,
+  'trees': 1,
 }
 if has_agents
   defect_folders += {'remote': 4}

@@ -1,1 +1,1 @@
-# The tests of src/trees/.
+command_tests += {'tree-setup': files('setup.bats')}
