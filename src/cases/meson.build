@@ -1,2 +1,15 @@
 program_sources += files(
+  'case_building.c',
+  'case_kinds.c',
+  'case_list.c',
+  'case_text.c',
+  'kind_budget.c',
+  'kind_command.c',
+  'kind_cycle.c',
+  'kind_key.c',
+  'kind_landing.c',
+  'kind_recovery.c',
+  'kind_recurring.c',
+  'kind_request.c',
+  'kind_stop.c',
 )

@@ -1,4 +1,5 @@
 /* cmd_doctor.c - `strata doctor`: check and repair. */
+#include "cases/cases.h"
 #include "cli/agents/client_openclaw.h"
 #include "cli/agents/client_setup.h"
 #include "cli/base/cli.h"
@@ -6,7 +7,6 @@
 #include "cli/files/git_records_setup.h"
 #include "cli/ledger/cli_ledger.h"
 #include "cli/notify_stop.h"
-#include "output/waiting.h"
 
 static const struct cli_option opt_replaced = {
     "--replaced", 0, "OLD", "with --fix: a search and replace changed OLD in the logs", 0};

@@ -1,8 +1,8 @@
 /* cmd_quarantine.c - `strata quarantine`: what was set aside from the logs. */
+#include "cases/kind_recovery.h"
 #include "cli/base/cli.h"
 #include "cli/ledger/cli_ledger.h"
 #include "lib/cluster/service_recovery.h"
-#include "output/waiting_recovery.h"
 
 #include <inttypes.h>
 

@@ -1,8 +1,8 @@
 /* notify_store.c - see notify_store.h. */
 #include "cli/notify_store.h"
 
+#include "cases/cases.h"
 #include "output/text.h"
-#include "output/waiting.h"
 #include "store/system/file_replace.h"
 
 #include <stdlib.h>

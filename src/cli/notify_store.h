@@ -37,7 +37,7 @@ static inline json_int_t notify_number(const json_t *object, const char *key)
     return json_integer_value(json_object_get(object, key));
 }
 
-/* For a word of "on": the kinds of cases that it selects (output/waiting.h), or 0. */
+/* For a word of "on": the kinds of cases that it selects (cases/cases.h), or 0. */
 unsigned notify_kinds(const char *word);
 /* For a word of "on": the task of done:TASK, or NULL. */
 const char *notify_task(const char *word);

@@ -3,8 +3,8 @@
 
 #include "actions/base/secret_scope.h"
 #include "actions/table.h"
+#include "cases/cases.h"
 #include "output/task_output.h"
-#include "output/waiting.h"
 
 #include <stdlib.h>
 #include <string.h>

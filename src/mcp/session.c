@@ -2,7 +2,7 @@
 #include "mcp/session.h"
 
 #include "mcp/auto_archive.h"
-#include "output/prime.h"
+#include "output/summaries/prime.h"
 #include "output/text.h"
 #include "store/system/file_io.h"
 

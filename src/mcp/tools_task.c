@@ -6,8 +6,8 @@
 #include "actions/tasks/task_answers.h"
 #include "core/agent_address.h"
 #include "mcp/actions.h"
-#include "output/idle_advice.h"
 #include "output/recurring_output.h"
+#include "output/summaries/idle_advice.h"
 
 #include <string.h>
 

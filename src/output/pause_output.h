@@ -5,7 +5,7 @@
 #include "output/json.h"
 
 /* Sets *out to a new array of the pauses of the workspace and of channels. A worker that has stopped
- * is a case of waiting.h instead. Returns a code of strata.h. */
+ * is a case of cases.h instead. Returns a code of strata.h. */
 int out_pauses(strata *s, json_t **out);
 
 struct out_pause_words {

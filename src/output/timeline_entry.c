@@ -2,8 +2,8 @@
 #include "output/timeline_entry.h"
 
 #include "core/occurrence.h"
+#include "core/own_entities.h"
 #include "output/text.h"
-#include "output/waiting.h"
 
 #include <inttypes.h>
 
@@ -96,7 +96,7 @@ json_t *out_entry_of_event(const strata_event *e)
         x.name = e->replica;
         x.detail = out_event_begins_epoch(e) ? "it began a new epoch, as after a restart"
                                              : "it received records";
-    } else if (e->kind == STRATA_SET && strcmp(e->entity, OUT_AWAITED) == 0) {
+    } else if (e->kind == STRATA_SET && strcmp(e->entity, ST_AWAITED_ENTITY) == 0) {
         x.kind = "agent";
         x.name = x.holder = e->attribute;
         x.action = "awaited";

@@ -1,8 +1,8 @@
 /* notify_main.c - the sender's process: finds the events that each target wants. */
+#include "cases/cases.h"
 #include "cli/notify_stop.h"
-#include "output/report.h"
+#include "output/summaries/report.h"
 #include "output/text.h"
-#include "output/waiting.h"
 #include "serve/notify.h"
 #include "store/system/process.h"
 #include "store/system/this_process.h"

@@ -1,1 +1,4 @@
 # The tests of src/cases/.
+command_tests += {'operator-cases': files('cases.bats')}
+command_tests += {'pending-commands': files('failed_commands.bats')}
+command_tests += {'pending-stops': files('stops.bats')}

@@ -13,7 +13,7 @@ import layout
 # A folder may use itself and those before it. So no cycle can span two folders.
 ORDER = """core core/ledger store/system store/log store/index store/archive ledger markdown git sync
     lib/base lib/facts lib/ledger lib/tasks lib/landing lib/recurring lib/imports lib/files lib/storage lib/cluster lib
-    output formats audit machine cases
+    output formats audit cases output/summaries machine
     actions/base actions/facts actions/agents actions/ledger actions/tasks actions/operator actions mcp
     remote clients host trees landing run
     cli/base cli/facts cli/ledger cli/work cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli

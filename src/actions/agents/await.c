@@ -1,7 +1,7 @@
 /* await.c - the action `agent await`: the answer "keep waiting" for a silent agent. */
 #include "actions/base/action.h"
 
-#include "output/waiting.h"
+#include "cases/cases.h"
 
 #define TERM_MS_DEFAULT (30ull * 60 * 1000)
 
@@ -64,7 +64,7 @@ static int agent_await(struct action_call *call)
     /* `pending` reads this fact, and does not list the agent until that time. */
     strata_op awaited = {
         .kind = STRATA_SET,
-        .entity = OUT_AWAITED,
+        .entity = ST_AWAITED_ENTITY,
         .attribute = agent,
         .value = until.text,
         .value_size = STRATA_NUL,

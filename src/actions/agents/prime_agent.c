@@ -1,4 +1,4 @@
-/* prime_agent.c - the action `prime`; output/prime.c has its text. */
+/* prime_agent.c - the action `prime`; output/summaries/prime.c has its text. */
 #include "actions/base/action.h"
 
 #include <stdlib.h>

@@ -22,7 +22,7 @@
 
 #include "actions/base/param.h"
 #include "output/json.h"
-#include "output/prime.h"
+#include "output/summaries/prime.h"
 #include "output/text.h"
 #include "output/words.h"
 #include "store/system/arena.h"

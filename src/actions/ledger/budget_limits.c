@@ -2,8 +2,8 @@
 #include "actions/ledger/ledger_actions.h"
 #include "actions/ledger/typed_amounts.h"
 
+#include "cases/cases.h"
 #include "output/budget_output.h"
-#include "output/waiting.h"
 
 static const struct param param_budget = {
     .name = "budget",

@@ -1,8 +1,8 @@
 /* coordinator_state.c - which copy decides, and what a person confirms about that. */
 #include "actions/ledger/ledger_actions.h"
 
+#include "cases/cases.h"
 #include "lib/cluster/service_recovery.h"
-#include "output/waiting.h"
 
 #include <inttypes.h>
 
@@ -96,7 +96,7 @@ static int coordinator_ack(struct action_call *call)
     }
 
     const char *id = out_json_get(open_case, "id");
-    strata_op seen = {STRATA_SET, OUT_STOPS_SEEN, id, action_need_person(call),
+    strata_op seen = {STRATA_SET, ST_STOPS_SEEN_ENTITY, id, action_need_person(call),
                       .value_size = STRATA_NUL};
     code = strata_write(call->s, &seen, 1, 0, NULL, NULL);
     if (code != STRATA_OK)

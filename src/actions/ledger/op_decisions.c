@@ -1,9 +1,8 @@
 /* op_decisions.c - what only a person decides about a once-only operation. */
 #include "actions/ledger/ledger_actions.h"
 
-#include "output/case.h"
+#include "cases/cases.h"
 #include "output/evidence.h"
-#include "output/waiting.h"
 
 /* In the order of the outcomes of strata_op_settle(). */
 static const struct param param_outcome = {
@@ -134,7 +133,7 @@ static int accept_failures(struct action_call *call, json_t *failures, size_t *c
         if (!named || !seen)
             continue;
 
-        strata_op accepted = {STRATA_SET, OUT_FAILURES_ACCEPTED, id, person,
+        strata_op accepted = {STRATA_SET, ST_ACCEPTED_FAILURES_ENTITY, id, person,
                               .value_size = STRATA_NUL};
         int code = strata_write(call->s, &accepted, 1, STRATA_NO_FLUSH, NULL, NULL);
         if (code != STRATA_OK)

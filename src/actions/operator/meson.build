@@ -1,5 +1,5 @@
 program_sources += files(
-  'cases.c',
+  'case_option.c',
   'pending_cases.c',
   'period_report.c',
   'resolve.c',

@@ -1,9 +1,9 @@
-/* pending_cases.c - the action `pending`, which shows the cases of output/waiting.h. */
-#include "actions/operator/cases.h"
+/* pending_cases.c - the action `pending`, which shows the cases of cases/cases.h. */
+#include "actions/operator/case_option.h"
 
+#include "cases/cases.h"
 #include "output/evidence.h"
 #include "output/task_output.h"
-#include "output/waiting.h"
 
 static const struct param param_unseen = {
     .name = "unseen",

@@ -1,6 +1,6 @@
 /* period_report.c - the action `report`. */
 #include "actions/base/action.h"
-#include "output/report.h"
+#include "output/summaries/report.h"
 
 #include <sys/param.h>
 

@@ -4,11 +4,11 @@
  * The answer names the fact and the value that was taken, and the entry is gone once it is settled.
  * So the action looks the entry up first.
  */
-#include "actions/operator/cases.h"
+#include "actions/operator/case_option.h"
 
 #include "actions/base/typed_times.h"
 #include "actions/facts/fact_params.h"
-#include "output/waiting.h"
+#include "cases/cases.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -4,8 +4,8 @@
 #include "actions/base/call_wire.h"
 #include "actions/base/secret_scope.h"
 #include "actions/tasks/landing_advice.h"
-#include "output/idle_advice.h"
 #include "output/message_text.h"
+#include "output/summaries/idle_advice.h"
 
 /* Clients end an agent's shell command after about two minutes. */
 #define WAIT_MS_DEFAULT 90000

@@ -5,7 +5,7 @@
 #include "output/recurring_output.h"
 
 #include "actions/tasks/landing_advice.h"
-#include "output/idle_advice.h"
+#include "output/summaries/idle_advice.h"
 
 /* A line of a listing has room for this much of a title. Bytes. */
 #define LINE_TITLE_MAX 120

@@ -7,7 +7,7 @@
 #include "cli/agents/hook.h"
 
 #include "cli/agents/client_setup.h"
-#include "output/prime.h"
+#include "output/summaries/prime.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

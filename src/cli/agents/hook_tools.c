@@ -2,7 +2,7 @@
 #include "cli/agents/hook.h"
 
 #include "cli/agents/shell_naming.h"
-#include "output/prime.h"
+#include "output/summaries/prime.h"
 #include "store/system/alloc.h"
 
 /* Of a path, a pattern or a reason. Bytes. */

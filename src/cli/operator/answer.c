@@ -4,9 +4,9 @@
  * Two answers can both be valid commands: a reopened task can still be cancelled. So answers take
  * turns, and each one checks its case first. A command without --case takes no turn.
  */
-#include "actions/operator/cases.h"
+#include "actions/operator/case_option.h"
+#include "cases/cases.h"
 #include "cli/operator/cli_operator.h"
-#include "output/waiting.h"
 
 const struct cli_option opt_case = {"--case", 0, "ID",
                                     "run only if this case of `strata pending` is still open", 0};

@@ -1,8 +1,8 @@
 /* cmd_status.c - the workspace as a whole: status, merge-state. */
+#include "cases/cases.h"
 #include "cli/base/unsent_records.h"
 #include "cli/cluster/cli_cluster.h"
 #include "output/pause_output.h"
-#include "output/waiting.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 /* top_keys.c - the keys of `strata top`. An answer runs its command, as the person would. */
+#include "cases/cases.h"
 #include "cli/operator/top.h"
 #include "core/record.h"
 #include "output/evidence.h"
-#include "output/waiting.h"
 #include "store/system/alloc.h"
 #include "store/system/process.h"
 #include "store/system/terminal.h"

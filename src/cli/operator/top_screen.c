@@ -4,9 +4,9 @@
  * A part of the screen is an array of lines. The first byte of a line is its style. Users' text
  * comes with its control characters spelled out, so it cannot steer the terminal.
  */
+#include "cases/cases.h"
 #include "cli/operator/top.h"
 #include "output/landing_output.h"
-#include "output/waiting.h"
 #include "store/system/terminal.h"
 
 #include "output/pause_output.h"

@@ -1,8 +1,8 @@
 /* top_state.c - what `strata top` has read, and the case that is open. */
+#include "cases/cases.h"
 #include "cli/operator/top.h"
 #include "output/task_output.h"
 #include "output/timeline.h"
-#include "output/waiting.h"
 
 #include "output/landing_output.h"
 #include "output/pause_output.h"

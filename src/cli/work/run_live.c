@@ -9,7 +9,7 @@
 #include "host/retrying.h"
 #include "lib/cluster/service_recovery.h"
 #include "markdown/text_scan.h"
-#include "output/report.h"
+#include "output/summaries/report.h"
 #include "store/system/terminal.h"
 
 #include <inttypes.h>

@@ -2,7 +2,7 @@
 #include "cli/work/run_outlook.h"
 
 #include "cli/work/work_settings.h"
-#include "output/report.h"
+#include "output/summaries/report.h"
 
 /* A task that is deferred for longer belongs to another night. */
 #define DEFERRED_MS_MAX (12ull * 3600 * 1000)

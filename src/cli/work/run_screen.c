@@ -7,7 +7,7 @@
 #include "cli/work/run_screen.h"
 
 #include "markdown/text_scan.h"
-#include "output/report.h"
+#include "output/summaries/report.h"
 #include "output/task_output.h"
 #include "store/system/alloc.h"
 #include "store/system/file_io.h"

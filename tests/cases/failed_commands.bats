@@ -2,7 +2,7 @@
 # failed_commands.bats - a command that fails under `once` reaches a person.
 # shellcheck disable=SC2016 # the commands expand their own variables
 
-load ../../support/pending
+load ../support/pending
 
 setup() {
     program_alone

@@ -1,5 +1,5 @@
-/* waiting.c - orders the cases, and finds out how one was settled. */
-#include "output/case.h"
+/* case_list.c - orders the cases, and finds out how one was settled. */
+#include "cases/cases_internal.h"
 #include "output/text.h"
 #include "output/timeline.h"
 

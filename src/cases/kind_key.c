@@ -1,8 +1,8 @@
 /*
- * waiting_keys.c - the cases of keys that two copies have added: work began on both tasks, or their
+ * kind_key.c - the cases of keys that two copies have added: work began on both tasks, or their
  * titles differ. core/task_twins.h has the rules.
  */
-#include "output/case.h"
+#include "cases/cases_internal.h"
 
 #include "output/task_output.h"
 

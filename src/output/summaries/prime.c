@@ -2,13 +2,13 @@
  * prime.c - see prime.h. Every session pays for this text, so it stays below 400 tokens: each list
  * has a heading, and its entries follow only while there is room.
  */
-#include "output/prime.h"
+#include "output/summaries/prime.h"
 
+#include "cases/cases.h"
 #include "core/ledger/glob.h"
 #include "output/budget_output.h"
-#include "output/idle_advice.h"
+#include "output/summaries/idle_advice.h"
 #include "output/text.h"
-#include "output/waiting.h"
 
 #include <stdlib.h>
 #include <string.h>

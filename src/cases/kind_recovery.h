@@ -1,8 +1,8 @@
-/* waiting_recovery.h - the cases that a recovery leaves. Functions return a code of strata.h. */
-#ifndef ST_OUTPUT_WAITING_RECOVERY_H
-#define ST_OUTPUT_WAITING_RECOVERY_H
+/* kind_recovery.h - the cases that a recovery leaves. Functions return a code of strata.h. */
+#ifndef ST_CASES_KIND_RECOVERY_H
+#define ST_CASES_KIND_RECOVERY_H
 
-#include "output/case.h"
+#include "cases/cases_internal.h"
 
 /* Adds what is left, and the answer that settles the unstarted keys, to the case "new-keys". */
 int out_new_keys_case_describe(strata *s, struct out_case *c);

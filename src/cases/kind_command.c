@@ -1,5 +1,5 @@
-/* waiting_commands.c - the one case that lists the once-only operations whose command failed. */
-#include "output/case.h"
+/* kind_command.c - the one case that lists the once-only operations whose command failed. */
+#include "cases/cases_internal.h"
 #include "output/evidence.h"
 #include "output/text.h"
 
@@ -37,7 +37,7 @@ int out_failed_commands(strata *s, json_t **out)
     if (code != STRATA_OK || json_object_size(*out) == 0)
         return code;
 
-    strata_fact_query accepted = {.size = sizeof accepted, .entity = OUT_FAILURES_ACCEPTED};
+    strata_fact_query accepted = {.size = sizeof accepted, .entity = ST_ACCEPTED_FAILURES_ENTITY};
     code = strata_fact_each(s, &accepted, drop_accepted, *out);
     return code == STRATA_NOT_FOUND ? STRATA_OK : code;
 }

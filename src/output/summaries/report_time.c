@@ -5,7 +5,7 @@
  * Each moment counts once, for the first that applies: work, a check, a pause, or else waiting. So
  * the four parts add up to the period.
  */
-#include "output/report.h"
+#include "output/summaries/report.h"
 
 #include "core/task.h"
 #include "output/words.h"

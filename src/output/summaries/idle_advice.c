@@ -1,5 +1,5 @@
 /* idle_advice.c - see idle_advice.h. */
-#include "output/idle_advice.h"
+#include "output/summaries/idle_advice.h"
 
 #include "output/landing_output.h"
 #include "output/text.h"

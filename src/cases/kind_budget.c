@@ -1,8 +1,8 @@
-/* waiting_budgets.c - the cases of budgets: one is low or refuses spends, or the cost of a spend is
+/* kind_budget.c - the cases of budgets: one is low or refuses spends, or the cost of a spend is
  * unknown. */
+#include "cases/cases_internal.h"
 #include "core/ledger/glob.h"
 #include "output/budget_output.h"
-#include "output/case.h"
 #include "output/evidence.h"
 #include "output/text.h"
 

@@ -1,6 +1,6 @@
-/* waiting_landing.c - the cases of landing: a queue that is held, and a task that an older program
+/* kind_landing.c - the cases of landing: a queue that is held, and a task that an older program
  * finished without landing it. */
-#include "output/case.h"
+#include "cases/cases_internal.h"
 #include "output/landing_output.h"
 #include "output/task_output.h"
 #include "output/text.h"

@@ -1,13 +1,14 @@
 /*
- * waiting.h - the one list of what waits for a person. `pending`, `status`, `prime`, `top`,
+ * cases.h - the one list of what waits for a person. `pending`, `status`, `prime`, `top`,
  * `notify`, the page and strata://pending read it. docs/operator.md describes a case's fields.
  *
  * Cases are derived from the state, never stored. A conflict has the id of strata_pending. Other
  * ids are KIND:SUBJECT:TIME, so a task that fails again is a new case.
  */
-#ifndef ST_OUTPUT_WAITING_H
-#define ST_OUTPUT_WAITING_H
+#ifndef ST_CASES_H
+#define ST_CASES_H
 
+#include "core/own_entities.h"
 #include "output/json.h"
 
 enum out_case_kind {
@@ -50,6 +51,10 @@ struct out_waiting_query {
  * Returns a code of strata.h. */
 int out_waiting(strata *s, const struct out_waiting_query *query, json_t **out);
 
+/* False: the id is not KIND:SUBJECT:TIME. */
+bool out_case_id_split(const char *id, enum out_case_kind *kind,
+                       char subject[STRATA_NAME_SIZE_MAX + 1], uint64_t *since_ms);
+
 /* For a case that is no longer open: sets *out to the timeline entry that settled it, or NULL. */
 int out_case_settled(strata *s, const char *id, json_t **out);
 
@@ -59,13 +64,6 @@ void out_put_case(FILE *f, const json_t *one, size_t lines_max);
 void out_put_evidence(FILE *f, const json_t *one, size_t lines_max);
 
 /* --- parts of cases --------------------------------------------------------------------------- */
-
-/* Its attributes are agents. Each value is the time until which a person waits for that agent. */
-#define OUT_AWAITED "strata:awaited"
-/* Its attributes are the tokens of the failed runs that a person has accepted. */
-#define OUT_FAILURES_ACCEPTED "strata:accepted-failures"
-/* Its attributes are the ids of the cases that `coordinator ack` has ended. */
-#define OUT_STOPS_SEEN "strata:other-copy-decides"
 
 /* Sets *out to a new object: by token, {"key", "ended_ms"} of each failure that is not accepted. */
 int out_failed_commands(strata *s, json_t **out);

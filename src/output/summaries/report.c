@@ -1,9 +1,9 @@
 /* report.c - the tasks, cases and costs of a report; see report.h. */
-#include "output/report.h"
+#include "output/summaries/report.h"
 
+#include "cases/cases.h"
 #include "output/task_events.h"
 #include "output/task_output.h"
-#include "output/waiting.h"
 #include "output/words.h"
 #include "store/system/file_io.h"
 

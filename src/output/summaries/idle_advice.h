@@ -2,7 +2,7 @@
 #ifndef ST_OUTPUT_IDLE_ADVICE_H
 #define ST_OUTPUT_IDLE_ADVICE_H
 
-#include "output/prime.h"
+#include "output/summaries/prime.h"
 
 struct out_advice {
     char text[640];

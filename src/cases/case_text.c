@@ -1,7 +1,7 @@
-/* waiting_text.c - a case as lines for people. Each line of a user's text stands behind a label or
+/* case_text.c - a case as lines for people. Each line of a user's text stands behind a label or
  * a bar, so that it cannot pass for an answer. */
+#include "cases/cases.h"
 #include "output/text.h"
-#include "output/waiting.h"
 
 /* Enough of a line to decide about it. Bytes. */
 #define LINE_SHOWN 500

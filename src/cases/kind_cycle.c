@@ -1,10 +1,10 @@
 /*
- * waiting_cycles.c - the cases of tasks that wait for each other.
+ * kind_cycle.c - the cases of tasks that wait for each other.
  *
  * One copy refuses a cycle, so only two copies can make one together. The search is costly, and
  * `status` and `prime` run it. So it begins only when the plan stands still, and it is bounded.
  */
-#include "output/case.h"
+#include "cases/cases_internal.h"
 
 #include <string.h>
 

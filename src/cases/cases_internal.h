@@ -1,8 +1,8 @@
-/* case.h - one case of waiting.h while it is built. waiting_kinds.c knows what each kind means. */
-#ifndef ST_OUTPUT_CASE_H
-#define ST_OUTPUT_CASE_H
+/* cases_internal.h - one case of cases.h while it is built. case_kinds.c knows what each kind means. */
+#ifndef ST_CASES_INTERNAL_H
+#define ST_CASES_INTERNAL_H
 
-#include "output/waiting.h"
+#include "cases/cases.h"
 
 /* Held-up tasks that a case names; it counts all of them. */
 #define OUT_HELD_UP_NAMED 20
@@ -26,33 +26,33 @@ struct out_cases {
     bool ledger_damaged; /* so the kinds that need the ledger cannot be read */
 };
 
-/* --- waiting_kinds.c: three steps, each more costly. They return a code of strata.h. ----------- */
+/* --- case_kinds.c: three steps, each more costly. They return a code of strata.h. ----------- */
 
 int out_cases_find(struct out_cases *all);
 int out_case_weigh(strata *s, struct out_case *c); /* fills held_up */
 int out_case_describe(strata *s, struct out_case *c);
 
-/* The first and the last step for OUT_BUDGET and OUT_COST (waiting_budgets.c). */
+/* The first and the last step for OUT_BUDGET and OUT_COST (kind_budget.c). */
 int out_budget_cases_find(struct out_cases *all);
 int out_budget_case_describe(strata *s, struct out_case *c);
-/* The same for OUT_COMMAND (waiting_commands.c), and for OUT_STOP_KINDS (waiting_stops.c). */
+/* The same for OUT_COMMAND (kind_command.c), and for OUT_STOP_KINDS (kind_stop.c). */
 int out_command_case_find(struct out_cases *all);
 int out_command_case_describe(strata *s, struct out_case *c);
 int out_stop_cases_find(struct out_cases *all);
 int out_stop_case_describe(strata *s, struct out_case *c);
-/* The same for OUT_CYCLE (waiting_cycles.c). */
+/* The same for OUT_CYCLE (kind_cycle.c). */
 int out_cycle_cases_find(struct out_cases *all);
 int out_cycle_case_describe(strata *s, struct out_case *c);
-/* The same for OUT_QUESTION and OUT_STOPPED (waiting_requests.c). */
+/* The same for OUT_QUESTION and OUT_STOPPED (kind_request.c). */
 int out_request_cases_find(struct out_cases *all);
 int out_request_case_describe(strata *s, struct out_case *c);
-/* The same for OUT_KEY (waiting_keys.c). */
+/* The same for OUT_KEY (kind_key.c). */
 int out_key_cases_find(struct out_cases *all);
 void out_key_case_describe(struct out_case *c);
-/* The same for OUT_RECURRING (waiting_recurring.c). */
+/* The same for OUT_RECURRING (kind_recurring.c). */
 int out_recurring_cases_find(struct out_cases *all);
 int out_recurring_case_describe(strata *s, struct out_case *c);
-/* The three steps for OUT_LANDING and OUT_UNLANDED (waiting_landing.c); only the former is weighed. */
+/* The three steps for OUT_LANDING and OUT_UNLANDED (kind_landing.c); only the former is weighed. */
 int out_landing_cases_find(struct out_cases *all);
 int out_landing_case_weigh(strata *s, struct out_case *c);
 int out_landing_case_describe(strata *s, struct out_case *c);
@@ -62,16 +62,13 @@ static inline bool out_case_is_stop(const struct out_case *c)
     return (OUT_STOP_KINDS & 1U << c->kind) != 0;
 }
 
-/* --- case.c ----------------------------------------------------------------------------------- */
+/* --- case_building.c ----------------------------------------------------------------------------------- */
 
 bool out_cases_want(const struct out_cases *all, enum out_case_kind kind);
 /* Adds a case if the query wants it. Takes title and evidence. id NULL: KIND:SUBJECT:TIME. */
 int out_cases_add(struct out_cases *all, enum out_case_kind kind, const char *id,
                   const char *subject, uint64_t since_ms, json_t *title, json_t *evidence);
 void out_cases_release(struct out_cases *all);
-/* False: the id is not KIND:SUBJECT:TIME. */
-bool out_case_id_split(const char *id, enum out_case_kind *kind,
-                       char subject[STRATA_NAME_SIZE_MAX + 1], uint64_t *since_ms);
 
 /* Takes the value. */
 void out_case_set(struct out_case *c, json_t *object, const char *key, json_t *value);

@@ -1,7 +1,7 @@
-/* waiting_stops.c - the cases in which a whole copy refuses work: of its state on disk, of the role
+/* kind_stop.c - the cases in which a whole copy refuses work: of its state on disk, of the role
  * of the coordinator, and of its cluster. */
+#include "cases/kind_recovery.h"
 #include "core/ledger/cluster_state.h"
-#include "output/waiting_recovery.h"
 #include "store/system/file_replace.h"
 
 #include <errno.h>
@@ -188,7 +188,8 @@ static int add_stop(struct out_cases *all, int stop, uint64_t since_ms, const ch
     strata_attribute seen;
     bool may_be_intended = stop == STRATA_STOP_SEALED || stop == STRATA_STOP_ROLE_LOST;
     if (may_be_intended &&
-        strata_fact_get(all->s, OUT_STOPS_SEEN, json_string_value(id), 0, &seen) == STRATA_OK &&
+        strata_fact_get(all->s, ST_STOPS_SEEN_ENTITY, json_string_value(id), 0, &seen) ==
+            STRATA_OK &&
         seen.shown != NULL)
         return STRATA_OK;
 

@@ -1,12 +1,12 @@
 /*
- * waiting_kinds.c - for each kind of case: how to find it, what it holds up, its evidence and its
+ * case_kinds.c - for each kind of case: how to find it, what it holds up, its evidence and its
  * answers. A visitor may not call the handle, so some kinds are first collected and then read.
  */
+#include "cases/cases_internal.h"
+#include "cases/kind_recovery.h"
 #include "core/missing_lines.h"
-#include "output/case.h"
 #include "output/evidence.h"
 #include "output/task_output.h"
-#include "output/waiting_recovery.h"
 
 #include <inttypes.h>
 
@@ -323,7 +323,7 @@ static int add_if_silent(struct out_cases *all, const char *agent, json_t *held)
     json_auto_t *awaited = NULL;
     if (p.state != STRATA_PRESENCE_SILENT && p.state != STRATA_PRESENCE_ENDED)
         return STRATA_OK;
-    int code = last_write(all->s, OUT_AWAITED, agent, &awaited);
+    int code = last_write(all->s, ST_AWAITED_ENTITY, agent, &awaited);
     uint64_t until_ms = out_json_get_ms(awaited, "value");
     if (code != STRATA_OK || until_ms > out_now_ms())
         return code;

@@ -1,6 +1,6 @@
-/* waiting_requests.c - the cases that an agent opens itself: a question about a task, and a worker
+/* kind_request.c - the cases that an agent opens itself: a question about a task, and a worker
  * that has stopped taking tasks. */
-#include "output/case.h"
+#include "cases/cases_internal.h"
 #include "output/task_output.h"
 #include "output/text.h"
 

@@ -2,7 +2,7 @@
 # stops.bats - each state in which Strata refuses work until a person acts is a case, and its answer
 # lets the work go on.
 
-load ../../support/pending
+load ../support/pending
 
 setup() {
     program_alone
@@ -242,7 +242,7 @@ with open(sys.argv[1], "r+b") as log:
 }
 
 @test "a cluster whose service is down" {
-    STRATA_ETCD=${STRATA_ETCD:-$("$BATS_TEST_DIRNAME/../../../scripts/debian-tool.sh" etcd)} || skip "needs etcd"
+    STRATA_ETCD=${STRATA_ETCD:-$("$BATS_TEST_DIRNAME/../../scripts/debian-tool.sh" etcd)} || skip "needs etcd"
     export STRATA_ETCD
     [ -x "$(dirname "$STRATA")/strata-serve" ] || skip "needs strata-serve"
     own_home

@@ -1,6 +1,6 @@
-/* waiting_recovery.c - what a recovery or a forced move leaves to a person: the evidence of the case
+/* kind_recovery.c - what a recovery or a forced move leaves to a person: the evidence of the case
  * "new-keys", and a case for each ledger that went to quarantine. */
-#include "output/waiting_recovery.h"
+#include "cases/kind_recovery.h"
 
 #include "core/ledger/cluster_state.h"
 #include "lib/cluster/service_recovery.h"

@@ -1,5 +1,5 @@
-/* case.c - see case.h. */
-#include "output/case.h"
+/* case_building.c - see cases_internal.h. */
+#include "cases/cases_internal.h"
 
 #include "output/text.h"
 #include "store/system/alloc.h"

@@ -1,5 +1,5 @@
-/* waiting_recurring.c - the case of a recurring task that does not run. Each rule has at most one. */
-#include "output/case.h"
+/* kind_recurring.c - the case of a recurring task that does not run. Each rule has at most one. */
+#include "cases/cases_internal.h"
 #include "output/recurring_output.h"
 
 #include <inttypes.h>

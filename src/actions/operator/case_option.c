@@ -1,7 +1,7 @@
-/* cases.c - see cases.h. */
-#include "actions/operator/cases.h"
+/* case_option.c - see case_option.h. */
+#include "actions/operator/case_option.h"
 
-#include "output/waiting.h"
+#include "cases/cases.h"
 
 const struct param param_case = {
     .name = "id",

@@ -1,6 +1,6 @@
-/* cases.h - how `pending`, `resolve` and the option --case name a case of output/waiting.h. */
-#ifndef ST_ACTIONS_CASES_H
-#define ST_ACTIONS_CASES_H
+/* case_option.h - how `pending`, `resolve` and the option --case name a case of cases/cases.h. */
+#ifndef ST_ACTIONS_CASE_OPTION_H
+#define ST_ACTIONS_CASE_OPTION_H
 
 #include "actions/base/action.h"
 

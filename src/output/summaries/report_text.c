@@ -1,5 +1,5 @@
 /* report_text.c - a report for people; see report.h. */
-#include "output/report.h"
+#include "output/summaries/report.h"
 
 #include "markdown/text_scan.h"
 #include "output/words.h"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # cases.bats - what waits for a person. Each answer is run as `pending` prints it.
 
-load ../../support/helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -1,0 +1,7 @@
+program_sources += files(
+  'idle_advice.c',
+  'prime.c',
+  'report.c',
+  'report_text.c',
+  'report_time.c',
+)
