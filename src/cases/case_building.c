@@ -1,57 +1,58 @@
-/* case_building.c - see cases_internal.h. */
+/* case_building.c - what each kind uses to add a case, and to give it evidence and answers. */
 #include "cases/cases_internal.h"
 
+#include "output/evidence.h"
 #include "output/text.h"
 #include "store/system/alloc.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
-const char *const out_case_kinds[OUT_CASE_KINDS] = {
+const char *const case_kind_names[CASE_KINDS] = {
     "conflict",    "overlap", "doubt",    "approval",  "failed",  "review",
     "silent",      "removal", "budget",   "cost",      "command", "storage",
     "coordinator", "cluster", "cycle",    "question",  "stopped", "key",
     "recurring",   "landing", "unlanded", "quarantine"};
 
-bool out_cases_want(const struct out_cases *all, enum out_case_kind kind)
+bool case_is_wanted(const struct case_search *all, enum case_kind kind)
 {
     return all->query->kinds == 0 || (all->query->kinds & 1u << kind) != 0;
 }
 
-int out_cases_add(struct out_cases *all, enum out_case_kind kind, const char *id,
-                  const char *subject, uint64_t since_ms, json_t *title, json_t *evidence)
+int case_add(struct case_search *all, enum case_kind kind, const char *id, const char *subject,
+             uint64_t since_ms, json_t *title, json_t *evidence)
 {
     json_auto_t *own_evidence = evidence;
     json_auto_t *json = json_pack(
         "{s:o,s:s,s:s,s:o,s:o}", "id",
         id != NULL ? json_string(id)
-                   : json_sprintf("%s:%s:%" PRIx64, out_case_kinds[kind], subject, since_ms),
-        "kind", out_case_kinds[kind], "subject", subject, "title", title, "since",
+                   : json_sprintf("%s:%s:%" PRIx64, case_kind_names[kind], subject, since_ms),
+        "kind", case_kind_names[kind], "subject", subject, "title", title, "since",
         out_json_time(since_ms));
     if (json == NULL || evidence == NULL ||
         !st_grow(&all->list, &all->cap, all->count + 1, sizeof *all->list))
         return STRATA_NO_MEMORY;
-    if (out_cases_want(all, kind) &&
+    if (case_is_wanted(all, kind) &&
         (all->query->id == NULL || strcmp(all->query->id, out_json_get(json, "id")) == 0))
         all->list[all->count++] =
-            (struct out_case){kind, json_incref(json), out_json_get(json, "subject"), since_ms,
-                              .evidence = json_incref(own_evidence)};
+            (struct found_case){kind, json_incref(json), out_json_get(json, "subject"), since_ms,
+                                .evidence = json_incref(own_evidence)};
     return STRATA_OK;
 }
 
-void out_cases_release(struct out_cases *all)
+void case_search_release(struct case_search *all)
 {
     for (size_t i = 0; i < all->count; i++) {
         json_decref(all->list[i].json);
         json_decref(all->list[i].evidence);
         json_decref(all->list[i].answers);
-        json_decref(all->list[i].held_up);
+        json_decref(all->list[i].blocked);
     }
     free(all->list);
 }
 
-bool out_case_id_split(const char *id, enum out_case_kind *kind,
-                       char subject[STRATA_NAME_SIZE_MAX + 1], uint64_t *since_ms)
+bool case_id_split(const char *id, enum case_kind *kind, char subject[STRATA_NAME_SIZE_MAX + 1],
+                   uint64_t *since_ms)
 {
     const char *first = strchr(id, ':'), *last = strrchr(id, ':');
     char *end;
@@ -59,19 +60,19 @@ bool out_case_id_split(const char *id, enum out_case_kind *kind,
         return false;
     (void)snprintf(subject, STRATA_NAME_SIZE_MAX + 1, "%.*s", (int)(last - first - 1), first + 1);
     *since_ms = strtoull(last + 1, &end, 16);
-    for (*kind = 0; *kind < OUT_CASE_KINDS; ++*kind)
+    for (*kind = 0; *kind < CASE_KINDS; ++*kind)
         if (st_str_equal((struct st_str){id, (size_t)(first - id)},
-                         st_str_of(out_case_kinds[*kind])))
+                         st_str_of(case_kind_names[*kind])))
             return *end == '\0';
     return false;
 }
 
-void out_case_set(struct out_case *c, json_t *object, const char *key, json_t *value)
+void case_set(struct found_case *c, json_t *object, const char *key, json_t *value)
 {
     c->failed |= json_object_set_new(object, key, value) != 0;
 }
 
-void out_case_show(struct out_case *c, const char *label, const char *text)
+void case_show(struct found_case *c, const char *label, const char *text)
 {
     if (text[0] != '\0')
         c->failed |=
@@ -79,9 +80,67 @@ void out_case_show(struct out_case *c, const char *label, const char *text)
                                   json_pack("{s:s,s:s}", "label", label, "text", text)) != 0;
 }
 
+int case_show_output(strata *s, struct found_case *c, int kind)
+{
+    int code = out_add_output(s, kind, c->subject, c->evidence);
+    case_show(c, "output", out_json_get(c->evidence, "output"));
+    return code;
+}
+
+void case_say_meanwhile(struct found_case *c, const char *text)
+{
+    case_set(c, c->json, "meanwhile", json_string(text));
+}
+
+static int note_event(void *arg, const strata_event *e)
+{
+    *(json_t **)arg = out_json_event(e);
+    return 1;
+}
+
+int case_last_write(strata *s, const char *entity, const char *attribute, json_t **event)
+{
+    int code = strata_history(s, entity, attribute, 1, note_event, (void *)event);
+    return code == STRATA_NOT_FOUND ? STRATA_OK : code;
+}
+
+/* --- blocked tasks ---------------------------------------------------------------------------- */
+
+static int note_task(void *titles, const char *id, const char *title)
+{
+    if (json_object_get(titles, id) != NULL)
+        return STRATA_OK;
+
+    json_t *text = title != NULL ? json_string(out_excerpt(title).text) : json_null();
+    return json_object_set_new(titles, id, text) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+int case_note_title(void *titles, const strata_task *t)
+{
+    return note_task(titles, t->id, t->title);
+}
+
+int case_blocks_dependents(strata *s, struct found_case *c, const char *id)
+{
+    return strata_task_dependents(s, id, CASE_BLOCKED_NAMED, note_task, c->blocked);
+}
+
+int case_blocks_task(strata *s, struct found_case *c, const char *id)
+{
+    strata_task t;
+    int code = id[0] != '\0' ? strata_task_get(s, id, &t) : STRATA_NOT_FOUND;
+    if (code != STRATA_OK)
+        return code == STRATA_NOT_FOUND ? STRATA_OK : code;
+    if (t.finished && strcmp(t.state, "failed") != 0)
+        return STRATA_OK;
+
+    code = case_note_title(c->blocked, &t);
+    return code == STRATA_OK ? case_blocks_dependents(s, c, id) : code;
+}
+
 /* --- answers ---------------------------------------------------------------------------------- */
 
-json_t *out_json_command(const json_t *argv)
+json_t *case_command_json(const json_t *argv)
 {
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
     st_buf_add_text(&text, "strata");
@@ -100,7 +159,7 @@ static json_t *with_words(json_t *argv, const char *const *words)
 }
 
 /* `resolve` takes the exact id in place of the subject, and checks it by itself. */
-static json_t *call_json(const struct out_case *c, const struct out_call *call, bool guarded,
+static json_t *call_json(const struct found_case *c, const struct case_call *call, bool guarded,
                          size_t *last_option)
 {
     bool by_id = strcmp(call->command[0], "resolve") == 0;
@@ -118,10 +177,10 @@ static json_t *call_json(const struct out_case *c, const struct out_call *call, 
         argv = with_words(argv, (const char *[]){"--case", id, NULL});
     if (subject[0] == '-')
         argv = with_words(argv, (const char *[]){"--", subject, NULL});
-    return json_pack("{s:o,s:o}", "command", out_json_command(argv), "argv", argv);
+    return json_pack("{s:o,s:o}", "command", case_command_json(argv), "argv", argv);
 }
 
-static json_t *input_json(const struct out_answer *a, const json_t *argv, size_t index)
+static json_t *input_json(const struct case_answer *a, const json_t *argv, size_t index)
 {
     if (a->input == NULL)
         return json_null();
@@ -129,18 +188,17 @@ static json_t *input_json(const struct out_answer *a, const json_t *argv, size_t
                      "placeholder", json_array_get(argv, index), "reads_files", a->reads_files);
 }
 
-void out_case_offer(struct out_case *c, const struct out_answer *answers)
+void case_offer(struct found_case *c, const struct case_answer *answers)
 {
-    for (const struct out_answer *a = answers; a->name != NULL; a++) {
+    for (const struct case_answer *a = answers; a->name != NULL; a++) {
         size_t index;
         json_t *o = call_json(c, &a->call, true, &index);
-        out_case_set(c, o, "name", json_string(a->name));
-        out_case_set(c, o, "label", json_string(a->label));
-        out_case_set(c, o, "terminal", json_boolean(a->terminal));
-        out_case_set(c, o, "input", input_json(a, json_object_get(o, "argv"), index));
-        out_case_set(c, o, "undo",
-                     a->undo.command[0] != NULL ? call_json(c, &a->undo, false, &index)
-                                                : json_null());
+        case_set(c, o, "name", json_string(a->name));
+        case_set(c, o, "label", json_string(a->label));
+        case_set(c, o, "terminal", json_boolean(a->terminal));
+        case_set(c, o, "input", input_json(a, json_object_get(o, "argv"), index));
+        case_set(c, o, "undo",
+                 a->undo.command[0] != NULL ? call_json(c, &a->undo, false, &index) : json_null());
         c->failed |= json_array_append_new(c->answers, o) != 0;
     }
 }

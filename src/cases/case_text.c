@@ -5,7 +5,7 @@
 
 /* Enough of a line to decide about it. Bytes. */
 #define LINE_SHOWN 500
-/* Held-up tasks that fit one line. */
+/* Blocked tasks that fit one line. */
 #define TASKS_SHOWN 3
 
 static void put_member(FILE *f, const json_t *object, const char *key, size_t max)
@@ -14,7 +14,7 @@ static void put_member(FILE *f, const json_t *object, const char *key, size_t ma
     out_put_text(f, text, strlen(text), max);
 }
 
-void out_put_candidate(FILE *f, const json_t *item, bool whole)
+void case_put_candidate(FILE *f, const json_t *item, bool whole)
 {
     if (json_is_null(json_object_get(item, "value")))
         (void)fputs("no value (unset)", f);
@@ -59,7 +59,7 @@ static void put_shown(FILE *f, const json_t *shown, size_t lines_max)
     (void)fputc('\n', f);
 }
 
-static void put_held_up(FILE *f, const json_t *holds_up)
+static void put_blocked(FILE *f, const json_t *holds_up)
 {
     size_t count = (size_t)json_integer_value(json_object_get(holds_up, "count"));
     for (size_t i = 0; i < count && i < TASKS_SHOWN; i++) {
@@ -74,16 +74,16 @@ static void put_held_up(FILE *f, const json_t *holds_up)
         (void)fputc('\n', f);
 }
 
-void out_put_evidence(FILE *f, const json_t *one, size_t lines_max)
+void case_put_evidence(FILE *f, const json_t *one, size_t lines_max)
 {
     bool values = strcmp(out_json_get(one, "kind"), "conflict") == 0;
     const json_t *list =
         json_object_get(json_object_get(one, "evidence"), values ? "items" : "shown");
-    put_held_up(f, json_object_get(one, "holds_up"));
+    put_blocked(f, json_object_get(one, "holds_up"));
     for (size_t i = 0; i < json_array_size(list); i++) {
         if (values) {
             (void)fprintf(f, "  %zu) ", i + 1);
-            out_put_candidate(f, json_array_get(list, i), lines_max == 0);
+            case_put_candidate(f, json_array_get(list, i), lines_max == 0);
         } else {
             put_shown(f, json_array_get(list, i), lines_max);
         }
@@ -91,13 +91,13 @@ void out_put_evidence(FILE *f, const json_t *one, size_t lines_max)
     (void)fprintf(f, "  without an answer: %s\n", out_json_get(one, "meanwhile"));
 }
 
-void out_put_case(FILE *f, const json_t *one, size_t lines_max)
+void case_put(FILE *f, const json_t *one, size_t lines_max)
 {
     const json_t *answers = json_object_get(one, "answers");
     char age[OUT_AGE_SIZE];
     out_age(out_now_ms(), out_json_get_ms(one, "since"), age);
     (void)fprintf(f, "%s (%s)\n", out_json_get(one, "title"), age);
-    out_put_evidence(f, one, lines_max);
+    case_put_evidence(f, one, lines_max);
     for (size_t i = 0; i < json_array_size(answers); i++) {
         (void)fputs("  > ", f);
         put_member(f, json_array_get(answers, i), "label", 0);

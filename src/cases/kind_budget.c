@@ -62,7 +62,7 @@ static uint64_t amount_wanted(strata *s, const json_t *budget)
     return binds_worker && readable && wanted > left ? wanted : 0;
 }
 
-static int add_warning(struct out_cases *all, const json_t *one)
+static int add_warning(struct case_search *all, const json_t *one)
 {
     json_t *b = json_object_get(one, "budget");
     const char *id = out_json_get(one, "id"), *level = out_json_get(one, "level");
@@ -81,66 +81,66 @@ static int add_warning(struct out_cases *all, const json_t *one)
     json_t *title = is_short ? out_json_line("budget %s; a worker has stopped, because it needs %s",
                                              text, strata_amount_text(wanted).text)
                              : out_json_line("budget %s", text);
-    return out_cases_add(all, OUT_BUDGET, id, out_json_get(b, "name"),
-                         out_json_get_ms(one, "since"), title, json_pack("{s:O}", "budget", b));
+    return case_add(all, CASE_BUDGET, id, out_json_get(b, "name"), out_json_get_ms(one, "since"),
+                    title, json_pack("{s:O}", "budget", b));
 }
 
 static int add_cost(void *all, const strata_spend *x)
 {
     if (x->up_to && out_now_ms() < x->time_ms + SETTLE_MS)
         return STRATA_OK;
-    return out_cases_add(
-        all, OUT_COST, NULL, x->key, x->time_ms,
-        out_json_line("spend %s has %s %s of budget %s set aside: what did it cost?", x->key,
-                      strata_amount_text(x->set_aside).text, x->unit, x->budget),
-        json_pack("{s:s,s:o}", "key", x->key, "spend", out_json_spend(x)));
+    return case_add(all, CASE_COST, NULL, x->key, x->time_ms,
+                    out_json_line("spend %s has %s %s of budget %s set aside: what did it cost?",
+                                  x->key, strata_amount_text(x->set_aside).text, x->unit,
+                                  x->budget),
+                    json_pack("{s:s,s:o}", "key", x->key, "spend", out_json_spend(x)));
 }
 
-int out_budget_cases_find(struct out_cases *all)
+int budget_cases_find(struct case_search *all)
 {
     json_auto_t *warnings = json_array();
-    int code = out_cases_want(all, OUT_BUDGET)
+    int code = case_is_wanted(all, CASE_BUDGET)
                    ? strata_budget_each(all->s, NULL, note_limit, warnings)
                    : STRATA_OK;
     for (size_t i = 0; i < json_array_size(warnings) && code == STRATA_OK; i++)
         code = add_warning(all, json_array_get(warnings, i));
-    if (code == STRATA_OK && out_cases_want(all, OUT_COST))
+    if (code == STRATA_OK && case_is_wanted(all, CASE_COST))
         code = strata_spend_each_unsettled(all->s, add_cost, all);
     return code == STRATA_UNAVAILABLE ? STRATA_OK : code; /* a copy without a ledger */
 }
 
-static void describe_frozen(struct out_case *c)
+static void describe_frozen(struct found_case *c)
 {
-    static const struct out_answer answers[] = {
+    static const struct case_answer answers[] = {
         {"confirm",
          "Go on",
          {{"budget", "confirm"}, .options = {"--lost", "TEXT"}},
          .input = "How much is missing from its list in this period?"},
         {0},
     };
-    out_case_show(c, "reason",
-                  "after a forced move or a restore, spends may be missing; compare `strata budget "
-                  "show` with your bills");
-    out_case_offer(c, answers);
+    case_show(c, "reason",
+              "after a forced move or a restore, spends may be missing; compare `strata budget "
+              "show` with your bills");
+    case_offer(c, answers);
 }
 
-static void describe_wrong_clock(struct out_case *c)
+static void describe_wrong_clock(struct found_case *c)
 {
-    static const struct out_answer answers[] = {
+    static const struct case_answer answers[] = {
         {"confirm", "The clock is right",
          .call = {{"budget", "confirm"}, .options = {"--lost", "0"}}},
         {0},
     };
-    out_case_show(c, "reason",
-                  "the clock has jumped ahead, or differs from those of the other machines; if it "
-                  "is wrong, set it");
-    out_case_offer(c, answers);
+    case_show(c, "reason",
+              "the clock has jumped ahead, or differs from those of the other machines; if it "
+              "is wrong, set it");
+    case_offer(c, answers);
 }
 
-static void describe_low(struct out_case *c, const json_t *b)
+static void describe_low(struct found_case *c, const json_t *b)
 {
     const char *agents = out_json_get(b, "agents"), *tasks = out_json_get(b, "tasks");
-    struct out_answer answers[] = {
+    struct case_answer answers[] = {
         {"seen", "Keep the limit", .call = {{"budget", "ack"}, .options = {0}}},
         {"raise",
          "Raise it",
@@ -150,16 +150,16 @@ static void describe_low(struct out_case *c, const json_t *b)
     };
     if (agents[0] != '\0')
         answers[1].call =
-            (struct out_call){{"budget", "set"}, .options = {"--agent", agents, "TEXT"}};
+            (struct case_call){{"budget", "set"}, .options = {"--agent", agents, "TEXT"}};
     if (tasks[0] != '\0')
         answers[1].call =
-            (struct out_call){{"budget", "set"}, .options = {"--task", tasks, "TEXT"}};
-    out_case_offer(c, answers);
+            (struct case_call){{"budget", "set"}, .options = {"--task", tasks, "TEXT"}};
+    case_offer(c, answers);
 }
 
-static int describe_cost(strata *s, struct out_case *c)
+static int describe_cost(strata *s, struct found_case *c)
 {
-    static const struct out_answer answers[] = {
+    static const struct case_answer answers[] = {
         {"cost",
          "State the cost",
          {{"spend", "settle"}, .options = {"--cost", "TEXT"}},
@@ -169,17 +169,17 @@ static int describe_cost(strata *s, struct out_case *c)
     int code = out_add_description(s, c->evidence);
     if (code == STRATA_OK)
         code = out_add_output(s, STRATA_OUTPUT_OPERATION, c->subject, c->evidence);
-    out_case_show(c, "command", out_json_get(c->evidence, "command"));
-    out_case_show(c, "asked by", out_json_get(c->evidence, "asked_by"));
-    out_case_show(c, "output", out_json_get(c->evidence, "output"));
-    out_case_offer(c, answers);
-    out_case_set(c, c->json, "meanwhile", json_string("The amount stays set aside."));
+    case_show(c, "command", out_json_get(c->evidence, "command"));
+    case_show(c, "asked by", out_json_get(c->evidence, "asked_by"));
+    case_show(c, "output", out_json_get(c->evidence, "output"));
+    case_offer(c, answers);
+    case_say_meanwhile(c, "The amount stays set aside.");
     return code;
 }
 
-int out_budget_case_describe(strata *s, struct out_case *c)
+int budget_case_describe(strata *s, struct found_case *c)
 {
-    if (c->kind == OUT_COST)
+    if (c->kind == CASE_COST)
         return describe_cost(s, c);
     const json_t *b = json_object_get(c->evidence, "budget");
     bool frozen = json_is_true(json_object_get(b, "frozen"));
@@ -190,8 +190,7 @@ int out_budget_case_describe(strata *s, struct out_case *c)
         describe_wrong_clock(c);
     else
         describe_low(c, b);
-    out_case_set(
-        c, c->json, "meanwhile",
-        json_string(frozen || wrong_clock ? "Nothing is spent." : "Spending stops at the limit."));
+    case_say_meanwhile(c, frozen || wrong_clock ? "Nothing is spent."
+                                                : "Spending stops at the limit.");
     return STRATA_OK;
 }

@@ -30,7 +30,7 @@ static int drop_accepted(void *failures, const strata_attribute *accepted)
     return 0;
 }
 
-int out_failed_commands(strata *s, json_t **out)
+int cases_failed_commands(strata *s, json_t **out)
 {
     *out = json_object();
     int code = strata_op_each_failure(s, note_failure, *out);
@@ -68,10 +68,10 @@ static json_t *latest_of(json_t *failures)
 }
 
 /* The latest failure names the case, so that each further one makes a new case. */
-int out_command_case_find(struct out_cases *all)
+int command_cases_find(struct case_search *all)
 {
     json_auto_t *failures = NULL;
-    int code = out_failed_commands(all->s, &failures);
+    int code = cases_failed_commands(all->s, &failures);
     size_t count = json_object_size(failures);
     if (code != STRATA_OK || count == 0)
         return code == STRATA_UNAVAILABLE ? STRATA_OK : code; /* a copy without a ledger */
@@ -85,8 +85,8 @@ int out_command_case_find(struct out_cases *all)
     json_t *title =
         count == 1 ? out_json_line("the command of operation %s failed", key)
                    : out_json_line("the commands of %zu operations failed, last %s", count, key);
-    return out_cases_add(all, OUT_COMMAND, NULL, key, ended_ms_of(last), title,
-                         json_pack("{s:I,s:O}", "count", (json_int_t)count, "operations", latest));
+    return case_add(all, CASE_COMMAND, NULL, key, ended_ms_of(last), title,
+                    json_pack("{s:I,s:O}", "count", (json_int_t)count, "operations", latest));
 }
 
 /* --- describing ------------------------------------------------------------------------------- */
@@ -118,7 +118,7 @@ static json_t *outcome_of(const strata_operation *o)
 }
 
 /* Replaces the entry at `index` of the evidence by the whole operation. */
-static int describe_failure(strata *s, struct out_case *c, size_t index)
+static int describe_failure(strata *s, struct found_case *c, size_t index)
 {
     json_t *operations = json_object_get(c->evidence, "operations");
     strata_operation o;
@@ -133,34 +133,32 @@ static int describe_failure(strata *s, struct out_case *c, size_t index)
     code = out_add_description(s, operation);
 
     const char *key = out_json_get(operation, "key");
-    out_case_show(c, "operation", key);
-    out_case_show(c, "command", out_json_get(operation, "command"));
-    out_case_show(c, "outcome", json_string_value(outcome));
+    case_show(c, "operation", key);
+    case_show(c, "command", out_json_get(operation, "command"));
+    case_show(c, "outcome", json_string_value(outcome));
 
     char name[32] = "again", label[STRATA_NAME_SIZE_MAX + 32];
     if (index > 0)
         (void)snprintf(name, sizeof name, "again-%zu", index + 1);
     (void)snprintf(label, sizeof label, "Let %s run again", key);
-    struct out_call again = {{"op", "again"}, {"--reason", "TEXT"}, .subject = key};
-    out_case_offer(
-        c, (struct out_answer[]){{name, label, again, .input = "Why is a new run safe?"}, {0}});
+    struct case_call again = {{"op", "again"}, {"--reason", "TEXT"}, .subject = key};
+    case_offer(
+        c, (struct case_answer[]){{name, label, again, .input = "Why is a new run safe?"}, {0}});
     return code;
 }
 
-int out_command_case_describe(strata *s, struct out_case *c)
+int command_case_describe(strata *s, struct found_case *c)
 {
     size_t count = (size_t)json_integer_value(json_object_get(c->evidence, "count"));
     int code = STRATA_OK;
     for (size_t i = 0; i < count && i < SHOWN_MAX && code == STRATA_OK; i++)
         code = describe_failure(s, c, i);
     if (count > SHOWN_MAX)
-        out_case_show(c, "earlier ones", "`strata op list` shows the exit status of each");
+        case_show(c, "earlier ones", "`strata op list` shows the exit status of each");
 
     const char *label = count == 1 ? "Accept the failure" : "Accept all these failures";
-    struct out_call accept = {{"op", "accept"}, {"--all"}, .subject = ""};
-    out_case_offer(c, (struct out_answer[]){{"accept", label, .call = accept}, {0}});
-    out_case_set(
-        c, c->json, "meanwhile",
-        json_string("Callers of the key get the failure again; the command does not run."));
+    struct case_call accept = {{"op", "accept"}, {"--all"}, .subject = ""};
+    case_offer(c, (struct case_answer[]){{"accept", label, .call = accept}, {0}});
+    case_say_meanwhile(c, "Callers of the key get the failure again; the command does not run.");
     return code;
 }

@@ -15,7 +15,7 @@
 /* --- finding ---------------------------------------------------------------------------------- */
 
 struct cycle_search {
-    struct out_cases *all;
+    struct case_search *all;
     json_t *on_path; /* by task: true while the walk is behind it, false afterwards */
     json_t *judged;  /* the tasks that need no further case */
 };
@@ -67,9 +67,9 @@ static int judge(struct cycle_search *x, const char *id)
     uint64_t since_ms = 0;
     (void)snprintf(entity, sizeof entity, "#%s", id);
     (void)strata_history(x->all->s, entity, NULL, 1, note_time, &since_ms);
-    return out_cases_add(x->all, OUT_CYCLE, NULL, id, since_ms,
-                         out_json_line("tasks wait for each other: %s", json_string_value(cycle)),
-                         json_pack("{s:O}", "cycle", cycle));
+    return case_add(x->all, CASE_CYCLE, NULL, id, since_ms,
+                    out_json_line("tasks wait for each other: %s", json_string_value(cycle)),
+                    json_pack("{s:O}", "cycle", cycle));
 }
 
 /* Puts the task back on the stack, as [ID], to be left after all that it waits for. */
@@ -104,7 +104,7 @@ static int walk_from(struct cycle_search *x, json_t *start)
     return code;
 }
 
-static bool search_is_due(const struct out_cases *all)
+static bool search_is_due(const struct case_search *all)
 {
     /* An answer stays valid when other work arrives. */
     if (all->query->id != NULL)
@@ -120,7 +120,7 @@ static bool search_is_due(const struct out_cases *all)
            status.replica_count > 1;
 }
 
-int out_cycle_cases_find(struct out_cases *all)
+int cycle_cases_find(struct case_search *all)
 {
     if (!search_is_due(all))
         return STRATA_OK;
@@ -147,10 +147,10 @@ static bool depends_on(const strata_task *t, const char *id)
 }
 
 /* Offers to remove the step from the task to the next one, unless a group only implies it. */
-static void offer_removal(struct out_case *c, const strata_task *t, const char *next)
+static void offer_removal(struct found_case *c, const strata_task *t, const char *next)
 {
     char name[32], label[2 * STRATA_TASK_SIZE + 32];
-    struct out_call call = {{"dep", "remove"}, {next}, .subject = t->id};
+    struct case_call call = {{"dep", "remove"}, {next}, .subject = t->id};
     (void)snprintf(name, sizeof name, "remove-%zu", json_array_size(c->answers) + 1);
 
     if (depends_on(t, next)) {
@@ -162,10 +162,15 @@ static void offer_removal(struct out_case *c, const strata_task *t, const char *
     } else {
         return;
     }
-    out_case_offer(c, (struct out_answer[]){{name, label, .call = call}, {0}});
+    case_offer(c, (struct case_answer[]){{name, label, .call = call}, {0}});
 }
 
-int out_cycle_case_describe(strata *s, struct out_case *c)
+int cycle_case_weigh(strata *s, struct found_case *c)
+{
+    return case_blocks_task(s, c, c->subject);
+}
+
+int cycle_case_describe(strata *s, struct found_case *c)
 {
     json_auto_t *steps = steps_of(out_json_get(c->evidence, "cycle"));
     if (steps == NULL)
@@ -178,11 +183,11 @@ int out_cycle_case_describe(strata *s, struct out_case *c)
 
         char label[STRATA_TASK_SIZE + 8];
         (void)snprintf(label, sizeof label, "task %s", t.id);
-        out_case_show(c, label, t.title);
+        case_show(c, label, t.title);
         offer_removal(c, &t, json_string_value(json_array_get(steps, i + 1)));
     }
 
-    out_case_offer(c, (struct out_answer[]){{"cancel", "Cancel", .call.command = {"cancel"}}, {0}});
-    out_case_set(c, c->json, "meanwhile", json_string("None of these tasks becomes ready."));
+    case_offer(c, (struct case_answer[]){{"cancel", "Cancel", .call.command = {"cancel"}}, {0}});
+    case_say_meanwhile(c, "None of these tasks becomes ready.");
     return STRATA_OK;
 }

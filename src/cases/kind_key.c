@@ -28,7 +28,7 @@ static int note_task(void *keys, const strata_task *t)
     return STRATA_OK;
 }
 
-static int add_case(struct out_cases *all, const char *key, const json_t *entry)
+static int add_case(struct case_search *all, const char *key, const json_t *entry)
 {
     json_t *tasks = json_object_get(entry, "tasks");
     const char *first = out_json_get(json_array_get(tasks, 0), "id");
@@ -40,11 +40,11 @@ static int add_case(struct out_cases *all, const char *key, const json_t *entry)
             : out_json_line("the tasks %s and %s differ, but have the key %s", first, second, key);
 
     uint64_t since_ms = (uint64_t)json_integer_value(json_object_get(entry, "since"));
-    return out_cases_add(all, OUT_KEY, NULL, first, since_ms, title,
-                         json_pack("{s:s,s:b,s:O}", "key", key, "twice", twice, "tasks", tasks));
+    return case_add(all, CASE_KEY, NULL, first, since_ms, title,
+                    json_pack("{s:s,s:b,s:O}", "key", key, "twice", twice, "tasks", tasks));
 }
 
-int out_key_cases_find(struct out_cases *all)
+int key_cases_find(struct case_search *all)
 {
     json_auto_t *keys = json_object();
     int code = keys != NULL ? strata_task_disputes(all->s, note_task, keys) : STRATA_NO_MEMORY;
@@ -56,32 +56,33 @@ int out_key_cases_find(struct out_cases *all)
 
 /* --- describing ------------------------------------------------------------------------------- */
 
-static void show_task(struct out_case *c, const json_t *task)
+static void show_task(struct found_case *c, const json_t *task)
 {
     char label[STRATA_TASK_SIZE + 48];
     (void)snprintf(label, sizeof label, "task %s (%.32s)", out_json_get(task, "id"),
                    out_json_get(task, "state"));
-    out_case_show(c, label, out_json_get(task, "title"));
-    out_case_show(c, "result", out_json_get(task, "result"));
-    out_case_show(c, "reason", out_json_get(task, "reason"));
-    out_case_show(c, "checkpoint", out_json_get(task, "checkpoint"));
+    case_show(c, label, out_json_get(task, "title"));
+    case_show(c, "result", out_json_get(task, "result"));
+    case_show(c, "reason", out_json_get(task, "reason"));
+    case_show(c, "checkpoint", out_json_get(task, "checkpoint"));
 }
 
 /* `number` tells the answers of one command apart. */
-static void offer(struct out_case *c, const char *command, size_t number, const char *id,
+static void offer(struct found_case *c, const char *command, size_t number, const char *id,
                   const char *words)
 {
     char name[32], label[STRATA_TASK_SIZE + 48];
     (void)snprintf(name, sizeof name, "%s-%zu", command, number);
     (void)snprintf(label, sizeof label, "%s %s", words, id);
 
-    struct out_answer answer = {.name = name, .label = label, .call = {.command = {command}}};
+    struct case_answer answer = {.name = name, .label = label, .call = {.command = {command}}};
     answer.call.subject = id;
-    out_case_offer(c, (struct out_answer[]){answer, {0}});
+    case_offer(c, (struct case_answer[]){answer, {0}});
 }
 
-void out_key_case_describe(struct out_case *c)
+int key_case_describe(strata *s, struct found_case *c)
 {
+    (void)s;
     const json_t *tasks = json_object_get(c->evidence, "tasks");
     bool twice = json_is_true(json_object_get(c->evidence, "twice"));
     for (size_t i = 0; i < json_array_size(tasks); i++) {
@@ -95,5 +96,6 @@ void out_key_case_describe(struct out_case *c)
 
     const char *meanwhile = twice ? "Lists show one task, and all results are kept."
                                   : "Each task is handed out, and the key names none of them.";
-    out_case_set(c, c->json, "meanwhile", json_string(meanwhile));
+    case_say_meanwhile(c, meanwhile);
+    return STRATA_OK;
 }

@@ -1,11 +1,11 @@
-/* kind_landing.c - the cases of landing: a queue that is held, and a task that an older program
+/* kind_landing.c - the cases of landing: a queue that is halted, and a task that an older program
  * finished without landing it. */
 #include "cases/cases_internal.h"
 #include "output/landing_output.h"
 #include "output/task_output.h"
 #include "output/text.h"
 
-/* The subject of a hold is its target. No branch can have this name. */
+/* The subject of a halt is its target. No branch can have this name. */
 #define ONLY_CHECKED "(checks)"
 
 static json_t *title_of(const strata_landing_halt *halt)
@@ -40,51 +40,51 @@ static const char *advice_of(const strata_landing_halt *halt)
            "check lacks packages, install them with `strata rules --setup COMMAND`";
 }
 
-static int add_hold(void *all, const strata_landing_halt *halt)
+static int add_halt(void *all, const strata_landing_halt *halt)
 {
     json_t *evidence =
         json_pack("{s:s,s:s,s:s,s:o,s:s}", "target", halt->target, "landing_task", halt->task,
                   "commit", halt->commit, "text", out_json_text(halt->text, strlen(halt->text)),
                   "advice", advice_of(halt));
     const char *subject = halt->target[0] != '\0' ? halt->target : ONLY_CHECKED;
-    return out_cases_add(all, OUT_LANDING, NULL, subject, halt->since_ms, title_of(halt), evidence);
+    return case_add(all, CASE_LANDING, NULL, subject, halt->since_ms, title_of(halt), evidence);
 }
 
 static int add_skipped(void *all, const strata_task *t, uint64_t done_ms)
 {
     json_t *title = out_json_line("an older Strata finished task %s without landing it: %s", t->id,
                                   out_excerpt(t->title).text);
-    return out_cases_add(all, OUT_UNLANDED, NULL, t->id, done_ms, title, json_object());
+    return case_add(all, CASE_UNLANDED, NULL, t->id, done_ms, title, json_object());
 }
 
-int out_landing_cases_find(struct out_cases *all)
+int landing_cases_find(struct case_search *all)
 {
     int code = STRATA_OK;
-    if (out_cases_want(all, OUT_LANDING))
-        code = strata_landing_hold_each(all->s, add_hold, all);
-    if (code == STRATA_OK && out_cases_want(all, OUT_UNLANDED))
+    if (case_is_wanted(all, CASE_LANDING))
+        code = strata_landing_hold_each(all->s, add_halt, all);
+    if (code == STRATA_OK && case_is_wanted(all, CASE_UNLANDED))
         code = strata_landing_skipped_each(all->s, add_skipped, all);
     return code;
 }
 
-static int note_held_up(void *arg, const strata_landing *l)
+static int note_blocked(void *arg, const strata_landing *l)
 {
-    struct out_case *c = arg;
+    struct found_case *c = arg;
     if (strcmp(l->rule.target, out_json_get(c->evidence, "target")) != 0)
         return 0;
 
     json_t *title = out_json_text(l->title, strlen(l->title));
-    return json_object_set_new(c->held_up, l->id, title) == 0 ? 0 : STRATA_NO_MEMORY;
+    return json_object_set_new(c->blocked, l->id, title) == 0 ? 0 : STRATA_NO_MEMORY;
 }
 
-int out_landing_case_weigh(strata *s, struct out_case *c)
+int landing_case_weigh(strata *s, struct found_case *c)
 {
-    return strata_landing_each(s, note_held_up, c);
+    return c->kind == CASE_LANDING ? strata_landing_each(s, note_blocked, c) : STRATA_OK;
 }
 
-static int describe_skipped(strata *s, struct out_case *c)
+static int describe_skipped(strata *s, struct found_case *c)
 {
-    static const struct out_answer answers[] = {
+    static const struct case_answer answers[] = {
         {"land", "Check and land it now", .call.command = {"landing", "add"}},
         {"waive", "Let it stay done", .call.command = {"landing", "waive"}},
         {0},
@@ -94,26 +94,26 @@ static int describe_skipped(strata *s, struct out_case *c)
     if (code != STRATA_OK)
         return code;
 
-    out_case_set(c, c->evidence, "task", out_json_task_details(&d));
-    out_case_show(c, "commit", d.commit[0] != '\0' ? d.commit : "(none was recorded)");
-    out_case_show(c, "branch", d.branch);
-    out_case_offer(c, answers);
-    out_case_set(c, c->json, "meanwhile", json_string("It counts as done, and later tasks go on."));
+    case_set(c, c->evidence, "task", out_json_task_details(&d));
+    case_show(c, "commit", d.commit[0] != '\0' ? d.commit : "(none was recorded)");
+    case_show(c, "branch", d.branch);
+    case_offer(c, answers);
+    case_say_meanwhile(c, "It counts as done, and later tasks go on.");
     return STRATA_OK;
 }
 
-int out_landing_case_describe(strata *s, struct out_case *c)
+int landing_case_describe(strata *s, struct found_case *c)
 {
-    if (c->kind == OUT_UNLANDED)
+    if (c->kind == CASE_UNLANDED)
         return describe_skipped(s, c);
 
-    out_case_show(c, "task", out_json_get(c->evidence, "landing_task"));
-    out_case_show(c, "commit", out_json_get(c->evidence, "commit"));
-    out_case_show(c, "output", out_json_get(c->evidence, "text"));
-    out_case_show(c, "advice", out_json_get(c->evidence, "advice"));
+    case_show(c, "task", out_json_get(c->evidence, "landing_task"));
+    case_show(c, "commit", out_json_get(c->evidence, "commit"));
+    case_show(c, "output", out_json_get(c->evidence, "text"));
+    case_show(c, "advice", out_json_get(c->evidence, "advice"));
 
-    struct out_call retry = {{"landing", "retry"}, .subject = out_json_get(c->evidence, "target")};
-    out_case_offer(c, (struct out_answer[]){{"retry", "Try again", .call = retry}, {0}});
-    out_case_set(c, c->json, "meanwhile", json_string("The tasks wait, and none is blamed."));
+    struct case_call retry = {{"landing", "retry"}, .subject = out_json_get(c->evidence, "target")};
+    case_offer(c, (struct case_answer[]){{"retry", "Try again", .call = retry}, {0}});
+    case_say_meanwhile(c, "The tasks wait, and none is blamed.");
     return STRATA_OK;
 }

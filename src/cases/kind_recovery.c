@@ -1,6 +1,6 @@
 /* kind_recovery.c - what a recovery or a forced move leaves to a person: the evidence of the case
  * "new-keys", and a case for each ledger that went to quarantine. */
-#include "cases/kind_recovery.h"
+#include "cases/cases_internal.h"
 
 #include "core/ledger/cluster_state.h"
 #include "lib/cluster/service_recovery.h"
@@ -18,16 +18,16 @@ static int add_line(json_t *list, json_t *line)
     return json_array_append_new(list, line) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
 }
 
-static void show_lines(struct out_case *c, const char *label, const json_t *lines)
+static void show_lines(struct found_case *c, const char *label, const json_t *lines)
 {
     size_t count = json_array_size(lines);
     for (size_t i = 0; i < count && i < LISTED_MAX; i++)
-        out_case_show(c, label, json_string_value(json_array_get(lines, i)));
+        case_show(c, label, json_string_value(json_array_get(lines, i)));
 
     json_auto_t *more =
         count > LISTED_MAX ? json_sprintf("and %zu more", count - LISTED_MAX) : NULL;
     if (more != NULL)
-        out_case_show(c, label, json_string_value(more));
+        case_show(c, label, json_string_value(more));
 }
 
 /* --- what is left ----------------------------------------------------------------------------- */
@@ -57,13 +57,13 @@ static int note_lock(void *lines, const strata_lock *l)
                                      "left_ms", (json_int_t)l->left_ms));
 }
 
-static json_t *new_list(struct out_case *c, const char *name)
+static json_t *new_list(struct found_case *c, const char *name)
 {
-    out_case_set(c, c->evidence, name, json_array());
+    case_set(c, c->evidence, name, json_array());
     return json_object_get(c->evidence, name);
 }
 
-static void show_advised(struct out_case *c, const char *label, const json_t *names,
+static void show_advised(struct found_case *c, const char *label, const json_t *names,
                          const char *advice)
 {
     json_auto_t *lines = json_array();
@@ -74,7 +74,7 @@ static void show_advised(struct out_case *c, const char *label, const json_t *na
     show_lines(c, label, lines);
 }
 
-static void show_locks(struct out_case *c, const json_t *locks)
+static void show_locks(struct found_case *c, const json_t *locks)
 {
     json_auto_t *lines = json_array();
     for (size_t i = 0; i < json_array_size(locks); i++) {
@@ -89,7 +89,7 @@ static void show_locks(struct out_case *c, const json_t *locks)
 }
 
 /* The service names the machines of the old cluster that this one still looks for. */
-static void show_absent(strata *s, struct out_case *c)
+static void show_absent(strata *s, struct found_case *c)
 {
     struct st_pathname path = st_path_in(strata_state_dir(s), ST_CLUSTER_DIR "/status.json");
     char *text = st_file_read(path.text, ST_FILE_SIZE_MAX, NULL);
@@ -107,16 +107,16 @@ static void show_absent(strata *s, struct out_case *c)
 
 /* The answer names each key. So it covers none that came after the person's look, and the person can
  * take one out. */
-static void offer_retries(struct out_case *c, const json_t *keys)
+static void offer_retries(struct found_case *c, const json_t *keys)
 {
-    static const struct out_answer answers[] = {
+    static const struct case_answer answers[] = {
         {"retry",
          "None of the unstarted keys has run; let them and new keys run",
          {{"coordinator", "clear"}, {"--evidence", "TEXT"}, .subject = ""},
          .input = "How do you know that they have not run, and that no lost key comes again?"},
         {0},
     };
-    out_case_offer(c, answers);
+    case_offer(c, answers);
 
     json_t *answer = json_array_get(c->answers, json_array_size(c->answers) - 1);
     json_t *argv = json_object_get(answer, "argv");
@@ -124,10 +124,10 @@ static void offer_retries(struct out_case *c, const json_t *keys)
         const char *key = json_string_value(json_array_get(keys, i));
         c->failed |= add_line(argv, json_sprintf("--retry=%s", key)) != STRATA_OK;
     }
-    out_case_set(c, answer, "command", out_json_command(argv));
+    case_set(c, answer, "command", case_command_json(argv));
 }
 
-int out_new_keys_case_describe(strata *s, struct out_case *c)
+int new_keys_case_describe(strata *s, struct found_case *c)
 {
     struct leftovers left = {.unstarted = new_list(c, "unstarted_keys")};
     left.started = new_list(c, "started_keys");
@@ -145,16 +145,15 @@ int out_new_keys_case_describe(strata *s, struct out_case *c)
     show_advised(c, "started key", left.started, "it may have run; settle it in its own case");
     show_advised(c, "budget", left.budgets, "frozen; confirm it in its own case");
     show_locks(c, left.locks);
-    out_case_show(c, "locks",
-                  "one that only the lost part knew is free here; its holder may go on for a term");
+    case_show(c, "locks",
+              "one that only the lost part knew is free here; its holder may go on for a term");
     if (json_array_size(left.unstarted) > 0)
         offer_retries(c, left.unstarted);
 
     if (!st_recovery_is_open(s))
         return STRATA_OK;
     show_absent(s, c);
-    out_case_set(c, c->json, "meanwhile",
-                 json_string("No new operation or spend runs, and workers pause."));
+    case_say_meanwhile(c, "No new operation or spend runs, and workers pause.");
     return STRATA_OK;
 }
 
@@ -162,17 +161,17 @@ int out_new_keys_case_describe(strata *s, struct out_case *c)
 
 static int add_if_ledger(void *arg, const strata_quarantined *q)
 {
-    struct out_cases *all = arg;
+    struct case_search *all = arg;
     if (!st_quarantined_is_ledger(all->s, q->name))
         return STRATA_OK;
 
-    return out_cases_add(all, OUT_QUARANTINE, NULL, q->name, q->time_ms,
-                         json_string("this machine had entries that the cluster's ledger lacks; "
-                                     "its ledger is now in quarantine"),
-                         json_object());
+    return case_add(all, CASE_QUARANTINE, NULL, q->name, q->time_ms,
+                    json_string("this machine had entries that the cluster's ledger lacks; "
+                                "its ledger is now in quarantine"),
+                    json_object());
 }
 
-int out_quarantine_cases_find(struct out_cases *all)
+int quarantine_cases_find(struct case_search *all)
 {
     if (!st_exists(st_path_in(strata_state_dir(all->s), ST_CLUSTER_DIR "/machine").text))
         return STRATA_OK;
@@ -187,13 +186,13 @@ static int note_lost(void *list, const struct st_lost_operation *o)
                               out_json_time(o->started_ms), "started_twice", o->started_twice));
 }
 
-int out_lost_operations(strata *s, const char *name, json_t **out)
+int cases_lost_operations(strata *s, const char *name, json_t **out)
 {
     *out = json_array();
     return st_quarantined_each(s, name, note_lost, *out);
 }
 
-json_t *out_lost_operation_line(const json_t *operation)
+json_t *case_lost_operation_line(const json_t *operation)
 {
     bool twice = json_is_true(json_object_get(operation, "started_twice"));
     const char *command = out_json_get(operation, "command");
@@ -204,9 +203,9 @@ json_t *out_lost_operation_line(const json_t *operation)
                          command[0] != '\0' ? ": " : "", out_excerpt(command).text);
 }
 
-int out_quarantine_case_describe(strata *s, struct out_case *c)
+int quarantine_case_describe(strata *s, struct found_case *c)
 {
-    static const struct out_answer answers[] = {
+    static const struct case_answer answers[] = {
         {"restore", "Record them, so that they do not run again", .terminal = true,
          .call = {{"quarantine", "restore"}, .unguarded = true}},
         {"dismiss", "Leave that ledger aside", .terminal = true,
@@ -214,23 +213,22 @@ int out_quarantine_case_describe(strata *s, struct out_case *c)
         {0},
     };
     json_auto_t *operations = NULL;
-    int code = out_lost_operations(s, c->subject, &operations);
+    int code = cases_lost_operations(s, c->subject, &operations);
     if (code == STRATA_NO_MEMORY)
         return code;
     if (code != STRATA_OK)
-        out_case_show(c, "unreadable", strata_last_error(s)->message);
+        case_show(c, "unreadable", strata_last_error(s)->message);
 
     json_auto_t *lines = json_array();
     for (size_t i = 0; i < json_array_size(operations); i++)
-        c->failed |= add_line(lines, out_lost_operation_line(json_array_get(operations, i))) != 0;
+        c->failed |= add_line(lines, case_lost_operation_line(json_array_get(operations, i))) != 0;
     show_lines(c, "only there", lines);
-    out_case_set(c, c->evidence, "operations", json_incref(operations));
+    case_set(c, c->evidence, "operations", json_incref(operations));
 
     bool has_none = code == STRATA_OK && json_array_size(operations) == 0;
     if (has_none)
-        out_case_show(c, "operations", "the cluster knows each one that it has started");
-    out_case_offer(c, has_none ? answers + 1 : answers);
-    out_case_set(c, c->json, "meanwhile",
-                 json_string(has_none ? "All work goes on." : "These keys can run a second time."));
+        case_show(c, "operations", "the cluster knows each one that it has started");
+    case_offer(c, has_none ? answers + 1 : answers);
+    case_say_meanwhile(c, has_none ? "All work goes on." : "These keys can run a second time.");
     return STRATA_OK;
 }

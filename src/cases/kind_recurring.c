@@ -1,4 +1,4 @@
-/* kind_recurring.c - the case of a recurring task that does not run. Each rule has at most one. */
+/* kind_recurring.c - the case of a recurring task that does not run. Each has at most one. */
 #include "cases/cases_internal.h"
 #include "output/recurring_output.h"
 
@@ -7,13 +7,13 @@
 /* One or two skips are ordinary: a long run, or a machine that was off. */
 #define SKIPS_FOR_A_CASE 3
 
-struct rule_search {
-    struct out_cases *all;
+struct recurring_search {
+    struct case_search *all;
     bool sees_claims;
 };
 
-/* NULL: the rule is well. */
-static json_t *trouble_of(const struct rule_search *search, const strata_recurrence *r)
+/* NULL: the recurring task is well. */
+static json_t *trouble_of(const struct recurring_search *search, const strata_recurrence *r)
 {
     if (r->fault[0] != '\0')
         return out_json_line("%s", r->fault);
@@ -27,9 +27,9 @@ static json_t *trouble_of(const struct rule_search *search, const strata_recurre
     return NULL;
 }
 
-static int add_rule(void *arg, const strata_task *t)
+static int add_recurring(void *arg, const strata_task *t)
 {
-    const struct rule_search *search = arg;
+    const struct recurring_search *search = arg;
     const strata_recurrence *r = strata_task_recurrence(t);
     if (strcmp(t->state, STRATA_STATE_RECURRING) != 0)
         return STRATA_OK;
@@ -40,26 +40,23 @@ static int add_rule(void *arg, const strata_task *t)
 
     /* A row of skips begins with the occurrence that waited. So the case keeps its id. */
     uint64_t since_ms = r->skips > 0 ? r->skips_since_ms : r->time_ms;
-    return out_cases_add(search->all, OUT_RECURRING, NULL, t->id,
-                         since_ms != 0 ? since_ms : t->created_ms,
-                         out_json_line("recurring task %s (%s): %s", t->id,
-                                       out_excerpt(t->title).text, json_string_value(trouble)),
-                         json_object());
+    return case_add(search->all, CASE_RECURRING, NULL, t->id,
+                    since_ms != 0 ? since_ms : t->created_ms,
+                    out_json_line("recurring task %s (%s): %s", t->id, out_excerpt(t->title).text,
+                                  json_string_value(trouble)),
+                    json_object());
 }
 
-int out_recurring_cases_find(struct out_cases *all)
+int recurring_cases_find(struct case_search *all)
 {
-    if (!out_cases_want(all, OUT_RECURRING))
-        return STRATA_OK;
-
-    struct rule_search search = {all, strata_coordinator_here(all->s) == STRATA_OK};
-    return strata_recurring_each(all->s, add_rule, &search);
+    struct recurring_search search = {all, strata_coordinator_here(all->s) == STRATA_OK};
+    return strata_recurring_each(all->s, add_recurring, &search);
 }
 
-int out_recurring_case_describe(strata *s, struct out_case *c)
+int recurring_case_describe(strata *s, struct found_case *c)
 {
-    /* Resuming a rule that runs makes it forget the times before now. */
-    static const struct out_answer answers[] = {
+    /* Resuming a recurring task that runs makes it forget the times before now. */
+    static const struct case_answer answers[] = {
         {"go-on", "Go on with the next time", .call = {{"update"}, .options = {"--state", "open"}}},
         {"start", "Start it now", .call = {{"update"}, .options = {"--start-now"}}},
         {"pause", "Pause the rule", .call = {{"update"}, .options = {"--state", "paused"}},
@@ -72,11 +69,10 @@ int out_recurring_case_describe(strata *s, struct out_case *c)
     if (code != STRATA_OK)
         return code;
 
-    out_case_set(c, c->evidence, "task", out_json_task_details(&d));
-    out_case_show(c, "rule", out_rule_summary(&d.task).text);
-    out_case_show(c, "for", d.task.agent);
-    out_case_offer(c, answers);
-    out_case_set(c, c->json, "meanwhile",
-                 json_string("The rule goes on. The case ends when an occurrence has run."));
+    case_set(c, c->evidence, "task", out_json_task_details(&d));
+    case_show(c, "rule", out_rule_summary(&d.task).text);
+    case_show(c, "for", d.task.agent);
+    case_offer(c, answers);
+    case_say_meanwhile(c, "The rule goes on. The case ends when an occurrence has run.");
     return STRATA_OK;
 }

@@ -1,6 +1,6 @@
 /* kind_stop.c - the cases in which a whole copy refuses work: of its state on disk, of the role
  * of the coordinator, and of its cluster. */
-#include "cases/kind_recovery.h"
+#include "cases/cases_internal.h"
 #include "core/ledger/cluster_state.h"
 #include "store/system/file_replace.h"
 
@@ -38,44 +38,44 @@
     }
 
 static const struct stop_text {
-    enum out_case_kind kind;
+    enum case_kind kind;
     const char *name, *title, *advice, *meanwhile;
-    struct out_answer answers[3];
+    struct case_answer answers[3];
 } texts[] = {
-    [STRATA_STOP_DAMAGED] = {OUT_STORAGE,
+    [STRATA_STOP_DAMAGED] = {CASE_STORAGE,
                              "damaged",
                              "the log of this copy is damaged",
                              "a repair moves damaged parts aside, and deletes nothing",
                              NO_WRITES,
                              {{"repair", "Repair it", .terminal = true,
                                .call = {{"doctor"}, {"--fix"}, .subject = "", .unguarded = true}}}},
-    [STRATA_STOP_EPOCHS] = {OUT_STORAGE,
+    [STRATA_STOP_EPOCHS] = {CASE_STORAGE,
                             "epochs",
                             "this workspace has reached its limit of epochs",
                             "",
                             NO_WRITES,
                             {FOLD_EPOCHS}},
-    [STOP_EPOCHS_LOW] = {OUT_STORAGE,
+    [STOP_EPOCHS_LOW] = {CASE_STORAGE,
                          "epochs-low",
                          "this workspace is running out of epochs",
                          "",
                          WRITES_GO_ON,
                          {FOLD_EPOCHS}},
-    [STOP_FOLDED_EPOCHS_LOW] = {OUT_STORAGE,
+    [STOP_FOLDED_EPOCHS_LOW] = {CASE_STORAGE,
                                 "epochs-end",
                                 "this workspace has to move to a new one before its epochs end",
                                 "",
                                 WRITES_GO_ON,
                                 {{"export", "See how", .terminal = true,
                                   .call = {{"help", "export"}, .subject = "", .unguarded = true}}}},
-    [STRATA_STOP_DISK_FULL] = {OUT_STORAGE,
+    [STRATA_STOP_DISK_FULL] = {CASE_STORAGE,
                                "disk-full",
                                "the disk of this workspace is full",
                                "free some space on it; Strata then goes on by itself",
                                NO_WRITES,
                                {{0}}},
     [STRATA_STOP_NEW_KEYS] =
-        {OUT_COORDINATOR,
+        {CASE_COORDINATOR,
          "new-keys",
          "after a recovery, a forced move or a restore, every new once-only key starts in doubt",
          "a key that only the lost part of the ledger knew would run a second time; so let the "
@@ -86,7 +86,7 @@ static const struct stop_text {
            {{"coordinator", "clear"}, {"--evidence", "TEXT"}, .subject = ""},
            .input = "How do you know that no lost key comes again?"}}},
     [STRATA_STOP_SEALED] =
-        {OUT_COORDINATOR,
+        {CASE_COORDINATOR,
          "sealed",
          "the ledger is sealed for another copy, which may not have accepted it",
          "bring the ledger there with `strata sync --ledger` on both copies, or "
@@ -95,7 +95,7 @@ static const struct stop_text {
          "No copy decides about claims, locks and once-only operations.",
          {ANOTHER_DECIDES}},
     [STRATA_STOP_SEALED_FOR_HERE] =
-        {OUT_COORDINATOR,
+        {CASE_COORDINATOR,
          "to-accept",
          "the ledger is sealed for this copy, and waits to be accepted",
          "",
@@ -103,7 +103,7 @@ static const struct stop_text {
          {{"accept", "Let this copy decide", .terminal = true,
            .call = {{"coordinator", "move"}, {"--accept"}, .subject = ""}}}},
     [STRATA_STOP_ROLE_LOST] =
-        {OUT_COORDINATOR,
+        {CASE_COORDINATOR,
          "copied",
          "this state was copied or restored, so it does not decide any more",
          "if two copies decide, an operation can run twice; so take over only if the original is "
@@ -116,7 +116,7 @@ static const struct stop_text {
            .input = "What happened to it?",
            .terminal = true}}},
     [STRATA_STOP_SERVICE_DOWN] =
-        {OUT_CLUSTER,
+        {CASE_CLUSTER,
          "service",
          "the cluster's service does not run on this machine",
          "",
@@ -124,7 +124,7 @@ static const struct stop_text {
          {{"start", "Start it", .terminal = true,
            .call = {{"cluster", "start"}, .subject = "", .unguarded = true}}}},
     [STOP_LEDGER_DAMAGED] =
-        {OUT_STORAGE,
+        {CASE_STORAGE,
          "ledger-damaged",
          "the ledger of this copy is damaged",
          "",
@@ -134,7 +134,7 @@ static const struct stop_text {
           {"give-up", "No repair helps; give the ledger up", .terminal = true,
            .call = {{"doctor"}, {"--fix", "--give-up-ledger"}, .subject = "", .unguarded = true}}}},
     [STOP_LEDGER_GONE] =
-        {OUT_STORAGE,
+        {CASE_STORAGE,
          "ledger-gone",
          "the ledger of this copy is gone",
          "if another copy has it, `strata merge-state` of that copy brings it back",
@@ -144,7 +144,7 @@ static const struct stop_text {
            {{"coordinator", "move"}, {"--force", "--reason", "TEXT"}, .subject = ""},
            .input = "What happened to it?",
            .terminal = true}}},
-    [STOP_NO_MAJORITY] = {OUT_CLUSTER,
+    [STOP_NO_MAJORITY] = {CASE_CLUSTER,
                           "unavailable",
                           "the cluster is unavailable",
                           "",
@@ -172,13 +172,13 @@ static int note_stop(void *arg, const strata_stop *stop)
 static json_t *id_of(strata *s, const struct stop_text *text)
 {
     strata_coordinator ledger;
-    if (text->kind == OUT_COORDINATOR && strata_coordinator_get(s, &ledger) == STRATA_OK)
+    if (text->kind == CASE_COORDINATOR && strata_coordinator_get(s, &ledger) == STRATA_OK)
         return json_sprintf("coordinator:%s/%s:%" PRIx64, text->name, ledger.place,
                             ledger.generation);
-    return json_sprintf("%s:%s:0", out_case_kinds[text->kind], text->name);
+    return json_sprintf("%s:%s:0", case_kind_names[text->kind], text->name);
 }
 
-static int add_stop(struct out_cases *all, int stop, uint64_t since_ms, const char *advice)
+static int add_stop(struct case_search *all, int stop, uint64_t since_ms, const char *advice)
 {
     const struct stop_text *text = &texts[stop];
     json_auto_t *id = id_of(all->s, text);
@@ -193,11 +193,11 @@ static int add_stop(struct out_cases *all, int stop, uint64_t since_ms, const ch
         seen.shown != NULL)
         return STRATA_OK;
 
-    return out_cases_add(all, text->kind, json_string_value(id), text->name, since_ms,
-                         json_string(text->title), json_pack("{s:s}", "advice", advice));
+    return case_add(all, text->kind, json_string_value(id), text->name, since_ms,
+                    json_string(text->title), json_pack("{s:s}", "advice", advice));
 }
 
-static int add_outage(struct out_cases *all)
+static int add_outage(struct case_search *all)
 {
     struct st_pathname path = st_path_in(strata_state_dir(all->s), ST_CLUSTER_DIR "/status.json");
     char *text = st_file_read(path.text, ST_FILE_SIZE_MAX, NULL);
@@ -215,7 +215,7 @@ static int add_outage(struct out_cases *all)
     return add_stop(all, STOP_NO_MAJORITY, since_ms, advice != NULL ? advice : "");
 }
 
-static int add_ledger_damage(struct out_cases *all)
+static int add_ledger_damage(struct case_search *all)
 {
     strata_error why = *strata_last_error(all->s);
     struct st_pathname logs = st_path_in(strata_state_dir(all->s), "strong/log");
@@ -224,7 +224,7 @@ static int add_ledger_damage(struct out_cases *all)
     return add_stop(all, STOP_LEDGER_DAMAGED, since_ms, why.message);
 }
 
-static int add_ledger_loss(struct out_cases *all)
+static int add_ledger_loss(struct case_search *all)
 {
     const char *state = strata_state_dir(all->s);
     bool exists = st_exists(st_path_in(state, "strong").text);
@@ -236,11 +236,11 @@ static int add_ledger_loss(struct out_cases *all)
 }
 
 /* The stop at the limit of epochs, or the warning before it. Both name the cause. */
-static int add_epochs(struct out_cases *all, const struct stops *stops)
+static int add_epochs(struct case_search *all, const struct stops *stops)
 {
     /* `prime` and `doctor` ask for these kinds to learn what stops work. A warning does not. */
     bool stopped = stops->present[STRATA_STOP_EPOCHS];
-    if (!stopped && all->query->kinds == OUT_STOP_KINDS)
+    if (!stopped && all->query->kinds == CASE_STOP_KINDS)
         return STRATA_OK;
 
     /* If damage hides the count, its own case says so. */
@@ -257,11 +257,8 @@ static int add_epochs(struct out_cases *all, const struct stops *stops)
     return add_stop(all, stop, (uint64_t)st_file_mtime_ns(logs.text) / 1000000, epochs.text);
 }
 
-int out_stop_cases_find(struct out_cases *all)
+int stop_cases_find(struct case_search *all)
 {
-    if (all->query->kinds != 0 && (all->query->kinds & OUT_STOP_KINDS) == 0)
-        return STRATA_OK;
-
     struct stops stops = {0};
     int code = strata_stop_each(all->s, note_stop, &stops);
     if (code == STRATA_DAMAGED)
@@ -284,7 +281,7 @@ int out_stop_cases_find(struct out_cases *all)
 
 /* --- describing ------------------------------------------------------------------------------- */
 
-int out_stop_case_describe(strata *s, struct out_case *c)
+int stop_case_describe(strata *s, struct found_case *c)
 {
     const struct stop_text *text = texts;
     while (strcmp(text->name, c->subject) != 0)
@@ -292,9 +289,9 @@ int out_stop_case_describe(strata *s, struct out_case *c)
 
     strata_coordinator ledger;
     if (text == &texts[STRATA_STOP_SEALED] && strata_coordinator_get(s, &ledger) == STRATA_OK)
-        out_case_show(c, "sealed for", ledger.successor);
-    out_case_show(c, "advice", out_json_get(c->evidence, "advice"));
-    out_case_offer(c, text->answers);
-    out_case_set(c, c->json, "meanwhile", json_string(text->meanwhile));
-    return text == &texts[STRATA_STOP_NEW_KEYS] ? out_new_keys_case_describe(s, c) : STRATA_OK;
+        case_show(c, "sealed for", ledger.successor);
+    case_show(c, "advice", out_json_get(c->evidence, "advice"));
+    case_offer(c, text->answers);
+    case_say_meanwhile(c, text->meanwhile);
+    return text == &texts[STRATA_STOP_NEW_KEYS] ? new_keys_case_describe(s, c) : STRATA_OK;
 }

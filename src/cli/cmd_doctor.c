@@ -122,7 +122,7 @@ static void tell_lost_role(struct examination *x)
 static void tell_stops(struct examination *x)
 {
     json_auto_t *page = NULL;
-    (void)out_waiting(x->c->s, &(struct out_waiting_query){.kinds = OUT_STOP_KINDS}, &page);
+    (void)cases_list(x->c->s, &(struct case_query){.kinds = CASE_STOP_KINDS}, &page);
 
     const json_t *cases = json_object_get(page, "cases");
     for (size_t i = 0; i < json_array_size(cases); i++) {

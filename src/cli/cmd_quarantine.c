@@ -1,5 +1,5 @@
 /* cmd_quarantine.c - `strata quarantine`: what was set aside from the logs. */
-#include "cases/kind_recovery.h"
+#include "cases/cases.h"
 #include "cli/base/cli.h"
 #include "cli/ledger/cli_ledger.h"
 #include "lib/cluster/service_recovery.h"
@@ -37,14 +37,14 @@ static int cmd_quarantine_list(struct cli *c)
 static int show_ledger(struct cli *c, const char *name)
 {
     json_auto_t *operations = NULL;
-    int code = out_lost_operations(c->s, name, &operations);
+    int code = cases_lost_operations(c->s, name, &operations);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
         return cli_pack(c, "{s:o,s:O}", "name", cli_string(name), "operations", operations);
 
     for (size_t i = 0; i < json_array_size(operations); i++) {
-        json_auto_t *line = out_lost_operation_line(json_array_get(operations, i));
+        json_auto_t *line = case_lost_operation_line(json_array_get(operations, i));
         out_need_memory(line != NULL);
         cli_line("%s", json_string_value(line));
     }

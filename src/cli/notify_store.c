@@ -64,10 +64,10 @@ json_t *notify_targets(const struct page_link *link)
 
 unsigned notify_kinds(const char *word)
 {
-    for (int kind = 0; kind < OUT_CASE_KINDS; kind++)
-        if (st_str_equal(st_str_of(word), st_str_of(out_case_kinds[kind])))
+    for (int kind = 0; kind < CASE_KINDS; kind++)
+        if (st_str_equal(st_str_of(word), st_str_of(case_kind_names[kind])))
             return 1U << kind;
-    return st_str_equal(st_str_of(word), ST_STR("needs-you")) ? (1U << OUT_CASE_KINDS) - 1 : 0;
+    return st_str_equal(st_str_of(word), ST_STR("needs-you")) ? (1U << CASE_KINDS) - 1 : 0;
 }
 
 const char *notify_task(const char *word)

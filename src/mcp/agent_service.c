@@ -85,9 +85,8 @@ static int read_pending(FILE *f, strata *s)
 {
     json_t *waiting = NULL, *one;
     size_t i;
-    int code = out_waiting(s, &(struct out_waiting_query){.limit = LISTED_MAX}, &waiting);
-    json_array_foreach(json_object_get(waiting, "cases"), i, one)
-        out_put_case(f, one, CASE_LINES_MAX);
+    int code = cases_list(s, &(struct case_query){.limit = LISTED_MAX}, &waiting);
+    json_array_foreach(json_object_get(waiting, "cases"), i, one) case_put(f, one, CASE_LINES_MAX);
     json_decref(waiting);
     return code;
 }

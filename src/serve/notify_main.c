@@ -135,7 +135,7 @@ static bool find_events(const struct notifier *n, const json_t *targets)
     json_auto_t *waiting = NULL;
     int code = strata_open(n->tree, &options, &s, &error);
     if (code == STRATA_OK) {
-        code = out_waiting(s, &(struct out_waiting_query){.brief = true}, &waiting);
+        code = cases_list(s, &(struct case_query){.brief = true}, &waiting);
         for (size_t i = 0; code == STRATA_OK && i < json_array_size(targets); i++)
             code = select_events(s, json_array_get(targets, i), json_object_get(waiting, "cases"));
         error = *strata_last_error(s);

@@ -43,7 +43,7 @@ static int agent_await(struct action_call *call)
     struct say_words until = say_stamp(out_now_ms() + term_ms);
 
     json_auto_t *holders = NULL;
-    int code = out_holders(call->s, &holders);
+    int code = cases_holders(call->s, &holders);
     if (code != STRATA_OK)
         return code;
 

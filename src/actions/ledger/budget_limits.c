@@ -230,8 +230,8 @@ static int budget_confirm(struct action_call *call)
 static int budget_ack(struct action_call *call)
 {
     json_auto_t *waiting = NULL;
-    struct out_waiting_query query = {.kinds = 1U << OUT_BUDGET, .brief = true};
-    int code = out_waiting(call->s, &query, &waiting);
+    struct case_query query = {.kinds = 1U << CASE_BUDGET, .brief = true};
+    int code = cases_list(call->s, &query, &waiting);
     if (code != STRATA_OK)
         return code;
 

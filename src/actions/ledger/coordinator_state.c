@@ -81,8 +81,8 @@ static int coordinator_clear(struct action_call *call)
 static int coordinator_ack(struct action_call *call)
 {
     json_auto_t *waiting = NULL;
-    struct out_waiting_query query = {.kinds = 1U << OUT_COORDINATOR, .brief = true};
-    int code = out_waiting(call->s, &query, &waiting);
+    struct case_query query = {.kinds = 1U << CASE_COORDINATOR, .brief = true};
+    int code = cases_list(call->s, &query, &waiting);
     if (code != STRATA_OK)
         return code;
 

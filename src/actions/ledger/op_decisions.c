@@ -109,10 +109,10 @@ static int op_again(struct action_call *call)
 static uint64_t latest_seen_ms(const struct action_call *call)
 {
     const char *id = action_text(call, &param_shown_case);
-    enum out_case_kind kind;
+    enum case_kind kind;
     char subject[STRATA_NAME_SIZE_MAX + 1];
     uint64_t since_ms;
-    if (id != NULL && out_case_id_split(id, &kind, subject, &since_ms))
+    if (id != NULL && case_id_split(id, &kind, subject, &since_ms))
         return since_ms;
     return UINT64_MAX;
 }
@@ -151,7 +151,7 @@ static int op_accept(struct action_call *call)
         return action_usage(call, "give either a key or --all");
 
     json_auto_t *failures = NULL;
-    int code = out_failed_commands(call->s, &failures);
+    int code = cases_failed_commands(call->s, &failures);
     if (code != STRATA_OK)
         return code;
 

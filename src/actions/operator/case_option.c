@@ -21,7 +21,7 @@ const char *case_id(struct action_call *call)
 struct say_words case_gone_message(strata *s, const char *id)
 {
     json_auto_t *settled = NULL;
-    bool is_known = out_case_settled(s, id, &settled) == STRATA_OK && settled != NULL;
+    bool is_known = case_settled(s, id, &settled) == STRATA_OK && settled != NULL;
 
     struct say_words message;
     if (is_known)

@@ -22,7 +22,7 @@ static int list_entry(void *arg, const strata_pending *entry)
     struct action_call *call = arg;
     if (!action_list_next(call))
         return 1;
-    return action_list_append(call, out_json_pending(entry));
+    return action_list_append(call, case_pending_json(entry));
 }
 
 /* --- values that were overwritten unseen ------------------------------------------------------ */
@@ -35,9 +35,9 @@ static void put_unseen(FILE *f, const json_t *entry)
 
     const json_t *items = json_object_get(entry, "items");
     (void)fputs("  was ", f);
-    out_put_candidate(f, json_array_get(items, 0), false);
+    case_put_candidate(f, json_array_get(items, 0), false);
     (void)fputs("  now ", f);
-    out_put_candidate(f, json_array_get(items, 1), false);
+    case_put_candidate(f, json_array_get(items, 1), false);
 }
 
 static int list_unseen(struct action_call *call)
@@ -74,7 +74,7 @@ static int show_case(struct action_call *call, json_t *open_case)
 {
     json_auto_t *settled = NULL;
     if (open_case == NULL) {
-        int code = out_case_settled(call->s, case_id(call), &settled);
+        int code = case_settled(call->s, case_id(call), &settled);
         if (code != STRATA_OK)
             return code;
     }
@@ -93,7 +93,7 @@ static void case_text(struct action_call *call, FILE *f)
 {
     const json_t *settled = json_object_get(call->result, "settled");
     if (json_is_null(settled))
-        out_put_case(f, json_object_get(call->result, "case"), 0);
+        case_put(f, json_object_get(call->result, "case"), 0);
     else
         say_line(f, "settled %s: %s", say_age(out_json_get_ms(settled, "time")).text,
                  out_json_get(settled, "text"));
@@ -171,7 +171,7 @@ static void cases_text(struct action_call *call, FILE *f)
     for (size_t i = 0; i < json_array_size(cases); i++) {
         if (i > 0)
             (void)fputc('\n', f);
-        out_put_case(f, json_array_get(cases, i), CASE_LINES_LISTED);
+        case_put(f, json_array_get(cases, i), CASE_LINES_LISTED);
     }
     if (json_array_size(cases) == 0)
         (void)fputs("nothing is pending\n", f);
@@ -196,8 +196,8 @@ static int pending(struct action_call *call)
         return list_unseen(call);
 
     json_auto_t *waiting = NULL;
-    struct out_waiting_query query = {.id = case_id(call), .limit = action_limit(call)};
-    int code = out_waiting(call->s, &query, &waiting);
+    struct case_query query = {.id = case_id(call), .limit = action_limit(call)};
+    int code = cases_list(call->s, &query, &waiting);
     if (code != STRATA_OK)
         return code;
 

@@ -246,7 +246,7 @@ static const char *case_as_text(struct action_call *call, const json_t *open_cas
     size_t size = 0;
     FILE *f = open_memstream(&text, &size);
     out_need_memory(f != NULL);
-    out_put_case(f, open_case, CASE_LINES_LISTED);
+    case_put(f, open_case, CASE_LINES_LISTED);
     out_need_memory(fclose(f) == 0);
 
     const char *kept = action_format(call, "%s", text);
@@ -262,7 +262,7 @@ static int refuse_changed(struct action_call *call, const char *id)
         return code;
 
     json_auto_t *waiting = NULL;
-    (void)out_waiting(call->s, &(struct out_waiting_query){.id = id}, &waiting);
+    (void)cases_list(call->s, &(struct case_query){.id = id}, &waiting);
     const json_t *open_case = json_array_get(json_object_get(waiting, "cases"), 0);
     if (open_case != NULL)
         call->error.details = case_as_text(call, open_case);

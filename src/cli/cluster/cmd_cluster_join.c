@@ -209,8 +209,8 @@ static int check_generation(struct cli *c, const json_t *welcome)
 static void warn_of_quarantine(struct cli *c)
 {
     json_auto_t *waiting = NULL;
-    struct out_waiting_query query = {.kinds = 1U << OUT_QUARANTINE};
-    (void)out_waiting(c->s, &query, &waiting);
+    struct case_query query = {.kinds = 1U << CASE_QUARANTINE};
+    (void)cases_list(c->s, &query, &waiting);
 
     const json_t *cases = json_object_get(waiting, "cases");
     for (size_t i = 0; i < json_array_size(cases); i++) {

@@ -27,7 +27,7 @@ static int check_case(struct cli *c, const char *id, int *turn)
     json_auto_t *open = NULL;
     int code = strata_answer_turn(c->s, c->wait_ms != 0 ? c->wait_ms : TURN_WAIT_MS, turn);
     if (code == STRATA_OK)
-        code = out_waiting(c->s, &(struct out_waiting_query){.id = id, .brief = true}, &open);
+        code = cases_list(c->s, &(struct case_query){.id = id, .brief = true}, &open);
     if (code != STRATA_OK)
         return cli_fail(c, code);
 

@@ -103,34 +103,34 @@ static void put_replica(const strata_replica_info *r)
 /* "pending    3 (strata pending): 1 in doubt, 2 failed" */
 static void put_waiting(const json_t *waiting)
 {
-    static const char *const words[OUT_CASE_KINDS] = {[OUT_CONFLICT] = "in conflict",
-                                                      [OUT_OVERLAP] = "overlapping",
-                                                      [OUT_DOUBT] = "in doubt",
-                                                      [OUT_APPROVAL] = "to approve",
-                                                      [OUT_FAILED] = "failed",
-                                                      [OUT_REVIEW] = "to review",
-                                                      [OUT_SILENT] = "silent",
-                                                      [OUT_REMOVAL] = "with missing lines",
-                                                      [OUT_COMMAND] = "about failed commands",
-                                                      [OUT_STORAGE] = "about the storage",
-                                                      [OUT_COORDINATOR] = "about the coordinator",
-                                                      [OUT_CLUSTER] = "about the cluster",
-                                                      [OUT_RECURRING] = "about a recurring task",
-                                                      [OUT_QUESTION] = "to answer",
-                                                      [OUT_STOPPED] = "about a stopped worker",
-                                                      [OUT_KEY] = "about a key",
-                                                      [OUT_QUARANTINE] =
-                                                          "about a ledger in quarantine",
-                                                      [OUT_CYCLE] = "about a cycle of tasks"};
+    static const char *const words[CASE_KINDS] = {[CASE_CONFLICT] = "in conflict",
+                                                  [CASE_OVERLAP] = "overlapping",
+                                                  [CASE_DOUBT] = "in doubt",
+                                                  [CASE_APPROVAL] = "to approve",
+                                                  [CASE_FAILED] = "failed",
+                                                  [CASE_REVIEW] = "to review",
+                                                  [CASE_SILENT] = "silent",
+                                                  [CASE_REMOVAL] = "with missing lines",
+                                                  [CASE_COMMAND] = "about failed commands",
+                                                  [CASE_STORAGE] = "about the storage",
+                                                  [CASE_COORDINATOR] = "about the coordinator",
+                                                  [CASE_CLUSTER] = "about the cluster",
+                                                  [CASE_RECURRING] = "about a recurring task",
+                                                  [CASE_QUESTION] = "to answer",
+                                                  [CASE_STOPPED] = "about a stopped worker",
+                                                  [CASE_KEY] = "about a key",
+                                                  [CASE_QUARANTINE] =
+                                                      "about a ledger in quarantine",
+                                                  [CASE_CYCLE] = "about a cycle of tasks"};
     const json_t *counts = json_object_get(waiting, "counts");
     const char *before = " (strata pending): ";
     cli_put("pending    %lld", json_integer_value(json_object_get(waiting, "total")));
-    for (int kind = 0; kind < OUT_CASE_KINDS; kind++) {
-        json_int_t count = json_integer_value(json_object_get(counts, out_case_kinds[kind]));
+    for (int kind = 0; kind < CASE_KINDS; kind++) {
+        json_int_t count = json_integer_value(json_object_get(counts, case_kind_names[kind]));
         if (count == 0)
             continue;
         cli_put("%s%lld %s", before, count,
-                words[kind] != NULL ? words[kind] : out_case_kinds[kind]);
+                words[kind] != NULL ? words[kind] : case_kind_names[kind]);
         before = ", ";
     }
     (void)putchar('\n');
@@ -177,7 +177,7 @@ static int cmd_status(struct cli *c)
     strata_status st = {0};
     strata_task_totals tasks = {0};
     json_auto_t *waiting = NULL;
-    int code = out_waiting(c->s, &(struct out_waiting_query){.limit = 1, .brief = true}, &waiting);
+    int code = cases_list(c->s, &(struct case_query){.limit = 1, .brief = true}, &waiting);
     json_auto_t *pauses = NULL;
     if (code == STRATA_OK)
         code = out_pauses(c->s, &pauses);

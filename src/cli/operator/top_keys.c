@@ -101,7 +101,7 @@ static void undo_answer(struct top *t)
 /* The terminal's own clipboard also works through ssh. */
 static void copy_command(struct top *t)
 {
-    json_auto_t *arguments = top_arguments(t), *command = out_json_command(arguments);
+    json_auto_t *arguments = top_arguments(t), *command = case_command_json(arguments);
     json_auto_t *encoded = out_json_base64(json_string_value(command), json_string_length(command));
     if (arguments != NULL && encoded != NULL)
         cli_draw(stdout, "\033]52;c;%s\a", json_string_value(encoded));

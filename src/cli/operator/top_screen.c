@@ -91,7 +91,7 @@ static json_t *evidence_lines(const struct top *t, size_t lines_max, size_t widt
     FILE *f = open_memstream(&text, &size);
     out_need_memory(f != NULL);
     if (t->open != NULL)
-        out_put_evidence(f, t->open, lines_max);
+        case_put_evidence(f, t->open, lines_max);
     out_need_memory(fclose(f) == 0);
     add_wrapped(lines, PLAIN, text, width);
     free(text);
@@ -111,7 +111,7 @@ static json_t *answer_lines(const struct top *t, size_t width)
             i + 1 == t->chosen ? '>' : ' ', i + 1,
             out_json_get(json_array_get(answers, i), "label"));
     if (t->chosen != 0) {
-        json_auto_t *arguments = top_arguments(t), *command = out_json_command(arguments);
+        json_auto_t *arguments = top_arguments(t), *command = case_command_json(arguments);
         out_need_memory(command != NULL);
         char clean[512];
         add_wrapped(lines, PLAIN, out_clean(json_string_value(command), clean, sizeof clean),

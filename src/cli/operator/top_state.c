@@ -77,7 +77,7 @@ static void follow_open_case(struct top *t)
     if (t->open == NULL) {
         top_open_case(t, t->open_index);
     } else if (t->settled == NULL) {
-        (void)out_case_settled(t->c->s, id, &entry);
+        (void)case_settled(t->c->s, id, &entry);
         t->settled = entry != NULL ? out_json_line("Settled: %s", out_json_get(entry, "text"))
                                    : json_string("This case no longer waits.");
     }
@@ -106,7 +106,7 @@ int top_read(struct top *t)
     strata *s = t->c->s;
     json_auto_t *waiting = NULL, *holders = NULL, *timeline = NULL;
     json_auto_t *agents = json_array(), *tasks = json_pack("[[],[],[],[],[]]");
-    int code = out_waiting(s, &(struct out_waiting_query){.limit = ROWS_MAX}, &waiting);
+    int code = cases_list(s, &(struct case_query){.limit = ROWS_MAX}, &waiting);
     json_auto_t *pauses = NULL;
     if (code == STRATA_OK)
         code = out_pauses(s, &pauses);
@@ -114,7 +114,7 @@ int top_read(struct top *t)
     if (code == STRATA_OK)
         code = out_landing_overview(s, &landing);
     if (code == STRATA_OK)
-        code = out_holders(s, &holders);
+        code = cases_holders(s, &holders);
     if (code == STRATA_OK)
         code = strata_agent_each(s, note_agent, agents);
     if (code == STRATA_OK)

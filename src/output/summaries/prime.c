@@ -416,8 +416,8 @@ static int add_tasks(struct prime *p, enum prime_list list)
 static void read_stops(struct prime *p)
 {
     json_auto_t *page = NULL;
-    struct out_waiting_query query = {.kinds = OUT_STOP_KINDS, .brief = true};
-    note_failure(p, out_waiting(p->s, &query, &page));
+    struct case_query query = {.kinds = CASE_STOP_KINDS, .brief = true};
+    note_failure(p, cases_list(p->s, &query, &page));
 
     const json_t *first = json_array_get(json_object_get(page, "cases"), 0);
     if (first != NULL)

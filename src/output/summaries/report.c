@@ -260,7 +260,7 @@ static int add_present(strata *s, size_t limit, json_t *report)
     int code = report_count_unfinished(s, (strata_task_query){.size = sizeof(strata_task_query)},
                                        &unfinished);
     if (code == STRATA_OK)
-        code = out_waiting(s, &(struct out_waiting_query){.limit = limit, .brief = true}, &waiting);
+        code = cases_list(s, &(struct case_query){.limit = limit, .brief = true}, &waiting);
     if (code != STRATA_OK)
         return code;
 
