@@ -8,7 +8,7 @@
 #ifndef ST_HOST_CHILD_H
 #define ST_HOST_CHILD_H
 
-#include "formats/agent_costs.h"
+#include "clients/agent_costs.h"
 #include "host/host.h"
 #include "remote/reach.h"
 #include "store/system/process.h"

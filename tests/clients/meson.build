@@ -1,1 +1,3 @@
 # The tests of src/clients/.
+test('headless', executable('test_headless', 'test_headless.c', include_directories: test_inc,
+    dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]))

@@ -3,7 +3,7 @@
 #define ST_RUN_SCREEN_H
 
 #include "cli/base/cli.h"
-#include "formats/agent_costs.h"
+#include "clients/agent_costs.h"
 
 enum run_event_kind {
     RUN_STARTED,    /* a job began an attempt */

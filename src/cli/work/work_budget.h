@@ -6,7 +6,7 @@
 #define ST_WORK_BUDGET_H
 
 #include "cli/base/cli.h"
-#include "formats/agent_costs.h"
+#include "clients/agent_costs.h"
 
 extern const struct cli_option opt_work_budget, opt_work_up_to, opt_work_rate;
 

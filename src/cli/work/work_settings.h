@@ -3,7 +3,7 @@
 #define ST_CLI_WORK_SETTINGS_H
 
 #include "cli/base/cli.h"
-#include "formats/headless_command.h"
+#include "clients/headless_command.h"
 
 /* Each job is three processes and an agent. No machine or account bears more. */
 #define WORK_JOBS_MAX 256

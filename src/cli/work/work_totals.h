@@ -9,7 +9,7 @@
 #ifndef ST_WORK_TOTALS_H
 #define ST_WORK_TOTALS_H
 
-#include "formats/agent_costs.h"
+#include "clients/agent_costs.h"
 
 /* Sets `booked` of each conversation that the file knows. */
 void work_totals_recall(const char *state_dir, struct agent_costs *costs);

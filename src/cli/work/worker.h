@@ -16,7 +16,7 @@
 #include "cli/work/work_budget.h"
 #include "cli/work/work_settings.h"
 #include "cli/work/work_tally.h"
-#include "formats/headless_result.h"
+#include "clients/headless_result.h"
 #include "host/child.h"
 #include "store/system/file_replace.h"
 #include "trees/task_tree.h"

@@ -2,7 +2,7 @@
 #ifndef ST_HEADLESS_RESULT_H
 #define ST_HEADLESS_RESULT_H
 
-#include "formats/json_events.h"
+#include "clients/json_events.h"
 
 #define HEADLESS_ERROR_SIZE 400
 

@@ -4,9 +4,9 @@
  * A model may quote a message about a limit. So a limit counts only in a member that the client
  * fills in itself, and only if the run then fails. docs/run-clients.md lists those members.
  */
-#include "formats/headless_result.h"
+#include "clients/headless_result.h"
 
-#include "formats/limit_times.h"
+#include "clients/limit_times.h"
 #include "output/json.h"
 #include "output/text.h"
 #include "store/system/alloc.h"

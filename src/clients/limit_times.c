@@ -1,5 +1,5 @@
 /* limit_times.c - see limit_times.h. */
-#include "formats/limit_times.h"
+#include "clients/limit_times.h"
 
 #include "core/base.h"
 #include "core/date.h"

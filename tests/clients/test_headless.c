@@ -1,7 +1,7 @@
 /* test_headless.c - the commands of headless clients, and what their output means. The events have the
  * members that the clients print; tests/cli/agents/real_runs.py checks that against the clients. */
-#include "formats/headless_command.h"
-#include "formats/headless_result.h"
+#include "clients/headless_command.h"
+#include "clients/headless_result.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

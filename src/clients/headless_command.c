@@ -5,7 +5,7 @@
  * and commits in its directory, the check, and Strata's everyday commands. If the person passes an
  * option that the command would have, such as a mode of permissions, the person's is the only one.
  */
-#include "formats/headless_command.h"
+#include "clients/headless_command.h"
 
 #include "core/base.h"
 #include "output/words.h"

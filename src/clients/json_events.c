@@ -1,5 +1,5 @@
 /* json_events.c - see json_events.h. */
-#include "formats/json_events.h"
+#include "clients/json_events.h"
 
 #include "store/system/alloc.h"
 

@@ -1,5 +1,5 @@
 /* agent_costs.c - see agent_costs.h. */
-#include "formats/agent_costs.h"
+#include "clients/agent_costs.h"
 
 #include "output/json.h"
 

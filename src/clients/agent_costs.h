@@ -2,7 +2,7 @@
 #ifndef ST_AGENT_COSTS_H
 #define ST_AGENT_COSTS_H
 
-#include "formats/json_events.h"
+#include "clients/json_events.h"
 
 /* COST_STATED is in the budget's own unit: a line {"strata_cost": "1.25"}. */
 enum cost_measure { COST_STATED, COST_DOLLARS, COST_TOKENS, COST_REQUESTS, COST_MEASURES };

@@ -2,7 +2,7 @@
 #ifndef ST_HEADLESS_COMMAND_H
 #define ST_HEADLESS_COMMAND_H
 
-#include "formats/agent_costs.h"
+#include "clients/agent_costs.h"
 
 enum headless_client {
     HEADLESS_OTHER, /* any command of the person's */
