@@ -1,2 +1,5 @@
 program_sources += files(
+  'leader.c',
+  'leader_brakes.c',
+  'verdict.c',
 )

@@ -23,7 +23,7 @@
 /* Jobs that die so often in a row would die again. */
 #define DEATHS_MAX 8
 
-struct leader {
+struct run_leader {
     struct cli *c;
     const struct work_settings *settings;
     const char *name, *reviewer;
@@ -61,7 +61,7 @@ static void on_signal(int number)
 
 /* --- giving orders ---------------------------------------------------------------------------- */
 
-static unsigned count_jobs(const struct leader *l, enum run_job_state state)
+static unsigned count_jobs(const struct run_leader *l, enum run_job_state state)
 {
     unsigned count = 0;
     for (size_t i = 0; i < l->job_count; i++)
@@ -69,12 +69,12 @@ static unsigned count_jobs(const struct leader *l, enum run_job_state state)
     return count;
 }
 
-static bool has_no_job_at_work(const struct leader *l)
+static bool has_no_job_at_work(const struct run_leader *l)
 {
     return count_jobs(l, JOB_BUSY) + count_jobs(l, JOB_ASKED) == 0;
 }
 
-static void begin_to_end(struct leader *l, int status)
+static void begin_to_end(struct run_leader *l, int status)
 {
     l->is_ending = true;
     if (l->status == 0)
@@ -82,7 +82,7 @@ static void begin_to_end(struct leader *l, int status)
 }
 
 /* NULL: none could be started. */
-static struct run_job *idle_job(struct leader *l, bool reviews)
+static struct run_job *idle_job(struct run_leader *l, bool reviews)
 {
     struct run_job *first = l->jobs + (reviews ? l->settings->jobs : 0);
     struct run_job *absent = NULL;
@@ -103,14 +103,14 @@ static struct run_job *idle_job(struct leader *l, bool reviews)
 }
 
 struct review_search {
-    const struct leader *l;
+    const struct run_leader *l;
     char *task;
 };
 
 static int note_review(void *arg, const strata_task *t)
 {
     struct review_search *search = arg;
-    const struct leader *l = search->l;
+    const struct run_leader *l = search->l;
     if (json_integer_value(json_object_get(l->review_tries, t->id)) >= REVIEW_TRIES_MAX)
         return STRATA_OK;
 
@@ -124,7 +124,7 @@ static int note_review(void *arg, const strata_task *t)
 }
 
 /* Reviews come first, because other tasks wait for them. */
-static void ask_a_job(struct leader *l)
+static void ask_a_job(struct run_leader *l)
 {
     struct job_order order = {.is_alone = has_no_job_at_work(l), .amount = l->amount};
     (void)snprintf(order.taker, sizeof order.taker, "%s", l->name);
@@ -149,7 +149,7 @@ static void ask_a_job(struct leader *l)
 
 /* --- hearing reports -------------------------------------------------------------------------- */
 
-static void count_review_try(struct leader *l, const char *task)
+static void count_review_try(struct run_leader *l, const char *task)
 {
     json_int_t tries = json_integer_value(json_object_get(l->review_tries, task)) + 1;
     out_need_memory(json_object_set_new(l->review_tries, task, json_integer(tries)) == 0);
@@ -157,7 +157,7 @@ static void count_review_try(struct leader *l, const char *task)
         run_announce(l->c, RUN_WAITS, task, "its review is left to a person", 0);
 }
 
-static void count_release(struct leader *l, const char *task)
+static void count_release(struct run_leader *l, const char *task)
 {
     json_int_t releases = json_integer_value(json_object_get(l->releases, task)) + 1;
     out_need_memory(json_object_set_new(l->releases, task, json_integer(releases)) == 0);
@@ -181,7 +181,7 @@ static void count_release(struct leader *l, const char *task)
     run_announce(l->c, RUN_FAILED, task, reason, 0);
 }
 
-static void hear_end(struct leader *l, struct run_job *job, const struct job_report *report)
+static void hear_end(struct run_leader *l, struct run_job *job, const struct job_report *report)
 {
     l->should_ask = true;
     l->deaths = 0;
@@ -197,7 +197,7 @@ static void hear_end(struct leader *l, struct run_job *job, const struct job_rep
 }
 
 /* Its claim ends with it, and its watchdog ends its command. */
-static void hear_death(struct leader *l, struct run_job *job)
+static void hear_death(struct run_leader *l, struct run_job *job)
 {
     int status = run_job_finish(job);
     bool has_said_why = job->process.signal == 0 && status != 0;
@@ -211,7 +211,7 @@ static void hear_death(struct leader *l, struct run_job *job)
         cli_warn(l->c, "%s was killed; another job takes its place", job->name);
 }
 
-static void hear(struct leader *l, struct run_job *job)
+static void hear(struct run_leader *l, struct run_job *job)
 {
     struct job_report report;
     if (!st_link_receive(job->link, &report, sizeof report)) {
@@ -251,7 +251,7 @@ static void hear(struct leader *l, struct run_job *job)
     }
 }
 
-static void listen(struct leader *l, int ms)
+static void listen(struct run_leader *l, int ms)
 {
     int fds[2 * WORK_JOBS_MAX + 1];
     bool readable[2 * WORK_JOBS_MAX + 1];
@@ -272,7 +272,7 @@ static void listen(struct leader *l, int ms)
 
 /* --- the loop --------------------------------------------------------------------------------- */
 
-static void update_outlook(struct leader *l)
+static void update_outlook(struct run_leader *l)
 {
     uint64_t cursor = 0, now_ms = st_clock_ms(ST_CLOCK_AWAKE);
     (void)strata_events_end(l->c->s, &cursor);
@@ -287,7 +287,7 @@ static void update_outlook(struct leader *l)
 }
 
 /* For when no job is at work, and nothing lands. */
-static bool is_worth_waiting(struct leader *l)
+static bool is_worth_waiting(struct run_leader *l)
 {
     if (l->settings->follows)
         return true;
@@ -305,7 +305,7 @@ static bool is_worth_waiting(struct leader *l)
 }
 
 /* Looks at the workspace, and gives the next order. False: the run is over. */
-static bool decide(struct leader *l)
+static bool decide(struct run_leader *l)
 {
     l->looked_ms = st_clock_ms(ST_CLOCK_AWAKE);
     bool lands = l->settings->lands && run_lander_look(&l->lander);
@@ -329,7 +329,7 @@ static bool decide(struct leader *l)
     return !l->is_last_ask || allowed > 0;
 }
 
-static void lead(struct leader *l)
+static void lead(struct run_leader *l)
 {
     while (interrupts < 2 && !l->is_exhausted) {
         if (interrupts == 1 && !l->is_ending) {
@@ -353,7 +353,7 @@ static void lead(struct leader *l)
     }
 }
 
-static void end_all(struct leader *l)
+static void end_all(struct run_leader *l)
 {
     for (size_t i = 0; i < l->job_count; i++)
         run_job_dismiss(&l->jobs[i]);
@@ -391,7 +391,7 @@ static int note_target(void *found, const char *channel, const char *task,
     return STRATA_OK;
 }
 
-static void say_if_shared(struct leader *l)
+static void say_if_shared(struct run_leader *l)
 {
     bool has_target = false;
     (void)strata_landing_rule_each(l->c->s, note_target, &has_target);
@@ -405,7 +405,7 @@ static void say_if_shared(struct leader *l)
                     : "Git, and a rule for landing");
 }
 
-static int exit_status(struct leader *l)
+static int exit_status(struct run_leader *l)
 {
     if (!l->settings->is_run)
         return l->status;
@@ -418,16 +418,16 @@ static int exit_status(struct leader *l)
 
 int run_lead(struct cli *c, const struct work_settings *settings)
 {
-    struct leader l = {.c = c,
-                       .settings = settings,
-                       .name = name_of(c, settings),
-                       .job_count = 2 * (size_t)settings->jobs,
-                       .brakes = {.c = c, .settings = settings},
-                       .lander = {.c = c, .setup = settings->setup},
-                       .review_tries = json_object(),
-                       .releases = json_object(),
-                       .should_ask = true,
-                       .worked_ms = st_clock_ms(ST_CLOCK_AWAKE)};
+    struct run_leader l = {.c = c,
+                           .settings = settings,
+                           .name = name_of(c, settings),
+                           .job_count = 2 * (size_t)settings->jobs,
+                           .brakes = {.c = c, .settings = settings},
+                           .lander = {.c = c, .setup = settings->setup},
+                           .review_tries = json_object(),
+                           .releases = json_object(),
+                           .should_ask = true,
+                           .worked_ms = st_clock_ms(ST_CLOCK_AWAKE)};
     l.reviewer = cli_format(c, "%.40s-reviewer", l.name);
     l.jobs = calloc(l.job_count, sizeof *l.jobs);
     out_need_memory(l.jobs != NULL);

@@ -1,0 +1,565 @@
+/* leader.c - see leader.h. */
+#include "run/leader_internal.h"
+
+/* The outlook reads each open task, so it is kept. But claims and pauses end without a record, so it
+ * is read again after this time. */
+#define OUTLOOK_MS 10000
+/* A halted queue tries new work, which may be the fix. That begins within this time. */
+#define SETTLE_MS 2000
+/* A lander that ends this often without doing anything has said why. */
+#define LANDER_DEATHS_MAX 3
+
+/* --- the state -------------------------------------------------------------------------------- */
+
+size_t leader_size(uint32_t jobs, uint32_t task_count)
+{
+    return sizeof(struct leader) + 2 * (size_t)jobs * sizeof(struct leader_job) +
+           task_count * sizeof(struct leader_task);
+}
+
+void leader_init(struct leader *l, const struct leader_settings *settings, uint32_t task_count)
+{
+    ST_ASSERT(settings->jobs > 0);
+    memset(l, 0, leader_size(settings->jobs, task_count));
+    l->settings = *settings;
+    l->task_count = task_count;
+}
+
+static uint32_t job_count(const struct leader *l)
+{
+    return 2 * l->settings.jobs;
+}
+
+static struct leader_task *task_row(struct leader *l, uint32_t task)
+{
+    ST_ASSERT(task >= 1 && task <= l->task_count);
+    return (struct leader_task *)(void *)(l->jobs + job_count(l)) + (task - 1);
+}
+
+void leader_grow(struct leader *l, uint32_t task_count)
+{
+    ST_ASSERT(task_count > l->task_count);
+    uint32_t known = l->task_count;
+    l->task_count = task_count;
+    memset(task_row(l, known + 1), 0, (task_count - known) * sizeof(struct leader_task));
+}
+
+static uint32_t count_jobs(const struct leader *l, enum leader_job_state state)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < job_count(l); i++)
+        count += l->jobs[i].state == state;
+    return count;
+}
+
+static bool has_no_job_at_work(const struct leader *l)
+{
+    return count_jobs(l, JOB_BUSY) + count_jobs(l, JOB_ASKED) == 0;
+}
+
+static void begin_to_end(struct leader *l, int status)
+{
+    l->is_ending = true;
+    if (l->status == 0)
+        l->status = status;
+}
+
+static void lead_on(struct leader_turn *t, enum leader_order_kind kind, enum leader_phase phase)
+{
+    leader_give(t, (struct leader_order){.kind = kind});
+    t->l->phase = phase;
+}
+
+/* --- trees ------------------------------------------------------------------------------------ */
+
+static void note_spare_tree(struct leader *l, uint32_t task)
+{
+    struct leader_task *row = task_row(l, task);
+    if (!l->settings.has_trees || row->has_spare_tree)
+        return;
+
+    row->has_spare_tree = true;
+    l->spare_trees++;
+}
+
+/* Git removes a tree's directory first, and its own entry second. The lock goes last. So a lock without
+ * a directory shows that a process was killed in between, and that the entry may be left. */
+static void hear_of_tree(struct leader_turn *t, const struct leader_event *found)
+{
+    if (found->has_directory)
+        note_spare_tree(t->l, found->task);
+    else
+        leader_give(t, (struct leader_order){.kind = LEADER_REMOVE_REMAINS, .task = found->task});
+}
+
+/* False: there is none. */
+static bool remove_a_tree(struct leader_turn *t)
+{
+    struct leader *l = t->l;
+    if (l->spare_trees == 0)
+        return false;
+
+    uint32_t task = 1;
+    while (!task_row(l, task)->has_spare_tree)
+        task++;
+
+    task_row(l, task)->has_spare_tree = false;
+    l->spare_trees--;
+    leader_give(t, (struct leader_order){.kind = LEADER_REMOVE_TREE, .task = task});
+    return true;
+}
+
+/* Other processes land and are killed, too. So all trees are looked at, when a run begins and ends. */
+static void list_trees(struct leader_turn *t, enum leader_phase phase)
+{
+    lead_on(t, t->l->settings.has_trees ? LEADER_LIST_TREES : LEADER_WAIT, phase);
+}
+
+/* --- the ends of a turn ----------------------------------------------------------------------- */
+
+/* Removing a tree takes a while, so that is put off until the jobs have their orders. */
+static void rest(struct leader_turn *t)
+{
+    bool has_tidied = count_jobs(t->l, JOB_ASKED) == 0 && remove_a_tree(t);
+    uint64_t ms = has_tidied ? 0 : LEADER_LOOK_MS;
+    leader_give(t, (struct leader_order){.kind = LEADER_WAIT, .ms = ms});
+    t->l->phase = LEADER_WAITS;
+}
+
+static void close_run(struct leader_turn *t)
+{
+    struct leader *l = t->l;
+    ST_ASSERT(l->interrupts == 2 || has_no_job_at_work(l));
+    memset(l->jobs, 0, job_count(l) * sizeof *l->jobs);
+    l->lander.runs = false;
+
+    leader_give(t, (struct leader_order){.kind = LEADER_DISMISS_ALL});
+    list_trees(t, LEADER_TIDIES);
+}
+
+static void tidy(struct leader_turn *t)
+{
+    if (remove_a_tree(t))
+        lead_on(t, LEADER_WAIT, LEADER_TIDIES);
+    else
+        lead_on(t, LEADER_EXIT, LEADER_IS_OVER);
+}
+
+/* --- asking a job ----------------------------------------------------------------------------- */
+
+bool leader_may_review(const struct leader *l, uint32_t task)
+{
+    ST_ASSERT(task >= 1 && task <= l->task_count);
+    const struct leader_task *rows = (const void *)(l->jobs + job_count(l));
+    if (rows[task - 1].review_tries >= LEADER_REVIEW_TRIES_MAX)
+        return false;
+
+    /* The agent that handed it in may still be at work in its tree. */
+    for (uint32_t i = 0; i < job_count(l); i++)
+        if (l->jobs[i].state == JOB_BUSY && l->jobs[i].task == task)
+            return false;
+    return true;
+}
+
+/* One that runs already is preferred. */
+static uint32_t free_job(const struct leader *l, bool reviews)
+{
+    uint32_t first = reviews ? l->settings.jobs : 0;
+    uint32_t absent = UINT32_MAX;
+    for (uint32_t i = first; i < first + l->settings.jobs; i++) {
+        if (l->jobs[i].state == JOB_IDLE)
+            return i;
+        if (l->jobs[i].state == JOB_ABSENT && absent == UINT32_MAX)
+            absent = i;
+    }
+
+    ST_ASSERT(absent != UINT32_MAX);
+    return absent;
+}
+
+static void ask_a_job(struct leader_turn *t, uint32_t review)
+{
+    struct leader *l = t->l;
+    ST_ASSERT(!l->is_ending);
+    ST_ASSERT(!l->brakes.has_stopped && !l->brakes.is_refused && !l->brakes.awaits_recovery);
+    ST_ASSERT(review == 0 || leader_may_review(l, review));
+
+    uint32_t index = free_job(l, review != 0);
+    struct leader_job *job = &l->jobs[index];
+    leader_give(t, (struct leader_order){.kind = LEADER_ASK_JOB,
+                                         .job = index,
+                                         .task = review,
+                                         .is_new = job->state == JOB_ABSENT,
+                                         .is_alone = has_no_job_at_work(l),
+                                         .amount = l->amount});
+
+    job->state = JOB_ASKED;
+    job->task = review;
+    job->asked_ms = t->now.awake_ms;
+    job->knows_limit = true;
+    rest(t);
+}
+
+/* Reviews come first, because other tasks wait for them. */
+static void use_a_free_job(struct leader_turn *t)
+{
+    struct leader *l = t->l;
+    uint32_t allowed = brakes_allowed_jobs(t);
+    if (l->is_last_ask && allowed == 0)
+        close_run(t);
+    else if (count_jobs(l, JOB_BUSY) >= allowed)
+        rest(t);
+    else if (l->settings.reviews)
+        lead_on(t, LEADER_FIND_REVIEW, LEADER_FINDS_REVIEW);
+    else
+        ask_a_job(t, 0);
+}
+
+/* --- looking ---------------------------------------------------------------------------------- */
+
+/* For when no job is at work, and nothing lands. */
+static bool is_worth_waiting(const struct leader_turn *t)
+{
+    const struct leader *l = t->l;
+    ST_ASSERT(l->has_outlook);
+    if (brakes_allowed_jobs(t) == 0)
+        return l->has_ready || l->may_get_more;
+    if (!l->settings.is_run)
+        return t->now.awake_ms - l->worked_ms < l->settings.wait_ms;
+
+    /* Whoever pauses a run means to resume it. */
+    return l->may_get_more || (l->brakes.is_paused && l->has_ready);
+}
+
+/* The outlook comes before the order. So what becomes ready in between is still found. */
+static void follow_outlook(struct leader_turn *t)
+{
+    t->l->is_last_ask = !is_worth_waiting(t);
+    use_a_free_job(t);
+}
+
+static void hear_outlook(struct leader_turn *t, const struct leader_outlook *n)
+{
+    /* A claim in another channel may be what a task waits for, or count against --at-once. */
+    bool may_be_freed = n->claimed_anywhere > 0 && n->ready + n->waiting > 0;
+    bool others_work = n->claimed > 0 || n->in_review > n->free_reviews || may_be_freed;
+
+    struct leader *l = t->l;
+    l->has_ready = !n->is_unread && n->ready + n->free_reviews > 0;
+    l->may_get_more = n->is_unread || others_work || n->due_soon > 0;
+    l->has_outlook = true;
+    l->outlook_ms = t->now.awake_ms;
+    follow_outlook(t);
+}
+
+/* Starts the lander if that is needed. Returns whether it can still land something without a person. */
+static bool see_landing(struct leader_turn *t, const struct leader_sight *sight)
+{
+    struct leader_lander *lander = &t->l->lander;
+    if (!t->l->settings.lands || !sight->has_work_to_land || lander->deaths >= LANDER_DEATHS_MAX)
+        return false;
+
+    if (!lander->runs) {
+        lander->runs = true;
+        lander->news_ms = t->now.awake_ms;
+        leader_give(t, (struct leader_order){.kind = LEADER_START_LANDER});
+    }
+
+    bool has_a_task = lander->is_busy || sight->lander_has_task;
+    bool may_begin = t->now.awake_ms - lander->news_ms < SETTLE_MS;
+    return !sight->queue_is_halted || has_a_task || may_begin;
+}
+
+static void hear_sight(struct leader_turn *t, const struct leader_sight *sight)
+{
+    struct leader *l = t->l;
+    bool lands = see_landing(t, sight);
+    brakes_see(t, sight);
+    bool is_quiet = has_no_job_at_work(l) && !lands;
+
+    bool is_at_limit = l->settings.limit != 0 && l->attempts >= l->settings.limit;
+    if (l->is_ending || is_at_limit) {
+        if (is_quiet)
+            close_run(t);
+        else
+            rest(t);
+        return;
+    }
+
+    if (sight->has_changed || t->now.awake_ms - l->outlook_ms >= OUTLOOK_MS)
+        l->has_outlook = false;
+
+    bool may_end = is_quiet && !l->settings.follows;
+    bool needs_person = l->brakes.has_stopped || l->brakes.is_refused;
+    if (!may_end || needs_person) {
+        l->is_last_ask = may_end;
+        use_a_free_job(t);
+    } else if (l->has_outlook) {
+        follow_outlook(t);
+    } else {
+        lead_on(t, LEADER_READ_OUTLOOK, LEADER_READS_OUTLOOK);
+    }
+}
+
+static void begin_turn(struct leader_turn *t)
+{
+    struct leader *l = t->l;
+    for (uint32_t i = 0; i < job_count(l); i++)
+        if (l->jobs[i].state == JOB_BUSY)
+            brakes_job_runs(t, &l->jobs[i]);
+
+    bool is_asking = count_jobs(l, JOB_ASKED) > 0;
+    bool is_due = l->should_ask || t->now.awake_ms - l->looked_ms >= LEADER_LOOK_MS;
+    if (l->interrupts == 2 || l->is_exhausted) {
+        close_run(t);
+    } else if (is_due && !is_asking) {
+        l->should_ask = false;
+        l->looked_ms = t->now.awake_ms;
+        lead_on(t, LEADER_LOOK, LEADER_LOOKS);
+    } else {
+        rest(t);
+    }
+}
+
+/* --- hearing the jobs ------------------------------------------------------------------------- */
+
+static void count_review_try(struct leader_turn *t, uint32_t task)
+{
+    struct leader_task *row = task_row(t->l, task);
+    ST_ASSERT(row->review_tries < LEADER_REVIEW_TRIES_MAX);
+    row->review_tries++;
+    if (row->review_tries < LEADER_REVIEW_TRIES_MAX)
+        return;
+
+    leader_give(
+        t, (struct leader_order){.kind = LEADER_TELL, .notice = NOTICE_REVIEW_LEFT, .task = task});
+}
+
+/* If another job has taken the task again, the order does nothing. Its next release then repeats it. */
+static void count_release(struct leader_turn *t, uint32_t task)
+{
+    struct leader_task *row = task_row(t->l, task);
+    row->releases++;
+    if (row->releases < LEADER_RELEASES_MAX)
+        return;
+
+    leader_give(
+        t, (struct leader_order){.kind = LEADER_FAIL_TASK, .task = task, .count = row->releases});
+}
+
+static void hear_end(struct leader_turn *t, const struct leader_event *report, bool reviews)
+{
+    struct leader *l = t->l;
+    enum job_news news = report->outcome.news;
+    l->should_ask = true;
+    l->has_outlook = false;
+    l->deaths = 0;
+    l->worked_ms = t->now.awake_ms;
+    l->lander.news_ms = t->now.awake_ms;
+
+    if (!reviews && report->outcome.lost_claim && l->settings.is_run)
+        count_release(t, report->task);
+    if (!reviews && news == JOB_NOT_NOW)
+        l->attempts--;
+
+    if (reviews && news == JOB_SUCCEEDED)
+        task_row(l, report->task)->review_tries = 0;
+    else if (reviews && news != JOB_NOT_NOW)
+        count_review_try(t, report->task);
+    brakes_job_ended(t, report);
+}
+
+static void hear_report(struct leader_turn *t, const struct leader_event *report)
+{
+    struct leader *l = t->l;
+    struct leader_job *job = &l->jobs[report->job];
+    bool reviews = report->job >= l->settings.jobs;
+    bool had_begun = job->state == JOB_BUSY;
+    ST_ASSERT(had_begun || job->state == JOB_ASKED);
+    if (report->amount > l->amount)
+        l->amount = report->amount;
+
+    if (report->outcome.news == JOB_BEGAN) {
+        ST_ASSERT(!had_begun && report->task != 0);
+        job->task = report->task;
+        job->state = JOB_BUSY;
+        l->attempts += !reviews;
+        l->should_ask = true;
+        return;
+    }
+
+    if (report->outcome.news != JOB_NOTHING) {
+        ST_ASSERT(had_begun && report->task == job->task);
+        hear_end(t, report, reviews);
+    } else if (reviews) {
+        count_review_try(t, job->task);
+        l->should_ask = true;
+    } else {
+        l->attempts -= had_begun;
+        l->is_exhausted = l->is_last_ask && !had_begun;
+    }
+
+    memset(job, 0, sizeof *job);
+    if (report->status == 0) {
+        job->state = JOB_IDLE;
+        return;
+    }
+
+    leader_give(t, (struct leader_order){.kind = LEADER_REAP_JOB, .job = report->job});
+    begin_to_end(l, report->status);
+}
+
+/* Its claim ends with it, and its watchdog ends its command. */
+static void hear_death(struct leader_turn *t, const struct leader_event *death)
+{
+    struct leader *l = t->l;
+    struct leader_job *job = &l->jobs[death->job];
+    ST_ASSERT(job->state != JOB_ABSENT);
+    memset(job, 0, sizeof *job);
+    l->should_ask = true;
+    if (death->status != 0) {
+        begin_to_end(l, death->status);
+        return;
+    }
+
+    l->deaths++;
+    if (l->deaths >= LEADER_DEATHS_MAX) {
+        leader_tell(t, NOTICE_TOO_MANY_DEATHS);
+        begin_to_end(l, LEADER_STATUS_DEATHS);
+        return;
+    }
+
+    leader_give(t, (struct leader_order){
+                       .kind = LEADER_TELL, .notice = NOTICE_JOB_KILLED, .job = death->job});
+}
+
+/* --- hearing the lander and the person -------------------------------------------------------- */
+
+static void hear_lander(struct leader_turn *t, const struct leader_event *news)
+{
+    struct leader *l = t->l;
+    l->should_ask = true;
+    l->lander.is_busy = news->landing == LANDING_CHECKING;
+    l->lander.news_ms = t->now.awake_ms;
+
+    bool is_done = news->landing == LANDING_LANDED || news->landing == LANDING_CHECKED;
+    if (is_done && news->task != 0)
+        note_spare_tree(l, news->task);
+    if (is_done || news->landing == LANDING_RETURNED)
+        l->lander.deaths = 0;
+}
+
+static void hear_landers_end(struct leader *l)
+{
+    ST_ASSERT(l->lander.runs);
+    l->should_ask = true;
+    l->lander.runs = false;
+    l->lander.is_busy = false;
+    l->lander.deaths++;
+}
+
+static void hear_interrupt(struct leader_turn *t, bool is_urgent)
+{
+    struct leader *l = t->l;
+    if (!is_urgent && !l->is_ending && l->phase != LEADER_TIDIES)
+        leader_tell(t, NOTICE_FINISHING);
+
+    l->interrupts = is_urgent || l->interrupts > 0 ? 2 : 1;
+    l->should_ask = true;
+    begin_to_end(l, 0);
+}
+
+/* --- one step --------------------------------------------------------------------------------- */
+
+/* To start the command again is an answer to its case of quick failures. */
+static void begin_run(struct leader_turn *t)
+{
+    t->l->should_ask = true;
+    t->l->worked_ms = t->now.awake_ms;
+    leader_give(t, (struct leader_order){.kind = LEADER_RESUME});
+    list_trees(t, LEADER_WAITS);
+}
+
+static bool is_expected(const struct leader *l, const struct leader_event *event)
+{
+    switch (event->kind) {
+    case LEADER_BEGIN:
+        return l->phase == LEADER_IS_NEW;
+    case LEADER_SAW:
+        return l->phase == LEADER_LOOKS;
+    case LEADER_OUTLOOK:
+        return l->phase == LEADER_READS_OUTLOOK;
+    case LEADER_REVIEW_FOUND:
+        return l->phase == LEADER_FINDS_REVIEW;
+    case LEADER_JOB_REPORTED:
+    case LEADER_JOB_DIED:
+        return l->phase == LEADER_WAITS && event->job < job_count(l);
+    case LEADER_TURN:
+    case LEADER_INTERRUPTED:
+    case LEADER_TREE_FOUND:
+        return l->phase == LEADER_WAITS || l->phase == LEADER_TIDIES;
+    default:
+        return l->phase != LEADER_IS_NEW && l->phase != LEADER_IS_OVER;
+    }
+}
+
+static void hear(struct leader_turn *t, const struct leader_event *event)
+{
+    switch (event->kind) {
+    case LEADER_BEGIN:
+        begin_run(t);
+        break;
+    case LEADER_TURN:
+        if (t->l->phase == LEADER_TIDIES)
+            tidy(t);
+        else
+            begin_turn(t);
+        break;
+    case LEADER_SAW:
+        hear_sight(t, &event->sight);
+        break;
+    case LEADER_OUTLOOK:
+        hear_outlook(t, &event->outlook);
+        break;
+    case LEADER_REVIEW_FOUND:
+        ask_a_job(t, event->task);
+        break;
+    case LEADER_JOB_REPORTED:
+        hear_report(t, event);
+        break;
+    case LEADER_JOB_DIED:
+        hear_death(t, event);
+        break;
+    case LEADER_LANDER_SAID:
+        hear_lander(t, event);
+        break;
+    case LEADER_LANDER_ENDED:
+        hear_landers_end(t->l);
+        break;
+    case LEADER_INTERRUPTED:
+        hear_interrupt(t, event->is_urgent);
+        break;
+    case LEADER_TREE_FOUND:
+        hear_of_tree(t, event);
+        break;
+    case LEADER_TASK_FAILED:
+        task_row(t->l, event->task)->releases = 0;
+        break;
+    case LEADER_LIMIT_UNSTORED:
+        t->l->brakes.limit_is_stored = false;
+        break;
+    }
+}
+
+void leader_decide(struct leader *l, const struct leader_event *event, struct leader_time now,
+                   struct leader_orders *orders)
+{
+    ST_ASSERT(is_expected(l, event));
+    orders->count = 0;
+    hear(&(struct leader_turn){l, now, orders}, event);
+
+    uint32_t asked = count_jobs(l, JOB_ASKED);
+    ST_ASSERT(asked <= 1);
+    ST_ASSERT(asked + count_jobs(l, JOB_BUSY) <= l->settings.jobs);
+    ST_ASSERT(l->spare_trees <= l->task_count);
+}
