@@ -23,6 +23,8 @@ is_cold() {
         case $argument in
         */src/actions/*.c | */src/audit/*.c | */src/cli/*.c | */src/formats/*.c | */src/mcp/*.c) return 0 ;;
         */src/serve/*.c | */src/sync/*.c | */src/lib/cluster/*.c | */src/lib/storage/*.c) return 0 ;;
+        */src/machine/*.c | */src/remote/*.c | */src/clients/*.c | */src/host/*.c | */src/git/*.c) return 0 ;;
+        */src/trees/*.c | */src/landing/*.c | */src/run/*.c) return 0 ;;
         esac
     done
     return 1

@@ -26,7 +26,6 @@ for target in "$@"; do
     sources=
     [ "$target" != merge_lines ] || sources="-DST_LINES_EDITS_MAX=12 src/markdown/line_merge.c"
     [ "$target" != shell_naming ] || sources=src/cli/agents/shell_naming.c
-    [ "$target" != cluster_addresses ] || sources=src/cli/cluster/cluster_addresses.c
     # shellcheck disable=SC2086 # lists of words
     ${CLANG:-clang} $flags "fuzz/fuzz_$target.c" $sources "$dir/all.a" -ljansson -lyaml -lsqlite3 -lxxhash -lmd4c -lutf8proc -o "$dir/fuzz_$target"
     mkdir -p "$dir/corpus/$target"

@@ -1,8 +1,8 @@
 /* cmd_access.c - `strata access`: a person grants, lists and revokes the secrets of remote agents. */
-#include "cli/access_link.h"
 #include "cli/cluster/cli_cluster.h"
 #include "cli/ledger/cli_ledger.h"
 #include "lib/cluster/service_access.h"
+#include "machine/access_link.h"
 #include "markdown/text_scan.h"
 #include "store/system/process.h"
 

@@ -6,7 +6,7 @@
 #include "cli/base/unsent_records.h"
 #include "cli/files/git_records_setup.h"
 #include "cli/ledger/cli_ledger.h"
-#include "cli/notify_stop.h"
+#include "machine/notify_stop.h"
 
 static const struct cli_option opt_replaced = {
     "--replaced", 0, "OLD", "with --fix: a search and replace changed OLD in the logs", 0};

@@ -1,8 +1,8 @@
 /* cmd_notify.c - `strata notify`: the commands and addresses to which `serve` sends events. */
 #include "cli/cluster/cli_cluster.h"
 #include "cli/ledger/cli_ledger.h"
-#include "cli/notify_stop.h"
 #include "host/child.h"
+#include "machine/notify_stop.h"
 
 #include <errno.h>
 

@@ -11,7 +11,7 @@
  */
 #include "cli/commands.h"
 #include "cli/operator/cli_operator.h"
-#include "cli/page_link.h"
+#include "machine/page_link.h"
 
 #include <stdlib.h>
 

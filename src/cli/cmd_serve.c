@@ -4,8 +4,8 @@
  */
 #include "cli/cluster/cli_cluster.h"
 #include "cli/ledger/cli_ledger.h"
-#include "cli/page_link.h"
 #include "cli/serve_listen.h"
+#include "machine/page_link.h"
 #include "store/system/file_replace.h"
 #include "store/system/listener.h"
 #include "store/system/process.h"

@@ -6,14 +6,19 @@
  * expects it (130 for SIGINT): what was acknowledged is on disk, what was not was never promised.
  */
 #include "cli/commands.h"
-#include "cli/notify_stop.h"
 #include "cli/operator/cli_operator.h"
 #include "cli/version.h"
+#include "machine/notify_stop.h"
 #include "mcp/auto_archive.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+
+static void warn(void *c, const char *what)
+{
+    cli_warn(c, "%s", what);
+}
 
 static int run(struct cli *c)
 {
@@ -39,7 +44,7 @@ static int run(struct cli *c)
     if (status == 0 && (cli_has(c->command, CLI_OPENS) || gives_overview))
         status = cli_open(c);
     if (status == 0 && gives_overview)
-        notify_warn_of_stopped(c);
+        notify_stopped_each(strata_state_dir(c->s), warn, c);
     return status == 0 ? c->command->run(c) : status;
 }
 

@@ -1,9 +1,9 @@
 /* serve_listen.c - see serve_listen.h. */
 #include "cli/serve_listen.h"
 
-#include "cli/access_link.h"
-#include "cli/cluster/machine_files.h"
 #include "cli/ledger/cli_ledger.h"
+#include "machine/access_link.h"
+#include "machine/machine_files.h"
 #include "store/system/file_replace.h"
 #include "store/system/process.h"
 

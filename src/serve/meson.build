@@ -87,8 +87,15 @@ if gnutls.found()
   serve_dependencies += declare_dependency(dependencies: [gnutls, dependency('threads')], compile_args: '-DHAVE_AGENTS')
 endif
 
-# The linker takes from this archive only what the server uses.
-strata_parts = static_library('strata_parts', objects: strata.extract_all_objects(recursive: false))
+# The archive has nothing of cli/, so a call of it does not link. The linker takes from it only what the server uses.
+shared_sources = []
+foreach source : program_sources
+  parent = fs.parent(source)
+  if 'cli' not in [fs.name(parent), fs.name(fs.parent(parent))]
+    shared_sources += source
+  endif
+endforeach
+strata_parts = static_library('strata_parts', objects: strata.extract_objects(shared_sources))
 
 strata_serve = executable('strata-serve', serve_sources, embedded_page,
   include_directories: inc,

@@ -5,7 +5,7 @@
 #ifndef ST_SERVE_NOTIFY_H
 #define ST_SERVE_NOTIFY_H
 
-#include "cli/notify_store.h"
+#include "machine/notify_store.h"
 
 /* For the server: starts the sender, if there are targets and it does not run. Does not wait. */
 void notify_step(const char *program, const char *tree, const char *state_dir,

@@ -1,6 +1,6 @@
 /* notify_main.c - the sender's process: finds the events that each target wants. */
 #include "cases/cases.h"
-#include "cli/notify_stop.h"
+#include "machine/notify_stop.h"
 #include "output/summaries/report.h"
 #include "output/text.h"
 #include "serve/notify.h"

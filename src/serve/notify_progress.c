@@ -10,7 +10,7 @@
  *   pause_ms               how long the server has asked to wait after the last try
  * The sender stores a try before it makes it. So neither a crash nor a full disk causes a flood.
  */
-#include "cli/notify_stop.h"
+#include "machine/notify_stop.h"
 #include "output/text.h"
 #include "serve/notify.h"
 

@@ -10,7 +10,7 @@
 #ifndef ST_SERVE_H
 #define ST_SERVE_H
 
-#include "cli/page_link.h"
+#include "machine/page_link.h"
 #include "markdown/text_scan.h"
 #include "store/system/file_events.h"
 #include "strata.h"

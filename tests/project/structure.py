@@ -16,8 +16,8 @@ ORDER = """core core/ledger store/system store/log store/index store/archive led
     output formats audit cases output/summaries machine
     actions/base actions/facts actions/agents actions/ledger actions/tasks actions/operator actions mcp
     remote clients host trees landing run
-    cli/base cli/facts cli/ledger cli/work cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli
-    serve/peers serve/exchange serve/cluster serve/agents serve""".split()
+    serve/peers serve/exchange serve/cluster serve/agents serve
+    cli/base cli/facts cli/ledger cli/work cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli""".split()
 # These reach a workspace through strata.h only, and through the headers for the service, which are not installed.
 FRONT = ("output", "formats", "audit", "machine", "cases", "actions", "mcp", "remote", "clients", "host", "trees",
          "landing", "run", "cli", "serve")

@@ -3,7 +3,7 @@
 #define ST_CLI_CLUSTER_H
 
 #include "cli/base/cli.h"
-#include "cli/cluster/roster.h"
+#include "machine/roster.h"
 
 /* --- cluster_options.c ------------------------------------------------------------------------ */
 

@@ -1,7 +1,7 @@
 /* cluster_options.c - the options that become a machine's config. */
 #include "cli/cluster/cli_cluster.h"
 
-#include "cli/cluster/cluster_addresses.h"
+#include "machine/cluster_addresses.h"
 #include "store/system/listener.h"
 
 #include <inttypes.h>

@@ -8,9 +8,9 @@
 #include "cli/cluster/cli_cluster.h"
 
 #include "cases/cases.h"
-#include "cli/cluster/cluster_addresses.h"
 #include "cli/ledger/cli_ledger.h"
 #include "lib/cluster/service_joining.h"
+#include "machine/cluster_addresses.h"
 #include "store/system/alloc.h"
 #include "store/system/process.h"
 

@@ -2,8 +2,8 @@
 #include "cli/cluster/cli_cluster.h"
 
 #include "cli/cluster/cluster_keys.h"
-#include "cli/cluster/etcd_program.h"
 #include "cli/ledger/cli_ledger.h"
+#include "machine/etcd_program.h"
 
 static const struct cli_option opt_leave_alone = {"--force", 0, NULL,
                                                   "leave without telling the cluster", 0};

@@ -4,8 +4,8 @@
  */
 #include "cli/cluster/cli_cluster.h"
 
-#include "cli/cluster/etcd_program.h"
 #include "cli/ledger/cli_ledger.h"
+#include "machine/etcd_program.h"
 #include "store/system/alloc.h"
 
 #include <inttypes.h>

@@ -1,15 +1,9 @@
 program_sources += files(
-  'cluster_addresses.c',
   'cluster_options.c',
   'cluster_overview.c',
-  'cluster_values.c',
   'cmd_cluster_join.c',
   'cmd_cluster_keys.c',
   'cmd_cluster_manage.c',
   'cmd_cluster_start.c',
-  'etcd_program.c',
-  'machine_files.c',
-  'roster.c',
   'service_launch.c',
-  'service_unit.c',
 )

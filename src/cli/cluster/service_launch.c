@@ -1,8 +1,8 @@
 /* service_launch.c - starting the service in the background, and waiting for it. */
 #include "cli/cluster/cli_cluster.h"
 
-#include "cli/cluster/service_unit.h"
 #include "cli/ledger/cli_ledger.h"
+#include "machine/service_unit.h"
 #include "remote/remote_post.h"
 #include "store/system/listener.h"
 #include "store/system/process.h"

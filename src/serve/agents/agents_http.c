@@ -2,7 +2,7 @@
 #include "serve/agents/agents_internal.h"
 
 #include "actions/table.h"
-#include "cli/access_link.h"
+#include "machine/access_link.h"
 #include "mcp/remote_session.h"
 #include "store/system/network_listener.h"
 

@@ -79,7 +79,7 @@ struct agents_account *agents_account_of(struct agents_server *server, const cha
 /* --- agents_secrets.c, agents_listener.c ------------------------------------------------------ */
 
 bool agents_hash_secret(struct st_str secret, char hash[ST_SECRET_HASH_SIZE]);
-/* The jobs of cli/access_link.h. */
+/* The jobs of machine/access_link.h. */
 bool agents_print_new_secret(void);
 void agents_try_listening(const char *dir);
 

@@ -1,11 +1,11 @@
 /*
  * agents_listener.c - the socket of `strata serve --listen`. It has only the routes for agents, so the
- * page and its key stay on loopback. cli/access_link.h describes how a person's wish arrives here.
+ * page and its key stay on loopback. machine/access_link.h describes how a person's wish arrives here.
  */
 #include "serve/agents/agents_internal.h"
 
-#include "cli/access_link.h"
-#include "cli/cluster/machine_files.h"
+#include "machine/access_link.h"
+#include "machine/machine_files.h"
 #include "serve/agents/agents_tls.h"
 #include "store/system/file_replace.h"
 #include "store/system/network_listener.h"

@@ -10,8 +10,8 @@
 #ifndef SERVE_CLUSTER_SERVICE_H
 #define SERVE_CLUSTER_SERVICE_H
 
-#include "cli/cluster/etcd_program.h"
-#include "cli/cluster/roster.h"
+#include "machine/etcd_program.h"
+#include "machine/roster.h"
 #include "serve/exchange/exchange.h"
 #include "store/system/process.h"
 #include "store/system/threads.h"

@@ -9,7 +9,7 @@
  */
 #include "serve/cluster/cluster_service.h"
 
-#include "cli/cluster/cluster_addresses.h"
+#include "machine/cluster_addresses.h"
 #include "store/system/this_process.h"
 
 #define SEARCH_MS 2000

@@ -1,8 +1,8 @@
 /* machine_files.c - see machine_files.h. */
-#include "cli/cluster/machine_files.h"
+#include "machine/machine_files.h"
 
-#include "cli/cluster/roster.h"
-#include "cli/cluster/service_unit.h"
+#include "machine/roster.h"
+#include "machine/service_unit.h"
 #include "store/system/file_replace.h"
 #include "store/system/this_process.h"
 

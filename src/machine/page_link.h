@@ -8,9 +8,19 @@
  *       open.html   leads the browser to the link, which must not show in the list of processes
  *
  * They are outside the state directory, because sandboxed agents can read and write that.
+ *
+ * All of this folder is of that kind: what the two programs know of this machine, and tell each other
+ * through its files. So nothing here reads options or prints, and strata-serve needs nothing of cli/.
+ *
+ *   access_link.h     the wish to listen for agents, and the server's answer
+ *   notify_store.h    the targets of notifications; notify_stop.h has those whose address is gone
+ *   machine_files.h   this machine's identity, keys and settings in a cluster
+ *   roster.h          the list of the cluster's machines
+ *   etcd_program.h    the etcd that is installed here
+ *   service_unit.h    the unit that keeps the server running
  */
-#ifndef ST_CLI_PAGE_LINK_H
-#define ST_CLI_PAGE_LINK_H
+#ifndef ST_MACHINE_PAGE_LINK_H
+#define ST_MACHINE_PAGE_LINK_H
 
 #include "store/system/file_io.h"
 

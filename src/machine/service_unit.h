@@ -1,6 +1,6 @@
 /* service_unit.h - the user unit of systemd or launchd that keeps `strata serve` running. */
-#ifndef ST_CLI_SERVICE_UNIT_H
-#define ST_CLI_SERVICE_UNIT_H
+#ifndef ST_MACHINE_SERVICE_UNIT_H
+#define ST_MACHINE_SERVICE_UNIT_H
 
 #include "store/system/file_io.h"
 

@@ -1,5 +1,5 @@
 /* roster.c - see roster.h. */
-#include "cli/cluster/roster.h"
+#include "machine/roster.h"
 
 #include "core/base64.h"
 #include "output/evidence.h"

@@ -2,12 +2,10 @@
  * notify_stop.h - targets whose server has said that the address is gone. The sender then makes the
  * empty file N.stopped (notify_store.h), and posts nothing until a test of the target succeeds.
  */
-#ifndef ST_CLI_NOTIFY_STOP_H
-#define ST_CLI_NOTIFY_STOP_H
+#ifndef ST_MACHINE_NOTIFY_STOP_H
+#define ST_MACHINE_NOTIFY_STOP_H
 
-#include "cli/notify_store.h"
-
-struct cli;
+#include "machine/notify_store.h"
 
 static inline struct st_pathname notify_stop_file(const struct page_link *link, json_int_t id)
 {
@@ -22,6 +20,5 @@ static inline bool notify_is_stopped(const struct page_link *link, json_int_t id
 /* Tells of each stopped target of the workspace, with the way out. The text has no secret. */
 void notify_stopped_each(const char *state_dir, void (*tell)(void *arg, const char *what),
                          void *arg);
-void notify_warn_of_stopped(struct cli *c);
 
 #endif

@@ -1,5 +1,5 @@
 /* cluster_addresses.c - see cluster_addresses.h. */
-#include "cli/cluster/cluster_addresses.h"
+#include "machine/cluster_addresses.h"
 
 #include "core/record.h"
 

@@ -1,7 +1,7 @@
 /* service_unit.c - see service_unit.h. */
-#include "cli/cluster/service_unit.h"
+#include "machine/service_unit.h"
 
-#include "cli/cluster/machine_files.h"
+#include "machine/machine_files.h"
 #include "store/system/alloc.h"
 #include "store/system/file_replace.h"
 #include "store/system/process.h"

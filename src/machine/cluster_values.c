@@ -1,5 +1,5 @@
 /* cluster_values.c - see cluster_values.h. */
-#include "cli/cluster/cluster_values.h"
+#include "machine/cluster_values.h"
 
 #include "core/record.h"
 #include "store/system/file_replace.h"

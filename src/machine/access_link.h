@@ -9,8 +9,8 @@
  *   listening   {"id": "5f0c", "port": 7420, "url": "https://...", "pin": "sha256//...",
  *                "certificate": PATH}                                         or "error": TEXT
  */
-#ifndef ST_CLI_ACCESS_LINK_H
-#define ST_CLI_ACCESS_LINK_H
+#ifndef ST_MACHINE_ACCESS_LINK_H
+#define ST_MACHINE_ACCESS_LINK_H
 
 /* With this argument, strata-serve prints a new secret, a space and its hash. */
 #define ACCESS_NEW_SECRET "--new-secret"

@@ -1,6 +1,6 @@
 /* cluster_addresses.h - reading the addresses that people type or paste. */
-#ifndef ST_CLI_CLUSTER_ADDRESSES_H
-#define ST_CLI_CLUSTER_ADDRESSES_H
+#ifndef ST_MACHINE_CLUSTER_ADDRESSES_H
+#define ST_MACHINE_CLUSTER_ADDRESSES_H
 
 #include <jansson.h>
 #include <stdbool.h>

@@ -1,7 +1,7 @@
 /* notify_stop.c - see notify_stop.h. */
-#include "cli/notify_stop.h"
+#include "machine/notify_stop.h"
 
-#include "cli/base/cli.h"
+#include <stdio.h>
 
 void notify_stopped_each(const char *state_dir, void (*tell)(void *arg, const char *what),
                          void *arg)
@@ -24,14 +24,4 @@ void notify_stopped_each(const char *state_dir, void (*tell)(void *arg, const ch
                        id, id, id);
         tell(arg, what);
     }
-}
-
-static void warn(void *c, const char *what)
-{
-    cli_warn(c, "%s", what);
-}
-
-void notify_warn_of_stopped(struct cli *c)
-{
-    notify_stopped_each(strata_state_dir(c->s), warn, c);
 }

@@ -1,5 +1,5 @@
 /* etcd_program.c - see etcd_program.h. */
-#include "cli/cluster/etcd_program.h"
+#include "machine/etcd_program.h"
 
 #include "store/system/process.h"
 #include "store/system/this_process.h"

@@ -1,6 +1,6 @@
 /* cluster_values.h - the JSON, names and ids in the files and messages of a cluster. */
-#ifndef ST_CLUSTER_VALUES_H
-#define ST_CLUSTER_VALUES_H
+#ifndef ST_MACHINE_CLUSTER_VALUES_H
+#define ST_MACHINE_CLUSTER_VALUES_H
 
 #include "output/json.h"
 #include "store/system/fault.h"

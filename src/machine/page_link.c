@@ -1,5 +1,5 @@
 /* page_link.c - see page_link.h. */
-#include "cli/page_link.h"
+#include "machine/page_link.h"
 
 #include "store/system/this_process.h"
 

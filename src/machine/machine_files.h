@@ -16,11 +16,11 @@
  *
  * The second directory is private: sandboxed agents can write the first one, and people copy it.
  */
-#ifndef ST_CLI_MACHINE_FILES_H
-#define ST_CLI_MACHINE_FILES_H
+#ifndef ST_MACHINE_FILES_H
+#define ST_MACHINE_FILES_H
 
-#include "cli/cluster/cluster_values.h"
 #include "lib/cluster/service_ledger.h"
+#include "machine/cluster_values.h"
 #include "store/system/file_io.h"
 
 /* The first arguments of strata-serve. */

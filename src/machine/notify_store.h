@@ -9,10 +9,10 @@
  *   last         the last number given out: a new target must not inherit progress
  *   lock, sender held while a target is added, and by the running sender
  */
-#ifndef ST_CLI_NOTIFY_STORE_H
-#define ST_CLI_NOTIFY_STORE_H
+#ifndef ST_MACHINE_NOTIFY_STORE_H
+#define ST_MACHINE_NOTIFY_STORE_H
 
-#include "cli/page_link.h"
+#include "machine/page_link.h"
 #include "output/json.h"
 
 /* The sender serves the targets in turn, so each slow one delays the others. */

@@ -1,5 +1,5 @@
 /* notify_store.c - see notify_store.h. */
-#include "cli/notify_store.h"
+#include "machine/notify_store.h"
 
 #include "cases/cases.h"
 #include "output/text.h"

@@ -22,10 +22,10 @@
  *
  * A change keeps the fields that this version does not know.
  */
-#ifndef ST_CLI_ROSTER_H
-#define ST_CLI_ROSTER_H
+#ifndef ST_MACHINE_ROSTER_H
+#define ST_MACHINE_ROSTER_H
 
-#include "cli/cluster/machine_files.h"
+#include "machine/machine_files.h"
 
 /* Each machine talks to every other one, with threads for each. */
 #define ROSTER_MACHINES_MAX 32

@@ -1,6 +1,6 @@
 /* etcd_program.h - finding etcd on this machine, and judging its version. */
-#ifndef ST_CLI_ETCD_PROGRAM_H
-#define ST_CLI_ETCD_PROGRAM_H
+#ifndef ST_MACHINE_ETCD_PROGRAM_H
+#define ST_MACHINE_ETCD_PROGRAM_H
 
 #include "store/system/file_replace.h"
 
