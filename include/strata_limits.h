@@ -84,4 +84,31 @@ typedef struct strata_task_field {
     const char *phrase, *phrase_removed;
 } strata_task_field;
 
+/* Where a task is in its life; see strata_task_stage(). Later versions may add stages. */
+enum strata_stage {
+    STRATA_STAGE_WAITING,  /* for its dependencies, its group or its parts */
+    STRATA_STAGE_DEFERRED, /* its not_before has not come */
+    STRATA_STAGE_READY,
+    STRATA_STAGE_CLAIMED,
+    STRATA_STAGE_DUPLICATE, /* a task with the same key stands for it */
+    STRATA_STAGE_HELD,      /* by a word that someone chose, even one such as "ready" */
+    STRATA_STAGE_ASKING,    /* a person has yet to answer its question */
+    STRATA_STAGE_RECURRING, /* its schedule runs; if that is paused, the task is held */
+    STRATA_STAGE_REVIEW,    /* its work has yet to be accepted */
+    STRATA_STAGE_LANDING,   /* its work has yet to be checked or merged */
+    STRATA_STAGE_DONE,
+    STRATA_STAGE_FAILED,
+    STRATA_STAGE_CANCELLED,
+    STRATA_STAGE_UNKNOWN, /* another task depends on it, but it has not arrived */
+};
+
+enum strata_column {
+    STRATA_COLUMN_WAITING, /* for another task, or for a time */
+    STRATA_COLUMN_READY,
+    STRATA_COLUMN_CLAIMED,
+    STRATA_COLUMN_STOPPED, /* failed, in review, or held by another word */
+    STRATA_COLUMN_CLOSED,  /* done or cancelled */
+    STRATA_COLUMNS
+};
+
 #endif

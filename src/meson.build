@@ -23,6 +23,7 @@ core_sources = files(
   'core/shell_word.c',
   'core/snapshot_read.c',
   'core/snapshot_write.c',
+  'core/stage.c',
   'core/state.c',
   'core/state_read.c',
   'core/state_rows.c',

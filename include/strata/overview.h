@@ -3,16 +3,7 @@
 #ifndef STRATA_OVERVIEW_H
 #define STRATA_OVERVIEW_H
 
-enum strata_column {
-    STRATA_COLUMN_WAITING, /* for another task, or for a time */
-    STRATA_COLUMN_READY,
-    STRATA_COLUMN_CLAIMED,
-    STRATA_COLUMN_STOPPED, /* failed, in review, or held by another word */
-    STRATA_COLUMN_CLOSED,  /* done or cancelled */
-    STRATA_COLUMNS
-};
-
-/* Counts the tasks of each column, and visits its first `limit` (0: all): by priority and place,
+/* Counts the tasks of each column (STRATA_COLUMN_... in strata_limits.h), and visits its first `limit` (0: all): by priority and place,
  * but closed ones from the highest number. `text` (NULL: any) has to occur in the number, title,
  * state, agent or holder. */
 int strata_task_board(strata *s, const char *text, size_t limit, uint64_t counts[STRATA_COLUMNS],

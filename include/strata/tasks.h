@@ -75,6 +75,12 @@ typedef struct strata_task {
     uint64_t retries;
 } strata_task;
 
+/* The stage of a task that the library has filled in, also within a listing. Decide by this, and only
+ * show `state`: someone may have held the task with a word such as "deferred". Since 0.6.0. */
+enum strata_stage strata_task_stage(const strata_task *t);
+/* "ready", "held" and so on; static. NULL: there is no such stage. Since 0.6.0. */
+const char *strata_stage_word(enum strata_stage stage);
+
 /* Any field of a task that the library has filled in, also within a listing. Lent, like the task's
  * strings. A rule is the task's own, not an inherited one. "": the task has no such value, or the
  * field is internal or a list. NULL: there is no such field. */

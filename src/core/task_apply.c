@@ -8,6 +8,7 @@
  * parts whether it holds them up. The change spreads no further, because waiting does not affect
  * whether a task is settled. Last, the tasks that share a key with a changed one follow (task_twins.h).
  */
+#include "core/stage.h"
 #include "core/state_internal.h"
 #include "core/task_fields.h"
 #include "core/task_twins.h"
@@ -246,19 +247,6 @@ bool st_task_state_better(const struct st_item *a, const struct st_item *b)
     return st_item_compare_shown(a, b, false) > 0;
 }
 
-enum st_task_state st_task_state_of(struct st_str value)
-{
-    if (value.n == 0 || st_str_equal(value, ST_STR("open")))
-        return ST_TASK_OPEN;
-    if (st_str_equal(value, ST_STR("done")))
-        return ST_TASK_DONE;
-    if (st_str_equal(value, ST_STR("failed")))
-        return ST_TASK_FAILED;
-    if (st_str_equal(value, ST_STR("cancelled")))
-        return ST_TASK_CANCELLED;
-    return ST_TASK_HELD;
-}
-
 /* If the field has changed, gives its winning value, or "". The value belongs to the work. */
 static bool changed(struct st_work *w, const struct st_task_site *site, enum st_field_id field,
                     struct st_str *value)
@@ -301,7 +289,7 @@ static void fields_follow(struct st_work *w, const struct st_task_site *site, st
             *present[field] = v.n > 0;
     if (changed(w, site, ST_TASK_FIELD_STATE, &v)) {
         t->state = st_task_state_of(v);
-        t->says_review = st_str_equal(v, ST_STR("review"));
+        t->says_review = t->state == ST_TASK_HELD && st_stage_named(v) == STRATA_STAGE_REVIEW;
     }
     if (changed(w, site, ST_TASK_FIELD_CHANNEL, &v))
         t->channel = v.n > 0 ? name_of(v) : ST_STR(ST_CHANNEL_DEFAULT);

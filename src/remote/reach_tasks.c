@@ -1,6 +1,7 @@
 /* reach_tasks.c - the tasks of a worker; see reach.h. */
 #include "remote/reach.h"
 
+#include "core/stage.h"
 #include "output/task_output.h"
 #include "remote/remote_step.h"
 #include "store/system/env.h"
@@ -79,6 +80,36 @@ static json_t *read_task(void)
     return json_object_get(step_result(), "task");
 }
 
+/* A server of version 0.5.0 names no stage. Its flags still tell work that was handed in from a hold. */
+static enum strata_stage read_stage(void)
+{
+    const char *sent = out_json_get(step_result(), "stage");
+    if (sent[0] != '\0')
+        return st_stage_named(st_str_of(sent));
+
+    const json_t *task = read_task();
+    enum strata_stage named = st_stage_named(st_str_of(out_json_get(task, "state")));
+    if (named == STRATA_STAGE_REVIEW && !json_is_true(json_object_get(task, "in_review")))
+        return STRATA_STAGE_HELD;
+    if (named == STRATA_STAGE_LANDING && !json_is_true(json_object_get(task, "landing")))
+        return STRATA_STAGE_HELD;
+    return named;
+}
+
+/* Puts the stage where strata_task_stage() looks for it. */
+static int attach_stage(strata_task *t)
+{
+    const char **values = st_arena_take(step_memory(), 3 * sizeof *values);
+    if (values == NULL)
+        return STRATA_NO_MEMORY;
+
+    values[0] = ST_STAGE_VALUE;
+    values[1] = strata_stage_word(read_stage());
+    values[2] = NULL;
+    t->depends = values;
+    return STRATA_OK;
+}
+
 static int read_remotely(const char *id, bool is_brief, strata_task *out)
 {
     struct remote_request step = task_step("work read", id, 0);
@@ -96,7 +127,7 @@ static int read_remotely(const char *id, bool is_brief, strata_task *out)
         .in_review = json_is_true(json_object_get(task, "in_review")),
         .finished = json_is_true(json_object_get(step_result(), "finished")),
     };
-    return code;
+    return code == STRATA_OK ? attach_stage(out) : code;
 }
 
 int reach_task_get(strata *s, const char *id, strata_task *out)

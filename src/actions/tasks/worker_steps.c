@@ -42,8 +42,9 @@ static int work_read(struct action_call *call)
     int code = strata_task_describe(call->s, id_of(call), 0, &details);
     if (code != STRATA_OK)
         return code;
-    return action_pack(call, "{s:o,s:b}", "task", out_json_task_details(&details), "finished",
-                       details.task.finished);
+    return action_pack(call, "{s:o,s:b,s:s}", "task", out_json_task_details(&details), "finished",
+                       details.task.finished, "stage",
+                       strata_stage_word(strata_task_stage(&details.task)));
 }
 
 static int work_brief(struct action_call *call)

@@ -93,12 +93,9 @@ static enum st_code search_in(struct task_board *b, struct card *card, const cha
 
 static int column_of(const struct task_board *b, const struct st_task *t, bool claimed)
 {
-    if (t->state != ST_TASK_OPEN)
-        return st_task_settled(t) ? STRATA_COLUMN_CLOSED : STRATA_COLUMN_STOPPED;
-    if (claimed)
-        return STRATA_COLUMN_CLAIMED;
-    return st_task_ready(t) && st_task_not_before(t) <= b->now_ms ? STRATA_COLUMN_READY
-                                                                  : STRATA_COLUMN_WAITING;
+    /* All kinds of hold share a column, so the summary is enough. */
+    struct st_stage_facts facts = {.claimed = claimed, .now_ms = b->now_ms};
+    return st_stages[st_stage_of(t, &facts)].column;
 }
 
 static enum st_code sort_into_column(void *arg, struct st_str key, struct st_str value)

@@ -3,7 +3,8 @@
  *
  * Callers allocate strata_task, so it cannot grow. The values that it has no member for follow the
  * last entry of `depends`: a name, its text, the next name, and finally NULL. If `depends` is NULL,
- * there are none. In place of a text, RECURRENCE has a pointer to a strata_recurrence.
+ * there are none. In place of a text, RECURRENCE has a pointer to a strata_recurrence. A task that is
+ * neither open nor finished has ST_STAGE_VALUE.
  */
 #include "core/occurrence.h"
 #include "lib/tasks/task_duplicates.h"
@@ -81,7 +82,7 @@ struct filling {
     const char **extras; /* names and texts in turn; room for all fields */
     size_t extra_count;
     struct st_dot state_dot, landing_dot; /* see landing_state.h */
-    bool recurs, failed;
+    bool has_schedule, recurs, failed;
 };
 
 static const char *text_of(struct filling *f, struct st_str value)
@@ -188,6 +189,7 @@ static void fill_value(struct filling *f, enum st_field_id field, const struct s
     case ST_TASK_FIELD_EVERY:
     case ST_TASK_FIELD_RULE:
         f->recurs = true;
+        f->has_schedule = f->has_schedule || field == ST_TASK_FIELD_EVERY;
         add_extra(f, &st_task_fields[field], value);
         break;
     case ST_TASK_FIELD_RETRIES:
@@ -229,13 +231,27 @@ static enum st_code add_recurrence(struct filling *f)
     return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
-static void note_if_landing(struct filling *f)
+/* An open task shows the word of its stage. A held one shows the stored word, which may be that of
+ * another stage. So it needs its stage beside that. */
+static void fill_stage(struct filling *f, const struct st_task *t)
 {
-    if (f->landing_dot.counter == 0 || st_dot_compare(f->landing_dot, f->state_dot) != 0)
-        return;
+    const struct st_env *env = f->s->log.env;
+    struct st_stage_facts facts = {
+        .claimed = f->out->token != 0,
+        .now_ms = t->state == ST_TASK_OPEN ? env->wall_ms(env->ctx) : 0,
+        .word = st_str_of(f->out->state),
+        .marked_landing =
+            f->landing_dot.counter != 0 && st_dot_compare(f->landing_dot, f->state_dot) == 0,
+        .has_schedule = f->has_schedule,
+    };
+    const char *word = st_stages[st_stage_of(t, &facts)].word;
 
-    f->extras[f->extra_count++] = "landing";
-    f->extras[f->extra_count++] = "yes";
+    if (t->state == ST_TASK_OPEN) {
+        f->out->state = word;
+    } else if (t->state == ST_TASK_HELD) {
+        f->extras[f->extra_count++] = ST_STAGE_VALUE;
+        f->extras[f->extra_count++] = word;
+    }
 }
 
 /* Puts the extra values behind the dependencies; see the head of this file. */
@@ -279,9 +295,20 @@ const strata_recurrence *strata_task_recurrence(const strata_task *t)
     return recurrence;
 }
 
+enum strata_stage strata_task_stage(const strata_task *t)
+{
+    const char *beside_word = extra_or_null(t, ST_STAGE_VALUE);
+    return st_stage_named(st_str_of(beside_word != NULL ? beside_word : t->state));
+}
+
+const char *strata_stage_word(enum strata_stage stage)
+{
+    return (unsigned)stage < ST_STAGES ? st_stages[stage].word : NULL;
+}
+
 bool strata_task_is_landing(const strata_task *t)
 {
-    return strcmp(t->state, STRATA_STATE_LANDING) == 0 && extra_value(t, "landing")[0] != '\0';
+    return strata_task_stage(t) == STRATA_STAGE_LANDING;
 }
 
 const char *strata_task_value(const strata_task *t, const char *name)
@@ -321,17 +348,8 @@ const char *strata_task_value(const strata_task *t, const char *name)
 
 const char *st_task_state_word(const struct st_task *t, bool claimed, uint64_t now_ms)
 {
-    static const char *const words[] = {
-        [ST_TASK_DONE] = "done", [ST_TASK_FAILED] = "failed", [ST_TASK_CANCELLED] = "cancelled"};
-    if (t->state != ST_TASK_OPEN)
-        return words[t->state];
-    if (claimed)
-        return "claimed";
-    if (st_task_folded(t))
-        return "duplicate";
-    if (st_task_waits(t) > 0)
-        return "waiting";
-    return st_task_not_before(t) > now_ms ? "deferred" : "ready";
+    struct st_stage_facts facts = {.claimed = claimed, .now_ms = now_ms};
+    return t->state != ST_TASK_HELD ? st_stages[st_stage_of(t, &facts)].word : NULL;
 }
 
 enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
@@ -382,11 +400,10 @@ enum st_code st_task_fill(strata *s, struct st_str entity, strata_task *out)
         code = st_twins_fill(s, entity, &t, out);
     if (code == ST_OK && f.recurs)
         code = add_recurrence(&f);
-    note_if_landing(&f);
+    if (code == ST_OK)
+        fill_stage(&f, &t);
     if (code == ST_OK && f.extra_count > 0)
         attach_extras(&f);
-    if (code == ST_OK && t.state == ST_TASK_OPEN)
-        out->state = st_task_state_word(&t, out->token != 0, s->log.env->wall_ms(s->log.env->ctx));
     return code == ST_OK && f.failed ? ST_NO_MEMORY : code;
 }
 
@@ -435,7 +452,7 @@ static int visit_unsettled(struct awaited *w, const char *entity)
     enum st_code got = st_task_fill(w->s, st_str_of(entity), &on);
     if (got == ST_NOT_FOUND) {
         on.id = entity + 1;
-        on.state = "unknown";
+        on.state = st_stages[STRATA_STAGE_UNKNOWN].word;
     } else if (got != ST_OK || st_task_is(&on, ST_TASK_DONE) ||
                st_task_is(&on, ST_TASK_CANCELLED)) {
         return st_task_code(w->s, got);

@@ -8,6 +8,7 @@
 #ifndef ST_TASKS_H
 #define ST_TASKS_H
 
+#include "core/stage.h"
 #include "core/task_fields.h"
 #include "lib/ledger/claims.h"
 #include "lib/ledger/earlier_entries.h"
