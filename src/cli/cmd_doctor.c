@@ -1,6 +1,5 @@
 /* cmd_doctor.c - `strata doctor`: check and repair. */
 #include "cases/cases.h"
-#include "cli/agents/client_openclaw.h"
 #include "cli/agents/client_setup.h"
 #include "cli/base/cli.h"
 #include "cli/base/unsent_records.h"
@@ -206,7 +205,7 @@ static int cmd_doctor(struct cli *c)
     git_records_check(c, visit_missing, &x);
     notify_stopped_each(strata_state_dir(c->s), visit_missing, &x);
     unsent_records_each(c, visit_missing, &x);
-    openclaw_each_warning(c, visit_missing, &x);
+    client_home_each_warning(c, visit_missing, &x);
     client_setup_check(c, strata_state_dir(c->s), visit_client, &x);
     (void)strata_quarantine_each(c->s, count_quarantined, &x);
     return conclude(&x, code);

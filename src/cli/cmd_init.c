@@ -1,5 +1,4 @@
 /* cmd_init.c - init, uninit. */
-#include "cli/agents/client_openclaw.h"
 #include "cli/agents/client_setup.h"
 #include "cli/base/cli.h"
 #include "cli/base/git_call.h"
@@ -304,8 +303,8 @@ const struct cli_command cli_init_commands[] = {
      "--git-records sends the records to the joined remote, or to origin. All readers of that "
      "remote can read them. From then on, records travel with commits, and Git's autostash is on "
      "(see `strata help sync`). At a terminal, a new copy offers this.\n\n"
-     "--agents sets up each client that is installed: Claude Code, Codex, Copilot, Cursor, Gemini, "
-     "OpenClaw and opencode. It asks before each change. Without a terminal, or with --dry-run, "
+     "--agents sets up each client that is installed: " CLIENT_TITLES ". "
+     "It asks before each change. Without a terminal, or with --dry-run, "
      "it prints what is left to do. At the end, it asks each client whether Strata is live. --yes "
      "agrees to all but waking, which needs --wake.\n\n"
      "In OpenClaw's home (~/.openclaw, or a directory in it), --agents also gives all agents of the "

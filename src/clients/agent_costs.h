@@ -12,7 +12,7 @@ enum cost_measure { COST_STATED, COST_DOLLARS, COST_TOKENS, COST_REQUESTS, COST_
 /* A command may start several agents. The totals of further ones count in full. */
 #define COST_CONVERSATIONS_MAX 64
 
-/* Claude Code and Codex report running totals, which include the conversation's earlier runs. */
+/* Some clients report running totals, which include the conversation's earlier runs. */
 struct cost_conversation {
     char id[COST_ID_SIZE];
     uint64_t total[COST_MEASURES];
@@ -27,7 +27,7 @@ struct agent_costs {
     size_t conversation_count;
     /* private */
     uint64_t sums[COST_MEASURES]; /* of the events that report only their own cost */
-    char thread[COST_ID_SIZE];    /* Codex names it only at its start */
+    char current[COST_ID_SIZE];   /* see agent_costs_name_current() */
     struct json_events events;
 };
 
@@ -37,5 +37,28 @@ void agent_costs_add(struct agent_costs *a, struct st_str bytes);
 void agent_costs_end(struct agent_costs *a);
 /* What this run has cost, without what was booked before. */
 uint64_t agent_costs_sum(const struct agent_costs *a, enum cost_measure measure);
+
+/* --- for a client's row ----------------------------------------------------------------------- */
+
+/* Where an event has an amount. The amounts of one row's sources are added. */
+struct cost_source {
+    const char *type; /* the event's member `type`; "": it has none */
+    enum cost_measure measure;
+    const char *path[6]; /* then NULL; "*": every member */
+};
+
+/* What one event reports. */
+struct event_costs {
+    bool found[COST_MEASURES];
+    uint64_t amounts[COST_MEASURES];
+};
+
+/* Adds the amounts at a path, as that of a source, below `value`. */
+void agent_costs_read(struct event_costs *e, enum cost_measure m, json_t *value,
+                      const char *const *path);
+/* Finds or adds it. NULL: the id is of no use, or there is no room. */
+struct cost_conversation *agent_costs_conversation(struct agent_costs *a, const char *id);
+/* Copies the id to a->current, for a client that names a conversation only at its start. */
+void agent_costs_name_current(struct agent_costs *a, const char *id);
 
 #endif

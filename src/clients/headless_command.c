@@ -7,6 +7,7 @@
  */
 #include "clients/headless_command.h"
 
+#include "clients/client.h"
 #include "core/base.h"
 #include "output/words.h"
 
@@ -39,15 +40,10 @@ static const char *const strata_for_authors[] = {
     "strata dep",        "strata reserve", NULL};
 static const char *const strata_for_reviewers[] = {"strata accept", "strata reject", NULL};
 
-/* Clients read these as syntax within a rule, so a check that has one could allow other commands. */
-#define RULE_SYNTAX "()*,\\\n"
+/* Clients read these as syntax within a permission, so a check that has one could allow other commands. */
+#define PERMISSION_SYNTAX "()*,\\\n"
 
-struct word_list {
-    char **words; /* ended by NULL */
-    size_t count;
-};
-
-static void add_parts(struct word_list *list, const char *before, struct st_str text,
+static void add_parts(struct headless_words *list, const char *before, struct st_str text,
                       const char *after)
 {
     size_t size = strlen(before) + text.n + strlen(after) + 1;
@@ -62,13 +58,12 @@ static void add_parts(struct word_list *list, const char *before, struct st_str 
     list->words = words;
 }
 
-static void add(struct word_list *list, const char *word)
+void headless_add(struct headless_words *list, const char *word)
 {
     add_parts(list, "", st_str_of(word), "");
 }
 
-/* Whether the person passes this option, as `--name` or `--name=value`. */
-static bool passes(const struct headless_request *request, const char *option)
+bool headless_passes(const struct headless_request *request, const char *option)
 {
     for (const char *const *at = request->arguments; *at != NULL; at++) {
         struct st_str word = st_str_of(*at);
@@ -78,26 +73,18 @@ static bool passes(const struct headless_request *request, const char *option)
     return false;
 }
 
-/* `value` may be NULL. */
-static void add_default(struct word_list *argv, const struct headless_request *request,
-                        const char *option, const char *value)
+void headless_add_default(struct headless_words *argv, const struct headless_request *request,
+                          const char *option, const char *value)
 {
-    if (passes(request, option))
+    if (headless_passes(request, option))
         return;
 
-    add(argv, option);
+    headless_add(argv, option);
     if (value != NULL)
-        add(argv, value);
+        headless_add(argv, value);
 }
 
-/* How a client's option allows one shell command. */
-struct rule_form {
-    const char *before;
-    const char *after_prefix; /* any arguments may follow the command */
-    const char *after_exact;
-};
-
-static void allow_each(struct word_list *argv, const struct rule_form *form,
+static void allow_each(struct headless_words *argv, const struct permission_form *form,
                        const char *const *commands)
 {
     for (; *commands != NULL; commands++)
@@ -105,9 +92,10 @@ static void allow_each(struct word_list *argv, const struct rule_form *form,
 }
 
 /* Clients judge each part of `a && b` by itself. Within quotes, && is no such border. */
-static void allow_check(struct word_list *argv, const struct rule_form *form, const char *check)
+static void allow_check(struct headless_words *argv, const struct permission_form *form,
+                        const char *check)
 {
-    if (check == NULL || strpbrk(check, RULE_SYNTAX) != NULL)
+    if (check == NULL || strpbrk(check, PERMISSION_SYNTAX) != NULL)
         return;
 
     bool has_quotes = strpbrk(check, "'\"`") != NULL;
@@ -120,119 +108,52 @@ static void allow_check(struct word_list *argv, const struct rule_form *form, co
     }
 }
 
-static void allow_git(struct word_list *argv, const struct headless_request *request,
-                      struct rule_form form)
+void headless_allow_git(struct headless_words *argv, const struct headless_request *request,
+                        struct permission_form form)
 {
     allow_each(argv, &form, git_for_all);
     if (!request->review)
         allow_each(argv, &form, git_for_authors);
 }
 
-static void allow_commands(struct word_list *argv, const struct headless_request *request,
-                           struct rule_form form)
+void headless_allow_commands(struct headless_words *argv, const struct headless_request *request,
+                             struct permission_form form)
 {
-    allow_git(argv, request, form);
+    headless_allow_git(argv, request, form);
     allow_each(argv, &form, strata_for_all);
     allow_each(argv, &form, request->review ? strata_for_reviewers : strata_for_authors);
     allow_check(argv, &form, request->check);
 }
 
-static void add_claude(struct word_list *argv, const struct headless_request *request)
+const struct client *headless_client_named(const char *name)
 {
-    add(argv, "-p");
-    add_default(argv, request, "--output-format", "stream-json");
-    add_default(argv, request, "--verbose", NULL);
-    if (!request->review && !passes(request, "--dangerously-skip-permissions"))
-        add_default(argv, request, "--permission-mode", "acceptEdits");
-    allow_commands(argv, request, (struct rule_form){"--allowedTools=Bash(", ":*)", ")"});
+    const struct client *client = client_named(name);
+    return client != NULL && client->add_options != NULL ? client : NULL;
 }
 
-/* Codex has a sandbox instead of rules. It keeps Git's directory read-only, so `run` commits. */
-static void add_codex(struct word_list *argv, const struct headless_request *request)
+bool headless_client_reports(const struct client *client, enum cost_measure measure)
 {
-    add(argv, "exec");
-    add_default(argv, request, "--json", NULL);
-    add_default(argv, request, "--skip-git-repo-check", NULL);
+    if (client == NULL || client->costs == NULL)
+        return false;
 
-    bool chooses_sandbox = passes(request, "-s") || passes(request, "--approve-for-me") ||
-                           passes(request, "--yolo") ||
-                           passes(request, "--dangerously-bypass-approvals-and-sandbox");
-    if (!chooses_sandbox)
-        add_default(argv, request, "--sandbox", "workspace-write");
-    add(argv, "--add-dir");
-    add(argv, request->state_dir);
-}
-
-static void add_gemini(struct word_list *argv, const struct headless_request *request)
-{
-    if (!passes(request, "-o"))
-        add_default(argv, request, "--output-format", "stream-json");
-    if (!request->review && !passes(request, "--yolo") && !passes(request, "-y"))
-        add_default(argv, request, "--approval-mode", "auto_edit");
-    allow_commands(argv, request,
-                   (struct rule_form){"--allowed-tools=run_shell_command(", ")", ")"});
-}
-
-/* Unless its settings say otherwise, opencode asks for nothing within its directory. */
-static void add_opencode(struct word_list *argv, const struct headless_request *request)
-{
-    add(argv, "run");
-    add_default(argv, request, "--format", "json");
-
-    /* The shared service of version 2 would see neither the worker's name nor its end. */
-    if (request->is_opencode_2 && !passes(request, "--server"))
-        add_default(argv, request, "--standalone", NULL);
-}
-
-/* Except for Git, a rule of Copilot allows a program with any arguments. That is too wide for `strata`
- * and for the check. So Copilot gets Strata's MCP tools instead, which start no program. */
-static void add_copilot(struct word_list *argv, const struct headless_request *request)
-{
-    add_default(argv, request, "--output-format", "json");
-    add_default(argv, request, "--no-ask-user", NULL);
-    if (!request->review)
-        add(argv, "--allow-tool=write");
-    add(argv, "--allow-tool=strata");
-    allow_git(argv, request, (struct rule_form){"--allow-tool=shell(", ":*)", ")"});
-}
-
-static const struct headless_adapter {
-    const char *name;
-    void (*add_options)(struct word_list *argv, const struct headless_request *request);
-    bool reports[COST_MEASURES];
-} adapters[HEADLESS_CLIENTS] = {
-    [HEADLESS_CLAUDE] = {"claude", add_claude, {[COST_DOLLARS] = true, [COST_TOKENS] = true}},
-    [HEADLESS_CODEX] = {"codex", add_codex, {[COST_TOKENS] = true}},
-    [HEADLESS_GEMINI] = {"gemini", add_gemini, {[COST_TOKENS] = true}},
-    [HEADLESS_OPENCODE] = {"opencode", add_opencode, {[COST_DOLLARS] = true, [COST_TOKENS] = true}},
-    [HEADLESS_COPILOT] = {"copilot", add_copilot, {[COST_REQUESTS] = true}},
-};
-
-enum headless_client headless_client_named(const char *name)
-{
-    for (int client = HEADLESS_OTHER + 1; client < HEADLESS_CLIENTS; client++)
-        if (strcmp(adapters[client].name, name) == 0)
-            return (enum headless_client)client;
-    return HEADLESS_OTHER;
-}
-
-bool headless_client_reports(enum headless_client client, enum cost_measure measure)
-{
-    return adapters[client].reports[measure];
+    for (const struct cost_source *source = client->costs; source->type != NULL; source++)
+        if (source->measure == measure)
+            return true;
+    return false;
 }
 
 struct headless_command headless_command_make(const struct headless_request *request)
 {
-    struct word_list argv = {0};
-    if (request->client != HEADLESS_OTHER) {
-        add(&argv, adapters[request->client].name);
-        adapters[request->client].add_options(&argv, request);
+    struct headless_words argv = {0};
+    if (request->client != NULL) {
+        headless_add(&argv, request->client->name);
+        request->client->add_options(&argv, request);
     }
     for (const char *const *at = request->arguments; *at != NULL; at++)
-        add(&argv, *at);
+        headless_add(&argv, *at);
 
     /* opencode believes this variable rather than its real directory. */
-    struct word_list environment = {0};
+    struct headless_words environment = {0};
     add_parts(&environment, "PWD=", st_str_of(request->directory), "");
     return (struct headless_command){argv.words, environment.words};
 }

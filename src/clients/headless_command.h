@@ -3,33 +3,23 @@
 #define ST_HEADLESS_COMMAND_H
 
 #include "clients/agent_costs.h"
+#include "clients/client_table.h"
 
-enum headless_client {
-    HEADLESS_OTHER, /* any command of the person's */
-    HEADLESS_CLAUDE,
-    HEADLESS_CODEX,
-    HEADLESS_GEMINI,
-    HEADLESS_OPENCODE,
-    HEADLESS_COPILOT,
-    HEADLESS_CLIENTS
-};
+struct client;
 
-#define HEADLESS_NAMES "claude, codex, gemini, opencode or copilot"
-
-/* HEADLESS_OTHER if no client has this name. */
-enum headless_client headless_client_named(const char *name);
-/* Whether the client prints its cost in this measure. Of HEADLESS_OTHER, nothing is known. */
-bool headless_client_reports(enum headless_client client, enum cost_measure measure);
+/* NULL: `run` starts no client with this name. HEADLESS_NAMES lists those that it starts. */
+const struct client *headless_client_named(const char *name);
+/* Whether the client prints its cost in this measure. Of NULL, nothing is known. */
+bool headless_client_reports(const struct client *client, enum cost_measure measure);
 
 /* All strings are borrowed. */
 struct headless_request {
-    enum headless_client client;
-    const char *check;     /* the check's command; NULL or "": none */
-    const char *directory; /* where the command will run */
-    bool review;           /* it judges work, and so needs no right to edit */
-    bool is_opencode_2;
+    const struct client *client;  /* NULL: any command of the person's */
+    const char *check;            /* the check's command; NULL or "": none */
+    const char *directory;        /* where the command will run */
+    bool review;                  /* it judges work, and so needs no right to edit */
     const char *state_dir;        /* Strata's, which a sandbox has to leave writable */
-    const char *const *arguments; /* the person's, ended by NULL; HEADLESS_OTHER: the command */
+    const char *const *arguments; /* the person's, ended by NULL; or the whole command */
 };
 
 /* Both lists end with NULL. The command reads its brief from standard input, and works in its
@@ -42,5 +32,34 @@ struct headless_command {
 /* Ends the process if there is no memory. */
 struct headless_command headless_command_make(const struct headless_request *request);
 void headless_command_release(struct headless_command *command);
+
+/* --- for a client's row ----------------------------------------------------------------------- */
+
+struct headless_words {
+    char **words; /* ended by NULL */
+    size_t count;
+};
+
+/* Copies the word. */
+void headless_add(struct headless_words *list, const char *word);
+/* Whether the person passes this option, as `--name` or `--name=value`. */
+bool headless_passes(const struct headless_request *request, const char *option);
+/* Adds the option unless the person passes it. `value` may be NULL. */
+void headless_add_default(struct headless_words *argv, const struct headless_request *request,
+                          const char *option, const char *value);
+
+/* How a client's option allows one shell command. */
+struct permission_form {
+    const char *before;
+    const char *after_prefix; /* any arguments may follow the command */
+    const char *after_exact;
+};
+
+/* Allows the commands of Git that an author or a reviewer needs. */
+void headless_allow_git(struct headless_words *argv, const struct headless_request *request,
+                        struct permission_form form);
+/* Allows those, Strata's everyday commands, and the check. */
+void headless_allow_commands(struct headless_words *argv, const struct headless_request *request,
+                             struct permission_form form);
 
 #endif

@@ -13,9 +13,10 @@ struct headless_result {
     char error[HEADLESS_ERROR_SIZE]; /* why, on one line; may be "" */
     bool limited;                    /* it has failed at a usage limit */
     uint64_t limit_ends_ms; /* on the wall clock; 0: it named no time, or one in the past */
-    /* private */
+    /* for a client's row */
     uint64_t now_ms;
-    bool gemini_failed;
+    int limit_exit_status; /* after a failure, this one means a limit too; 0: none does */
+    /* private */
     struct json_events events;
 };
 
@@ -26,5 +27,30 @@ void headless_result_add(struct headless_result *r, struct st_str bytes, uint64_
 /* Reads the last line. Only then are the members final. */
 void headless_result_end(struct headless_result *r, int exit_status);
 void headless_result_release(struct headless_result *r);
+
+/* --- for a client's row ----------------------------------------------------------------------- */
+
+#define HTTP_TOO_MANY_REQUESTS 429
+
+/* The longest limits are those of a month. A later time is a fault, and must not stop a fleet. */
+#define HEADLESS_LIMIT_MS_MAX (32ull * 24 * 3600 * 1000)
+
+#define HEADLESS_MEMBERS_MAX 2
+
+/* Clients share some types, and any command may print JSON. So an event needs its members too. */
+struct headless_event {
+    const char *type; /* "": it has none */
+    const char *members[HEADLESS_MEMBERS_MAX];
+    void (*read)(struct headless_result *r, const json_t *event);
+};
+
+/* Both copy the text. Anything but a JSON string counts as "". */
+void headless_result_set_answer(struct headless_result *r, const json_t *text);
+void headless_result_extend_answer(struct headless_result *r, const json_t *text);
+void headless_result_fail(struct headless_result *r, const char *why, bool limited);
+/* A client may recover from an error by itself, so this clears an earlier failure. */
+void headless_result_succeed(struct headless_result *r);
+/* Whether the member is the number HTTP_TOO_MANY_REQUESTS. */
+bool headless_is_too_many_requests(const json_t *object, const char *key);
 
 #endif

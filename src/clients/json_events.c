@@ -1,6 +1,7 @@
 /* json_events.c - see json_events.h. */
 #include "clients/json_events.h"
 
+#include "output/json.h"
 #include "store/system/alloc.h"
 
 /* Claude Code can print a whole session as one value. A longer one is not read. Bytes. */
@@ -60,4 +61,9 @@ void json_events_end(struct json_events *events, json_event_visit *visit, void *
 {
     end_line(events, visit, arg);
     st_buf_release(&events->text);
+}
+
+bool json_event_has(const json_t *object, const char *key, const char *text)
+{
+    return strcmp(out_json_get(object, key), text) == 0;
 }

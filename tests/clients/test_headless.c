@@ -1,7 +1,6 @@
 /* test_headless.c - the commands of headless clients, and what their output means. The events have the
  * members that the clients print; tests/cli/agents/real_runs.py checks that against the clients. */
-#include "clients/headless_command.h"
-#include "clients/headless_result.h"
+#include "clients/client.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -179,9 +178,12 @@ static void test_no_command_allows_everything(void **state)
         "danger",      "bypass",     "yolo",         "allow-all",     "trust",        "(strata:",
         "(strata)",    "(git:",      "(git)",        "git push",      "strata once",  "strata lock",
         "strata work", "strata run", "strata rules", "strata resume", "strata accept"};
-    for (int client = HEADLESS_CLAUDE; client < HEADLESS_CLIENTS; client++) {
-        const char *command = command_of(
-            (struct headless_request){.client = (enum headless_client)client, .check = "make"});
+    for (const struct client *const *client = clients; *client != NULL; client++) {
+        if ((*client)->add_options == NULL)
+            continue;
+
+        const char *command =
+            command_of((struct headless_request){.client = *client, .check = "make"});
         for (size_t i = 0; i < sizeof too_wide / sizeof *too_wide; i++)
             assert_null(strstr(command, too_wide[i]));
     }
@@ -190,7 +192,7 @@ static void test_no_command_allows_everything(void **state)
 static void test_a_check_allows_only_itself(void **state)
 {
     (void)state;
-    struct headless_request request = {.client = HEADLESS_CLAUDE, .check = "make && make test"};
+    struct headless_request request = {.client = &client_claude, .check = "make && make test"};
     assert_non_null(strstr(command_of(request), "=Bash(make)\n--allowedTools=Bash(make test)\n"));
 
     request.check = "echo 'a && rm b'";
@@ -205,7 +207,7 @@ static void test_a_reviewer_may_judge_but_not_edit(void **state)
 {
     (void)state;
     const char *command =
-        command_of((struct headless_request){.client = HEADLESS_CLAUDE, .review = true});
+        command_of((struct headless_request){.client = &client_claude, .review = true});
     assert_non_null(strstr(command, "strata accept"));
     assert_null(strstr(command, "acceptEdits"));
     assert_null(strstr(command, "git commit"));
@@ -215,7 +217,7 @@ static void test_the_persons_option_is_the_only_one(void **state)
 {
     (void)state;
     const char *const arguments[] = {"--sandbox=read-only", "-m", "small", NULL};
-    struct headless_request request = {.client = HEADLESS_CODEX, .arguments = arguments};
+    struct headless_request request = {.client = &client_codex, .arguments = arguments};
     assert_string_equal(command_of(request),
                         "\ncodex\nexec\n--json\n--skip-git-repo-check\n--add-dir\n"
                         "/state\n--sandbox=read-only\n-m\nsmall\n");

@@ -1,8 +1,8 @@
 /* client_files.c - Strata's files among a client's settings, and its entries in the client's files. */
 #include "cli/agents/client_setup.h"
 
-#include "cli/agents/client_openclaw.h"
 #include "cli/base/user_file.h"
+#include "clients/hook_guard.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -72,7 +72,7 @@ static bool merge(struct cli *c, const char *path, const char *entries, bool add
     const char *file = linked ? real : path, *old = user_file_read(c, file);
     json_t *ours = json_loads(entries, 0, NULL);
     json_t *settings = json_loads(old != NULL && old[0] == '\0' ? "{}" : old, 0, NULL);
-    (void)client_hooks_guard(settings);
+    (void)hook_guard_add(settings);
 
     bool good = ours != NULL && json_is_object(settings) && (!add || add_entries(settings, ours));
     if (good && !add)
@@ -88,30 +88,41 @@ static bool merge(struct cli *c, const char *path, const char *entries, bool add
     return good;
 }
 
-bool client_files_change(const struct client_place *at, const struct client_part *part, bool add)
+bool client_hooks_are_bare(const char *path)
+{
+    char *text = st_file_read(path, USER_FILE_SIZE_MAX, NULL);
+    /* Not parsed, because a file with comments does the same harm. */
+    bool found = false;
+    for (char *rest = text; !found && rest != NULL;)
+        found = hook_guard_is_missing(strsep(&rest, "\""));
+    free(text);
+    return found;
+}
+
+bool client_files_change(struct cli *c, const struct client_place *at,
+                         const struct client_part *part, bool add)
 {
     bool good = true;
     for (const struct client_file *f = part->files; good && f->path != NULL; f++) {
         const char *path = client_expand(at, f->path);
-        const char *text = client_hooks_text(at->c, f->text);
+        const char *text = hook_guard_text(at, f->text);
         if (f->merged)
-            good = merge(at->c, path, text, add);
+            good = merge(c, path, text, add);
         else
-            good = save(at->c, path, add ? text : NULL);
+            good = save(c, path, add ? text : NULL);
     }
     return good;
 }
 
-void client_files_renew(const struct client_place *at, const struct client_part *part)
+void client_files_renew(struct cli *c, const struct client_place *at,
+                        const struct client_part *part)
 {
     for (const struct client_file *f = part->files; f->path != NULL; f++) {
         const char *path = client_expand(at, f->path);
-        bool is_plugin =
-            f->text == client_script || f->text == openclaw_script || f->text == openclaw_manifest;
-        if (is_plugin && st_exists(path))
-            (void)save(at->c, path, f->text);
-        else if (client_hooks_are_bare(path) && merge(at->c, path, "{}", true))
-            cli_note(at->c, "updated Strata's hooks in %s", path);
+        if (f->renewed && st_exists(path))
+            (void)save(c, path, f->text);
+        else if (client_hooks_are_bare(path) && merge(c, path, "{}", true))
+            cli_note(c, "updated Strata's hooks in %s", path);
     }
 }
 

@@ -1,23 +1,12 @@
 /*
- * client_plugin.c - <state>/plugin: one directory for Claude Code, Codex and OpenClaw, with the MCP
- * server, a skill and the hooks.
+ * client_plugin.c - <state>/plugin: one directory for all clients that load plugins. It has the MCP
+ * server, a skill, and the files that the clients' rows add.
  */
 #include "cli/agents/client_setup.h"
 
 #include "cli/base/user_file.h"
+#include "clients/hook_guard.h"
 
-static const char claude_json[] = "{\"name\":\"strata\",\"version\":\"" STRATA_VERSION
-                                  "\",\"description\":\"Shared memory, tasks "
-                                  "and once-only actions of the agents on one workspace\","
-                                  "\"author\":{\"name\":\"strata\"}}\n";
-static const char codex_json[] =
-    "{\"name\":\"strata\",\"version\":\"" STRATA_VERSION
-    "\",\"description\":\"Shared memory, tasks "
-    "and once-only actions of the agents on one workspace\",\"skills\":\"./skills/\","
-    "\"mcpServers\":\"./.mcp.json\",\"hooks\":{}}\n"; /* else Codex runs Claude Code's hooks too */
-static const char marketplace_json[] =
-    "{\"name\":\"%s\",\"description\":\"Strata of one workspace\",\"owner\":{\"name\":\"strata\"},"
-    "\"plugins\":[{\"name\":\"strata\",\"source\":\"./\"}]}\n";
 static const char mcp_json[] = "{\"mcpServers\":{\"strata\":{\"command\":\"strata\",\"args\":["
                                "\"mcp\"],\"alwaysLoad\":true}}}\n";
 static const char skill_md[] =
@@ -34,42 +23,56 @@ static const char skill_md[] =
     "5. If a `strata` command says that the state is read-only here, use the MCP tools: they "
     "work.\n";
 
-static const struct {
-    const char *path, *text;
-} plugin[] = {
-    {"/plugin/.claude-plugin/plugin.json", claude_json},
-    {"/plugin/.claude-plugin/marketplace.json", marketplace_json},
-    {"/plugin/.codex-plugin/plugin.json", codex_json},
-    {"/plugin/.mcp.json", mcp_json},
-    {"/plugin/hooks/hooks.json", claude_hooks},
-    {"/plugin/skills/strata/SKILL.md", skill_md},
+static const struct client_file common_files[] = {
+    {.path = "<plugin>/.mcp.json", .text = mcp_json},
+    {.path = "<plugin>/skills/strata/SKILL.md", .text = skill_md},
+    {0},
 };
 
-int client_plugin_write(struct cli *c, const char *state_dir, const char *market)
+static int write_files(struct cli *c, const struct client_place *at,
+                       const struct client_file *files)
 {
-    for (size_t i = 0; i < sizeof plugin / sizeof plugin[0]; i++) {
-        const char *path = cli_format(c, "%s%s", state_dir, plugin[i].path), *text = plugin[i].text;
-        if (text == marketplace_json)
-            text = cli_format(c, marketplace_json, market);
-        if (text == claude_hooks)
-            text = client_hooks_text(c, claude_hooks);
+    for (const struct client_file *f = files; f != NULL && f->path != NULL; f++) {
+        const char *path = client_expand(at, f->path);
+        const char *text = hook_guard_text(at, client_expand(at, f->text));
         if (!st_directory_make_above(path, 0777) || !user_file_replace(path, text))
             return cli_cannot_write(c, path);
     }
     return 0;
 }
 
+int client_plugin_write(struct cli *c, const struct client_place *at)
+{
+    int status = 0;
+    for (size_t i = 0; status == 0 && clients[i] != NULL; i++)
+        status = write_files(c, at, clients[i]->plugin_files);
+    return status == 0 ? write_files(c, at, common_files) : status;
+}
+
+/* Also removes each folder that is then empty. Returns whether there was a file. */
+static bool remove_files(const struct client_place *at, const struct client_file *files)
+{
+    bool any = false;
+    for (const struct client_file *f = files; f != NULL && f->path != NULL; f++) {
+        char *path = client_format(at, "%s", client_expand(at, f->path));
+        any |= st_file_remove(path);
+
+        char *below_state = path + strlen(at->state_dir) + 1;
+        for (char *end = strrchr(below_state, '/'); end != NULL; end = strrchr(below_state, '/')) {
+            *end = '\0';
+            st_directory_remove(path);
+        }
+    }
+    return any;
+}
+
 void client_plugin_remove(struct cli *c, const char *state_dir, json_t *list)
 {
-    static const char *const directories[] = {
-        "/plugin/.claude-plugin", "/plugin/.codex-plugin", "/plugin/hooks",
-        "/plugin/skills/strata",  "/plugin/skills",        "/plugin",
-    };
-    bool any = false;
-    for (size_t i = 0; i < sizeof plugin / sizeof plugin[0]; i++)
-        any |= st_file_remove(cli_format(c, "%s%s", state_dir, plugin[i].path));
-    for (size_t i = 0; i < sizeof directories / sizeof directories[0]; i++)
-        st_directory_remove(cli_format(c, "%s%s", state_dir, directories[i]));
+    const struct client_place at = {.texts = &c->texts, .state_dir = state_dir};
+    bool any = remove_files(&at, common_files);
+    for (size_t i = 0; clients[i] != NULL; i++)
+        any |= remove_files(&at, clients[i]->plugin_files);
+
     if (any)
         (void)cli_append(list, json_string("plugin"));
 }

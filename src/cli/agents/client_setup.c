@@ -1,7 +1,6 @@
 /* client_setup.c - sets up the agents' clients, and undoes that. */
 #include "cli/agents/client_setup.h"
 
-#include "cli/agents/client_openclaw.h"
 #include "cli/base/user_file.h"
 #include "host/child.h"
 
@@ -59,21 +58,25 @@ static void add_text(json_t *list, const char *text)
 
 static const char *line_of(const struct client_place *at, const struct client_part *part)
 {
-    return cli_format(at->c, part->local ? "client %s %s %s" : "client %s", part->name, at->market,
-                      at->tree);
+    return client_format(at, part->local ? "client %s %s %s" : "client %s", part->name, at->market,
+                         at->tree);
 }
 
 /* The reverse. Sets the market and tree of *at. NULL: the line is about something else. */
 static const struct client_part *part_of(const char *line, struct client_place *at)
 {
-    char *rest = cli_format(at->c, "%s", line);
+    char *rest = client_format(at, "%s", line);
     const char *kind = strsep(&rest, " "), *name = strsep(&rest, " ");
     at->market = strsep(&rest, " ");
     at->tree = rest;
-    for (const struct client_part *part = client_parts; name != NULL && part->name != NULL; part++)
-        if (strcmp(kind, "client") == 0 && strcmp(part->name, name) == 0 &&
-            part->local == (rest != NULL))
+    if (name == NULL || strcmp(kind, "client") != 0)
+        return NULL;
+
+    for (size_t i = 0; client_part_at(i) != NULL; i++) {
+        const struct client_part *part = client_part_at(i);
+        if (strcmp(part->name, name) == 0 && part->local == (rest != NULL))
             return part;
+    }
     return NULL;
 }
 
@@ -109,10 +112,9 @@ static void leave_to_do(struct cli *c, const char *command, struct client_lists 
 }
 
 /* Adds or removes a part, if a person agrees. False: something is left to do. */
-static bool change(const struct client_place *at, const struct client_part *part, bool add,
-                   struct client_lists *lists)
+static bool change(struct cli *c, const struct client_place *at, const struct client_part *part,
+                   bool add, struct client_lists *lists)
 {
-    struct cli *c = at->c;
     const char *const *words = add ? part->add : part->remove;
     const char *question = "", *texts[CLIENT_COMMANDS_MAX];
     struct client_command commands[CLIENT_COMMANDS_MAX];
@@ -127,10 +129,10 @@ static bool change(const struct client_place *at, const struct client_part *part
                               texts[count]);
     }
     bool good = !cli_given(c, &opt_dry_run) && (cli_given(c, &opt_yes) || ask(c, question)) &&
-                (!add || client_files_change(at, part, true));
+                (!add || client_files_change(c, at, part, true));
     while (good && done < count && client_run(c, commands[done].argv, at->tree) != NULL)
         done++;
-    if (good && done == count && (add || client_files_change(at, part, false)))
+    if (good && done == count && (add || client_files_change(c, at, part, false)))
         return true;
     if (part->purpose != NULL)
         leave_to_do(
@@ -144,30 +146,29 @@ static bool change(const struct client_place *at, const struct client_part *part
 /* --- setting up ------------------------------------------------------------------------------- */
 
 /* The person has agreed to the part before. So its entries are replaced without a question. */
-static void renew_part(const struct client_place *at, const struct client_part *part)
+static void renew_part(struct cli *c, const struct client_place *at, const struct client_part *part)
 {
     const char *unguarded = client_files_unguarded(at, part);
-    if (cli_given(at->c, &opt_dry_run)) {
+    if (cli_given(c, &opt_dry_run)) {
         if (unguarded != NULL)
-            cli_note(at->c, "would update Strata's hooks in %s", unguarded);
+            cli_note(c, "would update Strata's hooks in %s", unguarded);
         return;
     }
 
-    client_files_renew(at, part);
-    /* Codex trusts a hook by its text. A part without files has only its last step to renew. */
+    client_files_renew(c, at, part);
+    /* A client may trust a hook by its text. A part without files has only its last step to renew. */
     bool is_renewed = unguarded != NULL || part->files[0].path == NULL;
     if (is_renewed && part->finish != NULL)
         part->finish(at, part);
 }
 
-static int add_part(const struct client_place *at, const strata_init_result *made,
+static int add_part(struct cli *c, const struct client_place *at, const strata_init_result *made,
                     const struct client_part *part, struct client_lists *lists)
 {
-    struct cli *c = at->c;
     const char *line = line_of(at, part);
     bool shared = !part->local && !cli_given(c, &opt_dry_run);
     if (is_set_up(c, at->state_dir, line)) {
-        renew_part(at, part);
+        renew_part(c, at, part);
         add_text(lists->changes, line);
         return 0;
     }
@@ -184,7 +185,7 @@ static int add_part(const struct client_place *at, const strata_init_result *mad
     if (shared && !client_shared_add(c, part->name, made))
         cli_warn(c, "cannot record that this workspace needs %s's entry: %s", part->name,
                  strerror(errno));
-    if (!change(at, part, true, lists)) {
+    if (!change(c, at, part, true, lists)) {
         if (shared)
             client_shared_remove(c, part->name, at->state_dir);
         return 0;
@@ -196,9 +197,8 @@ static int add_part(const struct client_place *at, const strata_init_result *mad
 }
 
 /* Waking spends the person's tokens, so --yes does not cover it. */
-static int add_waking(const struct client_place *at, struct client_report *report)
+static int add_waking(struct cli *c, const struct client_place *at, struct client_report *report)
 {
-    struct cli *c = at->c;
     bool offer = CLIENT_COUNT(report, changes) > 0 && !cli_given(c, &opt_yes);
     if (cli_given(c, &opt_no_wake))
         return forget_change(c, at->state_dir, "wake");
@@ -211,22 +211,21 @@ static int add_waking(const struct client_place *at, struct client_report *repor
 }
 
 /* A heartbeat may have other work than Strata's, so --yes does not cover this either. */
-static int add_skipping(const struct client_place *at, bool offer, struct client_report *report)
+static int add_skipping(struct cli *c, const struct client_place *at,
+                        const struct client_home *home, bool offer, struct client_report *report)
 {
-    struct cli *c = at->c;
     if (cli_given(c, &opt_no_wake))
-        return forget_change(c, at->state_dir, OPENCLAW_SKIP_LINE);
+        return forget_change(c, at->state_dir, CLIENT_SKIP_LINE);
 
     bool agreed =
-        is_set_up(c, at->state_dir, OPENCLAW_SKIP_LINE) || cli_given(c, &opt_skip_heartbeats);
+        is_set_up(c, at->state_dir, CLIENT_SKIP_LINE) || cli_given(c, &opt_skip_heartbeats);
     if (!agreed && offer)
-        agreed = ask(c, "skip OpenClaw's heartbeats while no task or message waits (their other "
-                        "checks then do not run)");
+        agreed = ask(c, home->skip_question);
     if (!agreed)
         return 0;
 
-    add_text(report->settings.changes, OPENCLAW_SKIP_LINE);
-    return note_change(c, at->state_dir, OPENCLAW_SKIP_LINE);
+    add_text(report->settings.changes, CLIENT_SKIP_LINE);
+    return note_change(c, at->state_dir, CLIENT_SKIP_LINE);
 }
 
 static void warn_of(void *c, const char *what)
@@ -234,24 +233,22 @@ static void warn_of(void *c, const char *what)
     cli_warn(c, "%s", what);
 }
 
-static int add_openclaw_home(const struct client_place *at, struct client_report *report)
+static int add_home(struct cli *c, const struct client_place *at, const struct client_home *home,
+                    struct client_report *report)
 {
-    struct cli *c = at->c;
-    const char *line = cli_format(c, OPENCLAW_HOME_LINE "%s", at->tree);
-    const char *question =
-        "give all agents of OpenClaw this workspace, and let their memory search read its facts";
-    if (!openclaw_is_home(c, at->tree)) {
+    const char *line = cli_format(c, "%s%s", home->line, at->tree);
+    const char *question = home->question;
+    if (!client_home_has(c, home, at->tree)) {
         if (cli_given(c, &opt_skip_heartbeats))
-            cli_warn(c, "--skip-heartbeats works only in %s", client_expand(at, "<openclaw>"));
+            cli_warn(c, "--skip-heartbeats works only in %s", client_expand(at, home->directory));
         return 0;
     }
 
-    openclaw_each_warning(c, warn_of, c);
+    client_home_each_warning(c, warn_of, c);
     bool is_new = !is_set_up(c, at->state_dir, line);
-    bool can_begin =
-        !cli_given(c, &opt_dry_run) && is_set_up(c, at->state_dir, "client openclaw-plugin");
+    bool can_begin = !cli_given(c, &opt_dry_run) && is_set_up(c, at->state_dir, home->needed_line);
     bool agreed = can_begin && (!is_new || cli_given(c, &opt_yes) || ask(c, question));
-    if (!agreed || !openclaw_home_change(at, true)) {
+    if (!agreed || !client_home_change(c, at, home, true)) {
         leave_to_do(c, cli_format(c, "strata init --agents --yes # %s", question),
                     &report->settings);
         return 0;
@@ -261,10 +258,10 @@ static int add_openclaw_home(const struct client_place *at, struct client_report
     int status = note_change(c, at->state_dir, line);
     bool offer = is_new && !cli_given(c, &opt_yes);
     if (status == 0 && offer)
-        openclaw_offer_files(at, ask);
+        client_home_offer_files(c, at, home, ask);
     if (status == 0 && is_new)
-        cli_note(c, "if OpenClaw's Gateway runs, restart it: openclaw gateway restart");
-    return status == 0 ? add_skipping(at, offer, report) : status;
+        cli_note(c, "%s", home->last_step);
+    return status == 0 ? add_skipping(c, at, home, offer, report) : status;
 }
 
 static int add_agents_md(struct cli *c, const char *state_dir, struct client_report *report)
@@ -286,28 +283,29 @@ static int add_agents_md(struct cli *c, const char *state_dir, struct client_rep
 static const char *old_hooks_advice(const struct client_place *at, const struct client_part *part)
 {
     const char *path = client_files_unguarded(at, part);
-    const char *plugin_hooks = client_expand(at, "<plugin>/hooks/hooks.json");
-    if (strcmp(part->name, "claude") == 0 && client_hooks_are_bare(plugin_hooks))
-        path = plugin_hooks;
+    if (part->plugin_hooks != NULL && client_hooks_are_bare(client_expand(at, part->plugin_hooks)))
+        path = client_expand(at, part->plugin_hooks);
     if (path == NULL)
         return NULL;
 
-    return cli_format(at->c,
-                      "%s has old hooks, which can block the client or make it loop if `strata` is "
-                      "missing; `strata init --agents` replaces them",
-                      path);
+    return client_format(
+        at,
+        "%s has old hooks, which can block the client or make it loop if `strata` is "
+        "missing; `strata init --agents` replaces them",
+        path);
 }
 
-static const char *lack_of(const struct client_place *at, const struct client_part *part)
+static const char *lack_of(struct cli *c, const struct client_place *at,
+                           const struct client_part *part)
 {
     const char *advice = old_hooks_advice(at, part);
     if (advice != NULL)
         return advice;
-    if (child_check(cli_host(at->c), part->program) != 0)
+    if (child_check(cli_host(c), part->program) != 0)
         return "the client is not in PATH";
-    if (child_check(cli_host(at->c), "strata") != 0)
+    if (child_check(cli_host(c), "strata") != 0)
         return "`strata` is not in PATH";
-    return client_check(at, part);
+    return client_check(c, at, part);
 }
 
 void client_setup_check(struct cli *c, const char *state_dir,
@@ -317,18 +315,20 @@ void client_setup_check(struct cli *c, const char *state_dir,
     (void)strata_work_tree(cli_dir(c), tree);
     char *rest = user_file_read(c, changes_path(c, state_dir));
     for (char *line; (line = strsep(&rest, "\n")) != NULL;) {
-        struct client_place at = {.c = c, .state_dir = state_dir};
+        struct client_place at = {.texts = &c->texts, .state_dir = state_dir};
         const struct client_part *part = part_of(line, &at);
         if (part == NULL || (part->probe == NULL && part->check == NULL) ||
             (part->local && strcmp(at.tree, tree) != 0))
             continue;
         at.tree = tree;
-        visit(arg, part->name, lack_of(&at, part));
+        visit(arg, part->name, lack_of(c, &at, part));
     }
 
     /* Hooks that were written for another workspace run here too. */
-    const struct client_place here = {.c = c, .state_dir = state_dir, .market = "", .tree = tree};
-    for (const struct client_part *part = client_parts; part->name != NULL; part++) {
+    const struct client_place here = {
+        .texts = &c->texts, .state_dir = state_dir, .market = "", .tree = tree};
+    for (size_t i = 0; client_part_at(i) != NULL; i++) {
+        const struct client_part *part = client_part_at(i);
         if (part->local || is_set_up(c, state_dir, line_of(&here, part)))
             continue;
 
@@ -373,21 +373,24 @@ int client_setup_add(struct cli *c, const strata_init_result *made, struct clien
     char tree[STRATA_PATH_SIZE];
     const bool dry = cli_given(c, &opt_dry_run);
     report_init(c, report);
-    /* Claude Code needs a distinct name for each workspace. A dry run may have no id yet. */
+    /* The plugins of two workspaces need two names. A dry run may have no id yet. */
     const char *market =
         cli_format(c, "strata-%.8s", made->replica[0] != '\0' ? made->replica : "XXXXXXXX");
-    const struct client_place at = {c, made->state_dir, market, tree};
+    const struct client_place at = {&c->texts, made->state_dir, market, tree};
     if (!strata_work_tree(cli_dir(c), tree))
         return cli_error(c, STRATA_IO, NULL, "%s: %s", cli_dir(c), strerror(errno));
     if (child_check(cli_host(c), "strata") != 0)
         cli_warn(c, "`strata` is not in PATH: clients start it by that name");
-    int status = dry ? 0 : client_plugin_write(c, made->state_dir, market);
-    for (const struct client_part *part = client_parts; status == 0 && part->name != NULL; part++)
-        status = add_part(&at, made, part, lists_of(report, part));
-    if (status == 0)
-        status = add_openclaw_home(&at, report);
+    int status = dry ? 0 : client_plugin_write(c, &at);
+    for (size_t i = 0; status == 0 && client_part_at(i) != NULL; i++) {
+        const struct client_part *part = client_part_at(i);
+        status = add_part(c, &at, made, part, lists_of(report, part));
+    }
+    for (size_t i = 0; status == 0 && clients[i] != NULL; i++)
+        if (clients[i]->home != NULL)
+            status = add_home(c, &at, clients[i]->home, report);
     if (status == 0 && !dry)
-        status = add_waking(&at, report);
+        status = add_waking(c, &at, report);
     if (status == 0 && !dry && cli_given(c, &opt_agents_md))
         status = add_agents_md(c, made->state_dir, report);
     if (status == 0 && !dry)
@@ -402,28 +405,37 @@ int client_setup_add(struct cli *c, const strata_init_result *made, struct clien
 static bool undo_change(struct cli *c, const char *state_dir, const char *line,
                         struct client_report *report)
 {
-    struct client_place at = {.c = c, .state_dir = state_dir};
+    struct client_place at = {.texts = &c->texts, .state_dir = state_dir};
     const struct client_part *part = part_of(line, &at);
     const char *other =
         part != NULL && !part->local ? client_shared_remove(c, part->name, state_dir) : NULL;
     struct client_lists *lists = lists_of(report, part);
-    bool undone = strcmp(line, "wake") == 0 || strcmp(line, OPENCLAW_SKIP_LINE) == 0;
+    bool undone = strcmp(line, "wake") == 0 || strcmp(line, CLIENT_SKIP_LINE) == 0;
     if (other != NULL) {
         cli_note(c, "%s keeps its entry: another workspace needs it (%s)", part->name, other);
         add_text(lists->shared, line);
         return true;
     }
     if (part != NULL) /* a work tree that is gone took its settings with it */
-        undone = (part->local && !st_exists(at.tree)) || change(&at, part, false, lists);
+        undone = (part->local && !st_exists(at.tree)) || change(c, &at, part, false, lists);
     else if (strncmp(line, "file ", 5) == 0)
         undone = !st_exists(line + 5) || agents_md_remove(c, line + 5);
-    if (strstr(line, OPENCLAW_HOME_LINE) == line) {
-        at.tree = line + strlen(OPENCLAW_HOME_LINE);
-        undone = openclaw_home_change(&at, false);
+    for (size_t i = 0; clients[i] != NULL; i++) {
+        const struct client_home *home = clients[i]->home;
+        if (home != NULL && strstr(line, home->line) == line) {
+            at.tree = line + strlen(home->line);
+            undone = client_home_change(c, &at, home, false);
+        }
     }
     if (undone)
         add_text(lists->changes, line);
     return undone;
+}
+
+static bool loads_plugin(struct cli *c, const char *line)
+{
+    const struct client_part *part = part_of(line, &(struct client_place){.texts = &c->texts});
+    return part != NULL && part->plugin_hooks != NULL;
 }
 
 int client_setup_remove(struct cli *c, const char *state_dir, struct client_report *report)
@@ -435,7 +447,7 @@ int client_setup_remove(struct cli *c, const char *state_dir, struct client_repo
     for (char *line; status == 0 && (line = strsep(&rest, "\n")) != NULL;)
         if (undo_change(c, state_dir, line, report))
             status = forget_change(c, state_dir, line);
-        else if (strstr(line, "client claude ") == line)
+        else if (loads_plugin(c, line))
             plugin_used = true;
     if (status == 0 && !plugin_used)
         client_plugin_remove(c, state_dir, report->calls.changes);

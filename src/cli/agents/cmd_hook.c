@@ -5,7 +5,7 @@
  */
 #include "cli/agents/hook.h"
 
-#include "cli/agents/client_openclaw.h"
+#include "cli/agents/client_setup.h"
 
 #include <stdlib.h>
 
@@ -14,26 +14,25 @@
 /* For a listed tool, giving up costs a call or its report. Milliseconds. */
 #define HOOK_LISTED_WAIT_MS 5000
 
-static const struct cli_option opt_client = {"--client", 0,
-                                             "claude|codex|copilot|gemini|opencode|openclaw",
-                                             "the client that calls; default: claude", 0};
+static const struct cli_option opt_client = {
+    "--client", 0, CLIENT_HOOK_CALLERS, "the client that calls; default: " CLIENT_USUAL_CALLER, 0};
 
 static const struct hook_kind {
     const char *name, *event;
     void (*run)(struct hook *h);
     void (*run_remotely)(struct hook *h); /* with STRATA_URL; NULL: it does nothing */
-    enum hook_tool tool;                  /* HOOK_OTHER: the input says it */
+    enum tool_kind tool;                  /* TOOL_OTHER: the input says it */
 } kinds[] = {
-    {"session-start", "SessionStart", hook_session_start, hook_remote_session_start, HOOK_OTHER},
-    {"pre-tool", "PreToolUse", hook_pre_tool, hook_remote_pre_tool, HOOK_OTHER},
-    {"post-tool", "PostToolUse", hook_post_tool, hook_remote_post_tool, HOOK_OTHER},
-    {"stop", "Stop", hook_stop, hook_stop, HOOK_OTHER},
-    {"idle", "Stop", hook_idle, NULL, HOOK_OTHER},
-    {"session-end", "SessionEnd", hook_session_end, hook_once_close_all, HOOK_OTHER},
-    {"pre-edit", "PreToolUse", hook_pre_tool, hook_remote_pre_tool, HOOK_EDITS},
-    {"post-read", "PostToolUse", hook_post_tool, hook_remote_post_tool, HOOK_READS},
-    {"post-edit", "PostToolUse", hook_post_tool, hook_remote_post_tool, HOOK_EDITS},
-    {HOOK_LISTED_TOOL, "PreToolUse", hook_pre_tool, hook_remote_pre_tool, HOOK_OTHER},
+    {"session-start", "SessionStart", hook_session_start, hook_remote_session_start, TOOL_OTHER},
+    {"pre-tool", "PreToolUse", hook_pre_tool, hook_remote_pre_tool, TOOL_OTHER},
+    {"post-tool", "PostToolUse", hook_post_tool, hook_remote_post_tool, TOOL_OTHER},
+    {"stop", "Stop", hook_stop, hook_stop, TOOL_OTHER},
+    {"idle", "Stop", hook_idle, NULL, TOOL_OTHER},
+    {"session-end", "SessionEnd", hook_session_end, hook_once_close_all, TOOL_OTHER},
+    {"pre-edit", "PreToolUse", hook_pre_tool, hook_remote_pre_tool, TOOL_EDITS},
+    {"post-read", "PostToolUse", hook_post_tool, hook_remote_post_tool, TOOL_READS},
+    {"post-edit", "PostToolUse", hook_post_tool, hook_remote_post_tool, TOOL_EDITS},
+    {HOOK_LISTED_TOOL, "PreToolUse", hook_pre_tool, hook_remote_pre_tool, TOOL_OTHER},
     {0},
 };
 
@@ -63,7 +62,7 @@ static bool open_for_hook(struct hook *h, strata_error *error)
         return hook_open_remote(h, error);
 
     /* An agent may have left the directory where the client's session began. */
-    const char *project = c->dir == NULL && !h->is_listed ? getenv("CLAUDE_PROJECT_DIR") : NULL;
+    const char *project = c->dir == NULL && !h->is_listed ? hook_project_dir() : NULL;
     if (!open_in(h, c->dir, error) && (project == NULL || !open_in(h, project, error)))
         return false;
     const char *dot = c->agent != NULL ? strrchr(c->agent, '.') : NULL;
@@ -79,7 +78,7 @@ static bool find_listing(struct hook *h, const struct hook_kind *kind)
         return hook_may_be_listed_remotely(h, kind->run == hook_pre_tool);
 
     struct cli *c = h->c;
-    const char *project = c->dir == NULL ? getenv("CLAUDE_PROJECT_DIR") : NULL;
+    const char *project = c->dir == NULL ? hook_project_dir() : NULL;
     if (h->tool_name == NULL)
         return false;
 
@@ -113,10 +112,14 @@ static int run_kind(struct hook *h, const struct hook_kind *kind, bool is_second
 
 static int answer(struct hook *h, const struct hook_kind *kind, const char *text)
 {
-    if (h->verdict != HOOK_WAKES || !hook_is(h, "codex"))
+    if (h->verdict != HOOK_WAKES || h->dialect->wake_command == NULL)
         return hook_answer(h, kind->event, text);
 
-    codex_wake(h->c, h->c->session.id, text);
+    const char *session = h->c->session.id;
+    if (session != NULL) {
+        struct client_command wake = h->dialect->wake_command(session, text);
+        (void)client_run(h->c, wake.argv, NULL);
+    }
     return 0;
 }
 
@@ -167,11 +170,12 @@ static int cmd_hook(struct cli *c)
         return client == NULL ? status : 0;
     }
 
-    /* Copilot can load Claude Code's plugin beside its own hooks, which would give a second name. */
-    if (client == NULL && getenv("COPILOT_PLUGIN_ROOT") != NULL)
+    /* A client can load another one's plugin beside its own hooks, which would give a second name. */
+    if (client == NULL && hook_is_in_foreign_plugin())
         return 0;
 
-    struct hook h = {.c = c, .client = client != NULL ? client : "claude", .tool = kind->tool};
+    struct hook h = {
+        .c = c, .client = client != NULL ? client : CLIENT_USUAL_CALLER, .tool = kind->tool};
     h.began_ms = st_clock_ms(ST_CLOCK_AWAKE);
     hook_read(&h);
     int status = run_hook(&h, kind);

@@ -3,6 +3,7 @@
 #define ST_CLI_HOOK_H
 
 #include "cli/base/cli.h"
+#include "clients/client.h"
 #include "remote/remote_step.h"
 
 /* The exit status with which a hook refuses a tool call, or wakes an agent. */
@@ -13,13 +14,12 @@
 #define HOOK_LISTED_TOOL  "listed-tool"
 #define HOOK_HAS_ANSWERED 40
 
-enum hook_tool { HOOK_OTHER, HOOK_READS, HOOK_EDITS, HOOK_SHELL, HOOK_ASKS, HOOK_STRATA };
-
 struct hook {
     struct cli *c;
     const char *client;
-    json_t *input, *arguments; /* owned; either may be NULL */
-    enum hook_tool tool;
+    const struct hook_dialect *dialect; /* of that client */
+    json_t *input, *arguments;          /* owned; either may be NULL */
+    enum tool_kind tool;
     const char *tool_name; /* may be NULL */
     bool is_listed;        /* the tool must not run twice */
     uint64_t began_ms;
@@ -39,11 +39,12 @@ int hook_run_step(struct hook *h, struct remote_request *step);
 
 /* --- hook_protocol.c: how the clients spell input and answer ---------------------------------- */
 
-/* Reads standard input into h and h->c->session. */
+/* Finds the dialect, and reads standard input into h and h->c->session. */
 void hook_read(struct hook *h);
-bool hook_is(const struct hook *h, const char *client);
 /* The first member with one of these names that is a text and not empty, or NULL. */
 const char *hook_text(const json_t *object, const char *names);
+/* The member of the input with the dialect's `key`, or with the usual one if that is NULL. */
+json_t *hook_member(const struct hook *h, const char *key, const char *usual);
 /* Visits the files that the tool reads or edits. */
 void hook_each_file(struct hook *h, void (*visit)(struct hook *h, const char *file));
 /* Prints the answer to an event, and returns the exit status. */
@@ -81,8 +82,12 @@ void hook_session_end(struct hook *h);
 void hook_agent_works(struct hook *h);
 /* A sub-agent of a session with a given name has that name too. Its start and end change nothing. */
 bool hook_shares_name(const struct hook *h);
-/* Gives the agent's name to the commands of a session of Claude Code. */
-void hook_tell_environment(const struct cli *c);
+/* Gives the agent's name to the commands of the session, if the client has a way for that. */
+void hook_tell_environment(const struct hook *h);
+
+/* --- hook_waiting.c --------------------------------------------------------------------------- */
+
+int hook_waiting(struct cli *c);
 
 /* --- hook_remote.c ---------------------------------------------------------------------------- */
 

@@ -14,10 +14,6 @@
 #define ERROR_SHOWN_MAX 400
 /* Of a tool's answer or error, as the ledger keeps it. Bytes. */
 #define ANSWER_KEPT_MAX 16384
-/* In a longer transcript, no denial is looked for. Bytes. */
-#define TRANSCRIPT_SIZE_MAX (256 * 1024 * 1024)
-/* From the start of the hook. Claude Code writes its transcript in batches. */
-#define TRANSCRIPT_WAIT_MS 500
 
 /* --- naming a call ---------------------------------------------------------------------------- */
 
@@ -36,9 +32,8 @@ static const char *arguments_text(struct hook *h)
 {
     json_auto_t *arguments = h->arguments != NULL ? json_copy(h->arguments) : json_object();
 
-    /* Gemini adds this one to every tool, to order its calls. */
-    if (hook_is(h, "gemini"))
-        (void)json_object_del(arguments, "wait_for_previous");
+    if (h->dialect->own_argument != NULL)
+        (void)json_object_del(arguments, h->dialect->own_argument);
 
     char *spelled = tool_arguments_spelled(arguments);
     const char *text = cli_format(h->c, "%s", spelled);
@@ -46,7 +41,7 @@ static const char *arguments_text(struct hook *h)
     return text;
 }
 
-/* Gemini and Copilot give a call no id. */
+/* Some clients give a call no id. */
 static const char *note_name(struct hook *h)
 {
     const char *call = hook_text(h->input, "tool_use_id");
@@ -57,60 +52,25 @@ static const char *note_name(struct hook *h)
 
 /* --- what the client says --------------------------------------------------------------------- */
 
-enum transcript_says { SAYS_NOTHING, SAYS_DENIED, SAYS_ENDED };
-
-static enum transcript_says line_says(const char *line, const char *call)
-{
-    json_auto_t *entry = json_loads(line, 0, NULL);
-    const json_t *content = json_object_get(json_object_get(entry, "message"), "content");
-    bool is_result = json_array_size(content) == 1 &&
-                     strcmp(out_json_get(json_array_get(content, 0), "tool_use_id"), call) == 0;
-    if (!is_result)
-        return SAYS_NOTHING;
-
-    /* The text of the result cannot tell a denial from an interruption of the running call. */
-    const char *decision = out_json_get(json_object_get(entry, "permissionDecision"), "decision");
-    return strcmp(decision, "reject") == 0 ? SAYS_DENIED : SAYS_ENDED;
-}
-
-static enum transcript_says transcript_says(const char *path, const char *call)
-{
-    char *text = st_file_read(path, TRANSCRIPT_SIZE_MAX, NULL);
-    enum transcript_says says = SAYS_NOTHING;
-    for (char *rest = text; says == SAYS_NOTHING && rest != NULL;) {
-        const char *line = strsep(&rest, "\n");
-        if (strstr(line, call) != NULL)
-            says = line_says(line, call);
-    }
-    free(text);
-    return says;
-}
-
-/* Claude Code runs no hook after it has denied a call, but its transcript tells, a little later. */
 static bool transcript_denies(const struct hook *h, const json_t *note)
 {
     const char *call = hook_text(note, "call");
     const char *path = hook_text(note, "transcript");
-    if (!hook_is(h, "claude") || call == NULL || path == NULL)
+    if (h->dialect->transcript_denies == NULL || call == NULL || path == NULL)
         return false;
 
-    enum transcript_says says = transcript_says(path, call);
-    while (says == SAYS_NOTHING && st_clock_ms(ST_CLOCK_AWAKE) - h->began_ms < TRANSCRIPT_WAIT_MS) {
-        st_sleep_ms(TRANSCRIPT_WAIT_MS / 5);
-        says = transcript_says(path, call);
-    }
-    return says == SAYS_DENIED;
+    return h->dialect->transcript_denies(path, call, h->began_ms);
 }
 
 static const json_t *response_of(const struct hook *h)
 {
-    return json_object_get(h->input, hook_is(h, "copilot") ? "toolResult" : "tool_response");
+    return hook_member(h, h->dialect->response_key, "tool_response");
 }
 
 static bool was_denied(const struct hook *h)
 {
-    if (hook_is(h, "copilot"))
-        return strcmp(out_json_get(response_of(h), "resultType"), "denied") == 0;
+    if (h->dialect->outcome_of != NULL)
+        return h->dialect->outcome_of(response_of(h)) == TOOL_DENIED;
     return json_is_true(json_object_get(h->input, "denied"));
 }
 
@@ -123,9 +83,11 @@ static bool is_set(const json_t *object, const char *name)
 static bool has_failed(const struct hook *h)
 {
     const json_t *response = response_of(h);
-    const char *type = hook_is(h, "copilot") ? hook_text(response, "resultType") : NULL;
+    if (h->dialect->outcome_of != NULL && h->dialect->outcome_of(response) != TOOL_DONE)
+        return true;
+
     return is_set(h->input, "error") || is_set(response, "error") || is_set(response, "isError") ||
-           is_set(response, "interrupted") || (type != NULL && strcmp(type, "success") != 0);
+           is_set(response, "interrupted");
 }
 
 /* The clients wrap a tool's text in several ways. Anything else is kept as JSON. */

@@ -1,6 +1,7 @@
 /*
- * hook_protocol.c - how the clients spell a hook's input and its answer. Claude Code, Codex, Gemini
- * and Strata's own plugins agree on most of it. Copilot has other names.
+ * hook_protocol.c - reads a hook's input and spells its answer: in the usual form, or as the
+ * client's dialect says (clients/hook_dialect.h). Where the clients' names for a member cannot be
+ * confused, all of them are accepted.
  */
 #include "cli/agents/hook.h"
 
@@ -15,7 +16,8 @@
  * arguments, so the first name counts. NULL: there is none. */
 static const char *tool_name_in(struct hook *h, const char *text)
 {
-    const char *label = hook_is(h, "copilot") ? "\"toolName\"" : "\"tool_name\"";
+    const char *key = h->dialect->tool_key != NULL ? h->dialect->tool_key : "tool_name";
+    const char *label = cli_format(h->c, "\"%s\"", key);
     const char *name = strstr(text, label);
     if (name == NULL)
         return NULL;
@@ -53,9 +55,9 @@ static json_t *read_input(struct hook *h)
     return o;
 }
 
-bool hook_is(const struct hook *h, const char *client)
+json_t *hook_member(const struct hook *h, const char *key, const char *usual)
 {
-    return strcmp(h->client, client) == 0;
+    return json_object_get(h->input, key != NULL ? key : usual);
 }
 
 const char *hook_text(const json_t *object, const char *names)
@@ -69,39 +71,22 @@ const char *hook_text(const json_t *object, const char *names)
     return NULL;
 }
 
-static enum hook_tool tool_of(const char *name)
-{
-    static const char *const names[] = {
-        [HOOK_READS] = "Read read read_file view",
-        [HOOK_EDITS] =
-            ("Edit Write MultiEdit NotebookEdit apply_patch edit write create write_file "
-             "replace"),
-        [HOOK_SHELL] = "Bash bash",
-        /* These wait for a person, as the prompt does. */
-        [HOOK_ASKS] = "AskUserQuestion ExitPlanMode request_user_input ask_user question",
-        [HOOK_STRATA] = "mcp__plugin_strata_strata__ mcp__strata__ strata- strata_", /* prefixes */
-    };
-    for (enum hook_tool tool = HOOK_READS; name != NULL && tool <= HOOK_STRATA; tool++)
-        for (struct st_str rest = st_str_of(names[tool]); rest.n > 0;) {
-            struct st_str one = st_take_until(&rest, ' ');
-            if (strncmp(name, one.p, one.n) == 0 && (tool == HOOK_STRATA || name[one.n] == '\0'))
-                return tool;
-        }
-    return HOOK_OTHER;
-}
-
 void hook_read(struct hook *h)
 {
+    h->dialect = hook_dialect_of(h->client);
     h->input = read_input(h);
     if (h->input != NULL)
         h->tool_name = hook_text(h->input, "tool_name toolName");
-    json_t *given = json_object_get(h->input, hook_is(h, "copilot") ? "toolArgs" : "tool_input");
+    if (h->tool_name == NULL && h->dialect->tool_key != NULL)
+        h->tool_name = hook_text(h->input, h->dialect->tool_key);
+
+    json_t *given = hook_member(h, h->dialect->arguments_key, "tool_input");
     h->arguments = json_loads(json_string_value(given), 0, NULL);
     if (h->arguments == NULL)
         h->arguments = json_incref(given);
     /* A tool that has failed has neither read nor edited. */
-    if (h->tool == HOOK_OTHER && hook_text(h->input, "error") == NULL)
-        h->tool = tool_of(h->tool_name);
+    if (h->tool == TOOL_OTHER && hook_text(h->input, "error") == NULL)
+        h->tool = hook_tool_kind(h->tool_name);
     h->call = hook_text(h->input, "tool_use_id tool_name toolName");
     h->c->session = (strata_session){
         .size = sizeof h->c->session,
@@ -147,8 +132,8 @@ static json_t *answer_of(const struct hook *h, const char *event, const char *te
     if (h->verdict == HOOK_REFUSES)
         return json_pack("{s:s,s:s}", "permissionDecision", "deny", "permissionDecisionReason",
                          text);
-    if (hook_is(h, "copilot"))
-        return json_pack("{s:s*,s:O*}", "additionalContext", context, "modifiedArgs", arguments);
+    if (h->dialect->make_answer != NULL)
+        return h->dialect->make_answer(context, arguments);
     /* No permissionDecision: "allow" would skip the person's approval. */
     return json_pack("{s:{s:s,s:s*,s:O*}}", "hookSpecificOutput", "hookEventName",
                      named != NULL ? named : event, "additionalContext", context, "updatedInput",
@@ -158,11 +143,12 @@ static json_t *answer_of(const struct hook *h, const char *event, const char *te
 int hook_answer(struct hook *h, const char *event, const char *text)
 {
     text += strspn(text, "\n");
-    if (h->verdict == HOOK_WAKES || (h->verdict == HOOK_REFUSES && !hook_is(h, "copilot"))) {
+    if (h->verdict == HOOK_WAKES ||
+        (h->verdict == HOOK_REFUSES && !h->dialect->is_refused_by_answer)) {
         (void)fputs(text, stderr);
         return HOOK_INTERRUPTS;
     }
-    if (h->verdict == HOOK_STARTS && hook_is(h, "claude") && h->parent == NULL)
+    if (h->verdict == HOOK_STARTS && h->dialect->starts_with_plain_text && h->parent == NULL)
         (void)fputs(text, stdout); /* as scripts know it from earlier releases */
     else if (text[0] != '\0' || h->rewritten)
         (void)cli_json_line(h->c, answer_of(h, event, text));

@@ -15,7 +15,7 @@ bool hook_open_remote(struct hook *h, strata_error *error)
     /* The job's name comes from its work tree, which the agent may have left. */
     struct cli *c = h->c;
     if (c->dir == NULL)
-        c->dir = getenv("CLAUDE_PROJECT_DIR");
+        c->dir = hook_project_dir();
     return cli_find_agent(c) == 0 && cli_open_remote(c, error) == STRATA_OK;
 }
 
@@ -26,7 +26,7 @@ bool hook_may_be_listed_remotely(struct hook *h, bool is_before_call)
     strata_error error;
     if (h->tool_name == NULL)
         return false;
-    if (is_before_call && h->tool == HOOK_OTHER)
+    if (is_before_call && h->tool == TOOL_OTHER)
         return true;
     return hook_open_remote(h, &error) && hook_once_is_listed(h);
 }
@@ -46,8 +46,7 @@ void hook_remote_session_start(struct hook *h)
         return;
 
     h->verdict = HOOK_STARTS;
-    if (hook_is(h, "claude"))
-        hook_tell_environment(h->c);
+    hook_tell_environment(h);
     reach_beat(NULL);
     pass_on_text(h, "prime");
 }

@@ -46,9 +46,11 @@ bool hook_shares_name(const struct hook *h)
 /* --- start and end ---------------------------------------------------------------------------- */
 
 /* A name needs no quotes: it has only letters, digits, dots and dashes. */
-void hook_tell_environment(const struct cli *c)
+void hook_tell_environment(const struct hook *h)
 {
-    const char *path = getenv("CLAUDE_ENV_FILE");
+    const struct cli *c = h->c;
+    const char *variable = h->dialect->exports_variable;
+    const char *path = variable != NULL ? getenv(variable) : NULL;
     if (path == NULL || path[0] == '\0')
         return;
     (void)st_file_print(path, ST_FILE_APPEND, "export STRATA_AGENT=%s\n", c->agent);
@@ -77,8 +79,7 @@ void hook_session_start(struct hook *h)
         if (c->named_by != CLI_NAMED_BY_SESSION && strata_session_find(&c->session) &&
             held_task(h) == NULL)
             (void)strata_session_join(c->s, &c->session);
-        if (hook_is(h, "claude"))
-            hook_tell_environment(c);
+        hook_tell_environment(h);
         (void)strata_beat(c->s, NULL);
         if (!strata_agent_has_company(c->s))
             (void)note_write(note_path(h, "alone"), "");
@@ -161,7 +162,7 @@ void hook_stop(struct hook *h)
                   id, id, id, id);
 }
 
-/* Codex and opencode show these lines as the person's words, so they quote no other agent. */
+/* Some clients show these lines as the person's words, so they quote no other agent. */
 static void wake_for_message(void *arg, const strata_message *m)
 {
     struct hook *h = arg;

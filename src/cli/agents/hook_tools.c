@@ -85,7 +85,7 @@ static void name_in_command(struct hook *h)
         json_object_set_new(h->arguments, "command", json_stringn(named.p, named.n)) == 0;
 }
 
-/* Sub-agents and later sessions share an MCP server. Only Codex tells it which of them calls. */
+/* Sub-agents and later sessions share an MCP server. Most clients do not tell it which of them calls. */
 static void name_in_arguments(struct hook *h)
 {
     h->rewritten = json_string_length(json_object_get(h->arguments, "agent")) == 0 &&
@@ -94,21 +94,20 @@ static void name_in_arguments(struct hook *h)
 
 void hook_pre_tool(struct hook *h)
 {
-    if (h->tool == HOOK_EDITS)
+    if (h->tool == TOOL_EDITS)
         hook_each_file(h, refuse_if_reserved);
-    if (h->tool == HOOK_EDITS && h->verdict != HOOK_REFUSES)
+    if (h->tool == TOOL_EDITS && h->verdict != HOOK_REFUSES)
         hook_each_file(h, warn_if_reserved);
     if (h->is_listed && h->verdict != HOOK_REFUSES)
         hook_once_begin(h);
     if (h->c->agent == NULL)
         return;
-    /* OpenClaw does not report the end of a call. */
-    if (h->verdict != HOOK_REFUSES && h->tool != HOOK_ASKS && !hook_is(h, "openclaw"))
+    if (h->verdict != HOOK_REFUSES && h->tool != TOOL_ASKS && !h->dialect->hides_end_of_call)
         strata_agent_tool_call(h->c->s, h->call, true);
-    if (h->tool == HOOK_STRATA && !hook_is(h, "codex") && h->c->named_by == CLI_NAMED_BY_SESSION)
+    if (h->tool == TOOL_STRATA && !h->dialect->names_caller_to_server &&
+        h->c->named_by == CLI_NAMED_BY_SESSION)
         name_in_arguments(h);
-    if (h->tool == HOOK_SHELL && h->parent != NULL &&
-        (hook_is(h, "claude") || hook_is(h, "copilot")))
+    if (h->tool == TOOL_SHELL && h->parent != NULL && h->dialect->shares_shell_with_sub_agents)
         name_in_command(h);
 }
 
@@ -126,15 +125,15 @@ void hook_post_tool(struct hook *h)
     if (h->c->agent == NULL || strata_is_read_only(s))
         return;
     strata_agent_tool_call(s, h->call, false);
-    if (h->tool == HOOK_EDITS) {
+    if (h->tool == TOOL_EDITS) {
         if (h->parent == NULL)
             (void)strata_beat(s, NULL);
         /* Records the edit as this agent's, before another agent's command finds it. */
         (void)strata_files_update(s, 0, NULL);
-        if (hook_is(h, "gemini")) /* it takes no context before a tool call */
+        if (h->dialect->takes_no_text_before_call)
             hook_each_file(h, warn_if_reserved);
     }
-    if (h->tool == HOOK_EDITS || h->tool == HOOK_READS)
+    if (h->tool == TOOL_EDITS || h->tool == TOOL_READS)
         hook_each_file(h, note_seen);
 
     /* The caller cannot pass a text on, so the messages have to stay unread. */

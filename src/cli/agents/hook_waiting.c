@@ -7,7 +7,7 @@
  * Asking is no work, so the workspace is opened without an agent. After an error there is no output.
  * The file <state>/addresses/<agent> lets `send` know an agent before its first run.
  */
-#include "cli/agents/client_openclaw.h"
+#include "cli/agents/client_setup.h"
 #include "cli/agents/hook.h"
 
 #include "core/agent_address.h"
@@ -52,7 +52,7 @@ static void answer_gateway(struct cli *c, const json_t *agents)
     }
 
     const char *state_dir = strata_state_dir(c->s);
-    bool skips = st_file_has_line(st_path_in(state_dir, "wired").text, OPENCLAW_SKIP_LINE);
+    bool skips = st_file_has_line(st_path_in(state_dir, "wired").text, CLIENT_SKIP_LINE);
     (void)cli_json_line(c, json_pack("{s:b,s:b,s:O}", "wake", client_may_wake(state_dir),
                                      "skip_heartbeats", skips, "waiting", waiting));
 }

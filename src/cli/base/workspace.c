@@ -1,6 +1,8 @@
 /* workspace.c - opening the workspace: the agent's name and the options. */
 #include "cli/base/remote_open.h"
 
+#include "clients/client.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -165,27 +167,10 @@ int cli_need_agent(struct cli *c)
 
 /* --- persons ---------------------------------------------------------------------------------- */
 
-/* Variables that reveal an agent. They prevent mistakes, and are not a security barrier. */
-static const char *const agent_variables[] = {"STRATA_AGENT",
-                                              "CLAUDECODE",
-                                              "CLAUDE_CODE_ENTRYPOINT",
-                                              "CODEX_SANDBOX",
-                                              "OPENCLAW_AGENT",
-                                              "OPENCLAW_SESSION",
-                                              "STRATA_OPENCLAW_SESSION",
-                                              "CODEX_THREAD_ID",
-                                              "COPILOT_AGENT_SESSION_ID",
-                                              "CURSOR_CONVERSATION_ID",
-                                              "GEMINI_CLI",
-                                              "OPENCODE_PID",
-                                              "OPENCODE_SESSION_ID"};
-
+/* These variables reveal an agent. They prevent mistakes, and are not a security barrier. */
 const char *cli_agent_variable(void)
 {
-    for (size_t i = 0; i < sizeof agent_variables / sizeof agent_variables[0]; i++)
-        if (getenv(agent_variables[i]) != NULL)
-            return agent_variables[i];
-    return NULL;
+    return getenv("STRATA_AGENT") != NULL ? "STRATA_AGENT" : client_agent_variable();
 }
 
 const char *cli_why_no_person(struct cli *c)

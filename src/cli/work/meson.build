@@ -1,6 +1,5 @@
 program_sources += files(
   'cmd_work.c',
-  'opencode_version.c',
   'run_brakes.c',
   'run_jobs.c',
   'run_lander.c',

@@ -20,7 +20,7 @@ void trial_of_client(struct trial *t)
     trial_tell(t, point);
 }
 
-static const char *units_of(enum headless_client client)
+static const char *units_of(const struct client *client)
 {
     if (headless_client_reports(client, COST_DOLLARS))
         return "USD or tokens";
@@ -30,7 +30,7 @@ static const char *units_of(enum headless_client client)
 static struct trial_point wrong_unit(struct trial *t, const struct work_budget *budget)
 {
     struct cli *c = t->c;
-    enum headless_client client = t->settings->client;
+    const struct client *client = t->settings->client;
     struct trial_point point = {
         .name = "budget",
         .text = cli_format(c, "%s reports its cost only in %s, so it cannot count against %s",
@@ -54,7 +54,7 @@ static struct trial_point fitting_unit(struct trial *t, const struct work_budget
 {
     struct cli *c = t->c;
     const char *program = t->settings->program;
-    if (t->settings->client == HEADLESS_OTHER)
+    if (t->settings->client == NULL)
         return (struct trial_point){
             .name = "budget",
             .text = cli_format(c, "%s has room; only a run shows whether %s prints its cost",
@@ -90,7 +90,7 @@ void trial_of_budget(struct trial *t)
         return;
     }
 
-    enum headless_client client = t->settings->client;
-    bool may_fit = client == HEADLESS_OTHER || headless_client_reports(client, budget.measure);
+    const struct client *client = t->settings->client;
+    bool may_fit = client == NULL || headless_client_reports(client, budget.measure);
     trial_tell(t, may_fit ? fitting_unit(t, &budget) : wrong_unit(t, &budget));
 }

@@ -1,5 +1,4 @@
 /* work_attempt.c - one run of a worker's command: its input, its environment and its output. */
-#include "cli/work/opencode_version.h"
 #include "cli/work/worker.h"
 #include "host/retrying.h"
 #include "output/brief.h"
@@ -103,7 +102,6 @@ static struct headless_command make_command(const struct worker *w)
                                        .check = w->attempt.check,
                                        .state_dir = is_found ? state_dir : given_dir,
                                        .arguments = w->settings->arguments};
-    request.is_opencode_2 = request.client == HEADLESS_OPENCODE && opencode_is_version_2();
     return headless_command_make(&request);
 }
 

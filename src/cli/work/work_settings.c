@@ -68,7 +68,7 @@ static void read_command(struct cli *c, struct work_settings *settings)
 
     settings->client = headless_client_named(c->args[0]);
     settings->arguments = c->args + 1;
-    if (settings->client != HEADLESS_OTHER)
+    if (settings->client != NULL)
         return;
 
     /* In other programs, `run` starts one command, and `run list` shows such runs. */

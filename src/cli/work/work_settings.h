@@ -15,7 +15,7 @@ extern const struct cli_option opt_work_channel, opt_work_limit, opt_work_assign
 
 /* Strings live until the program ends. */
 struct work_settings {
-    enum headless_client client;
+    const struct client *client;
     const char *const *arguments; /* for the client; without one, the whole command */
     const char *program;
 

@@ -4,6 +4,9 @@
  * The end of a client's process frees the agent's tasks. So a process counts as the client only if
  * it is an ancestor, the client names it or it runs the client's program, and it has not inherited
  * what the client sets for its commands. A wrapper or a sandbox never passes for the client.
+ *
+ * All else about a client is in clients/, which belongs to the program. These variables are here
+ * because other programs call strata_session_find() too.
  */
 #include "store/system/other_process.h"
 #include "strata.h"

@@ -1,10 +1,10 @@
-/* client_script.c - the plugin for opencode. tests/cli/agents/clients.sh checks its types. */
-#include "cli/agents/client_setup.h"
+/* opencode_plugin.c - the plugin for opencode. tests/cli/agents/clients.sh checks its types. */
+#include "clients/plugin_scripts.h"
 
-#include "cli/agents/opencode2_script.h"
+#include "clients/opencode2_plugin.h"
 
 /* clang-format off */
-const char client_script[] =
+const char opencode_script[] =
 "// Written by `strata init --agents`. It passes the events of opencode to `strata hook`.\n"
 "import { execFile } from 'node:child_process';\n"
 "\n"

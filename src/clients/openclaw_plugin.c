@@ -1,5 +1,5 @@
-/* client_openclaw_script.c - the plugin for OpenClaw. tests/cli/agents/real_openclaw.py runs it. */
-#include "cli/agents/client_openclaw.h"
+/* openclaw_plugin.c - the plugin for OpenClaw. tests/cli/agents/real_openclaw.py runs it. */
+#include "clients/plugin_scripts.h"
 
 /* clang-format off */
 const char openclaw_manifest[] =

@@ -1,5 +1,5 @@
 /*
- * client_hooks.c - the shell command with which a client calls a hook.
+ * hook_guard.c - the shell command with which a client calls a hook.
  *
  * A client's settings outlive the program, and serve all of a user's projects. If `strata` is
  * missing, older or crashes, a bare `strata hook ...` ends with a status that clients obey: Gemini
@@ -7,16 +7,16 @@
  * which lets only Strata's own refusal through. Codex runs it in the person's shell, so the guard
  * has to mean the same in sh, bash, zsh and fish.
  */
-#include "cli/agents/client_setup.h"
+#include "clients/hook_guard.h"
 
-#include "cli/base/user_file.h"
+#include "core/base.h"
 
 #include <stdlib.h>
 
 #define BARE_START "strata hook "
 
 /* Anything else is a person's own command, which stays as it is. */
-static bool is_bare(const char *command)
+bool hook_guard_is_missing(const char *command)
 {
     struct st_str words = st_str_of(command);
     return st_take_text(&words, BARE_START) &&
@@ -58,11 +58,11 @@ static void remove_repeated_calls(json_t *array)
     }
 }
 
-bool client_hooks_guard(json_t *settings)
+bool hook_guard_add(json_t *settings)
 {
     bool changed = false;
     for (size_t i = 0; i < json_array_size(settings); i++)
-        changed |= client_hooks_guard(json_array_get(settings, i));
+        changed |= hook_guard_add(json_array_get(settings, i));
     if (changed)
         remove_repeated_calls(settings);
 
@@ -71,34 +71,23 @@ bool client_hooks_guard(json_t *settings)
     json_object_foreach(settings, key, value)
     {
         bool is_command = strcmp(key, "command") == 0 || strcmp(key, "bash") == 0;
-        if (is_command && is_bare(json_string_value(value)))
+        if (is_command && hook_guard_is_missing(json_string_value(value)))
             changed |= json_object_set_new(settings, key, guarded(json_string_value(value))) == 0;
         else
-            changed |= client_hooks_guard(value);
+            changed |= hook_guard_add(value);
     }
     return changed;
 }
 
-const char *client_hooks_text(struct cli *c, const char *text)
+const char *hook_guard_text(const struct client_place *at, const char *text)
 {
     json_auto_t *settings = json_loads(text, 0, NULL);
-    if (!client_hooks_guard(settings))
+    if (!hook_guard_add(settings))
         return text;
 
     char *dumped = json_dumps(settings, JSON_COMPACT);
     out_need_memory(dumped != NULL);
-    text = cli_format(c, "%s\n", dumped);
+    text = client_format(at, "%s\n", dumped);
     free(dumped);
     return text;
-}
-
-bool client_hooks_are_bare(const char *path)
-{
-    char *text = st_file_read(path, USER_FILE_SIZE_MAX, NULL);
-    /* Not parsed, because a file with comments does the same harm. */
-    bool found = false;
-    for (char *rest = text; !found && rest != NULL;)
-        found = is_bare(strsep(&rest, "\""));
-    free(text);
-    return found;
 }

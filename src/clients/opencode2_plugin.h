@@ -1,11 +1,11 @@
 /*
- * opencode2_script.h - the part of opencode's plugin that version 2 runs. Both versions load the
- * same file, so client_script.c puts this after its own `hook` and `brief`.
+ * opencode2_plugin.h - the part of opencode's plugin that version 2 runs. Both versions load the
+ * same file, so opencode_plugin.c puts this after its own `hook` and `brief`.
  *
  * Version 2 tells a command only its own session. So a sub-agent is an agent with a name of its own.
  */
-#ifndef ST_CLI_OPENCODE2_SCRIPT_H
-#define ST_CLI_OPENCODE2_SCRIPT_H
+#ifndef ST_CLIENTS_OPENCODE2_PLUGIN_H
+#define ST_CLIENTS_OPENCODE2_PLUGIN_H
 
 /* clang-format off */
 #define OPENCODE2_SCRIPT \

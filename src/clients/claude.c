@@ -1,0 +1,229 @@
+/* claude.c - Claude Code. It gets Strata as a plugin, which one work tree installs. */
+#include "clients/client.h"
+
+#include "store/system/env.h"
+#include "store/system/file_io.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+/* In a longer transcript, no denial is looked for. Bytes. */
+#define TRANSCRIPT_SIZE_MAX (256 * 1024 * 1024)
+/* From the start of the hook. Claude Code writes its transcript in batches. */
+#define TRANSCRIPT_WAIT_MS 500
+
+/* --- settings --------------------------------------------------------------------------------- */
+
+/* Claude Code trusts a folder if a person has trusted it or one above it. */
+static const char *check_trust(const struct client_place *at, const struct client_part *part)
+{
+    (void)part;
+    char *text = st_file_read(client_expand(at, "<claude>/.claude.json"), SIZE_MAX, NULL);
+    char *dir = client_format(at, "%s/", at->tree), *slash;
+    json_t *settings = json_loads(text, JSON_ALLOW_NUL, NULL);
+    int trusted = 0;
+    while (!trusted && (slash = strrchr(dir, '/')) != NULL) {
+        *slash = '\0';
+        (void)json_unpack(settings, "{s:{s:{s:b}}}", "projects", dir, "hasTrustDialogAccepted",
+                          &trusted);
+    }
+    json_decref(settings);
+    free(text);
+    return trusted
+               ? NULL
+               : "start `claude` in this folder, and answer Yes when it asks whether you trust it";
+}
+
+static const char manifest[] = "{\"name\":\"strata\",\"version\":\"" STRATA_VERSION
+                               "\",\"description\":\"Shared memory, tasks "
+                               "and once-only actions of the agents on one workspace\","
+                               "\"author\":{\"name\":\"strata\"}}\n";
+static const char marketplace[] = "{\"name\":\"<market>\",\"description\":\"Strata of one "
+                                  "workspace\",\"owner\":{\"name\":\"strata\"},"
+                                  "\"plugins\":[{\"name\":\"strata\",\"source\":\"./\"}]}\n";
+
+/* clang-format off */
+static const char hooks[] = CLIENT_USUAL_HOOKS("", ",\"async\":true,\"asyncRewake\":true", 10,
+    CLIENT_ON("PostToolUseFailure", CLIENT_HOOK("post-tool", 10, "")) ",");
+
+#define MAY(command) ",\"Bash(strata " command ":*)\""
+
+/* Not `strata:*`: through lock, once and work, that would allow every program. */
+static const char permissions[] = "{\"permissions\":{\"allow\":[\"mcp__plugin_strata_strata\""
+    MAY("prime") MAY("whoami") MAY("help") MAY("status") MAY("list") MAY("ready") MAY("show")
+    MAY("add") MAY("next") MAY("claim") MAY("checkpoint") MAY("done") MAY("fail") MAY("release")
+    MAY("comment") MAY("wait") MAY("inbox") MAY("send") MAY("reply") MAY("fact") MAY("search")
+    MAY("reserve") MAY("agent") MAY("blocked") MAY("accept") MAY("reject") "]}}";
+
+static const struct client_file plugin_files[] = {
+    {.path = "<plugin>/.claude-plugin/plugin.json", .text = manifest},
+    {.path = "<plugin>/.claude-plugin/marketplace.json", .text = marketplace},
+    {.path = "<plugin>/hooks/hooks.json", .text = hooks},
+    {0},
+};
+
+static const struct client_part parts[] = {
+    {"claude", "claude", .local = true, .plugin_hooks = "<plugin>/hooks/hooks.json",
+     .add = {"claude plugin marketplace add --scope local <plugin>",
+             "claude plugin install --scope local strata@<market>"},
+     .remove = {"claude plugin uninstall --scope local strata@<market>",
+                "claude plugin marketplace remove --scope local <market>"},
+     .probe = "claude mcp list", .live = "Connected", .check = check_trust},
+    {"claude-rules", "claude", .local = true,
+     .purpose = "let Claude Code use Strata's tools and everyday commands without asking",
+     .files = {{"<tree>/.claude/settings.local.json", permissions, .merged = true}}},
+    {0},
+};
+/* clang-format on */
+
+/* --- hooks ------------------------------------------------------------------------------------ */
+
+enum transcript_says { SAYS_NOTHING, SAYS_DENIED, SAYS_ENDED };
+
+static enum transcript_says line_says(const char *line, const char *call)
+{
+    json_auto_t *entry = json_loads(line, 0, NULL);
+    const json_t *content = json_object_get(json_object_get(entry, "message"), "content");
+    bool is_result = json_array_size(content) == 1 &&
+                     strcmp(out_json_get(json_array_get(content, 0), "tool_use_id"), call) == 0;
+    if (!is_result)
+        return SAYS_NOTHING;
+
+    /* The text of the result cannot tell a denial from an interruption of the running call. */
+    const char *decision = out_json_get(json_object_get(entry, "permissionDecision"), "decision");
+    return strcmp(decision, "reject") == 0 ? SAYS_DENIED : SAYS_ENDED;
+}
+
+static enum transcript_says transcript_says(const char *path, const char *call)
+{
+    char *text = st_file_read(path, TRANSCRIPT_SIZE_MAX, NULL);
+    enum transcript_says says = SAYS_NOTHING;
+    for (char *rest = text; says == SAYS_NOTHING && rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        if (strstr(line, call) != NULL)
+            says = line_says(line, call);
+    }
+    free(text);
+    return says;
+}
+
+/* Claude Code runs no hook after it has denied a call, but its transcript tells, a little later. */
+static bool transcript_denies(const char *path, const char *call, uint64_t began_ms)
+{
+    enum transcript_says says = transcript_says(path, call);
+    while (says == SAYS_NOTHING && st_clock_ms(ST_CLOCK_AWAKE) - began_ms < TRANSCRIPT_WAIT_MS) {
+        st_sleep_ms(TRANSCRIPT_WAIT_MS / 5);
+        says = transcript_says(path, call);
+    }
+    return says == SAYS_DENIED;
+}
+
+/* --- the headless command --------------------------------------------------------------------- */
+
+static void add_options(struct headless_words *argv, const struct headless_request *request)
+{
+    headless_add(argv, "-p");
+    headless_add_default(argv, request, "--output-format", "stream-json");
+    headless_add_default(argv, request, "--verbose", NULL);
+    if (!request->review && !headless_passes(request, "--dangerously-skip-permissions"))
+        headless_add_default(argv, request, "--permission-mode", "acceptEdits");
+    headless_allow_commands(argv, request,
+                            (struct permission_form){"--allowedTools=Bash(", ":*)", ")"});
+}
+
+/* --- events: `--output-format stream-json` or `json` ------------------------------------------ */
+
+static void read_limit(struct headless_result *r, const json_t *event)
+{
+    const json_t *info = json_object_get(event, "rate_limit_info");
+    json_int_t seconds = json_integer_value(json_object_get(info, "resetsAt"));
+    bool names_end =
+        json_event_has(info, "status", "rejected") && seconds > 0 && seconds < INT64_MAX / 1000;
+    r->limit_ends_ms = names_end ? (uint64_t)seconds * 1000 : 0;
+}
+
+static void read_result(struct headless_result *r, const json_t *event)
+{
+    if (!json_is_true(json_object_get(event, "is_error"))) {
+        headless_result_succeed(r);
+        headless_result_set_answer(r, json_object_get(event, "result"));
+        return;
+    }
+
+    const char *why = out_json_get(event, "result");
+    if (why[0] == '\0')
+        why = out_json_get(event, "subtype");
+    headless_result_fail(r, why, headless_is_too_many_requests(event, "api_error_status"));
+}
+
+static const struct headless_event events[] = {
+    {"rate_limit_event", {"rate_limit_info"}, read_limit},
+    {"result", {"is_error"}, read_result},
+    {0},
+};
+
+/* --- costs ------------------------------------------------------------------------------------ */
+
+static const struct cost_source costs[] = {
+    {"result", COST_DOLLARS, {"total_cost_usd"}},
+    {"", COST_DOLLARS, {"total_cost_usd"}},
+    {"result", COST_TOKENS, {"usage", "input_tokens"}},
+    {"result", COST_TOKENS, {"usage", "output_tokens"}},
+    {"result", COST_TOKENS, {"usage", "cache_creation_input_tokens"}},
+    {"result", COST_TOKENS, {"usage", "cache_read_input_tokens"}},
+    {0},
+};
+
+/* `usage` covers one turn of the main agent. These include the sub-agents. */
+static const char *const model_tokens[] = {"inputTokens", "outputTokens", "cacheReadInputTokens",
+                                           "cacheCreationInputTokens"};
+
+/* Takes the tokens of all models. */
+static struct cost_conversation *read_totals(struct agent_costs *a, json_t *event,
+                                             struct event_costs *e)
+{
+    if (!json_event_has(event, "type", "result") || !e->found[COST_DOLLARS])
+        return NULL;
+
+    uint64_t turn_tokens = e->amounts[COST_TOKENS];
+    struct event_costs models = {0};
+    for (size_t i = 0; i < sizeof model_tokens / sizeof *model_tokens; i++) {
+        const char *const path[] = {"modelUsage", "*", model_tokens[i], NULL};
+        agent_costs_read(&models, COST_TOKENS, event, path);
+    }
+    e->found[COST_TOKENS] |= models.found[COST_TOKENS];
+    e->amounts[COST_TOKENS] = MAX(turn_tokens, models.amounts[COST_TOKENS]);
+
+    struct cost_conversation *one = agent_costs_conversation(a, out_json_get(event, "session_id"));
+    if (one != NULL)
+        one->new_tokens_min = MAX(one->new_tokens_min, turn_tokens);
+    return one;
+}
+
+/* --- the row ---------------------------------------------------------------------------------- */
+
+/* clang-format off */
+const struct client client_claude = {
+    .name = "claude",
+    .agent_variables = {"CLAUDECODE", "CLAUDE_CODE_ENTRYPOINT"},
+    .directory = {"CLAUDE_CONFIG_DIR", ""},
+    .parts = parts,
+    .plugin_files = plugin_files,
+    .hooks = {
+        .tools = {[TOOL_READS] = "Read",
+                  [TOOL_EDITS] = "Edit Write MultiEdit NotebookEdit",
+                  [TOOL_SHELL] = "Bash",
+                  [TOOL_ASKS] = "AskUserQuestion ExitPlanMode",
+                  [TOOL_STRATA] = "mcp__plugin_strata_strata__ mcp__strata__"},
+        .project_variable = "CLAUDE_PROJECT_DIR",
+        .exports_variable = "CLAUDE_ENV_FILE",
+        .starts_with_plain_text = true,
+        .shares_shell_with_sub_agents = true,
+        .transcript_denies = transcript_denies,
+    },
+    .add_options = add_options,
+    .events = events,
+    .costs = costs,
+    .read_totals = read_totals,
+};
+/* clang-format on */

@@ -1,0 +1,125 @@
+/* copilot.c - Copilot CLI. Its hooks have their own names for input and answer. */
+#include "clients/client.h"
+
+/* --- settings --------------------------------------------------------------------------------- */
+
+/* clang-format off */
+#define CALL(event, hook)                                                                          \
+    "\"" event "\":[{\"type\":\"command\",\"bash\":\"strata hook " hook " --client copilot\"}]"
+
+static const char hooks[] = "{\"version\":1,\"hooks\":{"
+    CALL("sessionStart", "session-start") ","
+    CALL("subagentStart", "session-start") ","
+    CALL("preToolUse", "pre-tool") ","
+    CALL("postToolUse", "post-tool") ","
+    CALL("postToolUseFailure", "post-tool") ","
+    CALL("agentStop", "stop") ","
+    CALL("sessionEnd", "session-end") "}}\n";
+
+static const struct client_part parts[] = {
+    {"copilot", "copilot", .purpose = "let Copilot run Strata's hooks",
+     .files = {{"<copilot>/hooks/strata.json", hooks, .merged = false}},
+     .add = {"copilot mcp add strata -- strata mcp"}, .remove = {"copilot mcp remove strata"},
+     .probe = "copilot mcp list", .live = "local"},
+    {0},
+};
+/* clang-format on */
+
+/* --- hooks ------------------------------------------------------------------------------------ */
+
+static json_t *make_answer(const char *text, json_t *arguments)
+{
+    return json_pack("{s:s*,s:O*}", "additionalContext", text, "modifiedArgs", arguments);
+}
+
+static enum tool_outcome outcome_of(const json_t *response)
+{
+    const char *type = out_json_get(response, "resultType");
+    if (strcmp(type, "denied") == 0)
+        return TOOL_DENIED;
+
+    bool is_good = type[0] == '\0' || strcmp(type, "success") == 0;
+    return is_good ? TOOL_DONE : TOOL_FAILED;
+}
+
+/* --- the headless command --------------------------------------------------------------------- */
+
+/* Except for Git, a permission of Copilot allows a program with any arguments. That is too wide
+ * for `strata` and for the check. So it gets Strata's MCP tools instead, which start no program. */
+static void add_options(struct headless_words *argv, const struct headless_request *request)
+{
+    headless_add_default(argv, request, "--output-format", "json");
+    headless_add_default(argv, request, "--no-ask-user", NULL);
+    if (!request->review)
+        headless_add(argv, "--allow-tool=write");
+    headless_add(argv, "--allow-tool=strata");
+    headless_allow_git(argv, request, (struct permission_form){"--allow-tool=shell(", ":*)", ")"});
+}
+
+/* --- events: `--output-format json` ----------------------------------------------------------- */
+
+static void read_message(struct headless_result *r, const json_t *event)
+{
+    const json_t *data = json_object_get(event, "data");
+    bool is_of_sub_agent = json_is_string(json_object_get(event, "agentId")) ||
+                           json_is_string(json_object_get(data, "parentToolCallId"));
+    if (!is_of_sub_agent)
+        headless_result_set_answer(r, json_object_get(data, "content"));
+}
+
+static void read_error(struct headless_result *r, const json_t *event)
+{
+    const json_t *data = json_object_get(event, "data");
+    bool limited = json_event_has(data, "errorType", "rate_limit") ||
+                   json_event_has(data, "errorType", "quota");
+    headless_result_fail(r, out_json_get(data, "message"), limited);
+}
+
+static void read_result(struct headless_result *r, const json_t *event)
+{
+    if (json_integer_value(json_object_get(event, "exitCode")) == 0)
+        headless_result_succeed(r);
+}
+
+static const struct headless_event events[] = {
+    {"assistant.message", {"data"}, read_message},
+    {"session.error", {"data"}, read_error},
+    {"result", {"exitCode", "sessionId"}, read_result},
+    {0},
+};
+
+/* --- costs ------------------------------------------------------------------------------------ */
+
+static const struct cost_source costs[] = {
+    {"result", COST_REQUESTS, {"usage", "premiumRequests"}},
+    {0},
+};
+
+/* --- the row ---------------------------------------------------------------------------------- */
+
+/* clang-format off */
+const struct client client_copilot = {
+    .name = "copilot",
+    .agent_variables = {"COPILOT_AGENT_SESSION_ID"},
+    .directory = {"COPILOT_HOME", "/.copilot"},
+    .parts = parts,
+    .hooks = {
+        .tools = {[TOOL_READS] = "view",
+                  [TOOL_EDITS] = "edit create apply_patch",
+                  [TOOL_SHELL] = "bash",
+                  [TOOL_ASKS] = "ask_user",
+                  [TOOL_STRATA] = "strata-"},
+        .tool_key = "toolName",
+        .arguments_key = "toolArgs",
+        .response_key = "toolResult",
+        .foreign_plugin_variable = "COPILOT_PLUGIN_ROOT", /* it can load that of Claude Code */
+        .is_refused_by_answer = true,
+        .shares_shell_with_sub_agents = true,
+        .make_answer = make_answer,
+        .outcome_of = outcome_of,
+    },
+    .add_options = add_options,
+    .events = events,
+    .costs = costs,
+};
+/* clang-format on */

@@ -1,0 +1,112 @@
+/* gemini.c - Gemini CLI. Strata's server and hooks are entries in the person's settings. */
+#include "clients/client.h"
+
+#include "clients/limit_times.h"
+
+/* --- settings --------------------------------------------------------------------------------- */
+
+/* clang-format off */
+static const char settings[] = "{" CLIENT_SERVERS ",\"hooks\":{"
+    CLIENT_ON("SessionStart", CLIENT_HOOK("session-start --client gemini", 10000, "")) ","
+    CLIENT_ON("BeforeTool", CLIENT_HOOK("pre-tool --client gemini", 10000, "")) ","
+    CLIENT_ON("AfterTool", CLIENT_HOOK("post-tool --client gemini", 10000, "")) ","
+    CLIENT_ON("AfterAgent", CLIENT_HOOK("stop --client gemini", 10000, "")) ","
+    CLIENT_ON("SessionEnd", CLIENT_HOOK("session-end --client gemini", 10000, "")) "}}";
+
+static const struct client_part parts[] = {
+    {"gemini", "gemini", .purpose = "let Gemini run Strata's server and hooks",
+     .files = {{"<gemini>/.gemini/settings.json", settings, .merged = true}},
+     .probe = "gemini mcp list", .live = "Connected", .asks_trust = true},
+    {0},
+};
+/* clang-format on */
+
+/* --- the headless command --------------------------------------------------------------------- */
+
+static void add_options(struct headless_words *argv, const struct headless_request *request)
+{
+    if (!headless_passes(request, "-o"))
+        headless_add_default(argv, request, "--output-format", "stream-json");
+    if (!request->review && !headless_passes(request, "--yolo") && !headless_passes(request, "-y"))
+        headless_add_default(argv, request, "--approval-mode", "auto_edit");
+    headless_allow_commands(
+        argv, request, (struct permission_form){"--allowed-tools=run_shell_command(", ")", ")"});
+}
+
+/* --- events: `--output-format stream-json` or `json` ------------------------------------------ */
+
+static void read_message(struct headless_result *r, const json_t *event)
+{
+    if (json_event_has(event, "role", "assistant"))
+        headless_result_extend_answer(r, json_object_get(event, "content"));
+}
+
+/* What the model says before a tool call is not its answer. */
+static void read_tool(struct headless_result *r, const json_t *event)
+{
+    (void)event;
+    st_buf_reset(&r->answer);
+}
+
+static void read_result(struct headless_result *r, const json_t *event)
+{
+    if (json_event_has(event, "status", "success")) {
+        headless_result_succeed(r);
+        return;
+    }
+
+    const json_t *error = json_object_get(event, "error");
+    const char *message = out_json_get(error, "message");
+    bool limited = json_event_has(error, "type", "TerminalQuotaError") ||
+                   json_event_has(error, "type", "RetryableQuotaError");
+    headless_result_fail(r, message, limited);
+
+    /* Gemini exits with the HTTP status of its error, of which the system keeps one byte. */
+    r->limit_exit_status = HTTP_TOO_MANY_REQUESTS % 256;
+
+    const char *span = strstr(message, "reset after ");
+    if (span != NULL)
+        r->limit_ends_ms = r->now_ms + limit_time_span(span + strlen("reset after "));
+}
+
+static void read_response(struct headless_result *r, const json_t *event)
+{
+    headless_result_set_answer(r, json_object_get(event, "response"));
+}
+
+static const struct headless_event events[] = {
+    {"message", {"role", "delta"}, read_message},
+    {"tool_use", {"tool_name"}, read_tool},
+    {"result", {"status", "stats"}, read_result},
+    {"", {"response", "stats"}, read_response},
+    {0},
+};
+
+/* --- costs ------------------------------------------------------------------------------------ */
+
+static const struct cost_source costs[] = {
+    {"", COST_TOKENS, {"stats", "models", "*", "tokens", "total"}},
+    {"result", COST_TOKENS, {"stats", "total_tokens"}},
+    {0},
+};
+
+/* --- the row ---------------------------------------------------------------------------------- */
+
+/* clang-format off */
+const struct client client_gemini = {
+    .name = "gemini",
+    .agent_variables = {"GEMINI_CLI"},
+    .directory = {"GEMINI_CLI_HOME", ""},
+    .parts = parts,
+    .hooks = {
+        .tools = {[TOOL_READS] = "read_file",
+                  [TOOL_EDITS] = "write_file replace",
+                  [TOOL_ASKS] = "ask_user"},
+        .own_argument = "wait_for_previous", /* it orders the calls */
+        .takes_no_text_before_call = true,
+    },
+    .add_options = add_options,
+    .events = events,
+    .costs = costs,
+};
+/* clang-format on */

@@ -1,0 +1,139 @@
+/*
+ * opencode.c - opencode. Versions 1 and 2 are different programs with the same command. Both load
+ * Strata's plugin (opencode_plugin.c), which calls the hooks.
+ */
+#include "clients/client.h"
+
+#include "clients/plugin_scripts.h"
+#include "store/system/alloc.h"
+#include "store/system/env.h"
+#include "store/system/process.h"
+
+#include <stdlib.h>
+
+/* --- the version ------------------------------------------------------------------------------ */
+
+/* The answer usually takes a second, but far longer on a busy machine. Milliseconds. */
+#define ANSWER_MS 60000
+#define STEP_MS   100
+
+/* Version 1 prints "1.19.5", and version 2 prints "opencode v2.2.5". 0: no answer. */
+static long ask_major_version(void)
+{
+    static const char *const argv[] = {"opencode", "--version", NULL};
+    ST_AUTO(st_buf_release) struct st_buf out = {.alloc = st_alloc_libc()};
+    struct st_process opencode = {
+        .kind = ST_PROCESS_DETACHED, .argv = argv, .take = st_process_take_output, .arg = &out};
+    if (!st_process_start(&opencode))
+        return 0;
+
+    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + ANSWER_MS;
+    while (!st_process_ended(&opencode) && st_clock_ms(ST_CLOCK_AWAKE) < until_ms)
+        st_process_step(&opencode, STEP_MS);
+    st_process_stop(&opencode, true);
+    st_process_finish(&opencode);
+
+    st_buf_add_char(&out, '\0');
+    if (out.failed || opencode.status != 0)
+        return 0;
+    return strtol(out.p + strcspn(out.p, "0123456789"), NULL, 10);
+}
+
+/* False if the `opencode` on the PATH does not say. */
+static bool is_version_2(void)
+{
+    static long major;
+    if (major == 0)
+        major = ask_major_version();
+    return major >= 2;
+}
+
+/* --- settings --------------------------------------------------------------------------------- */
+
+/* clang-format off */
+/* Version 2 answers while its service still loads the plugins. Version 1 waits for them. */
+static const struct client_part parts[] = {
+    {"opencode", "opencode", .purpose = "let opencode run Strata's plugin",
+     .files = {{"<config>/opencode/plugin/strata.js", opencode_script, .renewed = true}},
+     .probe = "opencode mcp list", .live = "connected", .loads_late = is_version_2},
+    {0},
+};
+/* clang-format on */
+
+/* --- the headless command --------------------------------------------------------------------- */
+
+/* Unless its settings say otherwise, opencode asks for nothing within its directory. */
+static void add_options(struct headless_words *argv, const struct headless_request *request)
+{
+    headless_add(argv, "run");
+    headless_add_default(argv, request, "--format", "json");
+
+    /* The shared service of version 2 would see neither the worker's name nor its end. */
+    if (is_version_2() && !headless_passes(request, "--server"))
+        headless_add_default(argv, request, "--standalone", NULL);
+}
+
+/* --- events: `run --format json` -------------------------------------------------------------- */
+
+static void read_text(struct headless_result *r, const json_t *event)
+{
+    headless_result_set_answer(r, json_object_get(json_object_get(event, "part"), "text"));
+}
+
+static void read_step(struct headless_result *r, const json_t *event)
+{
+    r->has_answer = true;
+    if (json_event_has(json_object_get(event, "part"), "reason", "stop"))
+        headless_result_succeed(r);
+}
+
+static void read_error(struct headless_result *r, const json_t *event)
+{
+    const json_t *data = json_object_get(json_object_get(event, "error"), "data");
+    headless_result_fail(r, out_json_get(data, "message"),
+                         headless_is_too_many_requests(data, "statusCode"));
+
+    const json_t *headers = json_object_get(data, "responseHeaders");
+    struct st_str after = st_str_of(out_json_get(headers, "retry-after"));
+    uint64_t seconds;
+    if (st_take_digits(&after, HEADLESS_LIMIT_MS_MAX / 1000, &seconds))
+        r->limit_ends_ms = r->now_ms + seconds * 1000;
+}
+
+static const struct headless_event events[] = {
+    {"text", {"part", "sessionID"}, read_text},
+    {"step_finish", {"part", "sessionID"}, read_step},
+    {"error", {"error", "sessionID"}, read_error},
+    {0},
+};
+
+/* --- costs ------------------------------------------------------------------------------------ */
+
+static const struct cost_source costs[] = {
+    {"step_finish", COST_DOLLARS, {"part", "cost"}},
+    {"step_finish", COST_TOKENS, {"part", "tokens", "input"}},
+    {"step_finish", COST_TOKENS, {"part", "tokens", "output"}},
+    {"step_finish", COST_TOKENS, {"part", "tokens", "reasoning"}},
+    {"step_finish", COST_TOKENS, {"part", "tokens", "cache", "*"}},
+    {0},
+};
+
+/* --- the row ---------------------------------------------------------------------------------- */
+
+/* clang-format off */
+const struct client client_opencode = {
+    .name = "opencode",
+    .agent_variables = {"OPENCODE_PID", "OPENCODE_SESSION_ID"},
+    .parts = parts,
+    .hooks = {
+        .tools = {[TOOL_READS] = "read",
+                  [TOOL_EDITS] = "edit write apply_patch",
+                  [TOOL_SHELL] = "bash",
+                  [TOOL_ASKS] = "question",
+                  [TOOL_STRATA] = "strata_"},
+    },
+    .add_options = add_options,
+    .events = events,
+    .costs = costs,
+};
+/* clang-format on */
