@@ -1,16 +1,4 @@
-/*
- * land_attempt.c - takes one task through the steps:
- *
- *   1. read the target
- *   2. merge the task's commit with it, in the scratch tree
- *   3. check the result
- *   4. look at the lock, the task and its token again, and record the base and the result
- *   5. move the target, if it is still at the base
- *   6. end the task
- *
- * After a kill, the next attempt starts from the top. If the target has the recorded result, only step
- * 6 is left. So a commit lands once, even if a squash has hidden it.
- */
+/* land_attempt.c - carries out the steps of one attempt (land_steps.h), with Git and the library. */
 #include "landing/lander.h"
 
 #include "store/system/trace.h"
@@ -21,173 +9,75 @@ struct land_job {
     const struct land_scratch *scratch;
     const strata_landing *task;
     struct land_target target;
+    struct land_sighting sighting; /* of `target` */
     struct land_merge merge;
-    bool is_recorded; /* the result comes from the task's record, not from a new merge */
+    bool is_recorded;          /* the result comes from the task's record, not from a new merge */
+    const char *landed;        /* the commit of the target that has the work */
+    struct land_hash own_tree; /* of the commit of a task that is only checked */
+    struct land_checked checked, alone; /* the result or the work; the target */
 };
 
-/* --- the ends --------------------------------------------------------------------------------- */
+static struct land_step_event answer(enum land_answer what)
+{
+    return (struct land_step_event){.answer = what};
+}
 
-/* If the task has left the queue meanwhile, the queue simply goes on. */
-static enum land_outcome refused(struct land_job *job, int code)
+static struct land_step_event hindered(enum land_outcome why)
+{
+    return (struct land_step_event){.answer = LAND_HINDERED, .hindrance = why};
+}
+
+/* The answer to a write. If the task has left the queue meanwhile, the queue simply goes on. */
+static struct land_step_event refused(struct land_job *job, int code)
 {
     if (code != STRATA_CONFLICT)
-        return land_failed(job->lander);
+        return hindered(land_failed(job->lander));
 
     ST_TRACE("land: task %s no longer waits with this token", job->task->id);
-    return LAND_AGAIN;
+    return hindered(LAND_AGAIN);
 }
 
-static enum land_outcome end_as_done(struct land_job *job, struct landing_event event)
+/* --- the target and the work ------------------------------------------------------------------ */
+
+static struct land_step_event take_turn(struct land_job *job)
 {
-    struct lander *l = job->lander;
-    const strata_landing *task = job->task;
-    int code =
-        strata_landing_end(l->host->s, task->id, task->token, STRATA_LANDED, event.commit, NULL);
-    if (code != STRATA_OK)
-        return refused(job, code);
-
-    land_point("land:ended");
-    ST_TRACE("land: task %s is done: %s", task->id,
-             event.kind == LANDING_LANDED ? "landed" : "checked");
-    l->done_count++;
-    land_report(l, task, event);
-    return LAND_ENDED;
+    enum land_outcome why = LAND_TROUBLE;
+    bool has_turn = land_turn_take(job->lander, job->task->rule.target, &why);
+    return has_turn ? answer(LAND_OK) : hindered(why);
 }
 
-/* The pins go first: the target has the work now, and after the task's end no lander would look. */
-static enum land_outcome end_as_landed(struct land_job *job, const char *result, bool was_there)
-{
-    const strata_landing *task = job->task;
-    land_target_unpin(job->git, job->scratch, &job->target, task->id, task->commit);
-    land_point("land:unpinned");
-
-    const char *format = was_there ? "is on" : "landed on";
-    const char *text = land_format(job->git, "%s %s as %.12s%s", format, job->target.name, result,
-                                   was_there ? " already" : "");
-    return end_as_done(
-        job, (struct landing_event){.kind = LANDING_LANDED,
-                                    .commit = result,
-                                    .reason = was_there ? LANDING_WAS_PRESENT : LANDING_NO_REASON,
-                                    .explanation = text});
-}
-
-/* The pin stays, because the next holder needs the commit. */
-static enum land_outcome send_back(struct land_job *job, enum landing_reason reason,
-                                   const char *text)
-{
-    struct lander *l = job->lander;
-    const strata_landing *task = job->task;
-    if (!land_turn_confirm(l))
-        return LAND_AGAIN;
-    if (task->commit[0] != '\0')
-        land_target_note_pin(job->git, job->scratch, task->id, task->commit);
-
-    int code =
-        strata_landing_end(l->host->s, task->id, task->token, STRATA_LANDING_BACK, NULL, text);
-    if (code != STRATA_OK)
-        return refused(job, code);
-
-    ST_TRACE("land: task %s goes back: %s", task->id, landing_reason_word(reason));
-    l->returned_count++;
-    land_report(l, task,
-                (struct landing_event){.kind = LANDING_RETURNED,
-                                       .commit = task->commit,
-                                       .reason = reason,
-                                       .explanation = text});
-    return LAND_ENDED;
-}
-
-static enum land_outcome send_back_failed(struct land_job *job, const struct land_checked *run)
-{
-    const struct land_target *target = job->task->rule.lands ? &job->target : NULL;
-    const char *text = land_failure_text(job->lander, job->task, target, &job->merge, run);
-    return send_back(
-        job, run->verdict == LAND_CHECK_TIMED_OUT ? LANDING_CHECK_TIMEOUT : LANDING_CHECK_FAILED,
-        text);
-}
-
-static enum land_outcome cannot_check(struct land_job *job, const struct land_checked *run)
-{
-    if (run->verdict == LAND_CHECK_STOPPED)
-        return LAND_AGAIN;
-
-    land_trouble(job->git, "the check cannot run: it %s\n%s", run->how, run->tail);
-    return LAND_TROUBLE;
-}
-
-static bool has_failed(const struct land_checked *run)
-{
-    return run->verdict == LAND_CHECK_FAILED || run->verdict == LAND_CHECK_TIMED_OUT;
-}
-
-/* --- checking --------------------------------------------------------------------------------- */
-
-struct check_subject {
-    const char *commit, *tree, *name;
-    bool is_shown; /* the scratch tree has its files already */
-    bool afresh;   /* even if the tree has passed before */
-};
-
-static struct land_checked check_commit(struct land_job *job, struct check_subject subject)
+static bool begin_with_commit(struct land_job *job)
 {
     struct land_git *g = job->git;
-    uint64_t rules_mark = tree_rules_mark(&job->lander->rules);
-    if (!subject.afresh && land_scratch_has_passed(g, job->scratch, subject.tree, rules_mark)) {
-        ST_TRACE("land: the tree %.12s has passed before", subject.tree);
-        return (struct land_checked){.verdict = LAND_CHECK_PASSED};
-    }
-    if (!subject.is_shown && !land_scratch_show(g, job->scratch, subject.commit))
-        return (struct land_checked){.verdict = LAND_CHECK_BROKEN,
-                                     .how = land_format(g, "has no files: %s", g->trouble),
-                                     .tail = ""};
+    const strata_landing *task = job->task;
+    bool has_commit = task->commit[0] != '\0';
+    if (has_commit && g->common == NULL)
+        return land_trouble(g, "%s is not in a Git repository", g->root);
+    if (has_commit && !land_is_hash(task->commit))
+        return land_trouble(g, "task %s names no valid commit", task->id);
 
-    struct land_checked run =
-        land_check_scratch(job->lander, job->task, subject.commit, subject.name);
-    if (run.verdict == LAND_CHECK_PASSED)
-        land_scratch_note_pass(g, job->scratch, subject.tree, rules_mark);
-    return run;
+    strata_lander_step(job->lander->host->s, task->id, "merging");
+    return true;
 }
 
-/*
- * The result has not passed. That is the task's fault only if the target passes alone. A command may
- * be missing because the task has removed it, or because the machine has lost it since the target
- * last passed. Only a new check of the target tells the two apart.
- */
-static enum land_outcome find_the_fault(struct land_job *job, const struct land_checked *run)
+struct land_sighting land_sighting_of(const struct lander *l, const struct land_target *target)
 {
-    struct lander *l = job->lander;
-    const struct land_target *target = &job->target;
-    bool is_missing = run->verdict == LAND_CHECK_MISSING;
-    if (!has_failed(run) && !is_missing)
-        return cannot_check(job, run);
-
-    uint64_t check = tree_rules_mark(&l->rules);
-    if (strcmp(l->red.text, target->tip.text) == 0 && l->red_check == check) {
-        job->git->trouble = NULL;
-        return LAND_RED;
-    }
-
-    const char *name = land_format(job->git, "%s alone", target->name);
-    struct land_checked alone = check_commit(job, (struct check_subject){.commit = target->tip.text,
-                                                                         .tree = target->tree.text,
-                                                                         .name = name,
-                                                                         .afresh = is_missing});
-    if (alone.verdict == LAND_CHECK_PASSED) {
-        if (alone.how != NULL)
-            land_check_recall(l, job->task, run);
-        return send_back_failed(job, run);
-    }
-    if (!has_failed(&alone))
-        return cannot_check(job, &alone);
-
-    l->red = target->tip;
-    l->red_check = check;
-    land_trouble(job->git, "%s itself fails the check at %.12s: it %s\n%s", target->name,
-                 target->tip.text, alone.how, alone.tail);
-    return LAND_RED;
+    struct land_sighting sighting = {.rules_mark = tree_rules_mark(&l->rules)};
+    (void)snprintf(sighting.commit, sizeof sighting.commit, "%s", target->tip.text);
+    return sighting;
 }
 
-/* --- a task that lands ------------------------------------------------------------------------ */
+static struct land_step_event read_target(struct land_job *job)
+{
+    if (!begin_with_commit(job) ||
+        !land_target_read(job->git, job->task->rule.target, &job->target))
+        return hindered(LAND_TROUBLE);
+    land_point("land:read");
+
+    job->sighting = land_sighting_of(job->lander, &job->target);
+    return answer(land_queue_knows_red(&job->lander->queue, &job->sighting) ? LAND_KNOWN_RED
+                                                                            : LAND_OK);
+}
 
 static enum land_method method_of(const strata_landing_rule *rule)
 {
@@ -220,6 +110,160 @@ static bool resume_recorded(struct land_job *job)
     return true;
 }
 
+static struct land_step_event find_work(struct land_job *job)
+{
+    struct land_git *g = job->git;
+    const strata_landing *task = job->task;
+    job->merge = (struct land_merge){.method = method_of(&task->rule),
+                                     .base = job->target.tip.text,
+                                     .base_tree = job->target.tree.text,
+                                     .commit = task->commit,
+                                     .task = task->id,
+                                     .title = task->title,
+                                     .template = job->lander->rules.message,
+                                     .is_shared = job->target.remote != NULL};
+    job->landed = job->merge.result.text;
+
+    int has_landed = has_record(task) ? land_history_has(g, job->merge.base, task->result) : 0;
+    if (has_landed > 0)
+        job->landed = task->result;
+    if (has_landed == 0)
+        has_landed = land_merge_find(g, job->scratch, &job->merge);
+    if (has_landed != 0)
+        return has_landed > 0 ? answer(LAND_PRESENT) : hindered(LAND_TROUBLE);
+
+    job->is_recorded = resume_recorded(job);
+    if (!job->is_recorded)
+        return answer(LAND_ABSENT);
+
+    land_point("land:merged");
+    return answer(LAND_RECORD_FITS);
+}
+
+static struct land_step_event merge(struct land_job *job)
+{
+    struct land_git *g = job->git;
+    const struct landing_options *options = job->lander->options;
+    if (!land_target_fetch(g, &job->target, job->task->commit))
+        return hindered(LAND_TROUBLE);
+
+    /* Without the driver, appended lines may conflict. That sends the task back, and loses nothing. */
+    if (!options->set_up_merge_driver(options->arg, g->common))
+        ST_TRACE("land: cannot set up the merge driver for appended lines");
+
+    switch (land_merge(g, job->scratch, &job->merge)) {
+    case LAND_MERGED:
+        land_point("land:merged");
+        return answer(LAND_OK);
+    case LAND_MERGE_NEEDLESS:
+        return answer(LAND_PRESENT);
+    case LAND_MERGE_CONFLICT:
+        return answer(LAND_CONFLICT);
+    case LAND_MERGE_UNRELATED:
+        return answer(LAND_UNRELATED);
+    case LAND_MERGE_TROUBLE:
+        break;
+    }
+    return hindered(LAND_TROUBLE);
+}
+
+static struct land_step_event fetch_work(struct land_job *job)
+{
+    struct land_git *g = job->git;
+    const strata_landing *task = job->task;
+    if (!begin_with_commit(job))
+        return hindered(LAND_TROUBLE);
+
+    if (task->commit[0] == '\0') {
+        if (st_is_directory(task->dir))
+            return answer(LAND_OK);
+        land_trouble(g, "task %s has no commit, and its directory is not on this machine",
+                     task->id);
+        return hindered(LAND_TROUBLE);
+    }
+
+    if (!land_target_fetch(g, &job->target, task->commit) ||
+        land_git(g, g->root, "rev-parse", land_format(g, "%s^{tree}", task->commit), NULL) != 0)
+        return hindered(LAND_TROUBLE);
+    job->own_tree = land_git_hash(g, 0);
+    return answer(LAND_OK);
+}
+
+/* --- checking --------------------------------------------------------------------------------- */
+
+struct check_subject {
+    const char *commit, *tree, *name;
+    bool is_shown; /* the scratch tree has its files already */
+    bool afresh;   /* even if the tree has passed before */
+};
+
+static struct land_checked check_commit(struct land_job *job, struct check_subject subject)
+{
+    struct land_git *g = job->git;
+    uint64_t rules_mark = tree_rules_mark(&job->lander->rules);
+    if (!subject.afresh && land_scratch_has_passed(g, job->scratch, subject.tree, rules_mark)) {
+        ST_TRACE("land: the tree %.12s has passed before", subject.tree);
+        return (struct land_checked){.verdict = LAND_CHECK_PASSED};
+    }
+    if (!subject.is_shown && !land_scratch_show(g, job->scratch, subject.commit))
+        return (struct land_checked){.verdict = LAND_CHECK_BROKEN,
+                                     .how = land_format(g, "has no files: %s", g->trouble),
+                                     .tail = ""};
+
+    struct land_checked run =
+        land_check_scratch(job->lander, job->task, subject.commit, subject.name);
+    if (run.verdict == LAND_CHECK_PASSED)
+        land_scratch_note_pass(g, job->scratch, subject.tree, rules_mark);
+    return run;
+}
+
+/* The text is what a case says, if the attempt ends here without a verdict on the task. */
+static struct land_step_event check_ended(struct land_job *job, const struct land_checked *run)
+{
+    if (run->verdict == LAND_CHECK_MISSING || run->verdict == LAND_CHECK_BROKEN)
+        land_trouble(job->git, "the check cannot run: it %s\n%s", run->how, run->tail);
+    return (struct land_step_event){.answer = LAND_CHECK_ENDED, .verdict = run->verdict};
+}
+
+static struct land_step_event check_result(struct land_job *job)
+{
+    struct check_subject result = {
+        .commit = job->merge.result.text,
+        .tree = job->merge.tree.text,
+        .name = land_format(job->git, "its commit on top of %s", job->target.name),
+        .is_shown = !job->is_recorded};
+    job->checked = check_commit(job, result);
+    return check_ended(job, &job->checked);
+}
+
+static struct land_step_event check_target(struct land_job *job, bool afresh)
+{
+    const struct land_target *target = &job->target;
+    struct check_subject alone = {.commit = target->tip.text,
+                                  .tree = target->tree.text,
+                                  .name = land_format(job->git, "%s alone", target->name),
+                                  .afresh = afresh};
+    job->alone = check_commit(job, alone);
+
+    const struct land_checked *run = &job->alone;
+    if (run->verdict == LAND_CHECK_FAILED || run->verdict == LAND_CHECK_TIMED_OUT)
+        land_trouble(job->git, "%s itself fails the check at %.12s: it %s\n%s", target->name,
+                     target->tip.text, run->how, run->tail);
+    return check_ended(job, run);
+}
+
+static struct land_step_event check_work(struct land_job *job)
+{
+    const strata_landing *task = job->task;
+    struct check_subject own = {
+        .commit = task->commit, .tree = job->own_tree.text, .name = "its commit"};
+    job->checked =
+        task->commit[0] != '\0' ? check_commit(job, own) : land_check_in_place(job->lander, task);
+    return check_ended(job, &job->checked);
+}
+
+/* --- moving the target ------------------------------------------------------------------------ */
+
 /* A person may have changed the rule while the check ran. */
 static bool rule_is_unchanged(struct land_job *job)
 {
@@ -232,7 +276,18 @@ static bool rule_is_unchanged(struct land_job *job)
            tree_rules_mark(&now) == tree_rules_mark(&l->rules);
 }
 
-static int look_again_and_record(struct land_job *job)
+static struct land_step_event look_again(struct land_job *job)
+{
+    land_point("land:checked");
+    if (job->task->rule.lands) {
+        strata_lander_step(job->lander->host->s, job->task->id, "moving");
+        if (!land_turn_confirm(job->lander))
+            return hindered(LAND_AGAIN);
+    }
+    return rule_is_unchanged(job) ? answer(LAND_OK) : hindered(LAND_AGAIN);
+}
+
+static int verify_or_record(struct land_job *job)
 {
     strata *s = job->lander->host->s;
     const strata_landing *task = job->task;
@@ -243,173 +298,182 @@ static int look_again_and_record(struct land_job *job)
     return strata_landing_record(s, task->id, task->token, job->merge.base, job->merge.result.text);
 }
 
-static enum land_outcome move_target(struct land_job *job)
+static struct land_step_event record(struct land_job *job)
 {
-    const char *result = job->merge.result.text;
-    strata_lander_step(job->lander->host->s, job->task->id, "moving");
-    if (!land_turn_confirm(job->lander) || !rule_is_unchanged(job))
-        return LAND_AGAIN;
-
-    int code = look_again_and_record(job);
+    int code = verify_or_record(job);
     if (code != STRATA_OK)
         return refused(job, code);
     land_point("land:recorded");
+    return answer(LAND_OK);
+}
 
-    switch (land_target_move(job->git, job->scratch, &job->target, result)) {
+static struct land_step_event move_target(struct land_job *job)
+{
+    switch (land_target_move(job->git, job->scratch, &job->target, job->merge.result.text)) {
     case LAND_MOVED:
         land_point("land:moved");
-        return end_as_landed(job, result, false);
+        return answer(LAND_OK);
     case LAND_MOVE_OVERTAKEN:
         ST_TRACE("land: the target has moved; task %s starts again", job->task->id);
-        return LAND_AGAIN;
+        return hindered(LAND_AGAIN);
     case LAND_MOVE_WAITS:
-        return LAND_EDITS;
+        return hindered(LAND_EDITS);
     case LAND_MOVE_REFUSED:
-        return LAND_REFUSED;
+        return hindered(LAND_REFUSED);
     case LAND_MOVE_TROUBLE:
         break;
     }
-    return LAND_TROUBLE;
+    return hindered(LAND_TROUBLE);
 }
 
-static enum land_outcome check_and_move(struct land_job *job)
+static struct land_step_event unpin(struct land_job *job)
 {
-    land_point("land:merged");
-    if (job->task->rule.checks) {
-        struct check_subject result = {
-            .commit = job->merge.result.text,
-            .tree = job->merge.tree.text,
-            .name = land_format(job->git, "its commit on top of %s", job->target.name),
-            .is_shown = !job->is_recorded};
-        struct land_checked run = check_commit(job, result);
-        if (run.verdict != LAND_CHECK_PASSED)
-            return find_the_fault(job, &run);
-    }
-
-    land_point("land:checked");
-    return move_target(job);
-}
-
-static enum land_outcome land(struct land_job *job)
-{
-    struct land_git *g = job->git;
     const strata_landing *task = job->task;
-    if (!land_target_read(g, task->rule.target, &job->target))
-        return LAND_TROUBLE;
-    land_point("land:read");
-
-    job->merge = (struct land_merge){.method = method_of(&task->rule),
-                                     .base = job->target.tip.text,
-                                     .base_tree = job->target.tree.text,
-                                     .commit = task->commit,
-                                     .task = task->id,
-                                     .title = task->title,
-                                     .template = job->lander->rules.message,
-                                     .is_shared = job->target.remote != NULL};
-    int has_landed = has_record(task) ? land_history_has(g, job->merge.base, task->result) : 0;
-    if (has_landed > 0)
-        return end_as_landed(job, task->result, true);
-    if (has_landed == 0)
-        has_landed = land_merge_find(g, job->scratch, &job->merge);
-    if (has_landed != 0)
-        return has_landed > 0 ? end_as_landed(job, job->merge.result.text, true) : LAND_TROUBLE;
-
-    job->is_recorded = resume_recorded(job);
-    if (job->is_recorded)
-        return check_and_move(job);
-    if (!land_target_fetch(g, &job->target, task->commit))
-        return LAND_TROUBLE;
-
-    /* Without the driver, appended lines may conflict. That sends the task back, and loses nothing. */
-    if (!job->lander->options->set_up_merge_driver(job->lander->options->arg, g->common))
-        ST_TRACE("land: cannot set up the merge driver for appended lines");
-
-    switch (land_merge(g, job->scratch, &job->merge)) {
-    case LAND_MERGED:
-        return check_and_move(job);
-    case LAND_MERGE_NEEDLESS:
-        return end_as_landed(job, job->merge.result.text, true);
-    case LAND_MERGE_CONFLICT:
-        return send_back(job, LANDING_CONFLICT,
-                         land_conflict_text(job->lander, task, &job->target, &job->merge));
-    case LAND_MERGE_UNRELATED:
-        return send_back(job, LANDING_UNRELATED,
-                         land_format(g,
-                                     "its commit shares no history with %s\nRedo the work on a "
-                                     "branch that starts there, and run: strata done %s",
-                                     job->target.name, task->id));
-    case LAND_MERGE_TROUBLE:
-        break;
-    }
-    return LAND_TROUBLE;
+    land_target_unpin(job->git, job->scratch, &job->target, task->id, task->commit);
+    if (task->rule.lands)
+        land_point("land:unpinned");
+    return answer(LAND_OK);
 }
 
-/* --- a task that is only checked -------------------------------------------------------------- */
+/* --- the ends --------------------------------------------------------------------------------- */
 
-static enum land_outcome only_check(struct land_job *job)
+static struct landing_event event_of_end(struct land_job *job, enum landing_reason reason)
 {
-    struct land_git *g = job->git;
-    const strata_landing *task = job->task;
-    struct land_checked run;
-
-    if (task->commit[0] != '\0') {
-        if (!land_target_fetch(g, &job->target, task->commit) ||
-            land_git(g, g->root, "rev-parse", land_format(g, "%s^{tree}", task->commit), NULL) != 0)
-            return LAND_TROUBLE;
-        struct land_hash tree = land_git_hash(g, 0);
-        run =
-            check_commit(job, (struct check_subject){
-                                  .commit = task->commit, .tree = tree.text, .name = "its commit"});
-    } else if (st_is_directory(task->dir)) {
-        run = land_check_in_place(job->lander, task);
-    } else {
-        land_trouble(g, "task %s has no commit, and its directory is not on this machine",
-                     task->id);
-        return LAND_TROUBLE;
+    struct landing_event event = {.kind = LANDING_CHECKED, .reason = reason};
+    if (!job->task->rule.lands) {
+        event.explanation =
+            reason == LANDING_NEEDLESS ? "has nothing to land or check" : "passed the check";
+        return event;
     }
 
-    if (has_failed(&run))
-        return send_back_failed(job, &run);
-    if (run.verdict != LAND_CHECK_PASSED)
-        return cannot_check(job, &run);
-
-    land_point("land:checked");
-    if (!rule_is_unchanged(job))
-        return LAND_AGAIN;
-
-    enum land_outcome outcome = end_as_done(
-        job, (struct landing_event){.kind = LANDING_CHECKED, .explanation = "passed the check"});
-    if (outcome == LAND_ENDED && task->commit[0] != '\0')
-        land_target_unpin(g, job->scratch, &job->target, task->id, task->commit);
-    return outcome;
+    const char *name = job->target.name;
+    event.kind = LANDING_LANDED;
+    event.commit = job->landed;
+    if (reason == LANDING_WAS_PRESENT)
+        event.explanation = land_format(job->git, "is on %s as %.12s already", name, job->landed);
+    else
+        event.explanation = land_format(job->git, "landed on %s as %.12s", name, job->landed);
+    return event;
 }
 
-enum land_outcome land_attempt(struct lander *l, const strata_landing *task)
+static struct land_step_event end_task(struct land_job *job, enum landing_reason reason)
+{
+    struct lander *l = job->lander;
+    const strata_landing *task = job->task;
+    struct landing_event event = event_of_end(job, reason);
+    int code =
+        strata_landing_end(l->host->s, task->id, task->token, STRATA_LANDED, event.commit, NULL);
+    if (code != STRATA_OK)
+        return refused(job, code);
+
+    land_point("land:ended");
+    ST_TRACE("land: task %s is done: %s", task->id, task->rule.lands ? "landed" : "checked");
+    l->done_count++;
+    land_report(l, task, event);
+    return answer(LAND_OK);
+}
+
+static const char *advice_for(struct land_job *job, enum landing_reason reason)
+{
+    const strata_landing *task = job->task;
+    switch (reason) {
+    case LANDING_UNCOMMITTED:
+        return land_format(job->git,
+                           "it has no commit to land\nCommit the work, and run `strata "
+                           "done %s`. If the task has no code, add --no-code.",
+                           task->id);
+    case LANDING_UNRELATED:
+        return land_format(job->git,
+                           "its commit shares no history with %s\nRedo the work on a "
+                           "branch that starts there, and run: strata done %s",
+                           job->target.name, task->id);
+    case LANDING_CONFLICT:
+        return land_conflict_text(job->lander, task, &job->target, &job->merge);
+    default:
+        ST_ASSERT(reason == LANDING_CHECK_FAILED || reason == LANDING_CHECK_TIMEOUT);
+        return land_failure_text(job->lander, task, task->rule.lands ? &job->target : NULL,
+                                 &job->merge, &job->checked);
+    }
+}
+
+static struct land_step_event send_back(struct land_job *job, enum landing_reason reason)
+{
+    struct lander *l = job->lander;
+    const strata_landing *task = job->task;
+    bool has_run_on_target = job->alone.how != NULL;
+    if (has_run_on_target)
+        land_check_recall(l, task, &job->checked);
+
+    const char *text = advice_for(job, reason);
+    if (!land_turn_confirm(l))
+        return hindered(LAND_AGAIN);
+    if (task->commit[0] != '\0')
+        land_target_note_pin(job->git, job->scratch, task->id, task->commit);
+
+    int code =
+        strata_landing_end(l->host->s, task->id, task->token, STRATA_LANDING_BACK, NULL, text);
+    if (code != STRATA_OK)
+        return refused(job, code);
+
+    ST_TRACE("land: task %s goes back: %s", task->id, landing_reason_word(reason));
+    l->returned_count++;
+    land_report(l, task,
+                (struct landing_event){.kind = LANDING_RETURNED,
+                                       .commit = task->commit,
+                                       .reason = reason,
+                                       .explanation = text});
+    return answer(LAND_OK);
+}
+
+static struct land_step_event obey(struct land_job *job, struct land_order order)
+{
+    switch (order.step) {
+    case LAND_TAKE_TURN:
+        return take_turn(job);
+    case LAND_READ_TARGET:
+        return read_target(job);
+    case LAND_FIND_WORK:
+        return find_work(job);
+    case LAND_MERGE:
+        return merge(job);
+    case LAND_CHECK_RESULT:
+        return check_result(job);
+    case LAND_CHECK_TARGET:
+        return check_target(job, order.afresh);
+    case LAND_FETCH_WORK:
+        return fetch_work(job);
+    case LAND_CHECK_WORK:
+        return check_work(job);
+    case LAND_LOOK_AGAIN:
+        return look_again(job);
+    case LAND_RECORD:
+        return record(job);
+    case LAND_MOVE:
+        return move_target(job);
+    case LAND_UNPIN:
+        return unpin(job);
+    case LAND_END_TASK:
+        return end_task(job, order.reason);
+    default:
+        ST_ASSERT(order.step == LAND_SEND_BACK);
+        return send_back(job, order.reason);
+    }
+}
+
+enum land_outcome land_attempt(struct lander *l, const strata_landing *task,
+                               struct land_sighting *target)
 {
     struct land_job job = {.lander = l, .git = &l->git, .scratch = &l->turn.scratch, .task = task};
-    bool has_commit = task->commit[0] != '\0';
-    if (!task->rule.lands && !task->rule.checks)
-        return end_as_done(&job,
-                           (struct landing_event){.kind = LANDING_CHECKED,
-                                                  .reason = LANDING_NEEDLESS,
-                                                  .explanation = "has nothing to land or check"});
+    struct land_plan plan = {.is_rule_known = task->rule.known,
+                             .lands = task->rule.lands,
+                             .checks = task->rule.checks,
+                             .has_commit = task->commit[0] != '\0'};
 
-    if (task->rule.lands && !has_commit)
-        return send_back(&job, LANDING_UNCOMMITTED,
-                         land_format(&l->git,
-                                     "it has no commit to land\nCommit the work, and run `strata "
-                                     "done %s`. If the task has no code, add --no-code.",
-                                     task->id));
+    struct land_steps steps;
+    struct land_order order = land_steps_begin(&steps, plan);
+    while (order.step != LAND_FINISH)
+        order = land_steps_next(&steps, obey(&job, order));
 
-    if (has_commit && l->git.common == NULL) {
-        land_trouble(&l->git, "%s is not in a Git repository", l->git.root);
-        return LAND_TROUBLE;
-    }
-    if (has_commit && !land_is_hash(task->commit)) {
-        land_trouble(&l->git, "task %s names no valid commit", task->id);
-        return LAND_TROUBLE;
-    }
-
-    strata_lander_step(l->host->s, task->id, "merging");
-    return task->rule.lands ? land(&job) : only_check(&job);
+    *target = job.sighting;
+    return order.outcome;
 }

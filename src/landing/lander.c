@@ -34,7 +34,7 @@ static int work(struct lander *l, struct landing_summary *summary)
     l->git.tick_arg = l;
 
     host_watch_signals();
-    int code = land_queue_work(l, summary);
+    int code = land_loop_run(l, summary);
     int status = code == STRATA_OK ? 0 : host_fail_with(l->host, code, &l->error);
     summary->event_count = l->event_count;
     summary->done_count = l->done_count;

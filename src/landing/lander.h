@@ -1,16 +1,11 @@
-/*
- * lander.h - what the files of this folder share.
- *
- * land_queue.c chooses the next task and gets the right to land it (land_turn.c). land_attempt.c takes
- * that task through the steps. The queue is the state of the tasks, and each step can be repeated, so
- * a lander keeps nothing that it could lose.
- */
+/* lander.h - what the files of this folder share. landing.h explains them. */
 #ifndef ST_LANDING_LANDER_H
 #define ST_LANDING_LANDER_H
 
 #include "host/child.h"
 #include "host/host.h"
 #include "landing/land_merge.h"
+#include "landing/land_queue.h"
 #include "landing/land_target.h"
 #include "landing/landing.h"
 #include "trees/tree_prepare.h"
@@ -35,19 +30,15 @@ struct lander {
     uint64_t run;
     int run_fd;
     struct land_turn turn;
-    strata_error error;
-
-    /* The commit of a target that has failed its check, and the mark of its rules. */
-    struct land_hash red;
-    uint64_t red_check;
-
+    strata_error error; /* after LAND_FAILED */
+    struct land_queue queue;
     size_t event_count, done_count, returned_count;
 };
 
-/* --- land_queue.c ----------------------------------------------------------------------------- */
+/* --- land_loop.c ------------------------------------------------------------------------------ */
 
 /* Works the queue. Returns the code of l->error if a call of the library has failed for good. */
-int land_queue_work(struct lander *l, struct landing_summary *summary);
+int land_loop_run(struct lander *l, struct landing_summary *summary);
 
 /* --- land_turn.c ------------------------------------------------------------------------------ */
 
@@ -63,19 +54,12 @@ enum land_outcome land_failed(struct lander *l);
 
 /* --- land_attempt.c --------------------------------------------------------------------------- */
 
-/* Needs the turn of the task's target. */
-enum land_outcome land_attempt(struct lander *l, const strata_landing *task);
+/* Needs l->rules. Sets *target to what it has read of the target. */
+enum land_outcome land_attempt(struct lander *l, const strata_landing *task,
+                               struct land_sighting *target);
+struct land_sighting land_sighting_of(const struct lander *l, const struct land_target *target);
 
 /* --- land_check.c ----------------------------------------------------------------------------- */
-
-enum land_verdict {
-    LAND_CHECK_PASSED,
-    LAND_CHECK_FAILED,
-    LAND_CHECK_TIMED_OUT,
-    LAND_CHECK_MISSING, /* its set-up failed, or the shell found no such command, or may not run it */
-    LAND_CHECK_BROKEN,  /* it could not start, was killed from outside, or said "not now" */
-    LAND_CHECK_STOPPED, /* by us: the lander has to end, has lost its turn, or the task has left */
-};
 
 /* The texts come from land_format(). */
 struct land_checked {

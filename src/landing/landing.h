@@ -1,22 +1,34 @@
-/* landing.h - checks the tasks that are handed in, and puts their commits on the target. */
+/*
+ * landing.h - checks the tasks that are handed in, and puts their commits on the target.
+ *
+ * Under a rule of landing, `done` only hands a task in, with its commit. A *lander* then merges that
+ * commit with the target in a scratch tree, runs the check on the result, and moves the target to it.
+ * Only then is the task done. After a conflict or a failed check, it goes back to an agent. If the fault
+ * is not the task's, it is set aside, and a case asks a person for help.
+ *
+ * The queue is the state of the tasks in the ledger, and each step can be repeated. So a lander keeps
+ * nothing that it could lose, and may be killed at any moment. Three things keep that safe:
+ *
+ *   the turn     a lock in the ledger gives a target to one lander at a time
+ *   the token    differs for each hand-in, so a lander cannot end work that was replaced meanwhile
+ *   the record   names the result before the target moves, so the next lander sees that it has landed
+ *
+ * The decisions are pure functions, which sim/night/ explores. Thin code carries their orders out:
+ *
+ *   decides        what                                          carries out
+ *   land_queue.h   the next task; pauses, cases, a red target    land_loop.c
+ *   land_steps.h   the steps of one attempt, and who is at fault land_attempt.c
+ *
+ * land_turn.c takes the turn. land_merge.c makes the result in the scratch tree (land_scratch.c).
+ * land_prepare.c and land_check.c run the check there. land_target.c moves the target, also if a person
+ * has it checked out (land_checkout.c, land_edits.c). land_advice.c tells an agent how to go on, and
+ * landing_events.h has what a lander tells a person or a run.
+ */
 #ifndef ST_LANDING_H
 #define ST_LANDING_H
 
 #include "host/host.h"
-#include "landing/landing_events.h"
-
-/* How an attempt at a task has ended. */
-enum land_outcome {
-    LAND_ENDED,   /* the task has left the queue */
-    LAND_AGAIN,   /* something has changed meanwhile: begin anew */
-    LAND_BUSY,    /* another lander works on the target */
-    LAND_RED,     /* the target itself fails the check */
-    LAND_EDITS,   /* a person's work is in the way */
-    LAND_TROUBLE, /* the check cannot run, or Git fails */
-    LAND_REFUSED, /* the remote can be read, but refuses the push */
-    LAND_UNKNOWN, /* this machine lacks the target or the check */
-    LAND_FAILED,  /* a call of the library has failed; see `error` */
-};
+#include "landing/land_steps.h"
 
 struct landing_options {
     bool follows;          /* goes on when the queue is empty */
@@ -32,7 +44,7 @@ struct landing_options {
 
 struct landing_summary {
     size_t event_count, done_count, returned_count, left_count;
-    enum land_outcome obstacle; /* why the first task that is left cannot land; else LAND_ENDED */
+    enum land_outcome obstacle; /* why the first task that is left cannot land; else LAND_DONE */
     const char *target;         /* of that task; see host_format() */
 };
 

@@ -8,3 +8,8 @@ foreach name : has_cluster ? ['on_one_machine', 'on_a_cluster'] : ['on_one_machi
   test('land-' + name.replace('_', '-'), files('land_storm.py'), args: [strata, name], env: cluster_env,
     depends: programs, suite: 'long', timeout: 900)
 endforeach
+
+foreach name : ['test_land_queue', 'test_land_steps', 'test_landing_events']
+  test(name, executable(name, name + '.c', include_directories: test_inc,
+    dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]))
+endforeach

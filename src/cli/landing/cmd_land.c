@@ -49,7 +49,7 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
                          "the lander was asked to end");
 
     switch (summary->obstacle) {
-    case LAND_ENDED:
+    case LAND_DONE:
         return 0;
     case LAND_RED:
         return cli_error(

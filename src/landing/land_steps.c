@@ -1,0 +1,203 @@
+/* land_steps.c - see land_steps.h. */
+#include "landing/land_steps.h"
+
+#include "core/base.h"
+
+static struct land_order take(enum land_step step)
+{
+    return (struct land_order){.step = step};
+}
+
+static struct land_order finish(enum land_outcome outcome)
+{
+    return (struct land_order){.step = LAND_FINISH, .outcome = outcome};
+}
+
+static struct land_order end_task(enum landing_reason reason)
+{
+    return (struct land_order){.step = LAND_END_TASK, .reason = reason};
+}
+
+static struct land_order send_back(enum landing_reason reason)
+{
+    return (struct land_order){.step = LAND_SEND_BACK, .reason = reason};
+}
+
+/* --- the work and the target ------------------------------------------------------------------ */
+
+static struct land_order after_turn(const struct land_plan *plan)
+{
+    if (!plan->lands && !plan->checks)
+        return end_task(LANDING_NEEDLESS);
+    if (!plan->lands)
+        return take(LAND_FETCH_WORK);
+
+    return plan->has_commit ? take(LAND_READ_TARGET) : send_back(LANDING_UNCOMMITTED);
+}
+
+static struct land_order after_search_or_merge(struct land_steps *s, enum land_answer answer)
+{
+    switch (answer) {
+    case LAND_PRESENT:
+        s->was_present = true;
+        return take(LAND_UNPIN);
+    case LAND_ABSENT:
+        return take(LAND_MERGE);
+    case LAND_CONFLICT:
+        return send_back(LANDING_CONFLICT);
+    case LAND_UNRELATED:
+        return send_back(LANDING_UNRELATED);
+    default:
+        ST_ASSERT(answer == (s->order.step == LAND_MERGE ? LAND_OK : LAND_RECORD_FITS));
+        return take(s->plan.checks ? LAND_CHECK_RESULT : LAND_LOOK_AGAIN);
+    }
+}
+
+/* --- checks ----------------------------------------------------------------------------------- */
+
+static bool has_failed(enum land_verdict verdict)
+{
+    return verdict == LAND_CHECK_FAILED || verdict == LAND_CHECK_TIMED_OUT;
+}
+
+static struct land_order blame_task(const struct land_steps *s)
+{
+    return send_back(s->verdict == LAND_CHECK_TIMED_OUT ? LANDING_CHECK_TIMEOUT
+                                                        : LANDING_CHECK_FAILED);
+}
+
+static struct land_order cannot_check(enum land_verdict verdict)
+{
+    return finish(verdict == LAND_CHECK_STOPPED ? LAND_AGAIN : LAND_TROUBLE);
+}
+
+/*
+ * The result has not passed. That is the task's fault only if the target passes alone. A command may
+ * be missing because the task has removed it, or because the machine has lost it since the target
+ * last passed. Only a new check of the target tells the two apart.
+ */
+static struct land_order find_the_fault(const struct land_steps *s)
+{
+    bool is_missing = s->verdict == LAND_CHECK_MISSING;
+    if (!has_failed(s->verdict) && !is_missing)
+        return cannot_check(s->verdict);
+    if (s->is_known_red)
+        return finish(LAND_RED);
+
+    return (struct land_order){.step = LAND_CHECK_TARGET, .afresh = is_missing};
+}
+
+static struct land_order after_check(struct land_steps *s, enum land_verdict verdict)
+{
+    s->verdict = verdict;
+    s->has_passed = verdict == LAND_CHECK_PASSED;
+    if (s->has_passed)
+        return take(LAND_LOOK_AGAIN);
+    if (s->plan.lands)
+        return find_the_fault(s);
+
+    return has_failed(verdict) ? blame_task(s) : cannot_check(verdict);
+}
+
+static struct land_order after_check_of_target(const struct land_steps *s, enum land_verdict alone)
+{
+    if (alone == LAND_CHECK_PASSED)
+        return blame_task(s);
+
+    return has_failed(alone) ? finish(LAND_RED) : cannot_check(alone);
+}
+
+/* --- the order of the steps ------------------------------------------------------------------- */
+
+static struct land_order after_answer(struct land_steps *s, struct land_step_event event)
+{
+    const struct land_plan *plan = &s->plan;
+    switch (s->order.step) {
+    case LAND_TAKE_TURN:
+        return after_turn(plan);
+
+    case LAND_READ_TARGET:
+        s->is_known_red = event.answer == LAND_KNOWN_RED;
+        return take(LAND_FIND_WORK);
+
+    case LAND_FIND_WORK:
+    case LAND_MERGE:
+        return after_search_or_merge(s, event.answer);
+
+    case LAND_FETCH_WORK:
+        return take(LAND_CHECK_WORK);
+
+    case LAND_CHECK_RESULT:
+    case LAND_CHECK_WORK:
+        return after_check(s, event.verdict);
+
+    case LAND_CHECK_TARGET:
+        return after_check_of_target(s, event.verdict);
+
+    case LAND_LOOK_AGAIN:
+        return plan->lands ? take(LAND_RECORD) : end_task(LANDING_NO_REASON);
+
+    case LAND_RECORD:
+        s->is_recorded = true;
+        return take(LAND_MOVE);
+
+    /* The pins go first: the target has the work now, and after the task's end no lander would look. */
+    case LAND_MOVE:
+        s->has_moved = true;
+        return take(LAND_UNPIN);
+
+    case LAND_UNPIN:
+        if (!plan->lands)
+            return finish(LAND_DONE);
+        return end_task(s->was_present ? LANDING_WAS_PRESENT : LANDING_NO_REASON);
+
+    /* Work that is only checked is on no target. So it needs its pin until the task has ended. */
+    case LAND_END_TASK:
+        if (!plan->lands && plan->checks && plan->has_commit)
+            return take(LAND_UNPIN);
+        return finish(LAND_DONE);
+
+    /* The pin stays, because the next agent needs the commit. */
+    case LAND_SEND_BACK:
+    case LAND_FINISH:
+        break;
+    }
+    return finish(LAND_RETURNED);
+}
+
+static void assert_is_safe(const struct land_steps *s, struct land_order order)
+{
+    bool is_checked = s->has_passed || !s->plan.checks;
+    bool is_on_target = s->has_moved || s->was_present;
+
+    if (order.step == LAND_MOVE)
+        ST_ASSERT(s->plan.lands && is_checked && s->is_recorded && !is_on_target);
+    if (order.step == LAND_END_TASK)
+        ST_ASSERT(s->plan.lands ? is_on_target : is_checked);
+    if (order.step == LAND_SEND_BACK)
+        ST_ASSERT(!is_on_target && !s->has_passed);
+}
+
+struct land_order land_steps_begin(struct land_steps *s, struct land_plan plan)
+{
+    *s = (struct land_steps){.plan = plan};
+    s->order = plan.is_rule_known ? take(LAND_TAKE_TURN) : finish(LAND_UNKNOWN);
+    return s->order;
+}
+
+struct land_order land_steps_next(struct land_steps *s, struct land_step_event event)
+{
+    enum land_step step = s->order.step;
+    bool was_check =
+        step == LAND_CHECK_RESULT || step == LAND_CHECK_TARGET || step == LAND_CHECK_WORK;
+    ST_ASSERT(step != LAND_FINISH);
+    ST_ASSERT(was_check == (event.answer == LAND_CHECK_ENDED));
+
+    bool is_hindered = event.answer == LAND_HINDERED;
+    ST_ASSERT(!is_hindered || (event.hindrance != LAND_DONE && event.hindrance != LAND_RETURNED));
+
+    struct land_order order = is_hindered ? finish(event.hindrance) : after_answer(s, event);
+    assert_is_safe(s, order);
+    s->order = order;
+    return order;
+}
