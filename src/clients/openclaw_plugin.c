@@ -1,4 +1,4 @@
-/* openclaw_plugin.c - the plugin for OpenClaw. tests/cli/agents/real_openclaw.py runs it. */
+/* openclaw_plugin.c - the plugin for OpenClaw. tests/clients/real_openclaw.py runs it. */
 #include "clients/plugin_scripts.h"
 
 /* clang-format off */

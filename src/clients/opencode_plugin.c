@@ -1,4 +1,4 @@
-/* opencode_plugin.c - the plugin for opencode. tests/cli/agents/clients.sh checks its types. */
+/* opencode_plugin.c - the plugin for opencode. tests/clients/clients.sh checks its types. */
 #include "clients/plugin_scripts.h"
 
 #include "clients/opencode2_plugin.h"

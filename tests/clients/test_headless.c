@@ -1,5 +1,5 @@
 /* test_headless.c - the commands of headless clients, and what their output means. The events have the
- * members that the clients print; tests/cli/agents/real_runs.py checks that against the clients. */
+ * members that the clients print; tests/clients/real_runs.py checks that against the clients. */
 #include "clients/client.h"
 
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The real clients, all set up in one project. tests/cli/agents/clients.sh runs this."""
+"""The real clients, all set up in one project. tests/clients/clients.sh runs this."""
 import json
 import os
 import unittest

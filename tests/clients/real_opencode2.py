@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The real opencode 2, which has another interface for plugins. tests/cli/agents/clients.sh runs this."""
+"""The real opencode 2, which has another interface for plugins. tests/clients/clients.sh runs this."""
 import json
 import os
 import unittest

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""`strata run` with the real clients, against a mock model. tests/cli/agents/clients.sh runs this."""
+"""`strata run` with the real clients, against a mock model. tests/clients/clients.sh runs this."""
 import json
 import os
 import pty

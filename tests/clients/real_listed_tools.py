@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A listed MCP tool in the real clients, against a mock model. tests/cli/agents/clients.sh runs this."""
+"""A listed MCP tool in the real clients, against a mock model. tests/clients/clients.sh runs this."""
 import os
 import signal
 import subprocess

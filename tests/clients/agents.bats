@@ -2,9 +2,9 @@
 # agents.bats - what wires agents' clients: init --agents, uninit, prime, hook; a session in a sandbox
 # that can write only its work tree.
 #
-#   STRATA=build/strata bats tests/cli/agents/agents.bats
+#   STRATA=build/strata bats tests/clients/agents.bats
 
-load ../../support/helpers
+load ../support/helpers
 
 setup() {
     program_alone

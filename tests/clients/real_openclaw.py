@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Real Gateways of OpenClaw, with a mock model and a mock Telegram on loopback.
 
-tests/cli/agents/clients.sh runs this.
+tests/clients/clients.sh runs this.
 """
 import json
 import os
@@ -18,7 +18,7 @@ from listed_tools import as_person, cases
 from mock_model import Model, Move
 from session_world import Json, Process, World, name_in
 
-GUIDE = Path(__file__).resolve().parents[3] / "docs/guides/openclaw.md"
+GUIDE = Path(__file__).resolve().parents[2] / "docs/guides/openclaw.md"
 LIST_MESSAGE = "rules --once-tool message --key-from target"
 BRIEF = {"action": "send", "channel": "telegram", "target": "42", "message": "the-brief"}
 SEND: Move = ("tool_call", {"id": "message", "args": BRIEF})

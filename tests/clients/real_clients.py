@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The real clients, set up by `strata init --agents`, against a mock model. tests/cli/agents/clients.sh runs this."""
+"""The real clients, set up by `strata init --agents`, against a mock model. tests/clients/clients.sh runs this."""
 import json
 import os
 import subprocess

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Names, signs of life, hooks, prime and the set-up of clients, with the input that clients document.
 
-    STRATA=build/strata tests/cli/agents/sessions.py [-k WORD]
+    STRATA=build/strata tests/clients/sessions.py [-k WORD]
 """
 import json
 import random

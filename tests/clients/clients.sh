@@ -2,7 +2,7 @@
 # clients.sh - installs six real clients from npm, and runs real_clients.py and the other real_*.py with them.
 # They get a new HOME, and no network but loopback. The packages are large, so this is no part of `make check`:
 #
-#   STRATA=build/strata tests/cli/agents/clients.sh DIR [-k CLIENT]      (make judges)
+#   STRATA=build/strata tests/clients/clients.sh DIR [-k CLIENT]      (make judges)
 #
 # DIR keeps the clients for the next run. Skipped (77) without npm or bubblewrap.
 set -eu
@@ -19,16 +19,16 @@ isolated() {
 }
 
 isolated true || exit 77
-"$here/../../mcp/judges.sh" "$dir/clients" "node-$system@24.21.0" @anthropic-ai/claude-code@2.1.353 @openai/codex@0.177.3 \
+"$here/../mcp/judges.sh" "$dir/clients" "node-$system@24.21.0" @anthropic-ai/claude-code@2.1.353 @openai/codex@0.177.3 \
     opencode-ai@1.19.5 @google/gemini-cli@0.72.0 @github/copilot@1.0.102 openclaw@2026.9.6
 for program in .bin/node .bin/codex .bin/gemini .bin/copilot .bin/openclaw \
     "@anthropic-ai/claude-code-$system/claude" "opencode-$system/bin/opencode"; do
     ln -sf "$dir/clients/node_modules/$program" "$dir/bin"
 done
 # opencode 2 has the same command as version 1.
-"$here/../../mcp/judges.sh" "$dir/opencode2" "@opencode/cli-$system@2.2.5"
+"$here/../mcp/judges.sh" "$dir/opencode2" "@opencode/cli-$system@2.2.5"
 ln -sf "$dir/opencode2/node_modules/@opencode/cli-$system/bin/opencode" "$dir/bin/opencode2"
-etcd=$("$here/../../../scripts/debian-tool.sh" etcd)
+etcd=$("$here/../../scripts/debian-tool.sh" etcd)
 cd "$here"
 isolated env CLIENTS="$dir/bin" STRATA="$strata" STRATA_ETCD="$etcd" python3 -B -m unittest -v "$@" real_clients.py \
     real_runs.py real_listed_tools.py real_together.py real_opencode2.py real_openclaw.py
