@@ -8,7 +8,7 @@
 
 bool cli_can_ask(void)
 {
-    return st_is_terminal(stdin) && st_is_terminal(stderr) && cli_agent_variable() == NULL;
+    return st_is_in_foreground() && st_is_terminal(stderr) && cli_agent_variable() == NULL;
 }
 
 enum cli_answer cli_confirm_in_time(void)

@@ -146,6 +146,11 @@ bool st_is_terminal(FILE *stream)
     return isatty(fileno(stream));
 }
 
+bool st_is_in_foreground(void)
+{
+    return tcgetpgrp(STDIN_FILENO) == getpgrp();
+}
+
 ssize_t st_input_read(void *out, size_t size)
 {
     return read(STDIN_FILENO, out, size);

@@ -17,6 +17,8 @@ void st_host_name(char *out, size_t size);
 /* Opens the standard streams that the caller left closed. */
 void st_streams_open(void);
 bool st_is_terminal(FILE *stream);
+/* Whether standard input is a terminal that we may read. A job in the background would be stopped. */
+bool st_is_in_foreground(void);
 /* A stream that stands for a terminal: it hands what is written to `take`, line by line or, without
  * `buffered`, at once. `take` returns false with errno. Lives until the process ends. NULL: no
  * memory, or a third call. */

@@ -383,6 +383,12 @@ with_broken_target() {
     states_are "done"
 }
 
+@test "a run in the background of a terminal asks nothing" {
+    with_broken_target
+    run script -qec "bash -mc '\"\$STRATA\" run -- \"\$TOP/agent\" & wait \$!'" /dev/null </dev/null
+    [[ $output == *"the run goes on"* && $output != *"[y/N]"* ]]
+}
+
 @test "-j4 is -j 4, and a client keeps its own options" {
     try 2 run claude -j0 --dry-run
     [[ $stderr == *"--jobs is at least 1"* ]]
