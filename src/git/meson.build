@@ -1,2 +1,9 @@
 library_sources += files(
+  'git.c',
+  'git_changes.c',
+  'git_command.c',
+  'git_layout.c',
+  'git_objects.c',
+  'git_target.c',
+  'git_tree.c',
 )

@@ -113,7 +113,7 @@ struct land_checked land_command_run(struct lander *l, const strata_landing *tas
     struct running_check check = {.lander = l, .task = task};
     check.child = (struct child){
         .process = {.argv = argv,
-                    .environment = {land_foreign_variables, command->environment->list},
+                    .environment = {st_git_foreign_variables, command->environment->list},
                     .dir = command->dir,
                     .inherit_fd = l->run_fd},
         .timeout_ms = task->rule.check_timeout_ms,

@@ -1,13 +1,14 @@
 /* land_edits.c - see land_edits.h. */
 #include "landing/land_edits.h"
 
+#include "git/git_changes.h"
 #include "markdown/line_merge.h"
 #include "store/system/file_replace.h"
 
 #include <stdlib.h>
 
 /* The paths of one call of Git, so that the command line stays short enough. */
-#define BATCH_COUNT 64
+#define BATCH_COUNT ST_GIT_CHANGES_PATHS_MAX
 /* The paths that a message names. */
 #define NAMED_MAX 10
 
@@ -237,18 +238,19 @@ static void note_in_the_way(struct edit_search *e, const char *path)
 
 static bool look_at_batch(struct edit_search *e, const struct changed_file *files, size_t count)
 {
-    const char *args[BATCH_COUNT + 9] = {
-        "status",       "--porcelain",         "-z", "--ignored", "--untracked-files=all",
-        "--no-renames", "--ignore-submodules", "--"};
+    const char *paths[BATCH_COUNT];
     for (size_t i = 0; i < count; i++)
-        args[8 + i] = path_at_risk(e, files[i].path);
-    if (land_git_call(e->git, &(struct land_call){.dir = e->tree, .args = args}) != 0)
-        return false;
+        paths[i] = path_at_risk(e, files[i].path);
 
-    for (struct st_str rest = keep_output(e->git); rest.n > 3;) {
-        const char state[] = {rest.p[0], rest.p[1]};
-        (void)st_take_front(&rest, 3);
-        const char *path = st_take_until(&rest, '\0').p;
+    struct st_git git = land_git_runner(e->git);
+    struct st_git_changes_query query = {.dir = e->tree, .paths = paths, .path_count = count};
+    ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
+    if (st_git_changes_read(&git, &query, &changes) != ST_OK)
+        return land_git_failed(e->git);
+
+    for (struct st_git_change change; st_git_changes_next(&changes, &change);) {
+        const char state[] = {change.staged, change.unstaged};
+        const char *path = change.path;
 
         size_t i = 0;
         while (i < count && strcmp(files[i].path, path) != 0)

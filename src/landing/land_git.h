@@ -7,6 +7,7 @@
 #ifndef ST_LANDING_LAND_GIT_H
 #define ST_LANDING_LAND_GIT_H
 
+#include "git/git.h"
 #include "host/host.h"
 
 /* The hash of a commit or a tree; "": none. */
@@ -22,7 +23,8 @@ struct land_git {
     void (*tick)(void *arg); /* called while Git works */
     void *tick_arg;
 
-    const char **options; /* before each command; see land_git_begin() */
+    const char **settings; /* that switch configured hooks off; see land_git_begin() */
+    struct st_fault fault; /* see land_git_runner() */
 
     struct st_buf out, err; /* of the last call, each with a NUL behind it */
     const char *trouble;    /* why the last step has failed */
@@ -37,9 +39,6 @@ struct land_call {
     const char *name;   /* for messages; NULL: the first argument */
     const char *script; /* if set, sh runs this with `args`; its `git` has the same settings */
 };
-
-/* The variables that would lead Git to another repository, as a list that removes them. */
-extern const char *const land_foreign_variables[];
 
 void land_git_open(struct land_git *g, struct host *host);
 void land_git_close(struct land_git *g);
@@ -57,6 +56,11 @@ int land_git(struct land_git *g, const char *dir, ...) __attribute__((sentinel))
 /* As land_git(), in g->root, but Git goes on to its end if the lander dies. If Git is asked to end
  * just as it takes a lock, it leaves the lock behind. In the shared repository, that needs a person. */
 int land_git_to_the_end(struct land_git *g, ...) __attribute__((sentinel));
+
+/* For the questions of git/, in g->root. After a failure, call land_git_failed(), which sets g->trouble
+ * and returns false. */
+struct st_git land_git_runner(struct land_git *g);
+bool land_git_failed(struct land_git *g);
 
 /* Whether the text is a whole hash. Only such a text from a record is given to Git. */
 bool land_is_hash(const char *text);

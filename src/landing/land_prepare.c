@@ -116,11 +116,8 @@ struct land_checked land_check_scratch(struct lander *l, const strata_landing *t
     struct check_run run = {.lander = l, .task = task, .subject = subject};
     tree_environment_make(l->host, &l->trees, &l->rules, &run.environment);
     tree_environment_add(&run.environment, land_format(&l->git, "STRATA_TASK=%s", task->id));
-    struct tree_caller caller = {.goes_on = keep_turn,
-                                 .arg = l,
-                                 .environment = land_foreign_variables,
-                                 .git_options = l->git.options,
-                                 .inherit_fd = l->git.guard_fd};
+    struct st_git git = land_git_runner(&l->git);
+    struct tree_caller caller = {.goes_on = keep_turn, .arg = l, .git = &git};
 
     announce(&run);
     struct land_checked checked = prepare_and_check(&run, &caller, commit);

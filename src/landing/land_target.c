@@ -1,6 +1,7 @@
 /* land_target.c - see land_target.h. */
 #include "landing/land_target.h"
 
+#include "git/git_target.h"
 #include "landing/land_checkout.h"
 #include "landing/land_notes.h"
 #include "store/system/trace.h"
@@ -25,38 +26,20 @@ static bool push(struct land_git *g, const char *remote, const char *refspec)
     return ask_remote(g, args) == 0;
 }
 
-/* A local branch may have a slash too. So the name is a remote's only if that remote exists. */
-static bool split_name(struct land_git *g, struct land_target *target)
-{
-    target->branch = land_format(g, "refs/heads/%s", target->name);
-    if (strchr(target->name, '/') == NULL)
-        return true;
-    if (land_git(g, g->root, "remote", NULL) != 0)
-        return false;
-
-    for (char *remotes = land_format(g, "%s", g->out.p); remotes != NULL;) {
-        const char *remote = strsep(&remotes, "\n");
-        size_t size = strlen(remote);
-        if (size > 0 && strncmp(target->name, remote, size) == 0 && target->name[size] == '/') {
-            target->remote = remote;
-            target->branch = land_format(g, "refs/heads/%s", target->name + size + 1);
-        }
-    }
-    return true;
-}
-
 bool land_target_read(struct land_git *g, const char *name, struct land_target *out)
 {
+    struct st_git git = land_git_runner(g);
+    struct st_git_target place;
     *out = (struct land_target){.name = name};
-    if (!split_name(g, out))
-        return false;
+    if (st_git_target_find(&git, name, &place) != ST_OK)
+        return land_git_failed(g);
 
-    const char *ref = out->branch;
-    if (out->remote != NULL) {
-        ref = land_format(g, "refs/remotes/%s", name);
-        if (!fetch(g, out->remote, out->branch, ref))
-            return false;
-    }
+    const char *ref = land_format(g, "%s", place.ref);
+    out->ref = ref;
+    out->branch = land_format(g, "%s", place.branch);
+    out->remote = place.remote[0] != '\0' ? land_format(g, "%s", place.remote) : NULL;
+    if (st_git_target_fetch(&git, &place) != ST_OK)
+        return land_git_failed(g);
 
     /* One look gives both hashes, so they belong together even if the branch is moving. */
     if (land_git(g, g->root, "log", "-1", "--format=%H%n%T", "--ignore-missing", ref, "--", NULL) !=
@@ -99,13 +82,10 @@ static enum land_moved why_not_moved(struct land_git *g, const struct land_targe
     return strcmp(now.tip.text, target->tip.text) != 0 ? LAND_MOVE_OVERTAKEN : moved;
 }
 
-/* Git LFS uploads its objects in a hook, and the lander runs none. */
 static bool push_large_files(struct land_git *g, const char *remote, const char *result)
 {
-    bool uses_lfs = st_is_directory(land_format(g, "%s/lfs/objects", g->common)) &&
-                    land_git(g, g->root, "config", "filter.lfs.clean", NULL) == 0;
-    const char *const args[] = {"lfs", "push", remote, result, NULL};
-    return !uses_lfs || ask_remote(g, args) == 0;
+    struct st_git git = land_git_runner(g);
+    return st_git_push_large_files(&git, g->common, remote, result) == ST_OK || land_git_failed(g);
 }
 
 /* Without force, the remote refuses if its branch has a commit that the result lacks. But it would

@@ -9,6 +9,7 @@ struct land_target {
     const char *name;   /* as in the rule: "main", "origin/main" */
     const char *remote; /* NULL: the branch is local */
     const char *branch; /* "refs/heads/main" */
+    const char *ref;    /* what shows it in this repository */
     struct land_hash tip, tree;
 };
 

@@ -74,6 +74,11 @@ static void write_config(const struct remote_post *post, struct st_buf *config)
     out_need_memory(!config->failed);
 }
 
+static bool answer_fits(void *answer)
+{
+    return ((const struct st_buf *)answer)->n <= ST_HTTP_RESPONSE_SIZE_MAX;
+}
+
 /* said[0] gets the standard output, and said[1] the errors. Returns the exit status, or -1 if the
  * carrier had to be stopped. */
 static int run_carrier(const struct remote_post *post, const char *serve, struct st_buf said[2])
@@ -104,13 +109,12 @@ static int run_carrier(const struct remote_post *post, const char *serve, struct
         return CARRIER_NO_CONNECTION;
     }
 
-    uint64_t until_ms = st_clock_ms(ST_CLOCK_BOOT) + post->timeout_ms;
-    while (!st_process_ended(&carrier)) {
-        if (st_clock_ms(ST_CLOCK_BOOT) >= until_ms || said[0].n > ST_HTTP_RESPONSE_SIZE_MAX)
-            st_process_stop(&carrier, true);
-        st_process_step(&carrier, STEP_MS);
-    }
-    st_process_finish(&carrier);
+    struct st_process_deadline deadline = {.clock = ST_CLOCK_BOOT,
+                                           .limit_ms = post->timeout_ms > 0 ? post->timeout_ms : 1,
+                                           .goes_on = answer_fits,
+                                           .arg = &said[0],
+                                           .step_ms = STEP_MS};
+    (void)st_process_finish_by(&carrier, &deadline);
 
     /* If our caller ignores SIGCHLD, the status is lost, and looks like that of a missing program. */
     if (carrier.status == CARRIER_MISSING && said[0].n > 0)

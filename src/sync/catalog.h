@@ -36,7 +36,8 @@
 #define ST_SYNC_CATALOG_H
 
 #include "core/snapshot.h"
-#include "sync/git.h"
+#include "git/git.h"
+#include "store/log/log.h"
 
 /* A segment is closed at 8 MB (store/log/log.h); its last record may be a line of half a megabyte,
  * and a later version may choose otherwise. Bytes. */

@@ -6,7 +6,6 @@ library_sources += files(
   'discover.c',
   'fetch.c',
   'fetch_detect.c',
-  'git.c',
   'publish.c',
   'publish_heartbeats.c',
   'publish_pieces.c',

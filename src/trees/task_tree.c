@@ -61,20 +61,17 @@ static bool has_commit(struct own_tree *t, const char *name)
 
 bool task_tree_find_target(struct own_tree *t, bool fetches)
 {
-    const char *slash = strchr(t->target, '/');
-    (void)snprintf(t->start, sizeof t->start, "refs/heads/%s", t->target);
-    if (slash == NULL || has_commit(t, t->start))
-        return true;
+    struct st_git git = tree_git_in(&t->caller, t->trees->root);
+    if (st_git_target_find(&git, t->target, &t->place) != ST_OK)
+        return tree_git_failed(&t->caller);
 
-    char remote[STRATA_NAME_SIZE_MAX + 1], wanted[2 * sizeof t->start];
-    (void)snprintf(t->start, sizeof t->start, "refs/remotes/%s", t->target);
-    (void)snprintf(remote, sizeof remote, "%.*s", (int)(slash - t->target), t->target);
-    (void)snprintf(wanted, sizeof wanted, "+refs/heads/%s:%s", slash + 1, t->start);
+    t->start = t->place.ref;
+    if (t->place.remote[0] == '\0')
+        return true;
 
     /* Without the network, an agent can still work on what this machine has. */
     if (fetches)
-        (void)tree_git(&t->caller, t->trees->root, "fetch", "--quiet", "--no-tags", "--", remote,
-                       wanted, NULL);
+        (void)st_git_target_fetch(&git, &t->place);
     return has_commit(t, t->start) ||
            tree_call_fail(&t->caller, "there is no branch %s", t->target);
 }

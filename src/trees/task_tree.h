@@ -16,6 +16,7 @@
 #ifndef ST_TASK_TREE_H
 #define ST_TASK_TREE_H
 
+#include "git/git_target.h"
 #include "trees/tree_prepare.h"
 
 struct own_tree {
@@ -29,8 +30,9 @@ struct own_tree {
     int lock_fd;
     struct st_pathname path;
     char branch[STRATA_TASK_SIZE + 16];
-    char start[STRATA_NAME_SIZE_MAX + 16]; /* the target's reference */
-    bool is_from_target;                   /* it was just made, and has no earlier work */
+    struct st_git_target place; /* the target; see task_tree_find_target() */
+    const char *start;          /* its reference in this repository */
+    bool is_from_target;        /* it was just made, and has no earlier work */
 };
 
 /* --- task_tree.c ------------------------------------------------------------------------------ */
@@ -44,7 +46,7 @@ bool task_tree_remove_if_landed(struct own_tree *t);
 /* Git removes a tree's directory first, and its own entry second. This finishes the second step. */
 void task_tree_forget_if_gone(struct own_tree *t);
 void task_tree_release(struct own_tree *t);
-/* Sets t->start, and fetches it if it is a remote's. */
+/* Sets t->place and t->start, and fetches the target if it is a remote's. */
 bool task_tree_find_target(struct own_tree *t, bool fetches);
 struct st_pathname task_tree_file(const struct own_tree *t, const char *ending);
 

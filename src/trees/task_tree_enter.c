@@ -27,7 +27,7 @@ static void bring_in_target(struct own_tree *t)
 /* The processes of earlier attempts have ended, so these are the traces of a kill. */
 static void clear_traces(struct own_tree *t)
 {
-    (void)st_file_remove(tree_git_file(t->path.text, "index.lock").text);
+    (void)st_file_remove(st_git_own_file(t->path.text, "index.lock").text);
     if (task_tree_is_rebasing(t))
         (void)GIT(t, "rebase", "--abort");
 }

@@ -48,13 +48,13 @@ void task_tree_follow_submodules(struct own_tree *t)
 void task_tree_note_submodules(struct own_tree *t)
 {
     if (list_submodules(t))
-        (void)st_file_write(tree_git_file(t->path.text, SUBMODULES_FILE).text, ST_FILE_OVERWRITE,
+        (void)st_file_write(st_git_own_file(t->path.text, SUBMODULES_FILE).text, ST_FILE_OVERWRITE,
                             st_buf_str(&t->caller.out));
 }
 
 void task_tree_unmoved_submodules(struct own_tree *t, json_t *paths)
 {
-    struct st_pathname noted = tree_git_file(t->path.text, SUBMODULES_FILE);
+    struct st_pathname noted = st_git_own_file(t->path.text, SUBMODULES_FILE);
     if (!st_exists(noted.text) || !list_submodules(t))
         return;
 

@@ -1,6 +1,7 @@
 /* task_tree_work.c - committing the work in a task's tree; see task_tree.h. */
 #include "trees/task_tree.h"
 
+#include "git/git_changes.h"
 #include "store/system/alloc.h"
 #include "store/system/file_replace.h"
 
@@ -16,13 +17,13 @@
 
 bool task_tree_is_rebasing(const struct own_tree *t)
 {
-    return st_exists(tree_git_file(t->path.text, "rebase-merge").text) ||
-           st_exists(tree_git_file(t->path.text, "rebase-apply").text);
+    return st_exists(st_git_own_file(t->path.text, "rebase-merge").text) ||
+           st_exists(st_git_own_file(t->path.text, "rebase-apply").text);
 }
 
 bool task_tree_is_merging(const struct own_tree *t)
 {
-    return st_exists(tree_git_file(t->path.text, "MERGE_HEAD").text);
+    return st_exists(st_git_own_file(t->path.text, "MERGE_HEAD").text);
 }
 
 static int note_view(void *files, const strata_view *view)
@@ -56,29 +57,23 @@ static json_t *foreign_files(struct own_tree *t)
 static bool read_changes(struct own_tree *t, const json_t *foreign, struct st_buf *unstaged,
                          bool *any)
 {
-    if (GIT(t, "status", "--porcelain", "-z", "--untracked-files=all", "--no-renames",
-            "--ignore-submodules=dirty") != 0)
-        return false;
+    struct st_git git = tree_git_in(&t->caller, t->path.text);
+    ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
+    if (st_git_changes_read(&git, &(struct st_git_changes_query){0}, &changes) != ST_OK)
+        return tree_git_failed(&t->caller);
 
-    /* An entry is a letter for the index, one for the work tree, a space and the path. */
     *any = task_tree_is_merging(t);
-    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
-        struct st_str entry = st_take_until(&rest, '\0');
-        if (entry.n <= 3)
-            continue;
-
-        const char *path = entry.p + 3;
-        bool is_in_conflict = entry.p[0] == 'U' || entry.p[1] == 'U';
-        if (!is_in_conflict && json_object_get(foreign, path) != NULL)
+    for (struct st_git_change change; st_git_changes_next(&changes, &change);) {
+        if (!st_git_change_is_conflict(&change) && json_object_get(foreign, change.path) != NULL)
             continue;
 
         /* Git lists each file, but does not look into another repository. */
-        if (entry.p[entry.n - 1] == '/')
-            return task_tree_refuse_nested(t, path);
+        if (out_ends_with(change.path, "/"))
+            return task_tree_refuse_nested(t, change.path);
 
         *any = true;
-        if (entry.p[1] != ' ' && unstaged != NULL)
-            st_buf_add(unstaged, path, strlen(path) + 1);
+        if (change.unstaged != ' ' && unstaged != NULL)
+            st_buf_add(unstaged, change.path, strlen(change.path) + 1);
     }
     return true;
 }
@@ -219,7 +214,7 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
     if (!commit_changes(t, message) || (linear && !flatten_merges(t, message)))
         return false;
 
-    char range[sizeof t->start + 8];
+    char range[ST_GIT_REF_SIZE + 8];
     (void)snprintf(range, sizeof range, "%s...HEAD", t->start);
     if (GIT(t, "diff", "--raw", "-z", "--no-renames", "--ignore-submodules=none", range) != 0)
         return false;

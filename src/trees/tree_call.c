@@ -7,18 +7,12 @@
 #include <errno.h>
 #include <stdarg.h>
 
-#define LOOK_MS      100
 #define LOCK_LOOK_MS 5
 /* Enough to install the packages of a large project. */
 #define CALL_MS_MAX (30ull * 60 * 1000)
 /* Of a failed program's words, the end has the reason. Bytes. */
 #define WORDS_KEPT   600
-#define GIT_ARGS_MAX 256
-
-/* We may have been started from a hook of another repository, or with --dir. */
-static const char *const elsewhere[] = {
-    "GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR", "GIT_PREFIX", "STRATA_DIR",
-    NULL};
+#define GIT_ARGS_MAX 24
 
 bool tree_call_fail(struct tree_caller *caller, const char *format, ...)
 {
@@ -34,26 +28,6 @@ static bool goes_on(const struct tree_caller *caller)
     return caller->goes_on == NULL || caller->goes_on(caller->arg);
 }
 
-/* False: it had to be stopped. */
-static bool await_end(struct tree_caller *caller, struct st_process *p)
-{
-    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    uint64_t stopped_ms = 0;
-    while (!st_process_ended(p)) {
-        st_process_step(p, LOOK_MS);
-
-        uint64_t now_ms = st_clock_ms(ST_CLOCK_AWAKE);
-        if (stopped_ms == 0 && (!goes_on(caller) || now_ms - since_ms >= CALL_MS_MAX)) {
-            stopped_ms = now_ms;
-            st_process_stop(p, false);
-        } else if (stopped_ms != 0 && now_ms - stopped_ms >= ST_COMMAND_GRACE_MS) {
-            st_process_stop(p, true);
-        }
-    }
-    st_process_finish(p);
-    return stopped_ms == 0;
-}
-
 static void note_failure(struct tree_caller *caller, int status, struct st_str words)
 {
     while (words.n > 0 && words.p[words.n - 1] == '\n')
@@ -67,25 +41,9 @@ static void note_failure(struct tree_caller *caller, int status, struct st_str w
         tree_call_fail(caller, "exit status %d", status);
 }
 
-int tree_call(struct tree_caller *caller, const char *dir, const char *const *argv)
+/* Takes both streams. Returns the status. */
+static int conclude(struct tree_caller *caller, int status, struct st_buf streams[2])
 {
-    struct st_buf streams[2] = {{.alloc = st_alloc_libc()}, {.alloc = st_alloc_libc()}};
-    struct st_process p = {.kind = ST_PROCESS_DETACHED,
-                           .argv = argv,
-                           .environment = {elsewhere, caller->environment},
-                           .dir = dir,
-                           .input = caller->input,
-                           .inherit_fd = caller->inherit_fd,
-                           .take = st_process_take_both,
-                           .arg = streams};
-    int status = -1;
-    if (!st_process_start(&p))
-        tree_call_fail(caller, "cannot run %s: %s", argv[0], strerror(errno));
-    else if (!await_end(caller, &p))
-        tree_call_fail(caller, "%s was stopped before its end", argv[0]);
-    else
-        status = p.status;
-
     if (status > 0)
         note_failure(caller, status, st_buf_str(&streams[streams[1].n > 0]));
 
@@ -99,38 +57,73 @@ int tree_call(struct tree_caller *caller, const char *dir, const char *const *ar
     return status;
 }
 
-int tree_git(struct tree_caller *caller, const char *dir, ...)
+int tree_call(struct tree_caller *caller, const char *dir, const char *const *argv)
 {
-    /* Upkeep in the background would outlive the run, and lock references that other jobs need. */
-    const char *argv[GIT_ARGS_MAX] = {"git", "-c", "gc.auto=0", "-c", "maintenance.auto=false"};
-    size_t count = 5;
-    for (const char *const *option = caller->git_options; option != NULL && *option != NULL;
-         option++) {
-        ST_ASSERT(count < GIT_ARGS_MAX);
-        argv[count++] = *option;
-    }
-
-    va_list args;
-    va_start(args, dir);
-    do {
-        ST_ASSERT(count < GIT_ARGS_MAX);
-        argv[count] = va_arg(args, const char *);
-    } while (argv[count++] != NULL);
-    va_end(args);
-    return tree_call(caller, dir, argv);
+    struct st_buf streams[2] = {{.alloc = st_alloc_libc()}, {.alloc = st_alloc_libc()}};
+    struct st_process p = {.kind = ST_PROCESS_DETACHED,
+                           .argv = argv,
+                           .environment = {st_git_foreign_variables, caller->environment},
+                           .dir = dir,
+                           .input = caller->input,
+                           .take = st_process_take_both,
+                           .arg = streams};
+    struct st_process_deadline deadline = {.clock = ST_CLOCK_AWAKE,
+                                           .limit_ms = CALL_MS_MAX,
+                                           .grace_ms = ST_COMMAND_GRACE_MS,
+                                           .goes_on = caller->goes_on,
+                                           .arg = caller->arg};
+    int status = -1;
+    if (!st_process_start(&p))
+        tree_call_fail(caller, "cannot run %s: %s", argv[0], strerror(errno));
+    else if (st_process_finish_by(&p, &deadline) != ST_PROCESS_ENDED)
+        tree_call_fail(caller, "%s was stopped before its end", argv[0]);
+    else
+        status = p.status;
+    return conclude(caller, status, streams);
 }
 
-struct st_pathname tree_git_file(const char *tree, const char *name)
+struct st_git tree_git_in(struct tree_caller *caller, const char *dir)
 {
-    char line[ST_PATH_SIZE];
-    (void)st_file_head(st_path_in(tree, ".git").text, line, sizeof line);
-    line[strcspn(line, "\n")] = '\0';
+    struct st_git git;
+    if (caller->git != NULL) {
+        git = *caller->git;
+        git.fault = &caller->fault;
+        (void)snprintf(git.cwd, sizeof git.cwd, "%s", dir);
+        return git;
+    }
 
-    struct st_str dir = st_str_of(line);
-    (void)st_take_text(&dir, "gitdir: ");
-    if (dir.p[0] == '/')
-        return st_path_in(dir.p, "%s", name);
-    return st_path_in(tree, "%s/%s", dir.p, name);
+    st_git_init_at(&git, ST_GIT_AS_PERSON, dir, &caller->fault);
+    git.environment = caller->environment;
+    git.local_ms = git.network_ms = CALL_MS_MAX;
+    git.output_max = SIZE_MAX;
+    git.goes_on = caller->goes_on;
+    git.arg = caller->arg;
+    return git;
+}
+
+bool tree_git_failed(struct tree_caller *caller)
+{
+    return tree_call_fail(caller, "%s", caller->fault.message);
+}
+
+int tree_git(struct tree_caller *caller, const char *dir, ...)
+{
+    const char *args[GIT_ARGS_MAX];
+    size_t count = 0;
+    va_list list;
+    va_start(list, dir);
+    do {
+        ST_ASSERT(count < GIT_ARGS_MAX);
+        args[count] = va_arg(list, const char *);
+    } while (args[count++] != NULL);
+    va_end(list);
+
+    struct st_buf streams[2] = {{.alloc = st_alloc_libc()}, {.alloc = st_alloc_libc()}};
+    struct st_git git = tree_git_in(caller, dir);
+    struct st_git_call call = {
+        .args = args, .input = caller->input, .out = &streams[0], .err = &streams[1]};
+    bool has_ended = st_git_run(&git, &call) == ST_OK || tree_git_failed(caller);
+    return conclude(caller, has_ended ? call.status : -1, streams);
 }
 
 int tree_call_lock(struct tree_caller *caller, const char *path, bool waits)

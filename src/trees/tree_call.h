@@ -2,6 +2,8 @@
 #ifndef ST_TREE_CALL_H
 #define ST_TREE_CALL_H
 
+#include "git/git.h"
+#include "git/git_layout.h"
 #include "host/host.h"
 
 #define TREE_ERROR_SIZE 1024
@@ -11,11 +13,11 @@ struct tree_caller {
     bool (*goes_on)(void *arg);
     void *arg;
     const char *const *environment; /* to add; may be NULL */
-    const char *const *git_options; /* before Git's command; may be NULL */
-    int inherit_fd;                 /* if above 0, it stays open in the program */
-    struct st_str input;            /* of the next call only */
+    const struct st_git *git; /* how to run Git; NULL: as the person would, with the fields above */
+    struct st_str input;      /* of the next call only */
     /* Of the last call. */
     struct st_buf out;           /* with a NUL behind it */
+    struct st_fault fault;       /* see tree_git_in() */
     char error[TREE_ERROR_SIZE]; /* after a failure: the program, and the end of what it said */
 };
 
@@ -23,8 +25,9 @@ struct tree_caller {
 int tree_call(struct tree_caller *caller, const char *dir, const char *const *argv);
 int tree_git(struct tree_caller *caller, const char *dir, ...) __attribute__((sentinel));
 
-/* A file that Git keeps for this further work tree, such as MERGE_HEAD. */
-struct st_pathname tree_git_file(const char *tree, const char *name);
+/* For the questions of git/. After a failure, call tree_git_failed(), which returns false. */
+struct st_git tree_git_in(struct tree_caller *caller, const char *dir);
+bool tree_git_failed(struct tree_caller *caller);
 
 /* Sets caller->error, and returns false. */
 bool tree_call_fail(struct tree_caller *caller, const char *format, ...) OUT_PRINTF(2);

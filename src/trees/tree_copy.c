@@ -103,7 +103,8 @@ static bool copy_included_of(const struct tree_preparation *p, const char *folde
     out_need_memory(!names.failed);
 
     p->caller->input = st_buf_str(&names);
-    int status = tree_git(p->caller, p->root, "check-ignore", "-z", "--stdin", NULL);
+    int status = tree_git(p->caller, p->root, "--no-literal-pathspecs", "check-ignore", "-z",
+                          "--stdin", NULL);
     if (status != 0)
         return status == 1; /* none is ignored */
     return copy_listed(p, copied);

@@ -16,11 +16,11 @@
 void tree_before_checkout(const char *tree, bool is_full)
 {
     if (is_full)
-        (void)st_file_remove(tree_git_file(tree, "info/sparse-checkout").text);
+        (void)st_file_remove(st_git_own_file(tree, "info/sparse-checkout").text);
 
     /* git-crypt looks for its key in the tree's own directory, but has put it into the shared one. */
-    if (st_is_directory(tree_git_file(tree, "../../git-crypt").text))
-        (void)st_link_make(tree_git_file(tree, "git-crypt").text, "../../git-crypt");
+    if (st_is_directory(st_git_own_file(tree, "../../git-crypt").text))
+        (void)st_link_make(st_git_own_file(tree, "git-crypt").text, "../../git-crypt");
 }
 
 /* --- when the set-up is due ------------------------------------------------------------------- */
@@ -34,7 +34,8 @@ static bool add_listed_files(const struct tree_preparation *p, struct st_buf *in
         (void)snprintf(pattern, sizeof pattern, "%.*s", (int)line.n, line.p);
 
         /* A pattern that matches nothing is probably misspelt. To skip the set-up would be a guess. */
-        if (tree_git(p->caller, dir.text, "ls-files", "-z", "--stage", "--", pattern, NULL) != 0 ||
+        if (tree_git(p->caller, dir.text, "--no-literal-pathspecs", "ls-files", "-z", "--stage",
+                     "--", pattern, NULL) != 0 ||
             p->caller->out.n == 0)
             return false;
         st_buf_add_str(inputs, st_buf_str(&p->caller->out));
@@ -83,7 +84,7 @@ static bool is_due(const struct tree_preparation *p, char stamp[STAMP_SIZE])
 
     char last[STAMP_SIZE];
     make_stamp(p, stamp);
-    (void)st_file_head(tree_git_file(p->tree, SETUP_FILE).text, last, sizeof last);
+    (void)st_file_head(st_git_own_file(p->tree, SETUP_FILE).text, last, sizeof last);
     return stamp[0] == '\0' || strcmp(stamp, last) != 0;
 }
 
@@ -95,13 +96,14 @@ bool tree_setup_is_due(const struct tree_preparation *p)
 
 bool tree_has_had_setup(const char *tree)
 {
-    return st_exists(tree_git_file(tree, SETUP_FILE).text);
+    return st_exists(st_git_own_file(tree, SETUP_FILE).text);
 }
 
 /* If this fails, the file is empty or missing, and the set-up only runs once more. */
 static void store_stamp(const char *tree, const char *stamp)
 {
-    (void)st_file_write(tree_git_file(tree, SETUP_FILE).text, ST_FILE_OVERWRITE, st_str_of(stamp));
+    (void)st_file_write(st_git_own_file(tree, SETUP_FILE).text, ST_FILE_OVERWRITE,
+                        st_str_of(stamp));
 }
 
 void tree_setup_forget(const char *tree)
@@ -127,7 +129,7 @@ static bool run_setup(const struct tree_preparation *p)
 /* A reset would also end an open merge. The other command leaves that, and its conflicts, alone. */
 static bool restore_committed_files(const struct tree_preparation *p)
 {
-    if (st_exists(tree_git_file(p->tree, "MERGE_HEAD").text))
+    if (st_exists(st_git_own_file(p->tree, "MERGE_HEAD").text))
         return tree_git(p->caller, p->tree, "checkout-index", "--all", "--force", NULL) == 0;
     return tree_git(p->caller, p->tree, "reset", "--quiet", "--hard", NULL) == 0;
 }

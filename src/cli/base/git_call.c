@@ -1,33 +1,34 @@
 /* git_call.c - see git_call.h. */
 #include "cli/base/git_call.h"
 
+#include "git/git.h"
 #include "store/system/alloc.h"
-#include "store/system/process.h"
+
+#define ARGS_MAX 16
 
 const char *git_call(struct cli *c, ...)
 {
-    /* Of the repository in cli_dir(), not of the one whose hook may have called us. */
-    static const char *const elsewhere[] = {"GIT_DIR",        "GIT_WORK_TREE", "GIT_INDEX_FILE",
-                                            "GIT_COMMON_DIR", "GIT_PREFIX",    NULL};
+    const char *args[ARGS_MAX];
+    size_t count = 0;
+    va_list list;
+    va_start(list, c);
+    do {
+        ST_ASSERT(count < ARGS_MAX);
+        args[count] = va_arg(list, const char *);
+    } while (args[count++] != NULL);
+    va_end(list);
+
     /* From a nested repository, that of the workspace around it. init makes a workspace right here. */
     char tree[STRATA_PATH_SIZE];
     bool outer = !cli_is(c, "init") && strata_work_tree(cli_dir(c), tree);
-    const char *argv[16] = {"git", "-C", outer ? tree : cli_dir(c)};
-    va_list args;
-    va_start(args, c);
-    for (size_t i = 3; (argv[i] = va_arg(args, const char *)) != NULL; i++)
-        ST_ASSERT(i + 1 < sizeof argv / sizeof argv[0]);
-    va_end(args);
-    struct st_buf text = {.alloc = st_alloc_libc()};
-    struct st_process git = {
-        .argv = argv, .environment = {elsewhere}, .take = st_process_take_output, .arg = &text};
-    int status = st_process_run(&git);
-    st_buf_add_char(&text, '\0');
-    const char *line = NULL;
-    if (status == 0 && !text.failed)
-        line = cli_format(c, "%.*s", (int)strcspn(text.p, "\n"), text.p);
-    st_buf_release(&text);
-    return line;
+    struct st_fault fault;
+    struct st_git git;
+    st_git_init_at(&git, ST_GIT_AS_PERSON, outer ? tree : cli_dir(c), &fault);
+
+    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
+    if (st_git_must(&git, &(struct st_git_call){.args = args, .out = &text}) != ST_OK)
+        return NULL;
+    return cli_format(c, "%.*s", (int)strcspn(text.p, "\n"), text.p);
 }
 
 const char *git_program(struct cli *c)

@@ -13,9 +13,9 @@
  */
 #include "cli/files/merge_conflicts.h"
 #include "core/text_form.h"
+#include "git/git.h"
 #include "markdown/line_merge.h"
 #include "store/system/file_replace.h"
-#include "store/system/process.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -282,8 +282,7 @@ static int merge_jsonl(struct driver *d)
 static int run_merge_file(const struct driver *d, const struct st_draft drafts[ST_JSONL_SIDES])
 {
     const char *marker = cli_format(d->c, "--marker-size=%" PRIu64, d->marker_size);
-    const char *argv[] = {"git",
-                          "merge-file",
+    const char *args[] = {"merge-file",
                           "--quiet",
                           marker,
                           "-L",
@@ -297,7 +296,11 @@ static int run_merge_file(const struct driver *d, const struct st_draft drafts[S
                           drafts[ST_JSONL_BASE].beside,
                           drafts[ST_JSONL_THEIRS].beside,
                           NULL};
-    return st_process_run(&(struct st_process){.argv = argv});
+    struct st_fault fault;
+    struct st_git git;
+    struct st_git_call call = {.args = args};
+    st_git_init_at(&git, ST_GIT_AS_PERSON, ".", &fault);
+    return st_git_run(&git, &call) == ST_OK ? call.status : -1;
 }
 
 /* Markdown, and whatever has a managed block. */

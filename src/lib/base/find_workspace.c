@@ -6,7 +6,8 @@
  */
 #include "lib/base/handle.h"
 
-#include "sync/git.h"
+#include "git/git.h"
+#include "git/git_layout.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -30,25 +31,6 @@ static bool go_up(char *path)
     return true;
 }
 
-/* The first line of a small file without its newline. */
-static bool read_line(const char *path, char out[ST_PATH_SIZE])
-{
-    if (st_file_head(path, out, ST_PATH_SIZE) <= 0)
-        return false;
-    out[strcspn(out, "\r\n")] = '\0';
-    return true;
-}
-
-/* gitrepository-layout(5): a work tree's .git file names its git directory, and the file
- * commondir there names the one that all work trees share. */
-static bool common_dir(const char *git_dir, char out[ST_PATH_SIZE])
-{
-    char line[ST_PATH_SIZE], joined[ST_PATH_SIZE];
-    if (!read_line(st_path_in(git_dir, "commondir").text, line))
-        return snprintf(out, ST_PATH_SIZE, "%s", git_dir) < ST_PATH_SIZE;
-    return join(joined, git_dir, line) && st_real_path(joined, out);
-}
-
 /* A bare repository, or somewhere inside a .git directory. */
 static bool is_git_dir(const char *dir)
 {
@@ -57,25 +39,11 @@ static bool is_git_dir(const char *dir)
            st_is_directory(objects);
 }
 
-/* The git directory of the work tree `dir` itself, before its common directory is looked up. */
-static bool own_git_dir(const char *dir, char out[ST_PATH_SIZE])
-{
-    static const char prefix[] = "gitdir: ";
-    char line[ST_PATH_SIZE];
-    if (!join(out, dir, ".git"))
-        return false;
-    if (st_is_directory(out))
-        return true;
-    return st_is_file(out) && read_line(out, line) &&
-           strncmp(line, prefix, sizeof prefix - 1) == 0 &&
-           join(out, dir, line + sizeof prefix - 1);
-}
-
 static bool git_dir_of(const char *dir, char out[ST_PATH_SIZE])
 {
     char own[ST_PATH_SIZE];
-    if (own_git_dir(dir, own))
-        return common_dir(own, out);
+    if (st_git_own_dir(dir, own))
+        return st_git_common_dir(own, out);
     return is_git_dir(dir) && snprintf(out, ST_PATH_SIZE, "%s", dir) < ST_PATH_SIZE;
 }
 
@@ -147,7 +115,7 @@ static bool usual_home(const char *at, const char *git, const char *state, char 
     char common[ST_PATH_SIZE];
     if (is_same(st_path_in(at, ".strata").text, state))
         return join(home, state, "views");
-    if (git == NULL || !common_dir(git, common) ||
+    if (git == NULL || !st_git_common_dir(git, common) ||
         !is_same(st_path_in(common, "strata").text, state))
         return false;
     return is_same(git, common) ? join(home, state, "views") : join(home, git, "strata-views");
@@ -167,7 +135,7 @@ bool st_find_tree(const char *dir, const char *state, char root[ST_PATH_SIZE],
     bool found;
     strcpy(root, dir);
     do {
-        bool tree = own_git_dir(root, git);
+        bool tree = st_git_own_dir(root, git);
         if (!tree && is_git_dir(root))
             return false;
         if (usual_home(root, tree ? git : NULL, state, home))
@@ -184,14 +152,14 @@ bool st_find_tree(const char *dir, const char *state, char root[ST_PATH_SIZE],
 bool st_find_git_file(const char *root, const char *name, char out[ST_PATH_SIZE])
 {
     char own[ST_PATH_SIZE];
-    return own_git_dir(root, own) && join(out, own, name);
+    return st_git_own_dir(root, own) && join(out, own, name);
 }
 
 bool st_find_exclude(const char *root, char out[ST_PATH_SIZE])
 {
     char own[ST_PATH_SIZE], common[ST_PATH_SIZE], info[ST_PATH_SIZE];
-    if (!own_git_dir(root, own) || !common_dir(own, common) || !join(info, common, "info") ||
-        !join(out, info, "exclude"))
+    if (!st_git_own_dir(root, own) || !st_git_common_dir(own, common) ||
+        !join(info, common, "info") || !join(out, info, "exclude"))
         return false;
     return st_is_directory(info) || st_env_posix()->mkdir(NULL, info) == 0;
 }

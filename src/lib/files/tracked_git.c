@@ -20,7 +20,7 @@
  */
 #include "lib/files/tracked.h"
 
-#include "sync/git.h"
+#include "git/git.h"
 
 #include <stdio.h>
 #include <stdlib.h>

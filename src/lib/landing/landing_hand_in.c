@@ -6,8 +6,10 @@
  */
 #include "lib/landing/landing_state.h"
 
+#include "git/git_changes.h"
+#include "git/git_target.h"
+#include "git/git_tree.h"
 #include "lib/facts/facts.h"
-#include "lib/tasks/git_tree.h"
 #include "store/system/file_replace.h"
 
 #include <stdio.h>
@@ -25,7 +27,7 @@ struct hand_in {
     bool lands, no_code, was_handed_in, was_sent_back;
     uint64_t created_ms;
     char target[ST_NAME_SIZE_MAX + 1]; /* "": none, or this machine lacks it */
-    char remote[ST_NAME_SIZE_MAX + 1]; /* "": the target is a local branch */
+    struct st_git_target place;
     bool in_git;
     struct st_git_tree tree;
 };
@@ -56,32 +58,15 @@ static void list_files_of_setup(const struct st_git_tree *tree, struct st_buf *p
     free(text);
 }
 
-/* A Mac leaves these in every folder that a person looks at. They are nobody's work. */
-static bool is_finder_file(struct st_str path)
-{
-    const char *slash = memrchr(path.p, '/', path.n);
-    if (slash != NULL)
-        (void)st_take_front(&path, (size_t)(slash + 1 - path.p));
-    return st_str_equal(path, ST_STR(".DS_Store")) || st_take_text(&path, "._");
-}
-
 /* Appends the paths, one on each line. */
 static int list_uncommitted(strata *s, struct st_git_tree *tree, struct st_buf *paths,
                             size_t *count)
 {
-    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
-    const char *const args[] = {"--no-optional-locks",
-                                "status",
-                                "--porcelain",
-                                "--untracked-files=all",
-                                "--no-renames",
-                                "--ignore-submodules=dirty",
-                                "-z",
-                                NULL};
+    ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
     *count = 0;
-    if (st_git_must(&tree->git, &(struct st_git_call){.args = args, .out = &out}) != ST_OK)
+    if (st_git_changes_read(&tree->git, &(struct st_git_changes_query){0}, &changes) != ST_OK)
         return st_lib_fault(s, &tree->fault);
-    if (out.n == 0)
+    if (changes.rest.n == 0)
         return STRATA_OK;
 
     /* Strata itself writes views and tracked files into every work tree, and keeps their text. So a
@@ -90,17 +75,11 @@ static int list_uncommitted(strata *s, struct st_git_tree *tree, struct st_buf *
     s->list_own_files(s, &skipped);
     list_files_of_setup(tree, &skipped);
 
-    /* An entry is two letters, a space and the path. */
-    for (struct st_str rest = st_buf_str(&out); rest.n > 0;) {
-        struct st_str entry = st_take_until(&rest, '\0');
-        if (entry.n <= 3)
+    for (struct st_git_change change; st_git_changes_next(&changes, &change);) {
+        if (is_skipped(st_buf_str(&skipped), st_str_of(change.path)))
             continue;
 
-        struct st_str path = {entry.p + 3, entry.n - 3};
-        bool is_new = entry.p[0] == '?';
-        if (is_skipped(st_buf_str(&skipped), path) || (is_new && is_finder_file(path)))
-            continue;
-        st_buf_printf(paths, "%.*s\n", (int)path.n, path.p);
+        st_buf_printf(paths, "%s\n", change.path);
         ++*count;
     }
     return paths->failed ? st_lib_no_memory(s) : STRATA_OK;
@@ -173,29 +152,16 @@ static bool succeeds(struct hand_in *h, const char *const *args)
     return st_git_must(&h->tree.git, &(struct st_git_call){.args = args}) == ST_OK;
 }
 
-/* A local branch may have a slash too. So the name is a remote's only if that remote exists. */
-static void find_remote(struct hand_in *h)
+/* If Git fails, the next call says why. */
+static void find_target(struct hand_in *h)
 {
-    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
-    const char *const args[] = {"remote", NULL};
-    if (strchr(h->target, '/') == NULL ||
-        st_git_must(&h->tree.git, &(struct st_git_call){.args = args, .out = &out}) != ST_OK)
-        return;
-
-    for (struct st_str rest = st_buf_str(&out); rest.n > 0 && h->remote[0] == '\0';) {
-        struct st_str name = st_take_until(&rest, '\n');
-        if (strncmp(h->target, name.p, name.n) == 0 && h->target[name.n] == '/')
-            snprintf(h->remote, sizeof h->remote, "%.*s", (int)name.n, name.p);
-    }
+    (void)st_git_target_find(&h->tree.git, h->target, &h->place);
 }
 
 static bool target_has_head(struct hand_in *h)
 {
-    char target[sizeof h->target + 16];
-    snprintf(target, sizeof target, "refs/%s/%s", h->remote[0] != '\0' ? "remotes" : "heads",
-             h->target);
     return succeeds(
-        h, (const char *const[]){"merge-base", "--is-ancestor", h->tree.head, target, NULL});
+        h, (const char *const[]){"merge-base", "--is-ancestor", h->tree.head, h->place.ref, NULL});
 }
 
 static bool records_commit(const struct st_op *op, const char *commit)
@@ -250,34 +216,26 @@ static bool has_nothing_new(strata *s, struct hand_in *h)
     return !committed_here || moved_ms < h->created_ms || is_of_a_task(s, h->tree.head, moved_ms);
 }
 
-/* Git LFS uploads its objects in a hook, and we run none. A lander on another machine needs them. */
-static bool uses_lfs(struct hand_in *h)
-{
-    return st_is_directory(st_path_in(h->tree.common, "lfs/objects").text) &&
-           succeeds(h, (const char *const[]){"config", "filter.lfs.clean", NULL});
-}
-
 static int pin(strata *s, struct hand_in *h)
 {
     char name[sizeof STRATA_LANDING_PINS + ST_OBJECT_ID_SIZE];
     snprintf(name, sizeof name, STRATA_LANDING_PINS "%s", h->tree.head);
     if (!succeeds(h, (const char *const[]){"update-ref", name, h->tree.head, NULL}))
         return st_lib_fault(s, &h->tree.fault);
-    if (h->remote[0] == '\0')
+
+    const char *remote = h->place.remote;
+    if (remote[0] == '\0')
         return STRATA_OK;
 
-    const char *const args[] = {"push", "--quiet", "--no-follow-tags", "--", h->remote, name, NULL};
-    const char *const upload[] = {"lfs", "push", h->remote, h->tree.head, NULL};
-    struct st_git_call push = {.args = upload, .network = true};
-    bool has_objects = !uses_lfs(h) || st_git_must(&h->tree.git, &push) == ST_OK;
-
-    push.args = args;
-    if (has_objects && st_git_must(&h->tree.git, &push) == ST_OK)
+    const char *const args[] = {"push", "--quiet", "--no-follow-tags", "--", remote, name, NULL};
+    struct st_git_call push = {.args = args, .network = true};
+    if (st_git_push_large_files(&h->tree.git, h->tree.common, remote, h->tree.head) == ST_OK &&
+        st_git_must(&h->tree.git, &push) == ST_OK)
         return STRATA_OK;
 
     /* A sandbox may have no network. The pin keeps the commit, and this machine can still land it. */
-    st_lib_notice(s, "the commit is not on %.40s, so only this machine can land it: %.120s",
-                  h->remote, push.message);
+    st_lib_notice(s, "the commit is not on %.40s, so only this machine can land it: %.120s", remote,
+                  h->tree.fault.message);
     return STRATA_OK;
 }
 
@@ -325,7 +283,7 @@ static int refuse_code_in_own_tree(strata *s, struct hand_in *h)
 
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     int code = name_uncommitted(s, &h->tree, &names);
-    find_remote(h);
+    find_target(h);
     if (code != STRATA_OK || (names.n == 0 && target_has_head(h)))
         return code;
 
@@ -436,7 +394,7 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
 
     h.in_git = st_git_tree_open(s->dir, &h.tree);
     if (h.in_git)
-        find_remote(&h);
+        find_target(&h);
     code = find_commit(s, &h, revision);
     if (code == STRATA_OK && h.tree.head[0] != '\0')
         code = pin(s, &h);

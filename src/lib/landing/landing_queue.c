@@ -6,9 +6,9 @@
  */
 #include "lib/landing/landing_state.h"
 
+#include "git/git.h"
 #include "lib/tasks/task_if_failed.h"
 #include "store/system/trace.h"
-#include "sync/git.h"
 
 #include <inttypes.h>
 #include <stdio.h>

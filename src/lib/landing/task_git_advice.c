@@ -2,8 +2,9 @@
 #include "lib/landing/task_git_advice.h"
 
 #include "core/shell_word.h"
+#include "git/git_target.h"
+#include "git/git_tree.h"
 #include "lib/landing/landing_state.h"
-#include "lib/tasks/git_tree.h"
 #include "store/system/file_replace.h"
 
 #include <inttypes.h>
@@ -128,16 +129,6 @@ static bool is_ancestor(struct st_git_tree *t, const char *older, const char *ne
     return st_git_must(&t->git, &(struct st_git_call){.args = args}) == ST_OK;
 }
 
-/* A local branch may have a slash too. So the name is a remote's only if no such branch exists. */
-static bool is_remote(struct st_git_tree *t, const char *target)
-{
-    char branch[ST_NAME_SIZE_MAX + 16];
-    snprintf(branch, sizeof branch, "refs/heads/%s", target);
-    const char *const args[] = {"show-ref", "--verify", "--quiet", branch, NULL};
-    return strchr(target, '/') != NULL &&
-           st_git_must(&t->git, &(struct st_git_call){.args = args}) != ST_OK;
-}
-
 struct landed_notes {
     const char *common;
     struct st_buf text;
@@ -210,10 +201,10 @@ static const char *update_command(strata *s, struct st_git_tree *t, const strata
     const char *target = rule->target;
 
     /* Only a fetch can tell whether a remote's branch has moved. */
-    if (is_remote(t, target)) {
-        char remote[ST_NAME_SIZE_MAX + 1];
-        snprintf(remote, sizeof remote, "%.*s", (int)strcspn(target, "/"), target);
-        st_buf_printf(&command, "git fetch %s && ", st_lib_shell_word(s, remote));
+    struct st_git_target place;
+    (void)st_git_target_find(&t->git, target, &place);
+    if (place.remote[0] != '\0') {
+        st_buf_printf(&command, "git fetch %s && ", st_lib_shell_word(s, place.remote));
     } else if (is_ancestor(t, target, "HEAD")) {
         return "";
     }

@@ -1,6 +1,5 @@
 library_sources += files(
   'agent_news.c',
-  'git_tree.c',
   'messages.c',
   'once_tool_rules.c',
   'review_claims.c',

@@ -3,7 +3,8 @@
  *
  * The attribute `commit` is "ID BRANCH"; the branch may be missing.
  */
-#include "lib/tasks/git_tree.h"
+#include "git/git_changes.h"
+#include "git/git_tree.h"
 #include "lib/tasks/tasks.h"
 
 #include <stdio.h>
@@ -236,17 +237,19 @@ bool st_task_tree_is_ours(const strata *s, const char *dir)
 const char *st_task_uncommitted(strata *s, const char *dir)
 {
     ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
-    const char *const args[] = {"status", "--porcelain", "--ignore-submodules=dirty", NULL};
-    struct st_git_call call = {.args = args, .out = &out};
+    ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
+    struct st_git_changes_query query = {.whole_folders = true};
     char real[ST_PATH_SIZE];
     struct st_git_tree t;
     if (dir[0] != '/' || !st_real_path(dir, real) || !st_git_tree_open(real, &t) ||
-        !st_task_tree_is_ours(s, t.root) || st_git_must(&t.git, &call) != ST_OK)
+        !st_task_tree_is_ours(s, t.root) || st_git_changes_read(&t.git, &query, &changes) != ST_OK)
         return "";
-    struct st_str rest = st_buf_str(&out);
-    for (int i = 0; i < STRATA_DETAILS_LISTED_MAX; i++)
-        (void)st_take_until(&rest, '\n');
-    const char *lines = st_arena_text(&s->arena, (struct st_str){out.p, out.n - rest.n});
+
+    struct st_git_change change;
+    for (int i = 0; i < STRATA_DETAILS_LISTED_MAX && st_git_changes_next(&changes, &change); i++)
+        st_buf_printf(&out, "%c%c %.*s\n", change.staged, change.unstaged,
+                      (int)strcspn(change.path, "\n"), change.path);
+    const char *lines = st_arena_text(&s->arena, st_buf_str(&out));
     return lines != NULL ? lines : "";
 }
 

@@ -22,7 +22,8 @@
 #define PAUSE_MS_MIN 2
 #define PAUSE_MS_MAX 100
 /* A pause is this share of the silence before it, which limits how late we notice the end. */
-#define PAUSE_SHARE 4
+#define PAUSE_SHARE     4
+#define STEP_MS_DEFAULT 100
 
 /* The channels to a new process. REPORT carries the errno of a failed execution. GO carries one
  * byte when the watchdog runs. */
@@ -323,6 +324,42 @@ void st_process_finish(struct st_process *p)
         p->forwarded = forwarded;
         forwarded = 0;
     }
+}
+
+enum st_process_awaited st_process_await(struct st_process *p, const struct st_process_deadline *d)
+{
+    uint64_t start_ms = st_clock_ms(d->clock);
+    int step_ms = d->step_ms > 0 ? d->step_ms : STEP_MS_DEFAULT;
+    while (!st_process_ended(p)) {
+        uint64_t spent_ms = st_clock_ms(d->clock) - start_ms;
+        uint64_t left_ms = d->limit_ms != 0 ? d->limit_ms - spent_ms : UINT64_MAX;
+        if (d->limit_ms != 0 && spent_ms >= d->limit_ms)
+            return ST_PROCESS_LATE;
+        if (d->goes_on != NULL && !d->goes_on(d->arg))
+            return ST_PROCESS_CALLED_OFF;
+
+        st_process_step(p, left_ms < (uint64_t)step_ms ? (int)left_ms : step_ms);
+    }
+    return ST_PROCESS_ENDED;
+}
+
+void st_process_end(struct st_process *p, uint64_t grace_ms)
+{
+    if (grace_ms > 0 && !st_process_ended(p)) {
+        st_process_stop(p, false);
+        (void)st_process_await(
+            p, &(struct st_process_deadline){.clock = ST_CLOCK_AWAKE, .limit_ms = grace_ms});
+    }
+    st_process_stop(p, true);
+    st_process_finish(p);
+}
+
+enum st_process_awaited st_process_finish_by(struct st_process *p,
+                                             const struct st_process_deadline *d)
+{
+    enum st_process_awaited awaited = st_process_await(p, d);
+    st_process_end(p, d->grace_ms);
+    return awaited;
 }
 
 void st_process_take_output(void *buf, int stream, struct st_str bytes)

@@ -3,6 +3,7 @@
 #define ST_PROCESS_H
 
 #include "core/base.h"
+#include "store/system/env.h"
 #include "store/system/watchdog.h"
 
 enum st_process_kind {
@@ -64,6 +65,28 @@ bool st_process_group_lives(const struct st_process *p);
 bool st_process_was_asked_to_end(void);
 /* Waits for its end and releases it. Does not wait for descendants that keep its streams open. */
 void st_process_finish(struct st_process *p);
+
+struct st_process_deadline {
+    enum st_clock_kind clock;
+    uint64_t limit_ms; /* from now; 0: none */
+    uint64_t
+        grace_ms; /* between asking the process to end and killing it; 0: it is killed at once */
+    /* Called after each output, and at least every step_ms. False ends the wait. May be NULL. */
+    bool (*goes_on)(void *arg);
+    void *arg;
+    int step_ms; /* 0: a tenth of a second */
+};
+
+enum st_process_awaited { ST_PROCESS_ENDED, ST_PROCESS_LATE, ST_PROCESS_CALLED_OFF };
+
+/* Passes input and output on until the process ends or the wait does. The process may still run. */
+enum st_process_awaited st_process_await(struct st_process *p, const struct st_process_deadline *d);
+/* The same, but then ends a process that still runs, and finishes it. Not for ST_PROCESS_PLAIN. */
+enum st_process_awaited st_process_finish_by(struct st_process *p,
+                                             const struct st_process_deadline *d);
+/* Asks the process to end, kills it after `grace_ms`, and finishes it. */
+void st_process_end(struct st_process *p, uint64_t grace_ms);
+
 /* Starts and finishes. Returns the status, or -1 if it could not run or its output is not whole. */
 int st_process_run(struct st_process *p);
 /* Runs a program in place of this one. Returns only if that fails, with errno. */

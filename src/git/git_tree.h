@@ -6,14 +6,14 @@
 #ifndef ST_GIT_TREE_H
 #define ST_GIT_TREE_H
 
+#include "git/git.h"
 #include "strata.h"
-#include "sync/git.h"
 
 struct st_git_tree {
     char root[STRATA_PATH_SIZE], common[ST_PATH_SIZE];
     struct st_git git;
     struct st_fault fault;
-    char head[ST_OBJECT_ID_SIZE], branch[ST_NAME_SIZE_MAX + 1]; /* "": none */
+    char head[ST_OBJECT_ID_SIZE], branch[STRATA_NAME_SIZE_MAX + 1]; /* "": none */
 };
 
 /* False: dir is not in a work tree of Git. */

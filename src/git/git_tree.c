@@ -1,7 +1,10 @@
 /* git_tree.c - see git_tree.h. */
-#include "lib/tasks/git_tree.h"
+#include "git/git_tree.h"
 
-#include "lib/base/handle.h"
+#include "core/record.h"
+#include "git/git_layout.h"
+#include "markdown/text_scan.h"
+#include "store/system/alloc.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,12 +20,12 @@ bool st_git_tree_open(const char *dir, struct st_git_tree *t)
     if (dir == NULL || dir[0] != '/')
         return false;
     snprintf(t->root, sizeof t->root, "%s", dir);
-    while (!st_find_git_file(t->root, ".", own)) {
+    while (!st_git_own_dir(t->root, own)) {
         *strrchr(t->root, '/') = '\0';
         if (t->root[0] == '\0')
             return false;
     }
-    if (!st_find_repository(t->root, t->common) ||
+    if (!st_git_common_dir(own, t->common) ||
         st_git_init(&t->git, st_alloc_libc(), own, &t->fault) != ST_OK)
         return false;
     strcpy(t->git.cwd, t->root);

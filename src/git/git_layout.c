@@ -1,0 +1,51 @@
+/* git_layout.c - see git_layout.h. */
+#include "git/git_layout.h"
+
+#include <stdio.h>
+
+/* Git's files name a directory either in full, or from the one that they are in. */
+static bool resolve(const char *dir, const char *name, char out[ST_PATH_SIZE])
+{
+    const char *before = name[0] == '/' || strcmp(dir, "/") == 0 ? "" : dir;
+    int size = snprintf(out, ST_PATH_SIZE, "%s%s%s", before, name[0] == '/' ? "" : "/", name);
+    return size > 0 && size < ST_PATH_SIZE;
+}
+
+static bool read_first_line(const char *path, char out[ST_PATH_SIZE])
+{
+    if (st_file_head(path, out, ST_PATH_SIZE) <= 0)
+        return false;
+
+    out[strcspn(out, "\r\n")] = '\0';
+    return true;
+}
+
+bool st_git_own_dir(const char *tree, char out[ST_PATH_SIZE])
+{
+    if (!resolve(tree, ".git", out))
+        return false;
+    if (st_is_directory(out))
+        return true;
+
+    char line[ST_PATH_SIZE];
+    if (!st_is_file(out) || !read_first_line(out, line))
+        return false;
+
+    struct st_str named = st_str_of(line);
+    return st_take_text(&named, "gitdir: ") && resolve(tree, named.p, out);
+}
+
+struct st_pathname st_git_own_file(const char *tree, const char *name)
+{
+    char own[ST_PATH_SIZE];
+    return st_path_in(st_git_own_dir(tree, own) ? own : "/dev/null", "%s", name);
+}
+
+bool st_git_common_dir(const char *own_dir, char out[ST_PATH_SIZE])
+{
+    char line[ST_PATH_SIZE];
+    char named[ST_PATH_SIZE];
+    if (!read_first_line(st_path_in(own_dir, "commondir").text, line))
+        return snprintf(out, ST_PATH_SIZE, "%s", own_dir) < ST_PATH_SIZE;
+    return resolve(own_dir, line, named) && st_real_path(named, out);
+}
