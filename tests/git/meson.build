@@ -1,1 +1,1 @@
-# The tests of src/git/.
+command_tests += {'git-one-answer': files('one_answer.bats')}

@@ -5,7 +5,7 @@ It reads includes and calls. Each fault names its place and what to do about it.
 """
 import re
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path, PurePath
 
 import layout
@@ -25,9 +25,20 @@ PRIVATE = ("store/log", "store/index", "store/archive", "ledger", "sync", "lib")
 SERVICE_HEADERS = "lib/cluster/service_"
 CORE_HEADERS = ("strata_limits.h", "stddef.h", "stdint.h", "stdbool.h", "limits.h", "string.h")
 
+# A pattern, the folders in which it is wrong, and what to do instead.
+ONE_PLACE: list[tuple[str, Callable[[str], bool], str]] = [
+    (r'"(?:/[\w/]+/)?git"(?=\s*[,};:])', lambda here: here != "git", "only git/ starts Git: use st_git_run()"),
+    (r'"gitdir: ', lambda here: here != "git", "use git/git_layout.h"),
+    (r'"status",\s*"--\w', lambda here: here != "git", "use git/git_changes.h"),
+    (r'"refs/remotes/%s"', lambda here: here not in ("git", "sync"), "use git/git_target.h"),
+    (r"\b(?:printf|puts|putchar)\(|\bstd(?:out|err)\b", lambda here: here in ("trees", "landing", "run"),
+     "only cli/ prints: pass an event or use host/host.h"),
+]
+
 Sources = dict[str, str]  # by the path below src/
 DEFINITION = re.compile(r"^(?!static|typedef)[a-z_][^\n(;{}=]*?[ *\n](\w+)\([^;{]*\)\n\{", re.M)
 WEAK_DEFINITION = re.compile(r"^__attribute__\(\(weak\)\) [^(;]*?(\w+)\([^;{]*\)\n\{", re.M)
+COMMENT = re.compile(r"/\*.*?\*/")
 PROSE = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])+'|"(?:\\.|[^"\\])*\"""", re.S)
 
 
@@ -56,6 +67,12 @@ def wrong_use(path: str, name: str, other: str, for_service: set[str]) -> str | 
     return None
 
 
+def misplaced(path: str, text: str) -> Iterator[str]:
+    for pattern, applies, why in ONE_PLACE:
+        if applies(folder(path)):
+            yield from (f"{at}: {why}" for at, _ in matches(pattern, path, COMMENT.sub("", text)))
+
+
 def faults(sources: Sources) -> Iterator[str]:
     if strangers := {folder(path) for path in sources} - set(ORDER):
         yield from (f"src/{name}: add this folder to ORDER in tests/project/structure.py" for name in strangers)
@@ -74,6 +91,7 @@ def faults(sources: Sources) -> Iterator[str]:
         uses += [(at, name, home[name]) for at, name in matches(r"(?<!struct )\b(\w+_\w+)", path, text)
                  if name in home and name not in own]
         yield from (f"{at}: {why}" for at, name, other in uses if (why := wrong_use(path, name, other, for_service)))
+        yield from misplaced(path, sources[path])
         for at, name in includes:
             if path.startswith("core/") and name not in sources and name not in CORE_HEADERS:
                 yield f"{at}: core/ must not need {name}: let the caller pass in what you need"
@@ -93,6 +111,9 @@ def can_fail() -> bool:
         {"core/a.c": "", "lib/a.c": ""},
         {"core/a.c": "struct x {", "lib/b.c": "struct x {"},
         {"new/a.c": ""},
+        {"landing/a.c": 'const char *argv[] = {"git", "push"};'},
+        {"run/a.c": 'printf("done");'},
+        {"serve/a.c": '#include "cli/b.h"', "cli/b.h": ""},
     ]
     return all(list(faults(sources)) for sources in wrong)
 
