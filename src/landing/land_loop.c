@@ -78,7 +78,7 @@ static int look_at_workspace(struct land_loop *loop)
     strata *s = loop->lander->host->s;
     struct land_look *look = &loop->look;
     st_arena_reset(&look->git->texts);
-    look->git->options = NULL;
+    look->git->settings = NULL;
     look->task_count = look->case_count = 0;
     loop->has_read_rules = false;
 
