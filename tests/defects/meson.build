@@ -6,6 +6,7 @@ defect_folders = {
   'backup': 1,
   'budgets': 1,
   'cli': 6,
+  'clients': 1,
   'core': 1,
   'document': 1,
   'engines': 1,
