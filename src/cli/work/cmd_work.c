@@ -120,7 +120,8 @@ const struct cli_command cli_work_commands[] = {
     {"run", "CLIENT [ARGUMENT ...] | -- COMMAND [ARGUMENT ...]", 1, 4096,
      {SHARED_OPTIONS, &opt_work_try},
      "take a plan to its end, with agents that need no person",
-     "CLIENT is " HEADLESS_NAMES ". It runs headless, once for each task, and may edit files, "
+     "CLIENT is one of " HEADLESS_NAMES ". "
+     "It runs headless, once for each task, and may edit files, "
      "commit, run the check and use Strata's everyday commands. Further arguments reach the "
      "client; put -- before one that Strata has too. Any other command follows --. It gets a brief in Markdown on standard "
      "input, and the environment that `strata help work` describes.\n\n"
