@@ -1,6 +1,7 @@
 /* import_tasks.c - see import_tasks.h. */
 #include "cli/import_tasks.h"
 
+#include "core/task.h"
 #include "markdown/task_words.h"
 #include "store/system/file_io.h"
 
@@ -203,7 +204,7 @@ static void see_outcome(void *arg, const strata_import_outcome *o)
     const strata_task_item *item = &t->im->tasks[o->index];
 
     /* A word such as in_progress holds a task here as it did there; its agent is unknown. */
-    if (o->state != NULL && !st_word_in(st_str_of(o->state), "done,cancelled,failed,open")) {
+    if (st_task_state_of(st_str_of(o->state)) == ST_TASK_HELD) {
         t->held_by = o->state;
         t->held++;
     }
@@ -336,7 +337,7 @@ static void chain_tasks(struct import *im)
     const char *previous = NULL;
 
     for (strata_task_item *item = im->tasks; item < im->tasks + im->task_count; item++) {
-        bool finished = st_word_in(st_str_of(item->state), "done,cancelled,failed");
+        bool finished = st_task_finished(st_task_state_of(st_str_of(item->state)));
         if (finished || has_link(item, STRATA_LINK_GROUP))
             continue;
 

@@ -85,12 +85,31 @@ bool st_stage_may_move(enum strata_stage from, enum strata_stage to, enum st_mov
     return from == to || by == ST_BY_DECREE || (st_stages[from].moves[to] & by) != 0;
 }
 
+bool st_stage_has_move(enum strata_stage from, enum st_mover by)
+{
+    for (enum strata_stage to = 0; to < ST_STAGES; to++)
+        if ((st_stages[from].moves[to] & by) != 0)
+            return true;
+    return false;
+}
+
 enum strata_stage st_stage_named(struct st_str word)
 {
     for (enum strata_stage stage = 0; stage < ST_STAGES; stage++)
         if (st_str_equal(word, st_str_of(st_stages[stage].word)))
             return stage;
     return STRATA_STAGE_HELD;
+}
+
+enum st_hold st_hold_named(struct st_str word)
+{
+    if (st_str_equal(word, ST_STR("held")))
+        return ST_HOLD_PLAIN;
+    if (st_str_equal(word, ST_STR("in_progress")))
+        return ST_HOLD_IN_PROGRESS;
+    if (st_str_equal(word, ST_STR("if_failed")))
+        return ST_HOLD_IF_FAILED;
+    return ST_HOLD_UNKNOWN;
 }
 
 enum st_task_state st_task_state_of(struct st_str value)

@@ -156,7 +156,7 @@ static void put_end(struct beads_export *x, json_t *o, const strata_task *t)
     for (size_t i = 0; i < sizeof of_old_end / sizeof *of_old_end; i++)
         remove_text(o, of_old_end[i]);
     /* A result stays out: beads would take a word such as "error" in it for a failure. */
-    if (t->finished && strcmp(t->state, "done") != 0)
+    if (t->finished && strata_task_stage(t) != STRATA_STAGE_DONE)
         put(x, o, "close_reason",
             json_sprintf("%s%s%s", t->state, t->reason[0] != '\0' ? ": " : "", t->reason));
 }
@@ -166,7 +166,7 @@ static void put_status(struct beads_export *x, json_t *o, const strata_task *t)
 {
     const char *state = t->finished ? t->state : x->current->state;
     if (strcmp(beads_status_for(state), "open") == 0)
-        state = strcmp(t->state, "claimed") == 0 ? "in_progress" : "open";
+        state = strata_task_stage(t) == STRATA_STAGE_CLAIMED ? "in_progress" : "open";
     if (out_json_get(o, "status")[0] == '\0' || strcmp(beads_state_of(o), state) != 0) {
         put_new_status(x, o, state);
         put_end(x, o, t);

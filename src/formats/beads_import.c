@@ -4,6 +4,7 @@
  * The first pass reads each issue alone. The second pass turns dependencies into links, because
  * their meaning depends on the issue that they lead to.
  */
+#include "core/task.h"
 #include "formats/beads.h"
 #include "output/text.h"
 
@@ -158,7 +159,7 @@ static void read_issue(struct import *im, json_t *o)
     item.not_before = read_times(im, o);
     tidy_word(im, o, "status");
     tidy_word(im, o, "issue_type");
-    if (strcmp(beads_state_of(o), "open") != 0)
+    if (st_task_state_of(st_str_of(beads_state_of(o))) != ST_TASK_OPEN)
         item.state = keep_trimmed(im, beads_state_of(o));
     read_dependencies(im, o, &item);
     char *rest = json_dumps(o, JSON_COMPACT | JSON_PRESERVE_ORDER);

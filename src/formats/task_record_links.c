@@ -6,6 +6,7 @@
  */
 #include "formats/task_records.h"
 
+#include "core/task.h"
 #include "markdown/task_words.h"
 
 #include <ctype.h>
@@ -28,7 +29,7 @@ struct linker {
 
 bool task_is_finished(const strata_task_item *item)
 {
-    return st_word_in(st_str_of(item->state), "done,cancelled,failed");
+    return st_task_finished(st_task_state_of(st_str_of(item->state)));
 }
 
 static bool is_number(struct st_str text)

@@ -1,6 +1,7 @@
 /* task_records.c - turns the fields of one record into a task (task_records.h). */
 #include "formats/task_records.h"
 
+#include "core/task.h"
 #include "formats/beads.h"
 #include "markdown/task_words.h"
 #include "output/text.h"
@@ -417,23 +418,28 @@ static const char *state_of_status(struct task_reader *r)
     return import_keep(r->im, word);
 }
 
+static bool means(const char *word, enum st_task_state state)
+{
+    return st_task_state_of(st_str_of(word)) == state;
+}
+
 static const char *state_of(struct task_reader *r)
 {
     struct record_draft *d = &r->draft;
     const char *state = state_of_status(r);
 
-    if (d->cancelled || strcmp(state, "cancelled") == 0)
+    if (d->cancelled || means(state, ST_TASK_CANCELLED))
         return "cancelled";
     if (d->done != NULL && says_done(d->done)) {
         state = "done";
-    } else if (d->done != NULL && (!says_no(st_str_of(d->done)) || strcmp(state, "done") == 0)) {
+    } else if (d->done != NULL && (!says_no(st_str_of(d->done)) || means(state, ST_TASK_DONE))) {
         task_record_hold(r, ST_STR("done"), st_str_of(d->done));
         state = "open";
     }
 
-    if (strcmp(state, "done") == 0 && means_cancelled(d->resolution))
+    if (means(state, ST_TASK_DONE) && means_cancelled(d->resolution))
         return "cancelled";
-    if (strcmp(state, "open") == 0)
+    if (means(state, ST_TASK_OPEN))
         return d->hold != NULL ? "held" : NULL;
     return state;
 }

@@ -275,7 +275,7 @@ int strata_resolve(strata *s, const char *id, const strata_resolution *resolutio
     struct st_record r = st_lib_record(s, &x.op, 1);
     int code = act_on(s, x);
     if (code == STRATA_OK)
-        code = st_lib_append(s, &r, settle, &x, 0);
+        code = st_lib_append(s, &r, settle, &x, ST_APPEND_BY(ST_BY_DECREE));
     if (code == STRATA_OK && written != NULL) {
         st_id_format(r.dot, 0, written->id);
         written->time_ms = r.time.ms;

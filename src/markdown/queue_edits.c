@@ -1,6 +1,7 @@
 /* queue_edits.c - turns edited lines of the queue into operations and wishes. See view_queue.c. */
 #include "markdown/queue_rows.h"
 
+#include "core/task.h"
 #include "store/system/file_io.h"
 
 #include <inttypes.h>
@@ -191,7 +192,7 @@ static void apply_again(struct st_view_call *c, const struct st_task_line *after
         struct st_str was = st_queue_word_of(&q.before, NULL), is = st_queue_word_of(after, NULL);
         if (!st_str_equal(was, is))
             wish(&q, ST_WISH_STATE, ST_STR("open"));
-        if (!st_str_equal(was, is) && !st_str_equal(is, ST_STR("open")))
+        if (!st_str_equal(was, is) && st_task_state_of(is) != ST_TASK_OPEN)
             wish(&q, ST_WISH_STATE, is);
     }
     st_rendering_release(&shown);

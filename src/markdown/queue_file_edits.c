@@ -6,6 +6,7 @@
  * those lines with the shown ones. What a line cannot say is added afterwards: a changed field below
  * the task, and a move to another section.
  */
+#include "core/task.h"
 #include "markdown/queue_file.h"
 
 enum scope { OLD_TEXT, OLD_HEADING, HEADING, CHOSEN };
@@ -274,7 +275,7 @@ static void apply_state(struct file_comparison *c, const struct st_file_task *ta
 
     struct st_str is = st_queue_word_of(line, before);
     bool reopens = is_finished(was) && !is_finished(is);
-    bool ends_hold = !st_str_equal(was, is) && st_str_equal(is, ST_STR("open"));
+    bool ends_hold = !st_str_equal(was, is) && st_task_state_of(is) == ST_TASK_OPEN;
     if ((reopens || ends_hold) && c->f->marker_count == 0) {
         c->ignored++;
         line->box = before->box;

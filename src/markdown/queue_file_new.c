@@ -2,6 +2,7 @@
  * others ready for an import. See queue_file.h. */
 #include "markdown/queue_file.h"
 
+#include "core/task.h"
 #include "store/system/file_io.h"
 
 #include <inttypes.h>
@@ -136,7 +137,7 @@ static void take_as_known(struct sorting *s, struct st_file_task *task, struct s
         return;
     struct st_str said = st_str_of(task->planned->item.state);
     struct st_view_fact done = st_queue_fact(entity, "state", ST_STR("done"));
-    bool ticked = st_str_equal(said, done.value) && !now.finished;
+    bool ticked = st_task_state_of(said) == ST_TASK_DONE && !now.finished;
     if (ticked && !st_view_was_written(s->call, &done, NULL))
         st_view_wish_add(s->call,
                          (struct st_wish){.kind = ST_WISH_STATE, .entity = entity, .value = said});

@@ -4,6 +4,7 @@
  * A task stays where it stands, unless the file has a section for its state and it stands in another
  * one. Then it goes to the end of that section, with its notes. So does a task that the file lacks.
  */
+#include "core/task.h"
 #include "markdown/queue_file.h"
 
 #include <stdlib.h>
@@ -120,7 +121,7 @@ static size_t target_of(const struct file_writing *w, const struct st_file_task 
                         struct st_str state)
 {
     const char *here = w->f->sections[task->section].state;
-    bool is_open = st_str_equal(state, ST_STR("open"));
+    bool is_open = st_task_state_of(state) == ST_TASK_OPEN;
     if (here == NULL && is_open && !task->stray)
         return STAYS; /* a heading such as "Backend" is the owner's order */
 

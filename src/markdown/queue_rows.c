@@ -2,6 +2,7 @@
 #include "markdown/queue_rows.h"
 
 #include "core/occurrence.h"
+#include "core/stage.h"
 #include "core/task_fields.h"
 
 #include <stdio.h>
@@ -86,14 +87,23 @@ struct st_str st_queue_channel(const struct st_view_source *src)
     return st_str_of(src->subject[0] != '\0' ? src->subject : ST_CHANNEL_DEFAULT);
 }
 
+/* A line shows an end that is only reported with a question mark: "done?". */
+static enum st_task_state reported_end(struct st_str word)
+{
+    if (word.n == 0 || word.p[word.n - 1] != '?')
+        return ST_TASK_OPEN;
+    return st_task_state_of((struct st_str){word.p, word.n - 1});
+}
+
 static void fill_box(struct st_view_call *c, struct st_queue_task *t, struct st_str entity)
 {
     struct st_task_line *l = &t->line;
     const char *holder =
         c->src->holder != NULL && !t->finished ? c->src->holder(c->src->holder_arg, entity) : NULL;
-    if (t->summary.state == ST_TASK_DONE || st_str_equal(l->state, ST_STR("done?")))
+    enum st_task_state reported = reported_end(l->state);
+    if (t->summary.state == ST_TASK_DONE || reported == ST_TASK_DONE)
         l->box = ST_BOX_DONE;
-    else if (t->summary.state == ST_TASK_FAILED || st_str_equal(l->state, ST_STR("failed?")))
+    else if (t->summary.state == ST_TASK_FAILED || reported == ST_TASK_FAILED)
         l->box = ST_BOX_FAILED;
     else if (t->summary.state == ST_TASK_CANCELLED)
         l->box = ST_BOX_CANCELLED;
@@ -101,7 +111,7 @@ static void fill_box(struct st_view_call *c, struct st_queue_task *t, struct st_
         l->box = ST_BOX_BUSY;
     if (holder != NULL && l->box == ST_BOX_BUSY)
         l->claimed = st_view_keep(c, st_str_of(holder));
-    if (st_str_equal(l->state, ST_STR("in_progress")))
+    if (st_hold_named(l->state) == ST_HOLD_IN_PROGRESS)
         l->state.n = 0; /* that is what the box says */
 }
 

@@ -1,4 +1,5 @@
 /* task_field_lines.c - the fields in the lines below a task, and in its title. See task_finder.h. */
+#include "core/task.h"
 #include "markdown/task_finder.h"
 
 #include <ctype.h>
@@ -60,10 +61,10 @@ void st_listed_fill(struct st_md *md, const struct st_listed *task, struct st_ta
 {
     const struct st_str *fields = task->fields;
     struct st_str state = st_str_of(task->box != NULL ? task->box : "open");
-    if (fields[ST_FIELD_STATUS].n > 0 && st_word_in(state, "open,in_progress"))
+    if (fields[ST_FIELD_STATUS].n > 0 && st_word_is_to_do(state))
         state = st_word_state(md, fields[ST_FIELD_STATUS]);
 
-    bool is_open = st_word_in(state, "open") && line->state.n == 0;
+    bool is_open = state.n > 0 && st_task_state_of(state) == ST_TASK_OPEN && line->state.n == 0;
     if (is_open && task->doubt.n > 0)
         state = ST_STR("held");
     st_task_line_set_state(line, state);

@@ -299,8 +299,7 @@ static bool uses_signs(const struct st_md *md)
         struct st_str text = md->lines[i].text;
         const char *state;
         if (md->lines[i].kind == ST_MD_ITEM && !has_bracket(text) &&
-            st_word_take_box(&text, &state) == ST_KNOWN_BOX &&
-            st_word_in(st_str_of(state), "open,in_progress"))
+            st_word_take_box(&text, &state) == ST_KNOWN_BOX && st_word_is_to_do(st_str_of(state)))
             return true;
     }
     return false;

@@ -5,6 +5,7 @@
  * doubt: the task is held, and a person decides. But titles also describe programs that wait, so
  * the more ordinary a word is, the more it must stand apart from the sentence to count.
  */
+#include "core/task.h"
 #include "markdown/task_finder.h"
 
 #include <ctype.h>
@@ -271,7 +272,7 @@ static bool may_hold(const struct hold_scan *s, struct st_str clause)
 
     /* The box is open, but a tag at its side says something else: "— **DONE**", "[DRAFT]". */
     const char *state = apart && is_capitals(clause) ? st_word_known_state(clause) : NULL;
-    bool other_state = state != NULL && strcmp(state, "open") != 0;
+    bool other_state = st_task_state_of(st_str_of(state)) != ST_TASK_OPEN;
     bool is_draft = apart && st_str_equal(clause, ST_STR("DRAFT"));
     return (other_state || is_draft) && is_whole_remark(s, clause);
 }

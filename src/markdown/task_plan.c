@@ -1,6 +1,8 @@
 /* task_plan.c - see task_plan.h. */
 #include "markdown/task_plan.h"
 
+#include "core/stage.h"
+
 #include <ctype.h>
 #include <stdlib.h>
 
@@ -103,7 +105,7 @@ static struct st_str state_of(struct st_plan *p, size_t i, const struct st_task_
         return st_str_of(st_task_line_ending(line));
 
     /* A doubt counts only if nothing else settles or holds the task. */
-    bool in_doubt = t->doubt.n > 0 && st_word_in(line->state, "held");
+    bool in_doubt = t->doubt.n > 0 && st_hold_named(line->state) == ST_HOLD_PLAIN;
     if (!in_doubt && (line->state.n > 0 || line->box == ST_BOX_BUSY))
         return line->state.n > 0 ? line->state : ST_STR("in_progress");
     if (st_text_starts(line->title, "~~") && line->title.p[line->title.n - 1] == '~')
@@ -238,7 +240,7 @@ static void read_task(struct st_plan *p, size_t i)
     };
 
     struct st_str state = st_str_of(p->tasks[i].item.state);
-    p->tasks[i].held_in_doubt = t->doubt.n > 0 && st_word_in(state, "held");
+    p->tasks[i].held_in_doubt = t->doubt.n > 0 && st_hold_named(state) == ST_HOLD_PLAIN;
     p->tasks[i].optional = t->optional;
     if (line.title.n > 0)
         identify(p, i, &line);
@@ -336,7 +338,7 @@ static void link_parent(struct st_plan *p, size_t i)
     if (!parent->group)
         add_link(parent, STRATA_LINK_GROUP, parent->item.key);
     parent->group = true;
-    if (st_word_in(st_str_of(parent->item.state), "in_progress"))
+    if (st_hold_named(st_str_of(parent->item.state)) == ST_HOLD_IN_PROGRESS)
         parent->item.state = NULL;
 }
 

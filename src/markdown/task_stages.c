@@ -11,6 +11,7 @@
  */
 #include "markdown/task_plan.h"
 
+#include "core/task.h"
 #include "markdown/code_fences.h"
 
 #include <stdlib.h>
@@ -42,7 +43,8 @@ static void set_add(struct stage_order *o, struct task_set *set, struct st_plann
 
 static bool is_settled(const struct st_planned *task)
 {
-    return st_word_in(st_str_of(task->item.state), "done,cancelled");
+    enum st_task_state state = st_task_state_of(st_str_of(task->item.state));
+    return state == ST_TASK_DONE || state == ST_TASK_CANCELLED;
 }
 
 static bool waits_for_a_later_task(const struct stage_order *o, const struct st_planned *task)

@@ -1,6 +1,8 @@
 /* task_words.c - see task_words.h. */
 #include "markdown/task_words.h"
 
+#include "core/stage.h"
+
 #include <ctype.h>
 #include <utf8proc.h>
 
@@ -35,6 +37,12 @@ bool st_word_in(struct st_str text, const char *list)
         if (st_word_same(text, st_take_until(&rest, ',')))
             return true;
     return false;
+}
+
+bool st_word_is_to_do(struct st_str state)
+{
+    bool is_open = state.n > 0 && st_task_state_of(state) == ST_TASK_OPEN;
+    return is_open || st_hold_named(state) == ST_HOLD_IN_PROGRESS;
 }
 
 static bool has_digit(struct st_str word)

@@ -31,6 +31,8 @@ enum st_task_field st_word_field(struct st_str name, bool column);
 const char *st_word_known_state(struct st_str text);
 /* The state of any status. Unknown words hold the task: "Ready for review" is ready_for_review. */
 struct st_str st_word_state(struct st_md *md, struct st_str status);
+/* Whether the state of a box says that the task is open, or in progress. */
+bool st_word_is_to_do(struct st_str state);
 /* Whether a status or a priority says more than its name: "blocked (no key yet)". */
 bool st_word_has_remark(struct st_str text);
 /* 0 to 4 for "P1", "1", "🔴 High" and the like. Otherwise -1. */

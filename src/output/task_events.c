@@ -2,6 +2,7 @@
 #include "output/task_events.h"
 
 #include "core/occurrence.h"
+#include "core/stage.h"
 #include "output/recurring_output.h"
 #include "output/text.h"
 #include "store/system/alloc.h"
@@ -68,13 +69,14 @@ static bool is_removal(const strata_event *e)
 
 static void put_state(struct st_buf *out, const strata_event *e)
 {
-    enum st_task_state state = st_task_state_of((struct st_str){e->value, e->value_size});
+    struct st_str word = {e->value, e->value_size};
+    enum st_task_state state = st_task_state_of(word);
     if (e->kind == STRATA_UNSET || state == ST_TASK_OPEN) {
         st_buf_add_text(out, "opened again");
         return;
     }
 
-    if (state == ST_TASK_HELD && !is_value(e, STRATA_STATE_RECURRING))
+    if (state == ST_TASK_HELD && st_stage_named(word) != STRATA_STAGE_RECURRING)
         st_buf_add_text(out, "held: ");
     put_value(out, e);
 }

@@ -240,9 +240,10 @@ struct out_sentence out_bottleneck(strata *s)
     out_span(t.left_ms, left);
     APPEND(out, ". Task %s blocks %s%" PRIu64 " task%s): it is %s", t.id,
            exact ? "the most (" : "others (at least ", count, count == 1 ? "" : "s",
-           t.group && t.waits > 0 && strcmp(t.state, "waiting") == 0 ? "a group without open parts"
-                                                                     : out_task_state(&t).text);
-    if (strcmp(t.state, "claimed") == 0)
+           t.group && t.waits > 0 && strata_task_stage(&t) == STRATA_STAGE_WAITING
+               ? "a group without open parts"
+               : out_task_state(&t).text);
+    if (strata_task_stage(&t) == STRATA_STAGE_CLAIMED)
         APPEND(out, " by %s (%s)", out_holder(t.holder), strata_agent_presence(s, t.holder).text);
     else if (t.in_review)
         APPEND(out, ", until another agent or a person runs `strata accept %s`", t.id);

@@ -41,7 +41,7 @@ static int add_if_done(strata *s, const char *word, json_t *events)
 {
     strata_task t;
     int code = strata_task_get(s, notify_task(word), &t);
-    if (code != STRATA_OK || strcmp(t.state, "done") != 0)
+    if (code != STRATA_OK || strata_task_stage(&t) != STRATA_STAGE_DONE)
         return code == STRATA_NOT_FOUND ? STRATA_OK : code;
     json_auto_t *event = notify_event(
         "done", t.id, out_json_line("task %s is done: %s", t.id, out_excerpt(t.title).text));

@@ -183,7 +183,7 @@ static int refuse_gone(struct action_call *call, const char *id)
 
 static int refuse_task(struct action_call *call, const char *id, const strata_task *task)
 {
-    if (strcmp(task->state, "failed") != 0) {
+    if (strata_task_stage(task) != STRATA_STAGE_FAILED) {
         const char *hint = action_format(call, "see: strata pending, and strata show %s", task->id);
         action_refuse(call, STRATA_INVALID, hint,
                       "%s is a task, and %s; its pending values have their own IDs", id,

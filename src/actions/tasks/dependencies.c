@@ -99,7 +99,7 @@ static void dep_text(struct action_call *call, FILE *f)
 
     const strata_task_details *details = &answer->details;
     bool was_read = details->size != 0;
-    if (was_read && strcmp(details->task.state, "ready") == 0)
+    if (was_read && strata_task_stage(&details->task) == STRATA_STAGE_READY)
         action_say_done(call, NULL, "%s is ready now", details->task.id);
     else if (details->effect_count > 0)
         action_say_done(call, NULL, "%s", out_effects(details).text);

@@ -188,7 +188,7 @@ static bool asks_a_person(struct action_call *call, const char *id)
 {
     strata_task task;
     return strata_task_get(call->s, id, &task) == STRATA_OK &&
-           strcmp(task.state, STRATA_STATE_ASKING) == 0;
+           strata_task_stage(&task) == STRATA_STAGE_ASKING;
 }
 
 static int answer_question(struct action_call *call, const strata_message_new *answer)

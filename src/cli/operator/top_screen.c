@@ -9,6 +9,7 @@
 #include "output/landing_output.h"
 #include "store/system/terminal.h"
 
+#include "core/task.h"
 #include "output/pause_output.h"
 
 #include <inttypes.h>
@@ -143,11 +144,12 @@ enum { STUCK, WAITS, WORKS, IDLE, RANKS };
 
 static int rank_of(const json_t *agent, bool holds)
 {
-    const char *state = out_json_get(agent, "state");
-    return strcmp(state, "waiting") == 0  ? WAITS
-           : strcmp(state, "active") == 0 ? WORKS
-           : holds                        ? STUCK
-                                          : IDLE;
+    const char *presence = out_json_get(agent, "state");
+    if (strcmp(presence, "waiting") == 0)
+        return WAITS;
+    if (strcmp(presence, "active") == 0)
+        return WORKS;
+    return holds ? STUCK : IDLE;
 }
 
 static json_t *agent_lines(const struct top *t)
@@ -186,7 +188,8 @@ static json_t *task_lines(const struct top *t)
             const json_t *after =
                 order[k] == STRATA_COLUMN_WAITING ? json_object_get(task, "depends") : NULL;
             const char *state = out_json_get(task, "state"), *holder = out_json_get(task, "holder");
-            ADD(lines, strcmp(state, "failed") == 0 ? RED : PLAIN, "  %5s  P%lld  %-9s  %s%s%s%s",
+            bool has_failed = st_task_state_of(st_str_of(state)) == ST_TASK_FAILED;
+            ADD(lines, has_failed ? RED : PLAIN, "  %5s  P%lld  %-9s  %s%s%s%s",
                 out_json_get(task, "id"), json_integer_value(json_object_get(task, "priority")),
                 state, out_excerpt(out_json_get(task, "title")).text,
                 holder[0] != '\0' ? "; by " : "", holder, listed("; after ", after).text);

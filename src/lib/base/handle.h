@@ -3,7 +3,7 @@
 #ifndef ST_HANDLE_H
 #define ST_HANDLE_H
 
-#include "core/task.h"
+#include "core/stage.h"
 #include "lib/base/request_tag.h"
 #include "markdown/text_scan.h"
 #include "store/index/index.h"
@@ -203,11 +203,22 @@ typedef int st_lib_check(strata *s, void *arg);
 /* Another one: a second such record would double the effect. So a resumed request takes the one
  * that it has appended before, without `check` (request_tag.h). */
 #define ST_APPEND_ONCE (1U << 28)
+/* A record that writes the state of a task must say in which role (enum st_mover) it does. */
+#define ST_APPEND_BY(mover)    ((unsigned)(mover) << 20)
+#define ST_APPEND_MOVER(flags) ((enum st_mover)((flags) >> 20 & 0xff))
 /* Appends a record if `check` (may be NULL) agrees. Without STRATA_NO_FLUSH, waits until it is
  * durable. If the call fails and r->dot is set, the record is still in the log. */
 int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg, unsigned flags);
 /* Waits until the record is durable. */
 int st_lib_wait(strata *s, const struct st_record *r);
+
+/* --- stage_moves.c ---------------------------------------------------------------------------- */
+
+/* Whether the record writes the state of a task that has a name already. */
+bool st_record_moves_task(const struct st_record *r);
+/* Under the append lock: refuses a move that the table of core/stage.h does not give to this role.
+ * It leaves s->read and the arena alone, because the record may borrow from them. */
+int st_record_check_moves(strata *s, const struct st_record *r, enum st_mover by);
 
 /* --- replica_names.c -------------------------------------------------------------------------- */
 

@@ -8,6 +8,7 @@ library_sources += files(
   'replica_names.c',
   'replica_versions.c',
   'request_tag.c',
+  'stage_moves.c',
   'work_tree.c',
   'writing.c',
 )

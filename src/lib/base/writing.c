@@ -1,18 +1,31 @@
 /* writing.c - appending a record, with or without a condition, and waiting for the disk. */
 #include "lib/base/handle.h"
 
+static bool needs_guard(const strata *s, const struct st_record *r, unsigned flags)
+{
+    return (flags & ST_APPEND_UNGUARDED) == 0 && s->needs_guard(r);
+}
+
+/* A decree may make any move, so its record needs no look at the task. */
+static bool needs_table(const struct st_record *r, unsigned flags)
+{
+    return ST_APPEND_MOVER(flags) != ST_BY_DECREE && st_record_moves_task(r);
+}
+
 /* The append lock is held: no process can write between the check and the write. */
 static int check_locked(strata *s, const struct st_record *r, st_lib_check *check, void *arg,
-                        bool guarded)
+                        unsigned flags)
 {
     enum st_code code = st_index_begin_alone(s->index);
     if (code != ST_OK)
         return st_lib_index_fault(s, code);
 
-    /* The check may add operations, so the guard comes last. */
+    /* The check may add operations, so the guard and the table come last. */
     int result = check != NULL ? check(s, arg) : STRATA_OK;
-    if (result == STRATA_OK && guarded && s->needs_guard(r))
+    if (result == STRATA_OK && needs_guard(s, r, flags))
         result = s->guard(s, r);
+    if (result == STRATA_OK && needs_table(r, flags))
+        result = st_record_check_moves(s, r, ST_APPEND_MOVER(flags));
 
     st_index_end(s->index);
     return result;
@@ -39,8 +52,7 @@ int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg
         return flushes ? strata_flush(s) : STRATA_OK;
     st_request_tag_record(&s->request, r, once);
 
-    bool guarded = (flags & ST_APPEND_UNGUARDED) == 0;
-    bool reads = check != NULL || (guarded && s->needs_guard(r));
+    bool reads = check != NULL || needs_guard(s, r, flags) || needs_table(r, flags);
 
     struct st_index_totals totals;
     /* The index does most of its catching up before the lock is taken. */
@@ -48,7 +60,7 @@ int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg
     if (code != STRATA_OK)
         return code;
     if (st_log_lock(&s->log) == ST_OK) {
-        code = reads ? check_locked(s, r, check, arg, guarded) : STRATA_OK;
+        code = reads ? check_locked(s, r, check, arg, flags) : STRATA_OK;
         if (code == STRATA_OK && st_version_append(s, r) != ST_OK)
             code = st_lib_fault(s, &s->log.fault);
         st_log_unlock(&s->log);

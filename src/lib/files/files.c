@@ -244,7 +244,8 @@ int st_files_write(strata *s, const struct st_file_ops *ops)
             .agent = agent.n > 0 ? agent : st_str_of(s->files->agent), .ops = batch, .op_count = n};
         code = st_twins_before_record(s, batch, n);
         if (code == STRATA_OK)
-            code = st_lib_append(s, &last, NULL, NULL, STRATA_NO_FLUSH);
+            code =
+                st_lib_append(s, &last, NULL, NULL, STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_DECREE));
         s->files->recorded = s->files->recorded || code == STRATA_OK;
     }
     free(batch);

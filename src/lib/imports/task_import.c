@@ -152,7 +152,7 @@ static int record_write(struct task_import *m, uint32_t new_count, struct st_rec
     m->changes_known_task = false;
 
     if (code == STRATA_OK)
-        code = st_lib_append(m->s, r, NULL, NULL, STRATA_NO_FLUSH);
+        code = st_lib_append(m->s, r, NULL, NULL, STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_DECREE));
     m->last = r->dot;
     m->out->records += code == STRATA_OK;
     return code;
@@ -300,8 +300,7 @@ static bool keeps_its_work(struct task_import *m, size_t i, const strata_task *w
 {
     const struct imported *t = &m->tasks[i];
     bool file_says_open = t->state == NULL || st_task_state_of(st_str_of(t->state)) == ST_TASK_OPEN;
-    bool is_handed_in =
-        was->in_review || strcmp(was->state, "done") == 0 || strcmp(was->state, "landing") == 0;
+    bool is_handed_in = st_task_is_handed_in(was) || st_task_is(was, ST_TASK_DONE);
     if (!file_says_open || !is_handed_in || strcmp(was->title, t->item->title) != 0)
         return false;
 

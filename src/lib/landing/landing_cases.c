@@ -237,7 +237,7 @@ int strata_landing_skipped_settle(strata *s, const char *id, bool land)
              : st_task_op(ST_OP_SET, now.entity, "landed", ST_STR("waived")),
     };
     struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops);
-    code = st_lib_append(s, &r, check_skipped, now.entity, 0);
+    code = st_lib_append(s, &r, check_skipped, now.entity, ST_APPEND_BY(ST_BY_DECREE));
     if (code == STRATA_OK)
         (void)st_task_upkeep(s); /* if it fails, a later command opens the group */
     return code;

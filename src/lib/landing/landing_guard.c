@@ -33,7 +33,7 @@ static bool writes_secret(const struct st_op *op)
 static bool sets_done(const struct st_op *op)
 {
     return op->kind == ST_OP_SET && is_about(op, "state") &&
-           st_str_equal(op->value, ST_STR("done"));
+           st_task_state_of(op->value) == ST_TASK_DONE;
 }
 
 static bool writes_register(const struct st_op *op)

@@ -339,7 +339,7 @@ static int end_landed(strata *s, struct landing_step *step, const char *commit)
         st_task_op(ST_OP_SET, entity, "commit", st_str_of(commit)),
     };
     struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops - !has_commit);
-    code = st_lib_append(s, &r, check_token, step, 0);
+    code = st_lib_append(s, &r, check_token, step, ST_APPEND_BY(ST_BY_LANDER));
     if (code == STRATA_OK)
         (void)st_task_upkeep(s); /* if it fails, a later command ends the group */
     return code;
@@ -392,7 +392,7 @@ static int end_back(strata *s, struct landing_step *step, const char *text)
         st_task_op(ST_OP_SET, entity, "retries", st_str_of(retries)),
     };
     struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops - fails);
-    code = st_lib_append(s, &r, check_token, step, 0);
+    code = st_lib_append(s, &r, check_token, step, ST_APPEND_BY(ST_BY_LANDER));
     if (code != STRATA_OK)
         return code;
 

@@ -43,7 +43,8 @@ static int remove_tasks(strata *s, struct st_str entities)
     while (entities.n > 0 && (code == STRATA_OK || code == STRATA_EXISTS)) {
         struct archived_task task = {.entity = st_take_until(&entities, '\0').p};
         task.record = st_lib_record(s, task.ops, 0);
-        code = st_lib_append(s, &task.record, plan_removal, &task, STRATA_NO_FLUSH);
+        code = st_lib_append(s, &task.record, plan_removal, &task,
+                             STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_STRATA));
     }
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }

@@ -29,8 +29,9 @@ static bool is_done_and_cancelled(const struct st_attribute *state)
 {
     size_t done = 0, cancelled = 0;
     for (size_t i = 0; i < state->count; i++) {
-        done += st_str_equal(state->items[i].value, ST_STR("done"));
-        cancelled += st_str_equal(state->items[i].value, ST_STR("cancelled"));
+        enum st_task_state one = st_task_state_of(state->items[i].value);
+        done += one == ST_TASK_DONE;
+        cancelled += one == ST_TASK_CANCELLED;
     }
     return done > 0 && cancelled > 0 && done + cancelled == state->count;
 }
@@ -55,7 +56,8 @@ static int keep_end(strata *s, char *entity)
     struct st_op ops[] = {st_task_op(ST_OP_SET, entity, "state", ST_STR("done")),
                           st_task_op(ST_OP_UNSET, entity, "reason", ST_STR(""))};
     struct st_record r = st_lib_record(s, ops, 2);
-    int code = st_lib_append(s, &r, check_late_end, entity, STRATA_NO_FLUSH | ST_APPEND_UNGUARDED);
+    int code = st_lib_append(s, &r, check_late_end, entity,
+                             STRATA_NO_FLUSH | ST_APPEND_UNGUARDED | ST_APPEND_BY(ST_BY_STRATA));
     if (code == STRATA_OK)
         ST_TRACE("recurring: %s was replaced, but its agent has finished it", entity);
     return code == STRATA_EXISTS ? STRATA_OK : code;

@@ -203,7 +203,7 @@ static int cancel_if_stale(struct rule_step *step, const struct st_occurrence *o
         return code;
 
     ST_TRACE("recurring: cancels %s: %s", open->entity, reason);
-    code = st_task_set_state(step->s, open->entity, "cancelled", reason);
+    code = st_task_set_state(step->s, open->entity, "cancelled", reason, ST_BY_STRATA);
     return code == STRATA_CONFLICT ? STRATA_OK : code; /* it has just ended */
 }
 
@@ -334,7 +334,7 @@ static int remove_cancellation(strata *s, const char *entity)
     struct st_op ops[] = {st_task_op(ST_OP_UNSET, entity, "state", ST_STR("")),
                           st_task_op(ST_OP_UNSET, entity, "reason", ST_STR(""))};
     struct st_record r = st_lib_record(s, ops, 2);
-    return st_lib_append(s, &r, NULL, NULL, STRATA_NO_FLUSH);
+    return st_lib_append(s, &r, NULL, NULL, STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_STRATA));
 }
 
 /* A clock that was ahead has cancelled the occurrence whose time it is now. The group opens after
@@ -490,7 +490,8 @@ static int act_without_name(struct rule_step *step)
 
     /* An older version or an edit of a view has opened the rule. It runs, so its state says that. */
     if (code == STRATA_OK && step->rule->state == ST_TASK_OPEN)
-        code = st_task_set_state(step->s, step->rule->entity, STRATA_STATE_RECURRING, NULL);
+        code = st_task_set_state(step->s, step->rule->entity, STRATA_STATE_RECURRING, NULL,
+                                 ST_BY_STRATA);
 
     st_acting_end(&acting);
     return code;

@@ -110,7 +110,8 @@ enum st_code st_recurring_read(strata *s, const char *entity, int64_t now_s,
     if (r.every[0] == '\0')
         return ST_NOT_FOUND;
 
-    bool paused = t.state == ST_TASK_HELD && strcmp(r.state, STRATA_STATE_RECURRING) != 0;
+    struct st_stage_facts facts = {.word = st_str_of(r.state), .has_schedule = true};
+    bool paused = t.state == ST_TASK_HELD && st_stage_of(&t, &facts) != STRATA_STAGE_RECURRING;
     /* If two copies have added the rule with one key, only one of the twins runs. */
     rule->runs = !paused && !st_task_finished(t.state) && !st_task_folded(&t);
     st_recurring_parse(rule, st_str_of(r.every), r.zone_name);

@@ -14,14 +14,13 @@
 /* Why no agent would get this unfinished task now; NULL: one would. */
 static const char *why_not_ready(const strata *s, const strata_task *t)
 {
-    static const char *const open_states[] = {"ready", "claimed", "waiting", "deferred"};
-    bool open = false;
-    for (size_t i = 0; i < sizeof open_states / sizeof *open_states; i++)
-        open = open || strcmp(t->state, open_states[i]) == 0;
-
-    if (strcmp(t->state, STRATA_STATE_ASKING) == 0)
+    enum strata_stage stage = strata_task_stage(t);
+    if (stage == STRATA_STAGE_ASKING)
         return "waits for a person's answer";
-    if (!open)
+
+    bool is_open = stage == STRATA_STAGE_READY || stage == STRATA_STAGE_CLAIMED ||
+                   stage == STRATA_STAGE_WAITING || stage == STRATA_STAGE_DEFERRED;
+    if (!is_open)
         return "is on hold";
     if (t->waits > 0)
         return "waits for another task";

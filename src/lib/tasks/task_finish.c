@@ -50,9 +50,10 @@ int st_task_divert_done(strata *s, const char *entity, const char *agent, struct
 /* The outcome that the caller asks for. A word that we do not know counts as a failure. */
 static enum st_outcome outcome_of(const strata_task_end *asked)
 {
-    if (strcmp(asked->state, "done") == 0)
+    struct st_str outcome = st_str_of(asked->state);
+    if (st_task_state_of(outcome) == ST_TASK_DONE)
         return ST_OUTCOME_COMMITTED;
-    return strcmp(asked->state, "retry") == 0 ? ST_OUTCOME_RETRY : ST_OUTCOME_FAILED;
+    return st_str_equal(outcome, ST_STR("retry")) ? ST_OUTCOME_RETRY : ST_OUTCOME_FAILED;
 }
 
 /* Whether the ledger will refuse this token. */
@@ -114,8 +115,9 @@ static int finish_unclaimed(strata *s, const struct st_task_now *now,
                                    (struct st_str){end->result, end->result_size});
     int code = now->t.group ? STRATA_OK : record_commit(s, now, end, asked);
     if (code == STRATA_OK)
-        code = st_task_set_state(
-            s, end->name, end->outcome == ST_OUTCOME_COMMITTED ? "done" : "failed", end->result);
+        code = st_task_set_state(s, end->name,
+                                 end->outcome == ST_OUTCOME_COMMITTED ? "done" : "failed",
+                                 end->result, ST_BY_WORKER);
     if (code == STRATA_OK && !now->t.group) /* this fails if another copy decides */
         (void)st_task_release_paths(s, end->name, s->agent, NULL);
     return code;
@@ -127,13 +129,15 @@ static int finish_again(strata *s, const struct st_task_now *now, const strata_t
 {
     const strata_task *t = &now->t;
     bool handed_in = st_task_is_handed_in(t);
-    bool same = asked->token == 0 && strcmp(handed_in ? "done" : t->state, asked->state) == 0;
+    enum st_task_state had = handed_in ? ST_TASK_DONE : st_task_state_of(st_str_of(t->state));
+    bool same = asked->token == 0 && had == st_task_state_of(st_str_of(asked->state));
     if (handed_in && text != NULL && strcmp(text, t->result) != 0)
         same = false;
     int code = st_task_over(s, t);
     if (!same || st_task_loss(s, now->entity) != NULL)
         return code;
-    return handed_in ? STRATA_OK : st_task_set_state(s, now->entity, asked->state, text);
+    return handed_in ? STRATA_OK
+                     : st_task_set_state(s, now->entity, asked->state, text, ST_BY_WORKER);
 }
 
 static int still_waits(strata *s, const strata_task *t)
@@ -165,7 +169,10 @@ static int finish(strata *s, const struct st_task_now *now, const strata_task_en
     bool unclaimed = t->group || st_task_assigned(t->agent);
     if (has_ended_it(s, now->entity))
         return strata_flush(s);
-    if (st_task_is_handed_in(t) || (t->finished && (retry || !unclaimed)))
+
+    /* Without a claim, the record of the end is checked against the earlier one. */
+    bool log_decides = t->finished && unclaimed && !retry;
+    if (st_task_has_ended(t) && !log_decides)
         return finish_again(s, now, asked, text);
     if (st_task_recurs(t))
         return st_task_refuse_recurring(s, t);

@@ -27,7 +27,7 @@ static int check_due(strata *s, void *entity)
     struct st_str state;
     struct st_task t;
     bool due = st_task_shown(s, entity, "state", &state, &a) == ST_OK &&
-               st_str_equal(state, ST_STR("if_failed")) &&
+               st_hold_named(state) == ST_HOLD_IF_FAILED &&
                read_links(s, entity, "conditional-blocks", &others);
     for (size_t at = 0; due && at < others.n; at += strlen(others.p + at) + 1)
         due = st_task_summary(s, others.p + at, &t) == ST_OK && t.state == ST_TASK_FAILED;
@@ -44,6 +44,7 @@ void st_task_open_fallbacks(strata *s, const char *entity)
     for (size_t at = 0; read && at < tasks.n; at += strlen(tasks.p + at) + 1) {
         struct st_op op = st_task_op(ST_OP_SET, tasks.p + at, "state", ST_STR("open"));
         struct st_record r = st_lib_record(s, &op, 1);
-        (void)st_lib_append(s, &r, check_due, tasks.p + at, STRATA_NO_FLUSH);
+        (void)st_lib_append(s, &r, check_due, tasks.p + at,
+                            STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_STRATA));
     }
 }

@@ -316,7 +316,8 @@ static bool task_fits(const struct task_listing *l, const char *entity, const st
     if (l->q.view == STRATA_TASKS_GIVEN_UP)
         return st_task_rules(l->s, entity, &rules) == ST_OK &&
                st_task_last_attempt(&rules, t->retries);
-    return l->q.view != STRATA_TASKS_BLOCKED || (t->waits > 0 && strcmp(t->state, "waiting") == 0);
+    return l->q.view != STRATA_TASKS_BLOCKED ||
+           (t->waits > 0 && strata_task_stage(t) == STRATA_STAGE_WAITING);
 }
 
 /* Visits what a scan with the result `got` has collected. A positive code means "enough". */

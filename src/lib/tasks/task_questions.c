@@ -29,7 +29,7 @@ static enum st_code is_asking(strata *s, const char *entity, bool *asking)
     struct st_attribute a;
     struct st_str state;
     code = st_task_shown(s, entity, "state", &state, &a);
-    *asking = st_str_equal(state, ST_STR(STRATA_STATE_ASKING));
+    *asking = st_stage_of(&t, &(struct st_stage_facts){.word = state}) == STRATA_STAGE_ASKING;
     return code;
 }
 
@@ -84,7 +84,8 @@ static int write_step(strata *s, const char *entity, const struct st_buf *commen
     };
     struct question_step step = {entity, asks, {&ops[1], st_buf_new()}};
     struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops);
-    code = st_lib_append(s, &r, check_step, &step, ST_APPEND_ONCE);
+    enum st_mover by = asks ? ST_BY_WORKER : ST_BY_PLANNER;
+    code = st_lib_append(s, &r, check_step, &step, ST_APPEND_ONCE | ST_APPEND_BY(by));
     st_comment_release(&step.comment);
     return code;
 }

@@ -104,7 +104,7 @@ int strata_task_reopen(strata *s, const char *id, const char *reason)
     if (accepted || code == STRATA_UNAVAILABLE)
         code = st_task_settle(s);
     if (code == STRATA_OK)
-        code = st_task_set_state(s, id, "open", NULL);
+        code = st_task_set_state(s, id, "open", NULL, ST_BY_PLANNER);
     if (!accepted)
         return code;
 

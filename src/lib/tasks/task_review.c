@@ -172,7 +172,8 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
     bool is_next_review = was_decided && now.t.in_review;
     if (was_decided)
         (void)strata_history(s, now.entity, "submitted", 0, note_submitter, &review);
-    code = st_lib_append(s, &r, check_review, &review, ST_APPEND_ONCE);
+    code =
+        st_lib_append(s, &r, check_review, &review, ST_APPEND_ONCE | ST_APPEND_BY(ST_BY_REVIEWER));
     if (code != STRATA_OK)
         return code;
     if (!is_next_review)

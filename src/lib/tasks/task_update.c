@@ -364,7 +364,8 @@ static int update(strata *s, const char *id, const strata_task_change *change, u
     return code;
 }
 
-int strata_task_update(strata *s, const char *id, const strata_task_change *change, unsigned flags)
+static int fit_and_update(strata *s, const char *id, const strata_task_change *change,
+                          unsigned flags)
 {
     /* The caller's struct may be from an older version, and shorter. */
     strata_task_change c = strata_task_no_change();
@@ -388,7 +389,13 @@ int strata_task_update(strata *s, const char *id, const strata_task_change *chan
     return update(s, id, &c, flags);
 }
 
-int st_task_set_state(strata *s, const char *id, const char *state, const char *text)
+int strata_task_update(strata *s, const char *id, const strata_task_change *change, unsigned flags)
+{
+    return fit_and_update(s, id, change, flags | ST_APPEND_BY(ST_BY_PLANNER));
+}
+
+int st_task_set_state(strata *s, const char *id, const char *state, const char *text,
+                      enum st_mover by)
 {
     strata_task_change c = strata_task_no_change();
     c.state = state;
@@ -397,7 +404,7 @@ int st_task_set_state(strata *s, const char *id, const char *state, const char *
         c.result = text;
     else
         c.reason = text;
-    return strata_task_update(s, id, &c, UPDATE_HANDED_IN);
+    return fit_and_update(s, id, &c, UPDATE_HANDED_IN | ST_APPEND_BY(by));
 }
 
 /* --- dependencies ----------------------------------------------------------------------------- */

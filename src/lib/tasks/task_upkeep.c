@@ -74,7 +74,8 @@ static int plan_group_step(strata *s, void *arg)
 static int follow_parts(strata *s, const char *entity)
 {
     struct group_step g = {.entity = entity, .record = st_lib_record(s, g.ops, 0)};
-    int code = st_lib_append(s, &g.record, plan_group_step, &g, STRATA_NO_FLUSH);
+    int code = st_lib_append(s, &g.record, plan_group_step, &g,
+                             STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_STRATA));
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }
 
@@ -102,7 +103,7 @@ int st_task_cancel_parts(strata *s, const char *group)
     while ((code = read_next(s, st_task_key_parts, group, part, &t)) == STRATA_OK &&
            part[0] != '\0') {
         if (!st_task_settled(&t))
-            code = st_task_set_state(s, part, "cancelled", reason);
+            code = st_task_set_state(s, part, "cancelled", reason, ST_BY_STRATA);
         if (code != STRATA_OK && code != STRATA_CONFLICT)
             break;
     }

@@ -56,7 +56,8 @@ void st_acting_end(struct st_acting *a);
 /* Sets an attribute, or removes it if the value is empty. Does not wait for the disk. */
 int st_task_note(strata *s, const char *entity, const char *attribute, struct st_str value);
 /* Sets the state without the ledger. `text` (may be NULL) is the result or the reason. */
-int st_task_set_state(strata *s, const char *id, const char *state, const char *text);
+int st_task_set_state(strata *s, const char *id, const char *state, const char *text,
+                      enum st_mover by);
 
 /* "#143@pi" */
 void st_task_id_text(struct st_task_id id, char out[ST_NUMBERED_SIZE + 1]);
@@ -221,7 +222,7 @@ static inline bool st_task_is_handed_in(const strata_task *t)
 /* Whether no agent has anything left to do on it. */
 static inline bool st_task_has_ended(const strata_task *t)
 {
-    return t->finished || st_task_is_handed_in(t);
+    return !st_stage_has_move(strata_task_stage(t), ST_BY_WORKER);
 }
 /* Whether it has a schedule, even a paused one. Its occurrences have none. */
 static inline bool st_task_recurs(const strata_task *t)

@@ -2,6 +2,7 @@
 #include "output/summaries/report.h"
 
 #include "cases/cases.h"
+#include "core/task.h"
 #include "output/task_events.h"
 #include "output/task_output.h"
 #include "output/words.h"
@@ -56,8 +57,7 @@ struct report_reading {
 /* The report has a list for each of these states. */
 static bool is_end(const char *state)
 {
-    return strcmp(state, "done") == 0 || strcmp(state, "failed") == 0 ||
-           strcmp(state, "cancelled") == 0;
+    return st_task_finished(st_task_state_of(st_str_of(state)));
 }
 
 static bool is_within(struct report_period period, uint64_t ms)
