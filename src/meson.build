@@ -15,6 +15,7 @@ core_sources = files(
   'core/fact_apply.c',
   'core/kv_work.c',
   'core/occurrence.c',
+  'core/own_entities.c',
   'core/record.c',
   'core/record_decode.c',
   'core/record_encode.c',

@@ -48,7 +48,7 @@ static uint64_t amount_wanted(strata *s, const json_t *budget)
 {
     strata_attribute fact;
     uint64_t wanted, left;
-    if (strata_fact_get(s, OUT_BUDGETS_WANTED, out_json_get(budget, "name"), 0, &fact) !=
+    if (strata_fact_get(s, ST_BUDGET_WANTED_ENTITY, out_json_get(budget, "name"), 0, &fact) !=
             STRATA_OK ||
         fact.shown == NULL || fact.shown->time_ms < out_json_get_ms(budget, "since"))
         return 0;
@@ -73,7 +73,8 @@ static int add_warning(struct case_search *all, const json_t *one)
 
     strata_attribute seen;
     bool may_be_kept = strcmp(level, "frozen") != 0 && strcmp(level, "clock") != 0;
-    if (may_be_kept && strata_fact_get(all->s, OUT_BUDGETS_SEEN, id, 0, &seen) == STRATA_OK &&
+    if (may_be_kept &&
+        strata_fact_get(all->s, ST_BUDGET_WARNINGS_ENTITY, id, 0, &seen) == STRATA_OK &&
         seen.shown != NULL)
         return STRATA_OK;
 

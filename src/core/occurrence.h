@@ -8,12 +8,13 @@
 #ifndef ST_CORE_OCCURRENCE_H
 #define ST_CORE_OCCURRENCE_H
 
+#include "core/own_entities.h"
 #include "core/task.h"
 
-/* Its attribute `rules` has a member for each rule. `changed_at` is written whenever the copies have
- * to look at the rules before their next time. Each rule also depends on this entity, which is never
- * settled. So no version of Strata hands out a rule, even after a person has opened it. */
-#define ST_SCHEDULE_ENTITY "strata:schedule"
+/* The attribute `rules` of ST_SCHEDULE_ENTITY has a member for each rule. `changed_at` is written
+ * whenever the copies have to look at the rules before their next time. Each rule also depends on that
+ * entity, which is never settled. So no version of Strata hands out a rule, even after a person has
+ * opened it. */
 
 /* The size of "20261226T070000Z". */
 #define ST_OCCURRENCE_TIME_SIZE 16

@@ -1,12 +1,97 @@
-/* own_entities.h - the entities in which Strata keeps its own facts. docs/format.md lists them. */
+/*
+ * own_entities.h - the entities in which Strata keeps its own facts, and who may do what with each.
+ *
+ * Rules, pauses and answers are facts like a user's, so they reach other copies by the same means. But
+ * Strata acts on them, so not every caller may treat them as a user's. One table says how they differ.
+ *
+ * Whoever handles an entity of a caller's choice asks st_own_entity(), and knows no name itself: the
+ * guard of each write, the check of a secret, import, export, views, search and redaction.
+ * docs/format.md has the same table, and a test compares the two.
+ */
 #ifndef ST_CORE_OWN_ENTITIES_H
 #define ST_CORE_OWN_ENTITIES_H
 
+#include "core/base.h"
+
+/* All names that begin so are Strata's, also those that only a later version knows. */
+#define ST_OWN_PREFIX "strata:"
+
+/* The rules of the workspace and its channels, and their pauses. */
+#define ST_RULES_ENTITY "strata:rules"
+/* Its attributes are the tasks with an open question. */
+#define ST_QUESTIONS_ENTITY "strata:questions"
+/* The rules of landing, and the halts of its queues. */
+#define ST_LANDING_ENTITY "strata:landing"
+/* Under a rule of landing, its attributes are the paths that `strata append` has added to. */
+#define ST_APPENDED_ENTITY "strata:appended"
+/* The list of recurring tasks; see core/occurrence.h. */
+#define ST_SCHEDULE_ENTITY "strata:schedule"
+/* Its attributes are the tools that run only once. */
+#define ST_ONCE_TOOLS_ENTITY "strata:once-tools"
+/* Each attribute is an order to redact. Its value is patterns, with spaces between them. */
+#define ST_REDACTIONS_ENTITY "strata:redactions"
+/* Its attributes are the last commits of the copies for which sync no longer waits. */
+#define ST_RETIRED_ENTITY "strata:retired"
+/* Its attributes are the clients that have hit a usage limit during a run. */
+#define ST_USAGE_LIMIT_ENTITY "strata:usage-limit"
+/* Its attributes are budgets. Each value is the amount for which a worker last found no room. */
+#define ST_BUDGET_WANTED_ENTITY "strata:budget-wanted"
 /* Its attributes are agents. Each value is the time until which a person waits for that agent. */
 #define ST_AWAITED_ENTITY "strata:awaited"
 /* Its attributes are the tokens of the failed runs that a person has accepted. */
 #define ST_ACCEPTED_FAILURES_ENTITY "strata:accepted-failures"
+/* Its attributes are the ids of the warnings of budgets that a person has seen. */
+#define ST_BUDGET_WARNINGS_ENTITY "strata:budget-warnings"
 /* Its attributes are the ids of the cases that `coordinator ack` has ended. */
 #define ST_STOPS_SEEN_ENTITY "strata:other-copy-decides"
+/* The hashes of secrets. Every version refuses to write facts of a name that looks like a number, and
+ * no task has this one. */
+#define ST_SECRETS_ENTITY "#0:secrets"
+
+/* --- names that are no entities --------------------------------------------------------------- */
+
+/* Without a budget, `run` adds what clients report to the counter of this name and a unit, in
+ * millionths. A counter has the rights of an unknown name with the prefix. */
+#define ST_COST_COUNTER_PREFIX "strata:cost:"
+/* The claim on a review is a lock with this name and the task's. */
+#define ST_REVIEW_LOCK_PREFIX "strata:review:"
+/* The key of a request's tag in an entry of the ledger. */
+#define ST_REQUEST_TAG_KEY "strata:request"
+
+/* --- the table -------------------------------------------------------------------------------- */
+
+/* Who may write the entity as a fact. Each level includes those before it. */
+enum st_own_writers {
+    ST_WRITTEN_BY_ITS_COMMAND, /* nobody; its own functions pass ST_APPEND_UNGUARDED */
+    ST_WRITTEN_LOCALLY,        /* the C API, the command line, MCP, and edits of views */
+    ST_WRITTEN_BY_SECRETS,     /* also callers on other machines, as with a user's fact */
+};
+
+/* A redaction never changes the name of such an entity or of its attributes, which Strata acts on. */
+enum st_own_redaction {
+    ST_REDACTS_VALUES,
+    ST_REDACTS_NOTHING,
+};
+
+struct st_own_entity {
+    const char *name;
+    enum st_own_writers writers;
+    bool imported; /* an import is a write, so this needs ST_WRITTEN_LOCALLY */
+    bool exported;
+    bool in_views;
+    bool searched; /* by agents; a person's search finds all */
+    enum st_own_redaction redaction;
+
+    /* For ST_WRITTEN_BY_ITS_COMMAND: the error of a write, and what to do instead. */
+    const char *refusal;
+    const char *advice;
+};
+
+/* The last row has the name ST_OWN_PREFIX, and stands for all other names that begin so. */
+extern const struct st_own_entity st_own_entities[];
+extern const size_t st_own_entity_count;
+
+/* NULL: it is a user's entity, a task, a message or a tracked file. */
+const struct st_own_entity *st_own_entity(struct st_str name);
 
 #endif

@@ -6,6 +6,7 @@
  * counted as pending.
  */
 #include "formats/export.h"
+#include "core/own_entities.h"
 #include "formats/csv_formula.h"
 #include "formats/knowledge_graph.h"
 #include "output/json.h"
@@ -211,8 +212,8 @@ static int visit_attribute(void *arg, const strata_attribute *a)
     if (x->facts_only && strata_entity_kind(a->entity) != STRATA_ENTITY_FACT)
         return leave_out(x, a);
 
-    /* An import would refuse the rules of landing, and with them the whole file. */
-    if (strcmp(a->entity, "strata:landing") == 0)
+    const struct st_own_entity *own = st_own_entity(st_str_of(a->entity));
+    if (own != NULL && !own->exported)
         return STRATA_OK;
 
     x->counts->pending += a->pending;

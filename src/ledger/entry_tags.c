@@ -6,10 +6,9 @@
  */
 #include "ledger/ledger_internal.h"
 
+#include "core/own_entities.h"
 #include "ledger/rewrite.h"
 #include "ledger/rewritten_entries.h"
-
-#define TAG_KEY "strata:request"
 
 void st_ledger_set_tag(struct st_ledger *s, uint64_t tag)
 {
@@ -19,7 +18,7 @@ void st_ledger_set_tag(struct st_ledger *s, uint64_t tag)
 struct st_command st_tag_command(uint64_t tag)
 {
     return (struct st_command){
-        .kind = ST_CMD_DESCRIBE, .key = ST_STR(TAG_KEY), .parameters = {tag, tag}};
+        .kind = ST_CMD_DESCRIBE, .key = ST_STR(ST_REQUEST_TAG_KEY), .parameters = {tag, tag}};
 }
 
 enum st_code st_ledger_position(struct st_ledger *s, uint64_t *position)
@@ -50,7 +49,7 @@ static bool has_tag(struct st_ledger *s, const struct st_entry *e)
     struct st_command c;
     return st_command_decode(st_entry_command(e, e->count - 1), &s->event_scratch, &c) == ST_OK &&
            c.kind == ST_CMD_DESCRIBE && c.parameters[0] == s->tag &&
-           st_str_equal(c.key, ST_STR(TAG_KEY));
+           st_str_equal(c.key, ST_STR(ST_REQUEST_TAG_KEY));
 }
 
 static enum st_code visit_if_tagged(void *arg, uint64_t position, const struct st_entry *e)

@@ -22,6 +22,7 @@
  */
 #include "markdown/view_reading.h"
 
+#include "core/own_entities.h"
 #include "store/log/redaction.h"
 #include "store/system/file_io.h"
 
@@ -230,11 +231,10 @@ static void render_members(struct renderer *r, const struct st_attribute *a, siz
     }
 }
 
-/* People commit views, and an order to redact confirms a guess of its secret. */
 static bool has_rows(struct st_str entity)
 {
-    return st_entity_kind(entity) == ST_ENTITY_FACT &&
-           !st_str_equal(entity, ST_STR(ST_REDACTIONS_ENTITY));
+    const struct st_own_entity *own = st_own_entity(entity);
+    return own != NULL ? own->in_views : st_entity_kind(entity) == ST_ENTITY_FACT;
 }
 
 static enum st_code render_attribute(void *arg, const struct st_attribute *a)

@@ -2,12 +2,8 @@
 #ifndef ST_OUTPUT_BUDGET_OUTPUT_H
 #define ST_OUTPUT_BUDGET_OUTPUT_H
 
+#include "core/own_entities.h"
 #include "output/json.h"
-
-/* Its attributes are the ids of warnings that a person has seen. */
-#define OUT_BUDGETS_SEEN "strata:budget-warnings"
-/* Its attributes are budgets. Each value is the amount for which a worker last found no room. */
-#define OUT_BUDGETS_WANTED "strata:budget-wanted"
 
 extern const char *const out_spend_states[]; /* by STRATA_SPEND_... */
 

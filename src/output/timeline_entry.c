@@ -73,7 +73,7 @@ static json_t *with_words_of_pause(json_t *entry, const strata_event *e)
 json_t *out_entry_of_event(const strata_event *e)
 {
     /* The entry of the task has the question already. */
-    if (e->kind == STRATA_OP_OTHER || strcmp(e->entity, "strata:questions") == 0)
+    if (e->kind == STRATA_OP_OTHER || strcmp(e->entity, ST_QUESTIONS_ENTITY) == 0)
         return json_null();
     if (strcmp(e->entity, ST_SCHEDULE_ENTITY) == 0)
         return json_null();
@@ -101,7 +101,7 @@ json_t *out_entry_of_event(const strata_event *e)
         x.name = x.holder = e->attribute;
         x.action = "awaited";
         (void)snprintf(detail.text, sizeof detail.text, "until %.24s", e->value);
-    } else if (e->kind == STRATA_SET && strcmp(e->entity, "#0:secrets") == 0) {
+    } else if (e->kind == STRATA_SET && strcmp(e->entity, ST_SECRETS_ENTITY) == 0) {
         /* A grant begins with the line "name NAME", and a revocation is only the name. */
         struct st_str value = {e->value, e->value_size};
         x.kind = "secret";
@@ -118,7 +118,7 @@ json_t *out_entry_of_event(const strata_event *e)
 
     json_t *entry = out_json_set(entry_of(x), "entity", json_string(e->entity));
     entry = out_json_set(entry, "attribute", json_string(e->attribute));
-    return strcmp(e->entity, "strata:rules") == 0 ? with_words_of_pause(entry, e) : entry;
+    return strcmp(e->entity, ST_RULES_ENTITY) == 0 ? with_words_of_pause(entry, e) : entry;
 }
 
 json_t *out_entry_of_task(const struct task_events *t)

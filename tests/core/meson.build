@@ -7,6 +7,9 @@ core_tests += {'test_record': files('test_record.c')}
 core_tests += {'test_state': files('test_state.c') + state_world}
 core_tests += {'test_state_rows': files('test_state_rows.c') + state_world}
 
+test('own-entities', executable('test_own_entities', 'test_own_entities.c', include_directories: test_inc,
+    dependencies: [cmocka, xxhash], link_with: memory_core), args: files('../../docs/format.md'))
+
 test('codec-jansson', executable('test_codec_jansson', 'test_codec_jansson.c',
     include_directories: test_inc, dependencies: jansson, link_with: memory_core), suite: 'long', timeout: 300)
 

@@ -6,8 +6,7 @@
  */
 #include "actions/base/secret_scope.h"
 
-/* The facts of these entities are Strata's own settings, such as rules and pauses. */
-#define SETTINGS_PREFIX "strata:"
+#include "core/own_entities.h"
 
 static const char ask_person[] =
     "nothing was changed; a person grants secrets with `strata access`";
@@ -141,13 +140,16 @@ static void check_entity(struct action_call *call, const char *entity)
     bool needs_channel =
         strata_entity_kind(entity) == STRATA_ENTITY_NUMBERED && !rights_span_channels(call);
     bool is_task = needs_channel && strata_task_get(call->s, entity, &task) == STRATA_OK;
-    if (!rights_allow_entity(call, entity, is_task ? task.channel : NULL))
+    if (!rights_allow_entity(call, entity, is_task ? task.channel : NULL)) {
         action_refuse(call, STRATA_DENIED, "a secret opens facts, and the tasks of its channels",
                       "the secret %s does not open %s", call->caller.secret->name,
                       say_shown(entity).text);
+        return;
+    }
 
-    bool is_setting = strncmp(entity, SETTINGS_PREFIX, strlen(SETTINGS_PREFIX)) == 0;
-    if (is_setting && !action_only_reads(call))
+    const struct st_own_entity *own = st_own_entity(st_str_of(entity));
+    bool may_write = own == NULL || own->writers == ST_WRITTEN_BY_SECRETS;
+    if (!may_write && !action_only_reads(call))
         action_refuse(call, STRATA_DENIED, "nothing was changed",
                       "no secret may write %s, which has settings of the workspace",
                       say_shown(entity).text);

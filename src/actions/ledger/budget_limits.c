@@ -244,8 +244,8 @@ static int budget_ack(struct action_call *call)
         if (strcmp(out_json_get(warning, "subject"), budget) != 0)
             continue;
 
-        strata_op seen = {STRATA_SET, OUT_BUDGETS_SEEN, out_json_get(warning, "id"), person,
-                          .value_size = STRATA_NUL};
+        strata_op seen = {STRATA_SET, ST_BUDGET_WARNINGS_ENTITY, out_json_get(warning, "id"),
+                          person, .value_size = STRATA_NUL};
         code = strata_write(call->s, &seen, 1, 0, NULL, NULL);
         if (code != STRATA_OK)
             return action_fail_midway(call, code, count);

@@ -71,7 +71,7 @@ static void add_cost(struct live_frame *frame, const char *name, const char *uni
 
 static int visit_counter(void *frame, const char *name, int64_t total)
 {
-    add_cost(frame, name, name + strlen(REPORT_COST_COUNTER), (uint64_t)MAX(total, 0));
+    add_cost(frame, name, name + strlen(ST_COST_COUNTER_PREFIX), (uint64_t)MAX(total, 0));
     return 0;
 }
 
@@ -85,7 +85,7 @@ static int visit_budget(void *frame, const strata_budget *budget)
 static void list_costs(strata *s, struct live_frame *frame)
 {
     begin_list(frame);
-    (void)strata_counter_each(s, REPORT_COST_COUNTER, visit_counter, frame);
+    (void)strata_counter_each(s, ST_COST_COUNTER_PREFIX, visit_counter, frame);
     (void)strata_budget_each(s, NULL, visit_budget, frame);
 }
 
@@ -142,7 +142,7 @@ static int visit_claimed(void *frame, const strata_task *t)
 static int visit_lock(void *frame, const strata_lock *lock)
 {
     struct st_str task = st_str_of(lock->name);
-    if (st_take_text(&task, REPORT_REVIEW_LOCK))
+    if (st_take_text(&task, ST_REVIEW_LOCK_PREFIX))
         add_job(frame, lock->holder, lock->token, task.p, "(its review)");
     return 0;
 }

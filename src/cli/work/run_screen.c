@@ -130,9 +130,9 @@ void run_screen_count_cost(struct cli *c, const struct agent_costs *costs)
     static const struct {
         enum cost_measure measure;
         const char *counter;
-    } counters[] = {{COST_DOLLARS, REPORT_COST_COUNTER "USD"},
-                    {COST_TOKENS, REPORT_COST_COUNTER "tokens"},
-                    {COST_REQUESTS, REPORT_COST_COUNTER "requests"}};
+    } counters[] = {{COST_DOLLARS, ST_COST_COUNTER_PREFIX "USD"},
+                    {COST_TOKENS, ST_COST_COUNTER_PREFIX "tokens"},
+                    {COST_REQUESTS, ST_COST_COUNTER_PREFIX "requests"}};
 
     for (size_t i = 0; i < sizeof counters / sizeof *counters; i++) {
         uint64_t amount = MIN(agent_costs_sum(costs, counters[i].measure), STRATA_DELTA_MAX);

@@ -7,7 +7,7 @@
 static int stop_for_budget(struct worker *w, const strata_error *why)
 {
     strata_decimal amount = strata_amount_text(w->budget.amount);
-    strata_op wanted = {STRATA_SET, OUT_BUDGETS_WANTED, w->budget.name, amount.text,
+    strata_op wanted = {STRATA_SET, ST_BUDGET_WANTED_ENTITY, w->budget.name, amount.text,
                         .value_size = STRATA_NUL};
     if (why->code == STRATA_DENIED && w->budget.amount > 0)
         (void)strata_write(w->c->s, &wanted, 1, 0, NULL, NULL);

@@ -1,6 +1,7 @@
 /* search.c - full-text search over entities, attributes and current values. */
 #include "lib/facts/facts.h"
 
+#include "core/own_entities.h"
 #include "core/task.h"
 #include "lib/facts/search_lines.h"
 #include "store/index/full_text.h"
@@ -8,8 +9,15 @@
 /* A message is for its recipient and its sender. Some attributes of a task are only for Strata. */
 static bool is_for_others(strata *s, struct st_str agent, const char *entity, const char *attribute)
 {
+    if (agent.n == 0)
+        return false;
+
+    const struct st_own_entity *own = st_own_entity(st_str_of(entity));
+    if (own != NULL)
+        return !own->searched;
+
     struct st_attribute to;
-    if (agent.n == 0 || strata_entity_kind(entity) != STRATA_ENTITY_NUMBERED)
+    if (strata_entity_kind(entity) != STRATA_ENTITY_NUMBERED)
         return false;
     if (st_task_attribute_is_internal(attribute))
         return true;

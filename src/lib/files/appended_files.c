@@ -3,15 +3,14 @@
  * lines of two branches.
  *
  * <state>/views/appended/<hash of the path> has the path. Under a landing rule, another machine may
- * land the work. So there the path is also an attribute of the entity "strata:appended".
+ * land the work. So there the path is also an attribute of ST_APPENDED_ENTITY.
  */
 #include "lib/files/appended_files.h"
 
+#include "core/own_entities.h"
 #include "lib/landing/landing_state.h"
 
 #include <inttypes.h>
-
-#define APPENDED_ENTITY "strata:appended"
 
 static struct st_pathname note_of(const strata *s, const char *path)
 {
@@ -37,7 +36,7 @@ void st_appended_note(strata *s, const char *path)
     strata_error kept = s->error;
     int code = STRATA_OK;
     if (landing_is_used(s)) {
-        struct st_op op = st_task_op(ST_OP_SET, APPENDED_ENTITY, path, ST_STR("yes"));
+        struct st_op op = st_task_op(ST_OP_SET, ST_APPENDED_ENTITY, path, ST_STR("yes"));
         struct st_record record = st_lib_record(s, &op, 1);
         code = st_lib_append(s, &record, NULL, NULL, 0);
     }
@@ -78,6 +77,6 @@ int strata_appended_each(strata *s, int (*visit)(void *arg, const char *path), v
     if (s->log.env->list(s->log.env->ctx, notes.text, visit_note, &listing) > 0)
         return STRATA_OK;
 
-    const strata_fact_query query = {.size = sizeof query, .entity = APPENDED_ENTITY};
+    const strata_fact_query query = {.size = sizeof query, .entity = ST_APPENDED_ENTITY};
     return strata_fact_each(s, &query, visit_fact, &listing);
 }

@@ -1,19 +1,18 @@
 /* retired_copies.c - see retired_copies.h. */
 #include "lib/storage/retired_copies.h"
 
+#include "core/own_entities.h"
 #include "lib/facts/facts.h"
 
 #include <inttypes.h>
 #include <stdio.h>
-
-#define ENTITY "strata:retired"
 
 bool st_lib_copy_is_retired(void *s, const char *commit)
 {
     struct st_attribute a;
     if (st_lib_begin(s) != STRATA_OK)
         return false;
-    bool retired = st_fact_read(s, ENTITY, commit, &a) == ST_OK && a.present;
+    bool retired = st_fact_read(s, ST_RETIRED_ENTITY, commit, &a) == ST_OK && a.present;
     st_lib_end(s);
     return retired;
 }
@@ -39,7 +38,7 @@ int st_lib_copy_retire(strata *s, const struct st_sync *y, const char *copy)
                     y->remote, count == 0 ? "no other copy" : "several copies", copy);
         return st_lib_hint(s, "if an old reference waits for a copy, `strata sync` shows its id");
     }
-    const strata_op op = {STRATA_SET, ENTITY, commit, copy, .value_size = STRATA_NUL};
+    const strata_op op = {STRATA_SET, ST_RETIRED_ENTITY, commit, copy, .value_size = STRATA_NUL};
     int code =
         st_lib_copy_is_retired(s, commit) ? STRATA_OK : strata_write(s, &op, 1, 0, NULL, NULL);
     if (code == STRATA_OK)

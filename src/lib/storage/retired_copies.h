@@ -1,7 +1,7 @@
 /*
  * retired_copies.h - the copies that an old reference no longer waits for.
  *
- * The entity strata:retired has an attribute for the last commit of each. So all copies learn of the
+ * ST_RETIRED_ENTITY has an attribute for the last commit of each. So all copies learn of the
  * decision, and it ends by itself if that copy publishes again.
  */
 #ifndef ST_RETIRED_COPIES_H

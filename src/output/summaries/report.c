@@ -114,7 +114,7 @@ static int visit_event(void *arg, const strata_event *e)
         return 0;
 
     struct st_str unit = st_str_of(e->entity);
-    if (e->kind == STRATA_COUNT && e->delta > 0 && st_take_text(&unit, REPORT_COST_COUNTER))
+    if (e->kind == STRATA_COUNT && e->delta > 0 && st_take_text(&unit, ST_COST_COUNTER_PREFIX))
         add_cost(r, "", unit.p, (uint64_t)e->delta);
 
     bool sets_state = task_events_is(e) && e->kind == STRATA_SET && !e->repeats &&

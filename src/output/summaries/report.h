@@ -7,16 +7,10 @@
 #ifndef ST_OUTPUT_REPORT_H
 #define ST_OUTPUT_REPORT_H
 
+#include "core/own_entities.h"
 #include "output/json.h"
 
 #include <stdio.h>
-
-/* Without a budget, `run` adds what clients report to the counter of this name and a unit, in
- * millionths. */
-#define REPORT_COST_COUNTER "strata:cost:"
-
-/* The claim on a review is a lock with this name and the task's. */
-#define REPORT_REVIEW_LOCK "strata:review:"
 
 /* On the wall clock. */
 struct report_period {

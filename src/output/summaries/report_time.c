@@ -82,7 +82,7 @@ static void end_lease(struct report_spans *spans, enum report_lane lane, const c
 /* LANES: the lock has no place in a report. */
 static enum report_lane lane_of_lock(const char *name)
 {
-    if (strncmp(name, REPORT_REVIEW_LOCK, strlen(REPORT_REVIEW_LOCK)) == 0)
+    if (strncmp(name, ST_REVIEW_LOCK_PREFIX, strlen(ST_REVIEW_LOCK_PREFIX)) == 0)
         return LANE_JOBS;
     return strncmp(name, LANDER_LOCK, strlen(LANDER_LOCK)) == 0 ? LANE_CHECKS : LANES;
 }
@@ -219,9 +219,9 @@ static int visit_rule(void *spans, const strata_event *e)
 
 static int read_pauses(strata *s, struct report_spans *spans)
 {
-    int code = strata_history(s, "strata:usage-limit", NULL, 0, visit_usage_limit, spans);
+    int code = strata_history(s, ST_USAGE_LIMIT_ENTITY, NULL, 0, visit_usage_limit, spans);
     if (code == STRATA_OK || code == STRATA_NOT_FOUND)
-        code = strata_history(s, "strata:rules", NULL, 0, visit_rule, spans);
+        code = strata_history(s, ST_RULES_ENTITY, NULL, 0, visit_rule, spans);
     return code == STRATA_NOT_FOUND ? STRATA_OK : code;
 }
 

@@ -239,7 +239,7 @@ static size_t redact_field(struct st_redactions *set, struct st_str field, bool 
 
 static bool is_plain_fact(struct st_str entity)
 {
-    return st_entity_kind(entity) == ST_ENTITY_FACT && !st_take_text(&entity, "strata:");
+    return st_entity_kind(entity) == ST_ENTITY_FACT && st_own_entity(entity) == NULL;
 }
 
 /* Whether Strata only shows the value, and does not act on it. */
@@ -266,8 +266,11 @@ static size_t redact_op(struct st_redactions *set, const struct st_op *op)
     bool free_names = is_plain_fact(op->entity);
     if (op->kind == ST_OP_UNKNOWN)
         return redact_text(set, (char *)op->raw.p, op->raw.n);
-    if (st_str_equal(op->entity, ST_STR(ST_REDACTIONS_ENTITY)))
+
+    const struct st_own_entity *own = st_own_entity(op->entity);
+    if (own != NULL && own->redaction == ST_REDACTS_NOTHING)
         return 0;
+
     if (is_old_text(op)) {
         set->old_texts += st_redactions_count(set, op->value);
         return 0;

@@ -13,10 +13,9 @@
 #ifndef ST_REDACTION_H
 #define ST_REDACTION_H
 
+#include "core/own_entities.h"
 #include "store/log/log.h"
 
-/* Each attribute of this entity is an order. Its value is patterns, with spaces between them. */
-#define ST_REDACTIONS_ENTITY "strata:redactions"
 /* In the state directory: the patterns of all orders, for code that has no index. */
 #define ST_REDACTIONS_FILE "redactions"
 
