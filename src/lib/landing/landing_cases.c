@@ -1,16 +1,16 @@
 /*
- * landing_cases.c - what landing cannot settle without a person: a queue that is held, and a task that
+ * landing_cases.c - what landing cannot settle without a person: a queue that is halted, and a task that
  * an older program finished without landing it.
  *
- * A hold is the attribute "hold TARGET" of ST_LANDING_ENTITY. Its value is "KIND TASK COMMIT\nTEXT",
+ * A halt is the attribute "hold TARGET" of ST_LANDING_ENTITY. Its value is "KIND TASK COMMIT\nTEXT",
  * with "-" for a missing word. If a remote refuses the push, " refused" follows the commit. The target
- * is only a name to show there: no lander takes it from a hold.
+ * is only a name to show there: no lander takes it from a halt.
  */
 #include "lib/landing/landing_state.h"
 
 #include <stdio.h>
 
-#define HOLD    "hold"
+#define HALT    "hold"
 #define REFUSED "refused"
 
 static const char *const kind_words[] = {
@@ -20,7 +20,7 @@ static const char *const kind_words[] = {
 };
 #define KIND_COUNT ((int)(sizeof kind_words / sizeof *kind_words))
 
-/* --- holds ------------------------------------------------------------------------------------ */
+/* --- halts ------------------------------------------------------------------------------------ */
 
 /* STRATA_EXISTS: the operation would change nothing. */
 static int check_changes(strata *s, void *arg)
@@ -33,11 +33,11 @@ static int check_changes(strata *s, void *arg)
     return same ? STRATA_EXISTS : code;
 }
 
-static int write_hold(strata *s, const char *target, struct st_str value)
+static int write_halt(strata *s, const char *target, struct st_str value)
 {
-    char attribute[ST_NAME_SIZE_MAX + 8] = HOLD;
+    char attribute[ST_NAME_SIZE_MAX + 8] = HALT;
     if (target != NULL && target[0] != '\0')
-        snprintf(attribute, sizeof attribute, HOLD " %s", target);
+        snprintf(attribute, sizeof attribute, HALT " %s", target);
     int code = st_lib_name(s, "target", attribute);
     if (code != STRATA_OK)
         return code;
@@ -64,15 +64,15 @@ int strata_landing_hold(strata *s, const strata_landing_halt *halt)
     st_buf_printf(&value, "%s %.100s %.100s%s\n", kind_words[halt->kind], word_or_dash(halt->task),
                   word_or_dash(halt->commit), is_refused ? " " REFUSED : "");
     int code = st_lib_fit(s, "text", st_str_of(halt->text), ST_VALUE_SIZE_MAX - value.n, &value);
-    return code == STRATA_OK ? write_hold(s, halt->target, st_buf_str(&value)) : code;
+    return code == STRATA_OK ? write_halt(s, halt->target, st_buf_str(&value)) : code;
 }
 
 int strata_landing_resume(strata *s, const char *target)
 {
-    return write_hold(s, target, st_str_of(NULL));
+    return write_halt(s, target, st_str_of(NULL));
 }
 
-struct hold_listing {
+struct halt_listing {
     strata *s;
     int (*visit)(void *arg, const strata_landing_halt *h);
     void *arg;
@@ -85,12 +85,12 @@ static const char *take_word(strata *s, struct st_str *line)
     return st_str_equal(word, ST_STR("-")) ? "" : st_arena_text(&s->arena, word);
 }
 
-static enum st_code visit_hold(void *arg, const struct st_attribute *a)
+static enum st_code visit_halt(void *arg, const struct st_attribute *a)
 {
-    struct hold_listing *l = arg;
+    struct halt_listing *l = arg;
     struct st_str target = a->attribute;
-    bool is_hold = st_str_equal(st_take_until(&target, ' '), ST_STR(HOLD));
-    if (!is_hold || a->shown >= a->count || a->items[a->shown].kind != ST_ITEM_VALUE)
+    bool is_halt = st_str_equal(st_take_until(&target, ' '), ST_STR(HALT));
+    if (!is_halt || a->shown >= a->count || a->items[a->shown].kind != ST_ITEM_VALUE)
         return ST_OK;
 
     struct st_str text = a->items[a->shown].value;
@@ -117,13 +117,13 @@ static enum st_code visit_hold(void *arg, const struct st_attribute *a)
 int strata_landing_hold_each(strata *s, int (*visit)(void *arg, const strata_landing_halt *h),
                              void *arg)
 {
-    struct hold_listing l = {.s = s, .visit = visit, .arg = arg};
+    struct halt_listing l = {.s = s, .visit = visit, .arg = arg};
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
 
     enum st_code got = st_attribute_each(st_index_kv(s->index), ST_STR(ST_LANDING_ENTITY),
-                                         ST_STR(""), ST_STR(""), &s->read, visit_hold, &l);
+                                         ST_STR(""), ST_STR(""), &s->read, visit_halt, &l);
     return st_lib_end_visit(s, got, l.result);
 }
 

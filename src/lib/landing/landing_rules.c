@@ -1,12 +1,5 @@
-/*
- * landing_rules.c - the rules of landing: which part comes from where, and what this machine knows.
- *
- * An attribute of ST_LANDING_ENTITY is the name of a part, a space and a scope: "check channel docs".
- * Except for the method and the time limit, its value is only "yes" or "no". An agent may be able to
- * write to the state directory, so the texts are files in the user's own directory, one for each
- * attribute.
- */
-#include "lib/landing/landing_state.h"
+/* landing_rules.c - reading the rules of landing: which part comes from where, and what this machine knows. */
+#include "lib/landing/landing_rule_parts.h"
 
 #include "core/occurrence.h"
 #include "store/system/file_replace.h"
@@ -16,29 +9,26 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-static const char *const part_names[ST_LAND_PARTS] = {
+const char *const st_landing_part_names[ST_LAND_PARTS] = {
     "target", "check", "method", "timeout_ms", "setup", "setup_when", "folder", "message"};
 static const char *const methods[] = {"rebase", "merge", "squash"};
 
-#define CHANNEL_SCOPE  "channel "
-#define ATTRIBUTE_SIZE (ST_SCOPE_SIZE + 16)
 /* Other rules end at ST_GROUP_DEPTH_MAX. This one must not end where an agent can nest its way to. */
 #define GROUPS_MAX 4096
-/* The bounds of a check's time limit are those of the other rules. */
-#define TIMEOUT_FIELD (&st_task_fields[ST_TASK_FIELD_TIMEOUT_MS])
 
-static void attribute_of(enum st_landing_part part, const char *scope, char out[ATTRIBUTE_SIZE])
+void st_landing_attribute(enum st_landing_part part, const char *scope,
+                          char out[ST_LANDING_ATTRIBUTE_SIZE])
 {
-    snprintf(out, ATTRIBUTE_SIZE, "%s%s%s", part_names[part], scope[0] != '\0' ? " " : "", scope);
+    snprintf(out, ST_LANDING_ATTRIBUTE_SIZE, "%s%s%s", st_landing_part_names[part],
+             scope[0] != '\0' ? " " : "", scope);
 }
 
-static bool is_kept_locally(enum st_landing_part part)
+bool st_landing_is_local(enum st_landing_part part)
 {
     return part != ST_LAND_METHOD && part != ST_LAND_TIMEOUT;
 }
 
-/* NULL: there is no such method. */
-static const char *method_named(const char *name)
+const char *st_landing_method_named(const char *name)
 {
     for (size_t i = 0; i < sizeof methods / sizeof *methods; i++)
         if (strcmp(name, methods[i]) == 0)
@@ -67,8 +57,7 @@ bool st_landing_is_used(strata *s)
     return used || code != ST_OK;
 }
 
-/* Fills the parts that this scope sets, unless a nearer one has. */
-static enum st_code read_scope(strata *s, const char *scope, struct st_landing_rule *rule)
+enum st_code st_landing_scope_read(strata *s, const char *scope, struct st_landing_rule *rule)
 {
     ST_AUTO(st_read_scratch_release) struct st_read_scratch scratch;
     st_read_scratch_init(&scratch, st_alloc_libc());
@@ -77,9 +66,9 @@ static enum st_code read_scope(strata *s, const char *scope, struct st_landing_r
         if (rule->parts[part].value[0] != '\0')
             continue;
 
-        char attribute[ATTRIBUTE_SIZE];
+        char attribute[ST_LANDING_ATTRIBUTE_SIZE];
         struct st_attribute a;
-        attribute_of(part, scope, attribute);
+        st_landing_attribute(part, scope, attribute);
         enum st_code code = st_attribute_read(st_index_kv(s->index), ST_STR(ST_LANDING_ENTITY),
                                               st_str_of(attribute), &scratch, &a);
         if (code != ST_OK)
@@ -111,7 +100,7 @@ static void conclude(struct st_landing_rule *rule)
 /* An occurrence gets no copy of these rules. It follows those of the task that recurs. */
 static enum st_code read_task_scope(strata *s, const char *entity, struct st_landing_rule *rule)
 {
-    enum st_code code = read_scope(s, entity, rule);
+    enum st_code code = st_landing_scope_read(s, entity, rule);
 
     struct st_task_id id;
     struct st_series series;
@@ -123,7 +112,7 @@ static enum st_code read_task_scope(strata *s, const char *entity, struct st_lan
 
     char source[ST_NUMBERED_SIZE + 1];
     st_task_id_text((struct st_task_id){series.number, series.tail}, source);
-    return read_scope(s, source, rule);
+    return st_landing_scope_read(s, source, rule);
 }
 
 static enum st_code read_groups(strata *s, char group[ST_SCOPE_SIZE], struct st_landing_rule *rule)
@@ -150,7 +139,8 @@ enum st_code st_landing_rule_at(strata *s, const char *entity, struct st_str cha
     /* A row may have lent these two, and the next read ends that loan. */
     char channel_scope[ST_SCOPE_SIZE];
     char group[ST_SCOPE_SIZE];
-    snprintf(channel_scope, sizeof channel_scope, CHANNEL_SCOPE "%.*s", (int)channel.n, channel.p);
+    snprintf(channel_scope, sizeof channel_scope, ST_CHANNEL_SCOPE "%.*s", (int)channel.n,
+             channel.p);
     snprintf(group, sizeof group, "%.*s", (int)parent.n, parent.p);
 
     *out = (struct st_landing_rule){0};
@@ -158,9 +148,9 @@ enum st_code st_landing_rule_at(strata *s, const char *entity, struct st_str cha
     if (code == ST_OK)
         code = read_groups(s, group, out);
     if (code == ST_OK)
-        code = read_scope(s, channel_scope, out);
+        code = st_landing_scope_read(s, channel_scope, out);
     if (code == ST_OK)
-        code = read_scope(s, "", out);
+        code = st_landing_scope_read(s, "", out);
 
     conclude(out);
     return code;
@@ -173,7 +163,7 @@ enum st_code st_landing_rule_read(strata *s, const char *entity, struct st_landi
         return ST_OK;
 
     if (entity == NULL) {
-        enum st_code code = read_scope(s, "", out);
+        enum st_code code = st_landing_scope_read(s, "", out);
         conclude(out);
         return code;
     }
@@ -196,9 +186,9 @@ enum st_code st_landing_is_required(strata *s, const char *entity, bool *out)
 /* --- what this machine knows ------------------------------------------------------------------ */
 
 /* The path of the state tells two copies apart. The id tells a workspace from an earlier one at the
- * same path. False: the user has no directory. */
-static bool local_path(const strata *s, enum st_landing_part part, const char *scope,
-                       struct st_pathname *out)
+ * same path. */
+bool st_landing_local_path(const strata *s, enum st_landing_part part, const char *scope,
+                           struct st_pathname *out)
 {
     char state[ST_PATH_SIZE];
     struct st_pathname base;
@@ -207,7 +197,7 @@ static bool local_path(const strata *s, enum st_landing_part part, const char *s
 
     *out = st_path_in(base.text, "landing/%016" PRIx64 "-%s/%016" PRIx64 ".%s",
                       st_checksum(state, strlen(state)), s->workspace_id,
-                      st_checksum(scope, strlen(scope)), part_names[part]);
+                      st_checksum(scope, strlen(scope)), st_landing_part_names[part]);
     return true;
 }
 
@@ -216,7 +206,7 @@ static const char *local_text(strata *s, const struct st_landing_rule *rule,
                               enum st_landing_part part)
 {
     struct st_pathname path;
-    if (!is_on(rule, part) || !local_path(s, part, rule->parts[part].scope, &path))
+    if (!is_on(rule, part) || !st_landing_local_path(s, part, rule->parts[part].scope, &path))
         return "";
 
     char *text = st_file_read(path.text, ST_VALUE_SIZE_MAX, NULL);
@@ -232,7 +222,7 @@ static enum st_code lend_as_set(strata *s, const struct st_landing_rule *rule, c
     const char *texts[ST_LAND_PARTS] = {NULL};
     bool is_known = true;
     for (enum st_landing_part part = 0; part < ST_LAND_PARTS; part++) {
-        if (!is_kept_locally(part))
+        if (!st_landing_is_local(part))
             continue;
 
         bool is_exempt = strcmp(rule->parts[part].value, "no") == 0;
@@ -243,7 +233,7 @@ static enum st_code lend_as_set(strata *s, const struct st_landing_rule *rule, c
             is_known = false;
     }
 
-    const char *method = method_named(rule->parts[ST_LAND_METHOD].value);
+    const char *method = st_landing_method_named(rule->parts[ST_LAND_METHOD].value);
     uint64_t timeout_ms = st_task_number_in(st_str_of(rule->parts[ST_LAND_TIMEOUT].value));
     *out = (strata_landing_settings){
         .size = sizeof *out,
@@ -337,7 +327,7 @@ static enum st_code list_scope(void *arg, const struct st_attribute *a)
 
     bool is_part = false;
     for (enum st_landing_part part = 0; part < ST_LAND_PARTS; part++)
-        is_part = is_part || st_str_equal(name, st_str_of(part_names[part]));
+        is_part = is_part || st_str_equal(name, st_str_of(st_landing_part_names[part]));
     if (!is_part || !a->present)
         return ST_OK;
 
@@ -356,7 +346,7 @@ static int compare_scopes(const void *a, const void *b)
 static enum st_code own_rule(strata *s, const char *scope, strata_landing_settings *out)
 {
     struct st_landing_rule rule = {0};
-    enum st_code code = read_scope(s, scope, &rule);
+    enum st_code code = st_landing_scope_read(s, scope, &rule);
     conclude(&rule);
     return code == ST_OK ? lend_as_set(s, &rule, "none", out) : code;
 }
@@ -383,7 +373,7 @@ int strata_landing_settings_each(strata *s,
 
         strata_landing_settings rule;
         struct st_str channel = st_str_of(scope);
-        const char *of_channel = st_take_text(&channel, CHANNEL_SCOPE) ? channel.p : "";
+        const char *of_channel = st_take_text(&channel, ST_CHANNEL_SCOPE) ? channel.p : "";
         const char *of_task = scope[0] == '#' ? scope + 1 : "";
         code = own_rule(s, scope, &rule);
         if (code == ST_OK)
@@ -412,188 +402,4 @@ int strata_landing_rule_each(strata *s,
                              void *arg)
 {
     return strata_landing_settings_each(s, visit_rule, &(struct rule_visitor){visit, arg});
-}
-
-/* --- writing ---------------------------------------------------------------------------------- */
-
-/* See git-check-ref-format(1). A leading dash would make the name an option of git. */
-static bool is_branch_name(const char *name)
-{
-    static const char *const forbidden[] = {"..", "//", "/.", "@{", ".lock/"};
-    for (size_t i = 0; i < sizeof forbidden / sizeof *forbidden; i++)
-        if (strstr(name, forbidden[i]) != NULL)
-            return false;
-
-    size_t size = strlen(name);
-    bool bad_start = strchr("-/.", name[0]) != NULL || strcmp(name, "HEAD") == 0;
-    bool bad_end = strchr("/.", name[size - 1]) != NULL ||
-                   (size >= 5 && strcmp(name + size - 5, ".lock") == 0);
-    return !bad_start && !bad_end && strpbrk(name, " ~^:?*[\\") == NULL &&
-           st_name_check(st_str_of(name)) == ST_OK;
-}
-
-static bool is_given(const char *text)
-{
-    return text != NULL && text[0] != '\0';
-}
-
-static int check_change(strata *s, const strata_landing_change *c)
-{
-    if (c->channel != NULL && c->task != NULL)
-        return st_lib_fail(s, ST_USAGE, "a rule is for a channel or for a task, not for both");
-    if (is_given(c->target) && !is_branch_name(c->target))
-        return st_lib_fail(s, ST_INVALID, "'%.100s' is not the name of a branch", c->target);
-    if (is_given(c->check) && st_task_blank(c->check))
-        return st_lib_fail(s, ST_INVALID, "the check is empty");
-    if (is_given(c->method) && method_named(c->method) == NULL)
-        return st_lib_fail(s, ST_INVALID, "the method is rebase, merge or squash, not '%.40s'",
-                           c->method);
-
-    uint64_t ms = c->check_timeout_ms;
-    bool sets_time = ms != 0 && ms != STRATA_RULE_REMOVE;
-    if (sets_time && (ms < TIMEOUT_FIELD->min || ms > TIMEOUT_FIELD->max))
-        return st_lib_fail(s, ST_INVALID, "the time limit of a check is 1 second to 30 days");
-    return is_given(c->check) ? st_lib_value(s, "check", st_str_of(c->check)) : STRATA_OK;
-}
-
-/* A tree's commands start there, so it must not lead out of the tree. */
-static bool is_folder_name(const char *folder)
-{
-    for (struct st_str rest = st_str_of(folder); rest.n > 0;) {
-        struct st_str name = st_take_until(&rest, '/');
-        if (name.n == 0 || st_str_equal(name, ST_STR("..")) || st_str_equal(name, ST_STR(".git")))
-            return false;
-    }
-    return true;
-}
-
-static int check_tree_parts(strata *s, const char *const texts[ST_LAND_PARTS])
-{
-    for (enum st_landing_part part = ST_LAND_SETUP; part < ST_LAND_PARTS; part++) {
-        if (!is_given(texts[part]))
-            continue;
-        if (st_task_blank(texts[part]))
-            return st_lib_fail(s, ST_INVALID, "the rule `%s` is empty", part_names[part]);
-
-        int code = st_lib_value(s, part_names[part], st_str_of(texts[part]));
-        if (code != STRATA_OK)
-            return code;
-    }
-
-    const char *folder = texts[ST_LAND_FOLDER];
-    if (is_given(folder) && !is_folder_name(folder))
-        return st_lib_fail(s, ST_INVALID, "'%.100s' is no folder below the top of the repository",
-                           folder);
-    return STRATA_OK;
-}
-
-static int find_scope(strata *s, const strata_landing_change *c, char scope[ST_SCOPE_SIZE],
-                      struct st_landing_rule *before)
-{
-    int code = c->channel != NULL ? st_lib_name(s, "channel", c->channel) : STRATA_OK;
-    if (code == STRATA_OK)
-        code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-
-    if (c->channel != NULL)
-        snprintf(scope, ST_SCOPE_SIZE, CHANNEL_SCOPE "%s", c->channel);
-    if (c->task != NULL)
-        code = st_task_find(s, c->task, scope);
-    if (code == STRATA_OK)
-        code = st_task_code(s, read_scope(s, scope, before));
-
-    st_lib_end(s);
-    return code;
-}
-
-/* The value in the log, for a part that the person gave as `text`. */
-static const char *value_in_log(enum st_landing_part part, const char *text)
-{
-    if (!is_kept_locally(part) || text[0] == '\0')
-        return text;
-    return strcmp(text, "none") == 0 ? "no" : "yes";
-}
-
-static int keep_locally(strata *s, enum st_landing_part part, const char *scope, const char *text)
-{
-    struct st_pathname path;
-    if (!local_path(s, part, scope, &path)) {
-        st_lib_fail(s, ST_INVALID, "there is no directory for your own settings");
-        return st_lib_hint(s, "set HOME or XDG_STATE_HOME to an absolute path");
-    }
-
-    if (strcmp(value_in_log(part, text), "yes") != 0) {
-        (void)st_file_remove(path.text);
-        return STRATA_OK;
-    }
-
-    struct st_fault fault;
-    (void)st_directory_make_above(path.text, 0700); /* if it fails, the write says why */
-    if (st_file_put_shared(st_env_posix(), path.text, st_str_of(text), true, &fault) != ST_OK)
-        return st_lib_fault(s, &fault);
-    return STRATA_OK;
-}
-
-static void warn_of_old_copies(strata *s)
-{
-    if (st_lib_begin(s) != STRATA_OK)
-        return;
-
-    const char *names;
-    size_t count;
-    if (st_old_copies(s, "0.5.0", &names, &count) == STRATA_OK && count > 0)
-        st_lib_notice(s,
-                      "update Strata on %s: an older version finishes tasks without landing them; "
-                      "each of those becomes a case in `strata pending`",
-                      names);
-    st_lib_end(s);
-}
-
-int strata_landing_rule_set(strata *s, const strata_landing_change *change)
-{
-    char timeout[24] = "";
-    if (change->check_timeout_ms != STRATA_RULE_REMOVE)
-        snprintf(timeout, sizeof timeout, "%" PRIu64, change->check_timeout_ms);
-    const char *texts[ST_LAND_PARTS] = {change->target, change->check, change->method,
-                                        change->check_timeout_ms != 0 ? timeout : NULL};
-    if (ST_HAS(change, message)) {
-        texts[ST_LAND_SETUP] = change->setup;
-        texts[ST_LAND_SETUP_WHEN] = change->setup_when;
-        texts[ST_LAND_FOLDER] = change->folder;
-        texts[ST_LAND_MESSAGE] = change->message;
-    }
-
-    char scope[ST_SCOPE_SIZE] = "";
-    struct st_landing_rule before = {0};
-    int code = check_change(s, change);
-    if (code == STRATA_OK)
-        code = check_tree_parts(s, texts);
-    if (code == STRATA_OK)
-        code = find_scope(s, change, scope, &before);
-
-    /* A value that stays is not written again, because its time tells since when the rule holds. */
-    char attributes[ST_LAND_PARTS][ATTRIBUTE_SIZE];
-    struct st_op ops[ST_LAND_PARTS];
-    struct st_record r = st_lib_record(s, ops, 0);
-    for (enum st_landing_part part = 0; part < ST_LAND_PARTS && code == STRATA_OK; part++) {
-        const char *value = texts[part] != NULL ? value_in_log(part, texts[part]) : NULL;
-        if (value == NULL || strcmp(value, before.parts[part].value) == 0)
-            continue;
-
-        attribute_of(part, scope, attributes[part]);
-        code = st_lib_name(s, "rule with its channel", attributes[part]);
-        ops[r.op_count++] = st_task_op(value[0] != '\0' ? ST_OP_SET : ST_OP_UNSET,
-                                       ST_LANDING_ENTITY, attributes[part], st_str_of(value));
-    }
-
-    for (enum st_landing_part part = 0; part < ST_LAND_PARTS && code == STRATA_OK; part++)
-        if (texts[part] != NULL && is_kept_locally(part))
-            code = keep_locally(s, part, scope, texts[part]);
-    if (code == STRATA_OK && r.op_count > 0)
-        code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
-
-    if (code == STRATA_OK && (is_given(change->target) || is_given(change->check)))
-        warn_of_old_copies(s);
-    return code;
 }

@@ -1,5 +1,15 @@
 /*
- * landing_state.h - shared by the files that implement include/strata/landing.h.
+ * landing_state.h - what a workspace knows about landing; it implements include/strata/landing.h.
+ *
+ * A person's rule says that work is done only when it has passed a check, or has reached a branch, the
+ * target. This folder keeps the rules and the queue. The lander, which runs checks and moves branches, is
+ * in src/landing/. Tasks reach this folder only through lib/tasks/task_hooks.h.
+ *
+ *   landing_rule_change.c  a person sets a rule       landing_rules.c    which rule applies to a task
+ *   task_git_advice.c      Git commands for an agent  landing_hand_in.c  `done` pins and records the work
+ *   landing_queue.c        a lander takes the work, and ends the task or sends it back
+ *   landing_presence.c     whether a lander runs      landing_cases.c    a halted queue, a skipped landing
+ *   landing_guard.c        refuses any other way to "done", and any other way to change a rule
  *
  * For the ledger, landing work is done, as work in review is. Only the log says "landing". The
  * attributes of a task:
@@ -17,7 +27,7 @@
 
 #include "lib/tasks/tasks.h"
 
-/* The entity whose facts are the rules and holds of landing. Only these files may write it. */
+/* The entity whose facts are the rules and halts of landing. Only these files may write it. */
 #define ST_LANDING_ENTITY "strata:landing"
 /* The entity with the hashes of secrets (lib/cluster/service_access.c). Every version refuses to write
  * facts of a name that looks like a number, and no task has this one. */
@@ -57,7 +67,7 @@ static inline bool st_landing_applies(const struct st_landing_rule *rule)
 
 /* These four are for use within a read. They leave s->read and the arena alone. */
 
-/* Whether any rule or hold was ever written. Most workspaces pay only for this. */
+/* Whether any rule or halt was ever written. Most workspaces pay only for this. */
 bool st_landing_is_used(strata *s);
 /* The rule of a task; entity NULL: of the workspace. */
 enum st_code st_landing_rule_read(strata *s, const char *entity, struct st_landing_rule *out);

@@ -4,6 +4,7 @@ library_sources += files(
   'landing_hand_in.c',
   'landing_presence.c',
   'landing_queue.c',
+  'landing_rule_change.c',
   'landing_rules.c',
   'task_git_advice.c',
 )

@@ -1,0 +1,32 @@
+/*
+ * landing_rule_parts.h - how the parts of a rule are stored; for the files that read and change them.
+ *
+ * An attribute of ST_LANDING_ENTITY is the name of a part, a space and a scope: "check channel docs".
+ * Except for the method and the time limit, its value is only "yes" or "no". An agent may be able to
+ * write to the state directory, so the texts are files in the user's own directory, one for each
+ * attribute.
+ */
+#ifndef ST_LANDING_RULE_PARTS_H
+#define ST_LANDING_RULE_PARTS_H
+
+#include "lib/landing/landing_state.h"
+
+#define ST_CHANNEL_SCOPE          "channel "
+#define ST_LANDING_ATTRIBUTE_SIZE (ST_SCOPE_SIZE + 16)
+
+extern const char *const st_landing_part_names[ST_LAND_PARTS];
+
+void st_landing_attribute(enum st_landing_part part, const char *scope,
+                          char out[ST_LANDING_ATTRIBUTE_SIZE]);
+/* Static. NULL: there is no such method. */
+const char *st_landing_method_named(const char *name);
+/* Within a read: fills the parts that this scope sets, unless a nearer one has. */
+enum st_code st_landing_scope_read(strata *s, const char *scope, struct st_landing_rule *rule);
+
+/* Whether the text of this part is a file of this machine. */
+bool st_landing_is_local(enum st_landing_part part);
+/* That file. False: the user has no directory. */
+bool st_landing_local_path(const strata *s, enum st_landing_part part, const char *scope,
+                           struct st_pathname *out);
+
+#endif
