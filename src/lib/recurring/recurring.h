@@ -1,8 +1,11 @@
 /*
  * recurring.h - shared by the files that implement recurring tasks; see strata/recurring.h.
  *
- * The log has the rules, their occurrences and their skips. What is due follows from these and the
- * clock alone, so no copy can move another one's place in a schedule. Times count seconds.
+ * The log has the recurring tasks, their occurrences and their skips. What is due follows from these and
+ * the clock alone, so no copy can move another one's place in a schedule. Times count seconds.
+ *
+ * The public API and the stored records call a recurring task a "rule". Tasks reach this folder only
+ * through lib/tasks/task_hooks.h.
  */
 #ifndef ST_RECURRING_H
 #define ST_RECURRING_H
@@ -18,7 +21,7 @@
 
 /* --- recurring_read.c: all of it runs within a read ------------------------------------------- */
 
-/* Begin with {0}. One of these can read many rules, and then keeps their zone. */
+/* Begin with {0}. One of these can read many recurring tasks, and then keeps their zone. */
 struct st_recurring {
     char entity[ST_NUMBERED_SIZE + 1];
     struct st_series series;
@@ -35,17 +38,17 @@ struct st_recurring {
 
     struct st_skips skips; /* the last ones, or zeros; the reason is lent by the arena */
 };
-void st_recurring_release(struct st_recurring *rule);
-/* ST_NOT_FOUND: the task is no rule. */
+void st_recurring_release(struct st_recurring *recurring);
+/* ST_NOT_FOUND: the task is no recurring task. */
 enum st_code st_recurring_read(strata *s, const char *entity, int64_t now_s,
-                               struct st_recurring *rule);
-/* Reads the texts of `every` and `tz` into a rule. If they are wrong, it sets rule->fault. */
-void st_recurring_parse(struct st_recurring *rule, struct st_str every, const char *zone_name);
+                               struct st_recurring *recurring);
+/* Reads the texts of `every` and `tz`. If they are wrong, it sets recurring->fault. */
+void st_recurring_parse(struct st_recurring *recurring, struct st_str every, const char *zone_name);
 
-static inline int64_t st_recurring_next(const struct st_recurring *rule, int64_t after_s)
+static inline int64_t st_recurring_next(const struct st_recurring *recurring, int64_t after_s)
 {
-    int64_t from_s = after_s > rule->since_s ? after_s : rule->since_s;
-    return st_schedule_next(&rule->schedule, &rule->zone.zone, from_s);
+    int64_t from_s = after_s > recurring->since_s ? after_s : recurring->since_s;
+    return st_schedule_next(&recurring->schedule, &recurring->zone.zone, from_s);
 }
 static inline int64_t st_recurring_now(const strata *s)
 {
@@ -79,47 +82,49 @@ enum st_code st_occurrence_last(strata *s, struct st_series series, unsigned sta
 enum st_code st_occurrence_next_open(strata *s, struct st_series series, int64_t until_s,
                                      struct st_occurrence *out);
 
-/* Lists of entities, each with its NUL byte. This one has all rules. */
+/* Lists of entities, each with its NUL byte. This one has all recurring tasks. */
 enum st_code st_recurring_list(strata *s, struct st_buf *out);
 /* A task, and all its parts if it is a group. Each group precedes its parts. */
 enum st_code st_recurring_tree(strata *s, const char *root, struct st_buf *out);
 
 /* --- recurring_describe.c --------------------------------------------------------------------- */
 
-/* Within a read: a rule's times for a line of a view, lent by the arena. NULL: it is no rule. */
+/* Within a read: a task's times for a line of a view, lent by the arena. NULL: it does not recur. */
 const char *st_recurring_mark(void *s, struct st_str entity);
 /* For st_task_fill(). *out is lent by the arena. ST_NOT_FOUND: the task does not recur. */
 enum st_code st_recurrence_read(strata *s, const strata_task *t, const strata_recurrence **out);
 
 /* --- recurring_write.c ------------------------------------------------------------------------ */
 
-/* Checks `every`, `tz` and `late_ms`, and completes the draft of a rule. entity NULL: the task is new.
- * *is_rule: after the change. */
-int st_draft_schedule(struct st_task_draft *d, const char *entity, bool *is_rule);
+/* Checks `every`, `tz` and `late_ms`, and completes the draft of a recurring task.
+ * entity NULL: the task is new. *recurs: after the change. */
+int st_draft_schedule(struct st_task_draft *d, const char *entity, bool *recurs);
 
-/* Completes any record that writes to a rule. It needs room for ST_RECURRING_OPS more operations. */
+/* Completes any record that writes to a recurring task. It needs room for ST_RECURRING_OPS more
+ * operations. */
 void st_recurring_add_ops(strata *s, const char *entity, struct st_record *r);
-/* The operation that makes every copy look at all rules. */
+/* The operation that makes every copy look at all recurring tasks. */
 struct st_op st_recurring_changed_op(void);
 
 /* --- recurring_make.c ------------------------------------------------------------------------- */
 
 /* Writes an occurrence, unless it exists. Does not wait for the disk. With `announce`, the other
- * copies will look at the rule before they hand it out. */
-int st_occurrence_make(strata *s, const struct st_recurring *rule, int64_t time_s, bool announce);
+ * copies will look at the recurring task before they hand it out. */
+int st_occurrence_make(strata *s, const struct st_recurring *recurring, int64_t time_s,
+                       bool announce);
 
 /* --- recurring_policy.c, recurring_due.c ------------------------------------------------------ */
 
-/* Writes what the policy demands for one rule. *wake_s: before then, it demands nothing more. */
-int st_recurring_advance(strata *s, const char *entity, int64_t now_s, struct st_recurring *rule,
-                         int64_t *wake_s);
+/* Writes what the policy demands for one task. *wake_s: before then, it demands nothing more. */
+int st_recurring_advance(strata *s, const char *entity, int64_t now_s,
+                         struct st_recurring *recurring, int64_t *wake_s);
 
 /* An agent only happens to ask first. So the policy's records have no author. */
 struct st_acting st_act_without_name(strata *s);
 
-/* Within a read: a number that changes with `changed_at`. 0: the workspace has no rules. */
+/* Within a read: a number that changes with `changed_at`. 0: the workspace has no recurring tasks. */
 uint64_t st_recurring_stamp(strata *s);
-/* Advances the rules that are due. */
+/* Advances the recurring tasks that are due. */
 int st_recurring_settle(strata *s, uint64_t stamp);
 
 /* --- recurring_late_ends.c -------------------------------------------------------------------- */

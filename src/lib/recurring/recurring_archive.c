@@ -51,10 +51,11 @@ static int remove_tasks(strata *s, struct st_str entities)
 
 /* The last occurrence stays, and so does the one whose result the next agent gets. A failed one
  * stays too, since a person has yet to decide about it. */
-static enum st_code collect_old(strata *s, const char *rule, int64_t until_s, struct st_buf *out)
+static enum st_code collect_old(strata *s, const char *recurring, int64_t until_s,
+                                struct st_buf *out)
 {
     struct st_task_id id;
-    (void)st_task_id_parse(st_str_of(rule), &id);
+    (void)st_task_id_parse(st_str_of(recurring), &id);
     struct st_series series = st_series_of(id);
 
     struct st_occurrence last, ran, old = {.time_s = until_s + 1};
@@ -74,7 +75,7 @@ static enum st_code collect_old(strata *s, const char *rule, int64_t until_s, st
 
 int st_recurring_archive(strata *s, uint64_t until_ms)
 {
-    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf recurring_tasks = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf old = st_buf_new();
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -84,8 +85,8 @@ int st_recurring_archive(strata *s, uint64_t until_ms)
     if (until_ms / 1000 < (uint64_t)until_s)
         until_s = (int64_t)(until_ms / 1000);
 
-    enum st_code got = st_recurring_list(s, &rules);
-    for (struct st_str rest = st_buf_str(&rules); rest.n > 0 && got == ST_OK;)
+    enum st_code got = st_recurring_list(s, &recurring_tasks);
+    for (struct st_str rest = st_buf_str(&recurring_tasks); rest.n > 0 && got == ST_OK;)
         got = collect_old(s, st_take_until(&rest, '\0').p, until_s, &old);
     code = st_lib_end_with(s, got);
     if (code != STRATA_OK || old.n == 0)

@@ -1,4 +1,4 @@
-/* recurring_describe.c - what callers and views learn about a rule or an occurrence. */
+/* recurring_describe.c - what callers and views learn about a recurring task or an occurrence. */
 #include "lib/recurring/recurring.h"
 
 #include <stdio.h>
@@ -48,12 +48,12 @@ static enum st_code describe_last(strata *s, const struct st_occurrence *last,
     return out->last_state != NULL ? ST_OK : lend_value(s, last->entity, "state", &out->last_state);
 }
 
-static void describe_next_times(const struct st_recurring *rule, int64_t now_s,
+static void describe_next_times(const struct st_recurring *recurring, int64_t now_s,
                                 strata_recurrence *out)
 {
     int64_t time_s = now_s;
     for (size_t i = 0; i < STRATA_NEXT_TIMES; i++) {
-        time_s = st_recurring_next(rule, time_s);
+        time_s = st_recurring_next(recurring, time_s);
         if (time_s == ST_NEVER_S)
             return;
         out->next_ms[i] = (uint64_t)time_s * 1000;
@@ -78,40 +78,40 @@ static enum st_code find_unasked(strata *s, const char *occurrence, bool *unaske
     return code;
 }
 
-static void describe_skips(const struct st_recurring *rule, const struct st_occurrence *last,
+static void describe_skips(const struct st_recurring *recurring, const struct st_occurrence *last,
                            strata_recurrence *out)
 {
-    out->skips = rule->skips.in_a_row;
-    out->skips_since_ms = (uint64_t)rule->skips.row_began_s * 1000;
-    out->skip_reason = rule->skips.reason.p;
+    out->skips = recurring->skips.in_a_row;
+    out->skips_since_ms = (uint64_t)recurring->skips.row_began_s * 1000;
+    out->skip_reason = recurring->skips.reason.p;
     out->expired =
-        rule->skips.last_s >= last->time_s && strcmp(out->skip_reason, ST_SKIP_EXPIRED) == 0;
+        recurring->skips.last_s >= last->time_s && strcmp(out->skip_reason, ST_SKIP_EXPIRED) == 0;
 }
 
-static enum st_code describe_rule(strata *s, const char *entity, strata_recurrence *out)
+static enum st_code describe_schedule(strata *s, const char *entity, strata_recurrence *out)
 {
-    ST_AUTO(st_recurring_release) struct st_recurring rule = {.runs = false};
+    ST_AUTO(st_recurring_release) struct st_recurring recurring = {.runs = false};
     struct st_occurrence last, previous;
     int64_t now_s = st_recurring_now(s);
-    enum st_code code = st_recurring_read(s, entity, now_s, &rule);
+    enum st_code code = st_recurring_read(s, entity, now_s, &recurring);
     if (code == ST_OK)
-        code = st_occurrence_last(s, rule.series, ST_ANY_STATE, now_s, &last);
+        code = st_occurrence_last(s, recurring.series, ST_ANY_STATE, now_s, &last);
     if (code == ST_OK)
-        code = st_occurrence_last(s, rule.series, ST_RAN, last.time_s, &previous);
+        code = st_occurrence_last(s, recurring.series, ST_RAN, last.time_s, &previous);
     if (code == ST_OK)
         code = describe_last(s, &last, out);
     if (code == ST_OK)
         code = describe_previous(s, &previous, out);
-    if (code == ST_OK && last.state == ST_TASK_OPEN && last.time_s > rule.since_s)
+    if (code == ST_OK && last.state == ST_TASK_OPEN && last.time_s > recurring.since_s)
         code = find_unasked(s, last.entity, &out->unasked);
     if (code != ST_OK)
         return code;
 
-    if (rule.runs && rule.fault[0] == '\0')
-        describe_next_times(&rule, now_s, out);
-    if (rule.skips.last_s > previous.time_s && rule.skips.last_s > rule.since_s)
-        describe_skips(&rule, &last, out);
-    out->fault = st_arena_text(&s->arena, st_str_of(rule.fault));
+    if (recurring.runs && recurring.fault[0] == '\0')
+        describe_next_times(&recurring, now_s, out);
+    if (recurring.skips.last_s > previous.time_s && recurring.skips.last_s > recurring.since_s)
+        describe_skips(&recurring, &last, out);
+    out->fault = st_arena_text(&s->arena, st_str_of(recurring.fault));
     return out->fault != NULL ? ST_OK : ST_NO_MEMORY;
 }
 
@@ -142,7 +142,7 @@ enum st_code st_recurrence_read(strata *s, const strata_task *t, const strata_re
         .fault = "",
     };
     if (r->is_rule)
-        return describe_rule(s, entity, r);
+        return describe_schedule(s, entity, r);
 
     struct st_occurrence previous;
     r->time_ms = (uint64_t)time_s * 1000;
@@ -180,21 +180,21 @@ const char *st_recurring_mark(void *handle, struct st_str entity)
     return text.failed ? NULL : st_arena_text(&s->arena, st_buf_str(&text));
 }
 
-int strata_recurring_get(strata *s, const char *rule, strata_task *out)
+int strata_recurring_get(strata *s, const char *recurring, strata_task *out)
 {
     char entity[ST_NUMBERED_SIZE + 1];
-    return st_task_look(s, rule, entity, out);
+    return st_task_look(s, recurring, entity, out);
 }
 
 int strata_recurring_each(strata *s, int (*visit)(void *arg, const strata_task *t), void *arg)
 {
-    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf recurring_tasks = st_buf_new();
     int code = st_task_begin(s);
     if (code != STRATA_OK)
         return code;
 
-    code = st_task_code(s, st_recurring_list(s, &rules));
-    for (struct st_str rest = st_buf_str(&rules); rest.n > 0 && code == STRATA_OK;) {
+    code = st_task_code(s, st_recurring_list(s, &recurring_tasks));
+    for (struct st_str rest = st_buf_str(&recurring_tasks); rest.n > 0 && code == STRATA_OK;) {
         strata_task t;
         st_arena_reset(&s->arena);
         enum st_code got = st_task_fill(s, st_take_until(&rest, '\0'), &t);

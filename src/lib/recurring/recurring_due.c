@@ -1,10 +1,11 @@
 /*
- * recurring_due.c - finding the rules that are due, without reading the others; and starting one now.
+ * recurring_due.c - finding the recurring tasks that are due, without reading the others; and starting
+ * one now.
  *
  * The file `schedule` in the state directory is a cache, which any process may replace or lose:
  *
  *     STAMP WRITTEN EARLIEST       the first line
- *     WAKE ENTITY                  one line for each rule that may need a step
+ *     WAKE ENTITY                  one line for each recurring task that may need a step
  *
  * It holds while the stamp is the same, and the clock is not before WRITTEN. Until EARLIEST, a
  * command reads only the first line. The stamp includes the epoch of the log. So the file does not
@@ -19,7 +20,7 @@
 
 #define CACHE_NAME      "schedule"
 #define CACHE_HEAD_SIZE 64
-/* Room for a million rules. */
+/* Room for a million recurring tasks. */
 #define CACHE_SIZE_MAX ((size_t)128 << 20)
 
 uint64_t st_recurring_stamp(strata *s)
@@ -37,11 +38,11 @@ uint64_t st_recurring_stamp(strata *s)
 
 /* --- the cache -------------------------------------------------------------------------------- */
 
-struct rule_pass {
+struct due_pass {
     strata *s;
     uint64_t stamp;
     int64_t now_s, earliest_s;
-    struct st_recurring rule;
+    struct st_recurring recurring;
     struct st_buf lines;
 };
 
@@ -51,7 +52,7 @@ static bool take_number(struct st_str *text, uint64_t *number, const char *separ
 }
 
 /* False: the cache does not hold. */
-static bool take_head(const struct rule_pass *pass, struct st_str *text, int64_t *earliest_s)
+static bool take_head(const struct due_pass *pass, struct st_str *text, int64_t *earliest_s)
 {
     uint64_t stamp = 0, written = 0, earliest = 0;
     bool valid = take_number(text, &stamp, " ") && take_number(text, &written, " ") &&
@@ -60,7 +61,7 @@ static bool take_head(const struct rule_pass *pass, struct st_str *text, int64_t
     return valid && stamp == pass->stamp && (int64_t)written <= pass->now_s;
 }
 
-static bool nothing_is_due(const struct rule_pass *pass, const char *path)
+static bool nothing_is_due(const struct due_pass *pass, const char *path)
 {
     char head[CACHE_HEAD_SIZE];
     int size = st_read_start(pass->s->log.env, path, head, sizeof head);
@@ -70,7 +71,7 @@ static bool nothing_is_due(const struct rule_pass *pass, const char *path)
 }
 
 /* If this fails, the next command only has more to do. */
-static void write_cache(const struct rule_pass *pass, const char *path)
+static void write_cache(const struct due_pass *pass, const char *path)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     char head[CACHE_HEAD_SIZE];
@@ -84,16 +85,16 @@ static void write_cache(const struct rule_pass *pass, const char *path)
         (void)st_file_put_shared(pass->s->log.env, path, st_buf_str(&text), false, &fault);
 }
 
-/* --- a pass over the rules -------------------------------------------------------------------- */
+/* --- a pass over the recurring tasks ---------------------------------------------------------- */
 
-static int visit_rule(struct rule_pass *pass, struct st_str name, int64_t wake_s)
+static int visit_recurring(struct due_pass *pass, struct st_str name, int64_t wake_s)
 {
     char entity[ST_NUMBERED_SIZE + 1];
     snprintf(entity, sizeof entity, "%.*s", (int)name.n, name.p);
 
     int code = STRATA_OK;
     if (wake_s <= pass->now_s)
-        code = st_recurring_advance(pass->s, entity, pass->now_s, &pass->rule, &wake_s);
+        code = st_recurring_advance(pass->s, entity, pass->now_s, &pass->recurring, &wake_s);
     if (wake_s == ST_NEVER_S)
         return code;
 
@@ -106,19 +107,19 @@ static int visit_rule(struct rule_pass *pass, struct st_str name, int64_t wake_s
     return code;
 }
 
-static int visit_all(struct rule_pass *pass)
+static int visit_all(struct due_pass *pass)
 {
-    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf recurring_tasks = st_buf_new();
     int code = st_lib_begin(pass->s);
     if (code == STRATA_OK)
-        code = st_lib_end_with(pass->s, st_recurring_list(pass->s, &rules));
+        code = st_lib_end_with(pass->s, st_recurring_list(pass->s, &recurring_tasks));
 
-    for (struct st_str rest = st_buf_str(&rules); rest.n > 0 && code == STRATA_OK;)
-        code = visit_rule(pass, st_take_until(&rest, '\0'), 0);
+    for (struct st_str rest = st_buf_str(&recurring_tasks); rest.n > 0 && code == STRATA_OK;)
+        code = visit_recurring(pass, st_take_until(&rest, '\0'), 0);
     return code;
 }
 
-static int visit_due(struct rule_pass *pass, const char *path)
+static int visit_due(struct due_pass *pass, const char *path)
 {
     ST_AUTO(st_buf_release) struct st_buf cache = st_buf_new();
     struct st_file_stamp unused;
@@ -135,14 +136,14 @@ static int visit_due(struct rule_pass *pass, const char *path)
     while (rest.n > 0 && code == STRATA_OK) {
         uint64_t wake_s = 0;
         (void)take_number(&rest, &wake_s, " ");
-        code = visit_rule(pass, st_take_until(&rest, '\n'), (int64_t)wake_s);
+        code = visit_recurring(pass, st_take_until(&rest, '\n'), (int64_t)wake_s);
     }
     return code;
 }
 
 int st_recurring_settle(strata *s, uint64_t stamp)
 {
-    struct rule_pass pass = {
+    struct due_pass pass = {
         .s = s,
         .stamp = stamp,
         .now_s = st_recurring_now(s),
@@ -162,7 +163,7 @@ int st_recurring_settle(strata *s, uint64_t stamp)
     if (code == STRATA_OK)
         write_cache(&pass, path);
 
-    st_recurring_release(&pass.rule);
+    st_recurring_release(&pass.recurring);
     st_buf_release(&pass.lines);
     return code;
 }
@@ -170,19 +171,20 @@ int st_recurring_settle(strata *s, uint64_t stamp)
 /* --- starting now ----------------------------------------------------------------------------- */
 
 /* Within a read. */
-static int read_startable(strata *s, const char *name, int64_t now_s, struct st_recurring *rule)
+static int read_startable(strata *s, const char *name, int64_t now_s,
+                          struct st_recurring *recurring)
 {
     char entity[ST_NUMBERED_SIZE + 1];
     int code = st_task_find(s, name, entity);
     if (code != STRATA_OK)
         return code;
 
-    enum st_code got = st_recurring_read(s, entity, now_s, rule);
+    enum st_code got = st_recurring_read(s, entity, now_s, recurring);
     if (got == ST_NOT_FOUND) {
         st_lib_fail(s, ST_CONFLICT, "%s is no recurring rule", entity + 1);
         return st_lib_hint(s, "`strata list --recurring` shows the rules");
     }
-    if (got == ST_OK && st_task_finished(rule->state)) {
+    if (got == ST_OK && st_task_finished(recurring->state)) {
         st_lib_fail(s, ST_CONFLICT, "the rule %s has ended", entity + 1);
         return st_lib_hint_format(s, "`strata reopen %s` lets it run again", entity + 1);
     }
@@ -190,39 +192,39 @@ static int read_startable(strata *s, const char *name, int64_t now_s, struct st_
 }
 
 /* A name has whole seconds. If this one has had its occurrence, the next second serves. */
-static enum st_code choose_time(strata *s, const struct st_recurring *rule, int64_t *time_s)
+static enum st_code choose_time(strata *s, const struct st_recurring *recurring, int64_t *time_s)
 {
     struct st_occurrence last;
-    enum st_code code = st_occurrence_last(s, rule->series, ST_ANY_STATE, *time_s, &last);
-    while (code == ST_OK && (last.time_s == *time_s || rule->skips.last_s == *time_s)) {
+    enum st_code code = st_occurrence_last(s, recurring->series, ST_ANY_STATE, *time_s, &last);
+    while (code == ST_OK && (last.time_s == *time_s || recurring->skips.last_s == *time_s)) {
         ++*time_s;
-        code = st_occurrence_last(s, rule->series, ST_ANY_STATE, *time_s, &last);
+        code = st_occurrence_last(s, recurring->series, ST_ANY_STATE, *time_s, &last);
     }
     return code;
 }
 
 int strata_recurring_start(strata *s, const char *name, char id[STRATA_TASK_SIZE], bool *existed)
 {
-    ST_AUTO(st_recurring_release) struct st_recurring rule = {.runs = false};
+    ST_AUTO(st_recurring_release) struct st_recurring recurring = {.runs = false};
     struct st_occurrence found = {.time_s = 0};
     int code = st_task_begin(s);
     if (code != STRATA_OK)
         return code;
 
     int64_t time_s = st_recurring_now(s);
-    code = read_startable(s, name, time_s, &rule);
+    code = read_startable(s, name, time_s, &recurring);
     if (code == STRATA_OK)
-        code = st_task_code(s, choose_time(s, &rule, &time_s));
+        code = st_task_code(s, choose_time(s, &recurring, &time_s));
     if (code == STRATA_OK)
-        code = st_task_code(s, st_occurrence_next_open(s, rule.series, time_s, &found));
+        code = st_task_code(s, st_occurrence_next_open(s, recurring.series, time_s, &found));
     st_lib_end(s);
     if (code != STRATA_OK)
         return code;
 
     *existed = found.time_s != 0;
     if (!*existed) {
-        st_occurrence_name(rule.series, time_s, found.entity);
-        code = st_occurrence_make(s, &rule, time_s, true);
+        st_occurrence_name(recurring.series, time_s, found.entity);
+        code = st_occurrence_make(s, &recurring, time_s, true);
     }
 
     snprintf(id, STRATA_TASK_SIZE, "%.*s", STRATA_TASK_SIZE - 1, found.entity + 1);

@@ -1,5 +1,5 @@
 /*
- * recurring_make.c - writing an occurrence: a copy of its rule, and of the rule's parts.
+ * recurring_make.c - writing an occurrence: a copy of its recurring task, and of that task's parts.
  *
  * Several copies may write the same occurrence before they sync. They write equal values, which is
  * no conflict. They never write a state, so a late copy cannot undo the work of another.
@@ -14,7 +14,7 @@
 
 struct task_copy {
     strata *s;
-    const struct st_recurring *rule;
+    const struct st_recurring *recurring;
     int64_t time_s;
     bool announce;
 
@@ -70,7 +70,7 @@ static bool is_copied(const struct task_copy *c, enum st_field_id field)
     case ST_TASK_FIELD_DEPENDS:
         return true;
     case ST_TASK_FIELD_PARENT:
-        return strcmp(c->source, c->rule->entity) != 0;
+        return strcmp(c->source, c->recurring->entity) != 0;
     case ST_TASK_FIELD_KEY:
     case ST_TASK_FIELD_NOT_BEFORE:
     case ST_TASK_FIELD_EVERY:
@@ -88,14 +88,14 @@ static enum st_code copy_attribute(void *arg, const struct st_attribute *a)
     struct task_copy *c = arg;
     enum st_field_id field = st_task_field_of(a->attribute);
     bool has_value = a->shown < a->count && a->items[a->shown].kind == ST_ITEM_VALUE;
-    if (field == ST_TASK_FIELD_EVERY && has_value && strcmp(c->source, c->rule->entity) != 0)
-        c->left_out = true; /* a rule makes its own occurrences */
+    if (field == ST_TASK_FIELD_EVERY && has_value && strcmp(c->source, c->recurring->entity) != 0)
+        c->left_out = true; /* a recurring task makes its own occurrences */
     if (!is_copied(c, field))
         return ST_OK;
     if ((st_task_fields[field].flags & STRATA_FIELD_LIST) == 0)
         return has_value ? put(c, field, a->items[a->shown].value) : ST_OK;
 
-    /* Only links to tasks count: a rule also depends on ST_SCHEDULE_ENTITY. */
+    /* Only links to tasks count: a recurring task also depends on ST_SCHEDULE_ENTITY. */
     enum st_code code = ST_OK;
     for (size_t i = 0; i < a->count && code == ST_OK; i++)
         if (a->items[i].kind == ST_ITEM_MEMBER && a->items[i].value.n > 0 &&
@@ -104,19 +104,19 @@ static enum st_code copy_attribute(void *arg, const struct st_attribute *a)
     return code;
 }
 
-/* Whether the task is the rule, or a part of it that is not cancelled. */
+/* Whether the task is the recurring task, or a part of it that is not cancelled. */
 static bool recurs_too(const struct task_copy *c, const char *entity)
 {
     struct st_task t;
     struct st_groups groups;
-    if (strcmp(entity, c->rule->entity) == 0)
+    if (strcmp(entity, c->recurring->entity) == 0)
         return true;
     if (st_task_summary(c->s, entity, &t) != ST_OK || t.state == ST_TASK_CANCELLED ||
         st_task_groups(c->s, entity, &groups) != ST_OK)
         return false;
 
     for (size_t i = 0; i < groups.count; i++)
-        if (strcmp(groups.entities[i], c->rule->entity) == 0)
+        if (strcmp(groups.entities[i], c->recurring->entity) == 0)
             return true;
     return false;
 }
@@ -153,7 +153,7 @@ static enum st_code put_own_fields(struct task_copy *c)
 
     enum st_code code = put_key(c);
     if (code == ST_OK)
-        code = put(c, ST_TASK_FIELD_RULE, st_str_of(c->rule->entity));
+        code = put(c, ST_TASK_FIELD_RULE, st_str_of(c->recurring->entity));
     if (code == ST_OK)
         code = put(c, ST_TASK_FIELD_NOT_BEFORE, st_str_of(time));
     return code;
@@ -189,7 +189,7 @@ static int plan_copy(strata *s, void *arg)
     if (code == ST_LIMIT)
         return st_lib_fail(s, code, "%s has too many dependencies to recur", c->source + 1);
 
-    if (c->announce && strcmp(c->source, c->rule->entity) == 0)
+    if (c->announce && strcmp(c->source, c->recurring->entity) == 0)
         c->record.ops[c->record.op_count++] = st_recurring_changed_op();
     return c->left_out ? STRATA_EXISTS : st_task_code(s, code);
 }
@@ -211,7 +211,7 @@ static int copy_group(struct task_copy *c)
     ST_AUTO(st_buf_release) struct st_buf tree = st_buf_new();
     int code = st_lib_begin(c->s);
     if (code == STRATA_OK)
-        code = st_lib_end_with(c->s, st_recurring_tree(c->s, c->rule->entity, &tree));
+        code = st_lib_end_with(c->s, st_recurring_tree(c->s, c->recurring->entity, &tree));
 
     c->extent = WITHOUT_TITLE;
     for (struct st_str rest = st_buf_str(&tree); rest.n > 0 && code == STRATA_OK;) {
@@ -220,17 +220,18 @@ static int copy_group(struct task_copy *c)
     }
 
     c->extent = ONLY_TITLE;
-    return code == STRATA_OK ? copy_task(c, c->rule->entity) : code;
+    return code == STRATA_OK ? copy_task(c, c->recurring->entity) : code;
 }
 
-int st_occurrence_make(strata *s, const struct st_recurring *rule, int64_t time_s, bool announce)
+int st_occurrence_make(strata *s, const struct st_recurring *recurring, int64_t time_s,
+                       bool announce)
 {
-    struct task_copy c = {.s = s, .rule = rule, .time_s = time_s, .announce = announce};
+    struct task_copy c = {.s = s, .recurring = recurring, .time_s = time_s, .announce = announce};
     c.record.ops = calloc(ST_RECORD_OPS_MAX, sizeof *c.record.ops);
     if (c.record.ops == NULL)
         return st_lib_no_memory(s);
 
-    int code = rule->is_group ? copy_group(&c) : copy_task(&c, rule->entity);
+    int code = recurring->is_group ? copy_group(&c) : copy_task(&c, recurring->entity);
     free(c.record.ops);
     return code;
 }

@@ -1,39 +1,39 @@
-/* recurring_read.c - reading rules, and finding their occurrences. */
+/* recurring_read.c - reading recurring tasks, and finding their occurrences. */
 #include "lib/recurring/recurring.h"
 
 #include <stdio.h>
 
-/* --- a rule ----------------------------------------------------------------------------------- */
+/* --- a recurring task ------------------------------------------------------------------------- */
 
-void st_recurring_release(struct st_recurring *rule)
+void st_recurring_release(struct st_recurring *recurring)
 {
-    st_zone_file_release(&rule->zone);
+    st_zone_file_release(&recurring->zone);
 }
 
-void st_recurring_parse(struct st_recurring *rule, struct st_str every, const char *zone_name)
+void st_recurring_parse(struct st_recurring *recurring, struct st_str every, const char *zone_name)
 {
     struct st_schedule_fault fault;
-    rule->fault[0] = '\0';
-    if (!st_schedule_parse(every, &rule->schedule, &fault)) {
+    recurring->fault[0] = '\0';
+    if (!st_schedule_parse(every, &recurring->schedule, &fault)) {
         struct st_str part = fault.part.n > 0 ? fault.part : every;
-        snprintf(rule->fault, sizeof rule->fault, "'%.*s' is wrong as a schedule: %s",
+        snprintf(recurring->fault, sizeof recurring->fault, "'%.*s' is wrong as a schedule: %s",
                  part.n < 60 ? (int)part.n : 60, part.p, fault.cause);
         return;
     }
 
-    enum st_code code = st_zone_load(&rule->zone, zone_name[0] != '\0' ? zone_name : "UTC");
+    enum st_code code = st_zone_load(&recurring->zone, zone_name[0] != '\0' ? zone_name : "UTC");
     if (code == ST_NOT_FOUND)
-        snprintf(rule->fault, sizeof rule->fault,
+        snprintf(recurring->fault, sizeof recurring->fault,
                  "this machine has no data for time zones such as %.64s; install tzdata",
                  zone_name);
     else if (code != ST_OK)
-        snprintf(rule->fault, sizeof rule->fault,
+        snprintf(recurring->fault, sizeof recurring->fault,
                  "the zone data of this machine have no time zone '%.64s'", zone_name);
 }
 
 struct schedule_reading {
     strata *s;
-    struct st_recurring *rule;
+    struct st_recurring *recurring;
     int64_t now_s;
     const char *every, *zone_name, *state;
 };
@@ -47,11 +47,11 @@ static enum st_code read_skips(struct schedule_reading *r, const struct st_item 
     if (!valid || st_written_ahead(item, r->now_s))
         return ST_OK;
 
-    r->rule->skips = skips;
-    return st_lib_keep(r->s, &r->rule->skips.reason) ? ST_OK : ST_NO_MEMORY;
+    r->recurring->skips = skips;
+    return st_lib_keep(r->s, &r->recurring->skips.reason) ? ST_OK : ST_NO_MEMORY;
 }
 
-static enum st_code read_rule_attribute(void *arg, const struct st_attribute *a)
+static enum st_code read_attribute(void *arg, const struct st_attribute *a)
 {
     struct schedule_reading *r = arg;
     if (a->shown == a->count || a->items[a->shown].kind != ST_ITEM_VALUE)
@@ -64,7 +64,7 @@ static enum st_code read_rule_attribute(void *arg, const struct st_attribute *a)
     const char **text = NULL;
     enum st_field_id field = st_task_field_of(a->attribute);
     if (field == ST_TASK_FIELD_LATE_MS)
-        r->rule->late_s = (int64_t)(st_task_number_in(item->value) / 1000);
+        r->recurring->late_s = (int64_t)(st_task_number_in(item->value) / 1000);
     else if (field == ST_TASK_FIELD_EVERY)
         text = &r->every;
     else if (field == ST_TASK_FIELD_TZ)
@@ -74,37 +74,38 @@ static enum st_code read_rule_attribute(void *arg, const struct st_attribute *a)
     if (text == NULL)
         return ST_OK;
 
-    /* No time counts from before the rule was made, got other times, or was resumed. */
+    /* No time counts from before the recurring task was made, got other times, or was resumed. */
     int64_t written_s = (int64_t)(item->time.ms / 1000);
-    if (written_s > r->rule->since_s)
-        r->rule->since_s = written_s;
+    if (written_s > r->recurring->since_s)
+        r->recurring->since_s = written_s;
 
     *text = st_arena_text(&r->s->arena, item->value);
     return *text != NULL ? ST_OK : ST_NO_MEMORY;
 }
 
 enum st_code st_recurring_read(strata *s, const char *entity, int64_t now_s,
-                               struct st_recurring *rule)
+                               struct st_recurring *recurring)
 {
     struct st_task t;
     enum st_code code = st_task_summary(s, entity, &t);
     if (code != ST_OK)
         return code;
 
-    *rule = (struct st_recurring){.zone = rule->zone, .state = t.state, .is_group = t.is_group};
+    *recurring =
+        (struct st_recurring){.zone = recurring->zone, .state = t.state, .is_group = t.is_group};
     (void)st_take_until(&t.agent, '@');
-    snprintf(rule->copy, sizeof rule->copy, "%.*s", (int)t.agent.n, t.agent.p);
+    snprintf(recurring->copy, sizeof recurring->copy, "%.*s", (int)t.agent.n, t.agent.p);
     if (t.not_before_ms > 0)
-        rule->since_s = (int64_t)((t.not_before_ms - 1) / 1000);
+        recurring->since_s = (int64_t)((t.not_before_ms - 1) / 1000);
 
     struct st_task_id id;
-    snprintf(rule->entity, sizeof rule->entity, "%s", entity);
-    (void)st_task_id_parse(st_str_of(rule->entity), &id);
-    rule->series = st_series_of(id);
+    snprintf(recurring->entity, sizeof recurring->entity, "%s", entity);
+    (void)st_task_id_parse(st_str_of(recurring->entity), &id);
+    recurring->series = st_series_of(id);
 
-    struct schedule_reading r = {s, rule, now_s, .every = "", .zone_name = "", .state = ""};
+    struct schedule_reading r = {s, recurring, now_s, .every = "", .zone_name = "", .state = ""};
     code = st_attribute_each(st_index_kv(s->index), st_str_of(entity), ST_STR(""), ST_STR(""),
-                             &s->read, read_rule_attribute, &r);
+                             &s->read, read_attribute, &r);
     if (code != ST_OK)
         return code;
     if (r.every[0] == '\0')
@@ -112,9 +113,9 @@ enum st_code st_recurring_read(strata *s, const char *entity, int64_t now_s,
 
     struct st_stage_facts facts = {.word = st_str_of(r.state), .has_schedule = true};
     bool paused = t.state == ST_TASK_HELD && st_stage_of(&t, &facts) != STRATA_STAGE_RECURRING;
-    /* If two copies have added the rule with one key, only one of the twins runs. */
-    rule->runs = !paused && !st_task_finished(t.state) && !st_task_folded(&t);
-    st_recurring_parse(rule, st_str_of(r.every), r.zone_name);
+    /* If two copies have added the recurring task with one key, only one of the twins runs. */
+    recurring->runs = !paused && !st_task_finished(t.state) && !st_task_folded(&t);
+    st_recurring_parse(recurring, st_str_of(r.every), r.zone_name);
     return ST_OK;
 }
 

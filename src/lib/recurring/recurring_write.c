@@ -1,20 +1,20 @@
-/* recurring_write.c - what adding and changing a task has to do for a rule. */
+/* recurring_write.c - what adding and changing a task has to do for a recurring task. */
 #include "lib/recurring/recurring.h"
 
 #include <stdio.h>
 
 /* Models fill the arguments that they do not need with "" or 0. For a plain task, that is no change. */
-static bool changes_schedule(const struct st_task_draft *d, bool is_rule)
+static bool changes_schedule(const struct st_task_draft *d, bool recurs)
 {
     for (enum st_field_id field = ST_TASK_FIELD_EVERY; field <= ST_TASK_FIELD_LATE_MS; field++)
-        if (is_rule ? st_draft_has(d, field) : st_draft_sets(d, field))
+        if (recurs ? st_draft_has(d, field) : st_draft_sets(d, field))
             return true;
     return false;
 }
 
 /* The task before the change. */
 struct task_before {
-    bool is_rule, is_occurrence;
+    bool recurs, is_occurrence;
 };
 
 static int read_before(strata *s, const char *entity, struct task_before *out)
@@ -26,7 +26,7 @@ static int read_before(strata *s, const char *entity, struct task_before *out)
     struct st_attribute a;
     struct st_str every;
     enum st_code got = st_task_shown(s, entity, "every", &every, &a);
-    out->is_rule = every.n > 0;
+    out->recurs = every.n > 0;
 
     struct st_task_id id;
     out->is_occurrence = st_task_id_parse(st_str_of(entity), &id) && st_is_occurrence(id);
@@ -35,25 +35,25 @@ static int read_before(strata *s, const char *entity, struct task_before *out)
 
 static int check_times(const struct st_task_draft *d)
 {
-    ST_AUTO(st_recurring_release) struct st_recurring rule = {.runs = false};
+    ST_AUTO(st_recurring_release) struct st_recurring recurring = {.runs = false};
     if (st_draft_sets(d, ST_TASK_FIELD_EVERY))
-        st_recurring_parse(&rule, d->values[ST_TASK_FIELD_EVERY], "UTC");
-    if (rule.fault[0] != '\0') {
-        st_lib_fail(d->s, ST_INVALID, "%s", rule.fault);
+        st_recurring_parse(&recurring, d->values[ST_TASK_FIELD_EVERY], "UTC");
+    if (recurring.fault[0] != '\0') {
+        st_lib_fail(d->s, ST_INVALID, "%s", recurring.fault);
         return st_lib_hint(d->s, "\"0 7 * * 1-5\" is 07:00 on working days, and 2h is every two "
                                  "hours; nothing was recorded");
     }
 
     if (st_draft_sets(d, ST_TASK_FIELD_TZ))
-        st_recurring_parse(&rule, ST_STR("daily"), d->values[ST_TASK_FIELD_TZ].p);
-    if (rule.fault[0] != '\0') {
-        st_lib_fail(d->s, ST_INVALID, "%s", rule.fault);
+        st_recurring_parse(&recurring, ST_STR("daily"), d->values[ST_TASK_FIELD_TZ].p);
+    if (recurring.fault[0] != '\0') {
+        st_lib_fail(d->s, ST_INVALID, "%s", recurring.fault);
         return st_lib_hint(d->s, "give a zone such as --tz Europe/Berlin; --tz UTC needs no data");
     }
     return STRATA_OK;
 }
 
-/* The rule keeps the zone, so that its times are the same on every machine. */
+/* The recurring task keeps the zone, so that its times are the same on every machine. */
 static int choose_zone(struct st_task_draft *d)
 {
     _Static_assert(sizeof d->room[0] >= ST_ZONE_NAME_SIZE, "a draft has room for a zone");
@@ -67,8 +67,9 @@ static int choose_zone(struct st_task_draft *d)
     return STRATA_OK;
 }
 
-/* A rule is on hold, so that no version of Strata hands it out. Its holder could not finish it. */
-static int become_rule(struct st_task_draft *d, const char *entity)
+/* A recurring task is not open, so that no version of Strata hands it out. An agent that has claimed it
+ * could not finish it. */
+static int become_recurring(struct st_task_draft *d, const char *entity)
 {
     int code = entity != NULL ? st_task_held(d->s) : STRATA_OK;
     if (code != STRATA_OK)
@@ -82,8 +83,8 @@ static int become_rule(struct st_task_draft *d, const char *entity)
     return STRATA_OK;
 }
 
-static int check_is_rule(const struct st_task_draft *d, const char *entity,
-                         const struct task_before *before)
+static int check_recurs(const struct st_task_draft *d, const char *entity,
+                        const struct task_before *before)
 {
     strata *s = d->s;
     if (before->is_occurrence) {
@@ -92,35 +93,35 @@ static int check_is_rule(const struct st_task_draft *d, const char *entity,
     }
 
     bool sets_every = st_draft_sets(d, ST_TASK_FIELD_EVERY);
-    if (before->is_rule && !sets_every && st_draft_has(d, ST_TASK_FIELD_EVERY)) {
+    if (before->recurs && !sets_every && st_draft_has(d, ST_TASK_FIELD_EVERY)) {
         st_lib_fail(s, ST_USAGE, "a rule needs its times");
         return st_lib_hint_format(s, "`strata cancel %s` ends it", entity + 1);
     }
-    if (!before->is_rule && !sets_every) {
+    if (!before->recurs && !sets_every) {
         st_lib_fail(s, ST_USAGE, "a task without a schedule has no zone, and is never late");
         return st_lib_hint(s, "give its times, as in --every \"0 7 * * *\" or --every 2h");
     }
     return STRATA_OK;
 }
 
-int st_draft_schedule(struct st_task_draft *d, const char *entity, bool *is_rule)
+int st_draft_schedule(struct st_task_draft *d, const char *entity, bool *recurs)
 {
-    struct task_before before = {.is_rule = false};
+    struct task_before before = {.recurs = false};
     int code = entity != NULL ? read_before(d->s, entity, &before) : STRATA_OK;
-    *is_rule = before.is_rule;
-    if (code != STRATA_OK || !changes_schedule(d, before.is_rule))
+    *recurs = before.recurs;
+    if (code != STRATA_OK || !changes_schedule(d, before.recurs))
         return code;
 
-    *is_rule = true;
-    code = check_is_rule(d, entity, &before);
+    *recurs = true;
+    code = check_recurs(d, entity, &before);
 
-    bool keeps_zone = before.is_rule && !st_draft_has(d, ST_TASK_FIELD_TZ);
+    bool keeps_zone = before.recurs && !st_draft_has(d, ST_TASK_FIELD_TZ);
     if (code == STRATA_OK && !keeps_zone && !st_draft_sets(d, ST_TASK_FIELD_TZ))
         code = choose_zone(d);
     if (code == STRATA_OK)
         code = check_times(d);
-    if (code == STRATA_OK && !before.is_rule)
-        code = become_rule(d, entity);
+    if (code == STRATA_OK && !before.recurs)
+        code = become_recurring(d, entity);
     return code;
 }
 
