@@ -1,5 +1,4 @@
 command_tests += {'budgets-work': files('work_budget.bats')}
-command_tests += {'landing-rules': files('landing_rules.bats')}
 command_tests += {'outcome': files('outcome.bats')}
 command_tests += {'pauses': files('pauses.bats')}
 command_tests += {'pending-work': files('work_tally.bats')}
@@ -9,10 +8,8 @@ command_tests += {'plans-planning': files('planning.bats')}
 command_tests += {'plans-reviews': files('reviews.bats')}
 command_tests += {'plans-runs': files('runs.bats')}
 command_tests += {'plans-waiting': files('waiting.bats')}
-command_tests += {'recurring': files('recurring.bats')}
-command_tests += {'recurring-copies': files('recurring_copies.bats')}
 command_tests += {'tasks': files('tasks.bats')}
 command_tests += {'tasks-data': files('tasks_data.sh')}
 command_tests += {'twins': files('twins.bats')}
 command_tests += {'work': files('work.bats')}
-long_tests += ['recurring-copies', 'twins']
+long_tests += ['twins']

@@ -1,1 +1,2 @@
 # The tests of src/lib/landing/.
+command_tests += {'landing-rules': files('landing_rules.bats')}

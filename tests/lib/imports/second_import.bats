@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # second_import.bats - which tasks a second import updates, and which it leaves alone.
 
-load ../support/helpers
+load ../../support/helpers
 
 setup() {
     program_alone
