@@ -7,3 +7,6 @@ if has_agents
   tests_in_memory += ['request-ids', 'remote-commands', 'remote-hooks', 'remote-leases']
   long_tests += ['remote-leases', 'storm-of-jobs']
 endif
+
+test('remote-stage', executable('test_remote_stage', 'test_remote_stage.c', dependencies: [library_test, jansson],
+    link_with: [program_archive, libstrata], link_args: '-Wl,--wrap=step_run'))

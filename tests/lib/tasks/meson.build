@@ -1,6 +1,7 @@
 library_tests += {'lib-attempts': files('test_lib_attempts.c')}
 library_tests += {'lib-claims': files('test_lib_claims.c')}
 library_tests += {'lib-plans': files('test_lib_plans.c')}
+library_tests += {'lib-stages': files('test_lib_stages.c')}
 library_tests += {'lib-task_fields': files('test_lib_task_fields.c')}
 library_tests += {'lib-tasks': files('test_lib_tasks.c')}
 
