@@ -238,15 +238,24 @@ static void follow_outlook(struct leader_turn *t)
     use_a_free_job(t);
 }
 
-static void hear_outlook(struct leader_turn *t, const struct leader_outlook *n)
+bool outlook_has_ready(const struct leader_outlook *n)
+{
+    return n->ready + n->free_reviews > 0;
+}
+
+bool outlook_may_get_more(const struct leader_outlook *n)
 {
     /* A claim in another channel may be what a task waits for, or count against --at-once. */
     bool may_be_freed = n->claimed_anywhere > 0 && n->ready + n->waiting > 0;
     bool others_work = n->claimed > 0 || n->in_review > n->free_reviews || may_be_freed;
+    return n->is_unread || others_work || n->due_soon > 0;
+}
 
+static void hear_outlook(struct leader_turn *t, const struct leader_outlook *outlook)
+{
     struct leader *l = t->l;
-    l->has_ready = !n->is_unread && n->ready + n->free_reviews > 0;
-    l->may_get_more = n->is_unread || others_work || n->due_soon > 0;
+    l->has_ready = outlook_has_ready(outlook);
+    l->may_get_more = outlook_may_get_more(outlook);
     l->has_outlook = true;
     l->outlook_ms = t->now.awake_ms;
     follow_outlook(t);
@@ -326,7 +335,9 @@ static void begin_turn(struct leader_turn *t)
 static void count_review_try(struct leader_turn *t, uint32_t task)
 {
     struct leader_task *row = task_row(t->l, task);
-    ST_ASSERT(row->review_tries < LEADER_REVIEW_TRIES_MAX);
+    if (row->review_tries == LEADER_REVIEW_TRIES_MAX)
+        return;
+
     row->review_tries++;
     if (row->review_tries < LEADER_REVIEW_TRIES_MAX)
         return;

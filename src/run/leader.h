@@ -67,8 +67,13 @@ struct leader_outlook {
     uint64_t due_soon;                /* deferred to a time in this night */
     uint64_t in_review, free_reviews;
     uint64_t claimed_anywhere; /* in all channels */
-    bool is_unread;
+    bool is_unread;            /* then all counts are 0 */
 };
+
+/* Whether a task or a review is free, but for a brake. */
+bool outlook_has_ready(const struct leader_outlook *n);
+/* Whether one may become free without a person: time will tell, or another agent is at work. */
+bool outlook_may_get_more(const struct leader_outlook *n);
 
 enum leader_event_kind {
     LEADER_BEGIN,
@@ -211,7 +216,7 @@ enum leader_phase {
 };
 
 /* One block of leader_size() bytes without pointers, so it can be copied and hashed. Times are on
- * ST_CLOCK_AWAKE, unless they say otherwise. Only leader*.c write it. */
+ * ST_CLOCK_AWAKE, unless they say otherwise. Others only read it. */
 struct leader {
     struct leader_settings settings;
     struct leader_brakes brakes;
@@ -228,10 +233,8 @@ struct leader {
     bool is_last_ask;  /* nothing was under way before the job was asked */
     bool is_exhausted; /* and it found nothing */
 
-    /* From the last outlook. */
-    bool has_outlook;
-    bool has_ready;    /* a task or a review is free, but for a brake */
-    bool may_get_more; /* without a person: time will tell, or another agent is at work */
+    bool has_outlook; /* that is still fresh */
+    bool has_ready, may_get_more;
 
     struct leader_job jobs[]; /* 2 * settings.jobs; then a struct leader_task for each task */
 };

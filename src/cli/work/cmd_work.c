@@ -1,12 +1,12 @@
 /* cmd_work.c - `work` and `run`: a command for each task, by one worker or by the jobs of a leader. */
 #include "cli/base/remote_open.h"
-#include "cli/work/run_leader.h"
-#include "cli/work/run_outlook.h"
 #include "cli/work/run_preflight.h"
 #include "cli/work/run_proposal.h"
+#include "cli/work/run_screen.h"
 #include "cli/work/run_try.h"
-#include "cli/work/worker.h"
-#include "host/retrying.h"
+#include "cli/work/work_settings.h"
+#include "host/child.h"
+#include "output/task_output.h"
 
 /* These need a leader, work trees, or files in the state. */
 static void refuse_for_server(struct cli *c)
@@ -33,10 +33,52 @@ static int only_try(struct cli *c, const struct work_settings *settings)
     return status != 0 ? status : run_try(c, settings);
 }
 
+static json_t *json_list(char *const *words)
+{
+    json_t *list = json_array();
+    for (; *words != NULL; words++)
+        list = out_json_append(list, cli_string(*words));
+    return list;
+}
+
+static int print_preview(struct cli *c, const struct work_preview *preview)
+{
+    const struct headless_command *command = &preview->command;
+    if (c->json)
+        return cli_pack(c, "{s:o,s:o,s:o,s:o?}", "command", json_list(command->argv), "environment",
+                        json_list(command->environment), "task", out_json_task_name(preview->task),
+                        "input", preview->input != NULL ? cli_string(preview->input) : NULL);
+
+    if (command->environment[0] != NULL)
+        printf("env %s ", cli_shell_line(c, (const char *const *)command->environment));
+    printf("%s\n", cli_shell_line(c, (const char *const *)command->argv));
+
+    if (preview->input != NULL)
+        printf("\n%s\n", preview->input);
+    else
+        cli_note(c, "no task is ready");
+    return 0;
+}
+
+static int only_preview(struct cli *c, const struct work_settings *settings)
+{
+    int status = cli_open(c) != 0 ? c->status : run_preflight(cli_host(c), settings);
+    if (status != 0)
+        return status;
+
+    struct work_preview preview;
+    status = work_preview_make(cli_host(c), settings, &preview);
+    if (status != 0)
+        return status;
+
+    status = print_preview(c, &preview);
+    headless_command_release(&preview.command);
+    return status;
+}
+
 static bool may_start_agent(struct cli *c, const struct work_settings *settings)
 {
-    struct run_outlook outlook = run_outlook_read(c, NULL, NULL);
-    return settings->follows || outlook.has_ready || outlook.may_get_more;
+    return settings->follows || run_may_get_work(cli_host(c), settings);
 }
 
 static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
@@ -44,11 +86,11 @@ static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
     if (cli_open_with_room(c) != 0)
         return c->status;
     if (!settings->is_run || !may_start_agent(c, settings))
-        return run_preflight(c, settings);
+        return run_preflight(cli_host(c), settings);
 
     int status = run_propose_rule(c, settings);
     if (status == 0)
-        status = run_preflight(c, settings);
+        status = run_preflight(cli_host(c), settings);
     return status != 0 ? status : run_try_before_agents(c, settings);
 }
 
@@ -58,21 +100,20 @@ static int cmd_work(struct cli *c)
         refuse_for_server(c);
 
     struct work_settings settings = work_settings_of(c);
-    (void)work_budget_of(c); /* a leader refuses wrong options before it starts a job */
+    struct run_screen screen = {.c = c};
+    settings.display = run_display_on(&screen);
     if (cli_given(c, &opt_work_try))
         return only_try(c, &settings);
-    if (cli_given(c, &opt_work_dry_run)) {
-        int status = cli_open(c) != 0 ? c->status : run_preflight(c, &settings);
-        return status != 0 ? status : work_attempt_show(c, &settings);
-    }
+    if (cli_given(c, &opt_work_dry_run))
+        return only_preview(c, &settings);
 
     cli_refuse_program(c, settings.program, child_check(cli_host(c), settings.program));
     bool leads = settings.has_leader && !cli_given(c, &opt_work_link);
     if (!leads)
-        return work_until_end(c, &settings);
+        return cli_open_with_room(c) != 0 ? c->status : work_until_end(cli_host(c), &settings);
 
     int status = prepare_to_lead(c, &settings);
-    return status != 0 ? status : run_lead(c, &settings);
+    return status != 0 ? status : run_lead(cli_host(c), &settings, work_leader_name(c, &settings));
 }
 
 #define SHARED_OPTIONS                                                                             \

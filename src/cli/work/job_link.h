@@ -8,6 +8,7 @@
 #ifndef ST_CLI_JOB_LINK_H
 #define ST_CLI_JOB_LINK_H
 
+#include "run/verdict.h"
 #include "strata.h"
 
 struct job_order {
@@ -18,25 +19,12 @@ struct job_order {
     char taker[STRATA_AGENT_SIZE_MAX + 1]; /* the job also takes what is assigned to this name */
 };
 
-enum job_news {
-    JOB_NOTHING,
-    JOB_BEGAN,
-    /* The ends. */
-    JOB_SUCCEEDED,
-    JOB_FAILED, /* it has used an attempt; a review has no verdict */
-    JOB_NOT_NOW,
-    JOB_CALLED_OFF, /* the task was cancelled, lost or given back, which says nothing of the agent */
-};
-
 #define JOB_REASON_SIZE 400
 
 struct job_report {
-    enum job_news news;
+    struct job_outcome outcome;
     char task[STRATA_TASK_SIZE];
     char reason[JOB_REASON_SIZE]; /* of JOB_FAILED and JOB_NOT_NOW */
-    bool lost_claim;              /* during the run, as when the agent has released the task */
-    bool was_quick;               /* it failed by itself, before it could have done much */
-    uint64_t until_ms;            /* of JOB_NOT_NOW, on the wall clock; 0: no time was named */
     uint64_t amount;
     int status; /* not 0: the job has said why it cannot go on, and exits with this */
 };

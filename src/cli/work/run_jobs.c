@@ -1,7 +1,6 @@
 /* run_jobs.c - see run_jobs.h. */
 #include "cli/work/run_jobs.h"
 
-#include "cli/work/work_settings.h"
 #include "store/system/process_link.h"
 
 #include <errno.h>
@@ -10,7 +9,7 @@
 /* Leaves room for "-reviewer-N" in an agent's name. */
 #define NAME_KEPT (STRATA_AGENT_SIZE_MAX - 16)
 
-size_t run_own_command(struct cli *c, const char *command, const char **argv)
+size_t run_own_command(struct host *h, const char *command, const char **argv)
 {
     static char program[ST_PATH_SIZE];
     if (program[0] == '\0' && !st_program_path(program))
@@ -19,24 +18,24 @@ size_t run_own_command(struct cli *c, const char *command, const char **argv)
     size_t count = 0;
     argv[count++] = program;
     argv[count++] = command;
-    if (c->dir != NULL) {
+    if (h->dir != NULL) {
         argv[count++] = "--dir";
-        argv[count++] = c->dir;
+        argv[count++] = h->dir;
     }
-    if (c->state_dir != NULL) {
+    if (h->open_options.state_dir != NULL) {
         argv[count++] = "--state-dir";
-        argv[count++] = c->state_dir;
+        argv[count++] = h->open_options.state_dir;
     }
     return count;
 }
 
-static bool take_name(struct cli *c, struct run_job *job, const char *name)
+static bool take_name(struct host *h, struct run_job *job, const char *name)
 {
     const struct st_env *env = st_env_posix();
     for (unsigned number = 1;; number++) {
         (void)snprintf(job->name, sizeof job->name, "%.*s-%s-%u", NAME_KEPT, name,
                        job->reviews ? "reviewer" : "job", (uint16_t)number);
-        struct st_pathname path = st_path_in(strata_state_dir(c->s), "work/name-%s", job->name);
+        struct st_pathname path = st_path_in(strata_state_dir(h->s), "work/name-%s", job->name);
         (void)st_directory_make_above(path.text, 0777);
         job->name_fd = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
         if (job->name_fd < 0) {
@@ -53,52 +52,45 @@ static bool take_name(struct cli *c, struct run_job *job, const char *name)
     }
 }
 
-static size_t add_options(const struct cli *c, const char **argv, size_t count)
+static size_t count_words(const char *const *words)
 {
-    for (const struct cli_given_option *given = c->given; given->option != NULL; given++) {
-        const struct cli_option *o = given->option;
-        bool is_given_anew =
-            o == &opt_agent || o == &opt_sub_agent || o == &opt_dir || o == &opt_state_dir;
-        if (is_given_anew || (o->traits & CLI_OPTION_REPEATS) != 0)
-            continue;
+    size_t count = 0;
+    while (words[count] != NULL)
+        count++;
+    return count;
+}
 
-        argv[count++] = o->name;
-        if (o->arg != NULL)
-            argv[count++] = given->value;
-    }
-    for (size_t i = 0; i < c->repeat_count; i++) {
-        argv[count++] = c->repeated_options[i]->name;
-        argv[count++] = c->repeated[i];
-    }
+static size_t add_words(const char **argv, size_t count, const char *const *words)
+{
+    for (; *words != NULL; words++)
+        argv[count++] = *words;
     return count;
 }
 
 /* The caller frees the list. NULL with errno. */
-static const char **command_of(struct cli *c, const struct run_job *job, const char *link)
+static const char **command_of(struct host *h, const struct work_settings *settings,
+                               const struct run_job *job, const char *link)
 {
-    size_t option_words = 2 * (sizeof c->given / sizeof *c->given + c->repeat_count);
-    const char **argv = calloc(RUN_OWN_WORDS_MAX + option_words + c->arg_count + 8, sizeof *argv);
+    const char *const own[] = {"--agent", job->name, "--job-link", link, NULL};
+    size_t words_max = RUN_OWN_WORDS_MAX + count_words(settings->job_options) + count_words(own) +
+                       count_words(settings->job_arguments);
+    const char **argv = calloc(words_max + 1, sizeof *argv);
     if (argv == NULL)
         return NULL;
 
-    size_t count = add_options(c, argv, run_own_command(c, c->command->name, argv));
-    argv[count++] = opt_agent.name;
-    argv[count++] = job->name;
-    argv[count++] = opt_work_link.name;
-    argv[count++] = link;
-    for (size_t i = 0; i < c->arg_count; i++) {
-        if (i == c->args_before_dashes)
-            argv[count++] = "--";
-        argv[count++] = c->args[i];
-    }
+    size_t count = run_own_command(h, settings->is_run ? "run" : "work", argv);
+    count = add_words(argv, count, settings->job_options);
+    count = add_words(argv, count, own);
+    (void)add_words(argv, count, settings->job_arguments);
     return argv;
 }
 
-bool run_job_start(struct cli *c, struct run_job *job, const char *name)
+bool run_job_start(struct host *h, const struct work_settings *settings, struct run_job *job,
+                   const char *name)
 {
     static const char *const of_leader[] = {"STRATA_INCARNATION", "STRATA_SESSION_AGENT", NULL};
     int ends[2];
-    if (!take_name(c, job, name))
+    if (!take_name(h, job, name))
         return false;
     if (!st_link_open(ends)) {
         st_fd_close(&job->name_fd);
@@ -108,7 +100,7 @@ bool run_job_start(struct cli *c, struct run_job *job, const char *name)
     /* In a session of its own, the job does not get the terminal's Ctrl-C. */
     char link[16];
     (void)snprintf(link, sizeof link, "%d", ends[1]);
-    const char **argv = command_of(c, job, link);
+    const char **argv = command_of(h, settings, job, link);
     job->process = (struct st_process){.kind = ST_PROCESS_DETACHED,
                                        .argv = argv,
                                        .environment = {of_leader},
@@ -118,7 +110,7 @@ bool run_job_start(struct cli *c, struct run_job *job, const char *name)
     st_fd_close(&ends[1]);
 
     job->link = ends[0];
-    job->state = started ? JOB_IDLE : JOB_ABSENT;
+    job->runs = started;
     if (!started) {
         st_fd_close(&job->link);
         st_fd_close(&job->name_fd);
@@ -128,18 +120,18 @@ bool run_job_start(struct cli *c, struct run_job *job, const char *name)
 
 void run_job_dismiss(struct run_job *job)
 {
-    if (job->state != JOB_ABSENT)
+    if (job->runs)
         st_fd_close(&job->link);
 }
 
 int run_job_finish(struct run_job *job)
 {
-    if (job->state == JOB_ABSENT)
+    if (!job->runs)
         return 0;
 
     run_job_dismiss(job);
     st_process_finish(&job->process);
     st_fd_close(&job->name_fd);
-    job->state = JOB_ABSENT;
+    job->runs = false;
     return job->process.status;
 }

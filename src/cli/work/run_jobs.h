@@ -5,32 +5,29 @@
 #ifndef ST_CLI_RUN_JOBS_H
 #define ST_CLI_RUN_JOBS_H
 
-#include "cli/base/cli.h"
 #include "cli/work/job_link.h"
+#include "run/run.h"
 #include "store/system/process.h"
 
-enum run_job_state { JOB_ABSENT, JOB_IDLE, JOB_ASKED, JOB_BUSY };
-
 struct run_job {
-    enum run_job_state state;
+    bool runs;
     bool reviews; /* no agent reviews its own work, so reviewers have other names */
     char name[STRATA_AGENT_SIZE_MAX + 1];
     int link, name_fd;
     struct st_process process;
-    char task[STRATA_TASK_SIZE];
-    uint64_t asked_ms; /* on ST_CLOCK_AWAKE */
 };
 
 /* Names it NAME-job-N or NAME-reviewer-N, with the lowest N that no leader on this copy uses.
  * False with errno. */
-bool run_job_start(struct cli *c, struct run_job *job, const char *name);
+bool run_job_start(struct host *h, const struct work_settings *settings, struct run_job *job,
+                   const char *name);
 /* Tells it to give its task back and exit. */
 void run_job_dismiss(struct run_job *job);
 /* Waits for its end, and returns its exit status. */
 int run_job_finish(struct run_job *job);
 
 /* Adds this program, COMMAND and the options that say which workspace is meant. Returns the count. */
-size_t run_own_command(struct cli *c, const char *command, const char **argv);
+size_t run_own_command(struct host *h, const char *command, const char **argv);
 #define RUN_OWN_WORDS_MAX 6
 
 #endif

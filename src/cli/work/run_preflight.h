@@ -2,7 +2,7 @@
 #ifndef ST_CLI_RUN_PREFLIGHT_H
 #define ST_CLI_RUN_PREFLIGHT_H
 
-#include "cli/work/work_settings.h"
+#include "run/run.h"
 #include "trees/task_tree.h"
 
 #define RUN_NO_TARGET "tasks are to land on %s, but there is no such branch"
@@ -13,19 +13,19 @@
 /* Sets t->start, and fetches it if it is a remote's. */
 bool run_target_exists(struct own_tree *t);
 
-/* Where the person has called us, below the top `root`: "packages/web" or "". See cli_format(). */
-const char *run_current_folder(struct cli *c, const char *root);
+/* Where the person has called us, below the top `root`: "packages/web" or "". See host_format(). */
+const char *run_current_folder(struct host *h, const char *root);
 
-/* Sentences from cli_format(); NULL: there is no such work. */
+/* Sentences from host_format(); NULL: there is no such work. */
 struct unseen_work {
     const char *commits, *files;
 };
 
 /* After run_target_exists(). */
-struct unseen_work run_unseen_work(struct cli *c, struct own_tree *t);
+struct unseen_work run_unseen_work(struct host *h, struct own_tree *t);
 
 /* Refuses a target that does not exist, and names the person's work that no agent would see.
  * Returns 0 or an exit status. */
-int run_preflight(struct cli *c, const struct work_settings *settings);
+int run_preflight(struct host *h, const struct work_settings *settings);
 
 #endif

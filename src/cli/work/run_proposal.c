@@ -205,7 +205,8 @@ int run_propose_rule(struct cli *c, const struct work_settings *settings)
     if (head == NULL || strncmp(head, "refs/heads/", strlen("refs/heads/")) != 0)
         return 0;
 
-    struct project project = {.c = c, .root = root, .folder = run_current_folder(c, root)};
+    struct project project = {
+        .c = c, .root = root, .folder = run_current_folder(cli_host(c), root)};
     strata_landing_change rule = {.size = sizeof rule, .target = head + strlen("refs/heads/")};
     read_project(&project, &rule);
     tree_caller_release(&project.caller);

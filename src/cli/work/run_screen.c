@@ -102,7 +102,7 @@ static void add_event_text(struct st_buf *out, const struct run_event *event, co
         st_buf_printf(out, ": %s", say_cut(rest.p, rest.n, TEXT_SIZE_MAX).text);
 }
 
-void run_screen_event(struct cli *c, const struct run_event *event)
+static void print_event(struct cli *c, const struct run_event *event)
 {
     bool live = is_live(c);
     bool is_in_live_lines = event->kind == RUN_STARTED || event->kind == RUN_REVIEWING ||
@@ -124,27 +124,24 @@ void run_screen_event(struct cli *c, const struct run_event *event)
     write_at_once(c, &line);
 }
 
-void run_screen_count_cost(struct cli *c, const struct agent_costs *costs)
+static void note_event(struct cli *c, const struct run_event *event)
 {
-    /* The most telling measure that the client has. */
-    static const struct {
-        enum cost_measure measure;
-        const char *counter;
-    } counters[] = {{COST_DOLLARS, ST_COST_COUNTER_PREFIX "USD"},
-                    {COST_TOKENS, ST_COST_COUNTER_PREFIX "tokens"},
-                    {COST_REQUESTS, ST_COST_COUNTER_PREFIX "requests"}};
+    char until[OUT_STAMP_SIZE] = "";
+    if (event->until_ms != 0)
+        out_stamp(event->until_ms, until);
 
-    for (size_t i = 0; i < sizeof counters / sizeof *counters; i++) {
-        uint64_t amount = MIN(agent_costs_sum(costs, counters[i].measure), STRATA_DELTA_MAX);
-        if (amount == 0)
-            continue;
+    if (event->text != NULL)
+        cli_note(c, "%s%s%s", event->text, event->until_ms != 0 ? "; paused until " : "", until);
+}
 
-        strata_op op = {
-            .kind = STRATA_COUNT, .entity = counters[i].counter, .delta = (int64_t)amount};
-        if (strata_write(c->s, &op, 1, STRATA_NO_FLUSH, NULL, NULL) != STRATA_OK)
-            cli_warn(c, "the report will lack a cost: %s", strata_last_error(c->s)->message);
-        return;
-    }
+static void show(void *arg, const struct run_event *event)
+{
+    struct run_screen *screen = arg;
+    if (cli_is(screen->c, "run"))
+        print_event(screen->c, event);
+    else
+        note_event(screen->c, event);
+    (void)cli_flush(screen->c);
 }
 
 /* --- the leader's screen ---------------------------------------------------------------------- */
@@ -156,16 +153,24 @@ static void note_run(struct cli *c, struct report_period period)
                  strerror(errno));
 }
 
-void run_screen_begin(struct cli *c, struct run_screen *screen)
+static void begin(void *arg)
 {
-    *screen = (struct run_screen){.since_ms = out_now_ms(), .live = is_live(c)};
+    struct run_screen *screen = arg;
+    struct cli *c = screen->c;
+    if (!cli_is(c, "run"))
+        return;
+
+    screen->since_ms = out_now_ms();
+    screen->live = is_live(c);
     note_run(c, (struct report_period){screen->since_ms, 0});
     if (screen->live)
         run_live_begin(c->s, screen);
 }
 
-void run_screen_draw(struct cli *c, struct run_screen *screen)
+static void draw(void *arg)
 {
+    struct run_screen *screen = arg;
+    struct cli *c = screen->c;
     if (!screen->live)
         return;
 
@@ -180,8 +185,13 @@ void run_screen_draw(struct cli *c, struct run_screen *screen)
     write_at_once(c, &frame);
 }
 
-void run_screen_end(struct cli *c, struct run_screen *screen)
+static void end(void *arg)
 {
+    struct run_screen *screen = arg;
+    struct cli *c = screen->c;
+    if (!cli_is(c, "run"))
+        return;
+
     json_decref(screen->costs_before);
     screen->costs_before = NULL;
     if (screen->live)
@@ -199,4 +209,38 @@ void run_screen_end(struct cli *c, struct run_screen *screen)
         (void)putchar('\n');
         report_put(stdout, report);
     }
+}
+
+/* --- a worker's part -------------------------------------------------------------------------- */
+
+static void count_attempt(void *arg, const char *task, enum work_outcome outcome)
+{
+    struct run_screen *screen = arg;
+    work_tally_add(&screen->tally, task, outcome);
+}
+
+static void flush(void *arg)
+{
+    struct run_screen *screen = arg;
+    (void)cli_flush(screen->c);
+}
+
+static void sum_up(void *arg)
+{
+    struct run_screen *screen = arg;
+    if (!cli_is(screen->c, "run"))
+        work_tally_print(&screen->tally, screen->c);
+    work_tally_release(&screen->tally);
+}
+
+struct run_display run_display_on(struct run_screen *screen)
+{
+    return (struct run_display){.screen = screen,
+                                .show = show,
+                                .begin = begin,
+                                .draw = draw,
+                                .end = end,
+                                .count = count_attempt,
+                                .flush = flush,
+                                .sum_up = sum_up};
 }

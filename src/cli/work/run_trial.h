@@ -1,5 +1,5 @@
 /*
- * run_trial.h - what the files run_try*.c share.
+ * run_trial.h - finds out whether a run would work, before any agent is paid.
  *
  * A trial goes through *points*, such as the budget or the check. It uses one work tree beside those
  * of the tasks (task_tree.h), and there it has
@@ -11,7 +11,7 @@
 #ifndef ST_CLI_RUN_TRIAL_H
 #define ST_CLI_RUN_TRIAL_H
 
-#include "cli/work/work_settings.h"
+#include "run/run.h"
 #include "trees/task_tree.h"
 
 enum trial_result {
@@ -39,23 +39,27 @@ struct trial_rule {
 };
 
 struct trial {
-    struct cli *c;
+    struct host *h;
     const struct work_settings *settings;
-    bool is_asked_for; /* by --try */
+    bool is_asked_for;   /* by --try */
+    bool names_commands; /* in a note, while they run */
+    /* Returns 0, or an exit status that ends the trial. */
+    int (*show)(struct trial *t, const struct trial_point *point);
+    void *arg;
+
+    /* The caller zeroes the rest. */
     struct task_trees trees;
     const struct trial_rule *rule; /* the one that is being tried, or NULL */
-
-    json_t *points; /* for --json */
     size_t failures;
     bool has_named_borrowing;
     int status; /* not 0: the trial is over, and the run ends with this */
 };
 
-/* --- run_try_points.c ------------------------------------------------------------------------- */
+/* --- run_try.c -------------------------------------------------------------------------------- */
 
+/* Goes through all points. Then see `status` and `failures`. */
+void trial_run(struct trial *t);
 void trial_tell(struct trial *t, struct trial_point point);
-/* The end of what a command has printed, as valid text; see cli_format(). */
-const char *trial_last_lines(struct trial *t, struct st_str output);
 
 /* --- run_try_client.c ------------------------------------------------------------------------- */
 
@@ -87,6 +91,8 @@ void trial_signals_catch(void);
 void trial_signals_release(void);
 bool trial_is_interrupted(void);
 
+/* The end of what a command has printed, as valid text; see host_format(). */
+const char *trial_last_lines(struct trial *t, struct st_str output);
 /* Runs the command, and ends its process group. The caller adds the point's name and its remedy. */
 struct trial_point trial_command_run(struct trial *t, const struct trial_command *command);
 

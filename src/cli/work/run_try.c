@@ -1,6 +1,4 @@
 /* run_try.c - the order of a trial's points, and what follows from them; see run_trial.h. */
-#include "cli/work/run_try.h"
-
 #include "cli/work/run_trial.h"
 
 /* Each rule costs a set-up and a check. A plan whose every task has its own would take a night. */
@@ -14,12 +12,25 @@ struct trial_rules {
     bool has_unknown, has_bare_check, has_more;
 };
 
+void trial_tell(struct trial *t, struct trial_point point)
+{
+    /* A command that a signal has ended says nothing about the project. */
+    if (t->status != 0 || trial_is_interrupted())
+        return;
+
+    if (point.result >= TRIAL_FAILED)
+        t->failures++;
+    t->status = t->show(t, &point);
+}
+
 static int note_task(void *titles, const strata_task *task)
 {
     if (task->group)
         return STRATA_OK;
-    return json_object_set_new(titles, task->id, cli_string(task->title)) == 0 ? STRATA_OK
-                                                                               : STRATA_NO_MEMORY;
+    return json_object_set_new(titles, task->id, out_json_text(task->title, strlen(task->title))) ==
+                   0
+               ? STRATA_OK
+               : STRATA_NO_MEMORY;
 }
 
 static bool is_same_rule(const struct tree_rules *a, const struct tree_rules *b)
@@ -57,7 +68,7 @@ static bool keep_if_new(struct trial_rules *rules, const struct trial_rule *rule
 static int add_rule(struct trial *t, struct trial_rules *rules, const char *task, const char *title)
 {
     struct trial_rule found = {.task = task, .title = title};
-    int code = tree_rules_read(t->c->s, task, t->settings->setup, &found.parts);
+    int code = tree_rules_read(t->h->s, task, t->settings->setup, &found.parts);
     if (code != STRATA_OK)
         return code;
 
@@ -74,8 +85,8 @@ static int add_rule(struct trial *t, struct trial_rules *rules, const char *task
 /* The rules borrow from `titles`, which gets those of the ready tasks by their ids. */
 static int find_rules(struct trial *t, json_t *titles, struct trial_rules *rules)
 {
-    strata_task_query query = work_query(t->c, NULL);
-    int code = strata_task_each(t->c->s, &query, note_task, titles);
+    strata_task_query query = work_query(t->settings, NULL);
+    int code = strata_task_each(t->h->s, &query, note_task, titles);
     if (code == STRATA_OK)
         code = add_rule(t, rules, NULL, NULL);
 
@@ -110,7 +121,7 @@ static void name_untried(struct trial *t, const struct trial_rules *rules)
 
     if (rules->has_more)
         tell_of_rules(t, TRIAL_WARNING,
-                      cli_format(t->c, "only the first %d rules are tried", RULES_MAX),
+                      host_format(t->h, "only the first %d rules are tried", RULES_MAX),
                       "choose fewer tasks with --channel");
 }
 
@@ -122,7 +133,7 @@ static bool goes_on(void *arg)
 
 static struct own_tree tree_of(struct trial *t, const struct trial_rule *rule)
 {
-    return (struct own_tree){.s = t->c->s,
+    return (struct own_tree){.s = t->h->s,
                              .trees = &t->trees,
                              .task = "trial",
                              .target = rule->parts.rule.target,
@@ -169,11 +180,11 @@ static void try_repository(struct trial *t)
     struct trial_rules rules = {0};
     int code = find_rules(t, titles, &rules);
     if (code != STRATA_OK)
-        t->status = cli_fail(t->c, code);
+        t->status = host_fail(t->h, code);
     if (t->is_asked_for)
         name_untried(t, &rules);
 
-    if (task_trees_find(cli_host(t->c), &t->trees))
+    if (task_trees_find(t->h, &t->trees))
         try_rules(t, &rules);
     else if (t->is_asked_for)
         tell_of_rules(t, TRIAL_FAILED, "there is no place for work trees",
@@ -184,7 +195,7 @@ static void try_repository(struct trial *t)
     json_decref(titles);
 }
 
-static void try_all(struct trial *t)
+void trial_run(struct trial *t)
 {
     trial_signals_catch();
     trial_of_client(t);
@@ -195,41 +206,4 @@ static void try_all(struct trial *t)
 
     if (trial_is_interrupted())
         t->status = STATUS_INTERRUPTED;
-}
-
-int run_try(struct cli *c, const struct work_settings *settings)
-{
-    struct trial t = {.c = c, .settings = settings, .is_asked_for = true, .points = cli_array(c)};
-    try_all(&t);
-    if (t.status != 0)
-        return t.status;
-
-    bool would_work = t.failures == 0;
-    int status = 0;
-    if (c->json)
-        status = cli_pack(c, "{s:b,s:O}", "would_work", would_work, "points", t.points);
-    else if (!c->quiet)
-        say_line(stdout, "The run would %s.", would_work ? "work" : "not work");
-
-    if (status != 0)
-        return status;
-    return would_work ? 0 : 1;
-}
-
-int run_try_before_agents(struct cli *c, const struct work_settings *settings)
-{
-    struct trial t = {.c = c, .settings = settings};
-    try_all(&t);
-    if (t.status != 0 || t.failures == 0)
-        return t.status;
-
-    if (!c->json && cli_can_ask()) {
-        say_put(stderr, "Unless a task mends this, no work may land. Start the agents anyway?");
-        enum cli_answer answer = cli_confirm_in_time();
-        if (answer != CLI_ANSWER_NONE)
-            return answer == CLI_ANSWER_YES ? 0 : 1;
-    }
-
-    cli_warn(c, "the run goes on, since a task may be the fix");
-    return 0;
 }

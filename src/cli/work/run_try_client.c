@@ -6,15 +6,15 @@
 
 void trial_of_client(struct trial *t)
 {
-    struct cli *c = t->c;
+    struct host *h = t->h;
     const char *program = t->settings->program;
     struct trial_point point = {.name = "client",
-                                .text = cli_format(c, "%s is installed", program)};
+                                .text = host_format(h, "%s is installed", program)};
 
-    int error = child_check(cli_host(c), program);
+    int error = child_check(h, program);
     if (error != 0) {
         point.result = TRIAL_HOPELESS;
-        point.text = cli_format(c, "cannot run %s: %s", program, strerror(error));
+        point.text = host_format(h, "cannot run %s: %s", program, strerror(error));
         point.remedy = "install it, or add its directory to PATH";
     }
     trial_tell(t, point);
@@ -29,14 +29,14 @@ static const char *units_of(const struct client *client)
 
 static struct trial_point wrong_unit(struct trial *t, const struct work_budget *budget)
 {
-    struct cli *c = t->c;
+    struct host *h = t->h;
     const struct client *client = t->settings->client;
     struct trial_point point = {
         .name = "budget",
-        .text = cli_format(c, "%s reports its cost only in %s, so it cannot count against %s",
-                           t->settings->program, units_of(client), budget->name)};
+        .text = host_format(h, "%s reports its cost only in %s, so it cannot count against %s",
+                            t->settings->program, units_of(client), budget->name)};
 
-    if (cli_given(c, &opt_work_up_to)) {
+    if (budget->amount_is_fixed) {
         point.result = TRIAL_WARNING;
         point.remedy = "each task keeps all of --up-to set aside, until `strata spend settle`";
         return point;
@@ -44,42 +44,42 @@ static struct trial_point wrong_unit(struct trial *t, const struct work_budget *
 
     bool rate_helps = headless_client_reports(client, COST_DOLLARS);
     point.result = TRIAL_HOPELESS;
-    point.remedy = cli_format(c, "use a budget in %s, or %s", units_of(client),
-                              rate_helps ? "say with --rate what a dollar is in the budget's unit"
-                                         : "count a fixed amount for each task with --up-to");
+    point.remedy = host_format(h, "use a budget in %s, or %s", units_of(client),
+                               rate_helps ? "say with --rate what a dollar is in the budget's unit"
+                                          : "count a fixed amount for each task with --up-to");
     return point;
 }
 
 static struct trial_point fitting_unit(struct trial *t, const struct work_budget *budget)
 {
-    struct cli *c = t->c;
+    struct host *h = t->h;
     const char *program = t->settings->program;
     if (t->settings->client == NULL)
         return (struct trial_point){
             .name = "budget",
-            .text = cli_format(c, "%s has room; only a run shows whether %s prints its cost",
-                               budget->name, program)};
+            .text = host_format(h, "%s has room; only a run shows whether %s prints its cost",
+                                budget->name, program)};
 
     return (struct trial_point){
         .name = "budget",
-        .text = cli_format(c, "%s has room, and %s reports its unit", budget->name, program)};
+        .text = host_format(h, "%s has room, and %s reports its unit", budget->name, program)};
 }
 
 void trial_of_budget(struct trial *t)
 {
-    struct cli *c = t->c;
-    struct work_budget budget = work_budget_of(c);
+    struct host *h = t->h;
+    struct work_budget budget = work_budget_of(h, &t->settings->budget);
     if (budget.name == NULL)
         return;
 
     struct trial_point failure = {
         .name = "budget", .result = TRIAL_FAILED, .remedy = "see: strata budget"};
     if (work_budget_check(&budget, NULL) != STRATA_OK) {
-        failure.text = cli_format(c, "%s", strata_last_error(c->s)->message);
+        failure.text = host_format(h, "%s", strata_last_error(h->s)->message);
     } else if (budget.amount > budget.ask_above) {
-        failure.text = cli_format(c, "a task may cost %s, but a person approves above %s",
-                                  strata_amount_text(budget.amount).text,
-                                  strata_amount_text(budget.ask_above).text);
+        failure.text = host_format(h, "a task may cost %s, but a person approves above %s",
+                                   strata_amount_text(budget.amount).text,
+                                   strata_amount_text(budget.ask_above).text);
         failure.remedy = "use a lower --up-to, or another budget";
     }
 

@@ -7,7 +7,8 @@
 #include <errno.h>
 #include <signal.h>
 
-#define LOOK_MS 100
+#define LOOK_MS        100
+#define TAIL_LINES_MAX 20
 /* Before a run, a command is named only if the person would begin to wonder. */
 #define WONDER_MS 2000
 /* More than the lines that are shown. Bytes. */
@@ -47,17 +48,36 @@ static void keep_end(void *arg, int stream, struct st_str bytes)
     }
 }
 
+const char *trial_last_lines(struct trial *t, struct st_str output)
+{
+    while (output.n > 0 && output.p[output.n - 1] == '\n')
+        output.n--;
+
+    size_t start = output.n;
+    for (size_t lines = 0; start > 0; start--)
+        if (output.p[start - 1] == '\n' && ++lines == TAIL_LINES_MAX)
+            break;
+    st_take_front(&output, start);
+
+    const char *tail = "";
+    while (output.n > 0) {
+        struct st_str line = st_take_until(&output, '\n');
+        tail = host_format(t->h, "%s%s\n", tail, say_cut(line.p, line.n, SAY_CUT_MAX).text);
+    }
+    return tail;
+}
+
 /* False: its time is over, or a signal has come. */
 static bool await_end(struct trial *t, const struct trial_command *command, struct st_process *p)
 {
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     uint64_t name_after_ms = t->is_asked_for ? 0 : WONDER_MS;
-    bool will_name = !t->c->json && (t->is_asked_for || st_is_terminal(stderr));
+    bool will_name = t->names_commands;
 
     do {
         uint64_t spent_ms = st_clock_ms(ST_CLOCK_AWAKE) - since_ms;
         if (will_name && spent_ms >= name_after_ms) {
-            cli_note(t->c, "trying %s in a fresh work tree: %s", command->name, command->line);
+            host_note(t->h, "trying %s in a fresh work tree: %s", command->name, command->line);
             will_name = false;
         }
         if (trial_is_interrupted() || spent_ms >= command->timeout_ms)
@@ -87,13 +107,13 @@ static void end_group(struct st_process *p, struct st_watchdog *watchdog)
 
 struct trial_point trial_command_run(struct trial *t, const struct trial_command *command)
 {
-    struct cli *c = t->c;
-    const char *subject = cli_format(c, "%s `%s`", command->name, command->line);
+    struct host *h = t->h;
+    const char *subject = host_format(h, "%s `%s`", command->name, command->line);
     struct trial_point point = {.result = TRIAL_FAILED};
 
     /* One stream keeps the order of the lines. */
     const char *const argv[] = {"/bin/sh", "-c",
-                                cli_format(c, "exec </dev/null 2>&1; %s", command->line), NULL};
+                                host_format(h, "exec </dev/null 2>&1; %s", command->line), NULL};
     ST_AUTO(st_buf_release) struct st_buf output = {.alloc = st_alloc_libc()};
     struct st_process p = {.kind = ST_PROCESS_DETACHED,
                            .argv = argv,
@@ -103,7 +123,7 @@ struct trial_point trial_command_run(struct trial *t, const struct trial_command
                            .arg = &output};
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     if (!st_process_start(&p)) {
-        point.text = cli_format(c, "%s could not start: %s", subject, strerror(errno));
+        point.text = host_format(h, "%s could not start: %s", subject, strerror(errno));
         return point;
     }
 
@@ -122,17 +142,17 @@ struct trial_point trial_command_run(struct trial *t, const struct trial_command
 
     uint64_t shown_ms = has_ended ? point.duration_ms : command->timeout_ms;
     const char *span =
-        shown_ms < 1000 ? "less than 1 s" : cli_format(c, "%s", say_span(shown_ms).text);
+        shown_ms < 1000 ? "less than 1 s" : host_format(h, "%s", say_span(shown_ms).text);
     if (has_ended && p.status == 0) {
         point.result = TRIAL_OK;
-        point.text = cli_format(c, "%s passes in %s", subject, span);
+        point.text = host_format(h, "%s passes in %s", subject, span);
         return point;
     }
 
     point.output = trial_last_lines(t, st_buf_str(&output));
     point.text = has_ended
-                     ? cli_format(c, "%s fails on %s in a fresh work tree: status %d after %s",
-                                  subject, t->rule->parts.rule.target, p.status, span)
-                     : cli_format(c, "%s did not end within %s", subject, span);
+                     ? host_format(h, "%s fails on %s in a fresh work tree: status %d after %s",
+                                   subject, t->rule->parts.rule.target, p.status, span)
+                     : host_format(h, "%s did not end within %s", subject, span);
     return point;
 }

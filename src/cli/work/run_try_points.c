@@ -1,27 +1,14 @@
-/* run_try_points.c - how a trial tells a person about one point. */
+/* run_try_points.c - shows the points of a trial, and asks whether a run is to go on; see run_try.h. */
+#include "cli/work/run_try.h"
+
 #include "cli/work/run_trial.h"
 
-#define TAIL_LINES_MAX 20
 /* Lines below a point begin where its text does. */
 #define INDENT "                  "
 
-const char *trial_last_lines(struct trial *t, struct st_str output)
+static struct cli *cli_of(const struct trial *t)
 {
-    while (output.n > 0 && output.p[output.n - 1] == '\n')
-        output.n--;
-
-    size_t start = output.n;
-    for (size_t lines = 0; start > 0; start--)
-        if (output.p[start - 1] == '\n' && ++lines == TAIL_LINES_MAX)
-            break;
-    st_take_front(&output, start);
-
-    const char *tail = "";
-    while (output.n > 0) {
-        struct st_str line = st_take_until(&output, '\n');
-        tail = cli_format(t->c, "%s%s\n", tail, say_cut(line.p, line.n, SAY_CUT_MAX).text);
-    }
-    return tail;
+    return t->h->front_end;
 }
 
 static const char *result_word(enum trial_result result)
@@ -45,7 +32,7 @@ static void print_point(struct trial *t, const struct trial_point *point)
     print_output(stdout, INDENT, point->output);
     if (point->remedy != NULL)
         say_line(stdout, INDENT "remedy: %s", point->remedy);
-    (void)cli_flush(t->c);
+    (void)cli_flush(cli_of(t));
 }
 
 static void set_text(json_t *object, const char *key, const char *text)
@@ -68,40 +55,86 @@ static void add_json(struct trial *t, const struct trial_point *point)
         json_t *duration = json_integer((json_int_t)point->duration_ms);
         out_need_memory(json_object_set_new(entry, "duration_ms", duration) == 0);
     }
-    out_need_memory(cli_append(t->points, entry) == 0);
+    out_need_memory(cli_append(t->arg, entry) == 0);
 }
 
 static void warn(struct trial *t, const struct trial_point *point)
 {
-    cli_warn(t->c, "%s", point->text);
-    if (!t->c->json)
+    cli_warn(cli_of(t), "%s", point->text);
+    if (!cli_of(t)->json)
         print_output(stderr, "  ", point->output);
     if (point->remedy != NULL)
-        cli_note(t->c, "%s", point->remedy);
+        cli_note(cli_of(t), "%s", point->remedy);
 }
 
-static void refuse_run(struct trial *t, const struct trial_point *point)
+/* With --try. */
+static int show_each(struct trial *t, const struct trial_point *point)
 {
-    if (!t->c->json)
-        print_output(stderr, "  ", point->output);
-    t->status = cli_error(t->c, STRATA_INVALID, point->remedy, "%s", point->text);
+    struct cli *c = cli_of(t);
+    if (c->json)
+        add_json(t, point);
+    else if (point->result != TRIAL_OK || !c->quiet)
+        print_point(t, point);
+    return 0;
 }
 
-void trial_tell(struct trial *t, struct trial_point point)
+/* Before a run. */
+static int show_if_wrong(struct trial *t, const struct trial_point *point)
 {
-    /* A command that a signal has ended says nothing about the project. */
-    if (t->status != 0 || trial_is_interrupted())
-        return;
+    struct cli *c = cli_of(t);
+    if (point->result == TRIAL_HOPELESS) {
+        if (!c->json)
+            print_output(stderr, "  ", point->output);
+        return cli_error(c, STRATA_INVALID, point->remedy, "%s", point->text);
+    }
 
-    if (point.result >= TRIAL_FAILED)
-        t->failures++;
+    if (point->result != TRIAL_OK)
+        warn(t, point);
+    return 0;
+}
 
-    if (t->is_asked_for && t->c->json)
-        add_json(t, &point);
-    else if (t->is_asked_for && (point.result != TRIAL_OK || !t->c->quiet))
-        print_point(t, &point);
-    else if (point.result == TRIAL_HOPELESS)
-        refuse_run(t, &point);
-    else if (point.result != TRIAL_OK)
-        warn(t, &point);
+int run_try(struct cli *c, const struct work_settings *settings)
+{
+    json_t *points = cli_array(c);
+    struct trial t = {.h = cli_host(c),
+                      .settings = settings,
+                      .is_asked_for = true,
+                      .names_commands = !c->json,
+                      .show = show_each,
+                      .arg = points};
+    trial_run(&t);
+    if (t.status != 0)
+        return t.status;
+
+    bool would_work = t.failures == 0;
+    int status = 0;
+    if (c->json)
+        status = cli_pack(c, "{s:b,s:O}", "would_work", would_work, "points", points);
+    else if (!c->quiet)
+        say_line(stdout, "The run would %s.", would_work ? "work" : "not work");
+
+    if (status != 0)
+        return status;
+    return would_work ? 0 : 1;
+}
+
+int run_try_before_agents(struct cli *c, const struct work_settings *settings)
+{
+    struct trial t = {.h = cli_host(c),
+                      .settings = settings,
+                      .names_commands = !c->json && st_is_terminal(stderr),
+                      .show = show_if_wrong};
+    trial_run(&t);
+    if (t.status != 0 || t.failures == 0)
+        return t.status;
+
+    if (!c->json && cli_can_ask()) {
+        say_put(stderr, "Unless a task mends this, no work may land. Start the agents anyway?");
+        enum cli_answer answer = cli_confirm_in_time();
+        if (answer != CLI_ANSWER_NONE)
+            return answer == CLI_ANSWER_YES ? 0 : 1;
+    }
+
+    cli_warn(c, "the run goes on, since a task may be the fix");
+    return 0;
 }

@@ -9,11 +9,11 @@
 #define LOCAL_PREFIX "refs/heads/"
 #define CRYPT_FILTER "git-crypt"
 
-/* The first line of the last call's output; see cli_format(). */
+/* The first line of the last call's output; see host_format(). */
 static const char *first_line(struct trial *t, const struct own_tree *tree)
 {
     const char *out = tree->caller.out.p;
-    return cli_format(t->c, "%.*s", (int)strcspn(out, "\n"), out);
+    return host_format(t->h, "%.*s", (int)strcspn(out, "\n"), out);
 }
 
 /* --- a remote's branch ------------------------------------------------------------------------ */
@@ -36,12 +36,12 @@ static bool takes_push(struct tree_caller *caller, const char *root, const char 
 
 static struct trial_point try_remote(struct trial *t, const struct own_tree *tree)
 {
-    struct cli *c = t->c;
+    struct host *h = t->h;
     const char *root = t->trees.root;
     const char *slash = strchr(tree->target, '/');
-    const char *remote = cli_format(c, "%.*s", (int)(slash - tree->target), tree->target);
-    const char *branch = cli_format(c, LOCAL_PREFIX "%s", slash + 1);
-    const char *refspec = cli_format(c, "%s:%s", tree->start, branch);
+    const char *remote = host_format(h, "%.*s", (int)(slash - tree->target), tree->target);
+    const char *branch = host_format(h, LOCAL_PREFIX "%s", slash + 1);
+    const char *refspec = host_format(h, "%s:%s", tree->start, branch);
 
     uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + REMOTE_MS_MAX;
     ST_AUTO(tree_caller_release)
@@ -56,22 +56,23 @@ static struct trial_point try_remote(struct trial *t, const struct own_tree *tre
 
     struct trial_point point = {.name = "target"};
     if (is_taken) {
-        point.text = cli_format(c,
-                                "%s takes a push, as far as Git can tell: a protected branch shows "
-                                "only at a real one",
-                                tree->target);
+        point.text =
+            host_format(h,
+                        "%s takes a push, as far as Git can tell: a protected branch shows "
+                        "only at a real one",
+                        tree->target);
         return point;
     }
 
     point.output = trial_last_lines(t, st_str_of(caller.error));
     if (is_reached && is_in_time(&until_ms)) {
         point.result = TRIAL_HOPELESS;
-        point.text = cli_format(c, "%s can be fetched, but refuses a push", tree->target);
+        point.text = host_format(h, "%s can be fetched, but refuses a push", tree->target);
         point.remedy = "get the right to push without a prompt, or land on a local branch: strata "
                        "rules --land BRANCH";
     } else {
         point.result = TRIAL_WARNING;
-        point.text = cli_format(c, "%s cannot be reached now", remote);
+        point.text = host_format(h, "%s cannot be reached now", remote);
         point.remedy = "agents can work, but nothing lands until it is back";
     }
     return point;
@@ -114,8 +115,8 @@ static void fail_at_lock(struct trial *t, const char *lock, struct trial_point *
         return;
 
     point->result = TRIAL_FAILED;
-    point->text = cli_format(t->c, "%s cannot be moved while Git's lock %s exists",
-                             t->rule->parts.rule.target, lock);
+    point->text = host_format(t->h, "%s cannot be moved while Git's lock %s exists",
+                              t->rule->parts.rule.target, lock);
     point->remedy = "let the Git that holds it end; if none runs, a person removes the file";
 }
 
@@ -129,7 +130,7 @@ static void look_at_checkout(struct trial *t, struct own_tree *tree, const char 
     if (is_unfinished(git_dir, tree->start, has_branch)) {
         point->result = TRIAL_FAILED;
         point->text =
-            cli_format(t->c, "a merge or rebase of %s is not finished in %s", tree->target, path);
+            host_format(t->h, "a merge or rebase of %s is not finished in %s", tree->target, path);
         point->remedy = "finish it; until then, nothing lands";
     } else if (has_branch) {
         fail_at_lock(t, st_path_in(git_dir, "index.lock").text, point);
@@ -138,17 +139,17 @@ static void look_at_checkout(struct trial *t, struct own_tree *tree, const char 
 
 static struct trial_point try_local(struct trial *t, struct own_tree *tree)
 {
-    struct cli *c = t->c;
+    struct host *h = t->h;
     struct trial_point point = {.name = "target",
-                                .text = cli_format(c, "%s can be moved", tree->target)};
-    fail_at_lock(t, git_path(t, tree, t->trees.root, cli_format(c, "%s.lock", tree->start)),
+                                .text = host_format(h, "%s can be moved", tree->target)};
+    fail_at_lock(t, git_path(t, tree, t->trees.root, host_format(h, "%s.lock", tree->start)),
                  &point);
     if (tree_git(&tree->caller, t->trees.root, "worktree", "list", "--porcelain", NULL) != 0)
         return point;
 
-    const char *on_branch = cli_format(c, "branch %s", tree->start);
+    const char *on_branch = host_format(h, "branch %s", tree->start);
     const char *path = "";
-    for (char *lines = cli_format(c, "%s", tree->caller.out.p); lines != NULL;) {
+    for (char *lines = host_format(h, "%s", tree->caller.out.p); lines != NULL;) {
         const char *line = strsep(&lines, "\n");
         if (strncmp(line, "worktree ", strlen("worktree ")) == 0)
             path = line + strlen("worktree ");
@@ -162,7 +163,7 @@ static struct trial_point try_local(struct trial *t, struct own_tree *tree)
 
 static void name_unseen_work(struct trial *t, struct own_tree *tree)
 {
-    struct unseen_work unseen = run_unseen_work(t->c, tree);
+    struct unseen_work unseen = run_unseen_work(t->h, tree);
     struct trial_point point = {.name = "target", .result = TRIAL_WARNING};
     if (unseen.commits != NULL) {
         point.text = unseen.commits;
@@ -178,14 +179,14 @@ static void name_unseen_work(struct trial *t, struct own_tree *tree)
 
 /* --- files that pass through a filter --------------------------------------------------------- */
 
-/* The lines of the target's attributes that name a filter with this beginning; see cli_format(). */
+/* The lines of the target's attributes that name a filter with this beginning; see host_format(). */
 static char *lines_with_filter(struct trial *t, struct own_tree *tree, const char *name)
 {
     const char *pattern =
-        cli_format(t->c, "^[[:space:]]*[^#[:space:]].*[[:space:]]filter=%s", name);
+        host_format(t->h, "^[[:space:]]*[^#[:space:]].*[[:space:]]filter=%s", name);
     int status = tree_git(&tree->caller, t->trees.root, "grep", "-hE", "--no-color", pattern,
                           tree->start, "--", ":(glob)**/.gitattributes", NULL);
-    return cli_format(t->c, "%s", status == 0 ? tree->caller.out.p : "");
+    return host_format(t->h, "%s", status == 0 ? tree->caller.out.p : "");
 }
 
 /* The filter git-crypt has the key `default`, and git-crypt-NAME has the key NAME. */
@@ -196,9 +197,9 @@ static bool lacks_key(struct trial *t, struct own_tree *tree)
         at += strlen("filter=" CRYPT_FILTER);
         const char *name = "default";
         if (at[0] == '-')
-            name = cli_format(t->c, "%.*s", (int)strcspn(at + 1, " \t\r\n"), at + 1);
+            name = host_format(t->h, "%.*s", (int)strcspn(at + 1, " \t\r\n"), at + 1);
 
-        const char *key = cli_format(t->c, "git-crypt/keys/%s", name);
+        const char *key = host_format(t->h, "git-crypt/keys/%s", name);
         if (!st_exists(git_path(t, tree, t->trees.root, key)))
             return true;
     }
@@ -207,12 +208,12 @@ static bool lacks_key(struct trial *t, struct own_tree *tree)
 
 static bool try_filters(struct trial *t, struct own_tree *tree)
 {
-    struct cli *c = t->c;
+    struct host *h = t->h;
     struct trial_point point = {.name = "files"};
     if (lacks_key(t, tree)) {
         point.result = TRIAL_HOPELESS;
-        point.text = cli_format(c, "%s has files of git-crypt, but this repository lacks their key",
-                                tree->target);
+        point.text = host_format(
+            h, "%s has files of git-crypt, but this repository lacks their key", tree->target);
         point.remedy = "run `git-crypt unlock`; without the key, agents would read encrypted "
                        "files, and commit secrets as plain text";
         trial_tell(t, point);
@@ -222,7 +223,8 @@ static bool try_filters(struct trial *t, struct own_tree *tree)
     bool uses_lfs = lines_with_filter(t, tree, "lfs([[:space:]]|$)")[0] != '\0';
     if (uses_lfs && tree_git(&tree->caller, t->trees.root, "lfs", "version", NULL) != 0) {
         point.result = TRIAL_WARNING;
-        point.text = cli_format(c, "%s has files of Git LFS, which is not installed", tree->target);
+        point.text =
+            host_format(h, "%s has files of Git LFS, which is not installed", tree->target);
         point.remedy = "install Git LFS, and run `git lfs install`; until then, agents see only "
                        "pointers to those files";
         trial_tell(t, point);
@@ -235,7 +237,7 @@ bool trial_of_target(struct trial *t, struct own_tree *tree)
     if (!run_target_exists(tree)) {
         trial_tell(t, (struct trial_point){.name = "target",
                                            .result = TRIAL_FAILED,
-                                           .text = cli_format(t->c, RUN_NO_TARGET, tree->target),
+                                           .text = host_format(t->h, RUN_NO_TARGET, tree->target),
                                            .remedy = RUN_NO_TARGET_HINT});
         return false;
     }

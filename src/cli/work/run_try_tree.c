@@ -14,7 +14,7 @@
 
 struct trial_tree {
     struct trial *trial;
-    struct cli *c;
+    struct host *h;
     struct own_tree *tree;
     const struct tree_rules *rules;
     struct tree_environment environment;
@@ -25,13 +25,13 @@ struct trial_tree {
 /* NULL: Git has failed. */
 static const char *mark_of(struct trial_tree *t)
 {
-    const char *files = cli_format(t->c, "%s^{tree}", t->tree->start);
+    const char *files = host_format(t->h, "%s^{tree}", t->tree->start);
     if (tree_git(&t->tree->caller, t->trial->trees.root, "rev-parse", files, NULL) != 0)
         return NULL;
 
-    const char *inputs = cli_format(t->c, "%s%" PRIx64 "\n%s", t->tree->caller.out.p,
-                                    tree_rules_mark(t->rules), t->rules->message);
-    return cli_format(t->c, "%016" PRIx64, st_checksum(inputs, strlen(inputs)));
+    const char *inputs = host_format(t->h, "%s%" PRIx64 "\n%s", t->tree->caller.out.p,
+                                     tree_rules_mark(t->rules), t->rules->message);
+    return host_format(t->h, "%016" PRIx64, st_checksum(inputs, strlen(inputs)));
 }
 
 /* The marks only save work. So a failure to write is harmless, and so is the loss of other marks. */
@@ -84,7 +84,7 @@ static void tell_of_trouble(struct trial_tree *t)
     struct trial_point point = {
         .name = "tree",
         .result = TRIAL_FAILED,
-        .text = cli_format(t->c, "a work tree of %s cannot be made", t->tree->target),
+        .text = host_format(t->h, "a work tree of %s cannot be made", t->tree->target),
         .output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error)),
         .remedy = "remove the cause; each task needs such a tree"};
     trial_tell(t->trial, point);
@@ -94,15 +94,17 @@ static void tell_of_trouble(struct trial_tree *t)
 
 static const char *with_folder_hint(struct trial_tree *t, const char *remedy)
 {
-    const char *folder = run_current_folder(t->c, t->trial->trees.root);
+    const char *folder = run_current_folder(t->h, t->trial->trees.root);
     if (folder[0] == '\0' || t->rules->folder[0] != '\0')
         return remedy;
 
-    const char *const command[] = {"strata", "rules", "--folder", folder, NULL};
-    return cli_format(t->c,
-                      "commands start at the top; if the project is in this folder: `%s`. "
-                      "Otherwise: %s",
-                      cli_shell_line(t->c, command), remedy);
+    ST_AUTO(st_buf_release) struct st_buf word = {.alloc = st_alloc_libc()};
+    out_add_shell_word(&word, folder);
+    out_need_memory(!word.failed);
+    return host_format(t->h,
+                       "commands start at the top; if the project is in this folder: "
+                       "`strata rules --folder %.*s`. Otherwise: %s",
+                       (int)word.n, word.p, remedy);
 }
 
 static bool try_setup(void *arg, const char *dir)
@@ -161,7 +163,7 @@ static const char *hooks_folder(struct trial_tree *t, const char *dir)
     if (tree_git(caller, dir, "rev-parse", "--path-format=absolute", "--git-path", "hooks", NULL) !=
         0)
         return "/dev/null";
-    return cli_format(t->c, "%.*s", (int)strcspn(caller->out.p, "\n"), caller->out.p);
+    return host_format(t->h, "%.*s", (int)strcspn(caller->out.p, "\n"), caller->out.p);
 }
 
 /* Lists of names, such as "pre-commit, commit-msg". */
@@ -183,7 +185,7 @@ static struct commit_hooks find_hooks(struct trial_tree *t)
             continue;
 
         const char **list = runs ? &hooks.running : &hooks.missing;
-        *list = cli_format(t->c, "%s%s%s", *list, (*list)[0] != '\0' ? ", " : "", names[i]);
+        *list = host_format(t->h, "%s%s%s", *list, (*list)[0] != '\0' ? ", " : "", names[i]);
     }
     return hooks;
 }
@@ -198,7 +200,7 @@ static const char *message_of(struct trial_tree *t)
         commit_message_write(t->rules->message, "1", "Add the first feature", &message);
 
     out_need_memory(!message.failed);
-    return cli_format(t->c, "%s", message.p);
+    return host_format(t->h, "%s", message.p);
 }
 
 static bool commit(struct trial_tree *t, const char *message)
@@ -221,13 +223,14 @@ static bool commit(struct trial_tree *t, const char *message)
 
 static void try_hooks(struct trial_tree *t)
 {
-    struct cli *c = t->c;
+    struct host *h = t->h;
     struct commit_hooks hooks = find_hooks(t);
     if (hooks.missing[0] != '\0') {
         struct trial_point lack = {
             .name = "hooks",
             .result = TRIAL_WARNING,
-            .text = cli_format(c, "hooks of your tree will not run in a task's: %s", hooks.missing),
+            .text =
+                host_format(h, "hooks of your tree will not run in a task's: %s", hooks.missing),
             .remedy = "commit them, or let the set-up install them"};
         trial_tell(t->trial, lack);
     }
@@ -238,11 +241,11 @@ static void try_hooks(struct trial_tree *t)
     if (commit(t, message)) {
         const char *running = hooks.running[0] != '\0' ? hooks.running : "no hook";
         point.text =
-            cli_format(c, "%s will run; Git accepts the message \"%s\"", running, subject.text);
+            host_format(h, "%s will run; Git accepts the message \"%s\"", running, subject.text);
     } else {
         point.result = TRIAL_FAILED;
-        point.text = cli_format(c, "a commit with the message \"%s\" fails in a fresh work tree",
-                                subject.text);
+        point.text = host_format(h, "a commit with the message \"%s\" fails in a fresh work tree",
+                                 subject.text);
         point.output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error));
         point.remedy =
             "if a hook refuses the message: `strata rules --message 'feat: {{subject}}'`. "
@@ -266,7 +269,7 @@ static void try_in_fresh_tree(struct trial_tree *t)
         struct trial_point point = {
             .name = "tree",
             .result = TRIAL_FAILED,
-            .text = cli_format(t->c, "%s has no folder %s", tree->target, t->rules->folder),
+            .text = host_format(t->h, "%s has no folder %s", tree->target, t->rules->folder),
             .remedy = "commit it, or name another: strata rules --folder DIR"};
         trial_tell(t->trial, point);
         return;
@@ -293,7 +296,7 @@ static void try_in_fresh_tree(struct trial_tree *t)
 
 static void name_borrowing(struct trial_tree *t)
 {
-    const char *how = tree_borrowing(cli_host(t->c), &t->trial->trees, t->rules);
+    const char *how = tree_borrowing(t->h, &t->trial->trees, t->rules);
     if (how == NULL || t->trial->has_named_borrowing)
         return;
 
@@ -305,7 +308,7 @@ static void name_borrowing(struct trial_tree *t)
 void trial_in_tree(struct trial *trial, struct own_tree *tree)
 {
     struct trial_tree t = {
-        .trial = trial, .c = trial->c, .tree = tree, .rules = &trial->rule->parts};
+        .trial = trial, .h = trial->h, .tree = tree, .rules = &trial->rule->parts};
     name_borrowing(&t);
     if (!task_tree_find_target(tree, false) || !task_tree_lock(tree, true)) {
         tell_of_trouble(&t);
@@ -321,7 +324,7 @@ void trial_in_tree(struct trial *trial, struct own_tree *tree)
         return;
 
     /* A check may rely on this variable, but must not act on a task that has not begun. */
-    tree_environment_make(cli_host(t.c), &trial->trees, t.rules, &t.environment);
+    tree_environment_make(t.h, &trial->trees, t.rules, &t.environment);
     tree_environment_add(&t.environment, "STRATA_TASK=");
     tree->caller.environment = t.environment.list;
 

@@ -21,15 +21,15 @@ static int write_json(struct worker *w, struct st_buf *out)
 {
     strata_task_details d = {.size = sizeof d};
     unsigned flags = w->attempt.tree.is_locked ? 0 : STRATA_DETAILS_CODE;
-    int code = reach_task_describe(w->c->s, w->attempt.task.id, flags, &d);
+    int code = reach_task_describe(w->h->s, w->attempt.task.id, flags, &d);
     if (code != STRATA_OK)
         return code;
 
     for (size_t i = 0; i < d.missing_count; i++)
-        cli_warn(w->c, "this work tree lacks the commit of task %s; see `strata show %s`",
-                 d.missing[i].task, w->attempt.task.id);
+        host_warn(w->h, "this work tree lacks the commit of task %s; see `strata show %s`",
+                  d.missing[i].task, w->attempt.task.id);
 
-    json_auto_t *task = reach_task_json(w->c->s, &d);
+    json_auto_t *task = reach_task_json(w->h->s, &d);
     char *text = task != NULL ? json_dumps(task, JSON_COMPACT | JSON_PRESERVE_ORDER) : NULL;
     out_need_memory(text != NULL);
     st_buf_add_text(out, text);
@@ -48,7 +48,7 @@ static int write_brief(struct worker *w, const char *advice, struct st_buf *out)
                                     .last_failure = advice[0] != '\0' ? advice : NULL,
                                     .own_tree = lands && w->settings->has_trees,
                                     .review = a->is_review};
-    return reach_brief_write(w->c->s, &request, out);
+    return reach_brief_write(w->h->s, &request, out);
 }
 
 /* `out` gets a NUL behind the text. */
@@ -59,11 +59,11 @@ static int write_input(struct worker *w, const char *advice, struct st_buf *out)
     do {
         st_buf_reset(out);
         code = w->settings->gives_brief ? write_brief(w, advice, out) : write_json(w, out);
-    } while (host_try_again(cli_host(w->c), code, since_ms, HOST_PATIENCE_MS));
+    } while (host_try_again(w->h, code, since_ms, HOST_PATIENCE_MS));
 
     st_buf_add_char(out, '\0');
     out_need_memory(!out->failed);
-    return code == STRATA_OK ? 0 : cli_fail(w->c, code);
+    return code == STRATA_OK ? 0 : host_fail(w->h, code);
 }
 
 static int give_input(struct worker *w, const char *advice)
@@ -71,9 +71,9 @@ static int give_input(struct worker *w, const char *advice)
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
     int status = write_input(w, advice, &text);
     while (status == 0 && !st_input_replace(text.p))
-        if (!host_wait_for_room(cli_host(w->c)))
-            return cli_error(w->c, STRATA_IO, NULL, "cannot give the task to the command: %s",
-                             strerror(errno));
+        if (!host_wait_for_room(w->h))
+            return host_error(w->h, STRATA_IO, NULL, "cannot give the task to the command: %s",
+                              strerror(errno));
     return status;
 }
 
@@ -90,10 +90,10 @@ static struct st_pathname start_dir_in_tree(const struct work_attempt *a)
 static struct headless_command make_command(const struct worker *w)
 {
     char state_dir[ST_PATH_SIZE];
-    const char *given_dir = w->c->s != NULL ? strata_state_dir(w->c->s) : "";
+    const char *given_dir = w->h->s != NULL ? strata_state_dir(w->h->s) : "";
     bool is_found = st_real_path(given_dir, state_dir);
     char here[ST_PATH_SIZE] = ".";
-    (void)st_real_path(cli_dir(w->c), here);
+    (void)st_real_path(host_dir(w->h), here);
     bool in_tree = w->attempt.tree.path.text[0] != '\0';
     struct st_pathname start = in_tree ? start_dir_in_tree(&w->attempt) : w->attempt.tree.path;
     struct headless_request request = {.client = w->settings->client,
@@ -116,13 +116,13 @@ static void see_output(void *worker, int stream, struct st_str bytes)
 static int run_child(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
-    a->output = reach_output_begin(w->c->s, STRATA_OUTPUT_TASK, a->task.id);
+    a->output = reach_output_begin(w->h->s, STRATA_OUTPUT_TASK, a->task.id);
     a->child.output = &a->output;
     agent_costs_begin(&w->budget.costs);
     headless_result_begin(&a->result);
     a->began_ms = a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
 
-    bool succeeded = child_run(cli_host(w->c), &a->child);
+    bool succeeded = child_run(w->h, &a->child);
     if (a->child.process.forwarded != 0)
         host_end_asked = a->child.process.forwarded;
     host_watch_signals();
@@ -137,7 +137,7 @@ static int run_child(struct worker *w)
         cost = 0;
     (void)work_budget_end(&w->budget, cost);
     if (w->settings->is_run && w->budget.name == NULL)
-        run_screen_count_cost(w->c, &w->budget.costs);
+        work_count_cost(w);
 
     int status = work_conclude(w);
     headless_result_release(&a->result);
@@ -171,7 +171,7 @@ static void describe_attempt(const struct worker *w, struct variables *v)
     (void)snprintf(fence, sizeof fence, "%" PRIu64, a->task.token);
 
     v->count = 0;
-    add_variable(v, "STRATA_AGENT", w->c->agent);
+    add_variable(v, "STRATA_AGENT", w->agent);
     add_variable(v, "STRATA_TASK", a->task.id);
     add_variable(v, "STRATA_TASK_TITLE", a->title);
     add_variable(v, "STRATA_TASK_KEY", a->key);
@@ -179,7 +179,7 @@ static void describe_attempt(const struct worker *w, struct variables *v)
     add_variable(v, "STRATA_FENCE", fence);
     add_variable(v, "STRATA_CHECKPOINT", w->checkpoint);
     add_variable(v, "STRATA_REVIEW", a->is_review ? "1" : NULL);
-    if (cli_given(w->c, &opt_work_up_to))
+    if (w->settings->budget.up_to != 0)
         add_variable(v, "STRATA_AMOUNT", strata_amount_text(w->budget.amount).text);
     if (!a->tree.is_locked) {
         add_variable(v, tree_slot_setting(), NULL);
@@ -211,13 +211,13 @@ static int run_command(struct worker *w)
     struct variables variables;
     describe_attempt(w, &variables);
 
-    const char *shared_dir = w->settings->is_run ? w->c->dir : NULL;
+    const char *shared_dir = w->settings->is_run ? w->h->dir : NULL;
     struct headless_command command = make_command(w);
     anchor_program(w, &command);
     struct st_pathname start = in_tree ? start_dir_in_tree(a) : a->tree.path;
     bool runs_here = !w->settings->is_run && !in_tree;
     char **of_command = runs_here ? NULL : command.environment;
-    uint64_t check_ms = w->c->s != NULL ? CHECK_MS : CHECK_SERVER_MS;
+    uint64_t check_ms = w->h->s != NULL ? CHECK_MS : CHECK_SERVER_MS;
     a->child = (struct child){
         .process = {.argv = (const char *const *)command.argv,
                     .environment = {variables.list, (const char *const *)of_command},
@@ -249,9 +249,9 @@ static int run_command(struct worker *w)
 /* The limit becomes the task's own rule, so that rejections and failed landings count against it. */
 static void limit_attempts(struct worker *w)
 {
-    if (reach_task_limit_attempts(w->c->s, w->attempt.task.id, w->settings->attempts) != STRATA_OK)
-        cli_warn(w->c, "the attempts of %s were not limited: %s", w->attempt.task.id,
-                 reach_last_error(w->c->s)->message);
+    if (reach_task_limit_attempts(w->h->s, w->attempt.task.id, w->settings->attempts) != STRATA_OK)
+        host_warn(w->h, "the attempts of %s were not limited: %s", w->attempt.task.id,
+                  reach_last_error(w->h->s)->message);
 }
 
 /* `commit` gets the work that was handed in earlier, or "". */
@@ -262,24 +262,22 @@ static int read_task(struct worker *w, char commit[COMMIT_SIZE])
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     int code;
     do
-        code = reach_task_describe(w->c->s, a->task.id, 0, &d);
-    while (host_try_again(cli_host(w->c), code, since_ms, HOST_PATIENCE_MS));
+        code = reach_task_describe(w->h->s, a->task.id, 0, &d);
+    while (host_try_again(w->h, code, since_ms, HOST_PATIENCE_MS));
     if (code != STRATA_OK)
-        return cli_fail(w->c, code);
+        return host_fail(w->h, code);
 
     (void)snprintf(a->title, sizeof a->title, "%s", d.task.title);
     (void)snprintf(a->key, sizeof a->key, "%s", d.task.key);
     (void)snprintf(a->last_result, sizeof a->last_result, "%s",
-                   reach_task_last_result(w->c->s, &d));
+                   reach_task_last_result(w->h->s, &d));
     (void)snprintf(commit, COMMIT_SIZE, "%s", d.commit);
     bool times_out_itself = a->task.token != 0 && !a->is_review;
     a->timeout_ms = times_out_itself ? 0 : d.rules.timeout_ms;
-    a->retries =
-        cli_given(w->c, &opt_retry_in) || d.rules.attempts != 0 || w->settings->attempts != 0;
+    a->retries = w->settings->retries || d.rules.attempts != 0 || w->settings->attempts != 0;
 
     struct st_str checkpoint = {d.task.checkpoint, d.task.checkpoint_size};
-    while (!st_file_write(w->checkpoint, ST_FILE_OVERWRITE, checkpoint) &&
-           host_wait_for_room(cli_host(w->c)))
+    while (!st_file_write(w->checkpoint, ST_FILE_OVERWRITE, checkpoint) && host_wait_for_room(w->h))
         continue;
     w->stored = st_file_stamp_follow(w->checkpoint);
 
@@ -293,7 +291,7 @@ static int enter_and_run(struct worker *w, const char *commit)
     struct work_attempt *a = &w->attempt;
     ST_AUTO(st_buf_release) struct st_buf advice = {.alloc = st_alloc_libc()};
     if (!work_enter_tree(w, commit, &advice))
-        return work_fail_in_tree(w, "its work tree could not be prepared");
+        return work_conclude_unprepared(w);
 
     st_buf_add_char(&advice, '\0');
     out_need_memory(!advice.failed);
@@ -302,7 +300,7 @@ static int enter_and_run(struct worker *w, const char *commit)
         return status;
 
     if (a->task.token != 0 && st_clock_ms(ST_CLOCK_BOOT) >= a->term.until_ms) {
-        cli_warn(w->c, "%s was lost: its term ended before the command could start", a->task.id);
+        host_warn(w->h, "%s was lost: its term ended before the command could start", a->task.id);
         return 0;
     }
     return run_command(w);
@@ -313,7 +311,7 @@ int work_attempt_run(struct worker *w)
     struct work_attempt *a = &w->attempt;
     char commit[COMMIT_SIZE];
     a->began_ms = a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    a->report.news = JOB_CALLED_OFF;
+    a->report.outcome.news = JOB_CALLED_OFF;
 
     int status = read_task(w, commit);
     if (status == 0) {
@@ -326,7 +324,7 @@ int work_attempt_run(struct worker *w)
     return status;
 }
 
-/* --- --dry-run -------------------------------------------------------------------------------- */
+/* --- the preview ------------------------------------------------------------------------------ */
 
 static int note_first(void *worker, const strata_task *t)
 {
@@ -335,58 +333,37 @@ static int note_first(void *worker, const strata_task *t)
     return STRATA_OK;
 }
 
-static json_t *json_list(char *const *words)
+static int preview_task(struct worker *w, struct work_preview *preview)
 {
-    json_t *list = json_array();
-    for (; *words != NULL; words++)
-        list = out_json_append(list, cli_string(*words));
-    return list;
-}
+    struct work_attempt *a = &w->attempt;
+    int status = work_read_landing(w);
+    if (status != 0)
+        return status;
 
-static int print_attempt(struct worker *w, const char *input)
-{
-    struct cli *c = w->c;
-    struct headless_command command = make_command(w);
-    const char *task = w->attempt.task.id;
-    int status = 0;
-    if (c->json) {
-        status =
-            cli_pack(c, "{s:o,s:o,s:o,s:o?}", "command", json_list(command.argv), "environment",
-                     json_list(command.environment), "task", out_json_task_name(task), "input",
-                     input != NULL ? cli_string(input) : NULL);
-    } else {
-        if (command.environment[0] != NULL)
-            printf("env %s ", cli_shell_line(c, (const char *const *)command.environment));
-        printf("%s\n", cli_shell_line(c, (const char *const *)command.argv));
-        if (input != NULL)
-            printf("\n%s\n", input);
-        else
-            cli_note(c, "no task is ready");
-    }
-    headless_command_release(&command);
+    if (w->settings->has_trees && a->target[0] != '\0' && task_trees_find(w->h, &w->trees))
+        a->tree.path = st_path_in(w->trees.dir.text, "%s", a->task.id);
+
+    ST_AUTO(st_buf_release) struct st_buf input = {.alloc = st_alloc_libc()};
+    status = write_input(w, "", &input);
+    memcpy(preview->task, a->task.id, sizeof preview->task);
+    preview->input = host_format(w->h, "%s", input.p);
     return status;
 }
 
-int work_attempt_show(struct cli *c, const struct work_settings *settings)
+int work_preview_make(struct host *h, const struct work_settings *settings,
+                      struct work_preview *preview)
 {
-    struct worker w = {.c = c, .settings = settings};
-    strata_task_query query = work_query(c, c->agent);
+    struct worker w = {.h = h, .settings = settings, .agent = h->open_options.agent};
+    strata_task_query query = work_query(settings, w.agent);
     query.limit = 1;
-    int code = strata_task_each(c->s, &query, note_first, &w);
+    int code = strata_task_each(h->s, &query, note_first, &w);
     if (code != STRATA_OK)
-        return cli_fail(c, code);
-    if (w.attempt.task.id[0] == '\0')
-        return print_attempt(&w, NULL);
+        return host_fail(h, code);
 
-    ST_AUTO(st_buf_release) struct st_buf input = {.alloc = st_alloc_libc()};
-    int status = work_read_landing(&w);
-    if (status == 0 && settings->has_trees && w.attempt.target[0] != '\0' &&
-        task_trees_find(cli_host(c), &w.trees))
-        w.attempt.tree.path = st_path_in(w.trees.dir.text, "%s", w.attempt.task.id);
+    *preview = (struct work_preview){0};
+    int status = w.attempt.task.id[0] != '\0' ? preview_task(&w, preview) : 0;
     if (status == 0)
-        status = write_input(&w, "", &input);
-    if (status == 0)
-        status = print_attempt(&w, input.p);
+        preview->command = make_command(&w);
     work_leave_tree(&w);
     return status;
 }

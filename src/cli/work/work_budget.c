@@ -1,34 +1,19 @@
 /* work_budget.c - see work_budget.h. */
 #include "cli/work/work_budget.h"
 
-#include "cli/base/typed_numbers.h"
 #include "cli/work/work_totals.h"
 
 #include <errno.h>
 #include <inttypes.h>
 
-const struct cli_option opt_work_budget = {
-    "--budget", 0, "BUDGET", "count each task's cost against this budget, and stop at its limit",
-    0};
-const struct cli_option opt_work_up_to = {
-    "--up-to", 0, "AMOUNT", "set this much aside for each task; default: the highest cost so far",
-    0};
-const struct cli_option opt_work_rate = {"--rate", 0, "AMOUNT",
-                                         "what one US dollar is in the budget's unit", 0};
-
-struct work_budget work_budget_of(struct cli *c)
+struct work_budget work_budget_of(struct host *h, const struct budget_settings *settings)
 {
-    struct work_budget b = {.c = c,
-                            .name = cli_value(c, &opt_work_budget),
-                            .command = c->args[0],
-                            .amount = cli_amount(c, cli_value(c, &opt_work_up_to)),
-                            .rate = cli_amount(c, cli_value(c, &opt_work_rate))};
-    if (b.name == NULL && (cli_given(c, &opt_work_up_to) || cli_given(c, &opt_work_rate)))
-        cli_usage(c, "--up-to and --rate are for --budget");
-    if ((cli_given(c, &opt_work_up_to) && b.amount == 0) ||
-        (cli_given(c, &opt_work_rate) && b.rate == 0))
-        cli_usage(c, "--up-to and --rate must be greater than 0");
-    return b;
+    return (struct work_budget){.h = h,
+                                .name = settings->name,
+                                .command = settings->command,
+                                .amount = settings->up_to,
+                                .amount_is_fixed = settings->up_to != 0,
+                                .rate = settings->rate};
 }
 
 static int take_settings(void *arg, const strata_budget *budget)
@@ -54,8 +39,8 @@ int work_budget_check(struct work_budget *b, const char *task)
 {
     if (b->name == NULL)
         return STRATA_OK;
-    int code = strata_budget_each(b->c->s, b->name, take_settings, b);
-    return code == STRATA_OK ? strata_budget_check(b->c->s, b->name, b->amount, task) : code;
+    int code = strata_budget_each(b->h->s, b->name, take_settings, b);
+    return code == STRATA_OK ? strata_budget_check(b->h->s, b->name, b->amount, task) : code;
 }
 
 int work_budget_begin(struct work_budget *b, const char *task, uint64_t run)
@@ -73,7 +58,7 @@ int work_budget_begin(struct work_budget *b, const char *task, uint64_t run)
     if (b->name == NULL)
         return STRATA_OK;
     (void)snprintf(b->key, sizeof b->key, "work-%s-%" PRIx64, task, run);
-    return strata_op_begin(b->c->s, &r, &b->grant);
+    return strata_op_begin(b->h->s, &r, &b->grant);
 }
 
 uint64_t work_budget_cost(struct work_budget *b)
@@ -83,7 +68,7 @@ uint64_t work_budget_cost(struct work_budget *b)
     if (!b->costs.found[m])
         return STRATA_AMOUNT_NONE;
 
-    work_totals_recall(strata_state_dir(b->c->s), &b->costs);
+    conversation_costs_recall(strata_state_dir(b->h->s), &b->costs);
     uint64_t sum = agent_costs_sum(&b->costs, m);
     if (m != COST_DOLLARS || b->rate == 0)
         return sum;
@@ -96,18 +81,18 @@ int work_budget_end(struct work_budget *b, uint64_t cost)
 {
     if (b->grant.token == 0)
         return STRATA_OK;
-    if (cost != STRATA_AMOUNT_NONE && cost > b->amount && !cli_given(b->c, &opt_work_up_to))
+    if (cost != STRATA_AMOUNT_NONE && cost > b->amount && !b->amount_is_fixed)
         b->amount = cost;
-    int code = strata_spend_settle(b->c->s, b->key, cost, NULL);
+    int code = strata_spend_settle(b->h->s, b->key, cost, NULL);
     if (code == STRATA_OK || code == STRATA_DENIED) /* a person has stated the cost */
-        code = strata_op_report(b->c->s, b->key, b->grant.token, NULL, 0, b->grant.executor);
+        code = strata_op_report(b->h->s, b->key, b->grant.token, NULL, 0, b->grant.executor);
     if (code == STRATA_OK || code == STRATA_CONFLICT)
         b->grant.token = 0;
 
     /* The totals come last, so that a crash cannot hide a cost from the next run. */
     bool is_booked = code == STRATA_OK && cost != STRATA_AMOUNT_NONE;
-    if (is_booked && !work_totals_store(strata_state_dir(b->c->s), &b->costs))
-        cli_warn(b->c, "cannot note the conversation's cost, so a resumed run counts it again: %s",
-                 strerror(errno));
+    if (is_booked && !conversation_costs_store(strata_state_dir(b->h->s), &b->costs))
+        host_warn(b->h, "cannot note the conversation's cost, so a resumed run counts it again: %s",
+                  strerror(errno));
     return code;
 }

@@ -5,15 +5,14 @@
 #ifndef ST_WORK_BUDGET_H
 #define ST_WORK_BUDGET_H
 
-#include "cli/base/cli.h"
 #include "clients/agent_costs.h"
-
-extern const struct cli_option opt_work_budget, opt_work_up_to, opt_work_rate;
+#include "run/run.h"
 
 struct work_budget {
-    struct cli *c;
+    struct host *h;
     const char *name, *command;
     uint64_t amount; /* to set aside: --up-to, or else the highest cost so far */
+    bool amount_is_fixed;
     uint64_t rate, ask_above;
     enum cost_measure measure;
     /* Of the current run. */
@@ -22,8 +21,7 @@ struct work_budget {
     struct agent_costs costs;
 };
 
-/* Reads the options. */
-struct work_budget work_budget_of(struct cli *c);
+struct work_budget work_budget_of(struct host *h, const struct budget_settings *settings);
 /* Whether another run fits. `task` may be NULL. */
 int work_budget_check(struct work_budget *b, const char *task);
 /* After STRATA_OK, the command may run if b->grant says so. */

@@ -22,7 +22,7 @@ bool work_store_checkpoint(struct worker *w)
 
     a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
-    int code = reach_task_checkpoint(w->c->s, a->task.id, a->task.token, (struct st_str){text, n},
+    int code = reach_task_checkpoint(w->h->s, a->task.id, a->task.token, (struct st_str){text, n},
                                      a->term.ms);
     free(text);
     if (code == STRATA_NO_SPACE)
@@ -31,12 +31,12 @@ bool work_store_checkpoint(struct worker *w)
     if (a->task.token != 0)
         child_term_renewed(&a->term, code, asked_ms);
     if (code != STRATA_OK && code != STRATA_CONFLICT)
-        cli_warn(w->c, "the checkpoint of %s was not kept: %s", a->task.id,
-                 reach_last_error(w->c->s)->message);
+        host_warn(w->h, "the checkpoint of %s was not kept: %s", a->task.id,
+                  reach_last_error(w->h->s)->message);
 
     /* If the server was away, the next look sends it again. */
     bool is_unanswered = code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN;
-    if (w->c->s != NULL || !is_unanswered)
+    if (w->h->s != NULL || !is_unanswered)
         w->stored = st_file_stamp_follow(w->checkpoint);
     return true;
 }
@@ -45,29 +45,31 @@ void work_give_back(struct worker *w, const char *why)
 {
     const strata_task_taken *task = &w->attempt.task;
     if (w->attempt.is_review)
-        (void)strata_review_release(w->c->s, task->id);
+        (void)strata_review_release(w->h->s, task->id);
     else
-        (void)reach_task_not_now(w->c->s, task->id, task->token, why);
+        (void)reach_task_not_now(w->h->s, task->id, task->token, why);
 }
 
-enum work_standing work_standing(struct worker *w)
+enum claim_standing work_standing(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
     strata_task t;
     if (a->is_review) {
-        bool is_decided = reach_task_get(w->c->s, a->task.id, &t) == STRATA_OK && !t.in_review;
-        return is_decided ? WORK_HANDED_IN : WORK_HOLDS;
+        bool is_decided = reach_task_get(w->h->s, a->task.id, &t) == STRATA_OK && !t.in_review;
+        return is_decided ? WORK_HANDED_IN : WORK_CLAIMED;
     }
 
-    if (reach_task_check(w->c->s, a->task.id, a->task.token) != STRATA_CONFLICT)
-        return WORK_HOLDS;
+    if (reach_task_check(w->h->s, a->task.id, a->task.token) != STRATA_CONFLICT)
+        return WORK_CLAIMED;
 
-    a->why = *reach_last_error(w->c->s);
-    if (reach_task_get(w->c->s, a->task.id, &t) != STRATA_OK)
+    a->why = *reach_last_error(w->h->s);
+    if (reach_task_get(w->h->s, a->task.id, &t) != STRATA_OK)
         return WORK_TAKEN_AWAY;
-    if (strcmp(t.state, "done") == 0 || t.in_review || strcmp(t.state, "landing") == 0)
+
+    enum strata_stage stage = strata_task_stage(&t);
+    if (stage == STRATA_STAGE_DONE || stage == STRATA_STAGE_REVIEW || stage == STRATA_STAGE_LANDING)
         return WORK_HANDED_IN;
-    return strcmp(t.state, STRATA_STATE_ASKING) == 0 ? WORK_ASKS : WORK_TAKEN_AWAY;
+    return stage == STRATA_STAGE_ASKING ? WORK_ASKS : WORK_TAKEN_AWAY;
 }
 
 static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
@@ -82,11 +84,11 @@ static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
         return WORK_SILENT;
 
     bool has_lapsed = a->task.token != 0 && now_ms >= a->term.until_ms;
-    enum work_standing standing = has_lapsed ? WORK_HOLDS : work_standing(w);
+    enum claim_standing standing = has_lapsed ? WORK_CLAIMED : work_standing(w);
     if (standing == WORK_TAKEN_AWAY)
         return WORK_CALLED_OFF;
 
-    if (standing != WORK_HOLDS && a->let_go_ms == 0)
+    if (standing != WORK_CLAIMED && a->let_go_ms == 0)
         a->let_go_ms = now_ms;
     return WORK_NOT_STOPPED;
 }
@@ -99,12 +101,12 @@ static void renew(struct worker *w)
         return;
 
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
-    int code = a->is_review ? strata_review_renew(w->c->s, a->task.id, a->task.token, a->term.ms)
-                            : reach_task_renew(w->c->s, a->task.id, a->task.token, a->term.ms);
+    int code = a->is_review ? strata_review_renew(w->h->s, a->task.id, a->task.token, a->term.ms)
+                            : reach_task_renew(w->h->s, a->task.id, a->task.token, a->term.ms);
 
     /* The command may have handed in its task since the last look. */
     bool may_go_on = code == STRATA_CONFLICT && w->settings->gives_brief && a->let_go_ms == 0;
-    if (!may_go_on || work_standing(w) == WORK_HOLDS)
+    if (!may_go_on || work_standing(w) == WORK_CLAIMED)
         child_term_renewed(&a->term, code, asked_ms);
 }
 

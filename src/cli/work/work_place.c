@@ -9,17 +9,17 @@ int work_read_landing(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
     bool needs_rule = w->settings->has_trees || w->settings->gives_brief;
-    if (!needs_rule || w->c->s == NULL)
+    if (!needs_rule || w->h->s == NULL)
         return 0;
 
-    int code = tree_rules_read(w->c->s, a->task.id, w->settings->setup, &a->rules);
+    int code = tree_rules_read(w->h->s, a->task.id, w->settings->setup, &a->rules);
     if (code != STRATA_OK)
-        return cli_fail(w->c, code);
+        return host_fail(w->h, code);
 
     const strata_landing_rule *rule = &a->rules.rule;
     if (rule->lands && !rule->known && w->settings->has_trees)
-        return cli_error(
-            w->c, STRATA_DENIED,
+        return host_error(
+            w->h, STRATA_DENIED,
             "`strata rules` shows what is missing; a person sets it here: strata rules "
             "--land BRANCH --check COMMAND",
             "task %s has to land, but this machine lacks its target or its check, or "
@@ -47,7 +47,7 @@ static bool keeps_claim(void *worker)
 static void make_environment(struct worker *w)
 {
     struct tree_environment *environment = &w->attempt.environment;
-    tree_environment_make(cli_host(w->c), &w->trees, &w->attempt.rules, environment);
+    tree_environment_make(w->h, &w->trees, &w->attempt.rules, environment);
     if (w->author == NULL)
         return;
 
@@ -65,7 +65,7 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
 
     make_environment(w);
     a->tree = (struct own_tree){
-        .s = w->c->s,
+        .s = w->h->s,
         .trees = &w->trees,
         .task = a->task.id,
         .target = a->target,

@@ -1,7 +1,9 @@
 /* work_settings.c - see work_settings.h. */
 #include "cli/work/work_settings.h"
 
+#include "cli/base/typed_numbers.h"
 #include "output/brief.h"
+#include "store/system/process_link.h"
 
 #define TERM_MS_DEFAULT  30000
 #define TERM_MS_MIN      500
@@ -45,6 +47,14 @@ const struct cli_option opt_work_reviews = {"--reviews", 0, NULL,
                                             "also run the command to review finished work", 0};
 const struct cli_option opt_work_link = {"--job-link", 0, "N", "this process is a job of a leader",
                                          CLI_OPTION_HIDDEN};
+const struct cli_option opt_work_budget = {
+    "--budget", 0, "BUDGET", "count each task's cost against this budget, and stop at its limit",
+    0};
+const struct cli_option opt_work_up_to = {
+    "--up-to", 0, "AMOUNT", "set this much aside for each task; default: the highest cost so far",
+    0};
+const struct cli_option opt_work_rate = {"--rate", 0, "AMOUNT",
+                                         "what one US dollar is in the budget's unit", 0};
 
 /* The command may run in another directory, where a relative path would lead elsewhere. */
 static void anchor_program(struct cli *c, const struct work_settings *settings)
@@ -109,6 +119,89 @@ static const char *read_template(struct cli *c)
     return text.p;
 }
 
+static struct budget_settings read_budget(struct cli *c)
+{
+    struct budget_settings b = {.name = cli_value(c, &opt_work_budget),
+                                .command = c->args[0],
+                                .up_to = cli_amount(c, cli_value(c, &opt_work_up_to)),
+                                .rate = cli_amount(c, cli_value(c, &opt_work_rate))};
+
+    bool has_up_to = cli_given(c, &opt_work_up_to);
+    bool has_rate = cli_given(c, &opt_work_rate);
+    if (b.name == NULL && (has_up_to || has_rate))
+        cli_usage(c, "--up-to and --rate are for --budget");
+    if ((has_up_to && b.up_to == 0) || (has_rate && b.rate == 0))
+        cli_usage(c, "--up-to and --rate must be greater than 0");
+    return b;
+}
+
+static int read_link(struct cli *c)
+{
+    if (!cli_given(c, &opt_work_link))
+        return -1;
+    return st_link_adopt((int)cli_number(c, "--job-link", cli_value(c, &opt_work_link), INT32_MAX));
+}
+
+/* Lives until the program ends. */
+static const char **new_words(struct cli *c, size_t count)
+{
+    const char **words = st_arena_take(&c->texts, (count + 1) * sizeof *words);
+    out_need_memory(words != NULL);
+    memset(words, 0, (count + 1) * sizeof *words);
+    return words;
+}
+
+static const char *const *options_for_jobs(struct cli *c)
+{
+    const char **words = new_words(c, 2 * (sizeof c->given / sizeof *c->given + c->repeat_count));
+    size_t count = 0;
+    for (const struct cli_given_option *given = c->given; given->option != NULL; given++) {
+        const struct cli_option *o = given->option;
+        bool is_given_anew =
+            o == &opt_agent || o == &opt_sub_agent || o == &opt_dir || o == &opt_state_dir;
+        if (is_given_anew || (o->traits & CLI_OPTION_REPEATS) != 0)
+            continue;
+
+        words[count++] = o->name;
+        if (o->arg != NULL)
+            words[count++] = given->value;
+    }
+
+    for (size_t i = 0; i < c->repeat_count; i++) {
+        words[count++] = c->repeated_options[i]->name;
+        words[count++] = c->repeated[i];
+    }
+    return words;
+}
+
+static const char *const *arguments_for_jobs(struct cli *c)
+{
+    const char **words = new_words(c, c->arg_count + 1);
+    size_t count = 0;
+    for (size_t i = 0; i < c->arg_count; i++) {
+        if (i == c->args_before_dashes)
+            words[count++] = "--";
+        words[count++] = c->args[i];
+    }
+    return words;
+}
+
+static void read_taking(struct cli *c, struct work_settings *settings)
+{
+    /* No other option of these commands can be repeated. */
+    settings->channels = c->repeated;
+    settings->channel_count = c->repeat_count;
+    settings->awaits_assigned = cli_given(c, &opt_work_assigned);
+    settings->retries = cli_given(c, &opt_retry_in);
+    settings->retry_in_ms = cli_ms(c, &opt_retry_in, 0);
+    settings->wait_ms = cli_ms(c, &opt_wait, 0);
+    settings->patience_ms = cli_ms(c, &opt_wait, UINT64_MAX);
+
+    /* `work` has always kept running, unless --wait limits that. */
+    bool follows_by_default = !settings->is_run && !cli_given(c, &opt_wait);
+    settings->follows = cli_given(c, &opt_work_follow) || follows_by_default;
+}
+
 struct work_settings work_settings_of(struct cli *c)
 {
     bool is_run = cli_is(c, "run");
@@ -137,21 +230,26 @@ struct work_settings work_settings_of(struct cli *c)
     settings.gives_brief =
         settings.reviews || cli_given(c, &opt_work_brief) || settings.template != NULL;
 
-    /* `work` has always kept running, unless --wait limits that. */
-    settings.follows = cli_given(c, &opt_work_follow) || (!is_run && !cli_given(c, &opt_wait));
+    read_taking(c, &settings);
+    settings.budget = read_budget(c);
+
     settings.has_leader = settings.jobs > 1 || settings.has_trees || settings.knows_not_now ||
                           settings.lands || settings.reviews;
+    settings.link = read_link(c);
+    settings.job_options = options_for_jobs(c);
+    settings.job_arguments = arguments_for_jobs(c);
     return settings;
 }
 
-strata_task_query work_query(struct cli *c, const char *taker)
+const char *work_leader_name(struct cli *c, const struct work_settings *settings)
 {
-    /* No other option of these commands can be repeated. */
-    strata_task_query query = {.size = sizeof query, .agent = taker};
-    if (c->repeat_count > 0) {
-        query.channel = c->repeated[0];
-        query.channels = c->repeated + 1;
-        query.channel_count = c->repeat_count - 1;
-    }
-    return query;
+    bool is_given = c->named_by == CLI_NAMED_BY_OPTION || c->named_by == CLI_NAMED_BY_VARIABLE;
+    if (is_given || !settings->is_run)
+        return c->agent;
+
+    const char *slash = strrchr(settings->program, '/');
+    const char *base = slash != NULL ? slash + 1 : settings->program;
+    size_t size = strspn(base, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-");
+    bool is_fit = size > 0 && size <= STRATA_AGENT_SIZE_MAX && base[0] != '-';
+    return is_fit ? cli_format(c, "%.*s", (int)size, base) : "agent";
 }

@@ -3,8 +3,7 @@
 #define ST_CLI_WORK_TALLY_H
 
 #include "cli/base/cli.h"
-
-enum work_outcome { WORK_DONE, WORK_FAILED, WORK_GIVEN_BACK, WORK_SET_ASIDE, WORK_OUTCOMES };
+#include "run/verdict.h"
 
 struct work_tally {
     uint64_t attempts, failed_attempts;

@@ -1,19 +1,20 @@
 /* work_totals.c - see work_totals.h. */
 #include "cli/work/work_totals.h"
 
-#include "cli/base/user_file.h"
 #include "store/system/alloc.h"
+#include "store/system/file_replace.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
 /* Each run rewrites the file. So many lines last for some nights of a fleet, in about 250 KB. */
-#define LINES_MAX 4096
+#define LINES_MAX     4096
+#define FILE_SIZE_MAX ((size_t)1024 * 1024)
 
 static char *read_totals(const char *state_dir)
 {
-    return st_file_read(st_path_in(state_dir, "cost-totals").text, USER_FILE_SIZE_MAX, NULL);
+    return st_file_read(st_path_in(state_dir, "cost-totals").text, FILE_SIZE_MAX, NULL);
 }
 
 /* The index of the conversation that the line is about; else their count. */
@@ -27,7 +28,7 @@ static size_t conversation_of(const struct agent_costs *costs, const char *line)
     return i;
 }
 
-void work_totals_recall(const char *state_dir, struct agent_costs *costs)
+void conversation_costs_recall(const char *state_dir, struct agent_costs *costs)
 {
     char *text = costs->conversation_count > 0 ? read_totals(state_dir) : NULL;
     for (char *rest = text; rest != NULL;) {
@@ -66,7 +67,7 @@ static void add_lines(struct st_buf *out, const struct agent_costs *costs, char 
     st_buf_add_char(out, '\0');
 }
 
-bool work_totals_store(const char *state_dir, const struct agent_costs *costs)
+bool conversation_costs_store(const char *state_dir, const struct agent_costs *costs)
 {
     if (costs->conversation_count == 0)
         return true;
@@ -83,5 +84,8 @@ bool work_totals_store(const char *state_dir, const struct agent_costs *costs)
         errno = ENOMEM;
         return false;
     }
-    return user_file_replace(st_path_in(state_dir, "cost-totals").text, text.p);
+
+    struct st_pathname path = st_path_in(state_dir, "cost-totals");
+    struct st_draft draft;
+    return st_draft_write(&draft, path.text, st_str_of(text.p), true) && st_draft_commit(&draft);
 }

@@ -12,8 +12,8 @@
 #include "clients/agent_costs.h"
 
 /* Sets `booked` of each conversation that the file knows. */
-void work_totals_recall(const char *state_dir, struct agent_costs *costs);
+void conversation_costs_recall(const char *state_dir, struct agent_costs *costs);
 /* Stores the total of each conversation. False with errno. */
-bool work_totals_store(const char *state_dir, const struct agent_costs *costs);
+bool conversation_costs_store(const char *state_dir, const struct agent_costs *costs);
 
 #endif

@@ -12,25 +12,15 @@
 #define ST_CLI_WORKER_H
 
 #include "cli/work/job_link.h"
-#include "cli/work/run_screen.h"
 #include "cli/work/work_budget.h"
-#include "cli/work/work_settings.h"
-#include "cli/work/work_tally.h"
 #include "clients/headless_result.h"
 #include "host/child.h"
+#include "run/run.h"
 #include "store/system/file_replace.h"
 #include "trees/task_tree.h"
 
 /* Of a text in the command's environment. Bytes, with the NUL. */
 #define WORK_TEXT_SIZE 4097
-
-/* Why the worker has ended its command. */
-enum work_stop {
-    WORK_NOT_STOPPED,
-    WORK_CALLED_OFF, /* the task is no longer the worker's; see `why` */
-    WORK_SILENT,
-    WORK_DISMISSED, /* by its leader */
-};
 
 struct work_attempt {
     strata_task_taken task;
@@ -57,13 +47,14 @@ struct work_attempt {
     struct reach_output output;
     struct headless_result result;
     enum work_stop stop;
-    strata_error why;
+    strata_error why; /* the task was taken away */
     struct job_report report;
 };
 
 struct worker {
-    struct cli *c;
+    struct host *h;
     const struct work_settings *settings;
+    const char *agent;
     struct task_trees trees;
     const char *author;  /* GIT_AUTHOR_NAME=..., if Git knows no name for commits; else NULL */
     const char *program; /* the command's, as the person's PATH finds it; NULL: not found */
@@ -73,24 +64,17 @@ struct worker {
     const char *checkpoint;      /* path of the file */
     struct st_file_stamp stored; /* of that file, when it was stored last */
     struct work_attempt attempt;
-    struct work_tally tally;
+    uint64_t attempts; /* that have ended, and count */
     uint64_t spends;
     struct work_budget budget;
     bool shares_budget; /* other jobs have set money aside, and may give some back */
     bool has_named_not_now;
 };
 
-/* --- work_loop.c ------------------------------------------------------------------------------ */
-
-/* Opens the workspace, and works until there is a reason to end. */
-int work_until_end(struct cli *c, const struct work_settings *settings);
-
 /* --- work_attempt.c --------------------------------------------------------------------------- */
 
 /* Does the task or the review that w->attempt has claimed, and fills in its report. */
 int work_attempt_run(struct worker *w);
-/* For --dry-run: prints the command and the input of the first ready task. */
-int work_attempt_show(struct cli *c, const struct work_settings *settings);
 
 /* --- work_place.c ----------------------------------------------------------------------------- */
 
@@ -108,9 +92,7 @@ bool work_store_checkpoint(struct worker *w);
 /* The `tick` of the worker's child: renews the claim, and stops the command if there is a reason. */
 void work_tick(void *worker);
 
-enum work_standing { WORK_HOLDS, WORK_HANDED_IN, WORK_ASKS, WORK_TAKEN_AWAY };
-/* Whether the task is still the worker's. A command may hand it in itself, or ask a person. */
-enum work_standing work_standing(struct worker *w);
+enum claim_standing work_standing(struct worker *w);
 /* Ends the claim without using an attempt. */
 void work_give_back(struct worker *w, const char *why);
 
@@ -118,11 +100,12 @@ void work_give_back(struct worker *w, const char *why);
 
 /* After the command has ended: finishes the task, or gives it back. */
 int work_conclude(struct worker *w);
-/* Ends the attempt after a call on its work tree has failed. */
-int work_fail_in_tree(struct worker *w, const char *what);
+/* Ends the attempt because its work tree could not be prepared. */
+int work_conclude_unprepared(struct worker *w);
 bool work_is_not_now(const struct worker *w);
 /* Shows an event of the attempt, if the worker is a job of `run`. */
 void work_show(struct worker *w, enum run_event_kind kind, const char *text);
+void work_count(struct worker *w, enum work_outcome outcome);
 
 /* --- work_spend.c ----------------------------------------------------------------------------- */
 
@@ -131,5 +114,7 @@ int work_check_budget(struct worker *w);
 /* Sets money aside. *granted false: the task has been dealt with, and the command must not run. */
 int work_spend_begin(struct worker *w, bool *granted);
 int work_spend_end(struct worker *w, uint64_t cost, bool succeeded);
+/* Records the cost of an attempt that no budget counts, so that the screens can show it. */
+void work_count_cost(struct worker *w);
 
 #endif
