@@ -1,12 +1,12 @@
 /* cmd_work.c - `work` and `run`: a command for each task, by one worker or by the jobs of a leader. */
 #include "cli/base/remote_open.h"
-#include "cli/work/run_preflight.h"
 #include "cli/work/run_proposal.h"
 #include "cli/work/run_screen.h"
 #include "cli/work/run_try.h"
-#include "cli/work/work_settings.h"
+#include "cli/work/work_options.h"
 #include "host/child.h"
 #include "output/task_output.h"
+#include "run/preflight.h"
 
 /* These need a leader, work trees, or files in the state. */
 static void refuse_for_server(struct cli *c)

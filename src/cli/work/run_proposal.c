@@ -7,7 +7,7 @@
 #include "cli/work/run_proposal.h"
 
 #include "cli/base/git_call.h"
-#include "cli/work/run_preflight.h"
+#include "run/preflight.h"
 
 struct project {
     struct cli *c;

@@ -2,7 +2,7 @@
 #ifndef ST_CLI_RUN_PROPOSAL_H
 #define ST_CLI_RUN_PROPOSAL_H
 
-#include "cli/work/work_settings.h"
+#include "cli/work/work_options.h"
 
 /* If a person is there, and the repository has no rule of landing, shows one and asks. Sets it only
  * after a yes, and runs none of its commands. Returns 0 or an exit status. */

@@ -4,7 +4,7 @@
 #define ST_RUN_SCREEN_H
 
 #include "cli/base/cli.h"
-#include "cli/work/work_tally.h"
+#include "cli/work/work_summary.h"
 #include "run/run.h"
 
 /* More jobs would not leave room for the events on a usual terminal. */

@@ -2,7 +2,7 @@
 #ifndef ST_CLI_RUN_TRY_H
 #define ST_CLI_RUN_TRY_H
 
-#include "cli/work/work_settings.h"
+#include "cli/work/work_options.h"
 
 /* `run --try`: prints each point. Returns 0 if the run would work, and otherwise an exit status. */
 int run_try(struct cli *c, const struct work_settings *settings);

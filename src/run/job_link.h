@@ -1,0 +1,32 @@
+/*
+ * job_link.h - what a leader and a job tell each other, over a pair of sockets.
+ *
+ * The leader sends an order. The job reports that it has begun, and later the end; or it reports at
+ * once that there is nothing to do. Both sides are the same program, so a message is a struct.
+ * When the leader's side closes, the job ends its command, gives its task back, and exits.
+ */
+#ifndef ST_RUN_JOB_LINK_H
+#define ST_RUN_JOB_LINK_H
+
+#include "run/verdict.h"
+#include "strata.h"
+
+struct job_order {
+    bool reviews;    /* take a review, and no task */
+    bool is_alone;   /* no other job has set money aside, so a refusal of the budget is final */
+    uint64_t amount; /* the highest cost that any job has seen */
+    char task[STRATA_TASK_SIZE];           /* the one to review */
+    char taker[STRATA_AGENT_SIZE_MAX + 1]; /* the job also takes what is assigned to this name */
+};
+
+#define JOB_REASON_SIZE 400
+
+struct job_report {
+    struct job_outcome outcome;
+    char task[STRATA_TASK_SIZE];
+    char reason[JOB_REASON_SIZE]; /* of JOB_FAILED and JOB_NOT_NOW */
+    uint64_t amount;
+    int status; /* not 0: the job has said why it cannot go on, and exits with this */
+};
+
+#endif

@@ -1,0 +1,27 @@
+/* lander_process.h - `strata land --follow` beside a leader's jobs, and the events that it prints. */
+#ifndef ST_RUN_LANDER_PROCESS_H
+#define ST_RUN_LANDER_PROCESS_H
+
+#include "host/host.h"
+#include "landing/landing_events.h"
+#include "store/system/process.h"
+
+struct run_lander {
+    /* Called within run_lander_read() and run_lander_stop(). */
+    void (*hear)(void *arg, const struct landing_event *event);
+    void *arg;
+
+    bool runs;
+    struct st_process process;
+    struct st_buf line; /* the part of an event that has come */
+};
+
+/* `setup` is that of --setup, or NULL. False with errno. */
+bool run_lander_start(struct host *h, struct run_lander *l, const char *setup);
+/* What to wait on; -1: nothing. */
+int run_lander_fd(const struct run_lander *l);
+/* Does not wait. Returns whether the lander has just ended. */
+bool run_lander_read(struct run_lander *l);
+void run_lander_stop(struct run_lander *l);
+
+#endif

@@ -1,0 +1,290 @@
+/* leader_orders.c - carries out the orders of the pure leader, and gives its notices their words. */
+#include "run/leader_process.h"
+
+#include "host/retrying.h"
+#include "run/spare_trees.h"
+#include "store/system/process_link.h"
+
+#include <errno.h>
+#include <inttypes.h>
+
+/* --- notices ---------------------------------------------------------------------------------- */
+
+void leader_show(struct leader_process *p, enum run_event_kind kind, const char *task,
+                 const char *text)
+{
+    const struct run_display *display = &p->settings->display;
+    display->show(display->screen, &(struct run_event){.kind = kind, .task = task, .text = text});
+}
+
+static void show_pause(struct leader_process *p, const char *text, uint64_t until_ms)
+{
+    const struct run_display *display = &p->settings->display;
+    display->show(display->screen,
+                  &(struct run_event){.kind = RUN_PAUSED, .text = text, .until_ms = until_ms});
+}
+
+static void show_refusal(struct leader_process *p)
+{
+    char text[sizeof p->words.refused_target + 128];
+    (void)snprintf(text, sizeof text,
+                   "the push to %s is refused, so no more agents start; see `strata pending`",
+                   p->words.refused_target);
+    show_pause(p, text, 0);
+}
+
+static void tell(struct leader_process *p, const struct leader_order *order)
+{
+    switch (order->notice) {
+    case NOTICE_FINISHING:
+        leader_show(p, RUN_NOTE, NULL,
+                    "the running jobs finish; a second Ctrl-C gives their tasks back");
+        break;
+    case NOTICE_REVIEW_LEFT:
+        leader_show(p, RUN_WAITS, leader_task_name(p, order->task),
+                    "its review is left to a person");
+        break;
+    case NOTICE_JOB_KILLED:
+        host_warn(p->h, "%s was killed; another job takes its place", p->jobs[order->job].name);
+        break;
+    case NOTICE_TOO_MANY_DEATHS:
+        p->status_of_deaths =
+            host_error(p->h, STRATA_IO, NULL, "%d jobs in a row were killed", LEADER_DEATHS_MAX);
+        break;
+    case NOTICE_LIMIT_MET:
+        show_pause(p, p->report.reason, order->ms);
+        break;
+    case NOTICE_LIMIT_MET_ELSEWHERE:
+        show_pause(p, "another run has met a usage limit", order->ms);
+        break;
+    case NOTICE_LIMIT_OVER:
+        leader_show(p, RUN_RESUMED, NULL, "the usage limit is over");
+        break;
+    case NOTICE_PAUSED:
+        show_pause(p, p->words.pause, p->words.pause_ends_ms);
+        break;
+    case NOTICE_PAUSE_OVER:
+        leader_show(p, RUN_RESUMED, NULL, "the pause has ended");
+        break;
+    case NOTICE_RECOVERY:
+        show_pause(p, HOST_RECOVERY_PAUSE, 0);
+        break;
+    case NOTICE_RECOVERY_OVER:
+        leader_show(p, RUN_RESUMED, NULL, "the recovery is complete");
+        break;
+    case NOTICE_PUSH_REFUSED:
+        show_refusal(p);
+        break;
+    case NOTICE_REFUSAL_OVER:
+        leader_show(p, RUN_RESUMED, NULL, "no push is refused any more");
+        break;
+    }
+}
+
+/* --- processes -------------------------------------------------------------------------------- */
+
+static void ask_job(struct leader_process *p, const struct leader_order *order)
+{
+    struct run_job *job = &p->jobs[order->job];
+    job->reviews = order->task != 0;
+    if (order->is_new && !run_job_start(p->h, p->settings, job, p->name)) {
+        int status = host_error(p->h, STRATA_IO, NULL, "cannot start a job: %s", strerror(errno));
+        leader_hear(
+            p, (struct leader_event){.kind = LEADER_JOB_DIED, .job = order->job, .status = status});
+        return;
+    }
+
+    struct job_order message = {
+        .reviews = job->reviews, .is_alone = order->is_alone, .amount = order->amount};
+    (void)snprintf(message.task, sizeof message.task, "%s", leader_task_name(p, order->task));
+    (void)snprintf(message.taker, sizeof message.taker, "%s", p->name);
+
+    /* If it has died, its link says so. */
+    (void)st_link_send(job->link, &message, sizeof message);
+}
+
+static void start_lander(struct leader_process *p)
+{
+    if (run_lander_start(p->h, &p->lander, p->settings->setup))
+        return;
+
+    host_warn(p->h, "cannot start `strata land`: %s", strerror(errno));
+    leader_hear(p, (struct leader_event){.kind = LEADER_LANDER_ENDED});
+}
+
+/* All jobs are told first, so that they end their commands side by side. */
+static void dismiss_all(struct leader_process *p)
+{
+    size_t job_count = 2 * (size_t)p->settings->jobs;
+    for (size_t i = 0; i < job_count; i++)
+        run_job_dismiss(&p->jobs[i]);
+
+    run_lander_stop(&p->lander);
+    for (size_t i = 0; i < job_count; i++)
+        (void)run_job_finish(&p->jobs[i]);
+}
+
+/* --- the workspace ---------------------------------------------------------------------------- */
+
+static void store_limit(struct leader_process *p, uint64_t ends_ms)
+{
+    char value[24];
+    (void)snprintf(value, sizeof value, "%" PRIu64, ends_ms);
+    strata_op op = {
+        .kind = STRATA_UNSET, .entity = RUN_USAGE_LIMITS, .attribute = p->limit_attribute};
+    if (ends_ms != 0) {
+        op.kind = STRATA_SET;
+        op.value = value;
+        op.value_size = STRATA_NUL;
+    }
+
+    if (strata_write(p->h->s, &op, 1, 0, NULL, NULL) != STRATA_OK)
+        leader_hear(p, (struct leader_event){.kind = LEADER_LIMIT_UNSTORED});
+}
+
+static void stop(struct leader_process *p)
+{
+    char reason[JOB_REASON_SIZE + 128];
+    (void)snprintf(reason, sizeof reason,
+                   "%d tasks failed quickly in a row, as with an expired login; the last: %s",
+                   LEADER_QUICK_TASKS_MAX, p->report.reason);
+
+    strata_pause pause = {.size = sizeof pause, .worker = p->name, .reason = reason};
+    if (strata_pause_begin(p->h->s, &pause) != STRATA_OK)
+        host_warn(p->h, "the case was not opened: %s", strata_last_error(p->h->s)->message);
+    show_pause(p, reason, 0);
+}
+
+static void resume(struct leader_process *p)
+{
+    bool ended;
+    strata_pause pause = {.size = sizeof pause, .worker = p->name};
+    (void)strata_pause_end(p->h->s, &pause, &ended);
+}
+
+static void refund(struct leader_process *p, const char *task, uint32_t count)
+{
+    for (uint32_t i = 0; i < count; i++)
+        if (strata_task_refund(p->h->s, task, "several tasks failed quickly in a row") != STRATA_OK)
+            host_warn(p->h, "task %s did not get its attempt back: %s", task,
+                      strata_last_error(p->h->s)->message);
+
+    leader_show(p, RUN_GIVEN_BACK, task, p->settings->is_run ? "its failure does not count" : NULL);
+}
+
+static void fail_task(struct leader_process *p, const struct leader_order *order)
+{
+    const char *task = leader_task_name(p, order->task);
+    strata_task t;
+    bool is_ready = strata_task_get(p->h->s, task, &t) == STRATA_OK &&
+                    strata_task_stage(&t) == STRATA_STAGE_READY;
+    if (!is_ready)
+        return;
+
+    char reason[64];
+    (void)snprintf(reason, sizeof reason, "it was given back %" PRIu32 " times in one run",
+                   order->count);
+    strata_task_end end = {.size = sizeof end,
+                           .id = task,
+                           .state = "failed",
+                           .text = reason,
+                           .text_size = strlen(reason)};
+    if (strata_task_finish(p->h->s, &end, NULL) != STRATA_OK)
+        return;
+
+    leader_show(p, RUN_FAILED, task, reason);
+    leader_hear(p, (struct leader_event){.kind = LEADER_TASK_FAILED, .task = order->task});
+}
+
+/* --- questions -------------------------------------------------------------------------------- */
+
+static void read_outlook(struct leader_process *p)
+{
+    (void)strata_events_end(p->h->s, &p->outlook_cursor);
+    struct leader_outlook outlook = leader_outlook_read(p->h, p->settings, p->name, p->reviewer);
+    leader_hear(p, (struct leader_event){.kind = LEADER_OUTLOOK, .outlook = outlook});
+}
+
+struct review_search {
+    struct leader_process *p;
+    uint32_t task;
+};
+
+static int note_review(void *arg, const strata_task *t)
+{
+    struct review_search *search = arg;
+    uint32_t task = leader_task_number(search->p, t->id);
+    if (!leader_may_review(search->p->leader, task))
+        return STRATA_OK;
+
+    search->task = task;
+    return 1;
+}
+
+static void find_review(struct leader_process *p)
+{
+    struct review_search search = {.p = p};
+    strata_task_query query = work_query(p->settings, p->reviewer);
+    query.flags = STRATA_QUERY_UNPAUSED;
+    (void)strata_review_each(p->h->s, &query, note_review, &search);
+    leader_hear(p, (struct leader_event){.kind = LEADER_REVIEW_FOUND, .task = search.task});
+}
+
+/* --- one order -------------------------------------------------------------------------------- */
+
+void leader_obey(struct leader_process *p, const struct leader_order *order)
+{
+    const char *task = leader_task_name(p, order->task);
+    switch (order->kind) {
+    case LEADER_ASK_JOB:
+        ask_job(p, order);
+        break;
+    case LEADER_REAP_JOB:
+        (void)run_job_finish(&p->jobs[order->job]);
+        break;
+    case LEADER_START_LANDER:
+        start_lander(p);
+        break;
+    case LEADER_DISMISS_ALL:
+        dismiss_all(p);
+        break;
+    case LEADER_TELL:
+        tell(p, order);
+        break;
+    case LEADER_STORE_LIMIT:
+        store_limit(p, order->ms);
+        break;
+    case LEADER_STOP:
+        stop(p);
+        break;
+    case LEADER_RESUME:
+        resume(p);
+        break;
+    case LEADER_REFUND:
+        refund(p, task, order->count);
+        break;
+    case LEADER_FAIL_TASK:
+        fail_task(p, order);
+        break;
+    case LEADER_REMOVE_TREE:
+        spare_tree_remove(p->h->s, &p->trees, task);
+        break;
+    case LEADER_REMOVE_REMAINS:
+        spare_tree_remove_remains(p->h->s, &p->trees, task);
+        break;
+    case LEADER_LOOK:
+        leader_hear(p, (struct leader_event){.kind = LEADER_SAW, .sight = leader_sight_read(p)});
+        break;
+    case LEADER_READ_OUTLOOK:
+        read_outlook(p);
+        break;
+    case LEADER_FIND_REVIEW:
+        find_review(p);
+        break;
+    case LEADER_LIST_TREES:
+    case LEADER_WAIT:
+    case LEADER_EXIT:
+        p->next = *order;
+        break;
+    }
+}

@@ -1,0 +1,125 @@
+/* leader_sight.c - answers LEADER_LOOK: what other processes have recorded of landings and pauses. */
+#include "run/leader_process.h"
+
+#include "host/retrying.h"
+
+#include <stdlib.h>
+
+struct leader_look {
+    struct leader_process *p;
+    struct leader_sight sight;
+    json_t *refused_targets;
+};
+
+/* --- landing ---------------------------------------------------------------------------------- */
+
+static int note_landing(void *found, const strata_landing *landing)
+{
+    *(bool *)found = landing->rule.known || (!landing->rule.lands && !landing->rule.checks);
+    return *(bool *)found;
+}
+
+static int note_halt(void *arg, const strata_landing_halt *halt)
+{
+    struct leader_look *look = arg;
+    look->sight.queue_is_halted = true;
+    if (halt->push_refused)
+        (void)json_object_set_new_nocheck(look->refused_targets, halt->target, json_true());
+    return 0;
+}
+
+static int note_refused_task(void *arg, const strata_landing *task)
+{
+    struct leader_look *look = arg;
+    if (json_object_get(look->refused_targets, task->rule.target) == NULL)
+        return 0;
+
+    struct leader_words *words = &look->p->words;
+    (void)snprintf(words->refused_target, sizeof words->refused_target, "%s", task->rule.target);
+    look->sight.push_is_refused = true;
+    return 1;
+}
+
+/* The halts come after the tasks, because the lander's last step may end one. */
+static void read_landing(struct leader_look *look)
+{
+    strata *s = look->p->h->s;
+    (void)strata_landing_each(s, note_landing, &look->sight.has_work_to_land);
+
+    json_auto_t *targets = json_object();
+    look->refused_targets = targets;
+    (void)strata_landing_hold_each(s, note_halt, look);
+
+    /* Only a lander closes the case, and one runs only while a task is to land. So a case without
+     * such a task is old. */
+    if (json_object_size(targets) > 0)
+        (void)strata_landing_each(s, note_refused_task, look);
+
+    strata_lander lander;
+    if (look->sight.has_work_to_land && strata_lander_get(s, &lander) == STRATA_OK)
+        look->sight.lander_has_task = lander.task[0] != '\0';
+}
+
+/* --- pauses ----------------------------------------------------------------------------------- */
+
+static bool takes_from(const struct work_settings *settings, const char *channel)
+{
+    for (size_t i = 0; i < settings->channel_count; i++)
+        if (strcmp(settings->channels[i], channel) == 0)
+            return true;
+    return settings->channel_count == 0;
+}
+
+static void describe_pause(struct leader_words *words, const strata_pause *pause)
+{
+    const char *scope = pause->channel != NULL ? "the channel " : "the workspace";
+    const char *channel = pause->channel != NULL ? pause->channel : "";
+    const char *reason = pause->reason != NULL ? pause->reason : "";
+    const char *before_reason = reason[0] != '\0' ? ": " : "";
+    (void)snprintf(words->pause, sizeof words->pause,
+                   "%s%.80s is paused%s%.100s; `strata resume` ends that", scope, channel,
+                   before_reason, reason);
+    words->pause_ends_ms = pause->until_ms;
+}
+
+static int note_pause(void *arg, const strata_pause *pause)
+{
+    struct leader_look *look = arg;
+    if (pause->worker != NULL) {
+        look->sight.is_stopped |= strcmp(pause->worker, look->p->name) == 0;
+        return STRATA_OK;
+    }
+
+    bool concerns_us = pause->channel == NULL || takes_from(look->p->settings, pause->channel);
+    if (concerns_us && !look->sight.is_paused) {
+        look->sight.is_paused = true;
+        describe_pause(&look->p->words, pause);
+    }
+    return STRATA_OK;
+}
+
+static void read_limit(struct leader_look *look)
+{
+    strata_attribute fact;
+    int code = strata_fact_get(look->p->h->s, RUN_USAGE_LIMITS, look->p->limit_attribute, 0, &fact);
+    look->sight.has_no_limit = code == STRATA_NOT_FOUND;
+    if (code == STRATA_OK && fact.shown != NULL)
+        look->sight.limit_ends_ms = strtoull(fact.shown->value, NULL, 10);
+}
+
+struct leader_sight leader_sight_read(struct leader_process *p)
+{
+    struct leader_look look = {.p = p};
+    if (p->settings->lands)
+        read_landing(&look);
+
+    look.sight.pauses_are_unread = strata_pause_each(p->h->s, note_pause, &look) != STRATA_OK;
+    look.sight.awaits_recovery = host_awaits_recovery(p->h);
+    if (p->settings->knows_not_now)
+        read_limit(&look);
+
+    uint64_t cursor = 0;
+    (void)strata_events_end(p->h->s, &cursor);
+    look.sight.has_changed = cursor != p->outlook_cursor;
+    return look.sight;
+}

@@ -1,0 +1,120 @@
+/*
+ * worker.h - one process that takes tasks and runs a command for each: `work`, or a job of `run`.
+ *
+ * Each task is claimed for a short term, which is renewed while the command lives, and with the
+ * worker's run file, which the command inherits: when both have died, the task is free at once;
+ * when the worker is stopped, as soon as the term has passed. A command whose worker died, or whose
+ * term could not be renewed, is ended before the term is (watchdog.h).
+ *
+ * Each `int` is an exit status. If it is not 0, the worker has said why, and ends.
+ */
+#ifndef ST_RUN_WORKER_H
+#define ST_RUN_WORKER_H
+
+#include "clients/headless_result.h"
+#include "host/child.h"
+#include "run/job_link.h"
+#include "run/run.h"
+#include "run/worker_budget.h"
+#include "store/system/file_replace.h"
+#include "trees/task_tree.h"
+
+/* Of a text in the command's environment. Bytes, with the NUL. */
+#define WORK_TEXT_SIZE 4097
+
+struct work_attempt {
+    strata_task_taken task;
+    bool is_review;
+    struct child_term term; /* of the task's claim; an assigned task has no token and no term */
+    uint64_t timeout_ms;    /* of a task without a claim */
+    bool retries;           /* a failure gives the task back */
+    char title[WORK_TEXT_SIZE], key[WORK_TEXT_SIZE];
+    char last_result[WORK_TEXT_SIZE];      /* of a recurring task */
+    char target[STRATA_NAME_SIZE_MAX + 1]; /* "": its work does not land */
+    const char *check;                     /* NULL: none */
+    struct tree_rules rules;               /* only if it has a target or a check */
+    struct own_tree tree;                  /* the command runs in it, if it is locked */
+    struct tree_environment environment;   /* of that tree */
+
+    /* On ST_CLOCK_BOOT. */
+    uint64_t renewed_ms, looked_ms;
+    uint64_t
+        let_go_ms; /* when the command itself handed in its task, or gave it up; 0: it has not */
+    /* On ST_CLOCK_AWAKE. */
+    uint64_t began_ms, sign_ms;
+
+    struct child child; /* the command */
+    struct reach_output output;
+    struct headless_result result;
+    enum work_stop stop;
+    strata_error why; /* the task was taken away */
+    struct job_report report;
+};
+
+struct worker {
+    struct host *h;
+    const struct work_settings *settings;
+    const char *agent;
+    struct task_trees trees;
+    const char *author;  /* GIT_AUTHOR_NAME=..., if Git knows no name for commits; else NULL */
+    const char *program; /* the command's, as the person's PATH finds it; NULL: not found */
+    int link;            /* to the leader; -1: it has none */
+    uint64_t run;
+    int run_fd;
+    const char *checkpoint;      /* path of the file */
+    struct st_file_stamp stored; /* of that file, when it was stored last */
+    struct work_attempt attempt;
+    uint64_t attempts; /* that have ended, and count */
+    uint64_t spends;
+    struct work_budget budget;
+    bool shares_budget; /* other jobs have set money aside, and may give some back */
+    bool has_named_not_now;
+};
+
+/* --- worker_attempt.c ------------------------------------------------------------------------- */
+
+/* Does the task or the review that w->attempt has claimed, and fills in its report. */
+int work_attempt_run(struct worker *w);
+
+/* --- worker_tree.c ---------------------------------------------------------------------------- */
+
+/* Reads the task's rule for landing into the attempt. */
+int work_read_landing(struct worker *w);
+/* Makes or updates the task's work tree, if it gets one. Appends to `advice` what the agent has to know
+ * about it. False: see the tree's error. */
+bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice);
+void work_leave_tree(struct worker *w);
+
+/* --- worker_claim.c --------------------------------------------------------------------------- */
+
+/* Stores what the command has written since the last look. False: the disk is full, so try again. */
+bool work_store_checkpoint(struct worker *w);
+/* The `tick` of the worker's child: renews the claim, and stops the command if there is a reason. */
+void work_tick(void *worker);
+
+enum claim_standing work_standing(struct worker *w);
+/* Ends the claim without using an attempt. */
+void work_give_back(struct worker *w, const char *why);
+
+/* --- worker_verdict.c ------------------------------------------------------------------------- */
+
+/* After the command has ended: finishes the task, or gives it back. */
+int work_conclude(struct worker *w);
+/* Ends the attempt because its work tree could not be prepared. */
+int work_conclude_unprepared(struct worker *w);
+bool work_is_not_now(const struct worker *w);
+/* Shows an event of the attempt, if the worker is a job of `run`. */
+void work_show(struct worker *w, enum run_event_kind kind, const char *text);
+void work_count(struct worker *w, enum work_outcome outcome);
+
+/* --- worker_spend.c --------------------------------------------------------------------------- */
+
+int work_check_new_keys(struct worker *w);
+int work_check_budget(struct worker *w);
+/* Sets money aside. *granted false: the task has been dealt with, and the command must not run. */
+int work_spend_begin(struct worker *w, bool *granted);
+int work_spend_end(struct worker *w, uint64_t cost, bool succeeded);
+/* Records the cost of an attempt that no budget counts, so that the screens can show it. */
+void work_count_cost(struct worker *w);
+
+#endif

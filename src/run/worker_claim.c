@@ -1,0 +1,133 @@
+/* worker_claim.c - keeps the claim and the checkpoint of a worker while its command runs. */
+#include "host/retrying.h"
+#include "run/worker.h"
+
+#include <stdlib.h>
+
+/* A model that has handed in its task still writes its answer, and its client reports the cost. */
+#define LAST_WORDS_MS (2ull * 60 * 1000)
+
+bool work_store_checkpoint(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    struct st_file_stamp now = st_file_stamp_follow(w->checkpoint);
+    bool is_same = now.size == w->stored.size && now.mtime_ns == w->stored.mtime_ns;
+    if (now.inode == 0 || is_same || a->is_review)
+        return true;
+
+    size_t n;
+    char *text = st_file_read(w->checkpoint, STRATA_VALUE_SIZE_MAX + 1, &n);
+    if (text == NULL)
+        return true;
+
+    a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
+    int code = reach_task_checkpoint(w->h->s, a->task.id, a->task.token, (struct st_str){text, n},
+                                     a->term.ms);
+    free(text);
+    if (code == STRATA_NO_SPACE)
+        return false;
+
+    if (a->task.token != 0)
+        child_term_renewed(&a->term, code, asked_ms);
+    if (code != STRATA_OK && code != STRATA_CONFLICT)
+        host_warn(w->h, "the checkpoint of %s was not kept: %s", a->task.id,
+                  reach_last_error(w->h->s)->message);
+
+    /* If the server was away, the next look sends it again. */
+    bool is_unanswered = code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN;
+    if (w->h->s != NULL || !is_unanswered)
+        w->stored = st_file_stamp_follow(w->checkpoint);
+    return true;
+}
+
+void work_give_back(struct worker *w, const char *why)
+{
+    const strata_task_taken *task = &w->attempt.task;
+    if (w->attempt.is_review)
+        (void)strata_review_release(w->h->s, task->id);
+    else
+        (void)reach_task_not_now(w->h->s, task->id, task->token, why);
+}
+
+enum claim_standing work_standing(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    strata_task t;
+    if (a->is_review) {
+        bool is_decided = reach_task_get(w->h->s, a->task.id, &t) == STRATA_OK && !t.in_review;
+        return is_decided ? WORK_HANDED_IN : WORK_CLAIMED;
+    }
+
+    if (reach_task_check(w->h->s, a->task.id, a->task.token) != STRATA_CONFLICT)
+        return WORK_CLAIMED;
+
+    a->why = *reach_last_error(w->h->s);
+    if (reach_task_get(w->h->s, a->task.id, &t) != STRATA_OK)
+        return WORK_TAKEN_AWAY;
+
+    enum strata_stage stage = strata_task_stage(&t);
+    if (stage == STRATA_STAGE_DONE || stage == STRATA_STAGE_REVIEW || stage == STRATA_STAGE_LANDING)
+        return WORK_HANDED_IN;
+    return stage == STRATA_STAGE_ASKING ? WORK_ASKS : WORK_TAKEN_AWAY;
+}
+
+static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
+{
+    struct work_attempt *a = &w->attempt;
+    bool is_dismissed = w->link >= 0 && st_fd_wait(w->link, 0) > 0;
+    if (is_dismissed)
+        return WORK_DISMISSED;
+
+    uint64_t silence_ms = w->settings->silence_ms;
+    if (silence_ms != 0 && st_clock_ms(ST_CLOCK_AWAKE) - a->sign_ms >= silence_ms)
+        return WORK_SILENT;
+
+    bool has_lapsed = a->task.token != 0 && now_ms >= a->term.until_ms;
+    enum claim_standing standing = has_lapsed ? WORK_CLAIMED : work_standing(w);
+    if (standing == WORK_TAKEN_AWAY)
+        return WORK_CALLED_OFF;
+
+    if (standing != WORK_CLAIMED && a->let_go_ms == 0)
+        a->let_go_ms = now_ms;
+    return WORK_NOT_STOPPED;
+}
+
+static void renew(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    (void)work_store_checkpoint(w);
+    if (a->task.token == 0 || a->term.lost)
+        return;
+
+    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
+    int code = a->is_review ? strata_review_renew(w->h->s, a->task.id, a->task.token, a->term.ms)
+                            : reach_task_renew(w->h->s, a->task.id, a->task.token, a->term.ms);
+
+    /* The command may have handed in its task since the last look. */
+    bool may_go_on = code == STRATA_CONFLICT && w->settings->gives_brief && a->let_go_ms == 0;
+    if (!may_go_on || work_standing(w) == WORK_CLAIMED)
+        child_term_renewed(&a->term, code, asked_ms);
+}
+
+void work_tick(void *worker)
+{
+    struct worker *w = worker;
+    struct work_attempt *a = &w->attempt;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+
+    a->stop = reason_to_stop(w, now_ms);
+    a->child.stop = a->stop != WORK_NOT_STOPPED;
+    if (a->child.stop)
+        return;
+
+    /* Any other command that has let go of its task can go on until the next renewal. */
+    bool says_last_words =
+        w->settings->gives_brief && a->let_go_ms != 0 && now_ms - a->let_go_ms < LAST_WORDS_MS;
+    if (says_last_words) {
+        child_term_renewed(&a->term, STRATA_OK, now_ms);
+    } else if (now_ms - a->renewed_ms >= a->term.ms / 6) {
+        a->renewed_ms = now_ms;
+        renew(w);
+    }
+}

@@ -1,0 +1,91 @@
+/* worker_tree.c - where a worker's command runs: in the task's own work tree, or in the shared one. */
+#include "host/retrying.h"
+#include "run/worker.h"
+
+/* How often the claim is looked at while Git or the set-up runs: below a sixth of any term. */
+#define LOOK_MS 80
+
+int work_read_landing(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    bool needs_rule = w->settings->has_trees || w->settings->gives_brief;
+    if (!needs_rule || w->h->s == NULL)
+        return 0;
+
+    int code = tree_rules_read(w->h->s, a->task.id, w->settings->setup, &a->rules);
+    if (code != STRATA_OK)
+        return host_fail(w->h, code);
+
+    const strata_landing_rule *rule = &a->rules.rule;
+    if (rule->lands && !rule->known && w->settings->has_trees)
+        return host_error(
+            w->h, STRATA_DENIED,
+            "`strata rules` shows what is missing; a person sets it here: strata rules "
+            "--land BRANCH --check COMMAND",
+            "task %s has to land, but this machine lacks its target or its check, or "
+            "another part of its rule",
+            a->task.id);
+
+    (void)snprintf(a->target, sizeof a->target, "%s", rule->lands ? rule->target : "");
+    a->check = rule->checks && rule->known ? rule->check : NULL;
+    return 0;
+}
+
+static bool keeps_claim(void *worker)
+{
+    struct worker *w = worker;
+    struct work_attempt *a = &w->attempt;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+    if (now_ms - a->looked_ms >= LOOK_MS && a->stop == WORK_NOT_STOPPED) {
+        a->looked_ms = now_ms;
+        a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
+        work_tick(w);
+    }
+    return a->stop == WORK_NOT_STOPPED && !a->term.lost;
+}
+
+static void make_environment(struct worker *w)
+{
+    struct tree_environment *environment = &w->attempt.environment;
+    tree_environment_make(w->h, &w->trees, &w->attempt.rules, environment);
+    if (w->author == NULL)
+        return;
+
+    tree_environment_add(environment, w->author);
+    tree_environment_add(environment, "GIT_AUTHOR_EMAIL=strata@localhost");
+    tree_environment_add(environment, "GIT_COMMITTER_NAME=Strata");
+    tree_environment_add(environment, "GIT_COMMITTER_EMAIL=strata@localhost");
+}
+
+bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice)
+{
+    struct work_attempt *a = &w->attempt;
+    if (!w->settings->has_trees || a->target[0] == '\0')
+        return true;
+
+    make_environment(w);
+    a->tree = (struct own_tree){
+        .s = w->h->s,
+        .trees = &w->trees,
+        .task = a->task.id,
+        .target = a->target,
+        .rules = &a->rules,
+        .caller = {.goes_on = keeps_claim, .arg = w, .environment = a->environment.list}};
+    return task_tree_lock(&a->tree, true) &&
+           task_tree_enter(&a->tree, commit, a->is_review, advice);
+}
+
+void work_leave_tree(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+
+    /* If the task has landed while this job held the tree, the leader could not remove it. */
+    a->tree.caller.goes_on = NULL;
+    if (a->tree.is_locked)
+        (void)task_tree_remove_if_landed(&a->tree);
+
+    task_tree_release(&a->tree);
+    tree_environment_release(&a->environment);
+    tree_rules_release(&a->rules);
+    a->check = NULL;
+}
