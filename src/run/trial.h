@@ -5,7 +5,7 @@
  * of the tasks (task_tree.h), and there it has
  *
  *     trial          the tree, on a detached HEAD. It exists only during a trial, or after a kill
- *     trial.lock     held by the one process that uses the tree
+ *     trial.lock     locked by the one process that uses the tree
  *     trial.passed   one mark on each line, for the files and the rule of a trial that has passed
  */
 #ifndef ST_RUN_TRIAL_H

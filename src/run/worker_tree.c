@@ -79,7 +79,7 @@ void work_leave_tree(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
 
-    /* If the task has landed while this job held the tree, the leader could not remove it. */
+    /* If the task has landed while this job had the tree locked, the leader could not remove it. */
     a->tree.caller.goes_on = NULL;
     if (a->tree.is_locked)
         (void)task_tree_remove_if_landed(&a->tree);

@@ -216,7 +216,7 @@ static void end(void *arg)
 static void count_attempt(void *arg, const char *task, enum work_outcome outcome)
 {
     struct run_screen *screen = arg;
-    work_tally_add(&screen->tally, task, outcome);
+    work_summary_add(&screen->summary, task, outcome);
 }
 
 static void flush(void *arg)
@@ -229,8 +229,8 @@ static void sum_up(void *arg)
 {
     struct run_screen *screen = arg;
     if (!cli_is(screen->c, "run"))
-        work_tally_print(&screen->tally, screen->c);
-    work_tally_release(&screen->tally);
+        work_summary_print(&screen->summary, screen->c);
+    work_summary_release(&screen->summary);
 }
 
 struct run_display run_display_on(struct run_screen *screen)

@@ -12,7 +12,7 @@
 
 struct run_screen {
     struct cli *c;
-    struct work_tally tally; /* of `work` */
+    struct work_summary summary; /* of `work` */
 
     /* Of the leader of `run`. */
     uint64_t since_ms; /* on the wall clock */

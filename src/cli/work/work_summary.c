@@ -3,7 +3,7 @@
 
 #include <inttypes.h>
 
-void work_tally_add(struct work_tally *t, const char *task, enum work_outcome outcome)
+void work_summary_add(struct work_summary *t, const char *task, enum work_outcome outcome)
 {
     t->attempts++;
     t->failed_attempts += outcome == WORK_FAILED || outcome == WORK_GIVEN_BACK;
@@ -13,7 +13,7 @@ void work_tally_add(struct work_tally *t, const char *task, enum work_outcome ou
     out_need_memory(json_object_set_new(t->outcomes, task, json_integer(outcome)) == 0);
 }
 
-void work_tally_print(const struct work_tally *t, struct cli *c)
+void work_summary_print(const struct work_summary *t, struct cli *c)
 {
     uint64_t tasks = json_object_size(t->outcomes), count[WORK_OUTCOMES] = {0};
     for (void *at = json_object_iter(t->outcomes); at != NULL;
@@ -35,7 +35,7 @@ void work_tally_print(const struct work_tally *t, struct cli *c)
                  count[WORK_FAILED], given_back, attempts);
 }
 
-void work_tally_release(struct work_tally *t)
+void work_summary_release(struct work_summary *t)
 {
     json_decrefp(&t->outcomes);
 }

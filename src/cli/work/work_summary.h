@@ -5,14 +5,14 @@
 #include "cli/base/cli.h"
 #include "run/verdict.h"
 
-struct work_tally {
+struct work_summary {
     uint64_t attempts, failed_attempts;
     json_t *outcomes; /* by task, that of its last attempt; NULL before the first */
 };
 
-void work_tally_add(struct work_tally *t, const char *task, enum work_outcome outcome);
+void work_summary_add(struct work_summary *t, const char *task, enum work_outcome outcome);
 /* Prints the sums as a note. */
-void work_tally_print(const struct work_tally *t, struct cli *c);
-void work_tally_release(struct work_tally *t);
+void work_summary_print(const struct work_summary *t, struct cli *c);
+void work_summary_release(struct work_summary *t);
 
 #endif

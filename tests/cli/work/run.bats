@@ -37,6 +37,15 @@ teardown() {
     night_ends_with 0
 }
 
+@test "a run does not wait for a task that is held with the word of another stage" {
+    add_tasks 2
+    strata update 1 --state deferred
+    strata update 2 --state waiting
+    agent true
+    night 1
+    ran 0
+}
+
 @test "a task gets three attempts, unless a rule says otherwise" {
     strata add hopeless
     strata add after --after 1
