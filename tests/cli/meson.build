@@ -1,7 +1,6 @@
 subdir('facts')
 subdir('ledger')
 subdir('tasks')
-subdir('work')
 subdir('files')
 subdir('storage')
 subdir('cluster')

@@ -1,3 +1,16 @@
 # The tests of src/run/.
 core_tests += {'run-leader': files('test_leader.c', '../../src/run/leader.c', '../../src/run/leader_brakes.c')}
 core_tests += {'run-verdict': files('test_verdict.c', '../../src/run/verdict.c')}
+
+command_tests += {'run': files('run.bats')}
+command_tests += {'run-mishaps': files('run_mishaps.bats')}
+command_tests += {'run-proposal': files('run_proposal.bats')}
+command_tests += {'run-repositories': files('repositories.bats')}
+command_tests += {'run-try': files('run_try.bats')}
+command_tests += {'run-trees': files('run_trees.bats')}
+command_tests += {'budgets-work': files('work_budget.bats')}
+command_tests += {'pending-work': files('work_summary.bats')}
+command_tests += {'work': files('work.bats')}
+
+test('run-night', files('night.py'), args: strata, suite: 'long', timeout: 900)
+long_tests += ['run-mishaps']

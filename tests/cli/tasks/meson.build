@@ -1,7 +1,5 @@
-command_tests += {'budgets-work': files('work_budget.bats')}
 command_tests += {'outcome': files('outcome.bats')}
 command_tests += {'pauses': files('pauses.bats')}
-command_tests += {'pending-work': files('work_tally.bats')}
 command_tests += {'plans-code': files('code.bats')}
 command_tests += {'plans-handover': files('handover.bats')}
 command_tests += {'plans-planning': files('planning.bats')}
@@ -11,5 +9,4 @@ command_tests += {'plans-waiting': files('waiting.bats')}
 command_tests += {'tasks': files('tasks.bats')}
 command_tests += {'tasks-data': files('tasks_data.sh')}
 command_tests += {'twins': files('twins.bats')}
-command_tests += {'work': files('work.bats')}
 long_tests += ['twins']

@@ -2,8 +2,8 @@
 # run.bats - the jobs of `run` in a shared directory: attempts, "not now", signals, and when it ends.
 # shellcheck disable=SC2016
 
-load ../../support/helpers
-load ../../support/run
+load ../support/helpers
+load ../support/run
 
 setup() {
     in_directory

@@ -2,8 +2,8 @@
 # run_proposal.bats - the rule of landing that `run` proposes from a project's files.
 # shellcheck disable=SC2016,SC2154
 
-load ../../support/helpers
-load ../../support/run
+load ../support/helpers
+load ../support/run
 load run_terminal
 
 setup() {

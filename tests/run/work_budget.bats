@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # work_budget.bats - `strata work --budget`.
 
-load ../../support/budgets
+load ../support/budgets
 
 tasks() {
     for i in $(seq "$1"); do strata add "task $i"; done

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # work.bats - how `work` stops its command, what it keeps, and what it survives.
 
-load ../../support/helpers
+load ../support/helpers
 
 setup() {
     program_alone

@@ -2,8 +2,8 @@
 # run_mishaps.bats - ordinary mistakes of people and agents, after which a night must not look successful.
 # shellcheck disable=SC2016,SC2154
 
-load ../../support/helpers
-load ../../support/run
+load ../support/helpers
+load ../support/run
 
 setup() {
     in_landing_repository

@@ -2,8 +2,8 @@
 # run_try.bats - `run --try`, and the same trial before the first agent of a run.
 # shellcheck disable=SC2016,SC2154
 
-load ../../support/helpers
-load ../../support/run
+load ../support/helpers
+load ../support/run
 load run_terminal
 
 setup() {

@@ -3,8 +3,8 @@
 # tests/projects has whole nights with the real tools.
 # shellcheck disable=SC2016
 
-load ../../support/helpers
-load ../../support/run
+load ../support/helpers
+load ../support/run
 
 setup() {
     in_landing_repository

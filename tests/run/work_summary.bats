@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
-# work_tally.bats - what a worker counts, and what it waits for.
+# work_summary.bats - what a worker counts, and what it waits for.
 # shellcheck disable=SC2016 # the commands expand their own variables
 
-load ../../support/pending
+load ../support/pending
 
 setup() {
     program_alone

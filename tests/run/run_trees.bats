@@ -2,8 +2,8 @@
 # run_trees.bats - the work trees of `run`, and how their work lands.
 # shellcheck disable=SC2016
 
-load ../../support/helpers
-load ../../support/run
+load ../support/helpers
+load ../support/run
 
 setup() {
     in_landing_repository
