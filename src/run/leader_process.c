@@ -248,6 +248,7 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
                                .jobs = calloc(2 * (size_t)settings->jobs, sizeof *p.jobs),
                                .lander = {.hear = hear_lander, .arg = &p}};
     out_need_memory(p.jobs != NULL);
+    ST_ASSERT(p.jobs != NULL);
 
     bool has_trees = settings->has_trees && task_trees_find(h, &p.trees);
     p.leader = new_leader(settings, has_trees);

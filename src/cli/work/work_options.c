@@ -147,6 +147,8 @@ static const char **new_words(struct cli *c, size_t count)
 {
     const char **words = st_arena_take(&c->texts, (count + 1) * sizeof *words);
     out_need_memory(words != NULL);
+    ST_ASSERT(words != NULL);
+
     memset(words, 0, (count + 1) * sizeof *words);
     return words;
 }
