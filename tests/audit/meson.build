@@ -1,5 +1,6 @@
 command_tests += {'audit-files': files('files.bats')}
 command_tests += {'audit-workspace': files('workspace.bats')}
+command_tests += {'audit-landing': files('landing.bats')}
 
 test('audit-misuse', files('misuse.sh'), args: strata, timeout: 120)
 test('audit-planted', python, args: ['-B', files('planted.py'), strata], suite: 'long', timeout: 600)

@@ -13,6 +13,10 @@ extern const struct cli_option opt_follow, opt_since_cursor, opt_timeline, opt_l
 bool cli_wants_timeline(const struct cli *c);
 int cli_timeline(struct cli *c);
 
+/* --- landing_audit.c -------------------------------------------------------------------------- */
+
+int cli_audit_landing(struct cli *c);
+
 /* --- answer.c --------------------------------------------------------------------------------- */
 
 extern const struct cli_option opt_case; /* valid with every command */

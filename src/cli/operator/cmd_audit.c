@@ -1,11 +1,13 @@
 /* cmd_audit.c - `strata audit`: which guarantees a history kept, and which it broke. */
 #include "audit/audit.h"
-#include "cli/base/cli.h"
+#include "cli/operator/cli_operator.h"
 
 #include <stdlib.h>
 
 static const struct cli_option opt_events = {"--events", 0, NULL,
                                              "only print this copy's history, as JSON Lines", 0};
+static const struct cli_option opt_audit_landing = {
+    "--landing", 0, NULL, "compare the done tasks with the repository instead", 0};
 
 static const struct {
     const char *name, *title, *guarantee;
@@ -178,6 +180,12 @@ static int read_file(struct cli *c, struct audit *a, const char *path)
 
 static int cmd_audit(struct cli *c)
 {
+    if (cli_given(c, &opt_audit_landing)) {
+        if (c->arg_count > 0 || cli_given(c, &opt_events))
+            return cli_usage(c, "--landing reads this workspace, and takes no FILE or --events");
+        return cli_audit_landing(c);
+    }
+
     ST_AUTO(audit_release) struct audit a = {0};
     if (cli_given(c, &opt_events))
         return c->arg_count == 0 && !cli_given(c, &opt_limit)
@@ -199,7 +207,7 @@ static int cmd_audit(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_audit_commands[] = {
-    {"audit", "[FILE]", 0, 1, {&opt_limit, &opt_events},
+    {"audit", "[FILE]", 0, 1, {&opt_limit, &opt_events, &opt_audit_landing},
      "say which guarantees a fleet's history kept",
      "It looks for lost updates, stale decisions, two holders, repeated effects, and causes after "
      "their effects. Each finding comes with the records that show it. If there is one, the exit "
@@ -209,8 +217,12 @@ const struct cli_command cli_audit_commands[] = {
      "{\"type\": \"acquire\", \"key\": \"task 7\", \"agent\": \"ann\"}.\n\n"
      "The types with a key are write, read, acquire, renew, use, release, expire, finish, effect and "
      "reopen. Those without are gap, note, accept and other. An event may also have a value, token, "
-     "time and id, and the ids of its causes in `after`. docs/audit.md has the details.",
+     "time and id, and the ids of its causes in `after`.\n\n"
+     "With --landing, it looks at each task that is done under a rule of landing. Its change must be "
+     "on the target, and a check must be recorded if the rule has one. It also lists the commits that "
+     "came to the target by another way, which are no finding. docs/audit.md has the details.",
      {{"strata audit", "this workspace"},
+      {"strata audit --landing", "is the done work on the target?"},
       {"strata audit events.jsonl --json --limit 0", "another tracker, with all findings"},
       {"strata audit --events > history.jsonl", "save the history in that format"}},
      cmd_audit, CLI_READS},
