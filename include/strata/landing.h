@@ -13,6 +13,10 @@
 /* The commit of a landing task is pinned by this reference and its full id, also on the remote of a
  * target such as "origin/main". */
 #define STRATA_LANDING_PINS "refs/strata-landing/"
+/* Attributes of a task that was handed in, since 0.6.0. The first has commits of the target on which its
+ * work stands, with spaces between. The second has its commit if the work has to land as one commit. */
+#define STRATA_LANDING_BASES  "work_bases"
+#define STRATA_LANDING_AS_ONE "as_one"
 /* Unless a rule says otherwise, a check is stopped after this time. */
 #define STRATA_CHECK_TIMEOUT_MS (30u * 60 * 1000)
 
@@ -115,6 +119,11 @@ enum {
  * wrong; the rest has the files or the end of the output, and the commands to go on. */
 int strata_landing_end(strata *s, const char *id, uint64_t token, int outcome, const char *commit,
                        const char *text);
+
+/* As STRATA_LANDED. Also records `checked`, the commit on whose files the check has passed, for
+ * `strata audit --landing`. Since 0.6.0. */
+int strata_landing_end_checked(strata *s, const char *id, uint64_t token, const char *commit,
+                               const char *checked);
 
 /* --- holding the queue ------------------------------------------------------------------------ */
 

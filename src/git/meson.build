@@ -2,8 +2,10 @@ library_sources += files(
   'git.c',
   'git_changes.c',
   'git_command.c',
+  'git_former.c',
   'git_layout.c',
   'git_objects.c',
   'git_target.c',
   'git_tree.c',
+  'git_work.c',
 )

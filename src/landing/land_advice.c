@@ -4,13 +4,13 @@
 /* The files in conflict that an agent is told. Git shows it the rest. */
 #define CONFLICTS_NAMED_MAX 30
 
-/* The command that puts the work on top of the target, without a part that has landed already. */
+/* The command that puts the work on top of the target, without the commits that are not the task's. */
 static const char *update_command(struct land_git *g, const struct land_target *target,
                                   const struct land_merge *merge)
 {
-    if (merge->landed_part != NULL)
-        return land_format(g, "git rebase --onto %s %.12s", target->name, merge->landed_part);
-    if (merge->method == LAND_BY_MERGE || merge->has_merges)
+    if (merge->work.left_out_count > 0)
+        return land_format(g, "git rebase --onto %s %.12s", target->name, merge->work.left_out[0]);
+    if (merge->method == LAND_BY_MERGE || merge->work.has_merges)
         return land_format(g, "git merge --no-edit %s", target->name);
     return land_format(g, "git rebase %s", target->name);
 }

@@ -110,27 +110,68 @@ static bool resume_recorded(struct land_job *job)
     return true;
 }
 
+/* "" if the task lacks it. */
+static const char *attribute_of(struct land_job *job, const char *name)
+{
+    strata_attribute fact;
+    const char *entity = land_format(job->git, "#%s", job->task->id);
+    bool has_it = strata_fact_get(job->lander->host->s, entity, name, 0, &fact) == STRATA_OK &&
+                  fact.shown != NULL;
+    return land_format(job->git, "%s", has_it ? fact.shown->value : "");
+}
+
+static struct land_step_event event_of_merge(enum land_merged merged)
+{
+    switch (merged) {
+    case LAND_MERGED:
+        land_point("land:merged");
+        return answer(LAND_OK);
+    case LAND_MERGE_NEEDLESS:
+        return answer(LAND_PRESENT);
+    case LAND_MERGE_EMPTY:
+        return answer(LAND_EMPTY);
+    case LAND_MERGE_REMOVED:
+        return answer(LAND_REMOVED);
+    case LAND_MERGE_CONFLICT:
+        return answer(LAND_CONFLICT);
+    case LAND_MERGE_UNRELATED:
+        return answer(LAND_UNRELATED);
+    case LAND_MERGE_TROUBLE:
+        break;
+    }
+    return hindered(LAND_TROUBLE);
+}
+
 static struct land_step_event find_work(struct land_job *job)
 {
     struct land_git *g = job->git;
     const strata_landing *task = job->task;
-    job->merge = (struct land_merge){.method = method_of(&task->rule),
-                                     .base = job->target.tip.text,
-                                     .base_tree = job->target.tree.text,
-                                     .commit = task->commit,
-                                     .task = task->id,
-                                     .title = task->title,
-                                     .template = job->lander->rules.message,
-                                     .is_shared = job->target.remote != NULL};
+    job->merge = (struct land_merge){
+        .method = method_of(&task->rule),
+        .base = job->target.tip.text,
+        .base_tree = job->target.tree.text,
+        .commit = task->commit,
+        .ref = job->target.ref,
+        .bases = attribute_of(job, STRATA_LANDING_BASES),
+        .as_one = strcmp(attribute_of(job, STRATA_LANDING_AS_ONE), task->commit) == 0,
+        .task = task->id,
+        .title = task->title,
+        .template = job->lander->rules.message,
+        .is_shared = job->target.remote != NULL};
     job->landed = job->merge.result.text;
 
+    const char *from = NULL;
     int has_landed = has_record(task) ? land_history_has(g, job->merge.base, task->result) : 0;
-    if (has_landed > 0)
+    if (has_landed > 0) {
         job->landed = task->result;
+        from = land_is_hash(task->base) ? task->base : NULL;
+    }
     if (has_landed == 0)
-        has_landed = land_merge_find(g, job->scratch, &job->merge);
-    if (has_landed != 0)
-        return has_landed > 0 ? answer(LAND_PRESENT) : hindered(LAND_TROUBLE);
+        has_landed = land_merge_find(g, &job->merge);
+    if (has_landed < 0)
+        return hindered(LAND_TROUBLE);
+    if (has_landed > 0)
+        return event_of_merge(land_merge_confirm(g, job->scratch, &job->merge, from, job->landed));
 
     job->is_recorded = resume_recorded(job);
     if (!job->is_recorded)
@@ -151,20 +192,7 @@ static struct land_step_event merge(struct land_job *job)
     if (!options->set_up_merge_driver(options->arg, g->common))
         ST_TRACE("land: cannot set up the merge driver for appended lines");
 
-    switch (land_merge(g, job->scratch, &job->merge)) {
-    case LAND_MERGED:
-        land_point("land:merged");
-        return answer(LAND_OK);
-    case LAND_MERGE_NEEDLESS:
-        return answer(LAND_PRESENT);
-    case LAND_MERGE_CONFLICT:
-        return answer(LAND_CONFLICT);
-    case LAND_MERGE_UNRELATED:
-        return answer(LAND_UNRELATED);
-    case LAND_MERGE_TROUBLE:
-        break;
-    }
-    return hindered(LAND_TROUBLE);
+    return event_of_merge(land_merge(g, job->scratch, &job->merge));
 }
 
 static struct land_step_event fetch_work(struct land_job *job)
@@ -356,13 +384,24 @@ static struct landing_event event_of_end(struct land_job *job, enum landing_reas
     return event;
 }
 
+/* NULL: there was no check, or it ran on files that are not committed. */
+static const char *checked_commit(const struct land_job *job, enum landing_reason reason)
+{
+    const strata_landing *task = job->task;
+    if (!task->rule.checks || task->commit[0] == '\0')
+        return NULL;
+    if (!task->rule.lands)
+        return task->commit;
+    return reason == LANDING_WAS_PRESENT ? job->target.tip.text : job->merge.result.text;
+}
+
 static struct land_step_event end_task(struct land_job *job, enum landing_reason reason)
 {
     struct lander *l = job->lander;
     const strata_landing *task = job->task;
     struct landing_event event = event_of_end(job, reason);
-    int code =
-        strata_landing_end(l->host->s, task->id, task->token, STRATA_LANDED, event.commit, NULL);
+    int code = strata_landing_end_checked(l->host->s, task->id, task->token, event.commit,
+                                          checked_commit(job, reason));
     if (code != STRATA_OK)
         return refused(job, code);
 
@@ -387,6 +426,18 @@ static const char *advice_for(struct land_job *job, enum landing_reason reason)
                            "its commit shares no history with %s\nRedo the work on a "
                            "branch that starts there, and run: strata done %s",
                            job->target.name, task->id);
+    case LANDING_EMPTY:
+        return land_format(
+            job->git,
+            "its commits change no file\nCommit the work, and run `strata done %s`. "
+            "If the task needs no change, ask a person: strata release %s --ask TEXT",
+            task->id, task->id);
+    case LANDING_REMOVED:
+        return land_format(job->git,
+                           "its work was on %s, and has been taken off or reverted there\nStrata "
+                           "does not bring such commits back. Find out why, redo the work in new "
+                           "commits on top of %s, and run: strata done %s",
+                           job->target.name, job->target.name, task->id);
     case LANDING_CONFLICT:
         return land_conflict_text(job->lander, task, &job->target, &job->merge);
     default:

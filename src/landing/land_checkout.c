@@ -8,6 +8,7 @@
  */
 #include "landing/land_checkout.h"
 
+#include "git/git_work.h"
 #include "landing/land_edits.h"
 #include "landing/land_notes.h"
 #include "store/system/file_replace.h"
@@ -110,7 +111,8 @@ void land_checkout_clear_locks(struct land_git *g, const struct land_scratch *sc
     if (st_file_head(lock, next, sizeof next) <= 0)
         return;
 
-    const char *notes = land_notes_read(g, st_path_in(scratch->home.text, "landed").text);
+    const char *notes =
+        land_notes_read(g, st_path_in(scratch->home.text, ST_GIT_LANDED_NOTES).text);
     if (strchr(next, '\n') == NULL || strstr(notes, land_format(g, " %s", next)) == NULL)
         return;
 

@@ -1,13 +1,4 @@
-/*
- * land_merge.c - see land_merge.h.
- *
- * A rebase or a squash gives the work a new hash. An agent that goes on in the same branch then hands
- * in the old commits again, below its new ones. So the notes say what each commit has become, and a
- * part that has landed is left out. Otherwise it would conflict with itself, or undo a revert.
- *
- * Another machine lacks these notes, and the task's record may reach it later than the commit does.
- * So on a remote's branch, the result itself says what it was made from, in a trailer.
- */
+/* land_merge.c - see land_merge.h. Only the task's own commits land; see git/git_work.h. */
 #include "landing/land_merge.h"
 
 #include "landing/land_notes.h"
@@ -15,97 +6,53 @@
 #include "store/system/trace.h"
 
 /* How many commits of a task give their messages to a squash. */
-#define COMMITS_MAX "200"
-/* In how many of the target's last commits we look for trailers. */
-#define TRAILERS_MAX "2000"
-#define TRAILER      "Landed-from"
+#define COMMITS_LISTED "--max-count=200"
 
 int land_history_has(struct land_git *g, const char *tip, const char *commit)
 {
-    int status = land_git(g, g->root, "merge-base", "--is-ancestor", commit, tip, NULL);
-    if (status == 0 || status == 1)
-        return status == 0;
-
-    /* A history cannot have a commit that the repository lacks. */
-    const char *trouble = g->trouble;
-    bool is_missing = land_git(g, g->root, "cat-file", "-e", commit, NULL) == 1;
-    g->trouble = trouble;
-    return is_missing ? 0 : -1;
+    struct st_git git = land_git_runner(g);
+    int has = st_git_history_has(&git, tip, commit);
+    if (has < 0)
+        land_git_failed(g);
+    return has;
 }
 
 void land_merge_note(const struct land_scratch *scratch, const char *commit, const char *result)
 {
-    land_note_add(st_path_in(scratch->home.text, "landed").text, commit, result);
+    land_note_add(st_path_in(scratch->home.text, ST_GIT_LANDED_NOTES).text, commit, result);
 }
 
 bool land_merge_is_noted(struct land_git *g, const struct land_scratch *scratch, const char *commit,
                          const char *result)
 {
-    const char *notes = land_notes_read(g, st_path_in(scratch->home.text, "landed").text);
+    const char *notes =
+        land_notes_read(g, st_path_in(scratch->home.text, ST_GIT_LANDED_NOTES).text);
     const char *noted = land_note_find(g, notes, commit);
     return noted != NULL && strcmp(noted, result) == 0;
 }
 
-/* As land_history_has(), for what the commit has become. */
-static int has_landed(struct land_git *g, const struct land_merge *m, const char *commit,
-                      const char **result)
+static struct st_git_work_query query_of(const struct land_git *g, const struct land_merge *m)
 {
-    *result = land_note_find(g, m->notes, commit);
-    if (*result == NULL || !land_is_hash(*result))
-        return 0;
-    return land_history_has(g, m->base, *result);
+    return (struct st_git_work_query){.common_dir = g->common,
+                                      .commit = m->commit,
+                                      .tip = m->base,
+                                      .ref = m->ref,
+                                      .bases = m->bases};
 }
 
-int land_merge_find(struct land_git *g, const struct land_scratch *scratch, struct land_merge *m)
+int land_merge_find(struct land_git *g, struct land_merge *m)
 {
-    m->notes = land_notes_read(g, st_path_in(scratch->home.text, "landed").text);
-    if (m->is_shared) {
-        if (land_git(g, g->root, "log", "--max-count=" TRAILERS_MAX,
-                     "--format=%(trailers:key=" TRAILER ",valueonly,separator=%x0a) %H", m->base,
-                     "--", NULL) != 0)
-            return -1;
-        m->notes = land_format(g, "%s\n%s", m->notes, g->out.p);
-    }
+    struct st_git git = land_git_runner(g);
+    struct st_git_work_query query = query_of(g, m);
+    enum st_code code = st_git_work_landed_as(&git, &query, m->result.text);
+    if (code == ST_OK || code == ST_NOT_FOUND)
+        return code == ST_OK;
 
-    const char *result;
-    int found = has_landed(g, m, m->commit, &result);
-    if (found > 0)
-        (void)snprintf(m->result.text, sizeof m->result.text, "%s", result);
-    return found;
+    land_git_failed(g);
+    return -1;
 }
 
-/* The commits that the base lacks. */
-struct new_commits {
-    bool any, have_root;
-};
-
-static bool survey(struct land_git *g, struct land_merge *m, struct new_commits *out)
-{
-    if (land_git(g, g->root, "rev-list", "--topo-order", "--parents", m->commit, "--not", m->base,
-                 "--", NULL) != 0)
-        return false;
-
-    char *lines = land_format(g, "%s", g->out.p);
-    out->any = lines[0] != '\0';
-
-    while (lines != NULL && lines[0] != '\0') {
-        char *parents = strsep(&lines, "\n");
-        const char *commit = strsep(&parents, " ");
-
-        const char *result;
-        int found = has_landed(g, m, commit, &result);
-        if (found < 0)
-            return false;
-        if (found > 0) {
-            m->landed_part = commit;
-            break;
-        }
-
-        out->have_root |= parents == NULL;
-        m->has_merges |= parents != NULL && strchr(parents, ' ') != NULL;
-    }
-    return true;
-}
+/* --- the three methods ------------------------------------------------------------------------ */
 
 /* Git fails with the same status for many reasons. Only unmerged paths prove a conflict. */
 static enum land_merged why_not_merged(struct land_git *g, const char *tree, struct land_merge *m)
@@ -144,7 +91,7 @@ static enum land_merged by_merge(struct land_git *g, const char *tree, struct la
 
 static enum land_merged by_rebase(struct land_git *g, const char *tree, struct land_merge *m)
 {
-    const char *since = m->landed_part != NULL ? m->landed_part : m->base;
+    const char *since = m->work.left_out_count > 0 ? m->work.left_out[0] : m->base;
     if (land_git(g, tree, "rebase", "--quiet", "--merge", "--empty=drop", "--no-autosquash",
                  "--no-autostash", "--no-fork-point", "--onto", m->base, since, m->commit,
                  NULL) != 0)
@@ -152,11 +99,14 @@ static enum land_merged by_rebase(struct land_git *g, const char *tree, struct l
     return LAND_MERGED;
 }
 
-/* Moves to a commit with the files of the base, whose history has the part that has landed. */
+/* Moves to a commit with the files of the base, whose history has the commits that are left out. */
 static bool pretend_merged(struct land_git *g, const char *tree, const struct land_merge *m)
 {
-    return land_git(g, tree, "merge", "--quiet", "--no-ff", "--no-edit", "--strategy=ours",
-                    m->landed_part, NULL) == 0;
+    for (size_t i = 0; i < m->work.left_out_count; i++)
+        if (land_git(g, tree, "merge", "--quiet", "--no-ff", "--no-edit", "--strategy=ours",
+                     "--allow-unrelated-histories", m->work.left_out[i], NULL) != 0)
+            return false;
+    return true;
 }
 
 /* The commit gets the author of the task's last commit, and the messages of all. */
@@ -166,9 +116,14 @@ static bool commit_squash(struct land_git *g, const char *tree, const struct lan
         return false;
     const char *author = land_format(g, "%.*s", (int)strcspn(g->out.p, "\n"), g->out.p);
 
-    const char *since = m->landed_part != NULL ? m->landed_part : m->base;
-    if (land_git(g, tree, "log", "--reverse", "--no-merges", "--max-count=" COMMITS_MAX,
-                 "--format=* %B", m->commit, "--not", m->base, since, "--", NULL) != 0)
+    const char *log[ST_GIT_LEFT_OUT_MAX + 10] = {"log",          "--reverse",     "--no-merges",
+                                                 COMMITS_LISTED, "--format=* %B", m->commit,
+                                                 "--not",        m->base};
+    size_t count = 8;
+    for (size_t i = 0; i < m->work.left_out_count; i++)
+        log[count++] = m->work.left_out[i];
+    log[count] = "--";
+    if (land_git_call(g, &(struct land_call){.dir = tree, .args = log}) != 0)
         return false;
     const char *message = land_format(g, "%s\n\n%s", subject_of(g, m), g->out.p);
 
@@ -180,17 +135,23 @@ static bool commit_squash(struct land_git *g, const char *tree, const struct lan
 
 static enum land_merged by_squash(struct land_git *g, const char *tree, struct land_merge *m)
 {
-    bool has_landed_part = m->landed_part != NULL;
-    if (has_landed_part && !pretend_merged(g, tree, m))
+    bool leaves_out = m->work.left_out_count > 0;
+    if (leaves_out && !pretend_merged(g, tree, m))
         return LAND_MERGE_TROUBLE;
 
     if (land_git(g, tree, "merge", "--quiet", "--squash", "--ff", "--no-stat", "--no-autostash",
                  m->commit, NULL) != 0)
         return why_not_merged(g, tree, m);
 
-    if (has_landed_part && land_git(g, tree, "reset", "--quiet", "--soft", m->base, NULL) != 0)
+    if (leaves_out && land_git(g, tree, "reset", "--quiet", "--soft", m->base, NULL) != 0)
         return LAND_MERGE_TROUBLE;
     return commit_squash(g, tree, m) ? LAND_MERGED : LAND_MERGE_TROUBLE;
+}
+
+/* A merge would put all ancestors of the commit into the target's history. */
+static bool is_true_merge(const struct land_merge *m)
+{
+    return m->method == LAND_BY_MERGE && m->work.left_out_count == 0 && !m->as_one;
 }
 
 /*
@@ -204,9 +165,9 @@ static enum land_merged by_method(struct land_git *g, const struct land_scratch 
     const char *tree = scratch->tree.text;
     if (!land_scratch_show(g, scratch, m->base))
         return LAND_MERGE_TROUBLE;
-    if (m->method == LAND_BY_MERGE)
+    if (is_true_merge(m))
         return by_merge(g, tree, m);
-    if (m->method == LAND_BY_SQUASH || m->has_merges)
+    if (m->method != LAND_BY_REBASE || m->work.has_merges || m->as_one)
         return by_squash(g, tree, m);
 
     enum land_merged merged = by_rebase(g, tree, m);
@@ -229,7 +190,7 @@ static bool read_result(struct land_git *g, const char *tree, struct land_merge 
 
 static bool add_trailer(struct land_git *g, const char *tree, struct land_merge *m)
 {
-    const char *trailer = land_format(g, "--trailer=" TRAILER ": %s", m->commit);
+    const char *trailer = land_format(g, "--trailer=" ST_GIT_TRAILER ": %s", m->commit);
     return land_git(g, tree, "commit", "--quiet", "--amend", "--no-edit", "--allow-empty",
                     "--cleanup=whitespace", trailer, NULL) == 0 &&
            read_result(g, tree, m);
@@ -241,15 +202,97 @@ static enum land_merged needless(struct land_merge *m, const char *result)
     return LAND_MERGE_NEEDLESS;
 }
 
+/* --- work that changes nothing ---------------------------------------------------------------- */
+
+/* Either the base has the same change from elsewhere, or the task's commits have none. */
+static enum land_merged why_unchanged(struct land_git *g, struct land_merge *m)
+{
+    const char *start = m->work.left_out[0];
+    if (m->work.left_out_count == 0) {
+        if (land_git(g, g->root, "merge-base", m->base, m->commit, NULL) != 0)
+            return LAND_MERGE_TROUBLE;
+        start = land_format(g, "%s", land_git_hash(g, 0).text);
+    }
+
+    int status = land_git(g, g->root, "diff-tree", "--quiet", start, m->commit, NULL);
+    if (status == 1)
+        return needless(m, m->base);
+    return status == 0 ? LAND_MERGE_EMPTY : LAND_MERGE_TROUBLE;
+}
+
+/* Git's own message for a revert names the commit. */
+static bool is_named_as_reverted(struct land_git *g, const struct land_merge *m, const char *commit)
+{
+    const char *reverts = land_format(g, "--grep=This reverts commit %s", commit);
+    return land_git(g, g->root, "rev-list", "-1", "--fixed-strings", reverts, m->base, "--not",
+                    commit, "--", NULL) == 0 &&
+           g->out.n > 0;
+}
+
+/* To apply a change that the base has does nothing. If it applies, the base has lost it. If it conflicts,
+ * later work has built on it, or on its revert. */
+enum land_merged land_merge_confirm(struct land_git *g, const struct land_scratch *scratch,
+                                    const struct land_merge *m, const char *from, const char *to)
+{
+    const char *start = from != NULL ? from : land_format(g, "%s^", to);
+    if (land_git(g, g->root, "rev-parse", "--quiet", "--verify", start, NULL) != 0)
+        return LAND_MERGE_NEEDLESS; /* the work began the history, or the clone is shallow */
+
+    int differs = land_git(g, g->root, "diff-tree", "--quiet", start, to, NULL);
+    if (differs != 1)
+        return differs == 0 ? LAND_MERGE_EMPTY : LAND_MERGE_TROUBLE;
+    if (strcmp(to, m->base) == 0)
+        return LAND_MERGE_NEEDLESS;
+
+    const char *tree = scratch->tree.text;
+    if (land_git(g, g->root, "commit-tree", "--no-gpg-sign", "-m", "the work", "-p", start,
+                 land_format(g, "%s^{tree}", to), NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+    struct land_hash change = land_git_hash(g, 0);
+    if (!land_scratch_show(g, scratch, m->base))
+        return LAND_MERGE_TROUBLE;
+
+    if (land_git(g, tree, "cherry-pick", "--no-commit", change.text, NULL) != 0) {
+        struct land_merge probe = *m;
+        if (why_not_merged(g, tree, &probe) != LAND_MERGE_CONFLICT)
+            return LAND_MERGE_TROUBLE;
+        return is_named_as_reverted(g, m, to) ? LAND_MERGE_REMOVED : LAND_MERGE_NEEDLESS;
+    }
+
+    if (land_git(g, tree, "write-tree", NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+    return strcmp(land_git_hash(g, 0).text, m->base_tree) == 0 ? LAND_MERGE_NEEDLESS
+                                                               : LAND_MERGE_REMOVED;
+}
+
+/* The commit has no own work beyond the base: it is there, or it has been taken off. */
+static enum land_merged without_new_commits(struct land_git *g, const struct land_scratch *scratch,
+                                            struct land_merge *m)
+{
+    if (m->work.left_out_count > 0)
+        return LAND_MERGE_REMOVED;
+
+    /* The first of the bases is where the work left the target, unless it was made there. */
+    const char *fork = land_format(g, "%.*s", (int)strcspn(m->bases, " "), m->bases);
+    bool has_fork = land_is_hash(fork) && strcmp(fork, m->commit) != 0 &&
+                    land_history_has(g, m->commit, fork) == 1;
+    (void)needless(m, m->commit);
+    return land_merge_confirm(g, scratch, m, has_fork ? fork : NULL, m->commit);
+}
+
 enum land_merged land_merge(struct land_git *g, const struct land_scratch *scratch,
                             struct land_merge *m)
 {
-    struct new_commits commits = {0};
-    if (!survey(g, m, &commits))
+    struct st_git git = land_git_runner(g);
+    struct st_git_work_query query = query_of(g, m);
+    if (st_git_work_find(&git, &query, &m->work) != ST_OK) {
+        land_git_failed(g);
         return LAND_MERGE_TROUBLE;
-    if (!commits.any)
-        return needless(m, m->commit);
-    if (commits.have_root && land_git(g, g->root, "merge-base", m->base, m->commit, NULL) == 1)
+    }
+
+    if (m->work.count == 0)
+        return without_new_commits(g, scratch, m);
+    if (m->work.has_root && land_git(g, g->root, "merge-base", m->base, m->commit, NULL) == 1)
         return LAND_MERGE_UNRELATED;
 
     enum land_merged merged = by_method(g, scratch, m);
@@ -259,14 +302,11 @@ enum land_merged land_merge(struct land_git *g, const struct land_scratch *scrat
     const char *tree = scratch->tree.text;
     if (!read_result(g, tree, m))
         return LAND_MERGE_TROUBLE;
+    if (strcmp(m->tree.text, m->base_tree) == 0)
+        return why_unchanged(g, m);
 
-    /* After a merge, the target has the commit itself. Otherwise only its changes count. */
-    if (m->method == LAND_BY_MERGE)
-        return LAND_MERGED;
-    bool changes_nothing = strcmp(m->tree.text, m->base_tree) == 0;
-    if (changes_nothing)
-        return needless(m, m->base);
-
-    bool needs_trailer = m->is_shared && strcmp(m->result.text, m->commit) != 0;
+    /* After a merge, or if nothing had to change, the target has the commit itself. */
+    bool has_commit = is_true_merge(m) || strcmp(m->result.text, m->commit) == 0;
+    bool needs_trailer = m->is_shared && !has_commit;
     return !needs_trailer || add_trailer(g, tree, m) ? LAND_MERGED : LAND_MERGE_TROUBLE;
 }

@@ -1,6 +1,11 @@
 /* land_prepare.c - gives the check what a task's agent had: included files, the set-up, the environment. */
 #include "landing/lander.h"
 
+#include <errno.h>
+
+/* In Git's directory of the scratch tree: the commit that was last prepared there. */
+#define LAST_CHECKED "strata-checked"
+
 struct check_run {
     struct lander *lander;
     const strata_landing *task;
@@ -76,6 +81,19 @@ static struct land_checked failed_setup(const struct check_run *run)
     return checked;
 }
 
+/* Build tools leave what they have made from a source that is gone, and a test could still load that. So
+ * ignored files stay only while each file of the last check is still there. */
+static bool may_have_orphans(struct lander *l, const char *tree, const char *commit)
+{
+    struct land_hash last;
+    if (st_file_head(st_git_own_file(tree, LAST_CHECKED).text, last.text, sizeof last.text) < 0)
+        return false;
+
+    return !land_is_hash(last.text) ||
+           land_git(&l->git, tree, "diff-tree", "-r", "--quiet", "--no-renames", "--diff-filter=D",
+                    last.text, commit, NULL) != 0;
+}
+
 static struct land_checked prepare_and_check(struct check_run *run, struct tree_caller *caller,
                                              const char *commit)
 {
@@ -89,10 +107,14 @@ static struct land_checked prepare_and_check(struct check_run *run, struct tree_
                                            .run_setup = run_setup,
                                            .arg = run};
 
-    bool needs_fresh_tree =
+    bool would_repeat_setup =
         l->rules.setup_runs_once && tree_has_had_setup(tree) && tree_setup_is_due(&preparation);
+    bool needs_fresh_tree = would_repeat_setup || may_have_orphans(l, tree, commit);
     if (needs_fresh_tree && !land_scratch_show_fresh(&l->git, scratch, commit))
         return lacks_files(l, l->git.trouble);
+    if (!st_file_write(st_git_own_file(tree, LAST_CHECKED).text, ST_FILE_OVERWRITE,
+                       st_str_of(commit)))
+        return lacks_files(l, strerror(errno));
 
     enum tree_prepared prepared = tree_prepare(&preparation);
     if (prepared == TREE_TROUBLE)

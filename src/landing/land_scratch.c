@@ -1,6 +1,7 @@
 /* land_scratch.c - see land_scratch.h. */
 #include "landing/land_scratch.h"
 
+#include "git/git_work.h"
 #include "landing/land_notes.h"
 #include "store/system/trace.h"
 #include "trees/tree_prepare.h"
@@ -11,7 +12,7 @@
 /* Of a target's name, in the name of its directory. Bytes. */
 #define NAME_SHOWN_MAX 40
 /* By this name in its path, the library knows a scratch tree, and writes no views into it. */
-#define HOMES "strata-landing"
+#define HOMES ST_GIT_LANDERS_DIR
 
 /* A branch may have slashes, and may differ from another one only in case. So a hash follows. */
 static const char *directory_name(struct land_git *g, const char *target)

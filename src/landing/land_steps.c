@@ -35,12 +35,23 @@ static struct land_order after_turn(const struct land_plan *plan)
     return plan->has_commit ? take(LAND_READ_TARGET) : send_back(LANDING_UNCOMMITTED);
 }
 
+static struct land_order after_finding_it_present(const struct land_steps *s)
+{
+    if (!s->plan.checks)
+        return take(LAND_UNPIN);
+    return s->is_known_red ? finish(LAND_RED) : take(LAND_CHECK_TARGET);
+}
+
 static struct land_order after_search_or_merge(struct land_steps *s, enum land_answer answer)
 {
     switch (answer) {
     case LAND_PRESENT:
         s->was_present = true;
-        return take(LAND_UNPIN);
+        return after_finding_it_present(s);
+    case LAND_REMOVED:
+        return send_back(LANDING_REMOVED);
+    case LAND_EMPTY:
+        return send_back(LANDING_EMPTY);
     case LAND_ABSENT:
         return take(LAND_MERGE);
     case LAND_CONFLICT:
@@ -99,8 +110,11 @@ static struct land_order after_check(struct land_steps *s, enum land_verdict ver
     return has_failed(verdict) ? blame_task(s) : cannot_check(verdict);
 }
 
-static struct land_order after_check_of_target(const struct land_steps *s, enum land_verdict alone)
+static struct land_order after_check_of_target(struct land_steps *s, enum land_verdict alone)
 {
+    s->has_passed = s->was_present && alone == LAND_CHECK_PASSED;
+    if (s->has_passed)
+        return take(LAND_LOOK_AGAIN);
     if (alone == LAND_CHECK_PASSED)
         return blame_task(s);
 
@@ -135,6 +149,8 @@ static struct land_order after_answer(struct land_steps *s, struct land_step_eve
         return after_check_of_target(s, event.verdict);
 
     case LAND_LOOK_AGAIN:
+        if (s->was_present)
+            return take(LAND_UNPIN);
         return plan->lands ? take(LAND_RECORD) : end_task(LANDING_NO_REASON);
 
     case LAND_RECORD:
@@ -173,7 +189,7 @@ static void assert_is_safe(const struct land_steps *s, struct land_order order)
     if (order.step == LAND_MOVE)
         ST_ASSERT(s->plan.lands && is_checked && s->is_recorded && !is_on_target);
     if (order.step == LAND_END_TASK)
-        ST_ASSERT(s->plan.lands ? is_on_target : is_checked);
+        ST_ASSERT(is_checked && (is_on_target || !s->plan.lands));
     if (order.step == LAND_SEND_BACK)
         ST_ASSERT(!is_on_target && !s->has_passed);
 }

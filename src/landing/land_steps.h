@@ -8,8 +8,11 @@
  *   5. move the target, if it is still at the base
  *   6. end the task
  *
- * After a kill, the next attempt starts from the top. If the target has the recorded result, only step
- * 6 is left. So a commit lands once, even if a squash has hidden it.
+ * If the target has the work already, the target itself is checked, and only step 6 is left. No record
+ * tells who has put the work there, so it never counts without that check.
+ *
+ * After a kill, the next attempt starts from the top, and finds the recorded result on the target. So a
+ * commit lands once, even if a squash has hidden it.
  *
  * Each order gets exactly one event as its answer. No step depends on the time: whoever runs the check
  * watches its limit. The state is plain data. land_attempt.c carries the orders out.
@@ -44,10 +47,10 @@ enum land_verdict {
 
 /* The orders, each with its answers. All but the checks may also get LAND_HINDERED. */
 enum land_step {
-    LAND_TAKE_TURN,    /* LAND_OK */
-    LAND_READ_TARGET,  /* LAND_OK, LAND_KNOWN_RED */
-    LAND_FIND_WORK,    /* on the target: LAND_PRESENT, LAND_ABSENT, LAND_RECORD_FITS */
-    LAND_MERGE,        /* LAND_OK, LAND_PRESENT, LAND_CONFLICT, LAND_UNRELATED */
+    LAND_TAKE_TURN,   /* LAND_OK */
+    LAND_READ_TARGET, /* LAND_OK, LAND_KNOWN_RED */
+    LAND_FIND_WORK, /* on the target: LAND_PRESENT, LAND_ABSENT, LAND_RECORD_FITS, LAND_REMOVED, LAND_EMPTY */
+    LAND_MERGE, /* LAND_OK, LAND_PRESENT, LAND_CONFLICT, LAND_UNRELATED, LAND_REMOVED, LAND_EMPTY */
     LAND_CHECK_RESULT, /* LAND_CHECK_ENDED */
     LAND_CHECK_TARGET, /* alone: LAND_CHECK_ENDED */
     LAND_FETCH_WORK,   /* of a task that is only checked: LAND_OK */
@@ -70,6 +73,8 @@ enum land_answer {
     LAND_RECORD_FITS, /* absent, but an earlier attempt has made a result on this same target */
     LAND_CONFLICT,
     LAND_UNRELATED, /* the commit and the target share no history */
+    LAND_REMOVED,   /* the work was on the target, and is no longer */
+    LAND_EMPTY,     /* the task's commits change nothing */
     LAND_CHECK_ENDED,
 };
 

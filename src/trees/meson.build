@@ -1,5 +1,7 @@
 program_sources += files(
   'task_tree.c',
+  'task_tree_branch.c',
+  'task_tree_conflicts.c',
   'task_tree_enter.c',
   'task_tree_nested.c',
   'task_tree_work.c',

@@ -40,8 +40,17 @@ bool task_tree_lock(struct own_tree *t, bool waits)
 
 void task_tree_release(struct own_tree *t)
 {
-    if (t->is_locked && !st_exists(t->path.text))
-        (void)st_file_remove(task_tree_file(t, ".lock").text);
+    /* A tree that kept the target checked out would look like the person's to the lander. */
+    if (t->is_locked && t->is_entered && task_tree_is_ready(t))
+        (void)task_tree_leave_other_branch(t);
+
+    /* The lock goes last. While it is there, a later run finishes this. */
+    static const char *const endings[] = {ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE,
+                                          ".lock"};
+    bool is_gone = t->is_locked && !st_exists(t->path.text);
+    for (size_t i = 0; is_gone && i < sizeof endings / sizeof *endings; i++)
+        (void)st_file_remove(task_tree_file(t, endings[i]).text);
+
     if (t->is_locked)
         st_fd_close(&t->lock_fd);
     t->is_locked = false;
@@ -50,7 +59,7 @@ void task_tree_release(struct own_tree *t)
 
 bool task_tree_is_ready(const struct own_tree *t)
 {
-    return st_exists(task_tree_file(t, ".ready").text) &&
+    return st_exists(task_tree_file(t, ST_TREE_READY).text) &&
            st_exists(task_tree_file(t, "/.git").text);
 }
 
@@ -103,7 +112,7 @@ static bool add_empty(struct own_tree *t, const char *commit)
 
 bool task_tree_make(struct own_tree *t, const char *commit)
 {
-    (void)st_file_remove(task_tree_file(t, ".ready").text);
+    (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
     st_tree_remove(t->path.text);
     if (!add_empty(t, commit))
         return false;
@@ -176,7 +185,7 @@ bool task_tree_remove_if_landed(struct own_tree *t)
         return false;
 
     /* The directory and then the lock go last. While one is there, a later run finishes this. */
-    (void)st_file_remove(task_tree_file(t, ".ready").text);
+    (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
     ST_AUTO(st_fd_close) __attribute__((unused)) int list = lock_list(t);
     if (tree_git(&t->caller, t->trees->root, "update-ref", "-d", branch, NULL) != 0)
         return false;

@@ -5,8 +5,8 @@
  * to edit below .git, and a build must not find other tasks' files. Task 7 has there
  *
  *     7          its tree, on the branch strata/task-7
- *     7.ready    exists once the set-up has ended, and lists the files that it left
  *     7.lock     held by the one process that uses the tree
+ *     7.ready    and the other files of git/git_task_tree.h
  *
  * A tree that is not ready has nothing that its branch lacks, so it can be made again. A ready one is removed
  * only if it is clean, and its commit has landed.
@@ -17,6 +17,8 @@
 #define ST_TASK_TREE_H
 
 #include "git/git_target.h"
+#include "git/git_task_tree.h"
+#include "git/git_work.h"
 #include "trees/tree_prepare.h"
 
 struct own_tree {
@@ -32,6 +34,7 @@ struct own_tree {
     char branch[STRATA_TASK_SIZE + 16];
     struct st_git_target place; /* the target; see task_tree_find_target() */
     const char *start;          /* its reference in this repository */
+    bool is_entered;            /* an agent may have worked in it */
     bool is_from_target;        /* it was just made, and has no earlier work */
 };
 
@@ -55,6 +58,23 @@ struct st_pathname task_tree_file(const struct own_tree *t, const char *ending);
 /* Gets the locked tree ready for an attempt: makes it, brings in what has landed meanwhile, and prepares
  * it. A reviewer sees the work as it was handed in. Appends to `advice` what the agent has to know. */
 bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice);
+
+/* --- task_tree_branch.c ----------------------------------------------------------------------- */
+
+/* An agent may have switched to another branch, even to the target. Puts the tree back on the task's
+ * branch, or else on none, and changes no file. So no commit of Strata moves a branch of the person's. */
+bool task_tree_leave_other_branch(struct own_tree *t);
+/* Notes that the target has, or has had, this commit. */
+void task_tree_note_base(struct own_tree *t, const char *revision);
+/* The task's own commits in the tree. */
+bool task_tree_find_work(struct own_tree *t, struct st_git_work *work);
+/* For a tree whose work is committed. If the target conflicts, a merge stays open for the agent. */
+void task_tree_bring_in_target(struct own_tree *t);
+
+/* --- task_tree_conflicts.c -------------------------------------------------------------------- */
+
+/* Whether the agent has decided each path that was in conflict. */
+bool task_tree_conflicts_are_decided(struct own_tree *t);
 
 /* --- task_tree_work.c ------------------------------------------------------------------------- */
 

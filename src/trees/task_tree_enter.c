@@ -10,20 +10,6 @@
 /* Two hashes with SHA-256, each on its line. */
 #define VERSION_SIZE 140
 
-/* A rebase keeps the history linear. But an agent can resolve a merge just by editing files. */
-static void bring_in_target(struct own_tree *t)
-{
-    if (t->is_from_target || GIT(t, "merge-base", "--is-ancestor", t->start, "HEAD") == 0)
-        return;
-
-    (void)GIT(t, "reset", "--quiet", "--hard"); /* only views have changed */
-    if (GIT(t, "rebase", "--quiet", t->start) != 0) {
-        (void)GIT(t, "rebase", "--abort");
-        (void)GIT(t, "merge", "--quiet", "--no-edit", "--ff", t->start);
-    }
-    task_tree_follow_submodules(t);
-}
-
 /* The processes of earlier attempts have ended, so these are the traces of a kill. */
 static void clear_traces(struct own_tree *t)
 {
@@ -90,7 +76,7 @@ static bool prepare(struct own_tree *t, struct st_buf *advice)
                       "your work. Just now, %s\n",
                       t->rules->setup, t->caller.error);
 
-    struct st_pathname ready = task_tree_file(t, ".ready");
+    struct st_pathname ready = task_tree_file(t, ST_TREE_READY);
     return st_file_write(ready.text, ST_FILE_OVERWRITE | ST_FILE_FLUSH,
                          st_buf_str(&t->caller.out)) ||
            tree_call_fail(&t->caller, "cannot write %s: %s", ready.text, strerror(errno));
@@ -101,8 +87,10 @@ static bool make_and_prepare(struct own_tree *t, const char *commit, bool is_rev
 {
     if (!task_tree_make(t, commit))
         return false;
+    if (t->is_from_target)
+        task_tree_note_base(t, "HEAD");
     if (!is_review)
-        bring_in_target(t);
+        task_tree_bring_in_target(t);
     return prepare(t, advice);
 }
 
@@ -119,7 +107,7 @@ static bool can_be_made_again(struct own_tree *t)
 
 static bool update_and_prepare(struct own_tree *t, struct st_buf *advice)
 {
-    bring_in_target(t);
+    task_tree_bring_in_target(t);
     if (!setup_is_due(t))
         return true;
 
@@ -129,7 +117,7 @@ static bool update_and_prepare(struct own_tree *t, struct st_buf *advice)
 
     /* If we are killed during the set-up, its changes would look like the agent's. */
     if (is_replaceable)
-        (void)st_file_remove(task_tree_file(t, ".ready").text);
+        (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
     return prepare(t, advice);
 }
 
@@ -143,11 +131,12 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
         return false;
 
     if (t->caller.out.n > 0)
-        st_buf_printf(
-            advice,
-            "The merge of %s into this work tree has begun, so do not merge or rebase "
-            "yourself. Resolve the conflicts in these files, and remove their markers:\n%s",
-            t->target, t->caller.out.p);
+        st_buf_printf(advice,
+                      "The merge of %s into this work tree has begun, so do not merge or rebase "
+                      "yourself. Resolve the conflicts in these files, and remove their markers. "
+                      "Where a file has none, such as a binary or a deleted one, write it, remove "
+                      "it, or keep it with `git add`:\n%s",
+                      t->target, t->caller.out.p);
     return true;
 }
 
@@ -158,8 +147,14 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
         return true;
     if (!is_new)
         clear_traces(t);
-    if (!task_tree_find_target(t, true))
+    if (!task_tree_find_target(t, true) || (!is_new && !task_tree_leave_other_branch(t)))
         return false;
+
+    bool has_earlier_hand_in =
+        st_exists(task_tree_file(t, ST_TREE_COMMITTED).text) || (is_new && commit[0] != '\0');
+    if (has_earlier_hand_in && !is_review)
+        st_file_create(task_tree_file(t, ST_TREE_AS_ONE).text);
+    t->is_entered = true;
 
     /* An agent that was interrupted goes on exactly where it was. */
     if (!is_new && !task_tree_is_committed(t))
@@ -170,6 +165,7 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
     if (!is_prepared)
         return false;
 
+    task_tree_note_base(t, t->start);
     task_tree_note_submodules(t);
     return name_conflicts(t, advice);
 }

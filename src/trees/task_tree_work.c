@@ -42,7 +42,7 @@ static json_t *foreign_files(struct own_tree *t)
 {
     json_t *files = json_object();
     size_t size = 0;
-    char *text = st_file_read(task_tree_file(t, ".ready").text, ST_FILE_SIZE_MAX, &size);
+    char *text = st_file_read(task_tree_file(t, ST_TREE_READY).text, ST_FILE_SIZE_MAX, &size);
     for (struct st_str rest = {text, text != NULL ? size : 0}; rest.n > 0;)
         (void)json_object_set_new_nocheck(files, st_take_until(&rest, '\0').p, json_true());
     free(text);
@@ -109,33 +109,12 @@ bool task_tree_is_committed(struct own_tree *t)
     return is_unchanged(t, foreign);
 }
 
-/* An agent may not be allowed to run `git add`. So the markers tell whether a conflict is resolved. */
-static bool conflicts_are_resolved(struct own_tree *t)
-{
-    if (GIT(t, "diff", "-z", "--name-only", "--diff-filter=U") != 0)
-        return false;
-
-    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
-        const char *name = st_take_until(&rest, '\0').p;
-        char *text =
-            st_file_read(st_path_in(t->path.text, "%s", name).text, ST_FILE_SIZE_MAX, NULL);
-        bool has_marker = text != NULL &&
-                          (strncmp(text, "<<<<<<< ", 8) == 0 || strstr(text, "\n<<<<<<< ") != NULL);
-        free(text);
-        if (has_marker)
-            return tree_call_fail(&t->caller, "%s still has the markers of a conflict", name);
-    }
-    return true;
-}
-
 /* *any: there is something to commit. */
 static bool stage_changes(struct own_tree *t, bool *any)
 {
     ST_AUTO(st_buf_release) struct st_buf added = {.alloc = st_alloc_libc()};
     json_auto_t *foreign = foreign_files(t);
     if (!read_changes(t, foreign, &added, any))
-        return false;
-    if (*any && task_tree_is_merging(t) && !conflicts_are_resolved(t))
         return false;
 
     out_need_memory(!added.failed);
@@ -185,38 +164,57 @@ static bool commit_changes(struct own_tree *t, const char *message)
             return false;
 
         has_committed |= status == 0;
+        if (has_committed)
+            st_file_create(task_tree_file(t, ST_TREE_COMMITTED).text);
         (void)snprintf(refusal, sizeof refusal, "%s", status != 0 ? t->caller.error : "");
     }
-    return refusal[0] == '\0' || tree_call_fail(&t->caller, "%s", refusal);
+    return refusal[0] == '\0' ||
+           tree_call_fail(&t->caller, "Git or one of its hooks refused the commit\n%s", refusal);
 }
 
-/* A rebase drops a merge, and would meet the conflict again that the merge has resolved. */
-static bool flatten_merges(struct own_tree *t, const char *message)
+/* The commit on which the task's own work stands. */
+static bool find_start(struct own_tree *t, const struct st_git_work *work,
+                       char start[HASH_LINE_SIZE])
 {
-    if (GIT(t, "rev-list", "--merges", "-1", "HEAD", "--not", t->start) != 0)
+    const char *line = work->left_out[0];
+    if (work->left_out_count == 0 && GIT(t, "merge-base", "HEAD", t->start) != 0)
         return false;
-    if (t->caller.out.n == 0)
-        return true;
+    if (work->left_out_count == 0)
+        line = t->caller.out.p;
 
-    char base[80];
-    if (GIT(t, "merge-base", "HEAD", t->start) != 0)
+    (void)snprintf(start, HASH_LINE_SIZE, "%.*s", (int)strcspn(line, "\n"), line);
+    return true;
+}
+
+/* A rebase drops a merge, and would meet the conflict again that the merge has resolved. If the work has
+ * also merged commits that are left out, no single commit is its start; the lander squashes such work. */
+static bool needs_one_commit(const struct own_tree *t, const struct st_git_work *work, bool linear)
+{
+    if (work->has_merges && work->left_out_count > 0)
         return false;
-    (void)snprintf(base, sizeof base, "%.*s", (int)strcspn(t->caller.out.p, "\n"), t->caller.out.p);
-    return GIT(t, "reset", "--quiet", "--soft", base) == 0 && commit_changes(t, message);
+
+    bool is_as_one = work->count > 1 && st_exists(task_tree_file(t, ST_TREE_AS_ONE).text);
+    return is_as_one || (linear && work->has_merges);
 }
 
 bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed)
 {
     if (task_tree_is_rebasing(t))
         return tree_call_fail(&t->caller, "a rebase was left unfinished");
-    if (!task_tree_submodules_are_unedited(t))
-        return false;
-    if (!commit_changes(t, message) || (linear && !flatten_merges(t, message)))
+    if (!task_tree_leave_other_branch(t) || !task_tree_submodules_are_unedited(t) ||
+        !task_tree_conflicts_are_decided(t) || !commit_changes(t, message))
         return false;
 
-    char range[ST_GIT_REF_SIZE + 8];
-    (void)snprintf(range, sizeof range, "%s...HEAD", t->start);
-    if (GIT(t, "diff", "--raw", "-z", "--no-renames", "--ignore-submodules=none", range) != 0)
+    struct st_git_work work;
+    char start[HASH_LINE_SIZE];
+    if (!task_tree_find_work(t, &work) || !find_start(t, &work, start))
+        return false;
+    if (needs_one_commit(t, &work, linear) &&
+        (GIT(t, "reset", "--quiet", "--soft", start) != 0 || !commit_changes(t, message)))
+        return false;
+
+    if (GIT(t, "diff", "--raw", "-z", "--no-renames", "--ignore-submodules=none", start, "HEAD",
+            "--") != 0)
         return false;
 
     *changed = t->caller.out.n > 0;

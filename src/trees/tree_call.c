@@ -11,7 +11,7 @@
 /* Enough to install the packages of a large project. */
 #define CALL_MS_MAX (30ull * 60 * 1000)
 /* Of a failed program's words, the end has the reason. Bytes. */
-#define WORDS_KEPT   600
+#define WORDS_KEPT   3500
 #define GIT_ARGS_MAX 24
 
 bool tree_call_fail(struct tree_caller *caller, const char *format, ...)
@@ -32,8 +32,11 @@ static void note_failure(struct tree_caller *caller, int status, struct st_str w
 {
     while (words.n > 0 && words.p[words.n - 1] == '\n')
         words.n--;
-    if (words.n > WORDS_KEPT)
+    if (words.n > WORDS_KEPT) {
         st_take_front(&words, words.n - WORDS_KEPT);
+        if (memchr(words.p, '\n', words.n) != NULL)
+            (void)st_take_until(&words, '\n');
+    }
 
     if (words.n > 0)
         tree_call_fail(caller, "%.*s", (int)words.n, words.p);

@@ -6,7 +6,7 @@
 #include "git/git_layout.h"
 #include "host/host.h"
 
-#define TREE_ERROR_SIZE 1024
+#define TREE_ERROR_SIZE 4096
 
 struct tree_caller {
     /* Called often while a program runs or a lock is awaited. False ends that. May be NULL. */

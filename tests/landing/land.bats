@@ -159,13 +159,13 @@ teardown() {
     [[ $(ps -o stat= -p "$(cat "$TOP/pid")") != [RS]* ]]
 }
 
-@test "a commit that a person has merged or picked has landed" {
+@test "a commit that a person has merged or picked has landed, once the target passes" {
     land_on main
     hand_in one 'touch one'
     hand_in two 'touch two'
     git merge -q one && git cherry-pick two
     try 0 land --json
-    json '.data.done == 2 and all(.data.events[]; .reason == "present")'
+    json '.data.done == 2 and [.data.events[] | .reason // .event] == ["checking", "present", "present"]'
     history_is start,one,two
 }
 

@@ -1,3 +1,4 @@
+command_tests += {'land-own-work': files('own_work.bats')}
 command_tests += {'land': files('land.bats')}
 command_tests += {'land-appends': files('land_appends.bats')}
 command_tests += {'land-checkout': files('land_checkout.bats')}

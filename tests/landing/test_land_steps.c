@@ -73,11 +73,13 @@ static void a_task_is_checked_recorded_moved_and_ended(void **unused)
     FINISHES(LAND_DONE);
 }
 
-static void after_a_kill_behind_the_move_only_the_end_is_left(void **unused)
+static void work_on_the_target_counts_after_a_check_there(void **unused)
 {
     (void)unused;
     read_target(lands_and_checks, LAND_OK);
     after(LAND_FIND_WORK, LAND_PRESENT);
+    after_check(LAND_CHECK_TARGET, LAND_CHECK_PASSED);
+    after(LAND_LOOK_AGAIN, LAND_OK);
     after(LAND_UNPIN, LAND_OK);
     ENDS_TASK(LANDING_WAS_PRESENT);
 }
@@ -192,7 +194,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_task_is_checked_recorded_moved_and_ended),
-        cmocka_unit_test(after_a_kill_behind_the_move_only_the_end_is_left),
+        cmocka_unit_test(work_on_the_target_counts_after_a_check_there),
         cmocka_unit_test(a_recorded_result_is_not_merged_again_but_checked),
         cmocka_unit_test(a_conflict_goes_back),
         cmocka_unit_test(a_task_is_blamed_only_if_the_target_passes_alone),

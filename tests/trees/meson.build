@@ -1,1 +1,2 @@
 command_tests += {'tree-setup': files('setup.bats')}
+command_tests += {'tree-branches': files('branches.bats')}

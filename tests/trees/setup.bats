@@ -44,6 +44,13 @@ hand_in() { # hand_in SCRIPT: a new task, from a tree of the agent's own
     has "$(cat "$TOP/seen")" "newer $(pwd -P) $TOP/.local/state/strata/trees/"
 }
 
+@test "what a build has made from a file that is gone does not pass the check" {
+    person 0 rules --check '[ ! -e source ] || cp source installed; [ ! -e user ] || test -e installed'
+    hand_in 'touch source user' && try 0 land
+    hand_in 'rm source' && try 0 land
+    states_are 'done,ready'
+}
+
 @test "the check sees the committed files, also if the set-up changes them" {
     person 0 rules --setup 'rm -f broken'
     hand_in 'touch broken' && try 0 land

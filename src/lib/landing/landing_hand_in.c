@@ -8,7 +8,9 @@
 
 #include "git/git_changes.h"
 #include "git/git_target.h"
+#include "git/git_task_tree.h"
 #include "git/git_tree.h"
+#include "git/git_work.h"
 #include "lib/facts/facts.h"
 #include "store/system/file_replace.h"
 
@@ -17,10 +19,10 @@
 
 /* An error has room for about this many names of files. */
 #define FILES_NAMED_MAX 8
-/* With the task's name, the branch of a work tree of `strata run`. */
-#define RUN_BRANCH "strata/task-"
 /* Each changed file is looked up in this list, line by line. */
 #define SETUP_LIST_SIZE_MAX (1 << 20)
+
+#define BASES_SIZE ((ST_GIT_LEFT_OUT_MAX + 1) * ST_OBJECT_ID_SIZE)
 
 struct hand_in {
     const char *entity;
@@ -28,9 +30,25 @@ struct hand_in {
     uint64_t created_ms;
     char target[ST_NAME_SIZE_MAX + 1]; /* "": none, or this machine lacks it */
     struct st_git_target place;
+    char earlier[ST_OBJECT_ID_SIZE]; /* the commit that was handed in before; "": none */
+    char bases[BASES_SIZE];          /* the attribute `work_bases` */
+    bool as_one;
     bool in_git;
     struct st_git_tree tree;
 };
+
+static struct st_pathname beside_tree(const struct st_git_tree *tree, const char *ending)
+{
+    struct st_pathname path;
+    snprintf(path.text, sizeof path.text, "%.4000s%s", tree->root, ending);
+    return path;
+}
+
+/* Its agent may have switched to another branch, so the name of that does not tell. */
+static bool is_tree_of_run(const struct st_git_tree *tree)
+{
+    return st_exists(beside_tree(tree, ST_TREE_READY).text);
+}
 
 /* --- uncommitted files ------------------------------------------------------------------------ */
 
@@ -45,14 +63,8 @@ static bool is_skipped(struct st_str skipped, struct st_str path)
 /* Beside a tree of `strata run`, a file lists what the set-up command left there. */
 static void list_files_of_setup(const struct st_git_tree *tree, struct st_buf *paths)
 {
-    struct st_str branch = st_str_of(tree->branch);
-    if (!st_take_text(&branch, RUN_BRANCH))
-        return;
-
-    char list[sizeof tree->root + 8];
-    snprintf(list, sizeof list, "%s.ready", tree->root);
     size_t size = 0;
-    char *text = st_file_read(list, SETUP_LIST_SIZE_MAX, &size);
+    char *text = st_file_read(beside_tree(tree, ST_TREE_READY).text, SETUP_LIST_SIZE_MAX, &size);
     for (struct st_str rest = {text, text != NULL ? size : 0}; rest.n > 0;)
         st_buf_printf(paths, "%s\n", st_take_until(&rest, '\0').p);
     free(text);
@@ -195,14 +207,21 @@ static bool is_of_a_task(strata *s, const char *commit, uint64_t made_ms)
     return is_found;
 }
 
+/* A person may have merged the work by hand after it came back. Then the agent has nothing to add. */
+static bool target_has_earlier_work(struct hand_in *h)
+{
+    if (!h->was_handed_in || !st_object_id_valid(h->earlier))
+        return false;
+
+    bool is_fetched;
+    return st_git_tree_has(&h->tree, h->earlier, &is_fetched);
+}
+
 /* An agent that has done nothing has a HEAD that the target contains. So has one that commits on the
  * target itself; but then that branch has moved since the task was made, and not for another task. */
 static bool has_nothing_new(strata *s, struct hand_in *h)
 {
-    if (h->target[0] == '\0' || h->was_handed_in)
-        return false;
-
-    if (!target_has_head(h))
+    if (h->target[0] == '\0' || !target_has_head(h) || target_has_earlier_work(h))
         return false;
 
     const char *const args[] = {"reflog", "-1", "--format=%gs", "HEAD", NULL};
@@ -239,11 +258,26 @@ static int pin(strata *s, struct hand_in *h)
     return STRATA_OK;
 }
 
+/* To name a commit of the target says that the task has no new code. But a task whose work has come back
+ * has some, and cannot be done by pointing at what was there before. */
+static int refuse_work_of_others(strata *s, struct hand_in *h)
+{
+    if (!h->lands || !h->was_handed_in || !has_nothing_new(s, h))
+        return STRATA_OK;
+
+    st_lib_fail(
+        s, ST_CONFLICT,
+        "not accepted: %s has that commit already, but not the work that was handed in for %s",
+        h->target, h->entity + 1);
+    return st_lib_hint_format(
+        s, "nothing was recorded; fix that work (commit %.12s), and try again", h->earlier);
+}
+
 static int find_commit(strata *s, struct hand_in *h, const char *revision)
 {
     if (revision != NULL) {
         if (h->in_git && st_git_tree_resolve(&h->tree, revision))
-            return STRATA_OK;
+            return refuse_work_of_others(s, h);
         st_lib_fail(s, ST_INVALID, "'%.100s' is not a commit of this repository", revision);
         return st_lib_hint(s, "nothing was recorded");
     }
@@ -277,8 +311,8 @@ static int refuse_code_in_own_tree(strata *s, struct hand_in *h)
         return STRATA_OK;
 
     st_git_tree_read_head(&h->tree);
-    struct st_str branch = st_str_of(h->tree.branch);
-    if (!st_take_text(&branch, RUN_BRANCH) || !st_str_equal(branch, st_str_of(h->entity + 1)))
+    const char *tree_name = strrchr(h->tree.root, '/') + 1;
+    if (!is_tree_of_run(&h->tree) || strcmp(tree_name, h->entity + 1) != 0)
         return STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
@@ -292,6 +326,35 @@ static int refuse_code_in_own_tree(strata *s, struct hand_in *h)
                 (int)work.n, work.p);
     return st_lib_hint(s, "nothing was recorded. To hand it in, just end, or commit it and leave "
                           "out --no-code. If it is not needed, undo it first");
+}
+
+/* --- what the work stands on ------------------------------------------------------------------ */
+
+/* The lander may be on another machine, which has not seen the target as this one has. And a person who
+ * removes a secret may also empty the reflog. So the task records where its own work begins. */
+static void find_bases(struct hand_in *h)
+{
+    struct st_git_tree *t = &h->tree;
+    const char *const args[] = {"merge-base", t->head, h->place.ref, NULL};
+    if (st_git_line(&t->git, args, h->bases, ST_OBJECT_ID_SIZE) != ST_OK)
+        h->bases[0] = '\0';
+
+    char *known = st_file_read(beside_tree(t, ST_TREE_BASES).text, ST_TREE_BASES_SIZE_MAX, NULL);
+    struct st_git_work_query query = {.common_dir = t->common,
+                                      .commit = t->head,
+                                      .tip = h->place.ref,
+                                      .ref = h->place.ref,
+                                      .bases = known};
+    struct st_git_work work;
+    bool is_found = st_git_work_find(&t->git, &query, &work) == ST_OK;
+    free(known);
+
+    for (size_t i = 0; is_found && i < work.left_out_count; i++) {
+        size_t size = strlen(h->bases);
+        snprintf(h->bases + size, sizeof h->bases - size, "%s%s", size > 0 ? " " : "",
+                 work.left_out[i]);
+    }
+    h->as_one = is_found && work.count > 1 && st_exists(beside_tree(t, ST_TREE_AS_ONE).text);
 }
 
 /* --- recording -------------------------------------------------------------------------------- */
@@ -325,13 +388,20 @@ static int record(strata *s, struct hand_in *h)
 
     /* `work_tree` also tells that the task has had work to land. */
     bool has_work = !(h->lands && h->no_code);
-    struct st_op ops[] = {
+    struct st_op ops[6] = {
         set_or_unset(h, "commit", commit),
         set_or_unset(h, "no_code", h->no_code ? "yes" : ""),
         set_or_unset(h, "work_tree", has_work ? dir : ""),
-        set_or_unset(h, "sent_back", ""),
     };
-    struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops - !h->was_sent_back);
+    size_t count = 3;
+    if (h->was_sent_back)
+        ops[count++] = set_or_unset(h, "sent_back", "");
+    if (h->bases[0] != '\0')
+        ops[count++] = set_or_unset(h, STRATA_LANDING_BASES, h->bases);
+    if (h->as_one)
+        ops[count++] = set_or_unset(h, STRATA_LANDING_AS_ONE, t->head);
+
+    struct st_record r = st_lib_record(s, ops, count);
     int code = st_lib_append(s, &r, check_still_open, h, ST_APPEND_ONCE);
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }
@@ -359,6 +429,8 @@ static int read_task(strata *s, struct hand_in *h)
     if (got == ST_OK)
         got = st_task_shown(s, h->entity, "commit", &value, &a);
     h->was_handed_in = has_tree && value.n > 0;
+    struct st_str earlier = st_take_until(&value, ' ');
+    snprintf(h->earlier, sizeof h->earlier, "%.*s", (int)earlier.n, earlier.n > 0 ? earlier.p : "");
 
     if (got == ST_OK)
         got = st_task_shown(s, h->entity, "sent_back", &value, &a);
@@ -398,5 +470,7 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
     code = find_commit(s, &h, revision);
     if (code == STRATA_OK && h.tree.head[0] != '\0')
         code = pin(s, &h);
+    if (code == STRATA_OK && h.tree.head[0] != '\0' && h.target[0] != '\0')
+        find_bases(&h);
     return code == STRATA_OK ? record(s, &h) : code;
 }

@@ -317,11 +317,13 @@ int strata_landing_record(strata *s, const char *id, uint64_t token, const char 
 
 /* --- leaving ---------------------------------------------------------------------------------- */
 
-static int end_landed(strata *s, struct landing_step *step, const char *commit)
+static int end_landed(strata *s, struct landing_step *step, const char *commit, const char *checked)
 {
     const char *entity = step->now.entity;
     bool has_commit = commit != NULL && commit[0] != '\0';
     int code = has_commit ? check_commit(s, commit) : STRATA_OK;
+    if (code == STRATA_OK && checked != NULL)
+        code = check_commit(s, checked);
     if (code != STRATA_OK)
         return code;
 
@@ -332,13 +334,18 @@ static int end_landed(strata *s, struct landing_step *step, const char *commit)
         snprintf(how, sizeof how, "%s", step->checks ? "checked" : "rule lifted");
 
     /* The commit gets no branch: that of the agent lacks it after a rebase or a squash. */
-    struct st_op ops[] = {
+    struct st_op ops[5] = {
         st_task_op(ST_OP_SET, entity, "state", ST_STR("done")),
         st_task_op(ST_OP_SET, entity, "landed", st_str_of(how)),
         st_task_op(ST_OP_UNSET, entity, "reason", st_str_of(NULL)),
-        st_task_op(ST_OP_SET, entity, "commit", st_str_of(commit)),
     };
-    struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops - !has_commit);
+    size_t count = 3;
+    if (has_commit)
+        ops[count++] = st_task_op(ST_OP_SET, entity, "commit", st_str_of(commit));
+    if (checked != NULL)
+        ops[count++] = st_task_op(ST_OP_SET, entity, "checked", st_str_of(checked));
+
+    struct st_record r = st_lib_record(s, ops, count);
     code = st_lib_append(s, &r, check_token, step, ST_APPEND_BY(ST_BY_LANDER));
     if (code == STRATA_OK)
         (void)st_task_upkeep(s); /* if it fails, a later command ends the group */
@@ -416,5 +423,13 @@ int strata_landing_end(strata *s, const char *id, uint64_t token, int outcome, c
     int code = look_again(s, id, token, &step);
     if (code != STRATA_OK)
         return code;
-    return outcome == STRATA_LANDED ? end_landed(s, &step, commit) : end_back(s, &step, text);
+    return outcome == STRATA_LANDED ? end_landed(s, &step, commit, NULL) : end_back(s, &step, text);
+}
+
+int strata_landing_end_checked(strata *s, const char *id, uint64_t token, const char *commit,
+                               const char *checked)
+{
+    struct landing_step step;
+    int code = look_again(s, id, token, &step);
+    return code == STRATA_OK ? end_landed(s, &step, commit, checked) : code;
 }

@@ -17,6 +17,7 @@
  *   work_tree   where it was handed in under a rule       no_code   it has nothing to land
  *   landing     the agent whose work it is                landed    how it became done under a rule
  *   sent_back   its `reason` tells why it did not land
+ *   work_bases, as_one   see include/strata/landing.h     checked   the commit that passed the check
  *   land_step   "BASE RESULT COMMIT": the target was about to move
  *
  * Any word can hold a task, also "landing". So `landing` and `landed` count only if the record that

@@ -4,8 +4,8 @@
 #include "core/shell_word.h"
 #include "git/git_target.h"
 #include "git/git_tree.h"
+#include "git/git_work.h"
 #include "lib/landing/landing_state.h"
-#include "store/system/file_replace.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -105,12 +105,6 @@ static const char *bring_command(strata *s, const struct st_git_tree *t,
 
 /* --- the target ------------------------------------------------------------------------------- */
 
-/* If work has landed further back than this, the advice is a plain rebase. */
-#define COMMITS_SEARCHED "--max-count=200"
-#define TRAILER_AS_NOTE  "--format=%(trailers:key=Landed-from,valueonly,separator=%x20) %H"
-/* Of a lander's notes: about 100,000 landings. Bytes. */
-#define NOTES_SIZE_MAX (16u * 1024 * 1024)
-
 enum st_code st_task_read_target(strata *s, const char *entity, strata_landing_rule *out)
 {
     *out = (strata_landing_rule){.target = "", .method = ""};
@@ -129,71 +123,6 @@ static bool is_ancestor(struct st_git_tree *t, const char *older, const char *ne
     return st_git_must(&t->git, &(struct st_git_call){.args = args}) == ST_OK;
 }
 
-struct landed_notes {
-    const char *common;
-    struct st_buf text;
-};
-
-static int add_notes(void *arg, const char *name)
-{
-    struct landed_notes *notes = arg;
-    ST_AUTO(st_buf_release) struct st_buf one = st_buf_new();
-    struct st_fault ignored;
-    struct st_pathname path = st_path_in(notes->common, "strata-landing/%s/landed", name);
-    if (st_file_get(path.text, NOTES_SIZE_MAX, &one, NULL, &ignored) == ST_OK)
-        st_buf_add_str(&notes->text, st_buf_str(&one));
-    return 0;
-}
-
-/* The notes of a lander have a line "COMMIT RESULT" for each attempt that came far enough. */
-static bool has_landed(struct st_git_tree *t, struct st_str notes, struct st_str commit,
-                       const char *target)
-{
-    const char *end = notes.p + notes.n;
-    const char *at = memmem(notes.p, notes.n, commit.p, commit.n);
-    while (at != NULL) {
-        struct st_str rest = {at + commit.n, (size_t)(end - at) - commit.n};
-        struct st_str line = st_take_until(&rest, '\n');
-
-        char result[ST_OBJECT_ID_SIZE] = "";
-        if (st_take_text(&line, " "))
-            snprintf(result, sizeof result, "%.*s", (int)line.n, line.p);
-        if (st_object_id_valid(result) && is_ancestor(t, result, target))
-            return true;
-        at = memmem(rest.p, rest.n, commit.p, commit.n);
-    }
-    return false;
-}
-
-/* A rebase or a squash lands the work under another id. Finds the last commit of HEAD that has landed
- * so, because applying it a second time may conflict. */
-static bool find_landed_part(strata *s, struct st_git_tree *t, const char *target,
-                             char out[ST_OBJECT_ID_SIZE])
-{
-    ST_AUTO(st_buf_release) struct st_buf commits = st_buf_new();
-    const char *const args[] = {
-        "rev-list", COMMITS_SEARCHED, "--first-parent", "HEAD", "--not", target, "--", NULL};
-    if (st_git_must(&t->git, &(struct st_git_call){.args = args, .out = &commits}) != ST_OK)
-        return false;
-
-    struct landed_notes notes = {t->common, st_buf_new()};
-    (void)s->log.env->list(s->log.env->ctx, st_path_in(t->common, "strata-landing").text, add_notes,
-                           &notes);
-
-    /* On a remote's branch, each result names its commit in a trailer. */
-    const char *const log[] = {"log", COMMITS_SEARCHED, TRAILER_AS_NOTE, target, "--", NULL};
-    (void)st_git_must(&t->git, &(struct st_git_call){.args = log, .out = &notes.text});
-
-    bool found = false;
-    for (struct st_str rest = st_buf_str(&commits); !found && rest.n > 0 && notes.text.n > 0;) {
-        struct st_str commit = st_take_until(&rest, '\n');
-        snprintf(out, ST_OBJECT_ID_SIZE, "%.*s", (int)commit.n, commit.p);
-        found = has_landed(t, st_buf_str(&notes.text), commit, target);
-    }
-    st_buf_release(&notes.text);
-    return found;
-}
-
 /* Strata writes tracked files into the tree. Without --autostash, they would stop Git. */
 static const char *update_command(strata *s, struct st_git_tree *t, const strata_landing_rule *rule)
 {
@@ -209,10 +138,15 @@ static const char *update_command(strata *s, struct st_git_tree *t, const strata
         return "";
     }
 
-    char landed[ST_OBJECT_ID_SIZE];
+    /* To apply commits that are not the agent's work would conflict, or bring back what was removed. */
+    struct st_git_work work;
+    struct st_git_work_query query = {
+        .common_dir = t->common, .commit = "HEAD", .tip = place.ref, .ref = place.ref};
+    bool leaves_out = st_git_work_find(&t->git, &query, &work) == ST_OK && work.left_out_count > 0;
+
     const char *word = st_lib_shell_word(s, target);
-    if (find_landed_part(s, t, target, landed))
-        st_buf_printf(&command, "git rebase --autostash --onto %s %.12s", word, landed);
+    if (leaves_out)
+        st_buf_printf(&command, "git rebase --autostash --onto %s %.12s", word, work.left_out[0]);
     else if (strcmp(rule->method, "merge") == 0)
         st_buf_printf(&command, "git merge --autostash --no-edit %s", word);
     else

@@ -1,0 +1,22 @@
+/*
+ * git_task_tree.h - the files beside a task's tree, which `strata run` writes and `strata done` reads.
+ *
+ * Their names are the tree's path with these endings.
+ */
+#ifndef ST_GIT_TASK_TREE_H
+#define ST_GIT_TASK_TREE_H
+
+/* Exists once the set-up has ended, and lists the files that it left, each with a NUL behind it. */
+#define ST_TREE_READY ".ready"
+/* The commits of the target on which the work has stood, one on each line. */
+#define ST_TREE_BASES ".bases"
+/* Exists once `run` has committed the work of an attempt. */
+#define ST_TREE_COMMITTED ".committed"
+/* Exists once a later attempt has begun. A check may have refused that commit, for a secret in it, so it
+ * must not land beneath its fix: the work lands as one commit. */
+#define ST_TREE_AS_ONE ".as-one"
+
+/* Far more than the retries of any task need. Bytes. */
+#define ST_TREE_BASES_SIZE_MAX 65536
+
+#endif

@@ -1,0 +1,145 @@
+#!/usr/bin/env bats
+# own_work.bats - landing adds a task's own change and nothing else, and that counts only after a check.
+# shellcheck disable=SC2016,SC2154
+
+load ../support/helpers
+load ../support/lander
+
+setup() {
+    in_repository
+    land_on main
+}
+
+# The person's last commit has a key, which they will want to take off.
+commit_key() {
+    echo feature >feature && echo secret >key && git add . && git commit -qm feature
+}
+
+amend_key_away() {
+    git rm -q key && git commit -q --amend --no-edit
+}
+
+files_are() { # files_are NAMES [BRANCH]
+    same "$(git ls-tree --name-only "${2:-main}" | grep -vx 'file\|.gitignore' | paste -sd,)" "$1"
+}
+
+key_never_was_on() {
+    same "$(git log --format=%h "$1" -- key)" ""
+}
+
+@test "a commit that a person has amended away stays off, with each method" {
+    for method in rebase merge squash; do
+        land_on main --method $method
+        echo $method >feature && echo secret >key && git add . && git commit -qm "feature $method"
+        hand_in $method "touch $method"
+        amend_key_away
+        try 0 land
+        key_never_was_on main
+    done
+    files_are feature,merge,rebase,squash
+}
+
+@test "it stays off if the person has also emptied the reflog, or amended before the hand-in" {
+    commit_key
+    hand_in one 'touch one'
+    git worktree add -q -b two "$TOP/two"
+    amend_key_away
+    hand_in two 'touch two'
+    git reflog expire --expire=now --all
+    try 0 land
+    files_are feature,one,two
+    key_never_was_on main
+}
+
+@test "it stays off if the agent has rebased or merged since the reset" {
+    commit_key
+    git worktree add -q -b one "$TOP/one" && git worktree add -q -b two "$TOP/two"
+    git reset -q --hard HEAD~ && touch newer && git add . && git commit -qm newer
+    hand_in one 'git rebase -q main && touch one'
+    hand_in two 'git merge -q --no-edit main && touch two'
+    try 0 land
+    files_are newer,one,two
+    key_never_was_on main
+}
+
+@test "it stays off a remote's branch after a forced push" {
+    commit_key
+    with_hub
+    land_on origin/main
+    hand_in one 'touch one'
+    amend_key_away
+    git push -qf "$TOP/hub" main
+    try 0 land
+    files_are feature,one origin/main
+    key_never_was_on origin/main
+}
+
+@test "work that needs a commit that was taken off has a conflict" {
+    commit_key
+    hand_in one 'echo more >>feature'
+    git reset -q --hard HEAD~
+    try 0 land --json
+    json '.data.events[-1].reason == "conflict"'
+    has "$(strata show 1)" "git rebase --onto main"
+}
+
+@test "landed work that was taken off does not come back with the agent's next task" {
+    hand_in one 'touch key'
+    touch mine && git add . && git commit -qm mine
+    try 0 land
+    git reset -q --hard HEAD~
+    hand_in one 'touch two'
+    try 0 land
+    files_are mine,two
+}
+
+@test "work that was reverted or reset does not count as landed" {
+    hand_in one 'echo one >>file'
+    hand_in two 'touch two'
+    hand_in three 'touch three'
+    git merge -q one && git revert --no-edit HEAD >/dev/null && echo later >>file && git commit -qam later
+    git merge -q --no-edit two && git rm -q two && git commit -qm "drop two"
+    git merge -q --no-edit three && git reset -q --hard HEAD~
+    try 0 land --json
+    json '[.data.events[].reason] == ["removed", "removed", "removed"] and .data.done == 0'
+}
+
+@test "work that is reverted after a lander's kill does not count as landed" {
+    land_on main --method squash
+    hand_in one 'touch one'
+    killed_at land:moved
+    git revert --no-edit HEAD >/dev/null
+    try 0 land
+    state_is 1 ready
+}
+
+@test "a commit that an agent made on the target counts only if the target passes" {
+    strata add one && strata claim 1
+    sleep 1
+    touch bad && git add . && git commit -qm bad
+    try 0 'done' 1
+    try 3 land
+    state_is 1 landing
+
+    git mv bad good && git commit -qm fix
+    try 0 land
+    state_is 1 'done'
+    same "$(strata fact get '#1' checked)" "$(git rev-parse main)"
+}
+
+@test "after a failed check, a task is not done by an empty tree, another commit or an empty commit" {
+    hand_in one 'touch bad'
+    try 0 land
+    git worktree add -q -b fresh "$TOP/fresh" && cd "$TOP/fresh"
+    strata claim 1
+    try 3 'done' 1
+    has "$stderr" "no commit to land"
+    try 3 'done' 1 --commit main
+    has "$stderr" "not the work that was handed in"
+
+    git commit -q --allow-empty -m nothing
+    try 0 'done' 1
+    try 0 land --json
+    json '.data.events[-1].reason == "empty"'
+    state_is 1 ready
+}
