@@ -37,10 +37,11 @@ on_etcd += {
 }
 
 foreach t : ['ledger/once', 'ledger/unshare', 'ledger/reservations', 'ledger/evidence', 'ledger/retry', 'ledger/spend',
-    'ledger/coordinator', 'tasks/tasks', 'tasks/outcome', 'tasks/work', 'tasks/handover', 'tasks/runs', 'tasks/planning',
+    'ledger/coordinator', 'tasks/tasks', 'tasks/outcome', 'tasks/handover', 'tasks/runs', 'tasks/planning',
     'tasks/waiting', 'tasks/code']
   on_etcd += {fs.name(t): files(f'../../cli/@t@.bats')}
 endforeach
+on_etcd += {'work': files('../../run/work.bats')}
 
 foreach name, command : on_etcd
   quick = name in ['lib-claims', 'lib-operations', 'retry']
