@@ -24,17 +24,16 @@ static void give_plain(struct land_queue_orders *orders, enum land_queue_order_k
     give(orders, (struct land_queue_order){.kind = kind});
 }
 
+/* Only a damaged rule has a target that is longer than a name. The state keeps its beginning. */
 static bool is_same(const char *a, const char *b)
 {
-    return strcmp(a, b) == 0;
+    return strncmp(a, b, STRATA_NAME_SIZE_MAX) == 0;
 }
 
-/* The library has the same limits for names as the state. */
+/* `to` is zeroed. */
 static void copy_text(char *to, size_t size, const char *text)
 {
-    size_t text_size = strlen(text) + 1;
-    ST_ASSERT(text_size <= size);
-    memcpy(to, text, text_size);
+    memcpy(to, text, strnlen(text, size - 1));
 }
 
 bool land_queue_knows_red(const struct land_queue *q, const struct land_sighting *target)
