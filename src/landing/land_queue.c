@@ -25,7 +25,7 @@ static void give_plain(struct land_queue_orders *orders, enum land_queue_order_k
 }
 
 /* Only a damaged rule has a target that is longer than a name. The state keeps its beginning. */
-static bool is_same(const char *a, const char *b)
+static bool is_same_name(const char *a, const char *b)
 {
     return strncmp(a, b, STRATA_NAME_SIZE_MAX) == 0;
 }
@@ -38,7 +38,7 @@ static void copy_text(char *to, size_t size, const char *text)
 
 bool land_queue_knows_red(const struct land_queue *q, const struct land_sighting *target)
 {
-    return target->commit[0] != '\0' && is_same(q->red.commit, target->commit) &&
+    return target->commit[0] != '\0' && strcmp(q->red.commit, target->commit) == 0 &&
            q->red.rules_mark == target->rules_mark;
 }
 
@@ -48,8 +48,8 @@ static struct land_aside *aside_of(struct land_queue *q, const struct land_entry
 {
     for (size_t i = 0; i < q->count; i++) {
         struct land_aside *a = &q->asides[i];
-        if (a->token == entry->token && is_same(a->task, entry->task) &&
-            is_same(a->target, entry->target))
+        if (a->token == entry->token && is_same_name(a->task, entry->task) &&
+            is_same_name(a->target, entry->target))
             return a;
     }
     return NULL;
@@ -93,6 +93,11 @@ static bool may_try_again(const struct land_queue *q, const struct land_aside *a
     return will_pass(a) || a->due_ms <= q->until_ms;
 }
 
+static bool is_due(const struct land_queue *q, const struct land_aside *a, uint64_t now_ms)
+{
+    return a->due_ms <= now_ms && may_try_again(q, a) && !a->has_had_turn;
+}
+
 static uint64_t pause_of(const struct land_aside *a)
 {
     if (a->why == LAND_BUSY)
@@ -109,7 +114,7 @@ static uint64_t pause_of(const struct land_aside *a)
 
 static bool is_red_on(const struct land_aside *a, const char *target)
 {
-    return a->why == LAND_RED && is_same(a->target, target);
+    return a->why == LAND_RED && is_same_name(a->target, target);
 }
 
 /* The target has changed, so it may pass now. */
@@ -127,7 +132,7 @@ static void forget_red(struct land_queue *q, const char *target)
 static bool needs_case(const struct land_queue *q, const char *target)
 {
     for (size_t i = 0; i < q->count; i++)
-        if (q->asides[i].has_case && is_same(q->asides[i].target, target))
+        if (q->asides[i].has_case && is_same_name(q->asides[i].target, target))
             return true;
     return false;
 }
@@ -135,7 +140,7 @@ static bool needs_case(const struct land_queue *q, const char *target)
 static bool has_open_case(const struct land_queue_event *look, const char *target)
 {
     for (size_t i = 0; i < look->case_count; i++)
-        if (is_same(look->cases[i], target))
+        if (is_same_name(look->cases[i], target))
             return true;
     return false;
 }
@@ -143,7 +148,7 @@ static bool has_open_case(const struct land_queue_event *look, const char *targe
 static bool has_entry_for(const struct land_queue_event *look, const char *target)
 {
     for (size_t i = 0; i < look->entry_count; i++)
-        if (is_same(look->entries[i].target, target))
+        if (is_same_name(look->entries[i].target, target))
             return true;
     return false;
 }
@@ -179,7 +184,7 @@ static bool target_pauses(const struct land_queue *q, const char *target)
 {
     for (size_t i = 0; i < q->count; i++) {
         const struct land_aside *a = &q->asides[i];
-        if (a->is_queued && will_pass(a) && is_same(a->target, target))
+        if (a->is_queued && will_pass(a) && is_same_name(a->target, target))
             return true;
     }
     return false;
@@ -193,9 +198,9 @@ static size_t choose(struct land_queue *q, const struct land_queue_event *look, 
     for (size_t i = 0; i < look->entry_count; i++) {
         const struct land_entry *entry = &look->entries[i];
         struct land_aside *a = aside_of(q, entry);
-        bool is_due = a == NULL || (a->due_ms <= now_ms && may_try_again(q, a));
+        bool may_be_tried = a == NULL || is_due(q, a, now_ms);
 
-        if (i < chosen && is_due && !target_pauses(q, entry->target))
+        if (i < chosen && may_be_tried && !target_pauses(q, entry->target))
             chosen = i;
         if (a != NULL)
             a->is_queued = true;
@@ -228,8 +233,33 @@ static bool pauses(const struct land_queue *q)
     return false;
 }
 
-static void rest_or_end(struct land_queue *q, struct land_queue_orders *orders)
+static void begin_round(struct land_queue *q)
 {
+    for (size_t i = 0; i < q->count; i++)
+        q->asides[i].has_had_turn = false;
+}
+
+/*
+ * To try all tasks that need a person may take longer than their pauses. The first would then be due
+ * again before the last was tried. New work behind them would never get its turn, and a run would never
+ * see its lander idle. So each is tried once in a round, and a round that long ends with a pause.
+ */
+static void end_round(struct land_queue *q, uint64_t now_ms)
+{
+    bool is_behind = false;
+    for (size_t i = 0; i < q->count; i++)
+        is_behind |= q->asides[i].has_had_turn && q->asides[i].due_ms <= now_ms;
+
+    uint64_t due_ms = now_ms + FIRST_PAUSE_MS;
+    for (size_t i = 0; is_behind && i < q->count; i++)
+        if (!will_pass(&q->asides[i]) && q->asides[i].due_ms < due_ms)
+            q->asides[i].due_ms = due_ms;
+    begin_round(q);
+}
+
+static void rest_or_end(struct land_queue *q, uint64_t now_ms, struct land_queue_orders *orders)
+{
+    end_round(q, now_ms);
     give_plain(orders, LAND_QUEUE_END_TURN);
 
     uint64_t due_ms = next_due_ms(q);
@@ -254,7 +284,7 @@ static void after_look(struct land_queue *q, const struct land_queue_event *look
     if (orders->chosen == look->entry_count) {
         /* A task that is not tried now was set aside, or stands behind one that was. */
         ST_ASSERT(look->entry_count == 0 || q->count > 0);
-        rest_or_end(q, orders);
+        rest_or_end(q, now_ms, orders);
         return;
     }
 
@@ -273,7 +303,7 @@ static void after_reading(struct land_queue *q, const struct land_queue_event *e
     ST_ASSERT(a != NULL && a->why == LAND_RED);
 
     bool is_still_red =
-        q->red.rules_mark == event->target.rules_mark && is_same(a->red, event->target.commit);
+        q->red.rules_mark == event->target.rules_mark && strcmp(a->red, event->target.commit) == 0;
     if (!is_still_red) {
         forget_red(q, event->entry.target);
         give_plain(orders, LAND_QUEUE_ATTEMPT);
@@ -296,6 +326,7 @@ static void after_end(struct land_queue *q, const struct land_queue_event *event
         aside_remove(q, a);
     if (event->outcome == LAND_DONE)
         forget_red(q, target);
+    begin_round(q);
 
     if (!needs_case(q, target))
         close_case(orders, target);
@@ -313,6 +344,7 @@ static void set_aside(struct land_queue *q, struct land_aside *a,
     a->tries = is_repeated ? a->tries + 1 : 1;
     a->why = why;
     a->due_ms = now_ms + pause_of(a);
+    a->has_had_turn = !will_pass(a);
     a->has_case = !will_pass(a) && why != LAND_UNKNOWN;
     if (why == LAND_RED) {
         ST_ASSERT(event->target.commit[0] != '\0');

@@ -42,7 +42,8 @@ struct land_aside {
     unsigned tries;             /* that have ended for this reason */
     uint64_t due_ms;
     bool has_case;
-    bool is_queued; /* during a look: it has been found */
+    bool has_had_turn; /* it needs a person, and was tried since the last rest or end of a task */
+    bool is_queued;    /* during a look: it has been found */
 };
 
 struct land_queue {

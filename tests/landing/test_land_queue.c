@@ -170,6 +170,7 @@ static void a_new_check_may_turn_a_red_target_green(void **unused)
     begin(true);
     ORDERS(look(both, 1), "attempt 1");
     ORDERS(ends(LAND_RED), "aside, tell, open");
+    ORDERS(look(both, 1), "end turn, idle, rest 1000 ms");
 
     now_ms += 1000;
     ORDERS(look(both, 1), "read 1");
@@ -211,6 +212,22 @@ static void a_new_hand_in_is_a_new_task_and_a_case_without_tasks_is_over(void **
     ORDERS(look(NULL, 0), "close, end turn, end");
 }
 
+static void slow_tries_neither_starve_new_work_nor_keep_the_lander_busy(void **unused)
+{
+    (void)unused;
+    begin(true);
+    ORDERS(look(both, 2), "attempt 1");
+    ORDERS(ends(LAND_EDITS), "aside, tell, open");
+
+    now_ms += 20000;
+    ORDERS(look(both, 2), "attempt 2");
+    ORDERS(ends(LAND_EDITS), "aside, tell, open");
+    ORDERS(look(both, 2), "end turn, idle, rest 1000 ms");
+
+    now_ms += 1000;
+    ORDERS(look(both, 2), "attempt 1");
+}
+
 static void a_rule_that_this_machine_lacks_opens_no_case(void **unused)
 {
     (void)unused;
@@ -232,6 +249,7 @@ int main(void)
         cmocka_unit_test(a_task_that_fixes_the_target_frees_the_others_at_once),
         cmocka_unit_test(a_person_who_closes_the_case_gets_a_new_try),
         cmocka_unit_test(a_new_hand_in_is_a_new_task_and_a_case_without_tasks_is_over),
+        cmocka_unit_test(slow_tries_neither_starve_new_work_nor_keep_the_lander_busy),
         cmocka_unit_test(a_rule_that_this_machine_lacks_opens_no_case),
     };
 
