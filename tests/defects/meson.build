@@ -18,6 +18,7 @@ defect_folders = {
   'machines': 1,
   'mcp': 2,
   'merge': 1,
+  'night': 1,
   'operator': 1,
   'plans': 2,
   'redact': 1,
