@@ -135,9 +135,12 @@ def check_night(top):
     assert "was killed" not in (top / "log").read_text(), "a job has crashed"
     check_history()
 
-    assert "/trees/" not in call("git", "worktree", "list"), call("git", "worktree", "list")
+    # The tree of the check stays for the next landing, and the trial's note for the next run.
+    trees = [line for line in call("git", "worktree", "list").splitlines() if "/strata-landing/" not in line]
+    assert len(trees) == 1, trees
     assert call("git", "branch") == "* main\n", call("git", "branch", "-v")
-    left = [path for path in top.glob(".local/state/strata/trees/*/*") if path.name != "list-lock"]
+    lasting = ("list-lock", "strata-landing", "trial.passed")
+    left = [path for path in top.glob(".local/state/strata/trees/*/*") if path.name not in lasting]
     assert not left, left
     assert not [pid for pid in set((top / "pids").read_text().split()) if is_alive(pid)]
     assert not [line for line in call("ps", "-eo", "args").splitlines() if str(top) in line]
