@@ -121,7 +121,7 @@ key_never_was_on() {
     try 3 land
     state_is 1 landing
 
-    git mv bad good && git commit -qm fix
+    echo 'rm -f bad' >"$TOP/before"
     try 0 land
     state_is 1 'done'
     same "$(strata fact get '#1' checked)" "$(git rev-parse main)"
