@@ -1,12 +1,11 @@
 /* audit_claims.c - reads what the records say about the landing of each task; see audit_landing.h. */
 #include "audit/audit_landing.h"
 
+#include "core/own_entities.h"
 #include "markdown/text_map.h"
 
 #include <stdio.h>
 #include <stdlib.h>
-
-#define RULES_ENTITY "strata:landing"
 
 struct claims_reader {
     struct audit_landing *audit;
@@ -202,7 +201,7 @@ static int read_all(struct claims_reader *r, strata *s)
         code = strata_fact_each(s, &query, add_attribute, r);
     }
 
-    strata_fact_query rules = {.size = sizeof rules, .entity = RULES_ENTITY};
+    strata_fact_query rules = {.size = sizeof rules, .entity = ST_LANDING_ENTITY};
     if (code == STRATA_OK)
         code = strata_fact_each(s, &rules, add_rule, r);
     if (code == STRATA_OK)

@@ -15,7 +15,7 @@ const struct st_own_entity st_own_entities[] = {
         .in_views = true,
         .searched = true,
         .refusal = "the rules of landing cannot be written as facts",
-        .advice = "a person sets them with `strata rules`",
+        .advice = "nothing was recorded; a person sets them with `strata rules`",
     },
     {ST_APPENDED_ENTITY, LIKE_A_LOCAL_FACT},
     {ST_SCHEDULE_ENTITY, LIKE_A_LOCAL_FACT},
@@ -26,7 +26,7 @@ const struct st_own_entity st_own_entities[] = {
         .in_views = true,
         .searched = true,
         .refusal = "the rules for once-only tools cannot be written as facts",
-        .advice = "a person sets them with `strata rules`",
+        .advice = "nothing was recorded; a person sets them with `strata rules`",
     },
     /* An order confirms a guess of its secret, and people commit views. So no view shows it. */
     {
@@ -51,7 +51,7 @@ const struct st_own_entity st_own_entities[] = {
         .exported = true,
         .searched = true,
         .refusal = "a secret cannot be written as a fact",
-        .advice = "a person uses `strata access`",
+        .advice = "nothing was recorded; a person uses `strata access`",
     },
     {ST_OWN_PREFIX, LIKE_A_LOCAL_FACT},
 };

@@ -32,7 +32,7 @@
 #define ST_REDACTIONS_ENTITY "strata:redactions"
 /* Its attributes are the last commits of the copies for which sync no longer waits. */
 #define ST_RETIRED_ENTITY "strata:retired"
-/* Its attributes are the clients that have hit a usage limit during a run. */
+/* Its facts say until when each leader's name on each copy is at its usage limit. */
 #define ST_USAGE_LIMIT_ENTITY "strata:usage-limit"
 /* Its attributes are budgets. Each value is the amount for which a worker last found no room. */
 #define ST_BUDGET_WANTED_ENTITY "strata:budget-wanted"

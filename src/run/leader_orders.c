@@ -131,7 +131,7 @@ static void store_limit(struct leader_process *p, uint64_t ends_ms)
     char value[24];
     (void)snprintf(value, sizeof value, "%" PRIu64, ends_ms);
     strata_op op = {
-        .kind = STRATA_UNSET, .entity = RUN_USAGE_LIMITS, .attribute = p->limit_attribute};
+        .kind = STRATA_UNSET, .entity = ST_USAGE_LIMIT_ENTITY, .attribute = p->limit_attribute};
     if (ends_ms != 0) {
         op.kind = STRATA_SET;
         op.value = value;

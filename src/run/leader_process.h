@@ -18,7 +18,7 @@ struct leader_process {
     struct host *h;
     const struct work_settings *settings;
     const char *name, *reviewer;
-    const char *limit_attribute; /* of RUN_USAGE_LIMITS */
+    const char *limit_attribute; /* of ST_USAGE_LIMIT_ENTITY */
 
     struct leader *leader;
     struct leader_order next; /* LEADER_LIST_TREES, LEADER_WAIT or LEADER_EXIT */

@@ -101,7 +101,8 @@ static int note_pause(void *arg, const strata_pause *pause)
 static void read_limit(struct leader_look *look)
 {
     strata_attribute fact;
-    int code = strata_fact_get(look->p->h->s, RUN_USAGE_LIMITS, look->p->limit_attribute, 0, &fact);
+    int code =
+        strata_fact_get(look->p->h->s, ST_USAGE_LIMIT_ENTITY, look->p->limit_attribute, 0, &fact);
     look->sight.has_no_limit = code == STRATA_NOT_FOUND;
     if (code == STRATA_OK && fact.shown != NULL)
         look->sight.limit_ends_ms = strtoull(fact.shown->value, NULL, 10);

@@ -29,13 +29,12 @@
 #define ST_RUN_RUN_H
 
 #include "clients/headless_command.h"
+#include "core/own_entities.h"
 #include "host/host.h"
 #include "run/verdict.h"
 
 /* Each job is three processes and an agent. No machine or account bears more. */
 #define WORK_JOBS_MAX 256
-/* Its facts say until when each leader's name on each copy is at its usage limit. */
-#define RUN_USAGE_LIMITS "strata:usage-limit"
 
 enum run_event_kind {
     RUN_STARTED,    /* a job began an attempt */

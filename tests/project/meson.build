@@ -1,6 +1,7 @@
 # Rules for the source as a whole.
 test('structure', files('structure.py'))
 test('stages', files('stages.py'))
+test('own-names', files('own_names.py'))
 test('system-calls', files('system_calls.py'), args: meson.project_build_root(), depends: programs, timeout: 300)
 test('purity', files('purity.sh'), args: core, workdir: meson.project_source_root())
 

@@ -228,7 +228,7 @@ static int visit_usage_limit(void *arg, const strata_attribute *a)
 
 static void add_pauses(strata *s, struct live_frame *frame)
 {
-    strata_fact_query limits = {.size = sizeof limits, .entity = RUN_USAGE_LIMITS};
+    strata_fact_query limits = {.size = sizeof limits, .entity = ST_USAGE_LIMIT_ENTITY};
     (void)strata_pause_each(s, visit_pause, frame);
     if (st_recovery_is_open(s))
         add_line(frame, "  paused: %s", HOST_RECOVERY_PAUSE);

@@ -3,6 +3,7 @@
 #ifndef ST_HANDLE_H
 #define ST_HANDLE_H
 
+#include "core/own_entities.h"
 #include "core/stage.h"
 #include "lib/base/request_tag.h"
 #include "markdown/text_scan.h"
@@ -198,7 +199,7 @@ int st_lib_fit(strata *s, const char *what, struct st_str text, size_t max, stru
 struct st_record st_lib_record(const strata *s, struct st_op *ops, size_t count);
 /* Checks the state, which cannot change before the write. Only STRATA_OK allows the write. */
 typedef int st_lib_check(strata *s, void *arg);
-/* A flag beside the public ones: a person asks for this record, so the handle's guard skips it. */
+/* A flag beside the public ones: a person asks for this record, so the guards skip it. */
 #define ST_APPEND_UNGUARDED (1U << 30)
 /* Another one: a second such record would double the effect. So a resumed request takes the one
  * that it has appended before, without `check` (request_tag.h). */
@@ -219,6 +220,13 @@ bool st_record_moves_task(const struct st_record *r);
 /* Under the append lock: refuses a move that the table of core/stage.h does not give to this role.
  * It leaves s->read and the arena alone, because the record may borrow from them. */
 int st_record_check_moves(strata *s, const struct st_record *r, enum st_mover by);
+
+/* --- own_entity_guard.c ----------------------------------------------------------------------- */
+
+/* The first entity of the record that only its own command may write, or NULL. */
+const struct st_own_entity *st_lib_guarded_entity(const struct st_record *r);
+/* Returns STRATA_DENIED, and names that command. */
+int st_lib_refuse_own_entity(strata *s, const struct st_own_entity *own);
 
 /* --- replica_names.c -------------------------------------------------------------------------- */
 

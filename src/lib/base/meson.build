@@ -4,6 +4,7 @@ library_sources += files(
   'errors.c',
   'find_workspace.c',
   'output_as_text.c',
+  'own_entity_guard.c',
   'reading.c',
   'replica_names.c',
   'replica_versions.c',

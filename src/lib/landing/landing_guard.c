@@ -1,33 +1,16 @@
 /*
- * landing_guard.c - refuses the records that would get around a rule of landing, or change a
- * rule for a once-only tool or a secret.
+ * landing_guard.c - refuses the records that would get around a rule of landing.
  *
  * Many calls write tasks and facts: updates, imports, edits of views, settled conflicts. All of them
  * end in st_lib_append(). So the guard sits there, and looks at the operations instead of the calls.
  */
 #include "lib/landing/landing_state.h"
-#include "lib/tasks/once_tool_rules.h"
 
 #include <stdio.h>
 
 static bool is_about(const struct st_op *op, const char *attribute)
 {
     return st_str_equal(op->attribute, st_str_of(attribute));
-}
-
-static bool writes_rule(const struct st_op *op)
-{
-    return op->kind != ST_OP_COUNT && st_str_equal(op->entity, ST_STR(ST_LANDING_ENTITY));
-}
-
-static bool writes_tool_rule(const struct st_op *op)
-{
-    return op->kind != ST_OP_COUNT && st_str_equal(op->entity, ST_STR(ST_ONCE_TOOLS_ENTITY));
-}
-
-static bool writes_secret(const struct st_op *op)
-{
-    return op->kind != ST_OP_COUNT && st_str_equal(op->entity, ST_STR(ST_SECRETS_ENTITY));
 }
 
 static bool sets_done(const struct st_op *op)
@@ -53,8 +36,7 @@ static bool is_suspect(const struct st_op *op)
 static bool needs_guard(const struct st_record *r)
 {
     for (size_t i = 0; i < r->op_count; i++)
-        if (writes_rule(&r->ops[i]) || writes_tool_rule(&r->ops[i]) || writes_secret(&r->ops[i]) ||
-            is_suspect(&r->ops[i]))
+        if (is_suspect(&r->ops[i]))
             return true;
     return false;
 }
@@ -181,21 +163,13 @@ static int check_task(strata *s, const struct st_record *r, const struct st_op *
 
 static int check_record(strata *s, const struct st_record *r)
 {
-    bool used = st_landing_is_used(s);
+    if (!st_landing_is_used(s))
+        return STRATA_OK;
+
     int code = STRATA_OK;
-    for (size_t i = 0; i < r->op_count && code == STRATA_OK; i++) {
-        if (writes_rule(&r->ops[i]) || writes_tool_rule(&r->ops[i])) {
-            st_lib_fail(s, ST_DENIED, "the rules %s cannot be written as facts",
-                        writes_rule(&r->ops[i]) ? "of landing" : "for once-only tools");
-            return st_lib_hint(s, "nothing was recorded; a person sets them with `strata rules`");
-        }
-        if (writes_secret(&r->ops[i])) {
-            st_lib_fail(s, ST_DENIED, "a secret cannot be written as a fact");
-            return st_lib_hint(s, "nothing was recorded; a person uses `strata access`");
-        }
-        if (used && is_suspect(&r->ops[i]))
+    for (size_t i = 0; i < r->op_count && code == STRATA_OK; i++)
+        if (is_suspect(&r->ops[i]))
             code = check_task(s, r, &r->ops[i]);
-    }
     return code;
 }
 

@@ -26,13 +26,8 @@
 #ifndef ST_LANDING_STATE_H
 #define ST_LANDING_STATE_H
 
+#include "core/own_entities.h"
 #include "lib/tasks/tasks.h"
-
-/* The entity whose facts are the rules and halts of landing. Only these files may write it. */
-#define ST_LANDING_ENTITY "strata:landing"
-/* The entity with the hashes of secrets (lib/cluster/service_access.c). Every version refuses to write
- * facts of a name that looks like a number, and no task has this one. */
-#define ST_SECRETS_ENTITY "#0:secrets"
 
 /* --- landing_rules.c -------------------------------------------------------------------------- */
 

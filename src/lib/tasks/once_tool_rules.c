@@ -7,8 +7,7 @@
  * A hook runs before every tool call, and opening the index would nearly double its work. So the
  * file <state>/once-tools repeats the plain names, one on a line. Without rules there is no file.
  */
-#include "lib/tasks/once_tool_rules.h"
-
+#include "core/own_entities.h"
 #include "lib/tasks/tasks.h"
 #include "store/system/file_replace.h"
 

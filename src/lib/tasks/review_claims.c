@@ -6,20 +6,19 @@
  */
 #include "lib/tasks/review_claims.h"
 
+#include "core/own_entities.h"
 #include "store/system/trace.h"
 
 #include <stdio.h>
 
-#define LOCK_PREFIX "strata:review:"
-
 struct review_lock_name {
-    char text[sizeof LOCK_PREFIX + STRATA_TASK_SIZE];
+    char text[sizeof ST_REVIEW_LOCK_PREFIX + STRATA_TASK_SIZE];
 };
 
 static struct review_lock_name lock_name(const char *id)
 {
     struct review_lock_name name;
-    snprintf(name.text, sizeof name.text, LOCK_PREFIX "%s", id);
+    snprintf(name.text, sizeof name.text, ST_REVIEW_LOCK_PREFIX "%s", id);
     return name;
 }
 
@@ -85,7 +84,7 @@ static int read_claimed(strata *s, const char *agent, struct claimed_reviews *ou
 
     for (; code == STRATA_OK && l != NULL; l = l->next) {
         struct st_str id = l->lease.name;
-        if (!st_take_text(&id, LOCK_PREFIX) || !still_holds(s, &l->lease))
+        if (!st_take_text(&id, ST_REVIEW_LOCK_PREFIX) || !still_holds(s, &l->lease))
             continue;
 
         bool is_own = st_str_equal(l->lease.holder, st_str_of(agent));

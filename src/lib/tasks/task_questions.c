@@ -2,15 +2,14 @@
  * task_questions.c - an agent asks a person, and its task waits for the answer.
  *
  * One record holds the task with the state STRATA_STATE_ASKING, adds the question as a comment, and
- * lists it in QUESTIONS_ENTITY under the task's name. That list spares `status` a look at each task.
+ * lists it in ST_QUESTIONS_ENTITY under the task's name. That list spares `status` a look at each task.
  * The state alone says whether a question is open, so an entry of another task means nothing.
  * Older versions see a task on hold, with a comment.
  */
+#include "core/own_entities.h"
 #include "lib/tasks/tasks.h"
 
 #include <stdlib.h>
-
-#define QUESTIONS_ENTITY "strata:questions"
 
 struct question_step {
     const char *entity;
@@ -79,7 +78,7 @@ static int write_step(strata *s, const char *entity, const struct st_buf *commen
     struct st_op ops[] = {
         st_task_op(ST_OP_SET, entity, "state", st_str_of(asks ? STRATA_STATE_ASKING : "open")),
         st_task_op(ST_OP_ADD, entity, "comment", st_buf_str(comment)),
-        st_task_op(asks ? ST_OP_SET : ST_OP_UNSET, QUESTIONS_ENTITY, entity + 1,
+        st_task_op(asks ? ST_OP_SET : ST_OP_UNSET, ST_QUESTIONS_ENTITY, entity + 1,
                    st_str_of(question)),
     };
     struct question_step step = {entity, asks, {&ops[1], st_buf_new()}};
@@ -181,7 +180,7 @@ int strata_question_each(strata *s, int (*visit)(void *arg, const strata_questio
         return code;
 
     struct question_list l = {.s = s};
-    enum st_code got = st_attribute_each(st_index_kv(s->index), ST_STR(QUESTIONS_ENTITY),
+    enum st_code got = st_attribute_each(st_index_kv(s->index), ST_STR(ST_QUESTIONS_ENTITY),
                                          ST_STR(""), ST_STR(""), &s->read, keep_question, &l);
     int result = 0;
     for (size_t i = 0; i < l.count && got == ST_OK && result == 0; i++) {

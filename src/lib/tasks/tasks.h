@@ -8,6 +8,7 @@
 #ifndef ST_TASKS_H
 #define ST_TASKS_H
 
+#include "core/own_entities.h"
 #include "core/stage.h"
 #include "core/task_fields.h"
 #include "lib/ledger/claims.h"
@@ -296,9 +297,6 @@ int st_task_may_precede(strata *s, struct st_moment first, struct st_moment then
 enum st_code st_task_effects(strata *s, const char *entity, strata_task_details *d);
 
 /* --- task_rules.c, task_at_once.c -------------------------------------------------------------- */
-
-/* The entity whose facts are the rules of the workspace and its channels. */
-#define ST_RULES_ENTITY "strata:rules"
 
 /* The rules that apply to a task. at_once is the nearest limit. Within a read. */
 enum st_code st_task_rules(strata *s, const char *entity, strata_rules *out);

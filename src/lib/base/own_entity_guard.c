@@ -1,0 +1,28 @@
+/*
+ * own_entity_guard.c - refuses a record that writes an entity which only its own command may write.
+ *
+ * Many calls write facts: imports, edits of views, settled conflicts. All of them end in st_lib_append().
+ * So the guard sits there, and looks at the operations instead of the calls.
+ */
+#include "core/own_entities.h"
+#include "lib/base/handle.h"
+
+const struct st_own_entity *st_lib_guarded_entity(const struct st_record *r)
+{
+    for (size_t i = 0; i < r->op_count; i++) {
+        /* A counter may have the name of an entity, but is no fact of it. */
+        if (r->ops[i].kind == ST_OP_COUNT)
+            continue;
+
+        const struct st_own_entity *own = st_own_entity(r->ops[i].entity);
+        if (own != NULL && own->writers == ST_WRITTEN_BY_ITS_COMMAND)
+            return own;
+    }
+    return NULL;
+}
+
+int st_lib_refuse_own_entity(strata *s, const struct st_own_entity *own)
+{
+    st_lib_fail(s, ST_DENIED, "%s", own->refusal);
+    return st_lib_hint(s, own->advice);
+}
