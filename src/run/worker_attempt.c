@@ -182,7 +182,9 @@ static void describe_attempt(const struct worker *w, struct variables *v)
     if (w->settings->budget.up_to != 0)
         add_variable(v, "STRATA_AMOUNT", strata_amount_text(w->budget.amount).text);
     if (!a->tree.is_locked) {
-        add_variable(v, tree_slot_setting(), NULL);
+        /* A slot is a file, and a worker with STRATA_URL leaves none on its machine. */
+        if (w->h->s != NULL)
+            add_variable(v, tree_slot_setting(), NULL);
         return;
     }
 
