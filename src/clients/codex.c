@@ -31,6 +31,12 @@ static int add_bytes(const char *bytes, size_t size, void *text)
     return 0;
 }
 
+static bool lacks_reply(void *output)
+{
+    json_auto_t *reply = find_reply(st_buf_str(output));
+    return reply == NULL;
+}
+
 /* One request to `codex app-server`. Takes `params`. The caller owns the result; NULL: none. */
 static json_t *ask_codex(const struct client_place *at, const char *method, json_t *params)
 {
@@ -39,7 +45,6 @@ static json_t *ask_codex(const struct client_place *at, const char *method, json
     ST_AUTO(st_buf_release) struct st_buf out = {.alloc = st_alloc_libc()};
     json_t *request =
         json_pack("{s:i,s:s,s:o}", "id", REQUEST_ID, "method", method, "params", params);
-    json_t *reply = NULL;
     st_buf_add_text(&in, "{\"id\":1,\"method\":\"initialize\",\"params\":{\"clientInfo\":{\"name\":"
                          "\"strata\",\"version\":\"" STRATA_VERSION
                          "\"}}}\n{\"method\":\"initialized\"}\n");
@@ -53,16 +58,13 @@ static json_t *ask_codex(const struct client_place *at, const char *method, json
                                .keep_input = true,
                                .take = st_process_take_output,
                                .arg = &out};
-    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + CLIENT_CALL_MS;
+    struct st_process_deadline deadline = {
+        .clock = ST_CLOCK_AWAKE, .limit_ms = CLIENT_CALL_MS, .goes_on = lacks_reply, .arg = &out};
     if (!st_process_start(&codex))
         return NULL;
-    while (reply == NULL && !st_process_ended(&codex) && st_clock_ms(ST_CLOCK_AWAKE) < until_ms) {
-        st_process_step(&codex, 100);
-        reply = find_reply(st_buf_str(&out));
-    }
-    st_process_stop(&codex, true);
-    st_process_finish(&codex);
+    (void)st_process_finish_by(&codex, &deadline);
 
+    json_t *reply = find_reply(st_buf_str(&out));
     json_t *result = json_incref(json_object_get(reply, "result"));
     json_decref(reply);
     return result;

@@ -15,7 +15,6 @@
 
 /* The answer usually takes a second, but far longer on a busy machine. Milliseconds. */
 #define ANSWER_MS 60000
-#define STEP_MS   100
 
 /* Version 1 prints "1.19.5", and version 2 prints "opencode v2.2.5". 0: no answer. */
 static long ask_major_version(void)
@@ -27,11 +26,8 @@ static long ask_major_version(void)
     if (!st_process_start(&opencode))
         return 0;
 
-    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + ANSWER_MS;
-    while (!st_process_ended(&opencode) && st_clock_ms(ST_CLOCK_AWAKE) < until_ms)
-        st_process_step(&opencode, STEP_MS);
-    st_process_stop(&opencode, true);
-    st_process_finish(&opencode);
+    struct st_process_deadline deadline = {.clock = ST_CLOCK_AWAKE, .limit_ms = ANSWER_MS};
+    (void)st_process_finish_by(&opencode, &deadline);
 
     st_buf_add_char(&out, '\0');
     if (out.failed || opencode.status != 0)

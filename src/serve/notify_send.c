@@ -9,7 +9,6 @@
 
 /* Discord takes 2,000 characters, and the others more. Bytes. */
 #define LINE_SIZE 1500
-#define STEP_MS   100
 
 json_t *notify_event(const char *kind, const char *subject, json_t *title)
 {
@@ -52,16 +51,13 @@ bool notify_run(const char *const *argv, struct st_str input, struct notify_outp
                            .input = input,
                            .take = keep_streams,
                            .arg = &streams};
-    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + NOTIFY_SECONDS_MAX * 1000ULL;
     if (!st_process_start(&p)) {
         (void)snprintf(error->text, sizeof error->text, "cannot start it: %s", strerror(errno));
         return false;
     }
-    while (!st_process_ended(&p) && st_clock_ms(ST_CLOCK_AWAKE) < until_ms)
-        st_process_step(&p, STEP_MS);
-    bool late = !st_process_ended(&p);
-    st_process_stop(&p, true);
-    st_process_finish(&p);
+    struct st_process_deadline deadline = {.clock = ST_CLOCK_AWAKE,
+                                           .limit_ms = NOTIFY_SECONDS_MAX * 1000ULL};
+    bool late = st_process_finish_by(&p, &deadline) == ST_PROCESS_LATE;
     said.text[strcspn(said.text, "\n")] = '\0';
     if (late)
         (void)snprintf(error->text, sizeof error->text, "killed after %d s", NOTIFY_SECONDS_MAX);

@@ -16,6 +16,11 @@ static void take_printed(void *arg, int stream, struct st_str bytes)
         st_buf_add_str(stream == 1 ? &p->data : &p->messages, bytes);
 }
 
+static bool has_room(void *streams)
+{
+    return !((const struct printed_streams *)streams)->too_large;
+}
+
 static void run_request(const struct serve *server, const json_t *request,
                         struct printed_streams *out)
 {
@@ -33,13 +38,10 @@ static void run_request(const struct serve *server, const json_t *request,
         .take = take_printed,
         .arg = out,
     };
-    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + SERVE_COMMAND_MS_MAX;
-    if (!st_process_start(&child))
-        return;
-    while (!st_process_ended(&child) && !out->too_large && st_clock_ms(ST_CLOCK_AWAKE) < until_ms)
-        st_process_step(&child, 1000);
-    st_process_stop(&child, true);
-    st_process_finish(&child);
+    struct st_process_deadline deadline = {
+        .clock = ST_CLOCK_AWAKE, .limit_ms = SERVE_COMMAND_MS_MAX, .goes_on = has_room, .arg = out};
+    if (st_process_start(&child))
+        (void)st_process_finish_by(&child, &deadline);
 }
 
 /* The first line that is an error and not a note, or NULL. */

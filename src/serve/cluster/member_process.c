@@ -204,12 +204,7 @@ void member_stop(struct local_member *m)
     if (!m->running)
         return;
     (void)st_file_remove(ST_CLUSTER_MEMBER_SOCKET);
-    st_process_stop(&m->process, false);
-    for (uint64_t until_ms = cluster_now_ms() + STOP_MS;
-         !st_process_ended(&m->process) && cluster_now_ms() < until_ms;)
-        st_process_step(&m->process, STOP_MS / 10);
-    st_process_stop(&m->process, true);
-    st_process_finish(&m->process);
+    st_process_end(&m->process, STOP_MS);
     m->running = false;
     m->healthy_since_ms = m->in_touch_ms = 0;
 }
