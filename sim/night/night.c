@@ -48,10 +48,13 @@ static bool always(const struct night *n, unsigned who)
     return true;
 }
 
+/* The pauses after "not now" grow to half an hour. In short moments, such a night would seem endless. */
 static void pass_a_moment(struct night *n, unsigned who)
 {
     (void)who;
-    n->now_ms += LEADER_LOOK_MS;
+    uint64_t limit_ends_ms = n->workspace.limit_ends_ms;
+    uint64_t half_ms = limit_ends_ms > n->now_ms ? (limit_ends_ms - n->now_ms) / 2 : 0;
+    n->now_ms += half_ms > LEADER_LOOK_MS ? half_ms : LEADER_LOOK_MS;
 }
 
 static void stall(struct night *n, unsigned who)
