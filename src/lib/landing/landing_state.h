@@ -8,7 +8,8 @@
  *   landing_rule_change.c  a person sets a rule       landing_rules.c    which rule applies to a task
  *   task_git_advice.c      Git commands for an agent  landing_hand_in.c  `done` pins and records the work
  *   landing_queue.c        a lander takes the work, and ends the task or sends it back
- *   landing_presence.c     whether a lander runs      landing_cases.c    a halted queue, a skipped landing
+ *   landing_presence.c     whether a lander runs      landing_cases.c    a halted queue
+ *   landing_skipped.c      tasks that an older program finished without landing them
  *   landing_guard.c        refuses any other way to "done", and any other way to change a rule
  *
  * For the ledger, landing work is done, as work in review is. Only the log says "landing". The

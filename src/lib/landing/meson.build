@@ -6,5 +6,6 @@ library_sources += files(
   'landing_queue.c',
   'landing_rule_change.c',
   'landing_rules.c',
+  'landing_skipped.c',
   'task_git_advice.c',
 )
