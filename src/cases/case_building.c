@@ -131,7 +131,7 @@ int case_blocks_task(strata *s, struct found_case *c, const char *id)
     int code = id[0] != '\0' ? strata_task_get(s, id, &t) : STRATA_NOT_FOUND;
     if (code != STRATA_OK)
         return code == STRATA_NOT_FOUND ? STRATA_OK : code;
-    if (t.finished && strcmp(t.state, "failed") != 0)
+    if (t.finished && strata_task_stage(&t) != STRATA_STAGE_FAILED)
         return STRATA_OK;
 
     code = case_note_title(c->blocked, &t);

@@ -31,7 +31,7 @@ static int add_recurring(void *arg, const strata_task *t)
 {
     const struct recurring_search *search = arg;
     const strata_recurrence *r = strata_task_recurrence(t);
-    if (strcmp(t->state, STRATA_STATE_RECURRING) != 0)
+    if (strata_task_stage(t) != STRATA_STAGE_RECURRING)
         return STRATA_OK;
 
     json_auto_t *trouble = trouble_of(search, r);

@@ -16,7 +16,7 @@ from pathlib import Path
 
 HOME = "core/stage.c"
 # Folders and files that still compare.
-NOT_YET: tuple[str, ...] = ("cli/landing/", "landing/", "trees/", "cases/")
+NOT_YET: tuple[str, ...] = ("trees/",)
 # Only these append to the log themselves: st_lib_append() through the first, and what the ledger has decided.
 APPENDERS = ("lib/base/replica_versions.c", "lib/tasks/task_ledger_to_log.c")
 
