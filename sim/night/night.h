@@ -67,6 +67,7 @@ struct night_tree {
 
 struct night_git {
     struct night_commit target;
+    uint32_t merged_by_hand; /* a bit for each task whose own commit is an ancestor of the target */
     uint8_t person_commits;
     bool has_edits; /* of the person, in the way of each move */
 };
@@ -122,7 +123,7 @@ struct night_attempt {
     struct land_steps steps;
     struct night_commit base, result;
     uint8_t task, token;
-    bool has_passed; /* the result; the model's own knowledge */
+    bool has_passed; /* a commit with the task's work; the model's own knowledge */
     bool has_told;
 };
 
@@ -224,6 +225,7 @@ void night_require(bool holds, const char *promise);
 /* --- night_git.c ------------------------------------------------------------------------------ */
 
 bool night_commit_is(struct night_commit a, struct night_commit b);
+bool night_commit_has_task(struct night_commit commit, unsigned task);
 bool night_commit_passes(struct night_commit commit);
 struct night_commit night_commit_with_work(struct night_commit base, unsigned task,
                                            enum night_work work);

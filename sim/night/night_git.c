@@ -2,8 +2,8 @@
  * night_git.c - the model of Git.
  *
  * The target's history is a straight line that only grows. So a commit is the set of the changes in it.
- * A merge never notices that the target has a change already, as after a squash and a later edit. Only the
- * lander's record keeps a task from landing twice.
+ * A merge notices only what a person has merged. It misses what a lander has landed, as after a squash and
+ * a later edit. So only the lander's record keeps a task from landing twice.
  */
 #include "night.h"
 
@@ -25,6 +25,11 @@ bool night_commit_is(struct night_commit a, struct night_commit b)
     return a.changes == b.changes && a.flaws == b.flaws;
 }
 
+bool night_commit_has_task(struct night_commit commit, unsigned task)
+{
+    return (commit.changes & change_of_task(task)) != 0;
+}
+
 bool night_commit_passes(struct night_commit commit)
 {
     return commit.flaws == 0;
@@ -44,7 +49,7 @@ bool night_target_contains(const struct night *n, struct night_commit commit)
 
 bool night_target_has_task(const struct night *n, unsigned task)
 {
-    return (n->git.target.changes & change_of_task(task)) != 0;
+    return night_commit_has_task(n->git.target, task);
 }
 
 void night_person_commit(struct night *n, bool is_flawed)

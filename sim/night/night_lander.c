@@ -215,6 +215,11 @@ static void find_work(struct night *n)
 static void merge(struct night *n)
 {
     struct night_attempt *attempt = &n->lander.attempt;
+    if ((n->git.merged_by_hand >> attempt->task & 1) != 0) {
+        answer(n, LAND_PRESENT);
+        return;
+    }
+
     attempt->result =
         night_commit_with_work(attempt->base, attempt->task, n->tasks[attempt->task].work);
     answer(n, LAND_OK);
@@ -242,8 +247,9 @@ static void check(struct night *n, bool of_result)
         return;
     }
 
-    bool passes = night_commit_passes(of_result ? attempt->result : attempt->base);
-    if (of_result)
+    struct night_commit checked = of_result ? attempt->result : attempt->base;
+    bool passes = night_commit_passes(checked);
+    if (night_commit_has_task(checked, attempt->task))
         attempt->has_passed = passes;
     end_check(n, passes ? LAND_CHECK_PASSED : LAND_CHECK_FAILED);
 }
@@ -279,6 +285,7 @@ static void move_target(struct night *n)
 
 static void end_task(struct night *n)
 {
+    night_require(n->lander.attempt.has_passed, "a task is done only after a check of its work");
     night_task_move(n, n->lander.attempt.task, STRATA_STAGE_DONE, ST_BY_LANDER);
     tell(n, LANDING_LANDED);
     answer(n, LAND_OK);
@@ -422,7 +429,9 @@ static void kill_lander(struct night *n, unsigned who)
 static bool merges_on_new_commits(const struct night *n, unsigned who)
 {
     (void)who;
-    return is_at(n, LAND_MERGE) && n->lander.attempt.base.changes != 0;
+    const struct night_attempt *attempt = &n->lander.attempt;
+    return is_at(n, LAND_MERGE) && attempt->base.changes != 0 &&
+           !night_commit_has_task(attempt->base, attempt->task);
 }
 
 static void conflict(struct night *n, unsigned who)

@@ -21,6 +21,20 @@ static void commit_flaw(struct night *n, unsigned who)
     night_person_commit(n, true);
 }
 
+static bool may_merge(const struct night *n, unsigned task)
+{
+    bool is_being_landed = n->lander.phase == LANDER_ATTEMPTS && n->lander.attempt.task == task;
+    return n->tasks[task].stage == STRATA_STAGE_LANDING && !is_being_landed &&
+           !night_target_has_task(n, task);
+}
+
+/* Nobody has checked that work, and it may be flawed. */
+static void merge(struct night *n, unsigned task)
+{
+    n->git.target = night_commit_with_work(n->git.target, task, n->tasks[task].work);
+    n->git.merged_by_hand |= UINT32_C(1) << task;
+}
+
 static bool has_edits(const struct night *n, unsigned who)
 {
     (void)who;
@@ -83,6 +97,7 @@ static void cancel(struct night *n, unsigned task)
 const struct night_play night_person_mishaps[] = {
     {"the person commits", NIGHT_ONCE, may_commit, commit, NULL},
     {"the person breaks the target", NIGHT_ONCE, may_commit, commit_flaw, NULL},
+    {"the person merges its work by hand", NIGHT_EACH_TASK, may_merge, merge, NULL},
     {"the person edits in the target's tree", NIGHT_ONCE, has_no_edits, edit_or_stash, NULL},
     {"the person stashes the edits", NIGHT_ONCE, has_edits, edit_or_stash, NULL},
     {"the person asks for a new try at landing", NIGHT_ONCE, may_retry, retry, NULL},
