@@ -200,6 +200,17 @@ static void ask_a_job(struct leader_turn *t, uint32_t review)
     rest(t);
 }
 
+/* Such a task is failed at its next release, but only if no other job takes it first. */
+static bool is_task_in_loop(struct leader *l)
+{
+    for (uint32_t i = 0; i < l->settings.jobs; i++) {
+        const struct leader_job *job = &l->jobs[i];
+        if (job->state == JOB_BUSY && task_row(l, job->task)->releases >= LEADER_RELEASES_MAX)
+            return true;
+    }
+    return false;
+}
+
 /* Reviews come first, because other tasks wait for them. */
 static void use_a_free_job(struct leader_turn *t)
 {
@@ -207,7 +218,7 @@ static void use_a_free_job(struct leader_turn *t)
     uint32_t allowed = brakes_allowed_jobs(t);
     if (l->is_last_ask && allowed == 0)
         close_run(t);
-    else if (count_jobs(l, JOB_BUSY) >= allowed)
+    else if (count_jobs(l, JOB_BUSY) >= allowed || is_task_in_loop(l))
         rest(t);
     else if (l->settings.reviews)
         lead_on(t, LEADER_FIND_REVIEW, LEADER_FINDS_REVIEW);
@@ -456,8 +467,13 @@ static void hear_lander(struct leader_turn *t, const struct leader_event *news)
     bool is_done = news->landing == LANDING_LANDED || news->landing == LANDING_CHECKED;
     if (is_done && news->task != 0)
         note_spare_tree(l, news->task);
-    if (is_done || news->landing == LANDING_RETURNED)
-        l->lander.deaths = 0;
+    if (!is_done && news->landing != LANDING_RETURNED)
+        return;
+
+    /* That may have made a task ready. So a job that has just found nothing is no reason to end. */
+    l->is_last_ask = false;
+    l->is_exhausted = false;
+    l->lander.deaths = 0;
 }
 
 static void hear_landers_end(struct leader *l)

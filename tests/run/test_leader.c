@@ -277,6 +277,38 @@ static void a_task_that_is_released_again_and_again_fails(void **state)
     }
 }
 
+static void two_jobs_cannot_pass_a_released_task_back_and_forth_for_ever(void **state)
+{
+    (void)state;
+    begin_run(2);
+    for (int i = 1; i < LEADER_RELEASES_MAX; i++) {
+        job_takes(0, 1);
+        REPORT("", 0, 1, JOB_CALLED_OFF, .lost_claim = true);
+    }
+
+    job_takes(0, 1);
+    job_takes(1, 1);
+    REPORT("fail #1 x20", 0, 1, JOB_CALLED_OFF, .lost_claim = true);
+    TURN("");
+    REPORT("fail #1 x21", 1, 1, JOB_CALLED_OFF, .lost_claim = true);
+    STEP("", LEADER_TASK_FAILED, .task = 1);
+    TURN("ask job 0");
+}
+
+static void a_landing_during_the_last_ask_keeps_the_run_going(void **state)
+{
+    (void)state;
+    begin_run(1);
+    sight.has_work_to_land = sight.queue_is_halted = true;
+    TURN("start lander, ask job 0");
+    REPORT("", 0, 0, JOB_NOTHING);
+
+    TURN_AFTER(MINUTE, "ask job 0");
+    REPORT("", 0, 0, JOB_NOTHING);
+    STEP("", LEADER_LANDER_SAID, .landing = LANDING_LANDED, .task = 1);
+    TURN("ask job 0");
+}
+
 static void a_review_waits_for_the_author_and_is_tried_three_times(void **state)
 {
     (void)state;
@@ -341,6 +373,9 @@ int main(void)
                                   end_run),
         cmocka_unit_test_teardown(three_tasks_that_fail_quickly_in_a_row_stop_the_run, end_run),
         cmocka_unit_test_teardown(a_task_that_is_released_again_and_again_fails, end_run),
+        cmocka_unit_test_teardown(two_jobs_cannot_pass_a_released_task_back_and_forth_for_ever,
+                                  end_run),
+        cmocka_unit_test_teardown(a_landing_during_the_last_ask_keeps_the_run_going, end_run),
         cmocka_unit_test_teardown(a_review_waits_for_the_author_and_is_tried_three_times, end_run),
         cmocka_unit_test_teardown(jobs_that_are_killed_are_replaced_but_not_for_ever, end_run),
         cmocka_unit_test_teardown(a_job_that_cannot_go_on_ends_the_run_with_its_status, end_run),
