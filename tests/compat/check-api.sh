@@ -20,7 +20,7 @@ else
 fi
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT INT TERM
-for program in program-v1 program-v2 program-v3 program-v4 program-v5; do
+for program in program-v1 program-v2 program-v3 program-v4 program-v5 program-v6; do
     # shellcheck disable=SC2086 # a list of words
     ${CC:-cc} -D_GNU_SOURCE -std=gnu11 -Wall -Werror ${STRATA_SANITIZE:+-fsanitize=$STRATA_SANITIZE} \
         "$here/$program.c" $flags -o "$dir/$program"
@@ -28,13 +28,13 @@ done
 for name in $(env | sed -n 's/^\(\(STRATA\|GIT\)_[A-Z_]*\)=.*/\1/p'); do
     unset "$name"
 done
-export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_SYSTEM=/dev/null HOME="$dir"
+export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_SYSTEM=/dev/null HOME="$dir" XDG_STATE_HOME="$dir/state"
 cd "$dir"
 git init -q --bare hub.git
 git init -q desk
 git -C desk remote add hub ../hub.git
 ./program-v1
-for version in v2 v3 v4 v5; do
+for version in v2 v3 v4 v5 v6; do
     git init -q $version
     (cd $version && ../program-$version)
 done
