@@ -1,6 +1,7 @@
 #!/bin/sh
-# soak.sh PROGRAM SECONDS [--seed N] - runs the three soaks side by side: copies that sync through Git, a cluster,
-# and histories for the independent checkers. The histories get a sixth of the time. Any finding fails.
+# soak.sh PROGRAM SECONDS [--seed N] - runs the four soaks side by side: copies that sync through Git, a cluster,
+# landing, and histories for the independent checkers. The histories get a sixth of the time.
+# Any finding fails.
 set -u
 tests=$(dirname "$0")/../tests
 program=${1:?the program} seconds=${2:?seconds}
@@ -20,6 +21,7 @@ soak() { # NAME SCRIPT OPTION...
 exec 3>&1
 soak copies soak --seconds "$seconds" "$@" |
     soak cluster outages/cluster_soak.py --seconds "$seconds" "$@" |
+    soak landing soak/landing/land_soak.py --seconds "$seconds" "$@" |
     soak histories histories/record.py --seconds $((seconds / 6)) "$@"
 sed 's/^/FAILED: /' "$failed"
 [ ! -s "$failed" ]
