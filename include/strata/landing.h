@@ -93,8 +93,18 @@ typedef struct strata_landing {
 /* Whether a task that the library has filled in is landing. A hold with the same word is not. */
 bool strata_task_is_landing(const strata_task *t);
 
-/* The files of the handle's work tree that are not committed, as "a.c, b.c and 3 more", or "". Lent.
- * Views and tracked files do not count. Runs git. */
+typedef struct strata_uncommitted {
+    const char *path; /* from the top of the repository; with a slash at its end, a repository */
+    bool is_staged, is_in_conflict;
+    bool is_recorded; /* a tracked file whose text the workspace has, so it cannot get lost */
+} strata_uncommitted;
+
+/* Records the edits of views and tracked files, then visits the uncommitted work in the handle's work
+ * tree. Left out are files whose whole change is in lines of views, and what the set-up of a task's tree
+ * has left. Runs git. */
+int strata_uncommitted_each(strata *s, int (*visit)(void *arg, const strata_uncommitted *file),
+                            void *arg);
+/* Those that are not recorded, as "a.c, b.c and 3 more", or "". Lent. */
 int strata_uncommitted_files(strata *s, const char **names);
 
 /* Visits the landing tasks by priority, then the oldest first. */

@@ -2,7 +2,7 @@
 #include "lib/workspace.h"
 
 #include "ledger/ledger.h"
-#include "lib/files/files.h"
+#include "lib/files/uncommitted.h"
 #include "lib/landing/landing_state.h"
 #include "lib/landing/task_git_advice.h"
 #include "lib/ledger/agent_signs_of_life.h"
@@ -73,24 +73,6 @@ static enum st_code open_state(strata *s, const char *dir, const strata_options 
     return code;
 }
 
-static int add_view_path(void *paths, const strata_view *view)
-{
-    st_buf_printf(paths, "%s\n", view->path);
-    return 0;
-}
-
-static int add_tracked_path(void *paths, const strata_tracked *file)
-{
-    st_buf_printf(paths, "%s\n", file->path);
-    return 0;
-}
-
-static void list_own_files(strata *s, struct st_buf *paths)
-{
-    (void)strata_view_each(s, add_view_path, paths);
-    (void)strata_file_each(s, add_tracked_path, paths);
-}
-
 static const struct st_task_hooks task_hooks = {
     .must_land = st_landing_is_required,
     .hand_in = st_landing_hand_in,
@@ -114,7 +96,7 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
         return st_lib_error_of(error, &fault);
     }
     s->take_fetched = st_sync_take_fetched;
-    s->list_own_files = list_own_files;
+    s->name_uncommitted = st_uncommitted_names;
     s->task_hooks = &task_hooks;
     st_landing_guard_install(s);
     s->marks_fd = s->slot_fd = s->lander_fd = -1;

@@ -1,7 +1,6 @@
 /* task_tree_work.c - committing the work in a task's tree; see task_tree.h. */
 #include "trees/task_tree.h"
 
-#include "git/git_changes.h"
 #include "store/system/alloc.h"
 #include "store/system/file_replace.h"
 
@@ -26,62 +25,62 @@ bool task_tree_is_merging(const struct own_tree *t)
     return st_exists(st_git_own_file(t->path.text, "MERGE_HEAD").text);
 }
 
-static int note_view(void *files, const strata_view *view)
+/* What is uncommitted in a tree. */
+struct changes {
+    struct own_tree *tree;
+    bool skips_recorded;     /* tracked files whose text Strata has do not count */
+    struct st_buf *unstaged; /* gets what `git add` has yet to see, each with a NUL; may be NULL */
+    json_t *unmoved;         /* the submodules that the agent has not moved, as keys */
+    bool any, is_refused;
+};
+
+static int note_change(void *arg, const strata_uncommitted *file)
 {
-    return json_object_set_new_nocheck(files, view->path, json_true()) == 0 ? 0 : STRATA_NO_MEMORY;
-}
+    struct changes *c = arg;
+    if (file->is_recorded && c->skips_recorded)
+        return 0;
+    if (!file->is_in_conflict && json_object_get(c->unmoved, file->path) != NULL)
+        return 0;
 
-static int note_tracked(void *files, const strata_tracked *file)
-{
-    return json_object_set_new_nocheck(files, file->path, json_true()) == 0 ? 0 : STRATA_NO_MEMORY;
-}
-
-/* The files whose changes are not the agent's work, as the keys of an object: those that the set-up
- * left, the views that Strata writes into every work tree, and submodules that it has not moved. */
-static json_t *foreign_files(struct own_tree *t)
-{
-    json_t *files = json_object();
-    size_t size = 0;
-    char *text = st_file_read(task_tree_file(t, ST_TREE_READY).text, ST_FILE_SIZE_MAX, &size);
-    for (struct st_str rest = {text, text != NULL ? size : 0}; rest.n > 0;)
-        (void)json_object_set_new_nocheck(files, st_take_until(&rest, '\0').p, json_true());
-    free(text);
-
-    (void)strata_view_each(t->s, note_view, files);
-    task_tree_unmoved_submodules(t, files);
-    return files;
-}
-
-/* *any: a file that is not foreign has changed. `unstaged` gets those that `git add` has yet to see, each
- * with a NUL behind it; it may be NULL. */
-static bool read_changes(struct own_tree *t, const json_t *foreign, struct st_buf *unstaged,
-                         bool *any)
-{
-    struct st_git git = tree_git_in(&t->caller, t->path.text);
-    ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
-    if (st_git_changes_read(&git, &(struct st_git_changes_query){0}, &changes) != ST_OK)
-        return tree_git_failed(&t->caller);
-
-    *any = task_tree_is_merging(t);
-    for (struct st_git_change change; st_git_changes_next(&changes, &change);) {
-        if (!st_git_change_is_conflict(&change) && json_object_get(foreign, change.path) != NULL)
-            continue;
-
-        /* Git lists each file, but does not look into another repository. */
-        if (out_ends_with(change.path, "/"))
-            return task_tree_refuse_nested(t, change.path);
-
-        *any = true;
-        if (change.unstaged != ' ' && unstaged != NULL)
-            st_buf_add(unstaged, change.path, strlen(change.path) + 1);
+    /* Git lists each file, but does not look into another repository. */
+    if (out_ends_with(file->path, "/")) {
+        c->is_refused = !task_tree_refuse_nested(c->tree, file->path);
+        return 1;
     }
-    return true;
+
+    c->any = true;
+    if (!file->is_staged && c->unstaged != NULL)
+        st_buf_add(c->unstaged, file->path, strlen(file->path) + 1);
+    return 0;
 }
 
-static bool is_unchanged(struct own_tree *t, const json_t *foreign)
+/* Each work tree has its own views and tracked files, so only a handle in the tree can judge it. */
+static bool read_changes(struct changes *c)
 {
-    bool any = true;
-    return read_changes(t, foreign, NULL, &any) && !any && !task_tree_is_rebasing(t);
+    struct own_tree *t = c->tree;
+    strata_options options = {.size = sizeof options, .state_dir = strata_state_dir(t->s)};
+    strata_error error;
+    strata *s;
+    if (strata_open(t->path.text, &options, &s, &error) != STRATA_OK)
+        return tree_call_fail(&t->caller, "%s", error.message);
+
+    json_auto_t *unmoved = json_object();
+    task_tree_unmoved_submodules(t, unmoved);
+    c->unmoved = unmoved;
+    c->any = task_tree_is_merging(t);
+
+    int code = strata_uncommitted_each(s, note_change, c);
+    if (code != STRATA_OK)
+        tree_call_fail(&t->caller, "%s", strata_last_error(s)->message);
+    c->unmoved = NULL;
+    strata_close(s);
+    return code == STRATA_OK && !c->is_refused;
+}
+
+static bool is_unchanged(struct own_tree *t, bool skips_recorded)
+{
+    struct changes changes = {.tree = t, .skips_recorded = skips_recorded};
+    return read_changes(&changes) && !changes.any && !task_tree_is_rebasing(t);
 }
 
 /* No commit of this repository can hold the edits in a submodule. */
@@ -98,25 +97,23 @@ bool task_tree_submodules_are_unedited(struct own_tree *t)
 /* Strata keeps the text of a tracked file, and writes the lines of other agents into it. */
 bool task_tree_is_clean(struct own_tree *t)
 {
-    json_auto_t *foreign = foreign_files(t);
-    (void)strata_file_each(t->s, note_tracked, foreign);
-    return is_unchanged(t, foreign) && task_tree_submodules_are_unedited(t);
+    return is_unchanged(t, true) && task_tree_submodules_are_unedited(t);
 }
 
 bool task_tree_is_committed(struct own_tree *t)
 {
-    json_auto_t *foreign = foreign_files(t);
-    return is_unchanged(t, foreign);
+    return is_unchanged(t, false);
 }
 
 /* *any: there is something to commit. */
 static bool stage_changes(struct own_tree *t, bool *any)
 {
     ST_AUTO(st_buf_release) struct st_buf added = {.alloc = st_alloc_libc()};
-    json_auto_t *foreign = foreign_files(t);
-    if (!read_changes(t, foreign, &added, any))
+    struct changes changes = {.tree = t, .unstaged = &added};
+    if (!read_changes(&changes))
         return false;
 
+    *any = changes.any;
     out_need_memory(!added.failed);
     if (added.n == 0)
         return true;

@@ -1,2 +1,3 @@
 command_tests += {'tree-setup': files('setup.bats')}
 command_tests += {'tree-branches': files('branches.bats')}
+command_tests += {'tree-uncommitted': files('uncommitted.bats')}

@@ -68,10 +68,9 @@ struct strata {
      * `guard` runs under the append lock, and only STRATA_OK allows the write. */
     bool (*needs_guard)(const struct st_record *r);
     int (*guard)(strata *s, const struct st_record *r);
-    const struct st_task_hooks *task_hooks; /* lib/tasks/task_hooks.h */
-    /* Appends the paths of the views and tracked files, one on each line. */
-    void (*list_own_files)(strata *s, struct st_buf *paths);
-    int lander_fd; /* -1: this handle is no lander */
+    const struct st_task_hooks *task_hooks;                   /* lib/tasks/task_hooks.h */
+    int (*name_uncommitted)(strata *s, struct st_buf *names); /* lib/files/uncommitted.h */
+    int lander_fd;                                            /* -1: this handle is no lander */
     uint64_t lander_id;
     uint64_t claims_copied;    /* the outbox is copied up to this position (claims.h) */
     size_t claims_unconfirmed; /* how many of these the ledger has not been informed of */

@@ -122,34 +122,34 @@ static int inherit_queue(strata *s, const struct st_file_entry *from)
 
 /* --- all of them ------------------------------------------------------------------------------ */
 
-static bool has_heritage(const struct st_file_list *list)
-{
-    for (size_t i = 0; i < list->count; i++)
-        if (list->list[i].kind != ST_ENTRY_VIEW || is_adopted_queue(&list->list[i]))
-            return true;
-    return false;
-}
-
 static int inherit_entry(strata *s, const struct st_file_entry *from)
 {
     if (from->kind == ST_ENTRY_FILE)
         return inherit_file(s, from->path);
     if (from->kind == ST_ENTRY_VIEW)
-        return is_adopted_queue(from) ? inherit_queue(s, from) : STRATA_OK;
+        return inherit_queue(s, from);
 
     struct st_file_entry pattern = {.kind = ST_ENTRY_GLOB, .path = from->path};
     return st_files_add(s, &pattern) != NULL ? STRATA_OK : s->error.code;
 }
 
-int st_files_inherit(strata *s)
+void st_files_heritage(strata *s, struct st_file_list *out)
 {
     if (!is_further_tree(s) || is_tree_of_lander(s))
-        return STRATA_OK;
+        return;
 
+    load_main_list(s, "files", out);
+    load_main_list(s, "tracked", out);
+    for (size_t i = out->count; i-- > 0;)
+        if (out->list[i].kind == ST_ENTRY_VIEW && !is_adopted_queue(&out->list[i]))
+            st_file_list_remove(out, &out->list[i]);
+}
+
+int st_files_inherit(strata *s)
+{
     ST_AUTO(st_file_list_release) struct st_file_list main_list = {0};
-    load_main_list(s, "files", &main_list);
-    load_main_list(s, "tracked", &main_list);
-    if (!has_heritage(&main_list))
+    st_files_heritage(s, &main_list);
+    if (main_list.count == 0)
         return STRATA_OK;
 
     int code = st_files_begin(s);

@@ -8,5 +8,7 @@
 int st_files_inherit(strata *s);
 /* Whether this is the scratch tree of a lander, and the main tree tracks the file. */
 bool st_files_tracked_for_lander(strata *s, const char *path);
+/* Fills an empty list with the entries that this would take from the main tree. */
+void st_files_heritage(strata *s, struct st_file_list *out);
 
 #endif

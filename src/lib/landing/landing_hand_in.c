@@ -17,11 +17,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* An error has room for about this many names of files. */
-#define FILES_NAMED_MAX 8
-/* Each changed file is looked up in this list, line by line. */
-#define SETUP_LIST_SIZE_MAX (1 << 20)
-
 #define BASES_SIZE ((ST_GIT_LEFT_OUT_MAX + 1) * ST_OBJECT_ID_SIZE)
 
 struct hand_in {
@@ -52,89 +47,10 @@ static bool is_tree_of_run(const struct st_git_tree *tree)
 
 /* --- uncommitted files ------------------------------------------------------------------------ */
 
-static bool is_skipped(struct st_str skipped, struct st_str path)
-{
-    while (skipped.n > 0)
-        if (st_str_equal(st_take_until(&skipped, '\n'), path))
-            return true;
-    return false;
-}
-
-/* Beside a tree of `strata run`, a file lists what the set-up command left there. */
-static void list_files_of_setup(const struct st_git_tree *tree, struct st_buf *paths)
-{
-    size_t size = 0;
-    char *text = st_file_read(beside_tree(tree, ST_TREE_READY).text, SETUP_LIST_SIZE_MAX, &size);
-    for (struct st_str rest = {text, text != NULL ? size : 0}; rest.n > 0;)
-        st_buf_printf(paths, "%s\n", st_take_until(&rest, '\0').p);
-    free(text);
-}
-
-/* Appends the paths, one on each line. */
-static int list_uncommitted(strata *s, struct st_git_tree *tree, struct st_buf *paths,
-                            size_t *count)
-{
-    ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
-    *count = 0;
-    if (st_git_changes_read(&tree->git, &(struct st_git_changes_query){0}, &changes) != ST_OK)
-        return st_lib_fault(s, &tree->fault);
-    if (changes.rest.n == 0)
-        return STRATA_OK;
-
-    /* Strata itself writes views and tracked files into every work tree, and keeps their text. So a
-     * change of one need not be this agent's work, and cannot get lost. */
-    ST_AUTO(st_buf_release) struct st_buf skipped = st_buf_new();
-    s->list_own_files(s, &skipped);
-    list_files_of_setup(tree, &skipped);
-
-    for (struct st_git_change change; st_git_changes_next(&changes, &change);) {
-        if (is_skipped(st_buf_str(&skipped), st_str_of(change.path)))
-            continue;
-
-        st_buf_printf(paths, "%s\n", change.path);
-        ++*count;
-    }
-    return paths->failed ? st_lib_no_memory(s) : STRATA_OK;
-}
-
-/* "a.c, b.c and 3 more", or "". */
-static int name_uncommitted(strata *s, struct st_git_tree *tree, struct st_buf *names)
-{
-    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
-    size_t count;
-    int code = list_uncommitted(s, tree, &paths, &count);
-
-    struct st_str rest = st_buf_str(&paths);
-    size_t named = 0;
-    for (; named < count && named < FILES_NAMED_MAX && names->n < ST_NAME_SIZE_MAX; named++) {
-        struct st_str path = st_take_until(&rest, '\n');
-        st_buf_printf(names, "%s%.*s", named > 0 ? ", " : "", (int)path.n, path.p);
-    }
-    if (named < count)
-        st_buf_printf(names, " and %zu more", count - named);
-    return code;
-}
-
-int strata_uncommitted_files(strata *s, const char **names)
-{
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    struct st_git_tree tree;
-    *names = "";
-    if (!st_git_tree_open(s->dir, &tree))
-        return STRATA_OK;
-
-    int code = name_uncommitted(s, &tree, &text);
-    if (code != STRATA_OK || text.n == 0)
-        return code;
-
-    *names = st_arena_text(&s->arena, st_buf_str(&text));
-    return *names != NULL ? STRATA_OK : st_lib_no_memory(s);
-}
-
 static int refuse_uncommitted(strata *s, struct hand_in *h)
 {
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
-    int code = name_uncommitted(s, &h->tree, &names);
+    int code = s->name_uncommitted(s, &names);
     if (code != STRATA_OK || names.n == 0)
         return code;
 
@@ -289,7 +205,7 @@ static int find_commit(strata *s, struct hand_in *h, const char *revision)
     /* A check alone must see the work as it is. If that is not the commit, it is the directory. */
     if (!h->lands) {
         ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
-        int code = name_uncommitted(s, &h->tree, &names);
+        int code = s->name_uncommitted(s, &names);
         if (names.n > 0)
             h->tree.head[0] = '\0';
         return code;
@@ -316,7 +232,7 @@ static int refuse_code_in_own_tree(strata *s, struct hand_in *h)
         return STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
-    int code = name_uncommitted(s, &h->tree, &names);
+    int code = s->name_uncommitted(s, &names);
     find_target(h);
     if (code != STRATA_OK || (names.n == 0 && target_has_head(h)))
         return code;
