@@ -127,14 +127,12 @@ static void help_all(void)
 void cli_help_everyday(FILE *f)
 {
     static const struct {
-        const char *title, *commands[5];
+        const char *title, *commands[6];
     } groups[] = {
-        {"Start", {"init", "prime"}},
-        {"Tasks", {"add", "next", "done"}},
-        {"Facts and messages", {"fact set", "fact get", "send", "inbox"}},
-        {"Files", {"track"}},
-        {"Once and locks", {"once", "lock"}},
-        {"Operator", {"status", "pending", "top", "sync"}},
+        {"Let agents work through a plan", {"init", "import", "rules", "run", "report"}},
+        {"Watch, and answer", {"status", "pending", "top", "serve"}},
+        {"Work beside the agents", {"add", "list", "next", "done"}},
+        {"Share, and do nothing twice", {"fact set", "send", "once", "lock", "sync"}},
     };
     (void)fputs("usage: strata COMMAND [options] [arguments]\n", f);
     for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++) {

@@ -5,6 +5,7 @@
  * argument that starts with a dash and a digit or a space is no option, so that `count builds -3`
  * and `append MEMORY.md "- learned this"` work. As for make, `-j4` is `-j 4`.
  */
+#include "cli/base/edit_distance.h"
 #include "cli/base/typed_numbers.h"
 #include "cli/commands.h"
 #include "cli/operator/cli_operator.h"

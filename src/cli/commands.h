@@ -66,8 +66,6 @@ bool cli_group_known(const char *word);
 const char *cli_habit(struct cli *c, const char *words, const char *next);
 /* Reports an unknown command, with the one that was most probably meant. */
 int cli_refuse_command(struct cli *c, const char *name, const char *next);
-/* Letters to change, insert, delete or swap to get from a to b (at most 64 bytes of each). */
-unsigned cli_edit_distance(const char *a, const char *b);
 
 /* --- command_line.c --------------------------------------------------------------------------- */
 

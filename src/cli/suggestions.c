@@ -1,8 +1,9 @@
 /* suggestions.c - what a person probably meant by a wrong command. A suggestion is never run. */
 #include "cli/commands.h"
 
+#include "cli/base/edit_distance.h"
+
 #include <string.h>
-#include <sys/param.h>
 
 /* Habits from other programs and the MCP tools: commands, or a command and its next word or option.
  * N stands for any number. */
@@ -39,10 +40,11 @@ static const struct {
     {"next --for", "next --agent NAME"},
     {"take N|checkout|switch|update --claim", "claim N"},
     {"stash|save", "checkpoint N --data TEXT"},
-    {"stop|unclaim", "release N"},
+    {"unclaim", "release N"},
     {"complete|finish|commit", "done"},
     {"done -m|done -r|done --reason|done --comment", "done N --result TEXT"},
-    {"rm|delete|remove|kill", "cancel N"},
+    {"rm|delete|remove|kill|stop", "cancel N"},
+    {"cost|costs|usage", "report"},
     {"restart|rerun", "reopen N"},
     {"review|pr", "list --review"},
     {"approve N|pr review|pr merge", "accept N"},
@@ -92,28 +94,6 @@ const char *cli_habit(struct cli *c, const char *words, const char *next)
     return find_habit(cli_format(c, "%s %s", words, next[0] >= '0' && next[0] <= '9' ? "N" : next));
 }
 
-#define DISTANCE_SIZE_MAX 64
-
-unsigned cli_edit_distance(const char *a, const char *b)
-{
-    size_t n = strnlen(a, DISTANCE_SIZE_MAX), m = strnlen(b, DISTANCE_SIZE_MAX);
-    unsigned d[DISTANCE_SIZE_MAX + 1][DISTANCE_SIZE_MAX + 1]; /* by the lengths of the prefixes */
-
-    for (size_t j = 0; j <= m; j++)
-        d[0][j] = (unsigned)j;
-    for (size_t i = 1; i <= n; i++) {
-        d[i][0] = (unsigned)i;
-        for (size_t j = 1; j <= m; j++) {
-            unsigned changed = d[i - 1][j - 1] + (a[i - 1] != b[j - 1]);
-            d[i][j] = MIN(changed, MIN(d[i - 1][j], d[i][j - 1]) + 1);
-            bool swapped = i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1];
-            if (swapped)
-                d[i][j] = MIN(d[i][j], d[i - 2][j - 2] + 1);
-        }
-    }
-    return d[n][m];
-}
-
 struct nearest {
     const char *typed, *found;
     unsigned cost;
@@ -134,7 +114,7 @@ static void compare(struct nearest *n, const char *spelling, const char *command
 static const char *suggest(const char *name)
 {
     struct nearest n = {name, NULL, 9}; /* at most two wrong letters */
-    char first[DISTANCE_SIZE_MAX];
+    char first[EDIT_DISTANCE_SIZE_MAX];
     if (find_habit(name) != NULL)
         return find_habit(name);
     for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {

@@ -811,7 +811,10 @@ conflict() {
 
 @test "help: short, long with examples first, for every command" {
     try 0 --help
-    has "$output" "Once and locks:"
+    has "${lines[1]}" "Let agents work through a plan:"
+    for command in import rules run report serve; do
+        has "$output" "  $command "
+    done
     hasnt "$output" "merge-driver"
     [ "${#lines[@]}" -le 24 ]
     try 0 next --help

@@ -1,5 +1,6 @@
 program_sources += files(
   'cli_host.c',
+  'edit_distance.c',
   'git_call.c',
   'option_values.c',
   'output.c',

@@ -1,7 +1,9 @@
 /* work_options.c - see work_options.h. */
 #include "cli/work/work_options.h"
 
+#include "cli/base/edit_distance.h"
 #include "cli/base/typed_numbers.h"
+#include "clients/client.h"
 #include "output/brief.h"
 #include "store/system/process_link.h"
 
@@ -65,6 +67,19 @@ static void anchor_program(struct cli *c, const struct work_settings *settings)
         c->args[0] = cli_format(c, "%s/%s", here, c->args[0]);
 }
 
+/* The command that a person means with `strata run WORD`, if that word is no client. */
+static const char *meant_by(struct cli *c, const char *word)
+{
+    for (const struct client *const *client = clients; *client != NULL; client++) {
+        const char *name = (*client)->name;
+        if (headless_client_named(name) != NULL && cli_edit_distance(word, name) <= 1)
+            return cli_format(c, "run %s", name);
+    }
+
+    /* In other programs, `run` starts one command, and `run list` shows such runs. */
+    return strcmp(word, "list") == 0 ? "op list" : "once";
+}
+
 /* `run claude ARGUMENT` names a client. After `--`, the same word is a command like any other. */
 static void read_command(struct cli *c, struct work_settings *settings)
 {
@@ -81,12 +96,10 @@ static void read_command(struct cli *c, struct work_settings *settings)
     if (settings->client != NULL)
         return;
 
-    /* In other programs, `run` starts one command, and `run list` shows such runs. */
-    const char *meant = strcmp(c->args[0], "list") == 0 ? "op list" : "once";
     cli_usage(c,
               "`%s` is none of " HEADLESS_NAMES
               "; put -- before any other agent. Or did you mean `strata %s`?",
-              say_shown(c->args[0]).text, meant);
+              say_shown(c->args[0]).text, meant_by(c, c->args[0]));
 }
 
 static uint64_t read_count(struct cli *c, const struct cli_option *option, uint64_t max,
