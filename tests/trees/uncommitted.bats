@@ -107,8 +107,8 @@ run_once() { # run_once SCRIPT
 @test "the tree of a cancelled task stays while it has prose in a file with a view" {
     doc_with_view
     strata add doc
-    run "$STRATA" run -- sh -c 'cat >/dev/null; echo Late. >>DOC.md; pwd >"$TOP/tree"; "$0" cancel 1 --force' "$STRATA"
-    states_are cancelled
+    run "$STRATA" run --limit 1 -- sh -c 'cat >/dev/null; echo Late. >>DOC.md; pwd >"$TOP/tree"; exit 1'
+    strata cancel 1
     run "$STRATA" run -- true
     has "$(cat "$(cat "$TOP/tree")/DOC.md")" Late.
 }

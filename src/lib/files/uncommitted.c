@@ -14,7 +14,7 @@
 /* The scopes of `left`. */
 enum { LEFT_UNTIL_CHANGED, LEFT_FOR_GOOD };
 
-struct survey {
+struct tree_survey {
     strata *s;
     struct st_git_tree tree;
     struct st_git_changes changes;
@@ -23,7 +23,7 @@ struct survey {
     int64_t ready_ns;   /* when it was written */
 };
 
-static void survey_release(struct survey *v)
+static void survey_release(struct tree_survey *v)
 {
     st_git_changes_release(&v->changes);
     (void)st_map_release(&v->left);
@@ -32,7 +32,7 @@ static void survey_release(struct survey *v)
 
 /* --- what the set-up left --------------------------------------------------------------------- */
 
-static int read_setup_list(struct survey *v)
+static int read_setup_list(struct tree_survey *v)
 {
     char path[ST_PATH_SIZE];
     snprintf(path, sizeof path, "%.4000s" ST_TREE_READY, v->tree.root);
@@ -56,7 +56,7 @@ static int read_setup_list(struct survey *v)
 }
 
 /* A program can set the time of a file's content back, but not that of its inode. */
-static bool has_changed_since_setup(const struct survey *v, const char *path)
+static bool has_changed_since_setup(const struct tree_survey *v, const char *path)
 {
     struct st_file_stamp stamp = {0};
     struct st_fault ignored; /* a symbolic link is a fault, but gets its stamp */
@@ -64,7 +64,7 @@ static bool has_changed_since_setup(const struct survey *v, const char *path)
     return stamp.ctime_ns == 0 || stamp.ctime_ns > v->ready_ns;
 }
 
-static bool is_of_setup(const struct survey *v, const char *path)
+static bool is_of_setup(const struct tree_survey *v, const char *path)
 {
     for (const char *slash = strchr(path, '/'); slash != NULL; slash = strchr(slash + 1, '/'))
         if (st_map_get(&v->left, LEFT_FOR_GOOD, (struct st_str){path, (size_t)(slash - path) + 1}))
@@ -79,7 +79,7 @@ static bool is_of_setup(const struct survey *v, const char *path)
 /* --- views and tracked files ------------------------------------------------------------------ */
 
 /* Git's paths begin at the top of the repository, and Strata's may begin below. NULL: it is outside. */
-static const char *path_for_strata(const struct survey *v, const char *path)
+static const char *path_for_strata(const struct tree_survey *v, const char *path)
 {
     struct st_str folder = st_str_of(v->s->files->root);
     if (!st_take_text(&folder, v->tree.root))
@@ -92,7 +92,8 @@ static const char *path_for_strata(const struct survey *v, const char *path)
 }
 
 /* A file that HEAD lacks counts as an empty one. */
-static bool views_explain(struct survey *v, const struct st_git_change *change, const char *path)
+static bool views_explain(struct tree_survey *v, const struct st_git_change *change,
+                          const char *path)
 {
     ST_AUTO(st_buf_release) struct st_buf committed = st_buf_new();
     char name[ST_PATH_SIZE];
@@ -106,7 +107,7 @@ static bool views_explain(struct survey *v, const struct st_git_change *change, 
 
 enum verdict { IS_WORK, IS_RECORDED, IS_NO_WORK };
 
-static enum verdict judge_own_file(struct survey *v, const struct st_git_change *change,
+static enum verdict judge_own_file(struct tree_survey *v, const struct st_git_change *change,
                                    const char *path)
 {
     if (st_files_begin_in_turn(v->s) != STRATA_OK)
@@ -124,7 +125,7 @@ static enum verdict judge_own_file(struct survey *v, const struct st_git_change 
 /* --- the survey ------------------------------------------------------------------------------- */
 
 /* In doubt, a change is work. */
-static enum verdict judge(struct survey *v, const struct st_git_change *change)
+static enum verdict judge(struct tree_survey *v, const struct st_git_change *change)
 {
     if (st_git_change_is_conflict(change))
         return IS_WORK;
@@ -137,7 +138,7 @@ static enum verdict judge(struct survey *v, const struct st_git_change *change)
     return judge_own_file(v, change, path);
 }
 
-static int read_changes(struct survey *v)
+static int read_changes(struct tree_survey *v)
 {
     st_git_changes_release(&v->changes);
     if (st_git_changes_read(&v->tree.git, &(struct st_git_changes_query){0}, &v->changes) != ST_OK)
@@ -145,7 +146,7 @@ static int read_changes(struct survey *v)
     return STRATA_OK;
 }
 
-static bool has_changed_heritage(const struct survey *v)
+static bool has_changed_heritage(const struct tree_survey *v)
 {
     ST_AUTO(st_file_list_release) struct st_file_list heritage = {0};
     st_files_heritage(v->s, &heritage);
@@ -162,7 +163,7 @@ static bool has_changed_heritage(const struct survey *v)
 
 /* A tree in which no command has run has no list yet. To give it one writes the lines of others into its
  * tracked files, so we do that only if there is an edit to record. */
-static int record_edits_and_read_changes(struct survey *v)
+static int record_edits_and_read_changes(struct tree_survey *v)
 {
     strata *s = v->s;
     if (!st_files_find(s))
@@ -183,7 +184,7 @@ static int record_edits_and_read_changes(struct survey *v)
 int strata_uncommitted_each(strata *s, int (*visit)(void *arg, const strata_uncommitted *file),
                             void *arg)
 {
-    ST_AUTO(survey_release) struct survey v = {.s = s, .list = st_buf_new()};
+    ST_AUTO(survey_release) struct tree_survey v = {.s = s, .list = st_buf_new()};
     if (s->dir == NULL || !st_git_tree_open(s->dir, &v.tree))
         return STRATA_OK;
 
