@@ -7,6 +7,7 @@
  *   git_changes.h     what is uncommitted
  *   git_target.h      what a target such as "origin/main" means
  *   git_work.h        which commits are a task's work
+ *   git_included.h    which files a task must not commit
  *
  * Each call is one process. Only the processes that read objects stay, so that their number does not
  * grow with the number of copies.
@@ -104,6 +105,8 @@ struct st_git_call {
 
 /* The variables that would lead Git to another repository, as a list that removes them. */
 extern const char *const st_git_foreign_variables[];
+/* The variables for commits if Git knows no name. The first is the author's name. */
+extern const char *const st_git_fallback_identity[];
 
 /* For records. `dir` is the repository's common directory, or a work tree's own. */
 enum st_code st_git_init(struct st_git *g, const struct st_alloc *alloc, const char *dir,

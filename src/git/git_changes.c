@@ -11,6 +11,7 @@ enum st_code st_git_changes_read(struct st_git *g, const struct st_git_changes_q
 {
     ST_ASSERT(query->path_count <= ST_GIT_CHANGES_PATHS_MAX);
     bool has_paths = query->paths != NULL;
+    const char *ignored = query->with_ignored ? "--ignored=matching" : "--ignored=no";
     const char *args[ST_GIT_CHANGES_PATHS_MAX + 12] = {
         "--no-optional-locks",
         "--literal-pathspecs",
@@ -20,7 +21,7 @@ enum st_code st_git_changes_read(struct st_git *g, const struct st_git_changes_q
         "--no-renames",
         query->whole_folders ? "--untracked-files=normal" : "--untracked-files=all",
         has_paths ? "--ignore-submodules" : "--ignore-submodules=dirty",
-        has_paths ? "--ignored" : "--ignored=no",
+        has_paths ? "--ignored" : ignored,
         "--"};
     for (size_t i = 0; has_paths && i < query->path_count; i++)
         args[10 + i] = query->paths[i];

@@ -20,6 +20,7 @@ struct st_git_changes {
 struct st_git_changes_query {
     const char *dir;    /* NULL: g->cwd */
     bool whole_folders; /* a new folder is one entry */
+    bool with_ignored;  /* also ignored files; a folder that is itself ignored is one entry */
     /* If not NULL, the question is what stands in the way of these paths. Then ignored files and litter
      * count too, and submodules do not. */
     const char *const *paths;

@@ -18,6 +18,10 @@ const char *const st_git_foreign_variables[] = {"GIT_DIR",
                                                 "GIT_REPLACE_REF_BASE",
                                                 NULL};
 
+const char *const st_git_fallback_identity[] = {
+    "GIT_AUTHOR_NAME=Strata", "GIT_AUTHOR_EMAIL=strata@localhost", "GIT_COMMITTER_NAME=Strata",
+    "GIT_COMMITTER_EMAIL=strata@localhost", NULL};
+
 /* core.hooksPath does not reach the hooks that the configuration defines, since Git 2.54. So the events
  * that plumbing raises are switched off too. The lander also names each such hook (land_git.c). */
 static const char *const without_hooks[] = {

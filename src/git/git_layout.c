@@ -49,3 +49,18 @@ bool st_git_common_dir(const char *own_dir, char out[ST_PATH_SIZE])
         return snprintf(out, ST_PATH_SIZE, "%s", own_dir) < ST_PATH_SIZE;
     return resolve(own_dir, line, named) && st_real_path(named, out);
 }
+
+bool st_git_is_amid_change(const char *own_dir, const char *branch, bool has_branch)
+{
+    /* During a rebase, no tree has the branch checked out. But `rebase --abort` would reset it. */
+    if (!has_branch)
+        return st_file_has_line(st_path_in(own_dir, "rebase-merge/head-name").text, branch) ||
+               st_file_has_line(st_path_in(own_dir, "rebase-apply/head-name").text, branch);
+
+    static const char *const signs[] = {"MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD",
+                                        "rebase-apply"};
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+        if (st_exists(st_path_in(own_dir, "%s", signs[i]).text))
+            return true;
+    return false;
+}

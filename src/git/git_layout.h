@@ -15,4 +15,8 @@ struct st_pathname st_git_own_file(const char *tree, const char *name);
 /* From a work tree's directory to the one that all work trees share. */
 bool st_git_common_dir(const char *own_dir, char out[ST_PATH_SIZE]);
 
+/* Whether the work tree with this directory of Git is in a merge or a rebase of the branch
+ * ("refs/heads/main"). `has_branch`: it has that checked out. */
+bool st_git_is_amid_change(const char *own_dir, const char *branch, bool has_branch);
+
 #endif

@@ -6,7 +6,8 @@
 #ifndef ST_GIT_TASK_TREE_H
 #define ST_GIT_TASK_TREE_H
 
-/* Exists once the set-up has ended, and lists the files that it left, each with a NUL behind it. */
+/* Exists once the set-up has ended, and lists the files that it left, each with a NUL behind it. An entry
+ * that ends with "/" is a whole folder that Git ignored. One that begins with "!" is an included file. */
 #define ST_TREE_READY ".ready"
 /* The commits of the target on which the work has stood, one on each line. */
 #define ST_TREE_BASES ".bases"

@@ -3,6 +3,7 @@ library_sources += files(
   'git_changes.c',
   'git_command.c',
   'git_former.c',
+  'git_included.c',
   'git_layout.c',
   'git_objects.c',
   'git_target.c',

@@ -222,7 +222,8 @@ static struct land_step_event fetch_work(struct land_job *job)
 struct check_subject {
     const char *commit, *tree, *name;
     bool is_shown; /* the scratch tree has its files already */
-    bool afresh;   /* even if the tree has passed before */
+    bool is_target;
+    bool afresh; /* even if the tree has passed before */
 };
 
 static struct land_checked check_commit(struct land_job *job, struct check_subject subject)
@@ -239,7 +240,7 @@ static struct land_checked check_commit(struct land_job *job, struct check_subje
                                      .tail = ""};
 
     struct land_checked run =
-        land_check_scratch(job->lander, job->task, subject.commit, subject.name);
+        land_check_scratch(job->lander, job->task, subject.commit, subject.name, subject.is_target);
     if (run.verdict == LAND_CHECK_PASSED)
         land_scratch_note_pass(g, job->scratch, subject.tree, rules_mark);
     return run;
@@ -270,6 +271,7 @@ static struct land_step_event check_target(struct land_job *job, bool afresh)
     struct check_subject alone = {.commit = target->tip.text,
                                   .tree = target->tree.text,
                                   .name = land_format(job->git, "%s alone", target->name),
+                                  .is_target = true,
                                   .afresh = afresh};
     job->alone = check_commit(job, alone);
 

@@ -8,6 +8,7 @@
  */
 #include "landing/land_checkout.h"
 
+#include "git/git_layout.h"
 #include "git/git_work.h"
 #include "landing/land_edits.h"
 #include "landing/land_notes.h"
@@ -41,24 +42,6 @@ static const char move_script[] =
     "    read -r committed\n"
     "}\n";
 
-static bool has_file(struct land_git *g, const char *git_dir, const char *name)
-{
-    return st_exists(land_format(g, "%s/%s", git_dir, name));
-}
-
-/* During a rebase, no tree has the branch checked out. But `rebase --abort` would reset it. */
-static bool is_rebasing(struct land_git *g, const char *git_dir, const char *branch)
-{
-    return st_file_has_line(land_format(g, "%s/rebase-merge/head-name", git_dir), branch) ||
-           st_file_has_line(land_format(g, "%s/rebase-apply/head-name", git_dir), branch);
-}
-
-static bool is_merging(struct land_git *g, const char *git_dir)
-{
-    return has_file(g, git_dir, "MERGE_HEAD") || has_file(g, git_dir, "CHERRY_PICK_HEAD") ||
-           has_file(g, git_dir, "REVERT_HEAD") || has_file(g, git_dir, "rebase-apply");
-}
-
 enum land_moved land_checkout_find(struct land_git *g, const struct land_target *target,
                                    const char **tree)
 {
@@ -84,7 +67,7 @@ enum land_moved land_checkout_find(struct land_git *g, const struct land_target 
         if (git_dir == NULL)
             continue;
 
-        if (is_target ? is_merging(g, git_dir) : is_rebasing(g, git_dir, target->branch)) {
+        if (st_git_is_amid_change(git_dir, target->branch, is_target)) {
             land_trouble(g, "a merge or rebase of %s is not finished in %s", target->name, path);
             return LAND_MOVE_WAITS;
         }

@@ -100,13 +100,10 @@ static bool tick(void *git)
 
 struct st_git land_git_runner(struct land_git *g)
 {
-    static const char *const identity[] = {
-        "GIT_COMMITTER_NAME=Strata", "GIT_COMMITTER_EMAIL=strata@localhost",
-        "GIT_AUTHOR_NAME=Strata", "GIT_AUTHOR_EMAIL=strata@localhost", NULL};
     struct st_git git;
     st_git_init_at(&git, ST_GIT_FOR_LANDING, g->root, &g->fault);
     git.settings = g->settings;
-    git.environment = g->nameless ? identity : NULL;
+    git.environment = g->nameless ? st_git_fallback_identity : NULL;
     git.inherit_fd = g->guard_fd;
     git.local_ms = LOCAL_MS_MAX;
     git.network_ms = NETWORK_MS_MAX;

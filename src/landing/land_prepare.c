@@ -1,10 +1,16 @@
 /* land_prepare.c - gives the check what a task's agent had: included files, the set-up, the environment. */
 #include "landing/lander.h"
 
-#include <errno.h>
+#include "markdown/text_scan.h"
+#include "store/system/file_replace.h"
+#include "store/system/trace.h"
 
-/* In Git's directory of the scratch tree: the commit that was last prepared there. */
-#define LAST_CHECKED "strata-checked"
+#include <errno.h>
+#include <stdlib.h>
+
+/* In Git's directory of the scratch tree: the commit that was last prepared there, and the included files. */
+#define LAST_CHECKED  "strata-checked"
+#define LAST_INCLUDED "strata-included"
 
 struct check_run {
     struct lander *lander;
@@ -12,6 +18,7 @@ struct check_run {
     const char *subject;
     struct tree_environment environment;
     struct land_checked setup; /* how the set-up has ended */
+    bool has_run_setup;
 };
 
 static void announce(struct check_run *run)
@@ -52,6 +59,7 @@ static struct land_checked run_check(struct check_run *run, const char *tree)
 static bool run_setup(void *arg, const char *dir)
 {
     struct check_run *run = arg;
+    run->has_run_setup = true;
     run->setup = run_script(run, "set-up", run->lander->rules.setup, dir);
     return run->setup.verdict == LAND_CHECK_PASSED;
 }
@@ -91,32 +99,45 @@ static bool may_have_orphans(struct lander *l, const char *tree, const char *com
 
     return !land_is_hash(last.text) ||
            land_git(&l->git, tree, "diff-tree", "-r", "--quiet", "--no-renames", "--diff-filter=D",
-                    last.text, commit, NULL) != 0;
+                    "--ignore-submodules=none", last.text, commit, NULL) != 0;
 }
 
-static struct land_checked prepare_and_check(struct check_run *run, struct tree_caller *caller,
-                                             const char *commit)
+/* The same holds for an included file, which the set-up may also have built into something. */
+static bool has_lost_included(const struct tree_preparation *p)
+{
+    json_auto_t *included = tree_name_set(p->included);
+    size_t size = 0;
+    char *last =
+        st_file_read(st_git_own_file(p->tree, LAST_INCLUDED).text, ST_FILE_SIZE_MAX, &size);
+
+    bool has_lost = false;
+    for (struct st_str rest = {last, last != NULL ? size : 0}; rest.n > 0 && !has_lost;)
+        has_lost = json_object_get(included, st_take_until(&rest, '\0').p) == NULL;
+    free(last);
+    return has_lost;
+}
+
+static bool note_inputs(const struct tree_preparation *p, const char *commit)
+{
+    return st_file_write(st_git_own_file(p->tree, LAST_CHECKED).text, ST_FILE_OVERWRITE,
+                         st_str_of(commit)) &&
+           st_file_write(st_git_own_file(p->tree, LAST_INCLUDED).text, ST_FILE_OVERWRITE,
+                         p->included);
+}
+
+static struct land_checked prepare_and_check(struct check_run *run,
+                                             const struct tree_preparation *p, const char *commit,
+                                             bool in_fresh_tree)
 {
     struct lander *l = run->lander;
-    const struct land_scratch *scratch = &l->turn.scratch;
-    const char *tree = scratch->tree.text;
-    struct tree_preparation preparation = {.caller = caller,
-                                           .root = l->trees.root,
-                                           .tree = tree,
-                                           .rules = &l->rules,
-                                           .run_setup = run_setup,
-                                           .arg = run};
-
-    bool would_repeat_setup =
-        l->rules.setup_runs_once && tree_has_had_setup(tree) && tree_setup_is_due(&preparation);
-    bool needs_fresh_tree = would_repeat_setup || may_have_orphans(l, tree, commit);
-    if (needs_fresh_tree && !land_scratch_show_fresh(&l->git, scratch, commit))
+    struct tree_caller *caller = p->caller;
+    const char *tree = p->tree;
+    if (in_fresh_tree && !land_scratch_show_fresh(&l->git, &l->turn.scratch, commit))
         return lacks_files(l, l->git.trouble);
-    if (!st_file_write(st_git_own_file(tree, LAST_CHECKED).text, ST_FILE_OVERWRITE,
-                       st_str_of(commit)))
+    if (!note_inputs(p, commit))
         return lacks_files(l, strerror(errno));
 
-    enum tree_prepared prepared = tree_prepare(&preparation);
+    enum tree_prepared prepared = tree_prepare(p);
     if (prepared == TREE_TROUBLE)
         return lacks_files(l, caller->error);
     if (prepared == TREE_SETUP_FAILED)
@@ -128,8 +149,59 @@ static struct land_checked prepare_and_check(struct check_run *run, struct tree_
     return run_check(run, tree);
 }
 
+/* Whether an earlier check has left anything. If not, the tree is as good as a fresh one. */
+static bool is_used(struct lander *l, const char *tree)
+{
+    return tree_has_had_setup(tree) ||
+           land_git(&l->git, tree, "ls-files", "--others", "--directory", NULL) != 0 ||
+           l->git.out.n > 0;
+}
+
+/* What earlier checks have left or removed may cause a failure. To rule that out costs a cold build. So
+ * we do it unless the failure is a task's usual one: its check has failed after a sound set-up. */
+static bool may_be_fault_of_tree(const struct check_run *run, enum land_verdict verdict,
+                                 bool is_target)
+{
+    bool has_failed = verdict == LAND_CHECK_FAILED || verdict == LAND_CHECK_TIMED_OUT ||
+                      verdict == LAND_CHECK_MISSING;
+    bool has_setup = run->lander->rules.setup[0] != '\0';
+    bool has_passed_setup = run->has_run_setup && run->setup.verdict == LAND_CHECK_PASSED;
+    return has_failed && (is_target || (has_setup && !has_passed_setup));
+}
+
+static struct land_checked check_in_fit_tree(struct check_run *run, struct tree_caller *caller,
+                                             const char *commit, bool is_target)
+{
+    struct lander *l = run->lander;
+    const char *tree = l->turn.scratch.tree.text;
+    struct tree_preparation p = {.caller = caller,
+                                 .root = l->trees.root,
+                                 .tree = tree,
+                                 .rules = &l->rules,
+                                 .run_setup = run_setup,
+                                 .arg = run};
+    ST_AUTO(st_buf_release) struct st_buf included = st_buf_new();
+    if (!tree_list_included(&p, &included))
+        return lacks_files(l, caller->error);
+    p.included = st_buf_str(&included);
+
+    bool would_repeat_setup =
+        l->rules.setup_runs_once && tree_has_had_setup(tree) && tree_setup_is_due(&p);
+    if (would_repeat_setup || may_have_orphans(l, tree, commit) || has_lost_included(&p))
+        return prepare_and_check(run, &p, commit, true);
+
+    bool was_used = is_used(l, tree);
+    struct land_checked checked = prepare_and_check(run, &p, commit, false);
+    if (!was_used || !may_be_fault_of_tree(run, checked.verdict, is_target))
+        return checked;
+
+    ST_TRACE("land: tries %s again in a fresh tree", run->subject);
+    run->subject = land_format(&l->git, "%s, again in a fresh tree", run->subject);
+    return prepare_and_check(run, &p, commit, true);
+}
+
 struct land_checked land_check_scratch(struct lander *l, const strata_landing *task,
-                                       const char *commit, const char *subject)
+                                       const char *commit, const char *subject, bool is_target)
 {
     if (!l->serves_run && !l->has_warned)
         tree_warn_of_borrowing(l->host, &l->trees, &l->rules);
@@ -142,7 +214,7 @@ struct land_checked land_check_scratch(struct lander *l, const strata_landing *t
     struct tree_caller caller = {.goes_on = keep_turn, .arg = l, .git = &git};
 
     announce(&run);
-    struct land_checked checked = prepare_and_check(&run, &caller, commit);
+    struct land_checked checked = check_in_fit_tree(&run, &caller, commit, is_target);
     tree_caller_release(&caller);
     tree_environment_release(&run.environment);
     return checked;

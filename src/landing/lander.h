@@ -86,7 +86,7 @@ void land_check_recall(struct lander *l, const strata_landing *task,
 
 /* Prepares the scratch tree, which shows `commit`, and runs the check there. */
 struct land_checked land_check_scratch(struct lander *l, const strata_landing *task,
-                                       const char *commit, const char *subject);
+                                       const char *commit, const char *subject, bool is_target);
 /* Runs the check in the directory where the task was handed in, as that is. */
 struct land_checked land_check_in_place(struct lander *l, const strata_landing *task);
 

@@ -1,7 +1,7 @@
 /* commit_message.c - see commit_message.h. */
 #include "output/commit_message.h"
 
-#include <ctype.h>
+#include <utf8proc.h>
 
 /* Linters of messages allow a first line of 72 to 100 characters. This leaves room for a prefix such
  * as "refactor: ". Bytes. */
@@ -41,6 +41,24 @@ static struct st_str shortened(struct st_str line)
     return (struct st_str){line.p, size};
 }
 
+/* Bytes that are no UTF-8 stay as they are. */
+static void add_in_lower_case(struct st_buf *out, struct st_str word)
+{
+    while (word.n > 0) {
+        utf8proc_int32_t character;
+        utf8proc_ssize_t size =
+            utf8proc_iterate((const uint8_t *)word.p, (utf8proc_ssize_t)word.n, &character);
+        if (size <= 0) {
+            st_buf_add_str(out, st_take_front(&word, 1));
+            continue;
+        }
+
+        uint8_t lower[4];
+        st_buf_add(out, lower, (size_t)utf8proc_encode_char(utf8proc_tolower(character), lower));
+        st_take_front(&word, (size_t)size);
+    }
+}
+
 /* Conventional Commits, as commitlint checks them, refuse a subject that begins with a capital, ends
  * with a full stop, or is long. A title is usually a sentence, so this makes it fit. */
 static void add_subject(struct st_buf *out, const char *title)
@@ -50,10 +68,9 @@ static void add_subject(struct st_buf *out, const char *title)
         line.n--;
 
     size_t first_word_size = strcspn(line.p, " ");
-    for (size_t i = 0; i < line.n; i++) {
-        unsigned char byte = (unsigned char)line.p[i];
-        st_buf_add_char(out, (char)(i < first_word_size ? tolower(byte) : byte));
-    }
+    add_in_lower_case(out,
+                      st_take_front(&line, first_word_size < line.n ? first_word_size : line.n));
+    st_buf_add_str(out, line);
 }
 
 void commit_message_write(const char *template, const char *task, const char *title,

@@ -18,6 +18,22 @@ const char *run_current_folder(struct host *h, const char *root)
     return is_below ? host_format(h, "%s", folder.p) : "";
 }
 
+/* That file is read from the person's tree, so it works without a commit. `names` is "a, b and 3 more". */
+static const char *without_include_file(struct host *h, const char *names)
+{
+    const char *kept = "";
+    for (struct st_str rest = st_str_of(names); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, ',');
+        const char *text = host_format(h, "%.*s", (int)name.n, name.p);
+        const char *bare = text + (text[0] == ' ');
+        if (strcmp(bare, TREE_INCLUDE_FILE) == 0 || out_ends_with(bare, "/" TREE_INCLUDE_FILE))
+            continue;
+
+        kept = kept[0] != '\0' ? host_format(h, "%s,%s", kept, text) : bare;
+    }
+    return kept;
+}
+
 struct unseen_work run_unseen_work(struct host *h, struct own_tree *t)
 {
     struct unseen_work unseen = {0};
@@ -27,7 +43,11 @@ struct unseen_work run_unseen_work(struct host *h, struct own_tree *t)
             host_format(h, "agents start from %s, which lacks commits of your branch", t->target);
 
     const char *names;
-    if (strata_uncommitted_files(h->s, &names) == STRATA_OK && names[0] != '\0')
+    if (strata_uncommitted_files(h->s, &names) != STRATA_OK)
+        return unseen;
+
+    names = without_include_file(h, names);
+    if (names[0] != '\0')
         unseen.files = host_format(h,
                                    "agents do not see what you have not committed, and a task that "
                                    "changes such a file cannot land: %s",

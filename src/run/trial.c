@@ -20,12 +20,17 @@ void trial_tell(struct trial *t, struct trial_point point)
 
     if (point.result >= TRIAL_FAILED)
         t->failures++;
+    if (point.result == TRIAL_WARNING)
+        t->warnings++;
     t->status = t->show(t, &point);
 }
 
 static int note_task(void *titles, const strata_task *task)
 {
-    if (task->group)
+    enum strata_stage stage = strata_task_stage(task);
+    bool may_start = stage == STRATA_STAGE_READY || stage == STRATA_STAGE_WAITING ||
+                     stage == STRATA_STAGE_DEFERRED;
+    if (task->group || !may_start)
         return STRATA_OK;
     return json_object_set_new(titles, task->id, out_json_text(task->title, strlen(task->title))) ==
                    0
@@ -82,10 +87,11 @@ static int add_rule(struct trial *t, struct trial_rules *rules, const char *task
     return STRATA_OK;
 }
 
-/* The rules borrow from `titles`, which gets those of the ready tasks by their ids. */
+/* The rules borrow from `titles`, which gets those of the tasks that may start, by their ids. */
 static int find_rules(struct trial *t, json_t *titles, struct trial_rules *rules)
 {
     strata_task_query query = work_query(t->settings, NULL);
+    query.view = STRATA_TASKS_UNFINISHED;
     int code = strata_task_each(t->h->s, &query, note_task, titles);
     if (code == STRATA_OK)
         code = add_rule(t, rules, NULL, NULL);
@@ -109,7 +115,8 @@ static void name_untried(struct trial *t, const struct trial_rules *rules)
 {
     const char *set_them = "a person sets them here: strata rules --land BRANCH --check COMMAND";
     if (rules->has_unknown)
-        tell_of_rules(t, TRIAL_FAILED, "this machine lacks parts of a rule of landing", set_them);
+        tell_of_rules(t, TRIAL_FAILED, "this machine lacks parts of a rule of landing",
+                      TREE_RULE_LACKING_HINT);
     else if (rules->has_bare_check)
         tell_of_rules(t, TRIAL_WARNING, "a check without a target is not tried",
                       "to give each task a work tree: strata rules --land BRANCH");
@@ -136,6 +143,7 @@ static struct own_tree tree_of(struct trial *t, const struct trial_rule *rule)
     return (struct own_tree){.s = t->h->s,
                              .trees = &t->trees,
                              .task = "trial",
+                             .is_full = true,
                              .target = rule->parts.rule.target,
                              .caller = {.goes_on = goes_on}};
 }

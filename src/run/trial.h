@@ -4,9 +4,9 @@
  * A trial goes through *points*, such as the budget or the check. It uses one work tree beside those
  * of the tasks (task_tree.h), and there it has
  *
- *     trial          the tree, on a detached HEAD. It exists only during a trial, or after a kill
+ *     trial          the tree, on a branch like a task's. Both exist only during a trial, or after a kill
  *     trial.lock     locked by the one process that uses the tree
- *     trial.passed   one mark on each line, for the files and the rule of a trial that has passed
+ *     trial.passed   one mark on each line, for the files, the hooks and the rule of a trial that has passed
  */
 #ifndef ST_RUN_TRIAL_H
 #define ST_RUN_TRIAL_H
@@ -35,7 +35,7 @@ struct trial_point {
 /* A rule with a target. */
 struct trial_rule {
     struct tree_rules parts;
-    const char *task, *title; /* of a ready task under this rule; borrowed; NULL: there is none */
+    const char *task, *title; /* of an open task under this rule; borrowed; NULL: there is none */
 };
 
 struct trial {
@@ -50,7 +50,7 @@ struct trial {
     /* The caller zeroes the rest. */
     struct task_trees trees;
     const struct trial_rule *rule; /* the one that is being tried, or NULL */
-    size_t failures;
+    size_t failures, warnings;
     bool has_named_borrowing;
     int status; /* not 0: the trial is over, and the run ends with this */
 };

@@ -27,14 +27,37 @@ static const char *units_of(const struct client *client)
     return headless_client_reports(client, COST_TOKENS) ? "tokens" : "requests";
 }
 
+struct unit_search {
+    struct host *h;
+    const char *unit;
+};
+
+static int note_unit(void *arg, const strata_budget *budget)
+{
+    struct unit_search *search = arg;
+    search->unit = host_format(search->h, "%s", budget->unit);
+    return STRATA_OK;
+}
+
+/* "llm, which is in USD". */
+static const char *name_with_unit(struct host *h, const char *name)
+{
+    struct unit_search search = {h, ""};
+    (void)strata_budget_each(h->s, name, note_unit, &search);
+    if (search.unit[0] == '\0')
+        return host_format(h, "%s, which has no unit", name);
+    return host_format(h, "%s, which is in %s", name, search.unit);
+}
+
 static struct trial_point wrong_unit(struct trial *t, const struct work_budget *budget)
 {
     struct host *h = t->h;
     const struct client *client = t->settings->client;
     struct trial_point point = {
         .name = "budget",
-        .text = host_format(h, "%s reports its cost only in %s, so it cannot count against %s",
-                            t->settings->program, units_of(client), budget->name)};
+        .text =
+            host_format(h, "%s reports its cost only in %s, so it cannot count against %s",
+                        t->settings->program, units_of(client), name_with_unit(h, budget->name))};
 
     if (budget->amount_is_fixed) {
         point.result = TRIAL_WARNING;

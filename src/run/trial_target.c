@@ -89,26 +89,6 @@ static const char *git_path(struct trial *t, struct own_tree *tree, const char *
     return status == 0 ? first_line(t, tree) : "";
 }
 
-static bool has_any(const char *git_dir, const char *const *names)
-{
-    for (; *names != NULL; names++)
-        if (st_exists(st_path_in(git_dir, "%s", *names).text))
-            return true;
-    return false;
-}
-
-/* During a rebase, no tree has the branch checked out. */
-static bool is_unfinished(const char *git_dir, const char *branch, bool has_branch)
-{
-    static const char *const merges[] = {"MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD",
-                                         "rebase-apply", NULL};
-    if (has_branch)
-        return has_any(git_dir, merges);
-
-    return st_file_has_line(st_path_in(git_dir, "rebase-merge/head-name").text, branch) ||
-           st_file_has_line(st_path_in(git_dir, "rebase-apply/head-name").text, branch);
-}
-
 static void fail_at_lock(struct trial *t, const char *lock, struct trial_point *point)
 {
     if (!st_exists(lock))
@@ -127,7 +107,7 @@ static void look_at_checkout(struct trial *t, struct own_tree *tree, const char 
         return;
 
     const char *git_dir = first_line(t, tree);
-    if (is_unfinished(git_dir, tree->start, has_branch)) {
+    if (st_git_is_amid_change(git_dir, tree->start, has_branch)) {
         point->result = TRIAL_FAILED;
         point->text =
             host_format(t->h, "a merge or rebase of %s is not finished in %s", tree->target, path);

@@ -1,37 +1,91 @@
 /* trial_tree.c - tries the set-up, the check and the hooks in a fresh work tree. */
 #include "run/trial.h"
 
+#include "markdown/text_scan.h"
 #include "output/commit_message.h"
 #include "run/preflight.h"
 #include "store/system/alloc.h"
+#include "store/system/file_replace.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 /* As for the set-up of a task's tree. */
 #define SETUP_MS_MAX (30ull * 60 * 1000)
 /* Room for many more marks than a trial has rules. Beyond it, the file begins anew. Bytes. */
 #define PASSED_SIZE_MAX 4096
+/* A hook is a short script, or a program that its beginning tells apart. Bytes. */
+#define HOOK_SIZE_MAX 65536
+
+static const char *const commit_hook_names[] = {"pre-commit", "prepare-commit-msg", "commit-msg",
+                                                "post-commit", NULL};
 
 struct trial_tree {
     struct trial *trial;
     struct host *h;
     struct own_tree *tree;
     const struct tree_rules *rules;
+    struct tree_preparation preparation;
     struct tree_environment environment;
 };
 
+/* The folder in which Git looks for hooks, from this work tree. */
+static const char *hooks_folder(struct trial_tree *t, const char *dir)
+{
+    struct tree_caller *caller = &t->tree->caller;
+    if (tree_git(caller, dir, "rev-parse", "--path-format=absolute", "--git-path", "hooks", NULL) !=
+        0)
+        return "/dev/null";
+    return host_format(t->h, "%.*s", (int)strcspn(caller->out.p, "\n"), caller->out.p);
+}
+
 /* --- what has passed -------------------------------------------------------------------------- */
 
-/* NULL: Git has failed. */
+static void add_included(struct trial_tree *t, struct st_buf *inputs)
+{
+    for (struct st_str rest = t->preparation.included; rest.n > 0;) {
+        struct st_pathname file =
+            st_path_in(t->trial->trees.root, "%s", st_take_until(&rest, '\0').p);
+        struct st_file_stamp stamp = st_file_stamp_follow(file.text);
+        st_buf_printf(inputs, "%s %" PRIu64 " %" PRId64 "\n", file.text, stamp.size,
+                      stamp.mtime_ns);
+    }
+}
+
+/* A set-up may write the same hooks again, so their times tell nothing. */
+static void add_hooks(struct trial_tree *t, struct st_buf *inputs)
+{
+    const char *root = t->trial->trees.root;
+    const char *folder = hooks_folder(t, root);
+    for (const char *const *name = commit_hook_names; *name != NULL; name++) {
+        struct st_pathname hook = st_path_in(folder, "%s", *name);
+        size_t size = 0;
+        char *text =
+            st_is_executable(hook.text) ? st_file_read(hook.text, HOOK_SIZE_MAX, &size) : NULL;
+        if (text != NULL)
+            st_buf_printf(inputs, "%s %" PRIx64 "\n", hook.text, st_checksum(text, size));
+        free(text);
+    }
+
+    if (tree_git(&t->tree->caller, root, "config", "--get-regexp", "^hook\\.", NULL) == 0)
+        st_buf_add_str(inputs, st_buf_str(&t->tree->caller.out));
+}
+
+/* Of all that a fresh tree gets, and all that runs there. NULL: Git has failed. */
 static const char *mark_of(struct trial_tree *t)
 {
     const char *files = host_format(t->h, "%s^{tree}", t->tree->start);
     if (tree_git(&t->tree->caller, t->trial->trees.root, "rev-parse", files, NULL) != 0)
         return NULL;
 
-    const char *inputs = host_format(t->h, "%s%" PRIx64 "\n%s", t->tree->caller.out.p,
-                                     tree_rules_mark(t->rules), t->rules->message);
-    return host_format(t->h, "%016" PRIx64, st_checksum(inputs, strlen(inputs)));
+    ST_AUTO(st_buf_release) struct st_buf inputs = st_buf_new();
+    st_buf_printf(&inputs, "%s%" PRIx64 " %" PRIu64 "\n%s\n", t->tree->caller.out.p,
+                  tree_rules_mark(t->rules), t->rules->rule.check_timeout_ms, t->rules->message);
+    add_included(t, &inputs);
+    add_hooks(t, &inputs);
+
+    out_need_memory(!inputs.failed);
+    return host_format(t->h, "%016" PRIx64, st_checksum(inputs.p, inputs.n));
 }
 
 /* The marks only save work. So a failure to write is harmless, and so is the loss of other marks. */
@@ -55,28 +109,12 @@ static void remove_tree(struct own_tree *tree)
     bool (*goes_on)(void *arg) = tree->caller.goes_on;
     tree->caller.goes_on = NULL;
 
+    char branch[sizeof tree->branch + 16];
+    (void)snprintf(branch, sizeof branch, "refs/heads/%s", tree->branch);
+    (void)tree_git(&tree->caller, tree->trees->root, "update-ref", "-d", branch, NULL);
     st_tree_remove(tree->path.text);
     task_tree_forget_if_gone(tree);
     tree->caller.goes_on = goes_on;
-}
-
-/* Git fails if it reads its list of work trees while another process changes that. */
-static bool add_empty_tree(struct own_tree *tree)
-{
-    struct st_pathname list_lock = st_path_in(tree->trees->dir.text, "list-lock");
-    ST_AUTO(st_fd_close) int list = tree_call_lock(&tree->caller, list_lock.text, true);
-    return list >= 0 &&
-           tree_git(&tree->caller, tree->trees->root, "worktree", "add", "-qff", "--no-checkout",
-                    "--detach", tree->path.text, tree->start, NULL) == 0;
-}
-
-static bool check_out(struct own_tree *tree)
-{
-    if (!add_empty_tree(tree))
-        return false;
-
-    tree_before_checkout(tree->path.text, true);
-    return tree_git(&tree->caller, tree->path.text, "checkout", "--quiet", "--force", NULL) == 0;
 }
 
 static void tell_of_trouble(struct trial_tree *t)
@@ -107,6 +145,44 @@ static const char *with_folder_hint(struct trial_tree *t, const char *remedy)
                        (int)word.n, word.p, remedy);
 }
 
+/* NULL: nothing was taken out of the environment. */
+static const char *remedy_of_environment(struct trial_tree *t)
+{
+    const char *names = tree_own_variables(t->h, &t->trial->trees);
+    if (names == NULL || t->rules->setup[0] == '\0')
+        return NULL;
+
+    return host_format(
+        t->h,
+        "what points into your own tree was removed from %s. Let the set-up install "
+        "the tools, and call them by their path in the tree, such as .venv/bin/pytest",
+        names);
+}
+
+/* The set-up has one limit in a task's tree, and the check's before a check. */
+static uint64_t limit_of_setup(const strata_landing_rule *rule)
+{
+    bool is_check_shorter = rule->checks && rule->check_timeout_ms < SETUP_MS_MAX;
+    return is_check_shorter ? rule->check_timeout_ms : SETUP_MS_MAX;
+}
+
+static const char *remedy_of_setup(struct trial_tree *t, const struct trial_point *point)
+{
+    if (point->duration_ms >= SETUP_MS_MAX)
+        return "make it faster; a task's tree gives it no more time";
+    if (point->duration_ms >= limit_of_setup(&t->rules->rule))
+        return "it has the check's time limit, so raise that: strata rules --check-timeout "
+               "DURATION";
+
+    const char *remedy =
+        "mend the cause, or change the command: `strata rules --setup COMMAND`. If "
+        "it needs an ignored file of yours, name that in .worktreeinclude";
+    const char *removed = remedy_of_environment(t);
+    if (removed != NULL)
+        remedy = host_format(t->h, "%s. Also, %s", remedy, removed);
+    return with_folder_hint(t, remedy);
+}
+
 static bool try_setup(void *arg, const char *dir)
 {
     struct trial_tree *t = arg;
@@ -114,13 +190,12 @@ static bool try_setup(void *arg, const char *dir)
                                   .line = t->rules->setup,
                                   .dir = dir,
                                   .environment = t->environment.list,
-                                  .timeout_ms = SETUP_MS_MAX};
+                                  .timeout_ms = limit_of_setup(&t->rules->rule)};
     struct trial_point point = trial_command_run(t->trial, &setup);
 
     point.name = "setup";
     if (point.result != TRIAL_OK)
-        point.remedy = with_folder_hint(t, "a fresh tree has only committed files. Name ignored "
-                                           "ones in .worktreeinclude, or change the set-up");
+        point.remedy = remedy_of_setup(t, &point);
     trial_tell(t->trial, point);
     return point.result == TRIAL_OK;
 }
@@ -129,14 +204,17 @@ static const char *remedy_of_check(struct trial_tree *t, const struct trial_poin
 {
     if (point->duration_ms >= t->rules->rule.check_timeout_ms)
         return "give it more time: strata rules --check-timeout DURATION";
-    if (t->rules->setup[0] != '\0')
-        return with_folder_hint(t,
-                                "commit a fix. If the check passes in your own tree, add what it "
-                                "needs to the set-up, or to .worktreeinclude");
+    if (t->rules->setup[0] == '\0')
+        return with_folder_hint(t, "a fresh tree has only committed files. Install packages with "
+                                   "`strata rules --setup COMMAND`, and name files such as .env in "
+                                   ".worktreeinclude");
 
-    return with_folder_hint(t, "a fresh tree has only committed files. Install packages with "
-                               "`strata rules --setup COMMAND`, and name files such as .env in "
-                               ".worktreeinclude");
+    const char *remedy = "commit a fix. If the check passes in your own tree, add what it needs to "
+                         "the set-up, or to .worktreeinclude";
+    const char *removed = remedy_of_environment(t);
+    if (removed != NULL)
+        remedy = host_format(t->h, "%s. Otherwise, %s", removed, remedy);
+    return with_folder_hint(t, remedy);
 }
 
 static void try_check(struct trial_tree *t, const char *dir)
@@ -156,38 +234,82 @@ static void try_check(struct trial_tree *t, const char *dir)
 
 /* --- the hooks -------------------------------------------------------------------------------- */
 
-/* The folder in which Git looks for hooks, from this work tree. */
-static const char *hooks_folder(struct trial_tree *t, const char *dir)
-{
-    struct tree_caller *caller = &t->tree->caller;
-    if (tree_git(caller, dir, "rev-parse", "--path-format=absolute", "--git-path", "hooks", NULL) !=
-        0)
-        return "/dev/null";
-    return host_format(t->h, "%.*s", (int)strcspn(caller->out.p, "\n"), caller->out.p);
-}
-
 /* Lists of names, such as "pre-commit, commit-msg". */
 struct commit_hooks {
     const char *running, *missing;
 };
 
+/* Since Git 2.54, the configuration can define hooks. An older Git lacks this command. */
+static bool has_hook(struct trial_tree *t, const char *dir, const char *name)
+{
+    if (st_is_executable(st_path_in(hooks_folder(t, dir), "%s", name).text))
+        return true;
+
+    struct tree_caller *caller = &t->tree->caller;
+    return tree_git(caller, dir, "hook", "list", name, NULL) == 0 && caller->out.n > 0;
+}
+
 static struct commit_hooks find_hooks(struct trial_tree *t)
 {
-    static const char *const names[] = {"pre-commit", "prepare-commit-msg", "commit-msg",
-                                        "post-commit"};
-    const char *ours = hooks_folder(t, t->tree->path.text);
-    const char *persons = hooks_folder(t, t->trial->trees.root);
-
     struct commit_hooks hooks = {"", ""};
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        bool runs = st_is_executable(st_path_in(ours, "%s", names[i]).text);
-        if (!runs && !st_is_executable(st_path_in(persons, "%s", names[i]).text))
+    for (const char *const *name = commit_hook_names; *name != NULL; name++) {
+        bool runs = has_hook(t, t->tree->path.text, *name);
+        if (!runs && !has_hook(t, t->trial->trees.root, *name))
             continue;
 
         const char **list = runs ? &hooks.running : &hooks.missing;
-        *list = host_format(t->h, "%s%s%s", *list, (*list)[0] != '\0' ? ", " : "", names[i]);
+        *list = host_format(t->h, "%s%s%s", *list, (*list)[0] != '\0' ? ", " : "", *name);
     }
     return hooks;
+}
+
+struct hook_search {
+    const char *folder;
+    const char *trees; /* the end of their directory's path, which no symbolic link changes */
+    struct st_pathname found;
+};
+
+static int names_trees(void *arg, const char *name)
+{
+    struct hook_search *search = arg;
+    search->found = st_path_in(search->folder, "%s", name);
+
+    char target[ST_PATH_SIZE];
+    if (st_link_read(search->found.text, target) && strstr(target, search->trees) != NULL)
+        return 1;
+    if (!st_is_file(search->found.text))
+        return 0;
+
+    char *text = st_file_read(search->found.text, HOOK_SIZE_MAX, NULL);
+    bool is_named = text != NULL && strstr(text, search->trees) != NULL;
+    free(text);
+    return is_named;
+}
+
+/* All work trees share their hooks. So one that a set-up installs with a full path, as `pre-commit
+ * install` does, makes the person's own commits depend on a tree of ours. */
+static void name_captured_hook(struct trial_tree *t)
+{
+    const struct st_env *env = st_env_posix();
+    const char *folder = hooks_folder(t, t->trial->trees.root);
+    struct hook_search search = {.folder = folder, .trees = strrchr(t->trial->trees.dir.text, '/')};
+
+    const char *captured = "core.hooksPath";
+    if (strstr(folder, search.trees) == NULL) {
+        if (env->list(env->ctx, folder, names_trees, &search) <= 0)
+            return;
+        captured = search.found.text;
+    }
+
+    struct trial_point point = {
+        .name = "hooks",
+        .result = TRIAL_WARNING,
+        .text = host_format(t->h,
+                            "%s points into a work tree of Strata, which will be removed; your own "
+                            "commits may then fail",
+                            captured),
+        .remedy = "let the set-up install no hooks, and install them again from your own tree"};
+    trial_tell(t->trial, point);
 }
 
 static const char *message_of(struct trial_tree *t)
@@ -209,12 +331,8 @@ static bool commit(struct trial_tree *t, const char *message)
     const char *path = t->tree->path.text;
 
     /* If Git knows no name, a job has one of its own too. */
-    if (tree_git(caller, path, "var", "GIT_COMMITTER_IDENT", NULL) != 0) {
-        tree_environment_add(&t->environment, "GIT_AUTHOR_NAME=Strata");
-        tree_environment_add(&t->environment, "GIT_AUTHOR_EMAIL=strata@localhost");
-        tree_environment_add(&t->environment, "GIT_COMMITTER_NAME=Strata");
-        tree_environment_add(&t->environment, "GIT_COMMITTER_EMAIL=strata@localhost");
-    }
+    if (tree_git(caller, path, "var", "GIT_COMMITTER_IDENT", NULL) != 0)
+        tree_environment_add_identity(&t->environment, NULL);
 
     caller->input = st_str_of(message);
     return tree_git(caller, path, "commit", "--quiet", "--allow-empty", "--cleanup=whitespace",
@@ -259,7 +377,7 @@ static void try_hooks(struct trial_tree *t)
 static void try_in_fresh_tree(struct trial_tree *t)
 {
     struct own_tree *tree = t->tree;
-    if (!check_out(tree)) {
+    if (!task_tree_make(tree, "")) {
         tell_of_trouble(t);
         return;
     }
@@ -275,14 +393,8 @@ static void try_in_fresh_tree(struct trial_tree *t)
         return;
     }
 
-    struct tree_preparation preparation = {.caller = &tree->caller,
-                                           .root = t->trial->trees.root,
-                                           .tree = tree->path.text,
-                                           .rules = t->rules,
-                                           .gets_hooks = true,
-                                           .run_setup = try_setup,
-                                           .arg = t};
-    enum tree_prepared prepared = tree_prepare(&preparation);
+    enum tree_prepared prepared = tree_prepare(&t->preparation);
+    name_captured_hook(t);
     if (prepared == TREE_TROUBLE)
         tell_of_trouble(t);
     if (prepared != TREE_PREPARED)
@@ -315,8 +427,22 @@ void trial_in_tree(struct trial *trial, struct own_tree *tree)
         return;
     }
 
-    if (st_exists(tree->path.text))
-        remove_tree(tree);
+    /* A killed trial may have left its tree, or only its branch. */
+    remove_tree(tree);
+
+    t.preparation = (struct tree_preparation){.caller = &tree->caller,
+                                              .root = trial->trees.root,
+                                              .tree = tree->path.text,
+                                              .rules = t.rules,
+                                              .gets_hooks = true,
+                                              .run_setup = try_setup,
+                                              .arg = &t};
+    ST_AUTO(st_buf_release) struct st_buf included = st_buf_new();
+    if (!tree_list_included(&t.preparation, &included)) {
+        tell_of_trouble(&t);
+        return;
+    }
+    t.preparation.included = st_buf_str(&included);
 
     const char *mark = mark_of(&t);
     struct st_pathname passed = task_tree_file(tree, ".passed");

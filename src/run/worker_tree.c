@@ -18,13 +18,10 @@ int work_read_landing(struct worker *w)
 
     const strata_landing_rule *rule = &a->rules.rule;
     if (rule->lands && !rule->known && w->settings->has_trees)
-        return host_error(
-            w->h, STRATA_DENIED,
-            "`strata rules` shows what is missing; a person sets it here: strata rules "
-            "--land BRANCH --check COMMAND",
-            "task %s has to land, but this machine lacks its target or its check, or "
-            "another part of its rule",
-            a->task.id);
+        return host_error(w->h, STRATA_DENIED, TREE_RULE_LACKING_HINT,
+                          "task %s has to land, but this machine lacks its target or its check, or "
+                          "another part of its rule",
+                          a->task.id);
 
     (void)snprintf(a->target, sizeof a->target, "%s", rule->lands ? rule->target : "");
     a->check = rule->checks && rule->known ? rule->check : NULL;
@@ -48,13 +45,8 @@ static void make_environment(struct worker *w)
 {
     struct tree_environment *environment = &w->attempt.environment;
     tree_environment_make(w->h, &w->trees, &w->attempt.rules, environment);
-    if (w->author == NULL)
-        return;
-
-    tree_environment_add(environment, w->author);
-    tree_environment_add(environment, "GIT_AUTHOR_EMAIL=strata@localhost");
-    tree_environment_add(environment, "GIT_COMMITTER_NAME=Strata");
-    tree_environment_add(environment, "GIT_COMMITTER_EMAIL=strata@localhost");
+    if (w->author != NULL)
+        tree_environment_add_identity(environment, w->author);
 }
 
 bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice)

@@ -117,7 +117,7 @@ bool task_tree_make(struct own_tree *t, const char *commit)
     if (!add_empty(t, commit))
         return false;
 
-    tree_before_checkout(t->path.text, false);
+    tree_before_checkout(t->path.text, t->is_full);
     return tree_git(&t->caller, t->path.text, "checkout", "--quiet", "--force", NULL) == 0;
 }
 

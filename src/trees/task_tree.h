@@ -26,6 +26,7 @@ struct own_tree {
     const struct task_trees *trees;
     const char *task, *target;      /* borrowed */
     const struct tree_rules *rules; /* borrowed; only to enter the tree */
+    bool is_full;                   /* it is made with all files, also if the person's is sparse */
     struct tree_caller caller;
     /* Set by task_tree_lock(). */
     bool is_locked;
@@ -58,6 +59,20 @@ struct st_pathname task_tree_file(const struct own_tree *t, const char *ending);
 /* Gets the locked tree ready for an attempt: makes it, brings in what has landed meanwhile, and prepares
  * it. A reviewer sees the work as it was handed in. Appends to `advice` what the agent has to know. */
 bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice);
+
+/* --- task_tree_ready.c ------------------------------------------------------------------------ */
+
+/* What a tree had before it is prepared again, as the keys of objects. Zeroed for a new tree. */
+struct earlier_files {
+    json_t *of_agents; /* ignored, and not from a preparation */
+    json_t *included;
+};
+
+bool task_tree_read_earlier(struct own_tree *t, struct earlier_files *earlier);
+void earlier_files_release(struct earlier_files *earlier);
+/* Writes the file .ready. Call it right after tree_prepare(), whose list it needs. */
+bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earlier,
+                           struct st_str included);
 
 /* --- task_tree_branch.c ----------------------------------------------------------------------- */
 

@@ -3,8 +3,6 @@
 
 #include "markdown/text_scan.h"
 
-#include <errno.h>
-
 #define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
 
 /* Two hashes with SHA-256, each on its line. */
@@ -58,28 +56,41 @@ static bool has_own_commits(const struct own_tree *t)
            1;
 }
 
-/* What the set-up leaves is not the agent's work. So the file .ready lists it, to be left out of
- * commits. */
-static bool prepare(struct own_tree *t, struct st_buf *advice)
+/* TREE_PREPARED: an agent can start. With `may_fail`, it may have to mend the set-up. */
+static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files *earlier,
+                                  bool may_fail, struct st_buf *advice)
 {
     char version[VERSION_SIZE];
     read_version(t, version);
     struct tree_preparation preparation = preparation_of(t, version);
+    ST_AUTO(st_buf_release) struct st_buf included = st_buf_new();
+    if (!tree_list_included(&preparation, &included))
+        return TREE_TROUBLE;
+
+    preparation.included = st_buf_str(&included);
     enum tree_prepared prepared = tree_prepare(&preparation);
+    if (prepared == TREE_TROUBLE)
+        return prepared;
 
     /* If the tree has earlier work, that may have broken the set-up, and only its agent can mend it. */
-    if (prepared == TREE_TROUBLE || (prepared == TREE_SETUP_FAILED && !has_own_commits(t)))
-        return false;
+    if (prepared == TREE_SETUP_FAILED && !(may_fail && has_own_commits(t)))
+        return prepared;
     if (prepared == TREE_SETUP_FAILED)
         st_buf_printf(advice,
                       "This work tree may lack packages. Its set-up is `%s`, and must pass with "
                       "your work. Just now, %s\n",
                       t->rules->setup, t->caller.error);
 
-    struct st_pathname ready = task_tree_file(t, ST_TREE_READY);
-    return st_file_write(ready.text, ST_FILE_OVERWRITE | ST_FILE_FLUSH,
-                         st_buf_str(&t->caller.out)) ||
-           tree_call_fail(&t->caller, "cannot write %s: %s", ready.text, strerror(errno));
+    return task_tree_write_ready(t, earlier, preparation.included) ? TREE_PREPARED : TREE_TROUBLE;
+}
+
+/* The tree is as sparse as the person's, but its commands start in the rule's folder. If Git fails, the
+ * first of them says that the folder is missing. */
+static void check_out_folder(struct own_tree *t)
+{
+    bool may_be_sparse = st_exists(st_git_own_file(t->path.text, "info/sparse-checkout").text);
+    if (may_be_sparse && t->rules->folder[0] != '\0')
+        (void)GIT(t, "sparse-checkout", "add", t->rules->folder);
 }
 
 static bool make_and_prepare(struct own_tree *t, const char *commit, bool is_review,
@@ -87,11 +98,13 @@ static bool make_and_prepare(struct own_tree *t, const char *commit, bool is_rev
 {
     if (!task_tree_make(t, commit))
         return false;
+
+    check_out_folder(t);
     if (t->is_from_target)
         task_tree_note_base(t, "HEAD");
     if (!is_review)
         task_tree_bring_in_target(t);
-    return prepare(t, advice);
+    return prepare(t, &(struct earlier_files){0}, true, advice) == TREE_PREPARED;
 }
 
 /* For a tree whose work is committed: whether its branch has all of it. */
@@ -115,10 +128,19 @@ static bool update_and_prepare(struct own_tree *t, struct st_buf *advice)
     if (t->rules->setup_runs_once)
         return !is_replaceable || make_and_prepare(t, "", false, advice);
 
+    ST_AUTO(earlier_files_release) struct earlier_files earlier = {0};
+    if (!task_tree_read_earlier(t, &earlier))
+        return false;
+
     /* If we are killed during the set-up, its changes would look like the agent's. */
     if (is_replaceable)
         (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
-    return prepare(t, advice);
+    enum tree_prepared prepared = prepare(t, &earlier, !is_replaceable, advice);
+
+    /* A set-up may fail only because it has run here before. */
+    if (prepared == TREE_SETUP_FAILED && is_replaceable)
+        return make_and_prepare(t, "", false, advice);
+    return prepared == TREE_PREPARED;
 }
 
 /* --- entering --------------------------------------------------------------------------------- */

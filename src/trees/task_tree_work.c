@@ -1,6 +1,7 @@
 /* task_tree_work.c - committing the work in a task's tree; see task_tree.h. */
 #include "trees/task_tree.h"
 
+#include "git/git_included.h"
 #include "store/system/alloc.h"
 #include "store/system/file_replace.h"
 
@@ -209,6 +210,10 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
     if (needs_one_commit(t, &work, linear) &&
         (GIT(t, "reset", "--quiet", "--soft", start) != 0 || !commit_changes(t, message)))
         return false;
+
+    struct st_git git = tree_git_in(&t->caller, t->path.text);
+    if (st_git_refuse_included(&git, t->path.text, "HEAD", t->start) != ST_OK)
+        return tree_git_failed(&t->caller);
 
     if (GIT(t, "diff", "--raw", "-z", "--no-renames", "--ignore-submodules=none", start, "HEAD",
             "--") != 0)

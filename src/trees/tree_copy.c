@@ -11,7 +11,6 @@
 
 #include <errno.h>
 
-#define INCLUDE_FILE ".worktreeinclude"
 /* Names for one call of cp: far below the limit of any system for arguments. */
 #define BATCH_MAX 64
 
@@ -54,16 +53,11 @@ static bool leads_through_link(const struct tree_preparation *p, const char *nam
     return false;
 }
 
-/* Copies what the last call of Git has listed. Each name ends with a NUL. Git sorts them, so most files
- * of a directory share a call. */
-static bool copy_listed(const struct tree_preparation *p, bool *copied)
+/* Each name ends with a NUL. Git sorts them, so most files of a directory share a call. */
+static bool copy_listed(const struct tree_preparation *p, struct st_str names, bool *copied)
 {
-    ST_AUTO(st_buf_release) struct st_buf list = {.alloc = st_alloc_libc()};
-    st_buf_add_str(&list, st_buf_str(&p->caller->out));
-    out_need_memory(!list.failed);
-
     struct batch b = {.count = 0};
-    for (struct st_str names = st_buf_str(&list); names.n > 0;) {
+    while (names.n > 0) {
         struct st_str name = st_take_until(&names, '\0');
         bool is_repository = name.n == 0 || name.p[name.n - 1] == '/';
         if (is_repository || has_copy(p, name.p) || leads_through_link(p, name.p))
@@ -86,14 +80,15 @@ static bool copy_listed(const struct tree_preparation *p, bool *copied)
 }
 
 /* The patterns of the file in `folder` are relative to that folder. */
-static bool copy_included_of(const struct tree_preparation *p, const char *folder, bool *copied)
+static bool list_included_of(const struct tree_preparation *p, const char *folder,
+                             struct st_buf *included)
 {
     struct st_pathname dir = st_path_in(p->root, "%s", folder);
-    if (!st_is_file(st_path_in(dir.text, INCLUDE_FILE).text))
+    if (!st_is_file(st_path_in(dir.text, TREE_INCLUDE_FILE).text))
         return true;
 
-    const char *patterns = folder[0] != '\0' ? "--exclude-per-directory=" INCLUDE_FILE
-                                             : "--exclude-from=" INCLUDE_FILE;
+    const char *patterns = folder[0] != '\0' ? "--exclude-per-directory=" TREE_INCLUDE_FILE
+                                             : "--exclude-from=" TREE_INCLUDE_FILE;
     if (tree_git(p->caller, dir.text, "ls-files", "-z", "--full-name", "--others", "--ignored",
                  patterns, NULL) != 0)
         return false;
@@ -107,14 +102,36 @@ static bool copy_included_of(const struct tree_preparation *p, const char *folde
                           "--stdin", NULL);
     if (status != 0)
         return status == 1; /* none is ignored */
-    return copy_listed(p, copied);
+
+    st_buf_add_str(included, st_buf_str(&p->caller->out));
+    out_need_memory(!included->failed);
+    return true;
+}
+
+bool tree_list_included(const struct tree_preparation *p, struct st_buf *names)
+{
+    const char *folder = p->rules->folder;
+    return list_included_of(p, "", names) &&
+           (folder[0] == '\0' || list_included_of(p, folder, names));
+}
+
+void tree_name_set_add(json_t *set, const char *name)
+{
+    out_need_memory(json_object_set_new_nocheck(set, name, json_true()) == 0);
+}
+
+json_t *tree_name_set(struct st_str names)
+{
+    json_t *set = json_object();
+    out_need_memory(set != NULL);
+    while (names.n > 0)
+        tree_name_set_add(set, st_take_until(&names, '\0').p);
+    return set;
 }
 
 bool tree_copy_included(const struct tree_preparation *p, bool *copied)
 {
-    const char *folder = p->rules->folder;
-    return copy_included_of(p, "", copied) &&
-           (folder[0] == '\0' || copy_included_of(p, folder, copied));
+    return copy_listed(p, p->included, copied);
 }
 
 /* Git looks for a relative core.hooksPath in each work tree. husky names a folder that Git ignores, so a
@@ -132,7 +149,12 @@ bool tree_copy_hooks(const struct tree_preparation *p, bool *copied)
     if (!is_in_tree || strcmp(folder, ".") == 0)
         return true;
 
-    return tree_git(p->caller, p->root, "--literal-pathspecs", "ls-files", "-z", "--others", "--",
-                    folder, NULL) == 0 &&
-           copy_listed(p, copied);
+    if (tree_git(p->caller, p->root, "--literal-pathspecs", "ls-files", "-z", "--others", "--",
+                 folder, NULL) != 0)
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf names = {.alloc = st_alloc_libc()};
+    st_buf_add_str(&names, st_buf_str(&p->caller->out));
+    out_need_memory(!names.failed);
+    return copy_listed(p, st_buf_str(&names), copied);
 }

@@ -16,37 +16,20 @@
 #define INSTALL_FILE_SIZE_MAX 65536
 
 /* These tell tools where code is. Other variables may name a file of the person's on purpose. */
-static const char *const search_variables[] = {"PATH",
-                                               "VIRTUAL_ENV",
-                                               "CONDA_PREFIX",
-                                               "PYTHONPATH",
-                                               "PYTHONHOME",
-                                               "MYPYPATH",
-                                               "UV_PROJECT_ENVIRONMENT",
-                                               "UV_PROJECT",
-                                               "NODE_PATH",
-                                               "INIT_CWD",
-                                               "npm_config_local_prefix",
-                                               "npm_package_json",
-                                               "GOPATH",
-                                               "GOWORK",
-                                               "CARGO_TARGET_DIR",
-                                               "CLASSPATH",
-                                               "PERL5LIB",
-                                               "RUBYLIB",
-                                               "GEM_HOME",
-                                               "GEM_PATH",
-                                               "BUNDLE_GEMFILE",
-                                               "BUNDLE_PATH",
-                                               "LD_LIBRARY_PATH",
-                                               "DYLD_LIBRARY_PATH",
-                                               "LIBRARY_PATH",
-                                               "CPATH",
-                                               "C_INCLUDE_PATH",
-                                               "CPLUS_INCLUDE_PATH",
-                                               "PKG_CONFIG_PATH",
-                                               "CMAKE_PREFIX_PATH",
-                                               NULL};
+/* clang-format off */
+static const char *const search_variables[] = {
+    "PATH", "VIRTUAL_ENV", "CONDA_PREFIX", "PYTHONPATH", "PYTHONHOME", "PYTHONUSERBASE", "MYPYPATH",
+    "UV_PROJECT_ENVIRONMENT", "UV_PROJECT", "PIPENV_PIPFILE", "PIXI_PROJECT_MANIFEST",
+    "NODE_PATH", "INIT_CWD", "npm_config_local_prefix", "npm_package_json",
+    "GOPATH", "GOWORK", "GOBIN", "CARGO_TARGET_DIR", "CLASSPATH", "PERL5LIB", "PERLLIB",
+    "RUBYLIB", "GEM_HOME", "GEM_PATH", "BUNDLE_GEMFILE", "BUNDLE_PATH",
+    "R_LIBS", "R_LIBS_USER", "R_LIBS_SITE", "LUA_PATH", "LUA_CPATH",
+    "JULIA_PROJECT", "JULIA_LOAD_PATH", "JULIA_DEPOT_PATH", "ERL_LIBS", "MIX_BUILD_PATH", "MIX_DEPS_PATH",
+    "OCAMLPATH", "CAML_LD_LIBRARY_PATH", "GHC_PACKAGE_PATH", "GUILE_LOAD_PATH", "COMPOSER_VENDOR_DIR",
+    "LD_LIBRARY_PATH", "DYLD_LIBRARY_PATH", "DYLD_FALLBACK_LIBRARY_PATH", "DYLD_FRAMEWORK_PATH",
+    "LIBRARY_PATH", "CPATH", "C_INCLUDE_PATH", "CPLUS_INCLUDE_PATH", "PKG_CONFIG_PATH",
+    "CMAKE_PREFIX_PATH", "CMAKE_INCLUDE_PATH", "CMAKE_LIBRARY_PATH", "AMENT_PREFIX_PATH", NULL};
+/* clang-format on */
 
 /* The directories that have the person's code, without symbolic links. */
 struct own_places {
@@ -95,17 +78,35 @@ static int has_editable_install(void *arg, const char *name)
     return env->list(env->ctx, packages.dir.text, names_root, &packages) > 0;
 }
 
-static void find_venv(struct own_places *places, const char *variable)
+static bool installs_root(const char *venv, const char *root)
 {
     const struct st_env *env = st_env_posix();
+    struct install_search lib = {root, st_path_in(venv, "lib")};
+    return env->list(env->ctx, lib.dir.text, has_editable_install, &lib) > 0;
+}
+
+static void find_venv(struct own_places *places, const char *variable)
+{
     const char *venv = getenv(variable);
     if (venv == NULL || venv[0] != '/' || places->venv[0] != '\0')
         return;
 
-    struct install_search lib = {places->root, st_path_in(venv, "lib")};
-    bool has_root = env->list(env->ctx, lib.dir.text, has_editable_install, &lib) > 0;
-    if (has_root && !st_real_path(venv, places->venv))
+    if (installs_root(venv, places->root) && !st_real_path(venv, places->venv))
         places->venv[0] = '\0';
+}
+
+/* No variable names a venv that is only on the PATH. So we look for the nearest one around `path`. */
+static bool is_in_venv_of_root(const char *path, const char *root)
+{
+    char dir[ST_PATH_SIZE];
+    (void)snprintf(dir, sizeof dir, "%s", path);
+    for (char *end = dir + strlen(dir); end != NULL && end > dir; end = strrchr(dir, '/')) {
+        *end = '\0';
+        if (st_exists(st_path_in(dir, "pyvenv.cfg").text) ||
+            st_exists(st_path_in(dir, "conda-meta").text))
+            return installs_root(dir, root);
+    }
+    return false;
 }
 
 /* --- variables that point there --------------------------------------------------------------- */
@@ -141,25 +142,47 @@ static bool is_own(const struct own_places *places, struct st_str entry)
 
     const char *resolved = st_real_path(path, real) ? real : path;
     return is_below(path, places->root) || is_below(resolved, places->root) ||
-           is_below(resolved, places->venv);
+           is_below(resolved, places->venv) || is_in_venv_of_root(resolved, places->root);
 }
 
 /* Appends the other entries of the variable to `kept`. Returns whether it has any of the person's. */
 static bool filter_variable(const struct own_places *places, const char *name, struct st_buf *kept)
 {
+    char separator = st_text_starts(st_str_of(name), "LUA_") ? ';' : ':';
+    struct st_str value = st_str_of(getenv(name));
     bool has_own = false;
-    for (struct st_str rest = st_str_of(getenv(name)); rest.n > 0;) {
-        struct st_str entry = st_take_until(&rest, ':');
+    for (struct st_str rest = value; rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, separator);
         if (is_own(places, entry)) {
             has_own = true;
             continue;
         }
 
         if (kept->n > 0)
-            st_buf_add_char(kept, ':');
+            st_buf_add_char(kept, separator);
         st_buf_add_str(kept, entry);
     }
+
+    /* An empty entry at the end often stands for the tool's own list. */
+    if (kept->n > 0 && value.p[value.n - 1] == separator)
+        st_buf_add_char(kept, separator);
     return has_own;
+}
+
+const char *tree_own_variables(struct host *h, const struct task_trees *trees)
+{
+    struct own_places places;
+    find_places(trees, &places);
+    if (trees_are_inside(trees, places.root))
+        return NULL;
+
+    const char *names = NULL;
+    for (const char *const *name = search_variables; *name != NULL; name++) {
+        ST_AUTO(st_buf_release) struct st_buf kept = {.alloc = st_alloc_libc()};
+        if (filter_variable(&places, *name, &kept))
+            names = names != NULL ? host_format(h, "%s, %s", names, *name) : *name;
+    }
+    return names;
 }
 
 const char *tree_borrowing(struct host *h, const struct task_trees *trees,
@@ -176,12 +199,7 @@ const char *tree_borrowing(struct host *h, const struct task_trees *trees,
     if (rules->setup[0] != '\0')
         return NULL;
 
-    const char *names = NULL;
-    for (const char *const *name = search_variables; *name != NULL; name++) {
-        ST_AUTO(st_buf_release) struct st_buf kept = {.alloc = st_alloc_libc()};
-        if (filter_variable(&places, *name, &kept))
-            names = names != NULL ? host_format(h, "%s, %s", names, *name) : *name;
-    }
+    const char *names = tree_own_variables(h, trees);
     if (names == NULL)
         return NULL;
 
@@ -209,6 +227,13 @@ void tree_environment_add(struct tree_environment *environment, const char *sett
     ST_ASSERT(environment->count < TREE_VARIABLES_MAX);
     environment->list[environment->count++] = setting;
     environment->list[environment->count] = NULL;
+}
+
+void tree_environment_add_identity(struct tree_environment *environment, const char *author)
+{
+    tree_environment_add(environment, author != NULL ? author : st_git_fallback_identity[0]);
+    for (size_t i = 1; st_git_fallback_identity[i] != NULL; i++)
+        tree_environment_add(environment, st_git_fallback_identity[i]);
 }
 
 /* An empty value removes the variable. */

@@ -136,8 +136,9 @@ static bool restore_committed_files(const struct tree_preparation *p)
 
 enum tree_prepared tree_prepare(const struct tree_preparation *p)
 {
+    ST_AUTO(st_buf_release) struct st_buf conflicts = st_buf_new();
     bool has_written = false;
-    if (!tree_copy_included(p, &has_written) ||
+    if (!tree_conflicts_save(p, &conflicts) || !tree_copy_included(p, &has_written) ||
         (p->gets_hooks && !tree_copy_hooks(p, &has_written)))
         return TREE_TROUBLE;
 
@@ -154,7 +155,7 @@ enum tree_prepared tree_prepare(const struct tree_preparation *p)
     if (sets_up && !run_setup(p))
         memcpy(failure, p->caller->error, sizeof failure);
 
-    if (!restore_committed_files(p) ||
+    if (!restore_committed_files(p) || !tree_conflicts_restore(p, st_buf_str(&conflicts)) ||
         tree_git(p->caller, p->tree, "ls-files", "-z", "--others", "--exclude-standard", NULL) != 0)
         return TREE_TROUBLE;
 

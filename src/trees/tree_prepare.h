@@ -32,6 +32,12 @@ struct tree_rules {
     struct st_arena texts;
 };
 
+#define TREE_RULE_LACKING_HINT                                                                     \
+    "`strata rules` shows what is missing. A person gives each part on this machine: strata "      \
+    "rules "                                                                                       \
+    "--land BRANCH --check COMMAND, with --setup, --setup-when, --folder and --message if the "    \
+    "rule has them"
+
 /* Replaces *rules, which is zeroed or was read before. `task` NULL: the workspace's. `run_setup` is the
  * value of `run --setup`, or NULL; it takes the place of the rule's. Returns a code. */
 int tree_rules_read(strata *s, const char *task, const char *run_setup, struct tree_rules *rules);
@@ -52,7 +58,8 @@ struct tree_preparation {
     struct tree_caller *caller;
     const char *root, *tree;
     const struct tree_rules *rules;
-    bool gets_hooks; /* commits will be made there */
+    struct st_str included; /* from tree_list_included() */
+    bool gets_hooks;        /* commits will be made there */
     /* Without rules->setup_when, the set-up runs again if this text differs. NULL: it always does. */
     const char *version;
     /* Runs rules->setup in `dir`, and returns whether it has passed. NULL: `caller` runs it. */
@@ -69,20 +76,35 @@ bool tree_has_had_setup(const char *tree);
 void tree_setup_forget(const char *tree);
 
 /* Copies the ignored files that the tree needs, and runs the set-up if it is due. The tree must have no
- * uncommitted work, because changes to committed files are undone; an open merge stays. Unless there is
+ * uncommitted work, because changes to committed files are undone; an open merge stays as it is. Unless there is
  * trouble, caller->out then lists the new files that Git does not ignore, each with a NUL behind it.
  * caller->error has the reason of a failure. */
 enum tree_prepared tree_prepare(const struct tree_preparation *p);
 
 /* --- tree_copy.c ------------------------------------------------------------------------------ */
 
+#define TREE_INCLUDE_FILE ".worktreeinclude"
+
+/* Appends the person's files that .worktreeinclude names, each with a NUL behind it. Needs no tree. */
+bool tree_list_included(const struct tree_preparation *p, struct st_buf *names);
+
+/* Such a list, as the keys of a new object. */
+json_t *tree_name_set(struct st_str names);
+void tree_name_set_add(json_t *set, const char *name);
+
 /* Both copy from the person's tree, and set *copied if they have copied a file. */
 bool tree_copy_included(const struct tree_preparation *p, bool *copied);
 bool tree_copy_hooks(const struct tree_preparation *p, bool *copied);
 
+/* --- tree_conflicts.c ------------------------------------------------------------------------- */
+
+/* `names` is empty, and gets the files that are in conflict. */
+bool tree_conflicts_save(const struct tree_preparation *p, struct st_buf *names);
+bool tree_conflicts_restore(const struct tree_preparation *p, struct st_str names);
+
 /* --- tree_environment.c ----------------------------------------------------------------------- */
 
-#define TREE_VARIABLES_MAX 48
+#define TREE_VARIABLES_MAX 80
 
 /* For all that runs in a tree; see st_process.environment. */
 struct tree_environment {
@@ -97,8 +119,13 @@ void tree_environment_make(struct host *h, const struct task_trees *trees,
                            const struct tree_rules *rules, struct tree_environment *environment);
 /* The setting is borrowed. */
 void tree_environment_add(struct tree_environment *environment, const char *setting);
+/* For a Git that knows no name. `author` is "GIT_AUTHOR_NAME=...", and is borrowed; NULL: Strata. */
+void tree_environment_add_identity(struct tree_environment *environment, const char *author);
 void tree_environment_release(struct tree_environment *environment);
 
+/* The search paths from which a rule with a set-up removes entries: "PATH,
+ * VIRTUAL_ENV", or NULL. See host_format(). */
+const char *tree_own_variables(struct host *h, const struct task_trees *trees);
 /* Says how commands in a tree would reach the person's files, and what to do. NULL: they would not.
  * See host_format(). */
 const char *tree_borrowing(struct host *h, const struct task_trees *trees,

@@ -52,7 +52,7 @@ has_no_rule() {
 
 @test "a no and the end of input set nothing, and run nothing" {
     project Makefile "$MAKEFILE"
-    proposes "make test"
+    proposes "make test" "If you say no, all jobs share this directory"
     person 0 run -- "$TOP/agent"
     [[ $output == *"[y/N]"*"all jobs share this directory"* ]]
     has_no_rule
@@ -92,6 +92,16 @@ has_no_rule() {
     proposes "yarn install --frozen-lockfile" "yarn test"
     project pnpm-lock.yaml ''
     proposes "pnpm install --frozen-lockfile" "pnpm test"
+}
+
+@test "Node: a package of a workspace gets the workspace's tool, unless it has its own lock file" {
+    project packages/a/package.json "$PACKAGE" package.json '{"workspaces": ["packages/*"]}' package-lock.json '{}'
+    cd packages/a
+    proposes "--folder  packages/a" "npm ci --include-workspace-root"
+    project ../../pnpm-workspace.yaml 'packages: ["packages/*"]' ../../pnpm-lock.yaml ''
+    proposes "--folder  packages/a" "pnpm install --frozen-lockfile"
+    project yarn.lock ''
+    proposes "yarn install"
 }
 
 @test "Python: a venv of the tree's own, or uv" {

@@ -53,6 +53,7 @@ with_remote() {
 
 has_no_trial_tree() {
     same "$(git worktree list --porcelain | grep -c '^worktree ')" 1
+    same "$(git branch --list 'strata/*')" ""
     same "$(find "$HOME/.local/state/strata/trees" -name trial)" ""
 }
 
@@ -84,6 +85,7 @@ has_no_trial_tree() {
 
     try 1 run codex --try --json --budget llm
     point budget failed "only in tokens"
+    point budget failed "llm, which is in USD"
     try 1 run codex --try --json --budget euros --rate 0.9
     try 1 run claude --try --json --budget euros
     point budget failed --rate
@@ -131,6 +133,7 @@ has_no_trial_tree() {
     person 0 rules --setup 'echo no network; exit 3' --check 'touch "$TOP/checked"'
     trial 1
     point setup failed "no network"
+    json '.data.points[] | select(.point == "setup") | .remedy | startswith("mend the cause")'
     [ ! -e "$TOP/checked" ]
     trial 0 --setup true
 }
@@ -140,6 +143,8 @@ has_no_trial_tree() {
     mkdir src
     trial 0
     point setup warning PYTHONPATH
+    night 0 --try
+    [[ $output == *"The run would work, but read the warning above." ]]
     night 0
     [[ $stderr == *"warning: "*PYTHONPATH* ]]
     try 0 work --trees --wait 0s --agent ann -- "$TOP/agent"
@@ -147,6 +152,10 @@ has_no_trial_tree() {
 
     person 0 rules --setup true --check 'test -z "$PYTHONPATH"'
     trial 0
+    person 0 rules --check 'test -n "$PYTHONPATH"'
+    trial 1
+    point check failed "was removed from PYTHONPATH"
+    point check failed .venv/bin/
 }
 
 @test "a folder that the target lacks" {
@@ -170,6 +179,12 @@ has_no_trial_tree() {
     person 0 rules --check 'sleep 600' --check-timeout 1s
     trial 1
     point check failed --check-timeout
+}
+
+@test "the set-up has the check's time limit too" {
+    person 0 rules --setup 'sleep 600' --check-timeout 1s
+    trial 1
+    point setup failed --check-timeout
 }
 
 @test "what a check leaves running is ended" {
@@ -206,6 +221,45 @@ has_no_trial_tree() {
     trial 1
     same "$(paste -sd, "$TOP/checks")" all,docs
     trial 0 --channel code
+}
+
+@test "the rule of a task that waits for another is tried" {
+    person 0 rules --channel docs --setup false
+    strata add later --channel docs --after 1
+    trial 1
+    point setup failed false
+}
+
+@test "an uncommitted .worktreeinclude works, so it is not named as unseen" {
+    echo .env >.worktreeinclude
+    trial 0
+    json 'all(.data.points[]; .result == "ok")'
+    touch .a z
+    trial 0
+    point target warning "cannot land: .a, z"
+}
+
+@test "hooks run on a branch, as in a task's tree" {
+    hook .git/hooks/pre-commit 'branch=$(git symbolic-ref --short HEAD) && [ "$branch" != main ]'
+    trial 0
+    has_no_trial_tree
+}
+
+@test "hooks from Git's configuration are named" {
+    git config hook.lint.event pre-commit
+    git config hook.lint.command true
+    git hook list pre-commit || skip "needs Git 2.54"
+    trial 0
+    point hooks ok "pre-commit will run"
+}
+
+@test "a set-up that points the person's hooks into Strata's tree is a warning" {
+    mkdir -p .git/hooks
+    trial 0 --setup 'echo "$PWD/tool" >"$(git rev-parse --git-path hooks)/pre-push"'
+    point hooks warning "pre-push points into a work tree of Strata"
+    rm .git/hooks/pre-push
+    trial 0 --setup 'git config core.hooksPath "$PWD/.hooks"'
+    point hooks warning "core.hooksPath points into"
 }
 
 @test "hooks judge the message for a real title" {
@@ -341,6 +395,25 @@ has_no_trial_tree() {
     add_tasks 1
     night 0
     checks_are 4
+}
+
+@test "a run tries again after a change of an included file or a hook" {
+    echo .env | tee .gitignore >.worktreeinclude
+    commit_all
+    touch .env
+    person 0 rules --check 'test -e .env'
+    agent '$S done "$T" --no-code'
+    trial 0
+    rm .env
+    night 0
+    [[ $stderr == *"warning: the check"* ]]
+
+    touch .env
+    add_tasks 1
+    trial 0
+    hook .git/hooks/commit-msg false
+    night 0
+    [[ $stderr == *"warning: a commit with the message"* ]]
 }
 
 @test "a failed trial takes back an earlier pass" {

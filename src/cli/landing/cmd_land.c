@@ -3,6 +3,7 @@
 #include "cli/files/git_driver_setup.h"
 #include "host/retrying.h"
 #include "landing/landing.h"
+#include "trees/tree_prepare.h"
 
 static const struct cli_option opt_follow = {"--follow", 'f', NULL,
                                              "keep running, and land each task as it comes", 0};
@@ -67,10 +68,9 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
                          "%s cannot land: the remote refuses the push to %s", left.text,
                          summary->target);
     case LAND_UNKNOWN:
-        return cli_error(c, STRATA_DENIED,
-                         "a person gives them on this machine: strata rules --land BRANCH --check "
-                         "COMMAND",
-                         "%s cannot land here: this machine lacks the target or the check",
+        return cli_error(c, STRATA_DENIED, TREE_RULE_LACKING_HINT,
+                         "%s cannot land here: this machine lacks the target or the check, or "
+                         "another part of the rule",
                          left.text);
     default:
         return cli_error(c, STRATA_UNAVAILABLE, "see: strata pending",

@@ -13,7 +13,8 @@ struct project {
     struct cli *c;
     struct tree_caller caller;
     const char *root;
-    const char *folder; /* "" or "packages/web" */
+    const char *folder;    /* "" or "packages/web" */
+    const char *workspace; /* the folder above whose lock file serves it; NULL: none */
 };
 
 /* Whether a committed file that fits the glob has a line that fits the regular expression. */
@@ -26,12 +27,69 @@ static bool has_line(struct project *p, const char *glob, const char *expression
 }
 
 /* Leaves its text in p->caller.out. */
-static bool has_file(struct project *p, const char *name)
+static bool has_file_in(struct project *p, const char *folder, const char *name)
 {
-    const char *slash = p->folder[0] != '\0' ? "/" : "";
-    const char *object = cli_format(p->c, "HEAD:%s%s%s", p->folder, slash, name);
+    const char *slash = folder[0] != '\0' ? "/" : "";
+    const char *object = cli_format(p->c, "HEAD:%s%s%s", folder, slash, name);
     return tree_git(&p->caller, p->root, "cat-file", "blob", object, NULL) == 0;
 }
+
+static bool has_file(struct project *p, const char *name)
+{
+    return has_file_in(p, p->folder, name);
+}
+
+/* --- a package of a workspace ----------------------------------------------------------------- */
+
+/* A workspace has these once, at its top. */
+static const char *const shared_files[] = {"pnpm-lock.yaml",
+                                           "pnpm-workspace.yaml",
+                                           ".yarnrc.yml",
+                                           "yarn.lock",
+                                           "package-lock.json",
+                                           "uv.lock",
+                                           NULL};
+
+static bool is_workspace(struct project *p, const char *folder)
+{
+    if (has_file_in(p, folder, "pnpm-workspace.yaml"))
+        return true;
+    if (has_file_in(p, folder, "package.json") && strstr(p->caller.out.p, "\"workspaces\"") != NULL)
+        return true;
+    return has_file_in(p, folder, "pyproject.toml") &&
+           strstr(p->caller.out.p, "[tool.uv.workspace]") != NULL;
+}
+
+static const char *find_workspace(struct project *p)
+{
+    for (const char *const *name = shared_files; *name != NULL; name++)
+        if (has_file(p, *name))
+            return NULL;
+
+    for (const char *folder = p->folder; folder[0] != '\0';) {
+        const char *slash = strrchr(folder, '/');
+        folder = cli_format(p->c, "%.*s", slash != NULL ? (int)(slash - folder) : 0, folder);
+        if (is_workspace(p, folder))
+            return folder;
+    }
+    return NULL;
+}
+
+static const char *folder_of(const struct project *p, const char *file)
+{
+    for (const char *const *name = shared_files; p->workspace != NULL && *name != NULL; name++)
+        if (strcmp(*name, file) == 0)
+            return p->workspace;
+    return p->folder;
+}
+
+/* In one package, npm would leave out the tools that the top names for all. */
+static const char *npm_arguments(struct project *p)
+{
+    return p->workspace != NULL ? " --include-workspace-root" : "";
+}
+
+/* --- the kinds of project --------------------------------------------------------------------- */
 
 /* `npm init` writes a script that only fails. */
 static bool has_test_script(struct project *p)
@@ -101,8 +159,8 @@ static const struct project_kind {
     {"pnpm-workspace.yaml", has_test_script, "pnpm install --no-lockfile", "pnpm test", NULL},
     {".yarnrc.yml", has_test_script, "yarn install", "yarn test", NULL},
     {"yarn.lock", has_test_script, "yarn install --frozen-lockfile", "yarn test", NULL},
-    {"package-lock.json", has_test_script, "npm ci", "npm test", NULL},
-    {"package.json", has_test_script, "npm install --no-package-lock", "npm test", NULL},
+    {"package-lock.json", has_test_script, "npm ci", "npm test", npm_arguments},
+    {"package.json", has_test_script, "npm install --no-package-lock", "npm test", npm_arguments},
     {"uv.lock", has_pytest, "uv sync --all-extras", "uv run --with pytest python -m pytest", NULL},
     {"Cargo.toml", NULL, "cargo fetch", "cargo test --workspace", NULL},
     {"go.mod", NULL, "go mod download", "go test ./...", NULL},
@@ -117,8 +175,9 @@ static const struct project_kind {
 
 static const struct project_kind *kind_of(struct project *p)
 {
+    p->workspace = find_workspace(p);
     for (const struct project_kind *k = kinds; k < kinds + sizeof kinds / sizeof *kinds; k++) {
-        bool has_its_file = k->file == NULL || has_file(p, k->file);
+        bool has_its_file = k->file == NULL || has_file_in(p, folder_of(p, k->file), k->file);
         if (has_its_file && (k->has_tests == NULL || k->has_tests(p)))
             return k;
     }
@@ -214,6 +273,8 @@ int run_propose_rule(struct cli *c, const struct work_settings *settings)
         rule.setup = settings->setup;
 
     show_rule(&rule);
+    say_line(stderr,
+             "If you say no, all jobs share this directory, and nothing is checked or committed.");
     say_put(stderr, "Set this rule?");
     if (cli_confirm_in_time() != CLI_ANSWER_YES)
         return 0;

@@ -93,6 +93,17 @@ static int show_if_wrong(struct trial *t, const struct trial_point *point)
     return 0;
 }
 
+static void print_conclusion(const struct trial *t)
+{
+    if (t->failures > 0)
+        say_line(stdout, "The run would not work.");
+    else if (t->warnings > 0)
+        say_line(stdout, "The run would work, but read the %s above.",
+                 t->warnings == 1 ? "warning" : "warnings");
+    else
+        say_line(stdout, "The run would work.");
+}
+
 int run_try(struct cli *c, const struct work_settings *settings)
 {
     json_t *points = cli_array(c);
@@ -111,7 +122,7 @@ int run_try(struct cli *c, const struct work_settings *settings)
     if (c->json)
         status = cli_pack(c, "{s:b,s:O}", "would_work", would_work, "points", points);
     else if (!c->quiet)
-        say_line(stdout, "The run would %s.", would_work ? "work" : "not work");
+        print_conclusion(&t);
 
     if (status != 0)
         return status;

@@ -7,6 +7,7 @@
 #include "lib/landing/landing_state.h"
 
 #include "git/git_changes.h"
+#include "git/git_included.h"
 #include "git/git_target.h"
 #include "git/git_task_tree.h"
 #include "git/git_tree.h"
@@ -153,6 +154,9 @@ static bool has_nothing_new(strata *s, struct hand_in *h)
 
 static int pin(strata *s, struct hand_in *h)
 {
+    if (st_git_refuse_included(&h->tree.git, h->tree.root, h->tree.head, h->place.ref) != ST_OK)
+        return st_lib_fault(s, &h->tree.fault);
+
     char name[sizeof STRATA_LANDING_PINS + ST_OBJECT_ID_SIZE];
     snprintf(name, sizeof name, STRATA_LANDING_PINS "%s", h->tree.head);
     if (!succeeds(h, (const char *const[]){"update-ref", name, h->tree.head, NULL}))
