@@ -134,6 +134,18 @@ static bool read_staged(struct own_tree *t, char hash[HASH_LINE_SIZE])
     return true;
 }
 
+/* A report shows only the first line of a reason, but a hook says its cause last. */
+static bool fail_by_refusal(struct own_tree *t, const char *words)
+{
+    const char *last_break = strrchr(words, '\n');
+    if (last_break == NULL)
+        return tree_call_fail(&t->caller, "Git or one of its hooks refused the commit: %s", words);
+
+    const char *last = last_break + 1;
+    return tree_call_fail(&t->caller, "Git or one of its hooks refused the commit: %s\n%s",
+                          say_cut(last, strlen(last), SAY_CUT_MAX).text, words);
+}
+
 /* A hook may format files. Some hooks then refuse the commit, and others let it pass without their
  * changes. So we commit again for as long as a hook changes something. */
 static bool commit_changes(struct own_tree *t, const char *message)
@@ -166,8 +178,7 @@ static bool commit_changes(struct own_tree *t, const char *message)
             st_file_create(task_tree_file(t, ST_TREE_COMMITTED).text);
         (void)snprintf(refusal, sizeof refusal, "%s", status != 0 ? t->caller.error : "");
     }
-    return refusal[0] == '\0' ||
-           tree_call_fail(&t->caller, "Git or one of its hooks refused the commit\n%s", refusal);
+    return refusal[0] == '\0' || fail_by_refusal(t, refusal);
 }
 
 /* The commit on which the task's own work stands. */

@@ -154,6 +154,16 @@ hand_in() { # hand_in SCRIPT: a new task, from a tree of the agent's own
     same "$(cat "$TOP/seen")" "$TOP/other/bin none none /a/?.lua;;"
 }
 
+@test "the report names the last words of a hook that refuses the work" {
+    mkdir -p .git/hooks
+    printf '#!/bin/sh\ngit diff --cached --quiet && exit\nseq 40; echo the cause; exit 1\n' >.git/hooks/pre-commit
+    chmod +x .git/hooks/pre-commit
+    add_tasks 1
+    agent 'touch work'
+    night 1 --attempts 1
+    has "$output" "refused the commit: the cause"
+}
+
 @test "{{subject}} lowers the capitals of any alphabet" {
     person 0 rules --message 'feat: {{subject}}'
     strata add 'Überprüfe die Größe'
