@@ -195,6 +195,8 @@ static bool parse_expression(struct st_str text, struct st_schedule *out,
         if (!parse_field(words[i], i, bits[i], fault))
             return false;
     out->either_day = !is_any(words[DAY]) && !is_any(words[WEEKDAY]);
+    out->differs_from_cron =
+        out->either_day && (words[DAY].p[0] == '*' || words[WEEKDAY].p[0] == '*');
 
     const struct st_zone utc = {.change_count = 0};
     if (st_schedule_next(out, &utc, 0) == ST_NEVER_S)

@@ -26,6 +26,8 @@ struct st_schedule {
     uint64_t days;     /* bit 0: the last day */
     uint64_t weekdays; /* seven bits for each week of the month, then seven for its last days */
     bool either_day;
+    /* Cron wants both days to match if one of the two fields begins with `*`, also with a step. */
+    bool differs_from_cron;
 };
 
 /* Why a text is no schedule. */

@@ -20,6 +20,7 @@ compat_tests += {'compat-v4-growth': files('v4-growth.bats')}
 compat_tests += {'compat-v4-machines': files('v4-machines.bats')}
 compat_tests += {'compat-v4-redact': files('v4-redact.bats')}
 compat_tests += {'compat-v6-audit': files('v6-audit.bats')}
+compat_tests += {'compat-v6-schedules': files('v6-schedules.bats')}
 compat_tests += {'compat-v5-adopt': files('v5-adopt.bats')}
 compat_tests += {'compat-v5-clients': files('v5-clients.bats')}
 compat_tests += {'compat-v5-epochs': files('v5-epochs.bats')}

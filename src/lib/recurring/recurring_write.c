@@ -44,6 +44,16 @@ static int check_times(const struct st_task_draft *d)
                                  "hours; nothing was recorded");
     }
 
+    /* A stored schedule of this form keeps its times, so the parser accepts it. */
+    if (recurring.schedule.differs_from_cron) {
+        st_lib_fail(d->s, ST_INVALID,
+                    "both fields for the day are given, and one begins with *: cron would want a "
+                    "day to match both, and Strata only one");
+        return st_lib_hint(d->s, "\"0 8 * * SUN#1\" is the first Sunday of each month; for days "
+                                 "that match either field, write a range such as 1-31/2; nothing "
+                                 "was recorded");
+    }
+
     if (st_draft_sets(d, ST_TASK_FIELD_TZ))
         st_recurring_parse(&recurring, ST_STR("daily"), d->values[ST_TASK_FIELD_TZ].p);
     if (recurring.fault[0] != '\0') {
