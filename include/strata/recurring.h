@@ -33,6 +33,9 @@ typedef struct strata_recurrence {
     bool expired;                        /* that one has expired */
     bool unasked;                        /* its last occurrence has been ready for an hour */
     const char *fault;                   /* why this machine cannot tell its times */
+    /* Since an occurrence last ran, agents have begun at least three, and ended none. This is the
+     * first time that did not run. */
+    uint64_t unfinished_since_ms;
 } strata_recurrence;
 
 /* For a task that the library has filled in, also within a listing. Lent, like the task's strings.

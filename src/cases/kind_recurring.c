@@ -17,6 +17,8 @@ static json_t *trouble_of(const struct recurring_search *search, const strata_re
 {
     if (r->fault[0] != '\0')
         return out_json_line("%s", r->fault);
+    if (r->unfinished_since_ms != 0)
+        return out_json_line("agents have begun it three times or more, and finished none");
     if (r->skips >= SKIPS_FOR_A_CASE)
         return out_json_line("%" PRIu64 " times in a row were skipped; the last because %s",
                              r->skips, r->skip_reason);
@@ -40,6 +42,8 @@ static int add_recurring(void *arg, const strata_task *t)
 
     /* A row of skips begins with the occurrence that waited. So the case keeps its id. */
     uint64_t since_ms = r->skips > 0 ? r->skips_since_ms : r->time_ms;
+    if (r->unfinished_since_ms != 0)
+        since_ms = r->unfinished_since_ms;
     return case_add(search->all, CASE_RECURRING, NULL, t->id,
                     since_ms != 0 ? since_ms : t->created_ms,
                     out_json_line("recurring task %s (%s): %s", t->id, out_excerpt(t->title).text,

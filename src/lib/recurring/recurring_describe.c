@@ -5,6 +5,10 @@
 
 /* An agent that is busy asks again within this time. */
 #define UNASKED_S 3600
+/* One or two agents may die by chance. */
+#define UNFINISHED_MIN 3
+/* Three skips in a row are a trouble of their own. So at most two lie between unfinished ones. */
+#define LOOKED_BACK_MAX (3 * UNFINISHED_MIN + 1)
 
 static enum st_code lend_value(strata *s, const char *entity, const char *attribute,
                                const char **out)
@@ -88,6 +92,35 @@ static void describe_skips(const struct st_recurring *recurring, const struct st
         recurring->skips.last_s >= last->time_s && strcmp(out->skip_reason, ST_SKIP_EXPIRED) == 0;
 }
 
+/* An occurrence that an agent has begun is no skip, and ends a row of skips. So these count apart.
+ * No time after `ran_s` has run. */
+static enum st_code describe_unfinished(strata *s, const struct st_recurring *recurring,
+                                        struct st_occurrence at, int64_t ran_s,
+                                        strata_recurrence *out)
+{
+    int64_t first_s = st_recurring_next(recurring, ran_s);
+    int count = 0;
+    for (int i = 0; i < LOOKED_BACK_MAX && at.time_s >= first_s && count < UNFINISHED_MIN; i++) {
+        const char *reason = "";
+        enum st_code code = ST_OK;
+        if (at.state == ST_TASK_CANCELLED)
+            code = lend_value(s, at.entity, "reason", &reason);
+        if (code == ST_OK && at.time_s > first_s)
+            code = st_occurrence_last(s, recurring->series, ST_ANY_STATE, at.time_s - 1, &at);
+        else
+            at.time_s = 0;
+        if (code != ST_OK)
+            return code;
+
+        if (strcmp(reason, ST_SKIPPED ST_SKIP_UNFINISHED) == 0)
+            count++;
+    }
+
+    if (count == UNFINISHED_MIN)
+        out->unfinished_since_ms = (uint64_t)first_s * 1000;
+    return ST_OK;
+}
+
 static enum st_code describe_schedule(strata *s, const char *entity, strata_recurrence *out)
 {
     ST_AUTO(st_recurring_release) struct st_recurring recurring = {.runs = false};
@@ -104,6 +137,8 @@ static enum st_code describe_schedule(strata *s, const char *entity, strata_recu
         code = describe_previous(s, &previous, out);
     if (code == ST_OK && last.state == ST_TASK_OPEN && last.time_s > recurring.since_s)
         code = find_unasked(s, last.entity, &out->unasked);
+    if (code == ST_OK && recurring.fault[0] == '\0')
+        code = describe_unfinished(s, &recurring, last, previous.time_s, out);
     if (code != ST_OK)
         return code;
 

@@ -175,7 +175,7 @@ static const char *reason_to_cancel(struct policy_step *step, const struct st_oc
     if (st_task_finished(step->recurring->state))
         return "its rule has ended";
     if (progress == ABANDONED)
-        return replaced ? ST_SKIPPED "it was left unfinished, and a later time replaced it" : NULL;
+        return replaced ? ST_SKIPPED ST_SKIP_UNFINISHED : NULL;
     if (is_late(step, offered_s))
         return ST_SKIPPED ST_SKIP_EXPIRED;
     if (replaced)

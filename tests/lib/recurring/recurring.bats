@@ -42,6 +42,8 @@ work_once() {
     refused "five fields" --every '0 0 7 * * *'
     refused "a step is at least 1" --every '*/0 * * * *'
     refused "begins with its lower value" --every '0 22-3 * * *'
+    refused "SUN#1" --every '0 8 1-7 * */7'
+    refused "cron would want a day to match both" --every '0 8 */2 * MON'
     refused "with the unit" --every 5
     refused "no time zone 'Mars/Base'" --every 1h --tz Mars/Base
     refused "no time zone" --every 1h --tz ../../../etc/hostname
@@ -50,6 +52,8 @@ work_once() {
     try 0 list --all --json
     json '.data == []'
     TZDIR=$PWD/none try 0 add fine --every 1h
+    try 0 add steps --every '0 8 */2 * *'
+    try 0 add either --every '0 8 1-31/2 * MON'
     try 0 add plain --every '' --tz '' --late 0
 }
 
@@ -94,6 +98,43 @@ work_once() {
     has "$(skips)" "task 1 skipped: 7 times, 2031-01-06T07:00:00Z to 2031-01-12T07:00:00Z: no agent asked for it"
     waits recurring "7 times in a row were skipped"
     work_once 1@20310113T070000Z fine
+    nothing_waits
+}
+
+@test "a recurring task whose agents always die is one case, until an occurrence has run" {
+    is_free() { strata list --json | jq -e 'all(.data[]; .holder == "")' >/dev/null; }
+    dies() { # a claim's term runs on a clock that the tests do not set
+        try 0 next --term 1s --agent mortal
+        eventually is_free
+    }
+    daily
+    for day in 06 07 08; do
+        at $day 07:01
+        nothing_waits
+        dies
+    done
+    at 09 07:01
+    waits recurring "begun it three times or more, and finished none"
+    id=$(strata pending --json | jq -r '.data.cases[0].id')
+
+    dies
+    at 10 07:01
+    try 0 pending --json
+    json --arg id "$id" '[.data.cases[].id] == [$id]'
+    work_once 1@20310110T070000Z fine
+    nothing_waits
+}
+
+@test "unfinished occurrences are a case also with skips between them, until a person goes on" {
+    daily
+    for day in 06 08 10; do
+        at $day 07:01
+        try 0 next
+        try 0 release "1@203101${day}T070000Z"
+    done
+    at 11 07:01
+    waits recurring "finished none"
+    answer go-on
     nothing_waits
 }
 
