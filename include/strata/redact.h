@@ -4,7 +4,8 @@
 
 /* A place that has, or may have, a redacted value. Strings are lent. */
 typedef struct strata_leftover {
-    const char *kind; /* "copy", "remote", "repository", "backup", "cluster", "file" or "state" */
+    /* "copy", "remote", "repository", "commit", "backup", "cluster", "file" or "state" */
+    const char *kind;
     const char *name;
     const char *advice; /* one line: why, and what a person can do */
 } strata_leftover;

@@ -8,6 +8,10 @@
 
 /* A person waits for the search. Milliseconds. */
 #define GIT_SEARCH_MS 10000
+/* The newest commits, whose messages are searched to name them. All are in memory at once. */
+#define COMMITS_SEARCHED "--max-count=20000"
+/* A template puts a value into each commit. More names than these help no one. */
+#define COMMITS_NAMED_MAX 20
 
 static void tell(const strata_redaction *how, const char *kind, const char *name,
                  const char *advice)
@@ -86,23 +90,24 @@ static int tell_copies(struct st_sweep *w, const strata_redaction *how)
 
 /* --- Git -------------------------------------------------------------------------------------- */
 
-/* `list` has lines of a type and an id. ST_EXISTS: a blob has a value. */
-static enum st_code search_blobs(struct st_redactions *set, struct st_git *git, char *list)
+/* `list` has lines of a type and an id. ST_EXISTS: a file or a message has a value. */
+static enum st_code search_objects(struct st_redactions *set, struct st_git *git, char *list)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + GIT_SEARCH_MS;
     size_t kept = set->needed + set->old_texts;
     for (const char *line; (line = strsep(&list, "\n")) != NULL;) {
-        struct st_str id = st_str_of(line), blob;
-        if (!st_take_text(&id, "blob "))
+        struct st_str id = st_str_of(line), object;
+        struct st_str type = st_take_until(&id, ' ');
+        if (id.n == 0 || st_str_equal(type, ST_STR("tree")))
             continue;
         enum st_code code = st_clock_ms(ST_CLOCK_AWAKE) < until_ms
-                                ? st_git_object_read(git, id.p, ST_PIECE_SIZE_MAX, &blob)
+                                ? st_git_object_read(git, id.p, ST_PIECE_SIZE_MAX, &object)
                                 : ST_TIMEOUT;
         if (code != ST_OK)
             return code;
         text.n = 0;
-        st_buf_add_str(&text, blob);
+        st_buf_add_str(&text, object);
         if (st_redact_lines(set, text.p, text.n) > 0 || set->needed + set->old_texts > kept)
             return ST_EXISTS;
     }
@@ -131,9 +136,41 @@ enum st_code st_sweep_search_git(struct st_sweep *w, bool *found)
     if (code == ST_OK)
         code = st_git_must(&git, &(struct st_git_call){.args = args, .out = &list});
     if (code == ST_OK)
-        code = search_blobs(&w->set, &git, list.p);
+        code = search_objects(&w->set, &git, list.p);
     *found = code == ST_EXISTS;
     return *found ? ST_OK : code;
+}
+
+/* `run` and the lander write titles and the rule's template into messages. No sweep changes these. */
+static void tell_commits(struct st_sweep *w, const strata_redaction *how, const char *repository)
+{
+    const char *const args[] = {"log", "--all",          "--no-show-signature", "--encoding=none",
+                                "-z",  COMMITS_SEARCHED, "--format=%H%n%B",     NULL};
+    ST_AUTO(st_buf_release) struct st_buf log = st_buf_new();
+    ST_AUTO(st_git_release) struct st_git git = {0};
+    struct st_fault fault;
+    enum st_code code = st_git_init(&git, st_alloc_libc(), repository, &fault);
+    if (code == ST_OK)
+        code = st_git_must(&git, &(struct st_git_call){.args = args, .out = &log});
+    if (code != ST_OK)
+        return;
+
+    size_t count = 0;
+    for (size_t at = 0, size = 0; at < log.n; at += size + 1) {
+        char *message = log.p + at;
+        size = strlen(message);
+        const char *id = strsep(&message, "\n");
+        if (message == NULL || st_redact_bytes(&w->set, message, strlen(message)) == 0)
+            continue;
+
+        count++;
+        if (count > COMMITS_NAMED_MAX) {
+            tell(how, "commit", id, "its message has it, and those of older commits may too");
+            return;
+        }
+        tell(how, "commit", id,
+             "its message has it, also wherever it was pushed; Strata changes no commit");
+    }
 }
 
 /* All that this copy has sent or fetched is in its repository too. */
@@ -156,6 +193,7 @@ static void tell_git(struct st_sweep *w, const strata_redaction *how)
     tell(how, "repository", repository,
          found ? "Git has it in earlier syncs, or in your commits; see `strata help redact`"
                : "Strata could not search all of it; see `strata help redact`");
+    tell_commits(w, how, repository);
 }
 
 /* --- backups ---------------------------------------------------------------------------------- */

@@ -306,3 +306,35 @@ load secrets
     clean .
     healthy
 }
+
+@test "the commits whose messages got the value from a title or a template are named" {
+    load ../../support/run
+    cd ..
+    in_landing_repository
+    for method in rebase merge squash; do
+        person 0 rules --land main --check true --method $method
+        strata add "rotate $SECRET"
+        try 0 run -- sh -c "cat >/dev/null; echo $method >code"
+    done
+    person 0 rules --land main --check true --method squash --message "deploy with $SECRET"
+    strata add harmless
+    try 0 run -- sh -c "cat >/dev/null; echo template >code"
+
+    redact --json
+    named=$(jq -r '.data.leftovers[] | select(.kind == "commit").name' <<<"$output" | sort)
+    same "$named" "$(git log --all --format=%H --grep "$SECRET" | sort)"
+    same "$(git rev-list --count main --grep "$SECRET")" 5
+    try 0 redact
+    has "$output" "$(git rev-parse main)"
+    has "$output" repository
+    hasnt "$output" "$SECRET"
+}
+
+@test "a value that only a commit's message has can be redacted, and many commits are not all named" {
+    git init -q ../repository
+    cd ../repository
+    strata init --new
+    for _ in {1..25}; do git commit -q --allow-empty -m harmless -m "with $SECRET"; done
+    redact --json
+    json '[.data.leftovers[] | select(.kind == "commit")] | length == 21 and (last.advice | contains("older commits"))'
+}
