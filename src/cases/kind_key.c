@@ -8,6 +8,23 @@
 
 #include <string.h>
 
+struct task_name {
+    char text[STRATA_TASK_SIZE];
+};
+
+/* In JSON, a name without a suffix is a number. */
+static struct task_name name_of(const json_t *task)
+{
+    struct task_name name;
+    const json_t *seq = json_object_get(task, "seq");
+    if (json_is_integer(seq))
+        (void)snprintf(name.text, sizeof name.text, "%" JSON_INTEGER_FORMAT,
+                       json_integer_value(seq));
+    else
+        (void)snprintf(name.text, sizeof name.text, "%s", out_json_get(task, "seq"));
+    return name;
+}
+
 /* --- finding ---------------------------------------------------------------------------------- */
 
 /* The tasks of each key, by that key. */
@@ -31,16 +48,16 @@ static int note_task(void *keys, const strata_task *t)
 static int add_case(struct case_search *all, const char *key, const json_t *entry)
 {
     json_t *tasks = json_object_get(entry, "tasks");
-    const char *first = out_json_get(json_array_get(tasks, 0), "id");
-    const char *second = out_json_get(json_array_get(tasks, 1), "id");
+    struct task_name first = name_of(json_array_get(tasks, 0));
+    struct task_name second = name_of(json_array_get(tasks, 1));
     bool twice = json_object_get(entry, "twice") != NULL;
-    json_t *title =
-        twice
-            ? out_json_line("work on the key %s began twice, as %s and %s", key, first, second)
-            : out_json_line("the tasks %s and %s differ, but have the key %s", first, second, key);
+    json_t *title = twice ? out_json_line("work on the key %s began twice, as %s and %s", key,
+                                          first.text, second.text)
+                          : out_json_line("the tasks %s and %s differ, but have the key %s",
+                                          first.text, second.text, key);
 
     uint64_t since_ms = (uint64_t)json_integer_value(json_object_get(entry, "since"));
-    return case_add(all, CASE_KEY, NULL, first, since_ms, title,
+    return case_add(all, CASE_KEY, NULL, first.text, since_ms, title,
                     json_pack("{s:s,s:b,s:O}", "key", key, "twice", twice, "tasks", tasks));
 }
 
@@ -59,7 +76,7 @@ int key_cases_find(struct case_search *all)
 static void show_task(struct found_case *c, const json_t *task)
 {
     char label[STRATA_TASK_SIZE + 48];
-    (void)snprintf(label, sizeof label, "task %s (%.32s)", out_json_get(task, "id"),
+    (void)snprintf(label, sizeof label, "task %s (%.32s)", name_of(task).text,
                    out_json_get(task, "state"));
     case_show(c, label, out_json_get(task, "title"));
     case_show(c, "result", out_json_get(task, "result"));
@@ -87,11 +104,11 @@ int key_case_describe(strata *s, struct found_case *c)
     bool twice = json_is_true(json_object_get(c->evidence, "twice"));
     for (size_t i = 0; i < json_array_size(tasks); i++) {
         const json_t *task = json_array_get(tasks, i);
-        const char *id = out_json_get(task, "id");
+        struct task_name name = name_of(task);
         show_task(c, task);
-        offer(c, "keep", i + 1, id, twice ? "Go by the work on" : "Keep all; the key names");
+        offer(c, "keep", i + 1, name.text, twice ? "Go by the work on" : "Keep all; the key names");
         if (!json_is_true(json_object_get(task, "finished")))
-            offer(c, "cancel", i + 1, id, "Cancel");
+            offer(c, "cancel", i + 1, name.text, "Cancel");
     }
 
     const char *meanwhile = twice ? "Lists show one task, and all results are kept."
