@@ -14,6 +14,8 @@ struct mcp_remote {
     struct action_caller caller; /* with a name and a secret; it never sleeps */
     strata *s;                   /* acts as that agent */
     const char *version; /* that `initialize` has agreed on; NULL: the message is that one */
+    /* If the caller has no name of its own: a new one that it may take. Else NULL. */
+    const char *spare_name;
 
     /* A tool has found nothing yet. True: the front end will try the message again. */
     bool (*begin_wait)(void *arg, const struct action_awaited *awaited);

@@ -14,6 +14,10 @@ int tool_put_entity(FILE *f, strata *s, const char *entity);
 /* tools_prime.c */
 extern const struct mcp_field prime_input[];
 int tool_prime(struct mcp_call *call);
+/* Whether the caller has no name of its own, and so may be one agent with others. */
+bool tool_caller_is_nameless(const struct mcp_call *call);
+/* Tells such a caller how to become an agent of its own. */
+void tool_offer_name(struct mcp_call *call);
 
 /* tools_task.c */
 extern struct mcp_field add_input[];

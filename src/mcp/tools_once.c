@@ -98,6 +98,11 @@ static void put_answer(struct mcp_call *call, const char *key, const strata_op_a
                       key);
     else
         put_advice(f, key, answer);
+
+    if (begun_here && tool_caller_is_nameless(call)) {
+        (void)fputc(' ', f);
+        tool_offer_name(call);
+    }
 }
 
 static int refuse_begin(struct mcp_call *call, const struct action_call *begin)

@@ -270,7 +270,14 @@ static bool goes_on_waiting(struct mcp_call *call, const struct action_call *act
 static int answer_no_task(struct mcp_call *call, struct action_call *action)
 {
     const char *held = task_answer_of(action)->taken.id;
-    if (held[0] != '\0' && !argument_is(call, "how", "or_message")) {
+    bool asks_again = held[0] != '\0' && !argument_is(call, "how", "or_message");
+    if (asks_again && tool_caller_is_nameless(call)) {
+        (void)fprintf(mcp_say(call), "Task %s is taken, perhaps by another session. ", held);
+        tool_offer_name(call);
+        (void)fputs(" Then call next again. If the task is yours, go on with it.", mcp_say(call));
+        return MCP_DONE;
+    }
+    if (asks_again) {
         (void)fprintf(mcp_say(call),
                       "You get one task at a time, and you hold %s. Go on with it, and end it with "
                       "update. To take another: how more.",

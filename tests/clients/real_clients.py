@@ -2,6 +2,7 @@
 """The real clients, set up by `strata init --agents`, against a mock model. tests/clients/clients.sh runs this."""
 import json
 import os
+import re
 import subprocess
 import unittest
 import urllib.request
@@ -134,13 +135,28 @@ class Clients(World):
         url = json.loads(server.stdout.readline())["data"]["url"].rstrip("/")
 
         (self.bin / "claude").symlink_to(Path(os.environ["CLIENTS"], "claude"))
-        self.sh(f'claude mcp add --transport http strata {url}/mcp --header "Authorization: Bearer {secret}"')
+        self.sh(f'claude mcp add --transport http strata {url}/mcp --header "Authorization: Bearer {secret}"'
+                " --header 'Strata-Agent: ${STRATA_AGENT:-}'")
         s = self.claude("--allowedTools mcp__strata")
         s.hears()
         self.has(s.does(("mcp__strata__next", {})), "Task 1")
         self.has(s.does(("mcp__strata__once_begin", {"key": "k", "what": "deploy"})), "Go: do it now")
         self.has(s.does(("mcp__strata__once_report", {"key": "k", "outcome": "done"})), "k is done")
         self.assertRegex(self.data("show 1")["holder"], "^ci")
+
+        self.sh("strata add second && strata add third")
+        s = self.claude("--allowedTools mcp__strata")
+        s.hears()
+        # A client of an older revision has a session, and gets the task at once.
+        for name in set(re.findall(r'give agent \W+(mcp-\w+)', s.does(("mcp__strata__next", {})))):
+            s.does(("mcp__strata__next", {"agent": name}))
+        self.assertRegex(self.data("show 2")["holder"], r"^ci\.mcp-")
+
+        self.env["STRATA_AGENT"] = "ann"
+        s = self.claude("--allowedTools mcp__strata")
+        s.hears()
+        self.has(s.does(("mcp__strata__next", {})), "Task 3")
+        self.assertEqual(self.data("show 3")["holder"], "ci.ann")
 
     def test_claude_ends_after_one_prompt(self) -> None:
         self.wire_claude()

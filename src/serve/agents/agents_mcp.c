@@ -2,7 +2,8 @@
  * agents_mcp.c - POST /mcp: the transport "Streamable HTTP" of the Model Context Protocol.
  *
  * Each request gets one answer in JSON; the server opens no stream. A session of the revisions before
- * 2026-07-28 is only a random name, which its agent has unless it gives another.
+ * 2026-07-28 is only a random name, which its agent has unless it gives another. Later revisions
+ * have no session. All callers without a name are then one agent, so the tools offer each a name.
  */
 #include "serve/agents/agents_internal.h"
 
@@ -17,12 +18,14 @@
 #define VERSION_HEADER "MCP-Protocol-Version"
 /* A client of this revision sends no header with its version. */
 #define VERSION_WITHOUT_HEADER "2025-03-26"
+#define RANDOM_NAME_SIZE       sizeof "mcp-3f9a2c0b41d7"
 
 struct mcp_post {
     struct agents_request *request;
     struct mcp_message message;
     bool is_stateless;
     const char *version;
+    char spare_name[RANDOM_NAME_SIZE]; /* "": the caller has a name */
 
     uint64_t waited_ms;
     uint64_t left_ms; /* of its wait; 0: `answer` is final */
@@ -97,6 +100,15 @@ static bool find_version(struct mcp_post *post)
 
 /* --- the agent -------------------------------------------------------------------------------- */
 
+/* Without randomness, `name` stays as it is. */
+static void make_name(char *name, size_t size)
+{
+    const struct st_env *env = st_env_posix();
+    uint64_t random;
+    if (env->random(env->ctx, &random, sizeof random) == 0)
+        (void)snprintf(name, size, "mcp-%012" PRIx64, random >> 16);
+}
+
 /* The argument `agent` comes first, then the header Strata-Agent, then the session. */
 static bool find_agent(struct mcp_post *post)
 {
@@ -111,21 +123,18 @@ static bool find_agent(struct mcp_post *post)
                        json_integer_value(argument));
         name = number;
     }
-    if (name == NULL && agents_header(r, "Strata-Agent") == NULL)
+
+    /* A client that fills the header from a variable sends it empty if that is not set. */
+    bool has_header = st_str_of(agents_header(r, "Strata-Agent")).n > 0;
+    if (name == NULL && !has_header)
         name = agents_header(r, SESSION_HEADER);
+    if (name == NULL && !has_header)
+        make_name(post->spare_name, sizeof post->spare_name);
 
     return name == NULL || agents_name_under(r->secret.name, name, r->agent) ||
            refuse(
                post, MCP_INVALID_PARAMS,
                "the agent's name is too long, or has more than letters, digits, `.`, `_` and `-`");
-}
-
-static void open_session(struct agents_answer *answer)
-{
-    const struct st_env *env = st_env_posix();
-    uint64_t random;
-    if (env->random(env->ctx, &random, sizeof random) == 0)
-        (void)snprintf(answer->session, sizeof answer->session, "mcp-%012" PRIx64, random >> 16);
 }
 
 /* --- the answer ------------------------------------------------------------------------------- */
@@ -170,6 +179,7 @@ static void try_message(void *arg, strata *s)
         .caller = agents_caller(post->request),
         .s = s,
         .version = post->version,
+        .spare_name = post->spare_name[0] != '\0' ? post->spare_name : NULL,
         .begin_wait = begin_wait,
         .arg = post,
     };
@@ -215,7 +225,7 @@ enum MHD_Result agents_call_mcp(struct agents_request *r)
     bool has_answer = !read_message(&post) || try_until_final(&post);
     agents_wait_end(r);
     if (is_method(&post, "initialize") && post.answer.status == MHD_HTTP_OK)
-        open_session(&post.answer);
+        make_name(post.answer.session, sizeof post.answer.session);
 
     enum MHD_Result sent = has_answer ? agents_send(r, &post.answer) : MHD_NO;
     json_decref(post.message.root);

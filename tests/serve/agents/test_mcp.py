@@ -5,6 +5,7 @@
 """
 
 import json
+import re
 import unittest
 
 from agents_case import AgentsCase
@@ -49,6 +50,26 @@ class Mcp(AgentsCase):
         self.assertEqual([self.holder_of(task) for task in "1234"],
                          ["ci.ann", "ci.bob", "ci." + session["Mcp-Session-Id"], "ci"])
         self.assertEqual(self.ask("tools/call", {"name": "next", "arguments": {"agent": "../ann"}}).status, 400)
+
+    def test_a_second_caller_without_a_name_is_offered_one(self):
+        def offered(text):
+            return re.findall(r'give agent "(mcp-\w+)"', text)
+
+        for title in "ab":
+            self.local("add", title)
+        self.assertIn("Task 1", self.said("next"))
+        second = self.said("next", headers={"Strata-Agent": ""})
+        self.assertNotIn("you hold", second)
+        [name] = offered(second)
+        self.assertIn("Task 2", self.said("next", agent=name))
+        self.assertIn("you hold 2", self.said("next", agent=name))
+        self.assertEqual([self.holder_of(task) for task in "12"], ["ci", f"ci.{name}"])
+
+        self.said("once_begin", key="k", what="deploy")
+        names = offered(self.said("prime")) + offered(self.said("once_begin", key="k", what="deploy"))
+        self.assertEqual(len({name, *names}), 3)
+        self.assertEqual(offered(self.said("prime", agent=name)), [])
+        self.said("update", id="1", action="done")
 
     def test_a_claim_and_an_operation_last_from_one_server_to_the_next(self):
         self.local("add", "deploy")
