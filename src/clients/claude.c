@@ -7,11 +7,6 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-/* In a longer transcript, no denial is looked for. Bytes. */
-#define TRANSCRIPT_SIZE_MAX (256 * 1024 * 1024)
-/* From the start of the hook. Claude Code writes its transcript in batches. */
-#define TRANSCRIPT_WAIT_MS 500
-
 /* --- settings --------------------------------------------------------------------------------- */
 
 /* Claude Code trusts a folder if a person has trusted it or one above it. */
@@ -78,11 +73,8 @@ static const struct client_part parts[] = {
 
 /* --- hooks ------------------------------------------------------------------------------------ */
 
-enum transcript_says { SAYS_NOTHING, SAYS_DENIED, SAYS_ENDED };
-
-static enum transcript_says line_says(const char *line, const char *call)
+static enum transcript_says read_transcript(const json_t *entry, const char *call)
 {
-    json_auto_t *entry = json_loads(line, 0, NULL);
     const json_t *content = json_object_get(json_object_get(entry, "message"), "content");
     bool is_result = json_array_size(content) == 1 &&
                      strcmp(out_json_get(json_array_get(content, 0), "tool_use_id"), call) == 0;
@@ -92,30 +84,6 @@ static enum transcript_says line_says(const char *line, const char *call)
     /* The text of the result cannot tell a denial from an interruption of the running call. */
     const char *decision = out_json_get(json_object_get(entry, "permissionDecision"), "decision");
     return strcmp(decision, "reject") == 0 ? SAYS_DENIED : SAYS_ENDED;
-}
-
-static enum transcript_says transcript_says(const char *path, const char *call)
-{
-    char *text = st_file_read(path, TRANSCRIPT_SIZE_MAX, NULL);
-    enum transcript_says says = SAYS_NOTHING;
-    for (char *rest = text; says == SAYS_NOTHING && rest != NULL;) {
-        const char *line = strsep(&rest, "\n");
-        if (strstr(line, call) != NULL)
-            says = line_says(line, call);
-    }
-    free(text);
-    return says;
-}
-
-/* Claude Code runs no hook after it has denied a call, but its transcript tells, a little later. */
-static bool transcript_denies(const char *path, const char *call, uint64_t began_ms)
-{
-    enum transcript_says says = transcript_says(path, call);
-    while (says == SAYS_NOTHING && st_clock_ms(ST_CLOCK_AWAKE) - began_ms < TRANSCRIPT_WAIT_MS) {
-        st_sleep_ms(TRANSCRIPT_WAIT_MS / 5);
-        says = transcript_says(path, call);
-    }
-    return says == SAYS_DENIED;
 }
 
 /* --- the headless command --------------------------------------------------------------------- */
@@ -219,7 +187,7 @@ const struct client client_claude = {
         .exports_variable = "CLAUDE_ENV_FILE",
         .starts_with_plain_text = true,
         .shares_shell_with_sub_agents = true,
-        .transcript_denies = transcript_denies,
+        .read_transcript = read_transcript,
     },
     .add_options = add_options,
     .events = events,

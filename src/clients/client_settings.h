@@ -46,7 +46,7 @@ struct client_command client_command(const struct client_place *at, const char *
 struct client_file {
     const char *path, *text;
     bool merged;  /* the file is the person's, and the text has entries for it */
-    bool renewed; /* each `init --agents` replaces what an earlier release wrote */
+    bool renewed; /* each `init --agents` replaces or completes what an earlier release wrote */
 };
 
 /* What a person agrees to with one answer. */

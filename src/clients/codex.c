@@ -208,6 +208,26 @@ static struct client_command wake_command(const char *thread, const char *text)
     return (struct client_command){{"codex", "queue", "--thread", thread, "--message", text}};
 }
 
+/* Codex has no code for a denial. Its other errors may come after the server has got the call. */
+static enum transcript_says read_transcript(const json_t *entry, const char *call)
+{
+    static const char *const denials[] = {
+        "MCP tool call cancelled: interactive approval is unavailable in exec mode",
+        "MCP tool call requires approval, but approval policy is never",
+        "MCP tool call blocked by app configuration",
+        "user rejected MCP tool call",
+    };
+    const json_t *event = json_object_get(entry, "payload");
+    const json_t *item = json_object_get(event, "item");
+    if (!json_event_has(event, "type", "item_completed") || !json_event_has(item, "id", call))
+        return SAYS_NOTHING;
+
+    for (size_t i = 0; i < sizeof denials / sizeof *denials; i++)
+        if (json_event_has(json_object_get(item, "error"), "message", denials[i]))
+            return SAYS_DENIED;
+    return SAYS_ENDED;
+}
+
 /* --- the headless command --------------------------------------------------------------------- */
 
 /* Codex has a sandbox instead of permissions. It keeps Git's directory read-only, so `run` commits. */
@@ -305,6 +325,7 @@ const struct client client_codex = {
                   [TOOL_ASKS] = "request_user_input",
                   [TOOL_STRATA] = "mcp__strata__"},
         .names_caller_to_server = true,
+        .read_transcript = read_transcript,
         .wake_command = wake_command,
     },
     .add_options = add_options,

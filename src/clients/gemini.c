@@ -2,10 +2,46 @@
 #include "clients/client.h"
 
 #include "clients/limit_times.h"
+#include "store/system/file_io.h"
+
+#include <stdlib.h>
+
+/* Of the person's settings. Bytes. */
+#define SETTINGS_SIZE_MAX (16 * 1024 * 1024)
 
 /* --- settings --------------------------------------------------------------------------------- */
 
+/* In GitHub Actions, Gemini gives hooks, servers and commands only the variables that its settings
+ * allow. Without these, a hook finds no workspace, and guards no tool. */
+#define ALLOWED_VARIABLES                                                                          \
+    "[\"STRATA_AGENT\",\"STRATA_INCARNATION\",\"STRATA_DIR\",\"STRATA_STATE_DIR\",\"STRATA_"       \
+    "TRACE\","                                                                                     \
+    "\"STRATA_URL\",\"STRATA_SECRET\",\"STRATA_PIN\",\"STRATA_CERT\",\"STRATA_RETRY_FOR\","        \
+    "\"STRATA_TASK\",\"STRATA_TASK_KEY\",\"STRATA_TASK_TITLE\",\"STRATA_LAST_RESULT\","            \
+    "\"STRATA_CHECKPOINT\",\"STRATA_FENCE\",\"STRATA_REVIEW\",\"STRATA_AMOUNT\",\"STRATA_OP_"      \
+    "KEY\","                                                                                       \
+    "\"STRATA_ROOT\",\"STRATA_SLOT\"]"
+
+/* The file is not parsed, because it may have comments. */
+static const char *check_variables(const struct client_place *at, const struct client_part *part)
+{
+    const char *path = client_expand(at, part->files[0].path);
+    char *text = st_file_read(path, SETTINGS_SIZE_MAX, NULL);
+    bool is_hidden = text != NULL && strstr(text, "\"STRATA_URL\"") == NULL;
+    free(text);
+    if (!is_hidden)
+        return NULL;
+
+    return client_format(at,
+                         "in GitHub Actions, Gemini hides Strata's variables from its hooks; "
+                         "`strata init --agents` allows them in %s",
+                         path);
+}
+
 /* clang-format off */
+static const char variables[] =
+    "{\"security\":{\"environmentVariableRedaction\":{\"allowed\":" ALLOWED_VARIABLES "}}}";
+
 static const char settings[] = "{" CLIENT_SERVERS ",\"hooks\":{"
     CLIENT_ON("SessionStart", CLIENT_HOOK("session-start --client gemini", 10000, "")) ","
     CLIENT_ON("BeforeTool", CLIENT_HOOK("pre-tool --client gemini", 10000, "")) ","
@@ -15,8 +51,9 @@ static const char settings[] = "{" CLIENT_SERVERS ",\"hooks\":{"
 
 static const struct client_part parts[] = {
     {"gemini", "gemini", .purpose = "let Gemini run Strata's server and hooks",
-     .files = {{"<gemini>/.gemini/settings.json", settings, .merged = true}},
-     .probe = "gemini mcp list", .live = "Connected", .asks_trust = true},
+     .files = {{"<gemini>/.gemini/settings.json", settings, .merged = true},
+               {"<gemini>/.gemini/settings.json", variables, .merged = true, .renewed = true}},
+     .probe = "gemini mcp list", .live = "Connected", .asks_trust = true, .check = check_variables},
     {0},
 };
 /* clang-format on */

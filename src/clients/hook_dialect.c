@@ -1,7 +1,15 @@
 /* hook_dialect.c - see hook_dialect.h. */
 #include "clients/client.h"
 
+#include "store/system/env.h"
+#include "store/system/file_io.h"
+
 #include <stdlib.h>
+
+/* In a longer transcript, no denial is looked for. Bytes. */
+#define TRANSCRIPT_SIZE_MAX (256 * 1024 * 1024)
+/* From the start of the hook. A client writes its transcript in batches. */
+#define TRANSCRIPT_WAIT_MS 500
 
 const struct hook_dialect *hook_dialect_of(const char *client)
 {
@@ -49,4 +57,35 @@ bool hook_is_in_foreign_plugin(void)
         if (value_of(clients[i]->hooks.foreign_plugin_variable) != NULL)
             return true;
     return false;
+}
+
+static enum transcript_says search_transcript(const struct hook_dialect *dialect, const char *path,
+                                              const char *call)
+{
+    char *text = st_file_read(path, TRANSCRIPT_SIZE_MAX, NULL);
+    enum transcript_says says = SAYS_NOTHING;
+    for (char *rest = text; says == SAYS_NOTHING && rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        if (strstr(line, call) == NULL)
+            continue;
+
+        json_auto_t *entry = json_loads(line, 0, NULL);
+        says = dialect->read_transcript(entry, call);
+    }
+    free(text);
+    return says;
+}
+
+bool hook_transcript_denies(const struct hook_dialect *dialect, const char *path, const char *call,
+                            uint64_t began_ms)
+{
+    if (dialect->read_transcript == NULL)
+        return false;
+
+    enum transcript_says says = search_transcript(dialect, path, call);
+    while (says == SAYS_NOTHING && st_clock_ms(ST_CLOCK_AWAKE) - began_ms < TRANSCRIPT_WAIT_MS) {
+        st_sleep_ms(TRANSCRIPT_WAIT_MS / 5);
+        says = search_transcript(dialect, path, call);
+    }
+    return says == SAYS_DENIED;
 }

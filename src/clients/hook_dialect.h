@@ -22,6 +22,7 @@ enum tool_kind {
 };
 
 enum tool_outcome { TOOL_DONE, TOOL_FAILED, TOOL_DENIED };
+enum transcript_says { SAYS_NOTHING, SAYS_DENIED, SAYS_ENDED };
 
 struct hook_dialect {
     /* The names of its tools, with spaces between them. Those of TOOL_STRATA are prefixes. */
@@ -44,15 +45,20 @@ struct hook_dialect {
     json_t *(*make_answer)(const char *text, json_t *arguments);
     /* What the response says beside the usual signs of an error. It may be NULL. */
     enum tool_outcome (*outcome_of)(const json_t *response);
-    /* For a client that runs no hook after it has denied a call. The hook began at `began_ms`, on
-     * ST_CLOCK_AWAKE. */
-    bool (*transcript_denies)(const char *path, const char *call, uint64_t began_ms);
+    /* For a client that runs no hook after it has denied a call: what one line of its transcript
+     * says about that call. `entry` may be NULL. */
+    enum transcript_says (*read_transcript)(const json_t *entry, const char *call);
     /* For a client that an exit status does not wake. The command borrows both texts. */
     struct client_command (*wake_command)(const char *session, const char *text);
 };
 
 /* The usual one if no client has this name. */
 const struct hook_dialect *hook_dialect_of(const char *client);
+
+/* Whether the client's transcript shows that it has not made the call. The hook began at `began_ms`,
+ * on ST_CLOCK_AWAKE. */
+bool hook_transcript_denies(const struct hook_dialect *dialect, const char *path, const char *call,
+                            uint64_t began_ms);
 
 /* Clients adopt each other's tools and variables. So these three ask all rows, whoever calls. */
 enum tool_kind hook_tool_kind(const char *name); /* `name` may be NULL */

@@ -191,6 +191,17 @@ class ListedTools(World):
         call.hook("stop")
         call.is_refused("unknown whether")
 
+    def test_a_call_that_codex_did_not_approve_can_be_made_again(self) -> None:
+        transcript = self.root / "transcript"
+        denial = "MCP tool call cancelled: interactive approval is unavailable in exec mode"
+        for message in denial, "user rejected MCP tool call", f"tool call error: {denial}":
+            call = Call(self, "codex", transcript_path=str(transcript)).passes()
+            item = {"type": "McpToolCall", "id": call.id, "status": "failed", "error": {"message": message}}
+            transcript.write_text(json.dumps({"type": "event_msg", "payload": {"type": "item_completed", "item": item}}) + "\n")
+            self.assertEqual(cases(self, "doubt"), [])
+            call.hook("stop")
+        call.is_refused("unknown whether")
+
     def test_approval(self) -> None:
         self.rule("--needs-approval --window 1s")
         Call(self).is_refused("needs a person's approval")

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """A listed MCP tool in the real clients, against a mock model. tests/clients/clients.sh runs this."""
+import json
 import os
 import signal
 import subprocess
@@ -125,15 +126,53 @@ class RealListedTools(real_clients.Clients):
                  "COPILOT_PROVIDER_API_KEY": "none", "COPILOT_MODEL": "claude-sonnet-4"})
         self.sends_once(s, "mail-send")
 
-    def test_listed_gemini(self) -> None:
+    def test_listed_codex_denies(self) -> None:
+        s = Session(self)
+        (self.home / ".codex").mkdir()
+        settings = self.home / ".codex/config.toml"
+        settings.write_text(
+            'model = "gpt-5.5"\nmodel_provider = "mock"\n'
+            f'[model_providers.mock]\nname = "mock"\nbase_url = "{s.model.url}/v1"\nwire_api = "responses"\n'
+            f'[mcp_servers.mail]\ncommand = "python3"\nargs = ["{SERVER}", "{self.root}"]\nrequired = true\n')
+        self.wire("codex")
+        for options in "", "-c approval_policy=never":
+            s.start(f"codex exec --json --sandbox workspace-write {options} go", {})
+            s.hears()
+            self.has(s.does(("mcp__mail.send", mail("ann"))), "MCP tool call")
+            s.model.moves.put(None)
+            self.assertEqual(s.process.wait(self.patience), 0)
+            self.assertEqual((self.sent("ann"), cases(self, "doubt")), (0, []))
+
+        settings.write_text(settings.read_text() + '[mcp_servers.mail.tools.send]\napproval_mode = "approve"\n')
+        s.start("codex exec --json --sandbox workspace-write go", {})
+        self.sends_once(s, "mcp__mail.send")
+
+    def gemini(self, **env: str) -> Session:
         self.write(".gemini/settings.json", {
             "security": {"auth": {"selectedType": "gemini-api-key"}}, "privacy": {"usageStatisticsEnabled": False},
             "mcpServers": {"mail": {"command": "python3", "args": self.server.split()[1:]}}})
         self.write(".gemini/trustedFolders.json", {str(self.tree): "TRUST_FOLDER"})
         self.wire("gemini")
         s = Session(self)
-        s.start("gemini -p go --yolo -m gemini-2.5-flash", {"GOOGLE_GEMINI_BASE_URL": s.model.url, "GEMINI_API_KEY": "none"})
+        s.start("gemini -p go --yolo -m gemini-2.5-flash", {"GOOGLE_GEMINI_BASE_URL": s.model.url, "GEMINI_API_KEY": "none"} | env)
+        return s
+
+    def test_listed_gemini(self) -> None:
+        self.sends_once(self.gemini(), "mcp_mail_send")
+
+    def test_listed_gemini_in_github_actions(self) -> None:
+        """The job has no workspace of its own, and knows the server only from its variables."""
+        secret = self.sh("script -qec 'strata access grant ci -q' /dev/null </dev/null").strip()
+        server = self.start(["strata", "serve", "--json", "-q", "--port", "0"], stdin=subprocess.DEVNULL)
+        assert server.stdout
+        url = json.loads(server.stdout.readline())["data"]["url"].rstrip("/")
+        self.tree = self.root / "job"
+        self.tree.mkdir()
+        self.sh("git init -q .")
+
+        s = self.gemini(GITHUB_SHA="0" * 40, STRATA_URL=url, STRATA_SECRET=secret, STRATA_AGENT="build")
         self.sends_once(s, "mcp_mail_send")
+        self.has(s.does(("run_shell_command", {"command": "strata whoami | sed 's/.*/name=&./'"})), "name=ci.build.")
 
     def test_listed_opencode(self) -> None:
         s = Session(self)

@@ -11,6 +11,7 @@ import struct
 import time
 import unittest
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 from session_world import Json, Process, World, name_in
@@ -366,6 +367,24 @@ class SetUp(World):
         self.install("claude", "")
         self.sh(r"printf 'y\nn\ny\n' | script -qec 'strata init --agents' /dev/null && test ! -e .claude")
         self.assertRegex(self.sh("cat .git/strata/wired"), "^client claude .*\nwake$")
+
+    def test_gemini_is_told_to_pass_each_variable_on(self) -> None:
+        self.install("gemini", "")
+        file = self.home / ".gemini/settings.json"
+        self.sh("strata init --agents --yes")
+        whole = json.loads(file.read_text())
+        sources = [path for folder in ("cli", "remote", "run", "trees") for path in Path(__file__).parents[2].glob(f"src/{folder}/**/*.c")]
+        used = {name for path in sources for name in re.findall(r'"(STRATA_[A-Z_]+)["=]', path.read_text())}
+        of_other_clients = {name for name in used if re.match("STRATA_(SESSION|OPENC)", name)}
+        allowed = set(whole["security"]["environmentVariableRedaction"]["allowed"])
+        self.assertEqual(used - of_other_clients - allowed, set())
+
+        file.write_text(json.dumps({key: whole[key] for key in ("mcpServers", "hooks")}))  # as an earlier release wrote it
+        self.assertIn("Gemini hides Strata's variables", self.sh("strata doctor || true"))
+        self.sh("strata init --agents")
+        self.assertEqual(json.loads(file.read_text()), whole)
+        self.sh("strata uninit --yes")
+        self.assertFalse(file.exists())
 
     def test_a_persons_settings_survive(self) -> None:
         self.install("gemini", "")

@@ -114,13 +114,24 @@ bool client_files_change(struct cli *c, const struct client_place *at,
     return good;
 }
 
+/* False also for a file that merge() would not change. */
+static bool lacks_entries(const char *path, const char *entries)
+{
+    json_auto_t *ours = json_loads(entries, 0, NULL);
+    json_auto_t *settings = json_load_file(path, 0, NULL);
+    json_auto_t *completed = json_deep_copy(settings);
+    return settings != NULL && add_entries(completed, ours) && !json_equal(settings, completed);
+}
+
 void client_files_renew(struct cli *c, const struct client_place *at,
                         const struct client_part *part)
 {
     for (const struct client_file *f = part->files; f->path != NULL; f++) {
         const char *path = client_expand(at, f->path);
-        if (f->renewed && st_exists(path))
+        if (f->renewed && !f->merged && st_exists(path))
             (void)save(c, path, f->text);
+        else if (f->renewed && lacks_entries(path, f->text) && merge(c, path, f->text, true))
+            cli_note(c, "completed Strata's entries in %s", path);
         else if (client_hooks_are_bare(path) && merge(c, path, "{}", true))
             cli_note(c, "updated Strata's hooks in %s", path);
     }

@@ -56,10 +56,10 @@ static bool transcript_denies(const struct hook *h, const json_t *note)
 {
     const char *call = hook_text(note, "call");
     const char *path = hook_text(note, "transcript");
-    if (h->dialect->transcript_denies == NULL || call == NULL || path == NULL)
+    if (call == NULL || path == NULL)
         return false;
 
-    return h->dialect->transcript_denies(path, call, h->began_ms);
+    return hook_transcript_denies(h->dialect, path, call, h->began_ms);
 }
 
 static const json_t *response_of(const struct hook *h)
