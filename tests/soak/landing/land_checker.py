@@ -61,6 +61,15 @@ class Checker:
         contested = {token for token in missing if self.path_of(token) in CONTESTED}
         return missing - (contested & self.history.tokens_in_history(commit) if contested else set())
 
+    def repeats_another_task(self, hand_in: Event) -> bool:
+        """Whether it has nothing of its own, and just what its tree has handed in for another task."""
+        if any(task_of(token) == hand_in["task"] for token in self.work_of(hand_in)):
+            return False
+
+        earlier = (event for event in self.hand_ins if event["line"] < hand_in["line"] and event["how"] == "done")
+        same = (event for event in earlier if event["tree"] == hand_in["tree"] and event["task"] != hand_in["task"])
+        return any(event["committed"] == hand_in.get("committed") for event in same)
+
     def why_not_done(self, hand_in: Event, first: int, last: int) -> str:
         """The task became done while the target had made between `first` and `last` moves."""
         history, work = self.history, self.work_of(hand_in)
@@ -72,6 +81,8 @@ class Checker:
             work = work or self.work_of(hand_in)
         if not work:
             return "it has handed in no work"
+        if self.repeats_another_task(hand_in):
+            return "it has handed in only the work of another task"
 
         tips = history.tips[max(first, hand_in["at"]) : last + 1]
         if all(self.lacks(tip, work) for tip in tips):

@@ -74,6 +74,15 @@ class Breaches(unittest.TestCase):
         self.hand_in()
         self.expect(("1", "has handed in no work"))
 
+    def test_done_with_the_commit_of_another_task(self):
+        self.agent.commit()
+        self.agent.note_hand_in("done")
+        self.agent.task = 2
+        self.agent.note_hand_in("done")
+        self.check()
+        self.move()
+        self.expect(("1", "task 2 is done, but it has handed in only the work of another"), done=[1, 2])
+
     def test_done_without_a_check(self):
         self.agent.bypass()
         case = {"kind": "bypass", "subject": "1", "commit": self.agent.read("rev-parse", "HEAD")}
