@@ -76,6 +76,7 @@ object Totals .tasks status
 row doctor doctor
 row 'doctor --fold-epochs' doctor --fold-epochs
 row audit audit
+row 'audit --landing' audit --landing
 row redact redact
 echo torn >"$("$STRATA" status --json | jq -r .data.state_dir)/quarantine/1.tail"
 object Quarantined '.[0]' quarantine list
