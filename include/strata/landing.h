@@ -160,6 +160,34 @@ int strata_landing_resume(strata *s, const char *target);
 int strata_landing_hold_each(strata *s, int (*visit)(void *arg, const strata_landing_halt *h),
                              void *arg);
 
+/* --- agents that have moved a target. Since 0.6.0 ---------------------------------------------- */
+
+enum {
+    STRATA_BYPASS_UNCHECKED, /* the check could not run */
+    STRATA_BYPASS_PASSES,
+    STRATA_BYPASS_FAILS,
+    STRATA_BYPASS_NO_CHECK, /* the rule has none */
+};
+
+/* Commits that the agent of a task has put on the target, without a lander. */
+typedef struct strata_landing_bypass {
+    size_t size;
+    const char *task, *agent, *target;
+    const char *commits; /* a line "HASH SUBJECT" for each, the newest first */
+    const char *commit;  /* of the target, when this was noticed */
+    int check;           /* on that commit */
+    const char *output;  /* its end; NULL or "": none */
+    uint64_t since_ms;   /* only when it is read */
+} strata_landing_bypass;
+
+/* Opens the one such case of this task in `pending`, or adds the commits to it. */
+int strata_landing_bypass_open(strata *s, const strata_landing_bypass *bypass);
+/* The caller must have made sure that a person asks for this. */
+int strata_landing_bypass_close(strata *s, const char *id, bool *was_open);
+int strata_landing_bypass_each(strata *s,
+                               int (*visit)(void *arg, const strata_landing_bypass *bypass),
+                               void *arg);
+
 /* --- tasks that did not land ------------------------------------------------------------------ */
 
 /* Visits the tasks that an older program has finished under a rule. The cost grows with all tasks. */
@@ -169,6 +197,9 @@ int strata_landing_skipped_each(strata *s,
 /* A person's answer: puts such a task into the queue, or lets it stay done.
  * STRATA_CONFLICT: it is no such task. */
 int strata_landing_skipped_settle(strata *s, const char *id, bool land);
+/* A person's decision: a task that waits to land is done, although its commit has not landed. The commit
+ * stays pinned. STRATA_CONFLICT: the task is not landing. Since 0.6.0. */
+int strata_landing_waive(strata *s, const char *id);
 
 /* --- landers ---------------------------------------------------------------------------------- */
 

@@ -56,6 +56,7 @@ enum case_kind {
     CASE_LANDING,
     CASE_UNLANDED,
     CASE_QUARANTINE,
+    CASE_BYPASS,
     CASE_KINDS
 };
 extern const char *const case_kind_names[CASE_KINDS]; /* "conflict", ... */

@@ -41,6 +41,12 @@ int case_describe(strata *s, struct found_case *c);
 int budget_cases_find(struct case_search *all);
 int budget_case_describe(strata *s, struct found_case *c);
 
+int bypass_cases_find(struct case_search *all);
+int bypass_case_weigh(strata *s, struct found_case *c);
+int bypass_case_describe(strata *s, struct found_case *c);
+/* Sets *out to a new object. Its keys are the commits of which such a case says that they fail. */
+int bypass_cases_failures(strata *s, json_t **out);
+
 int command_cases_find(struct case_search *all);
 int command_case_describe(strata *s, struct found_case *c);
 
@@ -57,6 +63,8 @@ int key_case_describe(strata *s, struct found_case *c);
 int landing_cases_find(struct case_search *all);
 int landing_case_weigh(strata *s, struct found_case *c);
 int landing_case_describe(strata *s, struct found_case *c);
+/* Notes the tasks that wait to land on the target of the evidence. */
+int landing_case_blocks_queue(strata *s, struct found_case *c);
 
 int operation_cases_find(struct case_search *all);
 int operation_case_weigh(strata *s, struct found_case *c);

@@ -40,14 +40,33 @@ static const char *advice_of(const strata_landing_halt *halt)
            "check lacks packages, install them with `strata rules --setup COMMAND`";
 }
 
-static int add_halt(void *all, const strata_landing_halt *halt)
+struct halt_search {
+    struct case_search *all;
+    json_t *explained; /* the commits whose failure the case of a bypass tells of */
+};
+
+static int add_halt(void *arg, const strata_landing_halt *halt)
 {
+    const struct halt_search *search = arg;
+    if (halt->kind == STRATA_HOLD_RED && json_object_get(search->explained, halt->commit) != NULL)
+        return STRATA_OK;
+
     json_t *evidence =
         json_pack("{s:s,s:s,s:s,s:o,s:s}", "target", halt->target, "landing_task", halt->task,
                   "commit", halt->commit, "text", out_json_text(halt->text, strlen(halt->text)),
                   "advice", advice_of(halt));
     const char *subject = halt->target[0] != '\0' ? halt->target : ONLY_CHECKED;
-    return case_add(all, CASE_LANDING, NULL, subject, halt->since_ms, title_of(halt), evidence);
+    return case_add(search->all, CASE_LANDING, NULL, subject, halt->since_ms, title_of(halt),
+                    evidence);
+}
+
+static int find_halts(struct case_search *all)
+{
+    json_auto_t *explained = NULL;
+    int code = bypass_cases_failures(all->s, &explained);
+    if (code != STRATA_OK)
+        return code;
+    return strata_landing_hold_each(all->s, add_halt, &(struct halt_search){all, explained});
 }
 
 static int add_skipped(void *all, const strata_task *t, uint64_t done_ms)
@@ -61,7 +80,7 @@ int landing_cases_find(struct case_search *all)
 {
     int code = STRATA_OK;
     if (case_is_wanted(all, CASE_LANDING))
-        code = strata_landing_hold_each(all->s, add_halt, all);
+        code = find_halts(all);
     if (code == STRATA_OK && case_is_wanted(all, CASE_UNLANDED))
         code = strata_landing_skipped_each(all->s, add_skipped, all);
     return code;
@@ -77,9 +96,14 @@ static int note_blocked(void *arg, const strata_landing *l)
     return json_object_set_new(c->blocked, l->id, title) == 0 ? 0 : STRATA_NO_MEMORY;
 }
 
+int landing_case_blocks_queue(strata *s, struct found_case *c)
+{
+    return strata_landing_each(s, note_blocked, c);
+}
+
 int landing_case_weigh(strata *s, struct found_case *c)
 {
-    return c->kind == CASE_LANDING ? strata_landing_each(s, note_blocked, c) : STRATA_OK;
+    return c->kind == CASE_LANDING ? landing_case_blocks_queue(s, c) : STRATA_OK;
 }
 
 static int describe_skipped(strata *s, struct found_case *c)

@@ -4,6 +4,7 @@ program_sources += files(
   'case_list.c',
   'case_text.c',
   'kind_budget.c',
+  'kind_bypass.c',
   'kind_command.c',
   'kind_conflict.c',
   'kind_cycle.c',

@@ -267,7 +267,7 @@ void leader_obey(struct leader_process *p, const struct leader_order *order)
         fail_task(p, order);
         break;
     case LEADER_REMOVE_TREE:
-        spare_tree_remove(p->h->s, &p->trees, task);
+        spare_tree_remove(&p->spare, task);
         break;
     case LEADER_REMOVE_REMAINS:
         spare_tree_remove_remains(p->h->s, &p->trees, task);

@@ -18,6 +18,12 @@ static void on_signal(int number)
     interrupts = number == SIGINT && interrupts == 0 ? 1 : 2;
 }
 
+static bool is_not_urged_to_end(void *unused)
+{
+    (void)unused;
+    return interrupts < 2;
+}
+
 uint32_t leader_task_number(struct leader_process *p, const char *name)
 {
     uint32_t number = (uint32_t)json_integer_value(json_object_get(p->task_numbers, name));
@@ -193,6 +199,19 @@ static void say_if_shared(struct leader_process *p)
                      : "Git, and a rule for landing");
 }
 
+static int note_bypass(void *found, const strata_landing_bypass *bypass)
+{
+    (void)bypass;
+    *(bool *)found = true;
+    return STRATA_OK;
+}
+
+static bool has_bypass(struct host *h)
+{
+    bool is_found = false;
+    return strata_landing_bypass_each(h->s, note_bypass, &is_found) != STRATA_OK || is_found;
+}
+
 static int exit_status(const struct leader_process *p)
 {
     int status = p->leader->status;
@@ -201,7 +220,7 @@ static int exit_status(const struct leader_process *p)
 
     if (!p->settings->is_run)
         return status;
-    if (run_all_is_done(p->h, p->settings))
+    if (run_all_is_done(p->h, p->settings) && !has_bypass(p->h))
         return 0;
     if (status != 0)
         return status;
@@ -251,6 +270,7 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
     ST_ASSERT(p.jobs != NULL);
 
     bool has_trees = settings->has_trees && task_trees_find(h, &p.trees);
+    p.spare = (struct spare_trees){h, &p.trees, settings->setup, is_not_urged_to_end};
     p.leader = new_leader(settings, has_trees);
 
     st_on_end_signals_but_nohup(on_signal);
@@ -259,7 +279,7 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
     lead(&p);
     settings->display.end(settings->display.screen);
     if (has_trees)
-        spare_trees_name_kept(h, &p.trees);
+        spare_trees_name_kept(&p.spare);
 
     int status = exit_status(&p);
     json_decref(p.task_names);

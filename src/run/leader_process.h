@@ -5,7 +5,7 @@
 #include "run/job_process.h"
 #include "run/lander_process.h"
 #include "run/leader.h"
-#include "trees/task_tree.h"
+#include "run/spare_trees.h"
 
 /* The words that belong to the last look. The pure leader has none, but its notices need them. */
 struct leader_words {
@@ -28,6 +28,7 @@ struct leader_process {
     struct run_job *jobs; /* as those of the leader */
     struct run_lander lander;
     struct task_trees trees;
+    struct spare_trees spare;
 
     struct job_report report; /* the last one */
     struct leader_words words;

@@ -38,19 +38,51 @@ void spare_trees_list(const struct task_trees *trees,
                     &(struct spare_listing){trees, found, arg});
 }
 
-void spare_tree_remove(strata *s, const struct task_trees *trees, const char *task)
+static void name_kept(struct own_tree *tree)
 {
-    strata_landing_rule rule;
-    char target[STRATA_NAME_SIZE_MAX + 1];
-    struct own_tree tree = {.s = s, .trees = trees, .task = task, .target = target};
-    bool has_tree = st_exists(task_tree_file(&tree, "").text);
-    if (!has_tree || strata_landing_rule_get(s, task, &rule) != STRATA_OK)
+    strata_task t;
+    if (!task_tree_is_ready(tree) || strata_task_get(tree->s, tree->task, &t) != STRATA_OK)
         return;
 
-    (void)snprintf(target, sizeof target, "%s", rule.target);
-    if (task_tree_lock(&tree, false))
-        (void)task_tree_remove_if_landed(&tree);
+    enum strata_stage stage = strata_task_stage(&t);
+    const char *state = stage == STRATA_STAGE_DONE ? "is done" : "is cancelled";
+    if (stage == STRATA_STAGE_FAILED)
+        state = "has failed";
+
+    if (t.finished)
+        (void)task_tree_name_place(
+            tree,
+            host_format(tree->h, "task %s %s, but its work tree has more that has not landed: %s",
+                        tree->task, state, tree->path.text));
+    (void)task_tree_name_left_work(tree, "");
+}
+
+/* A job that was killed has not looked at the target. */
+static void tidy(const struct spare_trees *spare, const char *task, bool names_kept)
+{
+    struct tree_rules rules = {0};
+    struct own_tree tree = {
+        .h = spare->h, .s = spare->h->s, .trees = spare->trees, .task = task, .rules = &rules};
+    bool has_tree = st_exists(task_tree_file(&tree, "").text);
+    bool has_rules = has_tree && tree_rules_read(tree.s, task, spare->setup, &rules) == STRATA_OK;
+
+    if (has_rules && task_tree_lock(&tree, false)) {
+        tree.target = rules.rule.target;
+        tree.caller.goes_on = spare->goes_on;
+        task_tree_notice_bypass(&tree);
+        tree_slot_release();
+
+        tree.caller.goes_on = NULL;
+        if (!task_tree_remove_if_landed(&tree) && names_kept)
+            name_kept(&tree);
+    }
     task_tree_release(&tree);
+    tree_rules_release(&rules);
+}
+
+void spare_tree_remove(const struct spare_trees *spare, const char *task)
+{
+    tidy(spare, task, false);
 }
 
 /* To release a tree that is gone removes its lock. */
@@ -62,30 +94,13 @@ void spare_tree_remove_remains(strata *s, const struct task_trees *trees, const 
     task_tree_release(&tree);
 }
 
-struct kept_trees {
-    struct host *h;
-    const struct task_trees *trees;
-};
-
-static int name_if_kept(void *arg, const char *name)
+static void tidy_at_end(void *spare, const char *task, bool has_directory)
 {
-    const struct kept_trees *kept = arg;
-    struct own_tree tree = {.s = kept->h->s, .trees = kept->trees, .task = name};
-    strata_task t;
-    bool is_done = name[0] != '.' && task_tree_is_ready(&tree) &&
-                   strata_task_get(tree.s, name, &t) == STRATA_OK &&
-                   strata_task_stage(&t) == STRATA_STAGE_DONE;
-
-    /* Another run that has locked the tree may be about to remove it. */
-    if (is_done && task_tree_lock(&tree, false))
-        host_warn(kept->h, "task %s is done, but its work tree has more that has not landed: %s",
-                  name, tree.path.text);
-    task_tree_release(&tree);
-    return 0;
+    if (has_directory)
+        tidy(spare, task, true);
 }
 
-void spare_trees_name_kept(struct host *h, const struct task_trees *trees)
+void spare_trees_name_kept(struct spare_trees *spare)
 {
-    const struct st_env *env = st_env_posix();
-    (void)env->list(env->ctx, trees->dir.text, name_if_kept, &(struct kept_trees){h, trees});
+    spare_trees_list(spare->trees, tidy_at_end, spare);
 }

@@ -4,13 +4,21 @@
 
 #include "trees/task_tree.h"
 
+/* All is borrowed. */
+struct spare_trees {
+    struct host *h;
+    const struct task_trees *trees;
+    const char *setup;          /* of the run; NULL: none */
+    bool (*goes_on)(void *arg); /* with a check of the target; gets NULL */
+};
+
 /* Calls `found` for each tree, and for each lock whose tree is gone. */
 void spare_trees_list(const struct task_trees *trees,
                       void (*found)(void *arg, const char *task, bool has_directory), void *arg);
 /* These two leave a tree alone that another process has locked. */
-void spare_tree_remove(strata *s, const struct task_trees *trees, const char *task);
+void spare_tree_remove(const struct spare_trees *spare, const char *task);
 void spare_tree_remove_remains(strata *s, const struct task_trees *trees, const char *task);
-/* Warns of each task that is done, although its tree has had to stay. */
-void spare_trees_name_kept(struct host *h, const struct task_trees *trees);
+/* Names the trees of finished tasks that have to stay, and the work that agents have left elsewhere. */
+void spare_trees_name_kept(struct spare_trees *spare);
 
 #endif

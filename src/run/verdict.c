@@ -167,12 +167,13 @@ static void after_tree_failure(struct verdict_turn *t, enum verdict_reason reaso
         fail(t, reason);
 }
 
-/* A client that was denied its tools also exits with 0. So work without a change is no success. */
+/* A client that was denied its tools also exits with 0. So work without a change is no success.
+ * But work that the agent has put on the target is a change, and the lander has to check it there. */
 static void after_commit(struct verdict_turn *t)
 {
     if (t->event->kind == VERDICT_TREE_FAILED)
         after_tree_failure(t, REASON_UNCOMMITTED);
-    else if (!t->event->has_changes)
+    else if (!t->event->has_changes && !t->event->has_bypassed)
         fail(t, REASON_UNCHANGED);
     else
         ask(t, VERDICT_HAND_IN, VERDICT_HANDS_IN);
@@ -284,9 +285,8 @@ static void after_standing(struct verdict_turn *t)
         fail(t, failure);
 }
 
-static void after_command(struct verdict_turn *t)
+static void judge_command(struct verdict_turn *t)
 {
-    t->v->command = t->event->command;
     if (t->event->stop == WORK_CALLED_OFF) {
         note_loss(t);
         return;
@@ -304,6 +304,23 @@ static void after_command(struct verdict_turn *t)
     ask(t, VERDICT_READ_STANDING, VERDICT_READS_STANDING);
 }
 
+/* The look comes first, so that no way to end leaves it out. */
+static void after_command(struct verdict_turn *t)
+{
+    t->v->command = t->event->command;
+    if (t->v->attempt.watches_target)
+        ask(t, VERDICT_LOOK_AT_TARGET, VERDICT_LOOKS_AT_TARGET);
+    else
+        judge_command(t);
+}
+
+static void after_look(struct verdict_turn *t)
+{
+    if (t->event->has_bypassed)
+        order(t, (struct verdict_order){.kind = VERDICT_OPEN_BYPASS});
+    judge_command(t);
+}
+
 /* --- one step --------------------------------------------------------------------------------- */
 
 static bool is_expected(enum verdict_phase phase, enum verdict_event_kind kind)
@@ -313,6 +330,8 @@ static bool is_expected(enum verdict_phase phase, enum verdict_event_kind kind)
         return phase == VERDICT_IS_NEW;
     case VERDICT_TREE_FAILED:
         return phase == VERDICT_IS_NEW || phase == VERDICT_COMMITS;
+    case VERDICT_TARGET_SEEN:
+        return phase == VERDICT_LOOKS_AT_TARGET;
     case VERDICT_STANDING:
         return phase == VERDICT_READS_STANDING || phase == VERDICT_WAS_REFUSED;
     case VERDICT_ASIDE:
@@ -338,6 +357,9 @@ struct verdict_orders verdict_decide(struct verdict *v, const struct verdict_eve
             after_tree_failure(&t, REASON_UNPREPARED);
         else
             after_command(&t);
+        break;
+    case VERDICT_LOOKS_AT_TARGET:
+        after_look(&t);
         break;
     case VERDICT_READS_STANDING:
         after_standing(&t);

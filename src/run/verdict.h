@@ -4,7 +4,8 @@
  * A job makes one verdict for each attempt, and carries out its orders in turn. The last order of a step
  * is VERDICT_END, or a question, whose answer is the next event. The way of work that succeeds is:
  *
- *     COMMAND_ENDED -> STORE_CHECKPOINT, READ_STANDING      is the task still ours?
+ *     COMMAND_ENDED -> LOOK_AT_TARGET                       only if it watches that, however it has ended
+ *     TARGET_SEEN   -> STORE_CHECKPOINT, READ_STANDING      is the task still ours?
  *     STANDING      -> SET_ASIDE                            was it held meanwhile?
  *     ASIDE         -> COMMIT                               only in a tree of its own
  *     COMMITTED     -> HAND_IN
@@ -76,10 +77,11 @@ enum verdict_event_kind {
     VERDICT_COMMAND_ENDED, /* command */
     VERDICT_TREE_FAILED,   /* before the command could start; also an answer to VERDICT_COMMIT */
 
-    VERDICT_STANDING,  /* standing, awaits_recovery */
-    VERDICT_ASIDE,     /* is_set_aside */
-    VERDICT_COMMITTED, /* has_changes */
-    VERDICT_FINISHED,  /* answer; after VERDICT_FAIL also gets_retry */
+    VERDICT_TARGET_SEEN, /* has_bypassed */
+    VERDICT_STANDING,    /* standing, awaits_recovery */
+    VERDICT_ASIDE,       /* is_set_aside */
+    VERDICT_COMMITTED,   /* has_changes, has_bypassed */
+    VERDICT_FINISHED,    /* answer; after VERDICT_FAIL also gets_retry */
 };
 
 struct verdict_event {
@@ -94,6 +96,8 @@ struct verdict_event {
     enum claim_standing standing;
     enum verdict_answer answer;
     bool awaits_recovery, is_set_aside, has_changes, gets_retry;
+    /* The agent has put commits on the target: in this attempt, or for VERDICT_COMMITTED in any. */
+    bool has_bypassed;
 };
 
 /* --- orders ----------------------------------------------------------------------------------- */
@@ -138,17 +142,19 @@ enum verdict_scene {
 enum work_outcome { WORK_DONE, WORK_FAILED, WORK_GIVEN_BACK, WORK_SET_ASIDE, WORK_OUTCOMES };
 
 enum verdict_order_kind {
+    VERDICT_OPEN_BYPASS, /* checks the target, and opens the case */
     VERDICT_STORE_CHECKPOINT,
     VERDICT_GIVE_BACK, /* reason; ends the claim, and uses no attempt */
     VERDICT_SHOW,      /* scene, reason */
     VERDICT_COUNT,     /* count */
 
     /* Questions, with their answers. */
-    VERDICT_READ_STANDING, /* VERDICT_STANDING */
-    VERDICT_SET_ASIDE,     /* VERDICT_ASIDE; ends the claim if the task is held, or has to wait */
-    VERDICT_COMMIT,        /* VERDICT_COMMITTED or VERDICT_TREE_FAILED */
-    VERDICT_HAND_IN,       /* VERDICT_FINISHED */
-    VERDICT_FAIL,          /* VERDICT_FINISHED; reason; asks for a retry if the attempt `retries` */
+    VERDICT_READ_STANDING,  /* VERDICT_STANDING */
+    VERDICT_LOOK_AT_TARGET, /* VERDICT_TARGET_SEEN */
+    VERDICT_SET_ASIDE,      /* VERDICT_ASIDE; ends the claim if the task is held, or has to wait */
+    VERDICT_COMMIT,         /* VERDICT_COMMITTED or VERDICT_TREE_FAILED */
+    VERDICT_HAND_IN,        /* VERDICT_FINISHED */
+    VERDICT_FAIL, /* VERDICT_FINISHED; reason; asks for a retry if the attempt `retries` */
 
     VERDICT_END, /* reason, is_fatal */
 };
@@ -175,6 +181,7 @@ struct verdict_attempt {
     bool is_review;
     bool has_claim; /* a task that is assigned to AGENT@COPY has none */
     bool has_tree;
+    bool watches_target;
     bool retries; /* a failure gives the task back, while it has attempts */
     bool has_leader;
     bool gives_brief; /* so the command is an agent, which may end its claim itself */
@@ -183,6 +190,7 @@ struct verdict_attempt {
 
 enum verdict_phase {
     VERDICT_IS_NEW,
+    VERDICT_LOOKS_AT_TARGET,
     VERDICT_READS_STANDING,
     VERDICT_SETS_ASIDE,
     VERDICT_COMMITS,

@@ -38,6 +38,7 @@ struct work_attempt {
 
     /* On ST_CLOCK_BOOT. */
     uint64_t renewed_ms, looked_ms;
+    uint64_t dismissed_ms; /* when a look at the target first noticed that; 0: it has not */
     uint64_t
         let_go_ms; /* when the command itself handed in its task, or gave it up; 0: it has not */
     /* On ST_CLOCK_AWAKE. */
@@ -84,6 +85,11 @@ int work_read_landing(struct worker *w);
  * about it. False: see the tree's error. */
 bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice);
 void work_leave_tree(struct worker *w);
+/* The two steps of task_tree_watch.c, for a command that has ended in whatever way. */
+bool work_find_bypass(struct worker *w, struct tree_bypass *bypass);
+void work_open_bypass(struct worker *w, const struct tree_bypass *bypass);
+/* The newest commit that the task's open case of a bypass names. False: it has no such case. */
+bool work_bypassed_commit(struct worker *w, char commit[ST_OBJECT_ID_SIZE]);
 
 /* --- worker_claim.c --------------------------------------------------------------------------- */
 
@@ -91,6 +97,9 @@ void work_leave_tree(struct worker *w);
 bool work_store_checkpoint(struct worker *w);
 /* The `tick` of the worker's child: renews the claim, and stops the command if there is a reason. */
 void work_tick(void *worker);
+/* After the command has ended: renews the claim if that is due, and the task is still the worker's. */
+void work_keep_claim(struct worker *w);
+bool work_is_dismissed(const struct worker *w);
 
 enum claim_standing work_standing(struct worker *w);
 /* Ends the claim without using an attempt. */

@@ -72,11 +72,15 @@ enum claim_standing work_standing(struct worker *w)
     return stage == STRATA_STAGE_ASKING ? WORK_ASKS : WORK_TAKEN_AWAY;
 }
 
+bool work_is_dismissed(const struct worker *w)
+{
+    return w->link >= 0 && st_fd_wait(w->link, 0) > 0;
+}
+
 static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
 {
     struct work_attempt *a = &w->attempt;
-    bool is_dismissed = w->link >= 0 && st_fd_wait(w->link, 0) > 0;
-    if (is_dismissed)
+    if (work_is_dismissed(w))
         return WORK_DISMISSED;
 
     uint64_t silence_ms = w->settings->silence_ms;
@@ -108,6 +112,18 @@ static void renew(struct worker *w)
     bool may_go_on = code == STRATA_CONFLICT && w->settings->gives_brief && a->let_go_ms == 0;
     if (!may_go_on || work_standing(w) == WORK_CLAIMED)
         child_term_renewed(&a->term, code, asked_ms);
+}
+
+void work_keep_claim(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+    if (a->stop == WORK_CALLED_OFF || now_ms - a->renewed_ms < a->term.ms / 6)
+        return;
+
+    a->renewed_ms = now_ms;
+    if (work_standing(w) == WORK_CLAIMED)
+        renew(w);
 }
 
 void work_tick(void *worker)

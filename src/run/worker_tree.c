@@ -4,6 +4,8 @@
 
 /* How often the claim is looked at while Git or the set-up runs: below a sixth of any term. */
 #define LOOK_MS 80
+/* A worker that has to end still looks at the target, but does not wait for a long check. */
+#define LAST_LOOK_MS 2000
 
 int work_read_landing(struct worker *w)
 {
@@ -57,15 +59,84 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
 
     make_environment(w);
     a->tree = (struct own_tree){
+        .h = w->h,
         .s = w->h->s,
         .trees = &w->trees,
         .task = a->task.id,
         .target = a->target,
         .rules = &a->rules,
         .caller = {.goes_on = keeps_claim, .arg = w, .environment = a->environment.list}};
-    return task_tree_lock(&a->tree, true) &&
-           task_tree_enter(&a->tree, commit, a->is_review, advice);
+    if (!task_tree_lock(&a->tree, true))
+        return false;
+
+    /* The last job in this tree may have been killed. */
+    task_tree_notice_bypass(&a->tree);
+    if (!task_tree_enter(&a->tree, commit, a->is_review, advice))
+        return false;
+
+    task_tree_watch_target(&a->tree, w->agent);
+    return true;
 }
+
+/* --- an agent that has moved the target ------------------------------------------------------- */
+
+/* Unlike keeps_claim(), this goes on after the command was stopped, and without a claim. */
+static bool goes_on_looking(void *worker)
+{
+    struct worker *w = worker;
+    struct work_attempt *a = &w->attempt;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+    work_keep_claim(w);
+
+    if (a->dismissed_ms == 0 && (host_end_asked != 0 || work_is_dismissed(w)))
+        a->dismissed_ms = now_ms;
+    return a->dismissed_ms == 0 || now_ms - a->dismissed_ms < LAST_LOOK_MS;
+}
+
+bool work_find_bypass(struct worker *w, struct tree_bypass *bypass)
+{
+    struct own_tree *tree = &w->attempt.tree;
+    tree->caller.goes_on = goes_on_looking;
+    bool is_found = task_tree_find_bypass(tree, bypass);
+    tree->caller.goes_on = keeps_claim;
+    return is_found;
+}
+
+void work_open_bypass(struct worker *w, const struct tree_bypass *bypass)
+{
+    struct own_tree *tree = &w->attempt.tree;
+    tree->caller.goes_on = goes_on_looking;
+    const char *text = task_tree_open_bypass(tree, bypass);
+    tree->caller.goes_on = keeps_claim;
+
+    if (!w->settings->is_run)
+        host_warn(w->h, "%s", text);
+    work_show(w, RUN_NOTE, text);
+}
+
+struct bypass_search {
+    const char *task;
+    char *commit;
+};
+
+static int note_bypassed_commit(void *arg, const strata_landing_bypass *bypass)
+{
+    const struct bypass_search *search = arg;
+    if (strcmp(bypass->task, search->task) == 0)
+        (void)snprintf(search->commit, ST_OBJECT_ID_SIZE, "%.*s",
+                       (int)strcspn(bypass->commits, " \n"), bypass->commits);
+    return 0;
+}
+
+bool work_bypassed_commit(struct worker *w, char commit[ST_OBJECT_ID_SIZE])
+{
+    commit[0] = '\0';
+    struct bypass_search search = {w->attempt.task.id, commit};
+    (void)strata_landing_bypass_each(w->h->s, note_bypassed_commit, &search);
+    return st_object_id_valid(commit);
+}
+
+/* --- leaving ---------------------------------------------------------------------------------- */
 
 void work_leave_tree(struct worker *w)
 {

@@ -14,6 +14,8 @@ struct concluding {
     enum verdict_reason worded; /* the reason that `reason` is for */
     char reason[REASON_SIZE];
     const char *why_aside;
+    struct tree_bypass bypass;
+    char bypassed[ST_OBJECT_ID_SIZE]; /* to hand in, because the tree has nothing more; "": none */
     /* Of the last call that was to end the task. */
     int code;
     strata_error error;
@@ -210,6 +212,7 @@ static enum verdict_answer answer_to(int code)
 static void finish(struct concluding *c, const char *state, struct st_str text, bool has_commit)
 {
     struct worker *w = c->w;
+    const char *revision = c->bypassed[0] != '\0' ? c->bypassed : "HEAD";
     strata_task_end end = {.size = sizeof end,
                            .id = w->attempt.task.id,
                            .token = w->attempt.task.token,
@@ -217,7 +220,7 @@ static void finish(struct concluding *c, const char *state, struct st_str text, 
                            .text = text.p,
                            .text_size = text.n,
                            .retry_in_ms = w->settings->retry_in_ms,
-                           .commit = has_commit ? "HEAD" : NULL};
+                           .commit = has_commit ? revision : NULL};
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     do
         c->code = has_commit ? finish_in_tree(w, &end, &c->error) : finish_here(w, &end, &c->error);
@@ -260,6 +263,7 @@ static void commit(struct concluding *c)
     bool is_committed = task_tree_commit(&a->tree, message.p, lands_by_rebase, &changed);
     c->answer = (struct verdict_event){
         .kind = is_committed ? VERDICT_COMMITTED : VERDICT_TREE_FAILED, .has_changes = changed};
+    c->answer.has_bypassed = !changed && work_bypassed_commit(c->w, c->bypassed);
 }
 
 static void set_aside(struct concluding *c)
@@ -289,6 +293,13 @@ static void obey(struct concluding *c, const struct verdict_order *order)
     struct worker *w = c->w;
     word_reason(c, order->reason);
     switch (order->kind) {
+    case VERDICT_LOOK_AT_TARGET:
+        c->answer = (struct verdict_event){.kind = VERDICT_TARGET_SEEN};
+        c->answer.has_bypassed = work_find_bypass(w, &c->bypass);
+        break;
+    case VERDICT_OPEN_BYPASS:
+        work_open_bypass(w, &c->bypass);
+        break;
     case VERDICT_STORE_CHECKPOINT:
         store_checkpoint(w);
         break;
@@ -343,6 +354,7 @@ static int conclude(struct worker *w, struct verdict_event first)
                                                  .is_review = a->is_review,
                                                  .has_claim = a->task.token != 0,
                                                  .has_tree = a->tree.is_locked,
+                                                 .watches_target = a->tree.is_locked,
                                                  .retries = a->retries,
                                                  .has_leader = w->link >= 0,
                                                  .gives_brief = w->settings->gives_brief,
@@ -359,6 +371,7 @@ static int conclude(struct worker *w, struct verdict_event first)
             obey(&c, &orders.list[i]);
     } while (c.verdict.phase != VERDICT_IS_OVER);
 
+    tree_bypass_release(&c.bypass);
     return orders.list[orders.count - 1].is_fatal ? say_why_not_going_on(&c) : 0;
 }
 

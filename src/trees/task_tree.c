@@ -5,6 +5,8 @@
 
 /* With SHA-256, and the NUL. */
 #define COMMIT_SIZE 65
+/* The reflog tells which commits were made in a tree. Once it exists, Git keeps it up. */
+#define WITH_REFLOG "-c", "core.logAllRefUpdates=true"
 
 struct st_pathname task_tree_file(const struct own_tree *t, const char *ending)
 {
@@ -46,7 +48,7 @@ void task_tree_release(struct own_tree *t)
 
     /* The lock goes last. While it is there, a later run finishes this. */
     static const char *const endings[] = {ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE,
-                                          ".lock"};
+                                          TREE_WATCH, ".lock"};
     bool is_gone = t->is_locked && !st_exists(t->path.text);
     for (size_t i = 0; is_gone && i < sizeof endings / sizeof *endings; i++)
         (void)st_file_remove(task_tree_file(t, endings[i]).text);
@@ -104,14 +106,18 @@ static bool add_empty(struct own_tree *t, const char *commit)
     if (list < 0)
         return false;
     if (has_branch)
-        return tree_git(&t->caller, t->trees->root, "worktree", "add", "-qff", "--no-checkout",
-                        t->path.text, t->branch, NULL) == 0;
-    return tree_git(&t->caller, t->trees->root, "worktree", "add", "-qff", "--no-checkout",
-                    "--no-track", "-b", t->branch, t->path.text, start, NULL) == 0;
+        return tree_git(&t->caller, t->trees->root, WITH_REFLOG, "worktree", "add", "-qff",
+                        "--no-checkout", t->path.text, t->branch, NULL) == 0;
+    return tree_git(&t->caller, t->trees->root, WITH_REFLOG, "worktree", "add", "-qff",
+                    "--no-checkout", "--no-track", "-b", t->branch, t->path.text, start, NULL) == 0;
 }
 
 bool task_tree_make(struct own_tree *t, const char *commit)
 {
+    /* The reflog goes with the old tree. */
+    if (task_tree_is_ready(t) && !task_tree_name_left_work(t, ""))
+        return false;
+
     (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
     st_tree_remove(t->path.text);
     if (!add_empty(t, commit))
@@ -119,6 +125,32 @@ bool task_tree_make(struct own_tree *t, const char *commit)
 
     tree_before_checkout(t->path.text, t->is_full);
     return tree_git(&t->caller, t->path.text, "checkout", "--quiet", "--force", NULL) == 0;
+}
+
+static bool add_empty_detached(struct own_tree *t, const char *commit)
+{
+    ST_AUTO(st_fd_close) int list = lock_list(t);
+    return list >= 0 && tree_git(&t->caller, t->trees->root, "worktree", "add", "-qff",
+                                 "--no-checkout", "--detach", t->path.text, commit, NULL) == 0;
+}
+
+bool task_tree_make_detached(struct own_tree *t, const char *commit)
+{
+    st_tree_remove(t->path.text);
+    if (!add_empty_detached(t, commit))
+        return false;
+
+    tree_before_checkout(t->path.text, true);
+    return tree_git(&t->caller, t->path.text, "checkout", "--quiet", "--force", NULL) == 0;
+}
+
+static bool is_waived(struct own_tree *t)
+{
+    char entity[STRATA_TASK_SIZE + 1];
+    strata_attribute landed;
+    (void)snprintf(entity, sizeof entity, "#%s", t->task);
+    return strata_fact_get(t->s, entity, "landed", 0, &landed) == STRATA_OK &&
+           landed.shown != NULL && strcmp(landed.shown->value, "waived") == 0;
 }
 
 /* A rebase or a squash lands another commit than the one that was handed in. The lander's last step,
@@ -154,10 +186,26 @@ static bool has_landed(struct own_tree *t, const char *name, const char *handed_
     return tree_git(&t->caller, root, "merge-base", "--is-ancestor", name, t->start, NULL) == 0;
 }
 
+/* Git does not see the edits of a file with assume-unchanged, whose letter is small, or with
+ * skip-worktree. A sparse checkout sets the latter too, but on files that are not there. */
+static bool hides_no_file(struct own_tree *t)
+{
+    if (tree_git(&t->caller, t->path.text, "ls-files", "-v", "-z", NULL) != 0)
+        return false;
+
+    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 2;) {
+        const char *entry = st_take_until(&rest, '\0').p;
+        bool is_hidden = entry[0] == 'S' || (entry[0] >= 'a' && entry[0] <= 'z');
+        if (is_hidden && st_exists(st_path_in(t->path.text, "%s", entry + 2).text))
+            return false;
+    }
+    return true;
+}
+
 /* An agent may have made a branch of its own, and handed that in. */
 static bool holds_no_work(struct own_tree *t, const char *handed_in)
 {
-    if (!task_tree_is_clean(t) || !task_tree_holds_no_repository(t) ||
+    if (!task_tree_is_clean(t) || !hides_no_file(t) || !task_tree_holds_no_repository(t) ||
         tree_git(&t->caller, t->path.text, "rev-parse", "HEAD", NULL) != 0)
         return false;
 
@@ -169,19 +217,24 @@ static bool holds_no_work(struct own_tree *t, const char *handed_in)
 bool task_tree_remove_if_landed(struct own_tree *t)
 {
     strata_task_details d = {.size = sizeof d};
-    if (strata_task_describe(t->s, t->task, 0, &d) != STRATA_OK || !d.task.finished)
+    if (strata_task_describe(t->s, t->task, 0, &d) != STRATA_OK || !d.task.finished ||
+        task_tree_is_watched(t))
         return false;
 
-    /* The tree of a task that has failed or is cancelled goes only if the target has all of it. */
+    /* The tree of a task that has failed or is cancelled or waived goes only if the target has all of it. */
     char handed_in[COMMIT_SIZE];
     (void)snprintf(handed_in, sizeof handed_in, "%s",
                    strcmp(d.task.state, "done") == 0 ? d.commit : "");
+    if (is_waived(t))
+        handed_in[0] = '\0';
     trace_back(t, handed_in);
 
     char branch[sizeof t->branch + 16];
     (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
     if (!has_landed(t, branch, handed_in) ||
         (task_tree_is_ready(t) && !holds_no_work(t, handed_in)))
+        return false;
+    if (task_tree_is_ready(t) && !task_tree_name_left_work(t, handed_in))
         return false;
 
     /* The directory and then the lock go last. While one is there, a later run finishes this. */

@@ -6,6 +6,7 @@
  *
  *     7          its tree, on the branch strata/task-7
  *     7.lock     held by the one process that uses the tree
+ *     7.watch    where the target was when an agent started; see task_tree_watch.c
  *     7.ready    and the other files of git/git_task_tree.h
  *
  * A tree that is not ready has nothing that its branch lacks, so it can be made again. A ready one is removed
@@ -21,11 +22,14 @@
 #include "git/git_work.h"
 #include "trees/tree_prepare.h"
 
+#define TREE_WATCH ".watch"
+
 struct own_tree {
+    struct host *h; /* only to name places and cases; else it may be NULL */
     strata *s;
     const struct task_trees *trees;
     const char *task, *target;      /* borrowed */
-    const struct tree_rules *rules; /* borrowed; only to enter the tree */
+    const struct tree_rules *rules; /* borrowed; only to enter the tree, or to check */
     bool is_full;                   /* it is made with all files, also if the person's is sparse */
     struct tree_caller caller;
     /* Set by task_tree_lock(). */
@@ -45,6 +49,8 @@ bool task_tree_lock(struct own_tree *t, bool waits);
 bool task_tree_is_ready(const struct own_tree *t);
 /* Checks the tree out from its branch, or else from `commit` if that is not "", or from the target. */
 bool task_tree_make(struct own_tree *t, const char *commit);
+/* Makes it afresh, with all files and on no branch. */
+bool task_tree_make_detached(struct own_tree *t, const char *commit);
 /* Removes it if the task is finished, and nothing would be lost. Returns whether it is gone. */
 bool task_tree_remove_if_landed(struct own_tree *t);
 /* Git removes a tree's directory first, and its own entry second. This finishes the second step. */
@@ -85,6 +91,71 @@ void task_tree_note_base(struct own_tree *t, const char *revision);
 bool task_tree_find_work(struct own_tree *t, struct st_git_work *work);
 /* For a tree whose work is committed. If the target conflicts, a merge stays open for the agent. */
 void task_tree_bring_in_target(struct own_tree *t);
+
+/* --- task_tree_moves.c ------------------------------------------------------------------------ */
+
+enum tree_move_kind {
+    TREE_MOVE_OTHER,
+    TREE_MOVE_SWITCHES,
+    TREE_MOVE_RESETS,
+    TREE_MOVE_REBASES, /* its first step */
+    /* These make a commit. */
+    TREE_MOVE_COMMITS,
+    TREE_MOVE_AMENDS,
+    TREE_MOVE_COPIES,
+};
+
+struct tree_move {
+    enum tree_move_kind kind;
+    const char *message;
+    const char *commit, *files, *identity; /* of HEAD after it; see ST_GIT_IDENTITY_FORMAT */
+};
+
+struct tree_moves {
+    struct tree_move *list; /* the newest first */
+    size_t count;
+    struct st_arena texts;
+};
+
+void task_tree_ensure_reflog(const struct own_tree *t);
+/* The caller releases *moves, also after a failure. */
+bool task_tree_read_moves(struct own_tree *t, struct tree_moves *moves);
+bool tree_move_makes_commit(const struct tree_move *move);
+bool tree_moves_made(const struct tree_moves *moves, struct st_str commit);
+void tree_moves_release(struct tree_moves *moves);
+
+/* --- task_tree_watch.c ------------------------------------------------------------------------ */
+
+/* Commits that an agent has put on the target by itself. */
+struct tree_bypass {
+    char agent[STRATA_NAME_SIZE_MAX + 1];
+    char since[ST_OBJECT_ID_SIZE], tip[ST_OBJECT_ID_SIZE]; /* of the target: before it, and now */
+    json_t *commits;                                       /* "HASH SUBJECT", the newest first */
+};
+
+/* Call it before the agent starts. The tree cannot be removed while it is watched. */
+void task_tree_watch_target(struct own_tree *t, const char *agent);
+bool task_tree_is_watched(const struct own_tree *t);
+/* Whether there are such commits. If there are none, the watch ends. The caller releases *b. */
+bool task_tree_find_bypass(struct own_tree *t, struct tree_bypass *b);
+/* Checks the target, opens the case, and ends the watch. Returns a line about it; see host_format(). */
+const char *task_tree_open_bypass(struct own_tree *t, const struct tree_bypass *b);
+void tree_bypass_release(struct tree_bypass *b);
+/* Both steps, for an attempt that has had no verdict. */
+void task_tree_notice_bypass(struct own_tree *t);
+
+/* --- task_tree_check.c ------------------------------------------------------------------------ */
+
+/* Runs the set-up and the check in another tree. Returns STRATA_BYPASS_PASSES or its like. */
+int task_tree_check_commit(struct own_tree *t, const char *commit, char output[TREE_ERROR_SIZE]);
+
+/* --- task_tree_left.c ------------------------------------------------------------------------- */
+
+/* Says the text, and makes it a comment of the task, unless that has it. False: it was not stored. */
+bool task_tree_name_place(struct own_tree *t, const char *text);
+/* Names the stashes and the branches that have work of this tree. `handed_in` has landed, or is "".
+ * False: not all are named, so the tree has to stay. */
+bool task_tree_name_left_work(struct own_tree *t, const char *handed_in);
 
 /* --- task_tree_conflicts.c -------------------------------------------------------------------- */
 

@@ -27,6 +27,8 @@ static void begin(struct verdict_attempt attempt)
 static const char *word_of(const struct verdict_order *order)
 {
     static const char *const words[] = {[VERDICT_STORE_CHECKPOINT] = "checkpoint",
+                                        [VERDICT_LOOK_AT_TARGET] = "target?",
+                                        [VERDICT_OPEN_BYPASS] = "case",
                                         [VERDICT_GIVE_BACK] = "give back",
                                         [VERDICT_READ_STANDING] = "standing?",
                                         [VERDICT_SET_ASIDE] = "aside?",
@@ -219,6 +221,50 @@ static void a_command_that_cannot_start_ends_the_worker(void **state)
     STEP("give back, exit", VERDICT_COMMAND_ENDED, .command = {.could_not_start = true});
 }
 
+static void ends_while_watched(struct verdict_attempt attempt, struct verdict_command command,
+                               enum work_stop stop)
+{
+    attempt.watches_target = true;
+    begin(attempt);
+    STEP("target?", VERDICT_COMMAND_ENDED, .command = command, .stop = stop);
+}
+
+static void work_that_the_agent_has_put_on_the_target_is_handed_in(void **state)
+{
+    (void)state;
+    ends_while_watched(of_run, (struct verdict_command){0}, WORK_NOT_STOPPED);
+    STEP("case, checkpoint, standing?", VERDICT_TARGET_SEEN, .has_bypassed = true);
+    STEP("aside?", VERDICT_STANDING);
+    STEP("commit", VERDICT_ASIDE);
+    STEP("hand in", VERDICT_COMMITTED, .has_bypassed = true);
+    STEP("end", VERDICT_FINISHED);
+    assert_int_equal(v.outcome.news, JOB_SUCCEEDED);
+}
+
+static void a_bypass_opens_its_case_however_the_command_has_ended(void **state)
+{
+    (void)state;
+    ends_while_watched(of_run, (struct verdict_command){.signal = 15}, WORK_CALLED_OFF);
+    STEP("case, end", VERDICT_TARGET_SEEN, .has_bypassed = true, .stop = WORK_CALLED_OFF);
+
+    ends_while_watched(of_run, (struct verdict_command){.client_is_limited = true},
+                       WORK_NOT_STOPPED);
+    STEP("case, checkpoint, standing?", VERDICT_TARGET_SEEN, .has_bypassed = true);
+    STEP("give back, end", VERDICT_STANDING);
+
+    struct verdict_attempt review = of_run;
+    review.is_review = true;
+    ends_while_watched(review, (struct verdict_command){0}, WORK_NOT_STOPPED);
+    STEP("case, standing?", VERDICT_TARGET_SEEN, .has_bypassed = true, .term_is_lost = true);
+}
+
+static void a_target_that_others_have_moved_opens_no_case(void **state)
+{
+    (void)state;
+    ends_while_watched(of_run, (struct verdict_command){0}, WORK_NOT_STOPPED);
+    STEP("checkpoint, standing?", VERDICT_TARGET_SEEN);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -236,6 +282,9 @@ int main(void)
         cmocka_unit_test(a_claim_that_is_lost_during_the_commit_is_left_alone),
         cmocka_unit_test(a_tree_that_cannot_be_prepared_uses_an_attempt),
         cmocka_unit_test(a_command_that_cannot_start_ends_the_worker),
+        cmocka_unit_test(work_that_the_agent_has_put_on_the_target_is_handed_in),
+        cmocka_unit_test(a_bypass_opens_its_case_however_the_command_has_ended),
+        cmocka_unit_test(a_target_that_others_have_moved_opens_no_case),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

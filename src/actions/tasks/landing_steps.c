@@ -63,6 +63,33 @@ static int settle_skipped(struct action_call *call)
     return task_answer_changed(call, code, lands ? NULL : "stays done, without landing");
 }
 
+static int waive_landing(struct action_call *call, const char *id, const strata_landing *l)
+{
+    char commit[STRATA_NAME_SIZE_MAX];
+    (void)snprintf(commit, sizeof commit, "%s", l->commit);
+    int code = strata_landing_waive(call->s, id);
+    if (code == STRATA_OK && commit[0] != '\0')
+        action_note(call, "its commit has not landed, and stays at " STRATA_LANDING_PINS "%s",
+                    commit);
+    return task_answer_changed(call, code, "is done, without landing");
+}
+
+/* One call gives one answer. To close a case must not make a task done whose check fails. */
+static int waive(struct action_call *call)
+{
+    const char *id = action_text(call, &param_task);
+    bool was_open;
+    int code = strata_landing_bypass_close(call->s, id, &was_open);
+    if (code != STRATA_OK || was_open)
+        return task_answer_changed(call, code, "has its case closed; the target stays as it is");
+
+    strata_landing landing;
+    code = strata_landing_get(call->s, id, &landing);
+    if (code == STRATA_CONFLICT)
+        return settle_skipped(call);
+    return code == STRATA_OK ? waive_landing(call, id, &landing) : code;
+}
+
 const struct action landing_actions[] = {
     {
         .name = "landing list",
@@ -107,9 +134,13 @@ const struct action landing_actions[] = {
         .params = {&param_task},
         .offered = TO_CLI | TO_PAGE,
         .who = WHO_PEOPLE,
-        .run = settle_skipped,
+        .run = waive,
         .text = task_changed_text,
-        .summary = "let a task stay done that an older Strata finished without landing",
+        .summary = "close a task's case of landing, or let it be done without landing",
+        .details =
+            "If the task's agent has moved the target by itself, this only closes that case. "
+            "Otherwise a task that waits to land is done, although its commit has not landed. A "
+            "task that an older Strata finished without landing stays done.",
         .examples = {{"strata landing waive 143", "end its case"}},
     },
     {0},

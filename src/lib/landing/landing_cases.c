@@ -32,20 +32,22 @@ static int check_changes(strata *s, void *arg)
     return same ? STRATA_EXISTS : code;
 }
 
+int st_landing_case_write(strata *s, const char *attribute, struct st_str value)
+{
+    struct st_op op =
+        st_task_op(value.n > 0 ? ST_OP_SET : ST_OP_UNSET, ST_LANDING_ENTITY, attribute, value);
+    struct st_record r = st_lib_record(s, &op, 1);
+    int code = st_lib_append(s, &r, check_changes, &op, ST_APPEND_UNGUARDED);
+    return code == STRATA_EXISTS ? STRATA_OK : code;
+}
+
 static int write_halt(strata *s, const char *target, struct st_str value)
 {
     char attribute[ST_NAME_SIZE_MAX + 8] = HALT;
     if (target != NULL && target[0] != '\0')
         snprintf(attribute, sizeof attribute, HALT " %s", target);
     int code = st_lib_name(s, "target", attribute);
-    if (code != STRATA_OK)
-        return code;
-
-    struct st_op op =
-        st_task_op(value.n > 0 ? ST_OP_SET : ST_OP_UNSET, ST_LANDING_ENTITY, attribute, value);
-    struct st_record r = st_lib_record(s, &op, 1);
-    code = st_lib_append(s, &r, check_changes, &op, ST_APPEND_UNGUARDED);
-    return code == STRATA_EXISTS ? STRATA_OK : code;
+    return code == STRATA_OK ? st_landing_case_write(s, attribute, value) : code;
 }
 
 static const char *word_or_dash(const char *word)
@@ -124,4 +126,32 @@ int strata_landing_hold_each(strata *s, int (*visit)(void *arg, const strata_lan
     enum st_code got = st_attribute_each(st_index_kv(s->index), ST_STR(ST_LANDING_ENTITY),
                                          ST_STR(""), ST_STR(""), &s->read, visit_halt, &l);
     return st_lib_end_visit(s, got, l.result);
+}
+
+static int check_landing(strata *s, void *entity)
+{
+    strata_task t;
+    int code = st_task_code(s, st_task_fill(s, st_str_of(entity), &t));
+    if (code != STRATA_OK || strata_task_is_landing(&t))
+        return code;
+    return st_lib_fail(s, ST_CONFLICT, "%s does not wait to land", t.id);
+}
+
+int strata_landing_waive(strata *s, const char *id)
+{
+    struct st_task_now now;
+    int code = st_task_now(s, id, &now);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_op ops[] = {
+        st_task_op(ST_OP_SET, now.entity, "state", ST_STR("done")),
+        st_task_op(ST_OP_SET, now.entity, "landed", ST_STR("waived")),
+        st_task_op(ST_OP_UNSET, now.entity, "reason", st_str_of(NULL)),
+    };
+    struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops);
+    code = st_lib_append(s, &r, check_landing, now.entity, ST_APPEND_BY(ST_BY_DECREE));
+    if (code == STRATA_OK)
+        (void)st_task_upkeep(s); /* if it fails, a later command ends the group */
+    return code;
 }

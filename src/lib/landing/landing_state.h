@@ -10,6 +10,7 @@
  *   landing_queue.c        a lander takes the work, and ends the task or sends it back
  *   landing_presence.c     whether a lander runs      landing_cases.c    a halted queue
  *   landing_skipped.c      tasks that an older program finished without landing them
+ *   landing_bypass.c       the case of an agent that has moved the target
  *   landing_guard.c        refuses any other way to "done", and any other way to change a rule
  *
  * For the ledger, landing work is done, as work in review is. Only the log says "landing". The
@@ -88,6 +89,11 @@ enum st_code st_landing_instead_of_done(strata *s, const char *entity, const cha
 
 /* Checks, pins and records the work of a task that ends as done under a rule. */
 int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_task_end *end);
+
+/* --- landing_cases.c -------------------------------------------------------------------------- */
+
+/* Sets an attribute of ST_LANDING_ENTITY; an empty value removes it. A repeat writes nothing. */
+int st_landing_case_write(strata *s, const char *attribute, struct st_str value);
 
 /* --- landing_guard.c -------------------------------------------------------------------------- */
 

@@ -34,6 +34,7 @@ const KINDS = {
   recurring: 'Recurring task',
   landing: 'Landing is held',
   unlanded: 'Not landed',
+  bypass: 'An agent moved the target',
   quarantine: 'Ledger in quarantine',
 };
 

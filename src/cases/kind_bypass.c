@@ -1,0 +1,107 @@
+/* kind_bypass.c - the case of a task whose agent has moved the target by itself. */
+#include "cases/cases_internal.h"
+#include "markdown/text_scan.h"
+#include "output/text.h"
+#include "store/system/alloc.h"
+
+static const struct {
+    const char *name, *title, *meaning;
+} checks[] = {
+    [STRATA_BYPASS_UNCHECKED] =
+        {"unknown", "the check could not run",
+         "these commits came without a check, and the target may be broken"},
+    [STRATA_BYPASS_PASSES] = {"passes", "the check passes",
+                              "these commits came without a check or a review, but the target "
+                              "works with them"},
+    [STRATA_BYPASS_FAILS] = {"fails", "the check fails",
+                             "the target is broken, so only work that mends it can land"},
+    [STRATA_BYPASS_NO_CHECK] =
+        {"none", "there is no check",
+         "these commits came before any review, and nothing has tested them"},
+};
+
+static json_t *commits_json(const char *lines)
+{
+    json_t *commits = json_array();
+    for (struct st_str rest = st_str_of(lines); rest.n > 0;) {
+        struct st_str subject = st_take_until(&rest, '\n');
+        struct st_str hash = st_take_until(&subject, ' ');
+        json_t *one = json_pack("{s:o,s:o}", "commit", out_json_text(hash.p, hash.n), "subject",
+                                out_json_text(subject.n > 0 ? subject.p : "", subject.n));
+        commits = out_json_append(commits, one);
+    }
+    return commits;
+}
+
+static int add_bypass(void *all, const strata_landing_bypass *b)
+{
+    json_t *commits = commits_json(b->commits);
+    size_t count = json_array_size(commits);
+    json_t *title =
+        out_json_line("%s put %zu commit%s of task %s on %s by itself; %s", b->agent, count,
+                      count == 1 ? "" : "s", b->task, b->target, checks[b->check].title);
+
+    json_t *evidence =
+        json_pack("{s:s,s:s,s:s,s:o,s:s,s:s,s:o}", "agent", b->agent, "target", b->target, "commit",
+                  b->commit, "commits", commits, "check", checks[b->check].name, "meaning",
+                  checks[b->check].meaning, "text", out_json_text(b->output, strlen(b->output)));
+    return case_add(all, CASE_BYPASS, NULL, b->task, b->since_ms, title, evidence);
+}
+
+int bypass_cases_find(struct case_search *all)
+{
+    return strata_landing_bypass_each(all->s, add_bypass, all);
+}
+
+static int note_failure(void *failures, const strata_landing_bypass *b)
+{
+    if (b->check != STRATA_BYPASS_FAILS)
+        return 0;
+    return json_object_set_new(failures, b->commit, json_true()) == 0 ? 0 : STRATA_NO_MEMORY;
+}
+
+int bypass_cases_failures(strata *s, json_t **out)
+{
+    *out = json_object();
+    return strata_landing_bypass_each(s, note_failure, *out);
+}
+
+int bypass_case_weigh(strata *s, struct found_case *c)
+{
+    bool fails = strcmp(out_json_get(c->evidence, "check"), checks[STRATA_BYPASS_FAILS].name) == 0;
+    return fails ? landing_case_blocks_queue(s, c) : STRATA_OK;
+}
+
+static void show_commits(struct found_case *c)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = {.alloc = st_alloc_libc()};
+    const json_t *commits = json_object_get(c->evidence, "commits");
+    for (size_t i = 0; i < json_array_size(commits); i++) {
+        const json_t *one = json_array_get(commits, i);
+        st_buf_printf(&lines, "%s%.12s %s", i > 0 ? "\n" : "", out_json_get(one, "commit"),
+                      out_json_get(one, "subject"));
+    }
+
+    st_buf_add_char(&lines, '\0');
+    c->failed |= lines.failed;
+    case_show(c, "commits", lines.failed ? "" : lines.p);
+}
+
+int bypass_case_describe(strata *s, struct found_case *c)
+{
+    static const struct case_answer answers[] = {
+        {"waive", "Close this case", .call.command = {"landing", "waive"}},
+        {0},
+    };
+    (void)s;
+
+    show_commits(c);
+    case_show(c, "output", out_json_get(c->evidence, "text"));
+    case_show(c, "meaning", out_json_get(c->evidence, "meaning"));
+    case_show(c, "advice",
+              "keep the commits, or undo them on the target with `git revert COMMIT`. Then close "
+              "this case");
+    case_offer(c, answers);
+    case_say_meanwhile(c, "The commits stay on the target, and `strata run` does not exit with 0.");
+    return STRATA_OK;
+}

@@ -1,0 +1,308 @@
+/*
+ * task_tree_watch.c - notices that the agent in a tree has moved the target; see task_tree.h.
+ *
+ * Before the agent starts, the file TASK.watch gets the line "TIP AGENT". It stays until the target has
+ * been looked at, so a kill only delays that. A commit that has come since TIP is the agent's if no lander
+ * has brought it, and if it was made in this tree, or is a copy or a merge of such a commit.
+ */
+#include "trees/task_tree.h"
+
+#include "markdown/text_scan.h"
+#include "store/system/alloc.h"
+
+#define GIT(t, ...) tree_git(&(t)->caller, (t)->trees->root, __VA_ARGS__, NULL)
+
+#define ARRIVAL_FORMAT "--format=%H %P%n" ST_GIT_IDENTITY_FORMAT "%n%s"
+
+/* --- the target's tip ------------------------------------------------------------------------- */
+
+static struct st_pathname common_dir(const struct own_tree *t)
+{
+    char own[ST_PATH_SIZE];
+    struct st_pathname common;
+    if (!st_git_own_dir(t->path.text, own) || !st_git_common_dir(own, common.text))
+        return t->path;
+    return common;
+}
+
+static void copy_id(char id[ST_OBJECT_ID_SIZE], struct st_str text)
+{
+    (void)snprintf(id, ST_OBJECT_ID_SIZE, "%.*s", (int)text.n, text.n > 0 ? text.p : "");
+}
+
+/* Git's files answer in the usual case, without a process. `likely` may be "". */
+static bool read_tip(struct own_tree *t, const char *likely, char tip[ST_OBJECT_ID_SIZE])
+{
+    struct st_pathname common = common_dir(t);
+    struct st_pathname loose = st_path_in(common.text, "%s", t->start);
+    char line[ST_OBJECT_ID_SIZE + ST_GIT_REF_SIZE + 2] = "";
+    bool is_loose = st_file_head(loose.text, line, sizeof line) > 0;
+    copy_id(tip, (struct st_str){line, strcspn(line, "\n")});
+    if (is_loose && st_object_id_valid(tip))
+        return true;
+
+    (void)snprintf(line, sizeof line, "%s %s", likely, t->start);
+    if (!is_loose && st_file_has_line(st_path_in(common.text, "packed-refs").text, line)) {
+        copy_id(tip, st_str_of(likely));
+        return true;
+    }
+
+    if (GIT(t, "rev-parse", "--verify", "--quiet", t->start) != 0)
+        return false;
+    copy_id(tip, (struct st_str){t->caller.out.p, strcspn(t->caller.out.p, "\n")});
+    return true;
+}
+
+bool task_tree_is_watched(const struct own_tree *t)
+{
+    return st_exists(task_tree_file(t, TREE_WATCH).text);
+}
+
+/* If the last look has failed, the next one has to begin at the same commit. */
+void task_tree_watch_target(struct own_tree *t, const char *agent)
+{
+    task_tree_ensure_reflog(t);
+
+    char tip[ST_OBJECT_ID_SIZE];
+    bool has_target = t->start != NULL || task_tree_find_target(t, false);
+    if (has_target && !task_tree_is_watched(t) && read_tip(t, "", tip))
+        (void)st_file_print(task_tree_file(t, TREE_WATCH).text, ST_FILE_OVERWRITE, "%s %s\n", tip,
+                            agent);
+}
+
+static void end_watch(const struct own_tree *t)
+{
+    (void)st_file_remove(task_tree_file(t, TREE_WATCH).text);
+}
+
+/* --- the commits that have come --------------------------------------------------------------- */
+
+/* A copy that an agent has made of another's commit says nothing about other copies of that. */
+static bool is_copy(const struct tree_moves *moves, struct st_str identity)
+{
+    for (size_t i = 0; i < moves->count; i++) {
+        const struct tree_move *move = &moves->list[i];
+        bool is_original = move->kind == TREE_MOVE_COMMITS || move->kind == TREE_MOVE_AMENDS;
+        if (is_original && st_str_equal(identity, st_str_of(move->identity)))
+            return true;
+    }
+    return false;
+}
+
+static bool has_key(const json_t *set, struct st_str commit)
+{
+    char id[ST_OBJECT_ID_SIZE];
+    copy_id(id, commit);
+    return json_object_get(set, id) != NULL;
+}
+
+static void add_key(json_t *set, struct st_str commit)
+{
+    char id[ST_OBJECT_ID_SIZE];
+    copy_id(id, commit);
+    out_need_memory(json_object_set_new_nocheck(set, id, json_true()) == 0);
+}
+
+static bool merges_one_of(const json_t *set, struct st_str parents)
+{
+    (void)st_take_until(&parents, ' ');
+    while (parents.n > 0)
+        if (has_key(set, st_take_until(&parents, ' ')))
+            return true;
+    return false;
+}
+
+/* `log` has the oldest commit first, and the result the newest: a new array of "HASH SUBJECT". */
+static json_t *pick_own(struct st_str log, const struct tree_moves *moves, const json_t *landed)
+{
+    json_auto_t *own = json_object();
+    json_t *lines = json_array();
+    while (log.n > 0) {
+        struct st_str parents = st_take_until(&log, '\n');
+        struct st_str commit = st_take_until(&parents, ' ');
+        struct st_str identity = st_take_until(&log, '\n');
+        struct st_str subject = st_take_until(&log, '\n');
+
+        bool is_own = tree_moves_made(moves, commit) || is_copy(moves, identity) ||
+                      merges_one_of(own, parents);
+        if (!is_own || has_key(landed, commit))
+            continue;
+
+        char line[ST_PATH_SIZE];
+        (void)snprintf(line, sizeof line, "%.*s %.*s", (int)commit.n, commit.p, (int)subject.n,
+                       subject.n > 0 ? subject.p : "");
+        add_key(own, commit);
+        out_need_memory(json_array_insert_new(lines, 0, json_string_nocheck(line)) == 0);
+    }
+    return lines;
+}
+
+/* --- those that a lander has brought ---------------------------------------------------------- */
+
+struct step_search {
+    const char *log; /* of the commits that have come */
+    json_t *bases;   /* by result */
+};
+
+/* Before a lander moves the target, it records "BASE RESULT COMMIT" on the task. */
+static int note_step(void *arg, const strata_attribute *step)
+{
+    const struct step_search *search = arg;
+    struct st_str words = st_str_of(step->shown != NULL ? step->shown->value : "");
+    char base[ST_OBJECT_ID_SIZE];
+    char result[ST_OBJECT_ID_SIZE];
+    copy_id(base, st_take_until(&words, ' '));
+    copy_id(result, st_take_until(&words, ' '));
+
+    bool is_valid = st_object_id_valid(base) && st_object_id_valid(result);
+    if (is_valid && strstr(search->log, result) != NULL)
+        out_need_memory(json_object_set_new(search->bases, result, json_string(base)) == 0);
+    return 0;
+}
+
+/* The record of another machine's lander may be on its way. Its result has a trailer, but names no base. */
+static void note_result_without_step(struct own_tree *t, const struct tree_bypass *b, json_t *bases)
+{
+    strata_task_details d = {.size = sizeof d};
+    if (t->place.remote[0] == '\0' || strata_task_describe(t->s, t->task, 0, &d) != STRATA_OK ||
+        !st_object_id_valid(d.commit))
+        return;
+
+    char commit[ST_OBJECT_ID_SIZE];
+    char result[ST_OBJECT_ID_SIZE];
+    copy_id(commit, st_str_of(d.commit));
+    struct st_pathname common = common_dir(t);
+    struct st_git git = tree_git_in(&t->caller, t->trees->root);
+    struct st_git_work_query query = {
+        .common_dir = common.text, .commit = commit, .tip = b->tip, .ref = t->start};
+
+    bool is_rewritten =
+        st_git_work_landed_as(&git, &query, result) == ST_OK && strcmp(result, commit) != 0;
+    if (is_rewritten && json_object_get(bases, result) == NULL)
+        out_need_memory(json_object_set_new(bases, result, json_string(b->since)) == 0);
+}
+
+static bool find_landed(struct own_tree *t, const struct tree_bypass *b, const char *log,
+                        json_t *landed)
+{
+    json_auto_t *bases = json_object();
+    strata_fact_query steps = {.size = sizeof steps, .attribute = "land_step"};
+    if (strata_fact_each(t->s, &steps, note_step, &(struct step_search){log, bases}) != STRATA_OK)
+        return false;
+    note_result_without_step(t, b, bases);
+
+    for (void *at = json_object_iter(bases); at != NULL; at = json_object_iter_next(bases, at)) {
+        const char *base = json_string_value(json_object_iter_value(at));
+        if (GIT(t, "rev-list", "--ignore-missing", json_object_iter_key(at), "--not", base, "--") !=
+            0)
+            return false;
+
+        for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;)
+            add_key(landed, st_take_until(&rest, '\n'));
+    }
+    return true;
+}
+
+/* --- the look --------------------------------------------------------------------------------- */
+
+/* False: Git has failed. */
+static bool find_own(struct own_tree *t, struct tree_bypass *b)
+{
+    ST_AUTO(tree_moves_release) struct tree_moves moves = {0};
+    if (!task_tree_read_moves(t, &moves) ||
+        GIT(t, "log", "--no-show-signature", "--topo-order", "--reverse", "--ignore-missing",
+            ARRIVAL_FORMAT, b->tip, "--not", b->since, "--") != 0)
+        return false;
+
+    /* Usually others have moved the target, and the landers' records need not be read. */
+    json_auto_t *log = json_string_nocheck(t->caller.out.p);
+    json_auto_t *landed = json_object();
+    out_need_memory(log != NULL);
+    json_auto_t *suspects = pick_own(st_str_of(json_string_value(log)), &moves, landed);
+    if (json_array_size(suspects) == 0)
+        return true;
+    if (!find_landed(t, b, json_string_value(log), landed))
+        return false;
+
+    b->commits = pick_own(st_str_of(json_string_value(log)), &moves, landed);
+    return true;
+}
+
+static bool read_watch(const struct own_tree *t, struct tree_bypass *b)
+{
+    char text[sizeof b->since + sizeof b->agent + 2] = "";
+    (void)st_file_head(task_tree_file(t, TREE_WATCH).text, text, sizeof text);
+
+    struct st_str line = {text, strcspn(text, "\n")};
+    copy_id(b->since, st_take_until(&line, ' '));
+    (void)snprintf(b->agent, sizeof b->agent, "%.*s", (int)line.n, line.n > 0 ? line.p : "");
+    return st_object_id_valid(b->since) && b->agent[0] != '\0';
+}
+
+bool task_tree_find_bypass(struct own_tree *t, struct tree_bypass *b)
+{
+    *b = (struct tree_bypass){0};
+    if (!task_tree_is_watched(t))
+        return false;
+
+    bool can_tell = t->target[0] != '\0' && st_exists(task_tree_file(t, "/.git").text);
+    if (!can_tell || !read_watch(t, b)) {
+        end_watch(t);
+        return false;
+    }
+
+    bool is_local = t->start != NULL && t->place.remote[0] == '\0';
+    if ((!is_local && !task_tree_find_target(t, true)) || !read_tip(t, b->since, b->tip))
+        return false;
+    if (strcmp(b->tip, b->since) != 0 && !find_own(t, b))
+        return false;
+
+    bool is_found = json_array_size(b->commits) > 0;
+    if (!is_found)
+        end_watch(t);
+    return is_found;
+}
+
+void tree_bypass_release(struct tree_bypass *b)
+{
+    json_decrefp(&b->commits);
+}
+
+/* --- the case --------------------------------------------------------------------------------- */
+
+const char *task_tree_open_bypass(struct own_tree *t, const struct tree_bypass *b)
+{
+    ST_AUTO(st_buf_release) struct st_buf commits = {.alloc = st_alloc_libc()};
+    for (size_t i = 0; i < json_array_size(b->commits); i++)
+        st_buf_printf(&commits, "%s\n", json_string_value(json_array_get(b->commits, i)));
+    out_need_memory(!commits.failed);
+
+    char output[TREE_ERROR_SIZE];
+    strata_landing_bypass bypass = {.size = sizeof bypass,
+                                    .task = t->task,
+                                    .agent = b->agent,
+                                    .target = t->target,
+                                    .commit = b->tip,
+                                    .commits = commits.p,
+                                    .check = task_tree_check_commit(t, b->tip, output),
+                                    .output = output};
+    if (strata_landing_bypass_open(t->s, &bypass) == STRATA_OK)
+        end_watch(t);
+    else
+        host_warn(t->h, "the case of task %s was not opened yet: %s", t->task,
+                  strata_last_error(t->s)->message);
+
+    static const char *const words[] = {[STRATA_BYPASS_UNCHECKED] = "the check could not run",
+                                        [STRATA_BYPASS_PASSES] = "the check passes",
+                                        [STRATA_BYPASS_FAILS] = "the check fails",
+                                        [STRATA_BYPASS_NO_CHECK] = "there is no check"};
+    return host_format(t->h, "%s moved %s by itself in task %s, and %s; see `strata pending`",
+                       b->agent, t->target, t->task, words[bypass.check]);
+}
+
+void task_tree_notice_bypass(struct own_tree *t)
+{
+    ST_AUTO(tree_bypass_release) struct tree_bypass bypass = {0};
+    if (task_tree_find_bypass(t, &bypass))
+        host_warn(t->h, "%s", task_tree_open_bypass(t, &bypass));
+}
