@@ -99,13 +99,18 @@ static void offer(struct found_case *c, const char *command, size_t number, cons
 
 int key_case_describe(strata *s, struct found_case *c)
 {
-    (void)s;
     const json_t *tasks = json_object_get(c->evidence, "tasks");
     bool twice = json_is_true(json_object_get(c->evidence, "twice"));
     for (size_t i = 0; i < json_array_size(tasks); i++) {
         const json_t *task = json_array_get(tasks, i);
         struct task_name name = name_of(task);
         show_task(c, task);
+
+        strata_landing landing;
+        bool is_landing = json_is_true(json_object_get(task, "landing"));
+        if (is_landing && strata_landing_get(s, name.text, &landing) == STRATA_OK)
+            case_show(c, "commit", landing.commit);
+
         offer(c, "keep", i + 1, name.text, twice ? "Go by the work on" : "Keep all; the key names");
         if (!json_is_true(json_object_get(task, "finished")))
             offer(c, "cancel", i + 1, name.text, "Cancel");

@@ -74,8 +74,10 @@ static enum st_code open_state(strata *s, const char *dir, const strata_options 
 }
 
 static const struct st_task_hooks task_hooks = {
+    .has_rules = st_landing_is_used,
     .must_land = st_landing_is_required,
     .hand_in = st_landing_hand_in,
+    .hand_in_again = st_landing_hand_in_again,
     .instead_of_done = st_landing_instead_of_done,
     .read_target = st_task_read_target,
     .advise_git = st_task_advise_git,

@@ -42,6 +42,7 @@ compat_tests += {'compat-v5-text': files('v5-text.bats')}
 compat_tests += {'compat-v6-bypass': files('v6-bypass.bats')}
 compat_tests += {'compat-v6-try': files('v6-try.bats')}
 compat_tests += {'compat-v6-setup': files('v6-setup.bats')}
+compat_tests += {'compat-v6-handing-in': files('v6-handing-in.bats')}
 
 if is_variable('strata_serve')
   compat_tests += {'compat-v3-notify': files('v3-notify.bats')}

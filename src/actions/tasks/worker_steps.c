@@ -87,7 +87,7 @@ static int work_aside(struct action_call *call)
     return code == STRATA_OK ? action_pack(call, "{s:s?}", "why", why) : code;
 }
 
-/* The work was done elsewhere, so no commit of this machine belongs to it. */
+/* The work was done elsewhere, so its commit is unknown. A commit of "" would say that it has no code. */
 static int work_end(struct action_call *call)
 {
     struct st_str text = action_value(call, &param_worker_text)->text;
@@ -99,7 +99,6 @@ static int work_end(struct action_call *call)
         .text = text.p,
         .text_size = text.n,
         .retry_in_ms = action_number(call, &param_worker_retry_in, 0),
-        .commit = "",
     };
     return once_answer_nothing(call, strata_task_finish(call->s, &end, NULL));
 }

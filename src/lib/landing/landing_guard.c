@@ -3,8 +3,13 @@
  *
  * Many calls write tasks and facts: updates, imports, edits of views, settled conflicts. All of them
  * end in st_lib_append(). So the guard sits there, and looks at the operations instead of the calls.
+ *
+ * Its invariant: after a record that is not a person's, each task that had a rule has the same one. That
+ * includes finished tasks, because anyone can reopen them.
  */
 #include "lib/landing/landing_state.h"
+
+#include "markdown/text_map.h"
 
 #include <stdio.h>
 
@@ -24,13 +29,18 @@ static bool writes_register(const struct st_op *op)
     return op->kind == ST_OP_SET || op->kind == ST_OP_UNSET;
 }
 
+/* These decide from where a task takes its rule, and so do those of the groups around it. */
+static bool moves_task(const struct st_op *op)
+{
+    return is_about(op, "channel") || is_about(op, "parent") || is_about(op, "group");
+}
+
 /* A task that this record makes has no name yet, and no rule to escape. */
 static bool is_suspect(const struct st_op *op)
 {
     if (op->entity.n == 0 || op->entity.p[0] != '#' || !writes_register(op))
         return false;
-    return sets_done(op) || is_about(op, "channel") || is_about(op, "parent") ||
-           is_about(op, "group");
+    return sets_done(op) || moves_task(op);
 }
 
 static bool needs_guard(const struct st_record *r)
@@ -39,18 +49,6 @@ static bool needs_guard(const struct st_record *r)
         if (is_suspect(&r->ops[i]))
             return true;
     return false;
-}
-
-/* The record's last word on an attribute of the task, or NULL. */
-static const struct st_op *written(const struct st_record *r, struct st_str entity,
-                                   const char *attribute)
-{
-    for (size_t i = r->op_count; i-- > 0;) {
-        const struct st_op *op = &r->ops[i];
-        if (writes_register(op) && is_about(op, attribute) && st_str_equal(op->entity, entity))
-            return op;
-    }
-    return NULL;
 }
 
 /* --- refusals --------------------------------------------------------------------------------- */
@@ -79,59 +77,103 @@ static bool keeps_check(const struct st_landing_rule *before, const struct st_la
            keeps_part(before, after, ST_LAND_FOLDER);
 }
 
-/* A task may come under a rule. But another scope may have a weaker check, so it may not change it. */
+/* Another scope may have a weaker check. And a new target would let `--no-code` skip the check. */
 static bool keeps_rule(const struct st_landing_rule *before, const struct st_landing_rule *after)
 {
-    return (!before->lands || keeps_part(before, after, ST_LAND_TARGET)) &&
-           (!before->checks || keeps_check(before, after));
+    bool keeps_target = before->lands ? keeps_part(before, after, ST_LAND_TARGET) : !after->lands;
+    return keeps_target && (!before->checks || keeps_check(before, after));
 }
 
-static int check_move(strata *s, const struct st_record *r, const char *entity,
-                      const struct st_landing_rule *before)
+static int check_rule_stays(strata *s, const struct st_record *r, const char *entity)
 {
-    struct st_task t;
-    int code = st_task_code(s, st_task_summary(s, entity, &t));
-    if (code != STRATA_OK)
+    struct st_landing_rule before, after;
+    int code = st_task_code(s, st_landing_rule_read(s, entity, &before));
+    if (code != STRATA_OK || !st_landing_applies(&before))
         return code;
 
-    const struct st_op *channel = written(r, st_str_of(entity), "channel");
-    const struct st_op *parent = written(r, st_str_of(entity), "parent");
-    if (channel != NULL)
-        t.channel = channel->value.n > 0 ? channel->value : ST_STR(ST_CHANNEL_DEFAULT);
-    if (parent != NULL)
-        t.parent = parent->value.n > 0 ? parent->value : ST_STR("");
-
-    struct st_landing_rule after;
-    code = st_task_code(s, st_landing_rule_at(s, entity, t.channel, t.parent, &after));
-    if (code != STRATA_OK || keeps_rule(before, &after))
+    code = st_task_code(s, st_landing_rule_after(s, r, entity, &after));
+    if (code != STRATA_OK || keeps_rule(&before, &after))
         return code;
     return refuse_change(s, entity);
 }
 
-static bool comes_from_task(const struct st_landing_rule *rule)
+/* The tasks whose rule a move can change. Parents can form a cycle, so each is listed once. */
+struct affected {
+    struct st_map tasks;
+    struct st_arena names;
+};
+
+static void affected_release(struct affected *a)
 {
-    return (rule->lands && rule->parts[ST_LAND_TARGET].scope[0] == '#') ||
-           (rule->checks && rule->parts[ST_LAND_CHECK].scope[0] == '#');
+    (void)st_map_release(&a->tasks);
+    st_arena_reset(&a->names);
 }
 
-/* Only a group passes its rule on. And a group lands nothing, so work that was handed in must not
- * become one. */
-static int check_grouping(strata *s, const struct st_op *op, const char *entity,
-                          const struct st_task *t, const struct st_landing_rule *rule)
+static enum st_code add_affected(struct affected *a, const char *entity)
 {
-    if (op->value.n == 0) {
-        bool frees_parts = t->is_group && t->parts > 0 && comes_from_task(rule);
-        return frees_parts ? refuse_change(s, entity) : STRATA_OK;
-    }
+    const char *name = st_arena_text(&a->names, st_str_of(entity));
+    if (name == NULL)
+        return ST_NO_MEMORY;
 
+    *st_map_at(&a->tasks, 0, st_str_of(name)) = true;
+    return a->tasks.failed ? ST_NO_MEMORY : ST_OK;
+}
+
+static enum st_code add_parts(strata *s, struct affected *a, const char *entity)
+{
+    char part[ST_NUMBERED_SIZE + 1] = "";
+    for (;;) {
+        enum st_code code = st_task_list_next(s, st_task_key_parts, entity, part);
+        if (code != ST_OK)
+            return code == ST_NOT_FOUND ? ST_OK : code;
+
+        code = add_affected(a, part);
+        if (code != ST_OK)
+            return code;
+    }
+}
+
+/* Checks the task, and all that are below it. */
+static int check_move(strata *s, const struct st_record *r, const char *entity)
+{
+    ST_AUTO(affected_release) struct affected affected = {0};
+    int code = st_task_code(s, add_affected(&affected, entity));
+    for (size_t i = 0; code == STRATA_OK && i < affected.tasks.count; i++) {
+        const char *task = affected.tasks.list[i].text.p;
+        code = check_rule_stays(s, r, task);
+        if (code == STRATA_OK)
+            code = st_task_code(s, add_parts(s, &affected, task));
+    }
+    return code;
+}
+
+/* A group lands nothing, so work that was handed in must not become one. */
+static int check_new_group(strata *s, const char *entity)
+{
     ST_AUTO(st_read_scratch_release) struct st_read_scratch scratch;
     struct st_attribute work;
     st_read_scratch_init(&scratch, st_alloc_libc());
-    int code = st_task_code(s, st_attribute_read(st_index_kv(s->index), op->entity,
+    int code = st_task_code(s, st_attribute_read(st_index_kv(s->index), st_str_of(entity),
                                                  ST_STR("work_tree"), &scratch, &work));
-    if (code != STRATA_OK || t->is_group || !work.present)
+    if (code != STRATA_OK || !work.present)
         return code;
     return refuse_change(s, entity);
+}
+
+/* For a task that has a rule. */
+static int check_work(strata *s, const struct st_record *r, const struct st_op *op,
+                      const char *entity, const struct st_task *t)
+{
+    if (is_about(op, "group") && op->value.n > 0 && !t->is_group)
+        return check_new_group(s, entity);
+    if (!sets_done(op))
+        return STRATA_OK;
+
+    bool stays_group = st_landing_written(r, op->entity, "group") == NULL;
+    bool done_by_parts = t->is_group && stays_group && t->parts > 0;
+    if (done_by_parts || st_landing_written(r, op->entity, "landed") != NULL)
+        return STRATA_OK;
+    return st_task_refuse_unlanded(s, entity);
 }
 
 static int check_task(strata *s, const struct st_record *r, const struct st_op *op)
@@ -141,24 +183,21 @@ static int check_task(strata *s, const struct st_record *r, const struct st_op *
 
     struct st_task t;
     enum st_code got = st_task_summary(s, entity, &t);
-    if (got == ST_NOT_FOUND || (got == ST_OK && (!t.is_task || t.state == ST_TASK_DONE)))
+    if (got == ST_NOT_FOUND || (got == ST_OK && !t.is_task))
         return STRATA_OK;
 
-    struct st_landing_rule rule;
+    bool has_rule = false;
     if (got == ST_OK)
-        got = st_landing_rule_read(s, entity, &rule);
-    if (got != ST_OK || !st_landing_applies(&rule))
-        return st_task_code(s, got);
+        got = st_landing_is_required(s, entity, &has_rule);
+    int code = st_task_code(s, got);
+    if (code == STRATA_OK && moves_task(op))
+        code = check_move(s, r, entity);
+    if (code != STRATA_OK || !has_rule)
+        return code;
 
-    if (is_about(op, "group"))
-        return check_grouping(s, op, entity, &t, &rule);
-    if (!sets_done(op))
-        return check_move(s, r, entity, &rule);
-
-    bool done_by_parts = t.is_group && t.parts > 0;
-    if (done_by_parts || written(r, op->entity, "landed") != NULL)
-        return STRATA_OK;
-    return st_task_refuse_unlanded(s, entity);
+    /* A task that is done may be said to be so again. */
+    bool is_done_again = t.state == ST_TASK_DONE && sets_done(op);
+    return is_done_again ? STRATA_OK : check_work(s, r, op, entity, &t);
 }
 
 static int check_record(strata *s, const struct st_record *r)

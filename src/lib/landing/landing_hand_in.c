@@ -4,34 +4,15 @@
  * It makes sure that the work is committed, pins the commit, and records where the work is. It runs
  * git, but never the check: `done` may run outside the agent's sandbox.
  */
-#include "lib/landing/landing_state.h"
+#include "lib/landing/landing_hand_in.h"
 
-#include "git/git_changes.h"
 #include "git/git_included.h"
-#include "git/git_target.h"
 #include "git/git_task_tree.h"
-#include "git/git_tree.h"
-#include "git/git_work.h"
 #include "lib/facts/facts.h"
 #include "store/system/file_replace.h"
 
 #include <stdio.h>
 #include <stdlib.h>
-
-#define BASES_SIZE ((ST_GIT_LEFT_OUT_MAX + 1) * ST_OBJECT_ID_SIZE)
-
-struct hand_in {
-    const char *entity;
-    bool lands, no_code, was_handed_in, was_sent_back;
-    uint64_t created_ms;
-    char target[ST_NAME_SIZE_MAX + 1]; /* "": none, or this machine lacks it */
-    struct st_git_target place;
-    char earlier[ST_OBJECT_ID_SIZE]; /* the commit that was handed in before; "": none */
-    char bases[BASES_SIZE];          /* the attribute `work_bases` */
-    bool as_one;
-    bool in_git;
-    struct st_git_tree tree;
-};
 
 static struct st_pathname beside_tree(const struct st_git_tree *tree, const char *ending)
 {
@@ -161,6 +142,13 @@ static int pin(strata *s, struct hand_in *h)
     snprintf(name, sizeof name, STRATA_LANDING_PINS "%s", h->tree.head);
     if (!succeeds(h, (const char *const[]){"update-ref", name, h->tree.head, NULL}))
         return st_lib_fault(s, &h->tree.fault);
+
+    /* Only a person's rule on this machine names the remote, and we push to no other. */
+    if (h->lands && h->target[0] == '\0')
+        st_lib_notice(s,
+                      "this machine lacks the rule's target, so the commit was not pushed; for a "
+                      "lander elsewhere, run `git push REMOTE %s`",
+                      name);
 
     const char *remote = h->place.remote;
     if (remote[0] == '\0')
@@ -294,26 +282,22 @@ static struct st_op set_or_unset(const struct hand_in *h, const char *attribute,
                       st_str_of(value));
 }
 
-static int record(strata *s, struct hand_in *h)
+size_t st_hand_in_ops(const strata *s, struct hand_in *h, struct st_op *ops)
 {
     const struct st_git_tree *t = &h->tree;
-    char commit[sizeof t->head + sizeof t->branch] = "";
     if (t->head[0] != '\0')
-        snprintf(commit, sizeof commit, "%s%s%s", t->head, t->branch[0] != '\0' ? " " : "",
+        snprintf(h->commit, sizeof h->commit, "%s%s%s", t->head, t->branch[0] != '\0' ? " " : "",
                  t->branch);
-
-    char dir[STRATA_PATH_SIZE];
-    if (s->dir == NULL || !strata_work_tree(s->dir, dir) || st_value_check(st_str_of(dir)) != ST_OK)
-        strcpy(dir, "-");
+    if (s->dir == NULL || !strata_work_tree(s->dir, h->dir) ||
+        st_value_check(st_str_of(h->dir)) != ST_OK)
+        strcpy(h->dir, "-");
 
     /* `work_tree` also tells that the task has had work to land. */
     bool has_work = !(h->lands && h->no_code);
-    struct st_op ops[6] = {
-        set_or_unset(h, "commit", commit),
-        set_or_unset(h, "no_code", h->no_code ? "yes" : ""),
-        set_or_unset(h, "work_tree", has_work ? dir : ""),
-    };
-    size_t count = 3;
+    size_t count = 0;
+    ops[count++] = set_or_unset(h, "commit", h->commit);
+    ops[count++] = set_or_unset(h, "no_code", h->no_code ? "yes" : "");
+    ops[count++] = set_or_unset(h, "work_tree", has_work ? h->dir : "");
     if (h->was_sent_back)
         ops[count++] = set_or_unset(h, "sent_back", "");
     if (h->bases[0] != '\0')
@@ -321,12 +305,22 @@ static int record(strata *s, struct hand_in *h)
     if (h->as_one)
         ops[count++] = set_or_unset(h, STRATA_LANDING_AS_ONE, t->head);
 
-    struct st_record r = st_lib_record(s, ops, count);
+    /* Another copy may hand in work for the same key. To the index, landing is a hold like any other, so
+     * only this makes the two a case (core/task_twins.h). */
+    if (h->has_key)
+        ops[count++] = set_or_unset(h, "started", "yes");
+    return count;
+}
+
+static int record(strata *s, struct hand_in *h)
+{
+    struct st_op ops[ST_HAND_IN_OPS];
+    struct st_record r = st_lib_record(s, ops, st_hand_in_ops(s, h, ops));
     int code = st_lib_append(s, &r, check_still_open, h, ST_APPEND_ONCE);
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }
 
-static int read_task(strata *s, struct hand_in *h)
+int st_hand_in_read(strata *s, struct hand_in *h)
 {
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -355,7 +349,30 @@ static int read_task(strata *s, struct hand_in *h)
     if (got == ST_OK)
         got = st_task_shown(s, h->entity, "sent_back", &value, &a);
     h->was_sent_back = value.n > 0;
+
+    if (got == ST_OK)
+        got = st_task_shown(s, h->entity, "key", &value, &a);
+    h->has_key = value.n > 0;
     return st_lib_end_with(s, got);
+}
+
+void st_hand_in_open(strata *s, struct hand_in *h)
+{
+    h->in_git = st_git_tree_open(s->dir, &h->tree);
+    if (h->in_git)
+        find_target(h);
+}
+
+int st_hand_in_take(strata *s, struct hand_in *h, const char *revision)
+{
+    int code = find_commit(s, h, revision);
+    if (code != STRATA_OK || h->tree.head[0] == '\0')
+        return code;
+
+    code = pin(s, h);
+    if (code == STRATA_OK && h->target[0] != '\0')
+        find_bases(h);
+    return code;
 }
 
 int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_task_end *end)
@@ -363,12 +380,12 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
     const char *revision = ST_HAS(end, commit) ? end->commit : NULL;
     struct hand_in h = {.entity = now->entity, .created_ms = now->t.created_ms};
     h.no_code = (ST_HAS(end, no_code) && end->no_code) || (revision != NULL && revision[0] == '\0');
-    int code = read_task(s, &h);
+    int code = st_hand_in_read(s, &h);
     if (code != STRATA_OK)
         return code;
 
     /* A check would run here, on work that is on another machine. */
-    if (s->dir == NULL && !(h.no_code && h.lands)) {
+    if (!st_task_can_hand_in(s) && !(h.no_code && h.lands)) {
         st_lib_fail(s, ST_DENIED, "not accepted: under its rule, %s is handed in from a work tree",
                     h.entity + 1);
         return st_lib_hint(s, "nothing was recorded; push your work, and name it in a checkpoint "
@@ -384,13 +401,7 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
         return code == STRATA_OK ? record(s, &h) : code;
     }
 
-    h.in_git = st_git_tree_open(s->dir, &h.tree);
-    if (h.in_git)
-        find_target(&h);
-    code = find_commit(s, &h, revision);
-    if (code == STRATA_OK && h.tree.head[0] != '\0')
-        code = pin(s, &h);
-    if (code == STRATA_OK && h.tree.head[0] != '\0' && h.target[0] != '\0')
-        find_bases(&h);
+    st_hand_in_open(s, &h);
+    code = st_hand_in_take(s, &h, revision);
     return code == STRATA_OK ? record(s, &h) : code;
 }

@@ -2,6 +2,7 @@
 #include "lib/landing/landing_rule_parts.h"
 
 #include "core/occurrence.h"
+#include "lib/tasks/task_duplicates.h"
 #include "store/system/file_replace.h"
 #include "store/system/this_process.h"
 
@@ -97,58 +98,119 @@ static void conclude(struct st_landing_rule *rule)
     rule->checks = is_on(rule, ST_LAND_CHECK);
 }
 
-/* An occurrence gets no copy of these rules. It follows those of the task that recurs. */
-static enum st_code read_task_scope(strata *s, const char *entity, struct st_landing_rule *rule)
+const struct st_op *st_landing_written(const struct st_record *r, struct st_str entity,
+                                       const char *attribute)
 {
-    enum st_code code = st_landing_scope_read(s, entity, rule);
+    for (size_t i = r != NULL ? r->op_count : 0; i-- > 0;) {
+        const struct st_op *op = &r->ops[i];
+        bool writes = op->kind == ST_OP_SET || op->kind == ST_OP_UNSET;
+        if (writes && st_str_equal(op->attribute, st_str_of(attribute)) &&
+            st_str_equal(op->entity, entity))
+            return op;
+    }
+    return NULL;
+}
 
+/* The task that recurs. False: this is no occurrence. */
+static bool find_source(const char *entity, char source[ST_NUMBERED_SIZE + 1])
+{
     struct st_task_id id;
     struct st_series series;
     int64_t time_s;
-    bool is_occurrence =
-        st_task_id_parse(st_str_of(entity), &id) && st_occurrence_parse(id, &series, &time_s);
-    if (code != ST_OK || !is_occurrence)
+    if (!st_task_id_parse(st_str_of(entity), &id) || !st_occurrence_parse(id, &series, &time_s))
+        return false;
+
+    st_task_id_text((struct st_task_id){series.number, series.tail}, source);
+    return true;
+}
+
+/* All of a task that decides which rule it has. */
+struct standing {
+    char channel_scope[ST_SCOPE_SIZE], parent[ST_SCOPE_SIZE];
+    bool is_group, shares_key;
+};
+
+/* As it is after the record, which may be NULL. */
+static enum st_code read_fields(strata *s, const struct st_record *r, const char *entity,
+                                struct standing *out)
+{
+    struct st_task t;
+    enum st_code code = st_task_summary(s, entity, &t);
+    if (code != ST_OK)
         return code;
 
+    const struct st_op *channel = st_landing_written(r, st_str_of(entity), "channel");
+    const struct st_op *parent = st_landing_written(r, st_str_of(entity), "parent");
+    const struct st_op *group = st_landing_written(r, st_str_of(entity), "group");
+    if (channel != NULL)
+        t.channel = channel->value.n > 0 ? channel->value : ST_STR(ST_CHANNEL_DEFAULT);
+    if (parent != NULL)
+        t.parent = parent->value.n > 0 ? parent->value : ST_STR("");
+
+    snprintf(out->channel_scope, ST_SCOPE_SIZE, ST_CHANNEL_SCOPE "%.*s", (int)t.channel.n,
+             t.channel.p);
+    snprintf(out->parent, ST_SCOPE_SIZE, "%.*s", (int)t.parent.n, t.parent.p);
+    out->is_group = group != NULL ? group->value.n > 0 : t.is_group;
+    out->shares_key = t.twin.shares_key;
+    return ST_OK;
+}
+
+/* An occurrence is no part of the group around the task that recurs, but is under that group's rule. */
+static enum st_code read_standing(strata *s, const struct st_record *r, const char *entity,
+                                  struct standing *out)
+{
     char source[ST_NUMBERED_SIZE + 1];
-    st_task_id_text((struct st_task_id){series.number, series.tail}, source);
+    enum st_code code = read_fields(s, r, entity, out);
+    if (code != ST_OK || out->parent[0] != '\0' || !find_source(entity, source))
+        return code;
+
+    struct standing of_source;
+    code = read_fields(s, r, source, &of_source);
+    if (code == ST_OK)
+        strcpy(out->parent, of_source.parent);
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+/* An occurrence gets no copy of these rules. It follows those of the task that recurs. */
+static enum st_code read_task_scope(strata *s, const char *entity, struct st_landing_rule *rule)
+{
+    char source[ST_NUMBERED_SIZE + 1];
+    enum st_code code = st_landing_scope_read(s, entity, rule);
+    if (code != ST_OK || !find_source(entity, source))
+        return code;
     return st_landing_scope_read(s, source, rule);
 }
 
-static enum st_code read_groups(strata *s, char group[ST_SCOPE_SIZE], struct st_landing_rule *rule)
+static enum st_code read_groups(strata *s, const struct st_record *r, const char *first,
+                                struct st_landing_rule *rule)
 {
+    char group[ST_SCOPE_SIZE];
+    snprintf(group, sizeof group, "%s", first);
     for (int depth = 0; depth < GROUPS_MAX && group[0] != '\0'; depth++) {
-        struct st_task t;
-        enum st_code code = st_task_summary(s, group, &t);
-        if (code != ST_OK || !t.is_group)
+        struct standing standing;
+        enum st_code code = read_standing(s, r, group, &standing);
+        if (code != ST_OK || !standing.is_group)
             return code == ST_NOT_FOUND ? ST_OK : code;
 
-        char next[ST_SCOPE_SIZE];
-        snprintf(next, sizeof next, "%.*s", (int)t.parent.n, t.parent.p);
         code = read_task_scope(s, group, rule);
         if (code != ST_OK)
             return code;
-        strcpy(group, next);
+        strcpy(group, standing.parent);
     }
     return ST_OK;
 }
 
-enum st_code st_landing_rule_at(strata *s, const char *entity, struct st_str channel,
-                                struct st_str parent, struct st_landing_rule *out)
+static enum st_code read_own_rule(strata *s, const struct st_record *r, const char *entity,
+                                  struct standing *standing, struct st_landing_rule *out)
 {
-    /* A row may have lent these two, and the next read ends that loan. */
-    char channel_scope[ST_SCOPE_SIZE];
-    char group[ST_SCOPE_SIZE];
-    snprintf(channel_scope, sizeof channel_scope, ST_CHANNEL_SCOPE "%.*s", (int)channel.n,
-             channel.p);
-    snprintf(group, sizeof group, "%.*s", (int)parent.n, parent.p);
-
     *out = (struct st_landing_rule){0};
-    enum st_code code = read_task_scope(s, entity, out);
+    enum st_code code = read_standing(s, r, entity, standing);
     if (code == ST_OK)
-        code = read_groups(s, group, out);
+        code = read_task_scope(s, entity, out);
     if (code == ST_OK)
-        code = st_landing_scope_read(s, channel_scope, out);
+        code = read_groups(s, r, standing->parent, out);
+    if (code == ST_OK)
+        code = st_landing_scope_read(s, standing->channel_scope, out);
     if (code == ST_OK)
         code = st_landing_scope_read(s, "", out);
 
@@ -156,23 +218,50 @@ enum st_code st_landing_rule_at(strata *s, const char *entity, struct st_str cha
     return code;
 }
 
+/* Twins are one task, and any of them may come to stand for all. So one that has no rule takes that of
+ * another, unless a person has exempted this very task. */
+static enum st_code read_rule_of_twins(strata *s, const struct st_record *r, const char *entity,
+                                       struct st_landing_rule *rule)
+{
+    if (st_landing_applies(rule) || strcmp(rule->parts[ST_LAND_TARGET].scope, entity) == 0 ||
+        strcmp(rule->parts[ST_LAND_CHECK].scope, entity) == 0)
+        return ST_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf twins = st_buf_new();
+    enum st_code code = st_twins_list(s, entity, &twins);
+    for (struct st_str rest = st_buf_str(&twins); rest.n > 0 && code == ST_OK;) {
+        struct standing standing;
+        struct st_landing_rule other;
+        code = read_own_rule(s, r, st_take_until(&rest, '\0').p, &standing, &other);
+        if (code == ST_OK && st_landing_applies(&other)) {
+            *rule = other;
+            break;
+        }
+    }
+    return code;
+}
+
+enum st_code st_landing_rule_after(strata *s, const struct st_record *r, const char *entity,
+                                   struct st_landing_rule *out)
+{
+    struct standing standing;
+    enum st_code code = read_own_rule(s, r, entity, &standing, out);
+    if (code == ST_OK && standing.shares_key)
+        code = read_rule_of_twins(s, r, entity, out);
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
 enum st_code st_landing_rule_read(strata *s, const char *entity, struct st_landing_rule *out)
 {
     *out = (struct st_landing_rule){0};
     if (!st_landing_is_used(s))
         return ST_OK;
+    if (entity != NULL)
+        return st_landing_rule_after(s, NULL, entity, out);
 
-    if (entity == NULL) {
-        enum st_code code = st_landing_scope_read(s, "", out);
-        conclude(out);
-        return code;
-    }
-
-    struct st_task t;
-    enum st_code code = st_task_summary(s, entity, &t);
-    if (code != ST_OK)
-        return code == ST_NOT_FOUND ? ST_OK : code;
-    return st_landing_rule_at(s, entity, t.channel, t.parent, out);
+    enum st_code code = st_landing_scope_read(s, "", out);
+    conclude(out);
+    return code;
 }
 
 enum st_code st_landing_is_required(strata *s, const char *entity, bool *out)

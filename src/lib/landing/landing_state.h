@@ -11,6 +11,7 @@
  *   landing_presence.c     whether a lander runs      landing_cases.c    a halted queue
  *   landing_skipped.c      tasks that an older program finished without landing them
  *   landing_bypass.c       the case of an agent that has moved the target
+ *   landing_second_done.c  a later `done` brings a fix
  *   landing_guard.c        refuses any other way to "done", and any other way to change a rule
  *
  * For the ledger, landing work is done, as work in review is. Only the log says "landing". The
@@ -63,7 +64,7 @@ static inline bool st_landing_applies(const struct st_landing_rule *rule)
     return rule->lands || rule->checks;
 }
 
-/* These four are for use within a read. They leave s->read and the arena alone. */
+/* These are for use within a read. They leave s->read and the arena alone. */
 
 /* Whether any rule or halt was ever written. Most workspaces pay only for this. */
 bool st_landing_is_used(strata *s);
@@ -71,9 +72,12 @@ bool st_landing_is_used(strata *s);
 enum st_code st_landing_rule_read(strata *s, const char *entity, struct st_landing_rule *out);
 /* Whether that rule has a target or a check. */
 enum st_code st_landing_is_required(strata *s, const char *entity, bool *out);
-/* The rule that the task would have with this channel and this parent. */
-enum st_code st_landing_rule_at(strata *s, const char *entity, struct st_str channel,
-                                struct st_str parent, struct st_landing_rule *out);
+/* The rule that the task would have after this record. */
+enum st_code st_landing_rule_after(strata *s, const struct st_record *r, const char *entity,
+                                   struct st_landing_rule *out);
+/* The record's last word on an attribute of the task, or NULL. So it is if `r` is NULL. */
+const struct st_op *st_landing_written(const struct st_record *r, struct st_str entity,
+                                       const char *attribute);
 /* Adds what this machine knows. The strings are in the arena. */
 enum st_code st_landing_rule_lend(strata *s, const struct st_landing_rule *rule,
                                   strata_landing_rule *out);
@@ -94,6 +98,11 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
 
 /* Sets an attribute of ST_LANDING_ENTITY; an empty value removes it. A repeat writes nothing. */
 int st_landing_case_write(strata *s, const char *attribute, struct st_str value);
+/* --- landing_second_done.c -------------------------------------------------------------------- */
+
+/* The hook `hand_in_again`. */
+int st_landing_hand_in_again(strata *s, const struct st_task_now *now, const strata_task_end *end,
+                             const char *text, bool *is_repeat);
 
 /* --- landing_guard.c -------------------------------------------------------------------------- */
 

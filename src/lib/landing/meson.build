@@ -7,6 +7,7 @@ library_sources += files(
   'landing_queue.c',
   'landing_rule_change.c',
   'landing_rules.c',
+  'landing_second_done.c',
   'landing_skipped.c',
   'task_git_advice.c',
 )

@@ -232,7 +232,16 @@ int st_task_own_token(strata *s, const char *entity, bool needed, uint64_t *toke
 
 /* --- taking ----------------------------------------------------------------------------------- */
 
-/* Fails if the task is available to no agent. */
+static int refuse_without_tree(strata *s, const char *id)
+{
+    st_lib_fail(s, ST_DENIED,
+                "%s is under a rule of landing, and its work cannot be handed in through a server",
+                id);
+    return st_lib_hint(s, "nothing was recorded; leave it to an agent on a machine that has the "
+                          "workspace");
+}
+
+/* Fails if the task is available to no agent of this handle. */
 static int read_open(strata *s, const char *id, unsigned flags, struct st_task_now *now)
 {
     const strata_task *t = &now->t;
@@ -250,6 +259,8 @@ static int read_open(strata *s, const char *id, unsigned flags, struct st_task_n
         return st_task_refuse_recurring(s, t);
     if (t->group)
         return st_task_refuse_group(s, t->id);
+    if (now->may_land && !st_task_can_hand_in(s))
+        return refuse_without_tree(s, t->id);
     if (t->waits == 0 || (flags & STRATA_CLAIM_AHEAD))
         return STRATA_OK;
     st_lib_fail(s, ST_CONFLICT, "%s waits for %" PRIu64 " other task%s", t->id, t->waits,

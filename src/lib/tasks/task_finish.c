@@ -194,6 +194,15 @@ static int finish(strata *s, const struct st_task_now *now, const strata_task_en
                      : finish_claimed(s, now, &end, asked, accepted);
 }
 
+/* A `done` for work that is handed in, or has landed, may bring a fix. */
+static bool may_bring_fix(const strata *s, const struct st_task_now *now,
+                          const strata_task_end *end)
+{
+    bool has_work = st_task_is_handed_in(&now->t) || st_task_is(&now->t, ST_TASK_DONE);
+    return now->may_land && has_work && !now->t.group && st_task_can_hand_in(s) &&
+           outcome_of(end) == ST_OUTCOME_COMMITTED && !has_ended_it(s, now->entity);
+}
+
 int strata_task_finish(strata *s, const strata_task_end *end, bool *accepted)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
@@ -206,7 +215,14 @@ int strata_task_finish(strata *s, const strata_task_end *end, bool *accepted)
         code = st_lib_fit(s, what, st_lib_text(end->text, end->text_size), max, &text);
     if (code == STRATA_OK)
         code = st_task_now(s, end->id, &now);
-    if (code == STRATA_OK)
+
+    bool is_left = true;
+    if (code == STRATA_OK && may_bring_fix(s, &now, end)) {
+        code = s->task_hooks->hand_in_again(s, &now, end, text.p, &is_left);
+        if (code == STRATA_OK) /* its reads have ended the loan of the task's strings */
+            code = st_task_now(s, end->id, &now);
+    }
+    if (code == STRATA_OK && is_left)
         code = st_task_explain_loss(s, now.entity, finish(s, &now, end, text.p, &here));
     if (accepted != NULL)
         *accepted = here;

@@ -19,10 +19,16 @@ struct st_task_now;
 struct st_task_hooks {
     /* --- landing: work is done only when it has passed a check, or has reached a branch --- */
 
+    /* Within a read. False: no task has such a rule. */
+    bool (*has_rules)(strata *s);
     /* Within a read: whether such a rule applies to the task. */
     enum st_code (*must_land)(strata *s, const char *entity, bool *out);
     /* Before the ledger hears that such a task is done: checks, pins and records its work. */
     int (*hand_in)(strata *s, const struct st_task_now *now, const strata_task_end *end);
+    /* For such a task that is handed in or done already: takes a new commit in place of the first, or
+     * refuses it. *is_repeat: there is none, and nothing was recorded. `text` is the result, or NULL. */
+    int (*hand_in_again)(strata *s, const struct st_task_now *now, const strata_task_end *end,
+                         const char *text, bool *is_repeat);
     /* Within a read, before a record says "done": the state that it gets instead, and an operation for
      * the same record. That has no attribute if no rule applies. It borrows `agent`. */
     enum st_code (*instead_of_done)(strata *s, const char *entity, const char *agent,

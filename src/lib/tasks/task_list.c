@@ -237,7 +237,36 @@ enum st_code st_task_may_take(strata *s, const strata_task_query *q, const char 
     enum st_code code = st_task_summary(s, entity, &t);
     *may = code == ST_OK && st_task_ready(&t) && st_task_not_before(&t) <= l.now_ms &&
            fits(&l, t.channel, t.agent) && memchr(t.agent.p, '@', t.agent.n) == NULL;
+
+    bool must_land = false;
+    if (*may && !st_task_can_hand_in(s))
+        code = s->task_hooks->must_land(s, entity, &must_land);
+    *may = *may && !must_land;
     return code;
+}
+
+/* No row tells the rule of a task. So this lists all that are ready, and keeps the best without one. */
+static enum st_code list_ready_without_landing(struct task_listing *l, struct st_candidates *c)
+{
+    enum st_code code = list_ready(l, 0);
+    size_t kept = 0;
+    for (size_t i = 0; i < l->count && code == ST_OK && (kept < c->max || c->only_assigned); i++) {
+        bool must_land = false;
+        code = l->s->task_hooks->must_land(l->s, l->found[i].entity, &must_land);
+        if (must_land)
+            c->needs_tree = true;
+        else
+            l->found[kept++] = l->found[i];
+    }
+    l->count = kept;
+    return code;
+}
+
+static enum st_code list_candidates(struct task_listing *l, struct st_candidates *c)
+{
+    if (!st_task_can_hand_in(l->s) && l->s->task_hooks->has_rules(l->s))
+        return list_ready_without_landing(l, c);
+    return list_ready(l, c->only_assigned ? 0 : c->max);
 }
 
 /* The candidates are all assigned or all unassigned, like the first one. */
@@ -286,7 +315,7 @@ int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidat
     if (code == STRATA_OK && c->ruled)
         code = st_task_code(s, st_paused_read(s, &l.paused));
     if (code == STRATA_OK && !l.paused.workspace)
-        code = st_task_code(s, list_ready(&l, c->only_assigned ? 0 : c->max));
+        code = st_task_code(s, list_candidates(&l, c));
     st_lib_end(s);
     c->all = l.count < c->max;
     c->passed_over = l.passed_over;

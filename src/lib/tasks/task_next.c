@@ -150,7 +150,7 @@ struct taking {
     bool elsewhere;   /* another copy decides */
     bool looked;      /* an earlier try found no free task */
     bool whole_crowd; /* no task was free beside those that earlier tries passed over */
-    char limit[160];  /* the limit on claims that was in the way; "": none */
+    char limit[160];  /* the limit or the rule that was in the way; "": none */
     int *news;        /* only for strata_wait() */
 };
 
@@ -276,6 +276,11 @@ static int try_next(struct taking *t)
     } else if (code == STRATA_OK) {
         code = ask_for(t, &c, names);
     }
+
+    if (c.needs_tree && t->limit[0] == '\0')
+        snprintf(t->limit, sizeof t->limit,
+                 "tasks under a rule of landing are ready, but their work cannot be handed in "
+                 "through a server");
     free(c.entities);
     free(names);
     return code;

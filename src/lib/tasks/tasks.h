@@ -26,6 +26,13 @@ strata_task_query st_task_query_whole(const strata_task_query *q);
 /* Whether a whole query takes tasks of this channel. */
 bool st_task_query_has_channel(const strata_task_query *q, struct st_str channel);
 
+/* A server acts for callers whose work is on another machine, so its handle has no directory. Such a
+ * caller gets no task under a rule of landing. */
+static inline bool st_task_can_hand_in(const strata *s)
+{
+    return s->dir != NULL;
+}
+
 /* The tasks that this agent may take now, unless they are claimed. */
 struct st_candidates {
     char (*entities)[ST_NUMBERED_SIZE + 1]; /* best first; room for max */
@@ -35,6 +42,7 @@ struct st_candidates {
     bool only_assigned; /* input: list only such tasks */
     bool whole_crowd;   /* input: pass over no claimed task; see task_many_claims.h */
     bool passed_over;   /* some claimed tasks */
+    bool needs_tree;    /* some were left out, because the handle cannot hand work in */
     bool ruled;         /* a limit or a rule of the workspace may apply to them */
 };
 int st_task_candidates(strata *s, const strata_task_query *q, struct st_candidates *c);

@@ -1,0 +1,39 @@
+/* landing_hand_in.h - the steps of handing work in, which a first and a second `done` share. */
+#ifndef ST_LANDING_HAND_IN_H
+#define ST_LANDING_HAND_IN_H
+
+#include "git/git_target.h"
+#include "git/git_tree.h"
+#include "git/git_work.h"
+#include "lib/landing/landing_state.h"
+
+/* The most operations that st_hand_in_ops() makes. */
+#define ST_HAND_IN_OPS 7
+
+#define BASES_SIZE ((ST_GIT_LEFT_OUT_MAX + 1) * ST_OBJECT_ID_SIZE)
+
+struct hand_in {
+    const char *entity;
+    bool lands, no_code, was_handed_in, was_sent_back, has_key;
+    uint64_t created_ms;
+    char target[ST_NAME_SIZE_MAX + 1]; /* "": none, or this machine lacks it */
+    struct st_git_target place;
+    char earlier[ST_OBJECT_ID_SIZE]; /* the commit that was handed in before; "": none */
+    char bases[BASES_SIZE];          /* the attribute `work_bases` */
+    bool as_one;
+    char commit[ST_OBJECT_ID_SIZE + STRATA_NAME_SIZE_MAX + 1]; /* for the operations */
+    char dir[STRATA_PATH_SIZE];
+    bool in_git;
+    struct st_git_tree tree;
+};
+
+/* Reads the rule of h->entity, and what was handed in before. */
+int st_hand_in_read(strata *s, struct hand_in *h);
+/* Opens the handle's work tree, if it is one of Git, and finds the target there. */
+void st_hand_in_open(strata *s, struct hand_in *h);
+/* Finds the commit, refuses it or pins it, and finds what it stands on. `revision` NULL: HEAD. */
+int st_hand_in_take(strata *s, struct hand_in *h, const char *revision);
+/* The operations that record the work; they borrow from `h`. Returns their number. */
+size_t st_hand_in_ops(const strata *s, struct hand_in *h, struct st_op *ops);
+
+#endif
