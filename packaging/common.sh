@@ -47,6 +47,18 @@ debian_archive() {
         die "apt knows no Debian archive: run \`apt-get update\` on Debian"
 }
 
+# apt_of_debian_13 deb|deb-src ARGUMENT...: apt-get with the signed index of Debian 13, and with all its files in the
+# current directory. So it needs no root, and leaves the machine's own lists alone.
+apt_of_debian_13() {
+    archive=$(debian_archive)
+    echo "$1 [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $archive trixie main" >sources.list
+    shift
+    mkdir -p lists
+    apt-get -qq -o Dir::Etc::sourcelist="$PWD/sources.list" -o Dir::Etc::sourceparts=/dev/null \
+        -o Dir::State::lists="$PWD/lists" -o Dir::State::status=/dev/null -o Dir::Cache="$PWD" \
+        -o APT::Sandbox::User="$(id -un)" "$@"
+}
+
 # The JavaScript that strata-serve embeds, in the versions of its lock file.
 page_libraries() {
     page=$root/src/serve

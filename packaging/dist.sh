@@ -35,7 +35,9 @@ END
         cat "$file"
     done
     printf '==== SQLite is in the public domain. The sources of the libraries, in the pool of Debian:\n\n'
-    awk '$1 == "debian" && $2 != "cmocka" { print $3 }' "$packaging/pins.txt"
+    awk '$1 == "debian" && $2 != "cmocka" { print $2, $3 }' "$packaging/pins.txt" | while read -r library pinned; do
+        cat "$("$packaging/fetch.sh" "$library")/.successor" 2>/dev/null || echo "$pinned"
+    done
 }
 
 # What all platforms have in common.

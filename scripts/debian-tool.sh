@@ -9,20 +9,12 @@ HOME=$(getent passwd "$(id -u)" | cut -d: -f6) # tests change it
 # shellcheck source=packaging/common.sh
 . "$(dirname "$0")/../packaging/common.sh"
 
-apt_here() {
-    apt-get -qq -o Dir::Etc::sourcelist="$PWD/sources.list" -o Dir::Etc::sourceparts=/dev/null \
-        -o Dir::State::lists="$PWD/lists" -o Dir::State::status=/dev/null -o Dir::Cache="$PWD" \
-        -o APT::Sandbox::User="$(id -un)" "$@"
-}
-
 unpack() { # DIRECTORY PACKAGE...
-    mkdir -p "$1/apt/lists"
+    mkdir "$1/apt"
     cd "$1/apt"
     shift
-    archive=$(debian_archive)
-    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $archive trixie main" >sources.list
-    apt_here update
-    apt_here download "$@"
+    apt_of_debian_13 deb update
+    apt_of_debian_13 deb download "$@"
     for package in *.deb; do
         dpkg -x "$package" ..
     done
