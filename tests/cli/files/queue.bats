@@ -30,14 +30,14 @@ two_tasks() {
     two_tasks
     same "$(block)" "- [ ] [seq:1] build backend
 - [ ] [seq:2] [depends:1] [agent:bob] [priority:1] build frontend"
-    strata add "write docs" --channel docs --key doc-1 --not-before 2031-01-02T03:04:05Z >/dev/null
-    has "$(block)" "- [ ] [seq:3] [key:doc-1] [channel:docs] [not_before:2031-01-02T03:04:05.000Z] write docs"
+    strata add "write docs" --channel docs --key doc-1 --not-before 2099-01-02T03:04:05Z >/dev/null
+    has "$(block)" "- [ ] [seq:3] [key:doc-1] [channel:docs] [not_before:2099-01-02T03:04:05.000Z] write docs"
     strata done 1 >/dev/null
     strata fail 2 --reason "no time" --agent bob >/dev/null
     strata update 3 --state blocked >/dev/null
     same "$(block)" "- [x] [seq:1] build backend
 - [!] [seq:2] [depends:1] [agent:bob] [priority:1] build frontend
-- [~] [seq:3] [key:doc-1] [channel:docs] [not_before:2031-01-02T03:04:05.000Z] [state:blocked] write docs"
+- [~] [seq:3] [key:doc-1] [channel:docs] [not_before:2099-01-02T03:04:05.000Z] [state:blocked] write docs"
     strata cancel 3 >/dev/null
     hasnt "$(block)" "write docs"
     # nothing moves when nothing that it shows has changed
@@ -320,7 +320,7 @@ ann on desk: api port = 1"
     hasnt "$output" "tasks"
     strata add one >/dev/null
     strata add two --after 1 >/dev/null
-    strata add three --not-before 2031-01-02T03:04:05Z >/dev/null
+    strata add three --not-before 2099-01-02T03:04:05Z >/dev/null
     strata add four --not-before 2020-01-02T03:04:05Z >/dev/null
     strata add five >/dev/null
     strata update 5 --state blocked >/dev/null
