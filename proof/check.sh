@@ -4,6 +4,7 @@
 # BUILD is the build directory.
 if ! command -v coqc >/dev/null || ! command -v ocamlopt >/dev/null; then
     echo "Coq is not installed: \`make proof\` installs it"
+    [ -z "${STRATA_MUST_INSTALL:-}" ] || exit 1
     exit 77
 fi
 set -eu

@@ -1,50 +1,56 @@
 #!/bin/sh
-# check.sh - runs CBMC on the codec and on the merge of two records. Loops are unwound as far as the inputs
-# need; CBMC fails if a bound is too low.
+# check.sh - runs CBMC on the codec and on the merge of two records.
+#
+#   proof/bounded/check.sh [SUBJECT...]    all checks of these subjects; both by default
+#   proof/bounded/check.sh changed         for CI: all checks of a subject whose files have changed, or else one
+#
+# When all checks of a subject have passed, SUBJECT.passed gets the checksums of the files that they read. Commit it.
 set -eu
 cd "$(dirname "$0")/../.."
 cbmc=${CBMC:-$(scripts/debian-tool.sh cbmc)}
 sources=src
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT INT TERM
+# shellcheck source=proof/bounded/checks.sh
+. proof/bounded/checks.sh
 
-expect() { # VERDICT FILE FUNCTION BOUND [OPTION...]
-    verdict=$1 file=$2 function=$3 bound=$4
-    shift 4
-    core=$(for name in base clock record record_encode record_unknown state state_rows state_read; do
-        echo "$sources/core/$name.c"
-    done)
-    # shellcheck disable=SC2086 # a list of words
-    said=$("$cbmc" -Iinclude -I"$sources" "proof/bounded/$file.c" $core --function "check_$function" --unwind "$bound" \
-        --drop-unused-functions --slice-formula --object-bits 10 "$@" 2>&1) || true
-    case $said in
-    *"VERIFICATION $verdict") echo "ok  $function $*" ;;
-    *)
-        echo "$said" | grep -E 'FAILURE|[Ee]rror|^VERIFICATION'
-        echo "$function $*: expected $verdict"
-        exit 1
-        ;;
-    esac
+# The compiler knows the headers, and the C files that the check includes.
+checksums() { # SUBJECT
+    # shellcheck disable=SC2046 # a list of words
+    rules=$(cc -MM -Iinclude -Isrc "proof/bounded/$1.c" $(core_of "$1"))
+    echo "$rules proof/bounded/checks.sh" | tr ' ' '\n' | grep / | LC_ALL=C sort -u | xargs sha256sum
 }
 
-expect SUCCESSFUL codec string 7 --unwindset add_escape.0:8
-expect SUCCESSFUL codec delta 6
-expect SUCCESSFUL codec dot 23
-expect SUCCESSFUL codec seal 18
-expect SUCCESSFUL codec varint 12
-expect SUCCESSFUL codec name 8
-expect SUCCESSFUL codec head 18 --unwindset st_take_digits.0:43
-for first in SET UNSET ADD REMOVE; do
-    for second in SET UNSET ADD REMOVE; do
-        expect SUCCESSFUL merge merge 3 -DFIRST=ST_OP_$first -DSECOND=ST_OP_$second
-    done
-done
+check_whole() { # SUBJECT
+    checksums "$1" >"$scratch/before"
+    "$1"
+    cp "$scratch/before" "proof/bounded/$1.passed"
+}
 
-wrong=$(mktemp -d)
-trap 'rm -rf "$wrong"' EXIT INT TERM
-for defect in COMPARE_CLOCKS REMOVE_NO_DOT ROW_ORDER; do
-    echo "with the defect $defect:"
-    mkdir -p "$wrong/$defect/src"
-    cp -R src/core "$wrong/$defect/src"
-    tests/defects/check.py --apply $defect "$wrong/$defect"
-    sources=$wrong/$defect/src
-    expect FAILED merge merge 3 -DFIRST=ST_OP_SET -DSECOND=ST_OP_UNSET
+check_if_changed() { # SUBJECT SAMPLE...
+    subject=$1
+    shift
+
+    if checksums "$subject" | cmp -s - "proof/bounded/$subject.passed"; then
+        echo "$subject: all checks have passed on these files; one runs again"
+        "$@"
+    else
+        echo "$subject: its files have changed, so all checks run; \`make proof\` saves CI this time"
+        "$subject"
+    fi
+}
+
+[ $# -gt 0 ] || set -- codec merge
+for wanted; do
+    case $wanted in
+    codec | merge) check_whole "$wanted" ;;
+    changed)
+        check_if_changed merge merge_of SUCCESSFUL SET UNSET
+        check_if_changed codec expect SUCCESSFUL codec varint 12
+        ;;
+    *)
+        echo "usage: proof/bounded/check.sh [codec] [merge] | changed" >&2
+        exit 2
+        ;;
+    esac
 done
