@@ -1,4 +1,5 @@
-# Each fuzz target runs over its corpus as a test, without a fuzzer. scripts/fuzz.sh does the fuzzing.
+# Each fuzz target runs over its corpus as a test, without a fuzzer. scripts/fuzz.sh does the fuzzing. Both programs
+# of a target link the same libraries, so the tests show that the fuzzer links too.
 fuzz_targets = [
   'agents_request',
   'audit',
@@ -32,9 +33,22 @@ fuzz_targets = [
   'view',
 ]
 
+is_fuzzing = '-fsanitize=fuzzer-no-link' in get_option('c_args')
+
 foreach name : fuzz_targets
+  # The decoder needs only the core, so CI can afford to build this fuzzer.
+  libraries = name == 'record' ? [memory_core] : [program_archive, memory_core, libstrata]
+  linked = {'include_directories': test_inc, 'dependencies': [jansson, sqlite, xxhash], 'link_with': libraries}
+
   corpus = run_command('sh', '-c', f'ls -d corpus/@name@/*', check: true).stdout()
-  replay = executable('replay_' + name, 'replay.c', f'fuzz_@name@.c', include_directories: test_inc,
-    dependencies: [jansson, sqlite, xxhash], link_with: [program_archive, memory_core, libstrata])
+  replay = executable('replay_' + name, 'replay.c', f'fuzz_@name@.c', kwargs: linked)
   test('replay-' + name, replay, args: files(corpus.strip().split()))
+
+  # With a low limit, short inputs reach what the merge does beyond it.
+  own_sources = name == 'merge_lines' ? files('../src/markdown/line_merge.c') : []
+  own_limits = name == 'merge_lines' ? ['-DST_LINES_EDITS_MAX=12'] : []
+  if is_fuzzing
+    executable('fuzz_' + name, f'fuzz_@name@.c', own_sources, c_args: own_limits, link_args: '-fsanitize=fuzzer',
+      kwargs: linked)
+  endif
 endforeach
