@@ -1,7 +1,7 @@
 #!/bin/sh
 # judges.sh - installs the programs that judge the MCP server from outside, with pinned versions, from
 # the npm registry into a directory, unless they are there. Exit status 77 with a notice when npm or the
-# registry cannot be reached.
+# registry cannot be reached. With STRATA_MUST_INSTALL, as in CI, that is a failure.
 #
 #   tests/mcp/judges.sh DIR [PACKAGE@VERSION...]      without packages: the judges
 set -eu
@@ -23,6 +23,11 @@ judges="node-linux-$arch@24.21.0
 packages=$(printf '%s\n' "${@:-$judges}")
 
 skip() {
+    if [ -n "${STRATA_MUST_INSTALL:-}" ]; then
+        echo "judges.sh: $*"
+        exit 1
+    fi
+
     echo "judges.sh: $*; the judges from outside are left out"
     exit 77
 }
