@@ -69,9 +69,11 @@ class Handler(BaseHTTPRequestHandler):
             return
 
         move = None
-        if request.get("tools") and "count" not in self.path:  # clients also ask for titles and sizes
+        is_turn = request.get("tools") and "count" not in self.path  # clients also ask for titles and sizes
+        if is_turn and not self.server.is_outside_script(request):
+            moves = self.server.moves  # a test that has heard the request may replace the queue
             self.server.requests.put(request)
-            move = self.server.moves.get()
+            move = moves.get()
         api = anthropic if "/messages" in self.path else openai if "/responses" in self.path else google
         self.send_response(200)
         self.send_header("content-type", "text/event-stream")
@@ -92,10 +94,15 @@ class Handler(BaseHTTPRequestHandler):
 
 
 class Model(ThreadingHTTPServer):
-    def __init__(self) -> None:
+    def __init__(self, unscripted: str = "") -> None:
+        """A conversation with the text `unscripted` gets no moves: each of its turns ends at once."""
         super().__init__(("127.0.0.1", 0), Handler)
+        self.unscripted = unscripted
         self.requests: queue.Queue[Json] = queue.Queue()
         self.moves: queue.Queue[Move] = queue.Queue()
         self.limit_ends = 0  # seconds since 1970; 0: the account has no limit
         self.url = f"http://127.0.0.1:{self.server_port}"
         threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def is_outside_script(self, request: Json) -> bool:
+        return bool(self.unscripted) and self.unscripted in json.dumps(request.get("messages"))

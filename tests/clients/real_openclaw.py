@@ -22,6 +22,9 @@ GUIDE = Path(__file__).resolve().parents[2] / "docs/guides/openclaw.md"
 LIST_MESSAGE = "rules --once-tool message --key-from target"
 BRIEF = {"action": "send", "channel": "telegram", "target": "42", "message": "the-brief"}
 SEND: Move = ("tool_call", {"id": "message", "args": BRIEF})
+# After a crash, OpenClaw resumes the interrupted turn with these words, before or after the plugin has woken the agent.
+# Two conversations would take each other's moves, so the model ends the resumed one.
+RESUMED = "Your previous turn was interrupted by a gateway restart"
 
 
 def commands_of_guide(heading: str) -> list[str]:
@@ -79,7 +82,7 @@ class Machine(World):
         self.tree = self.home / ".openclaw/workspace"
         self.tree.mkdir(parents=True)
         self.settings, self.log = self.home / ".openclaw/openclaw.json", self.root / "log"
-        self.model = Model()
+        self.model = Model(unscripted=RESUMED)
         self.gateway: Process
 
         for program in "openclaw", "node":
