@@ -1,6 +1,8 @@
 # Forwards to Meson and to the scripts; nothing is built here.
 BUILD ?= build
 MESON_ARGS ?=
+# With SMALL=1, judges, soak, fuzz, bench, experiment and coverage only show that they still build and start. CI runs that.
+SMALL ?=
 # Many tests wait, so several run on each processor.
 TESTS_PER_PROCESSOR = 3
 RUN_TESTS = meson test --print-errorlogs --timeout-multiplier 2 \
@@ -52,15 +54,16 @@ check-dist: dist
 # Claude Code, Codex and OpenClaw themselves connect; 1.5 GB of packages from npm, kept in the build
 # directory. No part of `make check`.
 judges: all
-	meson test -C $(BUILD) --print-errorlogs --suite clients
+	meson test -C $(BUILD) --print-errorlogs --suite clients --logbase testlog-judges $(if $(SMALL),--test-args small)
 
 # Three copies and a cluster, all layers at once, every kind of mishap: looks for what no other test thinks of.
 # It takes an hour, or SECONDS, after 10,000 seeds of the simulator.
+# `make check-long` runs a round of each soak, so the small version only starts them.
 soak:
 	./scripts/deps.sh check
 	$(MAKE) all
-	$(BUILD)/tests/store/log/test_log_sim -n 10000
-	scripts/soak.sh $(BUILD)/strata $(or $(SECONDS),3600) $(SEED:%=--seed %)
+	$(BUILD)/tests/store/log/test_log_sim $(if $(SMALL),-c 0,-n 10000)
+	scripts/soak.sh $(BUILD)/strata $(or $(SECONDS),3600) $(SEED:%=--seed %) $(if $(SMALL),--help)
 
 # See proof/README.md.
 proof:
@@ -76,15 +79,7 @@ screenshots:
 	STRATA=$(BUILD)/strata tests/serve/node.sh screenshots $(BUILD)/screenshots
 
 bench: all
-	bench/speeds.py $(BUILD)/strata $(if $(DATA),--data $(DATA))
-	bench/growth.py $(BUILD)/strata
-	bench/jobs.py $(BUILD)/strata
-	bench/landing.py $(BUILD)/strata
-	bench/failover.py $(BUILD)/strata
-	bench/held_claims.py $(BUILD)/strata
-	ninja -C $(BUILD) tests/ledger/etcd/cluster_load tests/serve/exchange/node
-	STRATA=$(BUILD)/strata NODE=$(BUILD)/tests/serve/exchange/node python3 -B tests/serve/exchange/measure.py
-	bench/cluster.py $(BUILD)
+	scripts/bench.sh $(BUILD) $(if $(SMALL),small)
 
 # Strata beside Taskwarrior and Backlog.md, on the same tasks. Use an idle machine.
 bench-peers: all
@@ -109,15 +104,15 @@ tidy: all
 experiment:
 	./scripts/deps.sh experiment
 	$(MAKE) all
-	python3 -B bench/experiment/experiment.py $(BUILD)/strata
+	python3 -B bench/experiment/experiment.py $(BUILD)/strata $(if $(SMALL),--small)
 
 coverage:
 	./scripts/deps.sh coverage
-	scripts/coverage.sh $(BUILD)-coverage
+	scripts/coverage.sh $(BUILD)-coverage $(if $(SMALL),small)
 
 fuzz:
 	./scripts/deps.sh check
-	./scripts/fuzz.sh
+	./scripts/fuzz.sh $(if $(SMALL),0 record)
 
 format:
 	./scripts/deps.sh style

@@ -103,10 +103,11 @@ def main(top: Path) -> None:
         print(f"paused: {waiting_share(paused):.2%} of a core (goal: 0.5%)")
 
 
-with tempfile.TemporaryDirectory() as name:
-    search_path = os.environ["PATH"]
-    os.environ.clear()
-    os.environ.update(PATH=search_path, HOME=name)
-    call(Path(name), "git", "config", "--global", "user.name", "bench")
-    call(Path(name), "git", "config", "--global", "user.email", "bench@example.org")
-    main(Path(name))
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory() as name:
+        search_path = os.environ["PATH"]
+        os.environ.clear()
+        os.environ.update(PATH=search_path, HOME=name)
+        call(Path(name), "git", "config", "--global", "user.name", "bench")
+        call(Path(name), "git", "config", "--global", "user.email", "bench@example.org")
+        main(Path(name))

@@ -2,6 +2,7 @@
 # coverage.sh - runs the tests, and prints the share of the lines of src/ that they reach.
 #
 #   scripts/coverage.sh DIR [TEST...]    DIR: a build directory of its own
+#   scripts/coverage.sh DIR small        for CI: builds only the core, and counts what one of its tests reaches
 #
 # DIR/lines.txt has each line with its count, and DIR/functions.txt the functions that no test reaches.
 #
@@ -18,10 +19,19 @@ other_subject='defects|proof|valgrind|clients|judges|formatters|^page|checker-|i
 
 CC=clang CFLAGS="-fprofile-instr-generate=$dir/profiles/%m%c.profraw -fcoverage-mapping -fprofile-update=atomic
     -mllvm -runtime-counter-relocation -Wno-unused-command-line-argument" scripts/setup.sh "$dir" -Doptimization=0
-ninja -C "$dir" programs
-meson compile -C "$dir" strata:shared_library
 rm -rf "$dir/profiles"
-(umask 0 && "$dir/strata" --version) # some tests run it as other users
+programs="strata src/serve/strata-serve libstrata.so"
+
+if [ "${1:-}" = small ]; then
+    ninja -C "$dir" -t query programs strata src/serve/strata-serve >/dev/null # they still have these names
+    programs=tests/test_clock
+    set -- test_clock
+else
+    ninja -C "$dir" programs
+    meson compile -C "$dir" strata:shared_library
+    (umask 0 && "$dir/strata" --version) # some tests run it as other users
+fi
+
 # shellcheck disable=SC2046 # a list of words
 [ $# -gt 0 ] || set -- $(meson introspect "$dir" --tests |
     jq -r --arg out "$long|$other_subject" '.[] | select(any(.name, .suite[]; test($out)) | not) | .name')
@@ -30,8 +40,9 @@ meson test -C "$dir" --timeout-multiplier 6 "$@" || status=$?
 
 llvm-profdata merge -o "$dir/counts" "$dir"/profiles/*.profraw
 cov() {
-    llvm-cov "$@" -instr-profile "$dir/counts" "$dir/strata" -object "$dir/src/serve/strata-serve" \
-        -object "$dir/libstrata.so" -ignore-filename-regex "^/usr/"
+    # shellcheck disable=SC2086 # a list of words
+    (cd "$dir" && printf '%s\n' $programs | sed '1!s/^/-object=/' |
+        xargs llvm-cov "$@" -instr-profile counts -ignore-filename-regex "^/usr/")
 }
 cov show -use-color=0 >"$dir/lines.txt"
 cov export -format=lcov | awk -F '[:,]' -v list="$dir/functions.txt" '

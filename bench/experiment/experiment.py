@@ -4,7 +4,10 @@ import argparse
 import csv
 import itertools
 import os
+import shutil
 import subprocess
+import sys
+import tempfile
 from pathlib import Path
 
 import figures
@@ -14,14 +17,31 @@ from arms import ARMS
 ROOT = Path(__file__).resolve().parents[2]
 FOLDER = ROOT / "docs/failure-rates"
 SERVER, SERVER_VERSION = "@modelcontextprotocol/server-memory", "2026.8.31"
+SKIPPED = 77
 
 
-def measure(program: Path, runs: int) -> None:
+def install_arms(program: Path) -> list[str]:
     packages = program.parent / "experiment"
     os.environ.update(STRATA=str(program), MEMORY_SERVER=f"{packages}/node_modules/{SERVER}/dist/index.js",
                       GIT_CONFIG_GLOBAL=os.devnull, GIT_CONFIG_NOSYSTEM="1")
-    installed = subprocess.call([ROOT / "tests/mcp/judges.sh", packages, f"{SERVER}@{SERVER_VERSION}"]) == 0
-    arms = [arm for arm in ARMS if installed or arm != "memory server"]
+    status = subprocess.call([ROOT / "tests/mcp/judges.sh", packages, f"{SERVER}@{SERVER_VERSION}"])
+    if status not in (0, SKIPPED):
+        sys.exit(status)
+    return [arm for arm in ARMS if status == 0 or arm != "memory server"]
+
+
+def try_out(program: Path) -> None:
+    for arm in install_arms(program):
+        counts = trial.run(trial.Setting(arm, agents=2, think_ms=0, kills=0, seed=1))
+        print(f"{arm}: {counts['operations']} operations", flush=True)
+
+    with tempfile.TemporaryDirectory() as scratch:
+        shutil.copy(FOLDER.with_suffix(".md"), scratch)
+        figures.publish(shutil.copytree(FOLDER, Path(scratch, FOLDER.name)))
+
+
+def measure(program: Path, runs: int) -> None:
+    arms = install_arms(program)
     FOLDER.mkdir(exist_ok=True)
     rows = []
     # The arms take turns, so that a busy machine slows all alike.
@@ -38,7 +58,12 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", nargs="?", type=Path, help="without it, the figures come from the kept results")
     parser.add_argument("--runs", type=int, default=10, help="for each setting")
+    parser.add_argument("--small", action="store_true", help="run each arm once, draw the figures, and keep nothing")
     args = parser.parse_args()
+    if args.small:
+        try_out(args.program.resolve())
+        return
+
     if args.program:
         measure(args.program.resolve(), args.runs)
     figures.publish(FOLDER)

@@ -3,6 +3,7 @@
 # They get a new HOME, and no network but loopback. The packages are large, so this is no part of `make check`:
 #
 #   STRATA=build/strata tests/clients/clients.sh DIR [-k CLIENT]      (make judges)
+#   STRATA=build/strata tests/clients/clients.sh DIR small            loads all tests; installs one client, for one test
 #
 # DIR keeps the clients for the next run. Skipped (77) without npm or bubblewrap.
 set -eu
@@ -18,16 +19,33 @@ isolated() {
     bwrap --dev-bind / / --unshare-net --unshare-pid --proc /proc --die-with-parent "$@"
 }
 
+install() { # FOLDER PACKAGE...
+    folder=$dir/$1
+    shift
+    "$here/../mcp/judges.sh" "$folder" "$@"
+}
+
+offer() { # PROGRAM...: those of the last installation
+    for program; do
+        ln -sf "$folder/node_modules/$program" "$dir/bin"
+    done
+}
+
 isolated true || exit 77
-"$here/../mcp/judges.sh" "$dir/clients" "node-$system@24.21.0" @anthropic-ai/claude-code@2.1.353 @openai/codex@0.177.3 \
-    opencode-ai@1.19.5 @google/gemini-cli@0.72.0 @github/copilot@1.0.102 openclaw@2026.9.6
-for program in .bin/node .bin/codex .bin/gemini .bin/copilot .bin/openclaw \
-    "@anthropic-ai/claude-code-$system/claude" "opencode-$system/bin/opencode"; do
-    ln -sf "$dir/clients/node_modules/$program" "$dir/bin"
-done
-# opencode 2 has the same command as version 1.
-"$here/../mcp/judges.sh" "$dir/opencode2" "@opencode/cli-$system@2.2.5"
-ln -sf "$dir/opencode2/node_modules/@opencode/cli-$system/bin/opencode" "$dir/bin/opencode2"
+install claude "node-$system@24.21.0" @anthropic-ai/claude-code@2.1.353
+offer .bin/node "@anthropic-ai/claude-code-$system/claude"
+
+if [ "${1:-}" = small ]; then
+    set -- -k real_clients.Clients.test_claude_ends_after_one_prompt
+else
+    install clients @openai/codex@0.177.3 opencode-ai@1.19.5 @google/gemini-cli@0.72.0 @github/copilot@1.0.102 \
+        openclaw@2026.9.6
+    offer .bin/codex .bin/gemini .bin/copilot .bin/openclaw "opencode-$system/bin/opencode"
+    # opencode 2 has the same command as version 1.
+    install opencode2 "@opencode/cli-$system@2.2.5"
+    ln -sf "$folder/node_modules/@opencode/cli-$system/bin/opencode" "$dir/bin/opencode2"
+fi
+
 etcd=$("$here/../../scripts/debian-tool.sh" etcd)
 cd "$here"
 isolated env CLIENTS="$dir/bin" STRATA="$strata" STRATA_ETCD="$etcd" python3 -B -m unittest -v "$@" real_clients.py \

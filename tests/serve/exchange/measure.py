@@ -56,8 +56,9 @@ def measure(a: Node, b: Node, c: Node, new: Node) -> None:
     print(f"a new machine receives and indexes {count} facts of 1 kB: {time.monotonic() - began:.1f} s")
 
 
-nodes = Nodes()
-try:
-    measure(*nodes.add("abcd"))
-finally:
-    nodes.close()
+if __name__ == "__main__":
+    nodes = Nodes()
+    try:
+        measure(*nodes.add("abcd"))
+    finally:
+        nodes.close()
