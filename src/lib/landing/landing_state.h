@@ -98,6 +98,7 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
 
 /* Sets an attribute of ST_LANDING_ENTITY; an empty value removes it. A repeat writes nothing. */
 int st_landing_case_write(strata *s, const char *attribute, struct st_str value);
+
 /* --- landing_second_done.c -------------------------------------------------------------------- */
 
 /* The hook `hand_in_again`. */
