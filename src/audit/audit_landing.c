@@ -120,6 +120,30 @@ static bool assign_landings(struct audit_target *t)
     return true;
 }
 
+/* If a person has amended the merge commit of a landing, the commits below it are still that task's. */
+static void assign_below_lost_merges(struct audit_target *t)
+{
+    struct audit_history *h = &t->history;
+    for (size_t i = 0; i < t->audit->claim_count; i++) {
+        const struct audit_claim *claim = &t->audit->claims[i];
+        size_t result = audit_history_find(h, claim->result);
+        size_t base = audit_history_find(h, claim->base);
+        if (result == 0 || base == 0 || h->commits[result].place != AUDIT_ONCE_ON_TARGET)
+            continue;
+
+        struct st_str merged = h->commits[result].parents;
+        (void)st_take_until(&merged, ' ');
+        size_t at = st_map_get(&h->numbers, 0, merged);
+
+        while (at != 0 && h->commits[at].owner == OWNER_OTHER) {
+            if (audit_history_reaches(h, base, at))
+                break;
+            h->commits[at].owner = i + 1;
+            at = audit_history_first_parent(h, at);
+        }
+    }
+}
+
 /* The next older commit of a landing that the target has lost, or 0. */
 static size_t next_lost(const struct audit_history *h, const struct audit_claim *claim, size_t at)
 {
@@ -283,6 +307,7 @@ static enum st_code read_history(struct audit_target *t)
 
     assign_earlier(t);
     t->audit->failed |= !assign_landings(t);
+    assign_below_lost_merges(t);
     want_lost_commits(t);
     return audit_history_describe(&t->history);
 }

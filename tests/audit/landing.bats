@@ -104,6 +104,14 @@ findings_are() { # findings_are "TASK KIND, ..."
     findings_are '1 reverted'
 }
 
+@test "the commits below an amended merge have not come by another way" {
+    person 0 rules --method merge
+    land a b
+    git commit -q --amend -m reworded
+    findings_are ''
+    json '[.data.other_commits[].subject] == ["reworded"]'
+}
+
 @test "a task may take back a commit of its own" {
     strata add one
     git worktree add -q --detach ../tree main
