@@ -204,13 +204,11 @@ static int find_changes(struct update *u, const struct st_edits *edits, struct s
     return st_lib_end_with(u->s, u->call.code);
 }
 
-static bool is_refusal(int code)
+static int refuse_adoption(strata *s, int code)
 {
-    return code == STRATA_CONFLICT || code == STRATA_INVALID || code == STRATA_LIMIT;
-}
+    if (code != STRATA_CONFLICT && code != STRATA_INVALID && code != STRATA_LIMIT)
+        return code;
 
-static int refuse_adoption(strata *s)
-{
     s->error.code = STRATA_INVALID; /* to a view's steps, a conflict means a displaced text */
     return st_lib_hint(s, "nothing was changed; mend the file, and run this again");
 }
@@ -220,10 +218,10 @@ static int add_tasks(struct update *u, const struct st_new_tasks *new, size_t *a
 {
     int code = st_adopted_add_tasks(u->s, u->e->path, new, &u->call.arena);
     *added = code == STRATA_OK ? new->count : 0;
-    if (!is_refusal(code))
+    if (!st_files_is_refusal(code))
         return code;
     if (u->next->adoption != NULL)
-        return refuse_adoption(u->s);
+        return refuse_adoption(u->s, code);
 
     st_lib_notice(u->s, "%s: no new line is a task until you mend this: %s", u->e->path,
                   u->s->error.message);
@@ -298,9 +296,7 @@ static int record(struct update *u)
     if (code == STRATA_OK && edits.held_count > 0)
         code = put_aside(u, u->base->text, "the notes of the missing tasks are not put back");
     if (code == STRATA_OK)
-        code = st_files_write(s, &ops);
-    if (code == STRATA_OK && ops.wish_count > 0)
-        code = st_files_wishes(s, u->e->path, &ops, &refused);
+        code = st_files_record(s, u->e->path, &ops, &refused);
     if (code != STRATA_OK)
         return code;
 

@@ -223,8 +223,9 @@ static size_t op_weight(const struct st_op *op)
     return OP_SIZE + op->entity.n + op->attribute.n + op->value.n + op->at_count * 56;
 }
 
-int st_files_write(strata *s, const struct st_file_ops *ops)
+int st_files_write_counting(strata *s, const struct st_file_ops *ops, size_t *written)
 {
+    *written = 0;
     struct st_record last = {0};
     struct st_op *batch = calloc(ST_RECORD_OPS_MAX, sizeof *batch);
     int code = STRATA_OK;
@@ -247,9 +248,16 @@ int st_files_write(strata *s, const struct st_file_ops *ops)
             code =
                 st_lib_append(s, &last, NULL, NULL, STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_DECREE));
         s->files->recorded = s->files->recorded || code == STRATA_OK;
+        *written += code == STRATA_OK ? n : 0;
     }
     free(batch);
     return code == STRATA_OK && ops->count > 0 ? st_lib_wait(s, &last) : code;
+}
+
+int st_files_write(strata *s, const struct st_file_ops *ops)
+{
+    size_t written;
+    return st_files_write_counting(s, ops, &written);
 }
 
 /* --- the lock --------------------------------------------------------------------------------- */

@@ -1,6 +1,9 @@
 /*
- * view_task_edits.c - applies the task changes in an edited view, as the commands would. Their
- * author is the work tree's agent.
+ * view_task_edits.c - applies the changes in an edited view, as the commands would. Their author is
+ * the work tree's agent.
+ *
+ * A view is written only after its edit is recorded. So an error that would come again must not end
+ * the work, or the file would never be read or written again.
  */
 #include "lib/files/files.h"
 #include "lib/tasks/tasks.h"
@@ -12,25 +15,81 @@ struct task_edits {
     const char *path;
     const struct st_file_ops *ops;
     size_t refused;
+    struct st_map refused_tasks; /* the entities of the lines that are left out */
 };
+
+bool st_files_is_refusal(int code)
+{
+    return code == STRATA_CONFLICT || code == STRATA_EXISTS || code == STRATA_NOT_FOUND ||
+           code == STRATA_INVALID || code == STRATA_LIMIT || code == STRATA_DENIED ||
+           code == STRATA_USAGE;
+}
 
 /* Reports a permanent refusal, so that the other changes can continue. */
 static int refusal(struct task_edits *w, int code, const char *id)
 {
-    switch (code) {
-    case STRATA_CONFLICT:
-    case STRATA_EXISTS:
-    case STRATA_NOT_FOUND:
-    case STRATA_INVALID:
-    case STRATA_LIMIT:
-    case STRATA_DENIED:
-        w->refused++;
-        st_lib_notice(w->s, "%s: %.100s%s%s", w->path, id, id[0] != '\0' ? ": " : "",
-                      w->s->error.message);
-        return STRATA_OK;
-    default:
+    if (!st_files_is_refusal(code))
         return code;
+
+    w->refused++;
+    st_lib_notice(w->s, "%s: %.100s%s%s", w->path, id, id[0] != '\0' ? ": " : "",
+                  w->s->error.message);
+    return STRATA_OK;
+}
+
+/* --- plain operations ------------------------------------------------------------------------- */
+
+/* A task has one line. Any other entity has one for each attribute. */
+static bool is_same_line(const struct st_op *a, const struct st_op *b)
+{
+    return st_str_equal(a->entity, b->entity) &&
+           (st_text_starts(a->entity, "#") || st_str_equal(a->attribute, b->attribute));
+}
+
+/* The first operation of a line, near the middle of the list. 0: all are of one line. */
+static size_t middle_line(const struct st_file_op *list, size_t count)
+{
+    size_t at = count / 2;
+    while (at > 0 && is_same_line(&list[at - 1].op, &list[at].op))
+        at--;
+    if (at > 0)
+        return at;
+
+    while (at < count && is_same_line(&list[0].op, &list[at].op))
+        at++;
+    return at < count ? at : 0;
+}
+
+static void leave_out_line(struct task_edits *w, const struct st_op *first, size_t count)
+{
+    struct st_str name = first->entity;
+    (void)st_take_text(&name, "#");
+    st_lib_notice(w->s, "%s: the line of %.*s is restored: %s", w->path,
+                  (int)st_text_cut(name, 100).n, name.p, w->s->error.message);
+
+    w->refused += count;
+    *st_map_at(&w->refused_tasks, 0, first->entity) = true;
+}
+
+/* A refusal does not say which operation it means. So the halves of the rest are tried apart. */
+static int write_lines(struct task_edits *w, struct st_file_op *list, size_t count)
+{
+    size_t written;
+    int code = st_files_write_counting(w->s, &(struct st_file_ops){.list = list, .count = count},
+                                       &written);
+    if (!st_files_is_refusal(code) || written == count)
+        return code;
+
+    list += written;
+    count -= written;
+    size_t middle = middle_line(list, count);
+    if (middle == 0) {
+        leave_out_line(w, &list[0].op, count);
+        return STRATA_OK;
     }
+
+    code = write_lines(w, list, middle);
+    return code == STRATA_OK ? write_lines(w, list + middle, count - middle) : code;
 }
 
 /* --- new tasks -------------------------------------------------------------------------------- */
@@ -182,6 +241,14 @@ static int set_state(struct task_edits *w, const char *entity, const char *word)
     return code == STRATA_OK && state == ST_TASK_HELD ? update_state(w->s, id, word) : code;
 }
 
+/* A line counts as a whole. So if its fields were refused, its wishes are too. */
+static bool is_left_out(struct task_edits *w, const struct st_wish *x)
+{
+    bool left_out = st_map_get(&w->refused_tasks, 0, x->entity) != 0;
+    w->refused += left_out;
+    return left_out;
+}
+
 static int carry_out(struct task_edits *w)
 {
     size_t added = 0;
@@ -192,27 +259,45 @@ static int carry_out(struct task_edits *w)
         code = add_tasks(w, added);
     for (size_t i = 0; code == STRATA_OK && i < w->ops->wish_count; i++) {
         const struct st_wish *x = &w->ops->wishes[i];
-        if (x->kind == ST_WISH_DEPEND)
+        if (x->kind == ST_WISH_DEPEND && !is_left_out(w, x))
             code = refusal(w, depend(w, x->entity.p + 1, x->value), x->entity.p + 1);
     }
     if (code == STRATA_OK)
         code = st_task_held(w->s);
     for (size_t i = 0; code == STRATA_OK && i < w->ops->wish_count; i++) {
         const struct st_wish *x = &w->ops->wishes[i];
-        if (x->kind == ST_WISH_STATE)
+        if (x->kind == ST_WISH_STATE && !is_left_out(w, x))
             code = refusal(w, set_state(w, x->entity.p, x->value.p), x->entity.p + 1);
     }
+    return code;
+}
+
+static int grant_wishes(struct task_edits *w)
+{
+    strata *s = w->s;
+    st_fd_close(&s->marks_fd); /* each agent has its own read marks */
+    struct st_acting acting = st_act_as(s, s->files->agent);
+    int code = carry_out(w);
+    st_fd_close(&s->marks_fd);
+    st_acting_end(&acting);
     return code;
 }
 
 int st_files_wishes(strata *s, const char *path, const struct st_file_ops *ops, size_t *refused)
 {
     struct task_edits w = {.s = s, .path = path, .ops = ops};
-    st_fd_close(&s->marks_fd); /* each agent has its own read marks */
-    struct st_acting acting = st_act_as(s, s->files->agent);
-    int code = carry_out(&w);
-    st_fd_close(&s->marks_fd);
-    st_acting_end(&acting);
+    int code = grant_wishes(&w);
     *refused = w.refused;
     return code;
+}
+
+int st_files_record(strata *s, const char *path, const struct st_file_ops *ops, size_t *refused)
+{
+    struct task_edits w = {.s = s, .path = path, .ops = ops};
+    int code = ops->count > 0 ? write_lines(&w, ops->list, ops->count) : STRATA_OK;
+    if (code == STRATA_OK && ops->wish_count > 0)
+        code = grant_wishes(&w);
+
+    *refused = w.refused;
+    return st_map_release(&w.refused_tasks) ? code : st_lib_no_memory(s);
 }

@@ -131,7 +131,7 @@ static int report(struct job *j, const struct st_edits *e, const struct st_file_
                   size_t refused)
 {
     strata *s = j->s;
-    if (ops->count + ops->wish_count > 0)
+    if (ops->count + ops->wish_count > refused)
         st_lib_notice(s, "%s: %zu edited %s recorded", j->e->path, e->changes,
                       e->changes == 1 ? "line was" : "lines were");
     report_lines(j, e);
@@ -184,10 +184,8 @@ static int record(struct job *j, const struct st_edits *edits)
     int code = edits->held_count > 0 ? st_view_missing_ask(s, j->e, edits) : STRATA_OK;
     if (code == STRATA_OK && edits->changes > 0)
         code = st_view_apply(s, j->view, j->e->subject, edits, &ops);
-    if (code == STRATA_OK && ops.count > 0)
-        code = st_files_write(s, &ops);
-    if (code == STRATA_OK && ops.wish_count > 0)
-        code = st_files_wishes(s, j->e->path, &ops, &refused);
+    if (code == STRATA_OK)
+        code = st_files_record(s, j->e->path, &ops, &refused);
     if (code != STRATA_OK)
         return code;
     st_buf_add_str(&j->below, st_buf_str(&edits->below));

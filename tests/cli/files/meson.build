@@ -3,6 +3,7 @@ command_tests += {'files': files('files.bats')}
 command_tests += {'late-writes': files('late_writes.bats')}
 command_tests += {'merge': files('merge.bats')}
 command_tests += {'queue': files('queue.bats')}
+command_tests += {'refused-edits': files('refused_edits.bats')}
 
 long_tests += ['files', 'merge']
 
