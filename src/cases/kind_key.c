@@ -34,7 +34,8 @@ static int note_task(void *keys, const strata_task *t)
         (void)json_object_set_new(keys, t->key, json_pack("{s:[],s:I}", "tasks", "since", 0LL));
 
     json_t *entry = json_object_get(keys, t->key);
-    if (json_array_append_new(json_object_get(entry, "tasks"), out_json_task(t, true)) != 0)
+    json_t *task = out_json_set(out_json_task(t, true), "finished", json_boolean(t->finished));
+    if (json_array_append_new(json_object_get(entry, "tasks"), task) != 0)
         return STRATA_NO_MEMORY;
 
     json_t *since = json_object_get(entry, "since");

@@ -24,13 +24,6 @@ second_copy() {
     strata -C ../pi merge-state . >/dev/null
 }
 
-change_last_checksum() { # in place, so that the state does not count as a copy
-    python3 -c 'import sys
-with open(sys.argv[1], "r+b") as log:
-    log.seek(log.read().rindex(b"\n") - 6)
-    log.write(b"XX")' "$1"
-}
-
 @test "after a restore: the role, then new keys, then the budget" {
     strata budget set ads 10 EUR
     cp -a . ../restored

@@ -35,3 +35,10 @@ answer() {
         'first(.data.cases[].answers[] | select(.name == $name)).argv[] | sub("^TEXT$"; $typed)')
     person 0 "${words[@]}"
 }
+
+change_last_checksum() { # in place, so that the state does not count as a copy
+    python3 -c 'import sys
+with open(sys.argv[1], "r+b") as log:
+    log.seek(log.read().rindex(b"\n") - 6)
+    log.write(b"XX")' "$1"
+}
