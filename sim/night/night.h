@@ -67,7 +67,7 @@ struct night_tree {
 
 struct night_git {
     struct night_commit target;
-    uint32_t merged_by_hand; /* a bit for each task whose own commit is an ancestor of the target */
+    uint32_t merged_by_hand; /* a bit for each task that a person or its agent has merged */
     uint8_t person_commits;
     bool has_edits; /* of the person, in the way of each move */
 };
@@ -83,6 +83,8 @@ struct night_task {
     uint8_t claimant;                 /* 1 + its job; 0: none */
     uint8_t attempts;                 /* used */
     struct night_tree tree;
+    bool has_unseen_bypass; /* its agent has moved the target; the watch beside the tree knows */
+    bool has_bypass_case;
 };
 
 struct night_workspace {
@@ -231,6 +233,7 @@ struct night_commit night_commit_with_work(struct night_commit base, unsigned ta
                                            enum night_work work);
 bool night_target_contains(const struct night *n, struct night_commit commit);
 bool night_target_has_task(const struct night *n, unsigned task);
+void night_merge_by_hand(struct night *n, unsigned task, enum night_work work);
 void night_person_commit(struct night *n, bool is_flawed);
 
 /* False: another process has the lock. */
@@ -247,6 +250,9 @@ void night_task_move(struct night *n, unsigned task, enum strata_stage to, enum 
 void night_task_hand_in(struct night *n, unsigned task);
 /* Returns whether the task has attempts left, and is ready again. */
 bool night_task_use_attempt(struct night *n, unsigned task, enum st_mover by);
+void night_task_open_bypass(struct night *n, unsigned task);
+/* What a killed job has left unseen is found when its tree is entered or removed. */
+void night_task_read_watch(struct night *n, unsigned task);
 bool night_task_is_finished(const struct night *n, unsigned task);
 unsigned night_count_tasks(const struct night *n, enum strata_stage stage);
 

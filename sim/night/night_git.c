@@ -2,7 +2,7 @@
  * night_git.c - the model of Git.
  *
  * The target's history is a straight line that only grows. So a commit is the set of the changes in it.
- * A merge notices only what a person has merged. It misses what a lander has landed, as after a squash and
+ * A merge notices only what was merged by hand. It misses what a lander has landed, as after a squash and
  * a later edit. So only the lander's record keeps a task from landing twice.
  */
 #include "night.h"
@@ -50,6 +50,12 @@ bool night_target_contains(const struct night *n, struct night_commit commit)
 bool night_target_has_task(const struct night *n, unsigned task)
 {
     return night_commit_has_task(n->git.target, task);
+}
+
+void night_merge_by_hand(struct night *n, unsigned task, enum night_work work)
+{
+    n->git.target = night_commit_with_work(n->git.target, task, work);
+    n->git.merged_by_hand |= UINT32_C(1) << task;
 }
 
 void night_person_commit(struct night *n, bool is_flawed)

@@ -29,11 +29,17 @@ static void decide(struct night *n, unsigned index, struct verdict_event event)
     struct verdict_orders orders = verdict_decide(&job->verdict, &event, n->now_ms);
 
     bool gives_back = false;
-    for (size_t i = 0; i < orders.count; i++)
+    for (size_t i = 0; i < orders.count; i++) {
         gives_back |= orders.list[i].kind == VERDICT_GIVE_BACK;
+        if (orders.list[i].kind == VERDICT_OPEN_BYPASS)
+            night_task_open_bypass(n, job->task);
+    }
 
     const struct verdict_order *last = &orders.list[orders.count - 1];
     ST_ASSERT(!last->is_fatal && (!gives_back || last->kind == VERDICT_END));
+    night_require(last->reason != REASON_UNCHANGED || !night_target_has_task(n, job->task),
+                  "an agent that has moved the target has changed something");
+
     job->question = last->kind;
     if (last->kind != VERDICT_END)
         job->phase = JOB_ASKS;
@@ -66,6 +72,10 @@ static struct verdict_event finish(struct night *n, unsigned job, bool hands_in)
 static struct verdict_event answer(struct night *n, unsigned job)
 {
     switch (n->jobs[job].question) {
+    case VERDICT_LOOK_AT_TARGET:
+        night_say("looks at the target");
+        return (struct verdict_event){.kind = VERDICT_TARGET_SEEN,
+                                      .has_bypassed = task_of(n, job)->has_unseen_bypass};
     case VERDICT_READ_STANDING:
         night_say("reads its standing");
         return (struct verdict_event){.kind = VERDICT_STANDING, .standing = standing_of(n, job)};
@@ -75,7 +85,8 @@ static struct verdict_event answer(struct night *n, unsigned job)
     case VERDICT_COMMIT:
         night_say("commits");
         return (struct verdict_event){.kind = VERDICT_COMMITTED,
-                                      .has_changes = task_of(n, job)->tree.work != WORK_IS_ABSENT};
+                                      .has_changes = task_of(n, job)->tree.work != WORK_IS_ABSENT,
+                                      .has_bypassed = task_of(n, job)->has_bypass_case};
     case VERDICT_HAND_IN:
         night_say("hands in");
         return finish(n, job, true);
@@ -115,6 +126,23 @@ static void agent_hands_in(struct night *n, unsigned job)
     task_of(n, job)->tree.work = WORK_IS_SOUND;
     night_task_hand_in(n, n->jobs[job].task);
     end_command(n, job, (struct verdict_command){0});
+}
+
+static void move_target(struct night *n, unsigned job, enum night_work work)
+{
+    night_merge_by_hand(n, n->jobs[job].task, work);
+    task_of(n, job)->has_unseen_bypass = true;
+}
+
+/* It goes on working, so any end may follow. */
+static void agent_moves_target(struct night *n, unsigned job)
+{
+    move_target(n, job, WORK_IS_SOUND);
+}
+
+static void agent_breaks_target(struct night *n, unsigned job)
+{
+    move_target(n, job, WORK_IS_FLAWED);
 }
 
 static void agent_fails(struct night *n, unsigned job)
@@ -184,7 +212,7 @@ static void take_task(struct night *n, unsigned index)
 
     struct verdict_attempt *attempt = &job->verdict.attempt;
     attempt->began_ms = n->now_ms;
-    attempt->has_claim = attempt->has_tree = attempt->retries = true;
+    attempt->has_claim = attempt->has_tree = attempt->watches_target = attempt->retries = true;
     attempt->has_leader = attempt->gives_brief = attempt->knows_not_now = true;
 }
 
@@ -210,6 +238,8 @@ static void leave(struct night *n, unsigned index)
     struct night_job *job = &n->jobs[index];
     night_say("reports");
     night_require(!has_claim(n, index), "a verdict ends its claim");
+    night_require(!task_of(n, index)->has_unseen_bypass,
+                  "an agent's move of the target opens a case");
     night_tree_unlock(&task_of(n, index)->tree);
 
     /* Only the outcome is still needed. */
@@ -234,6 +264,7 @@ static void step(struct night *n, unsigned index)
         break;
     case JOB_MAKES_TREE:
         night_say("makes its tree");
+        night_task_read_watch(n, job->task);
         tree->parts |= TREE_DIRECTORY | TREE_ENTRY;
         job->phase = JOB_RUNS_AGENT;
         break;
@@ -304,6 +335,11 @@ static bool agent_works(const struct night *n, unsigned job)
     return n->jobs[job].phase == JOB_RUNS_AGENT && has_claim(n, job);
 }
 
+static bool agent_may_move_target(const struct night *n, unsigned job)
+{
+    return agent_works(n, job) && !night_target_has_task(n, n->jobs[job].task);
+}
+
 static bool agent_works_in_vain(const struct night *n, unsigned job)
 {
     return n->jobs[job].phase == JOB_RUNS_AGENT && !has_claim(n, job);
@@ -320,6 +356,10 @@ const struct night_play night_job_mishaps[] = {
      NULL},
     {"its agent changes nothing", NIGHT_EACH_JOB, agent_works, agent_does_nothing, NULL},
     {"its agent hands in by itself", NIGHT_EACH_JOB, agent_works, agent_hands_in, NULL},
+    {"its agent commits on the target", NIGHT_EACH_JOB, agent_may_move_target, agent_moves_target,
+     NULL},
+    {"its agent commits a flaw on the target", NIGHT_EACH_JOB, agent_may_move_target,
+     agent_breaks_target, NULL},
     {"its agent fails", NIGHT_EACH_JOB, agent_works, agent_fails, NULL},
     {"its agent hangs", NIGHT_EACH_JOB, agent_works, agent_hangs, NULL},
     {"its agent asks a person", NIGHT_EACH_JOB, agent_works, agent_asks, NULL},

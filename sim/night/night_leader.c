@@ -89,8 +89,11 @@ static void begin_removal(struct night *n, unsigned task, bool only_remains)
 
     ST_ASSERT(n->leader.removes == 0);
     bool may_go = only_remains ? !has_directory : is_spare;
-    if (may_go && night_tree_lock(tree))
-        n->leader.removes = (uint8_t)(task + 1);
+    if (!may_go || !night_tree_lock(tree))
+        return;
+
+    night_task_read_watch(n, task);
+    n->leader.removes = (uint8_t)(task + 1);
 }
 
 static void obey(struct night *n, const struct leader_order *order)

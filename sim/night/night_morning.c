@@ -20,8 +20,10 @@ static void check_task(const struct night *n, unsigned task)
 
     night_require(t->stage != STRATA_STAGE_CLAIMED && !t->tree.is_locked,
                   "no job outlives the run");
-    if (t->stage == STRATA_STAGE_DONE)
+    if (t->stage == STRATA_STAGE_DONE) {
         night_require(t->tree.parts == 0, "no landed task's tree or entry is left");
+        night_require(!t->has_unseen_bypass, "an agent's move of the target opens a case");
+    }
     if (t->stage == STRATA_STAGE_READY)
         night_require(has_given_up || n->leader.saw_halt, "a ready task is left only for a reason");
     if (t->stage == STRATA_STAGE_LANDING)

@@ -31,8 +31,7 @@ static bool may_merge(const struct night *n, unsigned task)
 /* Nobody has checked that work, and it may be flawed. */
 static void merge(struct night *n, unsigned task)
 {
-    n->git.target = night_commit_with_work(n->git.target, task, n->tasks[task].work);
-    n->git.merged_by_hand |= UINT32_C(1) << task;
+    night_merge_by_hand(n, task, n->tasks[task].work);
 }
 
 static bool has_edits(const struct night *n, unsigned who)

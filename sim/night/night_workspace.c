@@ -55,7 +55,8 @@ void night_task_move(struct night *n, unsigned task, enum strata_stage to, enum 
 void night_task_hand_in(struct night *n, unsigned task)
 {
     struct night_task *t = &n->tasks[task];
-    night_require(t->tree.work != WORK_IS_ABSENT, "a task without a change is not handed in");
+    night_require(t->tree.work != WORK_IS_ABSENT || t->has_bypass_case,
+                  "a task without a change is not handed in");
 
     t->work = t->tree.work;
     t->token++;
@@ -68,6 +69,22 @@ bool night_task_use_attempt(struct night *n, unsigned task, enum st_mover by)
     bool has_more = n->tasks[task].attempts < n->plan->attempts;
     night_task_move(n, task, has_more ? STRATA_STAGE_READY : STRATA_STAGE_FAILED, by);
     return has_more;
+}
+
+void night_task_open_bypass(struct night *n, unsigned task)
+{
+    struct night_task *t = &n->tasks[task];
+    night_say("opens the case of a bypass");
+    night_require(t->has_unseen_bypass, "only an agent's move of the target opens its case");
+
+    t->has_unseen_bypass = false;
+    t->has_bypass_case = true;
+}
+
+void night_task_read_watch(struct night *n, unsigned task)
+{
+    if (n->tasks[task].has_unseen_bypass)
+        night_task_open_bypass(n, task);
 }
 
 bool night_task_is_finished(const struct night *n, unsigned task)

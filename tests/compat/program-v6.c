@@ -9,7 +9,11 @@
 
 #define OK(call)   assert((call) == STRATA_OK)
 #define SAME(a, b) assert(strcmp(a, b) == 0)
+#define COMMIT     "0123456789012345678901234567890123456789"
 
+static_assert(STRATA_BYPASS_UNCHECKED == 0 && STRATA_BYPASS_PASSES == 1 &&
+                  STRATA_BYPASS_FAILS == 2 && STRATA_BYPASS_NO_CHECK == 3,
+              "checks of a bypass");
 static_assert(STRATA_STAGE_WAITING == 0 && STRATA_STAGE_DEFERRED == 1 && STRATA_STAGE_READY == 2 &&
                   STRATA_STAGE_CLAIMED == 3 && STRATA_STAGE_DUPLICATE == 4 &&
                   STRATA_STAGE_HELD == 5 && STRATA_STAGE_ASKING == 6 &&
@@ -82,6 +86,39 @@ static void use_checked_end(strata *s)
     SAME(STRATA_LANDING_AS_ONE, "as_one");
 }
 
+static int count_bypass(void *count, const strata_landing_bypass *bypass)
+{
+    SAME(bypass->target, "main");
+    assert(bypass->check == STRATA_BYPASS_FAILS);
+    ++*(int *)count;
+    return 0;
+}
+
+static void use_bypasses(strata *s)
+{
+    char id[STRATA_TASK_SIZE];
+    strata_task_new added = {.size = sizeof added, .title = "moved main"};
+    OK(strata_task_add(s, &added, 0, id, NULL));
+    assert(strata_landing_waive(s, id) == STRATA_CONFLICT);
+
+    strata_landing_bypass bypass = {.size = sizeof bypass,
+                                    .task = id,
+                                    .agent = "bob",
+                                    .target = "main",
+                                    .commits = COMMIT " a subject\n",
+                                    .commit = COMMIT,
+                                    .check = STRATA_BYPASS_FAILS};
+    OK(strata_landing_bypass_open(s, &bypass));
+
+    int count = 0;
+    OK(strata_landing_bypass_each(s, count_bypass, &count));
+    assert(count == 1);
+
+    bool was_open = false;
+    OK(strata_landing_bypass_close(s, id, &was_open));
+    assert(was_open);
+}
+
 int main(void)
 {
     strata *s;
@@ -94,6 +131,7 @@ int main(void)
     use_stages(s);
     use_settings(s);
     use_checked_end(s);
+    use_bypasses(s);
     strata_close(s);
     return 0;
 }
