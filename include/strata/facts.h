@@ -73,6 +73,16 @@ typedef struct strata_written {
 int strata_write(strata *s, const strata_op *ops, size_t count, unsigned flags,
                  const strata_expect *expect, strata_written *written);
 
+/*
+ * Some of Strata's own facts are for a person: a write that would lift a person's pause or the rule for
+ * reviews, or answer a case, fails with STRATA_DENIED. With `asks`, the caller has made sure that a person
+ * asks for the writes that follow. Returns the earlier setting. Put that back before files are updated,
+ * because an edit of a view may be anyone's. Since 0.6.0.
+ */
+bool strata_person_asks(strata *s, bool asks);
+/* STRATA_DENIED: that would refuse this operation now. Writes nothing. Since 0.6.0. */
+int strata_person_check(strata *s, const strata_op *op);
+
 /* Returns when all earlier writes of all processes on this copy are on disk. */
 int strata_flush(strata *s);
 

@@ -34,10 +34,11 @@ int strata_once_tool_each(strata *s, int (*visit)(void *arg, const strata_once_t
  * STRATA_NOT_FOUND: the tool is not listed. */
 int strata_once_tool_find(strata *s, const char *tool, strata_once_tool *out);
 
-/* Whether a rule may fit. It reads one small file, so it is quick, and works even if the workspace
- * cannot be opened. `dir` and `state_dir` are as in strata_open(). */
+/* Whether a rule may fit. It reads two small files, so it is quick, and works even if the workspace
+ * cannot be opened. If those files are lost or old, it asks the rules.
+ * `dir` and `state_dir` are as in strata_open(). */
 bool strata_once_tool_is_listed(const char *dir, const char *state_dir, const char *tool);
-/* Makes that file agree with the rules. Setting a rule and receiving records do this by themselves. */
+/* Makes those files agree with the rules. Setting a rule and receiving records do this by themselves. */
 int strata_once_tools_refresh(strata *s);
 
 /* A longer name is cut. */

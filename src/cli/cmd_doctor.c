@@ -117,6 +117,16 @@ static void tell_lost_role(struct examination *x)
                          "did before, a person reads `strata help coordinator move`");
 }
 
+/* A copy that has only received the ledger looks the same. So this is no case, but only a note. */
+static bool may_have_lost_role_file(strata *s)
+{
+    strata_coordinator ledger;
+    if (strata_coordinator_get(s, &ledger) != STRATA_OK || strata_ledger_is_shared(s))
+        return false;
+    return ledger.position > 0 &&
+           !st_exists(st_path_in(strata_state_dir(s), "strong/coordinator").text);
+}
+
 /* No repair helps against these, so they do not change the exit status. */
 static void tell_stops(struct examination *x)
 {
@@ -199,11 +209,12 @@ static int cmd_doctor(struct cli *c)
     int code = strata_doctor(c->s, fix, visit_finding, &x);
     if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(c, code);
-    if (x.fixed > 0 && code == STRATA_OK)
+    if (code == STRATA_OK && (x.fixed > 0 || may_have_lost_role_file(c->s)))
         tell_lost_role(&x);
     tell_stops(&x);
     git_records_check(c, visit_missing, &x);
     notify_stopped_each(strata_state_dir(c->s), visit_missing, &x);
+    notify_lost_each(strata_state_dir(c->s), visit_missing, &x);
     unsent_records_each(c, visit_missing, &x);
     client_home_each_warning(c, visit_missing, &x);
     client_setup_check(c, strata_state_dir(c->s), visit_client, &x);

@@ -89,6 +89,10 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
     if (status != 0)
         return status;
     export_notes(c, name, &counts);
+    bool has_stored_names = format == IMPORT_JSONL || format == IMPORT_CSV;
+    if (has_stored_names && entity != NULL && strata_entity_kind(entity) != STRATA_ENTITY_FACT)
+        cli_note(c, "%s is no fact, so `strata import` does not read this file", entity);
+
     /* Scripts rely on it: beads has its summary also after `--output -`. */
     const char *file = format == IMPORT_BEADS ? cli_value(c, &opt_output) : o->path;
     if (file == NULL || !c->json)

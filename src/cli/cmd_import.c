@@ -7,6 +7,7 @@
 #include "cli/base/cli.h"
 #include "cli/facts/import_items.h"
 #include "cli/import_tasks.h"
+#include "cli/ledger/cli_ledger.h"
 #include "formats/import.h"
 #include "store/system/file_io.h"
 
@@ -120,11 +121,17 @@ static int read_directory(struct transfer *t)
     return 0;
 }
 
-static void tell_reading(const struct transfer *t)
+static void tell_notes(struct transfer *t)
 {
     const struct import *im = &t->im;
     for (const struct task_unread *u = im->notes; u < im->notes + im->note_count; u++)
         cli_note(t->c, "%s: %s", cli_import_place(t->c, t->file, u->file, u->from), u->why);
+}
+
+static void tell_reading(struct transfer *t)
+{
+    const struct import *im = &t->im;
+    tell_notes(t);
     cli_import_tell_unread(t->c, t->file, im, 0);
     if (im->count + im->task_count == 0 && !t->c->json)
         cli_note(t->c, "%s has nothing to import; `strata help import` describes the formats",
@@ -135,12 +142,15 @@ static void tell_reading(const struct transfer *t)
 
 static int make_plan(struct transfer *t)
 {
+    t->im.note_count = 0; /* those of the reading are told */
     int code = import_look(&t->plan, &t->im, t->c->s);
     if (t->im.error[0] != '\0')
         return cli_error(t->c, code, "nothing was written", "%s, line %zu: %s", t->file,
                          t->im.error_line, t->im.error);
     if (code != STRATA_OK)
         return cli_fail(t->c, code);
+
+    tell_notes(t);
     return 0;
 }
 
@@ -244,13 +254,14 @@ static int report(struct transfer *t, bool dry_run)
 static int import_facts(struct transfer *t)
 {
     bool dry_run = cli_given(t->c, &opt_dry_run);
+    bool asked_before = strata_person_asks(t->c->s, cli_is_person());
     int status = make_plan(t);
-    if (status != 0)
-        return status;
-    if (dry_run)
+    if (status == 0 && dry_run)
         tell_dry_run(t);
-    else
+    else if (status == 0)
         status = write_all(t);
+
+    (void)strata_person_asks(t->c->s, asked_before);
     return status != 0 ? status : report(t, dry_run);
 }
 

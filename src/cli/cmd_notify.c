@@ -140,6 +140,8 @@ static int save_target(struct cli *c, const struct page_link *link, json_t *targ
     enum st_code code = notify_write(counter.text, next, &fault);
     if (code == ST_OK)
         code = notify_write(notify_file(link, id, "target").text, target, &fault);
+    if (code == ST_OK)
+        code = notify_write(notify_file(link, id, "added").text, next, &fault);
     return code == ST_OK ? 0 : cli_error(c, code, NULL, "%s", fault.message);
 }
 
@@ -255,6 +257,7 @@ static int cmd_notify_remove(struct cli *c)
     struct st_pathname file = notify_file(&link, id, "target");
     if (!st_file_remove(file.text))
         return errno == ENOENT ? no_target(c) : cli_cannot_write(c, file.text);
+    (void)st_file_remove(notify_file(&link, id, "added").text);
     (void)st_file_remove(notify_file(&link, id, "progress").text);
     (void)st_file_remove(notify_stop_file(&link, id).text);
     return c->json ? cli_pack(c, "{s:I}", "id", id)

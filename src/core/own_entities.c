@@ -6,9 +6,9 @@
     ST_WRITTEN_LOCALLY, .imported = true, .exported = true, .in_views = true, .searched = true
 
 const struct st_own_entity st_own_entities[] = {
-    {ST_RULES_ENTITY, LIKE_A_LOCAL_FACT},
-    {ST_QUESTIONS_ENTITY, LIKE_A_LOCAL_FACT},
-    /* An import would refuse it, and with it the whole file. So an export leaves it out. */
+    {ST_RULES_ENTITY, LIKE_A_LOCAL_FACT, .for_people = ST_PEOPLE_LIFT_RULES},
+    {ST_QUESTIONS_ENTITY, LIKE_A_LOCAL_FACT, .for_people = ST_PEOPLE_CHANGE_QUESTIONS},
+    /* Its texts are in the user's directory, so its facts alone mean nothing. No export has them. */
     {
         ST_LANDING_ENTITY,
         ST_WRITTEN_BY_ITS_COMMAND,
@@ -32,6 +32,7 @@ const struct st_own_entity st_own_entities[] = {
     {
         ST_REDACTIONS_ENTITY,
         ST_WRITTEN_LOCALLY,
+        .for_people = ST_PEOPLE_ORDER_REDACTIONS,
         .imported = true,
         .exported = true,
         .searched = true,
@@ -41,9 +42,9 @@ const struct st_own_entity st_own_entities[] = {
     {ST_USAGE_LIMIT_ENTITY, LIKE_A_LOCAL_FACT},
     {ST_BUDGET_WANTED_ENTITY, LIKE_A_LOCAL_FACT},
     {ST_AWAITED_ENTITY, LIKE_A_LOCAL_FACT},
-    {ST_ACCEPTED_FAILURES_ENTITY, LIKE_A_LOCAL_FACT},
-    {ST_BUDGET_WARNINGS_ENTITY, LIKE_A_LOCAL_FACT},
-    {ST_STOPS_SEEN_ENTITY, LIKE_A_LOCAL_FACT},
+    {ST_ACCEPTED_FAILURES_ENTITY, LIKE_A_LOCAL_FACT, .for_people = ST_PEOPLE_ANSWER_CASES},
+    {ST_BUDGET_WARNINGS_ENTITY, LIKE_A_LOCAL_FACT, .for_people = ST_PEOPLE_ANSWER_CASES},
+    {ST_STOPS_SEEN_ENTITY, LIKE_A_LOCAL_FACT, .for_people = ST_PEOPLE_ANSWER_CASES},
     /* Its name has the form of a task's. So an export has it only where it would have a task. */
     {
         ST_SECRETS_ENTITY,
@@ -69,4 +70,9 @@ const struct st_own_entity *st_own_entity(struct st_str name)
         if (st_str_equal(name, st_str_of(row->name)))
             return row;
     return other_names;
+}
+
+bool st_is_own_lock(struct st_str name)
+{
+    return st_take_text(&name, ST_OWN_PREFIX) || st_take_text(&name, ST_LAND_LOCK_PREFIX);
 }

@@ -55,6 +55,8 @@
 #define ST_COST_COUNTER_PREFIX "strata:cost:"
 /* The claim on a review is a lock with this name and the task's. */
 #define ST_REVIEW_LOCK_PREFIX "strata:review:"
+/* A lander's turn is a lock with this name and its target's. */
+#define ST_LAND_LOCK_PREFIX "land:"
 /* The key of a request's tag in an entry of the ledger. */
 #define ST_REQUEST_TAG_KEY "strata:request"
 
@@ -67,6 +69,15 @@ enum st_own_writers {
     ST_WRITTEN_BY_SECRETS,     /* also callers on other machines, as with a user's fact */
 };
 
+/* Which local writes of its facts need a person; see lib/tasks/person_guard.h. */
+enum st_own_people {
+    ST_PEOPLE_NOTHING,
+    ST_PEOPLE_LIFT_RULES, /* those that change a person's pause, or lift the rule for reviews */
+    ST_PEOPLE_CHANGE_QUESTIONS, /* those that change or remove a question while it is open */
+    ST_PEOPLE_ANSWER_CASES,     /* all, since each fact is a person's answer */
+    ST_PEOPLE_ORDER_REDACTIONS, /* all */
+};
+
 /* A redaction never changes the name of such an entity or of its attributes, which Strata acts on. */
 enum st_own_redaction {
     ST_REDACTS_VALUES,
@@ -76,7 +87,10 @@ enum st_own_redaction {
 struct st_own_entity {
     const char *name;
     enum st_own_writers writers;
-    bool imported; /* an import is a write, so this needs ST_WRITTEN_LOCALLY */
+    enum st_own_people for_people;
+    /* An import is a write, so this needs ST_WRITTEN_LOCALLY. If an export has the entity all the same,
+     * an import leaves it out and says so. */
+    bool imported;
     bool exported;
     bool in_views;
     bool searched; /* by agents; a person's search finds all */
@@ -93,5 +107,8 @@ extern const size_t st_own_entity_count;
 
 /* NULL: it is a user's entity, a task, a message or a tracked file. */
 const struct st_own_entity *st_own_entity(struct st_str name);
+
+/* Whether Strata itself takes locks of this name. */
+bool st_is_own_lock(struct st_str name);
 
 #endif

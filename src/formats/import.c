@@ -5,7 +5,6 @@
  * not refuse it halfway through.
  */
 #include "formats/import.h"
-#include "core/own_entities.h"
 #include "output/text.h"
 
 #include <errno.h>
@@ -197,16 +196,6 @@ static const char *name_copy(struct import *im, const char *what, const char *pr
     return import_keep(im, name);
 }
 
-/* The guard of the write refuses what only its own command may write, and names that command. So this
- * refuses only what a caller may write, but not import. */
-static void own_entity_check(struct import *im, const char *entity)
-{
-    const struct st_own_entity *own = st_own_entity(st_str_of(entity));
-    if (own != NULL && !own->imported && own->writers != ST_WRITTEN_BY_ITS_COMMAND)
-        import_fail(im, STRATA_DENIED,
-                    "%.100s is Strata's own, and cannot be imported; remove its lines", entity);
-}
-
 static void fact_copy(struct import *im, strata_op *op)
 {
     strata_op previous = im->count > 0 ? im->ops[im->count - 1] : (strata_op){0};
@@ -221,7 +210,6 @@ static void fact_copy(struct import *im, strata_op *op)
             im, STRATA_DENIED,
             "%.100s names a task, a message or a tracked file; give the entity another name",
             op->entity);
-    own_entity_check(im, op->entity);
 }
 
 static bool add_line(struct import *im, size_t index)

@@ -184,6 +184,7 @@ enum import_state {
     IMPORT_WRITE = 0,    /* has to be written */
     IMPORT_THERE = 1,    /* its effect is there already */
     IMPORT_REPEATED = 2, /* a later line of the same input makes it void, or says it again */
+    IMPORT_LEFT_OUT = 3, /* it is about Strata's own entities, and this caller may not write it */
 };
 
 /*
@@ -231,7 +232,8 @@ enum import_format import_guess_directory(const char *dir);
 int import_parse_directory(struct import *im, enum import_format format, const char *dir);
 
 /* Makes the plan of what was parsed, for this workspace. STRATA_LIMIT with the import's error set
- * when a counter's step is too large; else the handle's error. */
+ * when a counter's step is too large; else the handle's error. Leaves out those of Strata's own facts
+ * that the caller may not write, with a note in `im`. */
 int import_look(struct import_plan *p, struct import *im, strata *s);
 
 /* Writes what the plan says, in records of bounded size; only the last of them waits for the disk,

@@ -1,4 +1,5 @@
 /* import_io.c - reads the file, finds what the workspace has already, and writes the rest. */
+#include "core/own_entities.h"
 #include "formats/import.h"
 #include "store/system/file_io.h"
 
@@ -51,6 +52,35 @@ static int see_facts(struct import_plan *p, strata *s)
     return STRATA_OK;
 }
 
+/* An export has some of Strata's own facts that this caller may not write. The write would refuse them,
+ * and with them the rest of the file. So they are left out, and a note says why. */
+static int leave_out_refused(struct import_plan *p, strata *s)
+{
+    struct import *im = p->im;
+    for (size_t i = 0; i < im->count; i++) {
+        const strata_op *op = &im->ops[i];
+        bool writes_fact = p->state[i] == IMPORT_WRITE && op->kind != STRATA_COUNT;
+        const struct st_own_entity *own = writes_fact ? st_own_entity(st_str_of(op->entity)) : NULL;
+        if (own == NULL || !own->exported)
+            continue;
+
+        int code = own->imported ? strata_person_check(s, op) : STRATA_DENIED;
+        if (code == STRATA_OK)
+            continue;
+        if (code != STRATA_DENIED)
+            return code;
+
+        p->state[i] = IMPORT_LEFT_OUT;
+        im->line = im->lines[i];
+        if (own->imported)
+            import_note(im, "left out: %s", strata_last_error(s)->message);
+        else
+            import_note(im, "left out: %s %s, because %s; a person sets it with `strata rules`",
+                        op->entity, op->attribute, own->refusal);
+    }
+    return STRATA_OK;
+}
+
 int import_look(struct import_plan *p, struct import *im, strata *s)
 {
     int code = import_plan_init(p, im);
@@ -58,6 +88,8 @@ int import_look(struct import_plan *p, struct import *im, strata *s)
         code = see_facts(p, s);
     if (code == STRATA_OK && p->counters.count > 0)
         code = strata_counter_each(s, NULL, see_counter, p);
+    if (code == STRATA_OK)
+        code = leave_out_refused(p, s);
     return code == STRATA_OK ? import_plan_finish(p) : code;
 }
 

@@ -7,6 +7,7 @@
  */
 #include "landing/lander.h"
 
+#include "core/own_entities.h"
 #include "store/system/trace.h"
 
 #include <inttypes.h>
@@ -14,6 +15,8 @@
 
 /* If a machine fails, the others can land after this time. */
 #define TERM_MS 30000
+/* A script may hold the lock to keep landers off for a moment. After this time, a person is told. */
+#define OTHER_HOLD_MS_MAX (2ull * 60 * 1000)
 
 enum land_outcome land_failed(struct lander *l)
 {
@@ -23,7 +26,7 @@ enum land_outcome land_failed(struct lander *l)
 
 static const char *lock_name(struct lander *l, const char *target)
 {
-    return target[0] != '\0' ? land_format(&l->git, "land:%s", target) : "land:check";
+    return land_format(&l->git, ST_LAND_LOCK_PREFIX "%s", target[0] != '\0' ? target : "check");
 }
 
 static bool take_guard(struct lander *l, const char *target, enum land_outcome *why)
@@ -37,6 +40,24 @@ static bool take_guard(struct lander *l, const char *target, enum land_outcome *
     return guard == LAND_GUARD_HELD;
 }
 
+/* Another lander gives the lock back by itself, so it is worth the wait. But no lander takes a longer
+ * term than ours. And one on this machine would hold the guard, which we have. */
+static enum land_outcome why_held(struct lander *l, const strata_lock *lock)
+{
+    bool rules_out_landers = l->git.common != NULL && !strata_ledger_is_shared(l->host->s);
+    bool is_no_lander = lock->left_ms > TERM_MS || rules_out_landers;
+    bool is_long = st_clock_ms(ST_CLOCK_WALL) > lock->since_ms + OTHER_HOLD_MS_MAX;
+    if (!lock->held || !is_no_lander || !is_long)
+        return LAND_BUSY;
+
+    (void)land_trouble(
+        &l->git,
+        "%s holds the lock %s, and is no lander; if that is a mistake, a person frees "
+        "it: see `strata help unlock`",
+        out_holder(lock->holder), lock->name);
+    return LAND_TROUBLE;
+}
+
 bool land_turn_take(struct lander *l, const char *target, enum land_outcome *why)
 {
     struct land_turn *turn = &l->turn;
@@ -48,10 +69,10 @@ bool land_turn_take(struct lander *l, const char *target, enum land_outcome *why
     if (!take_guard(l, target, why))
         return false;
 
-    strata_lock lock;
+    strata_lock lock = {0};
     int code = strata_lock_acquire(l->host->s, lock_name(l, target), TERM_MS, 0, l->run, &lock);
     if (code != STRATA_OK) {
-        *why = code == STRATA_TIMEOUT ? LAND_BUSY : land_failed(l);
+        *why = code == STRATA_TIMEOUT ? why_held(l, &lock) : land_failed(l);
         land_scratch_leave(&l->git);
         return false;
     }

@@ -4,6 +4,7 @@
 #include "lib/base/handle.h"
 #include "lib/files/file_list.h"
 #include "lib/storage/redact.h"
+#include "lib/tasks/once_tool_list.h"
 #include "store/log/snapshot_file.h"
 #include "store/system/mount_check.h"
 
@@ -210,6 +211,38 @@ static void check_ledger(struct doctor *d)
                "brings it back, `strata coordinator move --force` begins a new one");
 }
 
+/* Hooks notice a wrong list by themselves, so it is no damage. */
+static void check_once_list(struct doctor *d)
+{
+    bool agrees;
+    if (st_once_list_check(d->s, &agrees) != STRATA_OK || agrees)
+        return;
+
+    bool fixed = d->fix && strata_once_tools_refresh(d->s) == STRATA_OK;
+    report(d, 1, d->s->log.dir, fixed,
+           "the list of once-only tools does not agree with the rules; %s",
+           fixed ? "it was rebuilt" : "the next hook or `strata doctor --fix` rebuilds it");
+}
+
+static int check_landing_rule(void *arg, const char *channel, const char *task,
+                              const strata_landing_rule *rule)
+{
+    if (rule->known)
+        return 0;
+
+    const char *scope = "the workspace";
+    if (channel[0] != '\0')
+        scope = "channel ";
+    if (task[0] != '\0')
+        scope = "task ";
+
+    report(arg, 1, "", false,
+           "this machine lacks a part of the rule of landing for %s%.100s%s, so that work does not "
+           "land here; if it should, a person sets the rule again with `strata rules`",
+           scope, channel, task);
+    return 0;
+}
+
 static void check_file_list(struct doctor *d, const char *name)
 {
     struct st_file_list list = {0};
@@ -264,6 +297,10 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
         (void)strata_archive_each(s, check_archive, &d);
     if (whole && st_lib_redact_unfinished(s))
         report(&d, 2, "", false, "a redaction is not finished here: run `strata redact`");
+    if (whole)
+        check_once_list(&d);
+    if (whole)
+        (void)strata_landing_rule_each(s, check_landing_rule, &d);
     (void)strata_quarantine_each(s, report_quarantined, &d);
     check_file_list(&d, "files");
     check_file_list(&d, "tracked");

@@ -7,6 +7,7 @@
 #include "lib/landing/task_git_advice.h"
 #include "lib/ledger/agent_signs_of_life.h"
 #include "lib/recurring/recurring.h"
+#include "lib/tasks/person_guard.h"
 #include "store/archive/archive.h"
 #include "store/archive/past_events.h"
 
@@ -101,6 +102,7 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
     s->name_uncommitted = st_uncommitted_names;
     s->task_hooks = &task_hooks;
     st_landing_guard_install(s);
+    st_person_guard_install(s);
     s->marks_fd = s->slot_fd = s->lander_fd = -1;
     st_read_scratch_init(&s->read, st_alloc_libc());
     enum st_code code = open_state(s, dir, options, &fault);

@@ -210,9 +210,14 @@ int strata_quarantine_restore(strata *s, const char *name, bool dry_run,
     int code = read_entry(s, name, &lines);
     if (code == STRATA_OK)
         code = collect(&r, st_buf_str(&lines));
+
+    /* Only a person may restore, and the text may have that person's answers. */
+    bool asked_before = strata_person_asks(s, true);
     for (size_t i = 0; code == STRATA_OK && !dry_run && i < out->written; i++)
         code =
             strata_write(s, &r.ops[i], 1, i + 1 < out->written ? STRATA_NO_FLUSH : 0, NULL, NULL);
+    (void)strata_person_asks(s, asked_before);
+
     if (code == STRATA_OK && !dry_run && out->others == 0)
         code = strata_quarantine_dismiss(s, name);
     free(r.ops);

@@ -62,12 +62,28 @@ static bool service_is_down(const strata *s)
     return unlocked;
 }
 
-/* A copy that gives the role up, or never had it, has no inode in its role file. */
-static bool had_the_role(const strata *s)
+/* Whether this copy has written records, and no other one has. */
+static bool is_the_only_copy(strata *s)
+{
+    if (st_lib_begin(s) != STRATA_OK)
+        return false;
+
+    const strata_replica_info *copies;
+    size_t count;
+    bool is_alone = st_lib_replicas(s, &copies, &count) == ST_OK && count == 1 && copies[0].self;
+    st_lib_end(s);
+    return is_alone;
+}
+
+/* A copy that gives the role up has no inode in its role file. One that has joined has no such file, but
+ * it was not founded here, and has the records of another copy. Strata never leaves the file empty. */
+static bool had_the_role(strata *s)
 {
     char role[512];
-    return st_file_head(st_path_in(s->log.dir, ROLE_FILE).text, role, sizeof role) > 0 &&
-           strstr(role, "\"inode\":") != NULL;
+    ssize_t size = st_file_head(st_path_in(s->log.dir, ROLE_FILE).text, role, sizeof role);
+    if (size < 0)
+        return strcmp(s->log.identity.reason, "init") == 0 || is_the_only_copy(s);
+    return size == 0 || strstr(role, "\"inode\":") != NULL;
 }
 
 static int check_ledger(struct stop_search *x)

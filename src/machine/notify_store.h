@@ -4,6 +4,7 @@
  * command or an address.
  *
  *   N.target     {"id", "on", "per_hour"}, and "command", or "url" and "format"; never changed
+ *   N.added      stays if N.target is lost, so that `doctor` notices that
  *   N.progress   what the sender has done for it (serve/notify_progress.c)
  *   N.stopped    its address is gone (notify_stop.h)
  *   last         the last number given out: a new target must not inherit progress

@@ -29,12 +29,15 @@ static void assert_line_shows(const char *line, const struct st_own_entity *row)
         [ST_WRITTEN_BY_SECRETS] = "anyone",
     };
     const char *name = strcmp(row->name, ST_OWN_PREFIX) == 0 ? ST_OWN_PREFIX "*" : row->name;
+    bool needs_person =
+        row->for_people == ST_PEOPLE_ANSWER_CASES || row->for_people == ST_PEOPLE_ORDER_REDACTIONS;
+    const char *writer = needs_person ? "a person" : writers[row->writers];
     const char *redacts = row->redaction == ST_REDACTS_VALUES ? "values" : "nothing";
 
     char expected[256];
     (void)snprintf(expected, sizeof expected, "| `%s` | %s | %s | %s | %s | %s | %s |", name,
-                   writers[row->writers], yes_no(row->imported), yes_no(row->exported),
-                   yes_no(row->in_views), yes_no(row->searched), redacts);
+                   writer, yes_no(row->imported), yes_no(row->exported), yes_no(row->in_views),
+                   yes_no(row->searched), redacts);
 
     char found[256];
     (void)snprintf(found, sizeof found, "%.*s", (int)strlen(expected), line);

@@ -1,5 +1,6 @@
 command_tests += {'exchange': files('exchange.bats')}
 command_tests += {'import-trackers': files('trackers.bats')}
+command_tests += {'round-trip': files('round_trip.bats')}
 command_tests += {'saved-forms': files('saved_forms.py')}
 command_tests += {'transfer': files('transfer.bats')}
 

@@ -3,6 +3,7 @@ command_tests += {'land': files('land.bats')}
 command_tests += {'land-appends': files('land_appends.bats')}
 command_tests += {'land-checkout': files('land_checkout.bats')}
 command_tests += {'land-kills': files('land_kills.bats')}
+command_tests += {'land-lock': files('land_lock.bats')}
 long_tests += ['land-appends', 'land-kills']
 
 foreach name : has_cluster ? ['on_one_machine', 'on_a_cluster'] : ['on_one_machine']

@@ -94,6 +94,10 @@ static int hook_look(struct action_call *call)
     if (code != STRATA_OK && code != STRATA_NOT_FOUND)
         return code;
 
+    /* A local hook asks only if the list has the tool. So the list is wrong, and slows each call. */
+    if (tool != NULL && code == STRATA_NOT_FOUND && call->caller.secret == NULL)
+        (void)strata_once_tools_refresh(call->s);
+
     each_note(call, list_open_call);
     return action_pack(call, "{s:b,s:o}", "listed", code == STRATA_OK, "open",
                        action_list_json(call));

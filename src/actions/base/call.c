@@ -216,6 +216,18 @@ static void resolve_tasks(struct action_call *call)
     }
 }
 
+/* The library cannot see who calls. So it is told of a person, for the time of the action. */
+static int run_for_caller(struct action_call *call)
+{
+    if (call->caller.person == NULL || call->s == NULL)
+        return call->action->run(call);
+
+    bool before = strata_person_asks(call->s, true);
+    int code = call->action->run(call);
+    (void)strata_person_asks(call->s, before);
+    return code;
+}
+
 int action_run(struct action_call *call)
 {
     const struct action *action = call->action;
@@ -228,7 +240,7 @@ int action_run(struct action_call *call)
         return call->error.code;
 
     resolve_tasks(call);
-    int code = action->run(call);
+    int code = run_for_caller(call);
     if (code != STRATA_OK)
         return action_fail(call, code);
     ST_ASSERT(call->error.code == STRATA_OK);

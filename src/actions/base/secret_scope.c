@@ -157,6 +157,16 @@ static void check_entity(struct action_call *call, const char *entity)
 
 /* --- what other agents hold ------------------------------------------------------------------- */
 
+int rights_check_lock(struct action_call *call, const char *name)
+{
+    if (call->caller.secret == NULL || !st_is_own_lock(st_str_of(name)))
+        return STRATA_OK;
+
+    return action_refuse(call, STRATA_DENIED, "nothing was changed; give your lock another name",
+                         "no secret may take %s, which is one of Strata's own locks",
+                         say_shown(name).text);
+}
+
 int rights_check_holder(struct action_call *call, const char *holder)
 {
     const struct st_secret *secret = call->caller.secret;

@@ -15,6 +15,9 @@ bool rights_allow_entity(const struct action_call *call, const char *entity, con
 /* Whether the caller may see tasks of all channels. */
 bool rights_span_channels(const struct action_call *call);
 
+/* For an action that takes or renews a lock. Refuses a secret if Strata itself uses that name. Returns a
+ * code. */
+int rights_check_lock(struct action_call *call, const char *name);
 /* For an action that ends or renews what `holder` holds. Refuses a secret if that is not one of its
  * own agents. Returns a code. */
 int rights_check_holder(struct action_call *call, const char *holder);

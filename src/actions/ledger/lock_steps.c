@@ -48,6 +48,9 @@ static int lock_acquire(struct action_call *call)
 
     const char **names = action_memory(call, 2 * sizeof *names);
     names[0] = action_text(call, &param_lock);
+    if (rights_check_lock(call, names[0]) != STRATA_OK)
+        return call->error.code;
+
     uint64_t sleep_ms = action_sleep_ms(call, wait_ms, AWAITS_LOCK, names);
 
     strata_lock lock;
@@ -103,6 +106,8 @@ static int lock_renew(struct action_call *call)
     uint64_t token = action_number(call, &param_grant_token, 0);
     uint64_t ttl_ms = action_number(call, &param_lock_ttl, LEDGER_TERM_MS_DEFAULT);
     code = check_own_token(call, token);
+    if (code == STRATA_OK)
+        code = rights_check_lock(call, name);
     if (code == STRATA_OK)
         code = strata_lock_renew(call->s, name, token, ttl_ms);
     if (code != STRATA_OK)

@@ -382,6 +382,7 @@ const struct action resolve_actions[] = {
         .params = {&param_case, &param_link, &param_take, &param_new_value, &param_seen,
                    &param_all_conflicts, &param_under},
         .offered = TO_CLI | TO_PAGE,
+        .who = WHO_DEPENDS,
         .run = resolve,
         .text = resolve_text,
         .summary = "settle a pending conflict",

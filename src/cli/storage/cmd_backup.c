@@ -1,5 +1,6 @@
 /* cmd_backup.c - strata backup, strata restore. */
 #include "cli/ledger/cli_ledger.h"
+#include "cli/storage/lost_guards.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -159,6 +160,17 @@ static void report_copies(struct cli *c)
     }
 }
 
+/* Only an earlier state of the same workspace can tell which they are. */
+static void report_lost_guards(struct cli *c, const strata_restore_result *r)
+{
+    bool is_comparable = r->replaced[0] != '\0' && r->newer >= 0;
+    if (is_comparable && cli_warn_of_lost_guards(c, r->replaced))
+        return;
+
+    say(c, "pauses, rules and revocations of secrets that are newer than the backup may be gone: "
+           "check `strata rules`, `strata status` and `strata access list`");
+}
+
 static const char *ledger_words(const strata_restore_result *r, bool forced)
 {
     if (forced)
@@ -192,6 +204,7 @@ static int carry_on(struct cli *c, const strata_restore_result *r, const char *p
         cli_warn(c, "the files of the work tree were not updated: %s",
                  strata_last_error(c->s)->message);
     report_copies(c);
+    report_lost_guards(c, r);
     bool forced = person != NULL && strata_coordinator_here(c->s) != STRATA_OK;
     if (forced && strata_coordinator_force(c->s, person, "restored from a backup") != STRATA_OK)
         return cli_error(c, STRATA_OUTCOME_UNKNOWN, NULL,

@@ -2,4 +2,5 @@ program_sources += files(
   'cmd_archive.c',
   'cmd_backup.c',
   'cmd_redact.c',
+  'lost_guards.c',
 )

@@ -68,6 +68,9 @@ struct strata {
      * `guard` runs under the append lock, and only STRATA_OK allows the write. */
     bool (*needs_guard)(const struct st_record *r);
     int (*guard)(strata *s, const struct st_record *r);
+    /* The same for what only a person may do (lib/tasks/person_guard.h). */
+    int (*person_guard)(strata *s, const struct st_record *r);
+    bool person_asks;
     const struct st_task_hooks *task_hooks;                   /* lib/tasks/task_hooks.h */
     int (*name_uncommitted)(strata *s, struct st_buf *names); /* lib/files/uncommitted.h */
     int lander_fd;                                            /* -1: this handle is no lander */
@@ -198,7 +201,7 @@ int st_lib_fit(strata *s, const char *what, struct st_str text, size_t max, stru
 struct st_record st_lib_record(const strata *s, struct st_op *ops, size_t count);
 /* Checks the state, which cannot change before the write. Only STRATA_OK allows the write. */
 typedef int st_lib_check(strata *s, void *arg);
-/* A flag beside the public ones: a person asks for this record, so the guards skip it. */
+/* A flag beside the public ones: the caller has checked who asks, so the guards skip the record. */
 #define ST_APPEND_UNGUARDED (1U << 30)
 /* Another one: a second such record would double the effect. So a resumed request takes the one
  * that it has appended before, without `check` (request_tag.h). */
@@ -222,6 +225,10 @@ int st_record_check_moves(strata *s, const struct st_record *r, enum st_mover by
 
 /* --- own_entity_guard.c ----------------------------------------------------------------------- */
 
+/* The row of the entity whose fact the operation writes. NULL: it is not Strata's own. */
+const struct st_own_entity *st_lib_own_entity_of(const struct st_op *op);
+/* Whether the record has to pass s->person_guard. */
+bool st_lib_may_need_person(const strata *s, const struct st_record *r);
 /* The first entity of the record that only its own command may write, or NULL. */
 const struct st_own_entity *st_lib_guarded_entity(const struct st_record *r);
 /* Returns STRATA_DENIED, and names that command. */

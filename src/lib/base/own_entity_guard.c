@@ -7,14 +7,26 @@
 #include "core/own_entities.h"
 #include "lib/base/handle.h"
 
+const struct st_own_entity *st_lib_own_entity_of(const struct st_op *op)
+{
+    /* A counter may have the name of an entity, but is no fact of it. */
+    return op->kind != ST_OP_COUNT ? st_own_entity(op->entity) : NULL;
+}
+
+bool st_lib_may_need_person(const strata *s, const struct st_record *r)
+{
+    for (size_t i = 0; i < r->op_count && !s->person_asks; i++) {
+        const struct st_own_entity *own = st_lib_own_entity_of(&r->ops[i]);
+        if (own != NULL && own->for_people != ST_PEOPLE_NOTHING)
+            return true;
+    }
+    return false;
+}
+
 const struct st_own_entity *st_lib_guarded_entity(const struct st_record *r)
 {
     for (size_t i = 0; i < r->op_count; i++) {
-        /* A counter may have the name of an entity, but is no fact of it. */
-        if (r->ops[i].kind == ST_OP_COUNT)
-            continue;
-
-        const struct st_own_entity *own = st_own_entity(r->ops[i].entity);
+        const struct st_own_entity *own = st_lib_own_entity_of(&r->ops[i]);
         if (own != NULL && own->writers == ST_WRITTEN_BY_ITS_COMMAND)
             return own;
     }

@@ -6,6 +6,11 @@ static bool needs_own_guard(const struct st_record *r, unsigned flags)
     return (flags & ST_APPEND_UNGUARDED) == 0 && st_lib_guarded_entity(r) != NULL;
 }
 
+static bool needs_person_guard(const strata *s, const struct st_record *r, unsigned flags)
+{
+    return (flags & ST_APPEND_UNGUARDED) == 0 && st_lib_may_need_person(s, r);
+}
+
 static bool needs_guard(const strata *s, const struct st_record *r, unsigned flags)
 {
     return (flags & ST_APPEND_UNGUARDED) == 0 && s->needs_guard(r);
@@ -29,6 +34,8 @@ static int check_locked(strata *s, const struct st_record *r, st_lib_check *chec
     int result = check != NULL ? check(s, arg) : STRATA_OK;
     if (result == STRATA_OK && needs_own_guard(r, flags))
         result = st_lib_refuse_own_entity(s, st_lib_guarded_entity(r));
+    if (result == STRATA_OK && needs_person_guard(s, r, flags))
+        result = s->person_guard(s, r);
     if (result == STRATA_OK && needs_guard(s, r, flags))
         result = s->guard(s, r);
     if (result == STRATA_OK && needs_table(r, flags))
@@ -60,7 +67,7 @@ int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg
     st_request_tag_record(&s->request, r, once);
 
     bool reads = check != NULL || needs_guard(s, r, flags) || needs_table(r, flags);
-    reads = reads || needs_own_guard(r, flags);
+    reads = reads || needs_own_guard(r, flags) || needs_person_guard(s, r, flags);
 
     struct st_index_totals totals;
     /* The index does most of its catching up before the lock is taken. */

@@ -111,7 +111,7 @@ static int write_fact(strata *s, enum st_op_kind kind, const char *attribute, st
                        .attribute = st_str_of(attribute),
                        .value = value};
     struct st_record r = st_lib_record(s, &op, 1);
-    return st_lib_append(s, &r, NULL, NULL, 0);
+    return st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
 }
 
 static int replace_file(strata *s, const char *name, struct st_str text)
@@ -182,6 +182,16 @@ static int take_turn(strata *s, uint64_t wait_ms, int *fd)
     return r < 0 ? st_lib_fail_system(s, r, "lock", path.text) : STRATA_OK;
 }
 
+/* Imports and received records are checked against that file. So if it is lost or old, the secret could
+ * come back. */
+static bool has_patterns_file(const struct st_sweep *w)
+{
+    char *stored = st_file_read(st_path_in(w->s->log.dir, ST_REDACTIONS_FILE).text, SIZE_MAX, NULL);
+    bool is_current = st_str_equal(st_str_of(stored), st_buf_str(&w->patterns));
+    free(stored);
+    return is_current;
+}
+
 /* Sweeps if that is due, or with `force`. */
 static int carry_out(struct st_sweep *w, bool force)
 {
@@ -194,7 +204,7 @@ static int carry_out(struct st_sweep *w, bool force)
         code = read_orders(w);
         if (code == STRATA_OK)
             code = st_sweep_look(w, &progress, &due);
-        due = due || (force && i == 0);
+        due = due || (i == 0 && (force || !has_patterns_file(w)));
         if (code == STRATA_OK && due)
             code = sweep_and_note(w);
         if (code == STRATA_OK)
@@ -232,7 +242,7 @@ bool st_lib_redact_unfinished(strata *s)
 {
     ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
     return read_orders(&w) == STRATA_OK && w.set.count > 0 &&
-           (w.done_ms == 0 || !st_sweep_has_progress(&w));
+           (w.done_ms == 0 || !st_sweep_has_progress(&w) || !has_patterns_file(&w));
 }
 
 /* --- a new order ------------------------------------------------------------------------------ */

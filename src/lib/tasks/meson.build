@@ -1,7 +1,9 @@
 library_sources += files(
   'agent_news.c',
   'messages.c',
+  'once_tool_list.c',
   'once_tool_rules.c',
+  'person_guard.c',
   'review_claims.c',
   'task_add.c',
   'task_at_once.c',

@@ -4,23 +4,15 @@
  * Each rule is an attribute of ST_ONCE_TOOLS_ENTITY. Its name is the tool's plain name. Its value is
  * "APPROVAL WINDOW_MS REPORT_MS TOOL KEY_FROM", where APPROVAL is 0 or 1.
  *
- * A hook runs before every tool call, and opening the index would nearly double its work. So the
- * file <state>/once-tools repeats the plain names, one on a line. Without rules there is no file.
+ * Hooks first look at a file that repeats the plain names; see once_tool_list.h.
  */
 #include "core/own_entities.h"
+#include "lib/tasks/once_tool_list.h"
 #include "lib/tasks/tasks.h"
-#include "store/system/file_replace.h"
 
 #include <ctype.h>
-#include <errno.h>
-#include <fnmatch.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
-
-#define LIST_FILE "once-tools"
-/* Room for thousands of names. Bytes. */
-#define LIST_SIZE_MAX (1024 * 1024)
 
 #define WINDOW_MS_DEFAULT (60ull * 60 * 1000)
 #define REPORT_MS_DEFAULT (5ull * 60 * 1000)
@@ -45,13 +37,6 @@ void strata_once_tool_plain_name(const char *tool, char out[STRATA_ONCE_TOOL_SIZ
     size_t prefix = strlen("mcp_");
     if (size > prefix && memcmp(out, "mcp_", prefix) == 0 && strcmp(out, "mcp_*") != 0)
         memmove(out, out + prefix, size - prefix + 1);
-}
-
-static bool fits(const char *pattern, const char *plain_name)
-{
-    if (strchr(pattern, '*') == NULL)
-        return strcmp(pattern, plain_name) == 0;
-    return fnmatch(pattern, plain_name, 0) == 0;
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -140,7 +125,7 @@ static enum st_code consider_rule(void *arg, const struct st_attribute *a)
     const struct st_item *item = rule_item(a);
     char pattern[STRATA_ONCE_TOOL_SIZE];
     snprintf(pattern, sizeof pattern, "%.*s", (int)a->attribute.n, a->attribute.p);
-    if (item == NULL || !fits(pattern, search->plain_name))
+    if (item == NULL || !st_once_name_fits(pattern, search->plain_name))
         return ST_OK;
 
     size_t rank = strcmp(pattern, search->plain_name) == 0 ? SIZE_MAX : strlen(pattern);
@@ -175,29 +160,6 @@ int strata_once_tool_find(strata *s, const char *tool, strata_once_tool *out)
 
 /* --- the file of names ------------------------------------------------------------------------ */
 
-bool strata_once_tool_is_listed(const char *dir, const char *state_dir, const char *tool)
-{
-    char found[ST_PATH_SIZE];
-    struct st_fault fault;
-    if (state_dir == NULL && st_find_state(dir != NULL ? dir : ".", false, found, &fault) != ST_OK)
-        return false;
-
-    struct st_pathname path = st_path_in(state_dir != NULL ? state_dir : found, LIST_FILE);
-    char *names = st_file_read(path.text, LIST_SIZE_MAX, NULL);
-    if (names == NULL)
-        return st_exists(path.text); /* then only the rules themselves can tell */
-
-    char plain_name[STRATA_ONCE_TOOL_SIZE];
-    strata_once_tool_plain_name(tool, plain_name);
-
-    bool listed = false;
-    for (char *rest = names; !listed && rest != NULL;)
-        listed = fits(strsep(&rest, "\n"), plain_name);
-
-    free(names);
-    return listed;
-}
-
 static enum st_code add_name(void *names, const struct st_attribute *a)
 {
     struct st_buf *lines = names;
@@ -212,24 +174,15 @@ static int refresh_once(strata *s, bool *changed)
 {
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     int code = each_attribute(s, add_name, &names);
-    if (code != STRATA_OK)
-        return code;
+    return code == STRATA_OK ? st_once_list_store(s, st_buf_str(&names), changed) : code;
+}
 
-    struct st_pathname path = st_path_in(s->log.dir, LIST_FILE);
-    char *stored = st_file_read(path.text, LIST_SIZE_MAX, NULL);
-    *changed = !st_str_equal(st_str_of(stored), st_buf_str(&names));
-    free(stored);
-    if (!*changed)
-        return STRATA_OK;
-
-    if (names.n == 0) {
-        bool gone = st_file_remove(path.text) || errno == ENOENT;
-        return gone ? STRATA_OK : st_lib_fail_system(s, -errno, "remove", path.text);
-    }
-
-    struct st_fault fault;
-    enum st_code got = st_file_put_shared(s->log.env, path.text, st_buf_str(&names), true, &fault);
-    return got == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
+int st_once_list_check(strata *s, bool *agrees)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    int code = each_attribute(s, add_name, &names);
+    *agrees = st_once_list_has(s, st_buf_str(&names));
+    return code;
 }
 
 int strata_once_tools_refresh(strata *s)
@@ -288,8 +241,11 @@ static int write_rule(strata *s, const char *tool, const char *value)
                                  plain_name, st_str_of(value));
     struct st_record r = st_lib_record(s, &op, 1);
     int code = st_lib_name(s, "tool", plain_name);
-    if (code == STRATA_OK)
-        code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
+    if (code != STRATA_OK)
+        return code;
+
+    st_once_list_unseal(s);
+    code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
     if (code != STRATA_OK)
         return code;
 

@@ -30,6 +30,7 @@
 struct stored_pause {
     bool of_worker, by_person;
     struct st_str name, by, reason; /* name "": the workspace */
+    struct st_str value;            /* as it is stored */
     uint64_t since_ms, until_ms;
 };
 
@@ -41,7 +42,8 @@ bool st_pause_is_attribute(struct st_str attribute)
 
 static struct stored_pause parse_value(const struct st_item *item)
 {
-    struct stored_pause p = {.since_ms = item->time.ms, .by = item->agent, .reason = item->value};
+    struct stored_pause p = {
+        .since_ms = item->time.ms, .by = item->agent, .reason = item->value, .value = item->value};
     struct st_str rest = item->value;
     struct st_str until = st_take_until(&rest, '\n');
     struct st_str by = st_take_until(&rest, '\n');
@@ -82,6 +84,14 @@ static bool pause_in_force(const struct st_attribute *a, uint64_t now_ms, struct
     out->name = a->attribute;
     out->of_worker = st_str_equal(st_take_until(&out->name, ' '), ST_STR(STOPPED));
     return found;
+}
+
+bool st_pause_of_person(strata *s, const struct st_attribute *a, struct st_str *value)
+{
+    struct stored_pause p = {0};
+    bool in_force = pause_in_force(a, s->log.env->wall_ms(s->log.env->ctx), &p);
+    *value = p.value;
+    return in_force && p.by_person;
 }
 
 struct pause_scan {
@@ -335,7 +345,7 @@ static int write_change(strata *s, struct pause_change *c, struct st_str value)
     struct st_op op =
         st_task_op(c->ends ? ST_OP_UNSET : ST_OP_SET, ST_RULES_ENTITY, c->attribute, value);
     struct st_record r = st_lib_record(s, &op, 1);
-    int code = st_lib_append(s, &r, check_change, c, 0);
+    int code = st_lib_append(s, &r, check_change, c, ST_APPEND_UNGUARDED);
     return code == STRATA_EXISTS ? strata_flush(s) : code;
 }
 

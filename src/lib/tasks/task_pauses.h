@@ -6,6 +6,8 @@
 
 /* Whether an attribute of ST_RULES_ENTITY is a pause, and no rule. */
 bool st_pause_is_attribute(struct st_str attribute);
+/* Whether a person's pause is in force in such an attribute. *value is that pause, lent by `a`. */
+bool st_pause_of_person(strata *s, const struct st_attribute *a, struct st_str *value);
 
 /* What is paused now. Begin with {.channels = st_buf_new()}, and release that buffer. */
 struct st_paused {

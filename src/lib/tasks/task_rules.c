@@ -208,7 +208,7 @@ static int write_rules(struct st_task_draft *d, const char *channel)
     if (code != STRATA_OK || r.op_count == 0)
         return code;
 
-    code = st_lib_append(s, &r, NULL, NULL, 0);
+    code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
     if (code == STRATA_OK)
         st_rules_warn_of_old_copies(s);
     return code;

@@ -21,7 +21,7 @@
 /* A claim that began earlier than this before the period counts from its first renewal after that. */
 #define LOOK_BACK_MS (3600ull * 1000)
 
-#define LANDER_LOCK "land:"
+#define LANDER_LOCK ST_LAND_LOCK_PREFIX
 
 enum report_lane { LANE_JOBS, LANE_CHECKS, LANE_PAUSES, LANES };
 

@@ -1,3 +1,4 @@
+command_tests += {'person-guard': files('person_guard.bats')}
 library_tests += {'lib-attempts': files('test_lib_attempts.c')}
 library_tests += {'lib-claims': files('test_lib_claims.c')}
 library_tests += {'lib-plans': files('test_lib_plans.c')}

@@ -33,6 +33,10 @@ def rows():
 ROWS = [*rows(), Row("api", "anyone", "yes", "yes", "yes", "yes", "values")]
 
 
+def is_open_to_agents(row):
+    return row.write in ("local", "anyone")
+
+
 class OwnEntities(AgentsCase):
     def as_person(self, *words):
         done = served.as_person(self.workspace, *words)
@@ -66,7 +70,7 @@ class OwnEntities(AgentsCase):
         """Gives each entity a value with the canary. Those that no fact can reach get it from their commands."""
         for row in ROWS:
             if row.write != "its command":
-                self.local("fact", "set", row.entity, "probe", CANARY)
+                self.as_person("fact", "set", row.entity, "probe", CANARY)
 
         self.workspace.shell("git init -q -b main")
         self.as_person("rules", "--channel", CANARY, "--check", "true")
@@ -83,13 +87,19 @@ class OwnEntities(AgentsCase):
 
     def test_the_command_line_writes(self):
         self.assert_writes(lambda entity: self.error_code("fact", "set", entity, "probe", CANARY) == DENIED,
-                           lambda row: row.write != "its command")
+                           is_open_to_agents)
+
+    def test_a_person_writes(self):
+        def write(entity):
+            return served.as_person(self.workspace, "fact", "set", entity, "probe", CANARY).returncode != 0
+
+        self.assert_writes(write, lambda row: row.write != "its command")
 
     def test_mcp_writes(self):
         def write(entity):
             return self.tool("fact_set", entity=entity, attribute="probe", value=CANARY).get("isError", False)
 
-        self.assert_writes(write, lambda row: row.write != "its command")
+        self.assert_writes(write, is_open_to_agents)
 
     def test_a_secret_writes(self):
         secret = self.grant("robot")
@@ -101,13 +111,34 @@ class OwnEntities(AgentsCase):
 
         self.assert_writes(write, lambda row: row.write == "anyone")
 
+    def file_with(self, entity):
+        path = Path(self.workspace.home, "facts.jsonl")
+        path.write_text(json.dumps({"entity": entity, "attribute": "probe", "value": CANARY}) + "\n")
+        return str(path)
+
     def test_import(self):
         def write(entity):
-            path = Path(self.workspace.home, "facts.jsonl")
-            path.write_text(json.dumps({"entity": entity, "attribute": "probe", "value": CANARY}) + "\n")
-            return self.error_code("import", str(path)) == DENIED
+            done = self.workspace.run(["--no-flush", "import", self.file_with(entity)])
+            return done.returncode != 0 or "left out" in done.stderr
+
+        self.assert_writes(write, lambda row: row.imported == "yes" and is_open_to_agents(row))
+
+    def test_a_person_imports(self):
+        def write(entity):
+            done = served.as_person(self.workspace, "import", self.file_with(entity))
+            return done.returncode != 0 or "left out" in done.stderr
 
         self.assert_writes(write, lambda row: row.imported == "yes")
+
+    def test_a_secret_takes_none_of_our_locks(self):
+        secret = self.grant("robot")
+        server = self.serve()
+        for name in ["land:main", "land:check", "strata:review:1", "strata:of-a-later-version"]:
+            self.assert_refused(server.call(secret, "lock acquire", {"name": name}), 403, "own locks", name)
+        self.assertNotIn("robot", json.dumps(self.local("lock", "list")))
+
+        for name in ["landing", "my land:main", "strata"]:
+            self.assertEqual(server.call(secret, "lock acquire", {"name": name}).status, 200, name)
 
     def test_export(self):
         self.fill()
@@ -129,7 +160,7 @@ class OwnEntities(AgentsCase):
         leak = "leaked-0123456789"
         writable = [row for row in ROWS if row.write != "its command"]
         for row in writable:
-            self.local("fact", "set", row.entity, "probe", leak)
+            self.as_person("fact", "set", row.entity, "probe", leak)
 
         self.as_person("redact", leak, "--yes")
 

@@ -1,0 +1,11 @@
+/* lost_guards.h - tells a person which protections a restore has taken away. */
+#ifndef ST_CLI_STORAGE_LOST_GUARDS_H
+#define ST_CLI_STORAGE_LOST_GUARDS_H
+
+#include "cli/base/cli.h"
+
+/* Warns of each pause, rule and revocation that the state in `earlier_dir` has, and c->s lacks.
+ * False: that state cannot be read, so nothing is known. */
+bool cli_warn_of_lost_guards(struct cli *c, const char *earlier_dir);
+
+#endif
