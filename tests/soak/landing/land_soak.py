@@ -57,6 +57,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("strata", type=Path, help="the program")
     parser.add_argument("--seconds", type=int, default=1200, help="no round begins after that time")
+    parser.add_argument("--rounds", type=int, default=1, help="so many begin in any case")
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000), help="of the first round")
     parser.add_argument("--keep-going", action="store_true", help="also after a round with a fault")
     args = parser.parse_args()
@@ -75,7 +76,7 @@ def main() -> None:
             say("SKIP: no agent uses a server, because strata-serve was not built")
 
         end, seed = time.monotonic() + args.seconds, args.seed
-        while seed == args.seed or (time.monotonic() < end and (args.keep_going or not failed)):
+        while (seed < args.seed + args.rounds or time.monotonic() < end) and (args.keep_going or not failed):
             if not play_round(program, seed, tally):
                 failed.append(seed)
             seed += 1
