@@ -222,9 +222,9 @@ bool task_tree_remove_if_landed(struct own_tree *t)
         return false;
 
     /* The tree of a task that has failed or is cancelled or waived goes only if the target has all of it. */
+    bool is_done = strata_task_stage(&d.task) == STRATA_STAGE_DONE;
     char handed_in[COMMIT_SIZE];
-    (void)snprintf(handed_in, sizeof handed_in, "%s",
-                   strcmp(d.task.state, "done") == 0 ? d.commit : "");
+    (void)snprintf(handed_in, sizeof handed_in, "%s", is_done ? d.commit : "");
     if (is_waived(t))
         handed_in[0] = '\0';
     trace_back(t, handed_in);

@@ -15,8 +15,6 @@ from collections.abc import Iterator
 from pathlib import Path
 
 HOME = "core/stage.c"
-# Folders and files that still compare.
-NOT_YET: tuple[str, ...] = ("trees/",)
 # Only these append to the log themselves: st_lib_append() through the first, and what the ledger has decided.
 APPENDERS = ("lib/base/replica_versions.c", "lib/tasks/task_ledger_to_log.c")
 
@@ -61,7 +59,7 @@ def faults(sources: Sources) -> Iterator[str]:
         code = without_comments(text)
         if path.startswith("lib/") and path not in APPENDERS and re.search(r"\bst_log_(append|write)\(", code):
             yield f"src/{path}: appends a record past the table of moves: use st_lib_append()"
-        if path == HOME or path.startswith(NOT_YET):
+        if path == HOME:
             continue
 
         for call in COMPARISON.finditer(code):
