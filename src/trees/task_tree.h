@@ -41,6 +41,8 @@ struct own_tree {
     const char *start;          /* its reference in this repository */
     bool is_entered;            /* an agent may have worked in it */
     bool is_from_target;        /* it was just made, and has no earlier work */
+    /* The commit on which the attempt began, if an earlier one has handed in work. Else "". */
+    char sent_back[ST_OBJECT_ID_SIZE];
 };
 
 /* --- task_tree.c ------------------------------------------------------------------------------ */
@@ -156,6 +158,11 @@ bool task_tree_name_place(struct own_tree *t, const char *text);
 /* Names the stashes and the branches that have work of this tree. `handed_in` has landed, or is "".
  * False: not all are named, so the tree has to stay. */
 bool task_tree_name_left_work(struct own_tree *t, const char *handed_in);
+/* False if the agent has committed on the task's branch, and has then gone on without that work. */
+bool task_tree_has_work_of_branch(struct own_tree *t);
+/* Aborts an open rebase. All that the tree has then goes to a branch first, which is named.
+ * If that fails, the rebase stays open. */
+void task_tree_abort_rebase(struct own_tree *t, struct st_buf *advice);
 
 /* --- task_tree_conflicts.c -------------------------------------------------------------------- */
 
@@ -172,6 +179,8 @@ bool task_tree_submodules_are_unedited(struct own_tree *t);
 /* Commits what the agent has left. `linear`: the commits must be fit for a rebase.
  * *changed: the tree differs from the target that it builds on. */
 bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed);
+/* Makes a commit of HEAD and all uncommitted work. It moves no branch, and changes no file. */
+bool task_tree_snapshot(struct own_tree *t, const char *message, char commit[ST_OBJECT_ID_SIZE]);
 /* False also if Git fails. What the set-up or Strata has written does not count. */
 bool task_tree_is_clean(struct own_tree *t);
 

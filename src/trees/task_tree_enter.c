@@ -8,12 +8,12 @@
 /* Two hashes with SHA-256, each on its line. */
 #define VERSION_SIZE 140
 
-/* The processes of earlier attempts have ended, so these are the traces of a kill. */
-static void clear_traces(struct own_tree *t)
+/* The processes of earlier attempts have ended, so nobody will finish what they have begun. */
+static void clear_traces(struct own_tree *t, struct st_buf *advice)
 {
     (void)st_file_remove(st_git_own_file(t->path.text, "index.lock").text);
     if (task_tree_is_rebasing(t))
-        (void)GIT(t, "rebase", "--abort");
+        task_tree_abort_rebase(t, advice);
 }
 
 /* --- preparing -------------------------------------------------------------------------------- */
@@ -162,13 +162,20 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
     return true;
 }
 
+static void note_sent_back(struct own_tree *t)
+{
+    if (st_exists(task_tree_file(t, ST_TREE_AS_ONE).text) && GIT(t, "rev-parse", "HEAD") == 0)
+        (void)snprintf(t->sent_back, sizeof t->sent_back, "%.*s",
+                       (int)strcspn(t->caller.out.p, "\n"), t->caller.out.p);
+}
+
 bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice)
 {
     bool is_new = !task_tree_is_ready(t);
     if (is_review && !is_new)
         return true;
     if (!is_new)
-        clear_traces(t);
+        clear_traces(t, advice);
     if (!task_tree_find_target(t, true) || (!is_new && !task_tree_leave_other_branch(t)))
         return false;
 
@@ -189,5 +196,6 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
 
     task_tree_note_base(t, t->start);
     task_tree_note_submodules(t);
+    note_sent_back(t);
     return name_conflicts(t, advice);
 }

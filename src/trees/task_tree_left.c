@@ -148,13 +148,20 @@ static const char *list_left(struct own_tree *t, const struct tree_moves *moves,
     if (t->start == NULL && !task_tree_find_target(t, false))
         return NULL;
 
-    st_buf_printf(&input, "^HEAD\n^refs/heads/%s\n^%s\n", t->branch, t->start);
+    st_buf_printf(&input, "^HEAD\n^%s\n", t->start);
     if (handed_in[0] != '\0')
         st_buf_printf(&input, "^%s\n", handed_in);
     out_need_memory(!input.failed);
 
     t->caller.input = st_buf_str(&input);
     return GIT(t, "rev-list", "--ignore-missing", "--stdin") == 0 ? kept_output(t) : NULL;
+}
+
+/* NULL: Git has failed. */
+static const char *make_branch(struct own_tree *t, const char *commit)
+{
+    const char *branch = host_format(t->h, "strata/left-%s-%.12s", t->task, commit);
+    return GIT(t, "branch", "--no-track", branch, commit) == 0 ? branch : NULL;
 }
 
 /* Git would delete a commit that no branch has. So it gets one, if the agent has only switched away from
@@ -167,8 +174,7 @@ static const char *branch_of(struct own_tree *t, const char *commit, const char 
     if (t->caller.out.n > 0 || strstr(switched_from, commit) == NULL)
         return host_format(t->h, "%.*s", (int)strcspn(t->caller.out.p, "\n"), t->caller.out.p);
 
-    const char *branch = host_format(t->h, "strata/left-%s-%.12s", t->task, commit);
-    return GIT(t, "branch", "--no-track", branch, commit) == 0 ? branch : NULL;
+    return make_branch(t, commit);
 }
 
 static bool name_commits(struct own_tree *t, const struct tree_moves *moves, const char *handed_in)
@@ -206,4 +212,57 @@ bool task_tree_name_left_work(struct own_tree *t, const char *handed_in)
     ST_AUTO(tree_moves_release) struct tree_moves moves = {0};
     return task_tree_read_moves(t, &moves) && name_stashes(t, &moves) &&
            name_commits(t, &moves, handed_in);
+}
+
+/* --- the task's own branch -------------------------------------------------------------------- */
+
+/* Work that was sent back does not count: its agent may well start afresh. */
+bool task_tree_has_work_of_branch(struct own_tree *t)
+{
+    const char *branch = host_format(t->h, "refs/heads/%s", t->branch);
+    if (GIT(t, "merge-base", "--is-ancestor", branch, "HEAD") == 0)
+        return true;
+
+    ST_AUTO(tree_moves_release) struct tree_moves moves = {0};
+    if (!task_tree_read_moves(t, &moves))
+        return false;
+
+    const char *left = list_left(t, &moves, t->sent_back, false);
+    if (left == NULL)
+        return false;
+
+    for (size_t i = 0; i < moves.count; i++) {
+        const char *commit = moves.list[i].commit;
+        bool is_left = tree_move_makes_commit(&moves.list[i]) && strstr(left, commit) != NULL;
+        bool is_given_up = is_replaced(&moves, i) || way_out(&moves, i) == TREE_MOVE_RESETS;
+        if (is_left && !is_given_up && GIT(t, "merge-base", "--is-ancestor", commit, branch) == 0)
+            return tree_call_fail(&t->caller,
+                                  "the branch %s has commits that the work tree lacks: merge it, "
+                                  "or discard them with `git branch -D %s`",
+                                  t->branch, t->branch);
+    }
+    return true;
+}
+
+/* --- an unfinished rebase --------------------------------------------------------------------- */
+
+void task_tree_abort_rebase(struct own_tree *t, struct st_buf *advice)
+{
+    char commit[ST_OBJECT_ID_SIZE];
+    const char *message = host_format(t->h, "Unfinished rebase of task %s", t->task);
+    if (!task_tree_snapshot(t, message, commit))
+        return;
+
+    const char *branch = make_branch(t, commit);
+    if (branch == NULL)
+        return;
+
+    const char *text = host_format(
+        t->h, "task %s has left work of an unfinished rebase on the branch %s", t->task, branch);
+    if (task_tree_name_place(t, text) && GIT(t, "rebase", "--abort") == 0)
+        st_buf_printf(advice,
+                      "An unfinished rebase in this work tree was aborted. The edits and commits "
+                      "that were made during it are on the branch %s. Take from there what the "
+                      "task needs.\n",
+                      branch);
 }

@@ -130,8 +130,29 @@ static bool read_staged(struct own_tree *t, char hash[HASH_LINE_SIZE])
     if (GIT(t, "write-tree") != 0)
         return false;
 
-    (void)snprintf(hash, HASH_LINE_SIZE, "%s", t->caller.out.p);
+    (void)snprintf(hash, HASH_LINE_SIZE, "%.*s", (int)strcspn(t->caller.out.p, "\n"),
+                   t->caller.out.p);
     return true;
+}
+
+bool task_tree_snapshot(struct own_tree *t, const char *message, char commit[ST_OBJECT_ID_SIZE])
+{
+    char tracked[HASH_LINE_SIZE];
+    if (GIT(t, "add", "--sparse", "--update") != 0 || !read_staged(t, tracked))
+        return false;
+
+    char all[HASH_LINE_SIZE];
+    bool any = false;
+    if (!stage_changes(t, &any) || !read_staged(t, all))
+        return false;
+
+    /* A reset would remove the new files if they stayed in the index. */
+    if (GIT(t, "read-tree", "--reset", tracked) != 0)
+        return false;
+
+    const char *args[] = {"commit-tree", "--no-gpg-sign", "-m", message, "-p", "HEAD", all, NULL};
+    struct st_git git = tree_git_in(&t->caller, t->path.text);
+    return st_git_make(&git, (struct st_git_call){.args = args}, commit) == ST_OK;
 }
 
 /* A report shows only the first line of a reason, but a hook says its cause last. */
@@ -210,8 +231,10 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
 {
     if (task_tree_is_rebasing(t))
         return tree_call_fail(&t->caller, "a rebase was left unfinished");
-    if (!task_tree_leave_other_branch(t) || !task_tree_submodules_are_unedited(t) ||
-        !task_tree_conflicts_are_decided(t) || !commit_changes(t, message))
+    if (!task_tree_leave_other_branch(t) || !task_tree_has_work_of_branch(t))
+        return false;
+    if (!task_tree_submodules_are_unedited(t) || !task_tree_conflicts_are_decided(t) ||
+        !commit_changes(t, message))
         return false;
 
     struct st_git_work work;

@@ -82,3 +82,37 @@ conflict() { # conflict AGENT PERSON DECISION
     has "$(fields reason)" "markers of a conflict"
     same "$(cat file)" theirs
 }
+
+@test "an attempt fails if the agent has switched away from its commits on the task's branch" {
+    git switch -qc mine
+    agent 'case $N in 1) touch first; git add first; git commit -qm first; git switch -q main; touch second ;;
+        3) cat >"$TOP/brief"; git merge -q strata/task-1 ;; esac'
+    night 0
+    has "$(cat "$TOP/brief")" "the branch strata/task-1 has commits that the work tree lacks"
+    same "$(git ls-tree --name-only main first second | paste -sd,)" first,second
+}
+
+@test "the task's branch is named if the agent itself hands in other work" {
+    git switch -qc mine
+    agent 'touch first; git add first; git commit -qm first; git switch -qc side main
+        touch second; git add second; git commit -qm second; "$S" done "$T"'
+    night 0
+    has "$("$STRATA" show 1)" "has not landed on the branch strata/task-1"
+}
+
+@test "a commit of the task's branch may be amended on another branch" {
+    agent 'touch draft; git add draft; git commit -qm work; git switch -qc side; git mv draft final; git commit -q --amend -m better'
+    night 0 --attempts 1
+    same "$(git ls-files draft final)" final
+}
+
+@test "the edits of an unfinished rebase are kept on a branch that is named" {
+    agent 'if [ "$N" = 2 ]; then cat >"$TOP/brief"; ls >"$TOP/seen"; exit 1; fi
+        echo ours >file; git commit -qam ours; '"$(as_person 'echo theirs >file && git commit -qam mine')"'
+        git rebase main; echo both >file; echo fresh >new'
+    night 1 --attempts 2
+    branch=$(git for-each-ref --format='%(refname:short)' 'refs/heads/strata/left-1-*')
+    same "$(git show "$branch:file" "$branch:new" | paste -sd,) $(paste -sd, "$TOP/seen")" "both,fresh file,new"
+    has "$("$STRATA" show 1)" "$branch"
+    has "$(cat "$TOP/brief")" "are on the branch $branch"
+}
