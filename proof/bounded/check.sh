@@ -31,7 +31,8 @@ check_if_changed() { # SUBJECT SAMPLE...
     subject=$1
     shift
 
-    if checksums "$subject" | cmp -s - "proof/bounded/$subject.passed"; then
+    checksums "$subject" >"$scratch/now"
+    if cmp -s "$scratch/now" "proof/bounded/$subject.passed"; then
         echo "$subject: all checks have passed on these files; one runs again"
         "$@"
     else
