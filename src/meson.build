@@ -128,6 +128,7 @@ library_sources = files(
   'store/index/index_file.c',
   'store/index/index_history.c',
   'store/index/index_mask.c',
+  'store/index/index_notes.c',
   'store/index/index_purge.c',
   'store/index/index_rows.c',
   'store/index/index_shm.c',

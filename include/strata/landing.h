@@ -109,6 +109,8 @@ int strata_uncommitted_files(strata *s, const char **names);
 
 /* Visits the landing tasks by priority, then the oldest first. */
 int strata_landing_each(strata *s, int (*visit)(void *arg, const strata_landing *l), void *arg);
+/* How many these are. Since 0.6.0. */
+int strata_landing_count(strata *s, uint64_t *count);
 /* STRATA_CONFLICT: the task is not landing. */
 int strata_landing_get(strata *s, const char *id, strata_landing *out);
 
@@ -190,7 +192,7 @@ int strata_landing_bypass_each(strata *s,
 
 /* --- tasks that did not land ------------------------------------------------------------------ */
 
-/* Visits the tasks that an older program has finished under a rule. The cost grows with all tasks. */
+/* Visits the tasks that an older program has finished under a rule. */
 int strata_landing_skipped_each(strata *s,
                                 int (*visit)(void *arg, const strata_task *t, uint64_t done_ms),
                                 void *arg);

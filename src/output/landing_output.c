@@ -192,30 +192,83 @@ static json_t *progress_of(const json_t *overview, const json_t *entry)
     return json_string("waits for its turn");
 }
 
+/* Makes the overview around these entries. */
+static int complete_overview(strata *s, json_t *queue, const strata_lander *lander, json_t **out)
+{
+    json_auto_t *holds = json_array();
+    int code = strata_landing_hold_each(s, add_hold, holds);
+    if (code != STRATA_OK)
+        return code;
+
+    json_t *running = find_entry(queue, lander->task);
+    if (running != NULL)
+        add_step(s, running, lander);
+
+    *out = json_pack("{s:b,s:O,s:O}", "lander_runs", lander->runs, "holds", holds, "queue", queue);
+    for (size_t i = 0; *out != NULL && i < json_array_size(queue); i++) {
+        json_t *entry = json_array_get(queue, i);
+        (void)json_object_set_new(entry, "progress", progress_of(*out, entry));
+    }
+    return *out != NULL ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
 int out_landing_overview(strata *s, json_t **out)
 {
     json_auto_t *queue = json_array();
-    json_auto_t *holds = json_array();
     strata_lander lander = {0};
     *out = NULL;
 
     int code = strata_landing_each(s, add_entry, queue);
     if (code == STRATA_OK)
-        code = strata_landing_hold_each(s, add_hold, holds);
+        code = strata_lander_get(s, &lander);
+    return code == STRATA_OK ? complete_overview(s, queue, &lander, out) : code;
+}
+
+static int add_first_entry(void *queue, const strata_landing *l)
+{
+    int code = add_entry(queue, l);
+    return code == 0 ? 1 : code;
+}
+
+/* The task may have left the queue meanwhile. */
+static int add_entry_of(strata *s, json_t *queue, const char *id)
+{
+    if (id == NULL || id[0] == '\0' || find_entry(queue, id) != NULL)
+        return STRATA_OK;
+
+    strata_landing l;
+    int code = strata_landing_get(s, id, &l);
+    if (code == STRATA_CONFLICT || code == STRATA_NOT_FOUND)
+        return STRATA_OK;
+    return code == STRATA_OK ? add_entry(queue, &l) : code;
+}
+
+static int add_few_entries(strata *s, json_t *queue, const char *running, const char *id)
+{
+    int code = strata_landing_each(s, add_first_entry, queue);
+    if (code == STRATA_OK)
+        code = add_entry_of(s, queue, running);
+    return code == STRATA_OK ? add_entry_of(s, queue, id) : code;
+}
+
+int out_landing_glance(strata *s, const char *id, json_t **out)
+{
+    json_auto_t *queue = json_array();
+    strata_lander lander = {0};
+    uint64_t count = 0;
+    *out = NULL;
+
+    int code = strata_landing_count(s, &count);
     if (code == STRATA_OK)
         code = strata_lander_get(s, &lander);
+    if (code == STRATA_OK && count > 0)
+        code = add_few_entries(s, queue, lander.task, id);
+    if (code == STRATA_OK)
+        code = complete_overview(s, queue, &lander, out);
     if (code != STRATA_OK)
         return code;
 
-    json_t *running = find_entry(queue, lander.task);
-    if (running != NULL)
-        add_step(s, running, &lander);
-
-    *out = json_pack("{s:b,s:O,s:O}", "lander_runs", lander.runs, "holds", holds, "queue", queue);
-    for (size_t i = 0; *out != NULL && i < json_array_size(queue); i++) {
-        json_t *entry = json_array_get(queue, i);
-        (void)json_object_set_new(entry, "progress", progress_of(*out, entry));
-    }
+    *out = out_json_set(*out, "count", json_integer((json_int_t)count));
     return *out != NULL ? STRATA_OK : STRATA_NO_MEMORY;
 }
 
@@ -240,7 +293,9 @@ struct say_words out_landing_summary(const json_t *overview)
     if (current == NULL)
         return words;
 
-    size_t count = json_array_size(json_object_get(overview, "queue"));
+    const json_t *counted = json_object_get(overview, "count");
+    size_t count = counted != NULL ? (size_t)json_integer_value(counted)
+                                   : json_array_size(json_object_get(overview, "queue"));
     (void)snprintf(words.text, sizeof words.text, "%.100s to land (%.100s: %.200s)",
                    say_count(count, "task waits", "tasks wait").text, out_json_get(current, "id"),
                    say_shown(out_json_get(current, "progress")).text);

@@ -14,6 +14,9 @@ void out_put_landing_rule(FILE *f, const char *before, const json_t *rule);
 /* Sets *out to a new {"lander_runs", "holds", "queue"}. The task that a lander works on has its step
  * and the end of its check's output. Returns a code of strata.h. */
 int out_landing_overview(strata *s, json_t **out);
+/* The same at a cost that does not grow with the queue. "queue" has only the first task, the one that
+ * a lander works on, and the task `id` (may be NULL). "count" says how long it really is. */
+int out_landing_glance(strata *s, const char *id, json_t **out);
 /* The entry of a task in such an overview, or NULL. Lent. */
 const json_t *out_landing_entry(const json_t *overview, const char *id);
 /* "2 tasks wait to land; 7: checking for 5 s", or "" if the queue is empty. */

@@ -39,7 +39,7 @@ const char *landing_outlook(strata *s)
 void landing_note_queue(struct action_call *call)
 {
     json_auto_t *overview = NULL;
-    if (call->out == NULL || out_landing_overview(call->s, &overview) != STRATA_OK)
+    if (call->out == NULL || out_landing_glance(call->s, NULL, &overview) != STRATA_OK)
         return;
 
     struct say_words summary = out_landing_summary(overview);

@@ -62,7 +62,7 @@ static int read_landing(strata *s, const char *id, bool is_landing, json_t **rul
         return code;
 
     json_auto_t *overview = NULL;
-    code = out_landing_overview(s, &overview);
+    code = out_landing_glance(s, id, &overview);
     *entry = json_deep_copy(out_landing_entry(overview, id));
     return code;
 }

@@ -112,7 +112,7 @@ int top_read(struct top *t)
         code = out_pauses(s, &pauses);
     json_auto_t *landing = NULL;
     if (code == STRATA_OK)
-        code = out_landing_overview(s, &landing);
+        code = out_landing_glance(s, NULL, &landing);
     if (code == STRATA_OK)
         code = cases_holders(s, &holders);
     if (code == STRATA_OK)

@@ -4,7 +4,7 @@
  * The queue is nothing but the tasks whose state says so. So no message can get lost on its way to a
  * lander, and a task that is cancelled or reopened has left the queue.
  */
-#include "lib/landing/landing_state.h"
+#include "lib/landing/landing_lists.h"
 
 #include "git/git.h"
 #include "lib/tasks/task_if_failed.h"
@@ -98,20 +98,26 @@ static enum st_code fill_work(strata *s, const char *entity, strata_landing *out
     return code;
 }
 
+enum st_code st_landing_marker(strata *s, const char *entity, const struct st_task *t,
+                               struct st_item *out)
+{
+    if (t->state != ST_TASK_HELD)
+        return ST_NOT_FOUND;
+
+    enum st_code code = st_task_beside_state(s, entity, "landing", out);
+    return code == ST_OK && out->value.n == 0 ? ST_NOT_FOUND : code;
+}
+
 /* Fills what orders the queue. ST_NOT_FOUND: the task is not landing. */
 static enum st_code fill_place(strata *s, const char *entity, strata_landing *out)
 {
     struct st_task t;
+    struct st_item marker;
     enum st_code code = st_task_summary(s, entity, &t);
+    if (code == ST_OK)
+        code = st_landing_marker(s, entity, &t, &marker);
     if (code != ST_OK)
         return code;
-    if (t.state != ST_TASK_HELD)
-        return ST_NOT_FOUND;
-
-    struct st_item marker;
-    code = st_task_beside_state(s, entity, "landing", &marker);
-    if (code != ST_OK || marker.value.n == 0)
-        return code != ST_OK ? code : ST_NOT_FOUND;
 
     bool named = !st_str_equal(marker.value, ST_STR("-"));
     *out = (strata_landing){
@@ -136,76 +142,39 @@ static enum st_code fill_rest(strata *s, strata_landing *l)
     return code == ST_OK ? st_landing_rule_lend(s, &rule, &l->rule) : code;
 }
 
-struct landing_list {
-    strata_landing *items;
-    size_t count, cap;
-};
-
-static int compare_places(const void *left, const void *right)
+static int begin_with_queue(strata *s, uint64_t *count)
 {
-    const strata_landing *a = left;
-    const strata_landing *b = right;
-    if (a->priority != b->priority)
-        return a->priority - b->priority;
-    if (a->since_ms != b->since_ms)
-        return a->since_ms < b->since_ms ? -1 : 1;
-
-    uint64_t first = st_task_number_in(st_str_of(a->id));
-    uint64_t second = st_task_number_in(st_str_of(b->id));
-    if (first != second)
-        return first < second ? -1 : 1;
-    return strcmp(a->id, b->id);
+    int code = st_task_settle(s);
+    return code == STRATA_OK ? st_landing_lists_begin(s, count) : code;
 }
 
-/* Older programs share the index, so it has no list for this state. We pass all unfinished tasks. */
-static enum st_code collect(strata *s, struct landing_list *list)
+int strata_landing_count(strata *s, uint64_t *count)
 {
-    char entity[ST_NUMBERED_SIZE + 1] = "";
-    for (;;) {
-        enum st_code code = st_task_list_next(s, st_buf_add_str, "qo", entity);
-        if (code != ST_OK)
-            return code == ST_NOT_FOUND ? ST_OK : code;
-
-        strata_landing one;
-        code = fill_place(s, entity, &one);
-        if (code == ST_NOT_FOUND)
-            continue;
-        if (code != ST_OK)
-            return code;
-
-        if (!st_grow(&list->items, &list->cap, list->count + 1, sizeof one))
-            return ST_NO_MEMORY;
-        list->items[list->count++] = one;
-    }
-}
-
-static bool any_is_held(strata *s)
-{
-    struct st_task_totals totals;
-    return st_task_totals_read(st_index_kv(s->index), &totals) != ST_OK ||
-           totals.unfinished > totals.ready + totals.waiting;
+    int code = begin_with_queue(s, count);
+    if (code == STRATA_OK)
+        st_lib_end(s);
+    return code;
 }
 
 int strata_landing_each(strata *s, int (*visit)(void *arg, const strata_landing *l), void *arg)
 {
-    int result = st_task_settle(s);
-    if (result == STRATA_OK)
-        result = st_lib_begin(s);
+    uint64_t count;
+    int result = begin_with_queue(s, &count);
     if (result != STRATA_OK)
         return result;
 
-    struct landing_list list = {0};
-    enum st_code code = st_landing_is_used(s) && any_is_held(s) ? collect(s, &list) : ST_OK;
-    if (list.count > 0)
-        qsort(list.items, list.count, sizeof *list.items, compare_places);
-
-    for (size_t i = 0; i < list.count && code == ST_OK && result == 0; i++) {
-        code = fill_rest(s, &list.items[i]);
+    struct st_landing_cursor at = {0};
+    enum st_code code = ST_OK;
+    for (uint64_t i = 0; i < count && code == ST_OK && result == 0; i++) {
+        strata_landing l;
+        code = st_landing_next_queued(s, &at);
         if (code == ST_OK)
-            result = visit(arg, &list.items[i]);
+            code = fill_place(s, at.entity, &l);
+        if (code == ST_OK)
+            code = fill_rest(s, &l);
+        if (code == ST_OK)
+            result = visit(arg, &l);
     }
-
-    free(list.items);
     return st_lib_end_visit(s, code, result);
 }
 

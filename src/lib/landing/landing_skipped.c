@@ -1,7 +1,7 @@
 /*
  * landing_skipped.c - tasks that an older program finished without landing them.
  */
-#include "lib/landing/landing_state.h"
+#include "lib/landing/landing_lists.h"
 
 /* The shown value's record, and its time. Both stay 0 if there is no value. */
 static enum st_code read_written(strata *s, const char *entity, const char *attribute,
@@ -40,8 +40,7 @@ static enum st_code was_done_under(strata *s, const char *entity,
     return code;
 }
 
-/* *done_ms 0: nothing is wrong with the task. */
-static enum st_code find_skipped(strata *s, const char *entity, uint64_t *done_ms)
+enum st_code st_landing_find_skipped(strata *s, const char *entity, uint64_t *done_ms)
 {
     *done_ms = 0;
     struct st_task t;
@@ -65,17 +64,17 @@ int strata_landing_skipped_each(strata *s,
                                 int (*visit)(void *arg, const strata_task *t, uint64_t done_ms),
                                 void *arg)
 {
-    int result = st_lib_begin(s);
+    int result = st_landing_lists_begin(s, NULL);
     if (result != STRATA_OK)
         return result;
 
     char entity[ST_NUMBERED_SIZE + 1] = "";
-    enum st_code code = st_landing_is_used(s) ? ST_OK : ST_NOT_FOUND;
+    enum st_code code = ST_OK;
     while (code == ST_OK && result == 0) {
         uint64_t done_ms = 0;
-        code = st_task_list_next(s, st_buf_add_str, "qt", entity);
+        code = st_landing_next_skipped(s, entity);
         if (code == ST_OK)
-            code = find_skipped(s, entity, &done_ms);
+            code = st_landing_find_skipped(s, entity, &done_ms);
         if (code != ST_OK || done_ms == 0)
             continue;
 
@@ -90,7 +89,7 @@ int strata_landing_skipped_each(strata *s,
 static int check_skipped(strata *s, void *entity)
 {
     uint64_t done_ms;
-    int code = st_task_code(s, find_skipped(s, entity, &done_ms));
+    int code = st_task_code(s, st_landing_find_skipped(s, entity, &done_ms));
     if (code != STRATA_OK || done_ms != 0)
         return code;
 

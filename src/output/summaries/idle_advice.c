@@ -44,7 +44,7 @@ static int offer_take_over(void *arg, const strata_task *t)
 static void offer_landing(struct adviser *a)
 {
     json_auto_t *overview = NULL;
-    if (out_landing_overview(a->s, &overview) != STRATA_OK)
+    if (out_landing_glance(a->s, NULL, &overview) != STRATA_OK)
         return;
 
     bool is_held = json_array_size(json_object_get(overview, "holds")) > 0;
