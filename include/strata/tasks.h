@@ -88,6 +88,9 @@ const char *strata_task_value(const strata_task *t, const char *name);
 
 /* STRATA_NOT_FOUND. */
 int strata_task_get(strata *s, const char *id, strata_task *out);
+/* How the task has ended, at a fraction of that cost: "done", "failed", "cancelled", or "" if it is
+ * not finished. The text is static. STRATA_NOT_FOUND. Since 0.6.0. */
+int strata_task_end_get(strata *s, const char *id, const char **end, bool *is_group);
 
 enum strata_task_view {
     STRATA_TASKS_READY = 0,  /* by priority, then number */

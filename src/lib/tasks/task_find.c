@@ -36,12 +36,8 @@ static enum st_code visit_name(void *arg, struct st_str key, struct st_str value
     (void)value;
     if (!st_task_id_take(key, 2, &id))
         return ST_DAMAGED;
+
     bool exact = st_str_equal(id.suffix, n->wanted.suffix);
-    bool fits = id.suffix.n >= n->wanted.suffix.n &&
-                (n->wanted.suffix.n == 0 ||
-                 memcmp(id.suffix.p, n->wanted.suffix.p, n->wanted.suffix.n) == 0);
-    if (!fits || n->exact)
-        return ST_OK;
     n->exact = exact;
     n->count = exact ? 1 : n->count + 1;
     st_task_id_text(id, n->found);
@@ -119,7 +115,7 @@ int st_number_find(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
         return ST_INVALID;
     }
     ST_AUTO(st_buf_release) struct st_buf key = {.alloc = st_alloc_libc()};
-    st_task_key(&key, (struct st_task_id){.number = n.wanted.number, .suffix = {"", 0}});
+    st_task_key(&key, n.wanted); /* without its NUL, it begins all names that may be meant */
     const struct st_kv *kv = st_index_kv(s->index);
     enum st_code code = key.failed ? ST_NO_MEMORY
                                    : kv->scan(kv->ctx, (struct st_str){key.p, key.n - 1},

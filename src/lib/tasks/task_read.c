@@ -436,6 +436,24 @@ int strata_task_get(strata *s, const char *id, strata_task *out)
     return code == STRATA_OK ? st_task_look(s, id, entity, out) : code;
 }
 
+int strata_task_end_get(strata *s, const char *id, const char **end, bool *is_group)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    char entity[ST_NUMBERED_SIZE + 1];
+    struct st_task t = {.state = ST_TASK_OPEN};
+    code = st_task_find(s, id, entity);
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_task_summary(s, entity, &t));
+
+    *end = st_task_finished(t.state) ? st_task_state_word(&t, false, 0) : "";
+    *is_group = t.is_group;
+    st_lib_end(s);
+    return code;
+}
+
 /* --- what a task waits for -------------------------------------------------------------------- */
 
 struct awaited {

@@ -79,16 +79,18 @@ static void add_cost(struct report_reading *r, const char *budget, const char *u
     out_need_memory(json_object_set_new(r->costs, json_string_value(key), cost) == 0);
 }
 
-/* The newest event is always this copy's, because a copy records what it receives. */
+/* Stops at the first event of this copy. The newest event is always this copy's, because a copy records what it receives. */
 static int note_own(void *arg, const strata_event *e)
 {
     struct report_reading *r = arg;
     size_t size = strcspn(e->id, "-");
     if (r->own[0] == '\0')
         (void)snprintf(r->own, sizeof r->own, "%.*s", (int)size, e->id);
-    if (st_str_equal(st_str_of(r->own), (struct st_str){e->id, size}))
-        r->own_ms = e->time_ms;
-    return 0;
+    if (!st_str_equal(st_str_of(r->own), (struct st_str){e->id, size}))
+        return 0;
+
+    r->own_ms = e->time_ms;
+    return 1;
 }
 
 /* Records of other copies may arrive late, so only this copy's own tell where the period begins. */
@@ -181,14 +183,8 @@ static struct out_excerpt first_line(const char *text)
     return out_excerpt(line);
 }
 
-static void list_task(json_t *list, const strata_task *t, json_t *time, size_t limit)
+static void list_task(json_t *tasks, const strata_task *t, json_t *time)
 {
-    json_t *count = json_object_get(list, "count");
-    json_t *tasks = json_object_get(list, "tasks");
-    (void)json_integer_set(count, json_integer_value(count) + 1);
-    if (limit != 0 && json_array_size(tasks) >= limit)
-        return;
-
     json_t *entry = json_pack("{s:o,s:s,s:O,s:s,s:s,s:s}", "seq", out_json_task_name(t->id),
                               "title", out_excerpt(t->title).text, "time", time, "commit",
                               strata_task_value(t, "commit"), "landed",
@@ -197,19 +193,36 @@ static void list_task(json_t *list, const strata_task *t, json_t *time, size_t l
     out_need_memory(json_array_append_new(tasks, entry) == 0);
 }
 
-/* A task that was reopened since is in no list. */
+/* A task that was reopened since is in no list. Only the tasks that are shown are read in full. */
+static int add_ended(strata *s, const char *id, json_t *time, size_t limit, json_t *report)
+{
+    const char *end;
+    bool is_group;
+    int code = strata_task_end_get(s, id, &end, &is_group);
+    if (code != STRATA_OK || end[0] == '\0' || is_group)
+        return code;
+
+    const json_t *list = json_object_get(report, end);
+    json_t *count = json_object_get(list, "count");
+    json_t *tasks = json_object_get(list, "tasks");
+    (void)json_integer_set(count, json_integer_value(count) + 1);
+    if (limit != 0 && json_array_size(tasks) >= limit)
+        return STRATA_OK;
+
+    strata_task t;
+    code = strata_task_get(s, id, &t);
+    if (code == STRATA_OK)
+        list_task(tasks, &t, time);
+    return code;
+}
+
 static int list_ended(strata *s, json_t *ended, size_t limit, json_t *report)
 {
     for (void *at = json_object_iter(ended); at != NULL; at = json_object_iter_next(ended, at)) {
-        strata_task t;
-        int code = strata_task_get(s, json_object_iter_key(at), &t);
-        if (code == STRATA_NOT_FOUND)
-            continue;
-        if (code != STRATA_OK)
+        int code =
+            add_ended(s, json_object_iter_key(at), json_object_iter_value(at), limit, report);
+        if (code != STRATA_OK && code != STRATA_NOT_FOUND)
             return code;
-
-        if (is_end(t.state) && !t.group)
-            list_task(json_object_get(report, t.state), &t, json_object_iter_value(at), limit);
     }
     return STRATA_OK;
 }

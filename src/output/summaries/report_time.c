@@ -16,7 +16,7 @@
 
 /* Bars of the chart: enough for a narrow screen, and a quarter of an hour each in one day. */
 #define STEPS 96
-/* Entries that one step back in the ledger covers. */
+/* Entries that one step back in the ledger covers. A read that starts at a multiple of it skips none. */
 #define WINDOW 256
 /* A claim that began earlier than this before the period counts from its first renewal after that. */
 #define LOOK_BACK_MS (3600ull * 1000)
@@ -118,6 +118,17 @@ static int note_time(void *newest_ms, const strata_command *k)
     return 0;
 }
 
+/* Whether one of so many entries may concern the period. */
+static int has_recent(strata *s, uint64_t after, uint64_t count, uint64_t since_ms, bool *is_recent)
+{
+    uint64_t newest_ms = 0;
+    int code = strata_commands(s, after, count, note_time, &newest_ms);
+    *is_recent = newest_ms + LOOK_BACK_MS >= since_ms;
+    return code;
+}
+
+/* The clocks of machines differ, so only a whole window of old entries ends the search. But its first
+ * entry mostly shows that it is recent. */
 static int find_first_entry(strata *s, uint64_t since_ms, uint64_t *after)
 {
     strata_coordinator ledger = {0};
@@ -128,11 +139,13 @@ static int find_first_entry(strata *s, uint64_t since_ms, uint64_t *after)
 
     *after = ledger.position;
     for (bool is_recent = true; code == STRATA_OK && is_recent && *after > dropped;) {
-        uint64_t size = MIN(*after - dropped, WINDOW);
-        uint64_t newest_ms = 0;
-        *after -= size;
-        code = strata_commands(s, *after, size, note_time, &newest_ms);
-        is_recent = newest_ms + LOOK_BACK_MS >= since_ms;
+        uint64_t end = *after;
+        uint64_t start = (end - MIN(end, WINDOW)) / WINDOW * WINDOW;
+        *after = MAX(start, dropped);
+
+        code = has_recent(s, *after, 1, since_ms, &is_recent);
+        if (code == STRATA_OK && !is_recent)
+            code = has_recent(s, *after, end - *after, since_ms, &is_recent);
     }
     return code;
 }
