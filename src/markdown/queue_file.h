@@ -68,7 +68,7 @@ enum st_task_fate {
 
 struct st_file_task {
     const struct st_listed *listed;
-    const struct st_planned *planned;
+    const struct st_planned *planned; /* NULL if only the layout was read */
     size_t line, section;
     struct st_str seq; /* its mark; "": it has none */
     enum st_task_fate fate;
@@ -111,6 +111,11 @@ struct st_queue_version {
 
 /* Fills the version from v->kept. ST_OK or ST_NO_MEMORY. */
 enum st_code st_queue_version_read(struct st_queue_version *v);
+/* The same at a fraction of the cost, but only `text` and `file`, and that only for
+ * st_queue_file_write(). */
+enum st_code st_queue_version_read_layout(struct st_queue_version *v);
+/* The text of the file in a version that was kept. Lent by that. */
+struct st_str st_queue_version_text(const struct st_rendering *kept);
 void st_queue_version_release(struct st_queue_version *v);
 
 bool st_queue_has_marker(struct st_str text);

@@ -224,14 +224,17 @@ static void list_tasks(struct st_queue_file *f)
     for (size_t i = 0; i < f->task_count; i++) {
         struct st_file_task *task = &f->tasks[i];
         task->listed = &f->plan.list.tasks[i];
-        task->planned = &f->plan.tasks[i];
+        task->planned = f->plan.tasks != NULL ? &f->plan.tasks[i] : NULL;
         task->line = f->plan.md.lines[task->listed->first].number - 1;
         if (!st_task_line_seq(task->listed->fields[ST_FIELD_TITLE], &task->seq))
             task->seq = ST_STR("");
     }
 }
 
-enum st_code st_queue_file_read(struct st_str text, struct st_queue_file *out)
+/* Most of the time goes into what the words of the tasks mean. Only an edit needs that. */
+enum depth { LAYOUT_ONLY, WITH_MEANING };
+
+static enum st_code read_file(struct st_str text, enum depth depth, struct st_queue_file *out)
 {
     *out = (struct st_queue_file){.own_text = st_buf_new(), .line_count = st_line_count(text)};
     st_blocks_outside(text, &out->own_text);
@@ -242,7 +245,11 @@ enum st_code st_queue_file_read(struct st_str text, struct st_queue_file *out)
 
     st_md_read(&out->plan.md, st_buf_str(&out->own_text), false);
     detach_remarks(&out->plan.md);
-    st_plan_read(&out->plan);
+    if (depth == WITH_MEANING)
+        st_plan_read(&out->plan);
+    else
+        st_task_list_find(&out->plan.list, &out->plan.md);
+
     out->tasks = calloc(out->plan.list.count + 1, sizeof *out->tasks);
     if (out->tasks == NULL || out->plan.md.failed)
         return ST_NO_MEMORY;
@@ -251,6 +258,11 @@ enum st_code st_queue_file_read(struct st_str text, struct st_queue_file *out)
     list_tasks(out);
     assign_lines(out);
     return read_sections(out) && !out->plan.md.failed ? ST_OK : ST_NO_MEMORY;
+}
+
+enum st_code st_queue_file_read(struct st_str text, struct st_queue_file *out)
+{
+    return read_file(text, WITH_MEANING, out);
 }
 
 const char *st_queue_file_box(const struct st_queue_file *f, const struct st_file_task *task)
@@ -312,20 +324,43 @@ static void add_shown(struct st_queue_version *v, size_t i)
     st_rendering_add_line(&v->shown, st_rendering_line(&v->kept, i));
 }
 
+static size_t count_shown(const struct st_rendering *kept)
+{
+    size_t count = 0;
+    while (count < kept->line_count && kept->lines[count].size > 0)
+        count++;
+    return count;
+}
+
+struct st_str st_queue_version_text(const struct st_rendering *kept)
+{
+    size_t shown_count = count_shown(kept);
+    if (shown_count == kept->line_count)
+        return ST_STR("");
+    return st_text_from(st_buf_str(&kept->text), kept->lines[shown_count].offset + 1);
+}
+
+static enum st_code read_version(struct st_queue_version *v, enum depth depth)
+{
+    v->text = st_queue_version_text(&v->kept);
+    st_rendering_init(&v->shown);
+
+    bool is_read =
+        read_file(v->text, depth, &v->file) == ST_OK && st_queue_file_recognise(&v->file, &v->kept);
+    return is_read ? ST_OK : ST_NO_MEMORY;
+}
+
+enum st_code st_queue_version_read_layout(struct st_queue_version *v)
+{
+    return read_version(v, LAYOUT_ONLY);
+}
+
 enum st_code st_queue_version_read(struct st_queue_version *v)
 {
-    size_t shown_count = 0;
-    while (shown_count < v->kept.line_count && v->kept.lines[shown_count].size > 0)
-        shown_count++;
-    v->text = ST_STR("");
-    if (shown_count < v->kept.line_count)
-        v->text = st_text_from(st_buf_str(&v->kept.text), v->kept.lines[shown_count].offset + 1);
-
-    st_rendering_init(&v->shown);
-    if (st_queue_file_read(v->text, &v->file) != ST_OK ||
-        !st_queue_file_recognise(&v->file, &v->kept))
+    if (read_version(v, WITH_MEANING) != ST_OK)
         return ST_NO_MEMORY;
 
+    size_t shown_count = count_shown(&v->kept);
     for (size_t i = 0; i < v->file.task_count; i++)
         if (v->file.tasks[i].fate == ST_FATE_KNOWN)
             *st_map_at(&v->tasks, 0, v->file.tasks[i].number) = i + 1;

@@ -25,6 +25,7 @@ struct arrivals {
     size_t first, last; /* from 1 */
 };
 
+/* st_queue_render_others() looks for SHOWN in scope 0. */
 enum scope { SHOWN, HIDDEN, FIRST_SECTION, SECTIONS_WITHIN /* plus the outer section */ };
 
 struct file_writing {
@@ -249,13 +250,13 @@ static bool is_hidden(const struct file_writing *w, const struct st_task_line *t
 static void place_missing_tasks(struct file_writing *w)
 {
     ST_AUTO(st_rendering_release) struct st_rendering queue = {.text = st_buf_new()};
-    st_view_check(&w->call, st_queue_render(w->call.src, &queue));
+    st_view_check(&w->call, st_queue_render_others(w->call.src, &w->seen, &queue));
     note_hidden_lines(w);
 
     for (struct st_str rest = st_buf_str(&queue.text), line; st_line_next(&rest, &line);) {
         struct st_str number;
         struct st_task_line task;
-        if (!st_task_line_seq(line, &number) || st_map_get(&w->seen, SHOWN, number))
+        if (!st_task_line_seq(line, &number))
             continue;
         if (!st_task_line_parse(line, &w->call.before, &task) || is_hidden(w, &task))
             continue;

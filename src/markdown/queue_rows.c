@@ -307,7 +307,8 @@ static void render_one(struct st_view_call *c, struct st_str entity, struct st_r
     st_rendering_end_line(out);
 }
 
-enum st_code st_queue_render(const struct st_view_source *src, struct st_rendering *out)
+enum st_code st_queue_render_others(const struct st_view_source *src, const struct st_map *shown,
+                                    struct st_rendering *out)
 {
     struct ids x = {.call = st_view_call_begin(src, NULL)};
     bool more_open = find_open(&x);
@@ -315,11 +316,19 @@ enum st_code st_queue_render(const struct st_view_source *src, struct st_renderi
         st_rendering_add_line(out, st_str_of(st_queue_more_finished));
     if (x.count > 1)
         qsort(x.list, x.count, sizeof *x.list, compare_ids);
-    for (size_t i = 0; x.call.code == ST_OK && i < x.count; i++)
-        render_one(&x.call, st_str_of(x.list[i].entity), out);
+    for (size_t i = 0; x.call.code == ST_OK && i < x.count; i++) {
+        struct st_str entity = st_str_of(x.list[i].entity);
+        if (st_map_get(shown, 0, st_text_from(entity, 1)) == 0)
+            render_one(&x.call, entity, out);
+    }
     if (more_open)
         st_rendering_add_line(out, st_str_of(st_queue_more_open));
     free(x.list);
     st_view_allocated(&x.call, !out->failed);
     return st_view_call_end(&x.call);
+}
+
+enum st_code st_queue_render(const struct st_view_source *src, struct st_rendering *out)
+{
+    return st_queue_render_others(src, &(struct st_map){0}, out);
 }

@@ -3,6 +3,7 @@
 #define ST_QUEUE_ROWS_H
 
 #include "core/task.h"
+#include "markdown/text_map.h"
 #include "markdown/view.h"
 
 /* The prefix of keys that Strata makes for new lines. They mean nothing to people, and are not
@@ -26,6 +27,9 @@ struct st_str st_queue_channel(const struct st_view_source *src);
 /* The lines that stand for omitted tasks. */
 extern const char st_queue_more_open[], st_queue_more_finished[];
 enum st_code st_queue_render(const struct st_view_source *src, struct st_rendering *out);
+/* The same without the tasks whose numbers, such as "57", are in scope 0 of `shown`. */
+enum st_code st_queue_render_others(const struct st_view_source *src, const struct st_map *shown,
+                                    struct st_rendering *out);
 
 /* --- lines (view_queue.c) --------------------------------------------------------------------- */
 

@@ -381,7 +381,9 @@ static size_t front_matter_end(const struct st_md *md)
     return 0;
 }
 
-void st_task_list_read(struct st_task_list *list, struct st_md *md, const struct st_task_view *view)
+/* Returns the index of the first line that it has read. */
+static size_t find_tasks(struct st_task_list *list, struct st_md *md,
+                         const struct st_task_view *view)
 {
     struct finder r = {.list = list, .md = md, .view = view, .signs = uses_signs(md)};
     *list = (struct st_task_list){.md = md};
@@ -392,6 +394,17 @@ void st_task_list_read(struct st_task_list *list, struct st_md *md, const struct
     size_t first = view ? 0 : front_matter_end(md);
     for (size_t i = first; !md->failed && i < md->count;)
         i = read_line(&r, i);
+    return first;
+}
+
+void st_task_list_find(struct st_task_list *list, struct st_md *md)
+{
+    (void)find_tasks(list, md, NULL);
+}
+
+void st_task_list_read(struct st_task_list *list, struct st_md *md, const struct st_task_view *view)
+{
+    size_t first = find_tasks(list, md, view);
     if (!view && !md->failed)
         st_task_list_read_sections(list, first);
 }

@@ -61,6 +61,9 @@ struct st_task_view {
  * a reason. Elsewhere only what looks like tasks gets a reason. Check md->failed. */
 void st_task_list_read(struct st_task_list *list, struct st_md *md,
                        const struct st_task_view *view);
+/* The same for a plan, but it only finds the tasks and their lines. It does not read what the words
+ * of titles, notes and headings say about them. */
+void st_task_list_find(struct st_task_list *list, struct st_md *md);
 void st_task_list_release(struct st_task_list *list);
 /* Sets the box of a line, and the marks that the task's fields name. Dependencies are left out.
  * An open task gets the state "held" if there is a doubt. */

@@ -50,7 +50,7 @@ static int put_aside(struct update *u, struct st_str text, const char *why)
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-/* An unknown version is read as an empty one. */
+/* Fills only v->kept and v->text. An unknown version is an empty one. */
 static int load_version(struct update *u, const char *name, struct st_queue_version *v)
 {
     enum st_code code = st_kept_load(u->s->files->kept, u->key, name, &v->kept);
@@ -60,7 +60,9 @@ static int load_version(struct update *u, const char *name, struct st_queue_vers
         st_rendering_release(&v->kept);
         st_rendering_init(&v->kept);
     }
-    return memory_code(u->s, st_queue_version_read(v));
+
+    v->text = st_queue_version_text(&v->kept);
+    return STRATA_OK;
 }
 
 /* A file that is missing or empty gets its latest text back. Strata keeps each version, so it must
@@ -112,6 +114,8 @@ static int find_base(struct update *u)
         u->base = &u->older;
         u->base_name = f->marker_count == 1 ? f->name : "";
         code = load_version(u, u->base_name, &u->older);
+        if (code == STRATA_OK)
+            code = memory_code(u->s, st_queue_version_read(&u->older));
     }
 
     if (!is_known(u->base))
@@ -388,7 +392,9 @@ static int update_unedited(struct update *u, struct st_str in_file, bool forced)
 {
     struct st_str text;
     bool is_in_file = st_str_equal(in_file, st_buf_str(&u->saved));
-    int code = write_version(u, &u->latest.file, true, u->next->version, &text);
+    int code = memory_code(u->s, st_queue_version_read_layout(&u->latest));
+    if (code == STRATA_OK)
+        code = write_version(u, &u->latest.file, true, u->next->version, &text);
     if (code != STRATA_OK)
         return code;
 
@@ -398,7 +404,9 @@ static int update_unedited(struct update *u, struct st_str in_file, bool forced)
 
 static int update_edited(struct update *u)
 {
-    int code = memory_code(u->s, st_queue_file_read(st_buf_str(&u->saved), &u->file));
+    int code = memory_code(u->s, st_queue_version_read(&u->latest));
+    if (code == STRATA_OK)
+        code = memory_code(u->s, st_queue_file_read(st_buf_str(&u->saved), &u->file));
     if (code == STRATA_OK && u->file.conflict_line != 0)
         return st_lib_fail(u->s, ST_INVALID,
                            "line %zu begins a conflict of Git; Strata reads and writes the queue "
