@@ -201,7 +201,8 @@ int st_lib_fit(strata *s, const char *what, struct st_str text, size_t max, stru
 struct st_record st_lib_record(const strata *s, struct st_op *ops, size_t count);
 /* Checks the state, which cannot change before the write. Only STRATA_OK allows the write. */
 typedef int st_lib_check(strata *s, void *arg);
-/* A flag beside the public ones: the caller has checked who asks, so the guards skip the record. */
+/* A flag beside the public ones: the guards skip the record. The caller has checked who asks, or the
+ * record only makes new tasks. */
 #define ST_APPEND_UNGUARDED (1U << 30)
 /* Another one: a second such record would double the effect. So a resumed request takes the one
  * that it has appended before, without `check` (request_tag.h). */

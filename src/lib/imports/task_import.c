@@ -144,15 +144,19 @@ static int record_write(struct task_import *m, uint32_t new_count, struct st_rec
     if (m->plan.dry_run || r->op_count == 0)
         return STRATA_OK;
 
-    /* A new task has no twin here yet. Looking for one would bring the index up to date after each
-     * record, and on a full disk that means reading the whole import again. */
+    /* A new task has no twin here yet, and no rule of landing to escape. Looking for either would bring
+     * the index up to date after each record, and on a full disk that means reading the whole import
+     * again. */
     int code = STRATA_OK;
+    unsigned flags = STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_DECREE);
     if (m->changes_known_task)
         code = st_twins_before_record(m->s, r->ops, r->op_count);
+    else
+        flags |= ST_APPEND_UNGUARDED;
     m->changes_known_task = false;
 
     if (code == STRATA_OK)
-        code = st_lib_append(m->s, r, NULL, NULL, STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_DECREE));
+        code = st_lib_append(m->s, r, NULL, NULL, flags);
     m->last = r->dot;
     m->out->records += code == STRATA_OK;
     return code;
