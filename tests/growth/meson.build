@@ -20,3 +20,8 @@ test('growth-folds', bats, args: files('folds.bats'),
   suite: 'long', timeout: 600)
 test('growth-snapshots', bats, args: files('snapshots.bats'), depends: [strata, strata_mortal],
   env: cli_env + in_memory, suite: 'long', timeout: 600)
+aged = executable('aged', 'aged.c', include_directories: inc, link_with: libstrata,
+  link_args: '-Wl,--wrap=st_env_posix')
+test('growth-aging', bats, args: files('aging.bats'), depends: [strata, strata_counted, aged],
+  env: cli_env + in_memory + {'STRATA': strata_counted.full_path(), 'AGED': aged.full_path()},
+  suite: 'long', timeout: 600)
