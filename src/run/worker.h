@@ -69,7 +69,7 @@ struct worker {
     uint64_t spends;
     struct work_budget budget;
     bool shares_budget; /* other jobs have set money aside, and may give some back */
-    bool has_named_not_now;
+    bool has_named_not_now, has_named_out_of_reach;
 };
 
 /* --- worker_attempt.c ------------------------------------------------------------------------- */

@@ -1,4 +1,5 @@
 /* worker_loop.c - a worker's loop. It takes tasks by itself, or when its leader says so. */
+#include "core/task.h"
 #include "host/retrying.h"
 #include "run/worker.h"
 #include "run/worker_directory.h"
@@ -30,6 +31,17 @@ static void begin_term(struct worker *w)
     w->attempt.renewed_ms = st_clock_ms(ST_CLOCK_BOOT);
 }
 
+/* Mostly no task is ready, which needs no words. But these tasks are, and no waiting will bring them. */
+static void name_tasks_out_of_reach(struct worker *w)
+{
+    const char *why = reach_last_error(w->h->s)->message;
+    if (w->has_named_out_of_reach || strstr(why, ST_TASKS_NEED_TREE) == NULL)
+        return;
+
+    host_note(w->h, ST_TASKS_NEED_TREE);
+    w->has_named_out_of_reach = true;
+}
+
 static int take_unless_paused(struct worker *w, const strata_task_query *query, uint64_t wait_ms)
 {
     if (host_awaits_recovery(w->h))
@@ -37,6 +49,8 @@ static int take_unless_paused(struct worker *w, const strata_task_query *query, 
 
     int code =
         reach_task_next(w->h->s, query, wait_ms, w->settings->term_ms, w->run, &w->attempt.task);
+    if (code == STRATA_TIMEOUT)
+        name_tasks_out_of_reach(w);
     if (code != STRATA_OK || !host_awaits_recovery(w->h))
         return code;
 

@@ -38,6 +38,7 @@ remotely() { # remotely STATUS ARGUMENT ...
     has "$stderr" 'cannot be handed in through a server'
     remotely 0 work --wait 0 -- touch ran
     [ ! -e ran ]
+    same "$(grep -c 'cannot be handed in through a server' <<<"$stderr")" 1
 
     strata add research --channel free --priority 4
     remotely 0 work --limit 1 -- true

@@ -278,9 +278,7 @@ static int try_next(struct taking *t)
     }
 
     if (c.needs_tree && t->limit[0] == '\0')
-        snprintf(t->limit, sizeof t->limit,
-                 "tasks under a rule of landing are ready, but their work cannot be handed in "
-                 "through a server");
+        snprintf(t->limit, sizeof t->limit, "%s", ST_TASKS_NEED_TREE);
     free(c.entities);
     free(names);
     return code;
