@@ -74,6 +74,20 @@ static bool target_has_head(struct hand_in *h)
         h, (const char *const[]){"merge-base", "--is-ancestor", h->tree.head, h->place.ref, NULL});
 }
 
+/* Any branch may be the target, if this machine lacks its name. But the tree's own branch has the agent's
+ * work, and so has its copy on a remote. */
+static bool other_branch_has_head(struct hand_in *h)
+{
+    char own[sizeof h->tree.branch + 16], pushed[sizeof own];
+    snprintf(own, sizeof own, "--exclude=%s", h->tree.branch);
+    snprintf(pushed, sizeof pushed, "--exclude=*/%s", h->tree.branch);
+
+    const char *const args[] = {"rev-list",   "--count", h->tree.head, "--not", own,
+                                "--branches", pushed,    "--remotes",  "--",    NULL};
+    char count[32];
+    return st_git_line(&h->tree.git, args, count, sizeof count) == ST_OK && strcmp(count, "0") == 0;
+}
+
 static bool records_commit(const struct st_op *op, const char *commit)
 {
     struct st_str value = op->value;
@@ -81,8 +95,22 @@ static bool records_commit(const struct st_op *op, const char *commit)
            st_str_equal(op->attribute, ST_STR("commit")) && st_take_text(&value, commit);
 }
 
-/* Whether some task has got this commit, which was made at `made_ms`. */
-static bool is_of_a_task(strata *s, const char *commit, uint64_t made_ms)
+static bool gives_head_to_task(const struct hand_in *h, const struct st_past_op *past)
+{
+    return records_commit(&past->record.ops[past->entry.op], h->tree.head);
+}
+
+/* A task also gets a commit when it is given back, or ends without a rule. That may be this one's work. */
+static bool hands_head_in_for_other(const struct hand_in *h, const struct st_past_op *past)
+{
+    struct st_str task = past->record.ops[past->entry.op].entity;
+    return gives_head_to_task(h, past) && !st_str_equal(task, st_str_of(h->entity)) &&
+           st_landing_written(&past->record, task, "work_tree") != NULL;
+}
+
+/* Whether an operation since `made_ms` fits. */
+static bool log_has(strata *s, const struct hand_in *h, uint64_t made_ms,
+                    bool (*fits)(const struct hand_in *h, const struct st_past_op *past))
 {
     if (st_lib_begin(s) != STRATA_OK)
         return false;
@@ -99,7 +127,7 @@ static bool is_of_a_task(strata *s, const char *commit, uint64_t made_ms)
         bool is_own = past.record.dot.writer.replica == s->log.identity.replica;
         if (is_own && past.record.time.ms < made_ms)
             break;
-        is_found = records_commit(&past.record.ops[past.entry.op], commit);
+        is_found = fits(h, &past);
     }
     st_lib_end(s);
     return is_found;
@@ -119,7 +147,8 @@ static bool target_has_earlier_work(struct hand_in *h)
  * target itself; but then that branch has moved since the task was made, and not for another task. */
 static bool has_nothing_new(strata *s, struct hand_in *h)
 {
-    if (h->target[0] == '\0' || !target_has_head(h) || target_has_earlier_work(h))
+    bool is_old = h->target[0] != '\0' ? target_has_head(h) : other_branch_has_head(h);
+    if (!is_old || target_has_earlier_work(h))
         return false;
 
     const char *const args[] = {"reflog", "-1", "--format=%gs", "HEAD", NULL};
@@ -130,7 +159,23 @@ static bool has_nothing_new(strata *s, struct hand_in *h)
     int64_t moved_ns = st_file_mtime_ns(st_path_in(h->tree.git.dir, "logs/HEAD").text);
     uint64_t moved_ms = (uint64_t)moved_ns / ST_NS_PER_MS;
     bool committed_here = strncmp(last_move, "commit", strlen("commit")) == 0;
-    return !committed_here || moved_ms < h->created_ms || is_of_a_task(s, h->tree.head, moved_ms);
+    return !committed_here || moved_ms < h->created_ms ||
+           log_has(s, h, moved_ms, gives_head_to_task);
+}
+
+bool st_hand_in_is_of_other_task(strata *s, struct hand_in *h)
+{
+    if (h->was_handed_in && strcmp(h->earlier, h->tree.head) == 0)
+        return false;
+
+    const char *const args[] = {"log", "-1", "--no-show-signature", "--format=%ct", h->tree.head,
+                                "--",  NULL};
+    char made_s[32];
+    if (st_git_line(&h->tree.git, args, made_s, sizeof made_s) != ST_OK)
+        return false;
+
+    uint64_t made_ms = st_task_number_in(st_str_of(made_s)) * 1000;
+    return log_has(s, h, made_ms, hands_head_in_for_other);
 }
 
 static int pin(strata *s, struct hand_in *h)
@@ -170,7 +215,7 @@ static int pin(strata *s, struct hand_in *h)
  * has some, and cannot be done by pointing at what was there before. */
 static int refuse_work_of_others(strata *s, struct hand_in *h)
 {
-    if (!h->lands || !h->was_handed_in || !has_nothing_new(s, h))
+    if (!h->lands || h->target[0] == '\0' || !h->was_handed_in || !has_nothing_new(s, h))
         return STRATA_OK;
 
     st_lib_fail(
@@ -179,6 +224,24 @@ static int refuse_work_of_others(strata *s, struct hand_in *h)
         h->target, h->entity + 1);
     return st_lib_hint_format(
         s, "nothing was recorded; fix that work (commit %.12s), and try again", h->earlier);
+}
+
+static int refuse_without_own_work(strata *s, struct hand_in *h)
+{
+    if (h->tree.head[0] == '\0')
+        return refuse_without_commit(s, h, "this branch has none");
+    if (has_nothing_new(s, h))
+        return refuse_without_commit(s, h,
+                                     h->target[0] != '\0'
+                                         ? "the target has all that this work tree has"
+                                         : "another branch has all that this work tree has");
+    if (!st_hand_in_is_of_other_task(s, h))
+        return STRATA_OK;
+
+    refuse_without_commit(s, h, "the last one was handed in for another task");
+    return st_lib_hint(s, "nothing was recorded; commit this task's work, and try again. If that "
+                          "commit does both tasks, add --commit HEAD. If this one needs no code, "
+                          "add --no-code");
 }
 
 static int find_commit(strata *s, struct hand_in *h, const char *revision)
@@ -204,11 +267,7 @@ static int find_commit(strata *s, struct hand_in *h, const char *revision)
     }
 
     int code = refuse_uncommitted(s, h);
-    if (code == STRATA_OK && h->tree.head[0] == '\0')
-        return refuse_without_commit(s, h, "this branch has none");
-    if (code == STRATA_OK && has_nothing_new(s, h))
-        return refuse_without_commit(s, h, "the target has all that this work tree has");
-    return code;
+    return code == STRATA_OK ? refuse_without_own_work(s, h) : code;
 }
 
 /* `strata run` has made this tree for the task alone, so all work in it is the task's. In any other

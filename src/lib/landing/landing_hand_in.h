@@ -31,6 +31,8 @@ struct hand_in {
 int st_hand_in_read(strata *s, struct hand_in *h);
 /* Opens the handle's work tree, if it is one of Git, and finds the target there. */
 void st_hand_in_open(strata *s, struct hand_in *h);
+/* Whether h->tree.head was handed in for another task, and is not this one's work too. */
+bool st_hand_in_is_of_other_task(strata *s, struct hand_in *h);
 /* Finds the commit, refuses it or pins it, and finds what it stands on. `revision` NULL: HEAD. */
 int st_hand_in_take(strata *s, struct hand_in *h, const char *revision);
 /* The operations that record the work; they borrow from `h`. Returns their number. */

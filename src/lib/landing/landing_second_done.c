@@ -193,8 +193,13 @@ int st_landing_hand_in_again(strata *s, const struct st_task_now *now, const str
         return code;
 
     st_hand_in_open(s, &d.work);
+    bool means_head = d.work.lands && revision == NULL;
     if (!has_new_commit(&d, revision))
-        return d.work.lands && revision == NULL ? name_uncommitted(s) : STRATA_OK;
+        return means_head ? name_uncommitted(s) : STRATA_OK;
+
+    /* The agent has gone on in the same tree, so that commit is no fix. */
+    if (means_head && st_hand_in_is_of_other_task(s, &d.work))
+        return STRATA_OK;
 
     *is_repeat = false;
     code = check_allowed(s, &d, end->token);

@@ -82,6 +82,41 @@ files_of() {
     same "$(files_of main)" work
 }
 
+@test "the commit of one task is that of another only if the agent names it" {
+    person 0 rules --land main --method squash
+    strata add one
+    strata add two
+    hand_in 1 one
+    try 3 'done' 2
+    has "$stderr" 'handed in for another task'
+
+    try 0 land
+    try 3 'done' 2
+    try 0 'done' 2 --commit HEAD
+    try 0 land
+    states 'done' 'done'
+}
+
+@test "a commit that was there when another task was given back can be handed in" {
+    person 0 rules --land main
+    strata add one
+    strata add two
+    strata claim 1
+    commit two
+    strata release 1
+    try 0 'done' 2
+}
+
+@test "a repeat does not take the work of the next task for a fix" {
+    person 0 rules --land main
+    strata add one
+    strata add two
+    hand_in 1 one
+    hand_in 2 two
+    try 0 'done' 1
+    has "$(strata fact get '#1' commit)" "$(git rev-parse HEAD~)"
+}
+
 # --- two copies ---
 
 # This copy lands on origin/main. ../pi is a second one.
@@ -169,4 +204,24 @@ hand_in_twins() {
     git -C ../pi push -q origin "$pin"
     try 0 land
     same "$(files_of origin/main)" 'one two'
+}
+
+@test "a machine that lacks the target refuses a tree without work, and takes a pushed branch" {
+    with_second_copy
+    strata add far --for bob@pi
+    meet
+    commit one
+    git push -q origin HEAD:main
+
+    cd ../pi
+    git pull -q
+    try 3 'done' 1 --agent bob
+    git switch -qc task origin/main
+    try 3 'done' 1 --agent bob
+    has "$stderr" 'no commit to land'
+
+    commit two
+    git rebase -q --force-rebase origin/main
+    git push -q origin task
+    try 0 'done' 1 --agent bob
 }
