@@ -5,10 +5,12 @@
  * end in st_lib_append(). So the guard sits there, and looks at the operations instead of the calls.
  *
  * Its invariant: after a record that is not a person's, each task that had a rule has the same one. That
- * includes finished tasks, because anyone can reopen them.
+ * includes finished tasks, because anyone can reopen them. And a task that has become a group is done by
+ * its parts, so it gets no part that need not land, or pass a check, where it had to.
  */
 #include "lib/landing/landing_state.h"
 
+#include "lib/facts/facts.h"
 #include "markdown/text_map.h"
 
 #include <stdio.h>
@@ -43,10 +45,16 @@ static bool is_suspect(const struct st_op *op)
     return sets_done(op) || moves_task(op);
 }
 
+static bool adds_part(const struct st_op *op)
+{
+    return op->new_entity != 0 && op->kind == ST_OP_SET && is_about(op, "parent") &&
+           op->new_value == 0;
+}
+
 static bool needs_guard(const struct st_record *r)
 {
     for (size_t i = 0; i < r->op_count; i++)
-        if (is_suspect(&r->ops[i]))
+        if (is_suspect(&r->ops[i]) || adds_part(&r->ops[i]))
             return true;
     return false;
 }
@@ -58,6 +66,116 @@ static int refuse_change(strata *s, const char *entity)
     st_lib_fail(s, ST_DENIED, "that change would lift a rule of landing from %s", entity + 1);
     return st_lib_hint(s, "nothing was recorded; only a person can do that, with `strata update` "
                           "or `strata rules`");
+}
+
+static int refuse_part(strata *s, const char *group)
+{
+    st_lib_fail(s, ST_DENIED,
+                "a part with less of a rule would lift a rule of landing from %s, which was added "
+                "as a task",
+                group + 1);
+    return st_lib_hint(s, "nothing was recorded; give the part the channel of that task, or let "
+                          "it be a task of its own. A person can move it with `strata update`");
+}
+
+/* --- the parts of a task that has become a group ---------------------------------------------- */
+
+/* A group that was added as one never had work of its own. The record that adds has the first title. */
+static enum st_code was_added_as_task(strata *s, const char *group, bool *out)
+{
+    ST_AUTO(st_read_scratch_release) struct st_read_scratch scratch;
+    struct st_attribute a;
+    st_read_scratch_init(&scratch, st_alloc_libc());
+    enum st_code code =
+        st_attribute_read(st_index_kv(s->index), st_str_of(group), ST_STR("group"), &scratch, &a);
+
+    /* Then the record that is being checked makes it a group. */
+    *out = code == ST_OK && !a.present;
+    if (code != ST_OK || *out)
+        return code;
+
+    /* If that record is in an archive, nothing tells. */
+    struct st_dot made_group = a.items[a.shown].dot;
+    struct st_past_op past;
+    code = st_history_find(s, st_str_of(group), ST_STR("group"), made_group, ST_ANY_OP, &past);
+    if (code != ST_OK)
+        return code == ST_NOT_FOUND ? ST_OK : code;
+
+    code = st_history_find(s, st_str_of(group), ST_STR("title"), made_group, ST_ANY_OP, &past);
+    *out = code != ST_OK || past.entry.previous != 0;
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+/* The nearest group from `parent` up that was a task, and has more of a rule than the part. "": none. */
+static enum st_code find_lifted(strata *s, const struct st_record *r, const char *parent,
+                                const struct st_landing_rule *part, char out[ST_SCOPE_SIZE])
+{
+    snprintf(out, ST_SCOPE_SIZE, "%s", parent);
+    for (int depth = 0; depth < ST_LANDING_GROUPS_MAX && out[0] != '\0'; depth++) {
+        char above[ST_SCOPE_SIZE];
+        bool is_group;
+        enum st_code code = st_landing_place_after(s, r, out, &is_group, above);
+        if (code != ST_OK)
+            return code;
+        if (!is_group)
+            break;
+
+        struct st_landing_rule rule;
+        bool is_lifted = false;
+        code = st_landing_rule_after(s, r, out, &rule);
+        bool asks_more = (rule.lands && !part->lands) || (rule.checks && !part->checks);
+        if (code == ST_OK && asks_more)
+            code = was_added_as_task(s, out, &is_lifted);
+        if (code != ST_OK || is_lifted)
+            return code;
+        strcpy(out, above);
+    }
+
+    out[0] = '\0';
+    return ST_OK;
+}
+
+static enum st_code find_lifted_by(strata *s, const struct st_record *r, const char *entity,
+                                   char out[ST_SCOPE_SIZE])
+{
+    char parent[ST_SCOPE_SIZE];
+    bool is_group;
+    struct st_landing_rule rule;
+    enum st_code code = st_landing_place_after(s, r, entity, &is_group, parent);
+    if (code == ST_OK)
+        code = st_landing_rule_after(s, r, entity, &rule);
+    return code == ST_OK ? find_lifted(s, r, parent, &rule, out) : code;
+}
+
+/* If the part has had less of a rule before, a person has wanted that. */
+static int check_moved_part(strata *s, const struct st_record *r, const char *entity)
+{
+    char before[ST_SCOPE_SIZE] = "", after[ST_SCOPE_SIZE] = "";
+    int code = st_task_code(s, find_lifted_by(s, r, entity, after));
+    if (code != STRATA_OK || after[0] == '\0')
+        return code;
+
+    code = st_task_code(s, find_lifted_by(s, NULL, entity, before));
+    return code == STRATA_OK && strcmp(before, after) != 0 ? refuse_part(s, after) : code;
+}
+
+static int check_new_part(strata *s, const struct st_record *r, const struct st_op *link)
+{
+    struct st_str channel = ST_STR(ST_CHANNEL_DEFAULT);
+    for (size_t i = 0; i < r->op_count; i++) {
+        const struct st_op *op = &r->ops[i];
+        if (op->new_entity == link->new_entity && is_about(op, "channel") && op->value.n > 0)
+            channel = op->value;
+    }
+
+    char parent[ST_SCOPE_SIZE], lifted[ST_SCOPE_SIZE] = "";
+    snprintf(parent, sizeof parent, "%.*s", (int)link->value.n, link->value.p);
+
+    struct st_landing_rule rule;
+    int code = st_task_code(s, st_landing_rule_of_new(s, r, link->value, channel, &rule));
+    if (code == STRATA_OK)
+        code = st_task_code(s, find_lifted(s, r, parent, &rule, lifted));
+    return code == STRATA_OK && lifted[0] != '\0' ? refuse_part(s, lifted) : code;
 }
 
 /* --- checks ----------------------------------------------------------------------------------- */
@@ -142,6 +260,8 @@ static int check_move(strata *s, const struct st_record *r, const char *entity)
         const char *task = affected.tasks.list[i].text.p;
         code = check_rule_stays(s, r, task);
         if (code == STRATA_OK)
+            code = check_moved_part(s, r, task);
+        if (code == STRATA_OK)
             code = st_task_code(s, add_parts(s, &affected, task));
     }
     return code;
@@ -206,9 +326,12 @@ static int check_record(strata *s, const struct st_record *r)
         return STRATA_OK;
 
     int code = STRATA_OK;
-    for (size_t i = 0; i < r->op_count && code == STRATA_OK; i++)
+    for (size_t i = 0; i < r->op_count && code == STRATA_OK; i++) {
         if (is_suspect(&r->ops[i]))
             code = check_task(s, r, &r->ops[i]);
+        else if (adds_part(&r->ops[i]))
+            code = check_new_part(s, r, &r->ops[i]);
+    }
     return code;
 }
 

@@ -14,9 +14,6 @@ const char *const st_landing_part_names[ST_LAND_PARTS] = {
     "target", "check", "method", "timeout_ms", "setup", "setup_when", "folder", "message"};
 static const char *const methods[] = {"rebase", "merge", "squash"};
 
-/* Other rules end at ST_GROUP_DEPTH_MAX. This one must not end where an agent can nest its way to. */
-#define GROUPS_MAX 4096
-
 void st_landing_attribute(enum st_landing_part part, const char *scope,
                           char out[ST_LANDING_ATTRIBUTE_SIZE])
 {
@@ -186,7 +183,7 @@ static enum st_code read_groups(strata *s, const struct st_record *r, const char
 {
     char group[ST_SCOPE_SIZE];
     snprintf(group, sizeof group, "%s", first);
-    for (int depth = 0; depth < GROUPS_MAX && group[0] != '\0'; depth++) {
+    for (int depth = 0; depth < ST_LANDING_GROUPS_MAX && group[0] != '\0'; depth++) {
         struct standing standing;
         enum st_code code = read_standing(s, r, group, &standing);
         if (code != ST_OK || !standing.is_group)
@@ -200,6 +197,17 @@ static enum st_code read_groups(strata *s, const struct st_record *r, const char
     return ST_OK;
 }
 
+static enum st_code read_inherited(strata *s, const struct st_record *r,
+                                   const struct standing *standing, struct st_landing_rule *rule)
+{
+    enum st_code code = read_groups(s, r, standing->parent, rule);
+    if (code == ST_OK)
+        code = st_landing_scope_read(s, standing->channel_scope, rule);
+    if (code == ST_OK)
+        code = st_landing_scope_read(s, "", rule);
+    return code;
+}
+
 static enum st_code read_own_rule(strata *s, const struct st_record *r, const char *entity,
                                   struct standing *standing, struct st_landing_rule *out)
 {
@@ -208,11 +216,7 @@ static enum st_code read_own_rule(strata *s, const struct st_record *r, const ch
     if (code == ST_OK)
         code = read_task_scope(s, entity, out);
     if (code == ST_OK)
-        code = read_groups(s, r, standing->parent, out);
-    if (code == ST_OK)
-        code = st_landing_scope_read(s, standing->channel_scope, out);
-    if (code == ST_OK)
-        code = st_landing_scope_read(s, "", out);
+        code = read_inherited(s, r, standing, out);
 
     conclude(out);
     return code;
@@ -248,6 +252,30 @@ enum st_code st_landing_rule_after(strata *s, const struct st_record *r, const c
     enum st_code code = read_own_rule(s, r, entity, &standing, out);
     if (code == ST_OK && standing.shares_key)
         code = read_rule_of_twins(s, r, entity, out);
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+enum st_code st_landing_rule_of_new(strata *s, const struct st_record *r, struct st_str parent,
+                                    struct st_str channel, struct st_landing_rule *out)
+{
+    struct standing standing = {0};
+    snprintf(standing.channel_scope, ST_SCOPE_SIZE, ST_CHANNEL_SCOPE "%.*s", (int)channel.n,
+             channel.p);
+    snprintf(standing.parent, ST_SCOPE_SIZE, "%.*s", (int)parent.n, parent.p);
+
+    *out = (struct st_landing_rule){0};
+    enum st_code code = read_inherited(s, r, &standing, out);
+    conclude(out);
+    return code;
+}
+
+enum st_code st_landing_place_after(strata *s, const struct st_record *r, const char *entity,
+                                    bool *is_group, char parent[ST_SCOPE_SIZE])
+{
+    struct standing standing = {0};
+    enum st_code code = read_fields(s, r, entity, &standing);
+    *is_group = standing.is_group;
+    strcpy(parent, standing.parent);
     return code == ST_NOT_FOUND ? ST_OK : code;
 }
 

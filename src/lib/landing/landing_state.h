@@ -50,6 +50,9 @@ enum st_landing_part {
 /* What a rule is set for: "" is the workspace; then "channel NAME", or a task's entity. */
 #define ST_SCOPE_SIZE (ST_NAME_SIZE_MAX + 16)
 
+/* Other rules end at ST_GROUP_DEPTH_MAX. This one must not end where an agent can nest its way to. */
+#define ST_LANDING_GROUPS_MAX 4096
+
 /* The rule of a task, as far as the log knows it. */
 struct st_landing_rule {
     bool lands, checks;
@@ -76,6 +79,12 @@ enum st_code st_landing_is_required(strata *s, const char *entity, bool *out);
 /* The rule that the task would have after this record. */
 enum st_code st_landing_rule_after(strata *s, const struct st_record *r, const char *entity,
                                    struct st_landing_rule *out);
+/* The rule of a task that this record makes. */
+enum st_code st_landing_rule_of_new(strata *s, const struct st_record *r, struct st_str parent,
+                                    struct st_str channel, struct st_landing_rule *out);
+/* Where the task stands after this record, which may be NULL. `parent` "": it has none. */
+enum st_code st_landing_place_after(strata *s, const struct st_record *r, const char *entity,
+                                    bool *is_group, char parent[ST_SCOPE_SIZE]);
 /* The record's last word on an attribute of the task, or NULL. So it is if `r` is NULL. */
 const struct st_op *st_landing_written(const struct st_record *r, struct st_str entity,
                                        const char *attribute);

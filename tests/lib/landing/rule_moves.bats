@@ -25,6 +25,34 @@ rule_of() {
     has "$stderr" 'lift a rule of landing from 1'
 }
 
+@test "a task with a rule cannot become a group of parts without one" {
+    person 0 rules --channel code --land main
+    strata add parser --channel code
+    strata add lexer --channel code
+    strata add free --parent 2
+    try 4 update 2 --group
+    has "$stderr" 'lift a rule of landing from 2'
+
+    strata update 1 --group --title 'The parser'
+    try 4 add trivial --parent 1
+    has "$stderr" 'lift a rule of landing from 1'
+    try 4 update 3 --parent 1
+
+    try 0 add inner --parent 1 --channel code --group
+    try 4 add trivial --parent 4
+    try 0 add tokens --parent 4 --channel code
+    person 0 update 3 --parent 1
+    try 0 update 3 --channel other
+}
+
+@test "a group that was added as one may have parts without its rule" {
+    person 0 rules --land main
+    person 0 rules --channel docs --land none
+    strata add plan --group
+    strata update 1 --title 'The plan'
+    try 0 add manual --parent 1 --channel docs
+}
+
 @test "a task cannot leave its rule while it is done" {
     person 0 rules --channel code --land main
     strata add parser --channel code
