@@ -107,6 +107,7 @@ struct new_commit {
     struct st_str id, parents, identity;
     bool is_left_out;
     bool is_covered; /* by a newer one that is left out */
+    bool amends_former;
 };
 
 /* The scopes of the map. Each value is an index plus one. */
@@ -205,31 +206,56 @@ static bool list_paths(struct work_survey *s, struct st_str commit, struct st_bu
                       "--name-only", "--no-renames", id_of(commit).text, NULL) == 0;
 }
 
-/* Two commits may have the same author, second and subject by chance. But a rebase only drops paths. */
-static bool is_copy_of_former(struct work_survey *s, const struct new_commit *c)
+/* Git sorts both lists in the same way, by their bytes. */
+static size_t count_shared_paths(struct st_str ours, struct st_str theirs)
+{
+    size_t count = 0;
+    while (ours.n > 0 && theirs.n > 0) {
+        int order = strcmp(ours.p, theirs.p);
+        count += order == 0;
+        if (order <= 0)
+            (void)st_take_until(&ours, '\0');
+        if (order >= 0)
+            (void)st_take_until(&theirs, '\0');
+    }
+    return count;
+}
+
+/* An amend keeps the parents, and changes the files. */
+static bool is_amend_of(struct work_survey *s, const struct new_commit *c, const char *original)
+{
+    ST_AUTO(st_buf_release) struct st_buf parents = st_buf_new();
+    if (st_git_ask(s->git, &parents, "log", "-1", "--no-show-signature", "--format=%P", original,
+                   "--", NULL) != 0)
+        return false;
+
+    struct st_str lines = st_buf_str(&parents);
+    return st_str_equal(st_take_until(&lines, '\n'), c->parents) &&
+           st_git_ask(s->git, NULL, "diff-tree", "--quiet", original, id_of(c->id).text, NULL) == 1;
+}
+
+enum likeness { IS_UNLIKE, IS_COPY, IS_AMENDED };
+
+/* Two commits may have the same author, second and subject by chance. So their paths count too: a rebase
+ * only drops some, and an amend keeps some. */
+static enum likeness likeness_to_former(struct work_survey *s, const struct new_commit *c)
 {
     size_t place = st_map_get(&s->map, FORMER_BY_IDENTITY, c->identity);
     if (place == 0)
-        return false;
+        return IS_UNLIKE;
 
     const char *line = s->former.p + place - 1;
+    struct st_str former = {line, strcspn(line, " ")};
     ST_AUTO(st_buf_release) struct st_buf copied = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf original = st_buf_new();
-    if (!list_paths(s, c->id, &copied) ||
-        !list_paths(s, (struct st_str){line, strcspn(line, " ")}, &original))
-        return false;
+    if (!list_paths(s, c->id, &copied) || !list_paths(s, former, &original))
+        return IS_UNLIKE;
 
-    /* Git sorts both lists in the same way. */
-    struct st_str theirs = st_buf_str(&original);
-    for (struct st_str ours = st_buf_str(&copied); ours.n > 0;) {
-        struct st_str path = st_take_until(&ours, '\0');
-        bool is_found = false;
-        while (!is_found && theirs.n > 0)
-            is_found = st_str_equal(st_take_until(&theirs, '\0'), path);
-        if (!is_found)
-            return false;
-    }
-    return true;
+    struct st_str ours = st_buf_str(&copied);
+    size_t shared = count_shared_paths(ours, st_buf_str(&original));
+    if (shared > 0 && is_amend_of(s, c, id_of(former).text))
+        return IS_AMENDED;
+    return shared == count_shared_paths(ours, ours) ? IS_COPY : IS_UNLIKE;
 }
 
 static bool stands_on_own_work(const struct work_survey *s, const struct new_commit *c)
@@ -247,8 +273,12 @@ static void leave_out_copies(struct work_survey *s)
 {
     for (size_t i = s->count; i-- > 0;) {
         struct new_commit *c = &s->candidates[i];
-        if (!c->is_left_out && !stands_on_own_work(s, c))
-            c->is_left_out = is_copy_of_former(s, c);
+        if (c->is_left_out || stands_on_own_work(s, c))
+            continue;
+
+        enum likeness likeness = likeness_to_former(s, c);
+        c->is_left_out = likeness == IS_COPY;
+        c->amends_former = likeness == IS_AMENDED;
     }
 }
 
@@ -270,6 +300,7 @@ static enum st_code sum_up(const struct work_survey *s, struct st_git_work *out)
         const struct new_commit *c = &s->candidates[i];
         if (!c->is_left_out) {
             out->count++;
+            out->amends_former |= c->amends_former;
             out->has_root |= c->parents.n == 0;
             out->has_merges |= c->parents.n > c->id.n;
         } else if (!c->is_covered && out->left_out_count < ST_GIT_LEFT_OUT_MAX) {

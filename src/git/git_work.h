@@ -37,6 +37,8 @@ struct st_git_work_query {
 struct st_git_work {
     size_t count; /* of the task's own commits */
     bool has_merges, has_root;
+    /* One of them amends a commit that was taken off the target, so the two changes are mixed. */
+    bool amends_former;
     /* The newest commits that are left out although the target lacks them. */
     char left_out[ST_GIT_LEFT_OUT_MAX][ST_OBJECT_ID_SIZE];
     size_t left_out_count;

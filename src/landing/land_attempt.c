@@ -157,6 +157,8 @@ static struct land_step_event find_work(struct land_job *job)
         .task = task->id,
         .title = task->title,
         .template = job->lander->rules.message,
+        .earlier_base = task->base,
+        .earlier_result = has_record(task) ? "" : task->result,
         .is_shared = job->target.remote != NULL};
     job->landed = job->merge.result.text;
 
@@ -436,7 +438,8 @@ static const char *advice_for(struct land_job *job, enum landing_reason reason)
             task->id, task->id);
     case LANDING_REMOVED:
         return land_format(job->git,
-                           "its work was on %s, and has been taken off or reverted there\nStrata "
+                           "its work, or a part of it, was on %s, and has been taken off or "
+                           "reverted there\nStrata "
                            "does not bring such commits back. Find out why, redo the work in new "
                            "commits on top of %s, and run: strata done %s",
                            job->target.name, job->target.name, task->id);

@@ -89,14 +89,22 @@ static enum land_merged by_merge(struct land_git *g, const char *tree, struct la
     return LAND_MERGED;
 }
 
-static enum land_merged by_rebase(struct land_git *g, const char *tree, struct land_merge *m)
+static enum land_merged by_rebase(struct land_git *g, const char *tree, struct land_merge *m,
+                                  const char *picks)
 {
     const char *since = m->work.left_out_count > 0 ? m->work.left_out[0] : m->base;
     if (land_git(g, tree, "rebase", "--quiet", "--merge", "--empty=drop", "--no-autosquash",
-                 "--no-autostash", "--no-fork-point", "--onto", m->base, since, m->commit,
+                 "--no-autostash", "--no-fork-point", picks, "--onto", m->base, since, m->commit,
                  NULL) != 0)
         return why_not_merged(g, tree, m);
     return LAND_MERGED;
+}
+
+/* Whether the base has a commit with the same change as one of the task's. */
+static bool has_picked_commit(struct land_git *g, const struct land_merge *m)
+{
+    return land_git(g, g->root, "cherry", m->base, m->commit, NULL) == 0 && g->out.n > 0 &&
+           strchr(g->out.p, '-') != NULL;
 }
 
 /* Moves to a commit with the files of the base, whose history has the commits that are left out. */
@@ -170,7 +178,14 @@ static enum land_merged by_method(struct land_git *g, const struct land_scratch 
     if (m->method != LAND_BY_REBASE || m->work.has_merges || m->as_one)
         return by_squash(g, tree, m);
 
-    enum land_merged merged = by_rebase(g, tree, m);
+    /* Git would skip a commit that a person has picked, even if they have reverted it since. But if
+     * later work has built on the pick, it has to be skipped. */
+    enum land_merged merged = by_rebase(g, tree, m, "--reapply-cherry-picks");
+    if (merged == LAND_MERGE_CONFLICT && has_picked_commit(g, m)) {
+        if (!land_scratch_show(g, scratch, m->base))
+            return LAND_MERGE_TROUBLE;
+        merged = by_rebase(g, tree, m, "--no-reapply-cherry-picks");
+    }
     if (merged != LAND_MERGE_CONFLICT)
         return merged;
 
@@ -280,6 +295,42 @@ static enum land_merged without_new_commits(struct land_git *g, const struct lan
     return land_merge_confirm(g, scratch, m, has_fork ? fork : NULL, m->commit);
 }
 
+/* Whether that commit has the change of the task's earlier landing: LAND_MERGE_REMOVED if not. */
+static enum land_merged find_earlier_work(struct land_git *g, const struct land_scratch *scratch,
+                                          const struct land_merge *m, const char *commit)
+{
+    if (land_git(g, g->root, "rev-parse", land_format(g, "%s^{tree}", commit), NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+
+    struct land_hash tree = land_git_hash(g, 0);
+    struct land_merge probe = {.base = commit, .base_tree = tree.text};
+    return land_merge_confirm(g, scratch, &probe, m->earlier_base, m->earlier_result);
+}
+
+/*
+ * A task may have landed before, and a person may have taken that off and reopened it. If the new commit
+ * still has that work, the result would have only the rest, and the task would be done with a part missing.
+ */
+static enum land_merged require_earlier_work(struct land_git *g, const struct land_scratch *scratch,
+                                             const struct land_merge *m)
+{
+    bool has_earlier = land_is_hash(m->earlier_base) && land_is_hash(m->earlier_result) &&
+                       land_git(g, g->root, "cat-file", "-e", m->earlier_result, NULL) == 0;
+    if (!has_earlier)
+        return LAND_MERGED;
+
+    enum land_merged in_result = find_earlier_work(g, scratch, m, m->result.text);
+    enum land_merged in_commit = LAND_MERGE_REMOVED;
+    if (in_result == LAND_MERGE_REMOVED)
+        in_commit = find_earlier_work(g, scratch, m, m->commit);
+
+    if (in_result == LAND_MERGE_TROUBLE || in_commit == LAND_MERGE_TROUBLE)
+        return LAND_MERGE_TROUBLE;
+    if (in_commit == LAND_MERGE_NEEDLESS)
+        return LAND_MERGE_REMOVED;
+    return land_scratch_show(g, scratch, m->result.text) ? LAND_MERGED : LAND_MERGE_TROUBLE;
+}
+
 enum land_merged land_merge(struct land_git *g, const struct land_scratch *scratch,
                             struct land_merge *m)
 {
@@ -292,6 +343,8 @@ enum land_merged land_merge(struct land_git *g, const struct land_scratch *scrat
 
     if (m->work.count == 0)
         return without_new_commits(g, scratch, m);
+    if (m->work.amends_former)
+        return LAND_MERGE_REMOVED;
     if (m->work.has_root && land_git(g, g->root, "merge-base", m->base, m->commit, NULL) == 1)
         return LAND_MERGE_UNRELATED;
 
@@ -304,6 +357,10 @@ enum land_merged land_merge(struct land_git *g, const struct land_scratch *scrat
         return LAND_MERGE_TROUBLE;
     if (strcmp(m->tree.text, m->base_tree) == 0)
         return why_unchanged(g, m);
+
+    merged = require_earlier_work(g, scratch, m);
+    if (merged != LAND_MERGED)
+        return merged;
 
     /* After a merge, or if nothing had to change, the target has the commit itself. */
     bool has_commit = is_true_merge(m) || strcmp(m->result.text, m->commit) == 0;

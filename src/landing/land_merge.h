@@ -25,7 +25,8 @@ struct land_merge {
     const char *bases;                   /* see struct st_git_work_query */
     bool as_one;                         /* the target must not get the task's commits one by one */
     const char *task, *title, *template; /* for the message of a new commit */
-    bool is_shared;                      /* other machines land on this target too */
+    const char *earlier_base, *earlier_result; /* the record of an earlier hand-in; "": none */
+    bool is_shared;                            /* other machines land on this target too */
     /* out; see land_format() */
     struct land_hash result,
         tree;              /* if the merge is needless, the result is a commit of the base */

@@ -113,6 +113,79 @@ key_never_was_on() {
     state_is 1 ready
 }
 
+# In the tree of that name, an agent takes the reopened task 1, runs the script, commits, and is done.
+hand_in_again() { # hand_in_again NAME SCRIPT
+    strata reopen 1
+    (cd "$TOP/$1" && strata claim 1 && eval "$2" && git add -A && git commit -qm again && strata 'done' 1)
+}
+
+goes_back_as_removed() {
+    try 0 land --json
+    json '.data.events[-1].reason == "removed" and .data.done == 0'
+}
+
+@test "a reopened task is not done by its later commits if its first ones were taken off" {
+    hand_in one 'touch feature'
+    try 0 land
+    git reset -q --hard HEAD~
+    hand_in_again one 'touch fix'
+    goes_back_as_removed
+
+    git worktree add -q -b fresh "$TOP/fresh" && cd "$TOP/fresh"
+    strata claim 1 && touch feature fix && git add . && git commit -qm anew && strata 'done' 1
+    try 0 land
+    files_are feature,fix
+}
+
+@test "nor if they were reverted, or if its agent has picked them" {
+    hand_in one 'touch feature'
+    try 0 land
+    git revert --no-edit HEAD >/dev/null
+    hand_in_again one 'touch fix'
+    goes_back_as_removed
+
+    git reset -q --hard HEAD~2 && touch newer && git add . && git commit -qm newer
+    git worktree add -q -b fresh "$TOP/fresh" && cd "$TOP/fresh"
+    strata claim 1 && git cherry-pick one~ && touch docs && git add . && git commit -qm docs && strata 'done' 1
+    goes_back_as_removed
+}
+
+@test "a reopened task may add to its work, or remove it" {
+    hand_in one 'touch feature'
+    try 0 land
+    hand_in_again one 'touch fix'
+    try 0 land
+    hand_in_again one 'git rm -q fix && touch better'
+    try 0 land
+    files_are better,feature
+}
+
+@test "a task lands whole although a person has tried one of its commits, and reverted it" {
+    hand_in one 'echo 1 >feature && git add . && git commit -qm first && touch docs'
+    touch newer && git add . && git commit -qm newer
+    git cherry-pick one~ && git revert --no-edit HEAD
+    try 0 land
+    files_are docs,feature,newer
+}
+
+@test "a commit that a person has picked and built on is skipped" {
+    hand_in one 'echo 1 >feature && git add . && git commit -qm first && touch docs'
+    touch newer && git add . && git commit -qm newer
+    git cherry-pick one~ && echo 2 >feature && git commit -qam more
+    try 0 land
+    state_is 1 'done'
+    same "$(git show main:feature)" 2
+}
+
+@test "an agent's amend does not bring back the commit that was taken off" {
+    commit_key
+    git worktree add -q -b one "$TOP/one"
+    git reset -q --hard HEAD~
+    hand_in one 'touch one && git add . && git commit -q --amend --no-edit'
+    goes_back_as_removed
+    key_never_was_on main
+}
+
 @test "a commit that an agent made on the target counts only if the target passes" {
     strata add one && strata claim 1
     sleep 1
