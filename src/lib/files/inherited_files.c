@@ -17,6 +17,22 @@ static bool is_further_tree(const strata *s)
     return strcmp(name, "/strata-views") == 0;
 }
 
+static struct st_pathname own_edit_mark(const strata *s)
+{
+    return st_path_in(s->files->home, "edited");
+}
+
+void st_files_note_own_edit(const strata *s)
+{
+    if (st_files_only_mirror(s))
+        st_file_create(own_edit_mark(s).text);
+}
+
+bool st_files_only_mirror(const strata *s)
+{
+    return is_further_tree(s) && !st_exists(own_edit_mark(s).text);
+}
+
 /* A check has to see exactly the commit, so Strata writes nothing into the tree of a lander. */
 static bool is_tree_of_lander(const strata *s)
 {

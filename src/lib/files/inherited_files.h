@@ -11,4 +11,9 @@ bool st_files_tracked_for_lander(strata *s, const char *path);
 /* Fills an empty list with the entries that this would take from the main tree. */
 void st_files_heritage(strata *s, struct st_file_list *out);
 
+/* Strata writes the lines of all authors into each tree's tracked files. So a further tree notes when it
+ * first has an edit of its own. Until then, it only mirrors the others. */
+void st_files_note_own_edit(const strata *s);
+bool st_files_only_mirror(const strata *s);
+
 #endif

@@ -7,6 +7,7 @@
  */
 #include "lib/files/tracked.h"
 
+#include "lib/files/inherited_files.h"
 #include "markdown/line_merge.h"
 #include "markdown/text_edit.h"
 
@@ -84,6 +85,7 @@ static void name_old_copies(struct st_tracked *t)
 
 int st_tracked_write(struct st_tracked *t)
 {
+    st_files_note_own_edit(t->s);
     int code = t->failed ? st_lib_no_memory(t->s) : st_files_write(t->s, &t->ops);
     st_file_ops_release(&t->ops);
     if (code == STRATA_OK) {
