@@ -8,6 +8,7 @@
  *   git_target.h      what a target such as "origin/main" means
  *   git_work.h        which commits are a task's work
  *   git_included.h    which files a task must not commit
+ *   git_markers.h     whether a commit has the markers of a conflict
  *
  * Each call is one process. Only the processes that read objects stay, so that their number does not
  * grow with the number of copies.

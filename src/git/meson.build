@@ -5,6 +5,7 @@ library_sources += files(
   'git_former.c',
   'git_included.c',
   'git_layout.c',
+  'git_markers.c',
   'git_objects.c',
   'git_target.c',
   'git_tree.c',

@@ -83,6 +83,15 @@ conflict() { # conflict AGENT PERSON DECISION
     same "$(cat file)" theirs
 }
 
+@test "an agent cannot hand in markers by itself, also from a folder" {
+    agent 'case $N in 1) echo ours >file; '"$(as_person 'echo theirs >file && git commit -qam mine')"' ;;
+        2) git add -A; git commit -qm resolved; mkdir below; cd below; "$S" done "$T" 2>"$TOP/refusal" ;;
+        3) echo both >file; echo "<<<<<<< example" >manual; git add -A; git commit -qm both; "$S" done "$T" ;; esac'
+    night 0
+    has "$(cat "$TOP/refusal")" "file still has the markers of a conflict"
+    same "$(cat file manual)" $'both\n<<<<<<< example'
+}
+
 @test "an attempt fails if the agent has switched away from its commits on the task's branch" {
     git switch -qc mine
     agent 'case $N in 1) touch first; git add first; git commit -qm first; git switch -q main; touch second ;;

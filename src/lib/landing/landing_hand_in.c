@@ -7,6 +7,7 @@
 #include "lib/landing/landing_hand_in.h"
 
 #include "git/git_included.h"
+#include "git/git_markers.h"
 #include "git/git_task_tree.h"
 #include "lib/facts/facts.h"
 #include "store/system/file_replace.h"
@@ -181,6 +182,11 @@ bool st_hand_in_is_of_other_task(strata *s, struct hand_in *h)
 static int pin(strata *s, struct hand_in *h)
 {
     if (st_git_refuse_included(&h->tree.git, h->tree.root, h->tree.head, h->place.ref) != ST_OK)
+        return st_lib_fault(s, &h->tree.fault);
+
+    /* `run` has begun a merge for the agent, but does not look at work that the agent hands in. */
+    bool may_have_merge = h->target[0] != '\0' && is_tree_of_run(&h->tree);
+    if (may_have_merge && st_git_refuse_markers(&h->tree.git, h->tree.head, h->place.ref) != ST_OK)
         return st_lib_fault(s, &h->tree.fault);
 
     char name[sizeof STRATA_LANDING_PINS + ST_OBJECT_ID_SIZE];
