@@ -5,6 +5,7 @@
  * A view is written only after its edit is recorded. So an error that would come again must not end
  * the work, or the file would never be read or written again.
  */
+#include "git/git_tree.h"
 #include "lib/files/files.h"
 #include "lib/tasks/tasks.h"
 
@@ -228,6 +229,46 @@ static int cancel(struct task_edits *w, const char *entity)
                        "claimed by %s, so not cancelled; `strata cancel` does it", held->holder);
 }
 
+static bool file_is_as_committed(const struct task_edits *w)
+{
+    const char *root = w->s->files->root;
+    struct st_git_tree tree;
+    if (!st_git_tree_open(root, &tree) || !st_git_has(w->s, w->path))
+        return false;
+
+    struct st_pathname file = st_path_in(root, "%s", w->path);
+    const char *const args[] = {
+        "--literal-pathspecs", "diff", "--quiet", "HEAD", "--", file.text, NULL};
+    return st_git_must(&tree.git, &(struct st_git_call){.args = args}) == ST_OK;
+}
+
+/* Under a rule of landing, to finish a task hands in this tree's HEAD. But Git brings the ticks of others
+ * into any tree, whose HEAD is then not their work. So a tick counts only if the holder has made it here. */
+static int tick(struct task_edits *w, const strata_task_end *end)
+{
+    strata *s = w->s;
+    struct st_task_now now;
+    int code = st_task_now(s, end->id, &now);
+    if (code != STRATA_OK)
+        return code;
+    if (!now.may_land || now.t.group)
+        return strata_task_finish(s, end, NULL);
+    if (st_task_is_handed_in(&now.t) || st_task_is(&now.t, ST_TASK_DONE))
+        return STRATA_OK;
+
+    code = st_task_held(s);
+    if (code != STRATA_OK)
+        return code;
+
+    const struct st_held_one *held = st_task_holder(s, st_str_of(now.entity));
+    bool is_holder = held != NULL && strcmp(held->holder, s->agent) == 0;
+    if (is_holder && !file_is_as_committed(w))
+        return strata_task_finish(s, end, NULL);
+    return st_lib_fail(s, ST_DENIED,
+                       "this tick hands in no work; run `strata done %s` where the work is",
+                       end->id);
+}
+
 static int set_state(struct task_edits *w, const char *entity, const char *word)
 {
     enum st_task_state state = st_task_state_of(st_str_of(word));
@@ -235,6 +276,8 @@ static int set_state(struct task_edits *w, const char *entity, const char *word)
     strata_task_end end = {.size = sizeof end, .id = id, .state = word};
     if (state == ST_TASK_CANCELLED)
         return cancel(w, entity);
+    if (state == ST_TASK_DONE)
+        return tick(w, &end);
     if (st_task_finished(state))
         return strata_task_finish(w->s, &end, NULL);
     int code = strata_task_reopen(w->s, id, NULL);

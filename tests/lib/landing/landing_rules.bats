@@ -195,6 +195,39 @@ refused() {
     json '.data.counts.unlanded == 0'
 }
 
+tick_all() {
+    sed 's/\[.\]/[x]/' QUEUE.md >ticked && mv ticked QUEUE.md
+}
+
+queue_and_private_commit() {
+    person 0 rules --land main
+    strata add parser
+    strata view add queue --file QUEUE.md
+    git add -f QUEUE.md && commit private.c
+}
+
+@test "a tick that came with a commit hands in nothing, even to the holder" {
+    queue_and_private_commit
+    strata claim 1
+    tick_all && git commit -qam tick
+    try 0 list
+    has "$stderr" 'this tick hands in no work'
+    same "$(git for-each-ref refs/strata-landing)" ''
+}
+
+@test "a tick hands in the work of the task's holder only" {
+    queue_and_private_commit
+    tick_all
+    try 0 list
+    has "$stderr" 'this tick hands in no work'
+    same "$(git for-each-ref refs/strata-landing)" ''
+
+    strata claim 1
+    tick_all
+    try 0 list
+    states landing
+}
+
 @test "a person can move a task away from its rule" {
     person 0 rules -c code --land main
     strata add a -c code
