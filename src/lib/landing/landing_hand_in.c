@@ -232,6 +232,14 @@ static int refuse_work_of_others(strata *s, struct hand_in *h)
         s, "nothing was recorded; fix that work (commit %.12s), and try again", h->earlier);
 }
 
+/* A commit of the target lands nothing. So uncommitted files may be the real work, which would stay here. */
+static int check_named_commit(strata *s, struct hand_in *h)
+{
+    bool lands_nothing = h->lands && h->target[0] != '\0' && target_has_head(h);
+    int code = lands_nothing ? refuse_uncommitted(s, h) : STRATA_OK;
+    return code == STRATA_OK ? refuse_work_of_others(s, h) : code;
+}
+
 static int refuse_without_own_work(strata *s, struct hand_in *h)
 {
     if (h->tree.head[0] == '\0')
@@ -254,7 +262,7 @@ static int find_commit(strata *s, struct hand_in *h, const char *revision)
 {
     if (revision != NULL) {
         if (h->in_git && st_git_tree_resolve(&h->tree, revision))
-            return refuse_work_of_others(s, h);
+            return check_named_commit(s, h);
         st_lib_fail(s, ST_INVALID, "'%.100s' is not a commit of this repository", revision);
         return st_lib_hint(s, "nothing was recorded");
     }

@@ -97,6 +97,18 @@ files_of() {
     states 'done' 'done'
 }
 
+@test "a commit of the target cannot be named while work is not committed" {
+    person 0 rules --land main
+    strata add parser
+    echo x >work
+    try 3 'done' 1 --commit HEAD
+    has "$stderr" 'not committed: work'
+
+    commit work
+    git -C ../work merge -q ann
+    try 0 'done' 1 --commit HEAD
+}
+
 @test "a commit that was there when another task was given back can be handed in" {
     person 0 rules --land main
     strata add one
