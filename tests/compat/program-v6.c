@@ -4,6 +4,7 @@
  */
 #undef NDEBUG
 #include <assert.h>
+#include <stdio.h>
 #include <strata.h>
 #include <string.h>
 
@@ -119,6 +120,42 @@ static void use_bypasses(strata *s)
     assert(was_open);
 }
 
+static int count_file(void *count, const strata_uncommitted *file)
+{
+    SAME(file->path, "new");
+    assert(!file->is_staged && !file->is_in_conflict && !file->is_recorded);
+    ++*(int *)count;
+    return 0;
+}
+
+static void use_readers(strata *s)
+{
+    uint64_t landing = 1;
+    OK(strata_landing_count(s, &landing));
+    assert(landing == 0);
+
+    const char *end;
+    bool is_group = true;
+    OK(strata_task_end_get(s, "1", &end, &is_group));
+    SAME(end, "");
+    assert(!is_group);
+
+    FILE *file = fopen("new", "w");
+    assert(file != NULL && fclose(file) == 0);
+    int count = 0;
+    OK(strata_uncommitted_each(s, count_file, &count));
+    assert(count == 1);
+}
+
+static void use_person(strata *s)
+{
+    strata_op op = {
+        .kind = STRATA_SET, .entity = "api", .attribute = "port", .value = "1", .value_size = 1};
+    OK(strata_person_check(s, &op));
+    assert(!strata_person_asks(s, true));
+    assert(strata_person_asks(s, false));
+}
+
 int main(void)
 {
     strata *s;
@@ -132,6 +169,8 @@ int main(void)
     use_settings(s);
     use_checked_end(s);
     use_bypasses(s);
+    use_readers(s);
+    use_person(s);
     strata_close(s);
     return 0;
 }
