@@ -4,24 +4,58 @@
 #include "run/job_process.h"
 #include "store/system/alloc.h"
 
+#define STANDARD_ERROR 2
+
+static void hear_event(struct run_lander *l, struct st_str line)
+{
+    json_auto_t *json = json_loadb(line.p, line.n, 0, NULL);
+    struct landing_event event = landing_event_from_json(json);
+    l->hear(l->arg, &event);
+}
+
+static int code_named(const char *name)
+{
+    for (int code = STRATA_USAGE; code >= STRATA_INTERNAL; code--)
+        if (strcmp(strata_code_name(code), name) == 0)
+            return code;
+    return STRATA_IO;
+}
+
+/* The lander always speaks JSON, but the person may not have asked for that. So the host says it anew. */
+static void pass_message_on(struct run_lander *l, struct st_str line)
+{
+    json_auto_t *json = json_loadb(line.p, line.n, 0, NULL);
+    const json_t *error = json_object_get(json, "error");
+
+    if (json_object_get(json, "note") != NULL) {
+        host_note(l->h, "%s", out_json_get(json, "note"));
+    } else if (json_object_get(json, "warning") != NULL) {
+        host_warn(l->h, "%s", out_json_get(json, "warning"));
+    } else if (error != NULL) {
+        (void)host_error(l->h, code_named(out_json_get(error, "code")), out_json_get(error, "hint"),
+                         "%s", out_json_get(error, "message"));
+    } else {
+        (void)st_fd_write(STANDARD_ERROR, line);
+        (void)st_fd_write(STANDARD_ERROR, ST_STR("\n"));
+    }
+}
+
 static void take(void *lander, int stream, struct st_str bytes)
 {
     struct run_lander *l = lander;
-    if (stream != 1) {
-        (void)st_fd_write(stream, bytes);
-        return;
-    }
+    struct st_buf *line = stream == STANDARD_ERROR ? &l->message : &l->event;
 
     while (bytes.n > 0) {
         bool ends_line = memchr(bytes.p, '\n', bytes.n) != NULL;
-        st_buf_add_str(&l->line, st_take_until(&bytes, '\n'));
+        st_buf_add_str(line, st_take_until(&bytes, '\n'));
         if (!ends_line)
             return;
 
-        json_auto_t *json = json_loadb(l->line.p, l->line.n, 0, NULL);
-        struct landing_event event = landing_event_from_json(json);
-        l->hear(l->arg, &event);
-        st_buf_reset(&l->line);
+        if (stream == STANDARD_ERROR)
+            pass_message_on(l, st_buf_str(line));
+        else
+            hear_event(l, st_buf_str(line));
+        st_buf_reset(line);
     }
 }
 
@@ -38,7 +72,9 @@ bool run_lander_start(struct host *h, struct run_lander *l, const char *setup)
         argv[count] = setup;
     }
 
-    l->line = (struct st_buf){.alloc = st_alloc_libc()};
+    l->h = h;
+    l->event = (struct st_buf){.alloc = st_alloc_libc()};
+    l->message = (struct st_buf){.alloc = st_alloc_libc()};
     l->process =
         (struct st_process){.kind = ST_PROCESS_DETACHED, .argv = argv, .take = take, .arg = l};
     l->runs = st_process_start(&l->process);
@@ -48,7 +84,11 @@ bool run_lander_start(struct host *h, struct run_lander *l, const char *setup)
 static void finish(struct run_lander *l)
 {
     st_process_finish(&l->process);
-    st_buf_release(&l->line);
+    if (l->message.n > 0)
+        pass_message_on(l, st_buf_str(&l->message));
+
+    st_buf_release(&l->event);
+    st_buf_release(&l->message);
     l->runs = false;
 }
 

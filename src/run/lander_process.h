@@ -11,9 +11,10 @@ struct run_lander {
     void (*hear)(void *arg, const struct landing_event *event);
     void *arg;
 
+    struct host *h;
     bool runs;
     struct st_process process;
-    struct st_buf line; /* the part of an event that has come */
+    struct st_buf event, message; /* the parts of their lines that have come */
 };
 
 /* `setup` is that of --setup, or NULL. False with errno. */

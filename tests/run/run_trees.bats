@@ -86,6 +86,26 @@ teardown() {
     has "$(fields reason)" "changed nothing"
 }
 
+agent_edits_queue() {
+    printf '# Queue\n\n- [ ] one\n' >QUEUE.md
+    strata view add queue --adopt -q
+    git add -A && git commit -qm queue
+    agent 'touch work; echo "- [ ] two" >>QUEUE.md; git add -A; git commit -qm more'
+}
+
+@test "the lander's notes come as text" {
+    agent_edits_queue
+    run "$STRATA" run -n 1 -- "$TOP/agent"
+    has "$output" "strata: note: QUEUE.md: "
+    same "$(grep -c schema_version <<<"$output")" 0
+}
+
+@test "with --json, the lander's notes come as JSON" {
+    agent_edits_queue
+    run "$STRATA" run -n 1 --json -- "$TOP/agent"
+    has "$output" '{"schema_version":1,"note":"QUEUE.md: '
+}
+
 @test "the next attempt finds a conflict in its tree, and resolves it by editing" {
     add_tasks 2
     agent 'cat >"$TOP/brief$T.$N"
