@@ -3,7 +3,7 @@
  *
  * Before the agent starts, the file TASK.watch gets the line "TIP AGENT". It stays until the target has
  * been looked at, so a kill only delays that. A commit that has come since TIP is the agent's if no lander
- * has brought it, and if it was made in this tree, or is a copy or a merge of such a commit.
+ * has brought it, and if it was made in this tree, or is a copy, a squash or a merge of such commits.
  */
 #include "trees/task_tree.h"
 
@@ -13,6 +13,7 @@
 #define GIT(t, ...) tree_git(&(t)->caller, (t)->trees->root, __VA_ARGS__, NULL)
 
 #define ARRIVAL_FORMAT "--format=%H %P%n" ST_GIT_IDENTITY_FORMAT "%n%s"
+#define RAW_CHANGE     "--raw", "--no-abbrev", "--no-renames", "--no-color"
 
 /* --- the target's tip ------------------------------------------------------------------------- */
 
@@ -112,8 +113,41 @@ static bool merges_one_of(const json_t *set, struct st_str parents)
     return false;
 }
 
+/* A squash keeps neither the author nor the time. Only its change tells: it is that of the tree's branch.
+ * False: Git has failed. */
+static bool find_squashes(struct own_tree *t, const struct tree_bypass *b,
+                          const struct tree_moves *moves, json_t *squashes)
+{
+    if (moves->count == 0 || !tree_move_makes_commit(&moves->list[0]))
+        return true;
+
+    /* That fails if the two have no commit in common. Then the branch has no change to compare. */
+    char range[2 * ST_OBJECT_ID_SIZE + 3];
+    (void)snprintf(range, sizeof range, "%s...%s", b->tip, moves->list[0].commit);
+    int status = GIT(t, "diff", RAW_CHANGE, range, "--");
+    if (status != 0 || t->caller.out.n == 0)
+        return status >= 0;
+
+    ST_AUTO(st_buf_release) struct st_buf change = {.alloc = st_alloc_libc()};
+    st_buf_printf(&change, "\n%s", t->caller.out.p);
+    out_need_memory(!change.failed);
+    if (GIT(t, "log", "--no-show-signature", "--no-merges", "--format=%x00%H", RAW_CHANGE,
+            "--ignore-missing", b->tip, "--not", b->since, "--") != 0)
+        return false;
+
+    /* Each commit has a NUL, a line with its hash, an empty line, and its change. */
+    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        struct st_str commit = st_take_until(&entry, '\n');
+        if (st_str_equal(entry, st_buf_str(&change)))
+            add_key(squashes, commit);
+    }
+    return true;
+}
+
 /* `log` has the oldest commit first, and the result the newest: a new array of "HASH SUBJECT". */
-static json_t *pick_own(struct st_str log, const struct tree_moves *moves, const json_t *landed)
+static json_t *pick_own(struct st_str log, const struct tree_moves *moves, const json_t *squashes,
+                        const json_t *landed)
 {
     json_auto_t *own = json_object();
     json_t *lines = json_array();
@@ -124,7 +158,7 @@ static json_t *pick_own(struct st_str log, const struct tree_moves *moves, const
         struct st_str subject = st_take_until(&log, '\n');
 
         bool is_own = tree_moves_made(moves, commit) || is_copy(moves, identity) ||
-                      merges_one_of(own, parents);
+                      has_key(squashes, commit) || merges_one_of(own, parents);
         if (!is_own || has_key(landed, commit))
             continue;
 
@@ -209,7 +243,8 @@ static bool find_landed(struct own_tree *t, const struct tree_bypass *b, const c
 static bool find_own(struct own_tree *t, struct tree_bypass *b)
 {
     ST_AUTO(tree_moves_release) struct tree_moves moves = {0};
-    if (!task_tree_read_moves(t, &moves) ||
+    json_auto_t *squashes = json_object();
+    if (!task_tree_read_moves(t, &moves) || !find_squashes(t, b, &moves, squashes) ||
         GIT(t, "log", "--no-show-signature", "--topo-order", "--reverse", "--ignore-missing",
             ARRIVAL_FORMAT, b->tip, "--not", b->since, "--") != 0)
         return false;
@@ -218,13 +253,13 @@ static bool find_own(struct own_tree *t, struct tree_bypass *b)
     json_auto_t *log = json_string_nocheck(t->caller.out.p);
     json_auto_t *landed = json_object();
     out_need_memory(log != NULL);
-    json_auto_t *suspects = pick_own(st_str_of(json_string_value(log)), &moves, landed);
+    json_auto_t *suspects = pick_own(st_str_of(json_string_value(log)), &moves, squashes, landed);
     if (json_array_size(suspects) == 0)
         return true;
     if (!find_landed(t, b, json_string_value(log), landed))
         return false;
 
-    b->commits = pick_own(st_str_of(json_string_value(log)), &moves, landed);
+    b->commits = pick_own(st_str_of(json_string_value(log)), &moves, squashes, landed);
     return true;
 }
 

@@ -99,6 +99,16 @@ has_no_case() {
     states_are 'done,done'
 }
 
+@test "a squash in the person's tree is noticed, and the person's commits are not named" {
+    agent "$COMMIT"'; touch two; git add -A; git commit -qm two; cd "$ROOT"
+        touch mine; git add mine; git commit -qm before
+        git merge -q --squash strata/task-1; git commit -qm squashed
+        echo more >mine; git commit -qam after'
+    night 1
+    the_case_is passes squashed
+    states_are 'done'
+}
+
 @test "a push to a remote's branch is noticed, also by its address, and checked in a prepared tree" {
     echo .env | tee .gitignore >.worktreeinclude
     touch .env && git add -A && git commit -qm ignore
