@@ -34,7 +34,7 @@ static int name_attribute(strata *s, const char *id, char attribute[ATTRIBUTE_SI
     struct st_task_now now;
     int code = st_task_now(s, id, &now);
     if (code == STRATA_OK)
-        snprintf(attribute, ATTRIBUTE_SIZE, BYPASS " %s", now.entity + 1);
+        snprintf(attribute, ATTRIBUTE_SIZE, BYPASS " %.*s", (int)ST_NUMBERED_SIZE, now.entity + 1);
     return code;
 }
 
