@@ -118,7 +118,10 @@ bool client_files_change(struct cli *c, const struct client_place *at,
 static bool lacks_entries(const char *path, const char *entries)
 {
     json_auto_t *ours = json_loads(entries, 0, NULL);
-    json_auto_t *settings = json_load_file(path, 0, NULL);
+    char *text = st_file_read(path, USER_FILE_SIZE_MAX, NULL);
+    json_auto_t *settings = text != NULL ? json_loads(text, 0, NULL) : NULL;
+    free(text);
+
     json_auto_t *completed = json_deep_copy(settings);
     return settings != NULL && add_entries(completed, ours) && !json_equal(settings, completed);
 }
