@@ -299,10 +299,12 @@ static enum st_code sum_up(const struct work_survey *s, struct st_git_work *out)
     for (size_t i = 0; i < s->count; i++) {
         const struct new_commit *c = &s->candidates[i];
         if (!c->is_left_out) {
+            bool is_merge = c->parents.n > c->id.n;
             out->count++;
             out->amends_former |= c->amends_former;
             out->has_root |= c->parents.n == 0;
-            out->has_merges |= c->parents.n > c->id.n;
+            out->has_merges |= is_merge;
+            out->plain_count += !is_merge;
         } else if (!c->is_covered && out->left_out_count < ST_GIT_LEFT_OUT_MAX) {
             memcpy(out->left_out[out->left_out_count++], id_of(c->id).text, ST_OBJECT_ID_SIZE);
         } else if (!c->is_covered) {

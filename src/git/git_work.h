@@ -35,7 +35,8 @@ struct st_git_work_query {
 };
 
 struct st_git_work {
-    size_t count; /* of the task's own commits */
+    size_t count;       /* of the task's own commits */
+    size_t plain_count; /* of those that are no merges */
     bool has_merges, has_root;
     /* One of them amends a commit that was taken off the target, so the two changes are mixed. */
     bool amends_former;

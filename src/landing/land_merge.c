@@ -222,6 +222,10 @@ static enum land_merged needless(struct land_merge *m, const char *result)
 /* Either the base has the same change from elsewhere, or the task's commits have none. */
 static enum land_merged why_unchanged(struct land_git *g, struct land_merge *m)
 {
+    /* What a merge of the target has brought is no change of the task's. */
+    if (m->work.plain_count == 0 && m->work.left_out_count > 0)
+        return LAND_MERGE_EMPTY;
+
     const char *start = m->work.left_out[0];
     if (m->work.left_out_count == 0) {
         if (land_git(g, g->root, "merge-base", m->base, m->commit, NULL) != 0)

@@ -54,6 +54,9 @@ static void name_kept(struct own_tree *tree)
             tree,
             host_format(tree->h, "task %s %s, but its work tree has more that has not landed: %s",
                         tree->task, state, tree->path.text));
+    else
+        host_note(tree->h, "task %s is not finished, so its work tree stays: %s", tree->task,
+                  tree->path.text);
     (void)task_tree_name_left_work(tree, "");
 }
 

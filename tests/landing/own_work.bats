@@ -177,6 +177,16 @@ goes_back_as_removed() {
     same "$(git show main:feature)" 2
 }
 
+@test "a merge of the target into commits that were taken off is no work" {
+    commit_key
+    git worktree add -q -b one "$TOP/one"
+    git reset -q --hard HEAD~ && touch newer && git add . && git commit -qm newer
+    strata add one && cd "$TOP/one"
+    strata claim 1 && git merge -q --no-edit main && strata 'done' 1
+    try 0 land --json
+    json '.data.events[-1].reason == "empty"'
+}
+
 @test "an agent's amend does not bring back the commit that was taken off" {
     commit_key
     git worktree add -q -b one "$TOP/one"

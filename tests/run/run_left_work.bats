@@ -48,6 +48,12 @@ is_named() { # is_named TEXT [TASK]
     same "$(grep -c 'has left' <<<"$stderr")$(task_trees)" 0
 }
 
+@test "the tree of an unfinished task is named when the run ends" {
+    script 'touch work; exit 1'
+    night 1 --limit 1
+    has "$stderr" "task 1 is not finished, so its work tree stays: $(git worktree list | awk 'END { print $1 }')"
+}
+
 @test "the kept tree of a failed or cancelled task is named once" {
     script 'touch work; exit 1'
     night 1 --attempts 1
