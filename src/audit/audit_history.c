@@ -26,8 +26,8 @@ static enum st_code no_memory(struct audit_history *h)
     return st_fail(h->git->fault, ST_NO_MEMORY, "out of memory");
 }
 
-/* The output lives as long as the history. */
-static enum st_code ask(struct audit_history *h, struct st_git_call call, struct st_str *answer)
+enum st_code audit_history_ask(struct audit_history *h, struct st_git_call call,
+                               struct st_str *answer)
 {
     ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
     call.out = &out;
@@ -93,7 +93,8 @@ static enum st_code read_graph(struct audit_history *h, struct st_str tips)
     const char *const args[] = {"rev-list",         "--topo-order", "--parents",
                                 "--ignore-missing", "--stdin",      NULL};
     struct st_str lines;
-    enum st_code code = ask(h, (struct st_git_call){.args = args, .input = tips}, &lines);
+    enum st_code code =
+        audit_history_ask(h, (struct st_git_call){.args = args, .input = tips}, &lines);
 
     while (lines.n > 0) {
         if (!st_grow(&h->commits, &h->cap, h->count + 2, sizeof *h->commits))
@@ -124,13 +125,13 @@ enum st_code audit_history_read(struct audit_history *h, const char *target, str
 {
     const char *const shallow[] = {"rev-parse", "--is-shallow-repository", NULL};
     struct st_str answer;
-    enum st_code code = ask(h, (struct st_git_call){.args = shallow}, &answer);
+    enum st_code code = audit_history_ask(h, (struct st_git_call){.args = shallow}, &answer);
     if (code != ST_OK)
         return code;
     h->is_shallow = st_take_text(&answer, "true");
 
     char ref[REF_SIZE];
-    char tip[ST_OBJECT_ID_SIZE];
+    char *tip = h->tip;
     h->is_remote = strchr(target, '/') != NULL && find_tip(h, "refs/remotes/", target, ref, tip);
     h->exists = h->is_remote || find_tip(h, "refs/heads/", target, ref, tip);
     if (!h->exists)
@@ -138,7 +139,7 @@ enum st_code audit_history_read(struct audit_history *h, const char *target, str
 
     const char *const reflog[] = {"rev-list", "--walk-reflogs", ref, "--", NULL};
     struct st_str earlier_tips;
-    code = ask(h, (struct st_git_call){.args = reflog}, &earlier_tips);
+    code = audit_history_ask(h, (struct st_git_call){.args = reflog}, &earlier_tips);
     if (code != ST_OK)
         return code;
 
@@ -230,7 +231,8 @@ static enum st_code read_messages(struct audit_history *h, struct st_str ids)
                                 "-z",  "--no-show-signature", "--format=%H%n%an%n%s%n%b",
                                 NULL};
     struct st_str rest;
-    enum st_code code = ask(h, (struct st_git_call){.args = args, .input = ids}, &rest);
+    enum st_code code =
+        audit_history_ask(h, (struct st_git_call){.args = args, .input = ids}, &rest);
 
     while (rest.n > 0) {
         struct st_str entry = st_take_until(&rest, '\0');
@@ -251,7 +253,7 @@ static enum st_code read_patches(struct audit_history *h, struct st_str ids, boo
     const char *const args[] = {inverse ? "-R" : NULL, NULL};
     struct st_git_call call = {.script = patch_ids, .name = "log", .args = args, .input = ids};
     struct st_str lines;
-    enum st_code code = ask(h, call, &lines);
+    enum st_code code = audit_history_ask(h, call, &lines);
 
     while (lines.n > 0) {
         struct st_str line = st_take_until(&lines, '\n');

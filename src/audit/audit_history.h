@@ -34,6 +34,7 @@ struct audit_commit {
 struct audit_history {
     struct st_git *git;
     bool exists, is_remote, is_shallow;
+    char tip[ST_OBJECT_ID_SIZE];
     struct audit_commit *commits; /* the first entry is unused */
     size_t count, cap;
 
@@ -49,6 +50,9 @@ enum st_code audit_history_read(struct audit_history *h, const char *target, str
 /* Reads the messages and the changes of the wanted commits. */
 enum st_code audit_history_describe(struct audit_history *h);
 void audit_history_release(struct audit_history *h);
+/* Runs Git. The answer lives as long as the history. */
+enum st_code audit_history_ask(struct audit_history *h, struct st_git_call call,
+                               struct st_str *answer);
 
 size_t audit_history_find(const struct audit_history *h, const char *id);
 size_t audit_history_first_parent(const struct audit_history *h, size_t commit);

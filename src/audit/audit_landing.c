@@ -6,7 +6,7 @@
  */
 #include "audit/audit_landing.h"
 
-#include "audit/audit_history.h"
+#include "audit/audit_undone.h"
 #include "markdown/text_scan.h"
 
 #include <stdlib.h>
@@ -352,13 +352,16 @@ enum st_code audit_landing_judge(struct audit_landing *a, struct st_git *git)
 
         struct audit_target t = {.audit = a, .name = name, .history = {.git = git}};
         code = read_history(&t);
-        if (code == ST_OK)
+        if (code == ST_OK) {
             judge_target(&t);
+            code = audit_undone_judge(a, &t.history, name);
+        }
         audit_history_release(&t.history);
     }
 
     a->failed |= !st_map_release(&judged);
-    add_limit(a, "Whether later edits, other than a revert, have undone a change.", "", "");
+    add_limit(a, "Whether later edits, other than a revert, have undone a part of a change.", "",
+              "");
     return code;
 }
 

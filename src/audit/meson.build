@@ -4,4 +4,5 @@ program_sources += files(
   'audit_history.c',
   'audit_json.c',
   'audit_landing.c',
+  'audit_undone.c',
 )

@@ -198,5 +198,17 @@ findings_are() { # findings_are "TASK KIND, ..."
     GIT_TRACE=$TOP/trace findings_are ''
     json ".data.counts.verified == $count and .data.other_commits == []"
     processes=$(grep -c 'built-in: git' "$TOP/trace")
-    [ "$processes" -le 10 ]
+    [ "$processes" -le 12 ]
+}
+
+@test "a task whose change an amended merge has dropped is not verified" {
+    git branch side
+    land one
+    land two three
+    git switch -q side && commit side && git merge -q --no-edit main
+    git rm -q one two && git commit -q --amend --no-edit
+    git switch -q main && git merge -q --ff-only side
+
+    findings_are ""
+    json '[.data.listed[] | [.seq, .kind]] == [[1, "unverified"]] and .data.counts.verified == 1'
 }
