@@ -9,7 +9,7 @@
 
 /* In how many of the target's last commits we look for trailers. */
 #define TRAILERS_SEARCHED "--max-count=2000"
-#define TRAILER_AS_NOTE   "--format=%(trailers:key=" ST_GIT_TRAILER ",valueonly,separator=%x0a) %H"
+#define TRAILER_AS_NOTE   ("--format=%(trailers:key=" ST_GIT_TRAILER ",valueonly,separator=%x0a) %H")
 /* Of a lander's notes: about 100,000 landings. Bytes. */
 #define NOTES_SIZE_MAX (16u * 1024 * 1024)
 
@@ -317,10 +317,27 @@ static enum st_code sum_up(const struct work_survey *s, struct st_git_work *out)
     return ST_OK;
 }
 
+static enum st_code survey(struct work_survey *s, struct st_git_work *out)
+{
+    enum st_code code = list_candidates(s);
+    if (code != ST_OK || s->count == 0)
+        return code;
+
+    code = leave_out_former(s);
+    if (code == ST_OK)
+        code = leave_out_landed(s);
+    if (code != ST_OK)
+        return code;
+
+    leave_out_ancestors(s);
+    leave_out_copies(s);
+    leave_out_ancestors(s);
+    return s->map.failed ? st_fail(s->git->fault, ST_NO_MEMORY, "out of memory") : sum_up(s, out);
+}
+
 enum st_code st_git_work_find(struct st_git *g, const struct st_git_work_query *query,
                               struct st_git_work *out)
 {
-    ST_AUTO(survey_release)
     struct work_survey s = {.git = g,
                             .query = query,
                             .listed = st_buf_new(),
@@ -328,18 +345,7 @@ enum st_code st_git_work_find(struct st_git *g, const struct st_git_work_query *
                             .notes = st_buf_new()};
     *out = (struct st_git_work){0};
 
-    enum st_code code = list_candidates(&s);
-    if (code != ST_OK || s.count == 0)
-        return code;
-
-    code = leave_out_former(&s);
-    if (code == ST_OK)
-        code = leave_out_landed(&s);
-    if (code != ST_OK)
-        return code;
-
-    leave_out_ancestors(&s);
-    leave_out_copies(&s);
-    leave_out_ancestors(&s);
-    return s.map.failed ? st_fail(g->fault, ST_NO_MEMORY, "out of memory") : sum_up(&s, out);
+    enum st_code code = survey(&s, out);
+    survey_release(&s);
+    return code;
 }

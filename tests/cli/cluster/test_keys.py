@@ -59,7 +59,9 @@ def saved_keys_get_no_calls(site: Site) -> None:
 
     desk.ask("cluster", "leave", "laptop", *PATIENT)
     before = len(calls.read_text().split())
-    later = wait_for("more calls", lambda: calls.read_text().split()[before + 3 :])
+    # Any one call may be the question about a recovery, which counts as nothing.
+    wait_for("more calls", lambda: calls.read_text().split()[before + 5 :])
+    later = calls.read_text().split()[before + 3 :]
     assert "request" not in later, "the saved keys still get requests"
 
 
