@@ -264,6 +264,11 @@ static void commit(struct concluding *c)
     c->answer = (struct verdict_event){
         .kind = is_committed ? VERDICT_COMMITTED : VERDICT_TREE_FAILED, .has_changes = changed};
     c->answer.has_bypassed = !changed && work_bypassed_commit(c->w, c->bypassed);
+
+    /* A person may have taken a part of that work off again. Only the tree's commit shows that. */
+    struct st_git_work work;
+    if (c->answer.has_bypassed && task_tree_find_work(&a->tree, &work) && work.left_out_count > 0)
+        c->bypassed[0] = '\0';
 }
 
 static void set_aside(struct concluding *c)

@@ -198,3 +198,12 @@ has_no_case() {
     done
     has_no_case
 }
+
+@test "a task is not done by the part of its bypass that a person has left on the target" {
+    leave_main
+    agent "echo 1 >first; git add -A; git commit -qm first; $PUSH
+        git update-ref refs/heads/main HEAD~"
+    night 1 --attempts 1
+    has "$output" "has been taken off"
+    same "$(strata show 1 --json | jq -r .data.state)" failed
+}
