@@ -75,4 +75,8 @@ enum st_hold st_hold_named(struct st_str word);
  * have the stage's word under this name (lib/tasks/task_read.c). */
 #define ST_STAGE_VALUE "(stage)"
 
+/* Why a caller of a server gets no task. A worker passes this reason on. */
+#define ST_TASKS_NEED_TREE                                                                         \
+    "tasks under a rule of landing are ready, but their work cannot be handed in through a server"
+
 #endif

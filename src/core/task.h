@@ -90,10 +90,6 @@ bool st_task_state_better(const struct st_item *a, const struct st_item *b);
 #define ST_PRIORITY_DEFAULT 2
 #define ST_CHANNEL_DEFAULT  "default"
 
-/* Why a caller of a server gets no task. A worker passes this reason on. */
-#define ST_TASKS_NEED_TREE                                                                         \
-    "tasks under a rule of landing are ready, but their work cannot be handed in through a server"
-
 /* The groups around a task that count. Plans are far flatter, and a cycle of parents ends here. */
 #define ST_GROUP_DEPTH_MAX 16
 

@@ -1,5 +1,5 @@
 /* worker_loop.c - a worker's loop. It takes tasks by itself, or when its leader says so. */
-#include "core/task.h"
+#include "core/stage.h"
 #include "host/retrying.h"
 #include "run/worker.h"
 #include "run/worker_directory.h"
