@@ -75,7 +75,7 @@ enum st_own_people {
     ST_PEOPLE_LIFT_RULES, /* those that change a person's pause, or lift the rule for reviews */
     ST_PEOPLE_CHANGE_QUESTIONS, /* those that change or remove a question while it is open */
     ST_PEOPLE_ANSWER_CASES,     /* all, since each fact is a person's answer */
-    ST_PEOPLE_ORDER_REDACTIONS, /* all */
+    ST_PEOPLE_ORDER_REDACTIONS, /* all but removals */
 };
 
 /* A redaction never changes the name of such an entity or of its attributes, which Strata acts on. */

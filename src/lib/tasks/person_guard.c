@@ -113,7 +113,8 @@ static const char *deed_of(struct guarded_read *g, const struct st_record *r,
     case ST_PEOPLE_ANSWER_CASES:
         return "answer a case";
     case ST_PEOPLE_ORDER_REDACTIONS:
-        return "change the orders to redact";
+        /* No command withdraws an order, so scripts do that by removing its fact. */
+        return op->kind != ST_OP_UNSET ? "give an order to redact" : NULL;
     }
     return NULL;
 }
