@@ -24,7 +24,9 @@ is_cold() {
         */src/actions/*.c | */src/audit/*.c | */src/cli/*.c | */src/formats/*.c | */src/mcp/*.c) return 0 ;;
         */src/serve/*.c | */src/sync/*.c | */src/lib/cluster/*.c | */src/lib/storage/*.c) return 0 ;;
         */src/machine/*.c | */src/remote/*.c | */src/clients/*.c | */src/host/*.c | */src/git/*.c) return 0 ;;
-        */src/trees/*.c | */src/landing/*.c | */src/run/*.c) return 0 ;;
+        */src/trees/*.c | */src/landing/*.c | */src/run/*.c | */src/cases/*.c | */src/output/*.c) return 0 ;;
+        */src/lib/imports/*.c | */src/lib/landing/*.c | */src/lib/recurring/*.c | */src/lib/files/*.c) return 0 ;;
+        */src/ledger/etcd_*.c | */src/markdown/task_*.c) return 0 ;;
         esac
     done
     return 1
