@@ -159,10 +159,17 @@ bool strata_person_asks(strata *s, bool asks)
     return before;
 }
 
+/* The guard tells only a set and an unset from all other writes. */
+static enum st_op_kind kind_for_guard(const strata_op *op)
+{
+    if (op->kind == STRATA_SET)
+        return ST_OP_SET;
+    return op->kind == STRATA_UNSET ? ST_OP_UNSET : ST_OP_ADD;
+}
+
 int strata_person_check(strata *s, const strata_op *op)
 {
-    /* The guard tells only a set from all other writes. */
-    struct st_op tried = {.kind = op->kind == STRATA_SET ? ST_OP_SET : ST_OP_UNSET,
+    struct st_op tried = {.kind = kind_for_guard(op),
                           .entity = st_str_of(op->entity),
                           .attribute = st_str_of(op->attribute),
                           .value = st_lib_text(op->value, op->value_size)};
