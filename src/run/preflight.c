@@ -79,11 +79,13 @@ int run_preflight(struct host *h, const struct work_settings *settings)
         strata_landing_rule_get(h->s, NULL, &rule) != STRATA_OK || !rule.lands || !rule.known)
         return 0;
 
+    /* The rule's texts are lent only until the next call of the library. */
+    const char *target = host_format(h, "%s", rule.target);
+
     /* For `run`, its trial does this, and for each rule. */
     if (!settings->is_run)
         name_borrowing(h, &trees, settings->setup);
 
-    const char *target = host_format(h, "%s", rule.target);
     struct own_tree t = {.s = h->s, .trees = &trees, .target = target};
 
     /* Without the target, each task would use up its attempts before any agent has started. */

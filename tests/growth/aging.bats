@@ -97,6 +97,8 @@ adopted() {
 @test "next does not read what the words of an unedited file mean" {
     command -v valgrind >/dev/null || skip "needs valgrind"
     [ -z "${STRATA_SANITIZE:-}" ] || skip "valgrind cannot run a sanitized program"
+    linking=$(strata --version --json | jq -r .data.linking)
+    [ "$linking" != static ] || skip "the static program has no names of functions"
     adopted w "mend the long part of the parser that reads the head of a file, number"
 
     valgrind --tool=callgrind --callgrind-out-file=unedited --log-file=log "$STRATA" -C w next
