@@ -246,6 +246,11 @@ static enum likeness likeness_to_former(struct work_survey *s, const struct new_
 
     const char *line = s->former.p + place - 1;
     struct st_str former = {line, strcspn(line, " ")};
+
+    /* A script makes several commits in a second, and none is a copy of its own ancestor. */
+    if (st_git_history_has(s->git, id_of(c->id).text, id_of(former).text) == 1)
+        return IS_UNLIKE;
+
     ST_AUTO(st_buf_release) struct st_buf copied = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf original = st_buf_new();
     if (!list_paths(s, c->id, &copied) || !list_paths(s, former, &original))

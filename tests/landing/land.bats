@@ -88,6 +88,7 @@ teardown() {
 }
 
 @test "an agent goes on in its branch after a squash, and a revert stays" {
+    export GIT_AUTHOR_DATE=2026-01-01T00:00Z # so both commits have one author, time and subject
     land_on main --method squash
     hand_in one 'echo first >one && touch regretted'
     try 0 land
