@@ -79,7 +79,10 @@ int task_case_describe(strata *s, struct found_case *c)
     (void)snprintf(attempts, sizeof attempts, "%" PRIu64, d.task.retries + 1);
     case_set(c, c->evidence, "task", out_json_task_details(&d));
     case_show(c, "agent", out_json_get(c->evidence, "agent"));
-    case_show(c, failed ? "reason" : "result", failed ? d.task.reason : d.task.result);
+    if (failed)
+        case_show(c, "reason", d.task.reason);
+    else
+        case_show(c, "result", d.task.result);
     case_show(c, "attempts", d.task.retries > 0 ? attempts : "");
     case_show(c, "checkpoint", failed ? d.task.checkpoint : "");
     case_show(c, "commit", d.commit);

@@ -14,10 +14,14 @@ static const char *check_trust(const struct client_place *at, const struct clien
 {
     (void)part;
     char *text = st_file_read(client_expand(at, "<claude>/.claude.json"), SIZE_MAX, NULL);
-    char *dir = client_format(at, "%s/", at->tree), *slash;
+    char *dir = client_format(at, "%s/", at->tree);
     json_t *settings = json_loads(text, JSON_ALLOW_NUL, NULL);
     int trusted = 0;
-    while (!trusted && (slash = strrchr(dir, '/')) != NULL) {
+    while (!trusted) {
+        char *slash = strrchr(dir, '/');
+        if (slash == NULL)
+            break;
+
         *slash = '\0';
         (void)json_unpack(settings, "{s:{s:{s:b}}}", "projects", dir, "hasTrustDialogAccepted",
                           &trusted);
