@@ -3,6 +3,9 @@
 
 bats_require_minimum_version 1.5.0
 
+# `script` gives its line to $SHELL, or to sh if that is not set. The tests quote such lines for bash.
+export SHELL=$BASH
+
 # jq 1.6 takes 40 ms to start, ten times as long as a command of Strata. So we take a newer one if we can get it.
 # Bats loads this file once before a file's tests, and they inherit what it exports.
 choose_jq() {
