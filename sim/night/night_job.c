@@ -173,7 +173,7 @@ static void agent_hits_limit(struct night *n, unsigned job)
 {
     end_command(n, job,
                 (struct verdict_command){.status = 1,
-                                         .client_is_limited = true,
+                                         .cause = CAUSE_USAGE_LIMIT,
                                          .limit_ends_ms = n->now_ms + NAMED_LIMIT_MS});
 }
 

@@ -20,11 +20,14 @@ struct job_order {
 };
 
 #define JOB_REASON_SIZE 400
+#define JOB_WORDS_SIZE  240
 
 struct job_report {
     struct job_outcome outcome;
     char task[STRATA_TASK_SIZE];
     char reason[JOB_REASON_SIZE]; /* of JOB_FAILED and JOB_NOT_NOW */
+    /* Of JOB_NOT_NOW: what the client itself said of the cause, on one line; may be "". */
+    char client_words[JOB_WORDS_SIZE];
     uint64_t amount;
     int status; /* not 0: the job has said why it cannot go on, and exits with this */
 };

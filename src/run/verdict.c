@@ -79,12 +79,16 @@ static bool is_dismissed(const struct verdict_turn *t)
 
 bool verdict_is_not_now(const struct verdict_command *command)
 {
-    return command->status == VERDICT_STATUS_NOT_NOW || command->client_is_limited;
+    return command->status == VERDICT_STATUS_NOT_NOW || command->cause != CAUSE_NONE;
 }
 
 static enum verdict_reason not_now_reason(const struct verdict *v)
 {
-    return v->command.client_is_limited ? REASON_USAGE_LIMIT : REASON_NOT_NOW;
+    static const enum verdict_reason reasons[] = {
+        [CAUSE_NONE] = REASON_NOT_NOW,    [CAUSE_USAGE_LIMIT] = REASON_USAGE_LIMIT,
+        [CAUSE_SERVICE] = REASON_SERVICE, [CAUSE_LOGIN] = REASON_LOGIN,
+        [CAUSE_CREDIT] = REASON_CREDIT,   [CAUSE_DISK] = REASON_DISK};
+    return reasons[v->command.cause];
 }
 
 /* --- ending the task -------------------------------------------------------------------------- */
@@ -246,6 +250,7 @@ static bool is_excused(struct verdict_turn *t, bool failed)
         give_back(t, REASON_RECOVERY, JOB_CALLED_OFF);
     } else if (verdict_is_not_now(&v->command) && v->attempt.knows_not_now) {
         v->outcome.until_ms = v->command.limit_ends_ms;
+        v->outcome.cause = v->command.cause;
         give_back(t, not_now_reason(v), JOB_NOT_NOW);
     }
     return v->phase == VERDICT_IS_OVER;

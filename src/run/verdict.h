@@ -31,11 +31,22 @@ enum job_news {
     JOB_CALLED_OFF, /* the task was cancelled, lost or given back, which says nothing of the agent */
 };
 
+/* What has ended an attempt, if it is not the task's own fault. */
+enum job_cause {
+    CAUSE_NONE,
+    CAUSE_USAGE_LIMIT,
+    CAUSE_SERVICE, /* it is overloaded, answers 5xx, or cannot be reached */
+    CAUSE_LOGIN,   /* it was refused */
+    CAUSE_CREDIT,  /* it is spent */
+    CAUSE_DISK,    /* it is full */
+};
+
 struct job_outcome {
     uint64_t until_ms; /* of JOB_NOT_NOW, on the wall clock; 0: no time was named */
     enum job_news news;
-    bool lost_claim; /* during the attempt, as when the agent has released the task */
-    bool was_quick;  /* it failed by itself, before it could have done much */
+    enum job_cause cause; /* of JOB_NOT_NOW; CAUSE_NONE: the command has only exited with 75 */
+    bool lost_claim;      /* during the attempt, as when the agent has released the task */
+    bool was_quick;       /* it failed by itself, before it could have done much */
 };
 
 /* --- events ----------------------------------------------------------------------------------- */
@@ -66,10 +77,11 @@ enum verdict_answer {
 
 struct verdict_command {
     uint64_t limit_ends_ms; /* as the client named it, on the wall clock; 0: it did not */
+    enum job_cause cause;   /* why it has failed; CAUSE_NONE: it has not, or by its own fault */
     int status, signal;
     bool could_not_start, timed_out;
     /* What the client has printed. */
-    bool client_failed, client_said_why, client_is_limited;
+    bool client_failed, client_said_why;
 };
 
 enum verdict_event_kind {
@@ -120,8 +132,12 @@ enum verdict_reason {
     REASON_COULD_NOT_START,
     REASON_DISMISSED,
     REASON_RECOVERY,
-    REASON_USAGE_LIMIT,
     REASON_NOT_NOW,
+    REASON_USAGE_LIMIT,
+    REASON_SERVICE,
+    REASON_LOGIN,
+    REASON_CREDIT,
+    REASON_DISK,
 };
 
 enum verdict_scene {

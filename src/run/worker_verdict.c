@@ -52,6 +52,10 @@ static const char *const fixed_reasons[] = {
     [REASON_RECOVERY] = (HOST_RECOVERY_PAUSE),
     [REASON_USAGE_LIMIT] = "the client has reached a usage limit",
     [REASON_NOT_NOW] = "the command said \"not now\"",
+    [REASON_SERVICE] = "the model's service is overloaded, or out of reach",
+    [REASON_LOGIN] = "the client's login was refused",
+    [REASON_CREDIT] = "the client's credit is spent",
+    [REASON_DISK] = "the disk is full",
 };
 
 /* Later calls overwrite the errors that a reason quotes. So it is worded once, when it first comes. */
@@ -293,6 +297,15 @@ static void store_checkpoint(struct worker *w)
         continue;
 }
 
+static void fill_report(const struct concluding *c)
+{
+    struct work_attempt *a = &c->w->attempt;
+    a->report.outcome = c->verdict.outcome;
+    out_clean(c->reason, a->report.reason, sizeof a->report.reason);
+    if (a->report.outcome.news == JOB_NOT_NOW)
+        out_clean(a->result.error, a->report.client_words, sizeof a->report.client_words);
+}
+
 static void obey(struct concluding *c, const struct verdict_order *order)
 {
     struct worker *w = c->w;
@@ -334,8 +347,7 @@ static void obey(struct concluding *c, const struct verdict_order *order)
         fail(c);
         break;
     case VERDICT_END:
-        w->attempt.report.outcome = c->verdict.outcome;
-        out_clean(c->reason, w->attempt.report.reason, sizeof w->attempt.report.reason);
+        fill_report(c);
         break;
     }
 }
@@ -388,7 +400,7 @@ static struct verdict_command command_of(const struct work_attempt *a)
                                     .timed_out = a->child.timed_out,
                                     .client_failed = a->result.failed,
                                     .client_said_why = a->result.error[0] != '\0',
-                                    .client_is_limited = a->result.limited,
+                                    .cause = a->result.limited ? CAUSE_USAGE_LIMIT : CAUSE_NONE,
                                     .limit_ends_ms = a->result.limit_ends_ms};
 }
 

@@ -170,7 +170,7 @@ static void a_usage_limit_uses_no_attempt_if_the_worker_knows_of_such(void **sta
     (void)state;
     begin(of_run);
     STEP("checkpoint, standing?", VERDICT_COMMAND_ENDED,
-         .command = {.status = 1, .client_is_limited = true, .limit_ends_ms = 5000});
+         .command = {.status = 1, .cause = CAUSE_USAGE_LIMIT, .limit_ends_ms = 5000});
     STEP("give back, end", VERDICT_STANDING);
     assert_int_equal(v.outcome.news, JOB_NOT_NOW);
     assert_int_equal(v.outcome.until_ms, 5000);
@@ -247,7 +247,7 @@ static void a_bypass_opens_its_case_however_the_command_has_ended(void **state)
     ends_while_watched(of_run, (struct verdict_command){.signal = 15}, WORK_CALLED_OFF);
     STEP("case, end", VERDICT_TARGET_SEEN, .has_bypassed = true, .stop = WORK_CALLED_OFF);
 
-    ends_while_watched(of_run, (struct verdict_command){.client_is_limited = true},
+    ends_while_watched(of_run, (struct verdict_command){.cause = CAUSE_USAGE_LIMIT},
                        WORK_NOT_STOPPED);
     STEP("case, checkpoint, standing?", VERDICT_TARGET_SEEN, .has_bypassed = true);
     STEP("give back, end", VERDICT_STANDING);
