@@ -103,6 +103,16 @@ static void add_options(struct headless_words *argv, const struct headless_reque
                             (struct permission_form){"--allowedTools=Bash(", ":*)", ")"});
 }
 
+/* The person's settings may allow any tool. So it gets no tool that writes, and no MCP server. */
+static void add_reading_options(struct headless_words *argv, const struct headless_request *request)
+{
+    headless_add(argv, "-p");
+    headless_add_default(argv, request, "--output-format", "stream-json");
+    headless_add_default(argv, request, "--verbose", NULL);
+    headless_add(argv, "--tools=Read,Grep,Glob");
+    headless_add(argv, "--strict-mcp-config");
+}
+
 /* --- events: `--output-format stream-json` or `json` ------------------------------------------ */
 
 static void read_limit(struct headless_result *r, const json_t *event)
@@ -194,6 +204,7 @@ const struct client client_claude = {
         .read_transcript = read_transcript,
     },
     .add_options = add_options,
+    .add_reading_options = add_reading_options,
     .events = events,
     .costs = costs,
     .read_totals = read_totals,

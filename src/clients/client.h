@@ -55,6 +55,10 @@ struct client {
     /* Adds what stands between the program NAME and the person's arguments. NULL: `run` does not
      * start this client. */
     void (*add_options)(struct headless_words *argv, const struct headless_request *request);
+    /* The same for a request that only reads. NULL: no option keeps this client from writing, so
+     * `plan` does not start it. */
+    void (*add_reading_options)(struct headless_words *argv,
+                                const struct headless_request *request);
     const struct headless_event *events;
     const struct cost_source *costs;
     /* For a client that reports running totals. It sees each event, and may correct its costs. It

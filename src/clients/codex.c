@@ -247,6 +247,19 @@ static void add_options(struct headless_words *argv, const struct headless_reque
     headless_add(argv, request->state_dir);
 }
 
+/* A command that the person's rules allow runs outside the sandbox, and so does Strata's server.
+ * Codex refuses a server without a command, even one that is switched off. */
+static void add_reading_options(struct headless_words *argv, const struct headless_request *request)
+{
+    headless_add(argv, "exec");
+    headless_add_default(argv, request, "--json", NULL);
+    headless_add_default(argv, request, "--skip-git-repo-check", NULL);
+    headless_add_default(argv, request, "--ignore-rules", NULL);
+    headless_add(argv, "--sandbox=read-only");
+    headless_add(argv, "--config=mcp_servers.strata.command=\"strata\"");
+    headless_add(argv, "--config=mcp_servers.strata.enabled=false");
+}
+
 /* --- events: `exec --json` -------------------------------------------------------------------- */
 
 /* Codex has no code for an error. But it writes the beginning of this message itself. */
@@ -329,6 +342,7 @@ const struct client client_codex = {
         .wake_command = wake_command,
     },
     .add_options = add_options,
+    .add_reading_options = add_reading_options,
     .events = events,
     .costs = costs,
     .read_totals = read_totals,

@@ -56,6 +56,13 @@ static void add_options(struct headless_words *argv, const struct headless_reque
     headless_allow_git(argv, request, (struct permission_form){"--allow-tool=shell(", ":*)", ")"});
 }
 
+static void add_reading_options(struct headless_words *argv, const struct headless_request *request)
+{
+    headless_add_default(argv, request, "--output-format", "json");
+    headless_add_default(argv, request, "--no-ask-user", NULL);
+    headless_add(argv, "--available-tools=view,grep,glob");
+}
+
 /* --- events: `--output-format json` ----------------------------------------------------------- */
 
 static void read_message(struct headless_result *r, const json_t *event)
@@ -119,6 +126,7 @@ const struct client client_copilot = {
         .outcome_of = outcome_of,
     },
     .add_options = add_options,
+    .add_reading_options = add_reading_options,
     .events = events,
     .costs = costs,
 };

@@ -147,7 +147,10 @@ struct headless_command headless_command_make(const struct headless_request *req
     struct headless_words argv = {0};
     if (request->client != NULL) {
         headless_add(&argv, request->client->name);
-        request->client->add_options(&argv, request);
+        if (request->only_reads)
+            request->client->add_reading_options(&argv, request);
+        else
+            request->client->add_options(&argv, request);
     }
     for (const char *const *at = request->arguments; *at != NULL; at++)
         headless_add(&argv, *at);

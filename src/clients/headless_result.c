@@ -18,7 +18,7 @@ bool headless_is_too_many_requests(const json_t *object, const char *key)
 void headless_result_extend_answer(struct headless_result *r, const json_t *text)
 {
     /* One byte more than a result holds, so that the library says that it has cut it. */
-    size_t room = STRATA_VALUE_SIZE_MAX + 1 - r->answer.n;
+    size_t room = r->answer_size_max + 1 - r->answer.n;
     size_t size = json_string_length(text);
     st_buf_add(&r->answer, json_string_value(text), size < room ? size : room);
     r->has_answer = true;
@@ -73,7 +73,8 @@ static void read_event(void *arg, json_t *event)
 
 void headless_result_begin(struct headless_result *r)
 {
-    *r = (struct headless_result){.answer = {.alloc = st_alloc_libc()}};
+    *r = (struct headless_result){.answer = {.alloc = st_alloc_libc()},
+                                  .answer_size_max = STRATA_VALUE_SIZE_MAX};
     json_events_begin(&r->events);
 }
 

@@ -13,6 +13,7 @@ struct headless_result {
     char error[HEADLESS_ERROR_SIZE]; /* why, on one line; may be "" */
     bool limited;                    /* it has failed at a usage limit */
     uint64_t limit_ends_ms; /* on the wall clock; 0: it named no time, or one in the past */
+    size_t answer_size_max; /* of a longer answer, one byte more is kept; the caller may raise it */
     /* for a client's row */
     uint64_t now_ms;
     int limit_exit_status; /* after a failure, this one means a limit too; 0: none does */
