@@ -19,6 +19,9 @@
 #define STRATA_LANDING_AS_ONE "as_one"
 /* Unless a rule says otherwise, a check is stopped after this time. */
 #define STRATA_CHECK_TIMEOUT_MS (30u * 60 * 1000)
+/* A check that needs more repeats proves nothing, and each further job needs a work tree. Since 0.6.0. */
+#define STRATA_CHECK_RETRIES_MAX 10
+#define STRATA_CHECK_JOBS_MAX    32
 
 /* --- rules ------------------------------------------------------------------------------------ */
 
@@ -33,6 +36,7 @@ typedef struct strata_landing_change {
     uint64_t check_timeout_ms;  /* 0 keeps it; STRATA_RULE_REMOVE */
     /* Since 0.6.0; see strata_landing_settings. */
     const char *setup, *setup_when, *folder, *message;
+    uint64_t check_retries, check_jobs; /* 0 keeps it; STRATA_RULE_REMOVE */
 } strata_landing_change;
 
 /* The caller must have made sure that a person asks for this. All texts but the method go to the
@@ -65,6 +69,8 @@ typedef struct strata_landing_settings {
     const char *setup_when; /* Git's pathspecs, one on each line: only their changes repeat it */
     const char *folder;     /* below the top of a work tree; commands start there */
     const char *message;    /* a template for the messages of commits */
+    uint64_t check_retries; /* how often a failed check is repeated */
+    uint64_t check_jobs;    /* how many checks may run at once; 0: not set, so one */
 } strata_landing_settings;
 
 /* As strata_landing_rule_get() and strata_landing_rule_each(). Since 0.6.0. */

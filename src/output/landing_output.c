@@ -29,12 +29,19 @@ static json_t *with_text(json_t *object, const char *key, const char *text)
     return text[0] != '\0' ? out_json_set(object, key, text_or_null(text)) : object;
 }
 
+static json_t *with_count(json_t *object, const char *key, uint64_t count)
+{
+    return count != 0 ? out_json_set(object, key, json_integer((json_int_t)count)) : object;
+}
+
 json_t *out_json_landing_settings(const strata_landing_settings *settings)
 {
     json_t *rule = out_json_landing_rule(&settings->rule);
     rule = with_text(rule, "setup", settings->setup);
     rule = with_text(rule, "folder", settings->folder);
     rule = with_text(rule, "message", settings->message);
+    rule = with_count(rule, "check_retries", settings->check_retries);
+    rule = with_count(rule, "check_jobs", settings->check_jobs);
     if (settings->setup_when[0] == '\0')
         return rule;
 
@@ -76,10 +83,22 @@ static bool lacks_other_part(const json_t *rule)
     return !is_true(rule, "known") && !lacks_target && !lacks_check;
 }
 
+/* "" if the rule lacks it. */
+static struct say_words count_part(const json_t *rule, const char *key)
+{
+    struct say_words words = {""};
+    json_int_t count = json_integer_value(json_object_get(rule, key));
+    if (count != 0)
+        (void)snprintf(words.text, sizeof words.text, "%" JSON_INTEGER_FORMAT, count);
+    return words;
+}
+
 void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
 {
     uint64_t ms = (uint64_t)json_integer_value(json_object_get(rule, "check_timeout_ms"));
     struct say_words timeout = say_span(ms);
+    struct say_words retries = count_part(rule, "check_retries");
+    struct say_words jobs = count_part(rule, "check_jobs");
     const struct {
         const char *name, *text;
     } parts[] = {
@@ -89,6 +108,8 @@ void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
         {"set-up", out_json_get(rule, "setup")},
         {"check", local_part(rule, "check", "checks")},
         {"check timeout", ms != 0 ? timeout.text : ""},
+        {"check retries", retries.text},
+        {"check jobs", jobs.text},
         {"message", out_json_get(rule, "message")},
     };
 

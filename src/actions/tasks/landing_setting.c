@@ -27,6 +27,20 @@ const struct param param_check_timeout = {
     .help = "a check is stopped after this time; default: 30m",
     .type = PARAM_DURATION,
 };
+const struct param param_check_retries = {
+    .name = "check_retries",
+    .option = "--check-retries",
+    .placeholder = "N",
+    .help = "repeat a failed check up to N times; the report names a pass on a repeat as flaky",
+    .type = PARAM_NUMBER,
+};
+const struct param param_check_jobs = {
+    .name = "check_jobs",
+    .option = "--check-jobs",
+    .placeholder = "N",
+    .help = "run up to N checks at once, for the next results in the queue; default: 1",
+    .type = PARAM_NUMBER,
+};
 const struct param param_method = {
     .name = "method",
     .option = "--method",
@@ -73,9 +87,17 @@ const struct param param_ruled_task = {
 
 bool landing_is_changed(const struct action_call *call)
 {
-    static const struct param *const parts[] = {
-        &param_target,     &param_check,  &param_check_timeout,  &param_method, &param_setup,
-        &param_setup_when, &param_folder, &param_commit_message, NULL};
+    static const struct param *const parts[] = {&param_target,
+                                                &param_check,
+                                                &param_check_timeout,
+                                                &param_method,
+                                                &param_setup,
+                                                &param_setup_when,
+                                                &param_folder,
+                                                &param_commit_message,
+                                                &param_check_retries,
+                                                &param_check_jobs,
+                                                NULL};
     for (const struct param *const *part = parts; *part != NULL; part++)
         if (action_given(call, *part))
             return true;
@@ -91,6 +113,12 @@ static const char *or_removal(const char *text)
 static const char *text_or_removal(const struct action_call *call, const struct param *param)
 {
     return or_removal(action_text(call, param));
+}
+
+static uint64_t number_or_removal(const struct action_call *call, const struct param *param)
+{
+    uint64_t number = action_number(call, param, 0);
+    return action_given(call, param) && number == 0 ? STRATA_RULE_REMOVE : number;
 }
 
 static bool names_something(const char *text)
@@ -195,14 +223,14 @@ int landing_change(struct action_call *call)
         .target = text_or_removal(call, &param_target),
         .check = text_or_removal(call, &param_check),
         .method = text_or_removal(call, &param_method),
-        .check_timeout_ms = action_number(call, &param_check_timeout, 0),
+        .check_timeout_ms = number_or_removal(call, &param_check_timeout),
         .setup = text_or_removal(call, &param_setup),
         .setup_when = setup_paths(call),
         .folder = text_or_removal(call, &param_folder),
         .message = text_or_removal(call, &param_commit_message),
+        .check_retries = number_or_removal(call, &param_check_retries),
+        .check_jobs = number_or_removal(call, &param_check_jobs),
     };
-    if (action_given(call, &param_check_timeout) && change.check_timeout_ms == 0)
-        change.check_timeout_ms = STRATA_RULE_REMOVE;
 
     int code = check_message(call, change.message);
     if (code == STRATA_OK)

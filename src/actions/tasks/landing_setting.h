@@ -4,8 +4,9 @@
 
 #include "actions/base/action.h"
 
-extern const struct param param_target, param_check, param_check_timeout, param_method, param_setup,
-    param_setup_when, param_folder, param_commit_message, param_ruled_task;
+extern const struct param param_target, param_check, param_check_timeout, param_check_retries,
+    param_check_jobs, param_method, param_setup, param_setup_when, param_folder,
+    param_commit_message, param_ruled_task;
 
 bool landing_is_changed(const struct action_call *call);
 /* The caller has made sure that a person asks. Returns a code. */

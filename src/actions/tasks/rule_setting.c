@@ -117,9 +117,10 @@ const struct action rule_actions[] = {
     {
         .name = "rules",
         .params = {&param_task_channel, &param_target, &param_check, &param_check_timeout,
-                   &param_method, &param_setup, &param_setup_when, &param_folder,
-                   &param_commit_message, &param_ruled_task, &param_once_tool, &param_tool_key_from,
-                   &param_tool_approval, &param_tool_window, &param_tool_report, &param_tool_lift},
+                   &param_check_retries, &param_check_jobs, &param_method, &param_setup,
+                   &param_setup_when, &param_folder, &param_commit_message, &param_ruled_task,
+                   &param_once_tool, &param_tool_key_from, &param_tool_approval, &param_tool_window,
+                   &param_tool_report, &param_tool_lift},
         .more_params = field_params_of_rules,
         .offered = TO_CLI,
         .who = WHO_DEPENDS,

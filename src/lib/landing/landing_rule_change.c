@@ -30,6 +30,21 @@ static bool is_given(const char *text)
     return text != NULL && text[0] != '\0';
 }
 
+static bool is_above(uint64_t number, uint64_t max)
+{
+    return number != STRATA_RULE_REMOVE && number > max;
+}
+
+static int check_counts(strata *s, const strata_landing_change *c)
+{
+    if (is_above(c->check_retries, STRATA_CHECK_RETRIES_MAX))
+        return st_lib_fail(s, ST_INVALID, "a check is repeated at most %d times",
+                           STRATA_CHECK_RETRIES_MAX);
+    if (is_above(c->check_jobs, STRATA_CHECK_JOBS_MAX))
+        return st_lib_fail(s, ST_INVALID, "at most %d checks run at once", STRATA_CHECK_JOBS_MAX);
+    return STRATA_OK;
+}
+
 static int check_change(strata *s, const strata_landing_change *c)
 {
     if (c->channel != NULL && c->task != NULL)
@@ -144,23 +159,39 @@ static void warn_of_old_copies(strata *s)
     st_lib_end(s);
 }
 
+#define NUMBER_SIZE 24
+
+/* A number of a change, in the form of its texts: NULL keeps the part, and "" removes it. */
+static const char *number_as_text(uint64_t number, char text[NUMBER_SIZE])
+{
+    if (number == 0)
+        return NULL;
+    if (number == STRATA_RULE_REMOVE)
+        return "";
+
+    snprintf(text, NUMBER_SIZE, "%" PRIu64, number);
+    return text;
+}
+
 int strata_landing_rule_set(strata *s, const strata_landing_change *change)
 {
-    char timeout[24] = "";
-    if (change->check_timeout_ms != STRATA_RULE_REMOVE)
-        snprintf(timeout, sizeof timeout, "%" PRIu64, change->check_timeout_ms);
+    char timeout[NUMBER_SIZE], retries[NUMBER_SIZE], jobs[NUMBER_SIZE];
     const char *texts[ST_LAND_PARTS] = {change->target, change->check, change->method,
-                                        change->check_timeout_ms != 0 ? timeout : NULL};
-    if (ST_HAS(change, message)) {
+                                        number_as_text(change->check_timeout_ms, timeout)};
+    if (ST_HAS(change, check_jobs)) {
         texts[ST_LAND_SETUP] = change->setup;
         texts[ST_LAND_SETUP_WHEN] = change->setup_when;
         texts[ST_LAND_FOLDER] = change->folder;
         texts[ST_LAND_MESSAGE] = change->message;
+        texts[ST_LAND_RETRIES] = number_as_text(change->check_retries, retries);
+        texts[ST_LAND_JOBS] = number_as_text(change->check_jobs, jobs);
     }
 
     char scope[ST_SCOPE_SIZE] = "";
     struct st_landing_rule before = {0};
     int code = check_change(s, change);
+    if (code == STRATA_OK && ST_HAS(change, check_jobs))
+        code = check_counts(s, change);
     if (code == STRATA_OK)
         code = check_tree_parts(s, texts);
     if (code == STRATA_OK)

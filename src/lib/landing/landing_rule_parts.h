@@ -2,7 +2,7 @@
  * landing_rule_parts.h - how the parts of a rule are stored; for the files that read and change them.
  *
  * An attribute of ST_LANDING_ENTITY is the name of a part, a space and a scope: "check channel docs".
- * Except for the method and the time limit, its value is only "yes" or "no". An agent may be able to
+ * Except for the method and the numbers, its value is only "yes" or "no". An agent may be able to
  * write to the state directory, so the texts are files in the user's own directory, one for each
  * attribute.
  */
@@ -22,6 +22,8 @@ void st_landing_attribute(enum st_landing_part part, const char *scope,
 const char *st_landing_method_named(const char *name);
 /* Within a read: fills the parts that this scope sets, unless a nearer one has. */
 enum st_code st_landing_scope_read(strata *s, const char *scope, struct st_landing_rule *rule);
+/* Within a read: the parts that this scope sets itself. An exemption reads "none". */
+enum st_code st_landing_scope_lend(strata *s, const char *scope, strata_landing_settings *out);
 
 /* Whether the text of this part is a file of this machine. */
 bool st_landing_is_local(enum st_landing_part part);

@@ -11,7 +11,8 @@
 #include <stdlib.h>
 
 const char *const st_landing_part_names[ST_LAND_PARTS] = {
-    "target", "check", "method", "timeout_ms", "setup", "setup_when", "folder", "message"};
+    "target",     "check",  "method",  "timeout_ms",    "setup",
+    "setup_when", "folder", "message", "check_retries", "check_jobs"};
 static const char *const methods[] = {"rebase", "merge", "squash"};
 
 void st_landing_attribute(enum st_landing_part part, const char *scope,
@@ -23,7 +24,8 @@ void st_landing_attribute(enum st_landing_part part, const char *scope,
 
 bool st_landing_is_local(enum st_landing_part part)
 {
-    return part != ST_LAND_METHOD && part != ST_LAND_TIMEOUT;
+    bool is_number = part == ST_LAND_TIMEOUT || part == ST_LAND_RETRIES || part == ST_LAND_JOBS;
+    return !is_number && part != ST_LAND_METHOD;
 }
 
 const char *st_landing_method_named(const char *name)
@@ -332,6 +334,14 @@ static const char *local_text(strata *s, const struct st_landing_rule *rule,
     return kept;
 }
 
+/* The log may come from anywhere, so the bound applies here too. */
+static uint64_t count_in(const struct st_landing_rule *rule, enum st_landing_part part,
+                         uint64_t max)
+{
+    uint64_t count = st_task_number_in(st_str_of(rule->parts[part].value));
+    return count < max ? count : max;
+}
+
 /* Without the defaults. `exempt` stands for a part that the rule exempts from. */
 static enum st_code lend_as_set(strata *s, const struct st_landing_rule *rule, const char *exempt,
                                 strata_landing_settings *out)
@@ -365,8 +375,18 @@ static enum st_code lend_as_set(strata *s, const struct st_landing_rule *rule, c
         .setup_when = texts[ST_LAND_SETUP_WHEN],
         .folder = texts[ST_LAND_FOLDER],
         .message = texts[ST_LAND_MESSAGE],
+        .check_retries = count_in(rule, ST_LAND_RETRIES, STRATA_CHECK_RETRIES_MAX),
+        .check_jobs = count_in(rule, ST_LAND_JOBS, STRATA_CHECK_JOBS_MAX),
     };
     return ST_OK;
+}
+
+enum st_code st_landing_scope_lend(strata *s, const char *scope, strata_landing_settings *out)
+{
+    struct st_landing_rule rule = {0};
+    enum st_code code = st_landing_scope_read(s, scope, &rule);
+    conclude(&rule);
+    return code == ST_OK ? lend_as_set(s, &rule, "none", out) : code;
 }
 
 static enum st_code lend_with_defaults(strata *s, const struct st_landing_rule *rule,
@@ -399,7 +419,7 @@ enum st_code st_landing_rule_lend(strata *s, const struct st_landing_rule *rule,
 
 int strata_landing_settings_get(strata *s, const char *id, strata_landing_settings *out)
 {
-    if (!ST_HAS(out, message))
+    if (!ST_HAS(out, check_jobs))
         return st_lib_fail(s, ST_USAGE, "the size of strata_landing_settings is not set");
 
     char entity[ST_NUMBERED_SIZE + 1];
@@ -426,97 +446,4 @@ int strata_landing_rule_get(strata *s, const char *id, strata_landing_rule *out)
     if (code == STRATA_OK)
         *out = settings.rule;
     return code;
-}
-
-/* --- listing ---------------------------------------------------------------------------------- */
-
-struct scope_list {
-    strata *s;
-    const char **scopes; /* in the arena; once for each part that the scope sets */
-    size_t count, cap;
-};
-
-static enum st_code list_scope(void *arg, const struct st_attribute *a)
-{
-    struct scope_list *list = arg;
-    struct st_str scope = a->attribute;
-    struct st_str name = st_take_until(&scope, ' ');
-
-    bool is_part = false;
-    for (enum st_landing_part part = 0; part < ST_LAND_PARTS; part++)
-        is_part = is_part || st_str_equal(name, st_str_of(st_landing_part_names[part]));
-    if (!is_part || !a->present)
-        return ST_OK;
-
-    const char *kept = st_arena_text(&list->s->arena, scope);
-    if (kept == NULL || !st_grow(&list->scopes, &list->cap, list->count + 1, sizeof kept))
-        return ST_NO_MEMORY;
-    list->scopes[list->count++] = kept;
-    return ST_OK;
-}
-
-static int compare_scopes(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
-static enum st_code own_rule(strata *s, const char *scope, strata_landing_settings *out)
-{
-    struct st_landing_rule rule = {0};
-    enum st_code code = st_landing_scope_read(s, scope, &rule);
-    conclude(&rule);
-    return code == ST_OK ? lend_as_set(s, &rule, "none", out) : code;
-}
-
-int strata_landing_settings_each(strata *s,
-                                 int (*visit)(void *arg, const char *channel, const char *task,
-                                              const strata_landing_settings *settings),
-                                 void *arg)
-{
-    int result = st_lib_begin(s);
-    if (result != STRATA_OK)
-        return result;
-
-    struct scope_list list = {.s = s};
-    enum st_code code = st_attribute_each(st_index_kv(s->index), ST_STR(ST_LANDING_ENTITY),
-                                          ST_STR(""), ST_STR(""), &s->read, list_scope, &list);
-    if (list.count > 0)
-        qsort(list.scopes, list.count, sizeof *list.scopes, compare_scopes);
-
-    for (size_t i = 0; i < list.count && code == ST_OK && result == 0; i++) {
-        const char *scope = list.scopes[i];
-        if (i > 0 && strcmp(scope, list.scopes[i - 1]) == 0)
-            continue;
-
-        strata_landing_settings rule;
-        struct st_str channel = st_str_of(scope);
-        const char *of_channel = st_take_text(&channel, ST_CHANNEL_SCOPE) ? channel.p : "";
-        const char *of_task = scope[0] == '#' ? scope + 1 : "";
-        code = own_rule(s, scope, &rule);
-        if (code == ST_OK)
-            result = visit(arg, of_channel, of_task, &rule);
-    }
-
-    free(list.scopes);
-    return st_lib_end_visit(s, code, result);
-}
-
-struct rule_visitor {
-    int (*visit)(void *arg, const char *channel, const char *task, const strata_landing_rule *r);
-    void *arg;
-};
-
-static int visit_rule(void *arg, const char *channel, const char *task,
-                      const strata_landing_settings *settings)
-{
-    const struct rule_visitor *visitor = arg;
-    return visitor->visit(visitor->arg, channel, task, &settings->rule);
-}
-
-int strata_landing_rule_each(strata *s,
-                             int (*visit)(void *arg, const char *channel, const char *task,
-                                          const strata_landing_rule *r),
-                             void *arg)
-{
-    return strata_landing_settings_each(s, visit_rule, &(struct rule_visitor){visit, arg});
 }

@@ -44,6 +44,8 @@ enum st_landing_part {
     ST_LAND_SETUP_WHEN,
     ST_LAND_FOLDER,
     ST_LAND_MESSAGE,
+    ST_LAND_RETRIES,
+    ST_LAND_JOBS,
     ST_LAND_PARTS
 };
 

@@ -7,6 +7,7 @@ library_sources += files(
   'landing_presence.c',
   'landing_queue.c',
   'landing_rule_change.c',
+  'landing_rule_list.c',
   'landing_rules.c',
   'landing_second_done.c',
   'landing_skipped.c',
