@@ -28,6 +28,15 @@ typedef struct strata_import_plan {
     bool (*exists)(void *arg, const char *name);
     void (*tell)(void *arg, const strata_import_outcome *outcome); /* may be NULL */
     void *arg;
+
+    /* Since 0.6.0. With `file`, the briefs of the tasks name that file, and have the texts below. */
+    const char *file; /* "": the plan is in no file; NULL: `text` and `headings` are ignored */
+    const char *text; /* what is common to all tasks, of any size; it is stored once */
+    size_t text_size;
+    const char *const *headings; /* NULL, or for each item NULL or those above it, one on a line */
+    /* A known task stays as it is if it has ended, or if work on it has begun. Any other loses its
+     * dependencies on those items that it no longer names. */
+    bool keep_started;
 } strata_import_plan;
 
 /* As strata_task_import(). STRATA_CONFLICT also if another plan seems to have taken the place of

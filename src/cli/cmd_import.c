@@ -265,6 +265,19 @@ static int import_facts(struct transfer *t)
     return status != 0 ? status : report(t, dry_run);
 }
 
+static int import_tasks(struct transfer *t)
+{
+    struct cli *c = t->c;
+    const struct cli_task_import request = {
+        .path = c->args[0],
+        .file = t->file,
+        .name = cli_value(c, &opt_import_plan),
+        .dry_run = cli_given(c, &opt_dry_run),
+        .in_order = cli_given(c, &opt_import_in_order),
+    };
+    return cli_import_tasks(c, &request, &t->im);
+}
+
 static int cmd_import(struct cli *c)
 {
     if (cli_is_items_import(c, cli_value(c, &opt_format_in)))
@@ -282,8 +295,7 @@ static int cmd_import(struct cli *c)
         status = cli_open(c);
     if (status == 0) {
         tell_reading(&t);
-        status =
-            import_is_of_tasks(t.im.format) ? cli_import_tasks(c, t.file, &t.im) : import_facts(&t);
+        status = import_is_of_tasks(t.im.format) ? import_tasks(&t) : import_facts(&t);
     }
     import_plan_release(&t.plan);
     import_release(&t.im);

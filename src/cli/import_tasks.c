@@ -22,6 +22,7 @@ const struct cli_option opt_import_in_order = {"--in-order", 0, NULL,
 
 struct task_transfer {
     struct cli *c;
+    const struct cli_task_import *request;
     const char *file;
     struct import *im;
     char tree[STRATA_PATH_SIZE];
@@ -42,9 +43,9 @@ static void drop_last_part(char *path)
 }
 
 /* A path within the work tree is relative, so that it is the same in every clone. */
-static const char *path_name(struct task_transfer *t)
+static const char *plan_path(struct task_transfer *t)
 {
-    const char *file = t->c->args[0];
+    const char *file = t->request->path;
     char path[ST_PATH_SIZE];
     bool is_file = st_is_file(file);
 
@@ -62,8 +63,19 @@ static const char *path_name(struct task_transfer *t)
 
     struct st_str inside = st_str_of(path);
     bool in_tree = st_take_text(&inside, t->tree) && st_take_text(&inside, "/");
-    const char *name = in_tree ? inside.p : path;
+    return cli_format(t->c, "%s", in_tree ? inside.p : path);
+}
 
+/* The path as briefs show it. */
+static const char *file_name(struct task_transfer *t)
+{
+    char clean[ST_PATH_SIZE];
+    return cli_format(t->c, "%s", out_clean(plan_path(t), clean, sizeof clean));
+}
+
+static const char *path_name(struct task_transfer *t)
+{
+    const char *name = plan_path(t);
     size_t size = strlen(name);
     if (size > STRATA_NAME_SIZE_MAX)
         return cli_format(t->c, "path:%016" PRIx64, st_checksum(name, size));
@@ -73,8 +85,8 @@ static const char *path_name(struct task_transfer *t)
 
 static const char *plan_name(struct task_transfer *t)
 {
-    if (cli_given(t->c, &opt_import_plan))
-        return cli_value(t->c, &opt_import_plan);
+    if (t->request->name != NULL)
+        return t->request->name;
     if (t->im->global_keys || t->im->format == IMPORT_BEADS)
         return NULL;
     return t->im->plan != NULL ? t->im->plan : path_name(t);
@@ -222,7 +234,7 @@ static void see_outcome(void *arg, const strata_import_outcome *o)
 
     if (t->outcomes != NULL)
         (void)cli_append(t->outcomes, outcome_json(t, o));
-    else if (t->dry_run && !t->c->quiet)
+    else if (t->dry_run && !t->c->quiet && t->request->counts == NULL)
         put_row(t, o);
 }
 
@@ -293,13 +305,18 @@ static int report(struct task_transfer *t, const strata_task_imported *r)
     const char *format = import_format_name(t->im->format);
 
     tell_surprises(t, r);
+    if (t->request->counts != NULL) {
+        *t->request->counts = *r;
+        return 0;
+    }
+
     if (c->json)
-        return cli_pack(c, "{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:O*}", "file", c->args[0],
-                        "format", format, "dry_run", t->dry_run, "added", (json_int_t)r->added,
-                        "changed", (json_int_t)r->changed, "same", (json_int_t)r->same, "held",
-                        (json_int_t)t->held, "unknown", (json_int_t)r->unknown, "records",
-                        (json_int_t)r->records, "unread", cli_import_unread(t->im), "tasks",
-                        t->outcomes);
+        return cli_pack(c, "{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:O*}", "file",
+                        t->request->path, "format", format, "dry_run", t->dry_run, "added",
+                        (json_int_t)r->added, "changed", (json_int_t)r->changed, "same",
+                        (json_int_t)r->same, "held", (json_int_t)t->held, "unknown",
+                        (json_int_t)r->unknown, "records", (json_int_t)r->records, "unread",
+                        cli_import_unread(t->im), "tasks", t->outcomes);
     return cli_done(c, NULL, "%s: %s %s, %" PRIu64 " changed, %" PRIu64 " as before (%zu read)",
                     format, say_count(r->added, "task", "tasks").text,
                     t->dry_run ? "would be added" : "added", r->changed, r->same,
@@ -363,17 +380,19 @@ static bool has_dependencies(const struct import *im)
     return false;
 }
 
-int cli_import_tasks(struct cli *c, const char *file, struct import *im)
+int cli_import_tasks(struct cli *c, const struct cli_task_import *request, struct import *im)
 {
-    struct task_transfer t = {.c = c, .file = file, .im = im, .key_width = key_width(im)};
+    const char *file = request->file;
+    struct task_transfer t = {
+        .c = c, .request = request, .file = file, .im = im, .key_width = key_width(im)};
     size_t told = im->unread_count;
     strata_task_imported r;
 
-    t.dry_run = cli_given(c, &opt_dry_run);
+    t.dry_run = request->dry_run;
     t.outcomes = t.dry_run && c->json ? cli_array(c) : NULL;
     (void)strata_work_tree(c->dir, t.tree);
 
-    if (cli_given(c, &opt_import_in_order) && im->task_count > 0)
+    if (request->in_order && im->task_count > 0)
         chain_tasks(im);
     if (im->code != STRATA_OK)
         return cli_error(c, im->code, "nothing was written", "%s: %s", file, im->error);
@@ -387,10 +406,15 @@ int cli_import_tasks(struct cli *c, const char *file, struct import *im)
                                .dry_run = t.dry_run,
                                .hold_unknown = im->format != IMPORT_BEADS,
                                .name = plan_name(&t),
-                               .name_given = cli_given(c, &opt_import_plan),
+                               .name_given = request->name != NULL,
                                .exists = plan_exists,
                                .tell = see_outcome,
-                               .arg = &t};
+                               .arg = &t,
+                               .file = im->has_places ? file_name(&t) : NULL,
+                               .text = im->common.p,
+                               .text_size = im->common.n,
+                               .headings = im->headings,
+                               .keep_started = request->keep_started};
     int code = strata_task_import_plan(c->s, &plan, &r);
     if (code != STRATA_OK)
         return refuse(&t, code);

@@ -7,8 +7,19 @@
 
 extern const struct cli_option opt_import_plan, opt_import_in_order;
 
-/* Imports what was read from c->args[0] into c->s. `file` is its name in messages. */
-int cli_import_tasks(struct cli *c, const char *file, struct import *im);
+struct cli_task_import {
+    const char *path; /* of the plan, from the current directory; "-": it is in no file */
+    const char *file; /* its name in messages */
+    const char *name; /* the name that a person gave the plan; NULL: it is known by its path */
+    bool dry_run;
+    bool in_order;     /* each task waits for the one before it */
+    bool keep_started; /* see strata_import_plan */
+    /* NULL: the answer is printed. Otherwise the caller gets the counts, and only notes are printed. */
+    strata_task_imported *counts;
+};
+
+/* Imports the tasks into c->s. Returns the exit status. */
+int cli_import_tasks(struct cli *c, const struct cli_task_import *request, struct import *im);
 /* "tasks.md, line 3". `inner` is a file within the directory, or NULL. `line` may be 0. */
 const char *cli_import_place(struct cli *c, const char *file, const char *inner, size_t line);
 /* Notes the unread lines, from this one in their list on. */

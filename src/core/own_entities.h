@@ -44,6 +44,8 @@
 #define ST_BUDGET_WARNINGS_ENTITY "strata:budget-warnings"
 /* Its attributes are the ids of the cases that `coordinator ack` has ended. */
 #define ST_STOPS_SEEN_ENTITY "strata:other-copy-decides"
+/* Its attributes are the common texts of imported plans; see markdown/plan_text.h. */
+#define ST_PLANS_ENTITY "strata:plans"
 /* The hashes of secrets. Every version refuses to write facts of a name that looks like a number, and
  * no task has this one. */
 #define ST_SECRETS_ENTITY "#0:secrets"

@@ -201,6 +201,8 @@ const strata_task_field st_task_fields[] = {
     {.name = "copied", .type = STRATA_FIELD_NUMBER, .flags = INTERNAL,
         .max = ST_NUMBER_MAX},
     {.name = "imported", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
+    {.name = "in_plan", .type = STRATA_FIELD_TEXT, /* see markdown/plan_text.h */
+        .phrase = "in a plan", .phrase_removed = "in no plan"},
 };
 /* clang-format on */
 

@@ -24,6 +24,7 @@ void import_release(struct import *im)
     free(im->ops);
     free(im->lines);
     free(im->tasks);
+    free((void *)im->headings);
     import_init(im);
 }
 

@@ -69,6 +69,7 @@ enum import_format {
  */
 struct import {
     bool skip_broken; /* the caller may set it */
+    bool in_phases;   /* and this: each phase of a plan in Markdown waits for the one before it */
     enum import_format format;
     strata_op *ops;
     uint32_t *lines; /* where each operation or task stands, from 1; an import has only one kind */
@@ -78,6 +79,10 @@ struct import {
     bool record_failed;  /* `skip_broken` would get past the error */
     strata_task_item *tasks;
     size_t task_count, task_cap;
+    bool has_places;       /* its tasks stand in a plan, with the next two */
+    struct st_str common;  /* the text outside the tasks */
+    const char **headings; /* for each task: those above it, one on a line; or NULL */
+    size_t headings_cap;
     const char *plan;           /* the name that the file gives its plan; or NULL */
     bool global_keys;           /* no other plan has the keys of these tasks */
     struct task_reader *reader; /* for the visitor of records */
@@ -114,6 +119,27 @@ enum import_format import_guess(const char *name, const char *bytes, size_t n);
 const char *import_nearest_advice(const char *name, const char *bytes, size_t n);
 /* If the bytes are a workbook, an archive or a database: how to get a text from it. Else NULL. */
 const char *import_packed_advice(const char *bytes, size_t n);
+
+/* --- a plan that the caller has taken apart (import_steps.c) ---------------------------------- */
+
+/* All is copied. */
+struct import_step {
+    const char *key; /* unique in the plan; a later import finds the task by it */
+    const char *title;
+    struct st_str text;         /* its data */
+    struct st_str headings;     /* those above it, from the outermost, one on a line */
+    const char *const *depends; /* keys */
+    size_t depends_count;
+    bool needs_person; /* it is held until a person frees it */
+    size_t line;       /* where it begins, from 1 */
+};
+
+/* Appends a task, or sets the import's error. Returns im->code. */
+int import_add_step(struct import *im, const struct import_step *step);
+/* Copies the text that is common to all tasks. It may have any size. */
+void import_set_common(struct import *im, struct st_str text);
+/* Copies the headings of the last task. If one task has had this call, all must have it. */
+void import_set_headings(struct import *im, struct st_str headings);
 
 /* --- the parsers, which get decoded text, and their helpers ----------------------------------- */
 

@@ -12,6 +12,7 @@ program_sources += files(
   'import_format.c',
   'import_io.c',
   'import_plan.c',
+  'import_steps.c',
   'items_changes.c',
   'items_parse.c',
   'json_records.c',

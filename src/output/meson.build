@@ -9,6 +9,7 @@ program_sources += files(
   'message_text.c',
   'once_advice.c',
   'pause_output.c',
+  'plan_context.c',
   'recurring_output.c',
   'search_output.c',
   'task_events.c',

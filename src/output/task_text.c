@@ -2,6 +2,7 @@
 #include "output/task_output.h"
 
 #include "core/task_fields.h"
+#include "output/plan_context.h"
 #include "output/recurring_output.h"
 
 #include <inttypes.h>
@@ -164,6 +165,7 @@ static void put_plain_fields(FILE *f, const strata_task *t)
 void out_put_briefing(FILE *f, const strata_task_details *d, bool all)
 {
     put_plain_fields(f, &d->task);
+    plan_context_put_pointer(f, &d->task);
     out_put_recurrence(f, &d->task);
     (void)out_put_rules(f, "rules      ", &d->rules);
     if (d->rules.review == STRATA_YES && !d->task.finished)

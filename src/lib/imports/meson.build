@@ -1,4 +1,5 @@
 library_sources += files(
   'task_import.c',
   'task_import_identity.c',
+  'task_import_text.c',
 )

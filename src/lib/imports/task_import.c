@@ -9,8 +9,6 @@
 
 #include "lib/tasks/task_duplicates.h"
 
-#include "markdown/text_map.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -136,7 +134,7 @@ static int place_all(struct task_import *m, const strata_task_item *items)
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
-static int record_write(struct task_import *m, uint32_t new_count, struct st_record *r)
+int st_import_write_record(struct task_import *m, uint32_t new_count, struct st_record *r)
 {
     *r = st_task_record(m->s, m->ops, m->op_count);
     r->new_count = new_count;
@@ -293,7 +291,7 @@ static int add_dependencies(struct task_import *m, size_t i, const struct st_map
             add_link(m, i, ST_OP_ADD, "depends", link->key);
         *added |= target != NULL;
         if (code == STRATA_OK && m->op_count >= RECORD_OPS)
-            code = record_write(m, 0, &r);
+            code = st_import_write_record(m, 0, &r);
     }
     return code;
 }
@@ -381,12 +379,60 @@ static int discount_landed_part(struct task_import *m, size_t i)
     return STRATA_OK;
 }
 
+static bool has_begun(const strata_task *was, const struct st_task *summary)
+{
+    bool in_progress = summary->state == ST_TASK_HELD &&
+                       st_hold_named(st_str_of(was->state)) == ST_HOLD_IN_PROGRESS;
+    bool was_tried = was->checkpoint_size > 0 || was->retries > 0;
+    return was->finished || st_task_is_handed_in(was) || was->holder[0] != '\0' || in_progress ||
+           was_tried;
+}
+
+/* A new order may reverse the old one. With both, the tasks would wait for each other for ever. */
+static int drop_dependencies(struct task_import *m, size_t i, const strata_task *was, bool *dropped)
+{
+    const strata_task_item *item = m->tasks[i].item;
+    struct st_map named = {.count = 0};
+    for (size_t k = 0; k < item->link_count; k++) {
+        const struct imported *on = dependency(m, &item->links[k]);
+        if (on != NULL)
+            *st_map_at(&named, 0, st_str_of(on->entity + 1)) = 1;
+    }
+
+    int code = named.failed ? st_lib_fail(m->s, ST_NO_MEMORY, "out of memory") : STRATA_OK;
+    for (size_t k = 0; k < was->depends_count && code == STRATA_OK; k++) {
+        struct st_str id = st_str_of(was->depends[k]);
+        size_t number = st_map_get(&m->by_id, 0, id);
+        if (number == 0 || st_map_get(&named, 0, id) != 0)
+            continue;
+
+        struct st_record r;
+        add_link(m, i, ST_OP_REMOVE, "depends", m->tasks[number - 1].item->key);
+        *dropped = true;
+        if (m->op_count >= RECORD_OPS)
+            code = st_import_write_record(m, 0, &r);
+    }
+
+    (void)st_map_release(&named);
+    return code;
+}
+
 static int add_changes(struct task_import *m, size_t i, bool *changed)
 {
     struct st_map has = {.count = 0};
     struct st_task summary = {.state = ST_TASK_OPEN};
     strata_task was = {.depends_count = 0};
     int code = read_known(m, i, &was, &summary);
+    if (code != STRATA_OK)
+        return code;
+
+    if (m->plan.keep_started && has_begun(&was, &summary)) {
+        m->tasks[i].state =
+            summary.state == ST_TASK_OPEN ? NULL : st_arena_text(&m->texts, st_str_of(was.state));
+        return STRATA_OK;
+    }
+    if (m->plan.keep_started)
+        code = drop_dependencies(m, i, &was, changed);
     if (code != STRATA_OK)
         return code;
 
@@ -421,7 +467,7 @@ static int add_task(struct task_import *m, size_t i)
             strcmp(t->links[k].kind, STRATA_LINK_FORMER_KEY) != 0)
             add_link(m, i, ST_OP_ADD, t->links[k].kind, t->links[k].key);
         if (m->op_count >= RECORD_OPS)
-            code = record_write(m, 0, &r);
+            code = st_import_write_record(m, 0, &r);
     }
 
     hold_if_unknown(m, &m->tasks[i]);
@@ -461,12 +507,19 @@ static int write_item(struct task_import *m, size_t i)
 
     if (m->op_count > 0 &&
         (m->op_count + t->link_count + 16 > RECORD_OPS || m->bytes > RECORD_BYTES))
-        code = record_write(m, 0, &r);
+        code = st_import_write_record(m, 0, &r);
     if (code == STRATA_OK)
         code = m->tasks[i].known ? add_changes(m, i, &changed) : add_task(m, i);
+
+    struct st_str place = {0};
     if (code == STRATA_OK)
-        tell_outcome(m, i, changed);
-    return code;
+        code = st_import_new_place(m, i, &place);
+    if (code != STRATA_OK)
+        return code;
+
+    add_text(m, i, ST_IN_PLAN_FIELD, place);
+    tell_outcome(m, i, changed);
+    return STRATA_OK;
 }
 
 /* Writes one record that takes the numbers of all new tasks, and names the first. */
@@ -487,7 +540,7 @@ static int take_numbers(struct task_import *m)
         at = "new"; /* so that no known task has the same name */
     } else {
         m->ops[m->op_count++] = st_task_op(ST_OP_SET, NULL, "imported", ST_STR("yes"));
-        int code = record_write(m, (uint32_t)m->fresh, &r);
+        int code = st_import_write_record(m, (uint32_t)m->fresh, &r);
         if (code != STRATA_OK)
             return code;
         next = r.number - m->fresh + 1;
@@ -499,21 +552,34 @@ static int take_numbers(struct task_import *m)
     return STRATA_OK;
 }
 
+static int list_known(struct task_import *m)
+{
+    for (size_t i = 0; i < m->count; i++)
+        if (m->tasks[i].known)
+            *st_map_at(&m->by_id, 0, st_str_of(m->tasks[i].entity + 1)) = i + 1;
+    return m->by_id.failed ? st_lib_fail(m->s, ST_NO_MEMORY, "out of memory") : STRATA_OK;
+}
+
 static int run(struct task_import *m)
 {
     struct st_record r;
-    int code = st_lib_begin(m->s);
+    /* Only the claims tell which tasks agents have started. */
+    int code = m->plan.keep_started ? st_task_begin(m->s) : st_lib_begin(m->s);
     if (code != STRATA_OK)
         return code;
     code = st_import_identify(m);
+    if (code == STRATA_OK && m->plan.keep_started)
+        code = list_known(m);
     for (size_t i = 0; i < m->count && code == STRATA_OK; i++)
         code = discount_landed_part(m, i);
     if (code == STRATA_OK)
         code = take_numbers(m);
+    if (code == STRATA_OK)
+        code = st_import_write_text(m);
     for (size_t i = 0; i < m->count && code == STRATA_OK; i++)
         code = write_item(m, i);
     if (code == STRATA_OK)
-        code = record_write(m, 0, &r);
+        code = st_import_write_record(m, 0, &r);
     st_lib_end(m->s);
     if (code == STRATA_OK && m->last.counter > 0 &&
         st_log_wait_durable(&m->s->log, m->last.writer.epoch, m->last.counter) != ST_OK)
@@ -546,6 +612,8 @@ static int import_items(struct task_import *m)
     int code = m->count < UINT32_MAX ? name_plan(m) : st_lib_fail(s, ST_LIMIT, "too many tasks");
     for (size_t i = 0; i < m->count && code == STRATA_OK; i++)
         code = check_item(s, &items[i]);
+    if (code == STRATA_OK && m->plan.file != NULL)
+        code = st_import_check_text(m);
     if (code == STRATA_OK)
         code = place_all(m, items);
     for (size_t i = 0; i < m->count && code == STRATA_OK; i++)
@@ -559,6 +627,7 @@ static int import_items(struct task_import *m)
     free(m->by_key);
     free(m->ops);
     free(m->targets);
+    (void)st_map_release(&m->by_id);
     st_arena_reset(&m->texts);
     if (m->out->records > 0)
         code = st_lib_after_write(s, code, "a part of the tasks was imported",

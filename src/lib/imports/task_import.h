@@ -3,6 +3,8 @@
 #define ST_TASK_IMPORT_H
 
 #include "lib/tasks/tasks.h"
+#include "markdown/plan_text.h"
+#include "markdown/text_map.h"
 
 /* The attribute `imported` has this prefix and the name of the task's plan. If the plan has no
  * name, only the first task of an import has the attribute, with another value. */
@@ -42,6 +44,9 @@ struct task_import {
     bool redacted;    /* the workspace may store a key in another form */
     const char *from; /* the value of `imported`; NULL if the plan has no name */
     struct st_arena texts;
+    char text_id[ST_PLAN_ID_SIZE + 1];
+    bool has_text;
+    struct st_map by_id; /* with `keep_started`: the item, from 1, of a known task such as "57" */
     struct surprise reopened, renamed;
     struct st_op *ops;
     size_t op_count, bytes;
@@ -60,6 +65,18 @@ int st_task_import_as(strata *s, const strata_task_item *items, size_t count,
 struct imported **st_import_slot(const struct task_import *m, const char *key);
 /* The key of the first link of this kind, or NULL. */
 const char *st_import_linked_key(const strata_task_item *t, const char *kind);
+
+/* Writes the operations that were collected, if any. `new_count` tasks get their numbers by it. */
+int st_import_write_record(struct task_import *m, uint32_t new_count, struct st_record *r);
+
+/* --- task_import_text.c ----------------------------------------------------------------------- */
+
+int st_import_check_text(const struct task_import *m);
+/* Writes the parts of the common text that differ. Within a read, once the tasks have numbers. */
+int st_import_write_text(struct task_import *m);
+/* The value of `in_plan` that an item must get; "" if it has it, or needs none. It lives as long as
+ * the import. */
+int st_import_new_place(struct task_import *m, size_t item, struct st_str *place);
 
 /* --- task_import_identity.c; within a read ---------------------------------------------------- */
 
