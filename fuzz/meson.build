@@ -21,6 +21,7 @@ fuzz_targets = [
   'merge_jsonl',
   'merge_lines',
   'notify_answer',
+  'plan_answer',
   'queue_file',
   'record',
   'redaction',

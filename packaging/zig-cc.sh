@@ -26,7 +26,7 @@ is_cold() {
         */src/machine/*.c | */src/remote/*.c | */src/clients/*.c | */src/host/*.c | */src/git/*.c) return 0 ;;
         */src/trees/*.c | */src/landing/*.c | */src/run/*.c | */src/cases/*.c | */src/output/*.c) return 0 ;;
         */src/lib/imports/*.c | */src/lib/landing/*.c | */src/lib/recurring/*.c | */src/lib/files/*.c) return 0 ;;
-        */src/ledger/etcd_*.c | */src/markdown/task_*.c) return 0 ;;
+        */src/ledger/etcd_*.c | */src/plan/*.c | */src/markdown/task_*.c) return 0 ;;
         esac
     done
     return 1

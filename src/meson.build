@@ -223,8 +223,8 @@ program_sources = []
 foreach folder : ['git', 'sync', 'lib/base', 'lib/facts', 'lib/ledger', 'lib/tasks', 'lib/landing', 'lib/recurring',
     'lib/imports', 'lib/files', 'lib/storage', 'lib/cluster', 'lib', 'output', 'formats', 'audit', 'cases',
     'output/summaries', 'machine', 'actions/base', 'actions/facts', 'actions/agents', 'actions/ledger', 'actions/tasks',
-    'actions/operator', 'actions', 'mcp', 'remote', 'clients', 'host', 'trees', 'landing', 'run', 'cli/base',
-    'cli/facts', 'cli/ledger', 'cli/work', 'cli/files', 'cli/landing', 'cli/agents', 'cli/storage', 'cli/cluster',
+    'actions/operator', 'actions', 'mcp', 'remote', 'clients', 'host', 'trees', 'landing', 'run', 'plan',
+    'cli/base', 'cli/facts', 'cli/ledger', 'cli/work', 'cli/files', 'cli/landing', 'cli/agents', 'cli/storage', 'cli/cluster',
     'cli/operator', 'cli']
   subdir(folder)
 endforeach

@@ -94,6 +94,7 @@ subdir('git')
 subdir('trees')
 subdir('landing')
 subdir('run')
+subdir('plan')
 subdir('cli')
 subdir('serve')
 

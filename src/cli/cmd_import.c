@@ -6,7 +6,7 @@
  */
 #include "cli/base/cli.h"
 #include "cli/facts/import_items.h"
-#include "cli/import_tasks.h"
+#include "cli/import_proposal.h"
 #include "cli/ledger/cli_ledger.h"
 #include "formats/import.h"
 #include "store/system/file_io.h"
@@ -16,7 +16,8 @@
 #include <string.h>
 
 static const struct cli_option opt_format_in = {
-    "--format", 0, "jsonl|csv|memory|beads|queue|taskmaster|prd|backlog|github|table|tasks|items",
+    "--format", 0,
+    "jsonl|csv|memory|beads|queue|taskmaster|prd|backlog|github|table|tasks|proposal|items",
     "format of FILE; default: guessed from its name and content", 0};
 static const struct cli_option opt_skip_broken = {
     "--skip-broken", 0, NULL, "leave out the records that have an error, and list them", 0};
@@ -275,6 +276,8 @@ static int import_tasks(struct transfer *t)
         .dry_run = cli_given(c, &opt_dry_run),
         .in_order = cli_given(c, &opt_import_in_order),
     };
+    if (t->im.format == IMPORT_PROPOSAL)
+        return cli_import_proposal(c, request, &t->im);
     return cli_import_tasks(c, &request, &t->im);
 }
 
@@ -316,7 +319,7 @@ const struct cli_command cli_import_commands[] = {
      "taskmaster: the tasks.json of task-master. prd: the prd.json of a ralph loop. backlog: the "
      "folder of Backlog.md, or one of its files. github: the JSON of `gh issue list` or of "
      "GitHub's API. table: the CSV of Jira, Linear or a spreadsheet. tasks: other JSON objects "
-     "with a title.\n\n"
+     "with a title. proposal: what `strata plan --save` wrote.\n\n"
      "If Strata does not understand a state or a dependency, it holds that task and says so. A "
      "second import of a plan updates its tasks, but never those of another plan.",
      {{"strata import facts.jsonl", "facts that `strata export` wrote"},

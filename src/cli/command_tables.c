@@ -7,6 +7,7 @@ extern const struct cli_command cli_hook_commands[];
 extern const struct cli_command cli_mcp_commands[];
 extern const struct cli_command cli_completion_commands[];
 extern const struct cli_command cli_help_commands[];
+extern const struct cli_command cli_plan_commands[];
 extern const struct cli_command cli_work_commands[];
 extern const struct cli_command cli_land_commands[];
 extern const struct cli_command cli_track_commands[];
@@ -46,6 +47,7 @@ const struct cli_command_table cli_command_tables[] = {
     {SUBJECT_START, cli_mcp_commands},
     {SUBJECT_START, cli_completion_commands},
     {SUBJECT_START, cli_help_commands},
+    {SUBJECT_TASKS, cli_plan_commands},
     {SUBJECT_TASKS, cli_work_commands},
     {SUBJECT_TASKS, cli_land_commands},
     {SUBJECT_FILES, cli_track_commands},

@@ -58,6 +58,7 @@ enum import_format {
     IMPORT_BACKLOG,
     IMPORT_GITHUB,
     IMPORT_TABLE,
+    IMPORT_PROPOSAL,
     IMPORT_TASKS,
     IMPORT_DOT, /* export only */
 };
@@ -84,6 +85,7 @@ struct import {
     const char **headings; /* for each task: those above it, one on a line; or NULL */
     size_t headings_cap;
     const char *plan;           /* the name that the file gives its plan; or NULL */
+    struct st_str replaces;     /* of a proposal: keys of earlier tasks, one on a line */
     bool global_keys;           /* no other plan has the keys of these tasks */
     struct task_reader *reader; /* for the visitor of records */
     const char *section;        /* the tag of task-master that the current record is in; or NULL */

@@ -2,6 +2,7 @@
 #include "formats/import.h"
 
 #include "core/text_form.h"
+#include "formats/plan_proposal.h"
 #include "markdown/task_line.h"
 #include "markdown/task_words.h"
 #include "output/text.h"
@@ -28,6 +29,7 @@ static const struct {
                         import_is_backlog_directory, import_parse_backlog_directory},
     [IMPORT_GITHUB] = {"github", "a list of GitHub's issues", .parse = import_parse_github},
     [IMPORT_TABLE] = {"table", "a table of tasks", .parse = import_parse_table},
+    [IMPORT_PROPOSAL] = {"proposal", "a proposal of `strata plan`", .parse = import_parse_proposal},
     [IMPORT_TASKS] = {"tasks", "a list of tasks in JSON", .parse = import_parse_tasks},
     [IMPORT_DOT] = {"dot", "", .parse = NULL},
 };
@@ -142,6 +144,8 @@ static bool has_task(struct st_str text)
 
 static enum import_format by_content(struct st_str text)
 {
+    if (import_is_proposal(text))
+        return IMPORT_PROPOSAL;
     if (import_has_csv_header(text))
         return IMPORT_CSV;
     if (import_is_of_backlog(text))

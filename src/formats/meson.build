@@ -23,6 +23,7 @@ program_sources += files(
   'knowledge_graph.c',
   'markdown_tasks.c',
   'memory_import.c',
+  'plan_proposal.c',
   'task_record_links.c',
   'task_record_text.c',
   'task_records.c',

@@ -57,7 +57,7 @@ int work_budget_begin(struct work_budget *b, const char *task, uint64_t run)
     b->grant = (strata_op_answer){.answer = STRATA_OP_RUN};
     if (b->name == NULL)
         return STRATA_OK;
-    (void)snprintf(b->key, sizeof b->key, "work-%s-%" PRIx64, task, run);
+    (void)snprintf(b->key, sizeof b->key, "work-%s-%" PRIx64, task != NULL ? task : "plan", run);
     return strata_op_begin(b->h->s, &r, &b->grant);
 }
 

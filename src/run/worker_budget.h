@@ -24,7 +24,7 @@ struct work_budget {
 struct work_budget work_budget_of(struct host *h, const struct budget_settings *settings);
 /* Whether another run fits. `task` may be NULL. */
 int work_budget_check(struct work_budget *b, const char *task);
-/* After STRATA_OK, the command may run if b->grant says so. */
+/* After STRATA_OK, the command may run if b->grant says so. `task` NULL: it plans. */
 int work_budget_begin(struct work_budget *b, const char *task, uint64_t run);
 /* The cost in b->costs, in the budget's unit, without what earlier runs of its conversations have
  * booked. STRATA_AMOUNT_NONE if there is none. */

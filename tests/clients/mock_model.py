@@ -9,7 +9,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 Json = dict[str, Any]
-Move = tuple[str, Json | str] | None  # a tool call, or the end of the turn
+Move = tuple[str, Json | str] | str | None  # a tool call, or the end of the turn: with these words, or with "ok"
 
 
 def anthropic(move: Move, ident: str) -> Iterator[Json]:
@@ -17,22 +17,23 @@ def anthropic(move: Move, ident: str) -> Iterator[Json]:
     yield {"type": "message_start", "message": {"id": "msg_" + ident, "type": "message", "role": "assistant",
                                                 "model": "mock", "content": [], "usage": usage}}
     block: Json = {"type": "text", "text": ""}
-    delta = {"type": "text_delta", "text": "ok"}
-    if move:
+    delta = {"type": "text_delta", "text": move or "ok"}
+    if isinstance(move, tuple):
         block = {"type": "tool_use", "id": "toolu_" + ident, "name": move[0], "input": {}}
         delta = {"type": "input_json_delta", "partial_json": json.dumps(move[1])}
     yield {"type": "content_block_start", "index": 0, "content_block": block}
     yield {"type": "content_block_delta", "index": 0, "delta": delta}
     yield {"type": "content_block_stop", "index": 0}
-    yield {"type": "message_delta", "delta": {"stop_reason": "tool_use" if move else "end_turn"}, "usage": usage}
+    stop = "tool_use" if isinstance(move, tuple) else "end_turn"
+    yield {"type": "message_delta", "delta": {"stop_reason": stop}, "usage": usage}
     yield {"type": "message_stop"}
 
 
 def openai(move: Move, ident: str) -> Iterator[Json]:
-    item: Json = {"type": "message", "role": "assistant", "content": [{"type": "output_text", "text": "ok"}]}
-    if move and isinstance(move[1], str):
+    item: Json = {"type": "message", "role": "assistant", "content": [{"type": "output_text", "text": move or "ok"}]}
+    if isinstance(move, tuple) and isinstance(move[1], str):
         item = {"type": "custom_tool_call", "call_id": ident, "name": move[0], "input": move[1]}
-    elif move:
+    elif isinstance(move, tuple):
         space, _, name = move[0].rpartition(".")
         item = {"type": "function_call", "call_id": ident, "namespace": space or None, "name": name,
                 "arguments": json.dumps(move[1])}
@@ -42,7 +43,7 @@ def openai(move: Move, ident: str) -> Iterator[Json]:
 
 
 def google(move: Move, ident: str) -> Iterator[Json]:
-    part: Json = {"functionCall": {"name": move[0], "args": move[1]}} if move else {"text": "ok"}
+    part: Json = {"functionCall": {"name": move[0], "args": move[1]}} if isinstance(move, tuple) else {"text": move or "ok"}
     yield {"responseId": ident, "candidates": [{"content": {"role": "model", "parts": [part]}, "finishReason": "STOP"}]}
 
 

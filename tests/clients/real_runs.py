@@ -18,7 +18,8 @@ Shell = Callable[[str], Move]
 Write = Callable[[Path, str], Move]
 
 
-class Runs(World):
+class WithClients(World):
+    """A repository with a rule of landing, and a mock model."""
     patience = 120
 
     def setUp(self) -> None:
@@ -105,6 +106,8 @@ class Runs(World):
     def has(self, text: str, part: str) -> None:
         self.assertTrue(part in text, f"{part!r} is not in ...{text[-1500:]}")
 
+
+class Runs(WithClients):
     def tree_of(self, task: int) -> Path:
         trees = self.sh("git worktree list --porcelain")
         return Path(re.findall(rf"worktree (.*)\n.*\nbranch refs/heads/strata/task-{task}\b", trees)[0])

@@ -15,12 +15,12 @@ ORDER = """core core/ledger store/system store/log store/index store/archive led
     lib/base lib/facts lib/ledger lib/tasks lib/landing lib/recurring lib/imports lib/files lib/storage lib/cluster lib
     output formats audit cases output/summaries machine
     actions/base actions/facts actions/agents actions/ledger actions/tasks actions/operator actions mcp
-    remote clients host trees landing run
+    remote clients host trees landing run plan
     serve/peers serve/exchange serve/cluster serve/agents serve
     cli/base cli/facts cli/ledger cli/work cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli""".split()
 # These reach a workspace through strata.h only, and through the headers for the service, which are not installed.
 FRONT = ("output", "formats", "audit", "machine", "cases", "actions", "mcp", "remote", "clients", "host", "trees",
-         "landing", "run", "cli", "serve")
+         "landing", "run", "plan", "cli", "serve")
 PRIVATE = ("store/log", "store/index", "store/archive", "ledger", "sync", "lib")
 SERVICE_HEADERS = "lib/cluster/service_"
 CORE_HEADERS = ("strata_limits.h", "stddef.h", "stdint.h", "stdbool.h", "limits.h", "string.h")
@@ -31,7 +31,7 @@ ONE_PLACE: list[tuple[str, Callable[[str], bool], str]] = [
     (r'"gitdir: ', lambda here: here != "git", "use git/git_layout.h"),
     (r'"status",\s*"--\w', lambda here: here != "git", "use git/git_changes.h"),
     (r'"refs/remotes/%s"', lambda here: here not in ("git", "sync"), "use git/git_target.h"),
-    (r"\b(?:printf|puts|putchar)\(|\bstd(?:out|err)\b", lambda here: here in ("trees", "landing", "run"),
+    (r"\b(?:printf|puts|putchar)\(|\bstd(?:out|err)\b", lambda here: here in ("trees", "landing", "run", "plan"),
      "only cli/ prints: pass an event or use host/host.h"),
 ]
 

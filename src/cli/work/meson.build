@@ -1,5 +1,6 @@
 program_sources += files(
   'cmd_work.c',
+  'plan_screen.c',
   'run_live.c',
   'run_proposal.c',
   'run_screen.c',

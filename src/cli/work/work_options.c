@@ -132,14 +132,15 @@ static const char *read_template(struct cli *c)
     return text.p;
 }
 
-static struct budget_settings read_budget(struct cli *c)
+struct budget_settings work_budget_settings_of(struct cli *c, const struct cli_option *budget,
+                                               const struct cli_option *up_to)
 {
-    struct budget_settings b = {.name = cli_value(c, &opt_work_budget),
+    struct budget_settings b = {.name = cli_value(c, budget),
                                 .command = c->args[0],
-                                .up_to = cli_amount(c, cli_value(c, &opt_work_up_to)),
+                                .up_to = cli_amount(c, cli_value(c, up_to)),
                                 .rate = cli_amount(c, cli_value(c, &opt_work_rate))};
 
-    bool has_up_to = cli_given(c, &opt_work_up_to);
+    bool has_up_to = cli_given(c, up_to);
     bool has_rate = cli_given(c, &opt_work_rate);
     if (b.name == NULL && (has_up_to || has_rate))
         cli_usage(c, "--up-to and --rate are for --budget");
@@ -246,7 +247,7 @@ struct work_settings work_settings_of(struct cli *c)
         settings.reviews || cli_given(c, &opt_work_brief) || settings.template != NULL;
 
     read_taking(c, &settings);
-    settings.budget = read_budget(c);
+    settings.budget = work_budget_settings_of(c, &opt_work_budget, &opt_work_up_to);
 
     settings.has_leader = settings.jobs > 1 || settings.has_trees || settings.knows_not_now ||
                           settings.lands || settings.reviews;

@@ -12,6 +12,9 @@ extern const struct cli_option opt_work_channel, opt_work_limit, opt_work_assign
 
 /* All but the display. A wrong option sets c->status. */
 struct work_settings work_settings_of(struct cli *c);
+/* Reads these two options, and --rate. */
+struct budget_settings work_budget_settings_of(struct cli *c, const struct cli_option *budget,
+                                               const struct cli_option *up_to);
 /* That of --agent, or else that of the program: claude, or solve for ./solve.sh. */
 const char *work_leader_name(struct cli *c, const struct work_settings *settings);
 

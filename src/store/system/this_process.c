@@ -165,6 +165,18 @@ bool st_input_replace(const char *line)
     return good;
 }
 
+int st_input_keep(void)
+{
+    return fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0);
+}
+
+void st_input_restore(int kept)
+{
+    if (kept >= 0)
+        (void)dup2(kept, STDIN_FILENO);
+    st_fd_close(&kept);
+}
+
 /* Without blocking, and without changing the mode of a descriptor that others may share: if
  * poll() reports room, PIPE_BUF bytes fit. */
 ssize_t st_output_try(const char *p, size_t n)

@@ -27,6 +27,9 @@ FILE *st_terminal_stream(bool (*take)(void *arg, struct st_str bytes), void *arg
 ssize_t st_input_read(void *out, size_t size);
 /* From now on, standard input is this line. False with errno. */
 bool st_input_replace(const char *line);
+/* A copy of standard input, which st_input_restore() takes and puts back. -1 with errno. */
+int st_input_keep(void);
+void st_input_restore(int kept);
 /* Writes to standard output what fits without waiting. -1 with errno; EAGAIN: nothing fits. */
 ssize_t st_output_try(const char *p, size_t n);
 
