@@ -60,13 +60,80 @@ def usage_limit(path: str, ends: int) -> tuple[dict[str, str], Json]:
     return {}, {"error": {"code": 429, "status": "RESOURCE_EXHAUSTED", "message": "No more", "details": [quota]}}
 
 
+def anthropic_error(status: int, kind: str, message: str) -> tuple[int, Json]:
+    return status, {"type": "error", "error": {"type": kind, "message": message}}
+
+
+def openai_error(status: int, kind: str, code: str, message: str) -> tuple[int, Json]:
+    return status, {"error": {"type": kind, "code": code, "message": message}}
+
+
+def google_error(status: int, kind: str, message: str, *details: Json) -> tuple[int, Json]:
+    return status, {"error": {"code": status, "status": kind, "message": message, "details": details}}
+
+
+# The status and the body with which the services of Anthropic, OpenAI and Google report each trouble.
+TROUBLES = {
+    "overload": (
+        anthropic_error(529, "overloaded_error", "Overloaded"),
+        openai_error(503, "service_unavailable_error", "server_is_overloaded", "Our servers are overloaded."),
+        google_error(503, "UNAVAILABLE", "The model is overloaded. Please try again later.")),
+    "fault": (
+        anthropic_error(500, "api_error", "Internal server error"),
+        openai_error(500, "server_error", "server_error", "The server had an error."),
+        google_error(500, "INTERNAL", "An internal error has occurred.")),
+    "gateway": (
+        anthropic_error(502, "api_error", "Bad gateway"),
+        openai_error(502, "server_error", "bad_gateway", "Bad gateway"),
+        google_error(504, "DEADLINE_EXCEEDED", "Deadline expired.")),
+    "login": (
+        anthropic_error(401, "authentication_error", "invalid x-api-key"),
+        openai_error(401, "invalid_request_error", "invalid_api_key", "Incorrect API key provided."),
+        google_error(400, "INVALID_ARGUMENT", "API key not valid. Please pass a valid API key.",
+                     {"@type": "type.googleapis.com/google.rpc.ErrorInfo", "reason": "API_KEY_INVALID"})),
+    "forbidden": (
+        anthropic_error(403, "permission_error", "Your API key does not have permission."),
+        openai_error(403, "invalid_request_error", "unsupported_country_region_territory", "Not supported."),
+        google_error(403, "PERMISSION_DENIED", "Your API key does not have permission.")),
+    "credit": (
+        anthropic_error(400, "invalid_request_error", "Your credit balance is too low to access the Anthropic API."),
+        openai_error(429, "insufficient_quota", "insufficient_quota", "You exceeded your current quota."),
+        google_error(429, "RESOURCE_EXHAUSTED", "Your prepayment credits are depleted.")),
+    "cap": (
+        anthropic_error(400, "invalid_request_error", "You have reached your specified API usage limits. "
+                        "You will regain access on 2027-01-01 at 00:00 UTC."),
+        openai_error(429, "usage_limit_reached", "usage_limit_reached", "No more"),
+        google_error(429, "RESOURCE_EXHAUSTED", "Your project has exceeded its monthly spending cap.")),
+    "request": (  # this one is the task's own fault
+        anthropic_error(400, "invalid_request_error", "messages: text content blocks must be non-empty"),
+        openai_error(400, "invalid_request_error", "invalid_value", "Invalid value."),
+        google_error(400, "INVALID_ARGUMENT", "Request contains an invalid argument.")),
+}
+# The first two shorten the pauses of a client that tries again by itself. Codex needs the last for "cap".
+TROUBLE_HEADERS = {"retry-after-ms": "1", "retry-after": "0",
+                   "x-codex-rate-limit-reached-type": "workspace_owner_credits_depleted"}
+
+
+def service_of(path: str) -> int:
+    """0: Anthropic, 1: OpenAI, 2: Google."""
+    if "/messages" in path:
+        return 0
+    return 1 if "/responses" in path else 2
+
+
 class Handler(BaseHTTPRequestHandler):
     server: "Model"
 
     def do_POST(self) -> None:
         request = json.loads(self.rfile.read(int(self.headers["content-length"])))
         if self.server.limit_ends:
-            self.refuse(*usage_limit(self.path, self.server.limit_ends))
+            self.refuse(429, *usage_limit(self.path, self.server.limit_ends))
+            return
+        if self.server.trouble == "hang-up":
+            return
+        if self.server.trouble:
+            status, body = TROUBLES[self.server.trouble][service_of(self.path)]
+            self.refuse(status, TROUBLE_HEADERS, body)
             return
 
         move = None
@@ -75,7 +142,7 @@ class Handler(BaseHTTPRequestHandler):
             moves = self.server.moves  # a test that has heard the request may replace the queue
             self.server.requests.put(request)
             move = moves.get()
-        api = anthropic if "/messages" in self.path else openai if "/responses" in self.path else google
+        api = (anthropic, openai, google)[service_of(self.path)]
         self.send_response(200)
         self.send_header("content-type", "text/event-stream")
         self.end_headers()
@@ -83,8 +150,8 @@ class Handler(BaseHTTPRequestHandler):
             kind = f"event: {event['type']}\n" if "type" in event else ""
             self.wfile.write(f"{kind}data: {json.dumps(event)}\n\n".encode())
 
-    def refuse(self, headers: dict[str, str], body: Json) -> None:
-        self.send_response(429)
+    def refuse(self, status: int, headers: dict[str, str], body: Json) -> None:
+        self.send_response(status)
         for name, value in (headers | {"content-type": "application/json"}).items():
             self.send_header(name, value)
         self.end_headers()
@@ -102,6 +169,7 @@ class Model(ThreadingHTTPServer):
         self.requests: queue.Queue[Json] = queue.Queue()
         self.moves: queue.Queue[Move] = queue.Queue()
         self.limit_ends = 0  # seconds since 1970; 0: the account has no limit
+        self.trouble = ""  # one of TROUBLES, or "hang-up": it closes each connection without an answer
         self.url = f"http://127.0.0.1:{self.server_port}"
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
