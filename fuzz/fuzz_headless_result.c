@@ -28,7 +28,7 @@ static void check_as_prose(struct st_str text)
         return;
 
     struct headless_result r = result_of(st_str_of(line), SIZE_MAX);
-    ST_ASSERT(r.failed && !r.limited);
+    ST_ASSERT(r.failed && r.cause == CAUSE_NONE);
     headless_result_release(&r);
     free(line);
 }
@@ -50,9 +50,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
     struct headless_result whole = result_of(text, n);
     struct headless_result cut = result_of(text, 1 + n % 5);
     ST_ASSERT(st_str_equal(st_buf_str(&whole.answer), st_buf_str(&cut.answer)));
-    ST_ASSERT(whole.limited == cut.limited && whole.limit_ends_ms == cut.limit_ends_ms);
-    ST_ASSERT(whole.failed || !whole.limited);
-    ST_ASSERT(whole.limit_ends_ms == 0 || (whole.limited && whole.limit_ends_ms > NOW_MS));
+    ST_ASSERT(whole.cause == cut.cause && whole.limit_ends_ms == cut.limit_ends_ms);
+    ST_ASSERT(whole.failed || whole.cause == CAUSE_NONE);
+    ST_ASSERT(whole.limit_ends_ms == 0 ||
+              (whole.cause == CAUSE_USAGE_LIMIT && whole.limit_ends_ms > NOW_MS));
     ST_ASSERT(st_utf8_valid(st_str_of(whole.error)));
     headless_result_release(&whole);
     headless_result_release(&cut);

@@ -6,6 +6,12 @@
 #include <stdio.h>
 #include <sys/param.h>
 
+/* For an estimate. In each step, a model reads its instructions, its tools and all earlier steps again.
+ * A client shortens a conversation that outgrows the model's context. */
+#define FIRST_STEP_TOKENS 10000
+#define STEP_TOKENS_MAX   200000
+#define BYTES_PER_TOKEN   4
+
 /* Any command may state its cost. */
 static const struct cost_source stated[] = {{"", COST_STATED, {"strata_cost"}}, {0}};
 
@@ -70,6 +76,38 @@ struct cost_conversation *agent_costs_conversation(struct agent_costs *a, const 
 void agent_costs_name_current(struct agent_costs *a, const char *id)
 {
     (void)snprintf(a->current, sizeof a->current, "%s", is_id(id) ? id : "");
+}
+
+static void add_step(struct agent_costs *a)
+{
+    uint64_t tokens = MIN(FIRST_STEP_TOKENS + a->unpriced.bytes / BYTES_PER_TOKEN, STEP_TOKENS_MAX);
+    a->unpriced.tokens = capped_sum(a->unpriced.tokens, tokens * STRATA_AMOUNT_ONE);
+}
+
+void agent_costs_note_output(struct agent_costs *a, size_t size, bool ends_step)
+{
+    if (ends_step)
+        add_step(a);
+    a->unpriced.bytes += size;
+    a->unpriced.has_open_step = !ends_step;
+}
+
+void agent_costs_forget_output(struct agent_costs *a)
+{
+    memset(&a->unpriced, 0, sizeof a->unpriced);
+}
+
+void agent_costs_estimate(struct agent_costs *a, struct event_costs *e)
+{
+    if (a->unpriced.has_open_step)
+        add_step(a);
+    if (a->unpriced.tokens == 0)
+        return;
+
+    e->found[COST_TOKENS] = true;
+    e->amounts[COST_TOKENS] = capped_sum(e->amounts[COST_TOKENS], a->unpriced.tokens);
+    a->is_estimate = true;
+    agent_costs_forget_output(a);
 }
 
 /* A client may print the costs in the form of another one. So of two rows, only the larger counts. */

@@ -25,9 +25,14 @@ struct agent_costs {
     bool found[COST_MEASURES];
     struct cost_conversation conversations[COST_CONVERSATIONS_MAX];
     size_t conversation_count;
+    bool is_estimate; /* some of the tokens are a guess; see agent_costs_estimate() */
     /* private */
     uint64_t sums[COST_MEASURES]; /* of the events that report only their own cost */
     char current[COST_ID_SIZE];   /* see agent_costs_name_current() */
+    struct {
+        uint64_t bytes, tokens;
+        bool has_open_step;
+    } unpriced; /* see agent_costs_note_output() */
     struct json_events events;
 };
 
@@ -60,5 +65,12 @@ void agent_costs_read(struct event_costs *e, enum cost_measure m, json_t *value,
 struct cost_conversation *agent_costs_conversation(struct agent_costs *a, const char *id);
 /* Copies the id to a->current, for a client that names a conversation only at its start. */
 void agent_costs_name_current(struct agent_costs *a, const char *id);
+
+/* For a client that prints its steps at once, but their cost only if it reaches its end. The first notes
+ * what it has printed; a tool's result ends a step. The second is for when their cost has come. */
+void agent_costs_note_output(struct agent_costs *a, size_t size, bool ends_step);
+void agent_costs_forget_output(struct agent_costs *a);
+/* Adds to the event a guess of the tokens of those steps, if there are any. */
+void agent_costs_estimate(struct agent_costs *a, struct event_costs *e);
 
 #endif

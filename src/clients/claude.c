@@ -124,6 +124,34 @@ static void read_limit(struct headless_result *r, const json_t *event)
     r->limit_ends_ms = names_end ? (uint64_t)seconds * 1000 : 0;
 }
 
+/* Before a result that reports an error of the service, Claude Code prints a message with a code for it.
+ * Only that tells of a missing login, or of a connection that has failed. */
+static void read_message(struct headless_result *r, const json_t *event)
+{
+    static const struct headless_words_of_cause codes[] = {{"authentication_failed", CAUSE_LOGIN},
+                                                           {"billing_error", CAUSE_CREDIT},
+                                                           {"server_error", CAUSE_SERVICE},
+                                                           {0}};
+    bool is_of_sub_agent = json_is_string(json_object_get(event, "parent_tool_use_id"));
+    if (!is_of_sub_agent)
+        r->announced = headless_cause_of_words(codes, out_json_get(event, "error"));
+}
+
+static enum job_cause cause_of(const struct headless_result *r, const json_t *event)
+{
+    if (r->announced != CAUSE_NONE)
+        return r->announced;
+    if (json_event_has(event, "api_error", "connection_failed"))
+        return CAUSE_SERVICE;
+
+    /* With `--output-format json`, there is only the result. */
+    const char *message = out_json_get(event, "result");
+    json_int_t status = json_integer_value(json_object_get(event, "api_error_status"));
+    if (status != 0 && strcmp(message, "Credit balance is too low") == 0)
+        return CAUSE_CREDIT;
+    return headless_cause_of_status(status, message);
+}
+
 static void read_result(struct headless_result *r, const json_t *event)
 {
     if (!json_is_true(json_object_get(event, "is_error"))) {
@@ -135,11 +163,12 @@ static void read_result(struct headless_result *r, const json_t *event)
     const char *why = out_json_get(event, "result");
     if (why[0] == '\0')
         why = out_json_get(event, "subtype");
-    headless_result_fail(r, why, headless_is_too_many_requests(event, "api_error_status"));
+    headless_result_fail(r, why, cause_of(r, event));
 }
 
 static const struct headless_event events[] = {
     {"rate_limit_event", {"rate_limit_info"}, read_limit},
+    {"assistant", {"message", "session_id"}, read_message},
     {"result", {"is_error"}, read_result},
     {0},
 };

@@ -263,16 +263,43 @@ static void add_reading_options(struct headless_words *argv, const struct headle
 /* --- events: `exec --json` -------------------------------------------------------------------- */
 
 /* Codex has no code for an error. But it writes the beginning of this message itself. */
+static enum job_cause cause_of(const char *message)
+{
+    static const struct headless_words_of_cause known[] = {
+        {"You've hit your usage limit", CAUSE_USAGE_LIMIT},
+        {"You\xe2\x80\x99ve hit your usage limit", CAUSE_USAGE_LIMIT},
+        {"Selected model is at capacity", CAUSE_SERVICE},
+        {"We're currently experiencing high demand", CAUSE_SERVICE},
+        {"We\xe2\x80\x99re currently experiencing high demand", CAUSE_SERVICE},
+        {"stream disconnected before completion: error sending request", CAUSE_SERVICE},
+        {"stream disconnected before completion: stream closed", CAUSE_SERVICE},
+        {"stream disconnected before completion: idle timeout", CAUSE_SERVICE},
+        {"Connection failed: ", CAUSE_SERVICE},
+        {"Your access token could not be refreshed", CAUSE_LOGIN},
+        {"Missing environment variable: ", CAUSE_LOGIN},
+        {"Quota exceeded", CAUSE_CREDIT},
+        {"Your workspace is out of credits", CAUSE_CREDIT},
+        {"You hit your spend cap", CAUSE_CREDIT},
+        {0}};
+
+    struct st_str rest = st_str_of(message);
+    bool names_status = st_take_text(&rest, "unexpected status ") ||
+                        st_take_text(&rest, "exceeded retry limit, last status: ");
+    uint64_t status;
+    if (names_status && st_take_digits(&rest, 999, &status))
+        return headless_cause_of_status((json_int_t)status, message);
+    return headless_cause_of_words(known, message);
+}
+
+static const char *message_of_failure(const json_t *event)
+{
+    return out_json_get(json_object_get(event, "error"), "message");
+}
+
 static void read_failure(struct headless_result *r, const json_t *event)
 {
-    static const char *const limits[] = {"You've hit your usage limit",
-                                         "You\xe2\x80\x99ve hit your usage limit",
-                                         "exceeded retry limit, last status: 429"};
-    const char *message = out_json_get(json_object_get(event, "error"), "message");
-    bool limited = false;
-    for (size_t i = 0; i < sizeof limits / sizeof *limits; i++)
-        limited |= strncmp(message, limits[i], strlen(limits[i])) == 0;
-    headless_result_fail(r, message, limited);
+    const char *message = message_of_failure(event);
+    headless_result_fail(r, message, cause_of(message));
 
     const char *time = strstr(message, "ry again at ");
     if (time != NULL)
@@ -308,10 +335,29 @@ static const struct cost_source costs[] = {
     {0},
 };
 
+/* Codex prints tokens only for a completed turn. One that its service has cut short is not free. */
+static void estimate_tokens(struct agent_costs *a, json_t *event, struct event_costs *e)
+{
+    json_t *item = json_object_get(event, "item");
+    bool is_item = json_event_has(event, "type", "item.completed");
+    bool is_text =
+        json_event_has(item, "type", "agent_message") || json_event_has(item, "type", "reasoning");
+    if (is_item && !json_event_has(item, "type", "error"))
+        agent_costs_note_output(a, json_dumpb(item, NULL, 0, JSON_COMPACT), !is_text);
+
+    if (json_event_has(event, "type", "turn.completed"))
+        agent_costs_forget_output(a);
+
+    bool has_failed = json_event_has(event, "type", "turn.failed");
+    if (has_failed && cause_of(message_of_failure(event)) != CAUSE_NONE)
+        agent_costs_estimate(a, e);
+}
+
 /* Codex names the thread only at its start. */
 static struct cost_conversation *read_totals(struct agent_costs *a, json_t *event,
                                              struct event_costs *e)
 {
+    estimate_tokens(a, event, e);
     if (json_event_has(event, "type", "thread.started"))
         agent_costs_name_current(a, out_json_get(event, "thread_id"));
     if (!json_event_has(event, "type", "turn.completed") || !e->found[COST_TOKENS])

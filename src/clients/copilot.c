@@ -74,12 +74,29 @@ static void read_message(struct headless_result *r, const json_t *event)
         headless_result_set_answer(r, json_object_get(data, "content"));
 }
 
+static enum job_cause cause_of(const json_t *error)
+{
+    static const struct headless_words_of_cause without_status[] = {
+        {"Could not connect to ", CAUSE_SERVICE},
+        {"Failed to get response from the AI model; retried ", CAUSE_SERVICE},
+        {0}};
+    if (json_event_has(error, "errorType", "rate_limit") ||
+        json_event_has(error, "errorType", "quota"))
+        return CAUSE_USAGE_LIMIT;
+    if (json_event_has(error, "errorType", "authentication"))
+        return CAUSE_LOGIN;
+
+    const char *message = out_json_get(error, "message");
+    json_int_t status = json_integer_value(json_object_get(error, "statusCode"));
+    if (status != 0)
+        return headless_cause_of_status(status, message);
+    return headless_cause_of_words(without_status, message);
+}
+
 static void read_error(struct headless_result *r, const json_t *event)
 {
     const json_t *data = json_object_get(event, "data");
-    bool limited = json_event_has(data, "errorType", "rate_limit") ||
-                   json_event_has(data, "errorType", "quota");
-    headless_result_fail(r, out_json_get(data, "message"), limited);
+    headless_result_fail(r, out_json_get(data, "message"), cause_of(data));
 }
 
 static void read_result(struct headless_result *r, const json_t *event)

@@ -85,6 +85,20 @@ static void read_tool(struct headless_result *r, const json_t *event)
     st_buf_reset(&r->answer);
 }
 
+/* Mostly only the exit status tells the cause. But a connection that has failed has no HTTP status. */
+static enum job_cause cause_of(const json_t *error)
+{
+    static const struct headless_words_of_cause known[] = {
+        {"[API Error: exception TypeError: fetch failed", CAUSE_SERVICE},
+        {0}};
+    const char *message = out_json_get(error, "message");
+    bool is_of_quota = json_event_has(error, "type", "TerminalQuotaError") ||
+                       json_event_has(error, "type", "RetryableQuotaError");
+    if (is_of_quota)
+        return headless_cause_of_status(HTTP_TOO_MANY_REQUESTS, message);
+    return headless_cause_of_words(known, message);
+}
+
 static void read_result(struct headless_result *r, const json_t *event)
 {
     if (json_event_has(event, "status", "success")) {
@@ -94,12 +108,8 @@ static void read_result(struct headless_result *r, const json_t *event)
 
     const json_t *error = json_object_get(event, "error");
     const char *message = out_json_get(error, "message");
-    bool limited = json_event_has(error, "type", "TerminalQuotaError") ||
-                   json_event_has(error, "type", "RetryableQuotaError");
-    headless_result_fail(r, message, limited);
-
-    /* Gemini exits with the HTTP status of its error, of which the system keeps one byte. */
-    r->limit_exit_status = HTTP_TOO_MANY_REQUESTS % 256;
+    headless_result_fail(r, message, cause_of(error));
+    r->exits_with_http_status = true;
 
     const char *span = strstr(message, "reset after ");
     if (span != NULL)

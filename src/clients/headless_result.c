@@ -1,7 +1,7 @@
 /*
  * headless_result.c - see headless_result.h.
  *
- * A model may quote a message about a limit. So a limit counts only in a member that the client
+ * A model may quote a message about a limit or an outage. So a cause counts only in a member that the client
  * fills in itself, and only if the run then fails. docs/run-clients.md lists those members.
  */
 #include "clients/headless_result.h"
@@ -10,9 +10,66 @@
 #include "output/text.h"
 #include "store/system/alloc.h"
 
-bool headless_is_too_many_requests(const json_t *object, const char *key)
+enum {
+    HTTP_BAD_REQUEST = 400,
+    HTTP_UNAUTHORIZED = 401,
+    HTTP_PAYMENT_REQUIRED = 402,
+    HTTP_FORBIDDEN = 403,
+    HTTP_REQUEST_TIMEOUT = 408,
+    HTTP_FIRST_SERVER_ERROR = 500,
+    HTTP_LAST_SERVER_ERROR = 599,
+};
+
+/* An exit status is one byte. That of an HTTP status from 400 to 511 is less by this. */
+#define HTTP_STATUS_BEYOND_BYTE 256
+
+/* Anthropic and Google report these with the status of a bad request, or of a usage limit. */
+static enum job_cause cause_in_message(const char *message)
 {
-    return json_integer_value(json_object_get(object, key)) == HTTP_TOO_MANY_REQUESTS;
+    static const struct {
+        const char *words;
+        enum job_cause cause;
+    } known[] = {{"Your credit balance is too low", CAUSE_CREDIT},
+                 {"You have reached your specified API usage limits", CAUSE_CREDIT},
+                 {"Your prepayment credits are depleted", CAUSE_CREDIT},
+                 {"has exceeded its monthly spending cap", CAUSE_CREDIT},
+                 {"API key not valid", CAUSE_LOGIN}};
+    for (size_t i = 0; i < sizeof known / sizeof *known; i++)
+        if (strstr(message, known[i].words) != NULL)
+            return known[i].cause;
+    return CAUSE_NONE;
+}
+
+enum job_cause headless_cause_of_status(json_int_t status, const char *message)
+{
+    enum job_cause named = cause_in_message(message);
+    switch (status) {
+    case HTTP_BAD_REQUEST:
+        return named;
+    case HTTP_TOO_MANY_REQUESTS:
+        return named != CAUSE_NONE ? named : CAUSE_USAGE_LIMIT;
+    case HTTP_UNAUTHORIZED:
+    case HTTP_FORBIDDEN:
+        return CAUSE_LOGIN;
+    case HTTP_PAYMENT_REQUIRED:
+        return CAUSE_CREDIT;
+    case HTTP_REQUEST_TIMEOUT:
+        return CAUSE_SERVICE;
+    default:
+        break;
+    }
+
+    bool is_of_server = status >= HTTP_FIRST_SERVER_ERROR && status <= HTTP_LAST_SERVER_ERROR;
+    return is_of_server ? CAUSE_SERVICE : CAUSE_NONE;
+}
+
+enum job_cause headless_cause_of_words(const struct headless_words_of_cause *list,
+                                       const char *message)
+{
+    for (; list->beginning != NULL; list++)
+        if (strncmp(message, list->beginning, strlen(list->beginning)) == 0)
+            return list->cause;
+    return CAUSE_NONE;
 }
 
 void headless_result_extend_answer(struct headless_result *r, const json_t *text)
@@ -30,11 +87,11 @@ void headless_result_set_answer(struct headless_result *r, const json_t *text)
     headless_result_extend_answer(r, text);
 }
 
-void headless_result_fail(struct headless_result *r, const char *why, bool limited)
+void headless_result_fail(struct headless_result *r, const char *why, enum job_cause cause)
 {
     r->has_answer = true;
     r->failed = true;
-    r->limited = limited;
+    r->cause = cause;
     (void)out_clean(why, r->error, sizeof r->error);
 }
 
@@ -42,7 +99,7 @@ void headless_result_succeed(struct headless_result *r)
 {
     r->has_answer = true;
     r->failed = false;
-    r->limited = false;
+    r->cause = CAUSE_NONE;
     r->error[0] = '\0';
 }
 
@@ -88,12 +145,12 @@ void headless_result_end(struct headless_result *r, int exit_status)
 {
     json_events_end(&r->events, read_event, r);
 
-    if (r->failed && r->limit_exit_status != 0 && exit_status == r->limit_exit_status)
-        r->limited = true;
+    if (r->failed && r->exits_with_http_status && r->cause == CAUSE_NONE)
+        r->cause = headless_cause_of_status(exit_status + HTTP_STATUS_BEYOND_BYTE, r->error);
 
     bool is_plausible =
         r->limit_ends_ms > r->now_ms && r->limit_ends_ms - r->now_ms <= HEADLESS_LIMIT_MS_MAX;
-    if (!r->limited || !is_plausible)
+    if (r->cause != CAUSE_USAGE_LIMIT || !is_plausible)
         r->limit_ends_ms = 0;
 }
 

@@ -1,7 +1,8 @@
-/* headless_result.h - reads a headless client's answer, error and usage limit from its output. */
+/* headless_result.h - reads a headless client's answer, error and its cause from its output. */
 #ifndef ST_HEADLESS_RESULT_H
 #define ST_HEADLESS_RESULT_H
 
+#include "clients/job_cause.h"
 #include "clients/json_events.h"
 
 #define HEADLESS_ERROR_SIZE 400
@@ -11,12 +12,13 @@ struct headless_result {
     bool has_answer;      /* false: it printed no event of a client, so its output is the answer */
     bool failed;          /* it reports an error, whatever its exit status is */
     char error[HEADLESS_ERROR_SIZE]; /* why, on one line; may be "" */
-    bool limited;                    /* it has failed at a usage limit */
+    enum job_cause cause;            /* of that failure; never CAUSE_DISK */
     uint64_t limit_ends_ms; /* on the wall clock; 0: it named no time, or one in the past */
     size_t answer_size_max; /* of a longer answer, one byte more is kept; the caller may raise it */
     /* for a client's row */
     uint64_t now_ms;
-    int limit_exit_status; /* after a failure, this one means a limit too; 0: none does */
+    enum job_cause announced; /* an earlier event has named the cause of the failure that follows */
+    bool exits_with_http_status; /* after this failure; the system keeps one byte of it */
     /* private */
     struct json_events events;
 };
@@ -48,10 +50,20 @@ struct headless_event {
 /* Both copy the text. Anything but a JSON string counts as "". */
 void headless_result_set_answer(struct headless_result *r, const json_t *text);
 void headless_result_extend_answer(struct headless_result *r, const json_t *text);
-void headless_result_fail(struct headless_result *r, const char *why, bool limited);
+void headless_result_fail(struct headless_result *r, const char *why, enum job_cause cause);
 /* A client may recover from an error by itself, so this clears an earlier failure. */
 void headless_result_succeed(struct headless_result *r);
-/* Whether the member is the number HTTP_TOO_MANY_REQUESTS. */
-bool headless_is_too_many_requests(const json_t *object, const char *key);
+
+/* What a model's service means by an HTTP status (0: there was none), and the message that came with it. */
+enum job_cause headless_cause_of_status(json_int_t status, const char *message);
+
+/* For a client that has no code for an error, but writes the beginning of its message itself. */
+struct headless_words_of_cause {
+    const char *beginning; /* NULL ends a list */
+    enum job_cause cause;
+};
+
+enum job_cause headless_cause_of_words(const struct headless_words_of_cause *list,
+                                       const char *message);
 
 #endif

@@ -83,11 +83,25 @@ static void read_step(struct headless_result *r, const json_t *event)
         headless_result_succeed(r);
 }
 
+static enum job_cause cause_of(const json_t *error)
+{
+    if (json_event_has(error, "name", "ProviderAuthError"))
+        return CAUSE_LOGIN;
+
+    const json_t *data = json_object_get(error, "data");
+    json_int_t status = json_integer_value(json_object_get(data, "statusCode"));
+    if (status != 0)
+        return headless_cause_of_status(status, out_json_get(data, "message"));
+
+    /* A connection that has failed has no status. */
+    return json_is_true(json_object_get(data, "isRetryable")) ? CAUSE_SERVICE : CAUSE_NONE;
+}
+
 static void read_error(struct headless_result *r, const json_t *event)
 {
-    const json_t *data = json_object_get(json_object_get(event, "error"), "data");
-    headless_result_fail(r, out_json_get(data, "message"),
-                         headless_is_too_many_requests(data, "statusCode"));
+    const json_t *error = json_object_get(event, "error");
+    const json_t *data = json_object_get(error, "data");
+    headless_result_fail(r, out_json_get(data, "message"), cause_of(error));
 
     const json_t *headers = json_object_get(data, "responseHeaders");
     struct st_str after = st_str_of(out_json_get(headers, "retry-after"));

@@ -4,6 +4,7 @@
 #include "lib/cluster/service_recovery.h"
 #include "remote/reach.h"
 #include "remote/remote_call.h"
+#include "store/system/disk_room.h"
 
 #include <errno.h>
 
@@ -13,6 +14,7 @@
 #define OUTAGE_GAP_MS 60000
 
 volatile sig_atomic_t host_end_asked;
+static int ending_fd = -1;
 
 static void on_signal(int number)
 {
@@ -41,11 +43,32 @@ static bool pause_because(struct host *h, const char *why, uint64_t pause_ms)
     return true;
 }
 
+void host_end_waits_with(int fd)
+{
+    ending_fd = fd;
+}
+
+/* A full disk may stay so for hours. So a job whose leader has gone must not wait on. */
+static bool pause_for_room(struct host *h, const char *why)
+{
+    bool is_ended = ending_fd >= 0 && st_fd_wait(ending_fd, 0) > 0;
+    return !is_ended && pause_because(h, why, FULL_PAUSE_MS);
+}
+
+bool host_pause_for_room(struct host *h)
+{
+    return pause_for_room(h, "no space left on the disk");
+}
+
 bool host_try_again(struct host *h, int code, uint64_t since_ms, uint64_t patience_ms)
 {
     strata_error error = *reach_last_error(h->s);
     if (code == STRATA_NO_SPACE)
-        return pause_because(h, error.message, FULL_PAUSE_MS);
+        return pause_for_room(h, error.message);
+
+    /* Git and the index do not always say why they could not write. */
+    if (code == STRATA_IO && h->s != NULL && st_disk_is_full(strata_state_dir(h->s)))
+        return host_pause_for_room(h);
 
     /* If another copy decides, waiting does not help. But a server or a cluster may come back. */
     bool may_return =
@@ -59,7 +82,7 @@ bool host_wait_for_room(struct host *h)
 {
     int error = errno;
     bool full = error == ENOSPC || error == EDQUOT;
-    bool again = full && pause_because(h, "no space left on the disk", FULL_PAUSE_MS);
+    bool again = full && host_pause_for_room(h);
     errno = error;
     return again;
 }

@@ -18,6 +18,10 @@ void host_watch_signals(void);
 bool host_try_again(struct host *h, int code, uint64_t since_ms, uint64_t patience_ms);
 /* The same after a system call has failed: true only if errno says that the disk is full. */
 bool host_wait_for_room(struct host *h);
+/* Pauses once for a disk that is known to be full. False: the worker has to end. */
+bool host_pause_for_room(struct host *h);
+/* From now on, a wait for room also ends when this descriptor can be read. */
+void host_end_waits_with(int fd);
 /* After a recovery, each task that needs a new key would fail. So workers pause, for this reason. */
 #define HOST_RECOVERY_PAUSE                                                                        \
     "the cluster was recovered; a person ends this pause in `strata pending`"

@@ -160,7 +160,7 @@ static int judge_end(struct host *h, const struct start *s)
         return host_error(h, STRATA_TIMEOUT, NOTHING_ADDED "allow more time with --timeout",
                           "%s has not answered within %s", name,
                           say_span(s->child.timeout_ms).text);
-    if (s->result.limited)
+    if (s->result.cause == CAUSE_USAGE_LIMIT)
         return host_error(h, STRATA_UNAVAILABLE, NOTHING_ADDED "plan later, or with another client",
                           "%s is at its usage limit: %s", name, s->result.error);
     if (process->status != 0 || s->result.failed)

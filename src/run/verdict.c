@@ -82,13 +82,38 @@ bool verdict_is_not_now(const struct verdict_command *command)
     return command->status == VERDICT_STATUS_NOT_NOW || command->cause != CAUSE_NONE;
 }
 
-static enum verdict_reason not_now_reason(const struct verdict *v)
+static enum verdict_reason reason_of(enum job_cause cause)
 {
     static const enum verdict_reason reasons[] = {
         [CAUSE_NONE] = REASON_NOT_NOW,    [CAUSE_USAGE_LIMIT] = REASON_USAGE_LIMIT,
         [CAUSE_SERVICE] = REASON_SERVICE, [CAUSE_LOGIN] = REASON_LOGIN,
         [CAUSE_CREDIT] = REASON_CREDIT,   [CAUSE_DISK] = REASON_DISK};
-    return reasons[v->command.cause];
+    return reasons[cause];
+}
+
+static bool needs_person(enum job_cause cause)
+{
+    return cause == CAUSE_LOGIN || cause == CAUSE_CREDIT;
+}
+
+/* Without a leader that stops for it, a worker would fail each task for the same cause. So it exits. */
+static void give_back_for(struct verdict_turn *t, enum job_cause cause)
+{
+    struct verdict *v = t->v;
+    v->outcome.cause = cause;
+    v->outcome.until_ms = cause == v->command.cause ? v->command.limit_ends_ms : 0;
+    v->reason = reason_of(cause);
+
+    order(t, (struct verdict_order){.kind = VERDICT_GIVE_BACK});
+    show(t, SCENE_GIVEN_BACK);
+    end_or_exit(t, JOB_NOT_NOW, needs_person(cause) && !v->attempt.knows_not_now);
+}
+
+/* A worker without --not-now cannot pause for a service. But it can wait for room, or exit. */
+static bool can_heed(const struct verdict *v)
+{
+    enum job_cause cause = v->command.cause;
+    return v->attempt.knows_not_now || cause == CAUSE_DISK || needs_person(cause);
 }
 
 /* --- ending the task -------------------------------------------------------------------------- */
@@ -97,6 +122,13 @@ static enum verdict_reason not_now_reason(const struct verdict *v)
 static void fail(struct verdict_turn *t, enum verdict_reason reason)
 {
     ST_ASSERT(reason != REASON_NONE && reason < REASON_COULD_NOT_START);
+
+    /* A program seldom says that it has failed for lack of room. So a full disk excuses any failure. */
+    if (t->event->disk_was_full) {
+        give_back_for(t, CAUSE_DISK);
+        return;
+    }
+
     if (t->v->attempt.is_review) {
         give_back(t, reason, JOB_FAILED);
         return;
@@ -220,6 +252,12 @@ static enum verdict_reason failure_of(const struct verdict_turn *t)
     return client_failed ? REASON_CLIENT_FAILED : REASON_NONE;
 }
 
+/* What an agent said last before it was cut off is not its answer. */
+static bool has_had_its_say(const struct verdict_turn *t)
+{
+    return t->event->stop == WORK_NOT_STOPPED && failure_of(t) == REASON_NONE;
+}
+
 /* True: the agent has ended its own claim, so its exit status no longer matters. */
 static bool has_let_go(struct verdict_turn *t)
 {
@@ -233,6 +271,8 @@ static bool has_let_go(struct verdict_turn *t)
         show(t, SCENE_REVIEWED);
         end(t, JOB_SUCCEEDED);
     } else if (standing == WORK_HANDED_IN && attempt->gives_brief) {
+        if (has_had_its_say(t))
+            order(t, (struct verdict_order){.kind = VERDICT_KEEP_LAST_WORDS});
         end_handed_in(t);
     }
     return t->v->phase == VERDICT_IS_OVER;
@@ -248,10 +288,8 @@ static bool is_excused(struct verdict_turn *t, bool failed)
         give_back(t, REASON_DISMISSED, JOB_CALLED_OFF);
     } else if (failed && t->event->awaits_recovery) {
         give_back(t, REASON_RECOVERY, JOB_CALLED_OFF);
-    } else if (verdict_is_not_now(&v->command) && v->attempt.knows_not_now) {
-        v->outcome.until_ms = v->command.limit_ends_ms;
-        v->outcome.cause = v->command.cause;
-        give_back(t, not_now_reason(v), JOB_NOT_NOW);
+    } else if (verdict_is_not_now(&v->command) && can_heed(v)) {
+        give_back_for(t, v->command.cause);
     }
     return v->phase == VERDICT_IS_OVER;
 }
@@ -276,7 +314,7 @@ static void after_standing(struct verdict_turn *t)
         return;
 
     if (verdict_is_not_now(&v->command)) {
-        v->reason = not_now_reason(v);
+        v->reason = reason_of(v->command.cause);
         show(t, SCENE_NOT_NOW_IGNORED);
     }
 

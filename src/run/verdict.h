@@ -17,6 +17,7 @@
 #ifndef ST_RUN_VERDICT_H
 #define ST_RUN_VERDICT_H
 
+#include "clients/job_cause.h"
 #include "core/base.h"
 
 /* --- what a job reports to its leader --------------------------------------------------------- */
@@ -29,16 +30,6 @@ enum job_news {
     JOB_FAILED, /* it has used an attempt; a review has no verdict */
     JOB_NOT_NOW,
     JOB_CALLED_OFF, /* the task was cancelled, lost or given back, which says nothing of the agent */
-};
-
-/* What has ended an attempt, if it is not the task's own fault. */
-enum job_cause {
-    CAUSE_NONE,
-    CAUSE_USAGE_LIMIT,
-    CAUSE_SERVICE, /* it is overloaded, answers 5xx, or cannot be reached */
-    CAUSE_LOGIN,   /* it was refused */
-    CAUSE_CREDIT,  /* it is spent */
-    CAUSE_DISK,    /* it is full */
 };
 
 struct job_outcome {
@@ -101,8 +92,9 @@ struct verdict_event {
 
     /* These can change during any order, so each event has them. */
     enum work_stop stop;
-    bool term_is_lost; /* the claim was not renewed in time */
-    bool got_signal;   /* that asks the worker to end */
+    bool term_is_lost;  /* the claim was not renewed in time */
+    bool got_signal;    /* that asks the worker to end */
+    bool disk_was_full; /* at some time of the attempt */
 
     struct verdict_command command;
     enum claim_standing standing;
@@ -160,9 +152,10 @@ enum work_outcome { WORK_DONE, WORK_FAILED, WORK_GIVEN_BACK, WORK_SET_ASIDE, WOR
 enum verdict_order_kind {
     VERDICT_OPEN_BYPASS, /* checks the target, and opens the case */
     VERDICT_STORE_CHECKPOINT,
-    VERDICT_GIVE_BACK, /* reason; ends the claim, and uses no attempt */
-    VERDICT_SHOW,      /* scene, reason */
-    VERDICT_COUNT,     /* count */
+    VERDICT_KEEP_LAST_WORDS, /* as the result of a task that its agent has handed in without one */
+    VERDICT_GIVE_BACK,       /* reason; ends the claim, and uses no attempt */
+    VERDICT_SHOW,            /* scene, reason */
+    VERDICT_COUNT,           /* count */
 
     /* Questions, with their answers. */
     VERDICT_READ_STANDING,  /* VERDICT_STANDING */

@@ -22,6 +22,9 @@
 /* Of a text in the command's environment. Bytes, with the NUL. */
 #define WORK_TEXT_SIZE 4097
 
+/* A model that has handed in its task still writes its answer, and its client reports the cost. */
+#define WORK_LAST_WORDS_MS (2ull * 60 * 1000)
+
 struct work_attempt {
     strata_task_taken task;
     bool is_review;
@@ -48,7 +51,10 @@ struct work_attempt {
     struct reach_output output;
     struct headless_result result;
     enum work_stop stop;
-    strata_error why; /* the task was taken away */
+    bool saw_full_disk;
+    unsigned repeats;  /* of steps in its tree that have lacked room */
+    bool begins_again; /* with the same claim, because its tree has lacked room */
+    strata_error why;  /* the task was taken away */
     struct job_report report;
 };
 
@@ -67,6 +73,7 @@ struct worker {
     struct work_attempt attempt;
     uint64_t attempts; /* that have ended, and count */
     uint64_t spends;
+    uint64_t asleep_ms; /* work_asleep_ms() before it last asked for a task */
     struct work_budget budget;
     bool shares_budget; /* other jobs have set money aside, and may give some back */
     bool has_named_not_now, has_named_out_of_reach;
@@ -105,11 +112,38 @@ enum claim_standing work_standing(struct worker *w);
 /* Ends the claim without using an attempt. */
 void work_give_back(struct worker *w, const char *why);
 
+/* --- worker_machine.c ------------------------------------------------------------------------- */
+
+/* Sets the attempt's `saw_full_disk` if a disk that the worker writes to is full now. */
+void work_look_at_disk(struct worker *w);
+/* The same after a step has failed with this error. Returns `saw_full_disk`. */
+bool work_lacked_room(struct worker *w, const char *error);
+/* Pauses at least once, and keeps the claim meanwhile. False: the worker has to end. */
+bool work_wait_for_room(struct worker *w);
+/* After a step in the attempt's tree has failed: if it lacked room, waits for that. */
+bool work_should_repeat_step(struct worker *w);
+/* How long the machine has slept since it started. */
+uint64_t work_asleep_ms(void);
+/* Before a task is taken. After a sleep, it leaves the other workers time for work_excuse_lapse(). */
+void work_let_others_wake(struct worker *w);
+/* After an attempt: gives the task back if a sleep or a full disk has made its claim lapse. */
+void work_excuse_lapse(struct worker *w);
+
+/* --- worker_last_words.c ---------------------------------------------------------------------- */
+
+/* Call them around an attempt. The first returns a lock or -1, which the second takes. */
+int work_last_words_begin(struct worker *w);
+void work_last_words_end(struct worker *w, int lock);
+/* Makes the words the result of the attempt's task, if that is handed in and has none. */
+void work_last_words_keep(struct worker *w, struct st_str words);
+/* Waits for the results that the attempt's brief will show, while their agents still speak. */
+void work_last_words_await(struct worker *w);
+
 /* --- worker_verdict.c ------------------------------------------------------------------------- */
 
 /* After the command has ended: finishes the task, or gives it back. */
 int work_conclude(struct worker *w);
-/* Ends the attempt because its work tree could not be prepared. */
+/* Ends the attempt because its work tree could not be prepared, or sets `begins_again`. */
 int work_conclude_unprepared(struct worker *w);
 bool work_is_not_now(const struct worker *w);
 /* Shows an event of the attempt, if the worker is a job of `run`. */

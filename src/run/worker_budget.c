@@ -77,15 +77,23 @@ uint64_t work_budget_cost(struct work_budget *b)
     return product / STRATA_AMOUNT_ONE + (product % STRATA_AMOUNT_ONE != 0);
 }
 
+bool work_budget_is_estimate(const struct work_budget *b)
+{
+    return b->costs.is_estimate && b->measure == COST_TOKENS && !b->costs.found[COST_STATED];
+}
+
 int work_budget_end(struct work_budget *b, uint64_t cost)
 {
     if (b->grant.token == 0)
         return STRATA_OK;
     if (cost != STRATA_AMOUNT_NONE && cost > b->amount && !b->amount_is_fixed)
         b->amount = cost;
+
+    const char *result = work_budget_is_estimate(b) ? "its cost is an estimate" : NULL;
     int code = strata_spend_settle(b->h->s, b->key, cost, NULL);
     if (code == STRATA_OK || code == STRATA_DENIED) /* a person has stated the cost */
-        code = strata_op_report(b->h->s, b->key, b->grant.token, NULL, 0, b->grant.executor);
+        code = strata_op_report(b->h->s, b->key, b->grant.token, result, st_str_of(result).n,
+                                b->grant.executor);
     if (code == STRATA_OK || code == STRATA_CONFLICT)
         b->grant.token = 0;
 

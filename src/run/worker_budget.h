@@ -29,6 +29,8 @@ int work_budget_begin(struct work_budget *b, const char *task, uint64_t run);
 /* The cost in b->costs, in the budget's unit, without what earlier runs of its conversations have
  * booked. STRATA_AMOUNT_NONE if there is none. */
 uint64_t work_budget_cost(struct work_budget *b);
+/* Whether that cost is in part a guess. */
+bool work_budget_is_estimate(const struct work_budget *b);
 /* Ends the spend. It can be repeated. */
 int work_budget_end(struct work_budget *b, uint64_t cost);
 

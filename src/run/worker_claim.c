@@ -4,9 +4,6 @@
 
 #include <stdlib.h>
 
-/* A model that has handed in its task still writes its answer, and its client reports the cost. */
-#define LAST_WORDS_MS (2ull * 60 * 1000)
-
 bool work_store_checkpoint(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
@@ -44,10 +41,11 @@ bool work_store_checkpoint(struct worker *w)
 void work_give_back(struct worker *w, const char *why)
 {
     const strata_task_taken *task = &w->attempt.task;
-    if (w->attempt.is_review)
-        (void)strata_review_release(w->h->s, task->id);
-    else
-        (void)reach_task_not_now(w->h->s, task->id, task->token, why);
+    int code;
+    do
+        code = w->attempt.is_review ? strata_review_release(w->h->s, task->id)
+                                    : reach_task_not_now(w->h->s, task->id, task->token, why);
+    while (host_try_again(w->h, code, 0, 0));
 }
 
 enum claim_standing work_standing(struct worker *w)
@@ -132,6 +130,7 @@ void work_tick(void *worker)
     struct work_attempt *a = &w->attempt;
     uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
 
+    work_look_at_disk(w);
     a->stop = reason_to_stop(w, now_ms);
     a->child.stop = a->stop != WORK_NOT_STOPPED;
     if (a->child.stop)
@@ -139,7 +138,7 @@ void work_tick(void *worker)
 
     /* Any other command that has let go of its task can go on until the next renewal. */
     bool says_last_words =
-        w->settings->gives_brief && a->let_go_ms != 0 && now_ms - a->let_go_ms < LAST_WORDS_MS;
+        w->settings->gives_brief && a->let_go_ms != 0 && now_ms - a->let_go_ms < WORK_LAST_WORDS_MS;
     if (says_last_words) {
         child_term_renewed(&a->term, STRATA_OK, now_ms);
     } else if (now_ms - a->renewed_ms >= a->term.ms / 6) {

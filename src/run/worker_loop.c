@@ -47,6 +47,7 @@ static int take_unless_paused(struct worker *w, const strata_task_query *query, 
     if (host_awaits_recovery(w->h))
         return STRATA_TIMEOUT;
 
+    work_let_others_wake(w);
     int code =
         reach_task_next(w->h->s, query, wait_ms, w->settings->term_ms, w->run, &w->attempt.task);
     if (code == STRATA_TIMEOUT)
@@ -104,6 +105,26 @@ static bool outlast_recovery(struct worker *w, uint64_t wait_ms)
     return true;
 }
 
+static int run_attempt(struct worker *w)
+{
+    work_last_words_await(w);
+    int lock = work_last_words_begin(w);
+    int status;
+    do {
+        w->attempt.begins_again = false;
+        status = work_attempt_run(w);
+    } while (w->attempt.begins_again);
+
+    work_last_words_end(w, lock);
+    work_excuse_lapse(w);
+
+    /* With --not-now, the leader pauses. Otherwise the same task would fail again at once. */
+    bool needs_room = w->attempt.report.outcome.cause == CAUSE_DISK && !w->settings->knows_not_now;
+    if (status == 0 && needs_room)
+        (void)work_wait_for_room(w);
+    return status;
+}
+
 static int work_alone(struct worker *w)
 {
     uint64_t limit = w->settings->limit;
@@ -123,7 +144,7 @@ static int work_alone(struct worker *w)
             continue;
         if (code == STRATA_TIMEOUT)
             break;
-        status = code == STRATA_OK ? work_attempt_run(w) : cannot_take(w, code);
+        status = code == STRATA_OK ? run_attempt(w) : cannot_take(w, code);
     }
     return status;
 }
@@ -134,6 +155,7 @@ static int work_alone(struct worker *w)
 static int take_review(struct worker *w, const char *task)
 {
     w->attempt.is_review = true;
+    work_let_others_wake(w);
     int code =
         strata_review_claim(w->h->s, task, 0, w->settings->term_ms, w->run, &w->attempt.task);
     begin_term(w);
@@ -173,7 +195,7 @@ static int follow_order(struct worker *w, const struct job_order *order)
     }
 
     tell_leader(w, &(struct job_report){.outcome.news = JOB_BEGAN});
-    return work_attempt_run(w);
+    return run_attempt(w);
 }
 
 static int work_for_leader(struct worker *w)
@@ -244,12 +266,14 @@ int work_until_end(struct host *h, const struct work_settings *settings)
                        .agent = h->open_options.agent,
                        .link = settings->link,
                        .run_fd = -1,
+                       .asleep_ms = work_asleep_ms(),
                        .budget = work_budget_of(h, &settings->budget)};
+    host_end_waits_with(w.link);
 
     int code;
     do
         code = reach_run_begin(h->s, &w.run, &w.run_fd);
-    while (code == STRATA_NO_SPACE && host_try_again(h, code, 0, 0));
+    while (host_try_again(h, code, 0, 0));
 
     int status = code == STRATA_OK || code == STRATA_UNAVAILABLE ? work(&w) : host_fail(h, code);
     if (w.run_fd >= 0)

@@ -63,7 +63,9 @@ static int pass_over(struct worker *w, int code)
         work_budget_check(&w->budget, NULL) == STRATA_OK) {
         work_count(w, WORK_FAILED);
         work_show(w, RUN_FAILED, why.message);
-        code = strata_task_finish(s, &end, NULL);
+        do
+            code = strata_task_finish(s, &end, NULL);
+        while (host_try_again(w->h, code, 0, 0));
         return code == STRATA_OK || code == STRATA_CONFLICT ? 0 : host_fail(w->h, code);
     }
     work_give_back(w, "its cost could not be set aside");
@@ -83,8 +85,9 @@ int work_spend_begin(struct worker *w, bool *granted)
 {
     int code = work_budget_begin(&w->budget, w->attempt.task.id, w->run + w->spends++);
     *granted = code == STRATA_OK && w->budget.grant.answer == STRATA_OP_RUN;
-    if (code == STRATA_NO_SPACE && host_try_again(w->h, code, 0, 0)) {
+    if (host_try_again(w->h, code, 0, 0)) {
         work_give_back(w, "the disk was full");
+        w->attempt.report.outcome.news = JOB_NOTHING;
         return 0;
     }
     return *granted ? 0 : pass_over(w, code);
@@ -100,6 +103,11 @@ int work_spend_end(struct worker *w, uint64_t cost, bool succeeded)
     while (host_try_again(w->h, code, since_ms, HOST_PATIENCE_MS));
     if (code != STRATA_OK)
         return host_fail(w->h, code);
+    if (w->budget.name != NULL && work_budget_is_estimate(&w->budget))
+        host_warn(w->h,
+                  "the client of task %s was stopped, and printed no cost, so %s tokens are an "
+                  "estimate; to correct it: strata spend settle %s COST",
+                  w->attempt.task.id, strata_amount_text(cost).text, w->budget.key);
     if (w->budget.name == NULL || cost != STRATA_AMOUNT_NONE)
         return 0;
     host_warn(
@@ -136,8 +144,11 @@ void work_count_cost(struct worker *w)
         if (amount == 0)
             continue;
 
-        strata_op op = {
-            .kind = STRATA_COUNT, .entity = counters[i].counter, .delta = (int64_t)amount};
+        /* The screens show the end of a counter's name as the unit. So an estimate stays apart. */
+        bool is_estimate = counters[i].measure == COST_TOKENS && w->budget.costs.is_estimate;
+        const char *counter =
+            is_estimate ? ST_COST_COUNTER_PREFIX "estimated-tokens" : counters[i].counter;
+        strata_op op = {.kind = STRATA_COUNT, .entity = counter, .delta = (int64_t)amount};
         if (strata_write(w->h->s, &op, 1, STRATA_NO_FLUSH, NULL, NULL) != STRATA_OK)
             host_warn(w->h, "the report will lack a cost: %s", strata_last_error(w->h->s)->message);
         return;

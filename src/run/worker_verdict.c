@@ -125,12 +125,17 @@ static void show_reviewed(struct worker *w)
 
 static void name_not_now(struct worker *w)
 {
+    const char *what = "exited with 75";
+    if (w->attempt.result.cause == CAUSE_USAGE_LIMIT)
+        what = "has reached a usage limit";
+    if (w->attempt.result.cause == CAUSE_SERVICE)
+        what = "found its service overloaded, or out of reach";
+
     if (!w->has_named_not_now)
         host_warn(
             w->h,
             "the command of task %s %s; with --not-now, the worker would pause, and use no attempt",
-            w->attempt.task.id,
-            w->attempt.result.limited ? "has reached a usage limit" : "exited with 75");
+            w->attempt.task.id, what);
     w->has_named_not_now = true;
 }
 
@@ -213,6 +218,20 @@ static enum verdict_answer answer_to(int code)
     return code == STRATA_DENIED || code == STRATA_INVALID ? VERDICT_REFUSED : VERDICT_BROKEN;
 }
 
+/* The error may be of another handle, or of Git. So host_try_again() cannot tell that room was lacking. */
+static bool should_finish_again(struct concluding *c, uint64_t since_ms)
+{
+    struct worker *w = c->w;
+    if (c->code == STRATA_OK || c->code == STRATA_CONFLICT)
+        return false;
+
+    bool may_be_of_disk = c->code == STRATA_IO || c->code == STRATA_NO_SPACE;
+    w->attempt.saw_full_disk = c->code == STRATA_NO_SPACE;
+    if (may_be_of_disk && w->h->s != NULL && work_lacked_room(w, c->error.message))
+        return work_wait_for_room(w);
+    return host_try_again(w->h, c->code, since_ms, HOST_PATIENCE_MS);
+}
+
 static void finish(struct concluding *c, const char *state, struct st_str text, bool has_commit)
 {
     struct worker *w = c->w;
@@ -228,7 +247,7 @@ static void finish(struct concluding *c, const char *state, struct st_str text, 
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     do
         c->code = has_commit ? finish_in_tree(w, &end, &c->error) : finish_here(w, &end, &c->error);
-    while (host_try_again(w->h, c->code, since_ms, HOST_PATIENCE_MS));
+    while (should_finish_again(c, since_ms));
 
     w->h->show_notices(w->h);
     c->answer = (struct verdict_event){.kind = VERDICT_FINISHED, .answer = answer_to(c->code)};
@@ -255,6 +274,22 @@ static struct st_str result_of(const struct worker *w)
     return answer;
 }
 
+/* The agent's work is paid for. So a full disk only delays its commit. */
+static bool commit_when_there_is_room(struct worker *w, const char *message, bool *changed)
+{
+    struct work_attempt *a = &w->attempt;
+    bool lands_by_rebase = strcmp(a->rules.rule.method, "rebase") == 0;
+    bool was_full_before = a->saw_full_disk;
+    a->saw_full_disk = false;
+    while (!task_tree_commit(&a->tree, message, lands_by_rebase, changed))
+        if (!work_should_repeat_step(w))
+            return false;
+
+    /* On a full disk, an agent may have been unable to change anything. */
+    a->saw_full_disk |= was_full_before;
+    return true;
+}
+
 static void commit(struct concluding *c)
 {
     struct work_attempt *a = &c->w->attempt;
@@ -262,9 +297,8 @@ static void commit(struct concluding *c)
     commit_message_write(a->rules.message, a->task.id, a->title, &message);
     out_need_memory(!message.failed);
 
-    bool lands_by_rebase = strcmp(a->rules.rule.method, "rebase") == 0;
     bool changed = true;
-    bool is_committed = task_tree_commit(&a->tree, message.p, lands_by_rebase, &changed);
+    bool is_committed = commit_when_there_is_room(c->w, message.p, &changed);
     c->answer = (struct verdict_event){
         .kind = is_committed ? VERDICT_COMMITTED : VERDICT_TREE_FAILED, .has_changes = changed};
     c->answer.has_bypassed = !changed && work_bypassed_commit(c->w, c->bypassed);
@@ -302,7 +336,7 @@ static void fill_report(const struct concluding *c)
     struct work_attempt *a = &c->w->attempt;
     a->report.outcome = c->verdict.outcome;
     out_clean(c->reason, a->report.reason, sizeof a->report.reason);
-    if (a->report.outcome.news == JOB_NOT_NOW)
+    if (a->report.outcome.news == JOB_NOT_NOW && a->report.outcome.cause != CAUSE_DISK)
         out_clean(a->result.error, a->report.client_words, sizeof a->report.client_words);
 }
 
@@ -320,6 +354,9 @@ static void obey(struct concluding *c, const struct verdict_order *order)
         break;
     case VERDICT_STORE_CHECKPOINT:
         store_checkpoint(w);
+        break;
+    case VERDICT_KEEP_LAST_WORDS:
+        work_last_words_keep(w, result_of(w));
         break;
     case VERDICT_GIVE_BACK:
         work_give_back(w, c->reason);
@@ -355,6 +392,10 @@ static void obey(struct concluding *c, const struct verdict_order *order)
 static int say_why_not_going_on(const struct concluding *c)
 {
     struct host *h = c->w->h;
+    if (c->verdict.outcome.news == JOB_NOT_NOW)
+        return host_error(
+            h, STRATA_DENIED, "its task has used no attempt; mend that, and start the worker again",
+            "the worker stops, because %s: %s", c->reason, c->w->attempt.report.client_words);
     if (c->verdict.reason != REASON_COULD_NOT_START)
         return host_fail_with(h, c->code, &c->error);
 
@@ -381,6 +422,7 @@ static int conclude(struct worker *w, struct verdict_event first)
     do {
         c.answer.stop = a->stop;
         c.answer.term_is_lost = a->term.lost;
+        c.answer.disk_was_full = a->saw_full_disk;
         c.answer.got_signal = host_end_asked != 0;
         orders = verdict_decide(&c.verdict, &c.answer, st_clock_ms(ST_CLOCK_AWAKE));
 
@@ -400,7 +442,7 @@ static struct verdict_command command_of(const struct work_attempt *a)
                                     .timed_out = a->child.timed_out,
                                     .client_failed = a->result.failed,
                                     .client_said_why = a->result.error[0] != '\0',
-                                    .cause = a->result.limited ? CAUSE_USAGE_LIMIT : CAUSE_NONE,
+                                    .cause = a->result.cause,
                                     .limit_ends_ms = a->result.limit_ends_ms};
 }
 
@@ -412,11 +454,15 @@ bool work_is_not_now(const struct worker *w)
 
 int work_conclude(struct worker *w)
 {
+    work_look_at_disk(w);
     return conclude(w, (struct verdict_event){.kind = VERDICT_COMMAND_ENDED,
                                               .command = command_of(&w->attempt)});
 }
 
 int work_conclude_unprepared(struct worker *w)
 {
+    w->attempt.begins_again = work_should_repeat_step(w);
+    if (w->attempt.begins_again)
+        return 0;
     return conclude(w, (struct verdict_event){.kind = VERDICT_TREE_FAILED});
 }

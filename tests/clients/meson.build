@@ -1,6 +1,9 @@
 # The tests of src/clients/, and of src/cli/agents/, which sets the clients up and runs their hooks.
 test('headless', executable('test_headless', 'test_headless.c', include_directories: test_inc,
     dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]))
+test('client-causes', executable('test_causes', 'test_causes.c', include_directories: test_inc,
+    dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]),
+  args: meson.current_source_dir() / 'causes')
 test('client-table', executable('test_client_table', 'test_client_table.c', include_directories: test_inc,
     dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]))
 

@@ -51,7 +51,7 @@ class WithClients(World):
 
     def claude(self) -> str:
         self.install("claude", {"ANTHROPIC_BASE_URL": self.model.url, "CLAUDE_CODE_OAUTH_TOKEN": "none",
-                                "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC": "1"}, {})
+                                "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC": "1", "CLAUDE_CODE_MAX_RETRIES": "0"}, {})
         return "claude"
 
     def codex(self) -> str:
@@ -59,11 +59,13 @@ class WithClients(World):
         self.install("codex", {}, {".codex/config.toml": (
             'model = "gpt-5.5"\nmodel_provider = "mock"\n'
             "[sandbox_workspace_write]\nexclude_slash_tmp = true\nexclude_tmpdir_env_var = true\n"
-            f'[model_providers.mock]\nname = "mock"\nbase_url = "{self.model.url}/v1"\nwire_api = "responses"\n')})
+            f'[model_providers.mock]\nname = "mock"\nbase_url = "{self.model.url}/v1"\nwire_api = "responses"\n'
+            "request_max_retries = 0\nstream_max_retries = 0\n")})
         return "codex"
 
     def gemini(self) -> str:
-        settings = {"security": {"auth": {"selectedType": "gemini-api-key"}}, "privacy": {"usageStatisticsEnabled": False}}
+        settings = {"security": {"auth": {"selectedType": "gemini-api-key"}}, "privacy": {"usageStatisticsEnabled": False},
+                    "general": {"maxAttempts": 1}}
         self.install("gemini", {"GOOGLE_GEMINI_BASE_URL": self.model.url, "GEMINI_API_KEY": "none"},
                      {".gemini/settings.json": json.dumps(settings)})
         return "gemini -- --skip-trust -m gemini-2.5-flash"
@@ -153,6 +155,18 @@ class Runs(WithClients):
             until = datetime.fromisoformat(self.events("paused")[0]["until"].replace("Z", "+00:00")).timestamp()
             self.assertTrue(0 <= until - self.model.limit_ends <= 120, until - self.model.limit_ends)
 
+    def names_each_cause(self, words: str) -> None:
+        """A pause or a stop binds the runs of one name. So each trouble gets a run with a name of its own."""
+        self.sh("strata add one --attempts 1")
+        for trouble, cause in ("overload", "overloaded"), ("login", "login was refused"), ("credit", "credit is spent"):
+            self.model.trouble = trouble
+            run = self.begin(f"--agent {trouble} {words}")
+            self.eventually(lambda: self.events("given_back") or run.poll() is not None)  # noqa: B023
+            self.has(self.log.read_text(), cause)
+            self.assertEqual(self.data("show 1")["state"], "ready")
+            run.terminate()
+            run.wait(self.patience)
+
     def test_claude_finishes_a_plan(self) -> None:
         self.finishes_a_plan(self.claude(), lambda line: ("Bash", {"command": line}),
                              lambda path, text: ("Write", {"file_path": str(path), "content": text}))
@@ -196,6 +210,21 @@ class Runs(WithClients):
 
     def test_copilot_pauses_at_its_limit(self) -> None:
         self.pauses_at_its_limit(self.copilot(), names_time=False)
+
+    def test_claude_names_each_cause(self) -> None:
+        self.names_each_cause(self.claude())
+
+    def test_codex_names_each_cause(self) -> None:
+        self.names_each_cause(self.codex())
+
+    def test_gemini_names_each_cause(self) -> None:
+        self.names_each_cause(self.gemini())
+
+    def test_opencode_names_each_cause(self) -> None:
+        self.names_each_cause(self.opencode())
+
+    def test_copilot_names_each_cause(self) -> None:
+        self.names_each_cause(self.copilot())
 
 
 if __name__ == "__main__":

@@ -26,7 +26,7 @@ static struct headless_result result_of(const char *events, int exit_status)
 static void expect_answer(const char *events, const char *answer)
 {
     struct headless_result r = result_of(events, 0);
-    assert_true(r.has_answer && !r.failed && !r.limited);
+    assert_true(r.has_answer && !r.failed && r.cause == CAUSE_NONE);
     assert_true(st_str_equal(st_buf_str(&r.answer), st_str_of(answer)));
     headless_result_release(&r);
 }
@@ -34,7 +34,7 @@ static void expect_answer(const char *events, const char *answer)
 static void expect_limit(const char *events, int exit_status, uint64_t ends_ms)
 {
     struct headless_result r = result_of(events, exit_status);
-    assert_true(r.failed && r.limited);
+    assert_true(r.failed && r.cause == CAUSE_USAGE_LIMIT);
     assert_int_equal(r.limit_ends_ms, ends_ms);
     headless_result_release(&r);
 }
@@ -42,7 +42,7 @@ static void expect_limit(const char *events, int exit_status, uint64_t ends_ms)
 static void expect_failure(const char *events, int exit_status, const char *error)
 {
     struct headless_result r = result_of(events, exit_status);
-    assert_true(r.failed && !r.limited);
+    assert_true(r.failed && r.cause == CAUSE_NONE);
     assert_int_equal(r.limit_ends_ms, 0);
     assert_string_equal(r.error, error);
     headless_result_release(&r);
@@ -142,7 +142,7 @@ static void test_prose_is_never_a_limit(void **state)
                    "bad input: You've hit your usage limit");
     expect_failure(GEMINI_SAYS("429 quota") GEMINI_FAILS("quota; reset after 2h"), 1,
                    "quota; reset after 2h");
-    expect_failure(COPILOT_FAILS("authentication"), 1, "x");
+    expect_failure(COPILOT_FAILS("query"), 1, "x");
 }
 
 static void test_a_limit_that_the_client_outlived_does_not_count(void **state)

@@ -27,6 +27,7 @@ static void begin(struct verdict_attempt attempt)
 static const char *word_of(const struct verdict_order *order)
 {
     static const char *const words[] = {[VERDICT_STORE_CHECKPOINT] = "checkpoint",
+                                        [VERDICT_KEEP_LAST_WORDS] = "last words",
                                         [VERDICT_LOOK_AT_TARGET] = "target?",
                                         [VERDICT_OPEN_BYPASS] = "case",
                                         [VERDICT_GIVE_BACK] = "give back",
@@ -180,6 +181,73 @@ static void a_usage_limit_uses_no_attempt_if_the_worker_knows_of_such(void **sta
     STEP("fail", VERDICT_STANDING);
 }
 
+static void fails_for(struct verdict_attempt attempt, enum job_cause cause)
+{
+    begin(attempt);
+    now_ms = 10 * VERDICT_QUICK_MS;
+    STEP("checkpoint, standing?", VERDICT_COMMAND_ENDED,
+         .command = {.status = 1, .client_failed = true, .cause = cause});
+}
+
+static void no_cause_uses_an_attempt_however_long_the_client_took(void **state)
+{
+    (void)state;
+    for (enum job_cause cause = CAUSE_USAGE_LIMIT; cause <= CAUSE_DISK; cause++) {
+        fails_for(of_run, cause);
+        STEP("give back, end", VERDICT_STANDING);
+        assert_int_equal(v.outcome.news, JOB_NOT_NOW);
+        assert_int_equal(v.outcome.cause, cause);
+    }
+}
+
+static void a_plain_worker_exits_for_a_cause_that_needs_a_person(void **state)
+{
+    (void)state;
+    fails_for(of_work, CAUSE_LOGIN);
+    STEP("give back, exit", VERDICT_STANDING);
+    fails_for(of_work, CAUSE_CREDIT);
+    STEP("give back, exit", VERDICT_STANDING);
+
+    /* It cannot pause, so to give this one back would start the client again at once. */
+    fails_for(of_work, CAUSE_SERVICE);
+    STEP("fail", VERDICT_STANDING);
+}
+
+static void a_full_disk_excuses_a_failure_of_any_step(void **state)
+{
+    (void)state;
+    begin(of_run);
+    STEP("give back, end", VERDICT_TREE_FAILED, .disk_was_full = true);
+    assert_int_equal(v.outcome.news, JOB_NOT_NOW);
+    assert_int_equal(v.outcome.cause, CAUSE_DISK);
+
+    begin(of_work);
+    exits_with(1);
+    STEP("give back, end", VERDICT_STANDING, .disk_was_full = true);
+
+    succeeds_until_commit();
+    STEP("give back, end", VERDICT_COMMITTED, .disk_was_full = true);
+}
+
+static void work_that_has_outlasted_a_full_disk_is_handed_in(void **state)
+{
+    (void)state;
+    succeeds_until_commit();
+    STEP("hand in", VERDICT_COMMITTED, .has_changes = true, .disk_was_full = true);
+}
+
+static void the_last_words_of_an_agent_that_ran_done_are_kept_unless_it_was_cut_off(void **state)
+{
+    (void)state;
+    begin(of_run);
+    exits_with(0);
+    struct verdict ended = v;
+    STEP("last words, end", VERDICT_STANDING, .standing = WORK_HANDED_IN);
+
+    v = ended;
+    STEP("end", VERDICT_STANDING, .standing = WORK_HANDED_IN, .stop = WORK_DISMISSED);
+}
+
 static void a_failure_during_a_recovery_uses_no_attempt(void **state)
 {
     (void)state;
@@ -277,6 +345,11 @@ int main(void)
         cmocka_unit_test(a_task_that_was_held_meanwhile_is_not_done),
         cmocka_unit_test(a_dismissed_agent_is_not_done_although_it_exits_with_0),
         cmocka_unit_test(a_usage_limit_uses_no_attempt_if_the_worker_knows_of_such),
+        cmocka_unit_test(no_cause_uses_an_attempt_however_long_the_client_took),
+        cmocka_unit_test(a_plain_worker_exits_for_a_cause_that_needs_a_person),
+        cmocka_unit_test(a_full_disk_excuses_a_failure_of_any_step),
+        cmocka_unit_test(work_that_has_outlasted_a_full_disk_is_handed_in),
+        cmocka_unit_test(the_last_words_of_an_agent_that_ran_done_are_kept_unless_it_was_cut_off),
         cmocka_unit_test(a_failure_during_a_recovery_uses_no_attempt),
         cmocka_unit_test(a_review_without_a_decision_is_given_back),
         cmocka_unit_test(a_claim_that_is_lost_during_the_commit_is_left_alone),
