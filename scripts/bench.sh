@@ -28,6 +28,7 @@ measure bench/speeds.py "$STRATA" ${DATA:+--data "$DATA"}
 measure bench/growth.py "$STRATA"
 measure bench/jobs.py "$STRATA"
 measure bench/landing.py "$STRATA"
+measure bench/checks_ahead.py "$STRATA"
 measure bench/failover.py "$STRATA"
 measure bench/held_claims.py "$STRATA"
 measure tests/serve/exchange/measure.py

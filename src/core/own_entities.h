@@ -55,6 +55,8 @@
 /* Without a budget, `run` adds what clients report to the counter of this name and a unit, in
  * millionths. A counter has the rights of an unknown name with the prefix. */
 #define ST_COST_COUNTER_PREFIX "strata:cost:"
+/* With a task's name: how often a check for it has passed only on a repeat. */
+#define ST_FLAKY_COUNTER_PREFIX "strata:flaky:"
 /* The claim on a review is a lock with this name and the task's. */
 #define ST_REVIEW_LOCK_PREFIX "strata:review:"
 /* A lander's turn is a lock with this name and its target's. */

@@ -79,3 +79,35 @@ const char *land_failure_text(struct lander *l, const strata_landing *task,
     return land_format(g, "the check failed%s: it %s\n%s%s", where, run->how, output,
                        steps_to_go_on(g, task, target, merge, repair));
 }
+
+const char *land_refusal_text(struct lander *l, const strata_landing *task,
+                              enum landing_reason reason)
+{
+    const char *target = task->rule.target;
+    switch (reason) {
+    case LANDING_UNCOMMITTED:
+        return land_format(&l->git,
+                           "it has no commit to land\nCommit the work, and run `strata "
+                           "done %s`. If the task has no code, add --no-code.",
+                           task->id);
+    case LANDING_UNRELATED:
+        return land_format(&l->git,
+                           "its commit shares no history with %s\nRedo the work on a "
+                           "branch that starts there, and run: strata done %s",
+                           target, task->id);
+    case LANDING_EMPTY:
+        return land_format(
+            &l->git,
+            "its commits change no file\nCommit the work, and run `strata done %s`. "
+            "If the task needs no change, ask a person: strata release %s --ask TEXT",
+            task->id, task->id);
+    default:
+        ST_ASSERT(reason == LANDING_REMOVED);
+        return land_format(&l->git,
+                           "its work, or a part of it, was on %s, and has been taken off or "
+                           "reverted there\nStrata "
+                           "does not bring such commits back. Find out why, redo the work in new "
+                           "commits on top of %s, and run: strata done %s",
+                           target, target, task->id);
+    }
+}

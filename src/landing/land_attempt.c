@@ -111,13 +111,32 @@ static bool resume_recorded(struct land_job *job)
 }
 
 /* "" if the task lacks it. */
-static const char *attribute_of(struct land_job *job, const char *name)
+static const char *attribute_of(struct lander *l, const strata_landing *task, const char *name)
 {
     strata_attribute fact;
-    const char *entity = land_format(job->git, "#%s", job->task->id);
-    bool has_it = strata_fact_get(job->lander->host->s, entity, name, 0, &fact) == STRATA_OK &&
-                  fact.shown != NULL;
-    return land_format(job->git, "%s", has_it ? fact.shown->value : "");
+    const char *entity = land_format(&l->git, "#%s", task->id);
+    bool has_it =
+        strata_fact_get(l->host->s, entity, name, 0, &fact) == STRATA_OK && fact.shown != NULL;
+    return land_format(&l->git, "%s", has_it ? fact.shown->value : "");
+}
+
+struct land_merge land_merge_of(struct lander *l, const strata_landing *task,
+                                const struct land_target *target)
+{
+    return (struct land_merge){
+        .method = method_of(&task->rule),
+        .base = target->tip.text,
+        .base_tree = target->tree.text,
+        .commit = task->commit,
+        .ref = target->ref,
+        .bases = attribute_of(l, task, STRATA_LANDING_BASES),
+        .as_one = strcmp(attribute_of(l, task, STRATA_LANDING_AS_ONE), task->commit) == 0,
+        .task = task->id,
+        .title = task->title,
+        .template = l->rules.message,
+        .earlier_base = task->base,
+        .earlier_result = has_record(task) ? "" : task->result,
+        .is_shared = target->remote != NULL};
 }
 
 static struct land_step_event event_of_merge(enum land_merged merged)
@@ -146,20 +165,7 @@ static struct land_step_event find_work(struct land_job *job)
 {
     struct land_git *g = job->git;
     const strata_landing *task = job->task;
-    job->merge = (struct land_merge){
-        .method = method_of(&task->rule),
-        .base = job->target.tip.text,
-        .base_tree = job->target.tree.text,
-        .commit = task->commit,
-        .ref = job->target.ref,
-        .bases = attribute_of(job, STRATA_LANDING_BASES),
-        .as_one = strcmp(attribute_of(job, STRATA_LANDING_AS_ONE), task->commit) == 0,
-        .task = task->id,
-        .title = task->title,
-        .template = job->lander->rules.message,
-        .earlier_base = task->base,
-        .earlier_result = has_record(task) ? "" : task->result,
-        .is_shared = job->target.remote != NULL};
+    job->merge = land_merge_of(job->lander, task, &job->target);
     job->landed = job->merge.result.text;
 
     const char *from = NULL;
@@ -221,31 +227,9 @@ static struct land_step_event fetch_work(struct land_job *job)
 
 /* --- checking --------------------------------------------------------------------------------- */
 
-struct check_subject {
-    const char *commit, *tree, *name;
-    bool is_shown; /* the scratch tree has its files already */
-    bool is_target;
-    bool afresh; /* even if the tree has passed before */
-};
-
-static struct land_checked check_commit(struct land_job *job, struct check_subject subject)
+static struct land_checked check_commit(struct land_job *job, struct land_subject subject)
 {
-    struct land_git *g = job->git;
-    uint64_t rules_mark = tree_rules_mark(&job->lander->rules);
-    if (!subject.afresh && land_scratch_has_passed(g, job->scratch, subject.tree, rules_mark)) {
-        ST_TRACE("land: the tree %.12s has passed before", subject.tree);
-        return (struct land_checked){.verdict = LAND_CHECK_PASSED};
-    }
-    if (!subject.is_shown && !land_scratch_show(g, job->scratch, subject.commit))
-        return (struct land_checked){.verdict = LAND_CHECK_BROKEN,
-                                     .how = land_format(g, "has no files: %s", g->trouble),
-                                     .tail = ""};
-
-    struct land_checked run =
-        land_check_scratch(job->lander, job->task, subject.commit, subject.name, subject.is_target);
-    if (run.verdict == LAND_CHECK_PASSED)
-        land_scratch_note_pass(g, job->scratch, subject.tree, rules_mark);
-    return run;
+    return land_verdict_on(job->lander, job->task, &job->target, subject);
 }
 
 /* The text is what a case says, if the attempt ends here without a verdict on the task. */
@@ -258,7 +242,7 @@ static struct land_step_event check_ended(struct land_job *job, const struct lan
 
 static struct land_step_event check_result(struct land_job *job)
 {
-    struct check_subject result = {
+    struct land_subject result = {
         .commit = job->merge.result.text,
         .tree = job->merge.tree.text,
         .name = land_format(job->git, "its commit on top of %s", job->target.name),
@@ -270,11 +254,11 @@ static struct land_step_event check_result(struct land_job *job)
 static struct land_step_event check_target(struct land_job *job, bool afresh)
 {
     const struct land_target *target = &job->target;
-    struct check_subject alone = {.commit = target->tip.text,
-                                  .tree = target->tree.text,
-                                  .name = land_format(job->git, "%s alone", target->name),
-                                  .is_target = true,
-                                  .afresh = afresh};
+    struct land_subject alone = {.commit = target->tip.text,
+                                 .tree = target->tree.text,
+                                 .name = land_format(job->git, "%s alone", target->name),
+                                 .is_target = true,
+                                 .afresh = afresh};
     job->alone = check_commit(job, alone);
 
     const struct land_checked *run = &job->alone;
@@ -287,10 +271,9 @@ static struct land_step_event check_target(struct land_job *job, bool afresh)
 static struct land_step_event check_work(struct land_job *job)
 {
     const strata_landing *task = job->task;
-    struct check_subject own = {
+    struct land_subject own = {
         .commit = task->commit, .tree = job->own_tree.text, .name = "its commit"};
-    job->checked =
-        task->commit[0] != '\0' ? check_commit(job, own) : land_check_in_place(job->lander, task);
+    job->checked = check_commit(job, own);
     return check_ended(job, &job->checked);
 }
 
@@ -419,37 +402,12 @@ static struct land_step_event end_task(struct land_job *job, enum landing_reason
 static const char *advice_for(struct land_job *job, enum landing_reason reason)
 {
     const strata_landing *task = job->task;
-    switch (reason) {
-    case LANDING_UNCOMMITTED:
-        return land_format(job->git,
-                           "it has no commit to land\nCommit the work, and run `strata "
-                           "done %s`. If the task has no code, add --no-code.",
-                           task->id);
-    case LANDING_UNRELATED:
-        return land_format(job->git,
-                           "its commit shares no history with %s\nRedo the work on a "
-                           "branch that starts there, and run: strata done %s",
-                           job->target.name, task->id);
-    case LANDING_EMPTY:
-        return land_format(
-            job->git,
-            "its commits change no file\nCommit the work, and run `strata done %s`. "
-            "If the task needs no change, ask a person: strata release %s --ask TEXT",
-            task->id, task->id);
-    case LANDING_REMOVED:
-        return land_format(job->git,
-                           "its work, or a part of it, was on %s, and has been taken off or "
-                           "reverted there\nStrata "
-                           "does not bring such commits back. Find out why, redo the work in new "
-                           "commits on top of %s, and run: strata done %s",
-                           job->target.name, job->target.name, task->id);
-    case LANDING_CONFLICT:
+    if (reason == LANDING_CONFLICT)
         return land_conflict_text(job->lander, task, &job->target, &job->merge);
-    default:
-        ST_ASSERT(reason == LANDING_CHECK_FAILED || reason == LANDING_CHECK_TIMEOUT);
+    if (reason == LANDING_CHECK_FAILED || reason == LANDING_CHECK_TIMEOUT)
         return land_failure_text(job->lander, task, task->rule.lands ? &job->target : NULL,
                                  &job->merge, &job->checked);
-    }
+    return land_refusal_text(job->lander, task, reason);
 }
 
 static struct land_step_event send_back(struct land_job *job, enum landing_reason reason)
@@ -516,6 +474,19 @@ static struct land_step_event obey(struct land_job *job, struct land_order order
     }
 }
 
+/* Git without room fails in many ways, and a merge driver that cannot write even looks like a conflict. */
+static struct land_step_event obey_with_room(struct land_job *job, struct land_order order)
+{
+    struct land_step_event event = obey(job, order);
+    bool is_trouble = event.answer == LAND_HINDERED && event.hindrance == LAND_TROUBLE;
+    bool may_lack_room = is_trouble || event.answer == LAND_CONFLICT;
+    if (!may_lack_room || !land_lacks_room(job->lander))
+        return event;
+
+    (void)land_wait_for_room(job->lander, job->task);
+    return hindered(LAND_AGAIN);
+}
+
 enum land_outcome land_attempt(struct lander *l, const strata_landing *task,
                                struct land_sighting *target)
 {
@@ -528,7 +499,7 @@ enum land_outcome land_attempt(struct lander *l, const strata_landing *task,
     struct land_steps steps;
     struct land_order order = land_steps_begin(&steps, plan);
     while (order.step != LAND_FINISH)
-        order = land_steps_next(&steps, obey(&job, order));
+        order = land_steps_next(&steps, obey_with_room(&job, order));
 
     *target = job.sighting;
     return order.outcome;

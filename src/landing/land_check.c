@@ -6,6 +6,12 @@
 
 /* How soon the lander notices that the task has left the queue. */
 #define LOOK_MS 1000
+/* How soon it hears of a check ahead, and of work that is handed in. */
+#define TICK_MS 40
+/* If a tick comes this much later, the machine has slept, or all its processes have stood still. */
+#define STANDSTILL_MS 5000
+/* The clock that counts sleep tells of a shorter one too. */
+#define SLEEP_MS 500
 /* What an agent gets of the output. `strata output` has more. */
 #define TAIL_LINES_MAX 40
 #define TAIL_SIZE_MAX  4000
@@ -14,20 +20,58 @@
 enum { NOT_NOW = 75, NOT_EXECUTABLE = 126, NOT_FOUND = 127, SIGNALLED = 128 };
 
 struct running_check {
-    struct lander *lander;
-    const strata_landing *task;
+    struct land_watch watch;
     struct child child;
+    uint64_t boot_ms, awake_ms; /* at the last tick */
+    uint64_t spent_ms;          /* without the time of sleep */
+    bool is_late;
+    enum land_upset upset;
 };
+
+bool land_goes_on(struct land_watch *watch)
+{
+    struct lander *l = watch->lander;
+    land_turn_keep(l);
+    if (host_end_asked != 0 || st_process_was_asked_to_end() || l->turn.term.lost)
+        return false;
+
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+    if (now_ms - watch->looked_ms < LOOK_MS)
+        return true;
+
+    watch->looked_ms = now_ms;
+    return strata_landing_verify(l->host->s, watch->task->id, watch->task->token) !=
+           STRATA_CONFLICT;
+}
+
+/* The time limit is the check's own, so sleep does not count. But sleep breaks connections, and the
+ * check's inner limits. So it upsets the run all the same. */
+static void count_time(struct running_check *check)
+{
+    uint64_t passed_ms = st_clock_ms(ST_CLOCK_BOOT) - check->boot_ms;
+    uint64_t awake_ms = st_clock_ms(ST_CLOCK_AWAKE) - check->awake_ms;
+    check->boot_ms += passed_ms;
+    check->awake_ms += awake_ms;
+
+    if (passed_ms >= STANDSTILL_MS || passed_ms >= awake_ms + SLEEP_MS)
+        check->upset = LAND_SLEPT;
+    else
+        check->spent_ms += passed_ms;
+}
 
 static void tick(void *arg)
 {
     struct running_check *check = arg;
-    const strata_landing *task = check->task;
-    land_turn_keep(check->lander);
+    struct lander *l = check->watch.lander;
+    count_time(check);
+    if (land_lacks_room(l))
+        check->upset = LAND_DISK_WAS_FULL;
 
-    int code = strata_landing_verify(check->lander->host->s, task->id, task->token);
-    bool end_asked = host_end_asked != 0 || st_process_was_asked_to_end();
-    check->child.stop = code == STRATA_CONFLICT || end_asked;
+    bool goes_on = land_goes_on(&check->watch);
+    check->is_late = goes_on && check->spent_ms >= check->watch.task->rule.check_timeout_ms;
+    check->child.stop = !goes_on || check->is_late;
+    if (goes_on)
+        (void)land_ahead_step(l);
 }
 
 static uint64_t output_total(strata *s, const char *id)
@@ -71,20 +115,24 @@ static bool was_killed(int status)
     return number == SIGKILL || number == SIGTERM || number == SIGINT || number == SIGHUP;
 }
 
-static struct land_checked verdict_of(struct lander *l, const struct child *child)
+static struct land_checked verdict_of(struct lander *l, const struct running_check *check)
 {
+    const struct child *child = &check->child;
     struct land_git *g = &l->git;
     const struct st_process *p = &child->process;
-    if (child->stop || l->turn.term.lost || host_end_asked != 0)
+    bool is_called_off = child->stop && !check->is_late;
+    if (is_called_off || l->turn.term.lost || host_end_asked != 0)
         return (struct land_checked){.verdict = LAND_CHECK_STOPPED, .how = "was stopped"};
     if (p->error != 0)
         return (struct land_checked){.verdict = LAND_CHECK_BROKEN,
                                      .how =
                                          land_format(g, "could not start: %s", strerror(p->error))};
-    if (child->timed_out)
+
+    uint64_t timeout_ms = check->watch.task->rule.check_timeout_ms;
+    if (check->is_late)
         return (struct land_checked){
             .verdict = LAND_CHECK_TIMED_OUT,
-            .how = land_format(g, "did not end within %s", say_span(child->timeout_ms).text)};
+            .how = land_format(g, "did not end within %s", say_span(timeout_ms).text)};
 
     struct land_checked run = {.verdict = LAND_CHECK_FAILED,
                                .how = land_format(g, "ended with status %d", p->status)};
@@ -110,17 +158,18 @@ struct land_checked land_command_run(struct lander *l, const strata_landing *tas
     /* One stream keeps the order of the lines. */
     const char *script = land_format(g, "exec </dev/null 2>&1; %s", command->script);
     const char *const argv[] = {"/bin/sh", "-c", script, NULL};
-    struct running_check check = {.lander = l, .task = task};
+    struct running_check check = {.watch = {.lander = l, .task = task},
+                                  .boot_ms = st_clock_ms(ST_CLOCK_BOOT),
+                                  .awake_ms = st_clock_ms(ST_CLOCK_AWAKE)};
     check.child = (struct child){
         .process = {.argv = argv,
                     .environment = {st_git_foreign_variables, command->environment->list},
                     .dir = command->dir,
                     .inherit_fd = l->run_fd},
-        .timeout_ms = task->rule.check_timeout_ms,
         .term = &l->turn.term,
         .tick = tick,
         .tick_arg = &check,
-        .tick_ms = LOOK_MS,
+        .tick_ms = TICK_MS,
         .failure_stops = true,
         .success_stops = true,
         .silent = true,
@@ -132,7 +181,12 @@ struct land_checked land_command_run(struct lander *l, const strata_landing *tas
         host_end_asked = check.child.process.forwarded;
     host_watch_signals();
 
-    struct land_checked run = verdict_of(l, &check.child);
+    /* No ticks come while a command is being stopped, so that gap is no sleep. */
+    if (!check.child.stop)
+        count_time(&check);
+
+    struct land_checked run = verdict_of(l, &check);
+    run.upset = check.upset;
     run.tail = run.verdict == LAND_CHECK_PASSED ? "" : output_tail(l, task->id, skipped);
     reach_output_end(&output, run.verdict == LAND_CHECK_PASSED);
     child_release(&check.child);

@@ -38,18 +38,6 @@ static uint64_t now_ms(void)
 
 /* --- looking ---------------------------------------------------------------------------------- */
 
-static strata_landing copy_of(struct land_git *g, const strata_landing *task)
-{
-    strata_landing copy = *task;
-    const char **texts[] = {&copy.id,          &copy.title,      &copy.agent,
-                            &copy.commit,      &copy.branch,     &copy.dir,
-                            &copy.base,        &copy.result,     &copy.result_of,
-                            &copy.rule.target, &copy.rule.check, &copy.rule.method};
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
-        *texts[i] = land_format(g, "%s", *texts[i]);
-    return copy;
-}
-
 static int note_case(void *arg, const strata_landing_halt *halt)
 {
     struct land_look *look = arg;
@@ -66,7 +54,7 @@ static int note_task(void *arg, const strata_landing *task)
     out_need_memory(st_grow(&look->tasks, &look->task_cap, index + 1, sizeof *look->tasks));
     out_need_memory(st_grow(&look->entries, &look->entry_cap, index + 1, sizeof *look->entries));
 
-    strata_landing copy = copy_of(look->git, task);
+    strata_landing copy = land_task_copy(look->git, task);
     look->tasks[index] = copy;
     look->entries[index] =
         (struct land_entry){.task = copy.id, .target = copy.rule.target, .token = copy.token};

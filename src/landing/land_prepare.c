@@ -21,13 +21,15 @@ struct check_run {
     bool has_run_setup;
 };
 
-static void announce(struct check_run *run)
+/* Nobody hears of a check ahead until the lander waits for it. */
+void land_announce_check(struct lander *l, const strata_landing *task, const char *subject)
 {
-    struct lander *l = run->lander;
-    strata_lander_step(l->host->s, run->task->id, "checking");
-    const char *text = land_format(&l->git, "checking %s", run->subject);
-    land_report(l, run->task,
-                (struct landing_event){.kind = LANDING_CHECKING, .explanation = text});
+    if (l->options->order_ahead != NULL)
+        return;
+
+    strata_lander_step(l->host->s, task->id, "checking");
+    const char *text = land_format(&l->git, "checking %s", subject);
+    land_report(l, task, (struct landing_event){.kind = LANDING_CHECKING, .explanation = text});
 }
 
 static struct land_checked run_script(struct check_run *run, const char *name, const char *script,
@@ -192,7 +194,8 @@ static struct land_checked check_in_fit_tree(struct check_run *run, struct tree_
 
     bool was_used = is_used(l, tree);
     struct land_checked checked = prepare_and_check(run, &p, commit, false);
-    if (!was_used || !may_be_fault_of_tree(run, checked.verdict, is_target))
+    bool is_upset = checked.upset != LAND_NOT_UPSET;
+    if (!was_used || is_upset || !may_be_fault_of_tree(run, checked.verdict, is_target))
         return checked;
 
     ST_TRACE("land: tries %s again in a fresh tree", run->subject);
@@ -201,20 +204,21 @@ static struct land_checked check_in_fit_tree(struct check_run *run, struct tree_
 }
 
 struct land_checked land_check_scratch(struct lander *l, const strata_landing *task,
-                                       const char *commit, const char *subject, bool is_target)
+                                       const struct land_subject *subject)
 {
     if (!l->serves_run && !l->has_warned)
         tree_warn_of_borrowing(l->host, &l->trees, &l->rules);
     l->has_warned = true;
 
-    struct check_run run = {.lander = l, .task = task, .subject = subject};
+    struct check_run run = {.lander = l, .task = task, .subject = subject->name};
     tree_environment_make(l->host, &l->trees, &l->rules, &run.environment);
     tree_environment_add(&run.environment, land_format(&l->git, "STRATA_TASK=%s", task->id));
     struct st_git git = land_git_runner(&l->git);
     struct tree_caller caller = {.goes_on = keep_turn, .arg = l, .git = &git};
 
-    announce(&run);
-    struct land_checked checked = check_in_fit_tree(&run, &caller, commit, is_target);
+    land_announce_check(l, task, run.subject);
+    struct land_checked checked =
+        check_in_fit_tree(&run, &caller, subject->commit, subject->is_target);
     tree_caller_release(&caller);
     tree_environment_release(&run.environment);
     return checked;
@@ -226,6 +230,6 @@ struct land_checked land_check_in_place(struct lander *l, const strata_landing *
     tree_environment_add(&run.environment, tree_slot_setting());
     tree_environment_add(&run.environment, land_format(&l->git, "STRATA_TASK=%s", task->id));
 
-    announce(&run);
+    land_announce_check(l, task, run.subject);
     return run_check(&run, task->dir);
 }

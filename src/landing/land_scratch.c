@@ -28,10 +28,10 @@ static const char *directory_name(struct land_git *g, const char *target)
 }
 
 /* Returns the descriptor that holds the guard, or a negative errno value. */
-static int try_guard(const char *home)
+static int try_guard(const char *home, const char *name)
 {
     const struct st_env *env = st_env_posix();
-    struct st_pathname guard = st_path_in(home, "guard");
+    struct st_pathname guard = st_path_in(home, "%s", name);
     (void)st_directory_make_above(guard.text, 0777);
     int fd = env->open(env->ctx, guard.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
     int error = fd < 0 ? fd : env->lock_try(env->ctx, fd);
@@ -49,7 +49,7 @@ static int remove_inner_tree(void *git, const char *name)
     struct land_git *g = git;
     const char *home = land_format(g, "%s/" HOMES "/%s", g->common, name);
     const char *tree = land_format(g, "%s/tree", home);
-    int guard_fd = st_exists(tree) ? try_guard(home) : -1;
+    int guard_fd = st_exists(tree) ? try_guard(home, "guard") : -1;
     if (guard_fd < 0)
         return 0;
 
@@ -64,15 +64,14 @@ static int remove_inner_tree(void *git, const char *name)
     return 0;
 }
 
-enum land_guard land_scratch_enter(struct land_git *g, const char *trees_dir, const char *target,
-                                   struct land_scratch *out)
+/* `suffix` tells the trees of one target apart, and their guards. */
+static enum land_guard enter(struct land_git *g, const char *trees_dir, const char *target,
+                             const char *suffix, struct land_scratch *out)
 {
-    const struct st_env *env = st_env_posix();
-    (void)env->list(env->ctx, st_path_in(g->common, HOMES).text, remove_inner_tree, g);
-
+    const char *guard = land_format(g, "guard%s", suffix);
     out->home = st_path_in(g->common, HOMES "/%s", directory_name(g, target));
-    out->tree = st_path_in(trees_dir, HOMES "/%s", directory_name(g, target));
-    int fd = try_guard(out->home.text);
+    out->tree = st_path_in(trees_dir, HOMES "/%s%s", directory_name(g, target), suffix);
+    int fd = try_guard(out->home.text, guard);
     if (fd >= 0) {
         g->guard_fd = fd;
         return LAND_GUARD_HELD;
@@ -80,8 +79,23 @@ enum land_guard land_scratch_enter(struct land_git *g, const char *trees_dir, co
 
     if (fd == -EWOULDBLOCK)
         return LAND_GUARD_BUSY;
-    land_trouble(g, "cannot lock %s/guard: %s", out->home.text, strerror(-fd));
+    land_trouble(g, "cannot lock %s/%s: %s", out->home.text, guard, strerror(-fd));
     return LAND_GUARD_FAILED;
+}
+
+enum land_guard land_scratch_enter(struct land_git *g, const char *trees_dir, const char *target,
+                                   struct land_scratch *out)
+{
+    const struct st_env *env = st_env_posix();
+    (void)env->list(env->ctx, st_path_in(g->common, HOMES).text, remove_inner_tree, g);
+    return enter(g, trees_dir, target, "", out);
+}
+
+enum land_guard land_scratch_enter_ahead(struct land_git *g, const char *trees_dir,
+                                         const char *target, unsigned lane,
+                                         struct land_scratch *out)
+{
+    return enter(g, trees_dir, target, land_format(g, "-ahead-%u", lane), out);
 }
 
 void land_scratch_leave(struct land_git *g)

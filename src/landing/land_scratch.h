@@ -10,6 +10,8 @@
  *   passed   notes: the trees that have passed a check
  *   landed   notes: the result that was made from a commit
  *   pins     notes: the commits with which a task has come back
+ *
+ * Checks ahead have the further trees NAME-ahead-N, each with a guard-ahead-N. They only read the notes.
  */
 #ifndef ST_LANDING_LAND_SCRATCH_H
 #define ST_LANDING_LAND_SCRATCH_H
@@ -25,6 +27,10 @@ enum land_guard { LAND_GUARD_HELD, LAND_GUARD_BUSY, LAND_GUARD_FAILED };
 /* Tries to get the guard of the target's directory, and sets g->guard_fd. */
 enum land_guard land_scratch_enter(struct land_git *g, const char *trees_dir, const char *target,
                                    struct land_scratch *out);
+/* The same for the further tree with this number. */
+enum land_guard land_scratch_enter_ahead(struct land_git *g, const char *trees_dir,
+                                         const char *target, unsigned lane,
+                                         struct land_scratch *out);
 void land_scratch_leave(struct land_git *g);
 
 /* Gives the tree exactly the files of the commit, apart from those that Git ignores. Makes the tree

@@ -114,6 +114,7 @@ bool land_turn_confirm(struct lander *l)
 void land_turn_end(struct lander *l)
 {
     struct land_turn *turn = &l->turn;
+    land_ahead_end(l);
     if (turn->target != NULL)
         (void)strata_lock_release(l->host->s, lock_name(l, turn->target), turn->token);
 

@@ -3,6 +3,18 @@
 
 #include "host/retrying.h"
 
+strata_landing land_task_copy(struct land_git *g, const strata_landing *task)
+{
+    strata_landing copy = *task;
+    const char **texts[] = {&copy.id,          &copy.title,      &copy.agent,
+                            &copy.commit,      &copy.branch,     &copy.dir,
+                            &copy.base,        &copy.result,     &copy.result_of,
+                            &copy.rule.target, &copy.rule.check, &copy.rule.method};
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
+        *texts[i] = land_format(g, "%s", *texts[i]);
+    return copy;
+}
+
 /* What a person reads before the explanation. */
 static const char *lead_of(const struct landing_event *event)
 {
@@ -46,6 +58,17 @@ static int work(struct lander *l, struct landing_summary *summary)
     return status;
 }
 
+static int work_ahead(struct lander *l)
+{
+    land_git_open(&l->git, l->host);
+    host_watch_signals();
+    land_ahead_job_run(l, l->options->order_ahead);
+
+    land_git_close(&l->git);
+    tree_rules_release(&l->rules);
+    return 0;
+}
+
 int landing_work(struct host *host, const struct landing_options *options,
                  struct landing_summary *summary)
 {
@@ -59,6 +82,8 @@ int landing_work(struct host *host, const struct landing_options *options,
 
     /* A user without a home directory has no rules either, so nothing needs a tree. */
     (void)task_trees_find(host, &l.trees);
+    if (options->order_ahead != NULL)
+        return work_ahead(&l);
 
     int code = strata_run_begin(host->s, &l.run, &l.run_fd);
     if (code == STRATA_OK)

@@ -4,8 +4,10 @@
 
 #include "host/child.h"
 #include "host/host.h"
+#include "landing/land_ahead_jobs.h"
 #include "landing/land_merge.h"
 #include "landing/land_queue.h"
+#include "landing/land_repeat.h"
 #include "landing/land_target.h"
 #include "landing/landing.h"
 #include "trees/tree_prepare.h"
@@ -30,7 +32,8 @@ struct lander {
     uint64_t run;
     int run_fd;
     struct land_turn turn;
-    strata_error error; /* after LAND_FAILED */
+    struct land_ahead *ahead; /* NULL: it has checked nothing ahead in this turn */
+    strata_error error;       /* after LAND_FAILED */
     struct land_queue queue;
     size_t event_count, done_count, returned_count;
 };
@@ -58,6 +61,9 @@ enum land_outcome land_failed(struct lander *l);
 enum land_outcome land_attempt(struct lander *l, const strata_landing *task,
                                struct land_sighting *target);
 struct land_sighting land_sighting_of(const struct lander *l, const struct land_target *target);
+/* The merge of the task with the tip of this target, which is borrowed. Needs l->rules. */
+struct land_merge land_merge_of(struct lander *l, const strata_landing *task,
+                                const struct land_target *target);
 
 /* --- land_check.c ----------------------------------------------------------------------------- */
 
@@ -66,7 +72,18 @@ struct land_checked {
     enum land_verdict verdict;
     const char *how;  /* "ended with status 2" */
     const char *tail; /* the last lines of its output */
+    enum land_upset upset;
 };
+
+/* For a wait on behalf of a task. Set the first two members. */
+struct land_watch {
+    struct lander *lander;
+    const strata_landing *task;
+    uint64_t looked_ms;
+};
+
+/* Call it often: it keeps the turn. False: the lander has to end, has lost its turn, or the task has left. */
+bool land_goes_on(struct land_watch *watch);
 
 struct land_command {
     const char *name; /* "check" or "set-up" */
@@ -84,14 +101,45 @@ void land_check_recall(struct lander *l, const strata_landing *task,
 
 /* --- land_prepare.c --------------------------------------------------------------------------- */
 
-/* Prepares the scratch tree, which shows `commit`, and runs the check there. */
+struct land_subject {
+    const char *commit, *tree; /* "": the task's directory is checked, as that is */
+    const char *name;
+    bool is_shown; /* the scratch tree has its files already */
+    bool is_target;
+    bool afresh; /* even if the tree has passed before */
+};
+
+/* Tells that a check of this subject begins. */
+void land_announce_check(struct lander *l, const strata_landing *task, const char *subject);
+/* Prepares the scratch tree, which shows the subject, and runs the check there. */
 struct land_checked land_check_scratch(struct lander *l, const strata_landing *task,
-                                       const char *commit, const char *subject, bool is_target);
+                                       const struct land_subject *subject);
 /* Runs the check in the directory where the task was handed in, as that is. */
 struct land_checked land_check_in_place(struct lander *l, const strata_landing *task);
 
+/* --- land_verdict.c --------------------------------------------------------------------------- */
+
+/* Meanwhile, it keeps the checks ahead going. `target` is zeroed if the task is only checked. */
+struct land_checked land_verdict_on(struct lander *l, const strata_landing *task,
+                                    const struct land_target *target, struct land_subject subject);
+/* Only the runs of the check: it neither reads nor fills the memory of passed trees. */
+struct land_checked land_check_with_repeats(struct lander *l, const strata_landing *task,
+                                            struct land_subject subject);
+
+/* Whether the disk of the repository or of the trees is full. */
+bool land_lacks_room(const struct lander *l);
+/* False: see land_goes_on(). */
+bool land_wait_for_room(struct lander *l, const strata_landing *task);
+
+/* --- land_ahead_job.c ------------------------------------------------------------------------- */
+
+/* Does one check ahead, instead of working the queue. */
+void land_ahead_job_run(struct lander *l, const char *order);
+
 /* --- lander.c --------------------------------------------------------------------------------- */
 
+/* The texts of the copy come from land_format(). */
+strata_landing land_task_copy(struct land_git *g, const strata_landing *task);
 /* Tells the first line of the event's explanation, and sets its other texts. `task` may be NULL. */
 void land_report(struct lander *l, const strata_landing *task, struct landing_event event);
 
@@ -100,6 +148,9 @@ void land_report(struct lander *l, const strata_landing *task, struct landing_ev
 /* What the agent of a task reads when it comes back; see land_format(). */
 const char *land_conflict_text(struct lander *l, const strata_landing *task,
                                const struct land_target *target, const struct land_merge *merge);
+/* For the reasons that are neither a conflict nor a failed check. */
+const char *land_refusal_text(struct lander *l, const strata_landing *task,
+                              enum landing_reason reason);
 /* `target` is NULL if the task is only checked. */
 const char *land_failure_text(struct lander *l, const strata_landing *task,
                               const struct land_target *target, const struct land_merge *merge,

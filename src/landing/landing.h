@@ -18,6 +18,8 @@
  *   decides        what                                          carries out
  *   land_queue.h   the next task; pauses, cases, a red target    land_loop.c
  *   land_steps.h   the steps of one attempt, and who is at fault land_attempt.c
+ *   land_repeat.h  whether a check runs again                    land_verdict.c
+ *   land_ahead.h   which results further trees check meanwhile   land_ahead_jobs.c
  *
  * land_turn.c takes the turn. land_merge.c makes the result in the scratch tree (land_scratch.c).
  * land_prepare.c and land_check.c run the check there. land_target.c moves the target, also if a person
@@ -30,13 +32,19 @@
 #include "host/host.h"
 #include "landing/land_steps.h"
 
+/* Of the command of a check ahead. */
+#define LANDING_WORDS_MAX 12
+
 struct landing_options {
-    bool follows;          /* goes on when the queue is empty */
-    uint64_t wait_ms;      /* otherwise: how long it tries a task that cannot land now */
-    bool serves_run;       /* the run has warned of all that it could know at its start */
-    const char *run_setup; /* see tree_rules_read() */
+    bool follows;            /* goes on when the queue is empty */
+    uint64_t wait_ms;        /* otherwise: how long it tries a task that cannot land now */
+    bool serves_run;         /* the run has warned of all that it could know at its start */
+    const char *run_setup;   /* see tree_rules_read() */
+    const char *order_ahead; /* if set, this process does only that check ahead */
 
     void *arg;
+    /* Sets the words of a command that calls landing_work() with this `order_ahead`. */
+    void (*command_ahead)(void *arg, const char *order, const char *argv[LANDING_WORDS_MAX]);
     void (*report)(void *arg, const struct landing_event *event);
     /* Lets Git merge lines that two branches have appended. `common`: the repository's directory. */
     bool (*set_up_merge_driver)(void *arg, const char *common);

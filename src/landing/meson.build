@@ -1,5 +1,8 @@
 program_sources += files(
   'land_advice.c',
+  'land_ahead.c',
+  'land_ahead_job.c',
+  'land_ahead_jobs.c',
   'land_attempt.c',
   'land_check.c',
   'land_checkout.c',
@@ -10,10 +13,12 @@ program_sources += files(
   'land_notes.c',
   'land_prepare.c',
   'land_queue.c',
+  'land_repeat.c',
   'land_scratch.c',
   'land_steps.c',
   'land_target.c',
   'land_turn.c',
+  'land_verdict.c',
   'lander.c',
   'landing_events.c',
 )

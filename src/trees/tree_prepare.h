@@ -28,6 +28,7 @@ bool task_trees_find(struct host *h, struct task_trees *trees);
 struct tree_rules {
     strata_landing_rule rule;
     const char *setup, *setup_when, *folder, *message;
+    unsigned check_retries, check_jobs;
     bool setup_runs_once; /* in a tree, so only a fresh tree can get it again */
     struct st_arena texts;
 };

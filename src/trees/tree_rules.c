@@ -33,6 +33,8 @@ int tree_rules_read(strata *s, const char *task, const char *run_setup, struct t
                                  .setup_when = settings.setup_when,
                                  .folder = settings.folder,
                                  .message = settings.message,
+                                 .check_retries = (unsigned)settings.check_retries,
+                                 .check_jobs = (unsigned)settings.check_jobs,
                                  .setup_runs_once = run_setup != NULL};
 
     const char **texts[] = {&rules->rule.target, &rules->rule.check, &rules->rule.method,

@@ -3,6 +3,7 @@
 #include "cli/files/git_driver_setup.h"
 #include "host/retrying.h"
 #include "landing/landing.h"
+#include "run/job_process.h"
 #include "trees/tree_prepare.h"
 
 static const struct cli_option opt_follow = {"--follow", 'f', NULL,
@@ -12,6 +13,8 @@ static const struct cli_option opt_of_run = {"--of-run", 0, NULL, "this lander s
                                              CLI_OPTION_HIDDEN};
 static const struct cli_option opt_run_setup = {"--run-setup", 0, "COMMAND",
                                                 "the value of `run --setup`", CLI_OPTION_HIDDEN};
+static const struct cli_option opt_ahead = {"--ahead", 0, "ORDER",
+                                            "do one check ahead for a lander", CLI_OPTION_HIDDEN};
 
 struct land_output {
     struct cli *c;
@@ -39,6 +42,20 @@ static bool set_up_merge_driver(void *arg, const char *common)
 {
     struct land_output *output = arg;
     return git_driver_for_landing(output->c, common);
+}
+
+static void command_ahead(void *arg, const char *order, const char *argv[LANDING_WORDS_MAX])
+{
+    struct land_output *output = arg;
+    struct cli *c = output->c;
+    size_t count = run_own_command(cli_host(c), "land", argv);
+    argv[count++] = opt_ahead.name;
+    argv[count++] = order;
+
+    if (cli_given(c, &opt_run_setup)) {
+        argv[count++] = opt_run_setup.name;
+        argv[count] = cli_value(c, &opt_run_setup);
+    }
 }
 
 /* The exit status says why the queue is not empty. */
@@ -106,18 +123,21 @@ static int cmd_land(struct cli *c)
                                       .wait_ms = cli_ms(c, &opt_wait, 0),
                                       .serves_run = cli_given(c, &opt_of_run),
                                       .run_setup = cli_value(c, &opt_run_setup),
+                                      .order_ahead = cli_value(c, &opt_ahead),
                                       .arg = &output,
+                                      .command_ahead = command_ahead,
                                       .report = print_event,
                                       .set_up_merge_driver = set_up_merge_driver};
 
     struct landing_summary summary;
     int status = landing_work(cli_host(c), &options, &summary);
-    return status != 0 || options.follows ? status : summarise(&output, &summary);
+    bool has_summary = !options.follows && options.order_ahead == NULL;
+    return status != 0 || !has_summary ? status : summarise(&output, &summary);
 }
 
 /* clang-format off */
 const struct cli_command cli_land_commands[] = {
-    {"land", "", 0, 0, {&opt_follow, &opt_of_run, &opt_run_setup},
+    {"land", "", 0, 0, {&opt_follow, &opt_ahead, &opt_of_run, &opt_run_setup},
      "check finished tasks, and put their commits on the target",
      "Under `strata rules --land BRANCH` or `--check COMMAND`, a finished task waits for this "
      "command. It takes such tasks by priority, then the oldest first, until none is left. For each, "

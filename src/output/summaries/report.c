@@ -49,9 +49,12 @@ struct report_reading {
     struct report_period period;
     json_t *ended; /* by task, the time of its last end in the period */
     json_t
-        *costs;   /* by "BUDGET UNIT", {"budget", "unit", "amount"} with the amount in millionths */
-    char own[80]; /* how the ids of this copy's records begin */
-    uint64_t own_ms; /* of the last of them that was read */
+        *costs; /* by "BUDGET UNIT", {"budget", "unit", "amount"} with the amount in millionths */
+    json_t *flaky;     /* its keys are the tasks for which a check has passed only on a repeat */
+    json_t *handed_in; /* by task, since when it waits to land */
+    json_t *queued;    /* see report_add_time() */
+    char own[80];      /* how the ids of this copy's records begin */
+    uint64_t own_ms;   /* of the last of them that was read */
 };
 
 /* The report has a list for each of these states. */
@@ -109,6 +112,25 @@ static int find_first_event(strata *s, struct report_reading *r, uint64_t *after
     return code;
 }
 
+static void end_wait(struct report_reading *r, const char *task, uint64_t time_ms)
+{
+    json_t *since = json_object_get(r->handed_in, task);
+    if (since != NULL)
+        out_need_memory(
+            json_array_append_new(r->queued, json_pack("[O,I]", since, (json_int_t)time_ms)) == 0);
+}
+
+static void note_wait(struct report_reading *r, const strata_event *e)
+{
+    const char *task = e->entity + 1;
+    end_wait(r, task, e->time_ms);
+    if (strcmp(e->value, "landing") == 0)
+        out_need_memory(
+            json_object_set_new(r->handed_in, task, json_integer((json_int_t)e->time_ms)) == 0);
+    else
+        (void)json_object_del(r->handed_in, task);
+}
+
 static int visit_event(void *arg, const strata_event *e)
 {
     struct report_reading *r = arg;
@@ -119,8 +141,14 @@ static int visit_event(void *arg, const strata_event *e)
     if (e->kind == STRATA_COUNT && e->delta > 0 && st_take_text(&unit, ST_COST_COUNTER_PREFIX))
         add_cost(r, "", unit.p, (uint64_t)e->delta);
 
+    struct st_str task = st_str_of(e->entity);
+    if (e->kind == STRATA_COUNT && e->delta > 0 && st_take_text(&task, ST_FLAKY_COUNTER_PREFIX))
+        (void)json_object_set_new(r->flaky, task.p, json_true());
+
     bool sets_state = task_events_is(e) && e->kind == STRATA_SET && !e->repeats &&
                       strcmp(e->attribute, "state") == 0;
+    if (sets_state)
+        note_wait(r, e);
     if (sets_state && is_end(e->value)) {
         (void)json_object_del(r->ended, e->entity + 1); /* keeps the order of the ends */
         out_need_memory(json_object_set_new(r->ended, e->entity + 1, out_json_time(e->time_ms)) ==
@@ -133,7 +161,13 @@ static int read_log(strata *s, struct report_reading *r)
 {
     uint64_t after, next;
     int code = find_first_event(s, r, &after);
-    return code == STRATA_OK ? strata_events(s, after, 0, &next, visit_event, r) : code;
+    if (code == STRATA_OK)
+        code = strata_events(s, after, 0, &next, visit_event, r);
+
+    for (void *at = json_object_iter(r->handed_in); at != NULL;
+         at = json_object_iter_next(r->handed_in, at))
+        end_wait(r, json_object_iter_key(at), r->period.until_ms);
+    return code;
 }
 
 /* --- budgets ---------------------------------------------------------------------------------- */
@@ -292,17 +326,66 @@ static int add_present(strata *s, size_t limit, json_t *report)
     return STRATA_OK;
 }
 
+/* --- flaky checks ----------------------------------------------------------------------------- */
+
+static json_t *entry_of_check(json_t *list, const char *check)
+{
+    for (size_t i = 0; i < json_array_size(list); i++)
+        if (strcmp(out_json_get(json_array_get(list, i), "check"), check) == 0)
+            return json_array_get(list, i);
+
+    json_t *entry = json_pack("{s:s,s:i,s:[]}", "check", check, "count", 0, "tasks");
+    out_need_memory(json_array_append_new(list, entry) == 0);
+    return entry;
+}
+
+/* The log never has the command of a check. So it comes from the task's rule on this machine. */
+static int add_flaky(strata *s, json_t *flaky, size_t limit, json_t *report)
+{
+    json_auto_t *list = json_array();
+    for (void *at = json_object_iter(flaky); at != NULL; at = json_object_iter_next(flaky, at)) {
+        const char *task = json_object_iter_key(at);
+        strata_landing_rule rule;
+        int code = strata_landing_rule_get(s, task, &rule);
+        if (code == STRATA_NOT_FOUND || code == STRATA_INVALID || code == STRATA_USAGE)
+            continue; /* anyone can add to a counter */
+        if (code != STRATA_OK)
+            return code;
+
+        json_t *entry = entry_of_check(list, out_excerpt(rule.check).text);
+        json_t *count = json_object_get(entry, "count");
+        json_t *tasks = json_object_get(entry, "tasks");
+        (void)json_integer_set(count, json_integer_value(count) + 1);
+        if (limit == 0 || json_array_size(tasks) < limit)
+            out_need_memory(json_array_append_new(tasks, out_json_task_name(task)) == 0);
+    }
+
+    if (json_array_size(list) > 0)
+        out_need_memory(json_object_set(report, "flaky", list) == 0);
+    return STRATA_OK;
+}
+
+/* --- the whole -------------------------------------------------------------------------------- */
+
 int report_make(strata *s, struct report_period period, size_t limit, json_t **out)
 {
     json_auto_t *ended = json_object();
     json_auto_t *costs = json_object();
+    json_auto_t *flaky = json_object();
+    json_auto_t *handed_in = json_object();
+    json_auto_t *queued = json_array();
     json_auto_t *report = json_pack(
         "{s:o,s:o,s:{s:i,s:[]},s:{s:i,s:[]},s:{s:i,s:[]}}", "since", out_json_time(period.since_ms),
         "until", out_json_time(period.until_ms), "done", "count", 0, "tasks", "failed", "count", 0,
         "tasks", "cancelled", "count", 0, "tasks");
     out_need_memory(ended != NULL && costs != NULL && report != NULL);
 
-    struct report_reading reading = {.period = period, .ended = ended, .costs = costs};
+    struct report_reading reading = {.period = period,
+                                     .ended = ended,
+                                     .costs = costs,
+                                     .flaky = flaky,
+                                     .handed_in = handed_in,
+                                     .queued = queued};
     int code = read_log(s, &reading);
     if (code == STRATA_OK)
         code = list_ended(s, ended, limit, report);
@@ -311,7 +394,9 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
     if (code == STRATA_OK)
         code = read_budgets(s, &reading);
     if (code == STRATA_OK)
-        code = report_add_time(s, period, report);
+        code = add_flaky(s, flaky, limit, report);
+    if (code == STRATA_OK)
+        code = report_add_time(s, period, queued, report);
     if (code != STRATA_OK)
         return code;
 

@@ -45,7 +45,8 @@ struct report_span_words report_span(uint64_t ms);
 
 /* --- report_time.c ---------------------------------------------------------------------------- */
 
-/* Sets the members "attempts", "time" and "chart". Returns a code of strata.h. */
-int report_add_time(strata *s, struct report_period period, json_t *report);
+/* Sets the members "attempts", "time" and "chart", and "queue_delay_ms" if the queue has held the work up.
+ * `queued` has [from, to] for each time that a task waited to land. Returns a code of strata.h. */
+int report_add_time(strata *s, struct report_period period, const json_t *queued, json_t *report);
 
 #endif

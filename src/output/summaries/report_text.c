@@ -61,13 +61,17 @@ static void put_rest(FILE *f, uint64_t count, const json_t *shown)
         say_line(f, "  and %" PRIu64 " more", count - json_array_size(shown));
 }
 
+static void put_number(FILE *f, const char *before, const json_t *number)
+{
+    if (json_is_string(number))
+        say_put(f, "%s%s", before, json_string_value(number));
+    else
+        say_put(f, "%s%lld", before, (long long)json_integer_value(number));
+}
+
 static void put_task(FILE *f, const json_t *task, bool is_done)
 {
-    const json_t *number = json_object_get(task, "seq");
-    if (json_is_string(number))
-        say_put(f, "  %s", json_string_value(number));
-    else
-        say_put(f, "  %lld", (long long)json_integer_value(number));
+    put_number(f, "  ", json_object_get(task, "seq"));
     say_put(f, "  %s", out_json_get(task, "title"));
 
     const char *reason = out_json_get(task, "reason");
@@ -104,6 +108,28 @@ static void put_cases(FILE *f, const json_t *report)
     put_rest(f, count_of(report, "waiting"), cases);
 }
 
+static void put_flaky(FILE *f, const json_t *report)
+{
+    const json_t *checks = json_object_get(report, "flaky");
+    if (json_array_size(checks) > 0)
+        (void)fputs("\nFlaky checks (they failed, and passed on a repeat):\n", f);
+
+    for (size_t i = 0; i < json_array_size(checks); i++) {
+        const json_t *entry = json_array_get(checks, i);
+        const json_t *tasks = json_object_get(entry, "tasks");
+        const char *check = out_json_get(entry, "check");
+        uint64_t count = number_at(entry, "count");
+        say_put(f, "  %s  (%s", check[0] != '\0' ? check : "a check that this machine lacks",
+                count == 1 ? "task" : "tasks");
+
+        for (size_t k = 0; k < json_array_size(tasks); k++)
+            put_number(f, k == 0 ? " " : ", ", json_array_get(tasks, k));
+        if (count > json_array_size(tasks))
+            say_put(f, " and %" PRIu64 " more", count - json_array_size(tasks));
+        (void)fputs(")\n", f);
+    }
+}
+
 static void put_time(FILE *f, const json_t *report)
 {
     const json_t *time = json_object_get(report, "time");
@@ -119,6 +145,13 @@ static void put_time(FILE *f, const json_t *report)
              report_span(number_at(time, "wait_ms")).text);
     say_line(f, "Attempts: %" PRIu64 "; all jobs together took %s", number_at(report, "attempts"),
              report_span(number_at(time, "job_ms")).text);
+
+    uint64_t delay_ms = number_at(report, "queue_delay_ms");
+    if (delay_ms > 0)
+        say_line(f,
+                 "Queue:    it held the work up by %s; to check more at once: strata rules "
+                 "--check-jobs N",
+                 report_span(delay_ms).text);
 }
 
 void report_put(FILE *f, const json_t *report)
@@ -128,5 +161,6 @@ void report_put(FILE *f, const json_t *report)
     put_tasks(f, report, "failed", "Failed:");
     put_tasks(f, report, "cancelled", "Cancelled:");
     put_cases(f, report);
+    put_flaky(f, report);
     put_time(f, report);
 }

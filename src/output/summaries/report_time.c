@@ -4,6 +4,9 @@
  * A job lasts as long as its claim on a task or a review, a check as long as a lander's lock, and a pause as its fact says.
  * Each moment counts once, for the first that applies: work, a check, a pause, or else waiting. So
  * the four parts add up to the period.
+ *
+ * The queue *delays* the work while a lander is busy, no job works, and more tasks wait to land than checks
+ * may run. With enough checks at once, that time would be gone.
  */
 #include "output/summaries/report.h"
 
@@ -23,7 +26,12 @@
 
 #define LANDER_LOCK ST_LAND_LOCK_PREFIX
 
-enum report_lane { LANE_JOBS, LANE_CHECKS, LANE_PAUSES, LANES };
+/* A delay is worth a line if it has this length, and this share of the time of work and checks. */
+#define DELAY_MS_MIN      10000
+#define DELAY_PERCENT_MIN 5
+
+/* The chart has the first three. The last level is the waiting tasks, less the further checks allowed. */
+enum report_lane { LANE_JOBS, LANE_CHECKS, LANE_PAUSES, LANES, LANE_BACKLOG = LANES };
 
 /* The beginning or the end of a span. */
 struct report_edge {
@@ -40,8 +48,8 @@ struct report_spans {
     json_t *open[LANES]; /* by key: of a lease, [begun, last sign]; of a pause, its next change */
 };
 
-static void add_span(struct report_spans *spans, enum report_lane lane, uint64_t from_ms,
-                     uint64_t to_ms)
+static void add_level(struct report_spans *spans, enum report_lane lane, int level,
+                      uint64_t from_ms, uint64_t to_ms)
 {
     from_ms = MAX(from_ms, spans->period.since_ms);
     to_ms = MIN(to_ms, spans->period.until_ms);
@@ -49,8 +57,14 @@ static void add_span(struct report_spans *spans, enum report_lane lane, uint64_t
         return;
 
     out_need_memory(st_grow(&spans->edges, &spans->cap, spans->count + 2, sizeof *spans->edges));
-    spans->edges[spans->count++] = (struct report_edge){from_ms, lane, 1};
-    spans->edges[spans->count++] = (struct report_edge){to_ms, lane, -1};
+    spans->edges[spans->count++] = (struct report_edge){from_ms, lane, level};
+    spans->edges[spans->count++] = (struct report_edge){to_ms, lane, -level};
+}
+
+static void add_span(struct report_spans *spans, enum report_lane lane, uint64_t from_ms,
+                     uint64_t to_ms)
+{
+    add_level(spans, lane, 1, from_ms, to_ms);
 }
 
 /* --- claims and locks ------------------------------------------------------------------------- */
@@ -238,13 +252,56 @@ static int read_pauses(strata *s, struct report_spans *spans)
     return code == STRATA_NOT_FOUND ? STRATA_OK : code;
 }
 
+/* --- the queue -------------------------------------------------------------------------------- */
+
+struct check_jobs_history {
+    struct report_spans *spans;
+    json_t *changes; /* by attribute, the time of its next change */
+};
+
+/* lib/landing/landing_rule_parts.h describes the attribute. A rule of any scope counts for all tasks. */
+static int visit_check_jobs(void *arg, const strata_event *e)
+{
+    struct check_jobs_history *history = arg;
+    struct st_str attribute = st_str_of(e->attribute);
+    if (!st_str_equal(st_take_until(&attribute, ' '), ST_STR("check_jobs")))
+        return 0;
+
+    const json_t *next = json_object_get(history->changes, e->attribute);
+    uint64_t changed_ms = next != NULL ? (uint64_t)json_integer_value(next) : UINT64_MAX;
+    struct st_str value = {e->value, e->value_size};
+    uint64_t jobs = 0;
+    if (e->kind == STRATA_SET && st_take_digits(&value, STRATA_CHECK_JOBS_MAX, &jobs) && jobs > 1)
+        add_level(history->spans, LANE_BACKLOG, 1 - (int)jobs, e->time_ms, changed_ms);
+
+    json_t *time = json_integer((json_int_t)e->time_ms);
+    out_need_memory(json_object_set_new_nocheck(history->changes, e->attribute, time) == 0);
+    return 0;
+}
+
+static int read_backlog(strata *s, const json_t *queued, struct report_spans *spans)
+{
+    if (json_array_size(queued) == 0)
+        return STRATA_OK;
+
+    for (size_t i = 0; i < json_array_size(queued); i++) {
+        const json_t *wait = json_array_get(queued, i);
+        add_span(spans, LANE_BACKLOG, time_at(wait, 0), time_at(wait, 1));
+    }
+
+    json_auto_t *changes = json_object();
+    struct check_jobs_history history = {.spans = spans, .changes = changes};
+    int code = strata_history(s, ST_LANDING_ENTITY, NULL, 0, visit_check_jobs, &history);
+    return code == STRATA_NOT_FOUND ? STRATA_OK : code;
+}
+
 /* --- sums ------------------------------------------------------------------------------------- */
 
 struct report_sums {
     struct report_period period;
     uint64_t step_ms;
     uint64_t part_ms[LANES + 1]; /* the last is waiting */
-    uint64_t job_ms;
+    uint64_t job_ms, delay_ms;
     uint64_t steps_ms[LANES][STEPS];
 };
 
@@ -256,7 +313,7 @@ static int by_time(const void *a, const void *b)
 }
 
 /* Adds a stretch in which nothing begins or ends. */
-static void add_stretch(struct report_sums *sums, const int64_t levels[LANES], uint64_t from_ms,
+static void add_stretch(struct report_sums *sums, const int64_t levels[LANES + 1], uint64_t from_ms,
                         uint64_t to_ms)
 {
     if (from_ms == to_ms)
@@ -267,6 +324,8 @@ static void add_stretch(struct report_sums *sums, const int64_t levels[LANES], u
         part++;
     sums->part_ms[part] += to_ms - from_ms;
     sums->job_ms += (uint64_t)levels[LANE_JOBS] * (to_ms - from_ms);
+    if (part == LANE_CHECKS && levels[LANE_PAUSES] == 0 && levels[LANE_BACKLOG] > 1)
+        sums->delay_ms += to_ms - from_ms;
 
     while (from_ms < to_ms) {
         uint64_t step = (from_ms - sums->period.since_ms) / sums->step_ms;
@@ -284,7 +343,7 @@ static void sum_up(struct report_spans *spans, struct report_sums *sums)
     if (spans->count > 0)
         qsort(spans->edges, spans->count, sizeof *spans->edges, by_time);
 
-    int64_t levels[LANES] = {0};
+    int64_t levels[LANES + 1] = {0};
     uint64_t from_ms = spans->period.since_ms;
     for (size_t i = 0; i < spans->count; i++) {
         const struct report_edge *edge = &spans->edges[i];
@@ -323,11 +382,16 @@ static json_t *members_of(struct report_spans *spans)
     json_t *chart = json_pack("{s:I,s:o,s:o,s:o}", "step_ms", (json_int_t)sums.step_ms, "jobs",
                               series_of(&sums, LANE_JOBS), "checks", series_of(&sums, LANE_CHECKS),
                               "pauses", series_of(&sums, LANE_PAUSES));
-    return json_pack("{s:I,s:o,s:o}", "attempts", (json_int_t)spans->attempts, "time", time,
-                     "chart", chart);
+    json_t *members = json_pack("{s:I,s:o,s:o}", "attempts", (json_int_t)spans->attempts, "time",
+                                time, "chart", chart);
+
+    uint64_t busy_ms = sums.part_ms[LANE_JOBS] + sums.part_ms[LANE_CHECKS];
+    if (sums.delay_ms < DELAY_MS_MIN || sums.delay_ms * 100 < busy_ms * DELAY_PERCENT_MIN)
+        return members;
+    return out_json_set(members, "queue_delay_ms", json_integer((json_int_t)sums.delay_ms));
 }
 
-int report_add_time(strata *s, struct report_period period, json_t *report)
+int report_add_time(strata *s, struct report_period period, const json_t *queued, json_t *report)
 {
     ST_ASSERT(period.since_ms <= period.until_ms);
     struct report_spans spans = {.period = period};
@@ -339,6 +403,8 @@ int report_add_time(strata *s, struct report_period period, json_t *report)
     int code = read_leases(s, &spans);
     if (code == STRATA_OK)
         code = read_pauses(s, &spans);
+    if (code == STRATA_OK)
+        code = read_backlog(s, queued, &spans);
     if (code == STRATA_OK) {
         json_auto_t *members = members_of(&spans);
         out_need_memory(json_object_update(report, members) == 0);
