@@ -34,10 +34,12 @@ static const char *const strata_for_all[] = {"strata prime",
                                              "strata reply",
                                              "strata fact",
                                              "strata search",
+                                             "strata agent list",
+                                             "strata pending",
                                              NULL};
 static const char *const strata_for_authors[] = {
-    "strata checkpoint", "strata done",    "strata fail", "strata release",
-    "strata dep",        "strata reserve", NULL};
+    "strata checkpoint", "strata done",    "strata fail",   "strata release",
+    "strata dep",        "strata reserve", "strata append", NULL};
 static const char *const strata_for_reviewers[] = {"strata accept", "strata reject", NULL};
 
 /* Clients read these as syntax within a permission, so a check that has one could allow other commands. */

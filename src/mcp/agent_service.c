@@ -4,6 +4,7 @@
 #include "actions/base/secret_scope.h"
 #include "actions/table.h"
 #include "cases/cases.h"
+#include "output/job_voice.h"
 #include "output/task_output.h"
 
 #include <stdlib.h>
@@ -97,6 +98,12 @@ static int read_task(FILE *f, strata *s, const char *id)
     int code = strata_task_describe(s, id, STRATA_DETAILS_CODE, &details);
     if (code != STRATA_OK)
         return code;
+
+    struct st_job_note job;
+    char *reason = NULL;
+    if (job_of_caller(s, strata_agent_name(s), &job))
+        job_trim_details(&details, &reason);
+
     const strata_task t = details.task;
     tool_put_task(f, &details);
     if (t.holder[0] != '\0')
@@ -110,6 +117,7 @@ static int read_task(FILE *f, strata *s, const char *id)
         (void)fputc('\n', f);
     }
     out_put_briefing(f, &details, true);
+    free(reason);
     return STRATA_OK;
 }
 

@@ -6,6 +6,7 @@
 #include "actions/tasks/task_answers.h"
 #include "core/agent_address.h"
 #include "mcp/actions.h"
+#include "output/job_voice.h"
 #include "output/recurring_output.h"
 #include "output/summaries/idle_advice.h"
 
@@ -390,6 +391,12 @@ static const char *begin_step(struct mcp_call *call, const struct task_step *ste
     return action_task_number(action, mcp_text(call, "id"));
 }
 
+static bool is_agent_of_run(const struct mcp_call *call)
+{
+    struct st_job_note job;
+    return job_of_caller(call->agent->s, call->agent->name, &job);
+}
+
 static void say_effects(struct mcp_call *call, const strata_task_details *details)
 {
     if (details->task.in_review)
@@ -405,6 +412,11 @@ static void say_effects(struct mcp_call *call, const strata_task_details *detail
 static void say_ended(struct mcp_call *call, const char *id, const char *said,
                       const struct task_answer *answer)
 {
+    if (is_agent_of_run(call)) {
+        (void)fprintf(mcp_say(call), "Task %s: %s is recorded.", id, said);
+        return;
+    }
+
     if (answer->reported)
         (void)fprintf(mcp_say(call),
                       "Task %s: %s is reported, not accepted yet: another copy decides. You have "
@@ -458,6 +470,9 @@ int tool_update(struct mcp_call *call)
         (void)fprintf(mcp_say(call), "Task %s is given back.", id);
     else
         say_ended(call, id, step->said, task_answer_of(&action));
+
+    if (!keeps_claim && is_agent_of_run(call))
+        (void)fputs(" " JOB_NOW_END, mcp_say(call));
     return MCP_DONE;
 }
 
@@ -483,7 +498,12 @@ int tool_plan(struct mcp_call *call)
         mcp_let_go(call->context, call->agent, MCP_HOLD_TASK, id);
 
     (void)fprintf(mcp_say(call), "Task %s: %s is recorded.", id, step->word);
-    if (action_is(&action, "accept") || action_is(&action, "cancel"))
+    bool accepts = action_is(&action, "accept");
+    if (is_agent_of_run(call)) {
+        if (accepts || hands_off || action_is(&action, "reject"))
+            (void)fputs(" " JOB_NOW_END, mcp_say(call));
+    } else if (accepts || action_is(&action, "cancel")) {
         say_effects(call, &task_answer_of(&action)->details);
+    }
     return MCP_DONE;
 }

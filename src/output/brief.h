@@ -3,7 +3,7 @@
 #define ST_OUTPUT_BRIEF_H
 
 #include "core/base.h"
-#include "strata.h"
+#include "store/system/job_note.h"
 
 /* All strings are borrowed. NULL or "": there is none. */
 struct brief_request {
@@ -12,8 +12,11 @@ struct brief_request {
     const char *check;        /* the check's command */
     const char *target;       /* the branch on which the work lands */
     const char *last_failure; /* what only the caller knows, such as the end of the last output */
-    bool own_tree;            /* the job has a work tree to itself */
-    bool review;              /* the job reviews the task's work */
+    const char *last_answer;  /* of an earlier agent on the task */
+    const char *earlier_work; /* the files that earlier attempts have changed in the tree */
+    struct st_job_note job;   /* what the agent is to do, and may run; without its task */
+    bool is_of_run;           /* not of `work` */
+    bool denies_check;        /* the client would not let its agent run the check */
 };
 
 /* Appends the brief to `out`. Returns a code of strata.h. It ends all loans of the handle. */

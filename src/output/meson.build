@@ -4,6 +4,7 @@ program_sources += files(
   'commit_message.c',
   'event_text.c',
   'evidence.c',
+  'job_voice.c',
   'json.c',
   'landing_output.c',
   'message_text.c',

@@ -16,6 +16,7 @@ program_sources += files(
   'trial_target.c',
   'trial_tree.c',
   'verdict.c',
+  'worker_agent.c',
   'worker_attempt.c',
   'worker_budget.c',
   'worker_claim.c',

@@ -2,7 +2,7 @@
 #include "host/retrying.h"
 #include "output/brief.h"
 #include "output/task_output.h"
-#include "run/worker.h"
+#include "run/worker_agent.h"
 #include "store/system/alloc.h"
 
 #include <errno.h>
@@ -37,18 +37,34 @@ static int write_json(struct worker *w, struct st_buf *out)
     return STRATA_OK;
 }
 
+static struct headless_command make_command(const struct worker *w);
+
 static int write_brief(struct worker *w, const char *advice, struct st_buf *out)
 {
-    const struct work_attempt *a = &w->attempt;
-    bool lands = a->target[0] != '\0';
+    struct work_attempt *a = &w->attempt;
+    ST_AUTO(st_buf_release) struct st_buf earlier_work = {.alloc = st_alloc_libc()};
+    if (w->settings->is_run && a->tree.is_locked && !a->is_review)
+        task_tree_name_earlier_work(&a->tree, &earlier_work);
+    st_buf_add_char(&earlier_work, '\0');
+    out_need_memory(!earlier_work.failed);
+
+    struct headless_command command = make_command(w);
+    char *last_answer = work_agent_earlier_answer(w);
     struct brief_request request = {.task = a->task.id,
                                     .template = w->settings->template,
                                     .check = a->check,
-                                    .target = lands ? a->target : NULL,
-                                    .last_failure = advice[0] != '\0' ? advice : NULL,
-                                    .own_tree = lands && w->settings->has_trees,
-                                    .review = a->is_review};
-    return reach_brief_write(w->h->s, &request, out);
+                                    .target = a->target,
+                                    .last_failure = advice,
+                                    .last_answer = last_answer,
+                                    .earlier_work = earlier_work.p,
+                                    .job = work_agent_note(w, &command),
+                                    .is_of_run = w->settings->is_run,
+                                    .denies_check = !work_agent_may_check(w, &command)};
+    int code = reach_brief_write(w->h->s, &request, out);
+
+    free(last_answer);
+    headless_command_release(&command);
+    return code;
 }
 
 /* `out` gets a NUL behind the text. */
@@ -113,7 +129,7 @@ static void see_output(void *worker, int stream, struct st_str bytes)
         headless_result_add(&w->attempt.result, bytes, out_now_ms());
 }
 
-static int run_child(struct worker *w)
+static int run_child(struct worker *w, const struct headless_command *command)
 {
     struct work_attempt *a = &w->attempt;
     a->output = reach_output_begin(w->h->s, STRATA_OUTPUT_TASK, a->task.id);
@@ -122,12 +138,14 @@ static int run_child(struct worker *w)
     headless_result_begin(&a->result);
     a->began_ms = a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
 
+    int note_fd = work_agent_begin(w, command);
     bool succeeded = child_run(w->h, &a->child);
     if (a->child.process.forwarded != 0)
         host_end_asked = a->child.process.forwarded;
     host_watch_signals();
 
     headless_result_end(&a->result, a->child.process.status);
+    work_agent_end(w, note_fd);
     agent_costs_end(&w->budget.costs);
     reach_output_end(&a->output, succeeded && !a->child.stop);
 
@@ -241,7 +259,7 @@ static int run_command(struct worker *w)
     bool granted;
     int status = work_spend_begin(w, &granted);
     if (granted)
-        status = run_child(w);
+        status = run_child(w, &command);
     headless_command_release(&command);
     return status;
 }

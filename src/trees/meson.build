@@ -3,6 +3,7 @@ program_sources += files(
   'task_tree_branch.c',
   'task_tree_check.c',
   'task_tree_conflicts.c',
+  'task_tree_earlier.c',
   'task_tree_enter.c',
   'task_tree_left.c',
   'task_tree_moves.c',

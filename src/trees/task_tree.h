@@ -68,6 +68,24 @@ struct st_pathname task_tree_file(const struct own_tree *t, const char *ending);
  * it. A reviewer sees the work as it was handed in. Appends to `advice` what the agent has to know. */
 bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice);
 
+/* --- task_tree_earlier.c ---------------------------------------------------------------------- */
+
+/* Whether the tree may lack the code of a task that its own has waited for. `task` gets that one. */
+bool task_tree_lacks_dependency(struct own_tree *t, char task[STRATA_TASK_SIZE]);
+
+enum tree_edits {
+    TREE_EDITS_STAY, /* no commit can hold them */
+    TREE_EDITS_COMMITTED,
+    TREE_EDITS_UNVERIFIED, /* committed without the hooks, so call task_tree_uncommit() later */
+};
+
+/* Commits what an interrupted agent has left, so that the target can be brought in. */
+enum tree_edits task_tree_commit_edits(struct own_tree *t);
+/* Turns the task's commits into edits again. */
+bool task_tree_uncommit(struct own_tree *t);
+/* Appends the files that earlier attempts have changed. Nothing, if there are none or Git fails. */
+void task_tree_name_earlier_work(struct own_tree *t, struct st_buf *out);
+
 /* --- task_tree_ready.c ------------------------------------------------------------------------ */
 
 /* What a tree had before it is prepared again, as the keys of objects. Zeroed for a new tree. */

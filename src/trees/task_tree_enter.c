@@ -162,6 +162,37 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
     return true;
 }
 
+static enum tree_edits make_way_for_dependencies(struct own_tree *t, struct st_buf *advice)
+{
+    char lacked[STRATA_TASK_SIZE];
+    if (!task_tree_lacks_dependency(t, lacked))
+        return TREE_EDITS_STAY;
+
+    enum tree_edits edits = task_tree_commit_edits(t);
+    if (edits == TREE_EDITS_STAY)
+        st_buf_printf(advice,
+                      "This work tree may lack the code of task %s, because its own changes cannot "
+                      "be committed yet. Mend that first: %s\n",
+                      lacked, t->caller.error);
+    return edits;
+}
+
+/* No commit may land that the hooks have not seen, so the work becomes edits again. The set-up cannot
+ * run then: its changes could not be told from the agent's. */
+static bool update_beneath_edits(struct own_tree *t, struct st_buf *advice)
+{
+    task_tree_bring_in_target(t);
+    if (!task_tree_uncommit(t))
+        return false;
+
+    if (setup_is_due(t))
+        st_buf_printf(advice, "This work tree may lack new packages. Its set-up is `%s`.\n",
+                      t->rules->setup);
+    task_tree_note_base(t, t->start);
+    task_tree_note_submodules(t);
+    return name_conflicts(t, advice);
+}
+
 static void note_sent_back(struct own_tree *t)
 {
     if (st_exists(task_tree_file(t, ST_TREE_AS_ONE).text) && GIT(t, "rev-parse", "HEAD") == 0)
@@ -185,9 +216,13 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
         st_file_create(task_tree_file(t, ST_TREE_AS_ONE).text);
     t->is_entered = true;
 
-    /* An agent that was interrupted goes on exactly where it was. */
-    if (!is_new && !task_tree_is_committed(t))
+    /* An agent that was interrupted goes on exactly where it was, unless it needs newer code. */
+    bool has_edits = !is_new && !task_tree_is_committed(t);
+    enum tree_edits edits = has_edits ? make_way_for_dependencies(t, advice) : TREE_EDITS_COMMITTED;
+    if (edits == TREE_EDITS_STAY)
         return name_conflicts(t, advice);
+    if (edits == TREE_EDITS_UNVERIFIED)
+        return update_beneath_edits(t, advice);
 
     bool is_prepared =
         is_new ? make_and_prepare(t, commit, is_review, advice) : update_and_prepare(t, advice);

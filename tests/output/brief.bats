@@ -37,7 +37,7 @@ brief() {
     brief
 
     grep -o '`strata [^`]*`' <<<"$output" | tr -d '`' | sed 's/NUMBER/2/' >"$BATS_TEST_TMPDIR/commands"
-    same "$(wc -l <"$BATS_TEST_TMPDIR/commands")" 6
+    same "$(wc -l <"$BATS_TEST_TMPDIR/commands")" 8
     while read -r line; do
         run eval "$line"
         [ "$status" -ne 2 ] || { echo "$line: $output" && false; }

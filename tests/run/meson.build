@@ -11,6 +11,7 @@ command_tests += {'run-proposal': files('run_proposal.bats')}
 command_tests += {'run-repositories': files('repositories.bats')}
 command_tests += {'run-try': files('run_try.bats')}
 command_tests += {'run-trees': files('run_trees.bats')}
+command_tests += {'run-voice': files('run_voice.bats')}
 command_tests += {'budgets-work': files('work_budget.bats')}
 command_tests += {'pending-work': files('work_summary.bats')}
 command_tests += {'work': files('work.bats')}

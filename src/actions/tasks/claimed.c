@@ -2,6 +2,8 @@
 #include "actions/tasks/task_answers.h"
 
 #include "actions/base/secret_scope.h"
+#include "actions/tasks/job_limits.h"
+#include "output/job_voice.h"
 
 static const struct param param_any_claim = {
     .name = "force",
@@ -60,6 +62,8 @@ static void brief_text(struct action_call *call, FILE *f)
     (void)f;
     const struct task_answer *answer = call->shown;
     action_say_done(call, NULL, "%s: %s", action_text(call, &param_task), answer->said);
+    if (action_is(call, "release") && job_is_caller(call))
+        action_say_done(call, NULL, JOB_NOW_END);
 }
 
 static int ask_person(struct action_call *call)
@@ -75,7 +79,7 @@ static int ask_person(struct action_call *call)
                           "this task gets the answer");
 }
 
-static int release(struct action_call *call)
+static int give_back(struct action_call *call)
 {
     if (action_given(call, &param_ask))
         return ask_person(call);
@@ -88,7 +92,12 @@ static int release(struct action_call *call)
     return answer_briefly(call, code, "given back");
 }
 
-static int checkpoint(struct action_call *call)
+static int release(struct action_call *call)
+{
+    return job_run_step(call, JOB_STEP_OF_AUTHOR, give_back);
+}
+
+static int save_progress(struct action_call *call)
 {
     if (!action_given(call, &param_progress))
         return action_usage(call, "checkpoint needs %s", action_label(call, &param_progress));
@@ -102,9 +111,14 @@ static int checkpoint(struct action_call *call)
     return answer_briefly(call, code, "checkpoint kept");
 }
 
+static int checkpoint(struct action_call *call)
+{
+    return job_run_step(call, JOB_STEP_OF_AUTHOR, save_progress);
+}
+
 /* --- handoff ---------------------------------------------------------------------------------- */
 
-static int handoff(struct action_call *call)
+static int hand_over(struct action_call *call)
 {
     const char *id = action_text(call, &param_task);
     const char *agent = action_text(call, &param_task_assignee);
@@ -123,13 +137,20 @@ static int handoff(struct action_call *call)
     return action_result(call, out_json_task_details(&task_answer_of(call)->details));
 }
 
+static int handoff(struct action_call *call)
+{
+    return job_run_step(call, JOB_STEP_OF_AUTHOR, hand_over);
+}
+
 static void handoff_text(struct action_call *call, FILE *f)
 {
     const strata_task_details *details = &task_answer_of(call)->details;
     const char *id = details->task.id;
     action_say_done(call, id, "%s is handed over to %s", id,
                     action_text(call, &param_task_assignee));
-    if (!call->caller.quiet)
+    if (job_is_caller(call))
+        action_say_done(call, NULL, JOB_NOW_END);
+    else if (!call->caller.quiet)
         out_put_briefing(f, details, false);
 }
 

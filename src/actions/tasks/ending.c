@@ -1,4 +1,5 @@
 /* ending.c - the actions that end a task: done, fail and cancel. */
+#include "actions/tasks/job_limits.h"
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/taking.h"
 
@@ -100,7 +101,7 @@ static int finish(struct action_call *call, const strata_task_end *end)
     return STRATA_OK;
 }
 
-static int done(struct action_call *call)
+static int hand_in(struct action_call *call)
 {
     strata_task_end end = end_of(call, "done", &param_task_result);
     end.commit = action_text(call, &param_commit);
@@ -120,6 +121,11 @@ static int done(struct action_call *call)
     return code;
 }
 
+static int done(struct action_call *call)
+{
+    return job_run_step(call, JOB_STEP_OF_AUTHOR, hand_in);
+}
+
 static void done_text(struct action_call *call, FILE *f)
 {
     if (action_given(call, &param_next))
@@ -128,7 +134,7 @@ static void done_text(struct action_call *call, FILE *f)
         task_changed_text(call, f);
 }
 
-static int fail(struct action_call *call)
+static int report_failure(struct action_call *call)
 {
     const char *state = action_given(call, &param_retry_in) ? "retry" : "failed";
     strata_task_end end = end_of(call, state, &param_failure);
@@ -138,6 +144,11 @@ static int fail(struct action_call *call)
     if (action_given(call, &param_any_holder) && strata_task_get(call->s, end.id, &t) == STRATA_OK)
         end.token = t.token;
     return finish(call, &end);
+}
+
+static int fail(struct action_call *call)
+{
+    return job_run_step(call, JOB_STEP_OF_AUTHOR, report_failure);
 }
 
 /* Anyone may cancel a task, so this is a change of its state and needs no claim. */

@@ -1,12 +1,17 @@
 /* landing_advice.c - see landing_advice.h. */
 #include "actions/tasks/landing_advice.h"
 
+#include "actions/tasks/job_limits.h"
 #include "output/landing_output.h"
 
 const char *landing_uncommitted_note(struct action_call *call, const strata_task_end *end)
 {
     /* Starting git costs more than all the rest of `done`, and a script reads no advice. */
     if (call->caller.is_script && call->caller.interface == OUT_COMMANDS)
+        return NULL;
+
+    /* The brief tells an agent of `run` what becomes of its files. */
+    if (job_is_caller(call))
         return NULL;
 
     /* Under a rule, the library looks at the files itself, unless the caller names the commit. */
@@ -39,7 +44,9 @@ const char *landing_outlook(strata *s)
 void landing_note_queue(struct action_call *call)
 {
     json_auto_t *overview = NULL;
-    if (call->out == NULL || out_landing_glance(call->s, NULL, &overview) != STRATA_OK)
+    if (call->out == NULL || job_is_caller(call))
+        return;
+    if (out_landing_glance(call->s, NULL, &overview) != STRATA_OK)
         return;
 
     struct say_words summary = out_landing_summary(overview);

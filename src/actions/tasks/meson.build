@@ -6,6 +6,7 @@ program_sources += files(
   'ending.c',
   'field_params.c',
   'inbox.c',
+  'job_limits.c',
   'landing_advice.c',
   'landing_setting.c',
   'landing_steps.c',

@@ -1,4 +1,5 @@
 /* planning.c - the actions that steer the work of others: comment, accept, reject, move. */
+#include "actions/tasks/job_limits.h"
 #include "actions/tasks/task_answers.h"
 
 static const struct param param_comment = {
@@ -80,17 +81,27 @@ static int decide_review(struct action_call *call, bool accepts, const char *tex
     return task_answer_changed(call, code, NULL);
 }
 
-static int accept_work(struct action_call *call)
+static int decide_to_accept(struct action_call *call)
 {
     return decide_review(call, true, action_text(call, &param_comment));
 }
 
-static int reject_work(struct action_call *call)
+static int accept_work(struct action_call *call)
+{
+    return job_run_step(call, JOB_STEP_OF_REVIEWER, decide_to_accept);
+}
+
+static int decide_to_reject(struct action_call *call)
 {
     const char *text = action_text(call, &param_comment);
     if (text == NULL)
         text = action_text(call, &param_reason);
     return decide_review(call, false, text);
+}
+
+static int reject_work(struct action_call *call)
+{
+    return job_run_step(call, JOB_STEP_OF_REVIEWER, decide_to_reject);
 }
 
 /* --- move ------------------------------------------------------------------------------------- */

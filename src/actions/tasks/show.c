@@ -1,11 +1,14 @@
 /* show.c - the action `show`: one task, with its history. */
 #include "actions/tasks/task_answers.h"
 
+#include "actions/tasks/job_limits.h"
 #include "core/occurrence.h"
+#include "output/job_voice.h"
 #include "output/landing_output.h"
 #include "output/recurring_output.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 /* A line of the history has room for this much of a value. Bytes. */
 #define HISTORY_VALUE_MAX 100
@@ -112,6 +115,28 @@ static int append_event(void *history, const strata_event *e)
     return json_array_append_new(history, out_json_event(e)) == 0 ? 0 : STRATA_NO_MEMORY;
 }
 
+struct history_visit {
+    bool is_for_job; /* the caller is an agent of `run` */
+    int (*visit)(void *arg, const strata_event *e);
+    void *arg;
+};
+
+static int visit_event(void *arg, const strata_event *e)
+{
+    const struct history_visit *history = arg;
+    strata_event shown = *e;
+    if (history->is_for_job && strcmp(e->attribute, "reason") == 0)
+        shown.value_size = job_reason((struct st_str){e->value, e->value_size}).n;
+    return history->visit(history->arg, &shown);
+}
+
+static int read_history(struct action_call *call, const char *entity,
+                        int (*visit)(void *arg, const strata_event *e), void *arg)
+{
+    struct history_visit history = {job_is_caller(call), visit, arg};
+    return strata_history(call->s, entity, NULL, ACTION_LIMIT_DEFAULT, visit_event, &history);
+}
+
 /* Reading the history ends the loan of the details. So they go into the answer first. */
 static int show(struct action_call *call)
 {
@@ -121,11 +146,16 @@ static int show(struct action_call *call)
     if (code != STRATA_OK)
         return code;
 
+    char *reason = NULL;
+    if (job_is_caller(call))
+        job_trim_details(&details, &reason);
+
     const char *entity = action_format(call, "#%s", details.task.id);
     if (call->out != NULL)
         put_details(call->out, &details);
     else
         (void)action_result(call, out_json_task_details(&details));
+    free(reason);
 
     json_auto_t *rule = NULL;
     json_auto_t *entry = NULL;
@@ -134,9 +164,9 @@ static int show(struct action_call *call)
         return code;
 
     if (call->out != NULL) {
-        put_landing(call->out, rule, entry);
+        put_landing(call->out, rule, job_is_caller(call) ? NULL : entry);
         (void)fputs("history, newest first\n", call->out);
-        return strata_history(call->s, entity, NULL, ACTION_LIMIT_DEFAULT, put_event, call->out);
+        return read_history(call, entity, put_event, call->out);
     }
 
     json_t *history = json_array();
@@ -144,7 +174,7 @@ static int show(struct action_call *call)
     result = out_json_set(result, "landing_rule", rule != NULL ? json_incref(rule) : json_null());
     result = out_json_set(result, "in_queue", entry != NULL ? json_incref(entry) : json_null());
     (void)action_result(call, out_json_set(result, "history", history));
-    return strata_history(call->s, entity, NULL, ACTION_LIMIT_DEFAULT, append_event, history);
+    return read_history(call, entity, append_event, history);
 }
 
 const struct action show_actions[] = {

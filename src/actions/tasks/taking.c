@@ -3,6 +3,7 @@
 
 #include "actions/base/call_wire.h"
 #include "actions/base/secret_scope.h"
+#include "actions/tasks/job_limits.h"
 #include "actions/tasks/landing_advice.h"
 #include "output/message_text.h"
 #include "output/summaries/idle_advice.h"
@@ -239,7 +240,7 @@ static int refuse_no_task(struct action_call *call, const strata_task_end *end, 
 
 int task_take_next(struct action_call *call, const strata_task_end *end)
 {
-    if (action_need_agent(call) != STRATA_OK)
+    if (action_need_agent(call) != STRATA_OK || job_refuse_taking(call) != STRATA_OK)
         return call->error.code;
 
     /* A script may run several workers under one name, so it gets a task with each call. */
@@ -338,6 +339,9 @@ static int answer_task_news(struct action_call *call, int news)
 
 static int wait_for_news(struct action_call *call)
 {
+    if (job_refuse_taking(call) != STRATA_OK)
+        return call->error.code;
+
     struct task_answer *answer = task_answer_of(call);
     strata_task_query query = query_of(call, true);
     uint64_t wait_ms = action_number(call, &param_wait, WAIT_MS_DEFAULT);
@@ -382,6 +386,9 @@ static void wait_text(struct action_call *call, FILE *f)
 
 static int claim(struct action_call *call)
 {
+    if (job_refuse_taking(call) != STRATA_OK)
+        return call->error.code;
+
     unsigned flags = 0;
     if (action_given(call, &param_take_over))
         flags |= STRATA_CLAIM_TAKE_OVER;

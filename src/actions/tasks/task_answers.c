@@ -5,6 +5,7 @@
 #include "output/recurring_output.h"
 
 #include "actions/tasks/landing_advice.h"
+#include "output/job_voice.h"
 #include "output/summaries/idle_advice.h"
 
 /* A line of a listing has room for this much of a title. Bytes. */
@@ -57,6 +58,15 @@ void task_changed_text(struct action_call *call, FILE *f)
     struct out_excerpt state = answer->reported ? out_excerpt("reported") : out_task_state(t);
     action_say_done(call, t->id, "%s is %s: %s", t->id, state.text,
                     say_cut(t->title, strlen(t->title), SAY_VALUE_SHOWN).text);
+
+    /* What follows from the change is the business of the run. */
+    struct st_job_note job;
+    if (job_of_caller(call->s, call->caller.agent, &job)) {
+        if (strcmp(t->id, job.task) == 0 && !action_is(call, "reopen"))
+            action_say_done(call, NULL, JOB_NOW_END);
+        return;
+    }
+
     if (t->in_review)
         action_say_done(call, NULL,
                         "Strata offers the review to other agents; it is done when one of them or "

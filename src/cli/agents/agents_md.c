@@ -16,6 +16,8 @@ static const char *const block_begins[BLOCK_KINDS] = {
 static const char block_end[] = "<!-- strata:end -->\n";
 static const char block_text[] =
     "## Strata\n\n"
+    "If your prompt is a brief from Strata, with a task and \"How to work\", follow that brief.\n"
+    "The rest of this section is then not for you.\n\n"
     "Run `strata prime` (or call the MCP tool `prime`) before you begin. It tells you your name,\n"
     "what waits for you, and the rules. Keep that name for the whole session.\n\n"
     "To add to shared notes or a changelog: `strata append FILE TEXT`.\n\n"

@@ -7,6 +7,7 @@
 #include "cli/agents/hook.h"
 
 #include "cli/agents/client_setup.h"
+#include "output/job_voice.h"
 #include "output/summaries/prime.h"
 
 #include <inttypes.h>
@@ -67,6 +68,16 @@ void hook_session_start(struct hook *h)
         return;
     h->verdict = HOOK_STARTS;
     strata_agent_tool_call(c->s, NULL, false);
+
+    struct st_job_note job;
+    bool is_of_run = job_of_caller(c->s, c->agent, &job);
+    if (h->parent != NULL && is_of_run) {
+        (void)fprintf(h->say,
+                      "# Strata: you are %s, a sub-agent of %s\nDo only what you were asked to. "
+                      "Leave the end of task %s to that agent.\n",
+                      c->agent, h->parent, job.task);
+        return;
+    }
     if (h->parent != NULL) {
         (void)fprintf(h->say,
                       "# Strata: you are %s, a sub-agent of %s\nTake a task only if you were asked "
@@ -81,7 +92,7 @@ void hook_session_start(struct hook *h)
             (void)strata_session_join(c->s, &c->session);
         hook_tell_environment(h);
         (void)strata_beat(c->s, NULL);
-        if (!strata_agent_has_company(c->s))
+        if (!is_of_run && !strata_agent_has_company(c->s))
             (void)note_write(note_path(h, "alone"), "");
     }
     (void)out_prime(h->say, c->s, c->agent, out_now_ms(), OUT_TOOLS);

@@ -4,6 +4,7 @@
 
 #include "core/agent_address.h"
 #include "lib/ledger/agent_signs_of_life.h"
+#include "store/system/job_note.h"
 
 #include <stdio.h>
 
@@ -329,15 +330,45 @@ static enum st_code next_message(strata *s, const char *address, size_t index,
     return ST_OK;
 }
 
+/* What Strata sends to the agent that has, or has had, a task. The task's name follows each lead. */
+static const char *const leads_of_notices[] = {"On task ", "I reject your work on task ",
+                                               "I have taken over task ", "I hand task "};
+
+/* The agents of one job share its name, so a notice for an earlier one may come at any time. And the job
+ * itself takes up work that did not land. */
+static bool is_for_another_attempt(const strata_message *m, const struct st_job_note *job)
+{
+    struct st_str text = {m->text, m->text_size};
+    if (st_take_text(&text, "Task ")) {
+        (void)st_take_until(&text, ' ');
+        return st_take_text(&text, "did not land, and ");
+    }
+
+    for (size_t i = 0; i < sizeof leads_of_notices / sizeof *leads_of_notices; i++) {
+        if (!st_take_text(&text, leads_of_notices[i]))
+            continue;
+
+        bool begins_alike = st_take_text(&text, job->task);
+        bool is_own = begins_alike && text.n > 0 && strchr(":. ", text.p[0]) != NULL;
+        return !is_own && !m->question;
+    }
+    return false;
+}
+
 int strata_message_each(strata *s, const char *agent, size_t limit,
                         int (*visit)(void *arg, const strata_message *m), void *arg)
 {
     char entity[ST_NUMBERED_SIZE + 1] = "";
     struct st_address address = st_agent_address(agent);
+    struct st_job_note job;
+    bool is_of_run = st_job_note_of_agent(s->log.dir, agent, &job);
+
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    for (size_t i = 0; code == STRATA_OK && (limit == 0 || i < limit); i++) {
+
+    size_t visited = 0;
+    for (size_t i = 0; code == STRATA_OK && (limit == 0 || visited < limit); i++) {
         strata_message m;
         enum st_code got = next_message(s, address.text, i, entity);
         if (got == ST_NOT_FOUND)
@@ -345,6 +376,10 @@ int strata_message_each(strata *s, const char *agent, size_t limit,
         st_arena_reset(&s->arena);
         if (got == ST_OK)
             got = message_of(s, entity, agent, &m);
+        if (got == ST_OK && is_of_run && is_for_another_attempt(&m, &job))
+            continue;
+
+        visited++;
         code = got == ST_OK ? visit(arg, &m) : st_lib_index_fault(s, got);
     }
     st_lib_end(s);

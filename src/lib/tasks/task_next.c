@@ -10,6 +10,7 @@
 #include "lib/tasks/review_claims.h"
 #include "lib/tasks/task_pauses.h"
 #include "lib/tasks/task_trace.h"
+#include "store/system/job_note.h"
 #include "store/system/trace.h"
 
 #include <inttypes.h>
@@ -477,6 +478,17 @@ static int take_next(struct taking *t, uint64_t wait_ms)
     return code;
 }
 
+/* The run chooses the tasks, and keeps to its channels and its budget. A worker that its agent has
+ * started would not. The handle's name does not count: it may be that of the job itself. */
+static int refuse_agent_of_run(strata *s)
+{
+    struct st_job_note job;
+    if (!st_job_note_of_caller(s->log.dir, NULL, &job))
+        return STRATA_OK;
+    return st_lib_fail(s, ST_DENIED, "no task was taken: you were started only for task %s",
+                       job.task);
+}
+
 int strata_wait(strata *s, const strata_task_query *query, uint64_t wait_ms, uint64_t term_ms,
                 uint64_t run, int *news, strata_task_taken *out)
 {
@@ -492,7 +504,9 @@ int strata_wait(strata *s, const strata_task_query *query, uint64_t wait_ms, uin
     *news = STRATA_NEWS_TASK;
     if (s->agent[0] == '\0')
         return st_lib_fail(s, ST_USAGE, "waiting needs an agent's name");
-    int code = st_task_settle(s);
+    int code = refuse_agent_of_run(s);
+    if (code == STRATA_OK)
+        code = st_task_settle(s);
     if (code == STRATA_OK)
         code = take_next(&t, wait_ms);
     if (code == STRATA_TIMEOUT) /* callers would take it for "no news" */
@@ -515,7 +529,9 @@ int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, ui
     struct taking t = {
         .s = s, .q = &whole, .term_ms = term_ms, .run = run, .out = out, .window = WINDOW_MIN};
     bool accepted = true;
-    int code = end != NULL ? end_before_next(&t, end, &accepted) : st_task_settle(s);
+    int code = refuse_agent_of_run(s);
+    if (code == STRATA_OK)
+        code = end != NULL ? end_before_next(&t, end, &accepted) : st_task_settle(s);
     bool ended = end != NULL && code == STRATA_OK;
     if (ended && !accepted)
         st_lib_notice(s, "%s: the end of %s is kept as reported",

@@ -1,6 +1,7 @@
 /* idle_advice.c - see idle_advice.h. */
 #include "output/summaries/idle_advice.h"
 
+#include "output/job_voice.h"
 #include "output/landing_output.h"
 #include "output/text.h"
 
@@ -56,6 +57,10 @@ static void offer_landing(struct adviser *a)
 struct out_advice out_blocking_review(strata *s, enum out_interface interface)
 {
     struct out_advice advice = {""};
+    struct st_job_note job;
+    if (job_of_caller(s, strata_agent_name(s), &job))
+        return advice;
+
     char id[STRATA_TASK_SIZE];
     if (strata_agent_name(s) == NULL || strata_review_blocking(s, id) != STRATA_OK)
         return advice;

@@ -7,8 +7,10 @@
 #include "cases/cases.h"
 #include "core/ledger/glob.h"
 #include "output/budget_output.h"
+#include "output/job_voice.h"
 #include "output/summaries/idle_advice.h"
 #include "output/text.h"
+#include "store/system/alloc.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -101,6 +103,10 @@ const char *out_company_rules(enum out_interface interface)
 
 const char *out_company_rules_here(strata *s, enum out_interface interface)
 {
+    struct st_job_note job;
+    if (job_of_caller(s, strata_agent_name(s), &job))
+        return "";
+
     if (strata_agent_workplace(s) == STRATA_WORKPLACE_OWN)
         return landing_rules(STRATA_WORKPLACE_OWN, interface);
     return company_rules(strata_coordinator_here(s) != STRATA_UNAVAILABLE, interface);
@@ -157,6 +163,10 @@ static void put_new_message(void *arg, const strata_message *m)
 
 void out_new_messages(FILE *f, strata *s, enum out_interface interface)
 {
+    struct st_job_note job;
+    if (job_of_caller(s, strata_agent_name(s), &job) && job.commands == ST_JOB_NO_COMMAND)
+        interface = OUT_TOOLS;
+
     struct new_messages n = {f, false};
     strata_news news = {sizeof news, LISTED, put_new_message, NULL, &n};
     if (strata_agent_name(s) != NULL)
@@ -493,23 +503,62 @@ static size_t put_name(FILE *f, const char *agent)
     return (size_t)n;
 }
 
+static int put_for_any_agent(FILE *f, struct prime *p, enum out_interface interface)
+{
+    int code = read_lists(p);
+    if (code != STRATA_OK)
+        return code;
+
+    const char *basics = p->decides ? rules[interface] : rules_without_ledger[interface];
+    int workplace = strata_agent_workplace(p->s);
+    const char *landing = landing_rules(workplace, interface);
+    bool shares_tree = workplace != STRATA_WORKPLACE_OWN && strata_agent_has_company(p->s);
+    const char *company = shares_tree ? company_rules(p->decides, interface) : "";
+    size_t used = put_name(f, p->agent) + strlen(p->stop) + strlen(basics) + strlen(landing) +
+                  strlen(company);
+
+    (void)fputs(p->stop, f);
+    put_lists(f, p, headings_for[interface], used);
+    (void)fprintf(f, "%s%s%s", basics, landing, company);
+    return STRATA_OK;
+}
+
+/* Its brief has the task, and the run looks after all other work. */
+static int put_for_agent_of_run(FILE *f, struct prime *p, const struct st_job_note *job,
+                                enum out_interface interface)
+{
+    if (job->commands == ST_JOB_NO_COMMAND)
+        interface = OUT_TOOLS;
+
+    int code = STRATA_OK;
+    if (p->agent != NULL)
+        code = strata_message_each(p->s, p->agent, LISTED + 1, add_message, p);
+    if (code != STRATA_OK)
+        return code;
+    if (!job->reviews)
+        note_failure(p, strata_op_each(p->s, STRATA_OP_IN_DOUBT, NULL, 0, add_doubt, p));
+
+    ST_AUTO(st_buf_release) struct st_buf own_rules = {.alloc = st_alloc_libc()};
+    job_add_rules(&own_rules, job, interface);
+    if (own_rules.failed)
+        return STRATA_NO_MEMORY;
+
+    size_t used = put_name(f, p->agent);
+    (void)fprintf(f, "You are an agent of a run, for task %s. Your brief has that task.\n",
+                  job->task);
+    if (p->lists[MESSAGES].count > 0 || p->lists[DOUBTS].count > 0)
+        put_lists(f, p, headings_for[interface], used);
+    (void)fprintf(f, "## Rules\n" JOB_RULES_COME_FIRST "\n%.*s", (int)own_rules.n, own_rules.p);
+    return p->failure;
+}
+
 int out_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum out_interface interface)
 {
     struct prime p = {.s = s, .agent = agent, .now_ms = now_ms};
-    int code = read_lists(&p);
-    if (code == STRATA_OK) {
-        const char *basics = p.decides ? rules[interface] : rules_without_ledger[interface];
-        int workplace = strata_agent_workplace(s);
-        const char *landing = landing_rules(workplace, interface);
-        bool shares_tree = workplace != STRATA_WORKPLACE_OWN && strata_agent_has_company(s);
-        const char *company = shares_tree ? company_rules(p.decides, interface) : "";
-        size_t used = put_name(f, agent) + strlen(p.stop) + strlen(basics) + strlen(landing) +
-                      strlen(company);
+    struct st_job_note job;
+    int code = job_of_caller(s, agent, &job) ? put_for_agent_of_run(f, &p, &job, interface)
+                                             : put_for_any_agent(f, &p, interface);
 
-        (void)fputs(p.stop, f);
-        put_lists(f, &p, headings_for[interface], used);
-        (void)fprintf(f, "%s%s%s", basics, landing, company);
-    }
     for (int list = 0; list < LISTS; list++)
         for (size_t i = 0; i < LISTED; i++)
             free(p.lists[list].text[i]);

@@ -1,0 +1,18 @@
+/* job_limits.h - keeps an agent of `run` to its own task. Other callers pass. Each returns a code. */
+#ifndef ST_ACTIONS_JOB_LIMITS_H
+#define ST_ACTIONS_JOB_LIMITS_H
+
+#include "actions/base/action.h"
+
+bool job_is_caller(const struct action_call *call);
+
+/* For an action that gives its caller a task or a review. */
+int job_refuse_taking(struct action_call *call);
+
+enum job_step { JOB_STEP_OF_AUTHOR, JOB_STEP_OF_REVIEWER };
+/* Runs a step on the task of `param_task`. An agent of `run` may take it only on its own task, and in its
+ * own role. If the library refuses the step, the hint says how that agent ends. */
+int job_run_step(struct action_call *call, enum job_step step,
+                 int (*run)(struct action_call *call));
+
+#endif

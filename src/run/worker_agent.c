@@ -1,0 +1,155 @@
+/* worker_agent.c - see worker_agent.h. */
+#include "run/worker_agent.h"
+
+#include "host/retrying.h"
+#include "markdown/text_scan.h"
+
+/* A brief has no room for more. Bytes. */
+#define ANSWER_SIZE_MAX 4000
+
+/* --- what the agent may run ------------------------------------------------------------------- */
+
+static bool has_word_with(const struct headless_command *command, struct st_str text)
+{
+    for (char *const *word = command->argv; *word != NULL; word++)
+        if (memmem(*word, strlen(*word), text.p, text.n) != NULL)
+            return true;
+    return false;
+}
+
+/* If a client needs a permission for each command, it gets one for Git. The person's own count too. */
+static bool may_run(const struct worker *w, const struct headless_command *command,
+                    struct st_str text)
+{
+    bool has_list = w->settings->client != NULL && has_word_with(command, ST_STR("git status"));
+    return !has_list || has_word_with(command, text);
+}
+
+struct st_job_note work_agent_note(const struct worker *w, const struct headless_command *command)
+{
+    const struct work_attempt *a = &w->attempt;
+    struct st_job_note note = {.reviews = a->is_review,
+                               .has_tree = a->target[0] != '\0' && w->settings->has_trees,
+                               .commands = ST_JOB_NO_COMMAND};
+    (void)snprintf(note.task, sizeof note.task, "%s", a->task.id);
+
+    if (may_run(w, command, ST_STR("strata once")))
+        note.commands = ST_JOB_ANY_COMMAND;
+    else if (may_run(w, command, ST_STR("strata show")))
+        note.commands = ST_JOB_EVERYDAY_COMMANDS;
+    return note;
+}
+
+/* Clients judge each part of `a && b` by itself. */
+bool work_agent_may_check(const struct worker *w, const struct headless_command *command)
+{
+    const char *check = w->attempt.check != NULL ? w->attempt.check : "";
+    while (*check != '\0') {
+        const char *border = strstr(check, " && ");
+        size_t size = border != NULL ? (size_t)(border - check) : strlen(check);
+        if (!may_run(w, command, (struct st_str){check, size}))
+            return false;
+
+        check += size + (border != NULL ? strlen(" && ") : 0);
+    }
+    return true;
+}
+
+/* --- old messages ----------------------------------------------------------------------------- */
+
+static int note_message(void *id, const strata_message *message)
+{
+    (void)snprintf(id, STRATA_TASK_SIZE, "%s", message->id);
+    return 0;
+}
+
+/* The agents of one job share its name. So what waits in the inbox was meant for an earlier one. */
+static void clear_inbox(struct worker *w)
+{
+    for (;;) {
+        char id[STRATA_TASK_SIZE] = "";
+        (void)strata_message_each(w->h->s, w->agent, 1, note_message, id);
+
+        const char *ids[] = {id};
+        if (id[0] == '\0' || strata_message_ack(w->h->s, ids, 1) != STRATA_OK)
+            return;
+    }
+}
+
+/* --- the answer ------------------------------------------------------------------------------- */
+
+static struct st_pathname answers_of(const struct worker *w)
+{
+    return st_path_in(strata_state_dir(w->h->s), "work/answers");
+}
+
+static struct st_pathname answer_path(const struct worker *w)
+{
+    return st_path_in(answers_of(w).text, "%s", w->attempt.task.id);
+}
+
+/* The answer only saves the next agent time. So it may get lost on a full disk. */
+static void keep_answer(const struct worker *w)
+{
+    const struct work_attempt *a = &w->attempt;
+    struct st_str answer = st_buf_str(a->result.has_answer ? &a->result.answer : &a->child.out);
+    if (a->is_review || answer.n == 0)
+        return;
+
+    struct st_pathname path = answer_path(w);
+    if (st_directory_make_above(path.text, 0777))
+        (void)st_file_write(path.text, ST_FILE_OVERWRITE, st_text_cut(answer, ANSWER_SIZE_MAX));
+}
+
+char *work_agent_earlier_answer(const struct worker *w)
+{
+    return w->settings->is_run ? st_file_read(answer_path(w).text, ANSWER_SIZE_MAX, NULL) : NULL;
+}
+
+static int remove_if_needless(void *worker, const char *task)
+{
+    const struct worker *w = worker;
+    strata_task t;
+    if (strata_task_get(w->h->s, task, &t) != STRATA_OK)
+        return 0;
+
+    /* A person may reopen a failed task. */
+    if (t.finished && strata_task_stage(&t) != STRATA_STAGE_FAILED)
+        (void)st_file_remove(st_path_in(answers_of(w).text, "%s", task).text);
+    return 0;
+}
+
+/* A task is done only when it has landed, which is after its attempt. */
+static void remove_needless_answers(struct worker *w)
+{
+    const struct st_env *env = st_env_posix();
+    (void)env->list(env->ctx, answers_of(w).text, remove_if_needless, w);
+}
+
+/* --- around the command ----------------------------------------------------------------------- */
+
+int work_agent_begin(struct worker *w, const struct headless_command *command)
+{
+    if (!w->settings->is_run)
+        return -1;
+
+    clear_inbox(w);
+    remove_needless_answers(w);
+
+    struct st_job_note note = work_agent_note(w, command);
+    int fd;
+    do
+        fd = st_job_note_begin(strata_state_dir(w->h->s), w->agent, &note);
+    while (fd < 0 && host_wait_for_room(w->h));
+    return fd;
+}
+
+void work_agent_end(struct worker *w, int note_fd)
+{
+    if (!w->settings->is_run)
+        return;
+
+    if (note_fd >= 0)
+        st_fd_close(&note_fd);
+    keep_answer(w);
+}

@@ -1,0 +1,38 @@
+/*
+ * job_note.h - tells whether a caller is an agent of `run`, and on which task.
+ *
+ * While a job's command runs, the job holds the lock of the file <state>/work/note-<agent>. So the
+ * note of a job that was killed does not count. The note goes by the agent's name, because that is the one
+ * variable which every client passes to its shell, its hooks and its MCP server.
+ *
+ * The file has one line: the letters of the flags, a space, and the task.
+ */
+#ifndef ST_JOB_NOTE_H
+#define ST_JOB_NOTE_H
+
+#include "strata.h"
+
+/* Which of Strata's commands the client lets its agent run. */
+enum st_job_commands {
+    ST_JOB_ANY_COMMAND,
+    ST_JOB_EVERYDAY_COMMANDS, /* not those that start a program, such as `once` */
+    ST_JOB_NO_COMMAND,        /* it has only the MCP tools */
+};
+
+struct st_job_note {
+    char task[STRATA_TASK_SIZE];
+    bool reviews;  /* it judges the task's work */
+    bool has_tree; /* it has a work tree to itself, and the job commits for it */
+    enum st_job_commands commands;
+};
+
+/* Returns a descriptor, or -1 with errno. The note counts until that is closed. */
+int st_job_note_begin(const char *state_dir, const char *agent, const struct st_job_note *note);
+
+/* Whether this agent, or the one whose sub-agent it is, works for a job now. `agent` may be NULL. */
+bool st_job_note_of_agent(const char *state_dir, const char *agent, struct st_job_note *out);
+/* The same for the agent that a call names, and else for the one that this process was started as.
+ * So an agent of a job stays one if it gives another name. */
+bool st_job_note_of_caller(const char *state_dir, const char *agent, struct st_job_note *out);
+
+#endif
