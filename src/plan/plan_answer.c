@@ -17,6 +17,8 @@
 #include "formats/plan_proposal.h"
 #include "markdown/code_fences.h"
 
+#include <ctype.h>
+
 void plan_fault(struct plan *p, const char *format, ...)
 {
     if (p->fault_count == PLAN_FAULTS_MAX)
@@ -348,17 +350,25 @@ static void check_parts(struct plan *p)
 
 /* --- the whole answer ------------------------------------------------------------------------- */
 
-/* The rest of the answer from its object on. Words before the object may have braces too, so one that
- * begins a line goes first. */
+/* The rest of the answer from its object on. Words before the object may have braces too, so a brace
+ * before one of its members goes first. */
 static struct st_str find_object(struct st_str answer)
 {
-    struct st_str line;
-    for (struct st_str rest = answer; st_line_next(&rest, &line);)
-        if (st_text_starts(line, "{"))
-            return st_text_from(answer, (size_t)(line.p - answer.p));
+    struct st_str first = {0};
+    for (struct st_str rest = answer; rest.n > 0; st_take_front(&rest, 1)) {
+        if (rest.p[0] != '{')
+            continue;
 
-    const char *brace = st_text_find(answer, "{");
-    return st_text_from(answer, brace != NULL ? (size_t)(brace - answer.p) : answer.n);
+        struct st_str member = st_text_from(rest, 1);
+        while (member.n > 0 && isspace((unsigned char)member.p[0]))
+            st_take_front(&member, 1);
+        if (st_text_starts(member, "\"common\"") || st_text_starts(member, "\"tasks\"") ||
+            st_text_starts(member, "\"left_out\""))
+            return rest;
+        if (first.n == 0)
+            first = rest;
+    }
+    return first;
 }
 
 /* Enough of an answer to see what the model did instead. */

@@ -11,6 +11,9 @@
 
 #include <errno.h>
 
+/* With all its events, a client prints far less. More is an endless loop. Bytes. */
+#define PRINTED_SIZE_MAX ((size_t)64 * 1024 * 1024)
+
 #define TICK_MS       250
 #define STATUS_SIGNAL 128
 #define NOTHING_ADDED "nothing was added; "
@@ -20,6 +23,7 @@ struct start {
     struct child child;
     struct headless_result result;
     uint64_t began_ms;
+    size_t printed_size;
 };
 
 struct headless_command plan_command(struct host *h, const struct plan_client *client)
@@ -90,6 +94,8 @@ static void tick(void *arg)
 static void see_output(void *arg, int stream, struct st_str bytes)
 {
     struct start *s = arg;
+    s->printed_size += bytes.n;
+    s->child.stop |= s->printed_size > PRINTED_SIZE_MAX;
     if (stream == 1)
         headless_result_add(&s->result, bytes, out_now_ms());
 }
@@ -160,6 +166,10 @@ static int judge_end(struct host *h, const struct start *s)
         return host_error(h, STRATA_TIMEOUT, NOTHING_ADDED "allow more time with --timeout",
                           "%s has not answered within %s", name,
                           say_span(s->child.timeout_ms).text);
+    if (s->printed_size > PRINTED_SIZE_MAX)
+        return host_error(h, STRATA_LIMIT, NOTHING_ADDED "see whether it works by itself",
+                          "%s was stopped, because it has printed more than %zu bytes", name,
+                          PRINTED_SIZE_MAX);
     if (s->result.cause == CAUSE_USAGE_LIMIT)
         return host_error(h, STRATA_UNAVAILABLE, NOTHING_ADDED "plan later, or with another client",
                           "%s is at its usage limit: %s", name, s->result.error);

@@ -77,6 +77,7 @@ static const char how_to_split[] =
     "the "
     "repository. List no files that it only reads, and no folders. If you cannot tell, use [].\n\n"
     "# Common and left out\n\n"
+    "- Lines that only one task needs belong to that task, wherever they stand.\n"
     "- `common` is what any agent may need: the title, goal, background, design, conventions, "
     "constraints, what is out of scope, and how each piece of work is checked. Lines that two or "
     "more "
@@ -88,7 +89,7 @@ static const char how_to_split[] =
     "work, "
     "such as the comments of a template or the chatter around a pasted plan. Say why. If finished "
     "work explains open work, or only some steps of a task are ticked, keep those lines. If in "
-    "doubt, keep a line.\n\n";
+    "doubt, keep a line. If all work is finished, `tasks` is empty.\n\n";
 
 static const char how_to_order[] =
     "# Order\n\n"

@@ -240,6 +240,18 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     same "$(tasks)" ""
 }
 
+@test "a client that prints without end is stopped" {
+    run ! "$STRATA" plan PLAN.md --yes -- yes "$(printf %4000s x)"
+    has "$output" "printed more than 67108864 bytes"
+}
+
+@test "a plan whose work is finished gives no task" {
+    answers '{"tasks": [], "left_out": [{"lines": "1-15", "why": "finished"}]}'
+    try 0 plan PLAN.md --yes -- model
+    has "$output" "and 5 more"
+    has "$output" "0 tasks added"
+}
+
 @test "the time limit and a signal end the client" {
     try 5 plan PLAN.md --yes --timeout 100ms -- sleep 600
     has "$stderr" "allow more time with --timeout"

@@ -44,6 +44,7 @@ static void test_words_and_a_fence_may_stand_around_the_object(void **state)
 {
     (void)state;
     expect(SOUND, NULL);
+    expect("Here: {\n'tasks':[\n" TASK("a", "1-5", "") "]}", NULL);
     expect("I read {all} of it.\n```json\n" SOUND "\n```\nDone.", NULL);
     expect("{'common':[1],'tasks':[{'id':1,'title':'T','lines':['2 - 4',5],'person':null}]}", NULL);
     expect("{'left_out':[{'lines':'1-5','why':'finished'}]}", NULL);
