@@ -153,8 +153,11 @@ static const char *new_key(struct plan *p, struct st_map *used, const char *titl
 {
     const char *slug = plan_slug(p, title, KEY_SIZE_MAX);
     const char *key = slug;
-    while (st_map_get(used, 0, st_str_of(key)) != 0)
-        key = plan_format(p, "%s-%zu", slug, ++*st_map_at(used, 0, st_str_of(slug)));
+    struct st_str stem = {slug, strlen(slug)};
+    while (st_map_get(used, 0, st_str_of(key)) != 0) {
+        size_t number = ++*st_map_at(used, 0, stem);
+        key = plan_format(p, "%s-%zu", slug, number);
+    }
 
     *st_map_at(used, 0, st_str_of(key)) = 1;
     return key;

@@ -874,7 +874,7 @@ conflict() {
     }
     same "$(complete strata stat)" status
     same "$(complete strata --agent fact fact uns)" unset
-    same "$(complete strata import --format '')" "jsonl csv memory beads queue taskmaster prd backlog github table tasks items"
+    same "$(complete strata import --format '')" "jsonl csv memory beads queue taskmaster prd backlog github table tasks proposal items"
     same "$(complete strata fact set --expect-)" --expect-absent
     same "$(complete strata completion z)" zsh
     # `log' is a command, and `log verify' is one
@@ -900,7 +900,7 @@ conflict() {
     same "$(complete strata fact '')" "set add remove unset get list"
     has "$(complete strata fact set -)" "--expect-absent"
     hasnt "$(complete strata fact get -)" "--expect-absent"
-    same "$(complete strata import --format '')" "jsonl csv memory beads queue taskmaster prd backlog github table tasks items"
+    same "$(complete strata import --format '')" "jsonl csv memory beads queue taskmaster prd backlog github table tasks proposal items"
     same "$(complete strata import '')" FILES
     same "$(complete strata --dir '')" "FILES -/"
     same "$(complete strata log '')" verify
