@@ -2,7 +2,6 @@
 """The real clients, set up by `strata init --agents`, against a mock model. tests/clients/clients.sh runs this."""
 import json
 import os
-import re
 import subprocess
 import unittest
 import urllib.request
@@ -147,10 +146,9 @@ class Clients(World):
         self.sh("strata add second && strata add third")
         s = self.claude("--allowedTools mcp__strata")
         s.hears()
-        # A client of an older revision has a session, and gets the task at once.
-        for name in set(re.findall(r'give agent \W+(mcp-\w+)', s.does(("mcp__strata__next", {})))):
-            s.does(("mcp__strata__next", {"agent": name}))
+        self.has(s.does(("mcp__strata__next", {})), "Task 2")
         self.assertRegex(self.data("show 2")["holder"], r"^ci\.mcp-")
+        self.assertNotEqual(self.data("show 2")["holder"], self.data("show 1")["holder"])
 
         self.env["STRATA_AGENT"] = "ann"
         s = self.claude("--allowedTools mcp__strata")

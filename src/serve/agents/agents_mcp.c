@@ -3,7 +3,8 @@
  *
  * Each request gets one answer in JSON; the server opens no stream. A session of the revisions before
  * 2026-07-28 is only a random name, which its agent has unless it gives another. Later revisions
- * have no session. All callers without a name are then one agent, so the tools offer each a name.
+ * have no session. All callers without a name are then one agent. So a client that also speaks an
+ * earlier revision is made to open a session, and the tools offer a name to each of the others.
  */
 #include "serve/agents/agents_internal.h"
 
@@ -18,6 +19,7 @@
 #define VERSION_HEADER "MCP-Protocol-Version"
 /* A client of this revision sends no header with its version. */
 #define VERSION_WITHOUT_HEADER "2025-03-26"
+#define META_CLIENT            "io.modelcontextprotocol/clientInfo"
 #define RANDOM_NAME_SIZE       sizeof "mcp-3f9a2c0b41d7"
 
 struct mcp_post {
@@ -137,6 +139,23 @@ static bool find_agent(struct mcp_post *post)
                "the agent's name is too long, or has more than letters, digits, `.`, `_` and `-`");
 }
 
+/* Nothing in Claude Code's stateless requests tells its sessions apart: it returns no cookie, and uses
+ * several connections. But if its first probe fails, it sends `initialize`. Other clients may give up. */
+static bool accept_probe(struct mcp_post *post)
+{
+    const json_t *meta = json_object_get(post->message.params, "_meta");
+    const json_t *client = json_object_get(meta, META_CLIENT);
+    const char *client_name = json_string_value(json_object_get(client, "name"));
+
+    bool can_open_session = st_str_equal(st_str_of(client_name), ST_STR("claude-code"));
+    bool is_nameless = post->spare_name[0] != '\0';
+    if (!is_method(post, "server/discover") || !is_nameless || !can_open_session)
+        return true;
+
+    return refuse(post, MCP_METHOD_NOT_FOUND,
+                  "without the header Strata-Agent, open a session with `initialize`");
+}
+
 /* --- the answer ------------------------------------------------------------------------------- */
 
 /* Since 2026-07-28, the status of HTTP also shows an error of the protocol. */
@@ -216,7 +235,7 @@ static bool read_message(struct mcp_post *post)
     mcp_message_read(r->body.n > 0 ? r->body.p : "", r->body.n, &post->message);
     if (post->message.kind == MCP_BROKEN)
         return refuse(post, post->message.code, post->message.fault);
-    return find_version(post) && find_agent(post);
+    return find_version(post) && find_agent(post) && accept_probe(post);
 }
 
 enum MHD_Result agents_call_mcp(struct agents_request *r)

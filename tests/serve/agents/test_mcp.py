@@ -51,6 +51,17 @@ class Mcp(AgentsCase):
                          ["ci.ann", "ci.bob", "ci." + session["Mcp-Session-Id"], "ci"])
         self.assertEqual(self.ask("tools/call", {"name": "next", "arguments": {"agent": "../ann"}}).status, 400)
 
+    def test_claude_code_without_a_name_has_to_open_a_session(self):
+        def probe(client, name):
+            meta = {"protocolVersion": "2026-07-28", "clientInfo": {"name": client}, "clientCapabilities": {}}
+            params = {"_meta": {f"io.modelcontextprotocol/{key}": value for key, value in meta.items()}}
+            headers = {"MCP-Protocol-Version": "2026-07-28", "Mcp-Method": "server/discover", "Strata-Agent": name}
+            return self.ask("server/discover", params, headers=headers)
+
+        self.assertEqual(json.loads(probe("claude-code", "").text)["error"]["code"], -32601)
+        self.assertEqual(probe("claude-code", "ann").status, 200)
+        self.assertEqual(probe("another", "").status, 200)
+
     def test_a_second_caller_without_a_name_is_offered_one(self):
         def offered(text):
             return re.findall(r'give agent "(mcp-\w+)"', text)
