@@ -18,15 +18,22 @@ static sqlite3_vfs *plain_vfs, masked_vfs;
 static const sqlite3_io_methods *plain[TABLES_MAX];
 static sqlite3_io_methods masked[TABLES_MAX];
 
+/* Each page that a command reads passes through here, and a larger index has more of them. */
+typedef uint64_t word_pair __attribute__((vector_size(16)));
+
 static void flip(unsigned char *to, const unsigned char *from, size_t n)
 {
     const uint64_t low = UINT64_C(0x7f7f7f7f7f7f7f7f);
+    size_t pairs_size = n - n % sizeof(word_pair);
     size_t i = 0;
-    for (uint64_t word; i + sizeof word <= n; i += sizeof word) {
-        memcpy(&word, from + i, sizeof word);
-        word ^= ((word & low) + low) & ~low;
-        memcpy(to + i, &word, sizeof word);
+#pragma GCC unroll 8
+    for (; i < pairs_size; i += sizeof(word_pair)) {
+        word_pair words;
+        memcpy(&words, from + i, sizeof words);
+        words ^= ((words & low) + low) & ~low;
+        memcpy(to + i, &words, sizeof words);
     }
+
     for (; i < n; i++)
         to[i] = (from[i] & 0x7f) != 0 ? from[i] ^ 0x80 : from[i];
 }
