@@ -2,6 +2,7 @@
  * the same text, and lines that went missing from a view. */
 #include "cases/cases_internal.h"
 #include "core/missing_lines.h"
+#include "core/own_entities.h"
 #include "output/text.h"
 
 json_t *case_pending_json(const strata_pending *p)
@@ -103,7 +104,10 @@ int conflict_case_describe(strata *s, struct found_case *c)
     const json_t *items = json_object_get(c->evidence, "items");
     for (size_t i = 0; i < json_array_size(items); i++)
         offer_item(c, json_array_get(items, i), i + 1);
-    if (c->kind != CASE_REMOVAL)
+
+    const struct st_own_entity *own = st_own_entity(st_str_of(out_json_get(c->evidence, "entity")));
+    bool takes_any_value = own == NULL || own->writers != ST_WRITTEN_BY_ITS_COMMAND;
+    if (c->kind != CASE_REMOVAL && takes_any_value)
         case_offer(c, another);
     case_say_meanwhile(c, meanwhile_of(c->kind));
     return STRATA_OK;

@@ -5,6 +5,8 @@
 #include "cli/base/unsent_records.h"
 #include "cli/files/git_records_setup.h"
 #include "cli/ledger/cli_ledger.h"
+#include "cli/storage/lost_guards.h"
+#include "machine/machine_files.h"
 #include "machine/notify_stop.h"
 
 static const struct cli_option opt_replaced = {
@@ -63,10 +65,11 @@ static int visit_repair(void *arg, const strata_finding *f)
     return f->fixed ? visit_finding(arg, f) : 0;
 }
 
-static int count_quarantined(void *arg, const strata_quarantined *q)
+static int examine_quarantined(void *arg, const strata_quarantined *q)
 {
-    (void)q;
-    ((struct examination *)arg)->quarantined++;
+    struct examination *x = arg;
+    x->quarantined++;
+    cli_quarantined_guards_each(x->c, q->name, visit_missing, x);
     return 0;
 }
 
@@ -125,6 +128,22 @@ static bool may_have_lost_role_file(strata *s)
         return false;
     return ledger.position > 0 &&
            !st_exists(st_path_in(strata_state_dir(s), "strong/coordinator").text);
+}
+
+/* Without its id, no service starts. But the ledger still belongs to the cluster. */
+static void tell_lost_machine_id(struct examination *x)
+{
+    const char *state_dir = strata_state_dir(x->c->s);
+    bool is_in_cluster = st_exists(cluster_file(state_dir, ST_CLUSTER_LEDGER_FILE).text);
+    if (!is_in_cluster || machine_is_named(state_dir))
+        return;
+
+    visit_missing(x, cli_format(x->c,
+                                "this machine has lost its id in the cluster, so claims, locks and "
+                                "once-only operations are refused here; the id is the name of its "
+                                "folder in ~/.local/state/strata/cluster, and a person writes it "
+                                "into %s",
+                                cluster_file(state_dir, "machine").text));
 }
 
 /* No repair helps against these, so they do not change the exit status. */
@@ -211,6 +230,7 @@ static int cmd_doctor(struct cli *c)
         return cli_fail(c, code);
     if (code == STRATA_OK && (x.fixed > 0 || may_have_lost_role_file(c->s)))
         tell_lost_role(&x);
+    tell_lost_machine_id(&x);
     tell_stops(&x);
     git_records_check(c, visit_missing, &x);
     notify_stopped_each(strata_state_dir(c->s), visit_missing, &x);
@@ -218,7 +238,7 @@ static int cmd_doctor(struct cli *c)
     unsent_records_each(c, visit_missing, &x);
     client_home_each_warning(c, visit_missing, &x);
     client_setup_check(c, strata_state_dir(c->s), visit_client, &x);
-    (void)strata_quarantine_each(c->s, count_quarantined, &x);
+    (void)strata_quarantine_each(c->s, examine_quarantined, &x);
     return conclude(&x, code);
 }
 

@@ -1,8 +1,11 @@
 /* doctor.c - checks the logs, the index and the rest of the state. A repair moves aside and
  * rebuilds; it never deletes. */
+#include "core/own_entities.h"
 #include "ledger/ledger.h"
 #include "lib/base/handle.h"
+#include "lib/cluster/service_request_seal.h"
 #include "lib/files/file_list.h"
+#include "lib/recurring/schedule_check.h"
 #include "lib/storage/redact.h"
 #include "lib/tasks/once_tool_list.h"
 #include "store/log/snapshot_file.h"
@@ -237,8 +240,9 @@ static int check_landing_rule(void *arg, const char *channel, const char *task,
         scope = "task ";
 
     report(arg, 1, "", false,
-           "this machine lacks a part of the rule of landing for %s%.100s%s, so that work does not "
-           "land here; if it should, a person sets the rule again with `strata rules`",
+           "this machine lacks a part of the rule of landing for %s%.100s%s, or has an older text "
+           "of it, so that work does not land here; if it should, a person sets the rule again "
+           "with `strata rules`",
            scope, channel, task);
     return 0;
 }
@@ -251,6 +255,29 @@ static void check_file_list(struct doctor *d, const char *name)
         ST_DAMAGED)
         report(d, 2, "", false, "%s; %s", why.message, why.hint);
     st_file_list_release(&list);
+}
+
+/* Only a view leaves texts in `kept`, and its list outlasts the last view. */
+static void check_view_list(struct doctor *d)
+{
+    const char *state = d->s->log.dir;
+    if (st_exists(st_path_in(state, "views/kept").text) &&
+        !st_exists(st_path_in(state, "views/files").text))
+        report(d, 1, "", false,
+               "the list of views is lost, so Strata neither reads nor writes their files; add "
+               "each one again with `strata view add`");
+}
+
+static void check_schedule(struct doctor *d)
+{
+    size_t count;
+    if (st_schedule_check(d->s, d->fix, &count) != STRATA_OK || count == 0)
+        return;
+
+    report(d, 2, "", d->fix,
+           "recurring tasks that the facts of " ST_SCHEDULE_ENTITY
+           " lack, so that they make no work: %zu",
+           count);
 }
 
 static void check_mount(struct doctor *d)
@@ -300,10 +327,15 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
     if (whole)
         check_once_list(&d);
     if (whole)
+        check_schedule(&d);
+    if (whole)
         (void)strata_landing_rule_each(s, check_landing_rule, &d);
     (void)strata_quarantine_each(s, report_quarantined, &d);
+    check_view_list(&d);
     check_file_list(&d, "files");
     check_file_list(&d, "tracked");
+    if (st_requests_are_lost(s->log.dir))
+        report(&d, 1, "", false, ST_REQUESTS_LOST_TEXT);
     check_clocks(&d);
     check_ledger(&d);
     if (d.result < 0)

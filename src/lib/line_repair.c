@@ -116,6 +116,10 @@ static enum st_code check_snapshot(struct line_check *k, struct st_fault *fault)
     struct st_snapshot_check found;
     bool fix = k->how->fix;
     enum st_code code = st_snapshots_check(st_env_posix(), k->sources.state, fix, &found, fault);
+    if (code == ST_OK && found.lost_spare.text[0] != '\0')
+        tell(k, (strata_finding){
+                    1, "the snapshot has lost its spare; `strata doctor --fix` writes it again",
+                    found.lost_spare.text, fix});
     if (code != ST_OK || found.damaged.text[0] == '\0')
         return code;
     tell(k, (strata_finding){2, "another program changed the snapshot", found.damaged.text,

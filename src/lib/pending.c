@@ -1,7 +1,10 @@
 /* pending.c - what waits for a decision: values that two copies wrote concurrently, and values that
  * an agent overwrote after reading an older one. */
+#include "core/own_entities.h"
 #include "lib/facts/facts.h"
 #include "lib/files/tracked.h"
+#include "lib/tasks/once_tool_list.h"
+#include "lib/tasks/tasks.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -184,6 +187,28 @@ static int pick(strata *s, const strata_pending *p, const strata_resolution *r, 
     }
 }
 
+/* One of the values may be "done" because a reviewer has accepted the work. A new one never is. */
+static int check_new_value(strata *s, const strata_pending *p, const strata_resolution *r)
+{
+    const struct st_own_entity *own = st_own_entity(st_str_of(p->entity));
+    if (own != NULL && own->writers == ST_WRITTEN_BY_ITS_COMMAND)
+        return st_lib_refuse_own_entity(s, own);
+
+    bool is_state = strata_entity_kind(p->entity) == STRATA_ENTITY_NUMBERED &&
+                    strcmp(p->attribute, "state") == 0;
+    bool finishes = is_state && st_str_equal(st_lib_text(r->value, r->value_size), ST_STR("done"));
+    if (!finishes || s->person_asks)
+        return STRATA_OK;
+
+    strata_rules rules;
+    int code = st_task_code(s, st_task_rules(s, p->entity, &rules));
+    if (code != STRATA_OK || rules.review != STRATA_YES)
+        return code;
+
+    st_lib_fail(s, ST_DENIED, "task %s needs a review before it is done", p->entity + 1);
+    return st_lib_hint(s, "nothing was recorded; choose another state, and then run `strata done`");
+}
+
 /* The operation that settles a conflict: an edit for lines of a tracked file, else one value. */
 static int settle_conflict(strata *s, const struct pending_row *row, const strata_resolution *r,
                            struct st_op *op)
@@ -197,6 +222,8 @@ static int settle_conflict(strata *s, const struct pending_row *row, const strat
     if (values_changed(row, p))
         return st_lib_fail(s, ST_CONFLICT, "the values of %s have changed; choose again", row->id);
     int result = pick(s, &p, r, &chosen);
+    if (result == STRATA_OK && chosen == p.count)
+        result = check_new_value(s, &p, r);
     if (result != STRATA_OK)
         return result;
     ST_ASSERT(st_key_split(key, &op->entity, &op->attribute));
@@ -244,13 +271,16 @@ static int settle(strata *s, void *arg)
 
 /* The case of lines that are missing from a view has an effect. That comes first, so the case stays
  * open if it fails. */
-static int act_on(strata *s, struct settlement x)
+static int act_on(strata *s, struct settlement x, bool *is_of_rule)
 {
     char entity[ST_NAME_SIZE_MAX + 1], attribute[ST_NAME_SIZE_MAX + 1], chosen[32];
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
     code = settle(s, &x);
+    *is_of_rule = st_str_equal(x.op.entity, ST_STR(ST_LANDING_ENTITY)) ||
+                  st_str_equal(x.op.entity, ST_STR(ST_ONCE_TOOLS_ENTITY));
+
     bool sets = code == STRATA_OK && x.op.kind == ST_OP_SET;
     if (sets) {
         snprintf(entity, sizeof entity, "%.*s", (int)x.op.entity.n, x.op.entity.p);
@@ -259,6 +289,16 @@ static int act_on(strata *s, struct settlement x)
     }
     st_lib_end(s);
     return sets ? st_view_missing_settle(s, entity, attribute, st_str_of(chosen)) : code;
+}
+
+/* No caller may write these rules as facts. But a person may choose among those that people have set. */
+static int settle_rule(strata *s, struct st_record *r, struct settlement *x)
+{
+    st_once_list_unseal(s);
+    int code = st_lib_append(s, r, settle, x, ST_APPEND_UNGUARDED);
+    if (code == STRATA_OK)
+        (void)strata_once_tools_refresh(s); /* without a seal, hooks ask the rules */
+    return code;
 }
 
 int strata_resolve(strata *s, const char *id, const strata_resolution *resolution,
@@ -273,8 +313,11 @@ int strata_resolve(strata *s, const char *id, const strata_resolution *resolutio
         return st_lib_fail(s, ST_USAGE,
                            "a conflict is settled by a number, the latest, or a value");
     struct st_record r = st_lib_record(s, &x.op, 1);
-    int code = act_on(s, x);
-    if (code == STRATA_OK)
+    bool is_of_rule = false;
+    int code = act_on(s, x, &is_of_rule);
+    if (code == STRATA_OK && is_of_rule && s->person_asks)
+        code = settle_rule(s, &r, &x);
+    else if (code == STRATA_OK)
         code = st_lib_append(s, &r, settle, &x, ST_APPEND_BY(ST_BY_DECREE));
     if (code == STRATA_OK && written != NULL) {
         st_id_format(r.dot, 0, written->id);

@@ -1,4 +1,5 @@
 /* quarantine.c - lists what was set aside from the logs, and takes facts back out of it. */
+#include "core/own_entities.h"
 #include "lib/base/handle.h"
 #include "store/log/changed_lines.h"
 #include "store/system/file_replace.h"
@@ -147,9 +148,14 @@ static int find_later_write(void *arg, const strata_event *e)
     return w->found;
 }
 
-/* A repeat of these is harmless. A counter would count twice, and a task's number may be in use. */
+/* A repeat of these is harmless. A counter would count twice, and a task's number may be in use. Some
+ * rules are written only by their commands. */
 static int fact_kind(const struct st_op *op)
 {
+    const struct st_own_entity *own = st_lib_own_entity_of(op);
+    if (own != NULL && own->writers == ST_WRITTEN_BY_ITS_COMMAND)
+        return STRATA_OP_OTHER;
+
     static const int kinds[] = {[ST_OP_SET] = STRATA_SET,
                                 [ST_OP_UNSET] = STRATA_UNSET,
                                 [ST_OP_ADD] = STRATA_ADD,

@@ -9,5 +9,6 @@ library_sources += files(
   'service_ledger.c',
   'service_recovery.c',
   'service_request.c',
+  'service_request_seal.c',
   'service_tending.c',
 )

@@ -132,7 +132,12 @@ static int keep_locally(strata *s, enum st_landing_part part, const char *scope,
         return st_lib_hint(s, "set HOME or XDG_STATE_HOME to an absolute path");
     }
 
-    if (strcmp(value_in_log(part, text), "yes") != 0) {
+    bool has_text = strcmp(value_in_log(part, text), "yes") == 0;
+    int code = st_landing_text_note(s, path.text, has_text ? text : "");
+    if (code != STRATA_OK)
+        return code;
+
+    if (!has_text) {
         (void)st_file_remove(path.text);
         return STRATA_OK;
     }

@@ -31,4 +31,11 @@ bool st_landing_is_local(enum st_landing_part part);
 bool st_landing_local_path(const strata *s, enum st_landing_part part, const char *scope,
                            struct st_pathname *out);
 
+/* --- landing_rule_texts.c --------------------------------------------------------------------- */
+
+/* Call it before the text of a part is written. "": it is removed. */
+int st_landing_text_note(strata *s, const char *path, const char *text);
+/* Whether a person has since replaced this text, which is now in the file again. */
+bool st_landing_text_is_outdated(const strata *s, const char *path, const char *text);
+
 #endif

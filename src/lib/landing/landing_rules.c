@@ -57,6 +57,18 @@ bool st_landing_is_used(strata *s)
     return used || code != ST_OK;
 }
 
+/* If one copy has set a target or a check while another lifted it, it holds until a person decides. */
+static const struct st_item *deciding_item(const struct st_attribute *a, enum st_landing_part part)
+{
+    bool protects = part == ST_LAND_TARGET || part == ST_LAND_CHECK;
+    for (size_t i = 0; i < a->count && a->pending && protects; i++)
+        if (a->items[i].kind == ST_ITEM_VALUE && st_str_equal(a->items[i].value, ST_STR("yes")))
+            return &a->items[i];
+
+    bool has_value = a->shown < a->count && a->items[a->shown].kind == ST_ITEM_VALUE;
+    return has_value ? &a->items[a->shown] : NULL;
+}
+
 enum st_code st_landing_scope_read(strata *s, const char *scope, struct st_landing_rule *rule)
 {
     ST_AUTO(st_read_scratch_release) struct st_read_scratch scratch;
@@ -73,10 +85,11 @@ enum st_code st_landing_scope_read(strata *s, const char *scope, struct st_landi
                                               st_str_of(attribute), &scratch, &a);
         if (code != ST_OK)
             return code;
-        if (a.shown >= a.count || a.items[a.shown].kind != ST_ITEM_VALUE)
+
+        const struct st_item *item = deciding_item(&a, part);
+        if (item == NULL)
             continue;
 
-        const struct st_item *item = &a.items[a.shown];
         snprintf(rule->parts[part].scope, ST_SCOPE_SIZE, "%s", scope);
         snprintf(rule->parts[part].value, sizeof rule->parts[part].value, "%.*s",
                  (int)item->value.n, item->value.p);
@@ -320,7 +333,7 @@ bool st_landing_local_path(const strata *s, enum st_landing_part part, const cha
     return true;
 }
 
-/* "": this machine lacks it. NULL: out of memory. */
+/* "": this machine lacks it, or has only an older one. NULL: out of memory. */
 static const char *local_text(strata *s, const struct st_landing_rule *rule,
                               enum st_landing_part part)
 {
@@ -329,7 +342,8 @@ static const char *local_text(strata *s, const struct st_landing_rule *rule,
         return "";
 
     char *text = st_file_read(path.text, ST_VALUE_SIZE_MAX, NULL);
-    const char *kept = st_arena_text(&s->arena, st_str_of(text));
+    bool is_usable = text != NULL && !st_landing_text_is_outdated(s, path.text, text);
+    const char *kept = st_arena_text(&s->arena, st_str_of(is_usable ? text : ""));
     free(text);
     return kept;
 }

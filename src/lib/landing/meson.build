@@ -8,6 +8,7 @@ library_sources += files(
   'landing_queue.c',
   'landing_rule_change.c',
   'landing_rule_list.c',
+  'landing_rule_texts.c',
   'landing_rules.c',
   'landing_second_done.c',
   'landing_skipped.c',

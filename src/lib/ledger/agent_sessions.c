@@ -170,12 +170,43 @@ static int lock_names(strata *s)
     return fd;
 }
 
+struct holder_search {
+    strata *s;
+    const char *client;
+    uint64_t key;
+    char *name;
+};
+
+static int note_holder(void *arg, const char *agent)
+{
+    const struct holder_search *search = arg;
+    bool is_given_name = strstr(agent, search->client) != NULL;
+    if (!is_given_name || st_presence_client(search->s, agent).session != search->key)
+        return 0;
+
+    snprintf(search->name, NAME_SIZE, "%s", agent);
+    return 1;
+}
+
+/* If its file is lost, a session would lose its task, and repeat that task's once-only tools. But the
+ * holder's sign of life has the key too. */
+static bool find_holder(strata *s, const strata_session *x, uint64_t key, char name[NAME_SIZE])
+{
+    struct holder_search search = {s, x->client, key, name};
+    name[0] = '\0';
+    if (key != 0)
+        (void)s->log.env->list(s->log.env->ctx, st_path_in(s->log.dir, "strong/claims").text,
+                               note_holder, &search);
+    return name[0] != '\0';
+}
+
 /* If the handle has an agent, the new name is that of a sub-agent. */
 static int name_new(strata *s, const strata_session *x, uint64_t key, char name[NAME_SIZE])
 {
     int fd = lock_names(s), result = fd;
     if (fd >= 0 && !name_read(s, key, name)) {
-        result = s->agent[0] != '\0' ? name_sub(s, name) : name_session(s, x, name);
+        if (!find_holder(s, x, key, name))
+            result = s->agent[0] != '\0' ? name_sub(s, name) : name_session(s, x, name);
         if (result >= 0 && !name_write(s, key, name))
             result = -errno;
     }

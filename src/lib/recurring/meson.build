@@ -7,4 +7,5 @@ library_sources += files(
   'recurring_policy.c',
   'recurring_read.c',
   'recurring_write.c',
+  'schedule_check.c',
 )

@@ -2,8 +2,10 @@
 #include "core/version_rows.h"
 #include "lib/storage/backup_internal.h"
 #include "lib/storage/redact_internal.h"
+#include "store/system/this_process.h"
 #include "sync/sync.h"
 
+#include <ctype.h>
 #include <stdio.h>
 
 /* A person waits for the search. Milliseconds. */
@@ -12,6 +14,8 @@
 #define COMMITS_SEARCHED "--max-count=20000"
 /* A template puts a value into each commit. More names than these help no one. */
 #define COMMITS_NAMED_MAX 20
+/* Versions of files whose commits are looked for. Each is an argument of Git. */
+#define BLOBS_NAMED_MAX 16
 
 static void tell(const strata_redaction *how, const char *kind, const char *name,
                  const char *advice)
@@ -90,12 +94,20 @@ static int tell_copies(struct st_sweep *w, const strata_redaction *how)
 
 /* --- Git -------------------------------------------------------------------------------------- */
 
-/* `list` has lines of a type and an id. ST_EXISTS: a file or a message has a value. */
-static enum st_code search_objects(struct st_redactions *set, struct st_git *git, char *list)
+/* The files in Git that have a value, as options of `git log`. */
+struct found_blobs {
+    char options[BLOBS_NAMED_MAX][sizeof "--find-object=" + ST_OBJECT_ID_SIZE];
+    size_t count;
+};
+
+/* `list` has lines of a type and an id. ST_EXISTS: a file or a message has a value. Without `blobs`,
+ * the first one ends the search. */
+static enum st_code search_objects(struct st_redactions *set, struct st_git *git, char *list,
+                                   struct found_blobs *blobs)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + GIT_SEARCH_MS;
-    size_t kept = set->needed + set->old_texts;
+    bool found = false;
     for (const char *line; (line = strsep(&list, "\n")) != NULL;) {
         struct st_str id = st_str_of(line), object;
         struct st_str type = st_take_until(&id, ' ');
@@ -105,12 +117,24 @@ static enum st_code search_objects(struct st_redactions *set, struct st_git *git
                                 ? st_git_object_read(git, id.p, ST_PIECE_SIZE_MAX, &object)
                                 : ST_TIMEOUT;
         if (code != ST_OK)
-            return code;
+            return found ? ST_EXISTS : code;
+
+        size_t kept = set->needed + set->old_texts;
         text.n = 0;
         st_buf_add_str(&text, object);
-        if (st_redact_lines(set, text.p, text.n) > 0 || set->needed + set->old_texts > kept)
-            return ST_EXISTS;
+        if (st_redact_lines(set, text.p, text.n) == 0 && set->needed + set->old_texts == kept)
+            continue;
+
+        found = true;
+        if (blobs == NULL || blobs->count == BLOBS_NAMED_MAX)
+            break;
+        if (st_str_equal(type, ST_STR("blob")))
+            snprintf(blobs->options[blobs->count++], sizeof *blobs->options, "--find-object=%.64s",
+                     id.p);
     }
+
+    if (found)
+        return ST_EXISTS;
     return text.failed ? ST_NO_MEMORY : ST_OK;
 }
 
@@ -121,7 +145,7 @@ static bool repository_of(const strata *s, char out[ST_PATH_SIZE])
     return s->dir != NULL && st_find_repository(s->dir, out);
 }
 
-enum st_code st_sweep_search_git(struct st_sweep *w, bool *found)
+static enum st_code search_git(struct st_sweep *w, struct found_blobs *blobs, bool *found)
 {
     const char *const args[] = {"cat-file", "--batch-check=%(objecttype) %(objectname)",
                                 "--batch-all-objects", "--unordered", NULL};
@@ -136,9 +160,75 @@ enum st_code st_sweep_search_git(struct st_sweep *w, bool *found)
     if (code == ST_OK)
         code = st_git_must(&git, &(struct st_git_call){.args = args, .out = &list});
     if (code == ST_OK)
-        code = search_objects(&w->set, &git, list.p);
+        code = search_objects(&w->set, &git, list.p, blobs);
     *found = code == ST_EXISTS;
     return *found ? ST_OK : code;
+}
+
+enum st_code st_sweep_search_git(struct st_sweep *w, bool *found)
+{
+    return search_git(w, NULL, found);
+}
+
+/* `run` commits tracked files, and the lander merges them. So a line of `append` reaches commits. */
+static void tell_changes(const strata_redaction *how, const char *repository,
+                         const struct found_blobs *blobs)
+{
+    const char *args[BLOBS_NAMED_MAX + 16] = {"log",       "--branches",          "--remotes",
+                                              "--tags",    "--no-show-signature", "--no-patch",
+                                              "--reverse", "--format=%H"};
+    size_t count = 0;
+    while (args[count] != NULL)
+        count++;
+    for (size_t i = 0; i < blobs->count; i++)
+        args[count++] = blobs->options[i];
+
+    ST_AUTO(st_buf_release) struct st_buf log = st_buf_new();
+    ST_AUTO(st_git_release) struct st_git git = {0};
+    struct st_fault fault;
+    enum st_code code = st_git_init(&git, st_alloc_libc(), repository, &fault);
+    if (code == ST_OK)
+        code = st_git_must(&git, &(struct st_git_call){.args = args, .out = &log});
+    if (code != ST_OK || log.n == 0)
+        return;
+
+    struct st_str rest = st_buf_str(&log);
+    for (size_t i = 0; i < COMMITS_NAMED_MAX && rest.n > 0; i++) {
+        char id[ST_OBJECT_ID_SIZE];
+        struct st_str line = st_take_until(&rest, '\n');
+        snprintf(id, sizeof id, "%.*s", (int)line.n, line.p);
+        tell(how, "commit", id, "it changes a file that has it; Strata changes no commit");
+    }
+
+    struct st_pathname user;
+    if (st_user_state_dir(&user) && st_exists(st_path_in(user.text, "trees").text))
+        tell(how, "repository", st_path_in(user.text, "trees/").text,
+             "the work trees of tasks and checks may have the files of those commits");
+}
+
+static bool has_value_with_capitals(struct st_redactions *set, struct st_str subject, size_t start,
+                                    size_t count)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_buf_add_str(&text, subject);
+    for (size_t i = start; i < start + count && i < text.n; i++)
+        text.p[i] = (char)toupper((unsigned char)text.p[i]);
+    return st_redactions_count(set, st_buf_str(&text)) > 0;
+}
+
+/* {{subject}} puts the first word of a title into lower case, and only a value's hash is known. So this
+ * tries each word of the subject with one capital, and with all. */
+static bool message_has_value(struct st_redactions *set, const char *message)
+{
+    struct st_str subject = {message, strcspn(message, "\n")};
+    bool found = st_redactions_count(set, st_str_of(message)) > 0;
+    for (size_t start = 0; start < subject.n && !found;) {
+        size_t size = strcspn(message + start, " \n");
+        found = has_value_with_capitals(set, subject, start, 1) ||
+                has_value_with_capitals(set, subject, start, size);
+        start += size + 1;
+    }
+    return found;
 }
 
 /* `run` and the lander write titles and the rule's template into messages. No sweep changes these. */
@@ -160,7 +250,7 @@ static void tell_commits(struct st_sweep *w, const strata_redaction *how, const 
         char *message = log.p + at;
         size = strlen(message);
         const char *id = strsep(&message, "\n");
-        if (message == NULL || st_redact_bytes(&w->set, message, strlen(message)) == 0)
+        if (message == NULL || !message_has_value(&w->set, message))
             continue;
 
         count++;
@@ -179,9 +269,16 @@ static void tell_git(struct st_sweep *w, const strata_redaction *how)
     ST_AUTO(st_buf_release) struct st_buf remotes = st_buf_new();
     char repository[ST_PATH_SIZE];
     struct st_fault fault;
-    bool found;
-    if ((st_sweep_search_git(w, &found) == ST_OK && !found) || !repository_of(w->s, repository))
+    if (!repository_of(w->s, repository))
         return;
+
+    struct found_blobs blobs = {0};
+    bool found;
+    if (search_git(w, &blobs, &found) == ST_OK && !found) {
+        tell_commits(w, how, repository);
+        return;
+    }
+
     (void)st_sync_remotes(&w->s->log, &remotes, &fault);
     st_buf_add_char(&remotes, '\0');
     for (char *rest = remotes.failed ? NULL : remotes.p, *name;
@@ -194,6 +291,8 @@ static void tell_git(struct st_sweep *w, const strata_redaction *how)
          found ? "Git has it in earlier syncs, or in your commits; see `strata help redact`"
                : "Strata could not search all of it; see `strata help redact`");
     tell_commits(w, how, repository);
+    if (blobs.count > 0)
+        tell_changes(how, repository, &blobs);
 }
 
 /* --- backups ---------------------------------------------------------------------------------- */
@@ -203,6 +302,11 @@ static int tell_backups(struct st_sweep *w, const strata_redaction *how)
     ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
     char path[ST_PATH_SIZE], missing[ST_PATH_SIZE] = "", later[ST_PATH_SIZE + 2];
     int code = st_sweep_read(w, st_path_in(w->s->log.dir, ST_BACKUP_LIST).text, 0, &list);
+
+    bool has_backed_up = st_exists(st_path_in(w->s->log.dir, "backup.lock").text);
+    if (code == STRATA_OK && list.n == 0 && has_backed_up)
+        tell(how, "backup", "(unknown)", "the list of backups is lost; replace each older one");
+
     for (struct st_str rest = st_buf_str(&list); rest.n > 0;) {
         struct st_str line = st_take_until(&rest, '\n');
         uint64_t time_ms;

@@ -170,15 +170,19 @@ static enum st_code move_entry(struct restore_run *r, const char *name, const ch
                : ST_OK;
 }
 
-/* The two states swap their ledgers. The membership in a cluster goes with the ledger. */
+/* The two states swap their ledgers. The membership in a cluster goes with the ledger. So do the
+ * names of sessions: under a new name, a session would lose its task, and repeat that task's tools. */
 static enum st_code keep_ledger(struct restore_run *r)
 {
     const char *place = r->out->state_dir, *aside = r->out->replaced;
     enum st_code code = move_entry(r, "strong", place, r->stage.text);
     if (code == ST_OK)
         code = move_entry(r, "strong", aside, place);
-    if (code == ST_OK)
-        code = move_entry(r, "cluster", aside, place);
+
+    static const char *const companions[] = {"cluster", "sessions", "agents"};
+    for (size_t i = 0; i < sizeof companions / sizeof *companions && code == ST_OK; i++)
+        code = move_entry(r, companions[i], aside, place);
+
     return code == ST_OK ? move_entry(r, "strong", r->stage.text, aside) : code;
 }
 

@@ -32,6 +32,24 @@ static struct st_pathname table_path(const struct request_ids *ids, const char *
     return st_path_in(ids->state_dir, TABLE_FILE "%s", ending);
 }
 
+static void finalize(sqlite3_stmt **statement)
+{
+    sqlite3_finalize(*statement);
+}
+
+/* No new id can be told from a lost one. To refuse them all would stop every remote agent for an hour. */
+static void tell_of_lost_rows(const struct request_ids *ids)
+{
+    ST_AUTO(finalize) sqlite3_stmt *row = NULL;
+    sqlite3_prepare_v2(ids->db, "SELECT max(time_ms) FROM requests", -1, &row, NULL);
+
+    uint64_t newest_ms = 0;
+    if (sqlite3_step(row) == SQLITE_ROW)
+        newest_ms = (uint64_t)sqlite3_column_int64(row, 0);
+    if (!st_request_seal_check(ids->state_dir, newest_ms))
+        (void)fputs("strata: " ST_REQUESTS_LOST_TEXT "\n", stderr);
+}
+
 static bool open_table(struct request_ids *ids)
 {
     if (ids->db != NULL)
@@ -43,17 +61,14 @@ static bool open_table(struct request_ids *ids)
 
     int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX;
     if (sqlite3_open_v2(path.text, &ids->db, flags, NULL) == SQLITE_OK &&
-        sqlite3_exec(ids->db, schema, NULL, NULL, NULL) == SQLITE_OK)
+        sqlite3_exec(ids->db, schema, NULL, NULL, NULL) == SQLITE_OK) {
+        tell_of_lost_rows(ids);
         return true;
+    }
 
     sqlite3_close(ids->db);
     ids->db = NULL;
     return false;
-}
-
-static void finalize(sqlite3_stmt **statement)
-{
-    sqlite3_finalize(*statement);
 }
 
 /* Binds ?1 and ?2 to the request's key. NULL if it fails; SQLite refuses each call on that. */
@@ -159,6 +174,22 @@ static bool flush(const struct request_ids *ids)
     return fd >= 0 && env->fdatasync(env->ctx, fd) == 0;
 }
 
+/* The threads finish their flushes in any order. */
+static void seal(struct request_ids *ids, uint64_t flushed_ms)
+{
+    st_monitor_enter(&ids->monitor);
+    if (flushed_ms > ids->sealed_ms) {
+        ids->sealed_ms = flushed_ms;
+        st_request_seal_write(ids->state_dir, flushed_ms);
+    }
+    st_monitor_leave(&ids->monitor);
+}
+
+static bool is_in_use(const struct request_ids *ids)
+{
+    return st_exists(table_path(ids, "").text) || st_request_seal_is_recent(ids->state_dir);
+}
+
 /* --- the interface ---------------------------------------------------------------------------- */
 
 void request_ids_init(struct request_ids *ids, const char *state_dir)
@@ -175,7 +206,7 @@ void request_ids_prune(struct request_ids *ids)
     if (is_due)
         ids->pruned_ms = now_ms;
 
-    if (is_due && st_exists(table_path(ids, "").text) && open_table(ids)) {
+    if (is_due && is_in_use(ids) && open_table(ids)) {
         char sql[80];
         (void)snprintf(sql, sizeof sql, "DELETE FROM requests WHERE time_ms < %lld",
                        (long long)st_clock_ms(ST_CLOCK_WALL) - REQUEST_ID_KEPT_MS);
@@ -198,9 +229,14 @@ enum request_id_finding request_id_begin(struct request_ids *ids, struct request
 bool request_id_note(struct request_ids *ids, const struct request_id *request)
 {
     st_monitor_enter(&ids->monitor);
+    uint64_t before_row_ms = st_clock_ms(ST_CLOCK_WALL);
     bool stored = store(ids, request, NO_ANSWER, ST_STR(""));
     st_monitor_leave(&ids->monitor);
-    return stored && flush(ids);
+    if (!stored || !flush(ids))
+        return false;
+
+    seal(ids, before_row_ms);
+    return true;
 }
 
 void request_id_answer(struct request_ids *ids, const struct request_id *request, unsigned status,

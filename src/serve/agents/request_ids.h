@@ -12,16 +12,14 @@
 
 #include "core/base.h"
 #include "lib/cluster/service_request.h"
+#include "lib/cluster/service_request_seal.h"
 #include "store/system/threads.h"
-
-/* Far more than a client goes on repeating. */
-#define REQUEST_ID_KEPT_MS (3600 * 1000)
 
 struct request_ids {
     const char *state_dir;
     struct st_monitor monitor;
     struct sqlite3 *db; /* NULL until a request has an id */
-    uint64_t pruned_ms;
+    uint64_t pruned_ms, sealed_ms;
     struct request_id *in_progress;
 };
 

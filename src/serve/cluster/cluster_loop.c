@@ -230,6 +230,7 @@ static enum st_code follow_roster(struct cluster_service *v, const struct cluste
     if (!is_new)
         return ST_OK;
 
+    keys_note_newest(v, view->roster);
     if (!view->listed && refuse_twin(v, view->entry, fault) != ST_OK)
         return fault->code;
     apply_roster(v, view->roster);
@@ -343,6 +344,7 @@ static enum st_code load(struct cluster_service *v, const char *state_dir, struc
     v->s = cluster_open_workspace(v, fault);
     if (v->s == NULL || certificates_prepare(v, fault) != ST_OK)
         return fault->code;
+    keys_drop_removed(v);
     keys_follow_roster(v);
     if (recovery_prepare(v, fault) != ST_OK || refuse_twin(v, entry, fault) != ST_OK)
         return fault->code;

@@ -56,6 +56,60 @@ bool keys_need_new_process(const struct cluster_service *v, const json_t *roster
     return roster_is_pinned(roster) && !is_pinned(v);
 }
 
+/* --- the note of the newest keys -------------------------------------------------------------- */
+
+/* {"machine": ID, "version": of the roster, "pins": {PIN: true, ...}} */
+#define NOTE_FILE "keys.json"
+
+/* NULL unless it is this machine's, and of a later roster. */
+static json_t *note_after(const struct cluster_service *v, const json_t *roster)
+{
+    json_auto_t *note = cluster_read(cluster_file(v->machine.state_dir, NOTE_FILE).text);
+    bool is_later = cluster_text_is(note, "machine", v->machine.id) &&
+                    cluster_number(note, "version") > cluster_number(roster, "version");
+    return is_later ? json_incref(note) : NULL;
+}
+
+void keys_note_newest(const struct cluster_service *v, const json_t *roster)
+{
+    json_auto_t *later = note_after(v, roster);
+    if (later != NULL)
+        return;
+
+    json_auto_t *pins = json_object();
+    const char *name;
+    json_t *entry;
+    roster_foreach (roster, name, entry) {
+        json_object_set_new(pins, out_json_get(entry, "pin"), json_true());
+    }
+
+    struct st_fault ignored;
+    json_auto_t *note = json_pack("{s:s,s:O*,s:O}", "machine", v->machine.id, "version",
+                                  json_object_get(roster, "version"), "pins", pins);
+    if (note != NULL)
+        (void)cluster_write(cluster_file(v->machine.state_dir, NOTE_FILE).text, note, true,
+                            &ignored);
+}
+
+void keys_drop_removed(const struct cluster_service *v)
+{
+    json_auto_t *note = note_after(v, v->roster);
+    if (note == NULL)
+        return;
+
+    const json_t *pins = json_object_get(note, "pins");
+    const char *name;
+    json_t *entry;
+    roster_foreach (v->roster, name, entry) {
+        bool is_current = json_object_get(pins, out_json_get(entry, "pin")) != NULL;
+        if (is_current || strcmp(name, v->machine.name) == 0)
+            continue;
+
+        json_object_del(entry, "pin");
+        json_object_del(entry, "certificate");
+    }
+}
+
 /* --- etcd ------------------------------------------------------------------------------------- */
 
 /* The first machine starts etcd before it can enter its identity, so that does not come from the

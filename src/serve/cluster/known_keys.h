@@ -20,6 +20,12 @@ void keys_enter(const struct cluster_service *v, json_t *entry);
 /* Whether the cluster was pinned after this process started. It then has to start again. */
 bool keys_need_new_process(const struct cluster_service *v, const json_t *roster);
 
+/* An older roster.json still lists the keys of machines that were removed since. So the state directory
+ * has a note of the keys in the newest roster. Agents can write that note, so it only takes trust away. */
+void keys_note_newest(const struct cluster_service *v, const json_t *roster);
+/* At the start: if v->roster is older than the note, removes the keys that the note lacks. */
+void keys_drop_removed(const struct cluster_service *v);
+
 /* The file of the authorities that etcd trusts; and writes it for an etcd that is about to start. */
 struct st_pathname keys_file_for_etcd(const struct cluster_service *v);
 bool keys_prepare_etcd(struct cluster_service *v, const json_t *roster);

@@ -56,9 +56,10 @@ enum st_code st_archive_edit(struct st_log *log, st_lines_edit *edit, void *arg,
 struct st_snapshot_check {
     struct st_pathname damaged; /* "": all are whole */
     bool repaired;
+    struct st_pathname lost_spare; /* the compressed copy of a whole snapshot; "": none is lost */
 };
 /* Verifies the snapshots of a state that need not be able to open. With `fix`, restores a damaged one
- * from its compressed copy. */
+ * from its compressed copy, and writes a lost copy again. */
 enum st_code st_snapshots_check(const struct st_env *env, const char *dir, bool fix,
                                 struct st_snapshot_check *out, struct st_fault *fault);
 

@@ -14,12 +14,29 @@ static int note_oldest(void *arg, const char *name)
     return 0;
 }
 
+static enum st_code check_spare(struct st_log *log, uint64_t generation, bool fix,
+                                struct st_snapshot_check *out)
+{
+    struct st_pathname spare = st_spare_path(log->dir, generation);
+    struct st_file_info info;
+    bool is_there = log->env->look(log->env->ctx, spare.text, &info) == 0 && info.size > 0;
+    if (is_there || st_snapshot_is_outdated(log, generation))
+        return ST_OK;
+
+    out->lost_spare = spare;
+    if (!fix)
+        return ST_OK;
+    return st_gzip_file(log, st_snapshot_path(log->dir, generation).text, spare.text);
+}
+
 static enum st_code check_one(struct st_log *log, uint64_t generation, bool fix,
                               struct st_snapshot_check *out)
 {
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = log->alloc};
     struct st_pathname path = st_snapshot_path(log->dir, generation);
     enum st_code code = generation > 0 ? st_snapshot_each(log, path.text, NULL, NULL) : ST_OK;
+    if (code == ST_OK && generation > 0)
+        return check_spare(log, generation, fix, out);
     if (code != ST_DAMAGED && (code != ST_UNAVAILABLE || st_snapshot_is_outdated(log, generation)))
         return code == ST_UNAVAILABLE ? ST_OK : code;
     out->damaged = path;

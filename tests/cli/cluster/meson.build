@@ -5,7 +5,8 @@ if not has_cluster
 endif
 
 foreach name, file : {'cluster-commands': 'test_commands.py', 'cluster-members': 'test_members.py', 'cut-off': 'test_cut_off.py',
-    'cluster-access': 'test_access.py', 'cluster-seats': 'test_seats.py', 'cluster-addresses': 'test_addresses.py'}
+    'cluster-access': 'test_access.py', 'cluster-seats': 'test_seats.py', 'cluster-addresses': 'test_addresses.py',
+    'cluster-files': 'test_files.py'}
   test(name, files(file), args: strata, env: cluster_env, depends: programs,
     suite: 'long', timeout: 900, priority: 80)
 endforeach

@@ -26,6 +26,8 @@ MISHAPS = ["removed", "emptied", "older"]
 # told: what `doctor` says after each of the mishaps `when`. gives_way: for a mishap, the protections that may be gone.
 Row = namedtuple("Row", "pattern told when gives_way", defaults=[None, MISHAPS, {}])
 LOST = ["removed", "emptied"]
+# begin and protect: the steps before and after the time of the older files. files: the patterns of those to spoil.
+Story = namedtuple("Story", "begin protect files table breaches")
 
 TABLE = [
     # Without these, Strata refuses the work. An older identity is a restore, which takes newer rules away.
@@ -36,8 +38,7 @@ TABLE = [
     Row("state/strong/coordinator", "does not decide"),
     Row("state/page", "new epoch"),
     Row("state/strong/page", "does not decide", ["removed"]),
-    # The log says only that there is a check. So nothing can tell an older command from the present one.
-    Row("user/landing/*.check", "lacks a part of the rule", LOST, gives_way={"older": ["landing"]}),
+    Row("user/landing/*.check", "lacks a part of the rule"),
     Row("user/landing/*.target", "lacks a part of the rule", LOST),
     Row("user/serve/*/notify/*.target", "gets no notifications"),
     Row("state/redactions", "redaction is not finished"),
@@ -48,7 +49,7 @@ TABLE = [
     Row("state/once-tools", "does not agree with the rules"),
     Row("state/redacted", "redaction is not finished", ["removed"]),
     *(Row(f"state/{name}") for name in [
-        "once-tools.seal", "index-11.db*", "schedule", "rewritten", "backups", "version", "volume", "unused",
+        "once-tools.seal", "landing-texts", "index-11.db*", "schedule", "rewritten", "backups", "version", "volume", "unused",
         "witness/*", "*.lock", "agents/*", "board/*", "reads/*", "sessions/*", "told-*/*", "views/lock", "output/*",
         "strong/index-11.db*", "strong/claims/*", "strong/run/*", "strong/witness/*", "strong/volume", "strong/unused"]),
     *(Row(f"user/{name}") for name in ["serve/*/notify/*.added", "serve/*/notify/last", "serve/*/notify/lock", "slots/*", "trees/*"]),
@@ -162,25 +163,25 @@ BREACHES = {
 
 def shape(name):
     """The name without the numbers that differ between workspaces."""
-    return re.sub(r"[0-9a-f]{16}", "X", name)
+    return re.sub(r"[0-9a-f]{16}|[0-9]{13}", "X", name)
 
 
-def row_of(name):
-    return next((row for row in TABLE if fnmatch(name, row.pattern)), None)
+def row_of(story, name):
+    return next((row for row in story.table if fnmatch(name, row.pattern)), None)
 
 
 @contextlib.contextmanager
-def protected_workspace():
+def protected_workspace(story):
     with tempfile.TemporaryDirectory() as top:
         w = Workspace(top)
-        begin(w)
+        story.begin(w)
         older = {name: path.read_bytes() for name, path in w.files().items()}
-        protect(w)
+        story.protect(w)
         yield w, older
 
 
-def faults_of(file_shape, mishap):
-    with protected_workspace() as (w, older):
+def faults_of(story, file_shape, mishap):
+    with protected_workspace(story) as (w, older):
         for name, path in w.files().items():
             if shape(name) != file_shape:
                 continue
@@ -190,9 +191,9 @@ def faults_of(file_shape, mishap):
                 path.write_bytes(older.get(name, path.read_bytes()) if mishap == "older" else b"")
 
         doctor = w.agent("doctor")
-        broken = [name for name, happens in BREACHES.items() if happens(w)]
+        broken = [name for name, happens in story.breaches.items() if happens(w)]
 
-    row = row_of(file_shape)
+    row = row_of(story, file_shape)
     is_loss = row.told is not None and mishap in row.when
     if is_loss and not re.search(row.told, doctor.stdout):
         yield f"doctor does not say `{row.told}`:\n{doctor.stdout}"
@@ -212,21 +213,21 @@ def cases(w, older):
             yield shape(name), "older"
 
 
-def main():
-    with protected_workspace() as (w, older):
-        planned = sorted(set(cases(w, older)))
-        faults = [f"a whole workspace lacks the protection `{name}`" for name, happens in BREACHES.items() if happens(w)]
-        faults += [f"{name} needs a row in the table" for name in w.files() if row_of(shape(name)) is None]
+def main(story):
+    with protected_workspace(story) as (w, older):
+        planned = sorted({case for case in cases(w, older) if any(fnmatch(case[0], pattern) for pattern in story.files)})
+        faults = [f"a whole workspace lacks the protection `{name}`" for name, happens in story.breaches.items() if happens(w)]
+        faults += [f"{name} needs a row in the table" for name, _ in planned if row_of(story, name) is None]
 
     wanted = sys.argv[1] if len(sys.argv) > 1 else "*"
-    chosen = [(name, mishap) for name, mishap in planned if fnmatch(name, wanted) and row_of(name) is not None]
+    chosen = [(name, mishap) for name, mishap in planned if fnmatch(name, wanted) and row_of(story, name) is not None]
     assert chosen
     for name, mishap in chosen:
-        faults += [f"{name}, {mishap}: {fault}" for fault in faults_of(name, mishap)]
+        faults += [f"{name}, {mishap}: {fault}" for fault in faults_of(story, name, mishap)]
 
     print(f"{len(chosen)} cases")
     sys.exit("\n".join(faults) or 0)
 
 
 if __name__ == "__main__":
-    main()
+    main(Story(begin, protect, ["*"], TABLE, BREACHES))
