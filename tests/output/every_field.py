@@ -167,7 +167,7 @@ notify list
 export --output N.csv
 import N.csv
 ! import N.missing
-plan N.csv --json -- sh -c 'printf "{\"left_out\": [{\"lines\": \"1-%d\", \"why\": \"done\"}]}" "$(wc -l <"$0")"' N.csv
+> plan N.csv --json -- sh -c 'printf "{\"left_out\": [{\"lines\": \"1-%d\", \"why\": \"done\"}]}" "$(wc -l <"$0")"' N.csv
 ! plan N.csv --quiet -- printf %s E
 ! plan N.csv --quiet -- sh -c 'printf %s "$0" >&2; exit 1' E
 ! sync N

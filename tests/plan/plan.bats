@@ -33,9 +33,8 @@ refuses() { # refuses CAUSE
 
     try 0 show 3 --json
     json '.data.depends == [1, 2]'
-    try 0 show 1
-    has "$output" "PLAN.md > Reports"
-    try 0 fact show strata:plans
+    try 0 run --dry-run -- true
+    has "$output" "PLAN.md"
     has "$output" "Keep the API stable."
     hasnt "$output" "the old export"
 }
