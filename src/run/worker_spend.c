@@ -87,7 +87,6 @@ int work_spend_begin(struct worker *w, bool *granted)
     *granted = code == STRATA_OK && w->budget.grant.answer == STRATA_OP_RUN;
     if (host_try_again(w->h, code, 0, 0)) {
         work_give_back(w, "the disk was full");
-        w->attempt.report.outcome.news = JOB_NOTHING;
         return 0;
     }
     return *granted ? 0 : pass_over(w, code);

@@ -74,6 +74,23 @@ on_small_disk() { # on_small_disk 'COMMAND OPTION...'
     has_run 1
 }
 
+@test "a hand-in that finds no room is repeated, and its job goes on" {
+    "$STRATA" add -q one --attempts 1
+    mkdir "$TOP/bin"
+    cat >"$TOP/bin/git" <<END
+#!/bin/sh
+case "\$*" in
+*update-ref*refs/strata-landing/*) ! rm "$TOP/full" 2>/dev/null || { echo No space left on device >&2; exit 1; } ;;
+esac
+exec "$(command -v git)" "\$@"
+END
+    chmod +x "$TOP/bin/git"
+    agent 'touch work "$TOP/full"'
+    PATH=$TOP/bin:$PATH night 0
+    has "$stderr" "the worker keeps trying"
+    has_run 1
+}
+
 @test "a set-up that finds no room is repeated" {
     "$STRATA" add -q one --attempts 1
     agent 'touch work'
