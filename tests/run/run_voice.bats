@@ -72,7 +72,29 @@ contradictions() { # contradictions ROLE
     has "$(cat "$TOP/author")" "Now end with your last message"
     has "$(cat "$TOP/author")" 'the tool `once_begin` with the key task-1-VERB'
     has "$(cat "$TOP/author.may")" "strata append"
-    states_are done,ready,waiting,ready,ready
+    states_are done,ready,waiting,ready,ready,ready
+}
+
+@test "each other way to let go of a task is answered with the same words" {
+    add_tasks 6
+    client claude '
+        case $STRATA_TASK in
+        1) say fail 1 --reason no ;;
+        2) say release 2 --ask why ;;
+        3) say done 3 --no-code ;;
+        4) tool update "{\"id\":\"4\",\"action\":\"fail\",\"text\":\"no\"}" ;;
+        5) tool update "{\"id\":\"5\",\"action\":\"release\",\"ask\":\"why\"}" ;;
+        6) tool update "{\"id\":\"6\",\"action\":\"done\",\"no_code\":true}" ;;
+        esac'
+    try 1 run claude
+
+    same "$(denied author)$(contradictions author)" ""
+
+    # The job stops an agent whose task has failed, perhaps before it has read the answer.
+    local said
+    for said in "^2: waits" "^3 is " "^Task 5 waits" "^Task 6: done"; do
+        has "$(grep -A1 "$said" "$TOP/author")" "Now end with your last message"
+    done
 }
 
 @test "a client that may run no command of Strata is told only of tools" {

@@ -36,6 +36,12 @@ tour_of_tools() {
     tool plan '{"id":"2","action":"accept"}'
     tool plan '{"id":"1","action":"comment","text":"a remark"}'
     tool message '{}'
+    tool message "{\"to\":\"$STRATA_AGENT\",\"text\":\"why\",\"question\":true}"
+    tool add '{"title":"later","channel":"ops","key":"later"}'
+    tool reserve '{"path":"file"}'
+    tool once_begin '{"key":"task-1-mail"}'
+    tool once_report '{"key":"task-1-mail","outcome":"done"}'
+    tool once_begin '{"key":"task-1-mail"}'
     tool fact_set '{"entity":"pond","attribute":"depth","value":"2"}'
     tool fact_search '{"words":"pond"}'
     mcp resources/read '{"uri":"strata://task/1"}'
@@ -44,7 +50,8 @@ tour_of_tools() {
 tour_of_commands() {
     local command
     for command in prime whoami status list ready blocked inbox "show 1" "show 1 --json" "show 2" "show 99" \
-        "output 1" "comment 1" "comment 2 seen" "add more -c ops" "send nobody hello" "reply 99 yes" "agent list" \
+        "output 1" "comment 1" "comment 2 seen" "add more -c ops" "send nobody hello" "reply 99 yes" \
+        "send $STRATA_AGENT why --question" "inbox --ack" "agent list" \
         "fact set pond fish 3" "fact get pond fish" "search pond" "checkpoint 1 --data half" "checkpoint 2 --data half" \
         "done 2" "done 1 --next" "fail 2" "release 2" "accept 2" "reject 2 no" next wait "claim 2" \
         "next --agent other" "work -- true"; do

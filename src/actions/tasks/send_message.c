@@ -1,4 +1,5 @@
 /* send_message.c - the actions `send` and `reply`. inbox.c has the other end. */
+#include "actions/tasks/job_limits.h"
 #include "actions/tasks/task_params.h"
 
 #include "output/task_output.h"
@@ -129,10 +130,13 @@ static bool warn_if_gone(struct action_call *call, const char *to)
 
 static void put_sent(struct action_call *call, const char *to, const char *id)
 {
-    bool asks = action_given(call, &param_question);
+    const char *about_answer = "";
+    if (action_given(call, &param_question))
+        about_answer = job_is_caller(call) ? "; the answer comes to `strata inbox`"
+                                           : "; `strata wait` returns the answer";
+
     (void)fprintf(call->out, "%s\n", id);
-    action_note(call, "message %s waits for %s%s", id, to,
-                asks ? "; `strata wait` returns the answer" : "");
+    action_note(call, "message %s waits for %s%s", id, to, about_answer);
     action_show_notes(call);
 }
 
