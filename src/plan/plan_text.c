@@ -45,6 +45,13 @@ static struct st_str without_controls(struct plan *p, struct st_str text)
             continue;
         }
 
+        /* The text is UTF-8, so a second byte follows. */
+        bool is_c1_control = (unsigned char)text.p[0] == 0xc2 && (unsigned char)text.p[1] < 0xa0;
+        if (is_c1_control) {
+            st_take_front(&text, 2);
+            continue;
+        }
+
         unsigned char byte = (unsigned char)*st_take_front(&text, 1).p;
         bool is_control = byte < ' ' || byte == 0x7f;
         if (!is_control || byte == '\n' || byte == '\t')

@@ -157,10 +157,11 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     try 2 plan PLAN.md -- model
     hasnt "$stderr" $'\033'
 
-    printf '\033[1mbold\033[0m \342\200\256back\nwork\n' >PLAN.md
+    printf '\033[1mbold\033[0m \342\200\256back\nwo\302\233rk\n' >PLAN.md
     answers '{"tasks": [{"id": 1, "title": "Work", "lines": 2}], "left_out": [{"lines": 1, "why": "%s%n"}]}'
-    try 0 plan PLAN.md -- model
+    try 0 plan PLAN.md --yes -- model
     has "$output" $'%s%n\n     1| bold \\u202eback'
+    same "$(text_of 1)" work
 }
 
 @test "a plan may have any usual encoding, and CRLF" {
