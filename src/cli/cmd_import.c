@@ -22,6 +22,9 @@ static const struct cli_option opt_format_in = {
 static const struct cli_option opt_skip_broken = {
     "--skip-broken", 0, NULL, "leave out the records that have an error, and list them", 0};
 
+static const struct cli_option opt_in_phases = {
+    "--in-phases", 0, NULL, "each phase of a plan in Markdown waits for the one before it", 0};
+
 /* Progress is shown for more operations than this, at a terminal. */
 #define PROGRESS_OPS 10000
 /* Replaced values that are named one by one; beyond it only their number is reported. */
@@ -87,9 +90,11 @@ static int parse(struct transfer *t, const char *bytes, size_t n)
     if (status != 0)
         return status;
     if (t->format == IMPORT_UNKNOWN)
-        return cli_error(
-            t->c, STRATA_INVALID, "nothing was written; `strata help import` describes the formats",
-            "%s: cannot tell its format; %s", t->file, import_nearest_advice(t->file, bytes, n));
+        return cli_error(t->c, STRATA_INVALID,
+                         "nothing was written; `strata help import` describes the formats, and "
+                         "`strata plan CLIENT FILE` reads a plan in prose",
+                         "%s: cannot tell its format; %s", t->file,
+                         import_nearest_advice(t->file, bytes, n));
 
     if (import_parse(&t->im, t->format, bytes, n) != STRATA_OK)
         return refuse_input(t, parse_hint(t, bytes, n));
@@ -137,6 +142,10 @@ static void tell_reading(struct transfer *t)
     if (im->count + im->task_count == 0 && !t->c->json)
         cli_note(t->c, "%s has nothing to import; `strata help import` describes the formats",
                  t->file);
+    if (im->task_count == 0 && im->format == IMPORT_QUEUE)
+        cli_note(t->c, "if it is a plan in prose, `strata plan CLIENT FILE` turns it into tasks");
+    if (im->in_phases && im->format != IMPORT_QUEUE)
+        cli_note(t->c, "--in-phases orders only a plan in Markdown; see --in-order");
 }
 
 /* --- what is there already -------------------------------------------------------------------- */
@@ -290,6 +299,7 @@ static int cmd_import(struct cli *c)
     struct transfer t = {.c = c, .file = standard ? "standard input" : c->args[0]};
     cli_name_check(c, "plan", cli_value(c, &opt_import_plan));
     t.im.skip_broken = cli_given(c, &opt_skip_broken);
+    t.im.in_phases = cli_given(c, &opt_in_phases);
 
     bool directory = !standard && st_is_directory(t.file);
     const char *path = standard ? NULL : t.file;
@@ -308,7 +318,7 @@ static int cmd_import(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_import_commands[] = {
     {"import", "FILE", 1, 1, {&opt_dry_run, &opt_format_in, &opt_skip_broken, &opt_import_plan,
-                              &opt_import_in_order, &opt_items_entity},
+                              &opt_import_in_order, &opt_in_phases, &opt_items_entity},
      "import facts or tasks from a file",
      "The whole file is checked before the first fact is written. Importing it again adds "
      "nothing. `-` reads standard input. Strata recognises the encoding, and these formats:\n\n"
@@ -320,6 +330,8 @@ const struct cli_command cli_import_commands[] = {
      "folder of Backlog.md, or one of its files. github: the JSON of `gh issue list` or of "
      "GitHub's API. table: the CSV of Jira, Linear or a spreadsheet. tasks: other JSON objects "
      "with a title. proposal: what `strata plan --save` wrote.\n\n"
+     "Of a plan in Markdown, no text is lost. What follows a task is its data. The rest is kept "
+     "once, and each brief has it.\n\n"
      "If Strata does not understand a state or a dependency, it holds that task and says so. A "
      "second import of a plan updates its tasks, but never those of another plan.",
      {{"strata import facts.jsonl", "facts that `strata export` wrote"},

@@ -253,7 +253,13 @@ void cli_import_tell_unread(struct cli *c, const char *file, const struct import
 
     for (; next < im->unread_count && next < TASK_UNREAD_MAX; next++) {
         const struct task_unread *u = &im->unread[next];
-        if (u->from == u->to)
+        if (u->as_text && u->from == u->to)
+            cli_note(c, "%s was not read as a task, only as text: %s",
+                     cli_import_place(c, file, u->file, u->from), u->why);
+        else if (u->as_text)
+            cli_note(c, "%s, lines %zu to %zu were not read as tasks, only as text: %s",
+                     cli_import_place(c, file, u->file, 0), u->from, u->to, u->why);
+        else if (u->from == u->to)
             cli_note(c, "%s%s: %s", cli_import_place(c, file, u->file, u->from),
                      u->doubtful ? "" : " was not read", u->why);
         else

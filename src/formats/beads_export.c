@@ -1,6 +1,7 @@
 /* beads_export.c - all tasks of a workspace, as issues that the tracker beads accepts (beads.h). */
 #include "formats/beads.h"
 #include "formats/export.h"
+#include "markdown/plan_text.h"
 #include "output/text.h"
 
 #include <stdlib.h>
@@ -265,6 +266,8 @@ static int put_task(void *arg, const strata_task *t)
         json_pack("{s:s,s:s,s:i}", "id", k->key, "title", t->title, "priority", t->priority);
     x->no_memory |= json_is_object(rest) && json_object_update_missing(o, rest) != 0;
     put_texts(x, o, t);
+    if (strata_task_value(t, ST_IN_PLAN_FIELD)[0] != '\0')
+        put(x, o, ST_IN_PLAN_EXPORTED, json_string(strata_task_value(t, ST_IN_PLAN_FIELD)));
     put_defer_until(x, o, t);
     put_status(x, o, t);
     put_dependencies(x, o, t);

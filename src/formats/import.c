@@ -73,7 +73,7 @@ void import_unread(struct import *im, size_t from, size_t to, const char *why, .
     format_clean(text, sizeof text, why, args);
     va_end(args);
     im->unread[im->unread_count - 1] =
-        (struct task_unread){from, to, import_keep(im, st_str_of(text)), im->file, false};
+        (struct task_unread){from, to, import_keep(im, st_str_of(text)), im->file, false, false};
 }
 
 void import_doubt(struct import *im, const char *why, ...)
@@ -110,8 +110,8 @@ void import_note(struct import *im, const char *format, ...)
     for (size_t i = 0; i < im->note_count; i++)
         if (strcmp(im->notes[i].why, text) == 0)
             return;
-    im->notes[im->note_count++] =
-        (struct task_unread){im->line, im->line, import_keep(im, st_str_of(text)), im->file, false};
+    im->notes[im->note_count++] = (struct task_unread){
+        im->line, im->line, import_keep(im, st_str_of(text)), im->file, false, false};
 }
 
 void import_record_end(struct import *im, size_t from, size_t to)

@@ -44,6 +44,7 @@ struct task_unread {
     const char *why;  /* lives as long as the import */
     const char *file; /* within an imported directory; else NULL */
     bool doubtful;    /* the lines were read, but not all was understood */
+    bool as_text;     /* the lines gave no task, but the briefs have them */
 };
 
 enum import_format {

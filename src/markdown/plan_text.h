@@ -16,7 +16,9 @@
 #include <stdio.h>
 
 #define ST_IN_PLAN_FIELD "in_plan"
-#define ST_PLAN_ID_SIZE  16
+/* An export to beads has the value in this field, which an import keeps with the other unknown ones. */
+#define ST_IN_PLAN_EXPORTED "strata_in_plan"
+#define ST_PLAN_ID_SIZE     16
 /* Clients cut the output of a command at about 10 KB, and an agent must get a part whole. Bytes. */
 #define ST_PLAN_PART_SIZE_MAX 8000
 

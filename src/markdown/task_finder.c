@@ -69,7 +69,7 @@ static void add_note(struct finder *r, size_t i)
     struct st_listed *task = open_task(r);
     const struct st_md_line *lines = r->md->lines;
     struct st_str text = lines[i].source;
-    r->list->roles[i] = (struct st_line_role){r->open, true};
+    r->list->roles[i] = (struct st_line_role){.task = r->open, .note = true};
     if (task->notes.n == 0)
         task->notes_first = i;
     else
@@ -332,7 +332,7 @@ static size_t read_line(struct finder *r, size_t i)
         if (r->open != 0)
             add_note(r, i);
         else
-            r->list->left_out[i] = "acceptance criteria without a task above them";
+            r->list->left_out[i] = ST_WHY_CRITERIA;
         return i + 1;
     }
 
@@ -400,6 +400,17 @@ static size_t find_tasks(struct st_task_list *list, struct st_md *md,
 void st_task_list_find(struct st_task_list *list, struct st_md *md)
 {
     (void)find_tasks(list, md, NULL);
+}
+
+void st_task_list_read_whole(struct st_task_list *list, struct st_md *md)
+{
+    size_t first = find_tasks(list, md, NULL);
+    if (!md->failed)
+        st_task_list_add_named_headings(list, first);
+    if (!md->failed)
+        st_task_list_read_sections(list, first);
+    if (!md->failed)
+        st_task_list_share_text(list, first);
 }
 
 void st_task_list_read(struct st_task_list *list, struct st_md *md, const struct st_task_view *view)

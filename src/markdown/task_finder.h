@@ -33,12 +33,19 @@ struct st_listed {
     size_t phase;        /* the line of the heading "Phase ..." above it, from 1; 0: none */
     struct st_str doubt; /* words that may say that it must not start; "": none */
     size_t doubt_line;   /* the index of its own line, or of the one that it got them from */
+
+    /* Only in a plan that is imported: */
+    bool by_name;    /* it is a heading such as "Task 2: title" */
+    size_t numbered; /* the line of the outermost heading with a number above it, from 1 */
+    const char *shared_depends; /* tells apart the dependencies that it got from those headings */
+    struct st_str headings;     /* those above it, one on a line */
 };
 
 /* Whom a line belongs to. */
 struct st_line_role {
     size_t task; /* from 1; 0: none */
     bool note;   /* it is in the task's notes; false: it is the title, or fields and nothing else */
+    bool as_text; /* an import keeps it, in a task's text or in the common one */
 };
 
 struct st_task_list {
@@ -47,7 +54,13 @@ struct st_task_list {
     size_t count, cap;
     const char **left_out;      /* for each line of md: why it is not read, or NULL */
     struct st_line_role *roles; /* for each line of md */
+    struct st_str common;       /* of a plan that is imported: the text outside its tasks */
 };
+
+/* Some of the reasons in `left_out`. */
+#define ST_WHY_LIST     "a list without boxes; a task begins with `- [ ]`"
+#define ST_WHY_TABLE    "a table without a column Task (or Title) and one Status"
+#define ST_WHY_CRITERIA "acceptance criteria without a task above them"
 
 /* A formatter may wrap a title before "state: ...". Only a view can tell that from a field. */
 struct st_task_view {
@@ -64,6 +77,9 @@ void st_task_list_read(struct st_task_list *list, struct st_md *md,
 /* The same for a plan, but it only finds the tasks and their lines. It does not read what the words
  * of titles, notes and headings say about them. */
 void st_task_list_find(struct st_task_list *list, struct st_md *md);
+/* As st_task_list_read(), for a plan that is imported. The file is not looked at again. So headings
+ * such as "Task 2" are tasks too, and all text goes into the notes of a task or into `common`. */
+void st_task_list_read_whole(struct st_task_list *list, struct st_md *md);
 void st_task_list_release(struct st_task_list *list);
 /* Sets the box of a line, and the marks that the task's fields name. Dependencies are left out.
  * An open task gets the state "held" if there is a doubt. */
@@ -98,11 +114,16 @@ void st_listed_read_holds(struct st_md *md, struct st_listed *task, struct st_st
                           enum st_text_place place);
 /* Reads the titles and notes of the tasks, and the headings from line `first` on. */
 void st_task_list_read_sections(struct st_task_list *list, size_t first);
+/* The two steps that only an import takes, before and after that. */
+void st_task_list_add_named_headings(struct st_task_list *list, size_t first);
+void st_task_list_share_text(struct st_task_list *list, size_t first);
 
 /* --- what a line looks like (task_forms.c and task_headings.c) -------------------------------- */
 
 size_t st_form_indentation(const struct st_md_line *l);
 enum st_box_found st_form_box(const struct st_md_line *l);
+/* Whether it is a paragraph all in bold, which people use as a heading. */
+bool st_form_is_bold_line(const struct st_md_line *l);
 bool st_form_has_marks(const struct st_md_line *l);
 /* Whether it has more than a box and marks. */
 bool st_form_has_title(const struct st_md_line *l);

@@ -23,6 +23,13 @@ enum st_box_found st_form_box(const struct st_md_line *l)
     return l->kind == ST_MD_ITEM || bare ? found : ST_NO_BOX;
 }
 
+bool st_form_is_bold_line(const struct st_md_line *l)
+{
+    struct st_str inner = st_text_trim(l->text, "*: ");
+    return l->kind == ST_MD_TEXT && l->depth == 0 && st_text_starts(l->text, "**") &&
+           st_text_find(inner, "*") == NULL;
+}
+
 bool st_form_has_marks(const struct st_md_line *l)
 {
     return l->kind <= ST_MD_MORE && st_task_line_begins(l->text);
@@ -86,7 +93,7 @@ const char *st_form_reason(const struct st_md_line *l)
     if (l->kind <= ST_MD_MORE && st_text_starts(text, "|"))
         return "a table needs a line such as |---|---| below its head";
     if (l->depth > 0 && l->kind <= ST_MD_MORE && st_field_first(l, &text) == ST_FIELD_NONE)
-        return "a list without boxes; a task begins with `- [ ]`";
+        return ST_WHY_LIST;
     if (l->kind <= ST_MD_MORE && has_stray_box(l->text))
         return "a box outside a list; a task begins with `- [ ]`";
     return NULL;

@@ -3,6 +3,7 @@
 #include "markdown/task_words.h"
 
 #include <ctype.h>
+#include <strings.h>
 
 /* --- marks ------------------------------------------------------------------------------------ */
 
@@ -70,6 +71,29 @@ struct st_str st_task_line_behind_marks(struct st_str text)
 bool st_task_line_begins(struct st_str text)
 {
     return st_task_line_behind_marks(text).n < text.n;
+}
+
+bool st_task_line_lower_marks(char *line, size_t size)
+{
+    bool changed = false;
+    bool in_code = false;
+    for (size_t i = 0; i < size; i++) {
+        in_code = in_code != (line[i] == '`');
+        for (const struct task_mark *mark = marks; line[i] == '[' && mark->start != NULL; mark++) {
+            size_t n = strlen(mark->start);
+            if (in_code || n > size - i || strncasecmp(line + i, mark->start, n) != 0)
+                continue;
+
+            struct st_str name = {mark->start + 1, n - 2};
+            bool is_spaced = i + n < size && line[i + n] == ' ';
+            if (is_spaced && st_word_field(name, false) >= ST_FIELD_AGENT)
+                continue;
+
+            changed = changed || memcmp(line + i, mark->start, n) != 0;
+            memcpy(line + i, mark->start, n);
+        }
+    }
+    return changed;
 }
 
 /* --- characters ------------------------------------------------------------------------------- */

@@ -55,6 +55,9 @@ bool st_task_line_skip_mark(struct st_str *text);
 bool st_task_line_begins(struct st_str text);
 /* The source behind the marks at its start. */
 struct st_str st_task_line_behind_marks(struct st_str text);
+/* Writes the names of the marks in a line in small letters: "[SEQ:7]". A remark such as
+ * "[Depends: T1 and T2]" says more than a mark can, and stays. False if that changes nothing. */
+bool st_task_line_lower_marks(char *line, size_t size);
 /* Sets the box for a state. If no box says it, also sets the state mark, which borrows it. */
 void st_task_line_set_state(struct st_task_line *t, struct st_str state);
 /* The name in "PR-12: title"; otherwise "". */

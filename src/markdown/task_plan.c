@@ -179,6 +179,9 @@ static void identify(struct st_plan *p, size_t i, const struct st_task_line *lin
     if (task->item.key == NULL)
         return;
 
+    *st_map_at(&p->by_key, 0, st_str_of(task->item.key)) = i + 1;
+    task->repeats_id = key.n > 0 && st_map_get(&p->keys, KEYS, key) > 1;
+
     /* Before version 0.5.0, the key of such a task was its title. */
     link_former_key(p, i, by_label ? title_key(p, t, line->title) : key);
     task->label = key.n > 0 ? lowered(p, key) : st_word_label(words);
@@ -187,6 +190,8 @@ static void identify(struct st_plan *p, size_t i, const struct st_task_line *lin
     if (t->parent != 0 && key.n == 0 && task->label.n > 0 && p->tasks[t->parent - 1].label.n > 0 &&
         p->list.tasks[t->parent - 1].parent == 0 && st_text_trim(task->label, "0123456789").n == 0)
         task->label = st_md_join(&p->md, p->tasks[t->parent - 1].label, ".", task->label);
+    if (t->by_name && t->parent == 0 && st_map_get(&p->names, 0, lowered(p, task->label)) != 0)
+        task->repeats_id = true;
     name_task(p, i, task->label);
     name_task(p, i, line->seq);
     name_task(p, i, words);
@@ -257,7 +262,9 @@ void st_plan_add_dependency(struct st_planned *from, struct st_planned *on)
     if (from == on || from->whole == on || on->whole == from)
         return;
 
-    add_link(from, "depends", on->item.key);
+    if (on->last_waiter != from)
+        add_link(from, "depends", on->item.key);
+    on->last_waiter = from;
     on->awaited = true;
 }
 
@@ -322,24 +329,32 @@ static struct st_planned *parent_of(struct st_plan *p, size_t i)
     return around != 0 ? &p->tasks[around - 1] : named(p, i, outer_label(task->label));
 }
 
-/* A step with numbered parts consists of them, so it is a group. It is under way if they are. */
+/* A group is under way if its parts are. */
+void st_plan_make_part(struct st_planned *task, struct st_planned *group)
+{
+    task->whole = group;
+    if (!group->group)
+        add_link(group, STRATA_LINK_GROUP, group->item.key);
+    group->group = true;
+    if (st_hold_named(st_str_of(group->item.state)) == ST_HOLD_IN_PROGRESS)
+        group->item.state = NULL;
+}
+
+/* A step with numbered parts consists of them, so it is a group. */
 static void link_parent(struct st_plan *p, size_t i)
 {
     struct st_planned *task = &p->tasks[i];
     struct st_planned *parent = parent_of(p, i);
     task->item.parent = parent != NULL && parent != task ? parent->item.key : task->parent.p;
+    if (parent != NULL && parent != task && parent->item.key != NULL)
+        task->outer = parent;
     if (parent == NULL || parent->label.n == 0 ||
         !st_str_equal(parent->label, outer_label(task->label)))
         return;
     if (task->optional && !parent->optional)
         return;
 
-    task->whole = parent;
-    if (!parent->group)
-        add_link(parent, STRATA_LINK_GROUP, parent->item.key);
-    parent->group = true;
-    if (st_hold_named(st_str_of(parent->item.state)) == ST_HOLD_IN_PROGRESS)
-        parent->item.state = NULL;
+    st_plan_make_part(task, parent);
 }
 
 static void link_dependencies(struct st_plan *p, size_t i)
@@ -419,7 +434,11 @@ static void visit_keyed(struct st_plan *p, void (*visit)(struct st_plan *p, size
 
 void st_plan_read(struct st_plan *p)
 {
-    st_task_list_read(&p->list, &p->md, NULL);
+    if (p->is_imported)
+        st_task_list_read_whole(&p->list, &p->md);
+    else
+        st_task_list_read(&p->list, &p->md, NULL);
+
     p->tasks = calloc(p->list.count + 1, sizeof *p->tasks);
     if (p->tasks == NULL || p->md.failed) {
         p->md.failed = true;
@@ -432,12 +451,13 @@ void st_plan_read(struct st_plan *p)
         read_task(p, i);
 
     visit_keyed(p, link_parent);
+    st_plan_settle_headings(p);
     visit_keyed(p, link_dependencies);
     if (!p->md.failed)
         st_plan_link_order(p);
     if (!p->md.failed)
         finish_items(p);
-    p->md.failed = p->md.failed || p->names.failed || p->keys.failed;
+    p->md.failed = p->md.failed || p->names.failed || p->keys.failed || p->by_key.failed;
 }
 
 void st_plan_release(struct st_plan *p)
@@ -447,6 +467,7 @@ void st_plan_release(struct st_plan *p)
     free(p->tasks);
     st_map_release(&p->names);
     st_map_release(&p->keys);
+    st_map_release(&p->by_key);
     st_task_list_release(&p->list);
     st_md_release(&p->md);
     *p = (struct st_plan){0};

@@ -15,7 +15,7 @@
 
 struct section {
     uint32_t level;
-    size_t phase;
+    size_t phase, numbered;
     struct st_str depends, priority, doubt;
     size_t doubt_line;
     bool doubt_ends_at_heading;
@@ -39,18 +39,19 @@ bool st_listed_is_step(const struct st_listed *task)
 
 /* --- headings --------------------------------------------------------------------------------- */
 
-static bool is_bold_line(const struct st_md_line *l)
-{
-    struct st_str inner = st_text_trim(l->text, "*: ");
-    return l->kind == ST_MD_TEXT && l->depth == 0 && st_text_starts(l->text, "**") &&
-           st_text_find(inner, "*") == NULL;
-}
-
 static bool names_a_phase(struct st_str words)
 {
     while (words.n > 0 && !isalnum((unsigned char)words.p[0]))
         st_take_front(&words, 1);
     return st_word_in(st_take_until(&words, ' '), "phase,fase");
+}
+
+/* "1. Setup" and "Milestone 2: roof". */
+static bool has_number(struct st_str words)
+{
+    struct st_str first = st_take_until(&words, ' ');
+    bool is_first = first.n > 0 && isdigit((unsigned char)first.p[0]);
+    return is_first || (words.n > 0 && isdigit((unsigned char)words.p[0]));
 }
 
 static struct section *enter_section(struct outline *o, uint32_t level)
@@ -96,6 +97,8 @@ static void read_heading(struct outline *o, size_t i, uint32_t level)
     struct st_listed said = st_listed_new(i);
     if (s->phase == 0 && level > 1 && names_a_phase(words))
         s->phase = i + 1;
+    if (s->numbered == 0 && level > 1 && has_number(words))
+        s->numbered = i + 1;
 
     said.fields[ST_FIELD_TITLE] = words;
     st_listed_read_title(md, &said, false);
@@ -158,18 +161,29 @@ static bool phases_say_it(const struct section *s, const struct st_listed *task)
     return s->phase != 0 && st_listed_is_step(task);
 }
 
+/* A subtask leaves the waiting to the task around it. But a heading such as "Task 2" knows only what
+ * stands right below it. */
+static bool takes_dependencies(const struct outline *o, const struct st_listed *task)
+{
+    const struct st_listed *outer = task->parent != 0 ? &o->list->tasks[task->parent - 1] : NULL;
+    return outer == NULL ||
+           (outer->by_name && o->open[o->depth].depends.p != outer->shared_depends);
+}
+
 static void read_task(struct outline *o, struct st_listed *task)
 {
     struct st_md *md = o->list->md;
     const struct section *s = &o->open[o->depth];
     struct st_str title = task->fields[ST_FIELD_TITLE];
     task->phase = s->phase;
+    task->numbered = s->numbered;
+    task->shared_depends = s->depends.p;
     task->doubt_line = task->first;
     st_listed_read_title(md, task, o->numbers_with_p);
     st_listed_read_holds(md, task, title, ST_IN_TITLE);
     read_notes(md, task);
 
-    if (s->depends.n > 0 && task->parent == 0 && !phases_say_it(s, task))
+    if (s->depends.n > 0 && takes_dependencies(o, task) && !phases_say_it(s, task))
         st_listed_set(md, task, ST_FIELD_DEPENDS, s->depends);
     if (s->priority.n > 0 && st_word_priority(task->heading) < 0)
         st_listed_set(md, task, ST_FIELD_PRIORITY, s->priority);
@@ -211,10 +225,20 @@ static bool numbers_with_p(const struct st_task_list *list)
 void st_task_list_read_sections(struct st_task_list *list, size_t first)
 {
     struct outline o = {.list = list, .numbers_with_p = numbers_with_p(list)};
+    struct st_listed *named = NULL; /* a heading whose introduction is being read */
     size_t next = 0;
     for (size_t i = first; i < list->md->count; i++) {
         const struct st_md_line *l = &list->md->lines[i];
         bool is_task = next < list->count && list->tasks[next].first == i;
+        if (named != NULL && (is_task || l->kind == ST_MD_HEADING || st_form_is_bold_line(l))) {
+            read_task(&o, named);
+            named = NULL;
+        }
+
+        if (is_task && list->tasks[next].by_name) {
+            named = &list->tasks[next++];
+            is_task = false;
+        }
         if (is_task && l->kind == ST_MD_HEADING)
             enter_section(&o, l->level);
 
@@ -222,9 +246,12 @@ void st_task_list_read_sections(struct st_task_list *list, size_t first)
             read_task(&o, &list->tasks[next++]);
         else if (l->kind == ST_MD_HEADING)
             read_heading(&o, i, l->level);
-        else if (is_bold_line(l))
+        else if (st_form_is_bold_line(l))
             read_heading(&o, i, LEVEL_OF_BOLD);
         else if (!o.has_tasks && l->depth == 0 && l->kind <= ST_MD_MORE)
             read_introduction(&o, i);
     }
+
+    if (named != NULL)
+        read_task(&o, named);
 }

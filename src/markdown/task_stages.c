@@ -2,9 +2,10 @@
  * task_stages.c - turns the order of a plan into dependencies, where its tool defines one.
  *
  *   Spec Kit   Each phase waits for the one before it. Within a phase, a step waits for the steps
- *              above it, unless it has the tag [P].
+ *              above it, unless it has the tag [P]. Then it waits only for the last one without.
  *   Kiro       Each wave of the "Task Dependency Graph" waits for the one before it. A checkpoint
  *              waits for the steps above it.
+ *   Others     On request, each phase waits for the one before it.
  *
  * A task waits only for the last ones before it, since those wait for the rest. If the file makes a
  * task wait for a later one, no task waits for it because of the order. So no cycle arises here.
@@ -28,7 +29,6 @@ struct task_set {
 /* A stage is a phase or a wave. */
 struct stage_order {
     struct st_plan *p;
-    struct st_map by_key;  /* a task, from 1 */
     struct task_set entry; /* the last tasks before this stage */
     struct task_set last;  /* the tasks of this stage that no task of it waits for */
 };
@@ -41,6 +41,12 @@ static void set_add(struct stage_order *o, struct task_set *set, struct st_plann
         o->p->md.failed = true;
 }
 
+static void release_order(struct stage_order *o)
+{
+    free((void *)o->entry.tasks);
+    free((void *)o->last.tasks);
+}
+
 static bool is_settled(const struct st_planned *task)
 {
     enum st_task_state state = st_task_state_of(st_str_of(task->item.state));
@@ -51,7 +57,7 @@ static bool waits_for_a_later_task(const struct stage_order *o, const struct st_
 {
     const struct strata_task_link *links = (const void *)task->links.p;
     for (size_t i = 0; i < task->links.n / sizeof *links; i++) {
-        size_t on = st_map_get(&o->by_key, 0, st_str_of(links[i].key));
+        size_t on = st_map_get(&o->p->by_key, 0, st_str_of(links[i].key));
         if (on != 0 && strcmp(links[i].kind, "depends") == 0 && !o->p->tasks[on - 1].in_order)
             return true;
     }
@@ -90,9 +96,11 @@ static void add_to_stage(struct stage_order *o, struct st_planned *task, bool pa
     }
 
     wait_for_all(task, before);
-    if (follows_stage) {
+    if (follows_stage)
         o->last.count = 0;
-    } else if (o->entry.count > STAGE_WIDTH_MAX) {
+
+    bool opens_the_way = !parallel && o->p->is_imported;
+    if (opens_the_way || (!follows_stage && o->entry.count > STAGE_WIDTH_MAX)) {
         o->entry.count = 0;
         set_add(o, &o->entry, task);
     }
@@ -113,7 +121,9 @@ static bool link_phases(struct stage_order *o)
         /* Boxes without an id, such as a final checklist, keep their place among the steps. */
         bool is_step = t->phase != 0 && st_listed_is_step(t);
         found = found || is_step;
-        if (task->item.key == NULL || task->group || !found || (!is_step && t->parent != 0))
+        bool is_nested = t->parent != 0 && !p->list.tasks[t->parent - 1].by_name;
+        bool only_collects = task->group || (t->by_name && task->has_subtasks);
+        if (task->item.key == NULL || only_collects || !found || (!is_step && is_nested))
             continue;
 
         if (t->phase != phase)
@@ -220,33 +230,103 @@ static void link_checkpoints(struct stage_order *o)
 
 /* --- any plan --------------------------------------------------------------------------------- */
 
+/* The 2 of "2.1". 0: the task has no number. */
+static size_t leading_number(const struct st_planned *task)
+{
+    struct st_str label = task->label;
+    uint64_t number = 0;
+    bool has_number = task->keyed_by_title && st_take_digits(&label, UINT32_MAX - 1, &number);
+    return has_number ? (size_t)number + 1 : 0;
+}
+
+/* Phases are the headings that are called so. A plan without those has its numbered headings, or else
+ * the numbers of its tasks. */
+static void link_any_phases(struct st_plan *p)
+{
+    struct stage_order o = {.p = p};
+    bool has_phases = false;
+    bool has_numbered = false;
+    for (size_t i = 0; i < p->list.count; i++) {
+        has_phases = has_phases || p->list.tasks[i].phase != 0;
+        has_numbered = has_numbered || p->list.tasks[i].numbered != 0;
+        p->tasks[i].in_order = false;
+    }
+
+    size_t last_phase = 0;
+    for (size_t i = 0; i < p->list.count; i++) {
+        struct st_planned *task = &p->tasks[i];
+        if (task->item.key == NULL || task->whole != NULL) {
+            task->in_order = true;
+            continue;
+        }
+
+        size_t phase = leading_number(task);
+        if (has_phases)
+            phase = p->list.tasks[i].phase;
+        else if (has_numbered)
+            phase = p->list.tasks[i].numbered;
+        else if (task->outer != NULL)
+            phase = last_phase;
+
+        if (phase != last_phase)
+            begin_stage(&o);
+        last_phase = phase;
+        add_to_stage(&o, task, true);
+    }
+    release_order(&o);
+}
+
 static bool looks_ordered(const struct st_plan *p)
 {
-    for (size_t i = 0; i < p->list.count; i++)
-        if (!is_settled(&p->tasks[i]) && (p->list.tasks[i].phase != 0 || p->tasks[i].whole != NULL))
-            return true;
-    return false;
+    size_t count = 0;
+    bool has_numbers = false;
+    for (size_t i = 0; i < p->list.count; i++) {
+        const struct st_listed *t = &p->list.tasks[i];
+        const struct st_planned *task = &p->tasks[i];
+        if (is_settled(task))
+            continue;
+
+        count += task->whole == NULL;
+        has_numbers = has_numbers || t->phase != 0 || t->numbered != 0 || leading_number(task) != 0;
+    }
+    return has_numbers && (count > 1 || p->in_phases);
+}
+
+/* For a plan whose tool defines no order. */
+static void link_on_request(struct st_plan *p)
+{
+    if (!looks_ordered(p)) {
+        if (p->in_phases)
+            p->order_note = "it has no phases or numbers, so --in-phases sets no order";
+    } else if (!p->in_phases) {
+        p->order_note =
+            "its phases and numbers set no order; with --in-phases, each phase waits for "
+            "the one before it; if one step must wait, write `Depends on:` below it";
+    } else if (st_plan_try(p, link_any_phases)) {
+        p->order_note = "each phase waits for the one before it";
+        p->has_order = true;
+    } else {
+        p->order_note = "its dependencies contradict its phases, so --in-phases sets no order";
+    }
 }
 
 void st_plan_link_order(struct st_plan *p)
 {
     struct stage_order o = {.p = p};
-    for (size_t i = 0; i < p->list.count; i++)
-        if (p->tasks[i].item.key != NULL)
-            *st_map_at(&o.by_key, 0, st_str_of(p->tasks[i].item.key)) = i + 1;
-
-    if (link_phases(&o)) {
+    bool is_spec_kit = link_phases(&o);
+    bool has_waves = !is_spec_kit && link_waves(&o);
+    if (is_spec_kit)
         p->order_note = "each phase waits for the one before it, and a step without [P] for the "
                         "steps above it";
-    } else {
-        if (!link_waves(&o) && looks_ordered(p))
-            p->order_note = "its phases and numbers set no order; if a step must wait, write "
-                            "`Depends on:` below it or below its heading";
+    else
         link_checkpoints(&o);
-    }
+    release_order(&o);
+    if (!p->is_imported)
+        return;
 
-    if (!st_map_release(&o.by_key))
-        p->md.failed = true;
-    free((void *)o.entry.tasks);
-    free((void *)o.last.tasks);
+    for (size_t i = 0; i < p->list.count; i++)
+        p->has_order = p->has_order || p->tasks[i].awaited;
+    p->contradicts = !st_plan_try(p, st_plan_link_structure);
+    if (!is_spec_kit && !has_waves)
+        link_on_request(p);
 }

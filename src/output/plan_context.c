@@ -10,6 +10,17 @@
 
 #define READ_PART "strata fact get " ST_PLANS_ENTITY " "
 
+/* The task may have come back from an export. */
+static void add_value(struct st_buf *out, const strata_task *t)
+{
+    st_buf_add_text(out, strata_task_value(t, ST_IN_PLAN_FIELD));
+    if (out->n > 0 || t->imported_size == 0)
+        return;
+
+    json_auto_t *fields = json_loadb(t->imported, t->imported_size, 0, NULL);
+    st_buf_add_text(out, out_json_get(fields, ST_IN_PLAN_EXPORTED));
+}
+
 /* "docs/plan.md > Pump > Frost sensor" */
 static void add_place(struct st_buf *out, struct st_plan_place place)
 {
@@ -122,7 +133,7 @@ int plan_context_write(strata *s, const char *task, size_t size_max, plan_contex
     ST_AUTO(st_buf_release) struct st_buf where = st_buf_new();
     char parent[STRATA_TASK_SIZE];
     (void)snprintf(parent, sizeof parent, "%s", t.parent);
-    st_buf_add_text(&value, strata_task_value(&t, ST_IN_PLAN_FIELD));
+    add_value(&value, &t);
     out->failed |= value.failed;
     if (value.n == 0)
         return STRATA_OK;
@@ -143,8 +154,10 @@ int plan_context_write(strata *s, const char *task, size_t size_max, plan_contex
 void plan_context_put_pointer(FILE *f, const strata_task *t)
 {
     ST_AUTO(st_buf_release) struct st_buf where = st_buf_new();
-    struct st_plan_place place =
-        st_plan_place_of(st_str_of(strata_task_value(t, ST_IN_PLAN_FIELD)));
+    ST_AUTO(st_buf_release) struct st_buf value = st_buf_new();
+    add_value(&value, t);
+
+    struct st_plan_place place = st_plan_place_of(st_buf_str(&value));
     add_place(&where, place);
     out_put_field(f, "plan", where.p, where.n);
 

@@ -25,3 +25,5 @@ aged = executable('aged', 'aged.c', include_directories: inc, link_with: libstra
 test('growth-aging', bats, args: files('aging.bats'), depends: [strata, strata_counted, aged],
   env: cli_env + in_memory + {'STRATA': strata_counted.full_path(), 'AGED': aged.full_path()},
   suite: 'long', timeout: 600)
+test('growth-plans', bats, args: files('plans.bats'), depends: strata_counted,
+  env: cli_env + in_memory + {'STRATA': strata_counted.full_path()}, suite: 'long', timeout: 600)

@@ -11,3 +11,7 @@ test('test_lines', executable('test_lines', 'test_lines.c', include_directories:
 test('markdown-formatters', files('formatters.sh'), args: meson.project_build_root() / 'formatters',
   env: cli_env, depends: strata, suite: 'long', timeout: 600)
 long_tests += ['markdown-views']
+
+command_tests += {'task-lists-structure': files('structure.bats')}
+command_tests += {'task-lists-texts': files('texts.bats')}
+command_tests += {'task-lists-random': files('random_plans.py')}

@@ -54,7 +54,7 @@ A remark.
 END
     column title '["a","b","c and more"]'
     column depends '[[],[1],[1]]'
-    same "$(notes 3)" "A remark."
+    same "$(notes 3)" $'A remark.\n\n[agent:bob](bob.md) wrote this.\n\n```\n[seq:4] an example\n```'
 }
 
 @test "plain lines in a view" {

@@ -77,7 +77,7 @@ END
 END
     column title '["1. Set up the kiln","2. Fire the pots","2.1 Stack the shelves","2.1.1 Count the pots","2.2 Light the fire"]'
     column parent '[null,null,2,3,2]'
-    same "$(strata ready --json | jq -c '[.data[].seq]')" '[4,5]'
+    column depends '[[],[],[],[3],[3]]'
     same "$(notes 1)" $'- Level the floor\n- _Requirements: 1.1, 2.3_'
 }
 
@@ -244,7 +244,7 @@ END
     json '.data.added == 1 and [.data.unread[] | [.from, .to]] == [[2,2],[3,3],[4,4],[5,5],[9,9],[11,12]]'
     has "$(notes 1)" "a ladder of 2 m"
     try 0 import plan.md
-    has "$stderr" "plan.md, line 3 was not read: a box that is not known"
+    has "$stderr" "plan.md, line 3 was not read as a task, only as text: a box that is not known"
 }
 
 @test "round trip: the lines of the queue are a plan with the same tasks" {
@@ -356,7 +356,7 @@ END
 }
 
 @test "headings and boxes that only look like tasks are reported" {
-    plan <<<$'## Task 1: a\nText\n## Task 2: b\n- [ ] c\n## 3. More\n**[ ] d**'
+    plan <<<$'## T-1 a\nText\n## T-2 b\n- [ ] c\n## 3. More\n**[ ] d**'
     json '[.data.unread[].from] == [1, 6]'
     plan <<<$'~~~markdown\n- [ ] a\n~~~'
     has "$output" "remove its fences"

@@ -51,7 +51,7 @@ END
 - [ ] 2. Checkpoint - look at the pots
 END
     same "$(notes 3)" "Optional part of step 1."
-    column state '["waiting","ready","ready","waiting"]'
+    column state '["waiting","ready","waiting","waiting"]'
     strata claim 2
     strata 'done' 2
     column state '["done","done","ready","ready"]'
