@@ -17,15 +17,15 @@ setup() {
 
     try 0 import steps.md --json
     try 0 list --all --json
-    json '[.data[] | select(.seq > 11) | .group] == [true, true]'
+    json '[.data[] | select(.seq | type == "string") | .group] == [true, true]'
     try 0 ready --json
     json '[.data[].seq] | sort == [1, 3, 5, 8, 9, 11]'
 }
 
 @test "--in-phases, and the place of a task in its plan" {
     try 0 import steps.md --in-phases
-    try 0 show 13 --json
-    json '.data.depends == [12]'
+    try 0 list --all --json
+    json '[.data[] | select(.group)] | sort_by(.title) | .[1].depends == [.[0].seq]'
     try 0 fact get '#1' in_plan
     has "$output" steps.md
 }

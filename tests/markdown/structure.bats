@@ -114,8 +114,8 @@ END
 
 @test "phases wait for each other only with --in-phases, which the note names" {
     for heading in 'Phase ' 'Milestone ' ''; do
-        mkdir "w$heading"
-        cd "w$heading"
+        mkdir "../w$heading"
+        cd "../w$heading"
         strata init --new
         printf '## %s1: Dig\n- [ ] a\n- [ ] b\n## %s2: Fill\n- [ ] c\n  - [ ] d\n' "$heading" "$heading" >plan.md
         try 0 import plan.md
@@ -127,7 +127,6 @@ END
         ready '[2]'
         finish 2
         ready '[4]'
-        cd ..
     done
 }
 

@@ -114,11 +114,11 @@ END
     pond
     strata export --output facts.jsonl
     strata export --format beads --output issues.jsonl
-    mkdir other
-    cd other
+    mkdir ../other
+    cd ../other
     strata init --new
-    strata import ../facts.jsonl
-    strata import ../issues.jsonl
+    strata import ../work/facts.jsonl
+    strata import ../work/issues.jsonl
     brief
     has "$output" "Frost sensor"
     has "$output" "water freezes"
