@@ -15,7 +15,7 @@
 
 enum name_scope { LABELS, TITLES };
 
-struct open_heading {
+struct outer_heading {
     uint32_t level;
     size_t task;         /* in the new list, from 1; 0: it is no named task */
     bool takes_steps;    /* no tasks stand below it, so a heading "Step 1" is a part of its text */
@@ -28,7 +28,7 @@ struct insertion {
     size_t found_count;
     size_t *numbers;         /* in the new list, for each number in the old one */
     struct st_map elsewhere; /* the names of the tasks that stand below no named heading */
-    struct open_heading open[LEVEL_MAX + 1];
+    struct outer_heading open[LEVEL_MAX + 1];
     size_t depth;
 };
 
@@ -127,7 +127,7 @@ static void read_fields(const struct insertion *x, struct st_listed *task)
     }
 }
 
-static size_t add_named(struct insertion *x, size_t i, const struct open_heading *outer)
+static size_t add_named(struct insertion *x, size_t i, const struct outer_heading *outer)
 {
     struct st_listed *task = st_task_list_add(x->list, i);
     if (task == NULL)
@@ -152,8 +152,8 @@ static void read_heading(struct insertion *x, size_t i)
     while (x->depth > 0 && x->open[x->depth].level >= l->level)
         x->depth--;
 
-    const struct open_heading *outer = &x->open[x->depth];
-    struct open_heading *heading = &x->open[++x->depth];
+    const struct outer_heading *outer = &x->open[x->depth];
+    struct outer_heading *heading = &x->open[++x->depth];
     *heading = *outer;
     heading->level = l->level;
     if (x->list->roles[i].task != 0)

@@ -35,13 +35,13 @@ static struct st_planned *awaited_by(const struct st_plan *p, const struct st_pl
 /* --- contradictions --------------------------------------------------------------------------- */
 
 /* Each task has two moments: 2 * index is its start, and the next one is its end. */
-struct moment {
+struct task_moment {
     size_t waits;      /* how many moments that come before it have not been reached */
     size_t first_edge; /* from 1 */
 };
 
 struct moment_graph {
-    struct moment *moments;
+    struct task_moment *moments;
     struct moment_edge {
         size_t later, next;
     } * edges;

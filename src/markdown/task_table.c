@@ -94,7 +94,7 @@ size_t st_task_table_read(struct st_task_list *list, size_t head)
     do {
         const struct st_md_line *l = &md->lines[i];
         if (!readable)
-            list->left_out[i] = ST_WHY_TABLE;
+            list->left_out[i] = "a table without a column Task (or Title) and one Status";
         else if (is_subheading(l->text))
             list->left_out[i] = "a row with only a bold text is a heading; a task needs a status";
         else if (i > head && st_text_trim(l->text, "|-: \t").n > 0 &&

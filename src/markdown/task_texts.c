@@ -178,12 +178,12 @@ static struct st_str unindented(const struct sharing *x, const struct st_listed 
 }
 
 /* Within the text of a task, these are ordinary prose. But an item without a box among the items with
- * one may be a task that lacks it. */
+ * one may be a task that lacks it, and any table may be one of tasks. */
 static bool needs_no_report(const struct sharing *x, const char *why)
 {
     if (strcmp(why, ST_WHY_LIST) == 0)
         return x->item == 0 || !x->in_list;
-    return strcmp(why, ST_WHY_TABLE) == 0 || strcmp(why, ST_WHY_CRITERIA) == 0;
+    return strcmp(why, ST_WHY_CRITERIA) == 0;
 }
 
 static void add_to_task(struct sharing *x, size_t number, size_t i, struct st_str text)

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # structure.bats - the tasks and the order that an import takes from the plain structure of a plan.
+# shellcheck disable=SC2154 # bats sets $stderr
 
 load ../support/helpers
 load task_lists

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # texts.bats - an import drops no text: it is in a task, or common to all, and the briefs have it.
+# shellcheck disable=SC2154 # bats sets $stderr
 
 load ../support/helpers
 load task_lists
