@@ -89,6 +89,8 @@ static int add_attribute(void *arg, const strata_attribute *a)
     if (strcmp(a->attribute, "state") == 0) {
         claim->state_record = audit_landing_keep(r->audit, record);
         claim->done_ms = a->shown->time_ms;
+    } else if (strcmp(a->attribute, "title") == 0) {
+        claim->is_added_done = claim->done && is_current;
     } else if (strcmp(a->attribute, "commit") == 0) {
         claim->commit = take_commit(r, &value);
     } else if (strcmp(a->attribute, "land_step") == 0) {
@@ -128,29 +130,31 @@ static int add_skipped(void *arg, const strata_task *t, uint64_t done_ms)
     return 0;
 }
 
-/* When a check was set for this scope, or 0. */
-static uint64_t check_set_ms(const struct claims_reader *r, const char *scope, const char *name)
+/* When this part of a rule was set for this scope, or 0. */
+static uint64_t part_set_ms(const struct claims_reader *r, const char *part, const char *scope,
+                            const char *name)
 {
     char attribute[STRATA_NAME_SIZE_MAX + 32];
-    (void)snprintf(attribute, sizeof attribute, "check%s%s", scope, name);
+    (void)snprintf(attribute, sizeof attribute, "%s%s%s", part, scope, name);
     size_t number = st_map_get(&r->rules, 0, st_str_of(attribute));
     return number != 0 ? r->rule_times[number - 1] : 0;
 }
 
 /* The nearest place decides: the task, its groups, its channel, the workspace. */
-static uint64_t check_since_ms(struct claims_reader *r, const struct audit_claim *claim)
+static uint64_t part_since_ms(struct claims_reader *r, const char *part,
+                              const struct audit_claim *claim)
 {
     /* The moves of two copies can make a cycle of groups. No true chain has more than all tasks. */
     const struct audit_claim *at = claim;
     for (size_t depth = 0; at != NULL && depth < r->audit->claim_count; depth++) {
-        uint64_t set_ms = check_set_ms(r, " #", at->id);
+        uint64_t set_ms = part_set_ms(r, part, " #", at->id);
         if (set_ms != 0)
             return set_ms;
         at = claim_of(r, at->parent);
     }
 
-    uint64_t for_channel_ms = check_set_ms(r, " channel ", claim->channel);
-    return for_channel_ms != 0 ? for_channel_ms : check_set_ms(r, "", "");
+    uint64_t for_channel_ms = part_set_ms(r, part, " channel ", claim->channel);
+    return for_channel_ms != 0 ? for_channel_ms : part_set_ms(r, part, "", "");
 }
 
 static enum audit_verdict verdict_without_git(const char *landed)
@@ -166,8 +170,25 @@ static enum audit_verdict verdict_without_git(const char *landed)
     return AUDIT_UNVERIFIED;
 }
 
+/* An import or a ticked new line makes such a task. It has no work to verify, so a person should see it. */
+static int judge_added_done(struct claims_reader *r, strata *s, struct audit_claim *claim)
+{
+    strata_landing_rule rule;
+    int code = strata_landing_rule_get(s, claim->id, &rule);
+    if (code != STRATA_OK)
+        return code;
+
+    bool under_target = rule.lands && claim->done_ms >= part_since_ms(r, "target", claim);
+    bool under_check = rule.checks && claim->done_ms >= part_since_ms(r, "check", claim);
+    if (under_target || under_check)
+        claim->verdict = AUDIT_ADDED_DONE;
+    return STRATA_OK;
+}
+
 static int complete(struct claims_reader *r, strata *s, struct audit_claim *claim)
 {
+    if (claim->is_added_done && claim->landed[0] == '\0')
+        return judge_added_done(r, s, claim);
     if (!claim->done || claim->landed[0] == '\0')
         return STRATA_OK;
 
@@ -185,7 +206,7 @@ static int complete(struct claims_reader *r, strata *s, struct audit_claim *clai
     strata_landing_rule rule;
     int code = strata_landing_rule_get(s, claim->id, &rule);
     claim->needs_check = code == STRATA_OK && rule.checks;
-    claim->check_is_newer = check_since_ms(r, claim) > claim->done_ms;
+    claim->check_is_newer = part_since_ms(r, "check", claim) > claim->done_ms;
     return code;
 }
 
@@ -195,7 +216,8 @@ static int read_all(struct claims_reader *r, strata *s)
     int code = strata_task_each(s, &tasks, add_task, r);
 
     /* The state comes first, because the others are compared with its record. */
-    static const char *const attributes[] = {"state", "landed", "checked", "commit", "land_step"};
+    static const char *const attributes[] = {"state",   "title",  "landed",
+                                             "checked", "commit", "land_step"};
     for (size_t i = 0; i < sizeof attributes / sizeof *attributes && code == STRATA_OK; i++) {
         strata_fact_query query = {.size = sizeof query, .attribute = attributes[i]};
         code = strata_fact_each(s, &query, add_attribute, r);

@@ -120,28 +120,41 @@ static bool assign_landings(struct audit_target *t)
     return true;
 }
 
-/* If a person has amended the merge commit of a landing, the commits below it are still that task's. */
-static void assign_below_lost_merges(struct audit_target *t)
+enum { BELOW_RESULT = 1, BELOW_BASE = 2 };
+
+/* Children come before their parents, so one pass carries each mark down the whole history. */
+static void assign_between(struct audit_history *h, size_t base, size_t result, size_t owner,
+                           unsigned char *marks)
+{
+    memset(marks, 0, h->count + 1);
+    marks[result] |= BELOW_RESULT;
+    marks[base] |= BELOW_BASE;
+
+    for (size_t i = 1; i <= h->count; i++) {
+        for (struct st_str parents = h->commits[i].parents; marks[i] != 0 && parents.n > 0;)
+            marks[st_map_get(&h->numbers, 0, st_take_until(&parents, ' '))] |= marks[i];
+        if (marks[i] == BELOW_RESULT && h->commits[i].owner == OWNER_OTHER)
+            h->commits[i].owner = owner;
+    }
+}
+
+/* If a person has taken the last commit of a landing off, those below it are still that task's. */
+static bool assign_below_lost_results(struct audit_target *t)
 {
     struct audit_history *h = &t->history;
+    unsigned char *marks = malloc(h->count + 1);
+    if (marks == NULL)
+        return false;
+
     for (size_t i = 0; i < t->audit->claim_count; i++) {
         const struct audit_claim *claim = &t->audit->claims[i];
         size_t result = audit_history_find(h, claim->result);
         size_t base = audit_history_find(h, claim->base);
-        if (result == 0 || base == 0 || h->commits[result].place != AUDIT_ONCE_ON_TARGET)
-            continue;
-
-        struct st_str merged = h->commits[result].parents;
-        (void)st_take_until(&merged, ' ');
-        size_t at = st_map_get(&h->numbers, 0, merged);
-
-        while (at != 0 && h->commits[at].owner == OWNER_OTHER) {
-            if (audit_history_reaches(h, base, at))
-                break;
-            h->commits[at].owner = i + 1;
-            at = audit_history_first_parent(h, at);
-        }
+        if (result != 0 && base != 0 && h->commits[result].place == AUDIT_ONCE_ON_TARGET)
+            assign_between(h, base, result, i + 1, marks);
     }
+    free(marks);
+    return true;
 }
 
 /* The next older commit of a landing that the target has lost, or 0. */
@@ -307,7 +320,7 @@ static enum st_code read_history(struct audit_target *t)
 
     assign_earlier(t);
     t->audit->failed |= !assign_landings(t);
-    assign_below_lost_merges(t);
+    t->audit->failed |= !assign_below_lost_results(t);
     want_lost_commits(t);
     return audit_history_describe(&t->history);
 }

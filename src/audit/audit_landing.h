@@ -25,6 +25,7 @@ enum audit_verdict {
     AUDIT_NO_CODE,
     AUDIT_WAIVED,
     AUDIT_RULE_LIFTED,
+    AUDIT_ADDED_DONE,
     AUDIT_CHECK_ONLY,
     AUDIT_VERIFIED,
     AUDIT_VERDICTS,
@@ -43,6 +44,7 @@ struct audit_claim {
     bool done;
     uint64_t done_ms;
     const char *state_record; /* the id of the record that wrote the state */
+    bool is_added_done;       /* that record also wrote the title */
     const char *landed, *target;
     const char *commit, *checked; /* these and the next two are valid ids */
     const char *base, *result;    /* the last move of the target for this task */

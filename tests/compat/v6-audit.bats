@@ -14,7 +14,7 @@ load ../support/run
     night 0
     try 0 audit --landing --json
     json '.data | keys == ["counts", "findings", "limits", "listed", "more", "other_commits", "tasks"]'
-    json '.data.counts | keys == ["check_only", "never_there", "no_code", "not_landed", "reverted",
+    json '.data.counts | keys == ["added_done", "check_only", "never_there", "no_code", "not_landed", "reverted",
         "rule_lifted", "taken_off", "unchecked", "unverified", "verified", "waived"]'
 
     git revert --no-edit main

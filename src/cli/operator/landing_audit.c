@@ -15,6 +15,7 @@ static const struct {
     [AUDIT_NO_CODE] = {"no_code", "No code"},
     [AUDIT_WAIVED] = {"waived", "Waived"},
     [AUDIT_RULE_LIFTED] = {"rule_lifted", "Rule lifted"},
+    [AUDIT_ADDED_DONE] = {"added_done", "Added as done"},
     [AUDIT_CHECK_ONLY] = {"check_only", "Checked, without a target"},
     [AUDIT_VERIFIED] = {"verified", "Verified"},
 };
