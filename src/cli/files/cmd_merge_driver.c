@@ -15,6 +15,7 @@
 #include "core/text_form.h"
 #include "git/git.h"
 #include "markdown/line_merge.h"
+#include "markdown/queue_file.h"
 #include "store/system/file_replace.h"
 
 #include <errno.h>
@@ -335,7 +336,7 @@ static bool has_view(const struct driver *d)
     for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++)
         if (strata_has_view(d->text[s].p, d->text[s].n))
             return true;
-    return false;
+    return st_queue_has_marker(d->text[ST_JSONL_OURS]);
 }
 
 static int merge_view(struct driver *d, strata *s)
@@ -432,18 +433,13 @@ static int merge_text(struct driver *d)
     if (merge_by_state(d, &status))
         return status;
 
-    /* Each version of an adopted queue has its own marker, and Strata sorts out what both changed. */
-    static const char marker[] = "<!-- strata:queue ";
-    struct st_str ours = d->text[ST_JSONL_OURS];
-    bool is_queue = ours.n > 0 && memmem(ours.p, ours.n, marker, sizeof marker - 1) != NULL;
-    bool is_strict = d->only_additions && !is_queue;
-    if (is_strict && merge_additions(d))
+    if (d->only_additions && merge_additions(d))
         return write_out(d, "text", true);
 
     status = merge_by_git(d, &conflicts);
     if (status != 0)
         return status;
-    if (conflicts > 0 && conflicts <= 127 && keeps_both(d) && !is_strict) {
+    if (conflicts > 0 && conflicts <= 127 && keeps_both(d) && !d->only_additions) {
         st_buf_reset(&d->out);
         return merge_both(d);
     }

@@ -28,6 +28,12 @@ int st_adopted_update(strata *s, struct st_file_entry *e, struct st_str text, bo
 int st_adopted_add_tasks(strata *s, const char *path, const struct st_new_tasks *new,
                          struct st_arena *arena);
 
+/* --- adopted_merge.c -------------------------------------------------------------------------- */
+
+/* For the base, our and their text. If Strata has written both sides anew, it replaces all three by texts
+ * that differ only in what authors wrote. `s` may be NULL. ST_OK or ST_NO_MEMORY. */
+enum st_code st_adopted_align(strata *s, struct st_buf texts[3]);
+
 /* --- view_adoption.c -------------------------------------------------------------------------- */
 
 /* Keeps a copy of the entry's file, takes in its tasks, and writes its first version. */

@@ -1,4 +1,5 @@
 library_sources += files(
+  'adopted_merge.c',
   'adopted_queue.c',
   'adopted_tasks.c',
   'append_line.c',

@@ -17,6 +17,7 @@
  */
 #include "lib/files/files.h"
 
+#include "lib/files/adopted_queue.h"
 #include "markdown/line_merge.h"
 #include "markdown/view_line_merge.h"
 #include "markdown/view_renderings.h"
@@ -519,7 +520,9 @@ int strata_view_merge(strata *s, const char *const texts[3], const size_t sizes[
         m.text[i] = m.folded[i] = st_buf_new();
         st_buf_add(&m.text[i], texts[i], sizes[i]);
     }
-    enum st_code code = merge_texts(&m, &out);
+    enum st_code code = st_adopted_align(m.s, m.text);
+    if (code == ST_OK)
+        code = merge_texts(&m, &out);
     for (int i = 0; i < SIDES; i++) {
         code = m.text[i].failed || m.folded[i].failed ? ST_NO_MEMORY : code;
         st_buf_release(&m.text[i]);
