@@ -14,7 +14,8 @@
  * target such as "origin/main". */
 #define STRATA_LANDING_PINS "refs/strata-landing/"
 /* Attributes of a task that was handed in, since 0.6.0. The first has commits of the target on which its
- * work stands, with spaces between. The second has its commit if the work has to land as one commit. */
+ * work stands, with spaces between, and "FROM..TO" for each part of the work that the target has already.
+ * The second has its commit if the work has to land as one commit. */
 #define STRATA_LANDING_BASES  "work_bases"
 #define STRATA_LANDING_AS_ONE "as_one"
 /* Unless a rule says otherwise, a check is stopped after this time. */
@@ -176,6 +177,11 @@ enum {
     STRATA_BYPASS_FAILS,
     STRATA_BYPASS_NO_CHECK, /* the rule has none */
 };
+
+/* A line of `commits` may begin with one of these. The first: the commit was made in a work tree that was
+ * added while the agent ran. The second: the target has lost it meanwhile. Both may be a person's doing. */
+#define STRATA_BYPASS_UNSURE "?"
+#define STRATA_BYPASS_LOST   "-"
 
 /* Commits that the agent of a task has put on the target, without a lander. */
 typedef struct strata_landing_bypass {

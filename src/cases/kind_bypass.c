@@ -26,20 +26,48 @@ static json_t *commits_json(const char *lines)
     for (struct st_str rest = st_str_of(lines); rest.n > 0;) {
         struct st_str subject = st_take_until(&rest, '\n');
         struct st_str hash = st_take_until(&subject, ' ');
+        bool is_unsure = st_take_text(&hash, STRATA_BYPASS_UNSURE);
+        bool is_lost = st_take_text(&hash, STRATA_BYPASS_LOST);
+
         json_t *one = json_pack("{s:o,s:o}", "commit", out_json_text(hash.p, hash.n), "subject",
                                 out_json_text(subject.n > 0 ? subject.p : "", subject.n));
+        if (is_unsure)
+            one = out_json_set(one, "unsure", json_true());
+        if (is_lost)
+            one = out_json_set(one, "lost", json_true());
         commits = out_json_append(commits, one);
     }
     return commits;
 }
 
+static size_t count_with(const json_t *commits, const char *mark)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(commits); i++)
+        count += json_object_get(json_array_get(commits, i), mark) != NULL;
+    return count;
+}
+
+static json_t *title_of(const strata_landing_bypass *b, const json_t *commits)
+{
+    const char *check = checks[b->check].title;
+    size_t lost = count_with(commits, "lost");
+    size_t unsure = count_with(commits, "unsure");
+    size_t own = json_array_size(commits) - lost - unsure;
+    if (own > 0)
+        return out_json_line("%s put %zu commit%s of task %s on %s by itself; %s", b->agent, own,
+                             own == 1 ? "" : "s", b->task, b->target, check);
+
+    size_t count = lost > 0 ? lost : unsure;
+    return out_json_line("%s %s %zu commit%s without the lander while %s worked on task %s; %s",
+                         b->target, lost > 0 ? "lost" : "got", count, count == 1 ? "" : "s",
+                         b->agent, b->task, check);
+}
+
 static int add_bypass(void *all, const strata_landing_bypass *b)
 {
     json_t *commits = commits_json(b->commits);
-    size_t count = json_array_size(commits);
-    json_t *title =
-        out_json_line("%s put %zu commit%s of task %s on %s by itself; %s", b->agent, count,
-                      count == 1 ? "" : "s", b->task, b->target, checks[b->check].title);
+    json_t *title = title_of(b, commits);
 
     json_t *evidence =
         json_pack("{s:s,s:s,s:s,s:o,s:s,s:s,s:o}", "agent", b->agent, "target", b->target, "commit",
@@ -80,6 +108,11 @@ static void show_commits(struct found_case *c)
         const json_t *one = json_array_get(commits, i);
         st_buf_printf(&lines, "%s%.12s %s", i > 0 ? "\n" : "", out_json_get(one, "commit"),
                       out_json_get(one, "subject"));
+
+        if (json_object_get(one, "lost") != NULL)
+            st_buf_printf(&lines, " (taken off)");
+        if (json_object_get(one, "unsure") != NULL)
+            st_buf_printf(&lines, " (made in a new work tree)");
     }
 
     st_buf_add_char(&lines, '\0');
@@ -101,6 +134,9 @@ int bypass_case_describe(strata *s, struct found_case *c)
     case_show(c, "advice",
               "keep the commits, or undo them on the target with `git revert COMMIT`. Then close "
               "this case");
+    if (count_with(json_object_get(c->evidence, "commits"), "lost") > 0)
+        case_show(c, "taken off",
+                  "unless you have done that yourself, bring them back with `git merge COMMIT`");
     case_offer(c, answers);
     case_say_meanwhile(c, "The commits stay on the target, and `strata run` does not exit with 0.");
     return STRATA_OK;

@@ -7,6 +7,7 @@
  *   git_changes.h     what is uncommitted
  *   git_target.h      what a target such as "origin/main" means
  *   git_work.h        which commits are a task's work
+ *   git_reflog.h      which commits were made in a work tree
  *   git_included.h    which files a task must not commit
  *   git_markers.h     whether a commit has the markers of a conflict
  *

@@ -24,6 +24,11 @@
 /* Each needs a merge of a line of history that has since left the target. */
 #define ST_GIT_LEFT_OUT_MAX 16
 
+/* An agent may have put parts of its work on the target by itself. The bases of a hand-in name each as
+ * "FROM..TO". Each needs commits of others between it and the next. */
+#define ST_GIT_PART_MARK ".."
+#define ST_GIT_PARTS_MAX 16
+
 /* All is borrowed. */
 struct st_git_work_query {
     const char *common_dir;

@@ -7,6 +7,7 @@ library_sources += files(
   'git_layout.c',
   'git_markers.c',
   'git_objects.c',
+  'git_reflog.c',
   'git_target.c',
   'git_tree.c',
   'git_work.c',

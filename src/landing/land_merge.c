@@ -2,6 +2,7 @@
 #include "landing/land_merge.h"
 
 #include "landing/land_notes.h"
+#include "landing/land_whole.h"
 #include "output/commit_message.h"
 #include "store/system/trace.h"
 
@@ -79,12 +80,13 @@ static const char *subject_of(struct land_git *g, const struct land_merge *m)
     return land_format(g, "%s", message.p);
 }
 
-static enum land_merged by_merge(struct land_git *g, const char *tree, struct land_merge *m)
+static enum land_merged by_merge(struct land_git *g, const char *tree, struct land_merge *m,
+                                 const char *commit)
 {
     const char *message =
         land_format(g, "%s%s", m->template[0] != '\0' ? "" : "Merge: ", subject_of(g, m));
     if (land_git(g, tree, "merge", "--quiet", "--no-ff", "--no-edit", "--no-stat", "--no-autostash",
-                 "-m", message, m->commit, NULL) != 0)
+                 "-m", message, commit, NULL) != 0)
         return why_not_merged(g, tree, m);
     return LAND_MERGED;
 }
@@ -167,15 +169,11 @@ static bool is_true_merge(const struct land_merge *m)
  * stumble over a change that a later commit takes back. A squash does neither, and keeps the history
  * straight too. So it stands in for both cases.
  */
-static enum land_merged by_method(struct land_git *g, const struct land_scratch *scratch,
-                                  struct land_merge *m)
+static enum land_merged in_straight_line(struct land_git *g, const struct land_scratch *scratch,
+                                         struct land_merge *m)
 {
     const char *tree = scratch->tree.text;
-    if (!land_scratch_show(g, scratch, m->base))
-        return LAND_MERGE_TROUBLE;
-    if (is_true_merge(m))
-        return by_merge(g, tree, m);
-    if (m->method != LAND_BY_REBASE || m->work.has_merges || m->as_one)
+    if (m->method == LAND_BY_SQUASH || m->work.has_merges || m->as_one)
         return by_squash(g, tree, m);
 
     /* Git would skip a commit that a person has picked, even if they have reverted it since. But if
@@ -191,6 +189,27 @@ static enum land_merged by_method(struct land_git *g, const struct land_scratch 
 
     ST_TRACE("land: the rebase of task %s has a conflict; tries a squash", m->task);
     return land_scratch_show(g, scratch, m->base) ? by_squash(g, tree, m) : LAND_MERGE_TROUBLE;
+}
+
+/* If the task's commits must not enter the history as they are, the merge gets copies of them. */
+static enum land_merged by_method(struct land_git *g, const struct land_scratch *scratch,
+                                  struct land_merge *m)
+{
+    const char *tree = scratch->tree.text;
+    if (!land_scratch_show(g, scratch, m->base))
+        return LAND_MERGE_TROUBLE;
+    if (is_true_merge(m))
+        return by_merge(g, tree, m, m->commit);
+
+    enum land_merged merged = in_straight_line(g, scratch, m);
+    if (merged != LAND_MERGED || m->method != LAND_BY_MERGE)
+        return merged;
+
+    if (land_git(g, tree, "rev-parse", "HEAD", NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+    struct land_hash copy = land_git_hash(g, 0);
+    return land_scratch_show(g, scratch, m->base) ? by_merge(g, tree, m, copy.text)
+                                                  : LAND_MERGE_TROUBLE;
 }
 
 static bool read_result(struct land_git *g, const char *tree, struct land_merge *m)
@@ -275,7 +294,11 @@ enum land_merged land_merge_confirm(struct land_git *g, const struct land_scratc
         struct land_merge probe = *m;
         if (why_not_merged(g, tree, &probe) != LAND_MERGE_CONFLICT)
             return LAND_MERGE_TROUBLE;
-        return is_named_as_reverted(g, m, to) ? LAND_MERGE_REMOVED : LAND_MERGE_NEEDLESS;
+
+        bool applies_in_part =
+            land_git(g, tree, "diff", "--cached", "--quiet", "--diff-filter=u", NULL) == 1;
+        return applies_in_part || is_named_as_reverted(g, m, to) ? LAND_MERGE_REMOVED
+                                                                 : LAND_MERGE_NEEDLESS;
     }
 
     if (land_git(g, tree, "write-tree", NULL) != 0)
@@ -299,40 +322,26 @@ static enum land_merged without_new_commits(struct land_git *g, const struct lan
     return land_merge_confirm(g, scratch, m, has_fork ? fork : NULL, m->commit);
 }
 
-/* Whether that commit has the change of the task's earlier landing: LAND_MERGE_REMOVED if not. */
-static enum land_merged find_earlier_work(struct land_git *g, const struct land_scratch *scratch,
-                                          const struct land_merge *m, const char *commit)
+/* For work that the base seems to have. */
+static enum land_merged unless_incomplete(struct land_git *g, const struct land_scratch *scratch,
+                                          const struct land_merge *m, enum land_merged found)
 {
-    if (land_git(g, g->root, "rev-parse", land_format(g, "%s^{tree}", commit), NULL) != 0)
-        return LAND_MERGE_TROUBLE;
+    if (found != LAND_MERGE_NEEDLESS)
+        return found;
 
-    struct land_hash tree = land_git_hash(g, 0);
-    struct land_merge probe = {.base = commit, .base_tree = tree.text};
-    return land_merge_confirm(g, scratch, &probe, m->earlier_base, m->earlier_result);
+    enum land_merged whole = land_require_whole_work(g, scratch, m, m->base);
+    return whole == LAND_MERGED ? found : whole;
 }
 
-/*
- * A task may have landed before, and a person may have taken that off and reopened it. If the new commit
- * still has that work, the result would have only the rest, and the task would be done with a part missing.
- */
-static enum land_merged require_earlier_work(struct land_git *g, const struct land_scratch *scratch,
-                                             const struct land_merge *m)
+static enum land_merged judge_result(struct land_git *g, const struct land_scratch *scratch,
+                                     const struct land_merge *m)
 {
-    bool has_earlier = land_is_hash(m->earlier_base) && land_is_hash(m->earlier_result) &&
-                       land_git(g, g->root, "cat-file", "-e", m->earlier_result, NULL) == 0;
-    if (!has_earlier)
-        return LAND_MERGED;
+    enum land_merged merged = land_require_whole_work(g, scratch, m, m->result.text);
 
-    enum land_merged in_result = find_earlier_work(g, scratch, m, m->result.text);
-    enum land_merged in_commit = LAND_MERGE_REMOVED;
-    if (in_result == LAND_MERGE_REMOVED)
-        in_commit = find_earlier_work(g, scratch, m, m->commit);
-
-    if (in_result == LAND_MERGE_TROUBLE || in_commit == LAND_MERGE_TROUBLE)
-        return LAND_MERGE_TROUBLE;
-    if (in_commit == LAND_MERGE_NEEDLESS)
-        return LAND_MERGE_REMOVED;
-    return land_scratch_show(g, scratch, m->result.text) ? LAND_MERGED : LAND_MERGE_TROUBLE;
+    /* If the commit lands as it is, the base has nothing that it could have amended. */
+    if (merged == LAND_MERGED && strcmp(m->result.text, m->commit) != 0)
+        merged = land_refuse_reverted_work(g, scratch, m);
+    return merged;
 }
 
 enum land_merged land_merge(struct land_git *g, const struct land_scratch *scratch,
@@ -346,7 +355,7 @@ enum land_merged land_merge(struct land_git *g, const struct land_scratch *scrat
     }
 
     if (m->work.count == 0)
-        return without_new_commits(g, scratch, m);
+        return unless_incomplete(g, scratch, m, without_new_commits(g, scratch, m));
     if (m->work.amends_former)
         return LAND_MERGE_REMOVED;
     if (m->work.has_root && land_git(g, g->root, "merge-base", m->base, m->commit, NULL) == 1)
@@ -360,9 +369,9 @@ enum land_merged land_merge(struct land_git *g, const struct land_scratch *scrat
     if (!read_result(g, tree, m))
         return LAND_MERGE_TROUBLE;
     if (strcmp(m->tree.text, m->base_tree) == 0)
-        return why_unchanged(g, m);
+        return unless_incomplete(g, scratch, m, why_unchanged(g, m));
 
-    merged = require_earlier_work(g, scratch, m);
+    merged = judge_result(g, scratch, m);
     if (merged != LAND_MERGED)
         return merged;
 

@@ -19,6 +19,7 @@ program_sources += files(
   'land_target.c',
   'land_turn.c',
   'land_verdict.c',
+  'land_whole.c',
   'lander.c',
   'landing_events.c',
 )

@@ -8,6 +8,7 @@ program_sources += files(
   'task_tree_left.c',
   'task_tree_moves.c',
   'task_tree_nested.c',
+  'task_tree_outside.c',
   'task_tree_ready.c',
   'task_tree_watch.c',
   'task_tree_work.c',

@@ -17,6 +17,7 @@
 #ifndef ST_TASK_TREE_H
 #define ST_TASK_TREE_H
 
+#include "git/git_reflog.h"
 #include "git/git_target.h"
 #include "git/git_task_tree.h"
 #include "git/git_work.h"
@@ -114,32 +115,23 @@ void task_tree_bring_in_target(struct own_tree *t);
 
 /* --- task_tree_moves.c ------------------------------------------------------------------------ */
 
-enum tree_move_kind {
-    TREE_MOVE_OTHER,
-    TREE_MOVE_SWITCHES,
-    TREE_MOVE_RESETS,
-    TREE_MOVE_REBASES, /* its first step */
-    /* These make a commit. */
-    TREE_MOVE_COMMITS,
-    TREE_MOVE_AMENDS,
-    TREE_MOVE_COPIES,
-};
-
 struct tree_move {
-    enum tree_move_kind kind;
+    enum st_git_move kind;
     const char *message;
     const char *commit, *files, *identity; /* of HEAD after it; see ST_GIT_IDENTITY_FORMAT */
 };
 
 struct tree_moves {
     struct tree_move *list; /* the newest first */
-    size_t count;
+    size_t count, capacity;
     struct st_arena texts;
 };
 
 void task_tree_ensure_reflog(const struct own_tree *t);
 /* The caller releases *moves, also after a failure. */
 bool task_tree_read_moves(struct own_tree *t, struct tree_moves *moves);
+/* Appends those of any work tree. `head` is Git's name for its HEAD. */
+bool tree_moves_add(struct own_tree *t, const char *head, struct tree_moves *moves);
 bool tree_move_makes_commit(const struct tree_move *move);
 bool tree_moves_made(const struct tree_moves *moves, struct st_str commit);
 void tree_moves_release(struct tree_moves *moves);
@@ -150,9 +142,10 @@ void tree_moves_release(struct tree_moves *moves);
 struct tree_bypass {
     char agent[STRATA_NAME_SIZE_MAX + 1];
     char since[ST_OBJECT_ID_SIZE], tip[ST_OBJECT_ID_SIZE]; /* of the target: before it, and now */
-    json_t *commits;                                       /* "HASH SUBJECT", the newest first */
+    json_t *commits;                                       /* lines; see strata_landing_bypass */
 };
 
+struct st_pathname task_tree_common_dir(const struct own_tree *t);
 /* Call it before the agent starts. The tree cannot be removed while it is watched. */
 void task_tree_watch_target(struct own_tree *t, const char *agent);
 bool task_tree_is_watched(const struct own_tree *t);
@@ -163,6 +156,17 @@ const char *task_tree_open_bypass(struct own_tree *t, const struct tree_bypass *
 void tree_bypass_release(struct tree_bypass *b);
 /* Both steps, for an attempt that has had no verdict. */
 void task_tree_notice_bypass(struct own_tree *t);
+
+/* --- task_tree_outside.c ---------------------------------------------------------------------- */
+
+/* These are for a tree that is watched. */
+
+/* Appends the moves of the work trees that were added during the watch. */
+void task_tree_read_added_moves(struct own_tree *t, struct tree_moves *moves);
+/* Names those of them that have work. */
+void task_tree_name_added_trees(struct own_tree *t);
+/* Appends to b->commits those that the agent may have taken off the target. */
+bool task_tree_find_lost(struct own_tree *t, struct tree_bypass *b);
 
 /* --- task_tree_check.c ------------------------------------------------------------------------ */
 

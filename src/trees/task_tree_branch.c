@@ -77,7 +77,8 @@ static bool make_stand_in(struct own_tree *t, const struct st_git_work *work,
     return true;
 }
 
-/* A rebase keeps the history linear. But an agent can resolve a merge just by editing files. */
+/* A rebase keeps the history linear. But it drops the edits in a merge, and an agent can resolve a merge just
+ * by editing files. */
 void task_tree_bring_in_target(struct own_tree *t)
 {
     struct st_git_work work;
@@ -92,7 +93,7 @@ void task_tree_bring_in_target(struct own_tree *t)
     (void)GIT(t, "reset", "--quiet", "--hard", work.count == 0 ? t->start : "HEAD");
     bool is_done = work.count == 0;
 
-    if (!is_done && !(leaves_out && work.has_merges)) {
+    if (!is_done && !work.has_merges) {
         const char *since = leaves_out ? work.left_out[0] : t->start;
         is_done = GIT(t, "rebase", "--quiet", "--onto", t->start, since) == 0;
         if (!is_done)

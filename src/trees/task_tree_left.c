@@ -12,6 +12,9 @@
 
 #define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
 
+/* No line of a patch begins like this. */
+#define MERGE_MARK "merge "
+
 static bool has_comment(struct own_tree *t, const char *text)
 {
     strata_task_details d = {.size = sizeof d};
@@ -50,7 +53,7 @@ static bool was_on_branch(struct own_tree *t, const struct tree_moves *moves, st
 
     const char *ending = host_format(t->h, " to %s", branch);
     for (size_t i = 0; i < moves->count; i++)
-        if (moves->list[i].kind == TREE_MOVE_SWITCHES &&
+        if (moves->list[i].kind == ST_GIT_MOVE_SWITCHES &&
             out_ends_with(moves->list[i].message, ending))
             return true;
     return false;
@@ -93,12 +96,12 @@ static bool name_stashes(struct own_tree *t, const struct tree_moves *moves)
 /* --- commits ---------------------------------------------------------------------------------- */
 
 /* The move that took HEAD from this one's commit for the last time. The newest move is the first. */
-static enum tree_move_kind way_out(const struct tree_moves *moves, size_t index)
+static enum st_git_move way_out(const struct tree_moves *moves, size_t index)
 {
     size_t last = 0;
     while (strcmp(moves->list[last].commit, moves->list[index].commit) != 0)
         last++;
-    return last > 0 ? moves->list[last - 1].kind : TREE_MOVE_OTHER;
+    return last > 0 ? moves->list[last - 1].kind : ST_GIT_MOVE_OTHER;
 }
 
 static bool has_later_twin(const struct tree_moves *moves, size_t index, bool by_files)
@@ -117,12 +120,12 @@ static bool has_later_twin(const struct tree_moves *moves, size_t index, bool by
 /* A rebase or a squash replaces a commit together with its history. */
 static bool is_rewritten(const struct tree_moves *moves, size_t index)
 {
-    return way_out(moves, index) == TREE_MOVE_REBASES || has_later_twin(moves, index, true);
+    return way_out(moves, index) == ST_GIT_MOVE_REBASES || has_later_twin(moves, index, true);
 }
 
 static bool is_replaced(const struct tree_moves *moves, size_t index)
 {
-    return way_out(moves, index) == TREE_MOVE_AMENDS || has_later_twin(moves, index, false);
+    return way_out(moves, index) == ST_GIT_MOVE_AMENDS || has_later_twin(moves, index, false);
 }
 
 /* Lists commits that have not landed, and that the tree lacks: those that were made there, or else those
@@ -135,7 +138,7 @@ static const char *list_left(struct own_tree *t, const struct tree_moves *moves,
     for (size_t i = 0; i < moves->count; i++) {
         const struct tree_move *move = &moves->list[i];
         bool is_made = tree_move_makes_commit(move);
-        bool is_wanted = by_switch ? way_out(moves, i) == TREE_MOVE_SWITCHES : is_made;
+        bool is_wanted = by_switch ? way_out(moves, i) == ST_GIT_MOVE_SWITCHES : is_made;
         if (is_made && is_rewritten(moves, i)) {
             st_buf_printf(&input, "^%s\n", move->commit);
         } else if (is_wanted && strcmp(move->commit, moves->list[0].commit) != 0) {
@@ -207,11 +210,62 @@ static bool name_commits(struct own_tree *t, const struct tree_moves *moves, con
     return are_named;
 }
 
+/* Lists the merges that a rebase has dropped: each with MERGE_MARK, its hash, and what it has that no
+ * parent has. NULL: Git has failed. */
+static const char *list_dropped_merges(struct own_tree *t, const struct tree_moves *moves)
+{
+    ST_AUTO(st_buf_release) struct st_buf input = {.alloc = st_alloc_libc()};
+    for (size_t i = 1; i < moves->count; i++)
+        if (moves->list[i - 1].kind == ST_GIT_MOVE_REBASES)
+            st_buf_printf(&input, "%s\n", moves->list[i].commit);
+    if (input.n == 0 && !input.failed)
+        return "";
+    if (t->start == NULL && !task_tree_find_target(t, false))
+        return NULL;
+
+    for (size_t i = 0; i < moves->count; i++)
+        if (tree_move_makes_commit(&moves->list[i]) && has_later_twin(moves, i, true))
+            st_buf_printf(&input, "^%s\n", moves->list[i].commit);
+    st_buf_printf(&input, "^HEAD\n^%s\n", t->start);
+    out_need_memory(!input.failed);
+
+    t->caller.input = st_buf_str(&input);
+    int status = GIT(t, "log", "--merges", "--cc", "--no-show-signature", "--no-color",
+                     "--format=%n" MERGE_MARK "%H", "--ignore-missing", "--stdin");
+    return status == 0 ? kept_output(t) : NULL;
+}
+
+/* An agent may commit its edits together with a merge. A rebase drops that commit without a word. */
+static bool name_dropped_merges(struct own_tree *t, const struct tree_moves *moves)
+{
+    const char *log = list_dropped_merges(t, moves);
+    bool are_named = log != NULL;
+    const char *merge = "";
+
+    for (struct st_str rest = st_str_of(log); rest.n > 0 && are_named;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        if (st_take_text(&line, MERGE_MARK))
+            merge = host_format(t->h, "%.*s", (int)line.n, line.p);
+        if (!st_text_starts(line, "diff --cc ") || !tree_moves_made(moves, st_str_of(merge)))
+            continue;
+
+        const char *branch = branch_of(t, merge, merge);
+        are_named = branch != NULL &&
+                    task_tree_name_place(
+                        t, host_format(t->h,
+                                       "a rebase in task %s has dropped a merge with edits, which "
+                                       "is on the branch %s: %.12s",
+                                       t->task, branch, merge));
+        merge = "";
+    }
+    return are_named;
+}
+
 bool task_tree_name_left_work(struct own_tree *t, const char *handed_in)
 {
     ST_AUTO(tree_moves_release) struct tree_moves moves = {0};
     return task_tree_read_moves(t, &moves) && name_stashes(t, &moves) &&
-           name_commits(t, &moves, handed_in);
+           name_commits(t, &moves, handed_in) && name_dropped_merges(t, &moves);
 }
 
 /* --- the task's own branch -------------------------------------------------------------------- */
@@ -234,7 +288,7 @@ bool task_tree_has_work_of_branch(struct own_tree *t)
     for (size_t i = 0; i < moves.count; i++) {
         const char *commit = moves.list[i].commit;
         bool is_left = tree_move_makes_commit(&moves.list[i]) && strstr(left, commit) != NULL;
-        bool is_given_up = is_replaced(&moves, i) || way_out(&moves, i) == TREE_MOVE_RESETS;
+        bool is_given_up = is_replaced(&moves, i) || way_out(&moves, i) == ST_GIT_MOVE_RESETS;
         if (is_left && !is_given_up && GIT(t, "merge-base", "--is-ancestor", commit, branch) == 0)
             return tree_call_fail(&t->caller,
                                   "the branch %s has commits that the work tree lacks: merge it, "

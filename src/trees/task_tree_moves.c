@@ -21,38 +21,6 @@ void task_tree_ensure_reflog(const struct own_tree *t)
         st_file_create(reflog.text);
 }
 
-/* A message is "ACTION: DETAIL", such as "pull --rebase (pick): Add a test". */
-static enum tree_move_kind kind_of(const char *message)
-{
-    char action[ST_PATH_SIZE];
-    size_t size = strcspn(message, ":");
-    (void)snprintf(action, sizeof action, "%.*s", (int)size, message);
-    const char *detail = message + size;
-
-    if (strcmp(action, "commit (amend)") == 0)
-        return TREE_MOVE_AMENDS;
-    if (strcmp(action, "checkout") == 0)
-        return TREE_MOVE_SWITCHES;
-    if (out_ends_with(action, "(start)"))
-        return TREE_MOVE_REBASES;
-    if (strcmp(action, "reset") == 0)
-        return TREE_MOVE_RESETS;
-
-    bool follows = strcmp(detail, ": fast-forward") == 0 || out_ends_with(action, "(finish)") ||
-                   out_ends_with(action, "(abort)");
-    bool copies = strcmp(action, "cherry-pick") == 0 || strcmp(action, "am") == 0 ||
-                  strcmp(action, "commit (cherry-pick)") == 0;
-    bool commits = strncmp(action, "commit", strlen("commit")) == 0 ||
-                   strcmp(action, "revert") == 0 || strstr(detail, ": Merge made by ") != NULL;
-    if (follows)
-        return TREE_MOVE_OTHER;
-    if (commits && !copies)
-        return TREE_MOVE_COMMITS;
-
-    bool is_step_of_rebase = out_ends_with(action, ")") && !out_ends_with(action, "(reset)");
-    return copies || is_step_of_rebase ? TREE_MOVE_COPIES : TREE_MOVE_OTHER;
-}
-
 static const char *take_text(struct tree_moves *moves, struct st_str *rest, char end)
 {
     const char *text = st_arena_text(&moves->texts, st_take_until(rest, end));
@@ -60,30 +28,34 @@ static const char *take_text(struct tree_moves *moves, struct st_str *rest, char
     return text;
 }
 
-bool task_tree_read_moves(struct own_tree *t, struct tree_moves *moves)
+bool tree_moves_add(struct own_tree *t, const char *head, struct tree_moves *moves)
 {
-    *moves = (struct tree_moves){0};
     if (tree_git(&t->caller, t->path.text, "log", "--walk-reflogs", "--no-show-signature",
-                 MOVE_FORMAT, "HEAD", "--", NULL) != 0)
+                 MOVE_FORMAT, head, "--", NULL) != 0)
         return false;
 
-    size_t capacity = 0;
     for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
-        out_need_memory(st_grow(&moves->list, &capacity, moves->count + 1, sizeof *moves->list));
+        out_need_memory(
+            st_grow(&moves->list, &moves->capacity, moves->count + 1, sizeof *moves->list));
         struct tree_move *move = &moves->list[moves->count++];
         move->commit = take_text(moves, &rest, ' ');
         move->files = take_text(moves, &rest, '\n');
         move->message = take_text(moves, &rest, '\n');
         move->identity = take_text(moves, &rest, '\n');
-        move->kind = kind_of(move->message);
+        move->kind = st_git_move_of(move->message);
     }
     return true;
 }
 
+bool task_tree_read_moves(struct own_tree *t, struct tree_moves *moves)
+{
+    *moves = (struct tree_moves){0};
+    return tree_moves_add(t, "HEAD", moves);
+}
+
 bool tree_move_makes_commit(const struct tree_move *move)
 {
-    return move->kind == TREE_MOVE_COMMITS || move->kind == TREE_MOVE_AMENDS ||
-           move->kind == TREE_MOVE_COPIES;
+    return st_git_move_makes_commit(move->kind);
 }
 
 bool tree_moves_made(const struct tree_moves *moves, struct st_str commit)

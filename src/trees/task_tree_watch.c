@@ -4,6 +4,7 @@
  * Before the agent starts, the file TASK.watch gets the line "TIP AGENT". It stays until the target has
  * been looked at, so a kill only delays that. A commit that has come since TIP is the agent's if no lander
  * has brought it, and if it was made in this tree, or is a copy, a squash or a merge of such commits.
+ * For other things that the agent may have done to the target, see task_tree_outside.c.
  */
 #include "trees/task_tree.h"
 
@@ -17,7 +18,7 @@
 
 /* --- the target's tip ------------------------------------------------------------------------- */
 
-static struct st_pathname common_dir(const struct own_tree *t)
+struct st_pathname task_tree_common_dir(const struct own_tree *t)
 {
     char own[ST_PATH_SIZE];
     struct st_pathname common;
@@ -34,7 +35,7 @@ static void copy_id(char id[ST_OBJECT_ID_SIZE], struct st_str text)
 /* Git's files answer in the usual case, without a process. `likely` may be "". */
 static bool read_tip(struct own_tree *t, const char *likely, char tip[ST_OBJECT_ID_SIZE])
 {
-    struct st_pathname common = common_dir(t);
+    struct st_pathname common = task_tree_common_dir(t);
     struct st_pathname loose = st_path_in(common.text, "%s", t->start);
     char line[ST_OBJECT_ID_SIZE + ST_GIT_REF_SIZE + 2] = "";
     bool is_loose = st_file_head(loose.text, line, sizeof line) > 0;
@@ -83,7 +84,7 @@ static bool is_copy(const struct tree_moves *moves, struct st_str identity)
 {
     for (size_t i = 0; i < moves->count; i++) {
         const struct tree_move *move = &moves->list[i];
-        bool is_original = move->kind == TREE_MOVE_COMMITS || move->kind == TREE_MOVE_AMENDS;
+        bool is_original = move->kind == ST_GIT_MOVE_COMMITS || move->kind == ST_GIT_MOVE_AMENDS;
         if (is_original && st_str_equal(identity, st_str_of(move->identity)))
             return true;
     }
@@ -145,30 +146,47 @@ static bool find_squashes(struct own_tree *t, const struct tree_bypass *b,
     return true;
 }
 
-/* `log` has the oldest commit first, and the result the newest: a new array of "HASH SUBJECT". */
-static json_t *pick_own(struct st_str log, const struct tree_moves *moves, const json_t *squashes,
-                        const json_t *landed)
+/* What tells the commits that have come apart. */
+struct arrival_marks {
+    struct tree_moves own;   /* of the task's tree */
+    struct tree_moves added; /* of the trees that were added meanwhile */
+    json_t *squashes, *landed;
+};
+
+static void marks_release(struct arrival_marks *marks)
+{
+    tree_moves_release(&marks->own);
+    tree_moves_release(&marks->added);
+    json_decref(marks->squashes);
+    json_decref(marks->landed);
+}
+
+/* `log` has the oldest commit first. Replaces `lines`, which get the agent's own first, and each kind with
+ * the newest first. */
+static void pick_own(struct st_str log, const struct arrival_marks *marks, json_t *lines)
 {
     json_auto_t *own = json_object();
-    json_t *lines = json_array();
+    (void)json_array_clear(lines);
     while (log.n > 0) {
         struct st_str parents = st_take_until(&log, '\n');
         struct st_str commit = st_take_until(&parents, ' ');
         struct st_str identity = st_take_until(&log, '\n');
         struct st_str subject = st_take_until(&log, '\n');
 
-        bool is_own = tree_moves_made(moves, commit) || is_copy(moves, identity) ||
-                      has_key(squashes, commit) || merges_one_of(own, parents);
-        if (!is_own || has_key(landed, commit))
+        bool is_own = tree_moves_made(&marks->own, commit) || is_copy(&marks->own, identity) ||
+                      has_key(marks->squashes, commit) || merges_one_of(own, parents);
+        bool may_be_own = is_own || tree_moves_made(&marks->added, commit);
+        if (!may_be_own || has_key(marks->landed, commit))
             continue;
 
         char line[ST_PATH_SIZE];
-        (void)snprintf(line, sizeof line, "%.*s %.*s", (int)commit.n, commit.p, (int)subject.n,
-                       subject.n > 0 ? subject.p : "");
-        add_key(own, commit);
-        out_need_memory(json_array_insert_new(lines, 0, json_string_nocheck(line)) == 0);
+        (void)snprintf(line, sizeof line, "%s%.*s %.*s", is_own ? "" : STRATA_BYPASS_UNSURE,
+                       (int)commit.n, commit.p, (int)subject.n, subject.n > 0 ? subject.p : "");
+        size_t place = is_own ? 0 : json_object_size(own);
+        out_need_memory(json_array_insert_new(lines, place, json_string_nocheck(line)) == 0);
+        if (is_own)
+            add_key(own, commit);
     }
-    return lines;
 }
 
 /* --- those that a lander has brought ---------------------------------------------------------- */
@@ -205,7 +223,7 @@ static void note_result_without_step(struct own_tree *t, const struct tree_bypas
     char commit[ST_OBJECT_ID_SIZE];
     char result[ST_OBJECT_ID_SIZE];
     copy_id(commit, st_str_of(d.commit));
-    struct st_pathname common = common_dir(t);
+    struct st_pathname common = task_tree_common_dir(t);
     struct st_git git = tree_git_in(&t->caller, t->trees->root);
     struct st_git_work_query query = {
         .common_dir = common.text, .commit = commit, .tip = b->tip, .ref = t->start};
@@ -242,24 +260,24 @@ static bool find_landed(struct own_tree *t, const struct tree_bypass *b, const c
 /* False: Git has failed. */
 static bool find_own(struct own_tree *t, struct tree_bypass *b)
 {
-    ST_AUTO(tree_moves_release) struct tree_moves moves = {0};
-    json_auto_t *squashes = json_object();
-    if (!task_tree_read_moves(t, &moves) || !find_squashes(t, b, &moves, squashes) ||
+    ST_AUTO(marks_release)
+    struct arrival_marks marks = {.squashes = json_object(), .landed = json_object()};
+    task_tree_read_added_moves(t, &marks.added);
+    if (!task_tree_read_moves(t, &marks.own) || !find_squashes(t, b, &marks.own, marks.squashes) ||
         GIT(t, "log", "--no-show-signature", "--topo-order", "--reverse", "--ignore-missing",
             ARRIVAL_FORMAT, b->tip, "--not", b->since, "--") != 0)
         return false;
 
     /* Usually others have moved the target, and the landers' records need not be read. */
     json_auto_t *log = json_string_nocheck(t->caller.out.p);
-    json_auto_t *landed = json_object();
     out_need_memory(log != NULL);
-    json_auto_t *suspects = pick_own(st_str_of(json_string_value(log)), &moves, squashes, landed);
-    if (json_array_size(suspects) == 0)
+    pick_own(st_str_of(json_string_value(log)), &marks, b->commits);
+    if (json_array_size(b->commits) == 0)
         return true;
-    if (!find_landed(t, b, json_string_value(log), landed))
+    if (!find_landed(t, b, json_string_value(log), marks.landed))
         return false;
 
-    b->commits = pick_own(st_str_of(json_string_value(log)), &moves, squashes, landed);
+    pick_own(st_str_of(json_string_value(log)), &marks, b->commits);
     return true;
 }
 
@@ -289,9 +307,15 @@ bool task_tree_find_bypass(struct own_tree *t, struct tree_bypass *b)
     bool is_local = t->start != NULL && t->place.remote[0] == '\0';
     if ((!is_local && !task_tree_find_target(t, true)) || !read_tip(t, b->since, b->tip))
         return false;
+
+    b->commits = json_array();
+    out_need_memory(b->commits != NULL);
     if (strcmp(b->tip, b->since) != 0 && !find_own(t, b))
         return false;
+    if (!task_tree_find_lost(t, b))
+        return false;
 
+    task_tree_name_added_trees(t);
     bool is_found = json_array_size(b->commits) > 0;
     if (!is_found)
         end_watch(t);
@@ -331,6 +355,10 @@ const char *task_tree_open_bypass(struct own_tree *t, const struct tree_bypass *
                                         [STRATA_BYPASS_PASSES] = "the check passes",
                                         [STRATA_BYPASS_FAILS] = "the check fails",
                                         [STRATA_BYPASS_NO_CHECK] = "there is no check"};
+    bool is_sure = strchr(STRATA_BYPASS_UNSURE STRATA_BYPASS_LOST, commits.p[0]) == NULL;
+    if (!is_sure)
+        return host_format(t->h, "%s may have moved %s in task %s, and %s; see `strata pending`",
+                           b->agent, t->target, t->task, words[bypass.check]);
     return host_format(t->h, "%s moved %s by itself in task %s, and %s; see `strata pending`",
                        b->agent, t->target, t->task, words[bypass.check]);
 }

@@ -104,7 +104,7 @@ conflict() { # conflict AGENT PERSON DECISION
 @test "the task's branch is named if the agent itself hands in other work" {
     git switch -qc mine
     agent 'touch first; git add first; git commit -qm first; git switch -qc side main
-        touch second; git add second; git commit -qm second; "$S" done "$T"'
+        touch second; git add second; git commit -qm second; "$S" done "$T" --commit HEAD'
     night 0
     has "$("$STRATA" show 1)" "has not landed on the branch strata/task-1"
 }

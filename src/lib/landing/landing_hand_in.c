@@ -28,6 +28,11 @@ static bool is_tree_of_run(const struct st_git_tree *tree)
     return st_exists(beside_tree(tree, ST_TREE_READY).text);
 }
 
+static bool is_own_tree_of_run(const struct hand_in *h)
+{
+    return is_tree_of_run(&h->tree) && strcmp(strrchr(h->tree.root, '/') + 1, h->entity + 1) == 0;
+}
+
 /* --- uncommitted files ------------------------------------------------------------------------ */
 
 static int refuse_uncommitted(strata *s, struct hand_in *h)
@@ -96,22 +101,26 @@ static bool records_commit(const struct st_op *op, const char *commit)
            st_str_equal(op->attribute, ST_STR("commit")) && st_take_text(&value, commit);
 }
 
-static bool gives_head_to_task(const struct hand_in *h, const struct st_past_op *past)
+static bool gives_to_task(const struct hand_in *h, const char *commit,
+                          const struct st_past_op *past)
 {
-    return records_commit(&past->record.ops[past->entry.op], h->tree.head);
+    (void)h;
+    return records_commit(&past->record.ops[past->entry.op], commit);
 }
 
 /* A task also gets a commit when it is given back, or ends without a rule. That may be this one's work. */
-static bool hands_head_in_for_other(const struct hand_in *h, const struct st_past_op *past)
+static bool hands_in_for_other(const struct hand_in *h, const char *commit,
+                               const struct st_past_op *past)
 {
     struct st_str task = past->record.ops[past->entry.op].entity;
-    return gives_head_to_task(h, past) && !st_str_equal(task, st_str_of(h->entity)) &&
+    return gives_to_task(h, commit, past) && !st_str_equal(task, st_str_of(h->entity)) &&
            st_landing_written(&past->record, task, "work_tree") != NULL;
 }
 
 /* Whether an operation since `made_ms` fits. */
-static bool log_has(strata *s, const struct hand_in *h, uint64_t made_ms,
-                    bool (*fits)(const struct hand_in *h, const struct st_past_op *past))
+static bool log_has(strata *s, const struct hand_in *h, const char *commit, uint64_t made_ms,
+                    bool (*fits)(const struct hand_in *h, const char *commit,
+                                 const struct st_past_op *past))
 {
     if (st_lib_begin(s) != STRATA_OK)
         return false;
@@ -128,7 +137,7 @@ static bool log_has(strata *s, const struct hand_in *h, uint64_t made_ms,
         bool is_own = past.record.dot.writer.replica == s->log.identity.replica;
         if (is_own && past.record.time.ms < made_ms)
             break;
-        is_found = fits(h, &past);
+        is_found = fits(h, commit, &past);
     }
     st_lib_end(s);
     return is_found;
@@ -161,7 +170,13 @@ static bool has_nothing_new(strata *s, struct hand_in *h)
     uint64_t moved_ms = (uint64_t)moved_ns / ST_NS_PER_MS;
     bool committed_here = strncmp(last_move, "commit", strlen("commit")) == 0;
     return !committed_here || moved_ms < h->created_ms ||
-           log_has(s, h, moved_ms, gives_head_to_task);
+           log_has(s, h, h->tree.head, moved_ms, gives_to_task);
+}
+
+bool st_hand_in_was_for_other(strata *s, const struct hand_in *h, const char *commit,
+                              uint64_t made_ms)
+{
+    return log_has(s, h, commit, made_ms, hands_in_for_other);
 }
 
 bool st_hand_in_is_of_other_task(strata *s, struct hand_in *h)
@@ -176,7 +191,7 @@ bool st_hand_in_is_of_other_task(strata *s, struct hand_in *h)
         return false;
 
     uint64_t made_ms = st_task_number_in(st_str_of(made_s)) * 1000;
-    return log_has(s, h, made_ms, hands_head_in_for_other);
+    return st_hand_in_was_for_other(s, h, h->tree.head, made_ms);
 }
 
 static int pin(strata *s, struct hand_in *h)
@@ -281,6 +296,8 @@ static int find_commit(strata *s, struct hand_in *h, const char *revision)
     }
 
     int code = refuse_uncommitted(s, h);
+    if (code == STRATA_OK && h->target[0] != '\0' && is_own_tree_of_run(h))
+        code = st_hand_in_refuse_work_on_branch(s, h);
     return code == STRATA_OK ? refuse_without_own_work(s, h) : code;
 }
 
@@ -292,15 +309,16 @@ static int refuse_code_in_own_tree(strata *s, struct hand_in *h)
         return STRATA_OK;
 
     st_git_tree_read_head(&h->tree);
-    const char *tree_name = strrchr(h->tree.root, '/') + 1;
-    if (!is_tree_of_run(&h->tree) || strcmp(tree_name, h->entity + 1) != 0)
+    if (!is_own_tree_of_run(h))
         return STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     int code = s->name_uncommitted(s, &names);
     find_target(h);
-    if (code != STRATA_OK || (names.n == 0 && target_has_head(h)))
+    if (code != STRATA_OK)
         return code;
+    if (names.n == 0 && target_has_head(h))
+        return st_hand_in_refuse_work_on_branch(s, h);
 
     struct st_str work = names.n > 0 ? st_buf_str(&names) : ST_STR("a commit");
     st_lib_fail(s, ST_CONFLICT, "not accepted: with --no-code, this work would not land: %.*s",
@@ -313,12 +331,14 @@ static int refuse_code_in_own_tree(strata *s, struct hand_in *h)
 
 /* The lander may be on another machine, which has not seen the target as this one has. And a person who
  * removes a secret may also empty the reflog. So the task records where its own work begins. */
-static void find_bases(struct hand_in *h)
+static void find_bases(strata *s, struct hand_in *h)
 {
     struct st_git_tree *t = &h->tree;
     const char *const args[] = {"merge-base", t->head, h->place.ref, NULL};
-    if (st_git_line(&t->git, args, h->bases, ST_OBJECT_ID_SIZE) != ST_OK)
-        h->bases[0] = '\0';
+    char fork[ST_OBJECT_ID_SIZE];
+    if (st_git_line(&t->git, args, fork, sizeof fork) != ST_OK)
+        fork[0] = '\0';
+    memcpy(h->bases, fork, sizeof fork);
 
     char *known = st_file_read(beside_tree(t, ST_TREE_BASES).text, ST_TREE_BASES_SIZE_MAX, NULL);
     struct st_git_work_query query = {.common_dir = t->common,
@@ -328,6 +348,7 @@ static void find_bases(struct hand_in *h)
                                       .bases = known};
     struct st_git_work work;
     bool is_found = st_git_work_find(&t->git, &query, &work) == ST_OK;
+    bool stands_on_first_base = known != NULL && strncmp(known, fork, strlen(fork)) == 0;
     free(known);
 
     for (size_t i = 0; is_found && i < work.left_out_count; i++) {
@@ -336,6 +357,11 @@ static void find_bases(struct hand_in *h)
                  work.left_out[i]);
     }
     h->as_one = is_found && work.count > 1 && st_exists(beside_tree(t, ST_TREE_AS_ONE).text);
+
+    bool is_of_run = is_own_tree_of_run(h);
+    bool may_have_parts = is_of_run ? !stands_on_first_base : strcmp(fork, t->head) == 0;
+    if (may_have_parts && fork[0] != '\0')
+        st_hand_in_note_parts_on_target(s, h, fork, is_of_run);
 }
 
 /* --- recording -------------------------------------------------------------------------------- */
@@ -444,7 +470,7 @@ int st_hand_in_take(strata *s, struct hand_in *h, const char *revision)
 
     code = pin(s, h);
     if (code == STRATA_OK && h->target[0] != '\0')
-        find_bases(h);
+        find_bases(s, h);
     return code;
 }
 

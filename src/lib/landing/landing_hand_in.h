@@ -10,7 +10,7 @@
 /* The most operations that st_hand_in_ops() makes. */
 #define ST_HAND_IN_OPS 7
 
-#define BASES_SIZE ((ST_GIT_LEFT_OUT_MAX + 1) * ST_OBJECT_ID_SIZE)
+#define BASES_SIZE ((ST_GIT_LEFT_OUT_MAX + 2 * ST_GIT_PARTS_MAX + 2) * ST_OBJECT_ID_SIZE)
 
 struct hand_in {
     const char *entity;
@@ -33,9 +33,20 @@ int st_hand_in_read(strata *s, struct hand_in *h);
 void st_hand_in_open(strata *s, struct hand_in *h);
 /* Whether h->tree.head was handed in for another task, and is not this one's work too. */
 bool st_hand_in_is_of_other_task(strata *s, struct hand_in *h);
+/* Whether this commit, which was made at that time, was handed in for another task. */
+bool st_hand_in_was_for_other(strata *s, const struct hand_in *h, const char *commit,
+                              uint64_t made_ms);
 /* Finds the commit, refuses it or pins it, and finds what it stands on. `revision` NULL: HEAD. */
 int st_hand_in_take(strata *s, struct hand_in *h, const char *revision);
 /* The operations that record the work; they borrow from `h`. Returns their number. */
 size_t st_hand_in_ops(const strata *s, struct hand_in *h, struct st_op *ops);
+
+/* --- landing_own_commits.c -------------------------------------------------------------------- */
+
+/* Adds to h->bases the parts of the work that are `fork`, a commit of the target, or lie below it. */
+void st_hand_in_note_parts_on_target(strata *s, struct hand_in *h, const char *fork,
+                                     bool is_tree_of_run);
+/* For the task's tree of `run`: refuses if the agent has gone on without commits of the task's branch. */
+int st_hand_in_refuse_work_on_branch(strata *s, struct hand_in *h);
 
 #endif

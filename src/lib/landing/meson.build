@@ -4,6 +4,7 @@ library_sources += files(
   'landing_guard.c',
   'landing_hand_in.c',
   'landing_lists.c',
+  'landing_own_commits.c',
   'landing_presence.c',
   'landing_queue.c',
   'landing_rule_change.c',

@@ -1,0 +1,176 @@
+/* land_whole.c - see land_whole.h. */
+#include "landing/land_whole.h"
+
+#include "landing/land_notes.h"
+#include "markdown/text_scan.h"
+
+/* An amend keeps the author and the time. With a new message it keeps the parents, and after a rebase the
+ * subject. */
+#define AMEND_FORMAT "--format=%H%x09%at %ae%x09%P%x09%s"
+
+/* The change from one commit to another. `from` NULL: the first parent. */
+struct work_span {
+    const char *from, *to;
+};
+
+static char *text_of(struct land_git *g, struct st_str text)
+{
+    return land_format(g, "%.*s", (int)text.n, text.n > 0 ? text.p : "");
+}
+
+static enum land_merged look_for(struct land_git *g, const struct land_scratch *scratch,
+                                 struct work_span change, const char *commit)
+{
+    if (land_git(g, g->root, "rev-parse", land_format(g, "%s^{tree}", commit), NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+
+    struct land_hash tree = land_git_hash(g, 0);
+    struct land_merge probe = {.base = commit, .base_tree = tree.text};
+    return land_merge_confirm(g, scratch, &probe, change.from, change.to);
+}
+
+/* LAND_MERGE_REMOVED if the first commit lacks the change, and the second has it. Each look changes the
+ * scratch tree, so that gets the result again. */
+static enum land_merged compare(struct land_git *g, const struct land_scratch *scratch,
+                                const struct land_merge *m, struct work_span change,
+                                const char *first, const char *second)
+{
+    enum land_merged in_first = look_for(g, scratch, change, first);
+    enum land_merged in_second = LAND_MERGE_REMOVED;
+    if (in_first == LAND_MERGE_REMOVED)
+        in_second = look_for(g, scratch, change, second);
+
+    if (in_first == LAND_MERGE_TROUBLE || in_second == LAND_MERGE_TROUBLE)
+        return LAND_MERGE_TROUBLE;
+    if (in_second == LAND_MERGE_NEEDLESS)
+        return LAND_MERGE_REMOVED;
+    return land_scratch_show(g, scratch, m->result.text) ? LAND_MERGED : LAND_MERGE_TROUBLE;
+}
+
+/* --- all of the work -------------------------------------------------------------------------- */
+
+/* If the task's commit lacks the part too, its agent has dropped or redone that. */
+static enum land_merged require_part(struct land_git *g, const struct land_scratch *scratch,
+                                     const struct land_merge *m, struct work_span part,
+                                     const char *result)
+{
+    bool is_known = land_is_hash(part.from) && land_is_hash(part.to) &&
+                    land_git(g, g->root, "cat-file", "-e", part.to, NULL) == 0;
+    return is_known ? compare(g, scratch, m, part, result, m->commit) : LAND_MERGED;
+}
+
+enum land_merged land_require_whole_work(struct land_git *g, const struct land_scratch *scratch,
+                                         const struct land_merge *m, const char *result)
+{
+    struct work_span earlier_landing = {m->earlier_base, m->earlier_result};
+    enum land_merged merged = require_part(g, scratch, m, earlier_landing, result);
+
+    for (struct st_str rest = st_str_of(m->bases); rest.n > 0 && merged == LAND_MERGED;) {
+        char *word = text_of(g, st_take_until(&rest, ' '));
+        char *mark = strstr(word, ST_GIT_PART_MARK);
+        if (mark == NULL)
+            continue;
+
+        *mark = '\0';
+        struct work_span part = {word, mark + strlen(ST_GIT_PART_MARK)};
+        merged = require_part(g, scratch, m, part, result);
+    }
+    return merged;
+}
+
+/* --- no reverted work ------------------------------------------------------------------------- */
+
+struct described {
+    struct st_str id, origin, parents, subject;
+};
+
+static struct described take_described(struct st_str *lines)
+{
+    struct described d = {.subject = st_take_until(lines, '\n')};
+    d.id = st_take_until(&d.subject, '\t');
+    d.origin = st_take_until(&d.subject, '\t');
+    d.parents = st_take_until(&d.subject, '\t');
+    return d;
+}
+
+/* A mere copy is no amend: to pick a reverted commit is the usual way to bring it back on purpose. */
+static bool amends(struct land_git *g, const struct described *own, const struct described *other)
+{
+    bool is_alike =
+        st_str_equal(own->origin, other->origin) &&
+        (st_str_equal(own->parents, other->parents) || st_str_equal(own->subject, other->subject));
+    if (!is_alike)
+        return false;
+
+    const char *id = text_of(g, own->id);
+    return land_git(g, g->root, "cherry", text_of(g, other->id), id, land_format(g, "%s^", id),
+                    NULL) == 0 &&
+           g->out.n > 0 && g->out.p[0] == '+';
+}
+
+/* The task's own earlier work may come back: a person has reopened the task for that. */
+static bool has_landed_for_other(struct land_git *g, const struct land_merge *m,
+                                 const char *original)
+{
+    struct land_merge earlier = *m;
+    earlier.commit = original;
+    if (land_merge_find(g, &earlier) == 1)
+        return strcmp(earlier.result.text, m->earlier_result) != 0;
+    return land_history_has(g, m->base, original) == 1;
+}
+
+/* The commits of the target that the work lacks, and those from which this lander has made some. NULL: Git
+ * has failed. */
+static const char *describe_others(struct land_git *g, const struct land_scratch *scratch,
+                                   const struct land_merge *m)
+{
+    ST_AUTO(st_buf_release) struct st_buf input = {.alloc = g->out.alloc};
+    st_buf_printf(&input, "%s\n^%s\n", m->base, m->commit);
+
+    const char *notes =
+        land_notes_read(g, st_path_in(scratch->home.text, ST_GIT_LANDED_NOTES).text);
+    for (struct st_str rest = st_str_of(notes); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        const char *commit = text_of(g, st_take_until(&line, ' '));
+        if (land_is_hash(commit))
+            st_buf_printf(&input, "%s\n", commit);
+    }
+    out_need_memory(!input.failed);
+
+    const char *const args[] = {"log", "--no-merges", "--ignore-missing", AMEND_FORMAT, "--stdin",
+                                "--",  NULL};
+    struct land_call call = {.dir = g->root, .args = args, .input = st_buf_str(&input)};
+    return land_git_call(g, &call) == 0 ? text_of(g, st_buf_str(&g->out)) : NULL;
+}
+
+static bool is_amended(struct land_git *g, const struct described *other, struct st_str own_lines)
+{
+    while (own_lines.n > 0) {
+        struct described own = take_described(&own_lines);
+        if (amends(g, &own, other))
+            return true;
+    }
+    return false;
+}
+
+enum land_merged land_refuse_reverted_work(struct land_git *g, const struct land_scratch *scratch,
+                                           const struct land_merge *m)
+{
+    const char *others = describe_others(g, scratch, m);
+    if (others == NULL || land_git(g, g->root, "log", "--no-merges", AMEND_FORMAT, m->commit,
+                                   "--not", m->base, "--", NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+
+    struct st_str own_lines = st_str_of(text_of(g, st_buf_str(&g->out)));
+    enum land_merged merged = LAND_MERGED;
+    for (struct st_str rest = st_str_of(others); rest.n > 0 && merged == LAND_MERGED;) {
+        struct described other = take_described(&rest);
+        if (!is_amended(g, &other, own_lines))
+            continue;
+
+        struct work_span original = {NULL, text_of(g, other.id)};
+        if (has_landed_for_other(g, m, original.to))
+            merged = compare(g, scratch, m, original, m->base, m->result.text);
+    }
+    return merged;
+}
