@@ -141,7 +141,7 @@ int plan_context_write(strata *s, const char *task, size_t size_max, plan_contex
     struct st_plan_place place = st_plan_place_of(st_buf_str(&value));
     add_place(&where, place);
     out->failed |= where.failed;
-    st_buf_add_text(out, "## The plan\n\nThe task is one step of a plan. Do only this step.");
+    st_buf_add_text(out, "## The plan\n\nThe task is one step of a plan.");
     st_buf_add_text(out, where.n > 0 ? " It stands here:\n\n" : "\n\n");
     quote(out, st_buf_str(&where), where.n);
 

@@ -385,7 +385,7 @@ END
     json '."T-1" | .title == "one | a" and .state == "done"'
     json '."T-2" | .state == "ready" and (.depends | length == 1)'
     try 0 show "$(jq '."PR-7".seq' <<<"$output")" --json
-    json '.data.data == "- Branch: pr-7\n- [ ] its own list"'
+    json '.data.data == "- Branch: pr-7\n- [ ] its own list\n\n| Name | Size |\n| --- | --- |\n| x | 1 |"'
     # again: nothing; one that changed: that one
     sed -i 's/^- \[ \] plain text/- [x] plain text/' TODO.md
     try 0 import TODO.md --json
