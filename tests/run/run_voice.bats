@@ -161,6 +161,23 @@ contradictions() { # contradictions ROLE
     same "$(grep -E "did not land|old news|late news" "$TOP/heard")" ""
 }
 
+@test "an author and a reviewer read the plan's goal and rules, also with a template" {
+    printf '%s\n' "# Pond" "" "Goal: stop the pump." "" "## Frost" "" "- [ ] Add the check" "" "## Rules" "" \
+        "Never edit vendor." >"$TOP/PLAN.md"
+    strata import "$TOP/PLAN.md"
+    strata rules --review
+    echo "{{task}}" >"$TOP/template"
+    agent 'cat >"$TOP/brief$STRATA_REVIEW"; if [ -n "$STRATA_REVIEW" ]; then "$S" accept "$T"; else touch check; fi'
+    night 0 --template "$TOP/template"
+
+    local brief words
+    for brief in brief brief1; do
+        for words in PLAN.md Frost "stop the pump" "Never edit vendor"; do
+            has "$(cat "$TOP/$brief")" "$words"
+        done
+    done
+}
+
 @test "after a conflict, the brief names the files and no step of Git" {
     add_tasks 1
     export MAIN=$PWD
