@@ -77,6 +77,20 @@ lacks_file() {
     done
 }
 
+@test "reverted prose in a file with a view does not come back with a line beside it" {
+    echo 'The manual.' >DOC.md
+    strata fact set api port 80
+    strata view add facts --entity api --file DOC.md --committed
+    git add . && git commit -qm view
+    { echo wrong; git show HEAD:DOC.md; } >DOC.md && git commit -qam wrong
+
+    hand_in one '{ echo new; git show HEAD:DOC.md; } >DOC.md'
+    git revert --no-edit HEAD
+    try 0 land
+    has "$output" "conflicts with main in DOC.md"
+    hasnt "$(git show main:DOC.md)" wrong
+}
+
 @test "the method merge makes a merge commit also if commits are left out" {
     land_on main --method merge
     commit key

@@ -48,6 +48,7 @@ struct driver {
     size_t pending_count;             /* of these: kept for `strata pending` */
     bool no_memory;
     bool only_additions;
+    bool has_prose_conflict; /* in a file with a view; only with `only_additions` */
 };
 
 /* --- the report ------------------------------------------------------------------------------- */
@@ -323,10 +324,20 @@ static int merge_both(struct driver *d)
     return code == ST_OK ? write_out(d, "text", true) : out_of_memory(d->c);
 }
 
+/* To keep both versions would bring back a line that one side has removed. So an agent has to decide,
+ * except for the tasks of an adopted queue, which Strata sorts out. */
 static void visit_view_overlap(void *arg, size_t line, const char *base, size_t base_size,
                                const char *ours, size_t ours_size, const char *theirs,
                                size_t theirs_size)
 {
+    struct driver *d = arg;
+    static const char task_mark[] = "[seq:";
+    bool has_task = base_size > 0 && memmem(base, base_size, task_mark, strlen(task_mark)) != NULL;
+    if (d->only_additions && !has_task) {
+        d->has_prose_conflict = true;
+        return;
+    }
+
     visit_overlap(arg, line, (struct st_str){base, base_size}, (struct st_str){ours, ours_size},
                   (struct st_str){theirs, theirs_size});
 }
@@ -345,6 +356,8 @@ static int merge_view(struct driver *d, strata *s)
     size_t sizes[] = {d->text[0].n, d->text[1].n, d->text[2].n}, size;
     char *merged = NULL;
     int code = strata_view_merge(s, texts, sizes, visit_view_overlap, d, &merged, &size);
+    if (code == STRATA_OK && d->has_prose_conflict)
+        code = STRATA_CONFLICT;
     if (code == STRATA_OK)
         st_buf_add(&d->out, merged, size);
     free(merged);
