@@ -132,6 +132,8 @@ int strata_landing_record(strata *s, const char *id, uint64_t token, const char 
 enum {
     STRATA_LANDED,       /* the task is done */
     STRATA_LANDING_BACK, /* it opens again, or has failed if this was its last attempt */
+    /* The same, but it uses no attempt, since other work has only landed first. Since 0.6.0. */
+    STRATA_LANDING_OVERTAKEN,
 };
 /* STRATA_LANDED: `commit` is what later tasks build on; NULL keeps the task's own.
  * STRATA_LANDING_BACK: the agent and the next holder read `text`. Its first line says what went

@@ -6,6 +6,7 @@
  *
  *   night_git.c        commits as sets of changes, the target, and the trees with their entries
  *   night_workspace.c  tasks, claims, the queue, cases, and the usage limit
+ *   night_race.c       tasks that change one file, and their turns
  *   night_leader.c     the thin code around the leader, and the kill of a run
  *   night_job.c        the thin code around the verdict, and the agents
  *   night_lander.c     the thin code around landing, and the check
@@ -44,6 +45,7 @@ struct night_plan {
     unsigned mishaps;               /* at most */
     uint8_t after[NIGHT_TASKS_MAX]; /* 1 + the earlier task that this one depends on; 0: none */
     uint32_t releasers;             /* a bit for each task whose agent always releases it at once */
+    uint32_t racers;                /* and for each task that changes the one file that many do */
     bool steps_take_time; /* otherwise, time passes only in mishaps, or if no step is possible */
 };
 
@@ -83,12 +85,14 @@ struct night_task {
     uint8_t claimant;                 /* 1 + its job; 0: none */
     uint8_t attempts;                 /* used */
     struct night_tree tree;
+    uint32_t racers_seen; /* of a racer: the others whose work its tree has */
+    uint8_t races_lost;
     bool has_unseen_bypass; /* its agent has moved the target; the watch beside the tree knows */
     bool has_bypass_case;
 };
 
 struct night_workspace {
-    uint64_t limit_ends_ms;
+    uint64_t limit_ends_ms, waits_since_ms;
     uint8_t queue[NIGHT_TASKS_MAX]; /* the tasks that are handed in, the oldest first */
     uint8_t queue_count;
     bool has_landing_case, has_stop_case;
@@ -114,6 +118,7 @@ struct night_job {
     enum verdict_order_kind question;
     enum work_stop stop;
     uint8_t task;
+    uint8_t named; /* 1 + the task that it is to take; 0: any */
 
     /* What the leader has not heard yet, in this order. */
     bool has_begun, has_ended, has_died;
@@ -126,7 +131,7 @@ struct night_attempt {
     struct night_commit base, result;
     uint8_t task, token;
     bool has_passed; /* a commit with the task's work; the model's own knowledge */
-    bool has_told;
+    bool has_told, has_lost_race;
 };
 
 struct night_lander {
@@ -134,12 +139,14 @@ struct night_lander {
     struct night_attempt attempt;
     enum night_lander_phase phase;
     uint64_t wakes_ms;
-    bool shows_task; /* to strata_lander_get() */
+    bool shows_task;          /* to strata_lander_get() */
+    uint32_t leading, lapsed; /* the tasks with precedence, and the lapses that it has not read */
 
     /* What the leader has not heard yet, in this order. */
     struct night_news {
         uint8_t kind; /* enum landing_event_kind */
         uint8_t task; /* from 1; 0: none */
+        bool has_conflict;
     } pipe[NIGHT_PIPE_MAX];
     uint8_t pipe_count;
     bool has_died;
@@ -255,6 +262,20 @@ void night_task_open_bypass(struct night *n, unsigned task);
 void night_task_read_watch(struct night *n, unsigned task);
 bool night_task_is_finished(const struct night *n, unsigned task);
 unsigned night_count_tasks(const struct night *n, enum strata_stage stage);
+
+/* --- night_race.c ----------------------------------------------------------------------------- */
+
+/* A job brings the target into the task's tree, and its agent resolves the conflict. */
+void night_race_catch_up(struct night *n, unsigned task);
+bool night_race_conflicts(const struct night *n, unsigned task, struct night_commit base);
+/* Sends the task back after a conflict. Returns whether it has only lost a race. */
+bool night_race_send_back(struct night *n, unsigned task);
+bool night_has_precedence(const struct night *n, unsigned task);
+void night_set_precedence(struct night *n, unsigned task, bool has_it);
+/* The leader's message, which the lander reads at its next look. */
+void night_race_lapse(struct night *n, unsigned task);
+void night_race_read_lapses(struct night *n);
+bool night_is_held_back(const struct night *n, unsigned task);
 
 /* --- the processes ---------------------------------------------------------------------------- */
 

@@ -177,6 +177,32 @@ static void agent_hits_limit(struct night *n, unsigned job)
                                          .limit_ends_ms = n->now_ms + NAMED_LIMIT_MS});
 }
 
+static void fail_for(struct night *n, unsigned job, enum job_cause cause)
+{
+    end_command(n, job,
+                (struct verdict_command){.status = 1, .client_failed = true, .cause = cause});
+}
+
+static void service_is_down(struct night *n, unsigned job)
+{
+    fail_for(n, job, CAUSE_SERVICE);
+}
+
+static void login_is_refused(struct night *n, unsigned job)
+{
+    fail_for(n, job, CAUSE_LOGIN);
+}
+
+static void credit_is_spent(struct night *n, unsigned job)
+{
+    fail_for(n, job, CAUSE_CREDIT);
+}
+
+static void disk_is_full(struct night *n, unsigned job)
+{
+    fail_for(n, job, CAUSE_DISK);
+}
+
 static void agent_says_not_now(struct night *n, unsigned job)
 {
     end_command(n, job, (struct verdict_command){.status = VERDICT_STATUS_NOT_NOW});
@@ -190,13 +216,20 @@ static void agent_is_called_off(struct night *n, unsigned job)
 
 /* --- the job's own steps ---------------------------------------------------------------------- */
 
+static bool may_take(const struct night *n, const struct night_job *job, unsigned task)
+{
+    return n->tasks[task].stage == STRATA_STAGE_READY &&
+           (job->named == 0 || job->named == task + 1);
+}
+
 static void take_task(struct night *n, unsigned index)
 {
     struct night_job *job = &n->jobs[index];
     unsigned task = 0;
-    while (task < n->plan->tasks && n->tasks[task].stage != STRATA_STAGE_READY)
+    while (task < n->plan->tasks && !may_take(n, job, task))
         task++;
 
+    job->named = 0;
     if (task == n->plan->tasks) {
         night_say("finds nothing");
         job->has_ended = true;
@@ -230,6 +263,7 @@ static void become(struct night_job *job, enum night_job_phase phase)
 {
     job->phase = phase;
     job->question = 0;
+    job->named = 0;
     job->stop = WORK_NOT_STOPPED;
 }
 
@@ -240,6 +274,9 @@ static void leave(struct night *n, unsigned index)
     night_require(!has_claim(n, index), "a verdict ends its claim");
     night_require(!task_of(n, index)->has_unseen_bypass,
                   "an agent's move of the target opens a case");
+    night_require(job->verdict.command.cause == CAUSE_NONE ||
+                      job->verdict.outcome.news != JOB_FAILED,
+                  "only a task's own faults use its attempts");
     night_tree_unlock(&task_of(n, index)->tree);
 
     /* Only the outcome is still needed. */
@@ -265,6 +302,7 @@ static void step(struct night *n, unsigned index)
     case JOB_MAKES_TREE:
         night_say("makes its tree");
         night_task_read_watch(n, job->task);
+        night_race_catch_up(n, job->task);
         tree->parts |= TREE_DIRECTORY | TREE_ENTRY;
         job->phase = JOB_RUNS_AGENT;
         break;
@@ -366,6 +404,10 @@ const struct night_play night_job_mishaps[] = {
     {"its agent releases at once", NIGHT_EACH_JOB, agent_works, agent_releases, NULL},
     {"its agent hits a usage limit", NIGHT_EACH_JOB, agent_works, agent_hits_limit, NULL},
     {"its agent says \"not now\"", NIGHT_EACH_JOB, agent_works, agent_says_not_now, NULL},
+    {"its agent finds the service down", NIGHT_EACH_JOB, agent_works, service_is_down, NULL},
+    {"its agent's login is refused", NIGHT_EACH_JOB, agent_works, login_is_refused, NULL},
+    {"its agent's credit is spent", NIGHT_EACH_JOB, agent_works, credit_is_spent, NULL},
+    {"its agent finds the disk full", NIGHT_EACH_JOB, agent_works, disk_is_full, NULL},
     {"is killed", NIGHT_EACH_JOB, is_alive, kill_job, NULL},
     {0},
 };

@@ -7,6 +7,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #define TARGET "main"
 
@@ -20,12 +21,20 @@ static const char *const step_words[] = {
     [LAND_FINISH] = "finishes the attempt",
 };
 
-static struct land_entry entry_of(unsigned task, unsigned token)
+static struct land_entry entry_of(const struct night *n, unsigned task, unsigned token)
 {
     static char names[NIGHT_TASKS_MAX][4];
     if (names[task][0] == '\0')
         (void)snprintf(names[task], sizeof names[task], "%d", (uint8_t)task);
-    return (struct land_entry){.task = names[task], .target = TARGET, .token = token};
+    return (struct land_entry){.task = names[task],
+                               .target = TARGET,
+                               .token = token,
+                               .has_precedence = night_has_precedence(n, task)};
+}
+
+static unsigned task_of(const struct land_entry *entry)
+{
+    return (unsigned)strtoul(entry->task, NULL, 10);
 }
 
 static struct land_sighting sighting_of(struct night_commit commit)
@@ -39,10 +48,14 @@ static struct land_sighting sighting_of(struct night_commit commit)
 static void tell(struct night *n, enum landing_event_kind kind)
 {
     struct night_lander *lander = &n->lander;
-    bool names_task = kind == LANDING_LANDED;
+    bool has_conflict =
+        kind == LANDING_RETURNED && lander->attempt.steps.order.reason == LANDING_CONFLICT;
+    bool names_task = kind == LANDING_LANDED || has_conflict;
     ST_ASSERT(lander->pipe_count < NIGHT_PIPE_MAX);
-    lander->pipe[lander->pipe_count++] = (struct night_news){
-        .kind = (uint8_t)kind, .task = (uint8_t)(names_task ? lander->attempt.task + 1 : 0)};
+    lander->pipe[lander->pipe_count++] =
+        (struct night_news){.kind = (uint8_t)kind,
+                            .task = (uint8_t)(names_task ? lander->attempt.task + 1 : 0),
+                            .has_conflict = has_conflict};
     lander->attempt.has_told = true;
 }
 
@@ -77,8 +90,16 @@ static void read_target_again(struct night *n, unsigned task)
 {
     n->lander.attempt.task = (uint8_t)task;
     decide(n, &(struct land_queue_event){.kind = LAND_QUEUE_TARGET_READ,
-                                         .entry = entry_of(task, n->tasks[task].token),
+                                         .entry = entry_of(n, task, n->tasks[task].token),
                                          .target = sighting_of(n->git.target)});
+}
+
+static bool holds_work_back(const struct night *n)
+{
+    for (unsigned i = 0; i < n->workspace.queue_count; i++)
+        if (night_is_held_back(n, n->workspace.queue[i]))
+            return true;
+    return false;
 }
 
 /* `task` is the chosen one. */
@@ -98,8 +119,12 @@ static void obey_queue(struct night *n, const struct land_queue_order *order, un
     case LAND_QUEUE_CLOSE_CASE:
         set_case(n, order->kind == LAND_QUEUE_OPEN_CASE);
         break;
+    case LAND_QUEUE_GIVE_PRECEDENCE:
+    case LAND_QUEUE_END_PRECEDENCE:
+        night_set_precedence(n, task, order->kind == LAND_QUEUE_GIVE_PRECEDENCE);
+        break;
     case LAND_QUEUE_END_TURN:
-        n->lander.shows_task = false;
+        n->lander.shows_task = holds_work_back(n);
         break;
     case LAND_QUEUE_SAY_IDLE:
         tell(n, LANDING_IDLE);
@@ -125,7 +150,7 @@ static void decide(struct night *n, const struct land_queue_event *event)
     queue->asides = NULL;
 
     bool has_chosen = event->kind == LAND_QUEUE_LOOKED && orders.chosen < event->entry_count;
-    unsigned task = has_chosen ? n->workspace.queue[orders.chosen] : n->lander.attempt.task;
+    unsigned task = has_chosen ? task_of(&event->entries[orders.chosen]) : n->lander.attempt.task;
     for (size_t i = 0; i < orders.count; i++)
         obey_queue(n, &orders.list[i], task);
 
@@ -138,8 +163,11 @@ static void look(struct night *n)
 {
     const struct night_workspace *w = &n->workspace;
     struct land_entry entries[NIGHT_TASKS_MAX];
+    size_t count = 0;
+    night_race_read_lapses(n);
     for (unsigned i = 0; i < w->queue_count; i++)
-        entries[i] = entry_of(w->queue[i], n->tasks[w->queue[i]].token);
+        if (!night_is_held_back(n, w->queue[i]))
+            entries[count++] = entry_of(n, w->queue[i], n->tasks[w->queue[i]].token);
 
     night_say("looks");
     n->lander.phase = LANDER_LOOKS;
@@ -147,7 +175,7 @@ static void look(struct night *n)
     const char *const cases[] = {TARGET};
     decide(n, &(struct land_queue_event){.kind = LAND_QUEUE_LOOKED,
                                          .entries = entries,
-                                         .entry_count = w->queue_count,
+                                         .entry_count = count,
                                          .cases = cases,
                                          .case_count = w->has_landing_case});
 }
@@ -157,10 +185,11 @@ static void end_attempt(struct night *n)
     const struct night_attempt *attempt = &n->lander.attempt;
     n->lander.phase = LANDER_LOOKS;
     decide(n, &(struct land_queue_event){.kind = LAND_QUEUE_ATTEMPT_ENDED,
-                                         .entry = entry_of(attempt->task, attempt->token),
+                                         .entry = entry_of(n, attempt->task, attempt->token),
                                          .target = sighting_of(attempt->base),
                                          .outcome = attempt->steps.order.outcome,
-                                         .has_told = attempt->has_told});
+                                         .has_told = attempt->has_told,
+                                         .has_lost_race = attempt->has_lost_race});
 }
 
 /* --- an attempt ------------------------------------------------------------------------------- */
@@ -217,6 +246,10 @@ static void merge(struct night *n)
     struct night_attempt *attempt = &n->lander.attempt;
     if ((n->git.merged_by_hand >> attempt->task & 1) != 0) {
         answer(n, LAND_PRESENT);
+        return;
+    }
+    if (night_race_conflicts(n, attempt->task, attempt->base)) {
+        answer(n, LAND_CONFLICT);
         return;
     }
 
@@ -293,12 +326,15 @@ static void end_task(struct night *n)
 
 static void send_back(struct night *n)
 {
-    const struct night_attempt *attempt = &n->lander.attempt;
-    bool is_at_fault = attempt->steps.order.reason == LANDING_CONFLICT ||
-                       n->tasks[attempt->task].work == WORK_IS_FLAWED;
+    struct night_attempt *attempt = &n->lander.attempt;
+    bool has_conflict = attempt->steps.order.reason == LANDING_CONFLICT;
+    bool is_at_fault = has_conflict || n->tasks[attempt->task].work == WORK_IS_FLAWED;
     night_require(is_at_fault, "no task is blamed for the target or the machine");
 
-    (void)night_task_use_attempt(n, attempt->task, ST_BY_LANDER);
+    if (has_conflict)
+        attempt->has_lost_race = night_race_send_back(n, attempt->task);
+    else
+        (void)night_task_use_attempt(n, attempt->task, ST_BY_LANDER);
     tell(n, LANDING_RETURNED);
     answer(n, LAND_OK);
 }
@@ -411,6 +447,7 @@ void night_lander_end(struct night *n)
     lander->phase = LANDER_IS_GONE;
     lander->wakes_ms = 0;
     lander->shows_task = false;
+    lander->leading = lander->lapsed = 0;
 }
 
 static bool is_alive(const struct night *n, unsigned who)

@@ -32,7 +32,7 @@ static unsigned count_jobs_at_work(const struct night *n)
 static unsigned count_allowed_jobs(const struct night *n)
 {
     const struct night_workspace *w = &n->workspace;
-    if (n->now_ms < w->limit_ends_ms)
+    if (n->now_ms < w->limit_ends_ms || w->has_stop_case)
         return 0;
     return w->limit_ends_ms != 0 ? 1 : n->plan->jobs;
 }
@@ -50,6 +50,7 @@ static void ask_job(struct night *n, const struct leader_order *order)
     night_require(job->phase == (order->is_new ? JOB_IS_GONE : JOB_IS_IDLE),
                   "only a free job is asked");
     job->phase = JOB_TAKES;
+    job->named = (uint8_t)order->task;
 }
 
 static void end_jobs_and_lander(struct night *n)
@@ -105,6 +106,9 @@ static void obey(struct night *n, const struct leader_order *order)
     case LEADER_START_LANDER:
         night_lander_start(n);
         break;
+    case LEADER_END_PRECEDENCE:
+        night_race_lapse(n, order->task - 1);
+        break;
     case LEADER_DISMISS_ALL:
         night_say("dismisses all");
         night_require(count_jobs_at_work(n) == 0, "the run ends only when its jobs have finished");
@@ -112,10 +116,13 @@ static void obey(struct night *n, const struct leader_order *order)
         break;
     case LEADER_STORE_LIMIT:
         n->workspace.limit_ends_ms = order->ms;
+        n->workspace.waits_since_ms = order->since_ms;
         night_record(n);
         break;
     case LEADER_STOP:
     case LEADER_RESUME:
+        night_require(order->kind == LEADER_RESUME || !n->workspace.has_stop_case,
+                      "a run stops with one case");
         n->workspace.has_stop_case = order->kind == LEADER_STOP;
         night_record(n);
         break;
@@ -184,6 +191,13 @@ static void list_trees(struct night *n)
 
 static void look(struct night *n)
 {
+    for (unsigned task = 0; task < n->plan->tasks; task++)
+        if (leader_has_precedence(state_of(n), task + 1))
+            decide(n, (struct leader_event){.kind = LEADER_LEADING_SEEN,
+                                            .task = task + 1,
+                                            .stage = n->tasks[task].stage,
+                                            .attempts = n->tasks[task].attempts});
+
     const struct night_workspace *w = &n->workspace;
     struct leader_sight sight = {.has_work_to_land = w->queue_count > 0,
                                  .queue_is_halted = w->has_landing_case,
@@ -191,7 +205,8 @@ static void look(struct night *n)
                                  .is_stopped = w->has_stop_case,
                                  .has_no_limit = w->limit_ends_ms == 0,
                                  .has_changed = n->leader.has_news,
-                                 .limit_ends_ms = w->limit_ends_ms};
+                                 .limit_ends_ms = w->limit_ends_ms,
+                                 .waits_since_ms = w->waits_since_ms};
     n->leader.saw_halt = sight.queue_is_halted && sight.has_work_to_land;
 
     night_say("looks");
@@ -241,10 +256,15 @@ static void hear_job(struct night *n, unsigned index)
 static void hear_lander(struct night *n)
 {
     struct night_lander *lander = &n->lander;
-    for (unsigned i = 0; i < lander->pipe_count; i++)
+    for (unsigned i = 0; i < lander->pipe_count; i++) {
+        const struct night_news *news = &lander->pipe[i];
+        unsigned attempts = news->has_conflict ? n->tasks[news->task - 1].attempts : 0;
         decide(n, (struct leader_event){.kind = LEADER_LANDER_SAID,
-                                        .landing = lander->pipe[i].kind,
-                                        .task = lander->pipe[i].task});
+                                        .landing = news->kind,
+                                        .task = news->task,
+                                        .has_conflict = news->has_conflict,
+                                        .attempts = attempts});
+    }
     memset(lander->pipe, 0, sizeof lander->pipe);
     lander->pipe_count = 0;
 

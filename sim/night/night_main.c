@@ -2,6 +2,7 @@
  * night_main.c - the simulator's command.
  *
  *     night search TASKS JOBS MISHAPS   every night of that size; the last task depends on the first
+ *     night race TASKS JOBS MISHAPS     the same, but no task depends on another, and all change one file
  *     night seeds FIRST COUNT           one large night for each seed
  */
 #include "night.h"
@@ -12,11 +13,12 @@
 
 static int usage(void)
 {
-    (void)fputs("usage: night search TASKS JOBS MISHAPS\n       night seeds FIRST COUNT\n", stderr);
+    (void)fputs("usage: night search|race TASKS JOBS MISHAPS\n       night seeds FIRST COUNT\n",
+                stderr);
     return 2;
 }
 
-static int search(uint64_t tasks, uint64_t jobs, uint64_t mishaps)
+static int search(const char *command, uint64_t tasks, uint64_t jobs, uint64_t mishaps)
 {
     if (tasks < 2 || tasks > NIGHT_TASKS_MAX || jobs < 1 || jobs > NIGHT_JOBS_MAX ||
         mishaps > UINT8_MAX)
@@ -26,10 +28,13 @@ static int search(uint64_t tasks, uint64_t jobs, uint64_t mishaps)
     plan.tasks = (unsigned)tasks;
     plan.jobs = (unsigned)jobs;
     plan.mishaps = (unsigned)mishaps;
-    plan.after[tasks - 1] = 1;
+    if (strcmp(command, "race") == 0)
+        plan.racers = UINT32_MAX;
+    else
+        plan.after[tasks - 1] = 1;
 
     static char name[60];
-    (void)snprintf(name, sizeof name, "search %u %u %u", plan.tasks, plan.jobs, plan.mishaps);
+    (void)snprintf(name, sizeof name, "%s %u %u %u", command, plan.tasks, plan.jobs, plan.mishaps);
     night_name(name);
     printf("%s: %zu states, no fault\n", name, night_search(&plan));
     return 0;
@@ -59,8 +64,8 @@ int main(int argc, char **argv)
             return usage();
     }
 
-    if (argc == 5 && strcmp(argv[1], "search") == 0)
-        return search(numbers[0], numbers[1], numbers[2]);
+    if (argc == 5 && (strcmp(argv[1], "search") == 0 || strcmp(argv[1], "race") == 0))
+        return search(argv[1], numbers[0], numbers[1], numbers[2]);
     if (argc == 4 && strcmp(argv[1], "seeds") == 0)
         return seeds(numbers[0], numbers[1]);
     return usage();

@@ -27,6 +27,8 @@ static struct night_plan draw_plan(uint64_t *random)
             plan.after[task] = (uint8_t)(1 + draw(random, task));
     if (draw(random, 4) == 0)
         plan.releasers = UINT32_C(1) << draw(random, plan.tasks);
+    if (draw(random, 2) == 0)
+        plan.racers = draw(random, UINT32_MAX);
     return plan;
 }
 

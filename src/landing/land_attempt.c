@@ -424,13 +424,16 @@ static struct land_step_event send_back(struct land_job *job, enum landing_reaso
     if (task->commit[0] != '\0')
         land_target_note_pin(job->git, job->scratch, task->id, task->commit);
 
-    int code =
-        strata_landing_end(l->host->s, task->id, task->token, STRATA_LANDING_BACK, NULL, text);
+    bool has_lost_race =
+        reason == LANDING_CONFLICT && land_note_lost_race(l, task, job->target.tip.text);
+    int outcome = has_lost_race ? STRATA_LANDING_OVERTAKEN : STRATA_LANDING_BACK;
+    int code = strata_landing_end(l->host->s, task->id, task->token, outcome, NULL, text);
     if (code != STRATA_OK)
         return refused(job, code);
 
     ST_TRACE("land: task %s goes back: %s", task->id, landing_reason_word(reason));
     l->returned_count++;
+    l->lost_count += has_lost_race;
     land_report(l, task,
                 (struct landing_event){.kind = LANDING_RETURNED,
                                        .commit = task->commit,

@@ -54,11 +54,30 @@ static int note_task(void *arg, const strata_landing *task)
     out_need_memory(st_grow(&look->tasks, &look->task_cap, index + 1, sizeof *look->tasks));
     out_need_memory(st_grow(&look->entries, &look->entry_cap, index + 1, sizeof *look->entries));
 
-    strata_landing copy = land_task_copy(look->git, task);
-    look->tasks[index] = copy;
-    look->entries[index] =
-        (struct land_entry){.task = copy.id, .target = copy.rule.target, .token = copy.token};
+    look->tasks[index] = land_task_copy(look->git, task);
     return 0;
+}
+
+/* Leaves out the tasks that are held back. */
+static void make_entries(struct lander *l, struct land_look *look)
+{
+    land_hold_back(l, look->tasks, look->task_count);
+
+    size_t count = 0;
+    for (size_t i = 0; i < look->task_count; i++) {
+        strata_landing task = look->tasks[i];
+        if (land_is_held_back(l, task.id))
+            continue;
+
+        look->tasks[count] = task;
+        look->entries[count] =
+            (struct land_entry){.task = task.id,
+                                .target = task.rule.target,
+                                .token = task.token,
+                                .has_precedence = land_has_precedence(l, task.id)};
+        count++;
+    }
+    look->task_count = count;
 }
 
 static int look_at_workspace(struct land_loop *loop)
@@ -75,6 +94,8 @@ static int look_at_workspace(struct land_loop *loop)
         code = strata_landing_hold_each(s, note_case, look);
     if (code == STRATA_OK)
         code = strata_landing_each(s, note_task, look);
+    if (code == STRATA_OK)
+        make_entries(loop->lander, look);
 
     loop->event = (struct land_queue_event){.kind = LAND_QUEUE_LOOKED,
                                             .entries = look->entries,
@@ -122,8 +143,10 @@ static int attempt(struct land_loop *loop, size_t chosen)
         return code;
 
     size_t events_before = l->event_count;
+    size_t lost_before = l->lost_count;
     loop->event.outcome = land_attempt(l, loop->task, &loop->event.target);
     loop->event.has_told = l->event_count > events_before;
+    loop->event.has_lost_race = l->lost_count > lost_before;
     return loop->event.outcome == LAND_FAILED ? l->error.code : STRATA_OK;
 }
 
@@ -180,7 +203,7 @@ static bool must_end(const struct lander *l)
     return streams > 0 && (streams & ST_OUTPUT_GONE) != 0;
 }
 
-/* Returns when a record has come after the cursor, or at `due_ms`. */
+/* Returns when a record has come after the cursor, when a precedence has lapsed, or at `due_ms`. */
 static void rest(struct lander *l, uint64_t cursor, uint64_t due_ms)
 {
     uint64_t end = cursor;
@@ -188,7 +211,7 @@ static void rest(struct lander *l, uint64_t cursor, uint64_t due_ms)
         uint64_t left_ms = due_ms > now_ms() ? due_ms - now_ms() : 1;
         (void)strata_events_wait(l->host->s, cursor,
                                  left_ms < IDLE_STEP_MS ? (uint32_t)left_ms : IDLE_STEP_MS);
-    } while (!must_end(l) && now_ms() < due_ms &&
+    } while (!must_end(l) && !land_precedence_hear(l) && now_ms() < due_ms &&
              strata_events_end(l->host->s, &end) == STRATA_OK && end == cursor);
 }
 
@@ -220,9 +243,15 @@ static int obey(struct land_loop *loop, const struct land_queue_order *order, si
     case LAND_QUEUE_TELL_ASIDE:
         report_aside(loop, order->why);
         break;
+    case LAND_QUEUE_GIVE_PRECEDENCE:
+        land_precedence_give(l, loop->task);
+        break;
+    case LAND_QUEUE_END_PRECEDENCE:
+        land_precedence_end(l, loop->task->id);
+        break;
     case LAND_QUEUE_END_TURN:
         land_turn_end(l);
-        strata_lander_step(l->host->s, NULL, NULL);
+        land_show_held_back(l);
         break;
     case LAND_QUEUE_SAY_IDLE:
         become_idle(l);
@@ -277,6 +306,7 @@ static int take_rounds(struct land_loop *loop)
 int land_loop_run(struct lander *l, struct landing_summary *summary)
 {
     l->queue = land_queue_begin(st_alloc_libc(), l->follows, l->options->wait_ms, now_ms());
+    l->precedence = land_precedence_begin(l->options->run_link);
     struct land_loop loop = {.lander = l, .look = {.git = &l->git}};
     int code = take_rounds(&loop);
     land_turn_end(l);
@@ -291,5 +321,6 @@ int land_loop_run(struct lander *l, struct landing_summary *summary)
     free(loop.look.entries);
     free(loop.look.cases);
     land_queue_release(&l->queue);
+    land_precedence_release(&l->precedence);
     return code;
 }

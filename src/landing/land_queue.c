@@ -328,6 +328,11 @@ static void after_end(struct land_queue *q, const struct land_queue_event *event
         forget_red(q, target);
     begin_round(q);
 
+    if (event->has_lost_race)
+        give_plain(orders, LAND_QUEUE_GIVE_PRECEDENCE);
+    else if (event->entry.has_precedence)
+        give_plain(orders, LAND_QUEUE_END_PRECEDENCE);
+
     if (!needs_case(q, target))
         close_case(orders, target);
 }
@@ -351,6 +356,10 @@ static void set_aside(struct land_queue *q, struct land_aside *a,
         q->red = event->target;
         memcpy(a->red, event->target.commit, sizeof a->red);
     }
+
+    /* Work that is held back may be the fix for which this task waits. */
+    if (event->entry.has_precedence && !will_pass(a))
+        give_plain(orders, LAND_QUEUE_END_PRECEDENCE);
 
     bool is_news = why == LAND_BUSY ? !is_repeated : !was_told && !will_pass(a);
     if (why != LAND_BUSY || is_news)

@@ -26,6 +26,7 @@
 struct land_entry {
     const char *task, *target;
     uint64_t token;
+    bool has_precedence; /* see land_precedence.h; work that is held back is no entry */
 };
 
 /* A target as the check would see it. */
@@ -76,15 +77,18 @@ struct land_queue_event {
     struct land_sighting target;
     enum land_outcome outcome; /* of an attempt; never LAND_FAILED */
     bool has_told;             /* the attempt has reported an event */
+    bool has_lost_race;        /* of LAND_RETURNED */
 };
 
 enum land_queue_order_kind {
-    LAND_QUEUE_READ_TARGET, /* a question: of the chosen task */
-    LAND_QUEUE_ATTEMPT,     /* a question: see land_steps.h */
-    LAND_QUEUE_TRACE_ASIDE, /* note in the trace that the task is set aside, after `tries` */
-    LAND_QUEUE_TELL_ASIDE,  /* report `why` the task is set aside */
-    LAND_QUEUE_OPEN_CASE,   /* for the task, because of `why` */
-    LAND_QUEUE_CLOSE_CASE,  /* of `target`, if it has one */
+    LAND_QUEUE_READ_TARGET,     /* a question: of the chosen task */
+    LAND_QUEUE_ATTEMPT,         /* a question: see land_steps.h */
+    LAND_QUEUE_TRACE_ASIDE,     /* note in the trace that the task is set aside, after `tries` */
+    LAND_QUEUE_TELL_ASIDE,      /* report `why` the task is set aside */
+    LAND_QUEUE_OPEN_CASE,       /* for the task, because of `why` */
+    LAND_QUEUE_CLOSE_CASE,      /* of `target`, if it has one */
+    LAND_QUEUE_GIVE_PRECEDENCE, /* to the task */
+    LAND_QUEUE_END_PRECEDENCE,
     LAND_QUEUE_END_TURN,
     LAND_QUEUE_SAY_IDLE,
     LAND_QUEUE_REST, /* until the workspace changes, or `until_ms`; UINT64_MAX: no limit */

@@ -6,6 +6,7 @@
 #include "host/host.h"
 #include "landing/land_ahead_jobs.h"
 #include "landing/land_merge.h"
+#include "landing/land_precedence.h"
 #include "landing/land_queue.h"
 #include "landing/land_repeat.h"
 #include "landing/land_target.h"
@@ -35,7 +36,9 @@ struct lander {
     struct land_ahead *ahead; /* NULL: it has checked nothing ahead in this turn */
     strata_error error;       /* after LAND_FAILED */
     struct land_queue queue;
+    struct land_precedence precedence;
     size_t event_count, done_count, returned_count;
+    size_t lost_count; /* of those returned, the ones that have only lost a race */
 };
 
 /* --- land_loop.c ------------------------------------------------------------------------------ */

@@ -24,7 +24,8 @@
  * land_turn.c takes the turn. land_merge.c makes the result in the scratch tree (land_scratch.c).
  * land_prepare.c and land_check.c run the check there. land_target.c moves the target, also if a person
  * has it checked out (land_checkout.c, land_edits.c). land_advice.c tells an agent how to go on, and
- * landing_events.h has what a lander tells a person or a run.
+ * landing_events.h has what a lander tells a person or a run. Under a run, a task that has lost a race
+ * keeps its turn: land_precedence.h.
  */
 #ifndef ST_LANDING_H
 #define ST_LANDING_H
@@ -41,6 +42,7 @@ struct landing_options {
     bool serves_run;         /* the run has warned of all that it could know at its start */
     const char *run_setup;   /* see tree_rules_read() */
     const char *order_ahead; /* if set, this process does only that check ahead */
+    int run_link;            /* see land_precedence.h; -1: no run gives turns */
 
     void *arg;
     /* Sets the words of a command that calls landing_work() with this `order_ahead`. */

@@ -24,6 +24,7 @@ static const char *const reason_words[] = {
     [LANDING_OTHER_LANDER] = "lander",
     [LANDING_EDITS] = "edits",
     [LANDING_RULE_UNKNOWN] = "rule",
+    [LANDING_PRECEDENCE] = "turn",
 };
 
 #define KIND_COUNT   (sizeof kind_words / sizeof kind_words[0])

@@ -36,6 +36,7 @@ enum landing_reason {
     LANDING_OTHER_LANDER,  /* delayed */
     LANDING_EDITS,         /* delayed */
     LANDING_RULE_UNKNOWN,  /* trouble */
+    LANDING_PRECEDENCE,    /* delayed: another task keeps its turn */
 };
 
 /* The texts are borrowed. A missing one is NULL or ""; the reader always gives "". */

@@ -11,6 +11,7 @@ program_sources += files(
   'land_loop.c',
   'land_merge.c',
   'land_notes.c',
+  'land_precedence.c',
   'land_prepare.c',
   'land_queue.c',
   'land_repeat.c',

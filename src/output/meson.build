@@ -12,6 +12,7 @@ program_sources += files(
   'pause_output.c',
   'plan_context.c',
   'recurring_output.c',
+  'run_waits.c',
   'search_output.c',
   'task_events.c',
   'task_json.c',

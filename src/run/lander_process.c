@@ -1,8 +1,12 @@
 /* lander_process.c - see lander_process.h. */
 #include "run/lander_process.h"
 
+#include "landing/land_precedence.h"
 #include "run/job_process.h"
 #include "store/system/alloc.h"
+#include "store/system/process_link.h"
+
+#include <stdio.h>
 
 #define STANDARD_ERROR 2
 
@@ -59,14 +63,24 @@ static void take(void *lander, int stream, struct st_str bytes)
     }
 }
 
-bool run_lander_start(struct host *h, struct run_lander *l, const char *setup)
+bool run_lander_start(struct host *h, struct run_lander *l, const char *setup, bool gives_turns)
 {
     ST_ASSERT(!l->runs);
-    const char *argv[RUN_OWN_WORDS_MAX + 6] = {NULL};
+    int ends[2] = {-1, -1};
+    if (gives_turns && !st_link_open(ends))
+        return false;
+
+    char link[16];
+    (void)snprintf(link, sizeof link, "%d", ends[1]);
+    const char *argv[RUN_OWN_WORDS_MAX + 8] = {NULL};
     size_t count = run_own_command(h, "land", argv);
     argv[count++] = "--follow";
     argv[count++] = "--json";
     argv[count++] = "--of-run";
+    if (gives_turns) {
+        argv[count++] = "--run-link";
+        argv[count++] = link;
+    }
     if (setup != NULL) {
         argv[count++] = "--run-setup";
         argv[count] = setup;
@@ -75,10 +89,24 @@ bool run_lander_start(struct host *h, struct run_lander *l, const char *setup)
     l->h = h;
     l->event = (struct st_buf){.alloc = st_alloc_libc()};
     l->message = (struct st_buf){.alloc = st_alloc_libc()};
-    l->process =
-        (struct st_process){.kind = ST_PROCESS_DETACHED, .argv = argv, .take = take, .arg = l};
+    l->process = (struct st_process){
+        .kind = ST_PROCESS_DETACHED, .argv = argv, .inherit_fd = ends[1], .take = take, .arg = l};
     l->runs = st_process_start(&l->process);
+
+    st_fd_close(&ends[1]);
+    l->link = ends[0];
+    if (!l->runs)
+        st_fd_close(&l->link);
     return l->runs;
+}
+
+/* If it has died, so has each precedence. */
+void run_lander_lapse(struct run_lander *l, const char *task)
+{
+    struct land_lapse lapse = {{0}};
+    (void)snprintf(lapse.task, sizeof lapse.task, "%s", task);
+    if (l->runs && l->link >= 0)
+        (void)st_link_send(l->link, &lapse, sizeof lapse);
 }
 
 static void finish(struct run_lander *l)
@@ -87,6 +115,7 @@ static void finish(struct run_lander *l)
     if (l->message.n > 0)
         pass_message_on(l, st_buf_str(&l->message));
 
+    st_fd_close(&l->link);
     st_buf_release(&l->event);
     st_buf_release(&l->message);
     l->runs = false;

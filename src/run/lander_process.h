@@ -13,12 +13,15 @@ struct run_lander {
 
     struct host *h;
     bool runs;
+    int link; /* while it runs; see landing/land_precedence.h */
     struct st_process process;
     struct st_buf event, message; /* the parts of their lines that have come */
 };
 
 /* `setup` is that of --setup, or NULL. False with errno. */
-bool run_lander_start(struct host *h, struct run_lander *l, const char *setup);
+bool run_lander_start(struct host *h, struct run_lander *l, const char *setup, bool gives_turns);
+/* Tells it that the task's precedence has lapsed. */
+void run_lander_lapse(struct run_lander *l, const char *task);
 /* What to wait on; -1: nothing. */
 int run_lander_fd(const struct run_lander *l);
 /* Does not wait. Returns whether the lander has just ended. */

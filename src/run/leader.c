@@ -25,15 +25,17 @@ void leader_init(struct leader *l, const struct leader_settings *settings, uint3
     l->task_count = task_count;
 }
 
-static uint32_t job_count(const struct leader *l)
-{
-    return 2 * l->settings.jobs;
-}
-
-static struct leader_task *task_row(struct leader *l, uint32_t task)
+struct leader_task *leader_task_row(struct leader *l, uint32_t task)
 {
     ST_ASSERT(task >= 1 && task <= l->task_count);
-    return (struct leader_task *)(void *)(l->jobs + job_count(l)) + (task - 1);
+    return (struct leader_task *)(void *)(l->jobs + leader_job_count(l)) + (task - 1);
+}
+
+struct leader_task leader_task_of(const struct leader *l, uint32_t task)
+{
+    ST_ASSERT(task >= 1 && task <= l->task_count);
+    const struct leader_task *rows = (const void *)(l->jobs + leader_job_count(l));
+    return rows[task - 1];
 }
 
 void leader_grow(struct leader *l, uint32_t task_count)
@@ -41,13 +43,13 @@ void leader_grow(struct leader *l, uint32_t task_count)
     ST_ASSERT(task_count > l->task_count);
     uint32_t known = l->task_count;
     l->task_count = task_count;
-    memset(task_row(l, known + 1), 0, (task_count - known) * sizeof(struct leader_task));
+    memset(leader_task_row(l, known + 1), 0, (task_count - known) * sizeof(struct leader_task));
 }
 
 static uint32_t count_jobs(const struct leader *l, enum leader_job_state state)
 {
     uint32_t count = 0;
-    for (uint32_t i = 0; i < job_count(l); i++)
+    for (uint32_t i = 0; i < leader_job_count(l); i++)
         count += l->jobs[i].state == state;
     return count;
 }
@@ -57,7 +59,21 @@ static bool has_no_job_at_work(const struct leader *l)
     return count_jobs(l, JOB_BUSY) + count_jobs(l, JOB_ASKED) == 0;
 }
 
-static void begin_to_end(struct leader *l, int status)
+bool leader_job_has_task(const struct leader *l, uint32_t task)
+{
+    for (uint32_t i = 0; i < leader_job_count(l); i++)
+        if (l->jobs[i].state == JOB_BUSY && l->jobs[i].task == task)
+            return true;
+    return false;
+}
+
+bool leader_is_ending(const struct leader *l)
+{
+    bool is_at_limit = l->settings.limit != 0 && l->attempts >= l->settings.limit;
+    return l->is_ending || is_at_limit;
+}
+
+void leader_begin_to_end(struct leader *l, int status)
 {
     l->is_ending = true;
     if (l->status == 0)
@@ -72,9 +88,9 @@ static void lead_on(struct leader_turn *t, enum leader_order_kind kind, enum lea
 
 /* --- trees ------------------------------------------------------------------------------------ */
 
-static void note_spare_tree(struct leader *l, uint32_t task)
+void leader_note_spare_tree(struct leader *l, uint32_t task)
 {
-    struct leader_task *row = task_row(l, task);
+    struct leader_task *row = leader_task_row(l, task);
     if (!l->settings.has_trees || row->has_spare_tree)
         return;
 
@@ -87,7 +103,7 @@ static void note_spare_tree(struct leader *l, uint32_t task)
 static void hear_of_tree(struct leader_turn *t, const struct leader_event *found)
 {
     if (found->has_directory)
-        note_spare_tree(t->l, found->task);
+        leader_note_spare_tree(t->l, found->task);
     else
         leader_give(t, (struct leader_order){.kind = LEADER_REMOVE_REMAINS, .task = found->task});
 }
@@ -100,10 +116,10 @@ static bool remove_a_tree(struct leader_turn *t)
         return false;
 
     uint32_t task = 1;
-    while (!task_row(l, task)->has_spare_tree)
+    while (!leader_task_row(l, task)->has_spare_tree)
         task++;
 
-    task_row(l, task)->has_spare_tree = false;
+    leader_task_row(l, task)->has_spare_tree = false;
     l->spare_trees--;
     leader_give(t, (struct leader_order){.kind = LEADER_REMOVE_TREE, .task = task});
     return true;
@@ -130,7 +146,7 @@ static void close_run(struct leader_turn *t)
 {
     struct leader *l = t->l;
     ST_ASSERT(l->interrupts == 2 || has_no_job_at_work(l));
-    memset(l->jobs, 0, job_count(l) * sizeof *l->jobs);
+    memset(l->jobs, 0, leader_job_count(l) * sizeof *l->jobs);
     l->lander.runs = false;
 
     leader_give(t, (struct leader_order){.kind = LEADER_DISMISS_ALL});
@@ -147,18 +163,11 @@ static void tidy(struct leader_turn *t)
 
 /* --- asking a job ----------------------------------------------------------------------------- */
 
+/* The agent that handed it in may still be at work in its tree. */
 bool leader_may_review(const struct leader *l, uint32_t task)
 {
-    ST_ASSERT(task >= 1 && task <= l->task_count);
-    const struct leader_task *rows = (const void *)(l->jobs + job_count(l));
-    if (rows[task - 1].review_tries >= LEADER_REVIEW_TRIES_MAX)
-        return false;
-
-    /* The agent that handed it in may still be at work in its tree. */
-    for (uint32_t i = 0; i < job_count(l); i++)
-        if (l->jobs[i].state == JOB_BUSY && l->jobs[i].task == task)
-            return false;
-    return true;
+    return leader_task_of(l, task).review_tries < LEADER_REVIEW_TRIES_MAX &&
+           !leader_job_has_task(l, task);
 }
 
 /* One that runs already is preferred. */
@@ -184,20 +193,29 @@ static void ask_a_job(struct leader_turn *t, uint32_t review)
     ST_ASSERT(!l->brakes.has_stopped && !l->brakes.is_refused && !l->brakes.awaits_recovery);
     ST_ASSERT(review == 0 || leader_may_review(l, review));
 
+    /* Other work waits for a task with precedence. So that comes first. */
+    uint32_t task = review != 0 ? review : precedence_find(l, PRECEDENCE_AWAITS_JOB);
     uint32_t index = free_job(l, review != 0);
     struct leader_job *job = &l->jobs[index];
     leader_give(t, (struct leader_order){.kind = LEADER_ASK_JOB,
                                          .job = index,
-                                         .task = review,
+                                         .task = task,
                                          .is_new = job->state == JOB_ABSENT,
                                          .is_alone = has_no_job_at_work(l),
                                          .amount = l->amount});
 
     job->state = JOB_ASKED;
-    job->task = review;
+    job->task = task;
     job->asked_ms = t->now.awake_ms;
     job->knows_limit = true;
     rest(t);
+}
+
+static void hear_review_found(struct leader_turn *t, uint32_t review)
+{
+    if (review == 0)
+        precedence_lapse(t, precedence_find(t->l, PRECEDENCE_AWAITS_REVIEW));
+    ask_a_job(t, review);
 }
 
 /* Such a task is failed at its next release, but only if no other job takes it first. */
@@ -205,7 +223,8 @@ static bool is_task_in_loop(struct leader *l)
 {
     for (uint32_t i = 0; i < l->settings.jobs; i++) {
         const struct leader_job *job = &l->jobs[i];
-        if (job->state == JOB_BUSY && task_row(l, job->task)->releases >= LEADER_RELEASES_MAX)
+        if (job->state == JOB_BUSY &&
+            leader_task_row(l, job->task)->releases >= LEADER_RELEASES_MAX)
             return true;
     }
     return false;
@@ -297,8 +316,7 @@ static void hear_sight(struct leader_turn *t, const struct leader_sight *sight)
     brakes_see(t, sight);
     bool is_quiet = has_no_job_at_work(l) && !lands;
 
-    bool is_at_limit = l->settings.limit != 0 && l->attempts >= l->settings.limit;
-    if (l->is_ending || is_at_limit) {
+    if (leader_is_ending(l)) {
         if (is_quiet)
             close_run(t);
         else
@@ -324,7 +342,7 @@ static void hear_sight(struct leader_turn *t, const struct leader_sight *sight)
 static void begin_turn(struct leader_turn *t)
 {
     struct leader *l = t->l;
-    for (uint32_t i = 0; i < job_count(l); i++)
+    for (uint32_t i = 0; i < leader_job_count(l); i++)
         if (l->jobs[i].state == JOB_BUSY)
             brakes_job_runs(t, &l->jobs[i]);
 
@@ -341,149 +359,7 @@ static void begin_turn(struct leader_turn *t)
     }
 }
 
-/* --- hearing the jobs ------------------------------------------------------------------------- */
-
-static void count_review_try(struct leader_turn *t, uint32_t task)
-{
-    struct leader_task *row = task_row(t->l, task);
-    if (row->review_tries == LEADER_REVIEW_TRIES_MAX)
-        return;
-
-    row->review_tries++;
-    if (row->review_tries < LEADER_REVIEW_TRIES_MAX)
-        return;
-
-    leader_give(
-        t, (struct leader_order){.kind = LEADER_TELL, .notice = NOTICE_REVIEW_LEFT, .task = task});
-}
-
-/* If another job has taken the task again, the order does nothing. Its next release then repeats it. */
-static void count_release(struct leader_turn *t, uint32_t task)
-{
-    struct leader_task *row = task_row(t->l, task);
-    row->releases++;
-    if (row->releases < LEADER_RELEASES_MAX)
-        return;
-
-    leader_give(
-        t, (struct leader_order){.kind = LEADER_FAIL_TASK, .task = task, .count = row->releases});
-}
-
-static void hear_end(struct leader_turn *t, const struct leader_event *report, bool reviews)
-{
-    struct leader *l = t->l;
-    enum job_news news = report->outcome.news;
-    l->should_ask = true;
-    l->has_outlook = false;
-    l->deaths = 0;
-    l->worked_ms = t->now.awake_ms;
-    l->lander.news_ms = t->now.awake_ms;
-
-    if (!reviews && report->outcome.lost_claim && l->settings.is_run)
-        count_release(t, report->task);
-    if (!reviews && news == JOB_NOT_NOW)
-        l->attempts--;
-
-    if (reviews && news == JOB_SUCCEEDED)
-        task_row(l, report->task)->review_tries = 0;
-    else if (reviews && news != JOB_NOT_NOW)
-        count_review_try(t, report->task);
-    brakes_job_ended(t, report);
-}
-
-static void hear_report(struct leader_turn *t, const struct leader_event *report)
-{
-    struct leader *l = t->l;
-    struct leader_job *job = &l->jobs[report->job];
-    bool reviews = report->job >= l->settings.jobs;
-    bool had_begun = job->state == JOB_BUSY;
-    ST_ASSERT(had_begun || job->state == JOB_ASKED);
-    if (report->amount > l->amount)
-        l->amount = report->amount;
-
-    if (report->outcome.news == JOB_BEGAN) {
-        ST_ASSERT(!had_begun && report->task != 0);
-        job->task = report->task;
-        job->state = JOB_BUSY;
-        l->attempts += !reviews;
-        l->should_ask = true;
-        return;
-    }
-
-    if (report->outcome.news != JOB_NOTHING) {
-        ST_ASSERT(had_begun && report->task == job->task);
-        hear_end(t, report, reviews);
-    } else if (reviews) {
-        count_review_try(t, job->task);
-        l->should_ask = true;
-    } else {
-        l->attempts -= had_begun;
-        l->is_exhausted = l->is_last_ask && !had_begun;
-    }
-
-    memset(job, 0, sizeof *job);
-    if (report->status == 0) {
-        job->state = JOB_IDLE;
-        return;
-    }
-
-    leader_give(t, (struct leader_order){.kind = LEADER_REAP_JOB, .job = report->job});
-    begin_to_end(l, report->status);
-}
-
-/* Its claim ends with it, and its watchdog ends its command. */
-static void hear_death(struct leader_turn *t, const struct leader_event *death)
-{
-    struct leader *l = t->l;
-    struct leader_job *job = &l->jobs[death->job];
-    ST_ASSERT(job->state != JOB_ABSENT);
-    memset(job, 0, sizeof *job);
-    l->should_ask = true;
-    if (death->status != 0) {
-        begin_to_end(l, death->status);
-        return;
-    }
-
-    l->deaths++;
-    if (l->deaths >= LEADER_DEATHS_MAX) {
-        leader_tell(t, NOTICE_TOO_MANY_DEATHS);
-        begin_to_end(l, LEADER_STATUS_DEATHS);
-        return;
-    }
-
-    leader_give(t, (struct leader_order){
-                       .kind = LEADER_TELL, .notice = NOTICE_JOB_KILLED, .job = death->job});
-}
-
-/* --- hearing the lander and the person -------------------------------------------------------- */
-
-static void hear_lander(struct leader_turn *t, const struct leader_event *news)
-{
-    struct leader *l = t->l;
-    l->should_ask = true;
-    l->lander.is_busy = news->landing == LANDING_CHECKING;
-    l->lander.news_ms = t->now.awake_ms;
-
-    bool is_done = news->landing == LANDING_LANDED || news->landing == LANDING_CHECKED;
-    if (is_done && news->task != 0)
-        note_spare_tree(l, news->task);
-    if (!is_done && news->landing != LANDING_RETURNED)
-        return;
-
-    /* That may have made a task ready. So a job that has just found nothing is no reason to end. */
-    l->is_last_ask = false;
-    l->is_exhausted = false;
-    l->lander.deaths = 0;
-}
-
-static void hear_landers_end(struct leader *l)
-{
-    ST_ASSERT(l->lander.runs);
-    l->should_ask = true;
-    l->lander.runs = false;
-    l->lander.is_busy = false;
-    l->lander.deaths++;
-}
+/* --- one step --------------------------------------------------------------------------------- */
 
 static void hear_interrupt(struct leader_turn *t, bool is_urgent)
 {
@@ -493,10 +369,8 @@ static void hear_interrupt(struct leader_turn *t, bool is_urgent)
 
     l->interrupts = is_urgent || l->interrupts > 0 ? 2 : 1;
     l->should_ask = true;
-    begin_to_end(l, 0);
+    leader_begin_to_end(l, 0);
 }
-
-/* --- one step --------------------------------------------------------------------------------- */
 
 /* To start the command again is an answer to its case of quick failures. */
 static void begin_run(struct leader_turn *t)
@@ -512,6 +386,7 @@ static bool is_expected(const struct leader *l, const struct leader_event *event
     switch (event->kind) {
     case LEADER_BEGIN:
         return l->phase == LEADER_IS_NEW;
+    case LEADER_LEADING_SEEN:
     case LEADER_SAW:
         return l->phase == LEADER_LOOKS;
     case LEADER_OUTLOOK:
@@ -520,7 +395,7 @@ static bool is_expected(const struct leader *l, const struct leader_event *event
         return l->phase == LEADER_FINDS_REVIEW;
     case LEADER_JOB_REPORTED:
     case LEADER_JOB_DIED:
-        return l->phase == LEADER_WAITS && event->job < job_count(l);
+        return l->phase == LEADER_WAITS && event->job < leader_job_count(l);
     case LEADER_TURN:
     case LEADER_INTERRUPTED:
     case LEADER_TREE_FOUND:
@@ -542,6 +417,9 @@ static void hear(struct leader_turn *t, const struct leader_event *event)
         else
             begin_turn(t);
         break;
+    case LEADER_LEADING_SEEN:
+        precedence_see(t, event);
+        break;
     case LEADER_SAW:
         hear_sight(t, &event->sight);
         break;
@@ -549,19 +427,19 @@ static void hear(struct leader_turn *t, const struct leader_event *event)
         hear_outlook(t, &event->outlook);
         break;
     case LEADER_REVIEW_FOUND:
-        ask_a_job(t, event->task);
+        hear_review_found(t, event->task);
         break;
     case LEADER_JOB_REPORTED:
-        hear_report(t, event);
+        leader_hear_report(t, event);
         break;
     case LEADER_JOB_DIED:
-        hear_death(t, event);
+        leader_hear_death(t, event);
         break;
     case LEADER_LANDER_SAID:
-        hear_lander(t, event);
+        leader_hear_lander(t, event);
         break;
     case LEADER_LANDER_ENDED:
-        hear_landers_end(t->l);
+        leader_hear_landers_end(t->l);
         break;
     case LEADER_INTERRUPTED:
         hear_interrupt(t, event->is_urgent);
@@ -570,7 +448,7 @@ static void hear(struct leader_turn *t, const struct leader_event *event)
         hear_of_tree(t, event);
         break;
     case LEADER_TASK_FAILED:
-        task_row(t->l, event->task)->releases = 0;
+        leader_task_row(t->l, event->task)->releases = 0;
         break;
     case LEADER_LIMIT_UNSTORED:
         t->l->brakes.limit_is_stored = false;

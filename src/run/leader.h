@@ -5,7 +5,7 @@
  * is the last of its step, and exactly one of them is open at any time:
  *
  *     LIST_TREES    a TREE_FOUND for each tree, then TURN
- *     LOOK          SAW
+ *     LOOK          a LEADING_SEEN for each task with precedence, then SAW
  *     READ_OUTLOOK  OUTLOOK
  *     FIND_REVIEW   REVIEW_FOUND
  *     WAIT          what the jobs, the lander and the person do within `ms`, then TURN
@@ -23,6 +23,7 @@
 #ifndef ST_RUN_LEADER_H
 #define ST_RUN_LEADER_H
 
+#include "core/stage.h"
 #include "landing/landing_events.h"
 #include "run/verdict.h"
 
@@ -56,9 +57,10 @@ struct leader_sight {
     bool is_stopped; /* the case of LEADER_STOP is open */
     bool awaits_recovery;
 
-    bool has_no_limit;      /* the fact of LEADER_STORE_LIMIT is certainly absent */
-    bool has_changed;       /* a record has come since the last LEADER_READ_OUTLOOK */
-    uint64_t limit_ends_ms; /* that fact; 0: absent or unread */
+    bool has_no_limit;       /* the fact of LEADER_STORE_LIMIT is certainly absent */
+    bool has_changed;        /* a record has come since the last LEADER_READ_OUTLOOK */
+    uint64_t limit_ends_ms;  /* that fact; 0: absent or unread */
+    uint64_t waits_since_ms; /* and what it has of LEADER_STORE_LIMIT's since_ms */
 };
 
 /* The unfinished tasks of the leader's channels. */
@@ -78,13 +80,14 @@ bool outlook_may_get_more(const struct leader_outlook *n);
 enum leader_event_kind {
     LEADER_BEGIN,
     LEADER_TURN,
+    LEADER_LEADING_SEEN, /* task, stage, attempts */
     LEADER_SAW,          /* sight */
     LEADER_OUTLOOK,      /* outlook */
     LEADER_REVIEW_FOUND, /* task: the first free review that leader_may_review(), or 0 */
 
     LEADER_JOB_REPORTED, /* job, task, outcome, amount, status */
     LEADER_JOB_DIED,     /* job; status: not 0 if it has said why, or could not be started */
-    LEADER_LANDER_SAID,  /* landing, task */
+    LEADER_LANDER_SAID,  /* landing, task, has_conflict; with that, attempts */
     LEADER_LANDER_ENDED, /* or it could not be started */
     LEADER_INTERRUPTED,  /* is_urgent: a second Ctrl-C, or another signal */
 
@@ -102,7 +105,9 @@ struct leader_event {
     struct leader_sight sight;
     struct leader_outlook outlook;
     enum landing_event_kind landing;
-    bool has_directory, is_urgent;
+    enum strata_stage stage;
+    uint32_t attempts; /* that the task has used */
+    bool has_directory, is_urgent, has_conflict;
 };
 
 /* --- orders ----------------------------------------------------------------------------------- */
@@ -124,14 +129,15 @@ enum leader_notice {
 };
 
 enum leader_order_kind {
-    LEADER_ASK_JOB,  /* job, is_new, is_alone, amount; task: the one to review, or 0 to take any */
+    LEADER_ASK_JOB, /* job, is_new, is_alone, amount; task: the one to take or review, or 0 for any */
     LEADER_REAP_JOB, /* job; it exits by itself */
     LEADER_START_LANDER,
-    LEADER_DISMISS_ALL, /* ends the jobs, which give their tasks back, and the lander */
-    LEADER_TELL,        /* notice */
+    LEADER_END_PRECEDENCE, /* task; see landing/land_precedence.h */
+    LEADER_DISMISS_ALL,    /* ends the jobs, which give their tasks back, and the lander */
+    LEADER_TELL,           /* notice */
 
-    LEADER_STORE_LIMIT, /* ms: its end, on the wall clock; 0 removes the fact */
-    LEADER_STOP,        /* opens the case of quick failures */
+    LEADER_STORE_LIMIT, /* ms: its end, on the wall clock; 0 removes the fact. since_ms */
+    LEADER_STOP,        /* opens the case of a `cause`; without one, that of quick failures */
     LEADER_RESUME,      /* closes it */
     LEADER_REFUND,      /* task, count: gives it so many attempts back */
     LEADER_FAIL_TASK,   /* task, count of its releases; only if it is ready */
@@ -154,7 +160,9 @@ struct leader_order {
     uint32_t job, task, count;
     bool is_new;   /* the job has to be started first */
     bool is_alone; /* no other job has set money aside, so a refusal of the budget is final */
+    enum job_cause cause;
     uint64_t ms, amount;
+    uint64_t since_ms; /* the beginning of a wait that names no end; 0: it names one */
 };
 
 #define LEADER_ORDERS_MAX 12
@@ -183,16 +191,27 @@ struct leader_job {
     bool knows_limit; /* it was asked after the usage limit was last met */
 };
 
+/* What a task with precedence waits for; see leader_precedence.c. */
+enum leader_precedence {
+    PRECEDENCE_NONE,
+    PRECEDENCE_UNDER_WAY,
+    PRECEDENCE_AWAITS_JOB,
+    PRECEDENCE_AWAITS_REVIEW
+};
+
 struct leader_task {
     uint32_t releases;
+    uint32_t attempts;  /* that it had used when it got precedence */
+    uint8_t precedence; /* enum leader_precedence */
     uint8_t review_tries;
     bool has_spare_tree; /* its tree is still to be looked at for removal */
 };
 
 /* What keeps the leader from asking jobs; see leader_brakes.c. */
 struct leader_brakes {
-    uint64_t limit_ends_ms; /* on the wall clock; 0: there is no usage limit */
-    uint64_t pause_ms;      /* the last one that no client named */
+    uint64_t limit_ends_ms;  /* on the wall clock; 0: there is no usage limit */
+    uint64_t pause_ms;       /* the last one that no client named */
+    uint64_t waits_since_ms; /* on the wall clock: the first of those in a row; 0: none */
     struct leader_quick_failure {
         uint32_t task, count;
     } quick_failures[LEADER_QUICK_TASKS_MAX]; /* in a row */
@@ -248,5 +267,6 @@ void leader_grow(struct leader *l, uint32_t task_count);
 void leader_decide(struct leader *l, const struct leader_event *event, struct leader_time now,
                    struct leader_orders *orders);
 bool leader_may_review(const struct leader *l, uint32_t task);
+bool leader_has_precedence(const struct leader *l, uint32_t task);
 
 #endif

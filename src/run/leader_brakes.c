@@ -1,6 +1,8 @@
 /*
- * leader_brakes.c - what keeps a leader from asking jobs: a usage limit, quick failures, a recovery, or a
- * remote that refuses the push. Pure, as leader.c is.
+ * leader_brakes.c - what keeps a leader from asking jobs: a usage limit, a refused login, spent credit,
+ * quick failures, a recovery, or a remote that refuses the push. Pure, as leader.c is.
+ *
+ * Each "not now" that can pass by itself counts as a usage limit, such as an overloaded service.
  *
  * The end of a usage limit is a fact. So it binds all leaders of that name on this copy, and outlasts
  * them. The fact stays until one job, the probe, has got through.
@@ -35,6 +37,7 @@ static void end_limit(struct leader_turn *t)
     b->limit_ends_ms = 0;
     b->limit_is_stored = false;
     b->pause_ms = 0;
+    b->waits_since_ms = 0;
 
     leader_give(t, (struct leader_order){.kind = LEADER_STORE_LIMIT});
     leader_tell(t, NOTICE_LIMIT_OVER);
@@ -57,6 +60,10 @@ static void see_limit(struct leader_turn *t, const struct leader_sight *sight)
         return;
 
     begin_limit(t->l, sight->limit_ends_ms);
+
+    /* If nobody has tried for so long, no run was waiting meanwhile. */
+    bool is_stale = sight->limit_ends_ms + PAUSE_MS_MAX < t->now.wall_ms;
+    t->l->brakes.waits_since_ms = is_stale ? 0 : sight->waits_since_ms;
     if (sight->limit_ends_ms > t->now.wall_ms)
         tell_limit(t, NOTICE_LIMIT_MET_ELSEWHERE);
 }
@@ -94,7 +101,14 @@ static void meet_limit(struct leader_turn *t, const struct leader_job *job, uint
 
     uint64_t ends_ms = is_named ? until_ms : now_ms + next_pause_ms(l);
     begin_limit(l, ends_ms);
-    leader_give(t, (struct leader_order){.kind = LEADER_STORE_LIMIT, .ms = ends_ms});
+    if (is_named)
+        l->brakes.waits_since_ms = 0;
+    else if (l->brakes.waits_since_ms == 0)
+        l->brakes.waits_since_ms = now_ms;
+
+    leader_give(t, (struct leader_order){.kind = LEADER_STORE_LIMIT,
+                                         .ms = ends_ms,
+                                         .since_ms = l->brakes.waits_since_ms});
     tell_limit(t, NOTICE_LIMIT_MET);
 }
 
@@ -141,6 +155,23 @@ static void count_quick_failure(struct leader_turn *t, uint32_t task)
     b->quick_failures[i].count++;
     if (i == last)
         stop(t);
+}
+
+/* --- what only a person can mend -------------------------------------------------------------- */
+
+static bool needs_person(enum job_cause cause)
+{
+    return cause == CAUSE_LOGIN || cause == CAUSE_CREDIT;
+}
+
+/* The other jobs that were running meet the same cause, and open no further case. */
+static void stop_for(struct leader_turn *t, enum job_cause cause)
+{
+    if (t->l->brakes.has_stopped)
+        return;
+
+    t->l->brakes.has_stopped = true;
+    leader_give(t, (struct leader_order){.kind = LEADER_STOP, .cause = cause});
 }
 
 /* --- all of them ------------------------------------------------------------------------------ */
@@ -200,13 +231,17 @@ void brakes_job_ended(struct leader_turn *t, const struct leader_event *report)
     const struct job_outcome *outcome = &report->outcome;
     if (!l->settings.knows_not_now || outcome->news == JOB_CALLED_OFF)
         return;
-    if (outcome->news == JOB_NOT_NOW) {
+    if (outcome->news == JOB_NOT_NOW && !needs_person(outcome->cause)) {
         meet_limit(t, job, outcome->until_ms);
         return;
     }
 
     if (is_probe(l, job))
         end_limit(t);
+    if (outcome->news == JOB_NOT_NOW) {
+        stop_for(t, outcome->cause);
+        return;
+    }
 
     bool reviews = report->job >= l->settings.jobs;
     if (outcome->news != JOB_FAILED || !outcome->was_quick)

@@ -2,6 +2,7 @@
 #include "run/leader_process.h"
 
 #include "host/retrying.h"
+#include "output/run_waits.h"
 #include "run/spare_trees.h"
 #include "store/system/process_link.h"
 
@@ -33,6 +34,24 @@ static void show_refusal(struct leader_process *p)
     show_pause(p, text, 0);
 }
 
+/* Why the last job that has reported could not go on. */
+struct leader_reason {
+    char text[JOB_REASON_SIZE + JOB_WORDS_SIZE + 2];
+};
+
+static struct leader_reason reason_of_report(const struct leader_process *p)
+{
+    const struct job_report *report = &p->report;
+    bool adds_words = report->client_words[0] != '\0' &&
+                      report->outcome.cause != CAUSE_USAGE_LIMIT &&
+                      strstr(report->reason, report->client_words) == NULL;
+
+    struct leader_reason reason;
+    (void)snprintf(reason.text, sizeof reason.text, "%s%s%s", report->reason,
+                   adds_words ? ": " : "", adds_words ? report->client_words : "");
+    return reason;
+}
+
 static void tell(struct leader_process *p, const struct leader_order *order)
 {
     switch (order->notice) {
@@ -52,13 +71,13 @@ static void tell(struct leader_process *p, const struct leader_order *order)
             host_error(p->h, STRATA_IO, NULL, "%d jobs in a row were killed", LEADER_DEATHS_MAX);
         break;
     case NOTICE_LIMIT_MET:
-        show_pause(p, p->report.reason, order->ms);
+        show_pause(p, reason_of_report(p).text, order->ms);
         break;
     case NOTICE_LIMIT_MET_ELSEWHERE:
-        show_pause(p, "another run has met a usage limit", order->ms);
+        show_pause(p, host_format(p->h, "another run has paused: %s", p->words.wait), order->ms);
         break;
     case NOTICE_LIMIT_OVER:
-        leader_show(p, RUN_RESUMED, NULL, "the usage limit is over");
+        leader_show(p, RUN_RESUMED, NULL, "the wait is over");
         break;
     case NOTICE_PAUSED:
         show_pause(p, p->words.pause, p->words.pause_ends_ms);
@@ -86,7 +105,7 @@ static void tell(struct leader_process *p, const struct leader_order *order)
 static void ask_job(struct leader_process *p, const struct leader_order *order)
 {
     struct run_job *job = &p->jobs[order->job];
-    job->reviews = order->task != 0;
+    job->reviews = order->job >= p->settings->jobs;
     if (order->is_new && !run_job_start(p->h, p->settings, job, p->name)) {
         int status = host_error(p->h, STRATA_IO, NULL, "cannot start a job: %s", strerror(errno));
         leader_hear(
@@ -105,7 +124,7 @@ static void ask_job(struct leader_process *p, const struct leader_order *order)
 
 static void start_lander(struct leader_process *p)
 {
-    if (run_lander_start(p->h, &p->lander, p->settings->setup))
+    if (run_lander_start(p->h, &p->lander, p->settings->setup, p->settings->is_run))
         return;
 
     host_warn(p->h, "cannot start `strata land`: %s", strerror(errno));
@@ -126,29 +145,31 @@ static void dismiss_all(struct leader_process *p)
 
 /* --- the workspace ---------------------------------------------------------------------------- */
 
-static void store_limit(struct leader_process *p, uint64_t ends_ms)
+static void store_limit(struct leader_process *p, const struct leader_order *order)
 {
-    char value[24];
-    (void)snprintf(value, sizeof value, "%" PRIu64, ends_ms);
-    strata_op op = {
-        .kind = STRATA_UNSET, .entity = ST_USAGE_LIMIT_ENTITY, .attribute = p->limit_attribute};
-    if (ends_ms != 0) {
-        op.kind = STRATA_SET;
-        op.value = value;
-        op.value_size = STRATA_NUL;
-    }
-
-    if (strata_write(p->h->s, &op, 1, 0, NULL, NULL) != STRATA_OK)
+    struct leader_reason reason = reason_of_report(p);
+    struct run_wait wait = {.name = p->limit_attribute,
+                            .reason = reason.text,
+                            .ends_ms = order->ms,
+                            .since_ms = order->since_ms};
+    if (run_wait_store(p->h->s, &wait) != STRATA_OK)
         leader_hear(p, (struct leader_event){.kind = LEADER_LIMIT_UNSTORED});
 }
 
-static void stop(struct leader_process *p)
+static const char *reason_of_stop(struct leader_process *p, enum job_cause cause)
 {
-    char reason[JOB_REASON_SIZE + 128];
-    (void)snprintf(reason, sizeof reason,
-                   "%d tasks failed quickly in a row, as with an expired login; the last: %s",
-                   LEADER_QUICK_TASKS_MAX, p->report.reason);
+    if (cause == CAUSE_NONE)
+        return host_format(p->h, "%d tasks failed quickly in a row; the last: %s",
+                           LEADER_QUICK_TASKS_MAX, p->report.reason);
 
+    const char *remedy = cause == CAUSE_LOGIN ? "Log in with the client" : "Add credit";
+    const char *next = p->settings->follows ? "run `strata resume`" : "start the run again";
+    return host_format(p->h, "%s\n%s, and %s.", reason_of_report(p).text, remedy, next);
+}
+
+static void stop(struct leader_process *p, enum job_cause cause)
+{
+    const char *reason = reason_of_stop(p, cause);
     strata_pause pause = {.size = sizeof pause, .worker = p->name, .reason = reason};
     if (strata_pause_begin(p->h->s, &pause) != STRATA_OK)
         host_warn(p->h, "the case was not opened: %s", strata_last_error(p->h->s)->message);
@@ -198,6 +219,15 @@ static void fail_task(struct leader_process *p, const struct leader_order *order
 
 /* --- questions -------------------------------------------------------------------------------- */
 
+static void look(struct leader_process *p)
+{
+    for (uint32_t task = 1; task <= p->leader->task_count; task++)
+        if (leader_has_precedence(p->leader, task))
+            leader_hear(p, leader_task_read(p, task));
+
+    leader_hear(p, (struct leader_event){.kind = LEADER_SAW, .sight = leader_sight_read(p)});
+}
+
 static void read_outlook(struct leader_process *p)
 {
     (void)strata_events_end(p->h->s, &p->outlook_cursor);
@@ -245,6 +275,9 @@ void leader_obey(struct leader_process *p, const struct leader_order *order)
     case LEADER_START_LANDER:
         start_lander(p);
         break;
+    case LEADER_END_PRECEDENCE:
+        run_lander_lapse(&p->lander, task);
+        break;
     case LEADER_DISMISS_ALL:
         dismiss_all(p);
         break;
@@ -252,10 +285,10 @@ void leader_obey(struct leader_process *p, const struct leader_order *order)
         tell(p, order);
         break;
     case LEADER_STORE_LIMIT:
-        store_limit(p, order->ms);
+        store_limit(p, order);
         break;
     case LEADER_STOP:
-        stop(p);
+        stop(p, order->cause);
         break;
     case LEADER_RESUME:
         resume(p);
@@ -273,7 +306,7 @@ void leader_obey(struct leader_process *p, const struct leader_order *order)
         spare_tree_remove_remains(p->h->s, &p->trees, task);
         break;
     case LEADER_LOOK:
-        leader_hear(p, (struct leader_event){.kind = LEADER_SAW, .sight = leader_sight_read(p)});
+        look(p);
         break;
     case LEADER_READ_OUTLOOK:
         read_outlook(p);

@@ -84,6 +84,8 @@ static void show_landing(struct leader_process *p, const struct landing_event *e
         leader_show(p, kind_of_return(p, e->task), e->task, is_run ? e->explanation : e->text);
         break;
     case LANDING_DELAYED:
+        leader_show(p, RUN_NOTE, e->reason == LANDING_PRECEDENCE ? e->task : NULL, e->text);
+        break;
     case LANDING_HALTED:
     case LANDING_TROUBLE:
         leader_show(p, RUN_NOTE, NULL, e->text);
@@ -99,9 +101,13 @@ static void hear_lander(void *process, const struct landing_event *e)
     struct leader_process *p = process;
     show_landing(p, e);
 
-    uint32_t task = leader_task_number(p, e->task);
-    leader_hear(
-        p, (struct leader_event){.kind = LEADER_LANDER_SAID, .landing = e->kind, .task = task});
+    struct leader_event news = {.kind = LEADER_LANDER_SAID,
+                                .landing = e->kind,
+                                .task = leader_task_number(p, e->task),
+                                .has_conflict = e->reason == LANDING_CONFLICT};
+    if (news.has_conflict)
+        news.attempts = leader_task_read(p, news.task).attempts;
+    leader_hear(p, news);
 }
 
 /* --- the loop --------------------------------------------------------------------------------- */

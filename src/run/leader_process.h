@@ -11,6 +11,7 @@
 struct leader_words {
     char pause[JOB_REASON_SIZE];
     uint64_t pause_ends_ms;
+    char wait[JOB_REASON_SIZE]; /* the reason of the stored one */
     char refused_target[STRATA_NAME_SIZE_MAX + 1];
 };
 
@@ -55,6 +56,8 @@ void leader_show(struct leader_process *p, enum run_event_kind kind, const char 
 
 /* Also sets p->words. */
 struct leader_sight leader_sight_read(struct leader_process *p);
+/* Its LEADER_LEADING_SEEN. A task that cannot be read counts as held. */
+struct leader_event leader_task_read(struct leader_process *p, uint32_t task);
 
 /* --- leader_outlook.c ------------------------------------------------------------------------- */
 

@@ -2,8 +2,7 @@
 #include "run/leader_process.h"
 
 #include "host/retrying.h"
-
-#include <stdlib.h>
+#include "output/run_waits.h"
 
 struct leader_look {
     struct leader_process *p;
@@ -104,8 +103,26 @@ static void read_limit(struct leader_look *look)
     int code =
         strata_fact_get(look->p->h->s, ST_USAGE_LIMIT_ENTITY, look->p->limit_attribute, 0, &fact);
     look->sight.has_no_limit = code == STRATA_NOT_FOUND;
-    if (code == STRATA_OK && fact.shown != NULL)
-        look->sight.limit_ends_ms = strtoull(fact.shown->value, NULL, 10);
+    if (code != STRATA_OK)
+        return;
+
+    struct run_wait wait = run_wait_of(&fact);
+    look->sight.limit_ends_ms = wait.ends_ms;
+    look->sight.waits_since_ms = wait.since_ms;
+    (void)snprintf(look->p->words.wait, sizeof look->p->words.wait, "%s", wait.reason);
+}
+
+struct leader_event leader_task_read(struct leader_process *p, uint32_t task)
+{
+    struct leader_event seen = {
+        .kind = LEADER_LEADING_SEEN, .task = task, .stage = STRATA_STAGE_HELD};
+    strata_task t;
+    if (strata_task_get(p->h->s, leader_task_name(p, task), &t) != STRATA_OK)
+        return seen;
+
+    seen.stage = strata_task_stage(&t);
+    seen.attempts = (uint32_t)t.retries;
+    return seen;
 }
 
 struct leader_sight leader_sight_read(struct leader_process *p)

@@ -84,6 +84,11 @@ struct worker {
 /* Does the task or the review that w->attempt has claimed, and fills in its report. */
 int work_attempt_run(struct worker *w);
 
+/* --- worker_named.c --------------------------------------------------------------------------- */
+
+/* Claims the order's task. STRATA_TIMEOUT: this job cannot take it now. */
+int work_take_named(struct worker *w, const struct job_order *order);
+
 /* --- worker_tree.c ---------------------------------------------------------------------------- */
 
 /* Reads the task's rule for landing into the attempt. */

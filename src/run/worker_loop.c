@@ -162,6 +162,18 @@ static int take_review(struct worker *w, const char *task)
     return code == STRATA_OK ? code : STRATA_TIMEOUT;
 }
 
+static int take_as_ordered(struct worker *w, const struct job_order *order)
+{
+    if (order->reviews)
+        return take_review(w, order->task);
+    if (order->task[0] == '\0')
+        return take(w, order->taker, 0);
+
+    int code = work_take_named(w, order);
+    begin_term(w);
+    return code;
+}
+
 static void tell_leader(struct worker *w, struct job_report *report)
 {
     w->settings->display.flush(w->settings->display.screen);
@@ -180,7 +192,7 @@ static int follow_order(struct worker *w, const struct job_order *order)
     if (w->shares_budget && work_budget_check(&w->budget, NULL) == STRATA_DENIED)
         return 0;
 
-    int code = order->reviews ? take_review(w, order->task) : take(w, order->taker, 0);
+    int code = take_as_ordered(w, order);
     if (code != STRATA_OK)
         return code == STRATA_TIMEOUT ? 0 : cannot_take(w, code);
 

@@ -10,16 +10,23 @@
 #include <cmocka.h>
 
 static const char *const order_words[] = {
-    [LAND_QUEUE_READ_TARGET] = "read",  [LAND_QUEUE_ATTEMPT] = "attempt",
-    [LAND_QUEUE_TRACE_ASIDE] = "aside", [LAND_QUEUE_TELL_ASIDE] = "tell",
-    [LAND_QUEUE_OPEN_CASE] = "open",    [LAND_QUEUE_CLOSE_CASE] = "close",
-    [LAND_QUEUE_END_TURN] = "end turn", [LAND_QUEUE_SAY_IDLE] = "idle",
-    [LAND_QUEUE_REST] = "rest",         [LAND_QUEUE_END] = "end",
+    [LAND_QUEUE_READ_TARGET] = "read",
+    [LAND_QUEUE_ATTEMPT] = "attempt",
+    [LAND_QUEUE_TRACE_ASIDE] = "aside",
+    [LAND_QUEUE_TELL_ASIDE] = "tell",
+    [LAND_QUEUE_OPEN_CASE] = "open",
+    [LAND_QUEUE_CLOSE_CASE] = "close",
+    [LAND_QUEUE_END_TURN] = "end turn",
+    [LAND_QUEUE_SAY_IDLE] = "idle",
+    [LAND_QUEUE_REST] = "rest",
+    [LAND_QUEUE_END] = "end",
+    [LAND_QUEUE_GIVE_PRECEDENCE] = "lead",
+    [LAND_QUEUE_END_PRECEDENCE] = "yield",
 };
 
-static const struct land_entry both[] = {{"1", "main", 1}, {"2", "main", 1}};
+static const struct land_entry both[] = {{"1", "main", 1, false}, {"2", "main", 1, false}};
 static const struct land_entry two_targets[] = {
-    {"1", "main", 1}, {"2", "main", 1}, {"3", "docs", 1}};
+    {"1", "main", 1, false}, {"2", "main", 1, false}, {"3", "docs", 1, false}};
 
 static struct land_queue queue;
 static struct land_entry chosen;
@@ -100,6 +107,26 @@ static void tasks_are_tried_in_their_order_until_none_is_left(void **unused)
     ORDERS(look(both + 1, 1), "attempt 2");
     ORDERS(ends(LAND_RETURNED), "close");
     ORDERS(look(NULL, 0), "end turn, end");
+}
+
+static void precedence_lasts_from_a_lost_race_until_the_next_verdict(void **unused)
+{
+    (void)unused;
+    const struct land_entry leading[] = {{"1", "main", 2, true}};
+    begin(true);
+    ORDERS(look(both, 1), "attempt 1");
+    ORDERS(give((struct land_queue_event){.kind = LAND_QUEUE_ATTEMPT_ENDED,
+                                          .entry = chosen,
+                                          .outcome = LAND_RETURNED,
+                                          .has_lost_race = true}),
+           "lead, close");
+
+    ORDERS(look(leading, 1), "attempt 1");
+    ORDERS(ends(LAND_AGAIN), "");
+    ORDERS(ends(LAND_TROUBLE), "aside");
+    ORDERS(ends(LAND_RED), "yield, aside, tell, open");
+    ORDERS(ends(LAND_RETURNED), "yield, close");
+    ORDERS(ends(LAND_DONE), "yield, close");
 }
 
 static void a_follower_says_once_that_it_is_idle(void **unused)
@@ -207,7 +234,7 @@ static void a_new_hand_in_is_a_new_task_and_a_case_without_tasks_is_over(void **
     begin(false);
     ORDERS(look(both, 1), "attempt 1");
     ORDERS(ends(LAND_EDITS), "aside, tell, open");
-    ORDERS(look(&(struct land_entry){"1", "main", 2}, 1), "attempt 1");
+    ORDERS(look(&(struct land_entry){"1", "main", 2, false}, 1), "attempt 1");
     ORDERS(ends(LAND_EDITS), "aside, tell, open");
     ORDERS(look(NULL, 0), "close, end turn, end");
 }
@@ -241,6 +268,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(tasks_are_tried_in_their_order_until_none_is_left),
+        cmocka_unit_test(precedence_lasts_from_a_lost_race_until_the_next_verdict),
         cmocka_unit_test(a_follower_says_once_that_it_is_idle),
         cmocka_unit_test(trouble_gets_three_tries_and_then_a_case),
         cmocka_unit_test(a_busy_target_keeps_its_order_and_lets_other_targets_go_on),

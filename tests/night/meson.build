@@ -1,8 +1,10 @@
 # The simulator of a night (sim/night/night.h). It links only the core, so it also shows that these decisions are pure.
 night_decisions = files('../../src/landing/land_queue.c', '../../src/landing/land_steps.c', '../../src/run/leader.c',
-  '../../src/run/leader_brakes.c', '../../src/run/verdict.c')
+  '../../src/run/leader_brakes.c', '../../src/run/leader_precedence.c', '../../src/run/leader_reports.c',
+  '../../src/run/verdict.c')
 night_sources = []
-foreach name : ['', '_git', '_job', '_lander', '_leader', '_main', '_morning', '_person', '_search', '_seeds', '_workspace']
+foreach name : ['', '_git', '_job', '_lander', '_leader', '_main', '_morning', '_person', '_race', '_search',
+    '_seeds', '_workspace']
   night_sources += files(f'../../sim/night/night@name@.c')
 endforeach
 
@@ -10,5 +12,6 @@ night = executable('night', night_sources, night_decisions, include_directories:
   link_with: core, override_options: ['optimization=2'])
 
 test('night-seeds', night, args: ['seeds', '1', '10000'], timeout: 600)
+test('night-race', night, args: ['race', '2', '2', '1'], suite: 'long', timeout: 600)
 test('night-search', night, args: ['search', '3', '2', '1'], suite: 'long', timeout: 600)
 test('night-search-two-mishaps', night, args: ['search', '2', '2', '2'], suite: 'long', timeout: 600)

@@ -1,5 +1,6 @@
 # The tests of src/run/.
-core_tests += {'run-leader': files('test_leader.c', '../../src/run/leader.c', '../../src/run/leader_brakes.c')}
+core_tests += {'run-leader': files('test_leader.c', '../../src/run/leader.c', '../../src/run/leader_brakes.c',
+  '../../src/run/leader_precedence.c', '../../src/run/leader_reports.c')}
 core_tests += {'run-verdict': files('test_verdict.c', '../../src/run/verdict.c')}
 
 command_tests += {'run': files('run.bats')}
@@ -13,6 +14,7 @@ command_tests += {'run-repositories': files('repositories.bats')}
 command_tests += {'run-try': files('run_try.bats')}
 command_tests += {'run-trees': files('run_trees.bats')}
 command_tests += {'run-voice': files('run_voice.bats')}
+command_tests += {'run-turns': files('run_turns.bats')}
 command_tests += {'budgets-work': files('work_budget.bats')}
 command_tests += {'pending-work': files('work_summary.bats')}
 command_tests += {'work': files('work.bats')}

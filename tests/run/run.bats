@@ -86,7 +86,7 @@ teardown() {
     eventually grep -q "paused until" "$TOP/log"
     kill -9 "$NIGHT"
     start_night --retry-in 100ms
-    eventually grep -q "another run has met" "$TOP/log"
+    eventually grep -q "another run has paused" "$TOP/log"
     sleep 0.6
     ran 1
     states_are ready,ready

@@ -19,6 +19,9 @@ static uint64_t now_ms;
 static struct leader_sight sight;
 static struct leader_outlook outlook;
 static uint32_t free_review;
+static struct leader_event leading; /* what a look shows of the task with precedence */
+
+static uint64_t waits_since_ms; /* as it was stored last */
 
 static char story[400];
 
@@ -27,6 +30,7 @@ static void write_down(const struct leader_order *o)
     static const char *const words[] = {[LEADER_ASK_JOB] = "ask job",
                                         [LEADER_REAP_JOB] = "reap job",
                                         [LEADER_START_LANDER] = "start lander",
+                                        [LEADER_END_PRECEDENCE] = "lapse",
                                         [LEADER_DISMISS_ALL] = "dismiss",
                                         [LEADER_STORE_LIMIT] = "limit until",
                                         [LEADER_STOP] = "stop",
@@ -39,6 +43,9 @@ static void write_down(const struct leader_order *o)
                                         [LEADER_EXIT] = "exit"};
     if (words[o->kind] == NULL)
         return;
+
+    if (o->kind == LEADER_STORE_LIMIT)
+        waits_since_ms = o->since_ms;
 
     char number[24] = "", task[24] = "", count[24] = "";
     if (o->kind == LEADER_ASK_JOB || o->kind == LEADER_REAP_JOB)
@@ -73,12 +80,25 @@ static bool answer(enum leader_order_kind question, struct leader_event *event)
     return true;
 }
 
+static void see_leading_task(void)
+{
+    if (leading.task == 0 || !leader_has_precedence(l, leading.task))
+        return;
+
+    struct leader_orders orders;
+    leader_decide(l, &leading, (struct leader_time){now_ms, now_ms}, &orders);
+    for (size_t i = 0; i < orders.count; i++)
+        write_down(&orders.list[i]);
+}
+
 /* Questions, notices and waiting are left out. */
 static const char *orders_after(struct leader_event event)
 {
     struct leader_orders orders;
     story[0] = '\0';
     do {
+        if (event.kind == LEADER_SAW)
+            see_leading_task();
         leader_decide(l, &event, (struct leader_time){now_ms, now_ms}, &orders);
         for (size_t i = 0; i < orders.count; i++)
             write_down(&orders.list[i]);
@@ -115,6 +135,7 @@ static void begin_run(uint32_t jobs)
     sight = (struct leader_sight){.has_changed = true};
     outlook = (struct leader_outlook){.ready = 1};
     free_review = 0;
+    leading = (struct leader_event){.kind = LEADER_LEADING_SEEN};
     STEP("resume, list trees", LEADER_BEGIN);
 }
 
@@ -360,6 +381,88 @@ static void the_first_ctrl_c_lets_jobs_finish_and_the_second_does_not(void **sta
     TURN("dismiss, list trees");
 }
 
+static void a_refused_login_stops_the_run_once(void **state)
+{
+    (void)state;
+    begin_run(2);
+    job_takes(0, 1);
+    job_takes(1, 2);
+    REPORT("stop", 0, 1, JOB_NOT_NOW, .cause = CAUSE_LOGIN);
+
+    sight.is_stopped = true;
+    TURN("");
+    REPORT("", 1, 2, JOB_NOT_NOW, .cause = CAUSE_CREDIT);
+    TURN("dismiss, list trees");
+}
+
+static void a_wait_without_an_end_keeps_its_beginning_until_a_job_gets_through(void **state)
+{
+    (void)state;
+    begin_run(1);
+    now_ms = 1000;
+    job_takes(0, 1);
+    REPORT("limit until 61000", 0, 1, JOB_NOT_NOW, .cause = CAUSE_SERVICE);
+    now_ms += MINUTE;
+    job_takes(0, 1);
+    REPORT("limit until 181000", 0, 1, JOB_NOT_NOW, .cause = CAUSE_SERVICE);
+    assert_int_equal(waits_since_ms, 1000);
+
+    now_ms += 2ull * MINUTE;
+    job_takes(0, 1);
+    REPORT("limit until 900000", 0, 1, JOB_NOT_NOW, .until_ms = 900000);
+    assert_int_equal(waits_since_ms, 0);
+}
+
+static void task_3_loses_a_race(enum strata_stage stage)
+{
+    STEP("", LEADER_LANDER_SAID, .landing = LANDING_RETURNED, .task = 3, .has_conflict = true);
+    leading.task = 3;
+    leading.stage = stage;
+    leading.attempts = 0;
+}
+
+static void a_task_with_precedence_is_taken_first_and_keeps_it_until_an_attempt_fails(void **state)
+{
+    (void)state;
+    begin_run(1);
+    job_takes(0, 1);
+    task_3_loses_a_race(STRATA_STAGE_READY);
+    TURN_AFTER(MINUTE, "");
+
+    REPORT("", 0, 1, JOB_SUCCEEDED);
+    TURN("ask job 0 #3");
+    REPORT("", 0, 3, JOB_BEGAN);
+    leading.stage = STRATA_STAGE_CLAIMED;
+    TURN_AFTER(MINUTE, "");
+
+    REPORT("", 0, 3, JOB_FAILED);
+    leading.stage = STRATA_STAGE_READY;
+    leading.attempts = 1;
+    TURN("lapse #3, ask job 0");
+}
+
+static void precedence_lapses_if_no_job_can_take_the_task(void **state)
+{
+    (void)state;
+    begin_run(2);
+    job_takes(0, 1);
+    task_3_loses_a_race(STRATA_STAGE_READY);
+    TURN("ask job 1 #3");
+    REPORT("lapse #3", 1, 0, JOB_NOTHING);
+
+    /* Another agent has it, or it is in a review that this run does not find. */
+    const enum strata_stage elsewhere[] = {STRATA_STAGE_CLAIMED, STRATA_STAGE_REVIEW};
+    for (size_t i = 0; i < sizeof elsewhere / sizeof *elsewhere; i++) {
+        task_3_loses_a_race(elsewhere[i]);
+        TURN("lapse #3, ask job 1");
+        REPORT("", 1, 0, JOB_NOTHING);
+    }
+
+    task_3_loses_a_race(STRATA_STAGE_READY);
+    STEP("", LEADER_INTERRUPTED);
+    TURN("lapse #3");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -372,6 +475,12 @@ int main(void)
         cmocka_unit_test_teardown(a_job_that_is_asked_at_the_moment_of_an_old_limit_is_its_probe,
                                   end_run),
         cmocka_unit_test_teardown(three_tasks_that_fail_quickly_in_a_row_stop_the_run, end_run),
+        cmocka_unit_test_teardown(a_refused_login_stops_the_run_once, end_run),
+        cmocka_unit_test_teardown(
+            a_wait_without_an_end_keeps_its_beginning_until_a_job_gets_through, end_run),
+        cmocka_unit_test_teardown(
+            a_task_with_precedence_is_taken_first_and_keeps_it_until_an_attempt_fails, end_run),
+        cmocka_unit_test_teardown(precedence_lapses_if_no_job_can_take_the_task, end_run),
         cmocka_unit_test_teardown(a_task_that_is_released_again_and_again_fails, end_run),
         cmocka_unit_test_teardown(two_jobs_cannot_pass_a_released_task_back_and_forth_for_ever,
                                   end_run),

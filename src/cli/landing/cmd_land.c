@@ -4,6 +4,7 @@
 #include "host/retrying.h"
 #include "landing/landing.h"
 #include "run/job_process.h"
+#include "store/system/process_link.h"
 #include "trees/tree_prepare.h"
 
 static const struct cli_option opt_follow = {"--follow", 'f', NULL,
@@ -15,6 +16,8 @@ static const struct cli_option opt_run_setup = {"--run-setup", 0, "COMMAND",
                                                 "the value of `run --setup`", CLI_OPTION_HIDDEN};
 static const struct cli_option opt_ahead = {"--ahead", 0, "ORDER",
                                             "do one check ahead for a lander", CLI_OPTION_HIDDEN};
+static const struct cli_option opt_run_link = {"--run-link", 0, "N", "the run gives turns",
+                                               CLI_OPTION_HIDDEN};
 
 struct land_output {
     struct cli *c;
@@ -113,6 +116,13 @@ static int summarise(const struct land_output *output, const struct landing_summ
     return status != 0 ? status : say_what_is_left(c, summary);
 }
 
+static int read_run_link(struct cli *c)
+{
+    if (!cli_given(c, &opt_run_link))
+        return -1;
+    return st_link_adopt((int)cli_number(c, "--run-link", cli_value(c, &opt_run_link), INT32_MAX));
+}
+
 static int cmd_land(struct cli *c)
 {
     if (cli_open_with_room(c) != 0)
@@ -124,6 +134,7 @@ static int cmd_land(struct cli *c)
                                       .serves_run = cli_given(c, &opt_of_run),
                                       .run_setup = cli_value(c, &opt_run_setup),
                                       .order_ahead = cli_value(c, &opt_ahead),
+                                      .run_link = read_run_link(c),
                                       .arg = &output,
                                       .command_ahead = command_ahead,
                                       .report = print_event,
@@ -137,7 +148,7 @@ static int cmd_land(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_land_commands[] = {
-    {"land", "", 0, 0, {&opt_follow, &opt_ahead, &opt_of_run, &opt_run_setup},
+    {"land", "", 0, 0, {&opt_follow, &opt_ahead, &opt_of_run, &opt_run_setup, &opt_run_link},
      "check finished tasks, and put their commits on the target",
      "Under `strata rules --land BRANCH` or `--check COMMAND`, a finished task waits for this "
      "command. It takes such tasks by priority, then the oldest first, until none is left. For each, "

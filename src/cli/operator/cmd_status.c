@@ -2,7 +2,9 @@
 #include "cases/cases.h"
 #include "cli/base/unsent_records.h"
 #include "cli/cluster/cli_cluster.h"
+#include "output/landing_output.h"
 #include "output/pause_output.h"
+#include "output/run_waits.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -11,6 +13,38 @@ static const struct cli_option opt_adopt = {
     "--adopt", 0, NULL, "receive the records even if they belong to another workspace", 0};
 
 /* --- status ----------------------------------------------------------------------------------- */
+
+/* What keeps a run from getting on. */
+struct standstill {
+    json_t *pauses, *waits, *landing;
+};
+
+static void standstill_release(struct standstill *still)
+{
+    json_decref(still->pauses);
+    json_decref(still->waits);
+    json_decref(still->landing);
+}
+
+static int standstill_read(struct cli *c, struct standstill *still)
+{
+    int code = out_pauses(c->s, &still->pauses);
+    if (code == STRATA_OK)
+        code = run_waits_json(c->s, &still->waits);
+    if (code == STRATA_OK && !c->json)
+        code = out_landing_glance(c->s, NULL, &still->landing);
+    return code;
+}
+
+static void put_standstill(const struct standstill *still)
+{
+    for (size_t i = 0; i < json_array_size(still->pauses); i++)
+        cli_line("paused     %s", out_pause_text(json_array_get(still->pauses, i)).text);
+    for (size_t i = 0; i < json_array_size(still->waits); i++)
+        cli_line("run        %s", run_wait_text(json_array_get(still->waits, i)).text);
+    if (out_landing_current(still->landing) != NULL)
+        cli_line("landing    %s", out_landing_summary(still->landing).text);
+}
 
 static json_t *totals_json(const strata_task_totals *t)
 {
@@ -50,7 +84,7 @@ static void put_totals(const strata_task_totals *t, const json_t *counts)
 }
 
 static int status_json(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
-                       json_t *waiting, json_t *pauses)
+                       json_t *waiting, const struct standstill *still)
 {
     json_t *counts = json_object_get(waiting, "counts");
     json_t *replicas = json_array();
@@ -62,10 +96,12 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
                               "version", r->version);
         (void)cli_append(replicas, o);
     }
+
+    json_t *waits = json_array_size(still->waits) > 0 ? still->waits : NULL;
     return cli_pack(
         c,
         "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:O,s:O,s:s?,s:o,s:O,s:"
-        "O,s:o?,s:O,s:o}",
+        "O,s:o?,s:O,s:o,s:O*}",
         "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
         cli_string(st->state_dir), "epoch", (int)st->epoch, "digest", st->digest, "records",
         (json_int_t)st->records, "attributes", (json_int_t)st->attributes, "pending",
@@ -75,7 +111,8 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
         st->index_behind, "operations_in_doubt", json_object_get(counts, "doubt"),
         "operations_to_approve", json_object_get(counts, "approval"), "agent", c->agent, "tasks",
         totals_json(tasks), "needs_you", json_object_get(waiting, "total"), "counts", counts,
-        "cluster", cli_cluster_overview(c), "pauses", pauses, "unsent", unsent_records_json(c));
+        "cluster", cli_cluster_overview(c), "pauses", still->pauses, "unsent",
+        unsent_records_json(c), "run_waits", waits);
 }
 
 static const char *size_text(struct cli *c, uint64_t bytes)
@@ -143,7 +180,7 @@ static void put_unsent(void *unused, const char *line)
 }
 
 static void status_text(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
-                        const json_t *waiting, const json_t *pauses)
+                        const json_t *waiting, const struct standstill *still)
 {
     cli_line("workspace  %s", st->workspace);
     cli_line("state      %s%s", st->state_dir, st->read_only ? " (read-only here)" : "");
@@ -153,8 +190,7 @@ static void status_text(struct cli *c, const strata_status *st, const strata_tas
     (void)printf("unseen     %llu%s\n", (unsigned long long)st->unseen,
                  st->unseen > 0 ? " (strata pending --unseen)" : "");
     put_totals(tasks, json_object_get(waiting, "counts"));
-    for (size_t i = 0; i < json_array_size(pauses); i++)
-        cli_line("paused     %s", out_pause_text(json_array_get(pauses, i)).text);
+    put_standstill(still);
     cli_line("records    %" PRIu64 ", %s", st->records, size_text(c, st->log_size));
     if (st->waiting > 0)
         (void)printf("waiting    %llu records of other copies, for earlier ones that are missing\n",
@@ -178,9 +214,9 @@ static int cmd_status(struct cli *c)
     strata_task_totals tasks = {0};
     json_auto_t *waiting = NULL;
     int code = cases_list(c->s, &(struct case_query){.limit = 1, .brief = true}, &waiting);
-    json_auto_t *pauses = NULL;
+    ST_AUTO(standstill_release) struct standstill still = {0};
     if (code == STRATA_OK)
-        code = out_pauses(c->s, &pauses);
+        code = standstill_read(c, &still);
     if (code == STRATA_OK)
         code = strata_task_totals_get(c->s, &tasks);
     if (code == STRATA_OK)
@@ -188,8 +224,8 @@ static int cmd_status(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return status_json(c, &st, &tasks, waiting, pauses);
-    status_text(c, &st, &tasks, waiting, pauses);
+        return status_json(c, &st, &tasks, waiting, &still);
+    status_text(c, &st, &tasks, waiting, &still);
     return 0;
 }
 

@@ -11,6 +11,7 @@ struct top {
     struct cli *c;
     json_t *waiting, *holders, *agents, *tasks, *timeline; /* as last read */
     json_t *pauses;
+    json_t *waits;   /* of run_waits_json() */
     json_t *landing; /* of out_landing_glance() */
     uint64_t task_counts[STRATA_COLUMNS];
     char trouble[600]; /* why the last read failed */

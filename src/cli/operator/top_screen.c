@@ -11,6 +11,7 @@
 
 #include "core/task.h"
 #include "output/pause_output.h"
+#include "output/run_waits.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -276,6 +277,8 @@ static void add_heading(json_t *lines, const struct top *t, enum top_view view)
 
     for (size_t i = 0; view == TOP_TASKS && i < json_array_size(t->pauses); i++)
         ADD(lines, RED, "  %s", out_pause_text(json_array_get(t->pauses, i)).text);
+    for (size_t i = 0; view == TOP_TASKS && i < json_array_size(t->waits); i++)
+        ADD(lines, RED, "  %s", run_wait_text(json_array_get(t->waits, i)).text);
     if (view == TOP_TASKS)
         add_landing(lines, t->landing);
 }

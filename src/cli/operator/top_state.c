@@ -6,6 +6,7 @@
 
 #include "output/landing_output.h"
 #include "output/pause_output.h"
+#include "output/run_waits.h"
 
 /* Rows of each list: more than a person scrolls through. `/` searches all tasks. */
 #define ROWS_MAX 200
@@ -110,6 +111,9 @@ int top_read(struct top *t)
     json_auto_t *pauses = NULL;
     if (code == STRATA_OK)
         code = out_pauses(s, &pauses);
+    json_auto_t *waits = NULL;
+    if (code == STRATA_OK)
+        code = run_waits_json(s, &waits);
     json_auto_t *landing = NULL;
     if (code == STRATA_OK)
         code = out_landing_glance(s, NULL, &landing);
@@ -128,6 +132,7 @@ int top_read(struct top *t)
         return code;
     top_replace(&t->waiting, json_incref(waiting));
     top_replace(&t->pauses, json_incref(pauses));
+    top_replace(&t->waits, json_incref(waits));
     top_replace(&t->landing, json_incref(landing));
     top_replace(&t->holders, json_incref(holders));
     top_replace(&t->agents, json_incref(agents));
@@ -140,7 +145,7 @@ int top_read(struct top *t)
 void top_release(struct top *t)
 {
     json_t *const all[] = {t->waiting, t->holders, t->agents, t->tasks,  t->timeline, t->open,
-                           t->settled, t->undo,    t->screen, t->pauses, t->landing};
+                           t->settled, t->undo,    t->screen, t->pauses, t->waits,    t->landing};
     for (size_t i = 0; i < sizeof all / sizeof(json_t *); i++)
         json_decref(all[i]);
     st_buf_release(&t->typed);

@@ -9,6 +9,7 @@
 #include "host/retrying.h"
 #include "lib/cluster/service_recovery.h"
 #include "markdown/text_scan.h"
+#include "output/run_waits.h"
 #include "output/summaries/report.h"
 #include "store/system/terminal.h"
 
@@ -200,7 +201,7 @@ static void add_landings(strata *s, struct live_frame *frame)
 
     strata_lander lander;
     if (strata_lander_get(s, &lander) == STRATA_OK && lander.task[0] != '\0')
-        add_line(frame, "  to land: %s; %s %s for %s", frame->list, lander.step, lander.task,
+        add_line(frame, "  to land: %s; %s: %s for %s", frame->list, lander.task, lander.step,
                  report_span(growth(frame->now_ms, lander.since_ms)).text);
     else
         add_line(frame, "  to land: %s", frame->list);
@@ -215,24 +216,21 @@ static int visit_pause(void *frame, const strata_pause *pause)
     return 0;
 }
 
-static int visit_usage_limit(void *arg, const strata_attribute *a)
+static int visit_wait(void *arg, const struct run_wait *wait)
 {
     struct live_frame *frame = arg;
-    struct st_str value = st_str_of(a->shown != NULL ? a->shown->value : "");
-    uint64_t until_ms;
-    if (st_take_digits(&value, STRATA_NUMBER_MAX, &until_ms) && until_ms > frame->now_ms)
-        add_line(frame, "  %s is at its usage limit until %s", a->attribute,
-                 st_local_time(until_ms).text);
+    if (wait->ends_ms > frame->now_ms)
+        add_line(frame, "  %s waits until %s: %s", wait->name, st_local_time(wait->ends_ms).text,
+                 wait->reason);
     return 0;
 }
 
 static void add_pauses(strata *s, struct live_frame *frame)
 {
-    strata_fact_query limits = {.size = sizeof limits, .entity = ST_USAGE_LIMIT_ENTITY};
     (void)strata_pause_each(s, visit_pause, frame);
     if (st_recovery_is_open(s))
         add_line(frame, "  paused: %s", HOST_RECOVERY_PAUSE);
-    (void)strata_fact_each(s, &limits, visit_usage_limit, frame);
+    (void)run_waits_each(s, visit_wait, frame);
 }
 
 void run_live_begin(strata *s, struct run_screen *screen)

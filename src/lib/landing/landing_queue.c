@@ -344,7 +344,7 @@ static void tell_agent(strata *s, const struct landing_step *step, bool failed, 
 /* Room for the words of a message before the text. */
 #define MESSAGE_LEAD_MAX 512
 
-static int end_back(strata *s, struct landing_step *step, const char *text)
+static int end_back(strata *s, struct landing_step *step, const char *text, bool uses_attempt)
 {
     ST_AUTO(st_buf_release) struct st_buf reason = st_buf_new();
     int code = st_lib_fit(s, "reason", st_str_of(st_task_blank(text) ? "it did not land" : text),
@@ -353,7 +353,7 @@ static int end_back(strata *s, struct landing_step *step, const char *text)
         return code;
 
     const char *entity = step->now.entity;
-    bool fails = st_task_last_attempt(&step->now.rules, step->now.t.retries);
+    bool fails = uses_attempt && st_task_last_attempt(&step->now.rules, step->now.t.retries);
     char retries[24];
     snprintf(retries, sizeof retries, "%" PRIu64, step->now.t.retries + 1);
 
@@ -367,7 +367,8 @@ static int end_back(strata *s, struct landing_step *step, const char *text)
         st_task_op(ST_OP_UNSET, entity, "accepted", st_str_of(NULL)),
         st_task_op(ST_OP_SET, entity, "retries", st_str_of(retries)),
     };
-    struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops - fails);
+    bool keeps_retries = fails || !uses_attempt;
+    struct st_record r = st_lib_record(s, ops, sizeof ops / sizeof *ops - keeps_retries);
     code = st_lib_append(s, &r, check_token, step, ST_APPEND_BY(ST_BY_LANDER));
     if (code != STRATA_OK)
         return code;
@@ -385,14 +386,17 @@ static int end_back(strata *s, struct landing_step *step, const char *text)
 int strata_landing_end(strata *s, const char *id, uint64_t token, int outcome, const char *commit,
                        const char *text)
 {
-    if (outcome != STRATA_LANDED && outcome != STRATA_LANDING_BACK)
+    if (outcome < STRATA_LANDED || outcome > STRATA_LANDING_OVERTAKEN)
         return st_lib_fail(s, ST_USAGE, "no landing has the outcome %d", outcome);
 
     struct landing_step step;
     int code = look_again(s, id, token, &step);
     if (code != STRATA_OK)
         return code;
-    return outcome == STRATA_LANDED ? end_landed(s, &step, commit, NULL) : end_back(s, &step, text);
+
+    if (outcome == STRATA_LANDED)
+        return end_landed(s, &step, commit, NULL);
+    return end_back(s, &step, text, outcome == STRATA_LANDING_BACK);
 }
 
 int strata_landing_end_checked(strata *s, const char *id, uint64_t token, const char *commit,
