@@ -5,9 +5,12 @@
 #define LIKE_A_LOCAL_FACT                                                                          \
     ST_WRITTEN_LOCALLY, .imported = true, .exported = true, .in_views = true, .searched = true
 
+/* Its facts name tasks or runs by their numbers, which stand for others in another workspace. */
+#define BOUND_TO_WORKSPACE ST_WRITTEN_LOCALLY, .exported = true, .in_views = true, .searched = true
+
 const struct st_own_entity st_own_entities[] = {
     {ST_RULES_ENTITY, LIKE_A_LOCAL_FACT, .for_people = ST_PEOPLE_LIFT_RULES},
-    {ST_QUESTIONS_ENTITY, LIKE_A_LOCAL_FACT, .for_people = ST_PEOPLE_CHANGE_QUESTIONS},
+    {ST_QUESTIONS_ENTITY, BOUND_TO_WORKSPACE, .for_people = ST_PEOPLE_CHANGE_QUESTIONS},
     /* Its texts are in the user's directory, so its facts alone mean nothing. No export has them. */
     {
         ST_LANDING_ENTITY,
@@ -18,7 +21,7 @@ const struct st_own_entity st_own_entities[] = {
         .advice = "nothing was recorded; a person sets them with `strata rules`",
     },
     {ST_APPENDED_ENTITY, LIKE_A_LOCAL_FACT},
-    {ST_SCHEDULE_ENTITY, LIKE_A_LOCAL_FACT},
+    {ST_SCHEDULE_ENTITY, BOUND_TO_WORKSPACE},
     {
         ST_ONCE_TOOLS_ENTITY,
         ST_WRITTEN_BY_ITS_COMMAND,
@@ -42,7 +45,7 @@ const struct st_own_entity st_own_entities[] = {
     {ST_USAGE_LIMIT_ENTITY, LIKE_A_LOCAL_FACT},
     {ST_BUDGET_WANTED_ENTITY, LIKE_A_LOCAL_FACT},
     {ST_AWAITED_ENTITY, LIKE_A_LOCAL_FACT},
-    {ST_ACCEPTED_FAILURES_ENTITY, LIKE_A_LOCAL_FACT, .for_people = ST_PEOPLE_ANSWER_CASES},
+    {ST_ACCEPTED_FAILURES_ENTITY, BOUND_TO_WORKSPACE, .for_people = ST_PEOPLE_ANSWER_CASES},
     {ST_BUDGET_WARNINGS_ENTITY, LIKE_A_LOCAL_FACT, .for_people = ST_PEOPLE_ANSWER_CASES},
     {ST_STOPS_SEEN_ENTITY, LIKE_A_LOCAL_FACT, .for_people = ST_PEOPLE_ANSWER_CASES},
     /* Such a text would bury the user's facts in a view. */

@@ -74,6 +74,9 @@ static int leave_out_refused(struct import_plan *p, strata *s)
         im->line = im->lines[i];
         if (own->imported)
             import_note(im, "left out: %s", strata_last_error(s)->message);
+        else if (own->refusal == NULL)
+            import_note(im, "left out: %s %s, because it holds only in its own workspace",
+                        op->entity, op->attribute);
         else
             import_note(im, "left out: %s %s, because %s; a person sets it with `strata rules`",
                         op->entity, op->attribute, own->refusal);

@@ -1,4 +1,5 @@
 program_sources += files(
+  'agent_scope.c',
   'call.c',
   'call_answer.c',
   'call_wire.c',

@@ -6,6 +6,7 @@
  */
 #include "actions/base/secret_scope.h"
 
+#include "actions/base/agent_scope.h"
 #include "core/own_entities.h"
 
 static const char ask_person[] =
@@ -134,6 +135,16 @@ bool rights_allow_entity(const struct action_call *call, const char *entity, con
     return kind == STRATA_ENTITY_FACT;
 }
 
+static void check_may_write(struct action_call *call, const char *name)
+{
+    const struct st_own_entity *own = st_own_entity(st_str_of(name));
+    bool may_write = own == NULL || own->writers == ST_WRITTEN_BY_SECRETS;
+    if (!may_write && !action_only_reads(call))
+        action_refuse(call, STRATA_DENIED, "nothing was changed",
+                      "no secret may write %s, which has settings of the workspace",
+                      say_shown(name).text);
+}
+
 static void check_entity(struct action_call *call, const char *entity)
 {
     strata_task task;
@@ -147,12 +158,7 @@ static void check_entity(struct action_call *call, const char *entity)
         return;
     }
 
-    const struct st_own_entity *own = st_own_entity(st_str_of(entity));
-    bool may_write = own == NULL || own->writers == ST_WRITTEN_BY_SECRETS;
-    if (!may_write && !action_only_reads(call))
-        action_refuse(call, STRATA_DENIED, "nothing was changed",
-                      "no secret may write %s, which has settings of the workspace",
-                      say_shown(entity).text);
+    check_may_write(call, entity);
 }
 
 /* --- what other agents hold ------------------------------------------------------------------- */
@@ -231,7 +237,7 @@ int rights_check(struct action_call *call)
     const struct action *action = call->action;
     const struct st_secret *secret = call->caller.secret;
     if (secret == NULL)
-        return STRATA_OK;
+        return rights_check_agent(call);
 
     if ((action->offered & TO_HTTP) == 0)
         return action_refuse(call, STRATA_DENIED, "run it on a machine that has the workspace",
@@ -252,9 +258,13 @@ int rights_check(struct action_call *call)
             check_words(call, &call->values[i], check_own_message);
         if (param_has(param, PARAM_NAMES_ENTITY))
             check_words(call, &call->values[i], check_entity);
+
+        /* A counter is no entity, and so may have any other name. */
+        if (action_is(call, "count") && param->type == PARAM_NAME)
+            check_words(call, &call->values[i], check_may_write);
     }
 
     if (!rights_span_channels(call))
         keep_to_channels(call);
-    return call->error.code;
+    return call->error.code == STRATA_OK ? rights_check_agent(call) : call->error.code;
 }

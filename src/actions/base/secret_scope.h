@@ -6,7 +6,7 @@
 #include "lib/cluster/service_access.h"
 
 /* Refuses what caller.secret does not allow. If the secret has channels and the call names none, it
- * gives those to the call. Reads call->s. Returns a code. */
+ * gives those to the call. Then checks agent_scope.h, for any caller. Reads call->s. Returns a code. */
 int rights_check(struct action_call *call);
 
 /* Whether a listing or a search may show this entity. `channel`: that of the task, or NULL if the

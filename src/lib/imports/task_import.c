@@ -7,6 +7,7 @@
  */
 #include "lib/imports/task_import.h"
 
+#include "lib/tasks/person_guard.h"
 #include "lib/tasks/task_duplicates.h"
 
 #include <stdio.h>
@@ -313,6 +314,14 @@ static bool keeps_its_work(struct task_import *m, size_t i, const strata_task *w
     return tree.n > 0 || no_code.n > 0;
 }
 
+static bool has_to_wait(struct task_import *m, size_t i, const strata_task *was, const char *state)
+{
+    const char *awaited = st_person_awaited(m->s, m->tasks[i].entity, was, state);
+    if (awaited != NULL)
+        st_lib_notice(m->s, "task %s keeps its state, because it needs %s", was->id, awaited);
+    return awaited != NULL;
+}
+
 /* Adds only the fields that differ. */
 static void change_fields(struct task_import *m, size_t i, const strata_task *was, bool is_open)
 {
@@ -328,7 +337,8 @@ static void change_fields(struct task_import *m, size_t i, const strata_task *wa
     }
     if (priority != NULL && was->priority != t->priority)
         add_text(m, i, "priority", st_str_of(priority));
-    if (state_differs(&m->tasks[i], was, is_open) && !keeps_its_work(m, i, was)) {
+    if (state_differs(&m->tasks[i], was, is_open) && !keeps_its_work(m, i, was) &&
+        !has_to_wait(m, i, was, state)) {
         add_text(m, i, "state", st_str_of(state));
         if (was->finished && !st_task_finished(st_task_state_of(st_str_of(state))))
             count_surprise(&m->reopened, &m->tasks[i]);

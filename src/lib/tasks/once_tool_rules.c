@@ -41,30 +41,57 @@ void strata_once_tool_plain_name(const char *tool, char out[STRATA_ONCE_TOOL_SIZ
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-/* NULL: the rule was lifted. */
-static const struct st_item *rule_item(const struct st_attribute *a)
-{
-    if (a->shown < a->count && a->items[a->shown].kind == ST_ITEM_VALUE)
-        return &a->items[a->shown];
-    return NULL;
-}
-
 static bool take_number(struct st_str *text, uint64_t max, uint64_t *out)
 {
     return st_take_digits(text, max, out) && st_take_text(text, " ");
 }
 
-static enum st_code decode_rule(strata *s, struct st_str value, strata_once_tool *out)
+/* Fills all but the texts, and leaves those in `value`. False: it is no rule. */
+static bool take_numbers(struct st_str *value, strata_once_tool *out)
 {
-    uint64_t approval;
+    uint64_t approval = 0;
     *out = (strata_once_tool){.size = sizeof *out};
-    bool valid = take_number(&value, 1, &approval) &&
-                 take_number(&value, TIME_MS_MAX, &out->window_ms) &&
-                 take_number(&value, TIME_MS_MAX, &out->report_ms);
-    if (!valid || out->window_ms == 0 || out->report_ms == 0)
-        return ST_INVALID;
+    bool valid = take_number(value, 1, &approval) &&
+                 take_number(value, TIME_MS_MAX, &out->window_ms) &&
+                 take_number(value, TIME_MS_MAX, &out->report_ms);
 
     out->needs_approval = approval == 1;
+    return valid && out->window_ms != 0 && out->report_ms != 0;
+}
+
+/* An approval counts most, then a key of some arguments, which more calls share, and then the window. */
+static uint64_t strictness_of(struct st_str value)
+{
+    strata_once_tool rule;
+    if (!take_numbers(&value, &rule))
+        return 0;
+
+    (void)st_take_until(&value, ' ');
+    bool has_key_from = value.n > 0;
+    uint64_t rank = (rule.needs_approval ? 2U : 0U) + (has_key_from ? 1U : 0U);
+    return rank * TIME_MS_MAX + rule.window_ms;
+}
+
+/* If copies wrote at once, the strictest value counts until a person decides. NULL: it was lifted. */
+static const struct st_item *rule_item(const struct st_attribute *a)
+{
+    const struct st_item *strictest = NULL;
+    for (size_t i = 0; i < a->count; i++) {
+        const struct st_item *item = &a->items[i];
+        if (item->kind != ST_ITEM_VALUE)
+            continue;
+
+        if (strictest == NULL || strictness_of(item->value) > strictness_of(strictest->value))
+            strictest = item;
+    }
+    return strictest;
+}
+
+static enum st_code decode_rule(strata *s, struct st_str value, strata_once_tool *out)
+{
+    if (!take_numbers(&value, out))
+        return ST_INVALID;
+
     out->tool = st_arena_text(&s->arena, st_take_until(&value, ' '));
     out->key_from = st_arena_text(&s->arena, value);
     return out->tool != NULL && out->key_from != NULL ? ST_OK : ST_NO_MEMORY;

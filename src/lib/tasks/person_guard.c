@@ -29,8 +29,8 @@ static struct st_attribute read_attribute(struct guarded_read *g, struct st_str 
 static struct st_str shown_value(struct guarded_read *g, struct st_str entity, struct st_str name)
 {
     struct st_attribute a = read_attribute(g, entity, name);
-    bool has_value = a.shown < a.count && a.items[a.shown].kind == ST_ITEM_VALUE;
-    return has_value ? a.items[a.shown].value : ST_STR("");
+    bool is_set = a.shown < a.count && a.items[a.shown].kind == ST_ITEM_VALUE;
+    return is_set ? a.items[a.shown].value : ST_STR("");
 }
 
 static bool sets(const struct st_op *op, struct st_str value)
@@ -40,6 +40,15 @@ static bool sets(const struct st_op *op, struct st_str value)
 
 /* --- what an operation would do --------------------------------------------------------------- */
 
+/* While values conflict, any of them may be the one that counts. */
+static bool has_value(const struct st_attribute *a, struct st_str value)
+{
+    for (size_t i = 0; i < a->count; i++)
+        if (a->items[i].kind == ST_ITEM_VALUE && st_str_equal(a->items[i].value, value))
+            return true;
+    return false;
+}
+
 static bool lifts_review(struct guarded_read *g, const struct st_op *op)
 {
     struct st_str channel = op->attribute;
@@ -48,10 +57,11 @@ static bool lifts_review(struct guarded_read *g, const struct st_op *op)
         return false;
 
     /* A channel without a rule of its own follows that of the workspace. */
-    struct st_str now = shown_value(g, op->entity, op->attribute);
-    if (now.n == 0)
-        now = shown_value(g, op->entity, rule);
-    return st_str_equal(now, ST_STR("yes"));
+    struct st_attribute now = read_attribute(g, op->entity, op->attribute);
+    bool inherits = !now.present || now.pending;
+    if (inherits && !has_value(&now, ST_STR("yes")))
+        now = read_attribute(g, op->entity, rule);
+    return has_value(&now, ST_STR("yes"));
 }
 
 static bool changes_pause(struct guarded_read *g, const struct st_op *op)
@@ -184,4 +194,99 @@ int strata_person_check(strata *s, const strata_op *op)
     code = check_record(s, &r);
     st_lib_end(s);
     return code;
+}
+
+/* --- changes of tasks ------------------------------------------------------------------------- */
+
+static bool writes_channel(const struct st_op *op)
+{
+    bool writes = op->kind == ST_OP_SET || op->kind == ST_OP_UNSET;
+    return writes && st_text_starts(op->entity, "#") &&
+           st_str_equal(op->attribute, ST_STR("channel"));
+}
+
+/* Within a read. */
+static int check_channel(strata *s, const struct st_op *op)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    snprintf(entity, sizeof entity, "%.*s", (int)op->entity.n, op->entity.p);
+
+    struct st_task t;
+    enum st_code got = st_task_summary(s, entity, &t);
+    if (got != ST_OK || !t.is_task)
+        return got == ST_NOT_FOUND ? STRATA_OK : st_task_code(s, got);
+
+    char from[ST_NAME_SIZE_MAX + 1];
+    snprintf(from, sizeof from, "%.*s", (int)t.channel.n, t.channel.p);
+    struct st_str to = op->value.n > 0 ? op->value : ST_STR(ST_CHANNEL_DEFAULT);
+
+    bool was_paused = false, stays_paused = false;
+    got = st_channel_paused_by_person(s, st_str_of(from), &was_paused);
+    if (got == ST_OK && was_paused)
+        got = st_channel_paused_by_person(s, to, &stays_paused);
+    if (got != ST_OK || !was_paused || stays_paused)
+        return st_task_code(s, got);
+
+    st_lib_fail(s, ST_DENIED, "a person has paused channel %s, so only a person moves %s out of it",
+                from, entity + 1);
+    return st_lib_hint(s, "nothing was recorded; a person does it with `strata update`");
+}
+
+int st_person_check_channels(strata *s, const struct st_op *ops, size_t count)
+{
+    int code = STRATA_OK;
+    for (size_t i = 0; i < count && code == STRATA_OK && !s->person_asks; i++) {
+        if (!writes_channel(&ops[i]))
+            continue;
+
+        code = st_lib_begin(s);
+        if (code != STRATA_OK)
+            return code;
+
+        code = check_channel(s, &ops[i]);
+        st_lib_end(s);
+    }
+    return code;
+}
+
+/* The caller's task is lent by the arena, which a read of the ledger empties. */
+static bool holds_claim(strata *s, const char *entity)
+{
+    struct st_arena borrowed = s->arena;
+    s->arena = (struct st_arena){0};
+
+    struct st_claim claim;
+    bool holds = st_claims_look(s, entity, &claim) == STRATA_OK && claim.held &&
+                 strcmp(claim.holder, s->agent) == 0;
+
+    st_arena_reset(&s->arena);
+    s->arena = borrowed;
+    return holds;
+}
+
+/* After an error of the index, it counts as such work: the task then stays as it is. */
+static bool is_own_work_to_review(strata *s, const char *entity, const strata_task *t)
+{
+    if (t->in_review) {
+        struct st_attribute a;
+        struct st_str submitter;
+        return st_task_shown(s, entity, "submitted", &submitter, &a) != ST_OK ||
+               st_str_equal(submitter, st_task_submitter(s->agent));
+    }
+
+    strata_rules rules;
+    if (st_task_rules(s, entity, &rules) != ST_OK)
+        return true;
+    return rules.review == STRATA_YES && holds_claim(s, entity);
+}
+
+const char *st_person_awaited(strata *s, const char *entity, const strata_task *t,
+                              const char *state)
+{
+    enum st_task_state wanted = st_task_state_of(st_str_of(state));
+    if (!st_task_finished(wanted) && strata_task_stage(t) == STRATA_STAGE_ASKING)
+        return "the answer to its question";
+    if (wanted == ST_TASK_DONE && !s->person_asks && is_own_work_to_review(s, entity, t))
+        return "a review by another agent or a person";
+    return NULL;
 }

@@ -9,8 +9,18 @@
 #ifndef ST_LIB_TASKS_PERSON_GUARD_H
 #define ST_LIB_TASKS_PERSON_GUARD_H
 
-#include "strata.h"
+#include "lib/base/handle.h"
 
 void st_person_guard_install(strata *s);
+
+/* --- changes of tasks that would have the same effect ----------------------------------------- */
+
+/* Outside a read: refuses to move a task out of a channel that a person has paused. Updates, imports and
+ * edits of views all come here, through st_twins_before_record(). */
+int st_person_check_channels(strata *s, const struct st_op *ops, size_t count);
+/* Within a read, before an import gives a task this state. A file knows nothing of questions, and a tick
+ * is no review of one's own work. Returns what the task has to wait for instead, or NULL. */
+const char *st_person_awaited(strata *s, const char *entity, const strata_task *t,
+                              const char *state);
 
 #endif

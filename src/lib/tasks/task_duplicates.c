@@ -1,6 +1,8 @@
 /* task_duplicates.c - see task_duplicates.h. */
 #include "lib/tasks/task_duplicates.h"
 
+#include "lib/tasks/person_guard.h"
+
 #include "store/system/trace.h"
 
 #include <stdio.h>
@@ -411,7 +413,8 @@ int st_twins_before_record(strata *s, const struct st_op *ops, size_t count)
     struct st_arena borrowed = s->arena;
     s->arena = (struct st_arena){0};
 
-    int code = STRATA_OK;
+    /* The steps for twins write, so a refusal comes first. */
+    int code = st_person_check_channels(s, ops, count);
     for (size_t i = 0; i < count && code == STRATA_OK; i++)
         code = before_op(s, &ops[i]);
 

@@ -25,7 +25,8 @@ int st_twins_follow_claims(strata *s);
 /* After the ledger has granted a task. ST_GRANT_REFUSED: a twin is held or done. */
 int st_twins_check_grant(strata *s, const char *entity);
 
-/* Call it outside a read, before a record with these operations on tasks that may have a key. */
+/* Call it outside a read, before a record with these operations on tasks that may have a key.
+ * It also refuses what st_person_check_channels() does. */
 int st_twins_before_record(strata *s, const struct st_op *ops, size_t count);
 /* Before a task is reopened: its finished twins are set aside, or they would keep it finished. */
 int st_twins_before_reopening(strata *s, const char *entity);

@@ -94,6 +94,18 @@ bool st_pause_of_person(strata *s, const struct st_attribute *a, struct st_str *
     return in_force && p.by_person;
 }
 
+enum st_code st_channel_paused_by_person(strata *s, struct st_str channel, bool *paused)
+{
+    char attribute[ATTRIBUTE_SIZE];
+    snprintf(attribute, sizeof attribute, PAUSED " %.*s", (int)channel.n, channel.p);
+
+    struct st_attribute a;
+    struct st_str value;
+    enum st_code code = st_task_shown(s, ST_RULES_ENTITY, attribute, &value, &a);
+    *paused = code == ST_OK && st_pause_of_person(s, &a, &value);
+    return code;
+}
+
 struct pause_scan {
     uint64_t now_ms;
     enum st_code (*visit)(void *arg, struct stored_pause *p);

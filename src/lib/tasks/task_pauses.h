@@ -8,6 +8,8 @@
 bool st_pause_is_attribute(struct st_str attribute);
 /* Whether a person's pause is in force in such an attribute. *value is that pause, lent by `a`. */
 bool st_pause_of_person(strata *s, const struct st_attribute *a, struct st_str *value);
+/* Within a read: whether a person has paused this very channel. */
+enum st_code st_channel_paused_by_person(strata *s, struct st_str channel, bool *paused);
 
 /* What is paused now. Begin with {.channels = st_buf_new()}, and release that buffer. */
 struct st_paused {

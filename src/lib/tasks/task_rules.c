@@ -31,15 +31,38 @@ static uint64_t *member(strata_rules *r, size_t rule)
 /* --- reading ---------------------------------------------------------------------------------- */
 
 /* 0 for anything that is not a valid value. */
-static uint64_t value_of(const strata_task_field *field, const struct st_attribute *a)
+static uint64_t value_of(const strata_task_field *field, const struct st_item *item)
 {
     uint64_t n;
-    if (a->shown >= a->count || a->items[a->shown].kind != ST_ITEM_VALUE)
+    if (item->kind != ST_ITEM_VALUE)
         return 0;
-    struct st_str v = a->items[a->shown].value;
+    struct st_str v = item->value;
     if (field->type == STRATA_FIELD_YES_NO)
         return st_str_equal(v, ST_STR("yes")) ? STRATA_YES : STRATA_NO;
     return st_take_digits(&v, field->max, &n) && v.n == 0 ? n : 0;
+}
+
+/* 0 leaves the rule to the next scope. That asks for more than "no review", but is no limit itself. */
+static bool is_stricter(enum st_field_id field, uint64_t value, uint64_t other)
+{
+    if (field == ST_TASK_FIELD_REVIEW)
+        return value == STRATA_YES || other == STRATA_NO;
+    return field == ST_TASK_FIELD_AT_ONCE && value != 0 && (other == 0 || value < other);
+}
+
+/* Reviews and the limit on claims protect. So if copies wrote one at once, the stricter value counts. */
+static uint64_t deciding_value(enum st_field_id field, const struct st_attribute *a)
+{
+    if (a->shown >= a->count)
+        return 0;
+
+    uint64_t deciding = value_of(&st_task_fields[field], &a->items[a->shown]);
+    for (size_t i = 0; i < a->count; i++) {
+        uint64_t value = value_of(&st_task_fields[field], &a->items[i]);
+        if (a->items[i].kind != ST_ITEM_MEMBER && is_stricter(field, value, deciding))
+            deciding = value;
+    }
+    return deciding;
 }
 
 struct rule_reading {
@@ -57,7 +80,7 @@ static enum st_code read_rule(void *arg, const struct st_attribute *a)
         return ST_OK;
 
     for (size_t i = 0; i < RULE_COUNT; i++) {
-        uint64_t value = rules[i].field == field ? value_of(&st_task_fields[field], a) : 0;
+        uint64_t value = rules[i].field == field ? deciding_value(field, a) : 0;
         if (value != 0)
             *member(&r->found, i) = value;
     }
@@ -108,7 +131,7 @@ static enum st_code list_rule(void *arg, const struct st_attribute *a)
     struct st_str channel = a->attribute;
     size_t i = 0;
     (void)st_take_until(&channel, ' ');
-    if (!a->present || st_pause_is_attribute(a->attribute))
+    if (!(a->present || a->pending) || st_pause_is_attribute(a->attribute))
         return ST_OK;
     while (i < l->count && !st_str_equal(l->channels[i].channel, channel))
         i++;

@@ -215,6 +215,20 @@ static int check_finished(strata *s, const struct task_update *u, const strata_t
     return st_lib_recommend(s, "reopen");
 }
 
+/* The task shows the question as a comment. So its next holder has to learn that nobody has answered. */
+static void note_dropped_question(strata *s, struct task_update *u, const strata_task *t)
+{
+    bool still_asks = st_stage_named(u->draft.values[ST_TASK_FIELD_STATE]) == STRATA_STAGE_ASKING;
+    bool drops = strata_task_stage(t) == STRATA_STAGE_ASKING && !still_asks;
+    if (!drops || st_task_finished(u->state) || u->comment.op != NULL)
+        return;
+
+    u->comment.op = st_draft_add_op(s, &u->record, ST_OP_ADD, u->entity, "comment",
+                                    ST_STR("The question was withdrawn without an answer."));
+    st_lib_notice(s, "the question of task %s ends without an answer; `strata reply` gives one",
+                  t->id);
+}
+
 /* A finished task stays finished unless it is reopened. */
 static int check_state(strata *s, struct task_update *u)
 {
@@ -223,6 +237,8 @@ static int check_state(strata *s, struct task_update *u)
     int code = st_task_code(s, st_task_fill(s, st_str_of(u->entity), &t));
     if (code != STRATA_OK)
         return code;
+
+    note_dropped_question(s, u, &t);
 
     bool over = st_task_has_ended(&t);
     bool only_ends_hold = u->change->unfinished && !u->change->reopen;
@@ -271,7 +287,10 @@ static int write_record(strata *s, struct task_update *u, unsigned flags)
             st_draft_add_op(s, r, ST_OP_ADD, u->entity, "comment", st_str_of(u->change->comment));
 
     bool needs_check = u->has_state || u->comment.op != NULL || u->recurs;
+    bool asked_before = strata_person_asks(s, s->person_asks || u->change->by_person);
     int code = st_twins_before_record(s, r->ops, r->op_count);
+    (void)strata_person_asks(s, asked_before);
+
     if (code == STRATA_OK)
         code = st_lib_append(s, r, needs_check ? check_locked : NULL, u, flags | ST_APPEND_ONCE);
     if (code == STRATA_EXISTS) {
@@ -318,7 +337,7 @@ static int follow_record(strata *s, const struct task_update *u)
     if (u->change->reopen)
         (void)st_task_follow_reopening(s, u->entity, &opened);
 
-    if (u->comment.op != NULL)
+    if (u->comment.op != NULL && u->change->comment != NULL)
         tell_holder(s, u);
     warn_about_rules(s, u);
 

@@ -111,6 +111,16 @@ class OwnEntities(AgentsCase):
 
         self.assert_writes(write, lambda row: row.write == "anyone")
 
+    def test_a_secret_changes_none_of_our_counters(self):
+        secret = self.grant("robot")
+        server = self.serve()
+        own = "strata:cost:USD"
+        self.local("count", own, "+5")
+
+        self.assert_refused(server.call(secret, "count", {"name": own, "change": "-5"}), 403, "no secret may write")
+        self.assertEqual(server.call(secret, "count", {"name": own}).status, 200)
+        self.assertEqual(server.call(secret, "count", {"name": "builds", "change": "+1"}).status, 200)
+
     def file_with(self, entity):
         path = Path(self.workspace.home, "facts.jsonl")
         path.write_text(json.dumps({"entity": entity, "attribute": "probe", "value": CANARY}) + "\n")
