@@ -21,7 +21,7 @@ const struct st_own_entity st_own_entities[] = {
         .advice = "nothing was recorded; a person sets them with `strata rules`",
     },
     {ST_APPENDED_ENTITY, LIKE_A_LOCAL_FACT},
-    {ST_SCHEDULE_ENTITY, BOUND_TO_WORKSPACE},
+    {ST_SCHEDULE_ENTITY, BOUND_TO_WORKSPACE, .for_people = ST_PEOPLE_LIFT_RULES},
     {
         ST_ONCE_TOOLS_ENTITY,
         ST_WRITTEN_BY_ITS_COMMAND,

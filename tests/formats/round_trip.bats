@@ -50,8 +50,9 @@ new_workspace() { # new_workspace NAME
     strata init "../$1" --new >/dev/null
 }
 
-facts_of() { # facts_of DIR: all but the rules that only their command sets
-    strata --dir "$1" export 2>/dev/null | jq -cS 'select(.entity != "strata:once-tools") | del(.time, .agent)' | sort
+facts_of() { # facts_of DIR: all but the rules that only their command sets, and what names tasks or runs
+    local left_out='"strata:once-tools", "strata:questions", "strata:schedule", "strata:accepted-failures"'
+    strata --dir "$1" export 2>/dev/null | jq -cS "select(.entity | IN($left_out) | not) | del(.time, .agent)" | sort
 }
 
 @test "a script imports each format of a workspace that uses every feature, also twice" {
@@ -73,6 +74,7 @@ facts_of() { # facts_of DIR: all but the rules that only their command sets
         new_workspace "$format"
         person 0 --dir "../$format" import "$PWD/../file.$format"
         has "$output" "left out: strata:once-tools mail_send"
+        has "$output" "left out: strata:schedule rules"
         same "$(facts_of "../$format")" "$(facts_of .)"
     done
 }

@@ -65,6 +65,11 @@ static const struct st_item *deciding_item(const struct st_attribute *a, enum st
         if (a->items[i].kind == ST_ITEM_VALUE && st_str_equal(a->items[i].value, ST_STR("yes")))
             return &a->items[i];
 
+    /* Nor does an exemption count that another copy has removed. */
+    for (size_t i = 0; i < a->count && protects; i++)
+        if (a->pending && a->items[i].kind == ST_ITEM_ABSENT)
+            return NULL;
+
     bool has_value = a->shown < a->count && a->items[a->shown].kind == ST_ITEM_VALUE;
     return has_value ? &a->items[a->shown] : NULL;
 }

@@ -74,6 +74,15 @@ static bool changes_pause(struct guarded_read *g, const struct st_op *op)
     return st_pause_of_person(g->s, &a, &pause) && !sets(op, pause);
 }
 
+/* Strata only adds to `rules`, and sets `changed_at`. Without either, no task recurs; see core/occurrence.h. */
+static bool stops_schedule(struct guarded_read *g, const struct st_op *op)
+{
+    bool is_list = st_str_equal(op->attribute, ST_STR("rules"));
+    bool is_stamp = st_str_equal(op->attribute, ST_STR("changed_at"));
+    bool removes = (is_list && op->kind != ST_OP_ADD) || (is_stamp && op->kind == ST_OP_UNSET);
+    return removes && read_attribute(g, op->entity, op->attribute).present;
+}
+
 /* No fact can be written to a task. So a record that also writes the task comes from its command. */
 static bool writes_entity(const struct st_record *r, struct st_str entity)
 {
@@ -115,6 +124,8 @@ static const char *deed_of(struct guarded_read *g, const struct st_record *r,
     case ST_PEOPLE_NOTHING:
         break;
     case ST_PEOPLE_LIFT_RULES:
+        if (st_str_equal(op->entity, ST_STR(ST_SCHEDULE_ENTITY)))
+            return stops_schedule(g, op) ? "stop recurring tasks" : NULL;
         if (changes_pause(g, op))
             return "change a person's pause";
         return lifts_review(g, op) ? "lift the rule for reviews" : NULL;

@@ -125,7 +125,7 @@ conflict_of() { # conflict_of ENTITY
     try 0 add brief --every 1h
     local attribute
     for attribute in rules changed_at; do
-        try 0 fact unset strata:schedule "$attribute"
+        person 0 fact unset strata:schedule "$attribute"
         try 1 doctor
         has "$output" "make no work: 1"
         try 0 doctor --fix

@@ -167,3 +167,32 @@ take_second_copy() {
     run strata fact get strata:schedule rules
     hasnt "$output" "#2"
 }
+
+@test "neither a fact nor a view stops the recurring tasks" {
+    try 0 add brief --every 1h
+    try 4 fact unset strata:schedule
+    try 4 fact unset strata:schedule changed_at
+    try 4 fact set strata:schedule rules none
+    has "$stderr" "stop recurring tasks"
+
+    strata view add facts >/dev/null
+    grep -v 'strata:schedule | rules' FACTS.md >../edited
+    cp ../edited FACTS.md
+    try 0 status
+    has "$stderr" "stop recurring tasks"
+    has "$(strata fact get strata:schedule rules)" "#2"
+    try 0 update 2 --every 2h
+}
+
+@test "an exemption from a check does not count while another copy removes it" {
+    git init -q -b main .
+    person 0 rules --check false
+    person 0 rules --channel default --check true
+    second_copy
+    person 0 --dir ../other rules --channel default --check ""
+    person 0 rules --channel default --check none
+    take_second_copy
+
+    try 0 "done" 1 --no-code
+    task_has state landing
+}
