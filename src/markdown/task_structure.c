@@ -194,7 +194,7 @@ static bool is_numbered_step(const struct st_planned *task)
     while (label.n > 0 && strchr("0123456789.", label.p[label.n - 1]) != NULL)
         label.n--;
 
-    bool has_number = task->label.n > 0 && (label.n == 0 || label.p[label.n] == '.');
+    bool has_number = label.n < task->label.n && (label.n == 0 || label.p[label.n] == '.');
     return has_number && task->keyed_by_title && !task->has_wave;
 }
 
