@@ -84,7 +84,7 @@ teardown() {
     strata import ../PLAN.md
     states_are done,done,done,ready
     night 0
-    has_run 4
+    has_run 3 # garden is a group
 }
 
 @test "an agent that releases its task with ever new checkpoints ends with a person" {
