@@ -26,6 +26,7 @@ CHECK = f"echo >>$HOME/checks; sleep {SECONDS}; ! grep -qs broken work-*"
 AGENT = f"""
 cat >/dev/null
 echo >>$HOME/agents
+[ -e $HOME/first-agent ] || touch $HOME/first-agent
 sleep {SECONDS}
 if rm $HOME/fails-$STRATA_TASK 2>/dev/null; then echo broken; else echo sound; fi >work-$STRATA_TASK
 """
@@ -69,6 +70,7 @@ def night(check_jobs: int, failing: range) -> float:
         began = time.perf_counter()
         run(project, STRATA, "run", "--jobs", str(JOBS), "--", "sh", "-c", AGENT)
         taken = time.perf_counter() - began
+        before_agents = taken - (time.time() - (home / "first-agent").stat().st_mtime)
 
         assert run(project, "git", "grep", "-h", "", "main", "--", "work-*").split() == ["sound"] * TASKS
         agents, checks = ((home / name).stat().st_size for name in ("agents", "checks"))
@@ -76,7 +78,8 @@ def night(check_jobs: int, failing: range) -> float:
     least = (math.ceil((TASKS + len(failing)) / JOBS) + 1) * SECONDS
     print(
         f"--check-jobs {check_jobs}, {len(failing)} of {TASKS} tasks fail once: {taken:.1f} s,",
-        f"without a queue {least:.0f} s, ratio {taken / least:.2f}; {agents} agents, {checks} checks",
+        f"without a queue {least:.0f} s, ratio {taken / least:.2f}; {agents} agents, {checks} checks;",
+        f"the first agent began after {before_agents:.1f} s",
         flush=True,
     )
     return taken / least

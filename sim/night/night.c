@@ -97,6 +97,7 @@ void night_add_steps(const struct night *n, struct night_moves *moves)
     add_possible(n, night_leader_steps, moves);
     add_possible(n, night_job_steps, moves);
     add_possible(n, night_lander_steps, moves);
+    add_possible(n, night_check_steps, moves);
 
     if (moves->count == before || n->plan->steps_take_time)
         add_possible(n, time_steps, moves);
@@ -111,6 +112,7 @@ void night_add_mishaps(const struct night *n, struct night_moves *moves)
     add_possible(n, night_leader_mishaps, moves);
     add_possible(n, night_job_mishaps, moves);
     add_possible(n, night_lander_mishaps, moves);
+    add_possible(n, night_check_mishaps, moves);
     add_possible(n, night_person_mishaps, moves);
     add_possible(n, time_mishaps, moves);
 
@@ -136,7 +138,7 @@ struct night_part {
     size_t offset, size;
 };
 
-#define PART_COUNT 5
+#define PART_COUNT 6
 
 static void find_parts(const struct night *n, struct night_part parts[PART_COUNT])
 {
@@ -148,6 +150,8 @@ static void find_parts(const struct night *n, struct night_part parts[PART_COUNT
                                    leader_size(plan->jobs, plan->tasks)};
     parts[4] = (struct night_part){offsetof(struct night, asides),
                                    n->lander.queue.count * sizeof n->asides[0]};
+    parts[5] = (struct night_part){offsetof(struct night, checks),
+                                   plan->check_jobs > 0 ? sizeof n->checks : 0};
 }
 
 void night_copy(struct night *to, const struct night *from)

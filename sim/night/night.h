@@ -10,9 +10,10 @@
  *   night_leader.c     the thin code around the leader, and the kill of a run
  *   night_job.c        the thin code around the verdict, and the agents
  *   night_lander.c     the thin code around landing, and the check
+ *   night_checks.c     checks that are repeated, and checks ahead
  *   night_person.c     what a person does meanwhile
  *
- * All that can happen is a *play*: one row in the table of one of the last four files. A play is either a
+ * All that can happen is a *play*: one row in the table of one of the last five files. A play is either a
  * *step*, which a process takes by itself, or a *mishap*, of which a night has a limited number. No play
  * chooses anything, so a list of moves repeats a night. night_search.c tries all orders of moves, and
  * night_seeds.c draws them.
@@ -24,7 +25,9 @@
 #define ST_SIM_NIGHT_H
 
 #include "core/stage.h"
+#include "landing/land_ahead.h"
 #include "landing/land_queue.h"
+#include "landing/land_repeat.h"
 #include "run/leader.h"
 
 /* Tasks and the person's commits share the 64 bits of a set of changes. */
@@ -33,6 +36,8 @@
 #define NIGHT_JOBS_MAX           8
 /* Events of the lander that the leader has not read. Then the lander blocks, as on a pipe. */
 #define NIGHT_PIPE_MAX 8
+/* Checks ahead that the lander knows of, and the passes that it remembers. */
+#define NIGHT_AHEAD_MAX 8
 /* Longer than a quick failure, a probe, and each pause of the leader and the lander. */
 #define NIGHT_LONG_MS 120000
 
@@ -41,11 +46,12 @@
 /* Tasks and jobs count from 0 here. */
 struct night_plan {
     unsigned tasks, jobs;
-    unsigned attempts;              /* of each task */
-    unsigned mishaps;               /* at most */
-    uint8_t after[NIGHT_TASKS_MAX]; /* 1 + the earlier task that this one depends on; 0: none */
-    uint32_t releasers;             /* a bit for each task whose agent always releases it at once */
-    uint32_t racers;                /* and for each task that changes the one file that many do */
+    unsigned attempts;                  /* of each task */
+    unsigned mishaps;                   /* at most */
+    unsigned check_jobs, check_retries; /* no jobs: night_checks.c plays nothing */
+    uint8_t after[NIGHT_TASKS_MAX];     /* 1 + the earlier task that this one depends on; 0: none */
+    uint32_t releasers;   /* a bit for each task whose agent always releases it at once */
+    uint32_t racers;      /* and for each task that changes the one file that many do */
     bool steps_take_time; /* otherwise, time passes only in mishaps, or if no step is possible */
 };
 
@@ -152,6 +158,17 @@ struct night_lander {
     bool has_died;
 };
 
+struct night_checks {
+    struct night_ahead {
+        struct night_commit base, result;
+        uint8_t task, token;
+        uint8_t state; /* enum land_ahead_state */
+    } ahead[NIGHT_AHEAD_MAX];
+    size_t count;
+    struct night_commit passed[NIGHT_AHEAD_MAX]; /* the newest first; they outlive the lander */
+    struct land_repeats repeats;                 /* of the lander's own check */
+};
+
 struct night_leader {
     uint64_t wakes_ms;
     enum leader_order_kind question; /* the open order that leads on */
@@ -176,6 +193,7 @@ struct night {
     struct night_job jobs[NIGHT_JOBS_MAX];
     uint64_t leader_state[128]; /* a struct leader */
     struct land_aside asides[NIGHT_TASKS_MAX];
+    struct night_checks checks;
 };
 
 /* --- night.c: plays and moves ----------------------------------------------------------------- */
@@ -196,6 +214,7 @@ struct night_play {
 extern const struct night_play night_leader_steps[], night_job_steps[], night_lander_steps[];
 extern const struct night_play night_leader_mishaps[], night_job_mishaps[], night_lander_mishaps[],
     night_person_mishaps[];
+extern const struct night_play night_check_steps[], night_check_mishaps[];
 
 struct night_move {
     const struct night_play *play;
@@ -276,6 +295,15 @@ void night_set_precedence(struct night *n, unsigned task, bool has_it);
 void night_race_lapse(struct night *n, unsigned task);
 void night_race_read_lapses(struct night *n);
 bool night_is_held_back(const struct night *n, unsigned task);
+
+/* --- night_checks.c --------------------------------------------------------------------------- */
+
+bool night_has_passed_ahead(const struct night *n, struct night_commit commit);
+bool night_lander_awaits_check(const struct night *n);
+/* Ends one run of the lander's check. Unless it is repeated, the attempt gets the verdict. */
+void night_check_end_run(struct night *n, enum land_verdict verdict, enum land_upset upset);
+/* With the lander's turn. */
+void night_checks_end(struct night *n);
 
 /* --- the processes ---------------------------------------------------------------------------- */
 

@@ -124,6 +124,7 @@ static void obey_queue(struct night *n, const struct land_queue_order *order, un
         night_set_precedence(n, task, order->kind == LAND_QUEUE_GIVE_PRECEDENCE);
         break;
     case LAND_QUEUE_END_TURN:
+        night_checks_end(n);
         n->lander.shows_task = holds_work_back(n);
         break;
     case LAND_QUEUE_SAY_IDLE:
@@ -207,8 +208,7 @@ static void hinder(struct night *n, enum land_outcome why)
 
 static void end_check(struct night *n, enum land_verdict verdict)
 {
-    (void)land_steps_next(&n->lander.attempt.steps,
-                          (struct land_step_event){.answer = LAND_CHECK_ENDED, .verdict = verdict});
+    night_check_end_run(n, verdict, LAND_NOT_UPSET);
 }
 
 static bool has_token(const struct night *n)
@@ -275,16 +275,17 @@ static bool checks(const struct night *n, unsigned who)
 static void check(struct night *n, bool of_result)
 {
     struct night_attempt *attempt = &n->lander.attempt;
-    if (n->check_is_down && checks(n, 0)) {
+    struct night_commit checked = of_result ? attempt->result : attempt->base;
+    bool is_remembered = night_has_passed_ahead(n, checked);
+    if (n->check_is_down && checks(n, 0) && !is_remembered) {
         end_check(n, LAND_CHECK_BROKEN);
         return;
     }
 
-    struct night_commit checked = of_result ? attempt->result : attempt->base;
     bool passes = night_commit_passes(checked);
     if (night_commit_has_task(checked, attempt->task))
         attempt->has_passed = passes;
-    end_check(n, passes ? LAND_CHECK_PASSED : LAND_CHECK_FAILED);
+    end_check(n, passes || is_remembered ? LAND_CHECK_PASSED : LAND_CHECK_FAILED);
 }
 
 static void record(struct night *n)
@@ -389,7 +390,7 @@ static bool can_step(const struct night *n, unsigned who)
     (void)who;
     const struct night_lander *lander = &n->lander;
     return lander->phase != LANDER_IS_GONE && n->now_ms >= lander->wakes_ms &&
-           lander->pipe_count < NIGHT_PIPE_MAX;
+           lander->pipe_count < NIGHT_PIPE_MAX && !night_lander_awaits_check(n);
 }
 
 static void step(struct night *n, unsigned who)
@@ -444,6 +445,7 @@ void night_lander_end(struct night *n)
     struct night_lander *lander = &n->lander;
     memset(&lander->queue, 0, sizeof lander->queue);
     memset(&lander->attempt, 0, sizeof lander->attempt);
+    night_checks_end(n);
     lander->phase = LANDER_IS_GONE;
     lander->wakes_ms = 0;
     lander->shows_task = false;

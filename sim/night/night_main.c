@@ -3,6 +3,7 @@
  *
  *     night search TASKS JOBS MISHAPS   every night of that size; the last task depends on the first
  *     night race TASKS JOBS MISHAPS     the same, but no task depends on another, and all change one file
+ *     night ahead TASKS JOBS MISHAPS    no task depends on another, each job has a check job, and checks have a retry
  *     night seeds FIRST COUNT           one large night for each seed
  */
 #include "night.h"
@@ -13,8 +14,9 @@
 
 static int usage(void)
 {
-    (void)fputs("usage: night search|race TASKS JOBS MISHAPS\n       night seeds FIRST COUNT\n",
-                stderr);
+    (void)fputs(
+        "usage: night search|race|ahead TASKS JOBS MISHAPS\n       night seeds FIRST COUNT\n",
+        stderr);
     return 2;
 }
 
@@ -28,10 +30,14 @@ static int search(const char *command, uint64_t tasks, uint64_t jobs, uint64_t m
     plan.tasks = (unsigned)tasks;
     plan.jobs = (unsigned)jobs;
     plan.mishaps = (unsigned)mishaps;
-    if (strcmp(command, "race") == 0)
+    if (strcmp(command, "race") == 0) {
         plan.racers = UINT32_MAX;
-    else
+    } else if (strcmp(command, "ahead") == 0) {
+        plan.check_jobs = plan.jobs;
+        plan.check_retries = 1;
+    } else {
         plan.after[tasks - 1] = 1;
+    }
 
     static char name[60];
     (void)snprintf(name, sizeof name, "%s %u %u %u", command, plan.tasks, plan.jobs, plan.mishaps);
@@ -64,7 +70,9 @@ int main(int argc, char **argv)
             return usage();
     }
 
-    if (argc == 5 && (strcmp(argv[1], "search") == 0 || strcmp(argv[1], "race") == 0))
+    bool searches = argc == 5 && (strcmp(argv[1], "search") == 0 || strcmp(argv[1], "race") == 0 ||
+                                  strcmp(argv[1], "ahead") == 0);
+    if (searches)
         return search(argv[1], numbers[0], numbers[1], numbers[2]);
     if (argc == 4 && strcmp(argv[1], "seeds") == 0)
         return seeds(numbers[0], numbers[1]);

@@ -29,6 +29,10 @@ static struct night_plan draw_plan(uint64_t *random)
         plan.releasers = UINT32_C(1) << draw(random, plan.tasks);
     if (draw(random, 2) == 0)
         plan.racers = draw(random, UINT32_MAX);
+    if (draw(random, 2) == 0) {
+        plan.check_jobs = 1 + draw(random, 5);
+        plan.check_retries = draw(random, 3);
+    }
     return plan;
 }
 

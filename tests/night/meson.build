@@ -2,8 +2,9 @@
 night_decisions = files('../../src/landing/land_queue.c', '../../src/landing/land_steps.c', '../../src/run/leader.c',
   '../../src/run/leader_brakes.c', '../../src/run/leader_precedence.c', '../../src/run/leader_reports.c',
   '../../src/run/verdict.c')
+night_decisions += files('../../src/landing/land_ahead.c', '../../src/landing/land_repeat.c')
 night_sources = []
-foreach name : ['', '_git', '_job', '_lander', '_leader', '_main', '_morning', '_person', '_race', '_search',
+foreach name : ['', '_checks', '_git', '_job', '_lander', '_leader', '_main', '_morning', '_person', '_race', '_search',
     '_seeds', '_workspace']
   night_sources += files(f'../../sim/night/night@name@.c')
 endforeach
@@ -15,3 +16,4 @@ test('night-seeds', night, args: ['seeds', '1', '10000'], timeout: 600)
 test('night-race', night, args: ['race', '2', '2', '1'], suite: 'long', timeout: 600)
 test('night-search', night, args: ['search', '3', '2', '1'], suite: 'long', timeout: 600)
 test('night-search-two-mishaps', night, args: ['search', '2', '2', '2'], suite: 'long', timeout: 600)
+test('night-search-ahead', night, args: ['ahead', '2', '2', '1'], suite: 'long', timeout: 600)
