@@ -23,6 +23,8 @@
 /* A check that needs more repeats proves nothing, and each further job needs a work tree. Since 0.6.0. */
 #define STRATA_CHECK_RETRIES_MAX 10
 #define STRATA_CHECK_JOBS_MAX    32
+/* As the rule `confine`: Strata starts bubblewrap itself. Since 0.6.0. */
+#define STRATA_BUBBLEWRAP "bubblewrap"
 
 /* --- rules ------------------------------------------------------------------------------------ */
 
@@ -38,6 +40,7 @@ typedef struct strata_landing_change {
     /* Since 0.6.0; see strata_landing_settings. */
     const char *setup, *setup_when, *folder, *message;
     uint64_t check_retries, check_jobs; /* 0 keeps it; STRATA_RULE_REMOVE */
+    const char *confine, *confine_read, *confine_write, *confine_env, *guard, *guard_existing;
 } strata_landing_change;
 
 /* The caller must have made sure that a person asks for this. All texts but the method go to the
@@ -72,6 +75,13 @@ typedef struct strata_landing_settings {
     const char *message;    /* a template for the messages of commits */
     uint64_t check_retries; /* how often a failed check is repeated */
     uint64_t check_jobs;    /* how many checks may run at once; 0: not set, so one */
+    /* If it `confines` and `confine` is "", this machine lacks the wrapper, and must run nothing. */
+    bool confines;
+    const char *confine; /* STRATA_BUBBLEWRAP, or a command for the shell */
+    /* These have one entry on each line. */
+    const char *confine_read, *confine_write; /* further paths: absolute, or beginning with ~/ */
+    const char *confine_env;                  /* names of further variables */
+    const char *guard, *guard_existing;       /* patterns of files whose change needs a person */
 } strata_landing_settings;
 
 /* As strata_landing_rule_get() and strata_landing_rule_each(). Since 0.6.0. */

@@ -34,6 +34,19 @@ static json_t *with_count(json_t *object, const char *key, uint64_t count)
     return count != 0 ? out_json_set(object, key, json_integer((json_int_t)count)) : object;
 }
 
+static json_t *with_lines(json_t *object, const char *key, const char *text)
+{
+    if (text[0] == '\0')
+        return object;
+
+    json_t *lines = json_array();
+    for (struct st_str rest = st_str_of(text); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        lines = out_json_append(lines, out_json_text(line.p, line.n));
+    }
+    return out_json_set(object, key, lines);
+}
+
 json_t *out_json_landing_settings(const strata_landing_settings *settings)
 {
     json_t *rule = out_json_landing_rule(&settings->rule);
@@ -42,15 +55,14 @@ json_t *out_json_landing_settings(const strata_landing_settings *settings)
     rule = with_text(rule, "message", settings->message);
     rule = with_count(rule, "check_retries", settings->check_retries);
     rule = with_count(rule, "check_jobs", settings->check_jobs);
-    if (settings->setup_when[0] == '\0')
-        return rule;
-
-    json_t *paths = json_array();
-    for (struct st_str rest = st_str_of(settings->setup_when); rest.n > 0;) {
-        struct st_str path = st_take_until(&rest, '\n');
-        paths = out_json_append(paths, out_json_text(path.p, path.n));
-    }
-    return out_json_set(rule, "setup_when", paths);
+    rule = with_lines(rule, "setup_when", settings->setup_when);
+    if (settings->confines || settings->confine[0] != '\0')
+        rule = out_json_set(rule, "confine", text_or_null(settings->confine));
+    rule = with_lines(rule, "confine_read", settings->confine_read);
+    rule = with_lines(rule, "confine_write", settings->confine_write);
+    rule = with_lines(rule, "confine_env", settings->confine_env);
+    rule = with_lines(rule, "guard", settings->guard);
+    return with_lines(rule, "guard_existing", settings->guard_existing);
 }
 
 static bool is_true(const json_t *object, const char *key)
@@ -64,15 +76,31 @@ static const char *local_part(const json_t *rule, const char *key, const char *f
     return text[0] == '\0' && is_true(rule, flag) ? "(not set on this machine)" : text;
 }
 
-static void put_setup_paths(FILE *f, const char *before, const json_t *paths)
+/* Returns what comes before the next part. */
+static const char *put_lists(FILE *f, const char *before, const json_t *rule)
 {
-    for (size_t i = 0; i < json_array_size(paths); i++) {
-        const char *path = json_string_value(json_array_get(paths, i));
-        if (i == 0)
-            say_put(f, "%sset-up again after a change of: %s", before, path);
-        else
-            say_put(f, " %s", path);
+    static const struct {
+        const char *key, *name;
+    } lists[] = {
+        {"setup_when", "set-up again after a change of"},
+        {"confine_read", "may read"},
+        {"confine_write", "may write"},
+        {"confine_env", "gets the variables"},
+        {"guard", "guard"},
+        {"guard_existing", "guard existing"},
+    };
+
+    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
+        const json_t *words = json_object_get(rule, lists[i].key);
+        if (words == NULL)
+            continue;
+
+        say_put(f, "%s%s:", before, lists[i].name);
+        for (size_t k = 0; k < json_array_size(words); k++)
+            say_put(f, " %s", json_string_value(json_array_get(words, k)));
+        before = ", ";
     }
+    return before;
 }
 
 /* The listing says so itself if the target or the check is missing. */
@@ -111,6 +139,7 @@ void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
         {"check retries", retries.text},
         {"check jobs", jobs.text},
         {"message", out_json_get(rule, "message")},
+        {"confine", out_json_get(rule, "confine")},
     };
 
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
@@ -120,11 +149,11 @@ void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
         before = ", ";
     }
 
-    const json_t *paths = json_object_get(rule, "setup_when");
-    put_setup_paths(f, before, paths);
+    before = put_lists(f, before, rule);
     if (lacks_other_part(rule))
-        say_put(f, "%s(its set-up, folder or message is not set on this machine)",
-                paths != NULL ? ", " : before);
+        say_put(f,
+                "%s(its set-up, folder, message, confinement or guard is not set on this machine)",
+                before);
     (void)fputc('\n', f);
 }
 

@@ -29,6 +29,9 @@ struct tree_rules {
     strata_landing_rule rule;
     const char *setup, *setup_when, *folder, *message;
     unsigned check_retries, check_jobs;
+    bool confines;
+    const char *confine, *confine_read, *confine_write, *confine_env;
+    const char *guard, *guard_existing;
     bool setup_runs_once; /* in a tree, so only a fresh tree can get it again */
     struct st_arena texts;
 };
@@ -36,7 +39,8 @@ struct tree_rules {
 #define TREE_RULE_LACKING_HINT                                                                     \
     "`strata rules` shows what is missing. A person gives each part on this machine: strata "      \
     "rules "                                                                                       \
-    "--land BRANCH --check COMMAND, with --setup, --setup-when, --folder and --message if the "    \
+    "--land BRANCH --check COMMAND, with --setup, --setup-when, --folder, --message, --confine "   \
+    "and --guard if the "                                                                          \
     "rule has them"
 
 /* Replaces *rules, which is zeroed or was read before. `task` NULL: the workspace's. `run_setup` is the

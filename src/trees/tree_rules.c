@@ -35,11 +35,20 @@ int tree_rules_read(strata *s, const char *task, const char *run_setup, struct t
                                  .message = settings.message,
                                  .check_retries = (unsigned)settings.check_retries,
                                  .check_jobs = (unsigned)settings.check_jobs,
+                                 .confines = settings.confines,
+                                 .confine = settings.confine,
+                                 .confine_read = settings.confine_read,
+                                 .confine_write = settings.confine_write,
+                                 .confine_env = settings.confine_env,
+                                 .guard = settings.guard,
+                                 .guard_existing = settings.guard_existing,
                                  .setup_runs_once = run_setup != NULL};
 
-    const char **texts[] = {&rules->rule.target, &rules->rule.check, &rules->rule.method,
-                            &rules->setup,       &rules->setup_when, &rules->folder,
-                            &rules->message};
+    const char **texts[] = {&rules->rule.target,   &rules->rule.check,  &rules->rule.method,
+                            &rules->setup,         &rules->setup_when,  &rules->folder,
+                            &rules->message,       &rules->confine,     &rules->confine_read,
+                            &rules->confine_write, &rules->confine_env, &rules->guard,
+                            &rules->guard_existing};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         *texts[i] = st_arena_text(&rules->texts, st_str_of(*texts[i]));
         out_need_memory(*texts[i] != NULL);

@@ -178,9 +178,9 @@ hand_in() { # hand_in SCRIPT: a new task, from a tree of the agent's own
     add_tasks 1
     agent true
     night 1 --try
-    has "$output" "--setup, --setup-when, --folder and --message"
+    has "$output" "--setup, --setup-when, --folder, --message, --confine and --guard"
     night 4
-    has "$stderr" "--setup, --setup-when, --folder and --message"
+    has "$stderr" "--setup, --setup-when, --folder, --message, --confine and --guard"
     hand_in 'touch a' && try 4 land
-    has "$stderr" "--setup, --setup-when, --folder and --message"
+    has "$stderr" "--setup, --setup-when, --folder, --message, --confine and --guard"
 }

@@ -77,6 +77,65 @@ const struct param param_commit_message = {
     .help = "the message of Strata's commits, such as 'feat: {{subject}}'; default: the title",
     .type = PARAM_TEXT,
 };
+const struct param param_confine = {
+    .name = "confine",
+    .option = "--confine",
+    .help = "agents may run any command, but write only to their task's tree; needs bubblewrap",
+    .type = PARAM_FLAG,
+};
+const struct param param_no_confine = {
+    .name = "no_confine",
+    .option = "--no-confine",
+    .help = "remove that rule, or exempt a channel or a task from it",
+    .type = PARAM_FLAG,
+};
+const struct param param_confine_with = {
+    .name = "confine_with",
+    .option = "--confine-with",
+    .placeholder = "COMMAND",
+    .help = "confine them with this wrapper instead",
+    .type = PARAM_TEXT,
+};
+const struct param param_confine_read = {
+    .name = "confine_read",
+    .option = "--confine-read",
+    .placeholder = "PATH",
+    .help = "confined agents may also read this; can be repeated",
+    .type = PARAM_WORD,
+    .traits = PARAM_LIST,
+};
+const struct param param_confine_write = {
+    .name = "confine_write",
+    .option = "--confine-write",
+    .placeholder = "PATH",
+    .help = "confined agents may also write to this; can be repeated",
+    .type = PARAM_WORD,
+    .traits = PARAM_LIST,
+};
+const struct param param_confine_env = {
+    .name = "confine_env",
+    .option = "--confine-env",
+    .placeholder = "NAME",
+    .help = "confined agents get this variable, although it looks like a login; can be repeated",
+    .type = PARAM_WORD,
+    .traits = PARAM_LIST,
+};
+const struct param param_guard = {
+    .name = "guard",
+    .option = "--guard",
+    .placeholder = "PATTERN",
+    .help = "work that adds, changes or removes such a file waits for a person; can be repeated",
+    .type = PARAM_WORD,
+    .traits = PARAM_LIST,
+};
+const struct param param_guard_existing = {
+    .name = "guard_existing",
+    .option = "--guard-existing",
+    .placeholder = "PATTERN",
+    .help = "the same, but new files may be added; can be repeated",
+    .type = PARAM_WORD,
+    .traits = PARAM_LIST,
+};
 const struct param param_ruled_task = {
     .name = "task",
     .option = "--task",
@@ -97,6 +156,14 @@ bool landing_is_changed(const struct action_call *call)
                                                 &param_commit_message,
                                                 &param_check_retries,
                                                 &param_check_jobs,
+                                                &param_confine,
+                                                &param_no_confine,
+                                                &param_confine_with,
+                                                &param_confine_read,
+                                                &param_confine_write,
+                                                &param_confine_env,
+                                                &param_guard,
+                                                &param_guard_existing,
                                                 NULL};
     for (const struct param *const *part = parts; *part != NULL; part++)
         if (action_given(call, *part))
@@ -127,16 +194,37 @@ static bool names_something(const char *text)
 }
 
 /* One on each line. NULL: none is given. */
-static const char *setup_paths(struct action_call *call)
+static const char *lines_or_removal(struct action_call *call, const struct param *param)
 {
-    if (!action_given(call, &param_setup_when))
+    if (!action_given(call, param))
         return NULL;
 
-    const char *const *paths = action_list(call, &param_setup_when);
-    const char *lines = paths[0];
-    for (size_t i = 1; paths[i] != NULL; i++)
-        lines = action_format(call, "%s\n%s", lines, paths[i]);
+    const char *const *words = action_list(call, param);
+    const char *lines = words[0];
+    for (size_t i = 1; words[i] != NULL; i++)
+        lines = action_format(call, "%s\n%s", lines, words[i]);
     return or_removal(lines);
+}
+
+/* What a channel or a task does not set, it inherits. */
+static bool inherits(const struct action_call *call)
+{
+    return action_given(call, &param_task_channel) || action_given(call, &param_ruled_task);
+}
+
+static int find_wrapper(struct action_call *call, const char **wrapper)
+{
+    *wrapper = text_or_removal(call, &param_confine_with);
+    if (*wrapper == NULL && action_given(call, &param_confine))
+        *wrapper = STRATA_BUBBLEWRAP;
+    if (!action_given(call, &param_no_confine))
+        return STRATA_OK;
+
+    if (*wrapper != NULL)
+        return action_refuse(call, STRATA_USAGE, "nothing was changed",
+                             "--no-confine contradicts --confine and --confine-with");
+    *wrapper = inherits(call) ? "none" : "";
+    return STRATA_OK;
 }
 
 /* --- the folder ------------------------------------------------------------------------------- */
@@ -172,9 +260,7 @@ static int find_folder(struct action_call *call, const char **folder)
                              "`%s` is no folder of this repository", say_shown(typed).text);
 
     /* A channel or a task that asks for the top must not inherit a folder. */
-    bool inherits =
-        action_given(call, &param_task_channel) || action_given(call, &param_ruled_task);
-    if ((*folder)[0] == '\0' && inherits)
+    if ((*folder)[0] == '\0' && inherits(call))
         *folder = "none";
     return STRATA_OK;
 }
@@ -225,14 +311,21 @@ int landing_change(struct action_call *call)
         .method = text_or_removal(call, &param_method),
         .check_timeout_ms = number_or_removal(call, &param_check_timeout),
         .setup = text_or_removal(call, &param_setup),
-        .setup_when = setup_paths(call),
+        .setup_when = lines_or_removal(call, &param_setup_when),
         .folder = text_or_removal(call, &param_folder),
         .message = text_or_removal(call, &param_commit_message),
         .check_retries = number_or_removal(call, &param_check_retries),
         .check_jobs = number_or_removal(call, &param_check_jobs),
+        .confine_read = lines_or_removal(call, &param_confine_read),
+        .confine_write = lines_or_removal(call, &param_confine_write),
+        .confine_env = lines_or_removal(call, &param_confine_env),
+        .guard = lines_or_removal(call, &param_guard),
+        .guard_existing = lines_or_removal(call, &param_guard_existing),
     };
 
     int code = check_message(call, change.message);
+    if (code == STRATA_OK)
+        code = find_wrapper(call, &change.confine);
     if (code == STRATA_OK)
         code = find_folder(call, &change.folder);
     if (code == STRATA_OK)

@@ -116,11 +116,15 @@ static int rules(struct action_call *call)
 const struct action rule_actions[] = {
     {
         .name = "rules",
-        .params = {&param_task_channel, &param_target, &param_check, &param_check_timeout,
-                   &param_check_retries, &param_check_jobs, &param_method, &param_setup,
-                   &param_setup_when, &param_folder, &param_commit_message, &param_ruled_task,
-                   &param_once_tool, &param_tool_key_from, &param_tool_approval, &param_tool_window,
-                   &param_tool_report, &param_tool_lift},
+        .params = {&param_task_channel,   &param_target,         &param_check,
+                   &param_check_timeout,  &param_check_retries,  &param_check_jobs,
+                   &param_method,         &param_setup,          &param_setup_when,
+                   &param_folder,         &param_commit_message, &param_confine,
+                   &param_no_confine,     &param_confine_with,   &param_confine_read,
+                   &param_confine_write,  &param_confine_env,    &param_guard,
+                   &param_guard_existing, &param_ruled_task,     &param_once_tool,
+                   &param_tool_key_from,  &param_tool_approval,  &param_tool_window,
+                   &param_tool_report,    &param_tool_lift},
         .more_params = field_params_of_rules,
         .offered = TO_CLI,
         .who = WHO_DEPENDS,
@@ -137,6 +141,9 @@ const struct action rule_actions[] = {
             "names. --setup installs the rest. It runs again before each check, and when a retry "
             "has brought in the target. The parts of --message are " COMMIT_MESSAGE_PARTS ": the "
             "subject is the title as commitlint wants it. These rules stay on this machine too.\n\n"
+            "--confine surrounds the client, the set-up, the hooks of commits and the check. They "
+            "do not see your keys and logins, but the network stays open. A repeated option, such "
+            "as --guard, replaces its whole list. These rules also stay on this machine.\n\n"
             "With --once-tool, the hooks of `strata init --agents` refuse a second call of that "
             "tool for the same task. If only the arguments of --key-from are the same, `strata "
             "pending` asks you. Only a person at a terminal sets or lifts such a rule, and it "

@@ -195,9 +195,21 @@ static bool keeps_check(const struct st_landing_rule *before, const struct st_la
            keeps_part(before, after, ST_LAND_FOLDER);
 }
 
+static bool keeps_restraints(const struct st_landing_rule *before,
+                             const struct st_landing_rule *after)
+{
+    for (enum st_landing_part part = ST_LAND_CONFINE; part < ST_LAND_PARTS; part++)
+        if (!keeps_part(before, after, part))
+            return false;
+    return true;
+}
+
 /* Another scope may have a weaker check. And a new target would let `--no-code` skip the check. */
 static bool keeps_rule(const struct st_landing_rule *before, const struct st_landing_rule *after)
 {
+    if (st_landing_restrains(before) && !keeps_restraints(before, after))
+        return false;
+
     bool keeps_target = before->lands ? keeps_part(before, after, ST_LAND_TARGET) : !after->lands;
     return keeps_target && (!before->checks || keeps_check(before, after));
 }
@@ -206,7 +218,8 @@ static int check_rule_stays(strata *s, const struct st_record *r, const char *en
 {
     struct st_landing_rule before, after;
     int code = st_task_code(s, st_landing_rule_read(s, entity, &before));
-    if (code != STRATA_OK || !st_landing_applies(&before))
+    bool has_rule = st_landing_applies(&before) || st_landing_restrains(&before);
+    if (code != STRATA_OK || !has_rule)
         return code;
 
     code = st_task_code(s, st_landing_rule_after(s, r, entity, &after));

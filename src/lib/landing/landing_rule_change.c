@@ -3,6 +3,7 @@
 
 #include "store/system/file_replace.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -96,6 +97,21 @@ static int check_tree_parts(strata *s, const char *const texts[ST_LAND_PARTS])
     return STRATA_OK;
 }
 
+static int check_paths(strata *s, const char *lines)
+{
+    if (!is_given(lines) || strcmp(lines, "none") == 0)
+        return STRATA_OK;
+
+    for (struct st_str rest = st_str_of(lines); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\n');
+        struct st_str below = path;
+        if (!st_take_text(&below, "/") && !st_take_text(&below, "~/"))
+            return st_lib_fail(s, ST_INVALID, "the path '%.*s' begins neither with / nor with ~/",
+                               (int)path.n, path.p);
+    }
+    return STRATA_OK;
+}
+
 static int find_scope(strata *s, const strata_landing_change *c, char scope[ST_SCOPE_SIZE],
                       struct st_landing_rule *before)
 {
@@ -137,30 +153,34 @@ static int keep_locally(strata *s, enum st_landing_part part, const char *scope,
     if (code != STRATA_OK)
         return code;
 
+    struct st_fault fault;
     if (!has_text) {
-        (void)st_file_remove(path.text);
-        return STRATA_OK;
+        /* A confined process cannot write there, and must not lift the rule in the log either. */
+        if (st_file_remove(path.text) || errno == ENOENT || errno == ENOTDIR)
+            return STRATA_OK;
+
+        st_fail_system(&fault, -errno, "cannot remove %s", path.text);
+        return st_lib_fault(s, &fault);
     }
 
-    struct st_fault fault;
     (void)st_directory_make_above(path.text, 0700); /* if it fails, the write says why */
     if (st_file_put_shared(st_env_posix(), path.text, st_str_of(text), true, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     return STRATA_OK;
 }
 
-static void warn_of_old_copies(strata *s)
+static void warn_of_old_copies(strata *s, const char *since, const char *what_they_do)
 {
     if (st_lib_begin(s) != STRATA_OK)
         return;
 
     const char *names;
     size_t count;
-    if (st_old_copies(s, "0.5.0", &names, &count) == STRATA_OK && count > 0)
+    if (st_old_copies(s, since, &names, &count) == STRATA_OK && count > 0)
         st_lib_notice(s,
-                      "update Strata on %s: an older version finishes tasks without landing them; "
+                      "update Strata on %s: an older version %s; "
                       "each of those becomes a case in `strata pending`",
-                      names);
+                      names, what_they_do);
     st_lib_end(s);
 }
 
@@ -183,22 +203,32 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
     char timeout[NUMBER_SIZE], retries[NUMBER_SIZE], jobs[NUMBER_SIZE];
     const char *texts[ST_LAND_PARTS] = {change->target, change->check, change->method,
                                         number_as_text(change->check_timeout_ms, timeout)};
-    if (ST_HAS(change, check_jobs)) {
+    if (ST_HAS(change, guard_existing)) {
         texts[ST_LAND_SETUP] = change->setup;
         texts[ST_LAND_SETUP_WHEN] = change->setup_when;
         texts[ST_LAND_FOLDER] = change->folder;
         texts[ST_LAND_MESSAGE] = change->message;
         texts[ST_LAND_RETRIES] = number_as_text(change->check_retries, retries);
         texts[ST_LAND_JOBS] = number_as_text(change->check_jobs, jobs);
+        texts[ST_LAND_CONFINE] = change->confine;
+        texts[ST_LAND_CONFINE_READ] = change->confine_read;
+        texts[ST_LAND_CONFINE_WRITE] = change->confine_write;
+        texts[ST_LAND_CONFINE_ENV] = change->confine_env;
+        texts[ST_LAND_GUARD] = change->guard;
+        texts[ST_LAND_GUARD_EXISTING] = change->guard_existing;
     }
 
     char scope[ST_SCOPE_SIZE] = "";
     struct st_landing_rule before = {0};
     int code = check_change(s, change);
-    if (code == STRATA_OK && ST_HAS(change, check_jobs))
+    if (code == STRATA_OK && ST_HAS(change, guard_existing))
         code = check_counts(s, change);
     if (code == STRATA_OK)
         code = check_tree_parts(s, texts);
+    if (code == STRATA_OK)
+        code = check_paths(s, texts[ST_LAND_CONFINE_READ]);
+    if (code == STRATA_OK)
+        code = check_paths(s, texts[ST_LAND_CONFINE_WRITE]);
     if (code == STRATA_OK)
         code = find_scope(s, change, scope, &before);
 
@@ -224,6 +254,11 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
         code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
 
     if (code == STRATA_OK && (is_given(change->target) || is_given(change->check)))
-        warn_of_old_copies(s);
+        warn_of_old_copies(s, "0.5.0", "finishes tasks without landing them");
+
+    bool restrains = is_given(texts[ST_LAND_CONFINE]) || is_given(texts[ST_LAND_GUARD]) ||
+                     is_given(texts[ST_LAND_GUARD_EXISTING]);
+    if (code == STRATA_OK && restrains)
+        warn_of_old_copies(s, "0.6.0", "lands tasks without confinement or guards");
     return code;
 }

@@ -11,8 +11,9 @@
 #include <stdlib.h>
 
 const char *const st_landing_part_names[ST_LAND_PARTS] = {
-    "target",     "check",  "method",  "timeout_ms",    "setup",
-    "setup_when", "folder", "message", "check_retries", "check_jobs"};
+    "target",        "check",       "method",        "timeout_ms",    "setup",   "setup_when",
+    "folder",        "message",     "check_retries", "check_jobs",    "confine", "confine_read",
+    "confine_write", "confine_env", "guard",         "guard_existing"};
 static const char *const methods[] = {"rebase", "merge", "squash"};
 
 void st_landing_attribute(enum st_landing_part part, const char *scope,
@@ -57,10 +58,15 @@ bool st_landing_is_used(strata *s)
     return used || code != ST_OK;
 }
 
-/* If one copy has set a target or a check while another lifted it, it holds until a person decides. */
+static bool is_restraint(enum st_landing_part part)
+{
+    return part == ST_LAND_CONFINE || part == ST_LAND_GUARD || part == ST_LAND_GUARD_EXISTING;
+}
+
+/* If one copy has set a part that protects while another lifted it, it holds until a person decides. */
 static const struct st_item *deciding_item(const struct st_attribute *a, enum st_landing_part part)
 {
-    bool protects = part == ST_LAND_TARGET || part == ST_LAND_CHECK;
+    bool protects = part == ST_LAND_TARGET || part == ST_LAND_CHECK || is_restraint(part);
     for (size_t i = 0; i < a->count && a->pending && protects; i++)
         if (a->items[i].kind == ST_ITEM_VALUE && st_str_equal(a->items[i].value, ST_STR("yes")))
             return &a->items[i];
@@ -107,6 +113,14 @@ static bool is_on(const struct st_landing_rule *rule, enum st_landing_part part)
 {
     const char *value = rule->parts[part].value;
     return value[0] != '\0' && strcmp(value, "no") != 0;
+}
+
+bool st_landing_restrains(const struct st_landing_rule *rule)
+{
+    for (enum st_landing_part part = 0; part < ST_LAND_PARTS; part++)
+        if (is_restraint(part) && is_on(rule, part))
+            return true;
+    return false;
 }
 
 static void conclude(struct st_landing_rule *rule)
@@ -396,6 +410,13 @@ static enum st_code lend_as_set(strata *s, const struct st_landing_rule *rule, c
         .message = texts[ST_LAND_MESSAGE],
         .check_retries = count_in(rule, ST_LAND_RETRIES, STRATA_CHECK_RETRIES_MAX),
         .check_jobs = count_in(rule, ST_LAND_JOBS, STRATA_CHECK_JOBS_MAX),
+        .confines = is_on(rule, ST_LAND_CONFINE),
+        .confine = texts[ST_LAND_CONFINE],
+        .confine_read = texts[ST_LAND_CONFINE_READ],
+        .confine_write = texts[ST_LAND_CONFINE_WRITE],
+        .confine_env = texts[ST_LAND_CONFINE_ENV],
+        .guard = texts[ST_LAND_GUARD],
+        .guard_existing = texts[ST_LAND_GUARD_EXISTING],
     };
     return ST_OK;
 }
@@ -438,7 +459,7 @@ enum st_code st_landing_rule_lend(strata *s, const struct st_landing_rule *rule,
 
 int strata_landing_settings_get(strata *s, const char *id, strata_landing_settings *out)
 {
-    if (!ST_HAS(out, check_jobs))
+    if (!ST_HAS(out, guard_existing))
         return st_lib_fail(s, ST_USAGE, "the size of strata_landing_settings is not set");
 
     char entity[ST_NUMBERED_SIZE + 1];

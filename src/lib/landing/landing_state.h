@@ -46,6 +46,13 @@ enum st_landing_part {
     ST_LAND_MESSAGE,
     ST_LAND_RETRIES,
     ST_LAND_JOBS,
+    /* The parts from here on restrain agents. */
+    ST_LAND_CONFINE,
+    ST_LAND_CONFINE_READ,
+    ST_LAND_CONFINE_WRITE,
+    ST_LAND_CONFINE_ENV,
+    ST_LAND_GUARD,
+    ST_LAND_GUARD_EXISTING,
     ST_LAND_PARTS
 };
 
@@ -69,6 +76,9 @@ static inline bool st_landing_applies(const struct st_landing_rule *rule)
 {
     return rule->lands || rule->checks;
 }
+
+/* Whether the rule confines agents, or guards files. */
+bool st_landing_restrains(const struct st_landing_rule *rule);
 
 /* These are for use within a read. They leave s->read and the arena alone. */
 

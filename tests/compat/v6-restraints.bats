@@ -1,0 +1,49 @@
+#!/usr/bin/env bats
+# v6-restraints.bats - the rules that confine agents and guard files: options, fields and stored forms.
+# shellcheck disable=SC2088
+
+load ../support/helpers
+load ../support/run
+
+setup() {
+    in_landing_repository
+}
+
+@test "the options, their fields, and where they are stored" {
+    person 0 rules --confine --confine-read /opt --confine-read '~/sdk' --confine-write /srv \
+        --confine-env NPM_TOKEN --guard Makefile --guard '.github/**' --guard-existing 'tests/**'
+    try 0 rules --json
+    json '.data[0].landing | [.confine, .confine_read, .confine_write, .confine_env, .guard, .guard_existing] ==
+        ["bubblewrap", ["/opt", "~/sdk"], ["/srv"], ["NPM_TOKEN"], ["Makefile", ".github/**"], ["tests/**"]]'
+    strata rules | grep -F 'guard: Makefile .github/**, guard existing: tests/**'
+    for part in confine confine_read confine_write confine_env guard guard_existing; do
+        same "$(strata fact get strata:landing $part)" yes
+    done
+
+    person 0 rules --confine-with 'my wrapper'
+    same "$(cat "$HOME"/.local/state/strata/landing/*/2d06800538d394c2.confine)" 'my wrapper'
+
+    person 0 rules --no-confine --confine-read 0 --confine-write 0 --confine-env 0 --guard 0 --guard-existing 0
+    try 0 rules --json
+    json '.data[0].landing | keys == ["check", "check_timeout_ms", "checks", "known", "lands", "method", "target"]'
+}
+
+@test "only a person sets them, and no agent moves a task out of them" {
+    add_tasks 1
+    try 4 rules --confine
+    try 4 rules --no-confine
+    try 4 rules --guard 0
+    person 2 rules --confine --no-confine
+    person 2 rules --confine-write relative
+
+    person 0 rules --confine
+    person 0 rules --channel free --no-confine
+    try 4 update 1 --channel free
+}
+
+@test "a machine that lacks one of them does not know the rule" {
+    person 0 rules --guard Makefile
+    rm "$HOME"/.local/state/strata/landing/*/*.guard
+    try 0 rules --json
+    json '.data[0].landing.known == false'
+}
