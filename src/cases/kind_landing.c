@@ -1,12 +1,31 @@
 /* kind_landing.c - the cases of landing: a queue that is halted, and a task that an older program
  * finished without landing it. */
 #include "cases/cases_internal.h"
+#include "core/own_entities.h"
 #include "output/landing_output.h"
 #include "output/task_output.h"
 #include "output/text.h"
 
 /* The subject of a halt is its target. No branch can have this name. */
 #define ONLY_CHECKED "(checks)"
+
+/* The text then begins "AGENT holds the lock NAME, "; see landing/land_turn.c. */
+static bool is_for_lock(const strata_landing_halt *halt)
+{
+    struct st_str text = st_str_of(halt->text);
+    struct st_str clause = st_take_until(&text, ',');
+    static const char words[] = " holds the lock " ST_LAND_LOCK_PREFIX;
+    return halt->kind == STRATA_HOLD_CANNOT &&
+           memmem(clause.p, clause.n, words, strlen(words)) != NULL;
+}
+
+static json_t *lock_title(const strata_landing_halt *halt)
+{
+    int size = (int)strcspn(halt->text, ",");
+    if (halt->target[0] == '\0')
+        return out_json_line("no task can be checked: %.*s", size, halt->text);
+    return out_json_line("nothing can land on %s: %.*s", halt->target, size, halt->text);
+}
 
 static json_t *title_of(const strata_landing_halt *halt)
 {
@@ -17,6 +36,8 @@ static json_t *title_of(const strata_landing_halt *halt)
         return out_json_line("uncommitted edits keep tasks from landing on %s", target);
     if (halt->push_refused)
         return out_json_line("nothing can land on %s: the remote refuses the push", target);
+    if (is_for_lock(halt))
+        return lock_title(halt);
     if (target[0] == '\0')
         return json_string("the check cannot run");
     return out_json_line("nothing can land on %s: the check cannot run, or Git fails", target);
@@ -36,6 +57,8 @@ static const char *advice_of(const strata_landing_halt *halt)
                "install them with `strata rules --setup COMMAND`, or name them in .worktreeinclude";
     if (halt->kind == STRATA_HOLD_EDITS)
         return "commit or stash the edits; Strata never discards them";
+    if (is_for_lock(halt))
+        return "have the holder release the lock, or free it with `strata unlock NAME --force`";
     return "remove the cause; `strata rules` shows and sets the check and its time limit. If the "
            "check lacks packages, install them with `strata rules --setup COMMAND`";
 }

@@ -17,7 +17,7 @@ setup() {
     run env STRATA_PASSED="$TOP/passed" "$STRATA_MORTAL" land
     has "$output" "bob holds the lock land:main"
     cases_are 1
-    has "$(strata pending --json)" "bob holds the lock land:main"
+    has "$(strata pending)" "nothing can land on main: bob holds the lock land:main"
     state_is 1 landing
 
     try 0 unlock land:main --force
