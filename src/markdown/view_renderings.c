@@ -134,10 +134,13 @@ enum st_code st_kept_save(const struct st_env *env, const char *dir, const char 
  * adds its dots. */
 static bool take_dots(struct st_str *dots, struct st_rendering *r)
 {
-    char number[24];
-    snprintf(number, sizeof number, "%zu ", r->line_count);
-    if (!st_take_text(dots, number))
+    struct st_str rest = *dots;
+    uint64_t number;
+    bool has_number = st_take_decimal(&rest, UINT32_MAX, &number) && st_take_text(&rest, " ");
+    if (!has_number || number != r->line_count)
         return true;
+
+    *dots = rest;
     for (struct st_str line = st_take_until(dots, '\n'); line.n > 0;) {
         struct st_dot dot;
         if (!st_dot_parse(st_take_until(&line, ' '), &dot))

@@ -186,7 +186,12 @@ const struct st_held_one *st_task_holder(const strata *s, struct st_str entity)
     struct st_held_one key;
     if (s->held.count == 0)
         return NULL;
-    snprintf(key.entity, sizeof key.entity, "%.*s", (int)entity.n, entity.p);
+    if (entity.n >= sizeof key.entity)
+        return NULL;
+
+    /* A view asks for each task, so snprintf() would be too slow. */
+    memcpy(key.entity, entity.p, entity.n);
+    key.entity[entity.n] = '\0';
     return bsearch(&key, s->held.list, s->held.count, sizeof key, compare_held);
 }
 
