@@ -44,6 +44,7 @@ compat_tests += {'compat-v6-plan': files('v6-plan.bats')}
 compat_tests += {'compat-v6-import': files('v6-import.bats')}
 compat_tests += {'compat-v6-try': files('v6-try.bats')}
 compat_tests += {'compat-v6-check-rules': files('v6-check-rules.bats')}
+compat_tests += {'compat-v6-restraints': files('v6-restraints.bats')}
 compat_tests += {'compat-v6-setup': files('v6-setup.bats')}
 compat_tests += {'compat-v6-handing-in': files('v6-handing-in.bats')}
 
