@@ -156,6 +156,30 @@ int strata_landing_end(strata *s, const char *id, uint64_t token, int outcome, c
 int strata_landing_end_checked(strata *s, const char *id, uint64_t token, const char *commit,
                                const char *checked);
 
+/* --- the change of a task. Since 0.6.0 --------------------------------------------------------- */
+
+/* What `git diff FROM TO` shows. */
+typedef struct strata_span {
+    char from[65], to[65];          /* full ids of commits */
+    uint64_t files, added, removed; /* the last two count lines; no files: not counted */
+} strata_span;
+
+/* A task has a span for each landing, and for each part that its agent put on the target by itself. */
+#define STRATA_SPANS_MAX 32
+
+typedef struct strata_range {
+    size_t size;
+    bool has_landed;   /* otherwise the spans have work that is not on the target */
+    size_t span_count; /* 0: no change is known */
+    strata_span spans[STRATA_SPANS_MAX]; /* the oldest first */
+} strata_range;
+
+enum { STRATA_RANGE_ASK_GIT = 1 };
+
+/* What the task has landed, as the records say. With STRATA_RANGE_ASK_GIT, it may run git. It then gives
+ * the task's commits instead if those have not landed, as in review or after a failure. */
+int strata_task_range(strata *s, const char *id, unsigned flags, strata_range *out);
+
 /* --- holding the queue ------------------------------------------------------------------------ */
 
 enum {

@@ -272,6 +272,8 @@ static bool looks_like_option(const char *arg)
 /* `run claude --model opus`. A misspelt option of our own is still refused. */
 static bool is_passed_on(struct cli *c, const char *arg)
 {
+    if (cli_has(c->command, CLI_PASSES_ALL))
+        return strcmp(arg, "--") != 0 && cli_option_find(c->command, arg) == NULL;
     if (!cli_has(c->command, CLI_PASSES_ON) || c->arg_count == 0 || strcmp(arg, "--") == 0)
         return false;
 

@@ -191,6 +191,7 @@ const strata_task_field st_task_fields[] = {
     {.name = "sent_back", .type = STRATA_FIELD_FLAG,
         .phrase = "it did not land", .phrase_removed = "handed in again"},
     {.name = "land_step", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
+    {.name = "change", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "work_bases", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "as_one", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "checked", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},

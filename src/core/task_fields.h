@@ -57,7 +57,7 @@ enum st_field_id {
     ST_TASK_FIELD_RULE,
 
     /* The most rows that the table may have. It also stands for "no field". */
-    ST_TASK_FIELDS_MAX = 64,
+    ST_TASK_FIELDS_MAX = 72,
 };
 
 extern const strata_task_field st_task_fields[];

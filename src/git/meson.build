@@ -8,6 +8,7 @@ library_sources += files(
   'git_markers.c',
   'git_objects.c',
   'git_reflog.c',
+  'git_span.c',
   'git_target.c',
   'git_tree.c',
   'git_work.c',

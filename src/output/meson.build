@@ -11,6 +11,7 @@ program_sources += files(
   'once_advice.c',
   'pause_output.c',
   'plan_context.c',
+  'range_output.c',
   'recurring_output.c',
   'run_waits.c',
   'search_output.c',

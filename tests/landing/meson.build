@@ -1,6 +1,7 @@
 command_tests += {'land-own-work': files('own_work.bats')}
 command_tests += {'land-whole-work': files('whole_work.bats')}
 command_tests += {'land': files('land.bats')}
+command_tests += {'diff': files('diff.bats')}
 command_tests += {'land-ahead': files('land_ahead.bats')}
 command_tests += {'land-repeats': files('land_repeats.bats')}
 command_tests += {'land-appends': files('land_appends.bats')}

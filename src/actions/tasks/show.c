@@ -5,6 +5,7 @@
 #include "core/occurrence.h"
 #include "output/job_voice.h"
 #include "output/landing_output.h"
+#include "output/range_output.h"
 #include "output/recurring_output.h"
 
 #include <inttypes.h>
@@ -163,7 +164,14 @@ static int show(struct action_call *call)
     if (code != STRATA_OK)
         return code;
 
+    json_auto_t *found = json_object();
+    code = out_change_set(call->s, entity + 1, rule != NULL ? STRATA_RANGE_ASK_GIT : 0,
+                          call->out != NULL ? found : call->result);
+    if (code != STRATA_OK)
+        return code;
+
     if (call->out != NULL) {
+        out_put_change(call->out, json_object_get(found, "change"), entity + 1);
         put_landing(call->out, rule, job_is_caller(call) ? NULL : entry);
         (void)fputs("history, newest first\n", call->out);
         return read_history(call, entity, put_event, call->out);

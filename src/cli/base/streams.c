@@ -111,6 +111,11 @@ FILE *cli_stderr(void)
     return errors.stream != NULL ? errors.stream : stderr;
 }
 
+bool cli_stdout_is_terminal(void)
+{
+    return output.terminal != NULL;
+}
+
 void cli_draw(FILE *stream, const char *format, ...)
 {
     struct guard *g = stream == errors.stream ? &errors : &output;

@@ -11,6 +11,7 @@
 #ifndef ST_CLI_STREAMS_H
 #define ST_CLI_STREAMS_H
 
+#include <stdbool.h>
 #include <stdio.h>
 
 /* Until this is called, both streams are the plain ones. */
@@ -20,6 +21,7 @@ void cli_streams_end(void);
 
 FILE *cli_stdout(void);
 FILE *cli_stderr(void);
+bool cli_stdout_is_terminal(void);
 
 /* Prints Strata's own colours and movements of the cursor, unchanged. Never pass users' text. */
 void cli_draw(FILE *stream, const char *format, ...) __attribute__((format(printf, 2, 3)));

@@ -1,3 +1,4 @@
 program_sources += files(
+  'cmd_diff.c',
   'cmd_land.c',
 )

@@ -7,6 +7,7 @@
 #include "lib/landing/landing_lists.h"
 
 #include "git/git.h"
+#include "lib/landing/landing_range.h"
 #include "lib/tasks/task_if_failed.h"
 #include "store/system/trace.h"
 
@@ -303,7 +304,7 @@ static int end_landed(strata *s, struct landing_step *step, const char *commit, 
         snprintf(how, sizeof how, "%s", step->checks ? "checked" : "rule lifted");
 
     /* The commit gets no branch: that of the agent lacks it after a rebase or a squash. */
-    struct st_op ops[5] = {
+    struct st_op ops[6] = {
         st_task_op(ST_OP_SET, entity, "state", ST_STR("done")),
         st_task_op(ST_OP_SET, entity, "landed", st_str_of(how)),
         st_task_op(ST_OP_UNSET, entity, "reason", st_str_of(NULL)),
@@ -313,6 +314,12 @@ static int end_landed(strata *s, struct landing_step *step, const char *commit, 
         ops[count++] = st_task_op(ST_OP_SET, entity, "commit", st_str_of(commit));
     if (checked != NULL)
         ops[count++] = st_task_op(ST_OP_SET, entity, "checked", st_str_of(checked));
+
+    ST_AUTO(st_buf_release) struct st_buf change = st_buf_new();
+    if (has_commit && step->target[0] != '\0')
+        st_range_note_landing(s, entity, commit, &change);
+    if (change.n > 0 && !change.failed)
+        ops[count++] = st_task_op(ST_OP_SET, entity, "change", st_buf_str(&change));
 
     struct st_record r = st_lib_record(s, ops, count);
     code = st_lib_append(s, &r, check_token, step, ST_APPEND_BY(ST_BY_LANDER));

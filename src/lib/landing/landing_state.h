@@ -13,6 +13,7 @@
  *   landing_skipped.c      tasks that an older program finished without landing them
  *   landing_bypass.c       the case of an agent that has moved the target
  *   landing_second_done.c  a later `done` brings a fix
+ *   landing_range.c        which commits are a task's change
  *   landing_guard.c        refuses any other way to "done", and any other way to change a rule
  *
  * For the ledger, landing work is done, as work in review is. Only the log says "landing". The

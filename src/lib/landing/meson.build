@@ -7,6 +7,7 @@ library_sources += files(
   'landing_own_commits.c',
   'landing_presence.c',
   'landing_queue.c',
+  'landing_range.c',
   'landing_rule_change.c',
   'landing_rule_list.c',
   'landing_rule_texts.c',

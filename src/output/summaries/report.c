@@ -3,6 +3,7 @@
 
 #include "cases/cases.h"
 #include "core/task.h"
+#include "output/range_output.h"
 #include "output/task_events.h"
 #include "output/task_output.h"
 #include "output/words.h"
@@ -245,9 +246,13 @@ static int add_ended(strata *s, const char *id, json_t *time, size_t limit, json
 
     strata_task t;
     code = strata_task_get(s, id, &t);
-    if (code == STRATA_OK)
-        list_task(tasks, &t, time);
-    return code;
+    if (code != STRATA_OK)
+        return code;
+
+    list_task(tasks, &t, time);
+    if (strata_task_value(&t, "landed")[0] == '\0')
+        return STRATA_OK;
+    return out_change_set(s, id, 0, json_array_get(tasks, json_array_size(tasks) - 1));
 }
 
 static int list_ended(strata *s, json_t *ended, size_t limit, json_t *report)

@@ -2,6 +2,7 @@
 #include "output/summaries/report.h"
 
 #include "markdown/text_scan.h"
+#include "output/range_output.h"
 #include "output/words.h"
 #include "store/system/alloc.h"
 #include "store/system/terminal.h"
@@ -81,6 +82,10 @@ static void put_task(FILE *f, const json_t *task, bool is_done)
         say_put(f, ": %s", reason);
     else if (is_done && landed[0] != '\0' && commit[0] != '\0')
         say_put(f, " (%s, %.*s)", landed, REPORT_COMMIT_SHOWN, commit);
+
+    struct out_change_size size = out_change_size(json_object_get(task, "change"));
+    if (is_done && size.text[0] != '\0')
+        say_put(f, "  %s", size.text);
     (void)fputc('\n', f);
 }
 

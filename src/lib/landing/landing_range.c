@@ -1,0 +1,250 @@
+/* landing_range.c - see landing_range.h. */
+#include "lib/landing/landing_range.h"
+
+#include "git/git_span.h"
+#include "lib/landing/landing_hand_in.h"
+#include "markdown/text_scan.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* What the records say about a task's last hand-in. Each id is valid, or "". */
+struct last_work {
+    char commit[ST_OBJECT_ID_SIZE];
+    strata_span step;                /* the last move of the target for this task */
+    char stepped[ST_OBJECT_ID_SIZE]; /* the commit for which that was */
+    char bases[BASES_SIZE];
+};
+
+/* Any copy may have written an id, and it becomes an argument of Git. */
+static void take_id(struct st_str *text, char separator, char out[ST_OBJECT_ID_SIZE])
+{
+    struct st_str word = st_take_until(text, separator);
+    snprintf(out, ST_OBJECT_ID_SIZE, "%.*s", (int)word.n, word.n > 0 ? word.p : "");
+    if (!st_object_id_valid(out))
+        out[0] = '\0';
+}
+
+static void add_span(strata_range *range, const strata_span *span)
+{
+    bool is_new = span->from[0] != '\0' && span->to[0] != '\0' && strcmp(span->from, span->to) != 0;
+    for (size_t i = 0; i < range->span_count; i++)
+        is_new = is_new && strcmp(range->spans[i].to, span->to) != 0;
+
+    if (is_new && range->span_count < STRATA_SPANS_MAX)
+        range->spans[range->span_count++] = *span;
+}
+
+/* --- what is recorded ------------------------------------------------------------------------- */
+
+static enum st_code read_last_work(strata *s, const char *entity, struct last_work *out)
+{
+    struct st_attribute a;
+    struct st_str value = {0};
+    *out = (struct last_work){0};
+    enum st_code code = st_task_shown(s, entity, "commit", &value, &a);
+    take_id(&value, ' ', out->commit);
+
+    if (code == ST_OK)
+        code = st_task_shown(s, entity, STRATA_LANDING_BASES, &value, &a);
+    snprintf(out->bases, sizeof out->bases, "%.*s", (int)value.n, value.n > 0 ? value.p : "");
+
+    if (code == ST_OK)
+        code = st_task_shown(s, entity, "land_step", &value, &a);
+    take_id(&value, ' ', out->step.from);
+    take_id(&value, ' ', out->step.to);
+    take_id(&value, ' ', out->stepped);
+    return code;
+}
+
+/* 0.5.0 recorded only the move of the target. */
+static enum st_code add_older_landing(strata *s, const char *entity, strata_range *range)
+{
+    struct st_attribute a;
+    struct st_str landed;
+    enum st_code code = st_task_shown(s, entity, "landed", &landed, &a);
+    if (code != ST_OK || !st_text_starts(landed, "on "))
+        return code;
+
+    struct last_work last;
+    code = read_last_work(s, entity, &last);
+    if (strcmp(last.step.to, last.commit) == 0)
+        add_span(range, &last.step);
+    return code;
+}
+
+enum st_code st_range_read(strata *s, const char *entity, strata_range *out)
+{
+    *out = (strata_range){.size = sizeof *out};
+    struct st_attribute a;
+    struct st_str lines = {0};
+    enum st_code code = st_task_shown(s, entity, "change", &lines, &a);
+    while (code == ST_OK && lines.n > 0) {
+        struct st_str line = st_take_until(&lines, '\n');
+        strata_span span;
+        take_id(&line, ' ', span.from);
+        take_id(&line, ' ', span.to);
+        span.files = st_task_number_in(st_take_until(&line, ' '));
+        span.added = st_task_number_in(st_take_until(&line, ' '));
+        span.removed = st_task_number_in(line);
+        add_span(out, &span);
+    }
+
+    if (code == ST_OK && out->span_count == 0)
+        code = add_older_landing(s, entity, out);
+    out->has_landed = out->span_count > 0;
+    return code;
+}
+
+void st_range_write(const strata_range *range, struct st_buf *out)
+{
+    for (size_t i = 0; i < range->span_count; i++) {
+        const strata_span *span = &range->spans[i];
+        st_buf_printf(out, "%s%s %s %" PRIu64 " %" PRIu64 " %" PRIu64, i > 0 ? "\n" : "",
+                      span->from, span->to, span->files, span->added, span->removed);
+    }
+}
+
+/* --- asking Git ------------------------------------------------------------------------------- */
+
+static void count_spans(struct st_git *g, strata_range *range)
+{
+    for (size_t i = 0; i < range->span_count; i++)
+        if (range->spans[i].files == 0)
+            st_git_span_count(g, &range->spans[i]);
+}
+
+/* The parts that the agent has put on the target by itself. The bases have the newest first. */
+static void add_parts(strata_range *range, struct st_str bases)
+{
+    if (bases.n == 0)
+        return;
+
+    struct st_str word = st_take_until(&bases, ' ');
+    add_parts(range, bases);
+
+    strata_span part = {0};
+    take_id(&word, '.', part.from);
+    if (st_take_text(&word, "."))
+        take_id(&word, ' ', part.to);
+    add_span(range, &part);
+}
+
+static bool is_below(struct st_git_tree *t, const char *commit, const char *tip)
+{
+    return commit[0] != '\0' && st_git_history_has(&t->git, tip, commit) == 1;
+}
+
+/* The task's commits, from where they leave the target. If they never do, only the last one is known. */
+static void add_own_commits(struct st_git_tree *t, const struct last_work *last, const char *target,
+                            strata_range *range)
+{
+    strata_span own = {0};
+    memcpy(own.to, last->commit, sizeof own.to);
+
+    const char *const fork[] = {"merge-base", own.to, target, NULL};
+    if (st_git_line(&t->git, fork, own.from, sizeof own.from) != ST_OK)
+        return;
+
+    /* If the target has the commit by now, only the hand-in tells where the work has left it. */
+    struct st_str bases = st_str_of(last->bases);
+    char base[ST_OBJECT_ID_SIZE];
+    take_id(&bases, ' ', base);
+    if (strcmp(own.from, own.to) == 0 && is_below(t, base, own.to))
+        memcpy(own.from, base, sizeof own.from);
+
+    /* Commits that have landed under another hash lie above the fork, and are not this task's. */
+    take_id(&bases, ' ', base);
+    if (is_below(t, base, own.to) && !is_below(t, base, own.from))
+        memcpy(own.from, base, sizeof own.from);
+
+    char parent[ST_OBJECT_ID_SIZE + 1];
+    snprintf(parent, sizeof parent, "%s^", own.to);
+    const char *const args[] = {"rev-parse", "--verify", "--quiet", parent, NULL};
+    bool was_handed_in = last->bases[0] != '\0' || strcmp(target, "HEAD") == 0;
+    if (strcmp(own.from, own.to) == 0 && was_handed_in)
+        (void)st_git_line(&t->git, args, own.from, sizeof own.from);
+    add_span(range, &own);
+}
+
+void st_range_note_landing(strata *s, const char *entity, const char *landed, struct st_buf *out)
+{
+    strata_range range;
+    struct last_work last;
+    if (st_lib_begin(s) != STRATA_OK)
+        return;
+
+    enum st_code code = st_range_read(s, entity, &range);
+    if (code == ST_OK)
+        code = read_last_work(s, entity, &last);
+    st_lib_end(s);
+    if (code != ST_OK)
+        return;
+
+    add_parts(&range, st_str_of(last.bases));
+    bool has_moved = strcmp(last.step.to, landed) == 0 && strcmp(last.stepped, last.commit) == 0;
+    if (has_moved)
+        add_span(&range, &last.step);
+
+    struct st_git_tree tree;
+    if (st_git_tree_open(s->dir, &tree)) {
+        if (!has_moved && last.commit[0] != '\0')
+            add_own_commits(&tree, &last, landed, &range);
+        count_spans(&tree.git, &range);
+    }
+    st_range_write(&range, out);
+}
+
+/* For a task that is not done, the work that has not landed matters most. */
+static int ask_git(strata *s, const char *entity, const struct last_work *last, strata_range *range)
+{
+    struct hand_in h = {.entity = entity};
+    int code = st_hand_in_read(s, &h);
+    if (code != STRATA_OK)
+        return code;
+
+    st_hand_in_open(s, &h);
+    if (!h.in_git)
+        return STRATA_OK;
+
+    strata_range newer = {.size = sizeof newer};
+    if (last->commit[0] != '\0') {
+        add_parts(&newer, st_str_of(last->bases));
+        add_own_commits(&h.tree, last, h.target[0] != '\0' ? h.place.ref : "HEAD", &newer);
+    }
+    if (newer.span_count > 0)
+        *range = newer;
+
+    count_spans(&h.tree.git, range);
+    return STRATA_OK;
+}
+
+int strata_task_range(strata *s, const char *id, unsigned flags, strata_range *out)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct last_work last;
+    struct st_item landed = {0};
+    code = st_task_find(s, id, entity);
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_range_read(s, entity, out));
+    if (code == STRATA_OK)
+        code = st_task_code(s, read_last_work(s, entity, &last));
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_task_beside_state(s, entity, "landed", &landed));
+    st_lib_end(s);
+    if (code != STRATA_OK || (flags & STRATA_RANGE_ASK_GIT) == 0)
+        return code;
+
+    const strata_span *newest = out->has_landed ? &out->spans[out->span_count - 1] : NULL;
+    bool is_all_there =
+        newest != NULL && (landed.value.n > 0 || strcmp(newest->to, last.commit) == 0);
+    if (is_all_there)
+        last.commit[0] = '\0';
+
+    bool is_counted = newest == NULL || newest->files > 0;
+    return last.commit[0] == '\0' && is_counted ? STRATA_OK : ask_git(s, entity, &last, out);
+}
