@@ -173,6 +173,46 @@ static const struct headless_event events[] = {
     {0},
 };
 
+/* --- the transcript --------------------------------------------------------------------------- */
+
+static void tell_block(struct transcript *t, const json_t *block, bool is_of_model)
+{
+    if (is_of_model && json_event_has(block, "type", "text"))
+        transcript_tell(t, STEP_SAYS, json_object_get(block, "text"));
+    else if (json_event_has(block, "type", "tool_use"))
+        transcript_tell_call(t, out_json_get(block, "name"), json_object_get(block, "input"));
+    else if (json_event_has(block, "type", "tool_result"))
+        transcript_tell(t, STEP_RESULT, json_object_get(block, "content"));
+}
+
+/* A result repeats the last message. But with `--output-format json`, it is the only event. */
+static void tell_result(struct transcript *t, const json_t *event)
+{
+    const json_t *text = json_object_get(event, "result");
+    if (json_is_true(json_object_get(event, "is_error")))
+        transcript_tell(t, STEP_ERROR, text != NULL ? text : json_object_get(event, "subtype"));
+    else if (t->steps->kind != STEP_SAYS)
+        transcript_tell(t, STEP_SAYS, text);
+}
+
+static bool tell(struct transcript *t, const json_t *event)
+{
+    bool is_result = json_event_has(event, "type", "result") && json_event_holds(event, "is_error");
+    bool is_of_session = json_event_holds(event, "session_id") && json_event_holds(event, "type") &&
+                         !json_event_has(event, "type", "init"); /* that one is Gemini's */
+    if (!is_result && !is_of_session)
+        return false;
+
+    transcript_name_conversation(t, out_json_get(event, "session_id"));
+    if (is_result)
+        tell_result(t, event);
+
+    const json_t *blocks = json_object_get(json_object_get(event, "message"), "content");
+    for (size_t i = 0; i < json_array_size(blocks); i++)
+        tell_block(t, json_array_get(blocks, i), json_event_has(event, "type", "assistant"));
+    return true;
+}
+
 /* --- costs ------------------------------------------------------------------------------------ */
 
 static const struct cost_source costs[] = {
@@ -235,6 +275,8 @@ const struct client client_claude = {
     .add_options = add_options,
     .add_reading_options = add_reading_options,
     .events = events,
+    .tell = tell,
+    .resume = "claude --resume ",
     .costs = costs,
     .read_totals = read_totals,
 };

@@ -12,7 +12,7 @@
  *              at its end. The row says how it differs from the usual form: see hook_dialect.h.
  *   headless   `strata run` starts it without a person. The row gives its options and permissions
  *              (headless_command.h), and reads from its output the answer, an error or a usage limit
- *              (headless_result.h), and the costs (agent_costs.h).
+ *              (headless_result.h), the costs (agent_costs.h), and the transcript (transcript.h).
  *
  * A person's own script may start any client. So output is read with the events and costs of all
  * rows, whichever command printed it.
@@ -32,6 +32,7 @@
 #include "clients/headless_command.h"
 #include "clients/headless_result.h"
 #include "clients/hook_dialect.h"
+#include "clients/transcript.h"
 #include "output/json.h"
 
 #define CLIENT_VARIABLES_MAX 3
@@ -60,6 +61,10 @@ struct client {
     void (*add_reading_options)(struct headless_words *argv,
                                 const struct headless_request *request);
     const struct headless_event *events;
+    /* Puts what a person wants to read of an event into the transcript. False: the event is not
+     * of this client. A client that `run` starts has this, and `resume`. */
+    bool (*tell)(struct transcript *t, const json_t *event);
+    const char *resume; /* with the id of a conversation behind it, the command that resumes that */
     const struct cost_source *costs;
     /* For a client that reports running totals. It sees each event, and may correct its costs. It
      * returns the conversation whose totals they are, or NULL if they are no totals. */

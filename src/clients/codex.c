@@ -326,6 +326,55 @@ static const struct headless_event events[] = {
     {0},
 };
 
+/* --- the transcript --------------------------------------------------------------------------- */
+
+static void tell_start(struct transcript *t, const json_t *item)
+{
+    if (json_event_has(item, "type", "command_execution"))
+        transcript_tell_call(t, "shell", json_object_get(item, "command"));
+    else if (json_event_has(item, "type", "mcp_tool_call"))
+        transcript_tell_call(t, out_json_get(item, "tool"), json_object_get(item, "arguments"));
+}
+
+/* An item has only the members of its own type, and a missing text is no step. */
+static void tell_end(struct transcript *t, const json_t *item)
+{
+    if (json_event_has(item, "type", "agent_message"))
+        transcript_tell(t, STEP_SAYS, json_object_get(item, "text"));
+    if (json_event_has(item, "type", "web_search"))
+        transcript_tell_call(t, "search", item);
+
+    const json_t *changes = json_object_get(item, "changes");
+    for (size_t i = 0; i < json_array_size(changes); i++)
+        transcript_tell_call(t, out_json_get(json_array_get(changes, i), "kind"),
+                             json_array_get(changes, i));
+
+    transcript_tell(t, STEP_RESULT, json_object_get(item, "aggregated_output"));
+    transcript_tell(t, STEP_RESULT, json_object_get(json_object_get(item, "result"), "content"));
+    transcript_tell(t, STEP_RESULT, json_object_get(json_object_get(item, "error"), "message"));
+    transcript_tell(t, STEP_ERROR, json_object_get(item, "message"));
+}
+
+static bool tell(struct transcript *t, const json_t *event)
+{
+    const json_t *item = json_object_get(event, "item");
+    if (json_event_has(event, "type", "thread.started"))
+        transcript_name_conversation(t, out_json_get(event, "thread_id"));
+    else if (json_event_has(event, "type", "item.started"))
+        tell_start(t, item);
+    else if (json_event_has(event, "type", "item.completed"))
+        tell_end(t, item);
+    else if (json_event_has(event, "type", "turn.failed"))
+        transcript_tell(t, STEP_ERROR, json_object_get(json_object_get(event, "error"), "message"));
+    else if (json_event_has(event, "type", "error") && t->client == &client_codex)
+        transcript_tell(t, STEP_ERROR, json_object_get(event, "message"));
+    else
+        return json_event_has(event, "type", "item.updated") ||
+               json_event_has(event, "type", "turn.started") ||
+               json_event_has(event, "type", "turn.completed");
+    return true;
+}
+
 /* --- costs ------------------------------------------------------------------------------------ */
 
 /* The input includes the cached tokens. */
@@ -390,6 +439,8 @@ const struct client client_codex = {
     .add_options = add_options,
     .add_reading_options = add_reading_options,
     .events = events,
+    .tell = tell,
+    .resume = "codex resume ",
     .costs = costs,
     .read_totals = read_totals,
 };

@@ -112,6 +112,33 @@ static const struct headless_event events[] = {
     {0},
 };
 
+/* --- the transcript --------------------------------------------------------------------------- */
+
+static bool tell(struct transcript *t, const json_t *event)
+{
+    const json_t *data = json_object_get(event, "data");
+    bool is_step =
+        data != NULL && json_event_holds(event, "id") && json_event_holds(event, "timestamp");
+    bool is_result = json_event_holds(event, "exitCode") && json_event_holds(event, "sessionId");
+    if (!is_step && !is_result)
+        return false;
+
+    if (is_result) {
+        transcript_name_conversation(t, out_json_get(event, "sessionId"));
+    } else if (json_event_has(event, "type", "assistant.message")) {
+        transcript_tell(t, STEP_SAYS, json_object_get(data, "content"));
+    } else if (json_event_has(event, "type", "tool.execution_start")) {
+        transcript_tell_call(t, out_json_get(data, "toolName"), json_object_get(data, "arguments"));
+    } else if (json_event_has(event, "type", "tool.execution_complete")) {
+        transcript_tell(t, STEP_RESULT,
+                        json_object_get(json_object_get(data, "result"), "content"));
+        transcript_tell(t, STEP_RESULT, json_object_get(json_object_get(data, "error"), "message"));
+    } else if (json_event_has(event, "type", "session.error")) {
+        transcript_tell(t, STEP_ERROR, json_object_get(data, "message"));
+    }
+    return true;
+}
+
 /* --- costs ------------------------------------------------------------------------------------ */
 
 static const struct cost_source costs[] = {
@@ -145,6 +172,8 @@ const struct client client_copilot = {
     .add_options = add_options,
     .add_reading_options = add_reading_options,
     .events = events,
+    .tell = tell,
+    .resume = "copilot --resume=",
     .costs = costs,
 };
 /* clang-format on */

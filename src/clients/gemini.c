@@ -89,8 +89,7 @@ static void read_tool(struct headless_result *r, const json_t *event)
 static enum job_cause cause_of(const json_t *error)
 {
     static const struct headless_words_of_cause known[] = {
-        {"[API Error: exception TypeError: fetch failed", CAUSE_SERVICE},
-        {0}};
+        {"[API Error: exception TypeError: fetch failed", CAUSE_SERVICE}, {0}};
     const char *message = out_json_get(error, "message");
     bool is_of_quota = json_event_has(error, "type", "TerminalQuotaError") ||
                        json_event_has(error, "type", "RetryableQuotaError");
@@ -129,6 +128,32 @@ static const struct headless_event events[] = {
     {0},
 };
 
+/* --- the transcript --------------------------------------------------------------------------- */
+
+static bool tell(struct transcript *t, const json_t *event)
+{
+    bool begins = json_event_has(event, "type", "init") && json_event_holds(event, "session_id");
+    bool goes_on = t->client == &client_gemini && json_event_holds(event, "timestamp");
+    if (!begins && !goes_on)
+        return false;
+
+    transcript_name_conversation(t, out_json_get(event, "session_id"));
+    const json_t *error = json_object_get(json_object_get(event, "error"), "message");
+    const json_t *output = json_object_get(event, "output");
+    if (json_event_has(event, "role", "assistant"))
+        transcript_tell_piece(t, json_object_get(event, "content"));
+    else if (json_event_has(event, "type", "tool_use"))
+        transcript_tell_call(t, out_json_get(event, "tool_name"),
+                             json_object_get(event, "parameters"));
+    else if (json_event_has(event, "type", "tool_result"))
+        transcript_tell(t, STEP_RESULT, error != NULL ? error : output);
+    else if (json_event_has(event, "type", "error"))
+        transcript_tell(t, STEP_ERROR, json_object_get(event, "message"));
+    else
+        transcript_tell(t, STEP_ERROR, error);
+    return true;
+}
+
 /* --- costs ------------------------------------------------------------------------------------ */
 
 static const struct cost_source costs[] = {
@@ -154,6 +179,8 @@ const struct client client_gemini = {
     },
     .add_options = add_options,
     .events = events,
+    .tell = tell,
+    .resume = "gemini --resume ",
     .costs = costs,
 };
 /* clang-format on */

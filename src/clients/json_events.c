@@ -67,3 +67,8 @@ bool json_event_has(const json_t *object, const char *key, const char *text)
 {
     return strcmp(out_json_get(object, key), text) == 0;
 }
+
+bool json_event_holds(const json_t *object, const char *key)
+{
+    return json_object_get(object, key) != NULL;
+}

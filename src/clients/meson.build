@@ -17,4 +17,5 @@ program_sources += files(
   'openclaw_plugin.c',
   'opencode.c',
   'opencode_plugin.c',
+  'transcript.c',
 )

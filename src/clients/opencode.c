@@ -117,6 +117,34 @@ static const struct headless_event events[] = {
     {0},
 };
 
+/* --- the transcript --------------------------------------------------------------------------- */
+
+/* opencode prints a call only when it has ended. */
+static void tell_tool(struct transcript *t, const json_t *part)
+{
+    const json_t *state = json_object_get(part, "state");
+    transcript_tell_call(t, out_json_get(part, "tool"), json_object_get(state, "input"));
+    transcript_tell(t, STEP_RESULT, json_object_get(state, "output"));
+    transcript_tell(t, STEP_RESULT, json_object_get(state, "error"));
+}
+
+static bool tell(struct transcript *t, const json_t *event)
+{
+    if (!json_event_holds(event, "sessionID") || !json_event_holds(event, "type"))
+        return false;
+
+    transcript_name_conversation(t, out_json_get(event, "sessionID"));
+    const json_t *part = json_object_get(event, "part");
+    const json_t *error = json_object_get(json_object_get(event, "error"), "data");
+    if (json_event_has(event, "type", "text"))
+        transcript_tell(t, STEP_SAYS, json_object_get(part, "text"));
+    else if (json_event_has(event, "type", "tool_use"))
+        tell_tool(t, part);
+    else
+        transcript_tell(t, STEP_ERROR, json_object_get(error, "message"));
+    return true;
+}
+
 /* --- costs ------------------------------------------------------------------------------------ */
 
 static const struct cost_source costs[] = {
@@ -144,6 +172,8 @@ const struct client client_opencode = {
     },
     .add_options = add_options,
     .events = events,
+    .tell = tell,
+    .resume = "opencode --session ",
     .costs = costs,
 };
 /* clang-format on */

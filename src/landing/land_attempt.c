@@ -1,6 +1,7 @@
 /* land_attempt.c - carries out the steps of one attempt (land_steps.h), with Git and the library. */
 #include "landing/lander.h"
 
+#include "output/attempt_files.h"
 #include "store/system/trace.h"
 
 struct land_job {
@@ -387,11 +388,14 @@ static struct land_step_event end_task(struct land_job *job, enum landing_reason
     struct lander *l = job->lander;
     const strata_landing *task = job->task;
     struct landing_event event = event_of_end(job, reason);
+    struct attempt_place attempt = attempt_handed_in(l->host->s, task->id);
     int code = strata_landing_end_checked(l->host->s, task->id, task->token, event.commit,
                                           checked_commit(job, reason));
     if (code != STRATA_OK)
         return refused(job, code);
 
+    if (task->rule.lands)
+        attempt_set_landing(&attempt, "landed", "", true);
     land_point("land:ended");
     ST_TRACE("land: task %s is done: %s", task->id, task->rule.lands ? "landed" : "checked");
     l->done_count++;
@@ -427,10 +431,12 @@ static struct land_step_event send_back(struct land_job *job, enum landing_reaso
     bool has_lost_race =
         reason == LANDING_CONFLICT && land_note_lost_race(l, task, job->target.tip.text);
     int outcome = has_lost_race ? STRATA_LANDING_OVERTAKEN : STRATA_LANDING_BACK;
+    struct attempt_place attempt = attempt_handed_in(l->host->s, task->id);
     int code = strata_landing_end(l->host->s, task->id, task->token, outcome, NULL, text);
     if (code != STRATA_OK)
         return refused(job, code);
 
+    attempt_set_landing(&attempt, "sent_back", text, !has_lost_race);
     ST_TRACE("land: task %s goes back: %s", task->id, landing_reason_word(reason));
     l->returned_count++;
     l->lost_count += has_lost_race;

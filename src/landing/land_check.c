@@ -2,6 +2,7 @@
 #include "landing/lander.h"
 
 #include "host/retrying.h"
+#include "output/attempt_files.h"
 #include "store/system/trace.h"
 
 /* How soon the lander notices that the task has left the queue. */
@@ -22,6 +23,7 @@ enum { NOT_NOW = 75, NOT_EXECUTABLE = 126, NOT_FOUND = 127, SIGNALLED = 128 };
 struct running_check {
     struct land_watch watch;
     struct child child;
+    struct attempt_stream kept; /* with the attempt that has handed the work in */
     uint64_t boot_ms, awake_ms; /* at the last tick */
     uint64_t spent_ms;          /* without the time of sleep */
     bool is_late;
@@ -72,6 +74,14 @@ static void tick(void *arg)
     check->child.stop = !goes_on || check->is_late;
     if (goes_on)
         (void)land_ahead_step(l);
+}
+
+static void keep_with_attempt(void *arg, int stream, struct st_str bytes)
+{
+    struct running_check *check = arg;
+    (void)stream;
+    attempt_stream_add(&check->kept, STEP_CHECK, bytes);
+    attempt_stream_write(&check->kept);
 }
 
 static uint64_t output_total(strata *s, const char *id)
@@ -168,6 +178,7 @@ struct land_checked land_command_run(struct lander *l, const strata_landing *tas
                     .inherit_fd = l->run_fd},
         .term = &l->turn.term,
         .tick = tick,
+        .see = keep_with_attempt,
         .tick_arg = &check,
         .tick_ms = TICK_MS,
         .failure_stops = true,
@@ -176,7 +187,12 @@ struct land_checked land_command_run(struct lander *l, const strata_landing *tas
         .keep = 1,
         .output = &output,
     };
+
+    struct attempt_place attempt = attempt_handed_in(s, task->id);
+    check.kept = attempt_stream_open(&attempt, "steps", ATTEMPT_CHECK_PART);
+    attempt_stream_add(&check.kept, STEP_CHECK, st_str_of(heading));
     child_run(l->host, &check.child);
+    attempt_stream_close(&check.kept);
     if (check.child.process.forwarded != 0)
         host_end_asked = check.child.process.forwarded;
     host_watch_signals();

@@ -1,4 +1,8 @@
 program_sources += files(
+  'attempt_files.c',
+  'attempt_pruning.c',
+  'attempt_reading.c',
+  'attempt_text.c',
   'brief.c',
   'budget_output.c',
   'commit_message.c',

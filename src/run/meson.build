@@ -27,6 +27,7 @@ program_sources += files(
   'worker_loop.c',
   'worker_machine.c',
   'worker_named.c',
+  'worker_record.c',
   'worker_spend.c',
   'worker_tree.c',
   'worker_verdict.c',

@@ -16,6 +16,7 @@
 #include "run/job_link.h"
 #include "run/run.h"
 #include "run/worker_budget.h"
+#include "run/worker_record.h"
 #include "store/system/file_replace.h"
 #include "trees/task_tree.h"
 
@@ -50,6 +51,7 @@ struct work_attempt {
     struct child child; /* the command */
     struct reach_output output;
     struct headless_result result;
+    struct work_record record;
     enum work_stop stop;
     bool saw_full_disk;
     unsigned repeats;  /* of steps in its tree that have lacked room */

@@ -82,11 +82,10 @@ static int write_input(struct worker *w, const char *advice, struct st_buf *out)
     return code == STRATA_OK ? 0 : host_fail(w->h, code);
 }
 
-static int give_input(struct worker *w, const char *advice)
+static int give_input(struct worker *w, const char *advice, struct st_buf *text)
 {
-    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
-    int status = write_input(w, advice, &text);
-    while (status == 0 && !st_input_replace(text.p))
+    int status = write_input(w, advice, text);
+    while (status == 0 && !st_input_replace(text->p))
         if (!host_wait_for_room(w->h))
             return host_error(w->h, STRATA_IO, NULL, "cannot give the task to the command: %s",
                               strerror(errno));
@@ -125,6 +124,7 @@ static void see_output(void *worker, int stream, struct st_str bytes)
 {
     struct worker *w = worker;
     w->attempt.sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    work_record_add(w, stream, bytes);
     if (stream == 1)
         headless_result_add(&w->attempt.result, bytes, out_now_ms());
 }
@@ -139,6 +139,7 @@ static int run_child(struct worker *w, const struct headless_command *command)
     a->began_ms = a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
 
     int note_fd = work_agent_begin(w, command);
+    work_record_begin(w, a->child.process.dir);
     bool succeeded = child_run(w->h, &a->child);
     if (a->child.process.forwarded != 0)
         host_end_asked = a->child.process.forwarded;
@@ -156,6 +157,7 @@ static int run_child(struct worker *w, const struct headless_command *command)
     (void)work_budget_end(&w->budget, cost);
     if (w->settings->is_run && w->budget.name == NULL)
         work_count_cost(w);
+    work_record_command_end(w, cost);
 
     int status = work_conclude(w);
     headless_result_release(&a->result);
@@ -315,9 +317,11 @@ static int enter_and_run(struct worker *w, const char *commit)
 
     st_buf_add_char(&advice, '\0');
     out_need_memory(!advice.failed);
-    int status = give_input(w, advice.p);
+    ST_AUTO(st_buf_release) struct st_buf input = {.alloc = st_alloc_libc()};
+    int status = give_input(w, advice.p, &input);
     if (status != 0)
         return status;
+    a->record.brief = st_str_of(input.p);
 
     if (a->task.token != 0 && st_clock_ms(ST_CLOCK_BOOT) >= a->term.until_ms) {
         host_warn(w->h, "%s was lost: its term ended before the command could start", a->task.id);

@@ -362,6 +362,7 @@ static void obey(struct concluding *c, const struct verdict_order *order)
         work_give_back(w, c->reason);
         break;
     case VERDICT_SHOW:
+        work_record_scene(w, order->scene);
         show(c, order->scene);
         break;
     case VERDICT_COUNT:
@@ -430,6 +431,7 @@ static int conclude(struct worker *w, struct verdict_event first)
             obey(&c, &orders.list[i]);
     } while (c.verdict.phase != VERDICT_IS_OVER);
 
+    work_record_end(w);
     tree_bypass_release(&c.bypass);
     return orders.list[orders.count - 1].is_fatal ? say_why_not_going_on(&c) : 0;
 }
@@ -464,5 +466,7 @@ int work_conclude_unprepared(struct worker *w)
     w->attempt.begins_again = work_should_repeat_step(w);
     if (w->attempt.begins_again)
         return 0;
+
+    work_record_begin(w, NULL);
     return conclude(w, (struct verdict_event){.kind = VERDICT_TREE_FAILED});
 }

@@ -1,6 +1,7 @@
 /* last_output.c - what the command of a task or of an operation printed last. */
 #include "actions/ledger/ledger_actions.h"
 
+#include "actions/ledger/kept_attempts.h"
 #include "output/evidence.h"
 
 #include <inttypes.h>
@@ -47,7 +48,11 @@ static int task_output(struct action_call *call)
     int code = strata_task_get(call->s, action_text(call, &param_worked_task), &task);
     if (code != STRATA_OK)
         return code;
-    return answer_output(call, STRATA_OUTPUT_TASK, action_format(call, "%s", task.id));
+
+    const char *id = action_format(call, "%s", task.id);
+    if (kept_attempt_is_wanted(call))
+        return kept_attempt_answer(call, id);
+    return answer_output(call, STRATA_OUTPUT_TASK, id);
 }
 
 static int op_output(struct action_call *call)
@@ -60,21 +65,26 @@ static int op_output(struct action_call *call)
     return answer_output(call, STRATA_OUTPUT_OPERATION, key);
 }
 
-static const char details[] =
-    "Prints the last 64 KB of standard output and standard error, together. This works while the "
-    "command runs, and after a failure, a timeout or a kill. The output stays on the copy where "
-    "the command ran. On a terminal, Strata spells out control characters.";
+#define DETAILS                                                                                    \
+    "Prints the last 64 KB of standard output and standard error, together. This works while the " \
+    "command runs, and after a failure, a timeout or a kill. The output stays on the copy where "  \
+    "the command ran. On a terminal, Strata spells out control characters."
 
 const struct action last_output_actions[] = {
     {
         .name = "output",
-        .params = {&param_worked_task},
+        .params = {&param_worked_task, &param_attempt, &param_attempt_raw, &param_attempt_check,
+                   &param_attempt_from},
         .offered = TO_CLI | TO_PAGE,
         .reads = true,
         .run = task_output,
-        .summary = "show what `work` printed last for a task",
-        .details = details,
-        .examples = {{"strata output 12 | tail", "why did it fail?"}},
+        .summary = "show a task's last output, or an attempt's transcript",
+        .details =
+            DETAILS "\n\nWith --attempt, it prints the brief, what the agent said and ran, the "
+                    "output of the check, and the command that resumes the conversation. Of a long "
+                    "transcript, the first 4 MB and at least the last 4 MB are kept.",
+        .examples = {{"strata output 12 | tail", "why did it fail?"},
+                     {"strata output 12 --attempt 1", "what did the first agent do?"}},
     },
     {
         .name = "op output",
@@ -83,7 +93,7 @@ const struct action last_output_actions[] = {
         .reads = true,
         .run = op_output,
         .summary = "show what an operation printed last",
-        .details = details,
+        .details = DETAILS,
         .examples = {{"strata op output deploy-42", "how far did it get?"}},
     },
     {0},

@@ -2,6 +2,7 @@ program_sources += files(
   'budget_limits.c',
   'budget_statement.c',
   'coordinator_state.c',
+  'kept_attempts.c',
   'last_output.c',
   'ledger_actions.c',
   'lock_steps.c',

@@ -20,7 +20,7 @@ OFFERED = {name: row for name, row in table.ALL_ACTIONS.items() if row["offered"
 EDIT_TASKS = {"add", "update", "dep add", "dep remove", "cancel", "move", "reopen", "assign"}
 # They reach files or commands of the server, or steer all of its agents.
 LOCAL = {"rules", "revert", "resolve", "pending", "report", "output", "op output", "op prune",
-         "reserve", "reserve check", "reserve list", "reserve release", "pause", "resume",
+         "attempts", "reserve", "reserve check", "reserve list", "reserve release", "pause", "resume",
          "budget set", "budget remove", "landing retry", "coordinator clear"}
 CANARY = "canaryword"
 

@@ -1,0 +1,181 @@
+/*
+ * kept_attempts.c - the action `attempts`, and the transcript of one of them.
+ *
+ * A transcript has whatever its agent has read on this machine. So neither is offered to a secret.
+ */
+#include "actions/ledger/kept_attempts.h"
+
+#include "output/attempt_files.h"
+
+#include <inttypes.h>
+
+const struct param param_attempt = {
+    .name = "attempt",
+    .option = "--attempt",
+    .placeholder = "K",
+    .help = "show the transcript of this attempt; `strata attempts TASK` lists them",
+    .type = PARAM_NUMBER,
+    .min = 1,
+    .max = UINT32_MAX,
+};
+
+const struct param param_attempt_raw = {
+    .name = "raw",
+    .option = "--raw",
+    .help = "show what the attempt's command printed, as it was",
+    .type = PARAM_FLAG,
+};
+
+const struct param param_attempt_check = {
+    .name = "check",
+    .option = "--check",
+    .help = "show only what the attempt's check printed",
+    .type = PARAM_FLAG,
+};
+
+const struct param param_attempt_from = {
+    .name = "from",
+    .option = "--from",
+    .placeholder = "NEXT",
+    .help = "with --json: go on where the last page has ended",
+    .type = PARAM_NUMBER,
+};
+
+/* --- a transcript ----------------------------------------------------------------------------- */
+
+bool kept_attempt_is_wanted(const struct action_call *call)
+{
+    return action_given(call, &param_attempt) || action_given(call, &param_attempt_raw) ||
+           action_given(call, &param_attempt_check) || action_given(call, &param_attempt_from);
+}
+
+static void put_raw(struct action_call *call, const json_t *step)
+{
+    const char *text = out_json_get(step, "text");
+    if (strcmp(out_json_get(step, "kind"), "note") == 0) {
+        action_note(call, "%s", text);
+        return;
+    }
+
+    while (*text != '\0') {
+        size_t size = call->caller.at_terminal ? strcspn(text, "\n\t") : 0;
+        out_put_text(call->out, text, size, 0);
+        text += size;
+        if (*text != '\0')
+            (void)fputc(*text++, call->out);
+    }
+}
+
+/* One page at a time, so a long transcript takes no more memory than a short one. */
+static void put_pages(struct action_call *call, const struct attempt_place *at, const char *stream,
+                      uint64_t cursor)
+{
+    struct step_printer printer = {.out = call->out};
+    bool has_more = true;
+    while (has_more && !ferror(call->out)) {
+        json_auto_t *page = attempt_page(at, stream, cursor);
+        const json_t *steps = json_object_get(page, "steps");
+        for (size_t i = 0; i < json_array_size(steps); i++) {
+            if (action_given(call, &param_attempt_raw))
+                put_raw(call, json_array_get(steps, i));
+            else
+                step_printer_put(&printer, json_array_get(steps, i));
+        }
+
+        cursor = (uint64_t)json_integer_value(json_object_get(page, "next"));
+        has_more = json_is_true(json_object_get(page, "more"));
+    }
+    step_printer_end(&printer);
+}
+
+int kept_attempt_answer(struct action_call *call, const char *task)
+{
+    bool is_raw = action_given(call, &param_attempt_raw);
+    bool is_of_check = action_given(call, &param_attempt_check);
+    if (!action_given(call, &param_attempt))
+        return action_usage(call, "say which attempt, with --attempt K");
+    if (is_raw && is_of_check)
+        return action_usage(call, "give either --raw or --check");
+
+    struct attempt_place at =
+        attempt_place_of(call->s, task, action_number(call, &param_attempt, 0));
+    json_auto_t *attempt = attempt_read(&at);
+    if (attempt == NULL)
+        return action_refuse(
+            call, STRATA_NOT_FOUND,
+            action_format(call, "to see those that it keeps: strata attempts %s", task),
+            "this machine has no attempt %" PRIu64 " of task %s", at.number, task);
+
+    const char *stream = is_raw ? "raw" : "steps";
+    uint64_t cursor =
+        action_number(call, &param_attempt_from, is_of_check ? attempt_check_cursor() : 0);
+    if (call->out == NULL)
+        return action_result(
+            call, out_json_set(attempt_page(&at, stream, cursor), "attempt", json_incref(attempt)));
+
+    if (!is_raw)
+        attempt_put(call->out, attempt);
+    put_pages(call, &at, stream, cursor);
+
+    const char *resume = out_json_get(attempt, "resume");
+    if (!is_raw && !is_of_check && resume[0] != '\0') {
+        (void)fputc('\n', call->out);
+        say_line(call->out, "To resume the conversation: %s", resume);
+    }
+    return STRATA_OK;
+}
+
+/* --- the list --------------------------------------------------------------------------------- */
+
+static const struct param param_attempted_task = {
+    .name = "task",
+    .placeholder = "TASK",
+    .type = PARAM_TASK,
+};
+
+static int attempts(struct action_call *call)
+{
+    const char *id = action_text(call, &param_attempted_task);
+    if (id == NULL)
+        return action_pack(call, "{s:o}", "attempts", attempts_running(call->s));
+
+    strata_task task;
+    int code = strata_task_get(call->s, id, &task);
+    if (code != STRATA_OK)
+        return code;
+    return action_pack(call, "{s:o}", "attempts", attempts_of_task(call->s, task.id));
+}
+
+static void attempts_text(struct action_call *call, FILE *f)
+{
+    bool is_of_task = action_given(call, &param_attempted_task);
+    const json_t *list = json_object_get(call->result, "attempts");
+    if (json_array_size(list) == 0)
+        action_note(call, is_of_task ? "this machine keeps no attempt of that task"
+                                     : "no agent of `strata run` works on this machine now");
+
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (!is_of_task)
+            say_line(f, "task %s", out_json_get(json_array_get(list, i), "task"));
+        attempt_put(f, json_array_get(list, i));
+    }
+}
+
+const struct action attempt_actions[] = {
+    {
+        .name = "attempts",
+        .params = {&param_attempted_task},
+        .offered = TO_CLI | TO_PAGE,
+        .reads = true,
+        .run = attempts,
+        .text = attempts_text,
+        .summary = "list a task's attempts, or what agents do now",
+        .details =
+            "For each attempt: who made it, how long it took, what it cost, how it ended, and "
+            "the agent's last words. Attempts stay on the machine where they ran, for 30 "
+            "days and up to 1 GB in all.",
+        .examples = {{"strata attempts 7", "why did it take three?"},
+                     {"strata attempts", "what is each agent doing now?"}},
+    },
+    {0},
+};

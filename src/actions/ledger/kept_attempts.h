@@ -1,0 +1,13 @@
+/* kept_attempts.h - the part of the action `output` that shows one attempt. */
+#ifndef ST_ACTIONS_KEPT_ATTEMPTS_H
+#define ST_ACTIONS_KEPT_ATTEMPTS_H
+
+#include "actions/base/action.h"
+
+extern const struct param param_attempt, param_attempt_raw, param_attempt_check, param_attempt_from;
+
+/* Whether the call has one of those parameters. */
+bool kept_attempt_is_wanted(const struct action_call *call);
+int kept_attempt_answer(struct action_call *call, const char *task);
+
+#endif
