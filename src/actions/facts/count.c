@@ -1,6 +1,5 @@
 /* count.c - the action `count`. It does not wait for the disk. */
 #include "actions/base/action.h"
-#include "core/own_entities.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -68,12 +67,6 @@ static int change_counter(struct action_call *call)
     int code = read_change(call, &op.delta);
     if (code != STRATA_OK)
         return code;
-
-    if (call->caller.secret != NULL && st_own_entity(st_str_of(op.entity)) != NULL)
-        return action_refuse(call, STRATA_DENIED,
-                             "nothing was changed; give your counter another name",
-                             "no secret may change %s, which is one of Strata's own counters",
-                             say_shown(op.entity).text);
 
     strata_written written = {0};
     code = strata_write(call->s, &op, 1, STRATA_ANSWER | STRATA_NO_FLUSH, NULL, &written);

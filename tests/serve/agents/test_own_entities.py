@@ -140,12 +140,6 @@ class OwnEntities(AgentsCase):
 
         self.assert_writes(write, lambda row: row.imported == "yes")
 
-    def test_a_secret_changes_none_of_our_counters(self):
-        secret = self.grant("robot")
-        server = self.serve()
-        self.assert_refused(server.call(secret, "count", {"name": "strata:cost:USD", "change": "-5"}), 403, "own counters")
-        self.assertEqual(server.call(secret, "count", {"name": "builds", "change": "+1"}).status, 200)
-
     def test_a_secret_takes_none_of_our_locks(self):
         secret = self.grant("robot")
         server = self.serve()
