@@ -428,8 +428,7 @@ static struct land_step_event send_back(struct land_job *job, enum landing_reaso
     if (task->commit[0] != '\0')
         land_target_note_pin(job->git, job->scratch, task->id, task->commit);
 
-    bool has_lost_race =
-        reason == LANDING_CONFLICT && land_note_lost_race(l, task, job->target.tip.text);
+    bool has_lost_race = reason == LANDING_CONFLICT && land_note_lost_race(l, task, &job->merge);
     int outcome = has_lost_race ? STRATA_LANDING_OVERTAKEN : STRATA_LANDING_BACK;
     struct attempt_place attempt = attempt_handed_in(l->host->s, task->id);
     int code = strata_landing_end(l->host->s, task->id, task->token, outcome, NULL, text);

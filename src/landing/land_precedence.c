@@ -1,7 +1,7 @@
 /* land_precedence.c - see land_precedence.h. */
 #include "landing/lander.h"
 
-#include "output/json.h"
+#include "output/landing_output.h"
 #include "store/system/process_link.h"
 #include "store/system/trace.h"
 
@@ -85,24 +85,53 @@ static const char *common_file(const json_t *a, const json_t *b)
 
 /* --- who has precedence ----------------------------------------------------------------------- */
 
-/* Each lost race needs a new commit on the target, and work that has the last one. So they are finite. */
-bool land_note_lost_race(struct lander *l, const strata_landing *task, const char *tip)
+/* The target's commit on which the task's tree has last begun its work; "": none is known. */
+static const char *last_base(struct land_git *g, const struct land_merge *merge)
 {
+    const char *last = "";
+    for (struct st_str rest = st_str_of(merge->bases); rest.n > 0;) {
+        struct st_str word = st_take_until(&rest, ' ');
+        const char *base = land_format(g, "%.*s", (int)word.n, word.p);
+        if (land_is_hash(base))
+            last = base;
+    }
+    return last;
+}
+
+/* Such a race needs a new commit on the target, and work that has the last one. So they are finite. */
+static bool was_overtaken(struct lander *l, const struct land_merge *merge, const char *seen)
+{
+    bool has_moved = seen[0] != '\0' && strcmp(seen, merge->base) != 0;
+    return has_moved && land_history_has(&l->git, merge->commit, seen) == 1;
+}
+
+bool land_note_lost_race(struct lander *l, const strata_landing *task,
+                         const struct land_merge *merge)
+{
+    /* Another lander may work beside a run. It gives no turn, but blames no task of that run. */
     struct land_precedence *p = &l->precedence;
+    bool is_from_tree = strcmp(task->branch, land_format(&l->git, "strata/task-%s", task->id)) == 0;
     if (p->link < 0)
-        return false;
+        return is_from_tree && was_overtaken(l, merge, last_base(&l->git, merge));
 
     const char *earlier = out_json_get(p->conflicts, task->id);
-    bool is_first = earlier[0] == '\0';
-    bool has_moved = strcmp(earlier, tip) != 0;
-    bool is_lost = is_first || (has_moved && land_history_has(&l->git, task->commit, earlier) == 1);
+    bool is_lost = earlier[0] == '\0' || was_overtaken(l, merge, earlier);
+    put(p->conflicts, task->id, json_string(merge->base));
 
-    put(p->conflicts, task->id, json_string(tip));
+    /* If the target has renamed a file, the resolved work changes it under its new name. */
+    json_t *files = json_object_get(change_of(l, task), "files");
+    for (struct st_str rest = st_str_of(merge->conflicts); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\n');
+        put(files, land_format(&l->git, "%.*s", (int)path.n, path.p), json_true());
+    }
     return is_lost;
 }
 
 void land_precedence_give(struct lander *l, const strata_landing *task)
 {
+    if (l->precedence.link < 0)
+        return;
+
     ST_TRACE("land: task %s has lost a race, and keeps its turn", task->id);
     put(l->precedence.leading, task->id, json_incref(change_of(l, task)));
 }
@@ -207,5 +236,5 @@ void land_show_held_back(struct lander *l)
 
     const char *leading = json_string_value(json_object_iter_value(first));
     strata_lander_step(l->host->s, json_object_iter_key(first),
-                       land_format(&l->git, "behind the conflict of %s", leading));
+                       land_format(&l->git, OUT_LANDING_BEHIND "%s", leading));
 }

@@ -19,6 +19,7 @@
 #include <stdbool.h>
 
 struct json_t;
+struct land_merge;
 struct lander;
 
 /* The one message from a leader to its lander: this task's precedence has lapsed. */
@@ -38,9 +39,11 @@ struct land_precedence {
 struct land_precedence land_precedence_begin(int link);
 void land_precedence_release(struct land_precedence *p);
 
-/* Notes a conflict with the target's commit `tip`. False: it is the task's own fault, since it has not
- * resolved the last one, or no run gives turns. */
-bool land_note_lost_race(struct lander *l, const strata_landing *task, const char *tip);
+/* Notes the conflict of this merge. False: it uses an attempt, since the task has not resolved its last
+ * conflict, or has nothing to do with a run. */
+bool land_note_lost_race(struct lander *l, const strata_landing *task,
+                         const struct land_merge *merge);
+/* Does nothing unless a run gives turns. */
 void land_precedence_give(struct lander *l, const strata_landing *task);
 void land_precedence_end(struct lander *l, const char *task);
 bool land_has_precedence(const struct lander *l, const char *task);

@@ -201,10 +201,19 @@ static json_t *find_entry(const json_t *queue, const char *id)
 }
 
 /* The output is an extra, so a failure leaves it out. */
+static bool is_behind_a_turn(const char *step)
+{
+    return strncmp(step, OUT_LANDING_BEHIND, strlen(OUT_LANDING_BEHIND)) == 0;
+}
+
 static void add_step(strata *s, json_t *entry, const strata_lander *lander)
 {
     (void)json_object_set_new(entry, "step", out_json_text(lander->step, strlen(lander->step)));
     (void)json_object_set_new(entry, "step_since_ms", json_integer((json_int_t)lander->since_ms));
+
+    /* Before its check has run, a task's output is still that of its agent. */
+    if (is_behind_a_turn(lander->step))
+        return;
 
     strata_output output;
     if (strata_output_read(s, STRATA_OUTPUT_TASK, lander->task, &output) == STRATA_OK)
@@ -239,6 +248,8 @@ static json_t *progress_of(const json_t *overview, const json_t *entry)
         return json_string("the queue is held; see `strata pending`");
     if (!is_true(overview, "lander_runs"))
         return json_string("no lander runs; `strata land` starts one");
+    if (is_behind_a_turn(out_json_get(out_landing_current(overview), "step")))
+        return json_string("behind another task's conflict");
     return json_string("waits for its turn");
 }
 

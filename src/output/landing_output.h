@@ -11,6 +11,9 @@ json_t *out_json_landing_rule(const strata_landing_rule *rule);
 json_t *out_json_landing_settings(const strata_landing_settings *settings);
 void out_put_landing_rule(FILE *f, const char *before, const json_t *rule);
 
+/* The step of a lander that rests while work waits for another task's turn. That task follows. */
+#define OUT_LANDING_BEHIND "behind the conflict of "
+
 /* Sets *out to a new {"lander_runs", "holds", "queue"}. The task that a lander works on has its step
  * and the end of its check's output. Returns a code of strata.h. */
 int out_landing_overview(strata *s, json_t **out);

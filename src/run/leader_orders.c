@@ -162,9 +162,9 @@ static const char *reason_of_stop(struct leader_process *p, enum job_cause cause
         return host_format(p->h, "%d tasks failed quickly in a row; the last: %s",
                            LEADER_QUICK_TASKS_MAX, p->report.reason);
 
-    const char *remedy = cause == CAUSE_LOGIN ? "Log in with the client" : "Add credit";
+    const char *remedy = cause == CAUSE_LOGIN ? "log in with the client" : "add credit";
     const char *next = p->settings->follows ? "run `strata resume`" : "start the run again";
-    return host_format(p->h, "%s\n%s, and %s.", reason_of_report(p).text, remedy, next);
+    return host_format(p->h, "%s (%s, and %s)", reason_of_report(p).text, remedy, next);
 }
 
 static void stop(struct leader_process *p, enum job_cause cause)

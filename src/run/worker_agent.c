@@ -93,7 +93,8 @@ static void keep_answer(const struct worker *w)
 {
     const struct work_attempt *a = &w->attempt;
     struct st_str answer = st_buf_str(a->result.has_answer ? &a->result.answer : &a->child.out);
-    if (a->is_review || answer.n == 0)
+    bool has_only_events = w->settings->client != NULL && !a->result.has_answer;
+    if (a->is_review || answer.n == 0 || has_only_events)
         return;
 
     struct st_pathname path = answer_path(w);

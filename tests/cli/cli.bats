@@ -921,7 +921,7 @@ conflict() {
     same "$(complete "strata fact ")" "add get list remove set unset"
     same "$(complete "strata fact set --expect-a")" --expect-absent
     same "$(complete "strata fact get --expect-a")" ""
-    same "$(complete "strata import --format ")" "backlog beads csv github items jsonl memory prd queue table taskmaster tasks"
+    same "$(complete "strata import --format ")" "backlog beads csv github items jsonl memory prd proposal queue table taskmaster tasks"
     same "$(complete "strata log v")" verify
     same "$(complete "strata log --fol")" --follow
     same "$(complete "strata completion z")" zsh

@@ -71,6 +71,41 @@ race_of_three() { # race_of_three SCRIPT_OF_THAT_AGENT
     states_are 'done,asking,done'
 }
 
+@test "the turn covers a file that the winner has renamed" {
+    seq 40 >file && git commit -qam lines
+    add_tasks 2 && strata add "task 3" --after 1
+    agent "$AWAIT"'
+        case $T.$N in
+        1.1) await "grep -qx 2 $EFFECTS"; git mv file list; echo one >>list ;;
+        2.1) await "git cat-file -e main:list"; echo two >>file ;;
+        2.2) await "grep -q \"both change list\" $TOP/log"; sed -i "/^[<=>]\{7\}/d" list ;;
+        3.1) await "[ \$(grep -cx 2 $EFFECTS) = 2 ]"; sed -i 1d list ;;
+        esac'
+    start_night --jobs 3
+    night_ends_with 0
+    has "$(cat "$TOP/log")" "waits until task 2 has resolved its conflict; both change list"
+}
+
+@test "a lander beside the run blames none of its tasks for a lost race" {
+    add_tasks 1
+    agent "$ADD_LINE"
+    try 0 work --trees --limit 1 -- "$TOP/agent"
+    echo other >>file && git commit -qam other
+    try 0 land
+    states_are ready
+    same "$(fields retries)" 0
+}
+
+@test "an agent that was stopped has not answered with its client's events" {
+    add_tasks 1
+    mkdir "$TOP/bin"
+    agent 'cat >"$TOP/brief"; echo "{\"type\":\"system\",\"session_id\":\"s\"}"; touch work; [ "$N" = 2 ]'
+    cp "$TOP/agent" "$TOP/bin/claude"
+    PATH=$TOP/bin:$PATH try 0 run claude
+    has "$(cat "$TOP/brief")" "attempt 2"
+    run ! grep session_id "$TOP/brief"
+}
+
 @test "outside a run, a conflict uses an attempt as before" {
     add_tasks 1
     git worktree add -q -b own "$TOP/own" main
