@@ -112,6 +112,7 @@ library_sources = files(
   'store/system/other_process.c',
   'store/system/path_names.c',
   'store/system/process.c',
+  'store/system/process_confined.c',
   'store/system/process_link.c',
   'store/system/service_calls.c',
   'store/system/terminal.c',

@@ -274,6 +274,17 @@ const struct client client_claude = {
     },
     .add_options = add_options,
     .add_reading_options = add_reading_options,
+    .confined = {
+        .option = "--dangerously-skip-permissions",
+        .rivals = "--permission-mode",
+        .setting = "IS_SANDBOX=1",
+        .reads = "~/.claude.json $CLAUDE_CONFIG_DIR/.claude.json $CLAUDE_CONFIG_DIR/settings.json "
+            "$CLAUDE_CONFIG_DIR/CLAUDE.md $CLAUDE_CONFIG_DIR/rules $CLAUDE_CONFIG_DIR/agents "
+            "$CLAUDE_CONFIG_DIR/commands $CLAUDE_CONFIG_DIR/skills $CLAUDE_CONFIG_DIR/plugins "
+            "$CLAUDE_CONFIG_DIR/hooks",
+        .writes = "$CLAUDE_CONFIG_DIR/.credentials.json $CLAUDE_CONFIG_DIR/projects/",
+        .variables = "ANTHROPIC_* CLAUDE_*",
+    },
     .events = events,
     .tell = tell,
     .resume = "claude --resume ",

@@ -60,6 +60,16 @@ struct client {
      * `plan` does not start it. */
     void (*add_reading_options)(struct headless_words *argv,
                                 const struct headless_request *request);
+    /* Under the rule --confine. The lists have spaces between their words; for the forms of paths, see
+     * trees/tree_confine_view.c. All else that the client writes to the home is gone when it ends. */
+    struct {
+        const char *option;    /* allows any command; NULL: the client does so by itself */
+        const char *rivals;    /* if the person passes one of these options, that one is left out */
+        const char *setting;   /* NAME=VALUE that the option needs; may be NULL */
+        const char *reads;     /* its settings: a later client would run the hooks in them */
+        const char *writes;    /* its login and conversations; a folder ends with a slash */
+        const char *variables; /* which it gets, although they look like a login */
+    } confined;
     const struct headless_event *events;
     /* Puts what a person wants to read of an event into the transcript. False: the event is not
      * of this client. A client that `run` starts has this, and `resume`. */

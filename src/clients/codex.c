@@ -438,6 +438,14 @@ const struct client client_codex = {
     },
     .add_options = add_options,
     .add_reading_options = add_reading_options,
+    .confined = {
+        .option = "--dangerously-bypass-approvals-and-sandbox",
+        .rivals = "-s --sandbox --yolo --approve-for-me",
+        .reads = "$CODEX_HOME/config.toml $CODEX_HOME/hooks.json $CODEX_HOME/AGENTS.md "
+            "$CODEX_HOME/rules $CODEX_HOME/skills $CODEX_HOME/plugins",
+        .writes = "$CODEX_HOME/auth.json $CODEX_HOME/sessions/",
+        .variables = "OPENAI_* CODEX_*",
+    },
     .events = events,
     .tell = tell,
     .resume = "codex resume ",

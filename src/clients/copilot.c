@@ -171,6 +171,14 @@ const struct client client_copilot = {
     },
     .add_options = add_options,
     .add_reading_options = add_reading_options,
+    .confined = {
+        .option = "--allow-all",
+        .rivals = "--yolo --allow-all-tools",
+        .reads = "$COPILOT_HOME/config.json $COPILOT_HOME/settings.json $COPILOT_HOME/mcp-config.json "
+            "$COPILOT_HOME/hooks $COPILOT_HOME/agents $COPILOT_HOME/installed-plugins",
+        .writes = "$COPILOT_HOME/session-state/",
+        .variables = "COPILOT_*",
+    },
     .events = events,
     .tell = tell,
     .resume = "copilot --resume=",

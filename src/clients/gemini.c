@@ -178,6 +178,16 @@ const struct client client_gemini = {
         .takes_no_text_before_call = true,
     },
     .add_options = add_options,
+    .confined = {
+        .option = "--yolo",
+        .rivals = "-y --approval-mode",
+        .reads = "$GEMINI_CLI_HOME/.gemini/settings.json $GEMINI_CLI_HOME/.gemini/GEMINI.md "
+            "$GEMINI_CLI_HOME/.gemini/trustedFolders.json $GEMINI_CLI_HOME/.gemini/.env "
+            "$GEMINI_CLI_HOME/.gemini/extensions",
+        .writes = "$GEMINI_CLI_HOME/.gemini/oauth_creds.json $GEMINI_CLI_HOME/.gemini/tmp/ "
+            "$GEMINI_CLI_HOME/.gemini/google_accounts.json",
+        .variables = "GEMINI_* GOOGLE_API_KEY GOOGLE_CLOUD_* GOOGLE_GENAI_* GOOGLE_GEMINI_*",
+    },
     .events = events,
     .tell = tell,
     .resume = "gemini --resume ",

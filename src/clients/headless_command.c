@@ -144,7 +144,7 @@ bool headless_client_reports(const struct client *client, enum cost_measure meas
     return false;
 }
 
-struct headless_command headless_command_make(const struct headless_request *request)
+static struct headless_command make_command(const struct headless_request *request)
 {
     struct headless_words argv = {0};
     if (request->client != NULL) {
@@ -160,7 +160,26 @@ struct headless_command headless_command_make(const struct headless_request *req
     /* opencode believes this variable rather than its real directory. */
     struct headless_words environment = {0};
     add_parts(&environment, "PWD=", st_str_of(request->directory), "");
+    if (request->is_confined && request->client != NULL &&
+        request->client->confined.setting != NULL)
+        headless_add(&environment, request->client->confined.setting);
     return (struct headless_command){argv.words, environment.words};
+}
+
+static bool frees_commands(const struct headless_request *request)
+{
+    if (!request->is_confined || request->client == NULL ||
+        request->client->confined.option == NULL)
+        return false;
+
+    for (struct st_str rest = st_str_of(request->client->confined.rivals); rest.n > 0;) {
+        char rival[64];
+        struct st_str word = st_take_until(&rest, ' ');
+        (void)snprintf(rival, sizeof rival, "%.*s", (int)word.n, word.p);
+        if (headless_passes(request, rival))
+            return false;
+    }
+    return !headless_passes(request, request->client->confined.option);
 }
 
 static void free_words(char **words)
@@ -168,6 +187,26 @@ static void free_words(char **words)
     for (size_t i = 0; words != NULL && words[i] != NULL; i++)
         free(words[i]);
     free((void *)words);
+}
+
+/* A row yields to the options of the person, so the option goes among those. */
+static struct headless_command make_with_any_command(const struct headless_request *request)
+{
+    struct headless_words arguments = {0};
+    headless_add(&arguments, request->client->confined.option);
+    for (const char *const *at = request->arguments; *at != NULL; at++)
+        headless_add(&arguments, *at);
+
+    struct headless_request freed = *request;
+    freed.arguments = (const char *const *)arguments.words;
+    struct headless_command command = make_command(&freed);
+    free_words(arguments.words);
+    return command;
+}
+
+struct headless_command headless_command_make(const struct headless_request *request)
+{
+    return frees_commands(request) ? make_with_any_command(request) : make_command(request);
 }
 
 void headless_command_release(struct headless_command *command)

@@ -18,6 +18,7 @@ struct headless_request {
     const char *check;            /* the check's command; NULL or "": none */
     const char *directory;        /* where the command will run */
     bool review;                  /* it judges work, and so needs no right to edit */
+    bool is_confined;             /* it may run any command */
     bool only_reads;              /* it may change nothing; the client has add_reading_options */
     const char *state_dir;        /* Strata's, which a sandbox has to leave writable */
     const char *const *arguments; /* the person's, ended by NULL; or the whole command */

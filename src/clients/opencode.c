@@ -171,6 +171,11 @@ const struct client client_opencode = {
                   [TOOL_STRATA] = "strata_"},
     },
     .add_options = add_options,
+    .confined = {
+        .reads = "$XDG_CONFIG_HOME/opencode $OPENCODE_CONFIG",
+        .writes = "$XDG_DATA_HOME/opencode/",
+        .variables = "OPENCODE_* ANTHROPIC_* OPENAI_* OPENROUTER_* GEMINI_*",
+    },
     .events = events,
     .tell = tell,
     .resume = "opencode --session ",

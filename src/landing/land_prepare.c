@@ -1,6 +1,7 @@
 /* land_prepare.c - gives the check what a task's agent had: included files, the set-up, the environment. */
 #include "landing/lander.h"
 
+#include "landing/land_confined.h"
 #include "markdown/text_scan.h"
 #include "store/system/file_replace.h"
 #include "store/system/trace.h"
@@ -127,6 +128,13 @@ static bool note_inputs(const struct tree_preparation *p, const char *commit)
                          p->included);
 }
 
+static bool show_fresh(struct lander *l, struct tree_caller *caller, const char *commit)
+{
+    if (l->rules.confines)
+        return land_confined_show(l, caller, commit, true);
+    return land_scratch_show_fresh(&l->git, &l->turn.scratch, commit);
+}
+
 static struct land_checked prepare_and_check(struct check_run *run,
                                              const struct tree_preparation *p, const char *commit,
                                              bool in_fresh_tree)
@@ -134,7 +142,7 @@ static struct land_checked prepare_and_check(struct check_run *run,
     struct lander *l = run->lander;
     struct tree_caller *caller = p->caller;
     const char *tree = p->tree;
-    if (in_fresh_tree && !land_scratch_show_fresh(&l->git, &l->turn.scratch, commit))
+    if (in_fresh_tree && !show_fresh(l, caller, commit))
         return lacks_files(l, l->git.trouble);
     if (!note_inputs(p, commit))
         return lacks_files(l, strerror(errno));
@@ -175,7 +183,10 @@ static struct land_checked check_in_fit_tree(struct check_run *run, struct tree_
                                              const char *commit, bool is_target)
 {
     struct lander *l = run->lander;
-    const char *tree = l->turn.scratch.tree.text;
+    const char *tree = l->rules.confines ? land_confined_tree(l) : l->turn.scratch.tree.text;
+    if (l->rules.confines && !land_confined_show(l, caller, commit, false))
+        return lacks_files(l, l->git.trouble);
+
     struct tree_preparation p = {.caller = caller,
                                  .root = l->trees.root,
                                  .tree = tree,
@@ -226,6 +237,9 @@ struct land_checked land_check_scratch(struct lander *l, const strata_landing *t
 
 struct land_checked land_check_in_place(struct lander *l, const strata_landing *task)
 {
+    if (l->rules.confines)
+        return lacks_files(l, "a confined check needs a commit");
+
     struct check_run run = {.lander = l, .task = task, .subject = task->dir};
     tree_environment_add(&run.environment, tree_slot_setting());
     tree_environment_add(&run.environment, land_format(&l->git, "STRATA_TASK=%s", task->id));

@@ -3,6 +3,7 @@
 
 #include "git/git_target.h"
 #include "landing/land_checkout.h"
+#include "landing/land_confined.h"
 #include "landing/land_notes.h"
 #include "store/system/trace.h"
 
@@ -54,6 +55,7 @@ bool land_target_read(struct land_git *g, const char *name, struct land_target *
 
 bool land_target_fetch(struct land_git *g, const struct land_target *target, const char *commit)
 {
+    land_confined_fetch(g, target, commit);
     int status = land_git(g, g->root, "cat-file", "-e", commit, NULL);
     if (status != 1)
         return status == 0;

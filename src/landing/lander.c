@@ -42,6 +42,7 @@ void land_report(struct lander *l, const strata_landing *task, struct landing_ev
 static int work(struct lander *l, struct landing_summary *summary)
 {
     land_git_open(&l->git, l->host);
+    l->git.trees_dir = l->trees.dir.text;
     l->git.tick = land_turn_keep;
     l->git.tick_arg = l;
 
@@ -61,6 +62,7 @@ static int work(struct lander *l, struct landing_summary *summary)
 static int work_ahead(struct lander *l)
 {
     land_git_open(&l->git, l->host);
+    l->git.trees_dir = l->trees.dir.text;
     host_watch_signals();
     land_ahead_job_run(l, l->options->order_ahead);
 

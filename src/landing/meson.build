@@ -6,6 +6,7 @@ program_sources += files(
   'land_attempt.c',
   'land_check.c',
   'land_checkout.c',
+  'land_confined.c',
   'land_edits.c',
   'land_git.c',
   'land_loop.c',

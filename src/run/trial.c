@@ -143,6 +143,7 @@ static struct own_tree tree_of(struct trial *t, const struct trial_rule *rule)
     return (struct own_tree){.s = t->h->s,
                              .trees = &t->trees,
                              .task = "trial",
+                             .rules = &rule->parts,
                              .is_full = true,
                              .target = rule->parts.rule.target,
                              .caller = {.goes_on = goes_on}};

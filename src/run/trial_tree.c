@@ -417,11 +417,29 @@ static void name_borrowing(struct trial_tree *t)
                (struct trial_point){.name = "setup", .result = TRIAL_WARNING, .text = how});
 }
 
+/* Without its wrapper, no task can run, and `run` never goes on without. */
+static bool try_wrapper(struct trial_tree *t)
+{
+    struct trial_point point = {
+        .name = "confine",
+        .text = host_format(t->h, "%s confines commands to their tree", t->rules->confine)};
+    if (!tree_confine_try(&t->tree->caller, &t->trial->trees, t->rules)) {
+        point.result = TRIAL_HOPELESS;
+        point.text = host_format(t->h, "%s cannot confine commands", t->rules->confine);
+        point.output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error));
+        point.remedy = TREE_CONFINE_HINT;
+    }
+    trial_tell(t->trial, point);
+    return point.result == TRIAL_OK;
+}
+
 void trial_in_tree(struct trial *trial, struct own_tree *tree)
 {
     struct trial_tree t = {
         .trial = trial, .h = trial->h, .tree = tree, .rules = &trial->rule->parts};
     name_borrowing(&t);
+    if (t.rules->confines && !try_wrapper(&t))
+        return;
     if (!task_tree_find_target(tree, false) || !task_tree_lock(tree, true)) {
         tell_of_trouble(&t);
         return;

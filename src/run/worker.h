@@ -65,9 +65,10 @@ struct worker {
     const struct work_settings *settings;
     const char *agent;
     struct task_trees trees;
-    const char *author;  /* GIT_AUTHOR_NAME=..., if Git knows no name for commits; else NULL */
-    const char *program; /* the command's, as the person's PATH finds it; NULL: not found */
-    int link;            /* to the leader; -1: it has none */
+    const char *author;     /* GIT_AUTHOR_NAME=..., if Git knows no name for commits; else NULL */
+    const char *program;    /* the command's, as the person's PATH finds it; NULL: not found */
+    uint64_t tried_wrapper; /* a checksum of the last one that has worked */
+    int link;               /* to the leader; -1: it has none */
     uint64_t run;
     int run_fd;
     const char *checkpoint;      /* path of the file */

@@ -114,6 +114,7 @@ static struct headless_command make_command(const struct worker *w)
     struct headless_request request = {.client = w->settings->client,
                                        .directory = in_tree ? start.text : here,
                                        .review = w->attempt.is_review,
+                                       .is_confined = w->attempt.rules.confines,
                                        .check = w->attempt.check,
                                        .state_dir = is_found ? state_dir : given_dir,
                                        .arguments = w->settings->arguments};

@@ -1,4 +1,5 @@
 /* worker_tree.c - where a worker's command runs: in the task's own work tree, or in the shared one. */
+#include "clients/client.h"
 #include "host/retrying.h"
 #include "run/worker.h"
 
@@ -6,6 +7,26 @@
 #define LOOK_MS 80
 /* A worker that has to end still looks at the target, but does not wait for a long check. */
 #define LAST_LOOK_MS 2000
+
+/* A wrapper that cannot start would use up the attempts of all tasks. */
+static int check_wrapper(struct worker *w)
+{
+    const struct work_attempt *a = &w->attempt;
+    struct task_trees trees;
+    if (!w->settings->has_trees || !a->rules.rule.lands || !task_trees_find(w->h, &trees))
+        return host_error(
+            w->h, STRATA_DENIED, "use `strata run`, with a target: strata rules --land BRANCH",
+            "task %s has to be confined, but gets no work tree of its own", a->task.id);
+
+    uint64_t mark = st_checksum(a->rules.confine, strlen(a->rules.confine));
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
+    if (mark != w->tried_wrapper && !tree_confine_try(&caller, &trees, &a->rules))
+        return host_error(w->h, STRATA_DENIED, TREE_CONFINE_HINT, "task %s cannot be confined: %s",
+                          a->task.id, caller.error);
+
+    w->tried_wrapper = mark;
+    return 0;
+}
 
 int work_read_landing(struct worker *w)
 {
@@ -27,7 +48,7 @@ int work_read_landing(struct worker *w)
 
     (void)snprintf(a->target, sizeof a->target, "%s", rule->lands ? rule->target : "");
     a->check = rule->checks && rule->known ? rule->check : NULL;
-    return 0;
+    return a->rules.confines ? check_wrapper(w) : 0;
 }
 
 static bool keeps_claim(void *worker)
@@ -51,6 +72,15 @@ static void make_environment(struct worker *w)
         tree_environment_add_identity(environment, w->author);
 }
 
+static struct confined_command confined_command_of(const struct worker *w)
+{
+    const struct client *client = w->settings->client;
+    if (client == NULL)
+        return (struct confined_command){.program = w->program};
+    return (struct confined_command){w->program, client->confined.reads, client->confined.writes,
+                                     client->confined.variables};
+}
+
 bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice)
 {
     struct work_attempt *a = &w->attempt;
@@ -65,6 +95,7 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
         .task = a->task.id,
         .target = a->target,
         .rules = &a->rules,
+        .command = confined_command_of(w),
         .caller = {.goes_on = keeps_claim, .arg = w, .environment = a->environment.list}};
     if (!task_tree_lock(&a->tree, true))
         return false;
@@ -144,8 +175,10 @@ void work_leave_tree(struct worker *w)
 
     /* If the task has landed while this job had the tree locked, the leader could not remove it. */
     a->tree.caller.goes_on = NULL;
-    if (a->tree.is_locked)
+    if (a->tree.is_locked) {
+        task_tree_pass_on(&a->tree);
         (void)task_tree_remove_if_landed(&a->tree);
+    }
 
     task_tree_release(&a->tree);
     tree_environment_release(&a->environment);

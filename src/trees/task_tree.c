@@ -48,7 +48,7 @@ void task_tree_release(struct own_tree *t)
 
     /* The lock goes last. While it is there, a later run finishes this. */
     static const char *const endings[] = {ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE,
-                                          TREE_WATCH, ".lock"};
+                                          TREE_WATCH,    ST_CONFINED,       ".lock"};
     bool is_gone = t->is_locked && !st_exists(t->path.text);
     for (size_t i = 0; is_gone && i < sizeof endings / sizeof *endings; i++)
         (void)st_file_remove(task_tree_file(t, endings[i]).text);
@@ -94,14 +94,8 @@ static int lock_list(struct own_tree *t)
 }
 
 /* Two --force take over the entry of a tree that a killed process left half made. */
-static bool add_empty(struct own_tree *t, const char *commit)
+static bool add_empty(struct own_tree *t, bool has_branch, const char *start)
 {
-    char branch[sizeof t->branch + 16];
-    (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
-    bool has_branch = has_commit(t, branch);
-    const char *start = commit[0] != '\0' && has_commit(t, commit) ? commit : t->start;
-    t->is_from_target = !has_branch && start == t->start;
-
     ST_AUTO(st_fd_close) int list = lock_list(t);
     if (list < 0)
         return false;
@@ -112,15 +106,30 @@ static bool add_empty(struct own_tree *t, const char *commit)
                     "--no-checkout", "--no-track", "-b", t->branch, t->path.text, start, NULL) == 0;
 }
 
+static void clear_place(struct own_tree *t)
+{
+    st_tree_remove(t->path.text);
+    (void)st_file_remove(task_tree_file(t, ST_CONFINED).text);
+}
+
 bool task_tree_make(struct own_tree *t, const char *commit)
 {
     /* The reflog goes with the old tree. */
     if (task_tree_is_ready(t) && !task_tree_name_left_work(t, ""))
         return false;
 
+    char branch[sizeof t->branch + 16];
+    (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
+    bool has_branch = has_commit(t, branch);
+    const char *start = commit[0] != '\0' && has_commit(t, commit) ? commit : t->start;
+    t->is_from_target = !has_branch && start == t->start;
+
     (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
-    st_tree_remove(t->path.text);
-    if (!add_empty(t, commit))
+    if (t->rules->confines)
+        return task_tree_make_confined(t, has_branch ? branch : start, false);
+
+    clear_place(t);
+    if (!add_empty(t, has_branch, start))
         return false;
 
     tree_before_checkout(t->path.text, t->is_full);
@@ -136,7 +145,10 @@ static bool add_empty_detached(struct own_tree *t, const char *commit)
 
 bool task_tree_make_detached(struct own_tree *t, const char *commit)
 {
-    st_tree_remove(t->path.text);
+    if (t->rules->confines)
+        return task_tree_make_confined(t, commit, true);
+
+    clear_place(t);
     if (!add_empty_detached(t, commit))
         return false;
 
@@ -231,7 +243,7 @@ bool task_tree_remove_if_landed(struct own_tree *t)
 
     char branch[sizeof t->branch + 16];
     (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
-    if (!has_landed(t, branch, handed_in) ||
+    if (!task_tree_fetch_branch(t) || !has_landed(t, branch, handed_in) ||
         (task_tree_is_ready(t) && !holds_no_work(t, handed_in)))
         return false;
     if (task_tree_is_ready(t) && !task_tree_name_left_work(t, handed_in))
@@ -242,6 +254,10 @@ bool task_tree_remove_if_landed(struct own_tree *t)
     ST_AUTO(st_fd_close) __attribute__((unused)) int list = lock_list(t);
     if (tree_git(&t->caller, t->trees->root, "update-ref", "-d", branch, NULL) != 0)
         return false;
+    if (task_tree_is_confined(t)) {
+        st_tree_remove(t->path.text);
+        return !st_exists(t->path.text);
+    }
     if (tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL) == 0)
         return true;
 

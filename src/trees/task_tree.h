@@ -7,6 +7,7 @@
  *     7          its tree, on the branch strata/task-7
  *     7.lock     held by the one process that uses the tree
  *     7.watch    where the target was when an agent started; see task_tree_watch.c
+ *     7.confined its wrapper, if it is confined; see tree_confine.h
  *     7.ready    and the other files of git/git_task_tree.h
  *
  * A tree that is not ready has nothing that its branch lacks, so it can be made again. A ready one is removed
@@ -21,7 +22,7 @@
 #include "git/git_target.h"
 #include "git/git_task_tree.h"
 #include "git/git_work.h"
-#include "trees/tree_prepare.h"
+#include "trees/tree_confine.h"
 
 #define TREE_WATCH ".watch"
 
@@ -29,9 +30,10 @@ struct own_tree {
     struct host *h; /* only to name places and cases; else it may be NULL */
     strata *s;
     const struct task_trees *trees;
-    const char *task, *target;      /* borrowed */
-    const struct tree_rules *rules; /* borrowed; only to enter the tree, or to check */
-    bool is_full;                   /* it is made with all files, also if the person's is sparse */
+    const char *task, *target;       /* borrowed */
+    const struct tree_rules *rules;  /* borrowed; only to make or enter the tree, or to check */
+    struct confined_command command; /* only to enter it */
+    bool is_full;                    /* it is made with all files, also if the person's is sparse */
     struct tree_caller caller;
     /* Set by task_tree_lock(). */
     bool is_locked;
@@ -68,6 +70,26 @@ struct st_pathname task_tree_file(const struct own_tree *t, const char *ending);
 /* Gets the locked tree ready for an attempt: makes it, brings in what has landed meanwhile, and prepares
  * it. A reviewer sees the work as it was handed in. Appends to `advice` what the agent has to know. */
 bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice);
+/* For a tree whose work is committed: whether its branch in the person's repository has all of it. */
+bool task_tree_can_be_made_again(struct own_tree *t);
+
+/* --- task_tree_confined.c --------------------------------------------------------------------- */
+
+bool task_tree_is_confined(const struct own_tree *t);
+/* `start` is a commit, or the full name of a reference. */
+bool task_tree_make_confined(struct own_tree *t, const char *start, bool is_detached);
+/* Brings the tree under the rules as they are now. It may then have to be made again. */
+bool task_tree_confine(struct own_tree *t);
+
+/* These do nothing for a tree that is not confined, because that shares the person's references. */
+
+/* The agent may have moved the tree's copy of the target, and others the target itself. */
+bool task_tree_copy_target(struct own_tree *t);
+/* Both copy to the person's repository. `ref` then names the commit there. */
+bool task_tree_fetch_commit(struct own_tree *t, const char *commit, const char *ref);
+bool task_tree_fetch_branch(struct own_tree *t);
+/* After an attempt: fetches the branch, and gives work that was handed in to the target's remote. */
+void task_tree_pass_on(struct own_tree *t);
 
 /* --- task_tree_earlier.c ---------------------------------------------------------------------- */
 

@@ -107,15 +107,15 @@ static bool make_and_prepare(struct own_tree *t, const char *commit, bool is_rev
     return prepare(t, &(struct earlier_files){0}, true, advice) == TREE_PREPARED;
 }
 
-/* For a tree whose work is committed: whether its branch has all of it. */
-static bool can_be_made_again(struct own_tree *t)
+bool task_tree_can_be_made_again(struct own_tree *t)
 {
     if (GIT(t, "branch", "--show-current") != 0)
         return false;
 
     struct st_str line = st_buf_str(&t->caller.out);
     return st_str_equal(st_take_until(&line, '\n'), st_str_of(t->branch)) &&
-           task_tree_holds_no_repository(t) && task_tree_submodules_are_unedited(t);
+           task_tree_holds_no_repository(t) && task_tree_submodules_are_unedited(t) &&
+           task_tree_fetch_branch(t);
 }
 
 static bool update_and_prepare(struct own_tree *t, struct st_buf *advice)
@@ -124,7 +124,7 @@ static bool update_and_prepare(struct own_tree *t, struct st_buf *advice)
     if (!setup_is_due(t))
         return true;
 
-    bool is_replaceable = can_be_made_again(t);
+    bool is_replaceable = task_tree_can_be_made_again(t);
     if (t->rules->setup_runs_once)
         return !is_replaceable || make_and_prepare(t, "", false, advice);
 
@@ -202,12 +202,17 @@ static void note_sent_back(struct own_tree *t)
 
 bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice)
 {
+    if (!task_tree_confine(t))
+        return false;
+
     bool is_new = !task_tree_is_ready(t);
     if (is_review && !is_new)
         return true;
     if (!is_new)
         clear_traces(t, advice);
     if (!task_tree_find_target(t, true) || (!is_new && !task_tree_leave_other_branch(t)))
+        return false;
+    if (!is_new && !task_tree_copy_target(t))
         return false;
 
     bool has_earlier_hand_in =

@@ -40,6 +40,19 @@ static const char *kept_output(struct own_tree *t)
     return host_format(t->h, "%s", t->caller.out.p);
 }
 
+/* A confined tree takes its own references with it. So the person's repository gets the branch too.
+ * NULL: Git has failed. */
+static const char *make_branch(struct own_tree *t, const char *commit)
+{
+    const char *branch = host_format(t->h, "strata/left-%s-%.12s", t->task, commit);
+    if (!task_tree_is_confined(t))
+        return GIT(t, "branch", "--no-track", branch, commit) == 0 ? branch : NULL;
+
+    const char *ref = host_format(t->h, "refs/heads/%s", branch);
+    bool is_made = GIT(t, "update-ref", ref, commit) == 0 && task_tree_fetch_commit(t, commit, ref);
+    return is_made ? branch : NULL;
+}
+
 /* --- stashes ---------------------------------------------------------------------------------- */
 
 /* The person's tree usually has the target, so a stash on that tells nothing. */
@@ -85,6 +98,10 @@ static bool name_stashes(struct own_tree *t, const struct tree_moves *moves)
         bool names_branch = st_take_text(&subject, "WIP on ") || st_take_text(&subject, "On ");
         bool is_ours = tree_moves_made(moves, st_take_until(&ids, ' ')) ||
                        (names_branch && was_on_branch(t, moves, st_take_until(&subject, ':')));
+        if (task_tree_is_confined(t)) {
+            is_ours = true;
+            are_named &= make_branch(t, host_format(t->h, "%.*s", (int)stash.n, stash.p)) != NULL;
+        }
         if (is_ours)
             are_named &= task_tree_name_place(
                 t, host_format(t->h, "task %s has left work in a stash: git stash apply %.12s",
@@ -160,24 +177,22 @@ static const char *list_left(struct own_tree *t, const struct tree_moves *moves,
     return GIT(t, "rev-list", "--ignore-missing", "--stdin") == 0 ? kept_output(t) : NULL;
 }
 
-/* NULL: Git has failed. */
-static const char *make_branch(struct own_tree *t, const char *commit)
-{
-    const char *branch = host_format(t->h, "strata/left-%s-%.12s", t->task, commit);
-    return GIT(t, "branch", "--no-track", branch, commit) == 0 ? branch : NULL;
-}
-
 /* Git would delete a commit that no branch has. So it gets one, if the agent has only switched away from
  * it. "": it was thrown away. NULL: Git has failed. */
 static const char *branch_of(struct own_tree *t, const char *commit, const char *switched_from)
 {
-    if (GIT(t, "for-each-ref", "--count=1", "--format=%(refname:lstrip=2)", "--contains", commit,
+    if (GIT(t, "for-each-ref", "--format=%(refname:lstrip=2)", "--contains", commit,
             "refs/heads") != 0)
         return NULL;
-    if (t->caller.out.n > 0 || strstr(switched_from, commit) == NULL)
-        return host_format(t->h, "%.*s", (int)strcspn(t->caller.out.p, "\n"), t->caller.out.p);
+    if (t->caller.out.n == 0 && strstr(switched_from, commit) == NULL)
+        return "";
 
-    return make_branch(t, commit);
+    const char *lasting = t->caller.out.p;
+    if (task_tree_is_confined(t))
+        lasting = strstr(lasting, "strata/left-");
+    if (lasting == NULL || lasting[0] == '\0')
+        return make_branch(t, commit);
+    return host_format(t->h, "%.*s", (int)strcspn(lasting, "\n"), lasting);
 }
 
 static bool name_commits(struct own_tree *t, const struct tree_moves *moves, const char *handed_in)

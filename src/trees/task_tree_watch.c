@@ -64,6 +64,8 @@ bool task_tree_is_watched(const struct own_tree *t)
 void task_tree_watch_target(struct own_tree *t, const char *agent)
 {
     task_tree_ensure_reflog(t);
+    if (task_tree_is_confined(t))
+        return;
 
     char tip[ST_OBJECT_ID_SIZE];
     bool has_target = t->start != NULL || task_tree_find_target(t, false);

@@ -233,6 +233,8 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
         return tree_call_fail(&t->caller, "a rebase was left unfinished");
     if (!task_tree_leave_other_branch(t) || !task_tree_has_work_of_branch(t))
         return false;
+    if (!task_tree_copy_target(t))
+        return false;
     if (!task_tree_submodules_are_unedited(t) || !task_tree_conflicts_are_decided(t) ||
         !commit_changes(t, message))
         return false;
@@ -254,5 +256,5 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
         return false;
 
     *changed = t->caller.out.n > 0;
-    return task_tree_check_links(t, st_buf_str(&t->caller.out));
+    return task_tree_check_links(t, st_buf_str(&t->caller.out)) && task_tree_fetch_branch(t);
 }

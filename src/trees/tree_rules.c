@@ -66,7 +66,15 @@ uint64_t tree_rules_mark(const struct tree_rules *rules)
     const uint64_t sums[] = {st_checksum(rules->rule.check, strlen(rules->rule.check)),
                              st_checksum(rules->setup, strlen(rules->setup)),
                              st_checksum(rules->folder, strlen(rules->folder))};
-    return st_checksum(sums, sizeof sums);
+    uint64_t mark = st_checksum(sums, sizeof sums);
+    if (!rules->confines)
+        return mark;
+
+    const char *const limits[] = {rules->confine, rules->confine_read, rules->confine_write,
+                                  rules->confine_env};
+    for (size_t i = 0; i < sizeof limits / sizeof *limits; i++)
+        mark = 31 * mark + st_checksum(limits[i], strlen(limits[i]));
+    return mark;
 }
 
 struct st_pathname tree_start_dir(const char *tree, const struct tree_rules *rules)

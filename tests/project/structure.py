@@ -31,7 +31,7 @@ ONE_PLACE: list[tuple[str, Callable[[str], bool], str]] = [
     (r'"gitdir: ', lambda here: here != "git", "use git/git_layout.h"),
     (r'"status",\s*"--\w', lambda here: here != "git", "use git/git_changes.h"),
     (r'"refs/remotes/%s"', lambda here: here not in ("git", "sync"), "use git/git_target.h"),
-    (r"\b(?:printf|puts|putchar)\(|\bstd(?:out|err)\b", lambda here: here in ("trees", "landing", "run", "plan"),
+    (r"\b(?:printf|puts|putchar)\(|(?<!--)\bstd(?:out|err)\b", lambda here: here in ("trees", "landing", "run", "plan"),
      "only cli/ prints: pass an event or use host/host.h"),
 ]
 

@@ -4,6 +4,7 @@
 
 load ../support/helpers
 load ../support/run
+load ../support/confined
 load run_terminal
 
 setup() {
@@ -48,6 +49,14 @@ has_no_rule() {
 
     answering y 0 run --try -- true
     [[ $output != *"[y/N]"* ]]
+}
+
+@test "a second question offers confinement" {
+    needs_bubblewrap
+    project Makefile "$MAKEFILE"
+    answering $'y\ny' 0 run --try -- true
+    [[ $output == *"Confine them? [y/N]"*"bubblewrap confines commands"* ]]
+    strata rules | grep -F 'confine: bubblewrap'
 }
 
 @test "a no and the end of input set nothing, and run nothing" {

@@ -253,6 +253,25 @@ static bool should_propose(struct cli *c)
     return strata_landing_rule_each(c->s, note_rule, &has_rule) == STRATA_OK && !has_rule;
 }
 
+/* It is offered only where it works. */
+static bool wants_confinement(struct cli *c)
+{
+    struct task_trees trees;
+    struct tree_rules rules = {.confines = true, .confine = STRATA_BUBBLEWRAP};
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
+    if (!task_trees_find(cli_host(c), &trees) || !tree_confine_try(&caller, &trees, &rules)) {
+        cli_note(c, "with bubblewrap, agents could run any command, and write only to their tree: "
+                    "strata rules --confine");
+        return false;
+    }
+
+    say_line(stderr,
+             "With --confine, agents may run any command, but write only to their own tree,");
+    say_line(stderr, "and do not see your keys and logins. Without it, they may run only a few.");
+    say_put(stderr, "Confine them?");
+    return cli_confirm_in_time() == CLI_ANSWER_YES;
+}
+
 int run_propose_rule(struct cli *c, const struct work_settings *settings)
 {
     char root[STRATA_PATH_SIZE];
@@ -278,6 +297,9 @@ int run_propose_rule(struct cli *c, const struct work_settings *settings)
     say_put(stderr, "Set this rule?");
     if (cli_confirm_in_time() != CLI_ANSWER_YES)
         return 0;
+
+    if (wants_confinement(c))
+        rule.confine = STRATA_BUBBLEWRAP;
 
     int code = strata_landing_rule_set(c->s, &rule);
     if (code != STRATA_OK)

@@ -8,6 +8,7 @@
 
 #include "git/git.h"
 #include "git/git_layout.h"
+#include "store/system/process_confined.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -118,7 +119,9 @@ static bool usual_home(const char *at, const char *git, const char *state, char 
     if (git == NULL || !st_git_common_dir(git, common) ||
         !is_same(st_path_in(common, "strata").text, state))
         return false;
-    return is_same(git, common) ? join(home, state, "views") : join(home, git, "strata-views");
+
+    bool is_main_tree = is_same(git, common) && !st_tree_is_confined(at);
+    return is_main_tree ? join(home, state, "views") : join(home, git, "strata-views");
 }
 
 /* The same for a state elsewhere: one list for each directory that uses it. */

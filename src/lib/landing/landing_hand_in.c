@@ -11,6 +11,7 @@
 #include "git/git_task_tree.h"
 #include "lib/facts/facts.h"
 #include "store/system/file_replace.h"
+#include "store/system/process_confined.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -216,8 +217,9 @@ static int pin(strata *s, struct hand_in *h)
                       "lander elsewhere, run `git push REMOTE %s`",
                       name);
 
+    /* A confined tree has no login, so `run` pushes for it. */
     const char *remote = h->place.remote;
-    if (remote[0] == '\0')
+    if (remote[0] == '\0' || st_tree_is_confined(h->tree.root))
         return STRATA_OK;
 
     const char *const args[] = {"push", "--quiet", "--no-follow-tags", "--", remote, name, NULL};

@@ -148,14 +148,21 @@ static int keep_locally(strata *s, enum st_landing_part part, const char *scope,
         return st_lib_hint(s, "set HOME or XDG_STATE_HOME to an absolute path");
     }
 
+    /* A confined process cannot write there. Its note would make the person's text look outdated. */
+    struct st_fault fault;
+    if (st_exists(path.text) && !st_file_write(path.text, ST_FILE_APPEND, ST_STR("")) &&
+        errno == EROFS) {
+        st_fail_system(&fault, -errno, "cannot write %s", path.text);
+        return st_lib_fault(s, &fault);
+    }
+
     bool has_text = strcmp(value_in_log(part, text), "yes") == 0;
     int code = st_landing_text_note(s, path.text, has_text ? text : "");
     if (code != STRATA_OK)
         return code;
 
-    struct st_fault fault;
     if (!has_text) {
-        /* A confined process cannot write there, and must not lift the rule in the log either. */
+        /* Who cannot write there must not lift the rule in the log either. */
         if (st_file_remove(path.text) || errno == ENOENT || errno == ENOTDIR)
             return STRATA_OK;
 

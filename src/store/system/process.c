@@ -3,6 +3,7 @@
 
 #include "store/system/file_io.h"
 #include "store/system/os_internal.h"
+#include "store/system/process_confined.h"
 #include "store/system/this_process.h"
 
 #include <alloca.h>
@@ -29,7 +30,8 @@
  * byte when the watchdog runs. */
 enum { IN, OUT, ERR, REPORT, GO, CHANNELS };
 enum { OURS, THEIRS };
-enum { END = 3 }; /* in st_process.fds */
+enum { CHANGES = 3 }; /* to the environment: the caller's two lists, and the wrapper's */
+enum { END = 3 };     /* in st_process.fds */
 
 extern char **environ; /* NOLINT(readability-redundant-declaration): macOS declares none */
 
@@ -64,17 +66,21 @@ static bool names(const char *const *list, const char *variable)
 }
 
 /* The caller frees the list; the strings are borrowed. NULL: out of memory. */
-static const char **environment_of(const char *const *const changes[2])
+static const char **environment_of(const char *const *const changes[CHANGES])
 {
     size_t n = 0, count = count_of((const char *const *)environ);
-    const char **list =
-        calloc(count + count_of(changes[0]) + count_of(changes[1]) + 1, sizeof *list);
+    size_t room = count + 1;
+    for (size_t i = 0; i < CHANGES; i++)
+        room += count_of(changes[i]);
+
+    const char **list = calloc(room, sizeof *list);
     if (list == NULL)
         return NULL;
     for (size_t i = 0; i < count; i++)
-        if (!names(changes[0], environ[i]) && !names(changes[1], environ[i]))
+        if (!names(changes[0], environ[i]) && !names(changes[1], environ[i]) &&
+            !names(changes[2], environ[i]))
             list[n++] = environ[i];
-    for (size_t i = 0; i < 2; i++)
+    for (size_t i = 0; i < CHANGES; i++)
         for (const char *const *e = changes[i]; e != NULL && *e != NULL; e++)
             if (strchr(*e, '=') != NULL)
                 list[n++] = *e;
@@ -108,8 +114,8 @@ void st_process_replace(const char *const *argv)
 }
 
 /* In the child: only what may be called between fork and exec. */
-static void become(const struct st_process *p, const char **env, int ends[CHANNELS][2],
-                   pid_t parent)
+static void become(const struct st_process *p, const char *const *argv, const char **env,
+                   int ends[CHANNELS][2], pid_t parent)
 {
     char go;
     if (p->watchdog != NULL && (close(ends[GO][OURS]) < 0 || read(ends[GO][THEIRS], &go, 1) != 1))
@@ -137,7 +143,7 @@ static void become(const struct st_process *p, const char **env, int ends[CHANNE
         fcntl(p->inherit_fd, F_SETFD, 0);
     environ = (char **)(uintptr_t)env;
     if (ready)
-        st_process_replace(p->argv);
+        st_process_replace(argv);
     if (ends[REPORT][THEIRS] >= 0)
         (void)!write(ends[REPORT][THEIRS], &errno, sizeof errno);
     _exit(127);
@@ -168,11 +174,18 @@ bool st_process_start(struct st_process *p)
         signal(SIGCHLD, SIG_DFL); /* if it is ignored, the kernel drops the status */
         fflush(NULL);
     }
-    const char **env = environment_of(p->environment);
+
+    ST_AUTO(st_wrapped_release) struct st_wrapped wrapped;
+    if (!st_process_wrap(p, &wrapped))
+        return false;
+
+    const char *const *const changes[] = {p->environment[0], p->environment[1],
+                                          wrapped.environment};
+    const char **env = environment_of(changes);
     pid_t parent = getpid();
     p->id = env != NULL && channels_open(p, ends) ? fork() : -1;
     if (p->id == 0)
-        become(p, env, ends, parent);
+        become(p, wrapped.argv != NULL ? wrapped.argv : p->argv, env, ends, parent);
     free(env);
     for (int i = 0; i < CHANNELS; i++)
         st_fd_close(&ends[i][THEIRS]);

@@ -1,0 +1,68 @@
+#!/usr/bin/env python3
+"""The real clients under `strata rules --confine`, against a mock model. tests/clients/clients.sh runs this."""
+import os
+import pty
+import subprocess
+import unittest
+
+from real_runs import Shell, WithClients
+
+COMMANDS = [
+    "ls -la", "cat check.sh", "grep -rn check . --include=*.sh", "find . -name '*.sh'", "mkdir -p src/lib",
+    "echo 'print(1)' >src/a.py", "python3 src/a.py", "python3 -m unittest --help", "cp src/a.py src/b.py",
+    "mv src/b.py src/lib/c.py", "sed -i s/1/2/ src/a.py", "chmod +x check.sh", "sh check.sh one-file",
+    "node -e 'console.log(1)'", "printf 'all:\\n\\ttrue\\n' >Makefile", "make all", "rm -rf src/lib",
+    "tar czf /tmp/a.tgz src", "cd src && ls | wc -l && cd ..", "A=1 env | sort | head -3", "git status --short",
+    "git add -A", "git commit -m own-commit", "git checkout -b side", "git checkout -", "git rebase main",
+    "git stash list", "git config core.hooksPath .husky", "strata show 1", "strata comment 1 from-the-agent",
+]
+
+
+class Confined(WithClients):
+    def setUp(self) -> None:
+        super().setUp()
+        keyboard, terminal = pty.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        self.assertEqual(self.start(["strata", "rules", "--confine"], stdin=terminal).wait(self.patience), 0)
+        self.sh("strata add one")
+
+    def runs_everything(self, words: str, shell: Shell) -> None:
+        # Root gets another number in a namespace of its own, so that the client sees an ordinary user.
+        as_user = "bwrap --dev-bind / / --unshare-user --uid 1000 --gid 1000" if os.getuid() == 0 else ""
+        with self.log.open("w") as log:
+            run = self.start(f"{as_user} strata run --json --jobs 1 {words}".split(), stdin=subprocess.DEVNULL,
+                             stdout=log, stderr=log)
+
+        self.hears(run)
+        for number, command in enumerate(["test $(id -u) != 0", *COMMANDS]):
+            self.has(self.does(run, shell(f"{command} && echo passed-{number}-$((6 * 7))")), f"passed-{number}-42")
+
+        self.has(self.does(run, shell(f"touch {self.tree}/stray")), "Read-only file system")
+        self.model.moves.put(None)
+        self.assertEqual(run.wait(self.patience), 0, self.log.read_text()[-3000:])
+        self.assertEqual(self.sh("git log -1 --format=%s main"), "own-commit")
+        self.assertEqual([comment["text"] for comment in self.data("comment 1")], ["from-the-agent"])
+
+    def test_claude(self) -> None:
+        self.assertEqual(len(COMMANDS), 30)
+        (self.home / ".claude.json").write_text("{}")
+        self.runs_everything(self.claude(), lambda line: ("Bash", {"command": line}))
+        self.assertTrue(list(self.home.glob(".claude/projects/*/*.jsonl")))
+        self.assertEqual((self.home / ".claude.json").read_text(), "{}")
+
+    def test_codex(self) -> None:
+        self.runs_everything(self.codex(), lambda line: ("exec_command", {"cmd": line}))
+
+    def test_gemini(self) -> None:
+        self.runs_everything(self.gemini(), lambda line: ("run_shell_command", {"command": line}))
+
+    def test_opencode(self) -> None:
+        self.runs_everything(self.opencode(), lambda line: ("bash", {"command": line, "description": "a step"}))
+
+    def test_copilot(self) -> None:
+        self.runs_everything(self.copilot(), lambda line: ("bash", {"command": line, "description": "a step"}))
+
+
+if __name__ == "__main__":
+    unittest.main()
