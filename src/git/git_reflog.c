@@ -48,11 +48,17 @@ bool st_git_move_makes_commit(enum st_git_move move)
     return move == ST_GIT_MOVE_COMMITS || move == ST_GIT_MOVE_AMENDS || move == ST_GIT_MOVE_COPIES;
 }
 
+enum st_code st_git_reflog_read(struct st_git *g, struct st_buf *out)
+{
+    int status = st_git_ask(g, out, "log", "--walk-reflogs", "-z", "--no-show-signature",
+                            "--format=%H %gs", "HEAD", "--", NULL);
+    return status == 0 ? ST_OK : g->fault->code;
+}
+
 enum st_code st_git_commits_made_here(struct st_git *g, struct st_buf *out)
 {
     ST_AUTO(st_buf_release) struct st_buf log = st_buf_new();
-    if (st_git_ask(g, &log, "log", "--walk-reflogs", "-z", "--no-show-signature", "--format=%H %gs",
-                   "HEAD", "--", NULL) != 0)
+    if (st_git_reflog_read(g, &log) != ST_OK)
         return g->fault->code;
 
     st_buf_reset(out);

@@ -21,6 +21,8 @@ enum st_git_move {
 enum st_git_move st_git_move_of(const char *message);
 bool st_git_move_makes_commit(enum st_git_move move);
 
+/* Replaces `out` with the entries, the newest first: "COMMIT MESSAGE", each with a NUL behind it. */
+enum st_code st_git_reflog_read(struct st_git *g, struct st_buf *out);
 /* Replaces `out` with the commits that were made in the work tree, one on each line. */
 enum st_code st_git_commits_made_here(struct st_git *g, struct st_buf *out);
 

@@ -119,6 +119,7 @@ struct work_survey {
     struct st_buf listed, former, notes;
     struct new_commit *candidates; /* each before its parents */
     size_t count;
+    bool has_former;
     struct st_map map;
 };
 
@@ -176,7 +177,7 @@ static enum st_code leave_out_former(struct work_survey *s)
 
         struct new_commit *c = candidate_of(s, id);
         if (c != NULL)
-            c->is_left_out = true;
+            c->is_left_out = s->has_former = true;
     }
     return code;
 }
@@ -196,6 +197,7 @@ static enum st_code leave_out_landed(struct work_survey *s)
         if (is_there < 0)
             return s->git->fault->code;
         c->is_left_out = is_there > 0;
+        s->has_former |= was_there;
     }
     return code;
 }
@@ -284,6 +286,7 @@ static void leave_out_copies(struct work_survey *s)
         enum likeness likeness = likeness_to_former(s, c);
         c->is_left_out = likeness == IS_COPY;
         c->amends_former = likeness == IS_AMENDED;
+        s->has_former |= c->is_left_out;
     }
 }
 
@@ -301,6 +304,7 @@ static void leave_out_ancestors(struct work_survey *s)
 
 static enum st_code sum_up(const struct work_survey *s, struct st_git_work *out)
 {
+    out->stands_on_former = s->has_former;
     for (size_t i = 0; i < s->count; i++) {
         const struct new_commit *c = &s->candidates[i];
         if (!c->is_left_out) {
@@ -352,5 +356,23 @@ enum st_code st_git_work_find(struct st_git *g, const struct st_git_work_query *
 
     enum st_code code = survey(&s, out);
     survey_release(&s);
+    return code;
+}
+
+enum st_code st_git_work_start(struct st_git *g, const struct st_git_work_query *query,
+                               char start[ST_OBJECT_ID_SIZE])
+{
+    struct st_git_work work;
+    enum st_code code = st_git_work_find(g, query, &work);
+    if (code != ST_OK)
+        return code;
+
+    const char *const args[] = {"merge-base", query->commit, query->tip, NULL};
+    code = st_git_line(g, args, start, ST_OBJECT_ID_SIZE);
+
+    /* Work that has merged the target stands on that, unless it still has what was taken off. */
+    bool has_followed = work.has_merges && !work.stands_on_former;
+    if (code == ST_OK && work.left_out_count > 0 && !has_followed)
+        memcpy(start, work.left_out[0], ST_OBJECT_ID_SIZE);
     return code;
 }

@@ -29,6 +29,9 @@
 #define ST_GIT_PART_MARK ".."
 #define ST_GIT_PARTS_MAX 16
 
+/* Options of `git rev-list`. Git's own message for a revert names the commit. */
+#define ST_GIT_NO_REVERTS "--invert-grep", "--grep=^This reverts commit "
+
 /* All is borrowed. */
 struct st_git_work_query {
     const char *common_dir;
@@ -45,6 +48,7 @@ struct st_git_work {
     bool has_merges, has_root;
     /* One of them amends a commit that was taken off the target, so the two changes are mixed. */
     bool amends_former;
+    bool stands_on_former; /* a commit that is left out was taken off the target */
     /* The newest commits that are left out although the target lacks them. */
     char left_out[ST_GIT_LEFT_OUT_MAX][ST_OBJECT_ID_SIZE];
     size_t left_out_count;
@@ -52,6 +56,9 @@ struct st_git_work {
 
 enum st_code st_git_work_find(struct st_git *g, const struct st_git_work_query *query,
                               struct st_git_work *out);
+/* The commit on which the task's own commits stand. */
+enum st_code st_git_work_start(struct st_git *g, const struct st_git_work_query *query,
+                               char start[ST_OBJECT_ID_SIZE]);
 /* The commit of the target that a lander has made from query->commit, which this repository need not
  * have. ST_NOT_FOUND: none is known. */
 enum st_code st_git_work_landed_as(struct st_git *g, const struct st_git_work_query *query,

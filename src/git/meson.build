@@ -9,6 +9,7 @@ library_sources += files(
   'git_objects.c',
   'git_reflog.c',
   'git_span.c',
+  'git_stale.c',
   'git_target.c',
   'git_tree.c',
   'git_work.c',

@@ -1,6 +1,8 @@
 /* land_attempt.c - carries out the steps of one attempt (land_steps.h), with Git and the library. */
 #include "landing/lander.h"
 
+#include "landing/land_later.h"
+
 #include "output/attempt_files.h"
 #include "store/system/trace.h"
 
@@ -125,6 +127,7 @@ struct land_merge land_merge_of(struct lander *l, const strata_landing *task,
                                 const struct land_target *target)
 {
     return (struct land_merge){
+        .s = l->host->s,
         .method = method_of(&task->rule),
         .base = target->tip.text,
         .base_tree = target->tree.text,
@@ -180,7 +183,8 @@ static struct land_step_event find_work(struct land_job *job)
     if (has_landed < 0)
         return hindered(LAND_TROUBLE);
     if (has_landed > 0)
-        return event_of_merge(land_merge_confirm(g, job->scratch, &job->merge, from, job->landed));
+        return event_of_merge(
+            land_confirm_beneath_tasks(g, job->scratch, &job->merge, from, job->landed));
 
     job->is_recorded = resume_recorded(job);
     if (!job->is_recorded)

@@ -1,6 +1,7 @@
 /* land_merge.c - see land_merge.h. Only the task's own commits land; see git/git_work.h. */
 #include "landing/land_merge.h"
 
+#include "landing/land_later.h"
 #include "landing/land_notes.h"
 #include "landing/land_whole.h"
 #include "output/commit_message.h"
@@ -143,9 +144,9 @@ static bool commit_squash(struct land_git *g, const char *tree, const struct lan
     return land_git_call(g, &call) == 0;
 }
 
-static enum land_merged by_squash(struct land_git *g, const char *tree, struct land_merge *m)
+static enum land_merged squash(struct land_git *g, const char *tree, struct land_merge *m,
+                               bool leaves_out)
 {
-    bool leaves_out = m->work.left_out_count > 0;
     if (leaves_out && !pretend_merged(g, tree, m))
         return LAND_MERGE_TROUBLE;
 
@@ -156,6 +157,52 @@ static enum land_merged by_squash(struct land_git *g, const char *tree, struct l
     if (leaves_out && land_git(g, tree, "reset", "--quiet", "--soft", m->base, NULL) != 0)
         return LAND_MERGE_TROUBLE;
     return commit_squash(g, tree, m) ? LAND_MERGED : LAND_MERGE_TROUBLE;
+}
+
+/* The bases of a hand-in name all that is left out, also what has landed. So only the reflog tells. */
+static bool stands_on_former(struct land_git *g, const struct land_merge *m)
+{
+    struct st_git git = land_git_runner(g);
+    struct st_git_work_query query = query_of(g, m);
+    query.bases = NULL;
+
+    struct st_git_work work;
+    return st_git_work_find(&git, &query, &work) != ST_OK || work.stands_on_former;
+}
+
+/* Whether the work has merged what has become of the commits that are left out, and the base still has
+ * their change. Then the agent has joined the two already. */
+static bool has_merged_its_landings(struct land_git *g, const struct land_scratch *scratch,
+                                    const struct land_merge *m)
+{
+    bool has_merged = m->work.has_merges && m->work.left_out_count > 0 && !stands_on_former(g, m);
+    for (size_t i = 0; i < m->work.left_out_count && has_merged; i++) {
+        struct land_merge earlier = *m;
+        earlier.commit = m->work.left_out[i];
+        if (land_merge_find(g, &earlier) != 1 ||
+            land_history_has(g, m->commit, earlier.result.text) != 1 ||
+            land_git(g, g->root, "merge-base", m->base, earlier.commit, NULL) != 0)
+            return false;
+
+        struct land_hash fork = land_git_hash(g, 0);
+        has_merged =
+            land_merge_confirm(g, scratch, m, fork.text, earlier.commit) == LAND_MERGE_NEEDLESS &&
+            land_merge_confirm(g, scratch, m, NULL, earlier.result.text) == LAND_MERGE_NEEDLESS;
+    }
+    return has_merged;
+}
+
+/* To leave commits out merges them with the target once more. That meets each conflict again that the
+ * agent has resolved between the two. */
+static enum land_merged by_squash(struct land_git *g, const struct land_scratch *scratch,
+                                  struct land_merge *m)
+{
+    const char *tree = scratch->tree.text;
+    enum land_merged merged = squash(g, tree, m, m->work.left_out_count > 0);
+    if (merged != LAND_MERGE_CONFLICT || !has_merged_its_landings(g, scratch, m))
+        return merged;
+
+    return land_scratch_show(g, scratch, m->base) ? squash(g, tree, m, false) : LAND_MERGE_TROUBLE;
 }
 
 /* A merge would put all ancestors of the commit into the target's history. */
@@ -174,7 +221,7 @@ static enum land_merged in_straight_line(struct land_git *g, const struct land_s
 {
     const char *tree = scratch->tree.text;
     if (m->method == LAND_BY_SQUASH || m->work.has_merges || m->as_one)
-        return by_squash(g, tree, m);
+        return by_squash(g, scratch, m);
 
     /* Git would skip a commit that a person has picked, even if they have reverted it since. But if
      * later work has built on the pick, it has to be skipped. */
@@ -188,7 +235,7 @@ static enum land_merged in_straight_line(struct land_git *g, const struct land_s
         return merged;
 
     ST_TRACE("land: the rebase of task %s has a conflict; tries a squash", m->task);
-    return land_scratch_show(g, scratch, m->base) ? by_squash(g, tree, m) : LAND_MERGE_TROUBLE;
+    return land_scratch_show(g, scratch, m->base) ? by_squash(g, scratch, m) : LAND_MERGE_TROUBLE;
 }
 
 /* If the task's commits must not enter the history as they are, the merge gets copies of them. */
@@ -313,13 +360,15 @@ static enum land_merged without_new_commits(struct land_git *g, const struct lan
 {
     if (m->work.left_out_count > 0)
         return LAND_MERGE_REMOVED;
+    if (land_parts_change_nothing(g, m))
+        return LAND_MERGE_EMPTY;
 
     /* The first of the bases is where the work left the target, unless it was made there. */
     const char *fork = land_format(g, "%.*s", (int)strcspn(m->bases, " "), m->bases);
     bool has_fork = land_is_hash(fork) && strcmp(fork, m->commit) != 0 &&
                     land_history_has(g, m->commit, fork) == 1;
     (void)needless(m, m->commit);
-    return land_merge_confirm(g, scratch, m, has_fork ? fork : NULL, m->commit);
+    return land_confirm_beneath_tasks(g, scratch, m, has_fork ? fork : NULL, m->commit);
 }
 
 /* For work that the base seems to have. */
@@ -362,6 +411,9 @@ enum land_merged land_merge(struct land_git *g, const struct land_scratch *scrat
         return LAND_MERGE_UNRELATED;
 
     enum land_merged merged = by_method(g, scratch, m);
+    const char *carrier = merged == LAND_MERGE_CONFLICT ? land_find_carrier(g, scratch, m) : NULL;
+    if (carrier != NULL)
+        return unless_incomplete(g, scratch, m, needless(m, carrier));
     if (merged != LAND_MERGED)
         return merged;
 

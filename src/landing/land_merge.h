@@ -19,6 +19,7 @@ enum land_merged {
 
 struct land_merge {
     /* in */
+    strata *s; /* to read what other tasks have landed */
     enum land_method method;
     const char *base, *base_tree, *commit;
     const char *ref;                     /* of the target, in this repository */

@@ -43,9 +43,13 @@ static json_t *read_files(struct land_git *g, const strata_landing *task)
         !land_target_fetch(g, &target, task->commit))
         return files;
 
-    const char *range = land_format(g, "%s...%s", target.tip.text, task->commit);
-    if (land_git(g, g->root, "diff", "--name-only", "--no-renames", "--no-relative", "-z", range,
-                 "--", NULL) != 0)
+    struct st_git git = land_git_runner(g);
+    struct st_git_work_query query = {
+        .common_dir = g->common, .commit = task->commit, .tip = target.tip.text, .ref = target.ref};
+    char start[ST_OBJECT_ID_SIZE];
+    if (st_git_work_start(&git, &query, start) != ST_OK ||
+        land_git(g, g->root, "diff", "--name-only", "--no-renames", "--no-relative", "-z", start,
+                 task->commit, "--", NULL) != 0)
         return files;
 
     for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;)

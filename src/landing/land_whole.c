@@ -1,6 +1,7 @@
 /* land_whole.c - see land_whole.h. */
 #include "landing/land_whole.h"
 
+#include "landing/land_later.h"
 #include "landing/land_notes.h"
 #include "markdown/text_scan.h"
 
@@ -59,22 +60,59 @@ static enum land_merged require_part(struct land_git *g, const struct land_scrat
     return is_known ? compare(g, scratch, m, part, result, m->commit) : LAND_MERGED;
 }
 
+/* The next part that the bases of a hand-in name. False: there is none. */
+static bool take_part(struct land_git *g, struct st_str *bases, struct work_span *part)
+{
+    while (bases->n > 0) {
+        char *word = text_of(g, st_take_until(bases, ' '));
+        char *mark = strstr(word, ST_GIT_PART_MARK);
+        if (mark == NULL)
+            continue;
+
+        *mark = '\0';
+        *part = (struct work_span){word, mark + strlen(ST_GIT_PART_MARK)};
+        return true;
+    }
+    return false;
+}
+
+bool land_parts_change_nothing(struct land_git *g, const struct land_merge *m)
+{
+    bool has_parts = false;
+    struct work_span part;
+    for (struct st_str rest = st_str_of(m->bases); take_part(g, &rest, &part); has_parts = true) {
+        bool is_empty = land_is_hash(part.from) && land_is_hash(part.to) &&
+                        land_git(g, g->root, "diff-tree", "--quiet", part.from, part.to, NULL) == 0;
+        if (!is_empty)
+            return false;
+    }
+    return has_parts;
+}
+
+/* Only people can revert a part. What other tasks have changed since does not count. */
+static enum land_merged require_part_beneath_tasks(struct land_git *g,
+                                                   const struct land_scratch *scratch,
+                                                   const struct land_merge *m,
+                                                   struct work_span part, const char *result)
+{
+    enum land_merged merged = require_part(g, scratch, m, part, result);
+    if (merged != LAND_MERGE_REMOVED || strcmp(result, m->base) != 0)
+        return merged;
+
+    merged = land_confirm_beneath_tasks(g, scratch, m, part.from, part.to);
+    return merged == LAND_MERGE_NEEDLESS ? LAND_MERGED : merged;
+}
+
 enum land_merged land_require_whole_work(struct land_git *g, const struct land_scratch *scratch,
                                          const struct land_merge *m, const char *result)
 {
     struct work_span earlier_landing = {m->earlier_base, m->earlier_result};
     enum land_merged merged = require_part(g, scratch, m, earlier_landing, result);
 
-    for (struct st_str rest = st_str_of(m->bases); rest.n > 0 && merged == LAND_MERGED;) {
-        char *word = text_of(g, st_take_until(&rest, ' '));
-        char *mark = strstr(word, ST_GIT_PART_MARK);
-        if (mark == NULL)
-            continue;
-
-        *mark = '\0';
-        struct work_span part = {word, mark + strlen(ST_GIT_PART_MARK)};
-        merged = require_part(g, scratch, m, part, result);
-    }
+    struct work_span part;
+    struct st_str rest = st_str_of(m->bases);
+    while (merged == LAND_MERGED && take_part(g, &rest, &part))
+        merged = require_part_beneath_tasks(g, scratch, m, part, result);
     return merged;
 }
 

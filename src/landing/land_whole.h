@@ -9,6 +9,9 @@
 
 #include "landing/land_merge.h"
 
+/* Whether the agent has put parts of the work on the target, and each ends with the files that it began with. */
+bool land_parts_change_nothing(struct land_git *g, const struct land_merge *m);
+
 /* Both return LAND_MERGED if all is well, else LAND_MERGE_REMOVED or LAND_MERGE_TROUBLE. */
 
 /* For the parts of the work that have reached the target earlier. `result` is to be the target's tip. */

@@ -9,6 +9,7 @@ program_sources += files(
   'land_confined.c',
   'land_edits.c',
   'land_git.c',
+  'land_later.c',
   'land_loop.c',
   'land_merge.c',
   'land_notes.c',

@@ -1,6 +1,7 @@
 /* task_tree.c - making and removing the work tree of a task; see task_tree.h. */
 #include "trees/task_tree.h"
 
+#include "markdown/text_scan.h"
 #include <errno.h>
 
 /* With SHA-256, and the NUL. */
@@ -48,7 +49,8 @@ void task_tree_release(struct own_tree *t)
 
     /* The lock goes last. While it is there, a later run finishes this. */
     static const char *const endings[] = {ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE,
-                                          TREE_WATCH,    ST_CONFINED,       ".lock"};
+                                          TREE_WATCH,    TREE_REVIEWED,     ST_CONFINED,
+                                          ".lock"};
     bool is_gone = t->is_locked && !st_exists(t->path.text);
     for (size_t i = 0; is_gone && i < sizeof endings / sizeof *endings; i++)
         (void)st_file_remove(task_tree_file(t, endings[i]).text);
@@ -165,20 +167,35 @@ static bool is_waived(struct own_tree *t)
            landed.shown != NULL && strcmp(landed.shown->value, "waived") == 0;
 }
 
-/* A rebase or a squash lands another commit than the one that was handed in. The lander's last step,
- * "BASE RESULT HANDED-IN", links the two. */
+struct commit_history {
+    size_t count;
+    char *commit;
+};
+
+static int note_commit(void *arg, const strata_event *event)
+{
+    struct commit_history *history = arg;
+    if (++history->count == 2 && event->value != NULL)
+        (void)snprintf(history->commit, COMMIT_SIZE, "%.*s", (int)strcspn(event->value, " "),
+                       event->value);
+    return 0;
+}
+
+/* A rebase or a squash lands another commit than the one that was handed in, and the target may have had the
+ * change from elsewhere. Either way, the lander's end has replaced the task's commit. */
 static void trace_back(struct own_tree *t, char commit[COMMIT_SIZE])
 {
     char entity[STRATA_TASK_SIZE + 1];
-    strata_attribute step;
+    strata_attribute landed;
     (void)snprintf(entity, sizeof entity, "#%s", t->task);
-    if (strata_fact_get(t->s, entity, "land_step", 0, &step) != STRATA_OK || step.shown == NULL)
+    bool is_on_target = strata_fact_get(t->s, entity, "landed", 0, &landed) == STRATA_OK &&
+                        landed.shown != NULL &&
+                        st_text_starts(st_str_of(landed.shown->value), "on ");
+    if (commit[0] == '\0' || !is_on_target)
         return;
 
-    struct st_str words = st_str_of(step.shown->value);
-    (void)st_take_until(&words, ' ');
-    if (st_str_equal(st_take_until(&words, ' '), st_str_of(commit)))
-        (void)snprintf(commit, COMMIT_SIZE, "%.*s", (int)words.n, words.p);
+    struct commit_history history = {.commit = commit};
+    (void)strata_history(t->s, entity, "commit", 2, note_commit, &history);
 }
 
 /* Whether nothing would be lost with this branch or commit. */

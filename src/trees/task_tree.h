@@ -8,6 +8,7 @@
  *     7.lock     held by the one process that uses the tree
  *     7.watch    where the target was when an agent started; see task_tree_watch.c
  *     7.confined its wrapper, if it is confined; see tree_confine.h
+ *     7.reviewed the commit that a reviewer was given; see task_tree_review.c
  *     7.ready    and the other files of git/git_task_tree.h
  *
  * A tree that is not ready has nothing that its branch lacks, so it can be made again. A ready one is removed
@@ -24,7 +25,8 @@
 #include "git/git_work.h"
 #include "trees/tree_confine.h"
 
-#define TREE_WATCH ".watch"
+#define TREE_WATCH    ".watch"
+#define TREE_REVIEWED ".reviewed"
 
 struct own_tree {
     struct host *h; /* only to name places and cases; else it may be NULL */
@@ -90,6 +92,13 @@ bool task_tree_fetch_commit(struct own_tree *t, const char *commit, const char *
 bool task_tree_fetch_branch(struct own_tree *t);
 /* After an attempt: fetches the branch, and gives work that was handed in to the target's remote. */
 void task_tree_pass_on(struct own_tree *t);
+
+/* --- task_tree_review.c ----------------------------------------------------------------------- */
+
+/* Call it before a reviewer starts. */
+bool task_tree_note_review(struct own_tree *t);
+/* Puts the tree back as it was before a review. What was changed since goes to a branch, which is named. */
+bool task_tree_undo_review(struct own_tree *t, struct st_buf *advice);
 
 /* --- task_tree_earlier.c ---------------------------------------------------------------------- */
 
@@ -204,6 +213,9 @@ bool task_tree_name_place(struct own_tree *t, const char *text);
 bool task_tree_name_left_work(struct own_tree *t, const char *handed_in);
 /* False if the agent has committed on the task's branch, and has then gone on without that work. */
 bool task_tree_has_work_of_branch(struct own_tree *t);
+/* Puts a snapshot of the tree on a new branch, and returns its name. NULL: Git has failed. */
+const char *task_tree_keep_on_branch(struct own_tree *t, const char *message,
+                                     char commit[ST_OBJECT_ID_SIZE]);
 /* Aborts an open rebase. All that the tree has then goes to a branch first, which is named.
  * If that fails, the rebase stays open. */
 void task_tree_abort_rebase(struct own_tree *t, struct st_buf *advice);

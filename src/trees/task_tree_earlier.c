@@ -90,8 +90,14 @@ static void name_file(struct st_buf *out, size_t count, const char *heading, con
 
 static void name_committed(struct own_tree *t, struct st_buf *out)
 {
-    char range[ST_GIT_REF_SIZE + 8];
-    (void)snprintf(range, sizeof range, "%s...HEAD", t->start);
+    struct st_git_work work;
+    if (!task_tree_find_work(t, &work))
+        return;
+
+    /* The commits that are left out are no work of the task. */
+    char range[ST_GIT_REF_SIZE + ST_OBJECT_ID_SIZE + 8];
+    (void)snprintf(range, sizeof range, "%s...HEAD",
+                   work.left_out_count > 0 ? work.left_out[0] : t->start);
     if (GIT(t, "diff", "--name-only", "-z", "--no-renames", range, "--") != 0)
         return;
 

@@ -207,12 +207,15 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
 
     bool is_new = !task_tree_is_ready(t);
     if (is_review && !is_new)
-        return true;
+        return task_tree_note_review(t);
     if (!is_new)
         clear_traces(t, advice);
     if (!task_tree_find_target(t, true) || (!is_new && !task_tree_leave_other_branch(t)))
         return false;
     if (!is_new && !task_tree_copy_target(t))
+        return false;
+
+    if (!task_tree_undo_review(t, advice))
         return false;
 
     bool has_earlier_hand_in =
@@ -231,7 +234,7 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
 
     bool is_prepared =
         is_new ? make_and_prepare(t, commit, is_review, advice) : update_and_prepare(t, advice);
-    if (!is_prepared)
+    if (!is_prepared || (is_review && !task_tree_note_review(t)))
         return false;
 
     task_tree_note_base(t, t->start);

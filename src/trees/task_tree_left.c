@@ -315,14 +315,17 @@ bool task_tree_has_work_of_branch(struct own_tree *t)
 
 /* --- an unfinished rebase --------------------------------------------------------------------- */
 
+const char *task_tree_keep_on_branch(struct own_tree *t, const char *message,
+                                     char commit[ST_OBJECT_ID_SIZE])
+{
+    return task_tree_snapshot(t, message, commit) ? make_branch(t, commit) : NULL;
+}
+
 void task_tree_abort_rebase(struct own_tree *t, struct st_buf *advice)
 {
     char commit[ST_OBJECT_ID_SIZE];
     const char *message = host_format(t->h, "Unfinished rebase of task %s", t->task);
-    if (!task_tree_snapshot(t, message, commit))
-        return;
-
-    const char *branch = make_branch(t, commit);
+    const char *branch = task_tree_keep_on_branch(t, message, commit);
     if (branch == NULL)
         return;
 

@@ -1,5 +1,6 @@
 command_tests += {'land-own-work': files('own_work.bats')}
 command_tests += {'land-whole-work': files('whole_work.bats')}
+command_tests += {'land-later-work': files('later_work.bats')}
 command_tests += {'land': files('land.bats')}
 command_tests += {'diff': files('diff.bats')}
 command_tests += {'land-ahead': files('land_ahead.bats')}

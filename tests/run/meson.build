@@ -8,6 +8,7 @@ command_tests += {'run-bypass': files('run_bypass.bats')}
 command_tests += {'run-causes': files('run_causes.bats')}
 command_tests += {'run-outside': files('run_outside.bats')}
 command_tests += {'run-left-work': files('run_left_work.bats')}
+command_tests += {'run-own-work': files('run_own_work.bats')}
 command_tests += {'run-mishaps': files('run_mishaps.bats')}
 command_tests += {'run-proposal': files('run_proposal.bats')}
 command_tests += {'run-repositories': files('repositories.bats')}

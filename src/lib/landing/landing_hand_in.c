@@ -16,7 +16,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-static struct st_pathname beside_tree(const struct st_git_tree *tree, const char *ending)
+struct st_pathname st_hand_in_beside_tree(const struct st_git_tree *tree, const char *ending)
 {
     struct st_pathname path;
     snprintf(path.text, sizeof path.text, "%.4000s%s", tree->root, ending);
@@ -26,10 +26,10 @@ static struct st_pathname beside_tree(const struct st_git_tree *tree, const char
 /* Its agent may have switched to another branch, so the name of that does not tell. */
 static bool is_tree_of_run(const struct st_git_tree *tree)
 {
-    return st_exists(beside_tree(tree, ST_TREE_READY).text);
+    return st_exists(st_hand_in_beside_tree(tree, ST_TREE_READY).text);
 }
 
-static bool is_own_tree_of_run(const struct hand_in *h)
+bool st_hand_in_is_own_tree_of_run(const struct hand_in *h)
 {
     return is_tree_of_run(&h->tree) && strcmp(strrchr(h->tree.root, '/') + 1, h->entity + 1) == 0;
 }
@@ -266,7 +266,16 @@ static int refuse_without_own_work(strata *s, struct hand_in *h)
                                      h->target[0] != '\0'
                                          ? "the target has all that this work tree has"
                                          : "another branch has all that this work tree has");
-    if (!st_hand_in_is_of_other_task(s, h))
+    bool may_be_borrowed = h->target[0] != '\0' && !h->was_handed_in;
+    bool is_of_other_task = st_hand_in_is_of_other_task(s, h);
+    if (!is_of_other_task && may_be_borrowed && st_hand_in_is_borrowed(h) &&
+        other_branch_has_head(h)) {
+        refuse_without_commit(s, h, "the last one came from another branch");
+        return st_lib_hint(s, "nothing was recorded; commit this task's work, and try again. If "
+                              "that commit is its work, add --commit HEAD. If it needs no code, "
+                              "add --no-code");
+    }
+    if (!is_of_other_task)
         return STRATA_OK;
 
     refuse_without_commit(s, h, "the last one was handed in for another task");
@@ -298,7 +307,7 @@ static int find_commit(strata *s, struct hand_in *h, const char *revision)
     }
 
     int code = refuse_uncommitted(s, h);
-    if (code == STRATA_OK && h->target[0] != '\0' && is_own_tree_of_run(h))
+    if (code == STRATA_OK && h->target[0] != '\0' && st_hand_in_is_own_tree_of_run(h))
         code = st_hand_in_refuse_work_on_branch(s, h);
     return code == STRATA_OK ? refuse_without_own_work(s, h) : code;
 }
@@ -311,7 +320,7 @@ static int refuse_code_in_own_tree(strata *s, struct hand_in *h)
         return STRATA_OK;
 
     st_git_tree_read_head(&h->tree);
-    if (!is_own_tree_of_run(h))
+    if (!st_hand_in_is_own_tree_of_run(h))
         return STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
@@ -329,41 +338,12 @@ static int refuse_code_in_own_tree(strata *s, struct hand_in *h)
                           "out --no-code. If it is not needed, undo it first");
 }
 
-/* --- what the work stands on ------------------------------------------------------------------ */
-
-/* The lander may be on another machine, which has not seen the target as this one has. And a person who
- * removes a secret may also empty the reflog. So the task records where its own work begins. */
-static void find_bases(strata *s, struct hand_in *h)
+/* Work that was handed in before may be on the target, and have a person's commits on top, even its revert.
+ * If the agent has added nothing, those are not its work. So the lander judges the earlier commit again. */
+static bool repeats_earlier_work(strata *s, struct hand_in *h)
 {
-    struct st_git_tree *t = &h->tree;
-    const char *const args[] = {"merge-base", t->head, h->place.ref, NULL};
-    char fork[ST_OBJECT_ID_SIZE];
-    if (st_git_line(&t->git, args, fork, sizeof fork) != ST_OK)
-        fork[0] = '\0';
-    memcpy(h->bases, fork, sizeof fork);
-
-    char *known = st_file_read(beside_tree(t, ST_TREE_BASES).text, ST_TREE_BASES_SIZE_MAX, NULL);
-    struct st_git_work_query query = {.common_dir = t->common,
-                                      .commit = t->head,
-                                      .tip = h->place.ref,
-                                      .ref = h->place.ref,
-                                      .bases = known};
-    struct st_git_work work;
-    bool is_found = st_git_work_find(&t->git, &query, &work) == ST_OK;
-    bool stands_on_first_base = known != NULL && strncmp(known, fork, strlen(fork)) == 0;
-    free(known);
-
-    for (size_t i = 0; is_found && i < work.left_out_count; i++) {
-        size_t size = strlen(h->bases);
-        snprintf(h->bases + size, sizeof h->bases - size, "%s%s", size > 0 ? " " : "",
-                 work.left_out[i]);
-    }
-    h->as_one = is_found && work.count > 1 && st_exists(beside_tree(t, ST_TREE_AS_ONE).text);
-
-    bool is_of_run = is_own_tree_of_run(h);
-    bool may_have_parts = is_of_run ? !stands_on_first_base : strcmp(fork, t->head) == 0;
-    if (may_have_parts && fork[0] != '\0')
-        st_hand_in_note_parts_on_target(s, h, fork, is_of_run);
+    return h->was_handed_in && target_has_head(h) && target_has_earlier_work(h) &&
+           !st_hand_in_adds_own_commit(s, h, h->earlier);
 }
 
 /* --- recording -------------------------------------------------------------------------------- */
@@ -470,9 +450,23 @@ int st_hand_in_take(strata *s, struct hand_in *h, const char *revision)
     if (code != STRATA_OK || h->tree.head[0] == '\0')
         return code;
 
-    code = pin(s, h);
-    if (code == STRATA_OK && h->target[0] != '\0')
-        find_bases(s, h);
+    if (h->target[0] == '\0')
+        return pin(s, h);
+
+    /* `run` names HEAD for each agent, so that is no word on the commit. */
+    bool is_named = revision != NULL && strcmp(revision, "HEAD") != 0;
+
+    /* The bases that were recorded with that commit stay. */
+    if (!is_named && repeats_earlier_work(s, h)) {
+        memcpy(h->tree.head, h->earlier, sizeof h->earlier);
+        return pin(s, h);
+    }
+
+    code = st_hand_in_refuse_stale_files(s, h, is_named);
+    if (code == STRATA_OK)
+        code = pin(s, h);
+    if (code == STRATA_OK)
+        st_hand_in_find_bases(s, h);
     return code;
 }
 

@@ -41,11 +41,26 @@ int st_hand_in_take(strata *s, struct hand_in *h, const char *revision);
 /* The operations that record the work; they borrow from `h`. Returns their number. */
 size_t st_hand_in_ops(const strata *s, struct hand_in *h, struct st_op *ops);
 
+/* One of the files of git/git_task_tree.h. */
+struct st_pathname st_hand_in_beside_tree(const struct st_git_tree *tree, const char *ending);
+bool st_hand_in_is_own_tree_of_run(const struct hand_in *h);
+
+/* --- landing_bases.c -------------------------------------------------------------------------- */
+
+/* Refuses work that undoes changes of the target by mistake; see git/git_stale.h. */
+int st_hand_in_refuse_stale_files(strata *s, struct hand_in *h, bool is_named);
+/* Sets h->bases and h->as_one. */
+void st_hand_in_find_bases(strata *s, struct hand_in *h);
+
 /* --- landing_own_commits.c -------------------------------------------------------------------- */
 
 /* Adds to h->bases the parts of the work that are `fork`, a commit of the target, or lie below it. */
 void st_hand_in_note_parts_on_target(strata *s, struct hand_in *h, const char *fork,
                                      bool is_tree_of_run);
+/* Whether a commit of the head that `earlier` lacks was made here for this task, and is no revert. */
+bool st_hand_in_adds_own_commit(strata *s, struct hand_in *h, const char *earlier);
+/* Whether the head came to this work tree from a person's branch. False also if Git cannot tell. */
+bool st_hand_in_is_borrowed(struct hand_in *h);
 /* For the task's tree of `run`: refuses if the agent has gone on without commits of the task's branch. */
 int st_hand_in_refuse_work_on_branch(strata *s, struct hand_in *h);
 

@@ -113,6 +113,60 @@ void st_hand_in_note_parts_on_target(strata *s, struct hand_in *h, const char *f
     st_buf_release(&search.made);
 }
 
+bool st_hand_in_adds_own_commit(strata *s, struct hand_in *h, const char *earlier)
+{
+    ST_AUTO(st_buf_release) struct st_buf listed = st_buf_new();
+    struct own_search search = {.s = s, .work = h, .made = st_buf_new()};
+    if (st_git_commits_made_here(&h->tree.git, &search.made) == ST_OK &&
+        st_git_ask(&h->tree.git, &listed, "rev-list", "--timestamp", "--no-merges",
+                   ST_GIT_NO_REVERTS, COMMITS_SEARCHED, h->tree.head, "--not", earlier, "--",
+                   NULL) == 0)
+        search.rest = st_buf_str(&listed);
+
+    bool has_own = false;
+    while (search.rest.n > 0 && !has_own) {
+        struct listed_commit c = take_commit(&search);
+        has_own = is_own(&search, &c);
+    }
+    st_buf_release(&search.made);
+    return has_own;
+}
+
+/* --- on a person's branch --------------------------------------------------------------------- */
+
+/* A person's `main` is often ahead of `origin/main`. */
+static bool is_unpushed_on_target(struct hand_in *h)
+{
+    return h->place.remote[0] != '\0' &&
+           st_git_ask(&h->tree.git, NULL, "merge-base", "--is-ancestor", h->tree.head,
+                      h->place.branch, NULL) == 0;
+}
+
+static bool is_older_than_task(struct hand_in *h)
+{
+    const char *const args[] = {"rev-list", "-1", "--timestamp", h->tree.head, "--", NULL};
+    char line[2 * ST_OBJECT_ID_SIZE];
+    if (st_git_line(&h->tree.git, args, line, sizeof line) != ST_OK)
+        return false;
+
+    struct own_search search = {.rest = st_str_of(line)};
+    return take_commit(&search).made_ms + 1000 <= h->created_ms;
+}
+
+bool st_hand_in_is_borrowed(struct hand_in *h)
+{
+    ST_AUTO(st_buf_release) struct st_buf made = st_buf_new();
+    bool has_reflog = st_exists(st_path_in(h->tree.git.dir, "logs/HEAD").text) ||
+                      st_exists(st_path_in(h->tree.git.dir, "reftable").text);
+    if (!has_reflog || st_git_commits_made_here(&h->tree.git, &made) != ST_OK ||
+        has_id(&made, st_str_of(h->tree.head)))
+        return false;
+
+    /* An agent may have merged its work there. */
+    bool is_on_that_branch = strcmp(h->place.branch + strlen("refs/heads/"), h->tree.branch) == 0;
+    return is_older_than_task(h) || (!is_on_that_branch && is_unpushed_on_target(h));
+}
+
 /* --- on the task's branch --------------------------------------------------------------------- */
 
 /* A commit of which the work has a copy does not count, as after a rebase on another branch. */

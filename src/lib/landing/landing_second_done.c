@@ -75,11 +75,7 @@ static bool has_new_commit(struct second_done *d, const char *revision)
     bool had_commit = st_object_id_valid(d->commit);
     if (h->tree.head[0] == '\0' || (!had_commit && !h->lands))
         return false;
-    if (strcmp(h->tree.head, d->commit) == 0 || strcmp(h->tree.head, d->stepped) == 0)
-        return false;
-
-    /* In a tree that has only what the target has, nothing can stay behind. */
-    return h->target[0] == '\0' || !history_has_head(&h->tree, h->place.ref);
+    return strcmp(h->tree.head, d->commit) != 0 && strcmp(h->tree.head, d->stepped) != 0;
 }
 
 /* --- refusing --------------------------------------------------------------------------------- */
@@ -172,6 +168,15 @@ static int name_uncommitted(strata *s)
     return STRATA_OK;
 }
 
+static bool may_take_fix_on_target(strata *s, struct second_done *d, uint64_t token)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    return d->is_open && st_object_id_valid(d->commit) &&
+           st_hand_in_adds_own_commit(s, &d->work, d->commit) &&
+           check_allowed(s, d, token) == STRATA_OK && s->name_uncommitted(s, &names) == STRATA_OK &&
+           names.n == 0;
+}
+
 int st_landing_hand_in_again(strata *s, const struct st_task_now *now, const strata_task_end *end,
                              const char *text, bool *is_repeat)
 {
@@ -200,6 +205,13 @@ int st_landing_hand_in_again(strata *s, const struct st_task_now *now, const str
     /* The agent has gone on in the same tree, so that commit is no fix. */
     if (means_head && st_hand_in_is_of_other_task(s, &d.work))
         return STRATA_OK;
+
+    /* In a tree that has only what the target has, nothing can stay behind. So it is never refused. But
+     * a fix that the agent has committed there must not look like a person's revert. */
+    bool is_on_target =
+        d.work.target[0] != '\0' && history_has_head(&d.work.tree, d.work.place.ref);
+    if (is_on_target && !may_take_fix_on_target(s, &d, end->token))
+        return means_head ? name_uncommitted(s) : STRATA_OK;
 
     *is_repeat = false;
     code = check_allowed(s, &d, end->token);

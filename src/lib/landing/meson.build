@@ -1,4 +1,5 @@
 library_sources += files(
+  'landing_bases.c',
   'landing_bypass.c',
   'landing_cases.c',
   'landing_guard.c',
