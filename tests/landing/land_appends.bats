@@ -60,7 +60,9 @@ all_lines_land() { # all_lines_land METHOD
     all_lines_land squash
 }
 
+# With one author and one time, the second commit looks like an amend of the first.
 @test "lines of tracked files land by rebase" {
+    export GIT_AUTHOR_DATE=2026-01-01T10:00:00Z
     strata track NOTES.md CHANGELOG
     all_lines_land rebase
 }

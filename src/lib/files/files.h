@@ -175,6 +175,8 @@ int st_document_absorb(strata *s, struct st_file_entry *e, struct st_str unseen,
 
 /* Whether Git has this file of the work tree in its index (runs git). */
 bool st_git_has(strata *s, const char *path);
+/* Whether Git would ignore a new file with this path. */
+bool st_git_ignores(strata *s, const char *path);
 /* Whether the file is as in HEAD (runs git). */
 bool st_git_has_unchanged(strata *s, const char *path);
 

@@ -3,9 +3,14 @@
  *
  * A tree that has no list of its own takes the tracked files and adopted queues of the main tree,
  * once. What Git has checked out there is no edit. So a text that Strata does not know is left alone.
+ *
+ * The commit of a task of `run` is checked, reviewed and landed by itself, so it must have only that
+ * task's lines. So its tree follows no tracked file that Git has. There the file is an ordinary one, and
+ * the main tree records its lines when they land. What the tree does follow stays out of its commits.
  */
 #include "lib/files/inherited_files.h"
 
+#include "git/git_task_tree.h"
 #include "lib/files/adopted_queue.h"
 #include "store/system/trace.h"
 
@@ -39,6 +44,20 @@ static bool is_tree_of_lander(const strata *s)
     return is_further_tree(s) && strstr(s->files->root, "/strata-landing/") != NULL;
 }
 
+static bool has_file_beside(const strata *s, const char *ending)
+{
+    struct st_pathname path;
+    snprintf(path.text, sizeof path.text, "%.4000s%s", s->files->root, ending);
+    return st_exists(path.text);
+}
+
+/* While a set-up is repeated, the tree is not ready, but it has its bases. */
+static bool is_tree_of_task(const strata *s)
+{
+    return is_further_tree(s) &&
+           (has_file_beside(s, ST_TREE_READY) || has_file_beside(s, ST_TREE_BASES));
+}
+
 static void load_main_list(strata *s, const char *name, struct st_file_list *out)
 {
     struct st_fault ignored; /* the main tree reports a damaged list itself */
@@ -47,16 +66,25 @@ static void load_main_list(strata *s, const char *name, struct st_file_list *out
         (void)st_file_list_load(out, path.text, &ignored);
 }
 
-bool st_files_tracked_for_lander(strata *s, const char *path)
+static bool main_tree_tracks(strata *s, const char *path)
 {
     ST_AUTO(st_file_list_release) struct st_file_list main_list = {0};
-    if (is_tree_of_lander(s))
-        load_main_list(s, "tracked", &main_list);
+    load_main_list(s, "tracked", &main_list);
 
     for (size_t i = 0; i < main_list.count; i++)
         if (main_list.list[i].kind == ST_ENTRY_FILE && strcmp(main_list.list[i].path, path) == 0)
             return true;
     return false;
+}
+
+bool st_files_tracked_for_lander(strata *s, const char *path)
+{
+    return is_tree_of_lander(s) && main_tree_tracks(s, path);
+}
+
+bool st_files_is_lent_to_task(strata *s, const char *path)
+{
+    return is_tree_of_task(s) && main_tree_tracks(s, path);
 }
 
 /* --- tracked files ---------------------------------------------------------------------------- */
@@ -149,6 +177,14 @@ static int inherit_entry(strata *s, const struct st_file_entry *from)
     return st_files_add(s, &pattern) != NULL ? STRATA_OK : s->error.code;
 }
 
+/* A new file of a pattern reaches the main tree only in a commit, unless Git ignores it. */
+static bool lands_with_task(strata *s, const struct st_file_entry *e)
+{
+    if (e->kind == ST_ENTRY_VIEW || !is_tree_of_task(s))
+        return false;
+    return e->kind == ST_ENTRY_GLOB ? !st_git_ignores(s, e->path) : st_git_has(s, e->path);
+}
+
 void st_files_heritage(strata *s, struct st_file_list *out)
 {
     if (!is_further_tree(s) || is_tree_of_lander(s))
@@ -156,9 +192,12 @@ void st_files_heritage(strata *s, struct st_file_list *out)
 
     load_main_list(s, "files", out);
     load_main_list(s, "tracked", out);
-    for (size_t i = out->count; i-- > 0;)
-        if (out->list[i].kind == ST_ENTRY_VIEW && !is_adopted_queue(&out->list[i]))
-            st_file_list_remove(out, &out->list[i]);
+    for (size_t i = out->count; i-- > 0;) {
+        struct st_file_entry *e = &out->list[i];
+        bool is_other_view = e->kind == ST_ENTRY_VIEW && !is_adopted_queue(e);
+        if (is_other_view || lands_with_task(s, e))
+            st_file_list_remove(out, e);
+    }
 }
 
 int st_files_inherit(strata *s)

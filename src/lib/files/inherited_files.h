@@ -8,6 +8,9 @@
 int st_files_inherit(strata *s);
 /* Whether this is the scratch tree of a lander, and the main tree tracks the file. */
 bool st_files_tracked_for_lander(strata *s, const char *path);
+/* Whether this is the tree of a task of `run`, and the main tree tracks the file. If the tree follows such a
+ * file, it has the lines of all authors, and is no part of the task's work. */
+bool st_files_is_lent_to_task(strata *s, const char *path);
 /* Fills an empty list with the entries that this would take from the main tree. */
 void st_files_heritage(strata *s, struct st_file_list *out);
 

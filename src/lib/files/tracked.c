@@ -10,6 +10,7 @@
 
 #include "lib/facts/facts.h"
 #include "markdown/code_fences.h"
+#include "store/system/job_note.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -197,6 +198,12 @@ void st_tracked_end(struct st_tracked *t)
     st_buf_release(&t->file);
 }
 
+bool st_tracked_caller_may_track(const struct st_tracked *t)
+{
+    struct st_job_note job;
+    return !st_job_note_of_caller(t->s->log.dir, t->s->agent, &job);
+}
+
 /* Records the file's text as an edit, unless Git has put it there. */
 static int record_or_hold(struct st_tracked *t)
 {
@@ -234,7 +241,7 @@ int st_tracked_update(struct st_tracked *t, bool restore, bool take)
         t->e->held = false;
     if (code == STRATA_OK && missing && !restore) {
         /* A checkout or a clean-up may have removed it. Leave it missing, and keep the text. */
-        if (t->e->content != 0)
+        if (t->e->content != 0 && st_tracked_caller_may_track(t))
             st_lib_notice(s, "%s is gone; its text is kept, and `strata track %s` writes it again",
                           t->e->path, t->e->path);
         t->e->content = 0;

@@ -63,6 +63,8 @@ struct st_line_place st_tracked_last(const struct st_tracked *t);
 /* Notes that the file shows this text. `last`: its last line, or NULL. */
 int st_tracked_shows(struct st_tracked *t, const struct st_shown *shown,
                      const struct st_line_id *last);
+/* An agent of `run` may not run `strata track`, so no notice may advise that. */
+bool st_tracked_caller_may_track(const struct st_tracked *t);
 /* What the file shows. False: that is not known. */
 bool st_tracked_base(struct st_tracked *t, struct st_shown *out);
 

@@ -53,6 +53,17 @@ bool st_git_has(strata *s, const char *path)
     return begin(&q, s, path) && succeeds(&q, args);
 }
 
+bool st_git_ignores(strata *s, const char *path)
+{
+    struct question q;
+    if (!begin(&q, s, path))
+        return false;
+
+    snprintf(q.git.cwd, sizeof q.git.cwd, "%s", s->files->root);
+    const char *const args[] = {"check-ignore", "--quiet", "--no-index", "--", path, NULL};
+    return succeeds(&q, args);
+}
+
 /* If the index is older than the file, Git has not seen the file, and need not be asked. */
 static bool index_is_newer(const struct st_tracked *t)
 {
@@ -152,11 +163,12 @@ static int hold(struct st_tracked *t, uint64_t known)
     t->e->base = "";
     t->s->files->changed = true;
     const char *path = t->e->path;
-    st_lib_notice(t->s,
-                  "%s has %s, as Git has it: the file stays unchanged, and no shared line is "
-                  "removed; `strata track %s` writes the shared text, `strata track --take %s` "
-                  "shares this one instead",
-                  path, known != 0 ? "an older text" : "a text of another commit", path, path);
+    if (st_tracked_caller_may_track(t))
+        st_lib_notice(t->s,
+                      "%s has %s, as Git has it: the file stays unchanged, and no shared line is "
+                      "removed; `strata track %s` writes the shared text, `strata track --take %s` "
+                      "shares this one instead",
+                      path, known != 0 ? "an older text" : "a text of another commit", path, path);
     return known != 0 ? st_tracked_shows(t, &shown, NULL) : STRATA_OK;
 }
 

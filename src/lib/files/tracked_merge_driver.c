@@ -172,8 +172,24 @@ static void report_left_out(struct st_tracked *t, const struct st_str sides[3],
     free(base.list);
 }
 
+/* The edits of a task of `run` have no records. If they only move or restore lines, the records know each
+ * line, but the shared text would undo them. */
+static bool was_shared(struct st_tracked *t, struct st_str text)
+{
+    uint64_t edits = 0;
+    return st_tracked_find(t, text, &edits) == STRATA_OK && edits > 0;
+}
+
+/* A lander applies a change again to learn whether a commit has it. The answer must not depend on lines
+ * that were shared since. */
+static bool changes_nothing(const struct st_str sides[3])
+{
+    ST_AUTO(st_buf_release) struct st_buf merged = st_buf_new();
+    return merge_lines(sides, &merged) && st_str_equal(st_buf_str(&merged), sides[1]);
+}
+
 /* sides: base, ours, theirs, without their form. */
-static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *out)
+static int merge(struct st_tracked *t, struct st_str sides[3], bool is_landing, struct st_buf *out)
 {
     ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
     struct sums ever = {0}, now = {0};
@@ -181,6 +197,8 @@ static int merge(struct st_tracked *t, struct st_str sides[3], struct st_buf *ou
     bool good = !lines.failed && sum_runs(&t->text, &ever) && sum_text(st_buf_str(&lines), &now);
     bool known = good && is_known(&ever, &now, sides[0], sides[1]) &&
                  is_known(&ever, &now, sides[0], sides[2]);
+    if (known && is_landing)
+        known = was_shared(t, sides[2]) && !changes_nothing(sides);
     if (known)
         report_left_out(t, sides, &now);
     free(ever.list);
@@ -254,7 +272,7 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     for (int i = 1; code == STRATA_OK && i < 3; i++)
         code = st_tracked_ask(&t, sides[i]);
     if (code == STRATA_OK)
-        code = merge(&t, sides, &out);
+        code = merge(&t, sides, is_unlisted, &out);
     for (int i = 0; i < 3; i++)
         st_buf_release(&lines[i]);
     if (code != STRATA_OK)

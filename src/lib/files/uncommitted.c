@@ -115,10 +115,12 @@ static enum verdict judge_own_file(struct tree_survey *v, const struct st_git_ch
 
     enum verdict verdict = IS_WORK;
     struct st_file_entry *e = st_files_entry(v->s, path);
-    if (e != NULL && e->kind == ST_ENTRY_FILE && st_document_is_recorded(v->s, e))
-        verdict = st_files_only_mirror(v->s) ? IS_NO_WORK : IS_RECORDED;
-    else if (e != NULL && e->kind == ST_ENTRY_VIEW && views_explain(v, change, path))
+    if (e != NULL && e->kind == ST_ENTRY_FILE && st_document_is_recorded(v->s, e)) {
+        bool is_of_others = st_files_only_mirror(v->s) || st_files_is_lent_to_task(v->s, path);
+        verdict = is_of_others ? IS_NO_WORK : IS_RECORDED;
+    } else if (e != NULL && e->kind == ST_ENTRY_VIEW && views_explain(v, change, path)) {
         verdict = IS_NO_WORK;
+    }
     return st_files_end(v->s, STRATA_OK) == STRATA_OK ? verdict : IS_WORK;
 }
 
