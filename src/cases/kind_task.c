@@ -2,6 +2,7 @@
 #include "cases/cases_internal.h"
 #include "output/task_output.h"
 #include "output/text.h"
+#include "store/system/job_note.h"
 
 #include <inttypes.h>
 
@@ -27,8 +28,25 @@ static const struct case_answer review_answers[] = {
     {0},
 };
 
+/* If that agent ends without a decision, the review is a case again. */
+static bool is_reviewed_by_run(strata *s, const char *id)
+{
+    strata_task_details d = {.size = sizeof d};
+    if (strata_task_describe(s, id, 0, &d) != STRATA_OK)
+        return false;
+
+    char reviewer[STRATA_TASK_SIZE];
+    (void)snprintf(reviewer, sizeof reviewer, "%s", d.reviewer);
+
+    struct st_job_note job;
+    return st_job_note_of_agent(strata_state_dir(s), reviewer, &job) && job.reviews;
+}
+
 static int add_task(struct case_search *all, enum case_kind kind, const char *id, const char *title)
 {
+    if (kind == CASE_REVIEW && is_reviewed_by_run(all->s, id))
+        return STRATA_OK;
+
     char entity[STRATA_TASK_SIZE + 1];
     json_auto_t *event = NULL;
     (void)snprintf(entity, sizeof entity, "#%s", id);

@@ -99,6 +99,11 @@ static void add_options(struct headless_words *argv, const struct headless_reque
     headless_add_default(argv, request, "--verbose", NULL);
     if (!request->review && !headless_passes(request, "--dangerously-skip-permissions"))
         headless_add_default(argv, request, "--permission-mode", "acceptEdits");
+
+    /* An agent may not run `strata once`, so it needs the tools for that. None of them starts a program.
+     * The server has the first name in the plugin, and the second if a person has added it. */
+    headless_add(argv, "--allowedTools=mcp__plugin_strata_strata");
+    headless_add(argv, "--allowedTools=mcp__strata");
     headless_allow_commands(argv, request,
                             (struct permission_form){"--allowedTools=Bash(", ":*)", ")"});
 }

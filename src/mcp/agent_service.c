@@ -101,7 +101,8 @@ static int read_task(FILE *f, strata *s, const char *id)
 
     struct st_job_note job;
     char *reason = NULL;
-    if (job_of_caller(s, strata_agent_name(s), &job))
+    bool is_of_run = job_of_caller(s, strata_agent_name(s), &job);
+    if (is_of_run)
         job_trim_details(&details, &reason);
 
     const strata_task t = details.task;
@@ -116,7 +117,7 @@ static int read_task(FILE *f, strata *s, const char *id)
         out_put_text(f, t.reason, strlen(t.reason), 0);
         (void)fputc('\n', f);
     }
-    out_put_briefing(f, &details, true);
+    out_put_briefing(f, &details, true, is_of_run ? &job : NULL);
     free(reason);
     return STRATA_OK;
 }

@@ -222,7 +222,7 @@ static int say_taken(struct mcp_call *call, const struct task_answer *answer)
 {
     FILE *f = mcp_say(call);
     tool_put_task(f, &answer->details);
-    out_put_briefing(f, &answer->details, false);
+    out_put_briefing(f, &answer->details, false, NULL);
     (void)fputs(next_step(answer), f);
 
     call->structured = json_pack("{s:s}", "id", answer->taken.id);

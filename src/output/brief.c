@@ -11,6 +11,7 @@
 #include "output/job_voice.h"
 #include "output/plan_context.h"
 #include "output/task_output.h"
+#include "output/task_past.h"
 #include "store/system/alloc.h"
 
 #include <inttypes.h>
@@ -19,6 +20,8 @@
 #define COMMENTS_SHOWN     30
 #define DEPENDENCIES_SHOWN 30
 #define SIDE_TEXT_SIZE_MAX 4000
+
+#define COMMENTS_HEADING "## Comments\n\n"
 
 static const char default_template[] =
     "# Task {{id}}: {{title}}\n\n"
@@ -41,6 +44,7 @@ enum brief_part {
 struct brief {
     const struct brief_request *request;
     struct st_job_note job;
+    struct task_past past;
     struct st_buf parts[PARTS];
     /* Reading another task ends the loan of this one, so these are copies. */
     char group[STRATA_TASK_SIZE];
@@ -153,23 +157,33 @@ static void write_task(struct brief *b, const strata_task_details *d)
         add_work_in_review(out, d);
 }
 
-static void write_comments(struct st_buf *out, const struct st_job_note *job,
-                           const strata_task_details *d)
+static void add_comment(struct st_buf *out, const strata_comment *comment, enum past_comment kind)
 {
-    if (d->comment_count == 0)
+    static const char *const roles[] = {
+        [PAST_REMARK] = "",
+        [PAST_OPEN_REJECTION] = ", who rejected the work",
+        [PAST_ANSWERED_REJECTION] = ", who rejected an earlier version of the work",
+    };
+    if (kind == PAST_SETTLED_REJECTION)
         return;
 
-    size_t first = d->comment_count > COMMENTS_SHOWN ? d->comment_count - COMMENTS_SHOWN : 0;
-    st_buf_add_text(out, "## Comments\n\n");
-    if (first > 0)
-        st_buf_printf(out, "%s has %zu earlier ones.\n\n", whole_task(job).text, first);
+    if (out->n == 0)
+        st_buf_add_text(out, COMMENTS_HEADING);
+    const char *author = has_text(comment->author) ? comment->author : "a person or a script";
+    st_buf_printf(out, "From %s%s:\n\n", out_excerpt(author).text, roles[kind]);
+    add_side_quote(out, comment->text);
+}
 
-    for (size_t i = first; i < d->comment_count; i++) {
-        const strata_comment *comment = &d->comments[i];
-        const char *author = has_text(comment->author) ? comment->author : "a person or a script";
-        st_buf_printf(out, "From %s:\n\n", out_excerpt(author).text);
-        add_side_quote(out, comment->text);
-    }
+static void write_comments(struct brief *b, const strata_task_details *d)
+{
+    struct st_buf *out = &b->parts[PART_COMMENTS];
+    size_t first = d->comment_count > COMMENTS_SHOWN ? d->comment_count - COMMENTS_SHOWN : 0;
+    if (first > 0)
+        st_buf_printf(out, COMMENTS_HEADING "%s has %zu earlier ones.\n\n",
+                      whole_task(&b->job).text, first);
+
+    for (size_t i = first; i < d->comment_count; i++)
+        add_comment(out, &d->comments[i], task_past_comment(&b->past, &d->comments[i]));
 }
 
 static void write_checkpoint(struct st_buf *out, const strata_task *t)
@@ -185,9 +199,12 @@ static void add_earlier_attempts(struct st_buf *out, const struct brief_request 
                                  const strata_task_details *d)
 {
     st_buf_add_text(out, "## This is a later attempt\n\nAn agent has worked on this task before.");
+
+    /* A lost race, a question or a usage limit uses no attempt, so this is no count of the agents. */
     if (d->task.retries > 0 && d->task.retries < d->rules.attempts)
-        st_buf_printf(out, " This is attempt %" PRIu64 " of %" PRIu64 ".", d->task.retries + 1,
-                      d->rules.attempts);
+        st_buf_printf(out,
+                      " The task may fail %" PRIu64 " times, and %" PRIu64 " of them %s used up.",
+                      d->rules.attempts, d->task.retries, d->task.retries == 1 ? "is" : "are");
     st_buf_add_text(out, "\n\n");
 
     const char *answer = has_text(request->last_answer) ? request->last_answer : d->task.result;
@@ -207,6 +224,46 @@ static void add_earlier_attempts(struct st_buf *out, const struct brief_request 
     }
 }
 
+static struct st_str last_reason(const struct brief *b, const strata_task_details *d)
+{
+    if (has_text(d->task.reason) && !b->past.reason_is_old)
+        return st_str_of(d->task.reason);
+
+    bool left_to_ask = b->past.has_asked && strcmp(d->left_why, "given back") == 0;
+    return st_str_of(b->past.left_is_old || left_to_ask ? "" : d->left_why);
+}
+
+static void add_why_unfinished(struct st_buf *out, const struct brief *b,
+                               const strata_task_details *d)
+{
+    struct st_str reason = last_reason(b, d);
+    if (b->request->is_of_run || b->job.has_tree)
+        reason = job_reason(reason);
+    if (reason.n == 0 && !b->past.is_rejected && !b->past.has_asked)
+        return;
+
+    st_buf_add_text(out, "## Why the last attempt did not finish\n\n");
+    if (b->past.is_rejected)
+        st_buf_add_text(out, "A review rejected the work. Its comment says what to change.\n\n");
+    if (b->past.has_asked)
+        st_buf_add_text(out,
+                        "An agent stopped to ask a person. The comments have the question, and "
+                        "any answer.\n\n");
+    add_quote(out, reason, STRATA_VALUE_SIZE_MAX);
+}
+
+static void add_tree_advice(struct st_buf *out, const char *advice)
+{
+    if (!has_text(advice))
+        return;
+
+    st_buf_add_text(out, "## This work tree\n\n");
+    for (struct st_str rest = st_text_cut(st_str_of(advice), STRATA_VALUE_SIZE_MAX); rest.n > 0;) {
+        add_line(out, st_take_until(&rest, '\n'));
+        st_buf_add_char(out, '\n');
+    }
+}
+
 static void write_failure(struct brief *b, const strata_task_details *d)
 {
     const struct brief_request *request = b->request;
@@ -214,20 +271,14 @@ static void write_failure(struct brief *b, const strata_task_details *d)
     if (b->job.reviews)
         return;
 
-    bool is_later = d->task.retries > 0 || has_text(d->left_by) || has_text(d->submitted_by) ||
-                    has_text(request->last_answer) || has_text(request->earlier_work);
+    bool is_later = d->task.retries > 0 || b->past.is_rejected || has_text(d->left_by) ||
+                    has_text(d->submitted_by) || has_text(request->last_answer) ||
+                    has_text(request->earlier_work);
     if (is_later && request->is_of_run)
         add_earlier_attempts(out, request, d);
 
-    struct st_str reason = st_str_of(has_text(d->task.reason) ? d->task.reason : d->left_why);
-    if (request->is_of_run || b->job.has_tree)
-        reason = job_reason(reason);
-    if (reason.n == 0 && !has_text(request->last_failure))
-        return;
-
-    st_buf_add_text(out, "## Why the last attempt did not finish\n\n");
-    add_quote(out, reason, STRATA_VALUE_SIZE_MAX);
-    add_quote(out, st_str_of(request->last_failure), STRATA_VALUE_SIZE_MAX);
+    add_why_unfinished(out, b, d);
+    add_tree_advice(out, request->tree_advice);
 }
 
 static void write_check(struct st_buf *out, const struct brief_request *request)
@@ -281,7 +332,7 @@ static int write_own_parts(strata *s, struct brief *b)
     (void)snprintf(b->job.task, sizeof b->job.task, "%s", d.task.id);
 
     write_task(b, &d);
-    write_comments(&b->parts[PART_COMMENTS], &b->job, &d);
+    write_comments(b, &d);
     write_checkpoint(&b->parts[PART_CHECKPOINT], &d.task);
     write_failure(b, &d);
     write_check(&b->parts[PART_CHECK], b->request);
@@ -313,7 +364,7 @@ static int write_group(strata *s, struct brief *b)
 static int write_plan(strata *s, struct brief *b)
 {
     return plan_context_write(s, b->job.task, PLAN_CONTEXT_SIZE_USUAL, add_quote,
-                              &b->parts[PART_TASK]);
+                              job_interface(&b->job), &b->parts[PART_TASK]);
 }
 
 static int write_dependencies(strata *s, struct brief *b)
@@ -408,7 +459,9 @@ int brief_write(strata *s, const struct brief_request *request, struct st_buf *o
     for (size_t i = 0; i < PARTS; i++)
         st_buf_init(&b.parts[i], st_alloc_libc());
 
-    int code = write_own_parts(s, &b);
+    int code = task_past_read(s, request->task, &b.past);
+    if (code == STRATA_OK)
+        code = write_own_parts(s, &b);
     if (code == STRATA_OK)
         code = write_group(s, &b);
     if (code == STRATA_OK)
@@ -418,6 +471,7 @@ int brief_write(strata *s, const struct brief_request *request, struct st_buf *o
     if (code == STRATA_OK)
         fill(&b, has_text(request->template) ? request->template : default_template, out);
 
+    task_past_release(&b.past);
     for (size_t i = 0; i < PARTS; i++) {
         out->failed |= b.parts[i].failed;
         st_buf_release(&b.parts[i]);

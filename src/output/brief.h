@@ -11,7 +11,7 @@ struct brief_request {
     const char *template;     /* a person's own, which brief_unknown_part() has checked */
     const char *check;        /* the check's command */
     const char *target;       /* the branch on which the work lands */
-    const char *last_failure; /* what only the caller knows, such as the end of the last output */
+    const char *tree_advice;  /* Strata's own lines about the tree; others' begin with "> " */
     const char *last_answer;  /* of an earlier agent on the task */
     const char *earlier_work; /* the files that earlier attempts have changed in the tree */
     struct st_job_note job;   /* what the agent is to do, and may run; without its task */

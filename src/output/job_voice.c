@@ -13,6 +13,11 @@ bool job_of_caller(strata *s, const char *agent, struct st_job_note *job)
     return s != NULL && st_job_note_of_caller(strata_state_dir(s), agent, job);
 }
 
+enum out_interface job_interface(const struct st_job_note *job)
+{
+    return job != NULL && job->commands == ST_JOB_NO_COMMAND ? OUT_TOOLS : OUT_COMMANDS;
+}
+
 static bool names_tools(const struct st_job_note *job, enum out_interface interface)
 {
     return interface == OUT_TOOLS || job->commands == ST_JOB_NO_COMMAND;
@@ -57,8 +62,9 @@ void job_add_guard(struct st_buf *out, const struct st_job_note *job, enum out_i
 
     st_buf_add_text(out, ": call the tool `once_begin` with the key ");
     out_add_shell_word(out, key);
-    st_buf_add_text(out, ", act only on go, and then call `once_report`. If you lack these tools, "
-                         "leave the effect undone, and ask a person.");
+    st_buf_add_text(
+        out, ", act only on go, and then call `once_report`. If you lack these tools, "
+             "or a permission for them or for the effect, leave it undone, and ask a person.");
 }
 
 static void add_place(struct st_buf *out, const struct st_job_note *job, bool by_tools)

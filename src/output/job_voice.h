@@ -15,6 +15,9 @@
 /* Whether the caller of this handle is an agent of `run`. `agent` is the caller's name, or NULL. */
 bool job_of_caller(strata *s, const char *agent, struct st_job_note *job);
 
+/* OUT_TOOLS if the agent may run no command. `job` may be NULL, for a caller outside a run. */
+enum out_interface job_interface(const struct st_job_note *job);
+
 struct job_sentence {
     char text[2 * STRATA_TASK_SIZE + 256];
 };

@@ -21,6 +21,7 @@ program_sources += files(
   'search_output.c',
   'task_events.c',
   'task_json.c',
+  'task_past.c',
   'task_text.c',
   'text.c',
   'timeline.c',

@@ -8,7 +8,11 @@
 /* The effects of groups reach no further. */
 #define OUTER_TASKS_MAX 16
 
-#define READ_PART "strata fact get " ST_PLANS_ENTITY " "
+/* The name of a part follows. */
+static const char *const read_part[] = {
+    [OUT_COMMANDS] = "strata fact get " ST_PLANS_ENTITY " ",
+    [OUT_TOOLS] = "fact_search, with the entity " ST_PLANS_ENTITY " and the attribute ",
+};
 
 /* The task may have come back from an export. */
 static void add_value(struct st_buf *out, const strata_task *t)
@@ -69,7 +73,7 @@ static int read_parts(strata *s, struct st_str id, struct common_text *text)
 }
 
 static int add_common_text(strata *s, struct st_str id, size_t size_max, plan_context_quote *quote,
-                           struct st_buf *out)
+                           enum out_interface interface, struct st_buf *out)
 {
     struct common_text text = {.size_max = size_max, .shown = st_buf_new()};
     int code = read_parts(s, id, &text);
@@ -80,7 +84,7 @@ static int add_common_text(strata *s, struct st_str id, size_t size_max, plan_co
 
     size_t next = text.whole_count + 1;
     if (next <= text.part_count)
-        st_buf_printf(out, "That text goes on. Read the rest with `" READ_PART "%s`",
+        st_buf_printf(out, "That text goes on. Read the rest with `%s%s`", read_part[interface],
                       st_plan_part_name(id, next).text);
     if (next < text.part_count)
         st_buf_printf(out, ", and so on for each part up to `%s`",
@@ -98,7 +102,8 @@ static int add_common_text(strata *s, struct st_str id, size_t size_max, plan_co
 /* No agent gets a group, so only the briefs of its parts lead to its text. A brief quotes the start of
  * the nearest one by itself. */
 static int add_outer_tasks(strata *s, char id[STRATA_TASK_SIZE], size_t size_max,
-                           plan_context_quote *quote, struct st_buf *out)
+                           plan_context_quote *quote, enum out_interface interface,
+                           struct st_buf *out)
 {
     for (size_t level = 0; level < OUTER_TASKS_MAX && id[0] != '\0'; level++) {
         strata_task outer;
@@ -111,7 +116,10 @@ static int add_outer_tasks(strata *s, char id[STRATA_TASK_SIZE], size_t size_max
             quote(out, st_str_of(outer.title), size_max);
             quote(out, (struct st_str){outer.data, outer.data_size}, size_max);
         }
-        if (outer.data_size > size_max)
+        if (outer.data_size > size_max && interface == OUT_TOOLS)
+            st_buf_printf(out, "The resource strata://task/%s has that task's whole text.\n\n",
+                          outer.id);
+        else if (outer.data_size > size_max)
             st_buf_printf(out, "`strata show %s` has the whole text of task %s.\n\n", outer.id,
                           outer.id);
         (void)snprintf(id, STRATA_TASK_SIZE, "%s", outer.parent);
@@ -122,7 +130,7 @@ static int add_outer_tasks(strata *s, char id[STRATA_TASK_SIZE], size_t size_max
 /* --- the section ------------------------------------------------------------------------------ */
 
 int plan_context_write(strata *s, const char *task, size_t size_max, plan_context_quote *quote,
-                       struct st_buf *out)
+                       enum out_interface interface, struct st_buf *out)
 {
     strata_task t;
     int code = strata_task_get(s, task, &t);
@@ -145,13 +153,13 @@ int plan_context_write(strata *s, const char *task, size_t size_max, plan_contex
     st_buf_add_text(out, where.n > 0 ? " It stands here:\n\n" : "\n\n");
     quote(out, st_buf_str(&where), where.n);
 
-    code = add_outer_tasks(s, parent, size_max / 8, quote, out);
+    code = add_outer_tasks(s, parent, size_max / 8, quote, interface, out);
     if (code == STRATA_OK && place.id.n > 0)
-        code = add_common_text(s, place.id, size_max, quote, out);
+        code = add_common_text(s, place.id, size_max, quote, interface, out);
     return code;
 }
 
-void plan_context_put_pointer(FILE *f, const strata_task *t)
+void plan_context_put_pointer(FILE *f, const strata_task *t, enum out_interface interface)
 {
     ST_AUTO(st_buf_release) struct st_buf where = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf value = st_buf_new();
@@ -162,8 +170,8 @@ void plan_context_put_pointer(FILE *f, const strata_task *t)
     out_put_field(f, "plan", where.p, where.n);
 
     if (place.id.n > 0)
-        (void)fprintf(f,
-                      "plan text  for its goal and rules: " READ_PART
-                      "%s (a long text goes on in %s, and so on)\n",
-                      st_plan_part_name(place.id, 1).text, st_plan_part_name(place.id, 2).text);
+        (void)fprintf(
+            f, "plan text  for its goal and rules: %s%s (a long text goes on in %s, and so on)\n",
+            read_part[interface], st_plan_part_name(place.id, 1).text,
+            st_plan_part_name(place.id, 2).text);
 }

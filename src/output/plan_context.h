@@ -4,6 +4,7 @@
 #define ST_OUTPUT_PLAN_CONTEXT_H
 
 #include "core/base.h"
+#include "output/interface.h"
 #include "strata.h"
 
 #include <stdio.h>
@@ -18,9 +19,9 @@ typedef void plan_context_quote(struct st_buf *out, struct st_str text, size_t s
  * most `size_max` bytes of the common text, and names the commands that print the rest. Returns a code
  * of strata.h. It ends all loans of the handle, so `task` must not be one. */
 int plan_context_write(strata *s, const char *task, size_t size_max, plan_context_quote *quote,
-                       struct st_buf *out);
+                       enum out_interface interface, struct st_buf *out);
 
 /* For `show` and `next`: a line with the task's place, and one with the command for the common text. */
-void plan_context_put_pointer(FILE *f, const strata_task *t);
+void plan_context_put_pointer(FILE *f, const strata_task *t, enum out_interface interface);
 
 #endif

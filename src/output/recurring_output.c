@@ -4,6 +4,7 @@
 #include "core/occurrence.h"
 #include "output/words.h"
 #include "store/system/alloc.h"
+#include "store/system/job_note.h"
 #include "store/system/zone_files.h"
 
 #include <inttypes.h>
@@ -147,23 +148,27 @@ static void put_rule(FILE *f, const strata_task *t, const strata_recurrence *r)
 }
 
 /* A task may be tried again, so only `once` keeps its effect from happening twice. */
-static void put_occurrence(FILE *f, const strata_task *t, const strata_recurrence *r)
+static void put_occurrence(FILE *f, const strata_task *t, const strata_recurrence *r,
+                           const struct st_job_note *job)
 {
     say_line(f, "recurs     rule %s, for %.19sZ", out_excerpt(r->rule).text,
              say_stamp(r->time_ms).text);
-    if (t->finished || t->group)
+    if (t->finished || t->group || (job != NULL && job->reviews))
         return;
 
     ST_AUTO(st_buf_release) struct st_buf key = {.alloc = st_alloc_libc()};
     out_add_shell_word(&key, t->key);
-    if (!key.failed)
-        say_line(
-            f,
-            "effect     to mail, post or pay once for this time: strata once --key %.*s -- COMMAND",
-            (int)key.n, key.p);
+    if (key.failed)
+        return;
+
+    const char *purpose = "effect     to mail, post or pay once for this time";
+    if (job == NULL || job->commands == ST_JOB_ANY_COMMAND)
+        say_line(f, "%s: strata once --key %.*s -- COMMAND", purpose, (int)key.n, key.p);
+    else
+        say_line(f, "%s: the tool `once_begin` with the key %.*s", purpose, (int)key.n, key.p);
 }
 
-void out_put_recurrence(FILE *f, const strata_task *t)
+void out_put_recurrence(FILE *f, const strata_task *t, const struct st_job_note *job)
 {
     const strata_recurrence *r = strata_task_recurrence(t);
     if (r == NULL)
@@ -172,7 +177,7 @@ void out_put_recurrence(FILE *f, const strata_task *t)
     if (r->is_rule)
         put_rule(f, t, r);
     else
-        put_occurrence(f, t, r);
+        put_occurrence(f, t, r, job);
     if (r->previous[0] == '\0')
         return;
 

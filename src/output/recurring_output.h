@@ -14,8 +14,8 @@ struct out_sentence out_next_times(const strata_task *rule);
 /* "every 0 7 * * * in UTC; last Sun 2027-01-03 07:00, done; next Mon 2027-01-04 07:00" */
 struct out_sentence out_rule_summary(const strata_task *rule);
 
-/* For a rule, its times. For an occurrence, its key and the last result. */
-void out_put_recurrence(FILE *f, const strata_task *t);
+/* For a rule, its times. For an occurrence, its key and the last result. `job` may be NULL. */
+void out_put_recurrence(FILE *f, const strata_task *t, const struct st_job_note *job);
 
 /* A value of the attribute skipped_at: "2 times, ... to ...: REASON". "" if it is none. */
 struct out_sentence out_skips(const char *value, size_t size);

@@ -32,8 +32,10 @@ void out_put_checkpoint_origin(FILE *f, const strata_task_details *d);
 /* "review, 3 attempts". False: no rule is set, and nothing was printed. */
 bool out_put_rules(FILE *f, const char *before, const strata_rules *r);
 /* What a worker has to know beside the task: rules, comments, what its last holder left, and missing
- * commits. With `all`, no comment is left out. */
-void out_put_briefing(FILE *f, const strata_task_details *d, bool all);
+ * commits. With `all`, no comment is left out. `job`: that of the reader, if it is an agent of `run`. */
+struct st_job_note;
+void out_put_briefing(FILE *f, const strata_task_details *d, bool all,
+                      const struct st_job_note *job);
 /* "14 is ready now; group 3 is done"; "" if the change had no effects. */
 struct out_sentence {
     char text[600];

@@ -2,6 +2,7 @@
 #include "output/task_output.h"
 
 #include "core/task_fields.h"
+#include "output/job_voice.h"
 #include "output/plan_context.h"
 #include "output/recurring_output.h"
 
@@ -162,11 +163,12 @@ static void put_plain_fields(FILE *f, const strata_task *t)
     }
 }
 
-void out_put_briefing(FILE *f, const strata_task_details *d, bool all)
+void out_put_briefing(FILE *f, const strata_task_details *d, bool all,
+                      const struct st_job_note *job)
 {
     put_plain_fields(f, &d->task);
-    plan_context_put_pointer(f, &d->task);
-    out_put_recurrence(f, &d->task);
+    plan_context_put_pointer(f, &d->task, job_interface(job));
+    out_put_recurrence(f, &d->task, job);
     (void)out_put_rules(f, "rules      ", &d->rules);
     if (d->rules.review == STRATA_YES && !d->task.finished)
         (void)fputs(

@@ -18,15 +18,26 @@ const char *run_current_folder(struct host *h, const char *root)
     return is_below ? host_format(h, "%s", folder.p) : "";
 }
 
-/* That file is read from the person's tree, so it works without a commit. `names` is "a, b and 3 more". */
-static const char *without_include_file(struct host *h, const char *names)
+/* The first is read from the person's tree, so it works without a commit. The second has a person's own
+ * settings for Claude Code, which `init --agents` writes. It is not meant for a commit. */
+static bool needs_no_commit(const char *path)
+{
+    static const char *const names[] = {"/" TREE_INCLUDE_FILE, "/.claude/settings.local.json"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (strcmp(path, names[i] + 1) == 0 || out_ends_with(path, names[i]))
+            return true;
+    return false;
+}
+
+/* `names` is "a, b and 3 more". */
+static const char *without_personal_files(struct host *h, const char *names)
 {
     const char *kept = "";
     for (struct st_str rest = st_str_of(names); rest.n > 0;) {
         struct st_str name = st_take_until(&rest, ',');
         const char *text = host_format(h, "%.*s", (int)name.n, name.p);
         const char *bare = text + (text[0] == ' ');
-        if (strcmp(bare, TREE_INCLUDE_FILE) == 0 || out_ends_with(bare, "/" TREE_INCLUDE_FILE))
+        if (needs_no_commit(bare))
             continue;
 
         kept = kept[0] != '\0' ? host_format(h, "%s,%s", kept, text) : bare;
@@ -46,7 +57,7 @@ struct unseen_work run_unseen_work(struct host *h, struct own_tree *t)
     if (strata_uncommitted_files(h->s, &names) != STRATA_OK)
         return unseen;
 
-    names = without_include_file(h, names);
+    names = without_personal_files(h, names);
     if (names[0] != '\0')
         unseen.files = host_format(h,
                                    "agents do not see what you have not committed, and a task that "

@@ -54,7 +54,7 @@ static int write_brief(struct worker *w, const char *advice, struct st_buf *out)
                                     .template = w->settings->template,
                                     .check = a->check,
                                     .target = a->target,
-                                    .last_failure = advice,
+                                    .tree_advice = advice,
                                     .last_answer = last_answer,
                                     .earlier_work = earlier_work.p,
                                     .job = work_agent_note(w, &command),

@@ -1,6 +1,7 @@
 /* worker_verdict.c - carries out the orders of the pure verdict (verdict.h), and gives its reasons words. */
 #include "host/retrying.h"
 #include "output/commit_message.h"
+#include "output/task_past.h"
 #include "run/worker.h"
 #include "store/system/alloc.h"
 
@@ -108,8 +109,20 @@ static void show_handed_in(struct worker *w)
         work_show(w, is_done ? RUN_DONE : RUN_HANDED_IN, NULL);
 }
 
+/* While a reviewer ends, the lander may already send back or fail the work that it has accepted. */
+static bool review_has_rejected(struct worker *w)
+{
+    if (w->h->s == NULL)
+        return true;
+
+    ST_AUTO(task_past_release) struct task_past past = {0};
+    return task_past_read(w->h->s, w->attempt.task.id, &past) == STRATA_OK &&
+           past.last_review_rejected;
+}
+
 static void show_reviewed(struct worker *w)
 {
+    bool is_rejected = review_has_rejected(w);
     strata_task t;
     if (reach_task_get(w->h->s, w->attempt.task.id, &t) != STRATA_OK)
         return;
@@ -117,9 +130,9 @@ static void show_reviewed(struct worker *w)
     enum strata_stage stage = strata_task_stage(&t);
     if (stage == STRATA_STAGE_DONE && w->attempt.target[0] == '\0')
         work_show(w, RUN_DONE, NULL);
-    else if (stage == STRATA_STAGE_FAILED)
+    else if (is_rejected && stage == STRATA_STAGE_FAILED)
         work_show(w, RUN_FAILED, "the review rejected its last attempt");
-    else if (!t.finished && stage != STRATA_STAGE_LANDING)
+    else if (is_rejected && !t.finished && stage != STRATA_STAGE_LANDING)
         work_show(w, RUN_SENT_BACK, "the review rejected it");
 }
 

@@ -70,7 +70,8 @@ struct st_pathname task_tree_file(const struct own_tree *t, const char *ending);
 /* --- task_tree_enter.c ------------------------------------------------------------------------ */
 
 /* Gets the locked tree ready for an attempt: makes it, brings in what has landed meanwhile, and prepares
- * it. A reviewer sees the work as it was handed in. Appends to `advice` what the agent has to know. */
+ * it. A reviewer sees the work as it was handed in. Appends to `advice` what the agent has to know, as
+ * paragraphs. Each line that is not Strata's own begins with "> ". */
 bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice);
 /* For a tree whose work is committed: whether its branch in the person's repository has all of it. */
 bool task_tree_can_be_made_again(struct own_tree *t);

@@ -56,6 +56,18 @@ static bool has_own_commits(const struct own_tree *t)
            1;
 }
 
+/* A file's name or a program's output must not pass for Strata's own words. */
+static void add_quote(struct st_buf *advice, const char *text)
+{
+    st_buf_add_text(advice, "\n\n");
+    for (struct st_str rest = st_str_of(text); rest.n > 0;) {
+        st_buf_add_text(advice, "> ");
+        st_buf_add_str(advice, st_take_until(&rest, '\n'));
+        st_buf_add_char(advice, '\n');
+    }
+    st_buf_add_char(advice, '\n');
+}
+
 /* TREE_PREPARED: an agent can start. With `may_fail`, it may have to mend the set-up. */
 static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files *earlier,
                                   bool may_fail, struct st_buf *advice)
@@ -75,11 +87,13 @@ static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files
     /* If the tree has earlier work, that may have broken the set-up, and only its agent can mend it. */
     if (prepared == TREE_SETUP_FAILED && !(may_fail && has_own_commits(t)))
         return prepared;
-    if (prepared == TREE_SETUP_FAILED)
-        st_buf_printf(advice,
-                      "This work tree may lack packages. Its set-up is `%s`, and must pass with "
-                      "your work. Just now, %s\n",
-                      t->rules->setup, t->caller.error);
+    if (prepared == TREE_SETUP_FAILED) {
+        st_buf_add_text(advice,
+                        "This work tree may lack packages. Its set-up must pass with your work:");
+        add_quote(advice, t->rules->setup);
+        st_buf_add_text(advice, "Just now:");
+        add_quote(advice, t->caller.error);
+    }
 
     return task_tree_write_ready(t, earlier, preparation.included) ? TREE_PREPARED : TREE_TROUBLE;
 }
@@ -152,13 +166,16 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
     if (GIT(t, "diff", "--name-only", "--diff-filter=U") != 0)
         return false;
 
-    if (t->caller.out.n > 0)
-        st_buf_printf(advice,
-                      "The merge of %s into this work tree has begun, so do not merge or rebase "
-                      "yourself. Resolve the conflicts in these files, and remove their markers. "
-                      "Where a file has none, such as a binary or a deleted one, write it, remove "
-                      "it, or keep it with `git add`:\n%s",
-                      t->target, t->caller.out.p);
+    if (t->caller.out.n == 0)
+        return true;
+
+    st_buf_printf(advice,
+                  "The merge of %s into this work tree has begun, so do not merge or rebase "
+                  "yourself. Resolve the conflicts in these files, and remove their markers. "
+                  "Where a file has none, such as a binary or a deleted one, write it, remove "
+                  "it, or keep it with `git add`:",
+                  t->target);
+    add_quote(advice, t->caller.out.p);
     return true;
 }
 
@@ -169,11 +186,14 @@ static enum tree_edits make_way_for_dependencies(struct own_tree *t, struct st_b
         return TREE_EDITS_STAY;
 
     enum tree_edits edits = task_tree_commit_edits(t);
-    if (edits == TREE_EDITS_STAY)
-        st_buf_printf(advice,
-                      "This work tree may lack the code of task %s, because its own changes cannot "
-                      "be committed yet. Mend that first: %s\n",
-                      lacked, t->caller.error);
+    if (edits != TREE_EDITS_STAY)
+        return edits;
+
+    st_buf_printf(advice,
+                  "This work tree may lack the code of task %s, because its own changes cannot "
+                  "be committed yet. Mend that first:",
+                  lacked);
+    add_quote(advice, t->caller.error);
     return edits;
 }
 
@@ -185,9 +205,10 @@ static bool update_beneath_edits(struct own_tree *t, struct st_buf *advice)
     if (!task_tree_uncommit(t))
         return false;
 
-    if (setup_is_due(t))
-        st_buf_printf(advice, "This work tree may lack new packages. Its set-up is `%s`.\n",
-                      t->rules->setup);
+    if (setup_is_due(t)) {
+        st_buf_add_text(advice, "This work tree may lack new packages. Its set-up is:");
+        add_quote(advice, t->rules->setup);
+    }
     task_tree_note_base(t, t->start);
     task_tree_note_submodules(t);
     return name_conflicts(t, advice);

@@ -335,6 +335,6 @@ void task_tree_abort_rebase(struct own_tree *t, struct st_buf *advice)
         st_buf_printf(advice,
                       "An unfinished rebase in this work tree was aborted. The edits and commits "
                       "that were made during it are on the branch %s. Take from there what the "
-                      "task needs.\n",
+                      "task needs.\n\n",
                       branch);
 }

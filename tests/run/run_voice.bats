@@ -3,6 +3,8 @@
 # shellcheck disable=SC2016
 
 load ../support/helpers
+load ../support/pending
+load ../support/recurring
 load ../support/run
 
 setup() {
@@ -203,7 +205,7 @@ contradictions() { # contradictions ROLE
     has "$(cat "$TOP/brief2")" "## This is a later attempt"
     has "$(cat "$TOP/brief2")" "> half is dug"
     has "$(cat "$TOP/brief2")" $'> Changed, and committed:\n>   kept\n> Changed, and not committed:\n>   begun'
-    has "$(cat "$TOP/brief3")" "This is attempt 2 of 3"
+    has "$(cat "$TOP/brief3")" "The task may fail 3 times, and 1 of them is used up."
     has "$(cat "$TOP/brief3")" "> all is dug"
     git cat-file -e main:begun
 }
@@ -238,4 +240,52 @@ waits_for_feature() { # waits_for_feature CHANGE
     waits_for_feature 'touch draft unfinished'
     same "$(git show --name-only --format=%s | paste -sd,)" "task 1,,draft,manual"
     same "$(git log --format=%s -- unfinished)" ""
+}
+
+@test "the session hook names the same way as the brief, and Claude Code may call the tools of the brief" {
+    strata add "dig" --review
+    client claude 'hook session-start; if [ $ROLE = author ]; then touch hole; else say accept 1; fi'
+    try 0 run claude
+
+    same "$(grep -c 'End with one of `strata accept 1`' "$TOP/reviewer")" 2
+    same "$(cat "$TOP/author" "$TOP/reviewer" | grep -o 'the tool `[a-z_]*`' | sort -u)" 'the tool `once_begin`'
+    grep -qx -- --allowedTools=mcp__plugin_strata_strata "$TOP/author.may"
+}
+
+@test "the rejection of a last attempt names no command that the reviewer may not run" {
+    strata rules --review --attempts 1
+    add_tasks 1
+    client claude 'if [ $ROLE = author ]; then touch hole; else say reject 1 no; fi'
+    try 1 run claude
+
+    has "$(cat "$TOP/reviewer")" "that was its last attempt"
+    same "$(denied reviewer)" ""
+}
+
+@test "an occurrence names the guard that its agent may use" {
+    with_mishaps
+    at 06 06:30
+    strata add report --every '0 7 * * *' --tz UTC
+    at 06 07:30
+    client claude 'say show "$STRATA_TASK"; touch hole'
+    try 0 run claude
+
+    has "$(cat "$TOP/author")" 'once for this time: the tool `once_begin`'
+    same "$(denied author)" ""
+}
+
+@test "a long plan and a reserved file name only tools to a client that may run no command" {
+    { echo "# Pond"; seq -f "Rule %g of the pond is to keep the water clean." 600; echo; echo "- [ ] dig"; } >"$TOP/PLAN.md"
+    strata import "$TOP/PLAN.md"
+    client copilot '
+        mcp resources/read "{\"uri\":\"strata://task/1\"}"
+        "$STRATA" reserve file --agent ann
+        hook pre-tool "\"tool_name\":\"Edit\",\"tool_input\":{\"file_path\":\"$PWD/file\"}"
+        touch hole'
+    try 0 run copilot
+
+    has "$(cat "$TOP/author")" 'Read the rest with `fact_search'
+    has "$(cat "$TOP/author")" "for its goal and rules: fact_search"
+    has "$(cat "$TOP/author")" 'the tool `message`, to ann'
+    same "$(denied author)" ""
 }

@@ -151,7 +151,7 @@ static void handoff_text(struct action_call *call, FILE *f)
     if (job_is_caller(call))
         action_say_done(call, NULL, JOB_NOW_END);
     else if (!call->caller.quiet)
-        out_put_briefing(f, details, false);
+        out_put_briefing(f, details, false, NULL);
 }
 
 /* --- free ------------------------------------------------------------------------------------- */

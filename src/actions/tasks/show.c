@@ -25,7 +25,7 @@ static void put_dependencies(FILE *f, const strata_task *t)
     (void)fputc('\n', f);
 }
 
-static void put_details(FILE *f, const strata_task_details *d)
+static void put_details(FILE *f, const strata_task_details *d, const struct st_job_note *job)
 {
     const strata_task *t = &d->task;
     task_put_line(f, t);
@@ -52,7 +52,7 @@ static void put_details(FILE *f, const strata_task_details *d)
     const char *landed = strata_task_value(t, "landed");
     if (t->finished)
         out_put_field(f, "landed", landed, strlen(landed));
-    out_put_briefing(f, d, true);
+    out_put_briefing(f, d, true, job);
 }
 
 /* Sets *rule and *entry to new objects. They stay NULL if no rule applies, or the task is not landing. */
@@ -148,12 +148,14 @@ static int show(struct action_call *call)
         return code;
 
     char *reason = NULL;
-    if (job_is_caller(call))
+    struct st_job_note job;
+    bool is_of_run = job_of_caller(call->s, call->caller.agent, &job);
+    if (is_of_run)
         job_trim_details(&details, &reason);
 
     const char *entity = action_format(call, "#%s", details.task.id);
     if (call->out != NULL)
-        put_details(call->out, &details);
+        put_details(call->out, &details, is_of_run ? &job : NULL);
     else
         (void)action_result(call, out_json_task_details(&details));
     free(reason);

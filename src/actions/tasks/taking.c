@@ -150,7 +150,7 @@ void task_taken_text(struct action_call *call, FILE *f)
     put_next_step(f, answer);
     out_put_field(f, "data", t->data, t->data_size);
     out_put_progress(f, &answer->details);
-    out_put_briefing(f, &answer->details, false);
+    out_put_briefing(f, &answer->details, false, NULL);
 }
 
 /* --- the answer without a task ---------------------------------------------------------------- */

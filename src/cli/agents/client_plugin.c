@@ -16,6 +16,8 @@ static const char skill_md[] =
     "actions that must not happen twice. Use at the start of work and before mail, deployments and "
     "payments.\n"
     "---\n\n"
+    "If your prompt is a brief from Strata, with a task and \"How to work\", follow that brief. "
+    "The steps here are then not for you.\n\n"
     "1. Call the tool `prime` (or run `strata prime`): your unfinished task, messages, the rules.\n"
     "2. Take work with `next`; save checkpoints with `update`; end with done or fail.\n"
     "3. `fact_search` before you assume, `fact_set` when others have to know.\n"

@@ -95,7 +95,9 @@ void hook_session_start(struct hook *h)
         if (!is_of_run && !strata_agent_has_company(c->s))
             (void)note_write(note_path(h, "alone"), "");
     }
-    (void)out_prime(h->say, c->s, c->agent, out_now_ms(), OUT_TOOLS);
+
+    /* An agent of a run has a brief, which names commands if it may run them. */
+    (void)out_prime(h->say, c->s, c->agent, out_now_ms(), is_of_run ? OUT_COMMANDS : OUT_TOOLS);
 }
 
 void hook_agent_works(struct hook *h)

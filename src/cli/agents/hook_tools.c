@@ -2,6 +2,7 @@
 #include "cli/agents/hook.h"
 
 #include "cli/agents/shell_naming.h"
+#include "output/job_voice.h"
 #include "output/summaries/prime.h"
 #include "store/system/alloc.h"
 
@@ -19,6 +20,15 @@ static bool is_ours(const struct hook *h, const char *holder)
 {
     return (h->c->agent != NULL && strcmp(holder, h->c->agent) == 0) ||
            (h->parent != NULL && strcmp(holder, h->parent) == 0);
+}
+
+static void put_how_to_ask(struct hook *h, const char *holder)
+{
+    struct st_job_note job;
+    if (job_of_caller(h->c->s, h->c->agent, &job) && job_interface(&job) == OUT_TOOLS)
+        (void)fprintf(h->say, "the tool `message`, to %s\n", holder);
+    else
+        (void)fprintf(h->say, "strata send %s TEXT\n", holder);
 }
 
 static int look_at_reservation(void *arg, const strata_reservation *r)
@@ -40,10 +50,9 @@ static int look_at_reservation(void *arg, const strata_reservation *r)
     }
     if (refuses) {
         e->h->verdict = HOOK_REFUSES;
-        (void)fprintf(f,
-                      ", for %s at most. Nothing was changed. Work on something else, or ask: "
-                      "strata send %s TEXT\n",
-                      say_span(r->left_ms).text, r->holder[0] != '\0' ? r->holder : "AGENT");
+        (void)fprintf(f, ", for %s at most. Nothing was changed. Work on something else, or ask: ",
+                      say_span(r->left_ms).text);
+        put_how_to_ask(e->h, r->holder[0] != '\0' ? r->holder : "AGENT");
     } else {
         (void)fputs(
             r->here ? ". The reservation is shared: you may edit, but keep that agent's changes.\n"

@@ -7,6 +7,7 @@
 #include "lib/tasks/review_claims.h"
 #include "lib/tasks/task_if_failed.h"
 #include "lib/tasks/tasks.h"
+#include "store/system/job_note.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -131,6 +132,17 @@ static int note_submitter(void *arg, const strata_event *e)
     return e->kind == STRATA_SET;
 }
 
+/* An agent of `run` may not grant attempts. */
+static void name_last_attempt(strata *s, const char *id)
+{
+    struct st_job_note job;
+    if (st_job_note_of_caller(s->log.dir, s->agent, &job))
+        st_lib_notice(s, "%s has failed: that was its last attempt", id);
+    else
+        st_lib_notice(s, "%s has failed: that was its last attempt; `strata reopen %s` grants more",
+                      id, id);
+}
+
 int strata_task_review(strata *s, const char *id, bool accept, const char *person, const char *text)
 {
     struct st_task_now now;
@@ -181,8 +193,7 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
 
     /* If these steps fail, a later command takes them. */
     if (fails && !was_decided) {
-        st_lib_notice(s, "%s has failed: that was its last attempt; `strata reopen %s` grants more",
-                      now.entity + 1, now.entity + 1);
+        name_last_attempt(s, now.entity + 1);
         st_task_open_fallbacks(s, now.entity);
     }
     if (!accept) {
