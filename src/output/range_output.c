@@ -69,5 +69,7 @@ void out_put_change(FILE *f, const json_t *change, const char *id)
         const json_t *range = json_array_get(ranges, i);
         say_put(f, "%.7s..%.7s ", out_json_get(range, "from"), out_json_get(range, "to"));
     }
-    say_line(f, "(strata diff %s)", id);
+    if (id != NULL)
+        say_put(f, "(strata diff %s)", id);
+    (void)fputc('\n', f);
 }

@@ -17,7 +17,7 @@ struct out_change_size {
     char text[80];
 };
 struct out_change_size out_change_size(const json_t *change);
-/* The line of `show`. Prints nothing if `change` is NULL. */
+/* The line of `show`. Prints nothing if `change` is NULL. With `id` NULL, it names no command. */
 void out_put_change(FILE *f, const json_t *change, const char *id);
 
 #endif

@@ -173,7 +173,7 @@ static int show(struct action_call *call)
         return code;
 
     if (call->out != NULL) {
-        out_put_change(call->out, json_object_get(found, "change"), entity + 1);
+        out_put_change(call->out, json_object_get(found, "change"), is_of_run ? NULL : entity + 1);
         put_landing(call->out, rule, job_is_caller(call) ? NULL : entry);
         (void)fputs("history, newest first\n", call->out);
         return read_history(call, entity, put_event, call->out);
