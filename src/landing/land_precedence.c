@@ -89,6 +89,13 @@ static const char *common_file(const json_t *a, const json_t *b)
 
 /* --- who has precedence ----------------------------------------------------------------------- */
 
+/* Only the tree that a run has made for the task has this branch. */
+static bool is_from_task_tree(struct land_git *g, const strata_landing *task)
+{
+    const char *branch = land_format(g, "refs/heads/strata/task-%s", task->id);
+    return land_git(g, g->root, "merge-base", "--is-ancestor", task->commit, branch, NULL) == 0;
+}
+
 /* The target's commit on which the task's tree has last begun its work; "": none is known. */
 static const char *last_base(struct land_git *g, const struct land_merge *merge)
 {
@@ -114,9 +121,9 @@ bool land_note_lost_race(struct lander *l, const strata_landing *task,
 {
     /* Another lander may work beside a run. It gives no turn, but blames no task of that run. */
     struct land_precedence *p = &l->precedence;
-    bool is_from_tree = strcmp(task->branch, land_format(&l->git, "strata/task-%s", task->id)) == 0;
     if (p->link < 0)
-        return is_from_tree && was_overtaken(l, merge, last_base(&l->git, merge));
+        return is_from_task_tree(&l->git, task) &&
+               was_overtaken(l, merge, last_base(&l->git, merge));
 
     const char *earlier = out_json_get(p->conflicts, task->id);
     bool is_lost = earlier[0] == '\0' || was_overtaken(l, merge, earlier);
