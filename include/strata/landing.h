@@ -172,6 +172,7 @@ typedef struct strata_range {
     bool has_landed;   /* otherwise the spans have work that is not on the target */
     size_t span_count; /* 0: no change is known */
     strata_span spans[STRATA_SPANS_MAX]; /* the oldest first */
+    char undone_by[STRATA_TASK_SIZE];    /* the task that takes the landed spans off; "": none */
 } strata_range;
 
 enum { STRATA_RANGE_ASK_GIT = 1 };
@@ -179,6 +180,47 @@ enum { STRATA_RANGE_ASK_GIT = 1 };
 /* What the task has landed, as the records say. With STRATA_RANGE_ASK_GIT, it may run git. It then gives
  * the task's commits instead if those have not landed, as in review or after a failure. */
 int strata_task_range(strata *s, const char *id, unsigned flags, strata_range *out);
+
+/* --- undoing a task. Since 0.6.0 -------------------------------------------------------------- */
+
+/* Holds a task that is undone and dropped, so that the tasks after it do not start. */
+#define STRATA_STATE_UNDONE "undone"
+
+enum {
+    STRATA_UNDO_PLANNED,   /* only a dry run */
+    STRATA_UNDO_LANDING,   /* the revert waits to land */
+    STRATA_UNDO_CONFLICTS, /* later work is in its way, so the new task may need an agent */
+    STRATA_UNDO_NEEDLESS,  /* the target lacks that code, so the new task is done */
+    STRATA_UNDO_REPEATED,  /* an earlier call has added the task */
+};
+
+/* What an undo means for a task. */
+enum {
+    STRATA_UNDO_TAKEN_OFF = 1,
+    STRATA_UNDO_SHARES,    /* it has landed in the same commits, so `with_dependents` is needed */
+    STRATA_UNDO_STAYS,     /* it depends on an undone task, and its code stays */
+    STRATA_UNDO_WAITS,     /* it depends on one, and now waits */
+    STRATA_UNDO_UNDER_WAY, /* the same, but it is claimed or handed in, and goes on */
+};
+
+typedef struct strata_undo {
+    size_t size;
+    const char *id;
+    bool with_dependents; /* also undo the landed tasks that depend on it */
+    bool again;           /* the tasks open again; otherwise they are dropped */
+    bool dry_run;
+    const char *comment; /* for each undone task; NULL: none */
+    const char *subject; /* of the commit; NULL: the title of the new task */
+    /* out */
+    int outcome;
+    char task[STRATA_TASK_SIZE]; /* the new one */
+} strata_undo;
+
+/* Adds a task whose commit reverts what this one has landed, and takes "done" from this one, in one record.
+ * Then visits the tasks that this concerns, the named one first; `visit` may be NULL, and may call the
+ * library. The caller must have made sure that a person asks for this. Runs git. */
+int strata_landing_undo(strata *s, strata_undo *undo,
+                        void (*visit)(void *arg, const char *id, int role), void *arg);
 
 /* --- holding the queue ------------------------------------------------------------------------ */
 

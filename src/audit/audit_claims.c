@@ -49,6 +49,7 @@ static int add_task(void *arg, const strata_task *t)
         .channel = keep(r, t->channel),
         .parent = keep(r, t->parent),
         .done = strata_task_stage(t) == STRATA_STAGE_DONE,
+        .is_undo = strata_task_value(t, "undoes")[0] != '\0',
         .state_record = "",
         .landed = "",
         .target = "",

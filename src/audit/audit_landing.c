@@ -186,6 +186,13 @@ static void conclude(struct audit_claim *claim, enum audit_verdict verdict, cons
 
 static void conclude_reverted(struct audit_target *t, struct audit_claim *claim, size_t revert)
 {
+    /* A task that is done again may get the very same change, which is the opposite of its undo. */
+    bool is_by_landing = t->history.commits[revert].owner < OWNER_OTHER;
+    if (claim->is_undo && is_by_landing) {
+        conclude(claim, AUDIT_VERIFIED, "");
+        return;
+    }
+
     conclude(claim, AUDIT_REVERTED, "it landed, and a later commit has reverted it");
     claim->by = audit_landing_keep(t->audit, t->history.commits[revert].id);
 }

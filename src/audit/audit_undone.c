@@ -65,9 +65,10 @@ static void find_undone(struct undone_search *search, struct st_str changes)
 static bool is_candidate(const struct audit_history *h, const struct audit_claim *claim,
                          const char *target)
 {
-    return claim->verdict == AUDIT_VERIFIED && strcmp(claim->target, target) == 0 &&
-           strcmp(claim->commit, claim->result) == 0 && audit_history_find(h, claim->result) != 0 &&
-           audit_history_find(h, claim->base) != 0;
+    /* The files of an undo are as before once the undone task has been done again. */
+    return !claim->is_undo && claim->verdict == AUDIT_VERIFIED &&
+           strcmp(claim->target, target) == 0 && strcmp(claim->commit, claim->result) == 0 &&
+           audit_history_find(h, claim->result) != 0 && audit_history_find(h, claim->base) != 0;
 }
 
 enum st_code audit_undone_judge(struct audit_landing *a, struct audit_history *h,

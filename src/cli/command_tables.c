@@ -11,6 +11,7 @@ extern const struct cli_command cli_plan_commands[];
 extern const struct cli_command cli_work_commands[];
 extern const struct cli_command cli_land_commands[];
 extern const struct cli_command cli_diff_commands[];
+extern const struct cli_command cli_undo_commands[];
 extern const struct cli_command cli_track_commands[];
 extern const struct cli_command cli_blame_commands[];
 extern const struct cli_command cli_view_commands[];
@@ -52,6 +53,7 @@ const struct cli_command_table cli_command_tables[] = {
     {SUBJECT_TASKS, cli_work_commands},
     {SUBJECT_TASKS, cli_land_commands},
     {SUBJECT_TASKS, cli_diff_commands},
+    {SUBJECT_TASKS, cli_undo_commands},
     {SUBJECT_FILES, cli_track_commands},
     {SUBJECT_FILES, cli_blame_commands},
     {SUBJECT_FILES, cli_view_commands},

@@ -2,6 +2,7 @@
 #include "git/git_span.h"
 
 #include "git/git_internal.h"
+#include "markdown/text_scan.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -58,6 +59,108 @@ enum st_code st_git_snapshot(struct st_git *g, char commit[ST_OBJECT_ID_SIZE])
             "cp -p \"$own\" \"$GIT_INDEX_FILE\" && git add --all && files=$(git write-tree) &&\n"
             "git commit-tree --no-gpg-sign -m \"$1\" -p HEAD \"$files\""};
     return st_git_make(g, call, commit);
+}
+
+/* --- reverting -------------------------------------------------------------------------------- */
+
+/* The history only grows, so a later commit has more ancestors. */
+static enum st_code count_ancestors(struct st_git *g, const strata_span *span, uint64_t *out)
+{
+    const char *const args[] = {"rev-list", "--count", span->to, span->from, "--", NULL};
+    char count[32];
+    enum st_code code = st_git_line(g, args, count, sizeof count);
+    if (code == ST_OK)
+        *out = strtoull(count, NULL, 10);
+    if (code != ST_NOT_FOUND)
+        return code;
+
+    st_fail(g->fault, code, "this repository lacks the commits %.12s..%.12s", span->from, span->to);
+    return st_hint(g->fault, "nothing was recorded; try it on the machine that has landed them");
+}
+
+struct ranked_span {
+    strata_span span;
+    uint64_t ancestors;
+};
+
+static int compare_newest_first(const void *a, const void *b)
+{
+    const struct ranked_span *left = a;
+    const struct ranked_span *right = b;
+    return (left->ancestors < right->ancestors) - (left->ancestors > right->ancestors);
+}
+
+enum st_code st_git_spans_sort(struct st_git *g, strata_span *spans, size_t count)
+{
+    struct ranked_span *ranked = calloc(count + 1, sizeof *ranked);
+    if (ranked == NULL)
+        return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
+
+    enum st_code code = ST_OK;
+    for (size_t i = 0; i < count && code == ST_OK; i++) {
+        ranked[i].span = spans[i];
+        code = count_ancestors(g, &spans[i], &ranked[i].ancestors);
+    }
+
+    qsort(ranked, count, sizeof *ranked, compare_newest_first);
+    for (size_t i = 0; i < count && code == ST_OK; i++)
+        spans[i] = ranked[i].span;
+    free(ranked);
+    return code;
+}
+
+/* The exit statuses of the script below. */
+enum { REVERT_CONFLICTS = 3, REVERT_CHANGES_NOTHING = 4 };
+
+/* It gets the base and the subject, and reads a line "FROM TO" for each span. If a span cannot be reverted
+ * but could be applied, it is off already. The message names each span as `git revert` would. */
+static const char revert_script[] = WITH_OWN_INDEX
+    "base=$(git rev-parse --verify \"$1^{commit}\") || exit 1\n"
+    "start=$(git rev-parse \"$base^{tree}\") || exit 1\n"
+    "files=$start\n"
+    "printf '%s\\n\\n' \"$2\" >\"$dir/message\"\n"
+    "change() {\n"
+    "  git read-tree \"$files\" || exit 1\n"
+    "  git diff-tree -p --binary --full-index \"$1\" \"$2\" >\"$dir/patch\" || exit 1\n"
+    "  git apply --cached --whitespace=nowarn --no-ignore-whitespace \"$3\" \"$dir/patch\" >&2\n"
+    "}\n"
+    "while read -r from to; do\n"
+    "  echo \"This reverts commit $to, back to $from.\" >>\"$dir/message\"\n"
+    "  if change \"$to\" \"$from\" --3way; then files=$(git write-tree) || exit 1\n"
+    "  elif [ -s \"$dir/patch\" ]; then change \"$from\" \"$to\" --check || exit 3\n"
+    "  fi\n"
+    "done\n"
+    "[ \"$files\" != \"$start\" ] || exit 4\n"
+    "sign=--no-gpg-sign\n"
+    "[ \"$(git config --bool commit.gpgSign)\" != true ] || sign=--gpg-sign\n"
+    "git commit-tree $sign -p \"$base\" -F \"$dir/message\" \"$files\" || exit 1";
+
+enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = {.alloc = g->alloc};
+    for (size_t i = 0; i < revert->span_count; i++)
+        st_buf_printf(&lines, "%s %s\n", revert->spans[i].from, revert->spans[i].to);
+    if (lines.failed)
+        return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
+
+    bool has_name = st_git_ask(g, NULL, "var", "GIT_COMMITTER_IDENT", NULL) == 0;
+    ST_AUTO(st_buf_release) struct st_buf out = {.alloc = g->alloc};
+    struct st_git_call call = {.name = "revert",
+                               .script = revert_script,
+                               .args = (const char *const[]){revert->base, revert->subject, NULL},
+                               .environment = has_name ? NULL : st_git_fallback_identity,
+                               .input = st_buf_str(&lines),
+                               .out = &out};
+    enum st_code code = st_git_must(g, &call);
+    if (code == ST_IO && call.status == REVERT_CONFLICTS)
+        return ST_CONFLICT;
+    if (code == ST_IO && call.status == REVERT_CHANGES_NOTHING)
+        return ST_EXISTS;
+
+    if (code == ST_OK)
+        (void)snprintf(revert->commit, sizeof revert->commit, "%.*s", (int)strcspn(out.p, "\n"),
+                       out.p);
+    return code;
 }
 
 /* --- for a person ----------------------------------------------------------------------------- */

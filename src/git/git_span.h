@@ -18,6 +18,21 @@ enum st_code st_git_span_as_commit(struct st_git *g, const strata_span *span, co
 /* Makes a commit of all that the work tree at g->cwd has, and that Git does not ignore. */
 enum st_code st_git_snapshot(struct st_git *g, char commit[ST_OBJECT_ID_SIZE]);
 
+/* Puts the newest span first. ST_NOT_FOUND: the repository lacks a commit. */
+enum st_code st_git_spans_sort(struct st_git *g, strata_span *spans, size_t count);
+
+struct st_git_revert {
+    const char *base;         /* a revision */
+    const strata_span *spans; /* the newest first */
+    size_t span_count;
+    const char *subject;
+    char commit[ST_OBJECT_ID_SIZE]; /* out */
+};
+
+/* Makes one commit on top of the base that reverts all spans. g->cwd is the top of a work tree.
+ * ST_CONFLICT: later changes are in the way. ST_EXISTS: the base has none of the spans' changes. */
+enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert);
+
 /* These two run Git in `dir` for a person: with their settings, and without a limit of time or size. */
 
 /* Git takes the place of this process, so it has the terminal. Returns only if that fails, with errno. */

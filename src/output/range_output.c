@@ -1,6 +1,7 @@
 /* range_output.c - see range_output.h. */
 #include "output/range_output.h"
 
+#include "output/task_output.h"
 #include "output/words.h"
 
 #include <string.h>
@@ -41,6 +42,8 @@ int out_change_set(strata *s, const char *id, unsigned flags, json_t *object)
         return code;
 
     json_t *change = json_pack("{s:b}", "landed", range.has_landed);
+    if (range.undone_by[0] != '\0')
+        change = out_json_set(change, "undone_by", out_json_task_name(range.undone_by));
     out_need_memory(json_object_set_new(object, "change", change) == 0);
     out_change_add(change, range.spans, range.span_count);
     return STRATA_OK;
@@ -69,6 +72,9 @@ void out_put_change(FILE *f, const json_t *change, const char *id)
         const json_t *range = json_array_get(ranges, i);
         say_put(f, "%.7s..%.7s ", out_json_get(range, "from"), out_json_get(range, "to"));
     }
+
+    if (json_object_get(change, "undone_by") != NULL)
+        say_put(f, "(undone) ");
     if (id != NULL)
         say_put(f, "(strata diff %s)", id);
     (void)fputc('\n', f);

@@ -27,6 +27,7 @@ defect_folders = {
   'store': 1,
   'sync': 3,
   'trees': 1,
+  'undo': 1,
 }
 if has_agents
   defect_folders += {'remote': 4}

@@ -159,7 +159,12 @@ static int cancel(struct action_call *call)
     change.reason = action_text(call, &param_reason);
 
     const char *id = action_text(call, &param_task);
+    const char *stays = landing_code_stays(call, id);
     int code = strata_task_update(call->s, id, &change, action_write_flags(call));
+
+    /* A task that is done cannot be cancelled, and the caller may well have meant to undo it. */
+    if ((code == STRATA_OK || code == STRATA_CONFLICT) && stays != NULL)
+        action_note(call, "%s", stays);
     return task_answer_changed(call, code, NULL);
 }
 
@@ -212,8 +217,9 @@ const struct action ending_actions[] = {
         .run = cancel,
         .text = task_changed_text,
         .summary = "cancel a task that is no longer needed",
-        .details = "Tasks that depend on it stop waiting for it. A group is cancelled with its "
-                   "open parts.",
+        .details =
+            "Tasks that depend on it stop waiting for it. A group is cancelled with its "
+            "open parts. Code that has landed stays on the target; `strata undo` takes it off.",
         .examples = {{"strata cancel 143 --reason \"done by hand\"", "with the reason"}},
     },
     {0},

@@ -53,3 +53,24 @@ void landing_note_queue(struct action_call *call)
     if (summary.text[0] != '\0')
         action_note(call, "%s; `strata landing list` shows the queue", summary.text);
 }
+
+const char *landing_code_stays(struct action_call *call, const char *id)
+{
+    strata_range range = {.size = sizeof range};
+    strata_task t;
+    if (strata_task_range(call->s, id, 0, &range) != STRATA_OK ||
+        strata_task_get(call->s, id, &t) != STRATA_OK)
+        return NULL;
+
+    const char *undone = strata_task_value(&t, "undoes");
+    if (undone[0] == '\0' && range.has_landed)
+        return action_format(call,
+                             "the code of %s stays on the target; a person takes it off with "
+                             "`strata undo %s`",
+                             t.id, t.id);
+
+    bool drops_undo = undone[0] != '\0' && !range.has_landed && action_is(call, "cancel");
+    return drops_undo ? action_format(call, "without this undo, the code of %s stays on the target",
+                                      say_shown(undone).text)
+                      : NULL;
+}

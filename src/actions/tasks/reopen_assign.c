@@ -1,5 +1,6 @@
 /* reopen_assign.c - the actions that say who works on a task next: reopen and assign.
  * Also keep, which says which task a key stands for. */
+#include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
 
 static int reopen(struct action_call *call)
@@ -9,7 +10,11 @@ static int reopen(struct action_call *call)
     change.agent = action_text(call, &param_task_for);
     change.comment = action_text(call, &param_reason);
 
-    int code = strata_task_update(call->s, action_text(call, &param_task), &change, 0);
+    const char *id = action_text(call, &param_task);
+    const char *stays = landing_code_stays(call, id);
+    int code = strata_task_update(call->s, id, &change, 0);
+    if (code == STRATA_OK && stays != NULL)
+        action_note(call, "%s", stays);
     return task_answer_changed(call, code, NULL);
 }
 
@@ -53,7 +58,8 @@ const struct action reopen_assign_actions[] = {
         .run = reopen,
         .text = task_changed_text,
         .summary = "open a finished task again",
-        .details = "The task gets all its attempts again. The reason becomes a comment.",
+        .details = "The task gets all its attempts again. The reason becomes a comment. Code that "
+                   "has landed stays on the target; `strata undo` takes it off.",
         .examples = {{"strata reopen 143", "it was not done after all"},
                      {"strata reopen 143 --for bob", "let bob try"}},
     },

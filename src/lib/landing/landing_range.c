@@ -2,22 +2,12 @@
 #include "lib/landing/landing_range.h"
 
 #include "git/git_span.h"
-#include "lib/landing/landing_hand_in.h"
 #include "markdown/text_scan.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-/* What the records say about a task's last hand-in. Each id is valid, or "". */
-struct last_work {
-    char commit[ST_OBJECT_ID_SIZE];
-    strata_span step;                /* the last move of the target for this task */
-    char stepped[ST_OBJECT_ID_SIZE]; /* the commit for which that was */
-    char bases[BASES_SIZE];
-};
-
-/* Any copy may have written an id, and it becomes an argument of Git. */
-static void take_id(struct st_str *text, char separator, char out[ST_OBJECT_ID_SIZE])
+void st_range_take_id(struct st_str *text, char separator, char out[ST_OBJECT_ID_SIZE])
 {
     struct st_str word = st_take_until(text, separator);
     snprintf(out, ST_OBJECT_ID_SIZE, "%.*s", (int)word.n, word.n > 0 ? word.p : "");
@@ -37,13 +27,13 @@ static void add_span(strata_range *range, const strata_span *span)
 
 /* --- what is recorded ------------------------------------------------------------------------- */
 
-static enum st_code read_last_work(strata *s, const char *entity, struct last_work *out)
+enum st_code st_range_read_last(strata *s, const char *entity, struct st_last_work *out)
 {
     struct st_attribute a;
     struct st_str value = {0};
-    *out = (struct last_work){0};
+    *out = (struct st_last_work){0};
     enum st_code code = st_task_shown(s, entity, "commit", &value, &a);
-    take_id(&value, ' ', out->commit);
+    st_range_take_id(&value, ' ', out->commit);
 
     if (code == ST_OK)
         code = st_task_shown(s, entity, STRATA_LANDING_BASES, &value, &a);
@@ -51,9 +41,9 @@ static enum st_code read_last_work(strata *s, const char *entity, struct last_wo
 
     if (code == ST_OK)
         code = st_task_shown(s, entity, "land_step", &value, &a);
-    take_id(&value, ' ', out->step.from);
-    take_id(&value, ' ', out->step.to);
-    take_id(&value, ' ', out->stepped);
+    st_range_take_id(&value, ' ', out->step.from);
+    st_range_take_id(&value, ' ', out->step.to);
+    st_range_take_id(&value, ' ', out->stepped);
     return code;
 }
 
@@ -66,11 +56,31 @@ static enum st_code add_older_landing(strata *s, const char *entity, strata_rang
     if (code != ST_OK || !st_text_starts(landed, "on "))
         return code;
 
-    struct last_work last;
-    code = read_last_work(s, entity, &last);
+    struct st_last_work last;
+    code = st_range_read_last(s, entity, &last);
     if (strcmp(last.step.to, last.commit) == 0)
         add_span(range, &last.step);
     return code;
+}
+
+/* An undo writes `change` again, so it counts only until the next landing does. Nor does a cancelled one. */
+static enum st_code read_undo(strata *s, const char *entity, struct st_dot change,
+                              strata_range *out)
+{
+    struct st_attribute a;
+    struct st_str link = {0};
+    enum st_code code = st_task_shown(s, entity, "undone", &link, &a);
+    if (code != ST_OK || link.n < 2 || st_dot_compare(a.items[a.shown].dot, change) != 0)
+        return code;
+
+    char undo[ST_NUMBERED_SIZE + 1];
+    snprintf(undo, sizeof undo, "%.*s", (int)link.n, link.p);
+
+    struct st_task t;
+    code = st_task_summary(s, undo, &t);
+    if (code == ST_OK && t.state != ST_TASK_CANCELLED)
+        snprintf(out->undone_by, sizeof out->undone_by, "%s", undo + 1);
+    return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
 enum st_code st_range_read(strata *s, const char *entity, strata_range *out)
@@ -79,11 +89,12 @@ enum st_code st_range_read(strata *s, const char *entity, strata_range *out)
     struct st_attribute a;
     struct st_str lines = {0};
     enum st_code code = st_task_shown(s, entity, "change", &lines, &a);
+    struct st_dot written = lines.n > 0 ? a.items[a.shown].dot : (struct st_dot){0};
     while (code == ST_OK && lines.n > 0) {
         struct st_str line = st_take_until(&lines, '\n');
         strata_span span;
-        take_id(&line, ' ', span.from);
-        take_id(&line, ' ', span.to);
+        st_range_take_id(&line, ' ', span.from);
+        st_range_take_id(&line, ' ', span.to);
         span.files = st_task_number_in(st_take_until(&line, ' '));
         span.added = st_task_number_in(st_take_until(&line, ' '));
         span.removed = st_task_number_in(line);
@@ -92,7 +103,10 @@ enum st_code st_range_read(strata *s, const char *entity, strata_range *out)
 
     if (code == ST_OK && out->span_count == 0)
         code = add_older_landing(s, entity, out);
-    out->has_landed = out->span_count > 0;
+    else if (code == ST_OK)
+        code = read_undo(s, entity, written, out);
+
+    out->has_landed = out->span_count > 0 && out->undone_by[0] == '\0';
     return code;
 }
 
@@ -124,9 +138,9 @@ static void add_parts(strata_range *range, struct st_str bases)
     add_parts(range, bases);
 
     strata_span part = {0};
-    take_id(&word, '.', part.from);
+    st_range_take_id(&word, '.', part.from);
     if (st_take_text(&word, "."))
-        take_id(&word, ' ', part.to);
+        st_range_take_id(&word, ' ', part.to);
     add_span(range, &part);
 }
 
@@ -136,8 +150,8 @@ static bool is_below(struct st_git_tree *t, const char *commit, const char *tip)
 }
 
 /* The task's commits, from where they leave the target. If they never do, only the last one is known. */
-static void add_own_commits(struct st_git_tree *t, const struct last_work *last, const char *target,
-                            strata_range *range)
+static void add_own_commits(struct st_git_tree *t, const struct st_last_work *last,
+                            const char *target, strata_range *range)
 {
     strata_span own = {0};
     memcpy(own.to, last->commit, sizeof own.to);
@@ -149,12 +163,12 @@ static void add_own_commits(struct st_git_tree *t, const struct last_work *last,
     /* If the target has the commit by now, only the hand-in tells where the work has left it. */
     struct st_str bases = st_str_of(last->bases);
     char base[ST_OBJECT_ID_SIZE];
-    take_id(&bases, ' ', base);
+    st_range_take_id(&bases, ' ', base);
     if (strcmp(own.from, own.to) == 0 && is_below(t, base, own.to))
         memcpy(own.from, base, sizeof own.from);
 
     /* Commits that have landed under another hash lie above the fork, and are not this task's. */
-    take_id(&bases, ' ', base);
+    st_range_take_id(&bases, ' ', base);
     if (is_below(t, base, own.to) && !is_below(t, base, own.from))
         memcpy(own.from, base, sizeof own.from);
 
@@ -170,16 +184,19 @@ static void add_own_commits(struct st_git_tree *t, const struct last_work *last,
 void st_range_note_landing(strata *s, const char *entity, const char *landed, struct st_buf *out)
 {
     strata_range range;
-    struct last_work last;
+    struct st_last_work last;
     if (st_lib_begin(s) != STRATA_OK)
         return;
 
     enum st_code code = st_range_read(s, entity, &range);
     if (code == ST_OK)
-        code = read_last_work(s, entity, &last);
+        code = st_range_read_last(s, entity, &last);
     st_lib_end(s);
     if (code != ST_OK)
         return;
+
+    if (!range.has_landed)
+        range.span_count = 0;
 
     add_parts(&range, st_str_of(last.bases));
     bool has_moved = strcmp(last.step.to, landed) == 0 && strcmp(last.stepped, last.commit) == 0;
@@ -196,7 +213,8 @@ void st_range_note_landing(strata *s, const char *entity, const char *landed, st
 }
 
 /* For a task that is not done, the work that has not landed matters most. */
-static int ask_git(strata *s, const char *entity, const struct last_work *last, strata_range *range)
+static int ask_git(strata *s, const char *entity, const struct st_last_work *last,
+                   strata_range *range)
 {
     struct hand_in h = {.entity = entity};
     int code = st_hand_in_read(s, &h);
@@ -226,13 +244,13 @@ int strata_task_range(strata *s, const char *id, unsigned flags, strata_range *o
     if (code != STRATA_OK)
         return code;
 
-    struct last_work last;
+    struct st_last_work last;
     struct st_item landed = {0};
     code = st_task_find(s, id, entity);
     if (code == STRATA_OK)
         code = st_task_code(s, st_range_read(s, entity, out));
     if (code == STRATA_OK)
-        code = st_task_code(s, read_last_work(s, entity, &last));
+        code = st_task_code(s, st_range_read_last(s, entity, &last));
     if (code == STRATA_OK)
         code = st_task_code(s, st_task_beside_state(s, entity, "landed", &landed));
     st_lib_end(s);

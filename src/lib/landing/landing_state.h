@@ -14,6 +14,7 @@
  *   landing_bypass.c       the case of an agent that has moved the target
  *   landing_second_done.c  a later `done` brings a fix
  *   landing_range.c        which commits are a task's change
+ *   landing_undo.c         a person takes a task off the target; with undo_survey.c and undo_record.c
  *   landing_guard.c        refuses any other way to "done", and any other way to change a rule
  *
  * For the ledger, landing work is done, as work in review is. Only the log says "landing". The

@@ -15,5 +15,8 @@ library_sources += files(
   'landing_rules.c',
   'landing_second_done.c',
   'landing_skipped.c',
+  'landing_undo.c',
   'task_git_advice.c',
+  'undo_record.c',
+  'undo_survey.c',
 )

@@ -17,6 +17,7 @@ from pathlib import Path
 
 from land_checker import Checker
 from land_round import Round, server_of
+from land_undo import UndoRound
 from land_world import Settings, Stuck, World
 
 METHODS = ("rebase", "merge", "squash")
@@ -32,14 +33,29 @@ def settings_of(program: Path, seed: int) -> Settings:
     return Settings(str(program), seed, METHODS[seed % 3], remote=place == 0, checked_out=place != 1)
 
 
-def play_round(program: Path, seed: int, tally: Counter[str]) -> bool:
+def judge_landing(world: World, tally: Counter[str]) -> list[str]:
+    Round(world).play()
+    checker = Checker(world)
+    faults = checker.faults()
+    tally.update({"tasks done": len(checker.done), "landings": len(checker.history.by_product)})
+    return faults
+
+
+def judge_undoing(world: World, tally: Counter[str]) -> list[str]:
+    undoing = UndoRound(world)
+    faults = undoing.play()
+    tally.update({"tasks done": sum(task["state"] == "done" for task in undoing.tasks())})
+    return faults
+
+
+KINDS = {"landing": judge_landing, "undo": judge_undoing}
+
+
+def play_round(program: Path, seed: int, kind: str, tally: Counter[str]) -> bool:
     home = Path(tempfile.mkdtemp(prefix=f"strata-landing-{seed}-")).resolve()
     world = World(home, settings_of(program, seed))
     try:
-        Round(world).play()
-        checker = Checker(world)
-        faults = checker.faults()
-        tally.update({"tasks done": len(checker.done), "landings": len(checker.history.by_product)})
+        faults = KINDS[kind](world, tally)
     except Stuck as stuck:
         faults = [f"stuck: {stuck}"]
     tally.update(event["name"] for event in world.events("did"))
@@ -47,7 +63,7 @@ def play_round(program: Path, seed: int, tally: Counter[str]) -> bool:
     for fault in faults:
         say(f"FAULT in round {seed}: {fault}")
     if faults:
-        say(f"see {home}; to repeat it: --seed {seed} --seconds 0")
+        say(f"see {home}; to repeat it: --seed {seed} --seconds 0 --kind {kind}")
     else:
         shutil.rmtree(home)
     return not faults
@@ -60,6 +76,7 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=1, help="so many begin in any case")
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000), help="of the first round")
     parser.add_argument("--keep-going", action="store_true", help="also after a round with a fault")
+    parser.add_argument("--kind", choices=KINDS, help="of the rounds; default: one of each for a seed")
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     say(f"landing, {args.seconds} s, seed {args.seed}")
@@ -77,7 +94,8 @@ def main() -> None:
 
         end, seed = time.monotonic() + args.seconds, args.seed
         while (seed < args.seed + args.rounds or time.monotonic() < end) and (args.keep_going or not failed):
-            if not play_round(program, seed, tally):
+            kinds = [args.kind] if args.kind else KINDS
+            if not all(play_round(program, seed, kind, tally) for kind in kinds):
                 failed.append(seed)
             seed += 1
 

@@ -132,7 +132,7 @@ class World:
         env = self.environment(tree) | (more or {})
         if who == PERSON:
             with process.terminal() as device:
-                answer = process.run(command, tree, env, stdin=device)
+                answer = process.run(command, tree, env, kill_after_s, stdin=device)
         else:
             answer = process.run(command, tree, env, kill_after_s)
 

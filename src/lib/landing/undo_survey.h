@@ -1,0 +1,40 @@
+/* undo_survey.h - the tasks that an undo concerns: those that it takes off, and all that come after them. */
+#ifndef ST_UNDO_SURVEY_H
+#define ST_UNDO_SURVEY_H
+
+#include "lib/landing/landing_range.h"
+#include "markdown/text_map.h"
+
+struct st_undo_node {
+    const char *entity;
+    int role;      /* STRATA_UNDO_...; 0: it only leads to other tasks */
+    bool is_group; /* then it has no role */
+    bool
+        is_around; /* a group that is reached only from a part, so its other parts are not concerned */
+    bool is_settled; /* it stays so after the undo, and holds up no task */
+    bool is_busy;    /* claimed, or handed in */
+    bool needs_link; /* a task in between is settled or busy, so it could start without the code */
+};
+
+/* Begin with all zero but the first three members. */
+struct st_undo_survey {
+    const char *root;
+    bool with_dependents;
+    struct st_buf
+        sharers; /* the entities whose code is in an undone span, each with a NUL behind it */
+
+    struct st_undo_node *nodes; /* the root is the first */
+    size_t count, capacity;
+    uint64_t mark; /* differs if a task has changed in a way that matters */
+    struct st_map seen;
+    struct st_arena names;
+};
+
+/* Within a read, or as the check of an append. */
+enum st_code st_undo_survey_read(strata *s, struct st_undo_survey *survey);
+/* Outside a read: st_undo_survey_read(), until Git shows no further sharer. */
+int st_undo_survey_make(strata *s, struct st_git *git, struct st_undo_survey *survey);
+/* Keeps the first three members. */
+void st_undo_survey_clear(struct st_undo_survey *survey);
+
+#endif
