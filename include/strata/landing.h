@@ -280,6 +280,34 @@ int strata_landing_bypass_each(strata *s,
                                int (*visit)(void *arg, const strata_landing_bypass *bypass),
                                void *arg);
 
+/* --- work that touches guarded files. Since 0.6.0 ---------------------------------------------- */
+
+/* Such a task stays landing, and landers pass over it until a person answers. Strings that are read
+ * are lent. */
+typedef struct strata_landing_guarded {
+    size_t size;
+    const char *task;
+    uint64_t token;
+    const char *content; /* a Git hash of the paths, modes and contents of these files */
+    const char *files;   /* one line */
+    const char *diff;
+    uint64_t since_ms; /* only when it is read */
+} strata_landing_guarded;
+
+/* Opens the task's case in `pending`, unless a person has allowed that content.
+ * STRATA_CONFLICT: the task is not landing with this token. */
+int strata_landing_guarded_open(strata *s, const strata_landing_guarded *work);
+int strata_landing_guarded_is_allowed(strata *s, const char *id, const char *content, bool *out);
+/* STRATA_NOT_FOUND: the task has no such case. A new hand-in or a change of the guards also ends one. */
+int strata_landing_guarded_get(strata *s, const char *id, strata_landing_guarded *out);
+int strata_landing_guarded_each(strata *s,
+                                int (*visit)(void *arg, const strata_landing_guarded *work),
+                                void *arg);
+/* The caller must have made sure that a person asks for this. `text` becomes a comment. A no needs
+ * one, and opens the task again without using an attempt. STRATA_CONFLICT: it has no such case. */
+int strata_landing_guarded_answer(strata *s, const char *id, bool allows, const char *person,
+                                  const char *text);
+
 /* --- tasks that did not land ------------------------------------------------------------------ */
 
 /* Visits the tasks that an older program has finished under a rule. */

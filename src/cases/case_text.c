@@ -42,8 +42,12 @@ static void put_shown(FILE *f, const json_t *shown, size_t lines_max)
     size_t count = 0;
     for (const char *p = text; *p != '\0'; p = next_line(p))
         count++;
-    if (strcmp(out_json_get(shown, "label"), "command") == 0) /* a person approves all of it */
+
+    /* A person approves all of these. */
+    const char *label = out_json_get(shown, "label");
+    if (strcmp(label, "command") == 0 || strcmp(label, CASE_LABEL_GUARDED) == 0)
         lines_max = 0;
+
     size_t skip = lines_max != 0 && count > lines_max ? count - lines_max : 0;
     (void)fputs("  ", f);
     put_member(f, shown, "label", 0);

@@ -57,9 +57,12 @@ enum case_kind {
     CASE_UNLANDED,
     CASE_QUARANTINE,
     CASE_BYPASS,
+    CASE_GUARDED,
     CASE_KINDS
 };
 extern const char *const case_kind_names[CASE_KINDS]; /* "conflict", ... */
+/* Of the diff that a case of guarded files shows. */
+#define CASE_LABEL_GUARDED "guarded changes"
 /* The kinds that stop a whole copy. */
 #define CASE_STOP_KINDS (1U << CASE_STORAGE | 1U << CASE_COORDINATOR | 1U << CASE_CLUSTER)
 

@@ -104,8 +104,7 @@ static void add_options(struct headless_words *argv, const struct headless_reque
      * The server has the first name in the plugin, and the second if a person has added it. */
     headless_add(argv, "--allowedTools=mcp__plugin_strata_strata");
     headless_add(argv, "--allowedTools=mcp__strata");
-    headless_allow_commands(argv, request,
-                            (struct permission_form){"--allowedTools=Bash(", ":*)", ")"});
+    headless_allow_commands(argv, request, client_claude.permission);
 }
 
 /* The person's settings may allow any tool. So it gets no tool that writes, and no MCP server. */
@@ -157,8 +156,19 @@ static enum job_cause cause_of(const struct headless_result *r, const json_t *ev
     return headless_cause_of_status(status, message);
 }
 
+static void read_denials(struct headless_result *r, const json_t *denials)
+{
+    for (size_t i = 0; i < json_array_size(denials); i++) {
+        const json_t *denial = json_array_get(denials, i);
+        const char *command = out_json_get(json_object_get(denial, "tool_input"), "command");
+        if (json_event_has(denial, "tool_name", "Bash"))
+            headless_denials_add(&r->denials, &client_claude, command);
+    }
+}
+
 static void read_result(struct headless_result *r, const json_t *event)
 {
+    read_denials(r, json_object_get(event, "permission_denials"));
     if (!json_is_true(json_object_get(event, "is_error"))) {
         headless_result_succeed(r);
         headless_result_set_answer(r, json_object_get(event, "result"));
@@ -290,6 +300,7 @@ const struct client client_claude = {
         .writes = "$CLAUDE_CONFIG_DIR/.credentials.json $CLAUDE_CONFIG_DIR/projects/",
         .variables = "ANTHROPIC_* CLAUDE_*",
     },
+    .permission = {.before = "--allowedTools=Bash(", .after_prefix = ":*)", .after_exact = ")"},
     .events = events,
     .tell = tell,
     .resume = "claude --resume ",

@@ -70,6 +70,7 @@ struct client {
         const char *writes;    /* its login and conversations; a folder ends with a slash */
         const char *variables; /* which it gets, although they look like a login */
     } confined;
+    struct permission_form permission; /* zeroed: it needs no rule for a command */
     const struct headless_event *events;
     /* Puts what a person wants to read of an event into the transcript. False: the event is not
      * of this client. A client that `run` starts has this, and `resume`. */

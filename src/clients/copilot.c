@@ -45,7 +45,7 @@ static enum tool_outcome outcome_of(const json_t *response)
 /* --- the headless command --------------------------------------------------------------------- */
 
 /* Except for Git, a permission of Copilot allows a program with any arguments. That is too wide
- * for `strata` and for the check. So it gets Strata's MCP tools instead, which start no program. */
+ * for `strata`. So it gets Strata's MCP tools instead, which start no program. */
 static void add_options(struct headless_words *argv, const struct headless_request *request)
 {
     headless_add_default(argv, request, "--output-format", "json");
@@ -53,7 +53,8 @@ static void add_options(struct headless_words *argv, const struct headless_reque
     if (!request->review)
         headless_add(argv, "--allow-tool=write");
     headless_add(argv, "--allow-tool=strata");
-    headless_allow_git(argv, request, (struct permission_form){"--allow-tool=shell(", ":*)", ")"});
+    headless_allow_git(argv, request, client_copilot.permission);
+    headless_allow_testing(argv, request, client_copilot.permission);
 }
 
 static void add_reading_options(struct headless_words *argv, const struct headless_request *request)
@@ -72,6 +73,21 @@ static void read_message(struct headless_result *r, const json_t *event)
                            json_is_string(json_object_get(data, "parentToolCallId"));
     if (!is_of_sub_agent)
         headless_result_set_answer(r, json_object_get(data, "content"));
+}
+
+static void read_call(struct headless_result *r, const json_t *event)
+{
+    const json_t *data = json_object_get(event, "data");
+    const char *command = out_json_get(json_object_get(data, "arguments"), "command");
+    if (json_event_has(data, "toolName", "bash"))
+        headless_denials_note_call(&r->denials, out_json_get(data, "toolCallId"), command);
+}
+
+static void read_end_of_call(struct headless_result *r, const json_t *event)
+{
+    const json_t *data = json_object_get(event, "data");
+    if (json_event_has(json_object_get(data, "error"), "code", "denied"))
+        headless_denials_add_call(&r->denials, &client_copilot, out_json_get(data, "toolCallId"));
 }
 
 static enum job_cause cause_of(const json_t *error)
@@ -107,6 +123,8 @@ static void read_result(struct headless_result *r, const json_t *event)
 
 static const struct headless_event events[] = {
     {"assistant.message", {"data"}, read_message},
+    {"tool.execution_start", {"data"}, read_call},
+    {"tool.execution_complete", {"data"}, read_end_of_call},
     {"session.error", {"data"}, read_error},
     {"result", {"exitCode", "sessionId"}, read_result},
     {0},
@@ -179,6 +197,8 @@ const struct client client_copilot = {
         .writes = "$COPILOT_HOME/session-state/",
         .variables = "COPILOT_*",
     },
+    .permission = {.before = "--allow-tool=shell(", .after_prefix = ":*)", .after_exact = ")",
+                   .takes_only_programs = true},
     .events = events,
     .tell = tell,
     .resume = "copilot --resume=",

@@ -66,8 +66,7 @@ static void add_options(struct headless_words *argv, const struct headless_reque
         headless_add_default(argv, request, "--output-format", "stream-json");
     if (!request->review && !headless_passes(request, "--yolo") && !headless_passes(request, "-y"))
         headless_add_default(argv, request, "--approval-mode", "auto_edit");
-    headless_allow_commands(
-        argv, request, (struct permission_form){"--allowed-tools=run_shell_command(", ")", ")"});
+    headless_allow_commands(argv, request, client_gemini.permission);
 }
 
 /* --- events: `--output-format stream-json` or `json` ------------------------------------------ */
@@ -81,8 +80,16 @@ static void read_message(struct headless_result *r, const json_t *event)
 /* What the model says before a tool call is not its answer. */
 static void read_tool(struct headless_result *r, const json_t *event)
 {
-    (void)event;
     st_buf_reset(&r->answer);
+
+    const char *command = out_json_get(json_object_get(event, "parameters"), "command");
+    headless_denials_note_call(&r->denials, out_json_get(event, "tool_id"), command);
+}
+
+static void read_tool_error(struct headless_result *r, const json_t *event)
+{
+    if (json_event_has(json_object_get(event, "error"), "type", "policy_violation"))
+        headless_denials_add_call(&r->denials, &client_gemini, out_json_get(event, "tool_id"));
 }
 
 /* Mostly only the exit status tells the cause. But a connection that has failed has no HTTP status. */
@@ -123,6 +130,7 @@ static void read_response(struct headless_result *r, const json_t *event)
 static const struct headless_event events[] = {
     {"message", {"role", "delta"}, read_message},
     {"tool_use", {"tool_name"}, read_tool},
+    {"tool_result", {"tool_id", "error"}, read_tool_error},
     {"result", {"status", "stats"}, read_result},
     {"", {"response", "stats"}, read_response},
     {0},
@@ -188,6 +196,7 @@ const struct client client_gemini = {
             "$GEMINI_CLI_HOME/.gemini/google_accounts.json",
         .variables = "GEMINI_* GOOGLE_API_KEY GOOGLE_CLOUD_* GOOGLE_GENAI_* GOOGLE_GEMINI_*",
     },
+    .permission = {.before = "--allowed-tools=run_shell_command(", .after_prefix = ")", .after_exact = ")"},
     .events = events,
     .tell = tell,
     .resume = "gemini --resume ",

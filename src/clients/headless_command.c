@@ -2,8 +2,8 @@
  * headless_command.c - see headless_command.h.
  *
  * Each command prints events as it goes, which are the agent's signs of life. It allows only edits
- * and commits in its directory, the check, and Strata's everyday commands. If the person passes an
- * option that the command would have, such as a mode of permissions, the person's is the only one.
+ * and commits in its directory, the check, the set-up, and Strata's everyday commands. If the person
+ * passes an option that the command would have, such as a mode of permissions, the person's is the only one.
  */
 #include "clients/headless_command.h"
 
@@ -18,25 +18,11 @@ static const char *const git_for_authors[] = {"git add",     "git rm",     "git 
                                               "git restore", "git commit", NULL};
 
 /* Not `strata` as a whole: through lock, once and work, that would allow every program. */
-static const char *const strata_for_all[] = {"strata prime",
-                                             "strata whoami",
-                                             "strata help",
-                                             "strata status",
-                                             "strata list",
-                                             "strata ready",
-                                             "strata blocked",
-                                             "strata show",
-                                             "strata output",
-                                             "strata add",
-                                             "strata comment",
-                                             "strata inbox",
-                                             "strata send",
-                                             "strata reply",
-                                             "strata fact",
-                                             "strata search",
-                                             "strata agent list",
-                                             "strata pending",
-                                             NULL};
+static const char *const strata_for_all[] = {
+    "strata prime", "strata whoami",  "strata help",       "strata status",  "strata list",
+    "strata ready", "strata blocked", "strata show",       "strata diff",    "strata output",
+    "strata add",   "strata comment", "strata inbox",      "strata send",    "strata reply",
+    "strata fact",  "strata search",  "strata agent list", "strata pending", NULL};
 static const char *const strata_for_authors[] = {
     "strata checkpoint", "strata done",    "strata fail",   "strata release",
     "strata dep",        "strata reserve", "strata append", NULL};
@@ -93,20 +79,64 @@ static void allow_each(struct headless_words *argv, const struct permission_form
         add_parts(argv, form->before, st_str_of(*commands), form->after_prefix);
 }
 
-/* Clients judge each part of `a && b` by itself. Within quotes, && is no such border. */
-static void allow_check(struct headless_words *argv, const struct permission_form *form,
-                        const char *check)
+bool headless_is_plain(struct st_str command)
 {
-    if (check == NULL || strpbrk(check, PERMISSION_SYNTAX) != NULL)
+    for (size_t i = 0; i < command.n; i++)
+        if (strchr(PERMISSION_SYNTAX ";|&<>`$", command.p[i]) != NULL)
+            return false;
+    return true;
+}
+
+struct st_str headless_take_part(struct st_str *script)
+{
+    struct st_str part = {script->p, 0};
+    char quote = '\0';
+    while (script->n > 0 && (quote != '\0' || !st_take_text(script, " && "))) {
+        char c = st_take_front(script, 1).p[0];
+        if (c == quote)
+            quote = '\0';
+        else if (quote == '\0' && strchr("'\"`", c) != NULL)
+            quote = c;
+        part.n++;
+    }
+    return part;
+}
+
+/* A rule for a shell or an interpreter would allow every command. These programs are for building. */
+static bool is_build_tool(struct st_str program)
+{
+    static const char *const tools[] = {"make",  "npm", "pnpm",   "yarn",  "cargo",
+                                        "cmake", "go",  "pytest", "ctest", "meson"};
+    for (size_t i = 0; i < sizeof tools / sizeof *tools; i++)
+        if (st_str_equal(program, st_str_of(tools[i])))
+            return true;
+    return false;
+}
+
+static void allow_part(struct headless_words *argv, const struct permission_form *form,
+                       struct st_str part, bool takes_arguments)
+{
+    if (form->takes_only_programs) {
+        struct st_str program = st_take_until(&part, ' ');
+        if (is_build_tool(program))
+            add_parts(argv, form->before, program, form->after_exact);
+        return;
+    }
+
+    bool is_prefix = takes_arguments && headless_is_plain(part);
+    add_parts(argv, form->before, part, is_prefix ? form->after_prefix : form->after_exact);
+}
+
+static void allow_script(struct headless_words *argv, const struct permission_form *form,
+                         const char *script, bool takes_arguments)
+{
+    if (script == NULL || strpbrk(script, PERMISSION_SYNTAX) != NULL)
         return;
 
-    bool has_quotes = strpbrk(check, "'\"`") != NULL;
-    while (*check != '\0') {
-        const char *border = has_quotes ? NULL : strstr(check, " && ");
-        size_t size = border != NULL ? (size_t)(border - check) : strlen(check);
-        if (strspn(check, " \t") < size)
-            add_parts(argv, form->before, (struct st_str){check, size}, form->after_exact);
-        check += size + (border != NULL ? strlen(" && ") : 0);
+    for (struct st_str rest = st_str_of(script); rest.n > 0;) {
+        struct st_str part = headless_take_part(&rest);
+        if (strspn(part.p, " \t") < part.n)
+            allow_part(argv, form, part, takes_arguments);
     }
 }
 
@@ -118,13 +148,22 @@ void headless_allow_git(struct headless_words *argv, const struct headless_reque
         allow_each(argv, &form, git_for_authors);
 }
 
+void headless_allow_testing(struct headless_words *argv, const struct headless_request *request,
+                            struct permission_form form)
+{
+    allow_script(argv, &form, request->check, true);
+
+    /* With further arguments, a set-up such as `npm install` would fetch any package. */
+    allow_script(argv, &form, request->setup, false);
+}
+
 void headless_allow_commands(struct headless_words *argv, const struct headless_request *request,
                              struct permission_form form)
 {
     headless_allow_git(argv, request, form);
     allow_each(argv, &form, strata_for_all);
     allow_each(argv, &form, request->review ? strata_for_reviewers : strata_for_authors);
-    allow_check(argv, &form, request->check);
+    headless_allow_testing(argv, request, form);
 }
 
 const struct client *headless_client_named(const char *name)

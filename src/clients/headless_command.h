@@ -16,6 +16,7 @@ bool headless_client_reports(const struct client *client, enum cost_measure meas
 struct headless_request {
     const struct client *client;  /* NULL: any command of the person's */
     const char *check;            /* the check's command; NULL or "": none */
+    const char *setup;            /* the same for the set-up */
     const char *directory;        /* where the command will run */
     bool review;                  /* it judges work, and so needs no right to edit */
     bool is_confined;             /* it may run any command */
@@ -55,12 +56,22 @@ struct permission_form {
     const char *before;
     const char *after_prefix; /* any arguments may follow the command */
     const char *after_exact;
+    bool takes_only_programs; /* but for Git, a rule cannot name arguments */
 };
+
+/* Whether a rule for this command can let further arguments follow: it is one command, and has nothing
+ * that a client would read as syntax. */
+bool headless_is_plain(struct st_str command);
+/* Takes the first part of `a && b`, which clients judge by itself. Within quotes, && is no border. */
+struct st_str headless_take_part(struct st_str *script);
 
 /* Allows the commands of Git that an author or a reviewer needs. */
 void headless_allow_git(struct headless_words *argv, const struct headless_request *request,
                         struct permission_form form);
-/* Allows those, Strata's everyday commands, and the check. */
+/* Allows the check with further arguments, and the set-up. */
+void headless_allow_testing(struct headless_words *argv, const struct headless_request *request,
+                            struct permission_form form);
+/* Allows all those, and Strata's everyday commands. */
 void headless_allow_commands(struct headless_words *argv, const struct headless_request *request,
                              struct permission_form form);
 

@@ -2,6 +2,7 @@
 #ifndef ST_HEADLESS_RESULT_H
 #define ST_HEADLESS_RESULT_H
 
+#include "clients/headless_denials.h"
 #include "clients/job_cause.h"
 #include "clients/json_events.h"
 
@@ -15,6 +16,7 @@ struct headless_result {
     enum job_cause cause;            /* of that failure; never CAUSE_DISK */
     uint64_t limit_ends_ms; /* on the wall clock; 0: it named no time, or one in the past */
     size_t answer_size_max; /* of a longer answer, one byte more is kept; the caller may raise it */
+    struct headless_denials denials;
     /* for a client's row */
     uint64_t now_ms;
     enum job_cause announced; /* an earlier event has named the cause of the failure that follows */

@@ -8,6 +8,7 @@ program_sources += files(
   'cursor.c',
   'gemini.c',
   'headless_command.c',
+  'headless_denials.c',
   'headless_result.c',
   'hook_dialect.c',
   'hook_guard.c',

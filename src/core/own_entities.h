@@ -46,6 +46,8 @@
 #define ST_STOPS_SEEN_ENTITY "strata:other-copy-decides"
 /* Its attributes are the common texts of imported plans; see markdown/plan_text.h. */
 #define ST_PLANS_ENTITY "strata:plans"
+/* What the report points out about tasks; see output/remarks.h. */
+#define ST_REMARKS_ENTITY "strata:remarks"
 /* The hashes of secrets. Every version refuses to write facts of a name that looks like a number, and
  * no task has this one. */
 #define ST_SECRETS_ENTITY "#0:secrets"

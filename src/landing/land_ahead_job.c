@@ -104,6 +104,10 @@ static void merge_and_check(struct lander *l, const strata_landing *task, const 
     if (!make_result(l, task, order, &base, &merge) || host_end_asked != 0)
         return;
 
+    struct land_range change = {base.tip.text, merge.result.text};
+    if (task->rule.lands && !land_guards_let_pass(l, task, merge.bases, change))
+        return;
+
     json_int_t rules = (json_int_t)tree_rules_mark(&l->rules);
     tell_lander(l, json_pack("{s:s,s:s,s:I}", "commit", merge.result.text, "tree", merge.tree.text,
                              "rules", rules));

@@ -63,8 +63,9 @@ static int note_entry(void *lander, const strata_landing *task)
     struct lander *l = lander;
     struct land_ahead *ahead = l->ahead;
     const strata_landing *current = ahead->need->task;
-    bool is_passed_over =
-        !task->rule.known || is_set_aside(&l->queue, task) || land_is_held_back(l, task->id);
+    bool is_guarded = json_object_get(l->guarded, task->id) != NULL;
+    bool is_passed_over = !task->rule.known || is_guarded || is_set_aside(&l->queue, task) ||
+                          land_is_held_back(l, task->id);
     if (is_passed_over || strcmp(task->id, current->id) == 0)
         return 0;
 

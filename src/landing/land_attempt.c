@@ -16,6 +16,7 @@ struct land_job {
     struct land_merge merge;
     bool is_recorded;          /* the result comes from the task's record, not from a new merge */
     const char *landed;        /* the commit of the target that has the work */
+    struct land_range change;  /* that the work makes on the target, or has made */
     struct land_hash own_tree; /* of the commit of a task that is only checked */
     struct land_checked checked, alone; /* the result or the work; the target */
 };
@@ -208,6 +209,21 @@ static struct land_step_event merge(struct land_job *job)
     return event_of_merge(land_merge(g, job->scratch, &job->merge));
 }
 
+/* Each way to a check, and to the target, begins with one of these answers. */
+static struct land_step_event unless_guarded(struct land_job *job, struct land_step_event found)
+{
+    if (found.answer == LAND_PRESENT)
+        job->change = land_range_of_present(job->git, job->task, job->merge.bases, job->landed);
+    else if (found.answer == LAND_OK || found.answer == LAND_RECORD_FITS)
+        job->change = (struct land_range){job->target.tip.text, job->merge.result.text};
+    else
+        return found;
+
+    enum land_outcome why;
+    bool passes = land_guards_judge(job->lander, job->task, job->merge.bases, job->change, &why);
+    return passes ? found : hindered(why);
+}
+
 static struct land_step_event fetch_work(struct land_job *job)
 {
     struct land_git *g = job->git;
@@ -292,7 +308,8 @@ static bool rule_is_unchanged(struct land_job *job)
     ST_AUTO(tree_rules_release) struct tree_rules now = {0};
     return tree_rules_read(l->host->s, job->task->id, l->run_setup, &now) == STRATA_OK &&
            now.rule.known && strcmp(now.rule.target, used->target) == 0 &&
-           strcmp(now.rule.check, used->check) == 0 &&
+           strcmp(now.rule.check, used->check) == 0 && strcmp(now.guard, l->rules.guard) == 0 &&
+           strcmp(now.guard_existing, l->rules.guard_existing) == 0 &&
            tree_rules_mark(&now) == tree_rules_mark(&l->rules);
 }
 
@@ -391,6 +408,9 @@ static struct land_step_event end_task(struct land_job *job, enum landing_reason
 {
     struct lander *l = job->lander;
     const strata_landing *task = job->task;
+    if (task->rule.lands)
+        land_remark(l, task, job->change);
+
     struct landing_event event = event_of_end(job, reason);
     struct attempt_place attempt = attempt_handed_in(l->host->s, task->id);
     int code = strata_landing_end_checked(l->host->s, task->id, task->token, event.commit,
@@ -459,9 +479,9 @@ static struct land_step_event obey(struct land_job *job, struct land_order order
     case LAND_READ_TARGET:
         return read_target(job);
     case LAND_FIND_WORK:
-        return find_work(job);
+        return unless_guarded(job, find_work(job));
     case LAND_MERGE:
-        return merge(job);
+        return unless_guarded(job, merge(job));
     case LAND_CHECK_RESULT:
         return check_result(job);
     case LAND_CHECK_TARGET:

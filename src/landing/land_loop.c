@@ -2,6 +2,7 @@
 #include "landing/lander.h"
 
 #include "host/retrying.h"
+#include "output/landing_output.h"
 #include "store/system/alloc.h"
 #include "store/system/trace.h"
 
@@ -19,6 +20,7 @@ struct land_look {
     strata_landing *tasks;
     struct land_entry *entries; /* one for each task */
     const char **cases;
+    const json_t *guarded; /* the lander's; such tasks are left out */
     size_t task_count, task_cap, entry_cap, case_count, case_cap;
 };
 
@@ -50,6 +52,9 @@ static int note_case(void *arg, const strata_landing_halt *halt)
 static int note_task(void *arg, const strata_landing *task)
 {
     struct land_look *look = arg;
+    if (json_object_get(look->guarded, task->id) != NULL)
+        return 0;
+
     size_t index = look->task_count++;
     out_need_memory(st_grow(&look->tasks, &look->task_cap, index + 1, sizeof *look->tasks));
     out_need_memory(st_grow(&look->entries, &look->entry_cap, index + 1, sizeof *look->entries));
@@ -89,7 +94,13 @@ static int look_at_workspace(struct land_loop *loop)
     look->task_count = look->case_count = 0;
     loop->has_read_rules = false;
 
+    json_decref(loop->lander->guarded);
+    loop->lander->guarded = NULL;
+
     int code = strata_events_end(s, &look->cursor);
+    if (code == STRATA_OK)
+        code = out_landing_guarded(s, &loop->lander->guarded);
+    look->guarded = loop->lander->guarded;
     if (code == STRATA_OK)
         code = strata_landing_hold_each(s, note_case, look);
     if (code == STRATA_OK)
@@ -311,12 +322,14 @@ int land_loop_run(struct lander *l, struct landing_summary *summary)
     int code = take_rounds(&loop);
     land_turn_end(l);
 
-    summary->left_count = loop.look.task_count;
+    summary->guarded_count = json_object_size(l->guarded);
+    summary->left_count = loop.look.task_count + summary->guarded_count;
     if (l->queue.count > 0) {
         summary->obstacle = l->queue.asides[0].why;
         summary->target = host_format(l->host, "%s", l->queue.asides[0].target);
     }
 
+    json_decref(l->guarded);
     free(loop.look.tasks);
     free(loop.look.entries);
     free(loop.look.cases);

@@ -5,6 +5,7 @@
 #include "host/child.h"
 #include "host/host.h"
 #include "landing/land_ahead_jobs.h"
+#include "landing/land_guards.h"
 #include "landing/land_merge.h"
 #include "landing/land_precedence.h"
 #include "landing/land_queue.h"
@@ -37,6 +38,7 @@ struct lander {
     strata_error error;       /* after LAND_FAILED */
     struct land_queue queue;
     struct land_precedence precedence;
+    struct json_t *guarded; /* its keys are the tasks that waited for a person at the last look */
     size_t event_count, done_count, returned_count;
     size_t lost_count; /* of those returned, the ones that have only lost a race */
 };
@@ -138,6 +140,11 @@ bool land_wait_for_room(struct lander *l, const strata_landing *task);
 
 /* Does one check ahead, instead of working the queue. */
 void land_ahead_job_run(struct lander *l, const char *order);
+
+/* --- land_remarks.c --------------------------------------------------------------------------- */
+
+/* Notes for the report what is remarkable about work that has landed. It ignores all failures. */
+void land_remark(struct lander *l, const strata_landing *task, struct land_range work);
 
 /* --- lander.c --------------------------------------------------------------------------------- */
 

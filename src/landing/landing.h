@@ -54,6 +54,7 @@ struct landing_options {
 
 struct landing_summary {
     size_t event_count, done_count, returned_count, left_count;
+    size_t guarded_count;       /* of those left, the ones that touch guarded files */
     enum land_outcome obstacle; /* why the first task that is left cannot land; else LAND_DONE */
     const char *target;         /* of that task; see host_format() */
 };

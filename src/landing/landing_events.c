@@ -25,6 +25,7 @@ static const char *const reason_words[] = {
     [LANDING_EDITS] = "edits",
     [LANDING_RULE_UNKNOWN] = "rule",
     [LANDING_PRECEDENCE] = "turn",
+    [LANDING_GUARDED] = "guarded",
 };
 
 #define KIND_COUNT   (sizeof kind_words / sizeof kind_words[0])

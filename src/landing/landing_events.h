@@ -37,6 +37,7 @@ enum landing_reason {
     LANDING_EDITS,         /* delayed */
     LANDING_RULE_UNKNOWN,  /* trouble */
     LANDING_PRECEDENCE,    /* delayed: another task keeps its turn */
+    LANDING_GUARDED,       /* delayed: it touches guarded files, and waits for a person */
 };
 
 /* The texts are borrowed. A missing one is NULL or ""; the reader always gives "". */

@@ -1,4 +1,5 @@
 program_sources += files(
+  'guard_patterns.c',
   'land_advice.c',
   'land_ahead.c',
   'land_ahead_job.c',
@@ -9,6 +10,7 @@ program_sources += files(
   'land_confined.c',
   'land_edits.c',
   'land_git.c',
+  'land_guards.c',
   'land_later.c',
   'land_loop.c',
   'land_merge.c',
@@ -16,6 +18,7 @@ program_sources += files(
   'land_precedence.c',
   'land_prepare.c',
   'land_queue.c',
+  'land_remarks.c',
   'land_repeat.c',
   'land_scratch.c',
   'land_steps.c',

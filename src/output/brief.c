@@ -281,22 +281,44 @@ static void write_failure(struct brief *b, const strata_task_details *d)
     add_tree_advice(out, request->tree_advice);
 }
 
+/* A person has written these lines, so they need no quote. */
+static void add_block(struct st_buf *out, const char *heading, const char *lines)
+{
+    if (!has_text(lines))
+        return;
+
+    st_buf_printf(out, "%s:\n\n", heading);
+    for (struct st_str rest = st_str_of(lines); rest.n > 0;) {
+        st_buf_add_text(out, "    ");
+        add_line(out, st_take_until(&rest, '\n'));
+        st_buf_add_char(out, '\n');
+    }
+    st_buf_add_char(out, '\n');
+}
+
 static void write_check(struct st_buf *out, const struct brief_request *request)
 {
     if (!has_text(request->check))
         return;
 
     st_buf_add_text(out, "## The check\n\nThe work counts only if this command passes. ");
-    st_buf_add_text(out,
-                    request->denies_check
-                        ? "You have no permission for it. Strata runs it after you have ended:\n\n"
-                        : "You may run it, exactly as it stands here:\n\n");
-    for (struct st_str rest = st_str_of(request->check); rest.n > 0;) {
-        st_buf_add_text(out, "    ");
-        add_line(out, st_take_until(&rest, '\n'));
-        st_buf_add_char(out, '\n');
-    }
-    st_buf_add_char(out, '\n');
+    add_block(out,
+              request->denies_check
+                  ? "You have no permission for it. Strata runs it after you have ended"
+                  : "You may run it, also with further arguments at its end",
+              request->check);
+    add_block(out, "You may also run the set-up again, exactly as it stands here", request->setup);
+}
+
+static void write_guards(struct st_buf *out, const struct brief_request *request)
+{
+    if (!has_text(request->guard) && !has_text(request->guard_existing))
+        return;
+
+    st_buf_add_text(out, "## Guarded files\n\nWork that touches one waits until a person allows "
+                         "that. So leave them alone, unless the task needs the change.\n\n");
+    add_block(out, "Guarded against any change, also against new files", request->guard);
+    add_block(out, "Guarded too, but you may add new files", request->guard_existing);
 }
 
 static void write_instructions(struct brief *b)
@@ -319,6 +341,11 @@ static void write_instructions(struct brief *b)
                       "- This directory has the work. See the changes with `git diff %s...HEAD`.\n",
                       request->target);
     job_add_rules(out, &b->job, OUT_COMMANDS);
+    if (request->has_list)
+        st_buf_add_text(out,
+                        "- You may run the commands that this brief allows, and Git's everyday "
+                        "ones, such as status, diff and log. Your client may deny others. Do "
+                        "not work around a denial: if the task needs that command, say so.\n");
 }
 
 static int write_own_parts(strata *s, struct brief *b)
@@ -336,6 +363,7 @@ static int write_own_parts(strata *s, struct brief *b)
     write_checkpoint(&b->parts[PART_CHECKPOINT], &d.task);
     write_failure(b, &d);
     write_check(&b->parts[PART_CHECK], b->request);
+    write_guards(&b->parts[PART_CHECK], b->request);
     write_instructions(b);
 
     (void)snprintf(b->group, sizeof b->group, "%s", d.task.parent);

@@ -8,14 +8,17 @@
 /* All strings are borrowed. NULL or "": there is none. */
 struct brief_request {
     const char *task;
-    const char *template;     /* a person's own, which brief_unknown_part() has checked */
-    const char *check;        /* the check's command */
-    const char *target;       /* the branch on which the work lands */
+    const char *template;               /* a person's own, which brief_unknown_part() has checked */
+    const char *check;                  /* the check's command */
+    const char *setup;                  /* the set-up's command, if the agent may run it */
+    const char *guard, *guard_existing; /* the rule's patterns, one on each line */
+    const char *target;                 /* the branch on which the work lands */
     const char *tree_advice;  /* Strata's own lines about the tree; others' begin with "> " */
     const char *last_answer;  /* of an earlier agent on the task */
     const char *earlier_work; /* the files that earlier attempts have changed in the tree */
     struct st_job_note job;   /* what the agent is to do, and may run; without its task */
     bool is_of_run;           /* not of `work` */
+    bool has_list;            /* the client lets its agent run only the commands on a list */
     bool denies_check;        /* the client would not let its agent run the check */
 };
 

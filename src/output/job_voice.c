@@ -121,6 +121,8 @@ static void add_author_rules(struct st_buf *out, const struct st_job_note *job,
         add_steps_by_tools(out);
     else
         add_steps_by_commands(out, job->task);
+    st_buf_add_text(out, "- If a test contradicts the task, ask. Do not weaken, skip or delete a "
+                         "test to make the check pass.\n");
 
     if (job->commands == ST_JOB_NO_COMMAND)
         st_buf_add_text(out, "- To add to shared notes or a changelog, edit the file.\n");

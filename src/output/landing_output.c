@@ -229,8 +229,19 @@ static bool is_held(const json_t *overview, const char *target)
     return false;
 }
 
+static int note_guarded(void *tasks, const strata_landing_guarded *work)
+{
+    return json_object_set_new(tasks, work->task, json_true()) == 0 ? 0 : STRATA_NO_MEMORY;
+}
+
+int out_landing_guarded(strata *s, json_t **tasks)
+{
+    *tasks = json_object();
+    return strata_landing_guarded_each(s, note_guarded, *tasks);
+}
+
 /* What the entry waits for. */
-static json_t *progress_of(const json_t *overview, const json_t *entry)
+static json_t *progress_of(const json_t *overview, const json_t *entry, const json_t *guarded)
 {
     const json_t *rule = json_object_get(entry, "rule");
     const char *step = out_json_get(entry, "step");
@@ -241,6 +252,8 @@ static json_t *progress_of(const json_t *overview, const json_t *entry)
                             say_span(now_ms > since_ms ? now_ms - since_ms : 0).text);
     }
 
+    if (json_object_get(guarded, out_json_get(entry, "id")) != NULL)
+        return json_string("it touches guarded files; see `strata pending`");
     if (!is_true(rule, "known"))
         return json_string("this machine lacks the target or the check, or another part of the "
                            "rule; see `strata rules`");
@@ -265,10 +278,14 @@ static int complete_overview(strata *s, json_t *queue, const strata_lander *land
     if (running != NULL)
         add_step(s, running, lander);
 
+    json_auto_t *guarded = NULL;
+    if (json_array_size(queue) > 0)
+        (void)out_landing_guarded(s, &guarded);
+
     *out = json_pack("{s:b,s:O,s:O}", "lander_runs", lander->runs, "holds", holds, "queue", queue);
     for (size_t i = 0; *out != NULL && i < json_array_size(queue); i++) {
         json_t *entry = json_array_get(queue, i);
-        (void)json_object_set_new(entry, "progress", progress_of(*out, entry));
+        (void)json_object_set_new(entry, "progress", progress_of(*out, entry, guarded));
     }
     return *out != NULL ? STRATA_OK : STRATA_NO_MEMORY;
 }

@@ -17,6 +17,7 @@ program_sources += files(
   'plan_context.c',
   'range_output.c',
   'recurring_output.c',
+  'remarks.c',
   'run_waits.c',
   'search_output.c',
   'task_events.c',

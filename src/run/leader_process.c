@@ -84,7 +84,10 @@ static void show_landing(struct leader_process *p, const struct landing_event *e
         leader_show(p, kind_of_return(p, e->task), e->task, is_run ? e->explanation : e->text);
         break;
     case LANDING_DELAYED:
-        leader_show(p, RUN_NOTE, e->reason == LANDING_PRECEDENCE ? e->task : NULL, e->text);
+        if (e->reason == LANDING_GUARDED)
+            leader_show(p, RUN_WAITS, e->task, e->text);
+        else
+            leader_show(p, RUN_NOTE, e->reason == LANDING_PRECEDENCE ? e->task : NULL, e->text);
         break;
     case LANDING_HALTED:
     case LANDING_TROUBLE:

@@ -2,20 +2,24 @@
 #include "run/leader_process.h"
 
 #include "host/retrying.h"
+#include "output/landing_output.h"
 #include "output/run_waits.h"
 
 struct leader_look {
     struct leader_process *p;
     struct leader_sight sight;
-    json_t *refused_targets;
+    json_t *refused_targets, *guarded_tasks;
 };
 
 /* --- landing ---------------------------------------------------------------------------------- */
 
-static int note_landing(void *found, const strata_landing *landing)
+static int note_landing(void *arg, const strata_landing *landing)
 {
-    *(bool *)found = landing->rule.known || (!landing->rule.lands && !landing->rule.checks);
-    return *(bool *)found;
+    struct leader_look *look = arg;
+    bool has_rule_here = landing->rule.known || (!landing->rule.lands && !landing->rule.checks);
+    bool awaits_person = json_object_get(look->guarded_tasks, landing->id) != NULL;
+    look->sight.has_work_to_land = has_rule_here && !awaits_person;
+    return look->sight.has_work_to_land;
 }
 
 static int note_halt(void *arg, const strata_landing_halt *halt)
@@ -43,7 +47,10 @@ static int note_refused_task(void *arg, const strata_landing *task)
 static void read_landing(struct leader_look *look)
 {
     strata *s = look->p->h->s;
-    (void)strata_landing_each(s, note_landing, &look->sight.has_work_to_land);
+    json_auto_t *guarded = NULL;
+    (void)out_landing_guarded(s, &guarded);
+    look->guarded_tasks = guarded;
+    (void)strata_landing_each(s, note_landing, look);
 
     json_auto_t *targets = json_object();
     look->refused_targets = targets;

@@ -22,6 +22,7 @@ program_sources += files(
   'worker_attempt.c',
   'worker_budget.c',
   'worker_claim.c',
+  'worker_denials.c',
   'worker_directory.c',
   'worker_last_words.c',
   'worker_loop.c',

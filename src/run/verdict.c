@@ -203,6 +203,27 @@ static void after_tree_failure(struct verdict_turn *t, enum verdict_reason reaso
         fail(t, reason);
 }
 
+/* The next attempt would get the same permissions, and cost as much. Only a person can change that. */
+static void after_no_change(struct verdict_turn *t)
+{
+    if (t->v->command.was_denied && !t->event->disk_was_full)
+        ask(t, VERDICT_ASK_PERSON, VERDICT_ASKS_PERSON);
+    else
+        fail(t, REASON_UNCHANGED);
+}
+
+static void after_asking(struct verdict_turn *t)
+{
+    if (t->event->answer != VERDICT_ACCEPTED) {
+        fail(t, REASON_UNCHANGED);
+        return;
+    }
+
+    show(t, SCENE_WAS_DENIED);
+    count(t, WORK_SET_ASIDE);
+    end(t, JOB_SUCCEEDED);
+}
+
 /* A client that was denied its tools also exits with 0. So work without a change is no success.
  * But work that the agent has put on the target is a change, and the lander has to check it there. */
 static void after_commit(struct verdict_turn *t)
@@ -210,7 +231,7 @@ static void after_commit(struct verdict_turn *t)
     if (t->event->kind == VERDICT_TREE_FAILED)
         after_tree_failure(t, REASON_UNCOMMITTED);
     else if (!t->event->has_changes && !t->event->has_bypassed)
-        fail(t, REASON_UNCHANGED);
+        after_no_change(t);
     else
         ask(t, VERDICT_HAND_IN, VERDICT_HANDS_IN);
 }
@@ -382,7 +403,7 @@ static bool is_expected(enum verdict_phase phase, enum verdict_event_kind kind)
     case VERDICT_COMMITTED:
         return phase == VERDICT_COMMITS;
     case VERDICT_FINISHED:
-        return phase == VERDICT_HANDS_IN || phase == VERDICT_FAILS;
+        return phase == VERDICT_HANDS_IN || phase == VERDICT_ASKS_PERSON || phase == VERDICT_FAILS;
     }
     return false;
 }
@@ -418,6 +439,9 @@ struct verdict_orders verdict_decide(struct verdict *v, const struct verdict_eve
         break;
     case VERDICT_WAS_REFUSED:
         after_refusal(&t);
+        break;
+    case VERDICT_ASKS_PERSON:
+        after_asking(&t);
         break;
     case VERDICT_FAILS:
         after_failing(&t);

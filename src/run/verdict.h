@@ -11,8 +11,8 @@
  *     COMMITTED     -> HAND_IN
  *     FINISHED      -> SHOW, COUNT, END
  *
- * Any other way ends with FAIL, which uses an attempt, with GIVE_BACK, which uses none, or with neither,
- * because the claim is gone. So a verdict ends its claim at most once. The job then reports `outcome`.
+ * Any other way ends with FAIL, which uses an attempt, with GIVE_BACK, which uses none, with
+ * ASK_PERSON, or with none of these, because the claim is gone. So a verdict ends its claim at most once. The job then reports `outcome`.
  */
 #ifndef ST_RUN_VERDICT_H
 #define ST_RUN_VERDICT_H
@@ -58,7 +58,7 @@ enum work_stop {
 /* Whether the task is still the worker's. A command may hand it in itself, or ask a person. */
 enum claim_standing { WORK_CLAIMED, WORK_HANDED_IN, WORK_ASKS, WORK_TAKEN_AWAY };
 
-/* The workspace's answer to VERDICT_HAND_IN or VERDICT_FAIL. */
+/* The workspace's answer to VERDICT_HAND_IN, VERDICT_ASK_PERSON or VERDICT_FAIL. */
 enum verdict_answer {
     VERDICT_ACCEPTED,
     VERDICT_REFUSED,  /* as the rule for landing does with work that is not committed */
@@ -73,6 +73,7 @@ struct verdict_command {
     bool could_not_start, timed_out;
     /* What the client has printed. */
     bool client_failed, client_said_why;
+    bool was_denied; /* a command that its agent wanted to run */
 };
 
 enum verdict_event_kind {
@@ -136,6 +137,7 @@ enum verdict_scene {
     SCENE_HANDED_IN,
     SCENE_REVIEWED,
     SCENE_ASKS,
+    SCENE_WAS_DENIED,
     SCENE_SET_ASIDE,
     SCENE_RETRY,      /* reason */
     SCENE_FAILED,     /* reason */
@@ -163,6 +165,7 @@ enum verdict_order_kind {
     VERDICT_SET_ASIDE,      /* VERDICT_ASIDE; ends the claim if the task is held, or has to wait */
     VERDICT_COMMIT,         /* VERDICT_COMMITTED or VERDICT_TREE_FAILED */
     VERDICT_HAND_IN,        /* VERDICT_FINISHED */
+    VERDICT_ASK_PERSON,     /* VERDICT_FINISHED; about the denied commands; uses no attempt */
     VERDICT_FAIL, /* VERDICT_FINISHED; reason; asks for a retry if the attempt `retries` */
 
     VERDICT_END, /* reason, is_fatal */
@@ -205,6 +208,7 @@ enum verdict_phase {
     VERDICT_COMMITS,
     VERDICT_HANDS_IN,
     VERDICT_WAS_REFUSED,
+    VERDICT_ASKS_PERSON,
     VERDICT_FAILS,
     VERDICT_IS_OVER,
 };

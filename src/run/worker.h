@@ -147,6 +147,13 @@ void work_last_words_keep(struct worker *w, struct st_str words);
 /* Waits for the results that the attempt's brief will show, while their agents still speak. */
 void work_last_words_await(struct worker *w);
 
+/* --- worker_denials.c ------------------------------------------------------------------------- */
+
+/* If the client has denied its agent commands, shows them, and notes them for the report. */
+void work_denials_tell(struct worker *w);
+/* Ends the claim with a question about them. Returns a code of strata.h. */
+int work_denials_ask(struct worker *w);
+
 /* --- worker_verdict.c ------------------------------------------------------------------------- */
 
 /* After the command has ended: finishes the task, or gives it back. */

@@ -1,6 +1,7 @@
 /* worker_agent.c - see worker_agent.h. */
 #include "run/worker_agent.h"
 
+#include "clients/client.h"
 #include "host/retrying.h"
 #include "markdown/text_scan.h"
 
@@ -18,11 +19,23 @@ static bool has_word_with(const struct headless_command *command, struct st_str 
 }
 
 /* If a client needs a permission for each command, it gets one for Git. The person's own count too. */
+bool work_agent_has_list(const struct worker *w, const struct headless_command *command)
+{
+    const struct client *client = w->settings->client;
+    if (client == NULL)
+        return false;
+
+    const char *allows_all = client->confined.option;
+    for (char *const *word = command->argv; allows_all != NULL && *word != NULL; word++)
+        if (strcmp(*word, allows_all) == 0)
+            return false;
+    return has_word_with(command, ST_STR("git status"));
+}
+
 static bool may_run(const struct worker *w, const struct headless_command *command,
                     struct st_str text)
 {
-    bool has_list = w->settings->client != NULL && has_word_with(command, ST_STR("git status"));
-    return !has_list || has_word_with(command, text);
+    return !work_agent_has_list(w, command) || has_word_with(command, text);
 }
 
 struct st_job_note work_agent_note(const struct worker *w, const struct headless_command *command)
@@ -40,18 +53,25 @@ struct st_job_note work_agent_note(const struct worker *w, const struct headless
     return note;
 }
 
-/* Clients judge each part of `a && b` by itself. */
-bool work_agent_may_check(const struct worker *w, const struct headless_command *command)
+static bool may_run_part(const struct worker *w, const struct headless_command *command,
+                         struct st_str part)
 {
-    const char *check = w->attempt.check != NULL ? w->attempt.check : "";
-    while (*check != '\0') {
-        const char *border = strstr(check, " && ");
-        size_t size = border != NULL ? (size_t)(border - check) : strlen(check);
-        if (!may_run(w, command, (struct st_str){check, size}))
-            return false;
+    const struct client *client = w->settings->client;
+    if (client == NULL || !client->permission.takes_only_programs)
+        return may_run(w, command, part);
 
-        check += size + (border != NULL ? strlen(" && ") : 0);
-    }
+    char rule[HEADLESS_COMMAND_SIZE];
+    struct st_str program = st_take_until(&part, ' ');
+    (void)snprintf(rule, sizeof rule, "(%.*s)", (int)program.n, program.p);
+    return may_run(w, command, st_str_of(rule));
+}
+
+bool work_agent_may_run(const struct worker *w, const struct headless_command *command,
+                        const char *script)
+{
+    for (struct st_str rest = st_str_of(script); rest.n > 0;)
+        if (!may_run_part(w, command, headless_take_part(&rest)))
+            return false;
     return true;
 }
 

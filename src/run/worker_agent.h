@@ -10,9 +10,12 @@
 #include "run/worker.h"
 #include "store/system/job_note.h"
 
-/* Both judge by the permissions that the command gives its agent. */
+/* These judge by the permissions that the command gives its agent. */
 struct st_job_note work_agent_note(const struct worker *w, const struct headless_command *command);
-bool work_agent_may_check(const struct worker *w, const struct headless_command *command);
+bool work_agent_has_list(const struct worker *w, const struct headless_command *command);
+/* `script` may be NULL. */
+bool work_agent_may_run(const struct worker *w, const struct headless_command *command,
+                        const char *script);
 
 /* Call these around the command. The first returns what the second takes. Under `work`, they do nothing. */
 int work_agent_begin(struct worker *w, const struct headless_command *command);

@@ -49,17 +49,22 @@ static int write_brief(struct worker *w, const char *advice, struct st_buf *out)
     out_need_memory(!earlier_work.failed);
 
     struct headless_command command = make_command(w);
+    bool may_set_up = work_agent_may_run(w, &command, a->rules.setup);
     char *last_answer = work_agent_earlier_answer(w);
     struct brief_request request = {.task = a->task.id,
                                     .template = w->settings->template,
                                     .check = a->check,
+                                    .setup = may_set_up ? a->rules.setup : NULL,
+                                    .guard = a->rules.guard,
+                                    .guard_existing = a->rules.guard_existing,
                                     .target = a->target,
                                     .tree_advice = advice,
                                     .last_answer = last_answer,
                                     .earlier_work = earlier_work.p,
                                     .job = work_agent_note(w, &command),
                                     .is_of_run = w->settings->is_run,
-                                    .denies_check = !work_agent_may_check(w, &command)};
+                                    .has_list = work_agent_has_list(w, &command),
+                                    .denies_check = !work_agent_may_run(w, &command, a->check)};
     int code = reach_brief_write(w->h->s, &request, out);
 
     free(last_answer);
@@ -116,6 +121,7 @@ static struct headless_command make_command(const struct worker *w)
                                        .review = w->attempt.is_review,
                                        .is_confined = w->attempt.rules.confines,
                                        .check = w->attempt.check,
+                                       .setup = w->attempt.rules.setup,
                                        .state_dir = is_found ? state_dir : given_dir,
                                        .arguments = w->settings->arguments};
     return headless_command_make(&request);

@@ -166,6 +166,9 @@ static void show(struct concluding *c, enum verdict_scene scene)
     case SCENE_ASKS:
         work_show(w, RUN_WAITS, "asks a person");
         break;
+    case SCENE_WAS_DENIED:
+        work_show(w, RUN_WAITS, "changed nothing, and was denied commands; asks a person");
+        break;
     case SCENE_SET_ASIDE:
         if (!w->settings->is_run)
             host_note(w->h, "%s is not done: it %s", task, c->why_aside);
@@ -394,6 +397,10 @@ static void obey(struct concluding *c, const struct verdict_order *order)
     case VERDICT_HAND_IN:
         finish(c, "done", result_of(w), w->attempt.tree.is_locked);
         break;
+    case VERDICT_ASK_PERSON:
+        c->answer = (struct verdict_event){.kind = VERDICT_FINISHED,
+                                           .answer = answer_to(work_denials_ask(w))};
+        break;
     case VERDICT_FAIL:
         fail(c);
         break;
@@ -457,6 +464,7 @@ static struct verdict_command command_of(const struct work_attempt *a)
                                     .timed_out = a->child.timed_out,
                                     .client_failed = a->result.failed,
                                     .client_said_why = a->result.error[0] != '\0',
+                                    .was_denied = a->result.denials.count > 0,
                                     .cause = a->result.cause,
                                     .limit_ends_ms = a->result.limit_ends_ms};
 }
@@ -470,6 +478,7 @@ bool work_is_not_now(const struct worker *w)
 int work_conclude(struct worker *w)
 {
     work_look_at_disk(w);
+    work_denials_tell(w);
     return conclude(w, (struct verdict_event){.kind = VERDICT_COMMAND_ENDED,
                                               .command = command_of(&w->attempt)});
 }

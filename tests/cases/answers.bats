@@ -300,6 +300,18 @@ provoke_bypass() {
     night 1
 }
 
+provoke_guarded() {
+    in_landing_repository
+    person 0 rules --guard Makefile
+    add_tasks 1
+    agent 'touch Makefile'
+    night 1
+}
+
+@test "guarded files" {
+    each_answer guarded accept reject
+}
+
 @test "landing" {
     each_answer landing retry
     each_answer unlanded land waive

@@ -193,7 +193,14 @@ static void test_a_check_allows_only_itself(void **state)
 {
     (void)state;
     struct headless_request request = {.client = &client_claude, .check = "make && make test"};
-    assert_non_null(strstr(command_of(request), "=Bash(make)\n--allowedTools=Bash(make test)\n"));
+    assert_non_null(
+        strstr(command_of(request), "=Bash(make:*)\n--allowedTools=Bash(make test:*)\n"));
+
+    request.setup = "npm ci && pip install '.[a && b]'";
+    assert_non_null(
+        strstr(command_of(request), "(npm ci)\n--allowedTools=Bash(pip install '.[a && b]')\n"));
+    request.check = "make | sh";
+    assert_non_null(strstr(command_of(request), "(make | sh)\n"));
 
     request.check = "echo 'a && rm b'";
     assert_null(strstr(command_of(request), "(rm b"));
@@ -201,6 +208,41 @@ static void test_a_check_allows_only_itself(void **state)
     assert_null(strstr(command_of(request), "pytest"));
     request.check = "a),Bash(rm";
     assert_null(strstr(command_of(request), "(rm"));
+}
+
+static void test_a_rule_for_a_whole_program_is_only_for_build_tools(void **state)
+{
+    (void)state;
+    const char *command = command_of(
+        (struct headless_request){.client = &client_copilot, .check = "make test && sh check"});
+    assert_non_null(strstr(command, "=shell(make)\n"));
+    assert_null(strstr(command, "shell(sh"));
+}
+
+static void test_denials_of_calls_name_their_commands(void **state)
+{
+    (void)state;
+    static const char *const outputs[] = {
+        "{\"type\":\"tool_use\",\"tool_name\":\"sh\",\"tool_id\":\"1\",\"parameters\":{\"command\":"
+        "\"lint a\"}}\n"
+        "{\"type\":\"tool_use\",\"tool_name\":\"sh\",\"tool_id\":\"2\",\"parameters\":{\"command\":"
+        "\"ls\"}}\n"
+        "{\"type\":\"tool_result\",\"tool_id\":\"2\",\"error\":{\"type\":\"other\"}}\n"
+        "{\"type\":\"tool_result\",\"tool_id\":\"1\",\"error\":{\"type\":\"policy_violation\"}}\n",
+
+        "{\"type\":\"tool.execution_start\",\"data\":{\"toolName\":\"bash\",\"toolCallId\":\"1\","
+        "\"arguments\":{\"command\":\"lint a\"}}}\n"
+        "{\"type\":\"tool.execution_complete\",\"data\":{\"toolCallId\":\"1\",\"error\":{\"code\":"
+        "\"denied\"}}}\n"};
+    for (size_t i = 0; i < sizeof outputs / sizeof *outputs; i++) {
+        struct headless_result r;
+        headless_result_begin(&r);
+        headless_result_add(&r, st_str_of(outputs[i]), 0);
+        headless_result_end(&r, 0);
+        assert_int_equal(r.denials.count, 1);
+        assert_string_equal(r.denials.commands[0], "lint a");
+        headless_result_release(&r);
+    }
 }
 
 static void test_a_reviewer_may_judge_but_not_edit(void **state)
@@ -235,6 +277,8 @@ int main(void)
         cmocka_unit_test(test_a_limit_that_the_client_outlived_does_not_count),
         cmocka_unit_test(test_no_command_allows_everything),
         cmocka_unit_test(test_a_check_allows_only_itself),
+        cmocka_unit_test(test_a_rule_for_a_whole_program_is_only_for_build_tools),
+        cmocka_unit_test(test_denials_of_calls_name_their_commands),
         cmocka_unit_test(test_a_reviewer_may_judge_but_not_edit),
         cmocka_unit_test(test_the_persons_option_is_the_only_one),
     };

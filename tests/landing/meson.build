@@ -9,6 +9,7 @@ command_tests += {'land-ahead': files('land_ahead.bats')}
 command_tests += {'land-repeats': files('land_repeats.bats')}
 command_tests += {'land-appends': files('land_appends.bats')}
 command_tests += {'land-checkout': files('land_checkout.bats')}
+command_tests += {'land-guards': files('land_guards.bats')}
 command_tests += {'land-kills': files('land_kills.bats')}
 command_tests += {'land-lock': files('land_lock.bats')}
 long_tests += ['land-appends', 'land-kills']
@@ -18,7 +19,7 @@ foreach name : has_cluster ? ['on_one_machine', 'on_a_cluster'] : ['on_one_machi
     depends: programs, suite: 'long', timeout: 900)
 endforeach
 
-foreach name : ['test_land_ahead', 'test_land_queue', 'test_land_steps', 'test_landing_events']
+foreach name : ['test_guard_patterns', 'test_land_ahead', 'test_land_queue', 'test_land_steps', 'test_landing_events']
   test(name, executable(name, name + '.c', include_directories: test_inc,
     dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]))
 endforeach

@@ -5,6 +5,7 @@ core_tests += {'run-verdict': files('test_verdict.c', '../../src/run/verdict.c')
 
 command_tests += {'run': files('run.bats')}
 command_tests += {'run-bypass': files('run_bypass.bats')}
+command_tests += {'run-guards': files('run_guards.bats')}
 command_tests += {'run-causes': files('run_causes.bats')}
 command_tests += {'run-outside': files('run_outside.bats')}
 command_tests += {'run-left-work': files('run_left_work.bats')}

@@ -59,6 +59,15 @@ has_no_rule() {
     strata rules | grep -F 'confine: bubblewrap'
 }
 
+@test "a check comes with guards, also for the names that its tool would read first" {
+    project Makefile "$MAKEFILE"
+    proposes "--guard   Makefile GNUmakefile" " .husky " " .claude " "--guard-existing test tests"
+
+    agent 'printf "test:\n" >GNUmakefile'
+    answering y 1 run -- "$TOP/agent"
+    has "$output" "task 1 touches guarded files: GNUmakefile"
+}
+
 @test "a no and the end of input set nothing, and run nothing" {
     project Makefile "$MAKEFILE"
     proposes "make test" "If you say no, all jobs share this directory"

@@ -35,6 +35,7 @@ static const char *word_of(const struct verdict_order *order)
                                         [VERDICT_SET_ASIDE] = "aside?",
                                         [VERDICT_COMMIT] = "commit",
                                         [VERDICT_HAND_IN] = "hand in",
+                                        [VERDICT_ASK_PERSON] = "ask",
                                         [VERDICT_FAIL] = "fail",
                                         [VERDICT_END] = "end"};
     return order->is_fatal ? "exit" : words[order->kind];
@@ -90,6 +91,29 @@ static void an_agent_that_changes_nothing_has_failed_quickly(void **state)
     assert_int_equal(v.reason, REASON_UNCHANGED);
     assert_int_equal(v.outcome.news, JOB_FAILED);
     assert_true(v.outcome.was_quick);
+}
+
+static void a_denied_agent_that_changes_nothing_waits_for_a_person(void **state)
+{
+    (void)state;
+    begin(of_run);
+    STEP("checkpoint, standing?", VERDICT_COMMAND_ENDED, .command = {.was_denied = true});
+    STEP("aside?", VERDICT_STANDING);
+    STEP("commit", VERDICT_ASIDE);
+    struct verdict committing = v;
+    STEP("ask", VERDICT_COMMITTED);
+    struct verdict asking = v;
+    STEP("end", VERDICT_FINISHED);
+    assert_int_equal(v.outcome.news, JOB_SUCCEEDED);
+
+    v = asking;
+    STEP("fail", VERDICT_FINISHED, .answer = VERDICT_BROKEN);
+
+    v = committing;
+    STEP("hand in", VERDICT_COMMITTED, .has_changes = true);
+
+    v = committing;
+    STEP("give back, end", VERDICT_COMMITTED, .disk_was_full = true);
 }
 
 static void a_failure_after_a_minute_is_not_quick(void **state)
@@ -338,6 +362,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(work_is_committed_and_then_handed_in),
         cmocka_unit_test(an_agent_that_changes_nothing_has_failed_quickly),
+        cmocka_unit_test(a_denied_agent_that_changes_nothing_waits_for_a_person),
         cmocka_unit_test(a_failure_after_a_minute_is_not_quick),
         cmocka_unit_test(refused_work_fails_only_while_the_claim_lasts),
         cmocka_unit_test(the_release_of_an_agent_that_ends_at_once_is_reported),

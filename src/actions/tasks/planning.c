@@ -7,6 +7,12 @@ static const struct param param_comment = {
     .placeholder = "TEXT",
     .type = PARAM_TEXT,
 };
+static const struct param param_guarded = {
+    .name = "guarded",
+    .option = "--guarded",
+    .help = "a person's answer to work that touches guarded files",
+    .type = PARAM_FLAG,
+};
 static const struct param param_before = {
     .name = "before",
     .option = "--before",
@@ -66,7 +72,9 @@ static void comment_text(struct action_call *call, FILE *f)
 static int decide_review(struct action_call *call, bool accepts, const char *text)
 {
     const char *person = NULL;
-    bool person_decides = call->caller.person != NULL || action_given(call, &param_by);
+    bool is_guarded = action_given(call, &param_guarded);
+    bool person_decides =
+        is_guarded || call->caller.person != NULL || action_given(call, &param_by);
     if (person_decides)
         person = action_need_person(call);
     if (person_decides && person == NULL)
@@ -77,7 +85,8 @@ static int decide_review(struct action_call *call, bool accepts, const char *tex
         return action_usage(call, "say what has to change: strata reject %s \"...\"",
                             say_shown(id).text);
 
-    int code = strata_task_review(call->s, id, accepts, person, text);
+    int code = is_guarded ? strata_landing_guarded_answer(call->s, id, accepts, person, text)
+                          : strata_task_review(call->s, id, accepts, person, text);
     return task_answer_changed(call, code, NULL);
 }
 
@@ -134,7 +143,7 @@ const struct action planning_actions[] = {
     },
     {
         .name = "accept",
-        .params = {&param_task, &param_comment, &param_by},
+        .params = {&param_task, &param_comment, &param_by, &param_guarded},
         .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .who = WHO_DEPENDS,
         .run = accept_work,
@@ -142,13 +151,15 @@ const struct action planning_actions[] = {
         .summary = "accept the work of a task in review",
         .details = "The task is done, and the tasks that wait for it can start. An agent cannot "
                    "accept its own "
-                   "work. `strata list --review` shows what waits.",
+                   "work. `strata list --review` shows what waits.\n\n"
+                   "With --guarded, a person lets work land that touches guarded files. That holds "
+                   "for the change that `strata pending` shows, and for no other.",
         .examples = {{"strata accept 143", "done"},
                      {"strata accept 143 \"tests pass\"", "with a comment"}},
     },
     {
         .name = "reject",
-        .params = {&param_task, &param_comment, &param_reason, &param_by},
+        .params = {&param_task, &param_comment, &param_reason, &param_by, &param_guarded},
         .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .who = WHO_DEPENDS,
         .run = reject_work,

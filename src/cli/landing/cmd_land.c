@@ -71,7 +71,10 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
 
     switch (summary->obstacle) {
     case LAND_DONE:
-        return 0;
+        if (summary->guarded_count == 0)
+            return 0;
+        return cli_error(c, STRATA_TIMEOUT, "a person decides; see: strata pending",
+                         "%s cannot land yet because of guarded files", left.text);
     case LAND_RED:
         return cli_error(
             c, STRATA_CONFLICT,
@@ -106,7 +109,7 @@ static int summarise(const struct land_output *output, const struct landing_summ
         status = cli_pack(c, "{s:I,s:I,s:I,s:O}", "done", (json_int_t)summary->done_count,
                           "returned", (json_int_t)summary->returned_count, "left",
                           (json_int_t)summary->left_count, "events", output->events);
-    else if (summary->event_count == 0)
+    else if (summary->event_count == 0 && summary->guarded_count == 0)
         cli_note(c, "no task waits to land");
     else if (!c->quiet)
         cli_line("%zu done, %zu sent back, %zu left", summary->done_count, summary->returned_count,

@@ -7,7 +7,9 @@
 #include "cli/work/run_proposal.h"
 
 #include "cli/base/git_call.h"
+#include "landing/guard_patterns.h"
 #include "run/preflight.h"
+#include "store/system/alloc.h"
 
 struct project {
     struct cli *c;
@@ -189,6 +191,18 @@ static bool has_commitlint(struct project *p)
     return has_line(p, "*commitlint*", ".") || has_line(p, "package.json", "\"@?commitlint");
 }
 
+/* A check proves little if the work may change what it runs. */
+static void propose_guards(struct project *p, strata_landing_change *rule)
+{
+    ST_AUTO(st_buf_release) struct st_buf patterns = {.alloc = st_alloc_libc()};
+    guard_add_tool_files(&patterns, rule->check);
+    st_buf_add_text(&patterns, GUARD_AUTOMATION);
+    out_need_memory(!patterns.failed);
+
+    rule->guard = cli_format(p->c, "%.*s", (int)patterns.n, patterns.p);
+    rule->guard_existing = GUARD_TESTS;
+}
+
 /* Looks in the person's folder first, and then at the top. */
 static void read_project(struct project *p, strata_landing_change *rule)
 {
@@ -203,6 +217,7 @@ static void read_project(struct project *p, strata_landing_change *rule)
     if (kind != NULL) {
         rule->setup = kind->setup;
         rule->check = kind->check;
+        propose_guards(p, rule);
     }
     if (kind != NULL && kind->setup_arguments != NULL)
         rule->setup = cli_format(p->c, "%s%s", kind->setup, kind->setup_arguments(p));
@@ -219,6 +234,19 @@ static void show_part(const char *name, const char *value)
         say_line(stderr, "  %-9s %s", name, value);
 }
 
+static void show_patterns(const char *name, const char *patterns, const char *meaning)
+{
+    if (patterns == NULL)
+        return;
+
+    say_put(stderr, "  %-9s", name);
+    for (struct st_str rest = st_str_of(patterns); rest.n > 0;) {
+        struct st_str pattern = st_take_until(&rest, '\n');
+        say_put(stderr, " %.*s", (int)pattern.n, pattern.p);
+    }
+    say_line(stderr, " (%s)", meaning);
+}
+
 static void show_rule(const strata_landing_change *rule)
 {
     say_line(stderr,
@@ -229,6 +257,8 @@ static void show_rule(const strata_landing_change *rule)
     show_part("--setup", rule->setup);
     show_part("--check", rule->check);
     show_part("--message", rule->message);
+    show_patterns("--guard", rule->guard, "work that touches these waits for you");
+    show_patterns("--guard-existing", rule->guard_existing, "the same, but new files are free");
     if (rule->check == NULL)
         say_line(stderr,
                  "No tests were found, so work would land unchecked. To add a check: strata "

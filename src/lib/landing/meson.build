@@ -3,6 +3,7 @@ library_sources += files(
   'landing_bypass.c',
   'landing_cases.c',
   'landing_guard.c',
+  'landing_guarded.c',
   'landing_hand_in.c',
   'landing_lists.c',
   'landing_own_commits.c',

@@ -4,6 +4,7 @@
 #include "cases/cases.h"
 #include "core/task.h"
 #include "output/range_output.h"
+#include "output/remarks.h"
 #include "output/task_events.h"
 #include "output/task_output.h"
 #include "output/words.h"
@@ -52,6 +53,7 @@ struct report_reading {
     json_t
         *costs; /* by "BUDGET UNIT", {"budget", "unit", "amount"} with the amount in millionths */
     json_t *flaky;     /* its keys are the tasks for which a check has passed only on a repeat */
+    json_t *remarks;   /* see remarks_note() */
     json_t *handed_in; /* by task, since when it waits to land */
     json_t *queued;    /* see report_add_time() */
     char own[80];      /* how the ids of this copy's records begin */
@@ -145,6 +147,8 @@ static int visit_event(void *arg, const strata_event *e)
     struct st_str task = st_str_of(e->entity);
     if (e->kind == STRATA_COUNT && e->delta > 0 && st_take_text(&task, ST_FLAKY_COUNTER_PREFIX))
         (void)json_object_set_new(r->flaky, task.p, json_true());
+
+    remarks_note(r->remarks, e);
 
     bool sets_state = task_events_is(e) && e->kind == STRATA_SET && !e->repeats &&
                       strcmp(e->attribute, "state") == 0;
@@ -377,6 +381,7 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
     json_auto_t *ended = json_object();
     json_auto_t *costs = json_object();
     json_auto_t *flaky = json_object();
+    json_auto_t *remarks = json_object();
     json_auto_t *handed_in = json_object();
     json_auto_t *queued = json_array();
     json_auto_t *report = json_pack(
@@ -389,6 +394,7 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
                                      .ended = ended,
                                      .costs = costs,
                                      .flaky = flaky,
+                                     .remarks = remarks,
                                      .handed_in = handed_in,
                                      .queued = queued};
     int code = read_log(s, &reading);
@@ -405,6 +411,7 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
     if (code != STRATA_OK)
         return code;
 
+    remarks_add(report, remarks, limit);
     out_need_memory(json_object_set_new(report, "costs", list_of_costs(costs)) == 0);
     out_need_memory(json_object_set_new(report, "summary", report_summary(report)) == 0);
     *out = json_incref(report);

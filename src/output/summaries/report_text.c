@@ -113,6 +113,21 @@ static void put_cases(FILE *f, const json_t *report)
     put_rest(f, count_of(report, "waiting"), cases);
 }
 
+static void put_remarks(FILE *f, const json_t *report)
+{
+    const json_t *remarks = json_object_get(json_object_get(report, "remarks"), "tasks");
+    if (json_array_size(remarks) == 0)
+        return;
+
+    (void)fputs("\nWorth a look:\n", f);
+    for (size_t i = 0; i < json_array_size(remarks); i++) {
+        const json_t *remark = json_array_get(remarks, i);
+        put_number(f, "  ", json_object_get(remark, "seq"));
+        say_line(f, "  %s", out_json_get(remark, "text"));
+    }
+    put_rest(f, count_of(report, "remarks"), remarks);
+}
+
 static void put_flaky(FILE *f, const json_t *report)
 {
     const json_t *checks = json_object_get(report, "flaky");
@@ -166,6 +181,7 @@ void report_put(FILE *f, const json_t *report)
     put_tasks(f, report, "failed", "Failed:");
     put_tasks(f, report, "cancelled", "Cancelled:");
     put_cases(f, report);
+    put_remarks(f, report);
     put_flaky(f, report);
     put_time(f, report);
 }

@@ -35,6 +35,7 @@ const KINDS = {
   landing: 'Landing is held',
   unlanded: 'Not landed',
   bypass: 'An agent moved the target',
+  guarded: 'Guarded files',
   quarantine: 'Ledger in quarantine',
 };
 
