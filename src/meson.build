@@ -104,6 +104,7 @@ library_sources = files(
   'store/system/group_access.c',
   'store/system/http_response.c',
   'store/system/job_note.c',
+  'store/system/whole_format.c',
   'store/system/listener.c',
   'store/system/local_socket.c',
   'store/system/mount_check.c',

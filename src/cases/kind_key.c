@@ -5,6 +5,7 @@
 #include "cases/cases_internal.h"
 
 #include "output/task_output.h"
+#include "store/system/whole_format.h"
 
 #include <string.h>
 
@@ -77,8 +78,8 @@ int key_cases_find(struct case_search *all)
 static void show_task(struct found_case *c, const json_t *task)
 {
     char label[STRATA_TASK_SIZE + 48];
-    (void)snprintf(label, sizeof label, "task %s (%.32s)", name_of(task).text,
-                   out_json_get(task, "state"));
+    st_format_whole(label, sizeof label, "task %s (%.32s)", name_of(task).text,
+                    out_json_get(task, "state"));
     case_show(c, label, out_json_get(task, "title"));
     case_show(c, "result", out_json_get(task, "result"));
     case_show(c, "reason", out_json_get(task, "reason"));
@@ -91,7 +92,7 @@ static void offer(struct found_case *c, const char *command, size_t number, cons
 {
     char name[32], label[STRATA_TASK_SIZE + 48];
     (void)snprintf(name, sizeof name, "%s-%zu", command, number);
-    (void)snprintf(label, sizeof label, "%s %s", words, id);
+    st_format_whole(label, sizeof label, "%s %s", words, id);
 
     struct case_answer answer = {.name = name, .label = label, .call = {.command = {command}}};
     answer.call.subject = id;

@@ -67,7 +67,6 @@ static const json_t *telling_argument(const json_t *arguments)
     return arguments;
 }
 
-/* Not as JSON: a redaction would miss a value with escapes in it. */
 static void add_arguments(struct st_buf *call, const json_t *arguments)
 {
     const char *name;

@@ -6,6 +6,7 @@
  */
 #include "formats/import.h"
 #include "output/text.h"
+#include "store/system/whole_format.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -33,7 +34,7 @@ __attribute__((format(printf, 3, 0))) static void format_clean(char *out, size_t
                                                                const char *format, va_list args)
 {
     char text[512];
-    vsnprintf(text, sizeof text, format, args);
+    st_vformat_whole(text, sizeof text, format, args);
     out_clean(text, out, size);
 }
 

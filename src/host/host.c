@@ -2,6 +2,7 @@
 #include "host/host.h"
 
 #include "remote/reach.h"
+#include "store/system/whole_format.h"
 
 #include <stdarg.h>
 
@@ -25,7 +26,7 @@ char *host_format(struct host *h, const char *format, ...)
 static void tell(struct host *h, bool is_warning, const char *format, va_list args)
 {
     char text[MESSAGE_SIZE];
-    (void)vsnprintf(text, sizeof text, format, args);
+    st_vformat_whole(text, sizeof text, format, args);
     h->tell(h, is_warning, text);
 }
 
@@ -50,7 +51,7 @@ int host_error(struct host *h, int code, const char *hint, const char *format, .
     char text[MESSAGE_SIZE];
     va_list args;
     va_start(args, format);
-    (void)vsnprintf(text, sizeof text, format, args);
+    st_vformat_whole(text, sizeof text, format, args);
     va_end(args);
     return h->fail(h, code, hint, text);
 }

@@ -2,6 +2,7 @@
 #include "landing/lander.h"
 
 #include "host/retrying.h"
+#include "store/system/job_note.h"
 
 strata_landing land_task_copy(struct land_git *g, const strata_landing *task)
 {
@@ -39,6 +40,12 @@ void land_report(struct lander *l, const strata_landing *task, struct landing_ev
     l->options->report(l->options->arg, &event);
 }
 
+static void note_end(const struct lander *l, uint64_t ended_ms)
+{
+    if (st_str_equal(st_str_of(strata_agent_name(l->host->s)), ST_STR(ST_LANDER_NAME)))
+        st_job_note_set_end(strata_state_dir(l->host->s), ST_LANDER_NAME, ended_ms);
+}
+
 static int work(struct lander *l, struct landing_summary *summary)
 {
     land_git_open(&l->git, l->host);
@@ -47,6 +54,7 @@ static int work(struct lander *l, struct landing_summary *summary)
     l->git.tick_arg = l;
 
     host_watch_signals();
+    note_end(l, 0);
     int code = land_loop_run(l, summary);
     int status = code == STRATA_OK ? 0 : host_fail_with(l->host, code, &l->error);
     summary->event_count = l->event_count;
@@ -54,6 +62,7 @@ static int work(struct lander *l, struct landing_summary *summary)
     summary->returned_count = l->returned_count;
 
     strata_lander_end(l->host->s);
+    note_end(l, out_now_ms());
     land_git_close(&l->git);
     tree_rules_release(&l->rules);
     return status;

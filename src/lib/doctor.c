@@ -10,6 +10,7 @@
 #include "lib/tasks/once_tool_list.h"
 #include "store/log/snapshot_file.h"
 #include "store/system/mount_check.h"
+#include "store/system/whole_format.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -40,7 +41,7 @@ report(struct doctor *d, int severity, const char *path, bool fixed, const char 
     char text[512];
     va_list args;
     va_start(args, format);
-    vsnprintf(text, sizeof text, format, args);
+    st_vformat_whole(text, sizeof text, format, args);
     va_end(args);
     pass_on(d, &(strata_finding){severity, text, path, fixed});
 }

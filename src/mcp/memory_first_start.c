@@ -1,6 +1,7 @@
 /* memory_first_start.c - the file of the reference memory server, imported once. */
 #include "mcp/memory_service.h"
 #include "store/system/file_io.h"
+#include "store/system/whole_format.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -14,7 +15,7 @@ __attribute__((format(printf, 3, 4))) static int fail(strata_error *error, int c
 {
     va_list args;
     va_start(args, format);
-    (void)vsnprintf(error->message, sizeof error->message, format, args);
+    st_vformat_whole(error->message, sizeof error->message, format, args);
     va_end(args);
     error->code = code;
     error->hint[0] = '\0';

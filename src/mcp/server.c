@@ -4,6 +4,7 @@
 #include "output/json.h"
 #include "output/text.h"
 #include "store/system/alloc.h"
+#include "store/system/whole_format.h"
 #include "strata.h"
 
 #include <assert.h>
@@ -75,7 +76,7 @@ void mcp_reply_error(struct mcp_server *v, json_t *id, int code, json_t *data, c
     char raw[512], message[512];
     va_list args;
     va_start(args, format);
-    (void)vsnprintf(raw, sizeof raw, format, args);
+    st_vformat_whole(raw, sizeof raw, format, args);
     va_end(args);
     out_clean(raw, message, sizeof message);
     (void)send_message(v, json_pack("{s:s, s:O?, s:{s:i, s:s, s:o*}}", "jsonrpc", "2.0", "id", id,

@@ -6,7 +6,7 @@
  *                             raw/N     what the command has printed
  *     <state>/attempts/.running/TASK-K  what the agent does now; its job holds the lock of this file
  *
- * A redaction looks for a value as it is, so no file has escapes. Bytes from ATTEMPT_MARK on are in no UTF-8
+ * A redaction replaces bytes in place, so no file has lengths or escapes. Bytes from ATTEMPT_MARK on are in no UTF-8
  * text, and serve as separators. In `about`, each one begins "NAME VALUE", and a later value wins. In
  * `steps` and `raw`, ATTEMPT_MARK + kind begins a step, which reaches to the next mark.
  *
@@ -121,8 +121,10 @@ json_t *attempt_page(const struct attempt_place *at, const char *stream, uint64_
 
 /* --- attempt_text.c --------------------------------------------------------------------------- */
 
-/* "attempt 2  claude-job-1, 4 min, 0.31 USD: failed: exit status 1", and the agent's last words. */
+/* "attempt 2  claude-job-1, 4 min, 0.31 USD: failed: exit status 1" */
 void attempt_put(FILE *f, const json_t *attempt);
+/* The line below it: what the agent does now, or the beginning of its last words. */
+void attempt_put_words(FILE *f, const json_t *attempt);
 
 /* To begin, set `out`, and zero the rest. */
 struct step_printer {

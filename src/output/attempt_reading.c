@@ -159,6 +159,11 @@ json_t *attempt_read(const struct attempt_place *at)
         out_json_time(out_json_get_ms(about, "ended")), "cost", cost_of(about), "last_words",
         out_json_get(about, "last_words"), "doing", out_json_repaired(st_str_of(doing)), "resume",
         resume_command_of(about));
+
+    /* A tree has this file. So a directory that was made to resume a conversation is none. */
+    const char *tree = out_json_get(about, "tree");
+    bool is_kept = tree[0] != '\0' && st_exists(st_path_in(tree, ".git").text);
+    attempt = out_json_set(attempt, "tree", json_string(is_kept ? tree : ""));
     attempt = add_outcome(attempt, about, is_running);
     out_need_memory(attempt != NULL);
     return attempt;

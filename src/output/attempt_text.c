@@ -12,20 +12,13 @@
 
 /* --- the line of an attempt ------------------------------------------------------------------- */
 
-static struct st_str last_line_of(const char *text)
+static void put_first_line(FILE *f, const char *label, const char *text)
 {
     struct st_str rest = st_text_trim(st_str_of(text), " \r\n");
-    struct st_str line = rest;
-    while (rest.n > 0)
-        line = st_take_until(&rest, '\n');
-    return line;
-}
-
-static void put_quoted(FILE *f, const char *label, const char *text)
-{
-    struct st_str line = last_line_of(text);
+    struct st_str line = st_take_until(&rest, '\n');
     if (line.n > 0)
-        say_line(f, "           %s: %s", label, say_cut(line.p, line.n, SAY_VALUE_SHOWN).text);
+        say_line(f, "           %s: %s%s", label, say_cut(line.p, line.n, SAY_VALUE_SHOWN).text,
+                 rest.n > 0 ? " ..." : "");
 }
 
 void attempt_put(FILE *f, const json_t *attempt)
@@ -48,9 +41,12 @@ void attempt_put(FILE *f, const json_t *attempt)
     bool has_ended = out_json_get_ms(attempt, "ended") != 0;
     bool is_free = has_ended && !is_review && !json_is_true(json_object_get(attempt, "counts"));
     say_line(f, ": %s%s", out_json_get(attempt, "ending"), is_free ? " (does not count)" : "");
+}
 
-    put_quoted(f, "now", out_json_get(attempt, "doing"));
-    put_quoted(f, "last words", out_json_get(attempt, "last_words"));
+void attempt_put_words(FILE *f, const json_t *attempt)
+{
+    put_first_line(f, "now", out_json_get(attempt, "doing"));
+    put_first_line(f, "last words", out_json_get(attempt, "last_words"));
 }
 
 /* --- steps ------------------------------------------------------------------------------------ */

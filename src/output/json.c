@@ -6,6 +6,7 @@
 
 #include "core/task.h"
 #include "output/text.h"
+#include "store/system/whole_format.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -43,7 +44,7 @@ json_t *out_json_line(const char *format, ...)
     char raw[2048], clean[sizeof raw];
     va_list args;
     va_start(args, format);
-    (void)vsnprintf(raw, sizeof raw, format, args);
+    st_vformat_whole(raw, sizeof raw, format, args);
     va_end(args);
     return json_string(out_clean(raw, clean, sizeof clean));
 }

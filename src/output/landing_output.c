@@ -3,6 +3,7 @@
 
 #include "output/task_output.h"
 #include "output/text.h"
+#include "store/system/whole_format.h"
 
 /* The lines at the end of a running check's output that an overview has, and their bytes at most. */
 #define OUTPUT_LINES_SHOWN 10
@@ -117,7 +118,7 @@ static struct say_words count_part(const json_t *rule, const char *key)
     struct say_words words = {""};
     json_int_t count = json_integer_value(json_object_get(rule, key));
     if (count != 0)
-        (void)snprintf(words.text, sizeof words.text, "%" JSON_INTEGER_FORMAT, count);
+        st_format_whole(words.text, sizeof words.text, "%" JSON_INTEGER_FORMAT, count);
     return words;
 }
 
@@ -374,9 +375,9 @@ struct say_words out_landing_summary(const json_t *overview)
     const json_t *counted = json_object_get(overview, "count");
     size_t count = counted != NULL ? (size_t)json_integer_value(counted)
                                    : json_array_size(json_object_get(overview, "queue"));
-    (void)snprintf(words.text, sizeof words.text, "%.100s to land (%.100s: %.200s)",
-                   say_count(count, "task waits", "tasks wait").text, out_json_get(current, "id"),
-                   say_shown(out_json_get(current, "progress")).text);
+    st_format_whole(words.text, sizeof words.text, "%.100s to land (%.100s: %.200s)",
+                    say_count(count, "task waits", "tasks wait").text, out_json_get(current, "id"),
+                    say_shown(out_json_get(current, "progress")).text);
     return words;
 }
 

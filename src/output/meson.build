@@ -23,6 +23,7 @@ program_sources += files(
   'task_events.c',
   'task_json.c',
   'task_past.c',
+  'task_story.c',
   'task_text.c',
   'text.c',
   'timeline.c',

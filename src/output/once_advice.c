@@ -4,6 +4,7 @@
 #include "output/evidence.h"
 #include "output/text.h"
 #include "store/system/alloc.h"
+#include "store/system/whole_format.h"
 
 const char *const once_classes[] = {"naked", "keyed", "queryable", "idempotent", NULL};
 
@@ -30,21 +31,21 @@ struct once_advice once_advice(const char *key, const strata_op_answer *answer)
     case STRATA_OP_REPLAY:
         out_stamp(o->ended_ms, stamp);
         if (out_once_result(o, &ran) && ran.exit != 0) {
-            (void)snprintf(a.state, sizeof a.state, "%s failed %s with exit status %d (%s); %s",
-                           key, stamp, ran.exit, out_holder(o->holder), once_again(key).text);
+            st_format_whole(a.state, sizeof a.state, "%s failed %s with exit status %d (%s); %s",
+                            key, stamp, ran.exit, out_holder(o->holder), once_again(key).text);
             a.next = "do not run it yourself; this is its result";
             break;
         }
-        (void)snprintf(a.state, sizeof a.state, "%s was done %s (%s)", key, stamp,
-                       out_holder(o->holder));
+        st_format_whole(a.state, sizeof a.state, "%s was done %s (%s)", key, stamp,
+                        out_holder(o->holder));
         a.next = "do not run it again; this is its result";
         break;
     case STRATA_OP_DOUBT:
         out_stamp(o->started_ms, stamp);
         if (o->started_ms != 0)
-            (void)snprintf(a.state, sizeof a.state,
-                           "%s: outcome unknown since %s: its process died or could not tell", key,
-                           stamp);
+            st_format_whole(a.state, sizeof a.state,
+                            "%s: outcome unknown since %s: its process died or could not tell", key,
+                            stamp);
         else /* after a forced move or a restore */
             (void)snprintf(
                 a.state, sizeof a.state,
@@ -52,30 +53,30 @@ struct once_advice once_advice(const char *key, const strata_op_answer *answer)
         a.next = ONCE_ADVICE_IN_DOUBT;
         break;
     case STRATA_OP_MISMATCH:
-        (void)snprintf(a.state, sizeof a.state,
-                       "%s stands for an action with other arguments, which is %s", key,
-                       strata_op_state_name(o->state));
+        st_format_whole(a.state, sizeof a.state,
+                        "%s stands for an action with other arguments, which is %s", key,
+                        strata_op_state_name(o->state));
         a.next = "if that is the same in other words, do not run it: ask with the same words. "
                  "Another key is for another effect only";
         break;
     case STRATA_OP_APPROVAL:
-        (void)snprintf(a.state, sizeof a.state, "%s waits for a person to approve it", key);
+        st_format_whole(a.state, sizeof a.state, "%s waits for a person to approve it", key);
         a.next = "go on with other work and ask again later with the same key";
         break;
     case STRATA_OP_PRUNED:
-        (void)snprintf(a.state, sizeof a.state, "%s was known before; its result was pruned", key);
+        st_format_whole(a.state, sizeof a.state, "%s was known before; its result was pruned", key);
         a.next = "do not use another key for the same action; only a person decides whether it "
                  "happens again";
         break;
     case STRATA_OP_ENDED:
-        (void)snprintf(a.state, sizeof a.state, "%s has %s%s%.600s; nothing happened; %s", key,
-                       strata_op_state_name(o->state), o->evidence[0] != '\0' ? ": " : "",
-                       o->evidence, once_again(key).text);
+        st_format_whole(a.state, sizeof a.state, "%s has %s%s%.600s; nothing happened; %s", key,
+                        strata_op_state_name(o->state), o->evidence[0] != '\0' ? ": " : "",
+                        o->evidence, once_again(key).text);
         a.next = "do not use another key for the same action";
         break;
     default:
-        (void)snprintf(a.state, sizeof a.state, "%s is being run by %s", key,
-                       out_holder(o->holder));
+        st_format_whole(a.state, sizeof a.state, "%s is being run by %s", key,
+                        out_holder(o->holder));
         a.next = "ask again later; do not use another key";
     }
     return a;

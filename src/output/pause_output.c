@@ -2,6 +2,7 @@
 #include "output/pause_output.h"
 
 #include "output/text.h"
+#include "store/system/whole_format.h"
 
 static int append_pause(void *list, const strata_pause *p)
 {
@@ -27,10 +28,10 @@ struct out_pause_words out_pause_text(const json_t *pause)
     const char *reason = out_json_get(pause, "reason");
 
     struct out_pause_words plain;
-    (void)snprintf(plain.text, sizeof plain.text, "%s%s is paused by %.100s%s%s%s%s",
-                   channel[0] != '\0' ? "channel " : "the workspace", channel,
-                   out_holder(out_json_get(pause, "by")), until[0] != '\0' ? " until " : "", until,
-                   reason[0] != '\0' ? ": " : "", out_excerpt(reason).text);
+    st_format_whole(plain.text, sizeof plain.text, "%s%s is paused by %.100s%s%s%s%s",
+                    channel[0] != '\0' ? "channel " : "the workspace", channel,
+                    out_holder(out_json_get(pause, "by")), until[0] != '\0' ? " until " : "", until,
+                    reason[0] != '\0' ? ": " : "", out_excerpt(reason).text);
 
     struct out_pause_words words;
     out_clean(plain.text, words.text, sizeof words.text);

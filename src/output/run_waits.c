@@ -3,6 +3,7 @@
 
 #include "core/own_entities.h"
 #include "output/text.h"
+#include "store/system/whole_format.h"
 
 #include <inttypes.h>
 
@@ -78,9 +79,9 @@ int run_waits_json(strata *s, json_t **out)
 struct say_words run_wait_text(const json_t *wait)
 {
     struct say_words plain;
-    (void)snprintf(plain.text, sizeof plain.text, "%.80s waits until %.40s: %.240s",
-                   out_json_get(wait, "name"), out_json_get(wait, "until"),
-                   out_excerpt(out_json_get(wait, "reason")).text);
+    st_format_whole(plain.text, sizeof plain.text, "%.80s waits until %.40s: %.240s",
+                    out_json_get(wait, "name"), out_json_get(wait, "until"),
+                    out_excerpt(out_json_get(wait, "reason")).text);
 
     struct say_words words;
     out_clean(plain.text, words.text, sizeof words.text);

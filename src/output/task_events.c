@@ -57,6 +57,13 @@ static void put_value(struct st_buf *out, const strata_event *e)
 
     const strata_task_field *field = strata_task_field_named(e->attribute);
     struct out_excerpt value = out_excerpt(e->value);
+    size_t line_size = strcspn(e->value, "\n");
+    if (is_explanation(e) && e->value[line_size] != '\0') {
+        /* The further lines are a check's output, or steps for an agent. `show` has them. */
+        char line[2 * sizeof value.text];
+        (void)snprintf(line, sizeof line, "%.*s ...", (int)line_size, e->value);
+        value = out_excerpt(line);
+    }
     if (field != NULL && field->type == STRATA_FIELD_DURATION)
         out_span(strtoull(e->value, NULL, 10), value.text);
     st_buf_add_text(out, value.text);

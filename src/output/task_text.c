@@ -15,32 +15,33 @@
 #define PATHS_SHOWN        20
 #define READY_SHOWN        10
 
+/* Further lines may hold a check's output, or commands to copy. The bar keeps them from posing as ours.
+ * The last line stays open. */
+static void put_lines(FILE *f, struct st_str rest)
+{
+    struct st_str line = st_take_until(&rest, '\n');
+    out_put_text(f, line.p, line.n, 0);
+    while (rest.n > 0) {
+        line = st_take_until(&rest, '\n');
+        (void)fputs("\n         | ", f);
+        out_put_text(f, line.p, line.n, 0);
+    }
+}
+
 void out_put_field(FILE *f, const char *name, const char *text, size_t size)
 {
     if (size == 0)
         return;
+
     (void)fprintf(f, "%-10s ", name);
-    out_put_text(f, text, size, 0);
+    put_lines(f, (struct st_str){text, size});
     (void)fputc('\n', f);
 }
 
 void out_put_reason(FILE *f, const strata_task *t)
 {
-    if (strata_task_value(t, "sent_back")[0] == '\0') {
-        out_put_field(f, "reason", t->reason, strlen(t->reason));
-        return;
-    }
-
-    /* The lines hold a check's output, and commands to copy. The bar keeps them from posing as ours. */
-    struct st_str rest = st_str_of(t->reason);
-    struct st_str line = st_take_until(&rest, '\n');
-    out_put_field(f, "not landed", line.p, line.n);
-    while (rest.n > 0) {
-        line = st_take_until(&rest, '\n');
-        (void)fputs("         | ", f);
-        out_put_text(f, line.p, line.n, 0);
-        (void)fputc('\n', f);
-    }
+    bool was_sent_back = strata_task_value(t, "sent_back")[0] != '\0';
+    out_put_field(f, was_sent_back ? "not landed" : "reason", t->reason, strlen(t->reason));
 }
 
 void out_put_checkpoint_origin(FILE *f, const strata_task_details *d)
@@ -56,7 +57,7 @@ void out_put_progress(FILE *f, const strata_task_details *d)
 
     if (t->checkpoint_size > 0) {
         (void)fputs("checkpoint ", f);
-        out_put_text(f, t->checkpoint, t->checkpoint_size, 0);
+        put_lines(f, (struct st_str){t->checkpoint, t->checkpoint_size});
         (void)fputs("  (", f);
         out_put_checkpoint_origin(f, d);
         (void)fputs(d->result_is_newer ? ", before the result)\n" : ")\n", f);
@@ -107,7 +108,10 @@ static void put_comments(FILE *f, const strata_task_details *d, bool all)
         (void)fputs("comment    ", f);
         out_put_origin(f, out_now_ms(), c->author, "", c->time_ms, false);
         (void)fputs(": \"", f);
-        out_put_text(f, c->text, strlen(c->text), all ? 0 : COMMENT_SIZE_SHOWN);
+        if (all)
+            put_lines(f, st_str_of(c->text));
+        else
+            out_put_text(f, c->text, strlen(c->text), COMMENT_SIZE_SHOWN);
         (void)fputs("\"\n", f);
     }
 }

@@ -193,11 +193,24 @@ static bool touches(const json_t *entry, const char *wanted)
                                st_glob_match(st_str_of(file), st_str_of(wanted)));
 }
 
+/* Under a budget, each attempt is an operation "work-TASK-RUN". It is "committed" also after a crash. */
+static bool is_bookkeeping(const struct timeline *t, const json_t *entry)
+{
+    struct st_str key = st_str_of(out_json_get(entry, "key"));
+    bool is_of_attempt = st_take_text(&key, "work-") && st_take_text(&key, t->task_id) &&
+                         st_take_text(&key, "-") && strspn(key.p, "0123456789abcdef") == key.n;
+    return is_of_attempt && (has(entry, "action", "started") || has(entry, "action", "committed"));
+}
+
 static bool is_of_task(const struct timeline *t, const json_t *entry)
 {
-    return has(entry, "task", t->q->task) ||
-           (has(entry, "kind", "operation") &&
-            json_object_get(t->task_keys, out_json_get(entry, "key")) != NULL);
+    if (has(entry, "task", t->q->task))
+        return true;
+
+    bool asks_for_operations = t->q->kind != NULL || t->q->key != NULL;
+    return has(entry, "kind", "operation") &&
+           json_object_get(t->task_keys, out_json_get(entry, "key")) != NULL &&
+           (asks_for_operations || !is_bookkeeping(t, entry));
 }
 
 static bool fits(const struct timeline *t, const struct item *item)

@@ -16,6 +16,7 @@
 
 #include "formats/plan_proposal.h"
 #include "markdown/code_fences.h"
+#include "store/system/whole_format.h"
 
 #include <ctype.h>
 
@@ -27,7 +28,7 @@ void plan_fault(struct plan *p, const char *format, ...)
     char text[1000];
     va_list args;
     va_start(args, format);
-    (void)vsnprintf(text, sizeof text, format, args);
+    st_vformat_whole(text, sizeof text, format, args);
     va_end(args);
 
     char *clean = plan_take(p, sizeof text, 1);

@@ -5,6 +5,7 @@
 #include "store/system/alloc.h"
 #include "store/system/http_response.h"
 #include "store/system/trace.h"
+#include "store/system/whole_format.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -199,7 +200,7 @@ OUT_PRINTF(3) static json_t *failure(int code, const char *hint, const char *for
     char message[ACTION_MESSAGE_SIZE];
     va_list args;
     va_start(args, format);
-    (void)vsnprintf(message, sizeof message, format, args);
+    st_vformat_whole(message, sizeof message, format, args);
     va_end(args);
 
     json_t *recorded = code == STRATA_OUTCOME_UNKNOWN ? json_null() : json_false();

@@ -4,6 +4,7 @@
 #include "landing/land_precedence.h"
 #include "run/job_process.h"
 #include "store/system/alloc.h"
+#include "store/system/job_note.h"
 #include "store/system/process_link.h"
 
 #include <stdio.h>
@@ -72,11 +73,12 @@ bool run_lander_start(struct host *h, struct run_lander *l, const char *setup, b
 
     char link[16];
     (void)snprintf(link, sizeof link, "%d", ends[1]);
-    const char *argv[RUN_OWN_WORDS_MAX + 8] = {NULL};
+    const char *argv[RUN_OWN_WORDS_MAX + 10] = {NULL};
     size_t count = run_own_command(h, "land", argv);
     argv[count++] = "--follow";
     argv[count++] = "--json";
     argv[count++] = "--of-run";
+    argv[count++] = "--agent=" ST_LANDER_NAME;
     if (gives_turns) {
         argv[count++] = "--run-link";
         argv[count++] = link;

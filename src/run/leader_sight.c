@@ -4,6 +4,7 @@
 #include "host/retrying.h"
 #include "output/landing_output.h"
 #include "output/run_waits.h"
+#include "store/system/whole_format.h"
 
 struct leader_look {
     struct leader_process *p;
@@ -116,7 +117,7 @@ static void read_limit(struct leader_look *look)
     struct run_wait wait = run_wait_of(&fact);
     look->sight.limit_ends_ms = wait.ends_ms;
     look->sight.waits_since_ms = wait.since_ms;
-    (void)snprintf(look->p->words.wait, sizeof look->p->words.wait, "%s", wait.reason);
+    st_format_whole(look->p->words.wait, sizeof look->p->words.wait, "%s", wait.reason);
 }
 
 struct leader_event leader_task_read(struct leader_process *p, uint32_t task)

@@ -4,6 +4,7 @@
 #include "output/task_output.h"
 #include "run/worker_agent.h"
 #include "store/system/alloc.h"
+#include "store/system/whole_format.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -296,10 +297,10 @@ static int read_task(struct worker *w, char commit[COMMIT_SIZE])
     if (code != STRATA_OK)
         return host_fail(w->h, code);
 
-    (void)snprintf(a->title, sizeof a->title, "%s", d.task.title);
-    (void)snprintf(a->key, sizeof a->key, "%s", d.task.key);
-    (void)snprintf(a->last_result, sizeof a->last_result, "%s",
-                   reach_task_last_result(w->h->s, &d));
+    st_format_whole(a->title, sizeof a->title, "%s", d.task.title);
+    st_format_whole(a->key, sizeof a->key, "%s", d.task.key);
+    st_format_whole(a->last_result, sizeof a->last_result, "%s",
+                    reach_task_last_result(w->h->s, &d));
     (void)snprintf(commit, COMMIT_SIZE, "%s", d.commit);
     bool times_out_itself = a->task.token != 0 && !a->is_review;
     a->timeout_ms = times_out_itself ? 0 : d.rules.timeout_ms;

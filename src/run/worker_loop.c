@@ -3,6 +3,7 @@
 #include "host/retrying.h"
 #include "run/worker.h"
 #include "run/worker_directory.h"
+#include "store/system/job_note.h"
 #include "store/system/process_link.h"
 
 #include <errno.h>
@@ -214,12 +215,15 @@ static int work_for_leader(struct worker *w)
 {
     struct job_order order;
     int status = 0;
+    st_job_note_set_end(strata_state_dir(w->h->s), w->agent, 0);
     while (status == 0 && host_end_asked == 0 && st_link_receive(w->link, &order, sizeof order)) {
         w->attempt = (struct work_attempt){.report.outcome.news = JOB_NOTHING};
         status = follow_order(w, &order);
         w->attempt.report.status = status;
         tell_leader(w, &w->attempt.report);
     }
+
+    st_job_note_set_end(strata_state_dir(w->h->s), w->agent, out_now_ms());
     return status;
 }
 

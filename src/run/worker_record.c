@@ -51,6 +51,8 @@ void work_record_begin(struct worker *w, const char *dir)
     char real[ST_PATH_SIZE];
     if (st_real_path(dir != NULL ? dir : ".", real))
         set(w, "directory", real);
+    if (w->attempt.tree.is_locked)
+        set(w, "tree", w->attempt.tree.path.text);
 }
 
 /* --- while the command runs ------------------------------------------------------------------- */

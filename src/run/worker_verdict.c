@@ -4,6 +4,7 @@
 #include "output/task_past.h"
 #include "run/worker.h"
 #include "store/system/alloc.h"
+#include "store/system/whole_format.h"
 
 #define REASON_SIZE (TREE_ERROR_SIZE + 64)
 
@@ -71,28 +72,28 @@ static void word_reason(struct concluding *c, enum verdict_reason reason)
     switch (reason) {
     case REASON_SILENT:
         out_span(c->w->settings->silence_ms, span);
-        (void)snprintf(c->reason, REASON_SIZE, "the agent showed no sign for %s, and was ended",
-                       span);
+        st_format_whole(c->reason, REASON_SIZE, "the agent showed no sign for %s, and was ended",
+                        span);
         break;
     case REASON_CLIENT_SAID:
-        (void)snprintf(c->reason, REASON_SIZE, "%.*s", JOB_REASON_SIZE - 1, a->result.error);
+        st_format_whole(c->reason, JOB_REASON_SIZE, "%s", a->result.error);
         break;
     case REASON_SIGNAL:
-        (void)snprintf(c->reason, REASON_SIZE, "ended by signal %d", a->child.process.signal);
+        st_format_whole(c->reason, REASON_SIZE, "ended by signal %d", a->child.process.signal);
         break;
     case REASON_STATUS:
-        (void)snprintf(c->reason, REASON_SIZE, "exit status %d", a->child.process.status);
+        st_format_whole(c->reason, REASON_SIZE, "exit status %d", a->child.process.status);
         break;
     case REASON_UNPREPARED:
     case REASON_UNCOMMITTED:
-        (void)snprintf(c->reason, REASON_SIZE, "%s: %s", fixed_reasons[reason],
-                       a->tree.caller.error);
+        st_format_whole(c->reason, REASON_SIZE, "%s: %s", fixed_reasons[reason],
+                        a->tree.caller.error);
         break;
     case REASON_REFUSED:
-        (void)snprintf(c->reason, REASON_SIZE, "%s", c->error.message);
+        st_format_whole(c->reason, REASON_SIZE, "%s", c->error.message);
         break;
     default:
-        (void)snprintf(c->reason, REASON_SIZE, "%s", fixed_reasons[reason]);
+        st_format_whole(c->reason, REASON_SIZE, "%s", fixed_reasons[reason]);
     }
 }
 

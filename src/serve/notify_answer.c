@@ -1,5 +1,6 @@
 /* notify_answer.c - what a server's answer to a post means for the sender (RFC 9110). */
 #include "serve/notify.h"
+#include "store/system/whole_format.h"
 
 #include <stdlib.h>
 #include <time.h>
@@ -94,8 +95,8 @@ bool notify_answer_read(char *answer, uint64_t now_ms, struct notify_error *erro
         detail = head.location;
 
     const char *joint = has_moved ? ", and points to " : ": ";
-    (void)snprintf(error->text, sizeof error->text, "the server answered with %ld%s%.160s",
-                   head.status, detail[0] != '\0' ? joint : "", detail);
+    st_format_whole(error->text, sizeof error->text, "the server answered with %ld%s%.160s",
+                    head.status, detail[0] != '\0' ? joint : "", detail);
     error->is_gone = head.status == 404 || head.status == 410;
     error->pause_ms = pause_ms_of(&head, now_ms);
     return head.status / 100 == 2;

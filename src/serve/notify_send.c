@@ -3,6 +3,7 @@
 #include "serve/notify.h"
 #include "store/system/alloc.h"
 #include "store/system/process.h"
+#include "store/system/whole_format.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -52,7 +53,7 @@ bool notify_run(const char *const *argv, struct st_str input, struct notify_outp
                            .take = keep_streams,
                            .arg = &streams};
     if (!st_process_start(&p)) {
-        (void)snprintf(error->text, sizeof error->text, "cannot start it: %s", strerror(errno));
+        st_format_whole(error->text, sizeof error->text, "cannot start it: %s", strerror(errno));
         return false;
     }
     struct st_process_deadline deadline = {.clock = ST_CLOCK_AWAKE,
@@ -60,10 +61,10 @@ bool notify_run(const char *const *argv, struct st_str input, struct notify_outp
     bool late = st_process_finish_by(&p, &deadline) == ST_PROCESS_LATE;
     said.text[strcspn(said.text, "\n")] = '\0';
     if (late)
-        (void)snprintf(error->text, sizeof error->text, "killed after %d s", NOTIFY_SECONDS_MAX);
+        st_format_whole(error->text, sizeof error->text, "killed after %d s", NOTIFY_SECONDS_MAX);
     else
-        (void)snprintf(error->text, sizeof error->text, "exit status %d%s%.200s", p.status,
-                       said.text[0] != '\0' ? ": " : "", said.text);
+        st_format_whole(error->text, sizeof error->text, "exit status %d%s%.200s", p.status,
+                        said.text[0] != '\0' ? ": " : "", said.text);
     return p.status == 0;
 }
 

@@ -2,6 +2,7 @@
 #include "trees/task_tree.h"
 
 #include "store/system/alloc.h"
+#include "store/system/whole_format.h"
 
 /* EX_TEMPFAIL of sysexits.h. With it, a check says that it cannot run. */
 #define STATUS_CANNOT_RUN 75
@@ -83,7 +84,7 @@ int task_tree_check_commit(struct own_tree *t, const char *commit, char output[T
     if (task_tree_lock(&fresh, true) && task_tree_make_detached(&fresh, commit))
         result = prepare_and_check(&fresh, &check);
     if (result != STRATA_BYPASS_PASSES)
-        (void)snprintf(output, TREE_ERROR_SIZE, "%s", fresh.caller.error);
+        st_format_whole(output, TREE_ERROR_SIZE, "%s", fresh.caller.error);
 
     /* It has to go also after a signal. */
     fresh.caller.goes_on = NULL;

@@ -3,6 +3,7 @@
 
 #include "store/system/alloc.h"
 #include "store/system/process.h"
+#include "store/system/whole_format.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -18,7 +19,7 @@ bool tree_call_fail(struct tree_caller *caller, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    (void)vsnprintf(caller->error, sizeof caller->error, format, args);
+    st_vformat_whole(caller->error, sizeof caller->error, format, args);
     va_end(args);
     return false;
 }

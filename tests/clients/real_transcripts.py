@@ -1,14 +1,24 @@
 #!/usr/bin/env python3
 """The transcripts of the real clients, against a mock model. tests/clients/clients.sh runs this.
 
-With FIXTURES=tests/clients/transcripts, it also renews the files that test_transcripts.c reads.
+With FIXTURES=tests/clients/transcripts, it also renews the files that tests/run/run_transcripts.bats reads.
 """
+import json
 import os
 import subprocess
 import unittest
 from pathlib import Path
 
 from real_runs import Shell, WithClients, Write
+from session_world import Json
+
+
+def shortened(line: str) -> str:
+    """An event without its client's own long texts and lists, such as those of its tools."""
+    def short(members: Json) -> Json:
+        return {key: value for key, value in members.items()
+                if isinstance(value, dict) or key == "content" and isinstance(value, list) or len(json.dumps(value)) < 200}
+    return json.dumps(json.loads(line, object_hook=short), separators=(",", ":"))
 
 
 class Transcripts(WithClients):
@@ -25,7 +35,7 @@ class Transcripts(WithClients):
 
         if "FIXTURES" in os.environ:
             raw = self.sh("strata output 1 --attempt 1 --raw").replace(str(self.root), "/night")
-            events = [line.replace(os.environ["CLIENTS"], "/clients") for line in raw.split("\n") if line.startswith("{")]
+            events = [shortened(line) for line in raw.split("\n") if line.startswith("{")]
             Path(os.environ["FIXTURES"], words.split()[0] + ".txt").write_text("\n".join(events) + "\n")
 
         text = self.sh("strata output 1 --attempt 1")

@@ -44,6 +44,7 @@ compat_tests += {'compat-v6-bypass': files('v6-bypass.bats')}
 compat_tests += {'compat-v6-undo': files('v6-undo.bats')}
 compat_tests += {'compat-v6-plan': files('v6-plan.bats')}
 compat_tests += {'compat-v6-import': files('v6-import.bats')}
+compat_tests += {'compat-v6-attempts': files('v6-attempts.bats')}
 compat_tests += {'compat-v6-try': files('v6-try.bats')}
 compat_tests += {'compat-v6-check-rules': files('v6-check-rules.bats')}
 compat_tests += {'compat-v6-restraints': files('v6-restraints.bats')}

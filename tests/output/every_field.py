@@ -128,6 +128,8 @@ board
 chain 3
 comment 1
 > output 8
+attempts 8
+report --markdown
 inbox
 inbox --agent bob
 agent list

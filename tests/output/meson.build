@@ -1,4 +1,5 @@
 command_tests += {'brief': files('brief.bats')}
 command_tests += {'report': files('report.bats')}
+command_tests += {'story': files('story.bats')}
 
 test('text-every-field', files('every_field.py'), args: strata, env: in_memory, timeout: 120)

@@ -2,6 +2,7 @@
 #include "actions/base/action.h"
 
 #include "store/system/fault.h"
+#include "store/system/whole_format.h"
 
 #include <stdarg.h>
 
@@ -20,7 +21,7 @@ static char *format_text(struct action_call *call, const char *format, va_list a
     va_end(measured);
 
     char *text = action_memory(call, size);
-    (void)vsnprintf(text, size, format, args);
+    st_vformat_whole(text, size, format, args);
     return text;
 }
 
@@ -173,7 +174,7 @@ static int set_error(struct action_call *call, int code, const char *hint, const
 
     error->code = code;
     error->recorded = recorded_by(call, code);
-    (void)vsnprintf(error->message, sizeof error->message, format, args);
+    st_vformat_whole(error->message, sizeof error->message, format, args);
     (void)snprintf(error->hint, sizeof error->hint, "%s", hint != NULL ? hint : "");
     return code;
 }

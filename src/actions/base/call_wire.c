@@ -4,6 +4,7 @@
 #include "core/base64.h"
 #include "output/evidence.h"
 #include "store/system/alloc.h"
+#include "store/system/whole_format.h"
 
 #include <stdlib.h>
 
@@ -117,8 +118,8 @@ int call_wire_read_error(const json_t *answer, struct action_error *out)
         return STRATA_OK;
 
     out->code = code_named(text_at(error, "code"));
-    (void)snprintf(out->message, sizeof out->message, "%s", out_json_get(error, "message"));
-    (void)snprintf(out->hint, sizeof out->hint, "%s", out_json_get(error, "hint"));
+    st_format_whole(out->message, sizeof out->message, "%s", out_json_get(error, "message"));
+    st_format_whole(out->hint, sizeof out->hint, "%s", out_json_get(error, "hint"));
     out->action = text_at(error, "action");
     out->details = text_at(error, "details");
 

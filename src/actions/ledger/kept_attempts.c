@@ -158,6 +158,7 @@ static void attempts_text(struct action_call *call, FILE *f)
         if (!is_of_task)
             say_line(f, "task %s", out_json_get(json_array_get(list, i), "task"));
         attempt_put(f, json_array_get(list, i));
+        attempt_put_words(f, json_array_get(list, i));
     }
 }
 

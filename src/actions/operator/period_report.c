@@ -2,6 +2,7 @@
 #include "actions/base/action.h"
 #include "output/summaries/report.h"
 
+#include <stdlib.h>
 #include <sys/param.h>
 
 #define PERIOD_MS_DEFAULT (24ull * 3600 * 1000)
@@ -22,6 +23,13 @@ static const struct param param_report_until = {
     .type = PARAM_PAST_END,
 };
 
+static const struct param param_report_markdown = {
+    .name = "markdown",
+    .option = "--markdown",
+    .help = "print Markdown, for a pull request or a mail",
+    .type = PARAM_FLAG,
+};
+
 static struct report_period period_of(const struct action_call *call)
 {
     uint64_t now_ms = out_now_ms();
@@ -40,6 +48,20 @@ static struct report_period period_of(const struct action_call *call)
     return period;
 }
 
+static json_t *markdown_of(const json_t *report)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *f = open_memstream(&text, &size);
+    out_need_memory(f != NULL);
+    report_put_markdown(f, report);
+    out_need_memory(fclose(f) == 0);
+
+    json_t *markdown = out_json_text(text, size);
+    free(text);
+    return markdown;
+}
+
 static int report(struct action_call *call)
 {
     struct report_period period = period_of(call);
@@ -48,18 +70,26 @@ static int report(struct action_call *call)
 
     json_t *result;
     int code = report_make(call->s, period, action_limit(call), &result);
-    return code == STRATA_OK ? action_result(call, result) : code;
+    if (code != STRATA_OK)
+        return code;
+
+    if (action_given(call, &param_report_markdown))
+        result = out_json_set(result, "markdown", markdown_of(result));
+    return action_result(call, result);
 }
 
 static void report_text(struct action_call *call, FILE *f)
 {
-    report_put(f, call->result);
+    if (action_given(call, &param_report_markdown))
+        (void)fputs(out_json_get(call->result, "markdown"), f);
+    else
+        report_put(f, call->result);
 }
 
 const struct action report_actions[] = {
     {
         .name = "report",
-        .params = {&param_report_since, &param_report_until, &param_limit},
+        .params = {&param_report_since, &param_report_until, &param_limit, &param_report_markdown},
         .offered = TO_CLI | TO_PAGE,
         .reads = true,
         .run = report,
@@ -73,7 +103,8 @@ const struct action report_actions[] = {
             "Each moment counts once: as work if an agent held a task, else as a check if work was "
             "landing, else as a pause, else as waiting.",
         .examples = {{"strata report", "the last screen of the last run again"},
-                     {"strata report --since 7d --limit 0", "a week, with all its tasks"}},
+                     {"strata report --since 7d --limit 0", "a week, with all its tasks"},
+                     {"strata report --markdown", "for a pull request"}},
     },
     {0},
 };

@@ -1,18 +1,50 @@
-/* show.c - the action `show`: one task, with its history. */
+/*
+ * show.c - the action `show`: one task.
+ *
+ * A person reads its story. An agent has to go on with the work, so it gets the lander's steps, and the history.
+ */
 #include "actions/tasks/task_answers.h"
 
 #include "actions/tasks/job_limits.h"
 #include "core/occurrence.h"
+#include "output/attempt_files.h"
 #include "output/job_voice.h"
 #include "output/landing_output.h"
 #include "output/range_output.h"
 #include "output/recurring_output.h"
+#include "output/task_story.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
 /* A line of the history has room for this much of a value. Bytes. */
 #define HISTORY_VALUE_MAX 100
+
+static const struct param param_show_all = {
+    .name = "all",
+    .option = "--all",
+    .help = "also what an agent gets: the steps to go on, and the history of each field",
+    .type = PARAM_FLAG,
+};
+
+static bool wants_all(const struct action_call *call)
+{
+    return action_given(call, &param_show_all) || call->caller.is_known_agent ||
+           call->caller.secret != NULL || job_is_caller(call);
+}
+
+/* Whoever reads an unfinished task may want to go on with it. A failed one needs a decision first. */
+static bool hides_steps(const struct action_call *call, const strata_task *t)
+{
+    return call->out != NULL && !wants_all(call) && strata_task_stage(t) == STRATA_STAGE_FAILED;
+}
+
+/* An agent's last words are a part of its transcript, which stays on this machine. */
+static json_t *attempts_for(const struct action_call *call, const char *id)
+{
+    bool is_local = call->caller.secret == NULL && !job_is_caller(call);
+    return is_local ? attempts_of_task(call->s, id) : NULL;
+}
 
 static void put_dependencies(FILE *f, const strata_task *t)
 {
@@ -25,19 +57,31 @@ static void put_dependencies(FILE *f, const strata_task *t)
     (void)fputc('\n', f);
 }
 
-static void put_details(FILE *f, const strata_task_details *d, const struct st_job_note *job)
+static void put_details(const struct action_call *call, const strata_task_details *d,
+                        const struct st_job_note *job)
 {
+    FILE *f = call->out;
     const strata_task *t = &d->task;
+    bool has_outcome = t->finished && !wants_all(call);
+    json_auto_t *attempts = attempts_for(call, t->id);
+
     task_put_line(f, t);
+    if (has_outcome)
+        task_story_put_outcome(f, t);
+    task_story_put_attempts(f, t, attempts);
+    if (has_outcome)
+        task_story_put_choices(f, t, attempts);
+
     say_line(f, "added      %s", say_origin(t->author, "", t->created_ms).text);
     out_put_field(f, "key", t->key, strlen(t->key));
     out_put_field(f, "part of", t->parent, strlen(t->parent));
-    if (t->not_before_ms != 0)
+    if (t->not_before_ms != 0 && !has_outcome)
         say_line(f, "not before %s", say_stamp(t->not_before_ms).text);
 
     out_put_field(f, "data", t->data, t->data_size);
     out_put_progress(f, d);
-    out_put_reason(f, t);
+    if (!has_outcome)
+        out_put_reason(f, t);
 
     put_dependencies(f, t);
     if (d->parts > 0)
@@ -50,7 +94,7 @@ static void put_details(FILE *f, const strata_task_details *d, const struct st_j
         say_line(f, "accepted   by %s", d->accepted_by);
 
     const char *landed = strata_task_value(t, "landed");
-    if (t->finished)
+    if (t->finished && !has_outcome)
         out_put_field(f, "landed", landed, strlen(landed));
     out_put_briefing(f, d, true, job);
 }
@@ -150,12 +194,12 @@ static int show(struct action_call *call)
     char *reason = NULL;
     struct st_job_note job;
     bool is_of_run = job_of_caller(call->s, call->caller.agent, &job);
-    if (is_of_run)
+    if (is_of_run || hides_steps(call, &details.task))
         job_trim_details(&details, &reason);
 
     const char *entity = action_format(call, "#%s", details.task.id);
     if (call->out != NULL)
-        put_details(call->out, &details, is_of_run ? &job : NULL);
+        put_details(call, &details, is_of_run ? &job : NULL);
     else
         (void)action_result(call, out_json_task_details(&details));
     free(reason);
@@ -175,6 +219,9 @@ static int show(struct action_call *call)
     if (call->out != NULL) {
         out_put_change(call->out, json_object_get(found, "change"), is_of_run ? NULL : entity + 1);
         put_landing(call->out, rule, job_is_caller(call) ? NULL : entry);
+        if (!wants_all(call))
+            return STRATA_OK;
+
         (void)fputs("history, newest first\n", call->out);
         return read_history(call, entity, put_event, call->out);
     }
@@ -190,11 +237,12 @@ static int show(struct action_call *call)
 const struct action show_actions[] = {
     {
         .name = "show",
-        .params = {&param_task},
+        .params = {&param_task, &param_show_all},
         .offered = TO_CLI | TO_PAGE | TO_HTTP,
+        .who = WHO_DEPENDS,
         .reads = true,
         .run = show,
-        .summary = "show one task, with its history",
+        .summary = "show one task: its outcome, its attempts and its details",
         .examples = {{"strata show 143", "for people"}, {"strata show 143 --json", "for programs"}},
     },
     {0},

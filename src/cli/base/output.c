@@ -7,6 +7,7 @@
 #include "cli/base/cli.h"
 
 #include "remote/reach.h"
+#include "store/system/whole_format.h"
 
 #include <errno.h>
 #include <string.h>
@@ -91,7 +92,7 @@ static int put_error(struct cli *c, const struct action_error *error, bool of_ac
 static int print_error(struct cli *c, int code, const char *hint, const char *format, va_list args)
 {
     struct action_error error = {.code = code};
-    (void)vsnprintf(error.message, sizeof error.message, format, args);
+    st_vformat_whole(error.message, sizeof error.message, format, args);
     (void)snprintf(error.hint, sizeof error.hint, "%s", hint != NULL ? hint : "");
     return put_error(c, &error, false);
 }
@@ -165,7 +166,7 @@ static void tell(struct cli *c, const char *kind, const char *format, va_list ar
     char raw[MESSAGE_SIZE], message[MESSAGE_SIZE];
 
     (void)cli_flush(c); /* the answer first: it must arrive even if stderr has no reader */
-    (void)vsnprintf(raw, sizeof(raw), format, args);
+    st_vformat_whole(raw, sizeof(raw), format, args);
     out_clean(raw, message, sizeof(message));
     if (c->json)
         put_json_message(kind, json_string(message));

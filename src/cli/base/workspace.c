@@ -2,6 +2,7 @@
 #include "cli/base/remote_open.h"
 
 #include "clients/client.h"
+#include "store/system/job_note.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -14,9 +15,15 @@ static bool agent_valid(const char *name)
     return n > 0 && name[n] == '\0' && n <= STRATA_AGENT_SIZE_MAX && strchr(".-", name[0]) == NULL;
 }
 
-/* The base name of the work tree around dir; of dir itself outside of any. */
+/* The base name of the work tree around dir; of dir itself outside of any. A person acts under that
+ * name, so a lander gets its own. */
 static void default_agent(struct cli *c)
 {
+    if (c->command != NULL && cli_is(c, "land")) {
+        c->agent = ST_LANDER_NAME;
+        return;
+    }
+
     char path[STRATA_PATH_SIZE];
     if (!strata_work_tree(c->dir, path))
         return;

@@ -9,9 +9,11 @@
 #include "host/retrying.h"
 #include "lib/cluster/service_recovery.h"
 #include "markdown/text_scan.h"
+#include "output/attempt_files.h"
 #include "output/run_waits.h"
 #include "output/summaries/report.h"
 #include "store/system/terminal.h"
+#include "store/system/whole_format.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -21,13 +23,16 @@
 #define LINE_SIZE 300
 /* Of the tasks that wait to land. */
 #define QUEUE_SHOWN 8
+/* Of a title, if what its agent does has to fit behind it. Bytes, with the NUL. */
+#define SHORT_TITLE_SIZE 32
 
 struct live_frame {
     struct run_screen *screen;
     struct st_buf *out;
     size_t rows, count;
     uint64_t now_ms;
-    char list[LINE_SIZE]; /* of the current line: costs, or tasks */
+    const json_t *running; /* the attempts on this machine */
+    char list[LINE_SIZE];  /* of the current line: costs, or tasks */
     size_t listed;
     struct run_seen_claim claims[RUN_JOBS_SHOWN];
 };
@@ -40,7 +45,7 @@ static void CLI_PRINTF(2) add_line(struct live_frame *frame, const char *format,
     char line[LINE_SIZE];
     va_list args;
     va_start(args, format);
-    (void)vsnprintf(line, sizeof line, format, args);
+    st_vformat_whole(line, sizeof line, format, args);
     va_end(args);
 
     st_buf_printf(frame->out, "%s\n", say_cut(line, strlen(line), LINE_SIZE).text);
@@ -121,6 +126,17 @@ static uint64_t seen_since_ms(const struct live_frame *frame, uint64_t token)
     return frame->now_ms;
 }
 
+/* "": the agent is no job of this machine, or has printed nothing yet. */
+static const char *doing_of(const struct live_frame *frame, const char *agent)
+{
+    for (size_t i = 0; i < json_array_size(frame->running); i++) {
+        const json_t *attempt = json_array_get(frame->running, i);
+        if (strcmp(out_json_get(attempt, "job"), agent) == 0)
+            return out_json_get(attempt, "doing");
+    }
+    return "";
+}
+
 static void add_job(struct live_frame *frame, const char *agent, uint64_t token, const char *task,
                     const char *what)
 {
@@ -130,8 +146,13 @@ static void add_job(struct live_frame *frame, const char *agent, uint64_t token,
 
     uint64_t since_ms = seen_since_ms(frame, token);
     frame->claims[index] = (struct run_seen_claim){token, since_ms};
-    add_line(frame, "  %-18s %7s  task %s  %s", out_holder(agent),
-             report_span(growth(frame->now_ms, since_ms)).text, task, out_excerpt(what).text);
+
+    const char *doing = doing_of(frame, out_holder(agent));
+    struct out_excerpt title;
+    (void)out_clean(what, title.text, doing[0] != '\0' ? SHORT_TITLE_SIZE : sizeof title.text);
+    add_line(frame, "  %-18s %7s  task %s  %s%s%s", out_holder(agent),
+             report_span(growth(frame->now_ms, since_ms)).text, task, title.text,
+             doing[0] != '\0' ? "  > " : "", doing);
 }
 
 static int visit_claimed(void *frame, const strata_task *t)
@@ -248,6 +269,9 @@ void run_live_begin(strata *s, struct run_screen *screen)
 size_t run_live_lines(strata *s, struct run_screen *screen, size_t rows, struct st_buf *out)
 {
     struct live_frame frame = {.screen = screen, .out = out, .rows = rows, .now_ms = out_now_ms()};
+    json_auto_t *running = attempts_running(s);
+    frame.running = running;
+
     add_progress(s, &frame);
     add_jobs(s, &frame);
     add_reviews(s, &frame);

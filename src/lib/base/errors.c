@@ -2,6 +2,7 @@
 #include "lib/base/handle.h"
 
 #include "core/shell_word.h"
+#include "store/system/whole_format.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -27,7 +28,7 @@ void st_lib_error_set(strata *s, enum st_code code, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    vsnprintf(s->error.message, sizeof s->error.message, format, args);
+    st_vformat_whole(s->error.message, sizeof s->error.message, format, args);
     va_end(args);
     s->error.code = code;
     s->error.hint[0] = '\0';
@@ -64,7 +65,7 @@ int st_lib_hint_format(strata *s, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    vsnprintf(s->error.hint, sizeof s->error.hint, format, args);
+    st_vformat_whole(s->error.hint, sizeof s->error.hint, format, args);
     va_end(args);
     return s->error.code;
 }
@@ -146,7 +147,7 @@ void st_lib_notice(strata *s, const char *format, ...)
         return;
     va_list args;
     va_start(args, format);
-    vsnprintf(s->notices[s->notice_count++], sizeof s->notices[0], format, args);
+    st_vformat_whole(s->notices[s->notice_count++], sizeof s->notices[0], format, args);
     va_end(args);
 }
 

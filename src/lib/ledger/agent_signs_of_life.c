@@ -8,6 +8,7 @@
 #include "lib/ledger/agent_signs_of_life.h"
 
 #include "lib/ledger/claims.h"
+#include "store/system/job_note.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -206,6 +207,11 @@ strata_presence strata_agent_presence(strata *s, const char *agent)
 {
     struct presence_file file = file_read(s, agent);
     uint64_t now = now_of(s);
+
+    /* Closing its handle is still a sign. A later one is of another process with that name. */
+    uint64_t job_ended_ms = st_job_note_end(s->log.dir, agent);
+    if (job_ended_ms != 0 && file.sign_ms < job_ended_ms + WAIT_FRESH_MS)
+        return described(STRATA_PRESENCE_ENDED, job_ended_ms, now, "ended", " ago");
     if (file.client.ended_ms != 0)
         return described(STRATA_PRESENCE_ENDED, file.client.ended_ms, now, "its client ended",
                          " ago");

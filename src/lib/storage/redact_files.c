@@ -156,62 +156,24 @@ static int sweep_displaced(struct st_sweep *w, const char *path, void *kind)
     return code == STRATA_OK && w->write ? sweep_rendering(w, path, NULL) : code;
 }
 
-/* What a client prints is JSON. So this reads its usual escapes. */
-static size_t count_escaped(struct st_sweep *w, const char *path)
-{
-    static const char letters[] = "nrt", controls[] = "\n\r\t";
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    size_t size = 0;
-    (void)st_sweep_read(w, path, 0, &text);
-    for (size_t i = 0; i < text.n; i++) {
-        bool is_escape = text.p[i] == '\\' && i + 1 < text.n;
-        i += is_escape;
-        const char *letter = is_escape ? memchr(letters, text.p[i], strlen(letters)) : NULL;
-        text.p[size++] = *(letter != NULL ? &controls[letter - letters] : &text.p[i]);
-    }
-    return st_redact_bytes(&w->set, text.p, size);
-}
-
-static int count_in_attempt(struct st_sweep *w, const char *path, void *count)
-{
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    int code = st_sweep_read(w, path, 0, &text);
-    *(size_t *)count += st_redact_bytes(&w->set, text.p, text.n) + count_escaped(w, path);
-    return code;
-}
-
 static int remove_raw_part(struct st_sweep *w, const char *path, void *arg)
 {
     (void)arg;
-    st_sweep_count(w, &w->found.files, "file", path, 1);
     return remove_file(w, path);
 }
 
-/* The raw output of an attempt (output/attempt_files.h) may have a value with escapes, or in the pieces
- * in which a model's words come. No marker can replace that. So it goes if the attempt has the value. */
-static int sweep_attempt(struct st_sweep *w, const char *dir, void *arg)
+/* A client may print a model's words in pieces, and only the steps (output/attempt_files.h) have them in
+ * one. No marker can replace a value in such pieces. So the raw output goes, before the steps lose the sign. */
+static int drop_raw_output(struct st_sweep *w, const char *path, void *arg)
 {
-    size_t count = 0;
-    (void)arg;
-    int code = st_sweep_each_file(w, dir, count_in_attempt, &count);
-    if (code != STRATA_OK || count == 0)
-        return code;
-
-    code = st_sweep_each_file(w, st_path_in(dir, "raw").text, remove_raw_part, NULL);
-    struct file_kind kind = {"attempts", st_redact_bytes};
-    if (code == STRATA_OK)
-        code = st_sweep_each_file(w, st_path_in(dir, "steps").text, sweep_in_place, &kind);
-    return code == STRATA_OK ? sweep_in_place(w, st_path_in(dir, "about").text, &kind) : code;
-}
-
-static int sweep_attempts(struct st_sweep *w, const char *path, void *arg)
-{
-    struct file_kind running = {"attempts", st_redact_bytes};
-    if (!st_is_directory(path))
+    struct st_pathname raw;
+    (void)snprintf(raw.text, sizeof raw.text, "%s", path);
+    char *steps = strstr(raw.text + strlen(w->s->log.dir), "/steps/");
+    if (steps == NULL || count_shown(w, path) == 0)
         return STRATA_OK;
-    if (strcmp(strrchr(path, '/'), "/.running") == 0)
-        return st_sweep_each_file(w, path, sweep_in_place, &running);
-    return each_entry(w, path, sweep_attempt, arg);
+
+    memcpy(steps, "/raw", sizeof "/raw");
+    return st_sweep_each_file(w, raw.text, remove_raw_part, arg);
 }
 
 static int report_if_shown(struct st_sweep *w, const char *path, void *arg)
@@ -241,17 +203,17 @@ int st_sweep_saved_files(struct st_sweep *w)
     struct file_kind kinds[] = {
         {"quarantine", st_redact_lines},  {"strong/quarantine", st_redact_lines},
         {"output", st_output_redact},     {"work", st_redact_bytes},
-        {"views/aside", st_redact_bytes}, {"views/missing", st_redact_bytes},
+        {"views/aside", st_redact_bytes}, {"views/missing", st_redact_bytes}, {"attempts", st_redact_bytes},
     };
     const char *state = w->s->log.dir;
     if (w->write)
         end_killed_syncs(&w->s->log);
     int code = st_sweep_each_file(w, st_path_in(state, "views/kept").text, sweep_rendering, NULL);
+    if (code == STRATA_OK && w->write)
+        code = st_sweep_each_file(w, st_path_in(state, "attempts").text, drop_raw_output, NULL);
     for (size_t i = 0; code == STRATA_OK && i < sizeof kinds / sizeof *kinds; i++)
         code = st_sweep_each_file(w, st_path_in(state, "%s", kinds[i].dir).text, sweep_in_place,
                                   &kinds[i]);
-    if (code == STRATA_OK)
-        code = each_entry(w, st_path_in(state, "attempts").text, sweep_attempts, NULL);
     /* A text that was put aside may be the only one, so a person removes an escaped value. */
     if (code == STRATA_OK && w->write)
         code = st_sweep_each_file(w, st_path_in(state, "views/aside").text, report_if_shown, NULL);

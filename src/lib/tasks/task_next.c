@@ -12,6 +12,7 @@
 #include "lib/tasks/task_trace.h"
 #include "store/system/job_note.h"
 #include "store/system/trace.h"
+#include "store/system/whole_format.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -202,7 +203,8 @@ static int foresee_rules(struct taking *t, struct st_candidates *c, uint64_t *te
     size_t before = c->count;
     strata_rules rules = {0};
     int code = st_at_once_filter(t->s, c->entities, &c->count, UINT64_MAX, 0);
-    snprintf(t->limit, sizeof t->limit, "%.150s", c->count < before ? t->s->error.message : "");
+    st_format_whole(t->limit, sizeof t->limit, "%.150s",
+                    c->count < before ? t->s->error.message : "");
     if (code != STRATA_OK || c->count == 0 || *term_ms != 0)
         return code;
     code = st_lib_begin(t->s);
@@ -279,7 +281,7 @@ static int try_next(struct taking *t)
     }
 
     if (c.needs_tree && t->limit[0] == '\0')
-        snprintf(t->limit, sizeof t->limit, "%s", ST_TASKS_NEED_TREE);
+        st_format_whole(t->limit, sizeof t->limit, "%s", ST_TASKS_NEED_TREE);
     free(c.entities);
     free(names);
     return code;

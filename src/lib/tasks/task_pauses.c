@@ -14,6 +14,7 @@
 #include "lib/tasks/task_pauses.h"
 
 #include "store/system/trace.h"
+#include "store/system/whole_format.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -278,7 +279,7 @@ int st_pause_check_query(strata *s, const strata_task_query *q, char *some, size
     some[0] = '\0';
     for (const strata_pause *p = l.pauses; p < l.pauses + l.count && some[0] == '\0'; p++)
         if (p->channel != NULL && st_task_query_has_channel(q, st_str_of(p->channel)))
-            snprintf(some, some_size, "channel %.100s is paused", p->channel);
+            st_format_whole(some, some_size, "channel %.100s is paused", p->channel);
     return STRATA_OK;
 }
 

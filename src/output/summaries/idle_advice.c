@@ -4,6 +4,7 @@
 #include "output/job_voice.h"
 #include "output/landing_output.h"
 #include "output/text.h"
+#include "store/system/whole_format.h"
 
 struct adviser {
     strata *s;
@@ -33,11 +34,11 @@ static int offer_take_over(void *arg, const strata_task *t)
     if (holder.state != STRATA_PRESENCE_SILENT || t->waits > 0)
         return 0;
     out_span(t->left_ms, left);
-    (void)snprintf(a->advice.text, sizeof a->advice.text,
-                   "if %s stays silent (%s), task %s is free in %s; to take it now: %s %s%s",
-                   t->holder, holder.text, t->id, left,
-                   a->interface == OUT_TOOLS ? "next with how take_over and id" : "`strata claim",
-                   t->id, a->interface == OUT_TOOLS ? "" : " --take-over`");
+    st_format_whole(a->advice.text, sizeof a->advice.text,
+                    "if %s stays silent (%s), task %s is free in %s; to take it now: %s %s%s",
+                    t->holder, holder.text, t->id, left,
+                    a->interface == OUT_TOOLS ? "next with how take_over and id" : "`strata claim",
+                    t->id, a->interface == OUT_TOOLS ? "" : " --take-over`");
     return 1;
 }
 
@@ -50,8 +51,8 @@ static void offer_landing(struct adviser *a)
 
     bool is_held = json_array_size(json_object_get(overview, "holds")) > 0;
     if (is_held || !json_is_true(json_object_get(overview, "lander_runs")))
-        (void)snprintf(a->advice.text, sizeof a->advice.text, "%.300s",
-                       out_landing_summary(overview).text);
+        st_format_whole(a->advice.text, sizeof a->advice.text, "%.300s",
+                        out_landing_summary(overview).text);
 }
 
 struct out_advice out_blocking_review(strata *s, enum out_interface interface)

@@ -43,6 +43,10 @@ struct report_span_words {
 };
 struct report_span_words report_span(uint64_t ms);
 
+/* --- report_markdown.c ----------------------------------------------------------------------- */
+
+void report_put_markdown(FILE *f, const json_t *report);
+
 /* --- report_time.c ---------------------------------------------------------------------------- */
 
 /* Sets the members "attempts", "time" and "chart", and "queue_delay_ms" if the queue has held the work up.

@@ -2,6 +2,7 @@
 #include "serve/agents/agents_internal.h"
 
 #include "actions/base/call_wire.h"
+#include "store/system/whole_format.h"
 
 const char *agents_header(const struct agents_request *r, const char *name)
 {
@@ -66,7 +67,7 @@ bool agents_refuse(struct agents_answer *answer, unsigned status, int code, cons
 
     va_list args;
     va_start(args, format);
-    (void)vsnprintf(error.message, sizeof error.message, format, args);
+    st_vformat_whole(error.message, sizeof error.message, format, args);
     va_end(args);
 
     json_auto_t *envelope = agents_error_json(&error);

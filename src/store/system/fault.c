@@ -1,5 +1,7 @@
 #include "store/system/fault.h"
 
+#include "store/system/whole_format.h"
+
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -9,7 +11,7 @@ void st_fault_set(struct st_fault *f, enum st_code code, const char *format, ...
 {
     va_list args;
     va_start(args, format);
-    vsnprintf(f->message, sizeof f->message, format, args);
+    st_vformat_whole(f->message, sizeof f->message, format, args);
     va_end(args);
     f->code = code;
     f->system = 0;
@@ -42,7 +44,7 @@ enum st_code st_fail_system(struct st_fault *f, int negative_errno, const char *
 {
     va_list args;
     va_start(args, format);
-    vsnprintf(f->message, sizeof f->message, format, args);
+    st_vformat_whole(f->message, sizeof f->message, format, args);
     va_end(args);
     f->system = -negative_errno;
     f->code = code_of_errno(f->system);
@@ -58,7 +60,7 @@ enum st_code st_hint(struct st_fault *f, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    vsnprintf(f->hint, sizeof f->hint, format, args);
+    st_vformat_whole(f->hint, sizeof f->hint, format, args);
     va_end(args);
     return f->code;
 }

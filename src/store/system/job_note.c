@@ -4,6 +4,7 @@
 #include "store/system/file_io.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -99,4 +100,20 @@ bool st_job_note_of_caller(const char *state_dir, const char *agent, struct st_j
 {
     return st_job_note_of_agent(state_dir, agent, out) ||
            st_job_note_of_agent(state_dir, getenv("STRATA_AGENT"), out);
+}
+
+void st_job_note_set_end(const char *state_dir, const char *agent, uint64_t ended_ms)
+{
+    struct st_pathname path = st_path_in(state_dir, "work/name-%s", agent);
+    if (st_directory_make_above(path.text, 0777))
+        (void)st_file_print(path.text, ST_FILE_IN_PLACE, "%020" PRIu64, ended_ms);
+}
+
+uint64_t st_job_note_end(const char *state_dir, const char *agent)
+{
+    char digits[24] = "";
+    if (job_name_in(agent).n > 0 || strcmp(agent, ST_LANDER_NAME) == 0)
+        (void)st_file_head(st_path_in(state_dir, "work/name-%s", agent).text, digits,
+                           sizeof digits);
+    return strtoull(digits, NULL, 10);
 }

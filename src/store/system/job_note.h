@@ -35,4 +35,12 @@ bool st_job_note_of_agent(const char *state_dir, const char *agent, struct st_jo
  * So an agent of a job stays one if it gives another name. */
 bool st_job_note_of_caller(const char *state_dir, const char *agent, struct st_job_note *out);
 
+/* The name of a lander, unless a person gives it another. */
+#define ST_LANDER_NAME "lander"
+
+/* A job or a lander writes its end into <state>/work/name-<agent>, so that no screen calls it silent.
+ * Times are on the wall clock; 0: it has not ended. */
+void st_job_note_set_end(const char *state_dir, const char *agent, uint64_t ended_ms);
+uint64_t st_job_note_end(const char *state_dir, const char *agent);
+
 #endif
