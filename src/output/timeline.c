@@ -199,7 +199,9 @@ static bool is_bookkeeping(const struct timeline *t, const json_t *entry)
     struct st_str key = st_str_of(out_json_get(entry, "key"));
     bool is_of_attempt = st_take_text(&key, "work-") && st_take_text(&key, t->task_id) &&
                          st_take_text(&key, "-") && strspn(key.p, "0123456789abcdef") == key.n;
-    return is_of_attempt && (has(entry, "action", "started") || has(entry, "action", "committed"));
+    bool is_usual = has(entry, "action", "proposed") || has(entry, "action", "started") ||
+                    has(entry, "action", "committed");
+    return is_of_attempt && is_usual;
 }
 
 static bool is_of_task(const struct timeline *t, const json_t *entry)

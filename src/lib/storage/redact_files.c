@@ -203,7 +203,8 @@ int st_sweep_saved_files(struct st_sweep *w)
     struct file_kind kinds[] = {
         {"quarantine", st_redact_lines},  {"strong/quarantine", st_redact_lines},
         {"output", st_output_redact},     {"work", st_redact_bytes},
-        {"views/aside", st_redact_bytes}, {"views/missing", st_redact_bytes}, {"attempts", st_redact_bytes},
+        {"views/aside", st_redact_bytes}, {"views/missing", st_redact_bytes},
+        {"attempts", st_redact_bytes},
     };
     const char *state = w->s->log.dir;
     if (w->write)

@@ -212,6 +212,18 @@ class Rights(AgentsCase):
         self.assertEqual((home / "ran").read_text(), "")
         self.assertNotEqual(self.local("search", CANARY)["matches"], [])
 
+    def test_a_secret_reads_no_transcript(self):
+        self.workspace.shell(f""""$STRATA" add first --attempts 1 && ! "$STRATA" run -- sh -c 'echo {CANARY}; exit 1' """)
+        self.assertEqual(self.local("attempts", "1")["attempts"][0]["last_words"], CANARY)
+
+        secret = self.grant("ci", "--rate", "100000")
+        server = self.serve()
+        self.assertIn("first", as_text(server, secret, "show", {"id": "1"}).text)
+        for action, row in OFFERED.items():
+            for arguments in variations(row, "1", ["1"]):
+                self.assertNotIn(CANARY, server.call(secret, action, arguments).text, f"{action} {arguments}")
+                self.assertNotIn(CANARY, as_text(server, secret, action, arguments).text, f"{action} {arguments}")
+
     def test_agents_act_under_the_name_of_their_secret(self):
         secret = self.grant("ci")
         server = self.serve()
