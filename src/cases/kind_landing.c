@@ -94,7 +94,9 @@ static int find_halts(struct case_search *all)
 
 static int add_skipped(void *all, const strata_task *t, uint64_t done_ms)
 {
-    json_t *title = out_json_line("an older Strata finished task %s without landing it: %s", t->id,
+    bool has_landed = strata_task_value(t, "landed")[0] != '\0';
+    const char *lack = has_landed ? "its confinement or its guards" : "landing it";
+    json_t *title = out_json_line("an older Strata finished task %s without %s: %s", t->id, lack,
                                   out_excerpt(t->title).text);
     return case_add(all, CASE_UNLANDED, NULL, t->id, done_ms, title, json_object());
 }

@@ -191,6 +191,7 @@ const strata_task_field st_task_fields[] = {
     {.name = "sent_back", .type = STRATA_FIELD_FLAG,
         .phrase = "it did not land", .phrase_removed = "handed in again"},
     {.name = "land_step", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
+    {.name = "restrained", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "change", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "undone", .type = STRATA_FIELD_TASK,
         .phrase = "undone by ", .phrase_removed = "not undone"},

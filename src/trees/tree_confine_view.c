@@ -14,6 +14,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
+/* As many as Linux follows. */
+#define LINKS_MAX 40
+
 /* What these variables mean if they are not set. Each directory may have logins, so it is hidden. */
 static const struct {
     const char *variable, *in_home;
@@ -180,6 +183,19 @@ static void add_list(struct confined_view *view, const char *list, char separato
         add(view, expand(st_take_until(&rest, separator)).text, access);
 }
 
+/* A link may lead to another link, whose folder has to be there too. */
+static void add_links_between(struct confined_view *view, const char *program)
+{
+    struct st_pathname link = st_path_in("", "%s", program + 1);
+    char target[ST_PATH_SIZE];
+    for (int count = 0; count < LINKS_MAX && st_link_read(link.text, target); count++) {
+        *strrchr(link.text, '/') = '\0';
+        add(view, link.text, VIEW_READS);
+        link = target[0] == '/' ? st_path_in("", "%s", target + 1)
+                                : st_path_in(link.text, "%s", target);
+    }
+}
+
 /* A package of npm loads those beside it. */
 static void add_program(struct confined_view *view, const char *program)
 {
@@ -191,6 +207,8 @@ static void add_program(struct confined_view *view, const char *program)
     if (packages != NULL)
         packages[strlen("/node_modules")] = '\0';
     add(view, real, VIEW_READS);
+    if (program[0] == '/')
+        add_links_between(view, program);
     add(view, program, VIEW_READS);
 }
 

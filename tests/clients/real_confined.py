@@ -7,11 +7,13 @@ import unittest
 
 from real_runs import Shell, WithClients
 
+# Root becomes an ordinary user in a namespace of its own. Such a user can mount /proc only if nothing covers a part of it.
+AS_USER = "unshare --mount-proc bwrap --dev-bind / / --unshare-user --uid 1000 --gid 1000"
 COMMANDS = [
     "ls -la", "cat check.sh", "grep -rn check . --include=*.sh", "find . -name '*.sh'", "mkdir -p src/lib",
     "echo 'print(1)' >src/a.py", "python3 src/a.py", "python3 -m unittest --help", "cp src/a.py src/b.py",
     "mv src/b.py src/lib/c.py", "sed -i s/1/2/ src/a.py", "chmod +x check.sh", "sh check.sh one-file",
-    "node -e 'console.log(1)'", "printf 'all:\\n\\ttrue\\n' >Makefile", "make all", "rm -rf src/lib",
+    "node -e 'console.log(1)'", "printf 'all:\\n\\ttrue\\n' >Makefile", "make all", "rm -r src/lib",
     "tar czf /tmp/a.tgz src", "cd src && ls | wc -l && cd ..", "A=1 env | sort | head -3", "git status --short",
     "git add -A", "git commit -m own-commit", "git checkout -b side", "git checkout -", "git rebase main",
     "git stash list", "git config core.hooksPath .husky", "strata show 1", "strata comment 1 from-the-agent",
@@ -28,8 +30,7 @@ class Confined(WithClients):
         self.sh("strata add one")
 
     def runs_everything(self, words: str, shell: Shell) -> None:
-        # Root gets another number in a namespace of its own, so that the client sees an ordinary user.
-        as_user = "bwrap --dev-bind / / --unshare-user --uid 1000 --gid 1000" if os.getuid() == 0 else ""
+        as_user = AS_USER if os.getuid() == 0 else ""
         with self.log.open("w") as log:
             run = self.start(f"{as_user} strata run --json --jobs 1 {words}".split(), stdin=subprocess.DEVNULL,
                              stdout=log, stderr=log)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # v6-restraints.bats - the rules that confine agents and guard files: options, fields and stored forms.
-# shellcheck disable=SC2088
+# shellcheck disable=SC2088,SC2016
 
 load ../support/helpers
 load ../support/run
@@ -46,4 +46,26 @@ setup() {
     rm "$HOME"/.local/state/strata/landing/*/*.guard
     try 0 rules --json
     json '.data[0].landing.known == false'
+}
+
+@test "a lander notes that it knew them" {
+    person 0 rules --guard Makefile
+    add_tasks 2
+    agent 'touch "work$T"'
+    night 0
+    same "$(strata fact get '#1' restrained)" yes
+    try 0 pending --json
+    json '.data.cases == []'
+}
+
+# The forged record is what a lander before 0.6.0 writes.
+@test "a landing without that note is a case" {
+    person 0 rules --confine
+    add_tasks 1
+    echo '{"task":1,"state":"done","landed":"on main"}' | python3 -B "$BATS_TEST_DIRNAME/../audit/forge.py"
+    has "$(strata pending)" "an older Strata finished task 1 without its confinement or its guards"
+
+    person 0 landing waive 1
+    try 0 pending --json
+    json '.data.cases == []'
 }

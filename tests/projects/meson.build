@@ -1,4 +1,6 @@
 foreach name : ['jest', 'vitest', 'pytest', 'cmake', 'go']
   test('project-' + name, files('with_tools.sh'), args: [name, meson.project_build_root() / 'project-tools'],
     env: cli_env + in_memory, depends: strata, suite: 'long', timeout: 1200)
+  test('project-' + name + '-confined', files('with_tools.sh'), args: [name, meson.project_build_root() / 'project-tools', 'confined'],
+    env: cli_env + in_memory, depends: strata, suite: 'long', timeout: 1200)
 endforeach

@@ -4,7 +4,7 @@
 # A test writes a project, and names its SETUP and CHECK. Its tasks 1 and 2 are sound, 3 breaks the source, and 4, if
 # there is one, adds a dependency.
 
-# With CONFINE=1, the night is under that rule.
+# If CONFINE is set, the night is under that rule.
 load ../support/confined
 
 in_new_project() {

@@ -1,11 +1,12 @@
 #!/bin/sh
 # with_tools.sh - runs the night of one project. The tools keep what they download or compile in DIR.
 #
-#   tests/projects/with_tools.sh NAME DIR
+#   tests/projects/with_tools.sh NAME DIR [confined]
 set -eu
 
 name=${1:?the name of a project}
 export TOOLS="${2:?directory}"
+export CONFINE="${3-}"
 mkdir -p "$TOOLS"
 
 # The tests change HOME. So npm and pnpm must be told where the user's configuration is, which names the registry.

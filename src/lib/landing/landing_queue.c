@@ -217,7 +217,7 @@ struct landing_step {
     char agent[ST_AGENT_SIZE_MAX + 1];
     char commit[ST_OBJECT_ID_SIZE];
     char target[ST_NAME_SIZE_MAX + 1];
-    bool checks;
+    bool checks, restrains;
 };
 
 /* Within a read, or as the check of an append. */
@@ -235,7 +235,11 @@ static int check_token(strata *s, void *arg)
     snprintf(step->commit, sizeof step->commit, "%s", l.commit);
     snprintf(step->target, sizeof step->target, "%s", l.rule.target);
     step->checks = l.rule.checks;
-    return STRATA_OK;
+
+    struct st_landing_rule rule;
+    code = st_task_code(s, st_landing_rule_read(s, step->now.entity, &rule));
+    step->restrains = code == STRATA_OK && st_landing_restrains(&rule);
+    return code;
 }
 
 static int look_again(strata *s, const char *id, uint64_t token, struct landing_step *step)
@@ -304,7 +308,7 @@ static int end_landed(strata *s, struct landing_step *step, const char *commit, 
         snprintf(how, sizeof how, "%s", step->checks ? "checked" : "rule lifted");
 
     /* The commit gets no branch: that of the agent lacks it after a rebase or a squash. */
-    struct st_op ops[6] = {
+    struct st_op ops[7] = {
         st_task_op(ST_OP_SET, entity, "state", ST_STR("done")),
         st_task_op(ST_OP_SET, entity, "landed", st_str_of(how)),
         st_task_op(ST_OP_UNSET, entity, "reason", st_str_of(NULL)),
@@ -314,6 +318,8 @@ static int end_landed(strata *s, struct landing_step *step, const char *commit, 
         ops[count++] = st_task_op(ST_OP_SET, entity, "commit", st_str_of(commit));
     if (checked != NULL)
         ops[count++] = st_task_op(ST_OP_SET, entity, "checked", st_str_of(checked));
+    if (step->restrains)
+        ops[count++] = st_task_op(ST_OP_SET, entity, "restrained", ST_STR("yes"));
 
     ST_AUTO(st_buf_release) struct st_buf change = st_buf_new();
     if (has_commit && step->target[0] != '\0')

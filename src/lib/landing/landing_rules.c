@@ -115,12 +115,15 @@ static bool is_on(const struct st_landing_rule *rule, enum st_landing_part part)
     return value[0] != '\0' && strcmp(value, "no") != 0;
 }
 
-bool st_landing_restrains(const struct st_landing_rule *rule)
+uint64_t st_landing_restrains_since_ms(const struct st_landing_rule *rule)
 {
-    for (enum st_landing_part part = 0; part < ST_LAND_PARTS; part++)
-        if (is_restraint(part) && is_on(rule, part))
-            return true;
-    return false;
+    uint64_t since_ms = 0;
+    for (enum st_landing_part part = 0; part < ST_LAND_PARTS; part++) {
+        bool is_earlier = since_ms == 0 || rule->parts[part].since_ms < since_ms;
+        if (is_restraint(part) && is_on(rule, part) && is_earlier)
+            since_ms = rule->parts[part].since_ms;
+    }
+    return since_ms;
 }
 
 static void conclude(struct st_landing_rule *rule)

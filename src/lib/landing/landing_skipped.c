@@ -1,5 +1,6 @@
 /*
- * landing_skipped.c - tasks that an older program finished without landing them.
+ * landing_skipped.c - tasks that an older program finished without landing them, or has landed
+ * without their confinement or their guards.
  */
 #include "lib/landing/landing_lists.h"
 
@@ -17,7 +18,8 @@ static enum st_code read_written(strata *s, const char *entity, const char *attr
 /* A task that was done before the rule came, or before it came under the rule, owes nothing. Nor does
  * one that was imported as done. */
 static enum st_code was_done_under(strata *s, const char *entity,
-                                   const struct st_landing_rule *rule, uint64_t *done_ms)
+                                   const struct st_landing_rule *rule, bool has_landed,
+                                   uint64_t *done_ms)
 {
     static const char *const placing[] = {"title", "channel", "parent"};
     struct st_item state;
@@ -25,7 +27,8 @@ static enum st_code was_done_under(strata *s, const char *entity,
 
     bool under_target = rule->lands && state.time.ms > rule->parts[ST_LAND_TARGET].since_ms;
     bool under_check = rule->checks && state.time.ms > rule->parts[ST_LAND_CHECK].since_ms;
-    bool under = under_target || under_check;
+    bool under_restraint = state.time.ms > st_landing_restrains_since_ms(rule);
+    bool under = (under_target || under_check) && (!has_landed || under_restraint);
 
     for (size_t i = 0; i < sizeof placing / sizeof *placing && under && code == ST_OK; i++) {
         struct st_item item;
@@ -50,14 +53,21 @@ enum st_code st_landing_find_skipped(strata *s, const char *entity, uint64_t *do
 
     struct st_item landed;
     code = st_task_beside_state(s, entity, "landed", &landed);
-    if (code != ST_OK || landed.value.n > 0)
+    bool has_landed =
+        st_take_text(&landed.value, "on ") || st_str_equal(landed.value, ST_STR("checked"));
+    if (code != ST_OK || (landed.value.n > 0 && !has_landed))
+        return code;
+
+    struct st_item restrained;
+    code = st_task_beside_state(s, entity, "restrained", &restrained);
+    if (code != ST_OK || restrained.value.n > 0)
         return code;
 
     struct st_landing_rule rule;
     code = st_landing_rule_read(s, entity, &rule);
-    if (code != ST_OK || !st_landing_applies(&rule))
+    if (code != ST_OK || !st_landing_applies(&rule) || (has_landed && !st_landing_restrains(&rule)))
         return code;
-    return was_done_under(s, entity, &rule, done_ms);
+    return was_done_under(s, entity, &rule, has_landed, done_ms);
 }
 
 int strata_landing_skipped_each(strata *s,

@@ -26,6 +26,7 @@
  *   sent_back   its `reason` tells why it did not land
  *   work_bases, as_one   see include/strata/landing.h     checked   the commit that passed the check
  *   land_step   "BASE RESULT COMMIT": the target was about to move
+ *   restrained  written with `landed`: the lander knew that the rule confines or guards
  *
  * Any word can hold a task, also "landing". So `landing` and `landed` count only if the record that
  * wrote the state wrote them too. That record is also what the token of a landing stands for.
@@ -80,8 +81,13 @@ static inline bool st_landing_applies(const struct st_landing_rule *rule)
     return rule->lands || rule->checks;
 }
 
-/* Whether the rule confines agents, or guards files. */
-bool st_landing_restrains(const struct st_landing_rule *rule);
+/* Since when the rule confines agents, or guards files. 0: it does neither. */
+uint64_t st_landing_restrains_since_ms(const struct st_landing_rule *rule);
+
+static inline bool st_landing_restrains(const struct st_landing_rule *rule)
+{
+    return st_landing_restrains_since_ms(rule) != 0;
+}
 
 /* These are for use within a read. They leave s->read and the arena alone. */
 
