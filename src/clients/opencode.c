@@ -172,7 +172,9 @@ const struct client client_opencode = {
     },
     .add_options = add_options,
     .confined = {
-        .reads = "$XDG_CONFIG_HOME/opencode $OPENCODE_CONFIG",
+        .reads = "$XDG_CONFIG_HOME/opencode/opencode.json $XDG_CONFIG_HOME/opencode/opencode.jsonc "
+            "$XDG_CONFIG_HOME/opencode/AGENTS.md $XDG_CONFIG_HOME/opencode/agents "
+            "$XDG_CONFIG_HOME/opencode/plugins $OPENCODE_CONFIG",
         .writes = "$XDG_DATA_HOME/opencode/",
         .variables = "OPENCODE_* ANTHROPIC_* OPENAI_* OPENROUTER_* GEMINI_*",
     },

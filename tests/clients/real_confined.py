@@ -26,7 +26,8 @@ class Confined(WithClients):
         keyboard, terminal = pty.openpty()
         self.addCleanup(os.close, keyboard)
         self.addCleanup(os.close, terminal)
-        self.assertEqual(self.start(["strata", "rules", "--confine"], stdin=terminal).wait(self.patience), 0)
+        rules = ["strata", "rules", "--confine", "--confine-read", "~/.profile"]  # Codex starts a login shell
+        self.assertEqual(self.start(rules, stdin=terminal).wait(self.patience), 0)
         self.sh("strata add one")
 
     def runs_everything(self, words: str, shell: Shell) -> None:
@@ -36,8 +37,8 @@ class Confined(WithClients):
                              stdout=log, stderr=log)
 
         self.hears(run)
-        for number, command in enumerate(["test $(id -u) != 0", *COMMANDS]):
-            self.has(self.does(run, shell(f"{command} && echo passed-{number}-$((6 * 7))")), f"passed-{number}-42")
+        for number, command in enumerate(["id -u | grep -vx 0", *COMMANDS]):
+            self.has(self.does(run, shell(f"{command} && echo passed-{number}-o''k")), f"passed-{number}-ok")
 
         self.has(self.does(run, shell(f"touch {self.tree}/stray")), "Read-only file system")
         self.model.moves.put(None)
