@@ -46,7 +46,7 @@ static const char *make_branch(struct own_tree *t, const char *commit)
 {
     const char *branch = host_format(t->h, "strata/left-%s-%.12s", t->task, commit);
     if (!task_tree_is_confined(t))
-        return GIT(t, "branch", "--no-track", branch, commit) == 0 ? branch : NULL;
+        return GIT(t, "branch", "--force", "--no-track", branch, commit) == 0 ? branch : NULL;
 
     const char *ref = host_format(t->h, "refs/heads/%s", branch);
     bool is_made = GIT(t, "update-ref", ref, commit) == 0 && task_tree_fetch_commit(t, commit, ref);

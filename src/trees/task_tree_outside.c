@@ -117,12 +117,19 @@ static bool has_reset_to(struct own_tree *t, const char *head, const struct targ
     (void)tree_moves_add(t, head, &moves);
 
     for (size_t i = 0; i + 1 < moves.count; i++) {
+        if (strcmp(moves.list[i].commit, move->to) != 0)
+            continue;
+
+        /* A landing leaves no entry in this reflog, so the one before may not be where the reset began. */
+        bool resets = moves.list[i].kind == ST_GIT_MOVE_RESETS;
+        if (resets && strcmp(moves.list[i].message, move->message) == 0)
+            return true;
+
         const char *from = moves.list[i + 1].commit;
-        if (strcmp(moves.list[i].commit, move->to) != 0 || strcmp(from, move->to) == 0)
+        if (strcmp(from, move->to) == 0)
             continue;
 
         /* A local branch may have been behind the remote's. */
-        bool resets = moves.list[i].kind == ST_GIT_MOVE_RESETS;
         if (strcmp(from, move->from) == 0 || (resets && t->place.remote[0] != '\0'))
             return true;
     }

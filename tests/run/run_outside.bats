@@ -47,6 +47,13 @@ the_case_has() { # the_case_has MARK SUBJECTS
     night 0
 }
 
+@test "nor does it if their tree has not seen the move that it takes back" {
+    commit mine
+    agent 'git update-ref refs/heads/main "$(git commit-tree -m landed -p main "main^{tree}")"
+        git -C "$ROOT" reset -q --hard HEAD~; touch work'
+    night 0
+}
+
 @test "a push from a work tree that the agent has added gets a case, and that tree is named" {
     with_remote
     agent 'git worktree add -q -b side "$TOP/side" && cd "$TOP/side"
