@@ -8,9 +8,11 @@
 #include <stdio.h>
 
 /* Each costs several calls of Git, and a tree that lives long has seen many. */
-#define RESETS_SEARCHED 8
+#define MOVES_SEARCHED     8
+#define WITHDRAWN_SEARCHED "--max-count=20"
 
-struct tree_reset {
+/* A reset, or a merge or rebase with a conflict. */
+struct tree_step {
     char before[ST_OBJECT_ID_SIZE], after[ST_OBJECT_ID_SIZE];
     char next[ST_OBJECT_ID_SIZE]; /* the first commit that was made since */
 };
@@ -55,8 +57,10 @@ static struct st_str take_change(struct patch_reader *reader)
     return ST_STR("");
 }
 
+enum extent { OF_ALL_FILES, OF_ONE_FILE };
+
 /* Whether the patch `part` changes something, and `whole` has each of its changes. */
-static bool has_all_changes(struct st_str whole, struct st_str part)
+static bool has_all_changes(struct st_str whole, struct st_str part, enum extent extent)
 {
     struct st_map known = {0}; /* scope 0 numbers the files, and each has the scope of its number */
     size_t file_count = 0;
@@ -68,17 +72,23 @@ static bool has_all_changes(struct st_str whole, struct st_str part)
     }
 
     reader = (struct patch_reader){.rest = part};
+    struct st_str judged = ST_STR("");
     bool has_all = false;
     for (struct st_str line = take_change(&reader); line.n > 0; line = take_change(&reader)) {
-        size_t file = st_map_get(&known, 0, reader.file);
-        has_all = file != 0 && st_map_get(&known, file, line) != 0;
-        if (!has_all)
+        bool begins_file = reader.file.p != judged.p;
+        bool is_decided = judged.n > 0 && has_all == (extent == OF_ONE_FILE);
+        if (begins_file && is_decided)
             break;
+
+        size_t file = st_map_get(&known, 0, reader.file);
+        bool is_known = file != 0 && st_map_get(&known, file, line) != 0;
+        has_all = is_known && (has_all || begins_file);
+        judged = reader.file;
     }
     return st_map_release(&known) && has_all;
 }
 
-/* --- judging a reset -------------------------------------------------------------------------- */
+/* --- judging a step --------------------------------------------------------------------------- */
 
 static bool find_start(struct st_git *g, const struct st_git_work_query *query, const char *commit,
                        char start[ST_OBJECT_ID_SIZE])
@@ -89,12 +99,12 @@ static bool find_start(struct st_git *g, const struct st_git_work_query *query, 
 }
 
 static bool has_change(struct st_git *g, const struct st_git_work_query *query, const char *commit,
-                       const struct st_buf *change)
+                       const struct st_buf *change, enum extent extent)
 {
     char start[ST_OBJECT_ID_SIZE];
     ST_AUTO(st_buf_release) struct st_buf work = st_buf_new();
     return find_start(g, query, commit, start) && read_patch(g, start, commit, &work) &&
-           has_all_changes(st_buf_str(&work), st_buf_str(change));
+           has_all_changes(st_buf_str(&work), st_buf_str(change), extent);
 }
 
 static bool was_made_here(struct st_git *g, const char *commit)
@@ -104,26 +114,73 @@ static bool was_made_here(struct st_git *g, const char *commit)
            strstr(made.p, commit) != NULL;
 }
 
-static void judge_reset(struct st_git *g, const struct st_git_work_query *query, bool may_redo,
-                        const struct tree_reset *reset, struct st_git_stale *out)
+struct stale_search {
+    struct st_git *git;
+    const struct st_git_work_query *query;
+    bool may_redo;
+    struct tree_step step;
+    char from[ST_OBJECT_ID_SIZE], to[ST_OBJECT_ID_SIZE]; /* on which the work stood, and then */
+    struct st_git_stale *found;
+};
+
+static bool has_changed_start(struct stale_search *s)
 {
-    char from[ST_OBJECT_ID_SIZE];
-    char to[ST_OBJECT_ID_SIZE];
-    if (!find_start(g, query, reset->before, from) || !find_start(g, query, reset->after, to))
-        return;
-    if (strcmp(from, to) == 0 || (may_redo && was_made_here(g, from)))
-        return;
+    return find_start(s->git, s->query, s->step.before, s->from) &&
+           find_start(s->git, s->query, s->step.after, s->to) && strcmp(s->from, s->to) != 0 &&
+           !(s->may_redo && was_made_here(s->git, s->from));
+}
 
-    ST_AUTO(st_buf_release) struct st_buf undoing = st_buf_new();
-    if (!read_patch(g, to, from, &undoing))
-        return;
+/* Whether the work has the change between the two commits. Notes if only an earlier commit of it has. */
+static bool work_has(struct stale_search *s, const char *from, const char *to, enum extent extent)
+{
+    ST_AUTO(st_buf_release) struct st_buf change = st_buf_new();
+    if (!read_patch(s->git, from, to, &change))
+        return false;
+    if (has_change(s->git, s->query, s->query->commit, &change, extent))
+        return true;
 
-    if (has_change(g, query, query->commit, &undoing)) {
-        memcpy(out->from, from, sizeof from);
-        memcpy(out->to, to, sizeof to);
-    } else if (strcmp(reset->next, query->commit) != 0) {
-        out->is_mended |= has_change(g, query, reset->next, &undoing);
+    if (strcmp(s->step.next, s->query->commit) != 0)
+        s->found->is_mended |= has_change(s->git, s->query, s->step.next, &change, extent);
+    return false;
+}
+
+static void judge_reset(struct stale_search *s)
+{
+    if (has_changed_start(s) && work_has(s, s->to, s->from, OF_ALL_FILES)) {
+        memcpy(s->found->from, s->from, sizeof s->from);
+        memcpy(s->found->to, s->to, sizeof s->to);
     }
+}
+
+/* Each line is "COMMIT PARENT". */
+static void judge_withdrawn(struct stale_search *s, struct st_str lines, bool are_reverts)
+{
+    while (lines.n > 0) {
+        struct st_str line = st_take_until(&lines, '\n');
+        char commit[ST_OBJECT_ID_SIZE];
+        char parent[ST_OBJECT_ID_SIZE];
+        copy_id(commit, st_take_until(&line, ' '));
+        copy_id(parent, line);
+
+        bool is_back = are_reverts ? work_has(s, commit, parent, OF_ONE_FILE)
+                                   : work_has(s, parent, commit, OF_ONE_FILE);
+        if (is_back)
+            memcpy(s->found->withdrawn, commit, sizeof commit);
+    }
+}
+
+static void judge_resolution(struct stale_search *s)
+{
+    if (!has_changed_start(s))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf listed = st_buf_new();
+    if (st_git_ask(s->git, &listed, "rev-list", "--parents", "--no-merges", WITHDRAWN_SEARCHED,
+                   ST_GIT_REVERTS, s->to, "--not", s->from, "--", NULL) == 0)
+        judge_withdrawn(s, st_buf_str(&listed), true);
+    if (st_git_ask(s->git, &listed, "rev-list", "--parents", "--no-merges", WITHDRAWN_SEARCHED,
+                   s->from, "--not", s->query->tip, "--", NULL) == 0)
+        judge_withdrawn(s, st_buf_str(&listed), false);
 }
 
 void st_git_stale_find(struct st_git *g, const struct st_git_work_query *query, bool may_redo,
@@ -134,23 +191,37 @@ void st_git_stale_find(struct st_git *g, const struct st_git_work_query *query, 
     if (st_git_reflog_read(g, &log) != ST_OK)
         return;
 
-    struct tree_reset reset = {0};
+    struct stale_search s = {.git = g, .query = query, .may_redo = may_redo, .found = out};
+    struct tree_step *step = &s.step;
     enum st_git_move later = ST_GIT_MOVE_OTHER;
+    bool ends_merge = false;
+    bool rebase_has_stopped = false;
     size_t count = 0;
-    for (struct st_str rest = st_buf_str(&log);
-         rest.n > 0 && count < RESETS_SEARCHED && out->from[0] == '\0';) {
-        struct st_str message = st_take_until(&rest, '\0');
-        copy_id(reset.before, st_take_until(&message, ' '));
 
-        bool has_moved = strcmp(reset.before, reset.after) != 0;
-        if (later == ST_GIT_MOVE_RESETS && has_moved && reset.next[0] != '\0') {
-            judge_reset(g, query, may_redo, &reset, out);
+    /* An entry tells where the next newer one began. */
+    for (struct st_str rest = st_buf_str(&log); rest.n > 0 && count < MOVES_SEARCHED;) {
+        struct st_str message = st_take_until(&rest, '\0');
+        copy_id(step->before, st_take_until(&message, ' '));
+
+        bool counts = strcmp(step->before, step->after) != 0 && step->next[0] != '\0';
+        bool resolves = ends_merge || (later == ST_GIT_MOVE_REBASES && rebase_has_stopped);
+        if (counts && later == ST_GIT_MOVE_RESETS) {
+            judge_reset(&s);
+            count++;
+        } else if (counts && resolves) {
+            judge_resolution(&s);
             count++;
         }
 
-        later = message.n > 0 ? st_git_move_of(message.p) : ST_GIT_MOVE_OTHER;
-        memcpy(reset.after, reset.before, sizeof reset.after);
+        const char *text = message.n > 0 ? message.p : "";
+        if (later == ST_GIT_MOVE_REBASES)
+            rebase_has_stopped = false;
+        rebase_has_stopped |= strstr(text, "(continue): ") != NULL;
+        ends_merge = st_text_starts(message, "commit (merge)");
+        later = st_git_move_of(text);
+
+        memcpy(step->after, step->before, sizeof step->after);
         if (st_git_move_makes_commit(later))
-            memcpy(reset.next, reset.before, sizeof reset.next);
+            memcpy(step->next, step->before, sizeof step->next);
     }
 }

@@ -7,6 +7,9 @@
  *
  * The reflog has the reset, but not its kind. So the files decide: whether the commit takes back every
  * line that the reset has skipped.
+ *
+ * The same happens to one file if an agent resolves a conflict by keeping both sides, and its own side has
+ * lines that a person has reverted or taken off meanwhile.
  */
 #ifndef ST_GIT_STALE_H
 #define ST_GIT_STALE_H
@@ -16,6 +19,8 @@
 struct st_git_stale {
     /* The commit undoes the target's change between these two. "": it undoes none. */
     char from[ST_OBJECT_ID_SIZE], to[ST_OBJECT_ID_SIZE];
+    /* A resolved conflict keeps what this commit has reverted, or had before it was taken off. "": none. */
+    char withdrawn[ST_OBJECT_ID_SIZE];
     bool is_mended; /* a commit below it did so, and a later one has put that right */
 };
 

@@ -30,7 +30,8 @@
 #define ST_GIT_PARTS_MAX 16
 
 /* Options of `git rev-list`. Git's own message for a revert names the commit. */
-#define ST_GIT_NO_REVERTS "--invert-grep", "--grep=^This reverts commit "
+#define ST_GIT_REVERTS    "--grep=^This reverts commit "
+#define ST_GIT_NO_REVERTS "--invert-grep", ST_GIT_REVERTS
 
 /* All is borrowed. */
 struct st_git_work_query {

@@ -152,3 +152,21 @@ as_person() { # as_person SCRIPT
     try 3 'done' 2
     try 0 'done' 2 --commit "$(git rev-parse HEAD)"
 }
+
+@test "a conflict that is resolved by keeping both sides does not bring reverted lines back" {
+    commit 'echo wrong >>file; touch other'
+    git worktree add -q -b own "$TOP/own"
+    git revert --no-edit HEAD
+    cd "$TOP/own"
+    strata add one && strata claim 1
+    commit 'echo mine >>file'
+    git merge -q main || true
+    commit "grep -v '^[<=>]' file >kept; mv kept file"
+    try 3 'done' 1
+    has "$stderr" "brings back lines"
+
+    commit 'grep -v wrong file >kept; mv kept file'
+    try 0 'done' 1
+    try 0 land
+    same "$(git show main:file | tail -n 2 | paste -sd,)" 20,mine
+}

@@ -30,13 +30,20 @@ int st_hand_in_refuse_stale_files(strata *s, struct hand_in *h, bool is_named)
     free(known);
 
     h->as_one = stale.is_mended;
-    if (stale.from[0] == '\0' || is_named)
+    if (is_named || (stale.from[0] == '\0' && stale.withdrawn[0] == '\0'))
         return STRATA_OK;
 
-    st_lib_fail(s, ST_CONFLICT,
-                "not accepted: after a `git reset`, this work undoes what has changed on %.60s "
-                "meanwhile. Run `git diff --binary %.12s %.12s | git apply --3way`, and commit",
-                h->target, stale.from, stale.to);
+    if (stale.from[0] == '\0')
+        st_lib_fail(
+            s, ST_CONFLICT,
+            "not accepted: a resolved conflict brings back lines that were reverted or taken "
+            "off %.60s; `git show %.12s` has them. Remove them, and commit",
+            h->target, stale.withdrawn);
+    else
+        st_lib_fail(s, ST_CONFLICT,
+                    "not accepted: after a `git reset`, this work undoes what has changed on %.60s "
+                    "meanwhile. Run `git diff --binary %.12s %.12s | git apply --3way`, and commit",
+                    h->target, stale.from, stale.to);
     return st_lib_hint_format(s,
                               "nothing was recorded. If the task is to undo that, run "
                               "`strata done %s --commit %.12s`",
