@@ -83,7 +83,8 @@ setup() {
     git add notes && git commit -qm notes
     strata track 'notes/*.md'
     add_tasks 1
-    agent '"$S" append notes/old.md more; "$S" append notes/new.md new; "$S" list; cat "$MAIN/notes/old.md" >"$TOP/seen"'
+    agent '"$S" append notes/old.md more; "$S" append notes/new.md new
+        "$S" -C "$MAIN" list; cat "$MAIN/notes/old.md" >"$TOP/seen"'
     night 0
     same "$(cat "$TOP/seen")" old
     same "$(cat notes/new.md notes/old.md | xargs)" "new old more"
