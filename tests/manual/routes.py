@@ -15,8 +15,8 @@ import table
 
 PAGE = ROOT / "docs/access.md"
 PLACE = re.compile(r"(?<=<!-- routes -->\n).*(?=<!-- /routes -->)", re.S)
-# They name a person or an agent's own machine, so a caller with a secret has no use for them.
-UNLISTED = {"by", "for_agent", "commit"}
+# They are for a person, or name an agent's own machine. So a caller with a secret has no use for them.
+UNLISTED = {"by", "for_agent", "commit", "guarded"}
 
 
 def row_of(name, row):
