@@ -127,10 +127,10 @@ static void help_all(void)
 void cli_help_everyday(FILE *f)
 {
     static const struct {
-        const char *title, *commands[6];
+        const char *title, *commands[7];
     } groups[] = {
-        {"Let agents work through a plan", {"init", "import", "rules", "run", "report"}},
-        {"Watch, and answer", {"status", "pending", "top", "serve"}},
+        {"Let agents work through a plan", {"init", "plan", "import", "rules", "run", "report"}},
+        {"Watch, and answer", {"status", "pending", "serve"}},
         {"Work beside the agents", {"add", "list", "next", "done"}},
         {"Share, and do nothing twice", {"fact set", "send", "once", "lock", "sync"}},
     };

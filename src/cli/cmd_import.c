@@ -9,6 +9,7 @@
 #include "cli/import_proposal.h"
 #include "cli/ledger/cli_ledger.h"
 #include "formats/import.h"
+#include "plan/plan.h"
 #include "store/system/file_io.h"
 
 #include <inttypes.h>
@@ -275,6 +276,30 @@ static int import_facts(struct transfer *t)
     return status != 0 ? status : report(t, dry_run);
 }
 
+/* The import would not know the tasks of `strata plan`, and add ready twins of held and finished work. */
+static int check_unplanned(struct transfer *t)
+{
+    struct cli *c = t->c;
+    bool is_used = false;
+    int status = st_is_file(c->args[0]) ? plan_is_used(cli_host(c), &is_used) : 0;
+    if (status != 0 || !is_used)
+        return status;
+
+    ST_AUTO(plan_release) struct plan plan = {.name = cli_import_path_name(c, c->args[0], &t->im)};
+    status = plan_find_earlier(cli_host(c), &plan);
+
+    for (size_t i = 0; i < plan.earlier_count && status == 0; i++) {
+        const struct plan_earlier *e = &plan.earlier[i];
+        if (e->is_planned && e->is_in_text && !e->is_cancelled)
+            status = cli_error(c, STRATA_CONFLICT,
+                               "nothing was written; update them with `strata plan CLIENT FILE`, "
+                               "or add all tasks a second time with --plan NAME",
+                               "%s has its tasks from `strata plan` already, such as #%s", t->file,
+                               e->id);
+    }
+    return status;
+}
+
 static int import_tasks(struct transfer *t)
 {
     struct cli *c = t->c;
@@ -287,7 +312,9 @@ static int import_tasks(struct transfer *t)
     };
     if (t->im.format == IMPORT_PROPOSAL)
         return cli_import_proposal(c, request, &t->im);
-    return cli_import_tasks(c, &request, &t->im);
+
+    int status = request.name == NULL ? check_unplanned(t) : 0;
+    return status != 0 ? status : cli_import_tasks(c, &request, &t->im);
 }
 
 static int cmd_import(struct cli *c)
@@ -330,8 +357,8 @@ const struct cli_command cli_import_commands[] = {
      "folder of Backlog.md, or one of its files. github: the JSON of `gh issue list` or of "
      "GitHub's API. table: the CSV of Jira, Linear or a spreadsheet. tasks: other JSON objects "
      "with a title. proposal: what `strata plan --save` wrote.\n\n"
-     "Of a plan in Markdown, no text is lost. What follows a task is its data. The rest is kept "
-     "once, and each brief has it.\n\n"
+     "Of a plan in Markdown, no text is lost. A task's title is its first paragraph, which may be "
+     "wrapped. What follows is its data. The rest is kept once, and each brief has it.\n\n"
      "If Strata does not understand a state or a dependency, it holds that task and says so. A "
      "second import of a plan updates its tasks, but never those of another plan.",
      {{"strata import facts.jsonl", "facts that `strata export` wrote"},

@@ -6,6 +6,7 @@
 #include "clients/client.h"
 #include "formats/plan_proposal.h"
 #include "host/child.h"
+#include "markdown/queue_file.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -78,7 +79,9 @@ static bool looks_like_path(const char *text)
     bool is_one_word = strpbrk(text, " \t\n") == NULL;
     bool has_path_sign = strpbrk(text, "./") != NULL;
     bool begins_as_path = text[0] == '/' || st_text_starts(st_str_of(text), "./");
-    return begins_as_path || (is_one_word && (is_ascii || has_path_sign));
+    bool ends_as_plan = out_ends_with(text, ".md") || out_ends_with(text, ".markdown") ||
+                        out_ends_with(text, ".txt");
+    return begins_as_path || ends_as_plan || (is_one_word && (is_ascii || has_path_sign));
 }
 
 static void read_plan(struct planning *g, const char *subject)
@@ -91,7 +94,8 @@ static void read_plan(struct planning *g, const char *subject)
     }
     if (!st_is_file(subject)) {
         cli_refuse(c, STRATA_NOT_FOUND,
-                   "name the file that has the plan; or put an idea of several words in quotes",
+                   "name the file that has the plan; or put an idea of several words in quotes, "
+                   "and if it ends with a file's name, add a full stop",
                    "`%s` is no file", say_shown(subject).text);
         return;
     }
@@ -105,6 +109,9 @@ static void read_plan(struct planning *g, const char *subject)
     else if (import_is_proposal(text))
         cli_refuse(c, STRATA_INVALID, "add its tasks with `strata import`",
                    "%s is a proposal already", subject);
+    else if (st_queue_has_marker(g->plan.text))
+        cli_refuse(c, STRATA_INVALID, "edit the file to change them; `strata list` shows them",
+                   "%s is an adopted queue, whose lines are tasks already", subject);
     free(bytes);
     g->path = subject;
 }
@@ -250,7 +257,7 @@ static void show_and_order(struct planning *g)
 
     const char *cost = plan_cost_text(c, &g->client);
     if (shows)
-        printf("Cost: %s\n", cost[0] != '\0' ? cost : "the client has named none");
+        printf("Cost: %s\n", cost[0] != '\0' ? cost : "not reported");
     (void)cli_flush(c);
     if (p->clash_count > 0 && !g->can_ask)
         cli_note(c, "with --order-same-files, tasks with the same files wait for each other");
@@ -330,7 +337,8 @@ static int only_preview(struct planning *g)
     if (c->json)
         status = cli_pack(c, "{s:O,s:o}", "command", words, "input", cli_string(prompt));
     else
-        printf("%s\n\n%s\n", cli_shell_line(c, (const char *const *)command.argv), prompt);
+        printf("Strata would run: %s\n\nWith this on standard input:\n\n%s\n",
+               cli_shell_line(c, (const char *const *)command.argv), prompt);
     headless_command_release(&command);
     return status;
 }
@@ -345,7 +353,7 @@ static int ask_for_tasks(struct planning *g)
     if (status != 0)
         return status;
 
-    cli_note(c, "%s reads %s (%s)", g->client.budget.command, g->path,
+    cli_note(c, "asking `%s` to split %s (%s)", g->client.budget.command, g->path,
              say_count(p->line_count, "line", "lines").text);
     return plan_ask(cli_host(c), &g->client, p, plan_prompt_for_tasks(p), plan_read_answer);
 }
@@ -402,7 +410,7 @@ const struct cli_command cli_plan_commands[] = {
      "Strata shows the proposal and its cost, and adds nothing until you agree or pass --yes. "
      "`strata import` reads what --save writes.\n\n"
      "If you plan a file again, its finished and started tasks stay as they are. The others are "
-     "updated, or cancelled and replaced.",
+     "updated, or cancelled and replaced. Holds and dependencies follow their lines.",
      {{"strata plan claude PLAN.md", "see the proposal, and agree"},
       {"strata plan codex \"add CSV export to the reports page\"", "begin with an idea"},
       {"strata plan claude PLAN.md --save tasks.json --model opus", "edit the proposal first"},

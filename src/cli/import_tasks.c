@@ -1,7 +1,8 @@
 /* import_tasks.c - see import_tasks.h. */
 #include "cli/import_tasks.h"
 
-#include "core/task.h"
+#include "core/stage.h"
+#include "markdown/task_planned.h"
 #include "markdown/task_words.h"
 #include "store/system/file_io.h"
 
@@ -81,6 +82,13 @@ static const char *path_name(struct task_transfer *t)
         return cli_format(t->c, "path:%016" PRIx64, st_checksum(name, size));
     return cli_format(
         t->c, "%s", out_clean(name, (char[STRATA_NAME_SIZE_MAX + 1]){0}, STRATA_NAME_SIZE_MAX + 1));
+}
+
+const char *cli_import_path_name(struct cli *c, const char *path, struct import *im)
+{
+    struct task_transfer t = {.c = c, .request = &(struct cli_task_import){.path = path}, .im = im};
+    (void)strata_work_tree(c->dir, t.tree);
+    return path_name(&t);
 }
 
 static const char *plan_name(struct task_transfer *t)
@@ -297,12 +305,16 @@ static void tell_surprises(const struct task_transfer *t, const strata_task_impo
                  "steps of another plan have the same keys, and stay as they are; new keys: %zu, "
                  "first `%s`",
                  t->apart, t->first_apart);
-    if (t->held > 0)
-        cli_note(c,
-                 "%s held by a state such as `%s`, so no agent gets %s; `strata list` shows them, "
-                 "`strata update N --state open` frees one",
-                 say_count(t->held, "task is", "tasks are").text, t->held_by,
-                 t->held == 1 ? "it" : "them");
+    if (t->held == 0)
+        return;
+
+    bool is_plain = st_hold_named(st_str_of(t->held_by)) == ST_HOLD_PLAIN;
+    cli_note(c,
+             "%s held%s, so no agent gets %s; `strata list` shows them, `strata update N --state "
+             "open` frees one",
+             say_count(t->held, "task is", "tasks are").text,
+             is_plain ? "" : cli_format(c, " by a state such as `%s`", t->held_by),
+             t->held == 1 ? "it" : "them");
 }
 
 static int report(struct task_transfer *t, const strata_task_imported *r)
@@ -354,6 +366,19 @@ static int refuse(const struct task_transfer *t, int code)
     return cli_fail(t->c, code);
 }
 
+static void add_link(struct import *im, strata_task_item *item, const char *kind, const char *key)
+{
+    size_t size = item->link_count * sizeof *item->links;
+    struct strata_task_link *links = st_arena_take(&im->texts, size + sizeof *links);
+    if (!import_allocated(im, links != NULL) || links == NULL)
+        return;
+
+    if (size > 0)
+        memcpy(links, item->links, size);
+    links[item->link_count++] = (struct strata_task_link){kind, key};
+    item->links = links;
+}
+
 /* Only unfinished work forms the chain: a group waits for its parts anyway. */
 static void chain_tasks(struct import *im)
 {
@@ -364,18 +389,19 @@ static void chain_tasks(struct import *im)
         if (finished || has_link(item, STRATA_LINK_GROUP))
             continue;
 
-        size_t size = item->link_count * sizeof *item->links;
-        struct strata_task_link *links = st_arena_take(&im->texts, size + sizeof *links);
-        if (!import_allocated(im, links != NULL) || links == NULL)
-            return;
-
-        if (size > 0)
-            memcpy(links, item->links, size);
         if (previous != NULL)
-            links[item->link_count++] = (struct strata_task_link){"depends", previous};
-        item->links = links;
+            add_link(im, item, "depends", previous);
         previous = item->key;
     }
+}
+
+static void mark_planned(struct import *im)
+{
+    for (size_t i = 0; i < im->task_count; i++)
+        add_link(im, &im->tasks[i], ST_LINK_PLANNED,
+                 im->decisions[i] != NULL ? im->decisions[i] : "");
+    if (im->former_plan != NULL)
+        add_link(im, &im->tasks[0], ST_LINK_FORMER_PLAN, im->former_plan);
 }
 
 static bool has_dependencies(const struct import *im)
@@ -400,6 +426,8 @@ int cli_import_tasks(struct cli *c, const struct cli_task_import *request, struc
 
     if (request->in_order && im->task_count > 0)
         chain_tasks(im);
+    if (im->decisions != NULL)
+        mark_planned(im);
     if (im->code != STRATA_OK)
         return cli_error(c, im->code, "nothing was written", "%s: %s", file, im->error);
     if (im->format == IMPORT_PRD && im->task_count > 1 && !has_dependencies(im))

@@ -20,6 +20,8 @@ struct cli_task_import {
 
 /* Imports the tasks into c->s. Returns the exit status. */
 int cli_import_tasks(struct cli *c, const struct cli_task_import *request, struct import *im);
+/* The name of the plan in this file: its path, within the work tree from the top. */
+const char *cli_import_path_name(struct cli *c, const char *path, struct import *im);
 /* "tasks.md, line 3". `inner` is a file within the directory, or NULL. `line` may be 0. */
 const char *cli_import_place(struct cli *c, const char *file, const char *inner, size_t line);
 /* Notes the unread lines, from this one in their list on. */

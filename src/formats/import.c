@@ -26,6 +26,7 @@ void import_release(struct import *im)
     free(im->lines);
     free(im->tasks);
     free((void *)im->headings);
+    free((void *)im->decisions);
     import_init(im);
 }
 

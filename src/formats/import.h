@@ -85,8 +85,11 @@ struct import {
     struct st_str common;  /* the text outside the tasks */
     const char **headings; /* for each task: those above it, one on a line; or NULL */
     size_t headings_cap;
+    const char **decisions; /* of a proposal, for each task: see import_step.person */
+    size_t decisions_cap;
     const char *plan;           /* the name that the file gives its plan; or NULL */
     struct st_str replaces;     /* of a proposal: keys of earlier tasks, one on a line */
+    const char *former_plan;    /* of a proposal whose plan has moved: the name of its tasks */
     bool global_keys;           /* no other plan has the keys of these tasks */
     struct task_reader *reader; /* for the visitor of records */
     const char *section;        /* the tag of task-master that the current record is in; or NULL */
@@ -133,8 +136,8 @@ struct import_step {
     struct st_str headings;     /* those above it, from the outermost, one on a line */
     const char *const *depends; /* keys */
     size_t depends_count;
-    bool needs_person; /* it is held until a person frees it */
-    size_t line;       /* where it begins, from 1 */
+    const char *person; /* what a person must decide; until then, it is held. NULL: nothing */
+    size_t line;        /* where it begins, from 1 */
 };
 
 /* Appends a task, or sets the import's error. Returns im->code. */

@@ -17,6 +17,17 @@ void import_set_headings(struct import *im, struct st_str headings)
         im->headings[im->task_count - 1] = headings.n > 0 ? import_keep(im, headings) : NULL;
 }
 
+static void set_decision(struct import *im, const char *person)
+{
+    if (im->code != STRATA_OK)
+        return;
+
+    bool grown = st_grow(&im->decisions, &im->decisions_cap, im->task_count, sizeof *im->decisions);
+    if (import_allocated(im, grown))
+        im->decisions[im->task_count - 1] =
+            person != NULL ? import_keep(im, st_str_of(person)) : NULL;
+}
+
 int import_add_step(struct import *im, const struct import_step *step)
 {
     struct strata_task_link *links =
@@ -31,7 +42,7 @@ int import_add_step(struct import *im, const struct import_step *step)
     strata_task_item item = {
         .key = import_keep(im, st_str_of(step->key)),
         .title = import_keep(im, st_str_of(step->title)),
-        .state = step->needs_person ? "held" : NULL,
+        .state = step->person != NULL ? "held" : NULL,
         .priority = STRATA_PRIORITY_NONE,
         .data = step->text.n > 0 ? import_keep(im, step->text) : NULL,
         .data_size = step->text.n,
@@ -46,5 +57,6 @@ int import_add_step(struct import *im, const struct import_step *step)
     if (im->code == STRATA_OK)
         import_add_task(im, &item);
     import_set_headings(im, step->headings);
+    set_decision(im, step->person);
     return im->code;
 }

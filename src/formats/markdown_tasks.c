@@ -33,6 +33,57 @@ static void add_task(struct import *im, strata_task_item item)
     import_add_task(im, &item);
 }
 
+/* The key of the row of a table whose id ends this title, as in "Add references (T-7)"; or NULL. */
+static const char *row_named_by(const struct st_plan *p, const struct st_planned *task)
+{
+    const char *bracket = strrchr(task->item.title, '(');
+    struct st_str id = st_text_trim(st_str_of(bracket), "()*`");
+    size_t number = id.n > 0 ? st_map_get(&p->by_key, 0, id) : 0;
+    if (number == 0 || &p->tasks[number - 1] == task || p->tasks[number - 1].keyed_by_title)
+        return NULL;
+
+    bool is_row = p->md.lines[p->list.tasks[number - 1].first].kind == ST_MD_ROW;
+    return is_row ? p->tasks[number - 1].item.key : NULL;
+}
+
+/* The structure of these places allows another reading, in which work or a rule would be lost. */
+static void note_other_readings(struct import *im, const struct st_plan *p, bool has_open_tasks)
+{
+    for (size_t i = 0; i < p->list.count; i++) {
+        const struct st_listed *listed = &p->list.tasks[i];
+        const struct st_planned *task = &p->tasks[i];
+        if (task->item.key == NULL)
+            continue;
+
+        im->line = p->md.lines[listed->first].number;
+        if (task->done_by_boxes && listed->notes.n > 0)
+            import_note(im,
+                        "`%.60s` is done, since all its boxes are ticked; if its text has more "
+                        "work, give that a box",
+                        task->item.title);
+
+        const char *row = row_named_by(p, task);
+        if (row != NULL)
+            import_note(im,
+                        "a row of a table has the id `%.60s` too, and each becomes a task; if "
+                        "they are one, use `strata plan CLIENT FILE`",
+                        row);
+
+        size_t next = i + 1;
+        while (listed->parent == 0 && next < p->list.count && p->list.tasks[next].parent != 0)
+            next++;
+
+        bool ends_list = listed->parent == 0 &&
+                         (next == p->list.count || p->list.tasks[next].section != listed->section);
+        im->line = listed->margin_line;
+        if (im->line != 0 && ends_list && has_open_tasks && st_planned_is_finished(task))
+            import_note(im,
+                        "this text belongs to the finished task `%.60s`, so no brief has it; if "
+                        "it is for all tasks, put a heading above it",
+                        task->item.title);
+    }
+}
+
 static void add_tasks(struct import *im, struct st_plan *p)
 {
     size_t open_count = 0;
@@ -68,6 +119,7 @@ static void add_tasks(struct import *im, struct st_plan *p)
     if (!p->has_order && open_count >= LONG_PLAN_TASKS)
         import_note(im, "it names no dependencies, so its tasks may start in any order; `strata "
                         "plan CLIENT FILE` lets a model find the order");
+    note_other_readings(im, p, open_count > 0);
 }
 
 /* --- what is left out ------------------------------------------------------------------------- */

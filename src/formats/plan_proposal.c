@@ -55,11 +55,17 @@ static struct st_str read_text(struct import *im, const json_t *object, const ch
     return st_str_of(import_keep(im, st_buf_str(&text)));
 }
 
+static const char *read_person(const json_t *person)
+{
+    if (person == NULL || json_is_false(person) || json_is_null(person))
+        return NULL;
+    return json_string_length(person) > 0 ? json_string_value(person) : PROPOSAL_ANY_DECISION;
+}
+
 static void read_task(struct import *im, json_t *task, const struct st_map *ids)
 {
     const char *id = out_json_get(task, "id");
     const json_t *needs = json_object_get(task, "needs");
-    const json_t *person = json_object_get(task, "person");
     check_members(im, task, id, "id title needs person files lines headings text");
     if (needs != NULL && !json_is_array(needs))
         import_fail(im, STRATA_INVALID, "`needs` of %.60s must be a list of ids", id);
@@ -84,7 +90,7 @@ static void read_task(struct import *im, json_t *task, const struct st_map *ids)
         .headings = read_text(im, task, id, "headings"),
         .depends = depends,
         .depends_count = count,
-        .needs_person = person != NULL && !json_is_false(person) && !json_is_null(person),
+        .person = read_person(json_object_get(task, "person")),
     };
     if (im->code == STRATA_OK)
         (void)import_add_step(im, &step);

@@ -15,6 +15,8 @@
 
 #define PROPOSAL_MARK    "strata_proposal"
 #define PROPOSAL_VERSION 1
+/* What `"person": true` leaves to a person. */
+#define PROPOSAL_ANY_DECISION "whether it may start"
 
 bool import_is_proposal(struct st_str text);
 /* Sets im->plan too. */

@@ -127,6 +127,28 @@ static void read_fields(const struct insertion *x, struct st_listed *task)
     }
 }
 
+/* A check mark stands before the title or behind it. Within its words, it is one of them. */
+static bool is_ticked(struct st_md *md, struct st_str heading)
+{
+    const char *mark = st_text_find(heading, "✅");
+    if (mark == NULL)
+        return false;
+
+    struct st_str before =
+        st_text_trim((struct st_str){heading.p, (size_t)(mark - heading.p)}, " ");
+    (void)st_take_until(&before, ' '); /* "Task" */
+    (void)st_take_until(&before, ' '); /* its number */
+    bool is_first = st_text_trim(before, " -–—:*_").n == 0;
+
+    struct st_str after = st_text_from(heading, (size_t)(mark - heading.p) + strlen("✅"));
+    after = st_md_words(md, after);
+    while (after.n > 0 && strchr(" -:)]", after.p[0]) != NULL)
+        st_take_front(&after, 1);
+
+    bool is_last = after.n == 0 || after.p[0] == '(' || st_word_known_state(after) != NULL;
+    return is_first || is_last;
+}
+
 static size_t add_named(struct insertion *x, size_t i, const struct outer_heading *outer)
 {
     struct st_listed *task = st_task_list_add(x->list, i);
@@ -138,7 +160,7 @@ static size_t add_named(struct insertion *x, size_t i, const struct outer_headin
     task->parent = outer->task;
     task->section = i + 1;
     task->heading = outer->tells;
-    task->box = st_text_find(title, "✅") != NULL ? "done" : st_word_known_state(outer->tells);
+    task->box = is_ticked(x->list->md, title) ? "done" : st_word_known_state(outer->tells);
     task->fields[ST_FIELD_TITLE] = title;
     x->list->left_out[i] = NULL;
     read_fields(x, task);

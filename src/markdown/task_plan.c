@@ -48,8 +48,7 @@ static void name_task(struct st_plan *p, size_t i, struct st_str name)
     }
 }
 
-/* "2" for "2.1"; otherwise "". */
-static struct st_str outer_label(struct st_str label)
+struct st_str st_plan_outer_label(struct st_str label)
 {
     while (label.n > 0 && label.p[--label.n] != '.')
         ;
@@ -272,7 +271,7 @@ void st_plan_add_dependency(struct st_planned *from, struct st_planned *on)
  * its titles also does so in its dependencies. */
 static struct st_planned *dependency(struct st_plan *p, size_t i, struct st_str name)
 {
-    struct st_str outer = outer_label(st_text_cut(p->tasks[i].label, LABEL_SIZE_MAX));
+    struct st_str outer = st_plan_outer_label(st_text_cut(p->tasks[i].label, LABEL_SIZE_MAX));
     if (outer.n == 0)
         return named(p, i, name);
 
@@ -280,7 +279,7 @@ static struct st_planned *dependency(struct st_plan *p, size_t i, struct st_str 
     const struct st_listed *t = &p->list.tasks[i];
     struct st_str start = st_text_cut(t->fields[ST_FIELD_TITLE], LABEL_SIZE_MAX);
     bool in_full =
-        p->md.lines[t->first].kind == ST_MD_ITEM && outer_label(st_word_label(start)).n > 0;
+        p->md.lines[t->first].kind == ST_MD_ITEM && st_plan_outer_label(st_word_label(start)).n > 0;
     struct st_planned *sibling = in_full ? NULL : named(p, i, st_md_join(&p->md, outer, ".", name));
     return sibling != NULL && sibling < &p->tasks[i] ? sibling : named(p, i, name);
 }
@@ -326,7 +325,7 @@ static struct st_planned *parent_of(struct st_plan *p, size_t i)
     size_t around = p->list.tasks[i].parent;
     if (task->parent.n > 0)
         return named(p, i, task->parent);
-    return around != 0 ? &p->tasks[around - 1] : named(p, i, outer_label(task->label));
+    return around != 0 ? &p->tasks[around - 1] : named(p, i, st_plan_outer_label(task->label));
 }
 
 /* A group is under way if its parts are. */
@@ -349,7 +348,7 @@ static void link_parent(struct st_plan *p, size_t i)
     if (parent != NULL && parent != task && parent->item.key != NULL)
         task->outer = parent;
     if (parent == NULL || parent->label.n == 0 ||
-        !st_str_equal(parent->label, outer_label(task->label)))
+        !st_str_equal(parent->label, st_plan_outer_label(task->label)))
         return;
     if (task->optional && !parent->optional)
         return;

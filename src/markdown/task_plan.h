@@ -12,23 +12,32 @@
 #include "markdown/text_map.h"
 #include "strata.h"
 
+/* Numbered steps that run one after the other. */
+struct st_step_run {
+    struct st_planned *last; /* so far */
+    bool is_stated;          /* the file says that one of them waits for another */
+};
+
 struct st_planned {
     strata_task_item item; /* without a key, the task is left out */
     bool keyed_by_title;
     bool held_in_doubt; /* list.left_out has the reason, at the task's doubt_line */
     bool repeats_id;    /* an earlier task has its id */
+    bool done_by_boxes; /* it is a heading, and done only because its subtasks are */
     int error;          /* STRATA_INVALID or STRATA_LIMIT: the task is left out for that */
 
     /* For task_plan.c, task_stages.c and task_structure.c: */
     struct st_str label, depends, parent;
-    struct st_planned *whole;     /* the group that it is a part of */
-    struct st_planned *outer;     /* the task that it is a subtask of, even if that is no group */
-    struct st_planned *last_step; /* of its numbered subtasks, so far */
+    struct st_planned *whole; /* the group that it is a part of */
+    struct st_planned *outer; /* the task that it is a subtask of, even if that is no group */
+    struct st_step_run subtasks;
+    struct st_step_run peers; /* those that begin with it, and have no task above them */
+    struct st_step_run *run;  /* that it belongs to; or NULL */
     const struct st_planned *last_waiter;
     bool group, optional;
     bool has_subtasks, has_open_subtasks;
     bool goes_first, goes_last; /* the file says so of it and one of its subtasks */
-    bool orders_its_steps;      /* the file says that one of its subtasks waits for another */
+    bool follows_peer;          /* it waits for the step before it, though no task is above them */
     bool awaited;               /* a task waits for it */
     bool in_order;              /* it has a place in the order, and waits only for earlier ones */
     bool has_wave;              /* a wave of Kiro lists it */
@@ -68,6 +77,9 @@ void st_plan_make_part(struct st_planned *task, struct st_planned *group);
 bool st_planned_is_finished(const struct st_planned *task);
 /* A heading such as "Task 2" has no box. It is done if its subtasks are. */
 void st_plan_settle_headings(struct st_plan *p);
+size_t st_planned_link_count(const struct st_planned *task);
+/* "2" for "2.1"; otherwise "". */
+struct st_str st_plan_outer_label(struct st_str label);
 void st_plan_link_structure(struct st_plan *p);
 /* Calls `link`. If some task could then never start, takes its changes back, and returns false. */
 bool st_plan_try(struct st_plan *p, void (*link)(struct st_plan *p));

@@ -286,15 +286,24 @@ static bool looks_ordered(const struct st_plan *p)
         if (is_settled(task))
             continue;
 
-        count += task->whole == NULL;
+        count += task->whole == NULL && !task->follows_peer;
         has_numbers = has_numbers || t->phase != 0 || t->numbered != 0 || leading_number(task) != 0;
     }
     return has_numbers && (count > 1 || p->in_phases);
 }
 
+static size_t count_links(const struct st_plan *p)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < p->list.count; i++)
+        count += st_planned_link_count(&p->tasks[i]);
+    return count;
+}
+
 /* For a plan whose tool defines no order. */
 static void link_on_request(struct st_plan *p)
 {
+    size_t links_before = count_links(p);
     if (!looks_ordered(p)) {
         if (p->in_phases)
             p->order_note = "it has no phases or numbers, so --in-phases sets no order";
@@ -302,11 +311,14 @@ static void link_on_request(struct st_plan *p)
         p->order_note =
             "its phases and numbers set no order; with --in-phases, each phase waits for "
             "the one before it; if one step must wait, write `Depends on:` below it";
-    } else if (st_plan_try(p, link_any_phases)) {
+    } else if (!st_plan_try(p, link_any_phases)) {
+        p->order_note = "its dependencies contradict its phases, so --in-phases sets no order";
+    } else if (count_links(p) == links_before) {
+        p->order_note = "--in-phases adds no order to it; with --in-order, each task waits for the "
+                        "one before it";
+    } else {
         p->order_note = "each phase waits for the one before it";
         p->has_order = true;
-    } else {
-        p->order_note = "its dependencies contradict its phases, so --in-phases sets no order";
     }
 }
 
@@ -327,6 +339,8 @@ void st_plan_link_order(struct st_plan *p)
     for (size_t i = 0; i < p->list.count; i++)
         p->has_order = p->has_order || p->tasks[i].awaited;
     p->contradicts = !st_plan_try(p, st_plan_link_structure);
+    for (size_t i = 0; i < p->list.count; i++)
+        p->has_order = p->has_order || p->tasks[i].follows_peer;
     if (!is_spec_kit && !has_waves)
         link_on_request(p);
 }

@@ -2,7 +2,8 @@
  * task_structure.c - what the nesting of a plan says about its order. See task_plan.h.
  *
  *   A task with unfinished subtasks consists of them, so it is a group.
- *   The numbered steps of one task run one after the other.
+ *   The numbered steps of one task run one after the other. So do "Step 1" and "Step 2", or "2.1" and
+ *   "2.2", below one heading.
  *
  * What the file states itself comes first. If these links contradict it, they are all taken back.
  */
@@ -10,6 +11,7 @@
 
 #include "core/task.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 
 bool st_planned_is_finished(const struct st_planned *task)
@@ -17,7 +19,7 @@ bool st_planned_is_finished(const struct st_planned *task)
     return st_task_finished(st_task_state_of(st_str_of(task->item.state)));
 }
 
-static size_t link_count(const struct st_planned *task)
+size_t st_planned_link_count(const struct st_planned *task)
 {
     return task->links.n / sizeof *task->item.links;
 }
@@ -60,7 +62,7 @@ static void add_edges(struct moment_graph *g, const struct st_plan *p, size_t i)
     const struct st_planned *task = &p->tasks[i];
     add_edge(g, 2 * i, 2 * i + 1);
 
-    for (size_t k = 0; k < link_count(task); k++) {
+    for (size_t k = 0; k < st_planned_link_count(task); k++) {
         const struct st_planned *on = awaited_by(p, task, k);
         if (on != NULL)
             add_edge(g, 2 * (size_t)(on - p->tasks) + 1, 2 * i);
@@ -93,7 +95,7 @@ static bool can_finish(struct st_plan *p)
     size_t count = p->list.count;
     size_t edges_max = 1;
     for (size_t i = 0; i < count; i++)
-        edges_max += 3 + link_count(&p->tasks[i]);
+        edges_max += 3 + st_planned_link_count(&p->tasks[i]);
 
     struct moment_graph g = {.moments = calloc(2 * count + 1, sizeof *g.moments),
                              .edges = calloc(edges_max, sizeof *g.edges)};
@@ -146,6 +148,7 @@ void st_plan_settle_headings(struct st_plan *p)
         if (p->list.tasks[i].by_name && is_spent && !st_planned_is_finished(task)) {
             task->item.state = "done";
             task->held_in_doubt = false;
+            task->done_by_boxes = true;
         }
 
         if (task->outer == NULL)
@@ -158,7 +161,7 @@ void st_plan_settle_headings(struct st_plan *p)
 
 static void note_stated_order(struct st_plan *p, struct st_planned *task)
 {
-    for (size_t k = 0; k < link_count(task); k++) {
+    for (size_t k = 0; k < st_planned_link_count(task); k++) {
         struct st_planned *on = awaited_by(p, task, k);
         if (on == NULL)
             continue;
@@ -167,8 +170,8 @@ static void note_stated_order(struct st_plan *p, struct st_planned *task)
             on->goes_first = true;
         else if (on->outer == task)
             task->goes_last = true;
-        else if (on->outer != NULL && on->outer == task->outer)
-            on->outer->orders_its_steps = true;
+        else if (on->run != NULL && on->run == task->run)
+            on->run->is_stated = true;
     }
 }
 
@@ -198,31 +201,72 @@ static bool is_numbered_step(const struct st_planned *task)
     return has_number && task->keyed_by_title && !task->has_wave;
 }
 
+/* What a step without a task above it shares with its peers: "2" for "2.1", or "step". "": it has none. */
+static struct st_str family_of(struct st_plan *p, const struct st_planned *task)
+{
+    if (task->item.key == NULL || !is_numbered_step(task))
+        return ST_STR("");
+    if (st_plan_outer_label(task->label).n > 0)
+        return st_plan_outer_label(task->label);
+
+    struct st_str words = st_md_words(&p->md, st_str_of(task->item.title));
+    while (words.n > 0 && !isalnum((unsigned char)words.p[0]))
+        st_take_front(&words, 1);
+    return st_word_in(st_take_until(&words, ' '), "step") ? ST_STR("step") : ST_STR("");
+}
+
+static void find_runs(struct st_plan *p)
+{
+    size_t first = 0;
+    struct st_str first_family = ST_STR("");
+    for (size_t i = 0; i < p->list.count; i++) {
+        struct st_planned *task = &p->tasks[i];
+        if (task->outer != NULL) {
+            task->run = &task->outer->subtasks;
+            continue;
+        }
+
+        struct st_str family = family_of(p, task);
+        if (family.n == 0)
+            continue;
+
+        bool is_peer = st_str_equal(family, first_family) &&
+                       st_str_equal(p->list.tasks[i].headings, p->list.tasks[first].headings);
+        if (!is_peer) {
+            first = i;
+            first_family = family;
+        }
+        task->run = &p->tasks[first].peers;
+    }
+}
+
 static void follow_last_step(struct st_planned *task)
 {
-    struct st_planned *outer = task->outer;
+    struct st_step_run *run = task->run;
     enum st_task_state state = st_task_state_of(st_str_of(task->item.state));
     bool is_settled = state == ST_TASK_DONE || state == ST_TASK_CANCELLED;
-    if (!is_numbered_step(task) || is_settled || outer->orders_its_steps)
+    if (!is_numbered_step(task) || is_settled || run->is_stated)
         return;
 
-    if (outer->last_step != NULL)
-        st_plan_add_dependency(task, outer->last_step);
-    if (!task->optional || outer->optional)
-        outer->last_step = task;
+    if (run->last != NULL)
+        st_plan_add_dependency(task, run->last);
+    task->follows_peer = run->last != NULL && task->outer == NULL;
+    if (!task->optional || (task->outer != NULL && task->outer->optional))
+        run->last = task;
 }
 
 void st_plan_link_structure(struct st_plan *p)
 {
     struct st_planned *end = p->tasks + p->list.count;
+    find_runs(p);
     for (struct st_planned *task = p->tasks; task < end; task++)
         note_stated_order(p, task);
 
     for (struct st_planned *task = p->tasks; task < end; task++) {
-        if (task->outer != NULL) {
+        if (task->outer != NULL)
             separate_from_outer(task);
+        if (task->run != NULL)
             follow_last_step(task);
-        }
     }
 
     /* An optional step is no part of a group. But it does not run beside a task that an agent gets. */

@@ -201,6 +201,8 @@ static void add_to_task(struct sharing *x, size_t number, size_t i, struct st_st
 
     if (task->notes.n == 0)
         task->notes_first = i;
+    if (!was_found && is_item(x, number) && task->margin_line == 0)
+        task->margin_line = x->md->lines[i].number;
     add_line(&task->notes, x->md, i, was_found ? unindented(x, task, text) : text);
     x->md->failed = x->md->failed || task->notes.failed;
 

@@ -3,6 +3,7 @@ program_sources += files(
   'plan_answer.c',
   'plan_client.c',
   'plan_file.c',
+  'plan_heirs.c',
   'plan_order.c',
   'plan_prompt.c',
   'plan_text.c',

@@ -7,6 +7,7 @@
  *
  *   plan_text.c     decodes the plan, and cuts it into lines
  *   plan_again.c    finds the tasks that an earlier planning of the file has left
+ *   plan_heirs.c    passes their holds and dependencies on to the tasks that get their lines
  *   plan_prompt.c   words the questions to the model
  *   plan_client.c   starts the client, books its cost, and gives it its errors once
  *   plan_answer.c   reads the answer, and gives each line its one owner
@@ -37,6 +38,8 @@
 #define PLAN_FILES_MAX 200
 /* An id, a title, a reason or the name of a file. Bytes. */
 #define PLAN_WORDS_SIZE_MAX 400
+/* The reason of a task that a later planning has cancelled. */
+#define PLAN_REPLACED "replaced when its plan was planned again"
 /* After so many errors, more would not help the model. */
 #define PLAN_FAULTS_MAX 20
 
@@ -64,12 +67,24 @@ struct plan_line {
 struct plan_earlier {
     const char *id, *key, *title;
     struct st_str text;
-    const char *hold; /* the state that holds it; NULL: none */
-    bool has_begun;   /* or has ended; it stays as it is */
-    bool has_ended;
+    const char *hold;            /* the state that holds it; NULL: none */
+    const char *reason;          /* of that hold; NULL: none */
+    const char *agent, *channel; /* NULL: none */
+    int priority;
+    const char **depends; /* ids */
+    size_t depends_count;
+    bool is_planned; /* `strata plan` has made it, and not an import */
+    bool was_freed;  /* it was held for a person, who has opened it */
+    bool has_begun;  /* or has ended; it stays as it is */
+    bool is_running; /* it has begun, and is too far to wait for another task */
+    bool has_ended, is_cancelled;
     bool is_replaced; /* a later planning has cancelled it */
+    bool is_in_text;  /* the plan still has most of its lines */
     bool is_listed;   /* a task of the last answer stands for it */
     bool is_wanted;   /* the proposal has it */
+    /* From plan_before_import(): the tasks of the import that have its lines, as indexes. */
+    size_t *heirs;
+    size_t heir_count;
 };
 
 struct plan_task {
@@ -99,6 +114,7 @@ struct plan_clash {
 /* A zeroed one is empty. It owns all that it points to. */
 struct plan {
     const char *name;        /* under which the workspace knows it */
+    const char *former_name; /* or, since its file has moved, under this one; else NULL */
     struct st_str text;      /* plain */
     struct plan_line *lines; /* from 1; one more stands behind the last */
     size_t line_count;
@@ -117,7 +133,8 @@ struct plan {
     struct plan_clash *clashes;
     size_t clash_count;
 
-    uint64_t work; /* lines and links that were visited; tests count it */
+    const struct import *import; /* borrowed, from plan_before_import() */
+    uint64_t work;               /* lines and links that were visited; tests count it */
     struct st_arena memory;
 };
 
@@ -136,10 +153,13 @@ const char *plan_slug(struct plan *p, const char *text, size_t size_max);
 
 /* --- plan_again.c; each `int` is an exit status ----------------------------------------------- */
 
-struct import;
-
-/* Reads the tasks of the plan p->name. */
+/* Sets whether `strata plan` has made any task of the workspace. */
+int plan_is_used(struct host *h, bool *is_used);
+/* Reads the tasks of the plan p->name. If there are none, it looks for a plan whose file is gone from
+ * the work tree, and most of whose tasks are in this text. A plan without a text gets that of its file. */
 int plan_find_earlier(struct host *h, struct plan *p);
+/* A line without its marker and its box, which people tick as the work goes on. */
+struct st_str plan_essence(struct st_str line);
 /* Sets plan_line.begun. The next two functions need this call. */
 void plan_mark_begun(struct plan *p);
 /* NULL: no task with this title has begun. */
@@ -150,9 +170,16 @@ bool plan_has_begun_with(const struct plan *p, const struct plan_earlier *task, 
 void plan_choose_keys(struct plan *p);
 /* Whether the proposal takes the place of this task. */
 bool plan_replaces(const struct plan_earlier *task);
+/* Its key without the "~2" that an import appends if another plan has that key. */
+struct st_str plan_own_key(const struct plan_earlier *task);
+
+/* --- plan_heirs.c; each `int` is an exit status ----------------------------------------------- */
+
+struct import;
+
 /* Sets plan_earlier.is_wanted by the import's keys. Its tasks then borrow from the plan. */
 int plan_before_import(struct host *h, struct plan *p, struct import *im, bool dry_run);
-/* Cancels the tasks that are replaced. */
+/* Sets the dependencies that an import does not, and cancels the tasks that are replaced. */
 int plan_after_import(struct host *h, struct plan *p, bool dry_run);
 
 /* --- plan_prompt.c; each text lives as long as the plan --------------------------------------- */

@@ -8,63 +8,248 @@
 #include "plan/plan.h"
 
 #include "core/stage.h"
-#include "formats/import.h"
+#include "markdown/task_planned.h"
+#include "store/system/file_io.h"
+
+#include <stdlib.h>
 
 #define KEY_SIZE_MAX 60
-#define REPLACED     "replaced when its plan was planned again"
+
+/* --- the lines of a task in the plan ---------------------------------------------------------- */
+
+struct st_str plan_essence(struct st_str line)
+{
+    line = st_text_trim(line, " \t-*+#");
+    bool has_box = line.n >= 3 && line.p[0] == '[' && line.p[2] == ']';
+    return has_box ? st_line_trim(st_text_from(line, 3)) : line;
+}
+
+/* Maps the essence of each line of the plan to its number, or to SIZE_MAX if it recurs. */
+static struct st_map find_places(const struct plan *p)
+{
+    struct st_map places = {0};
+    for (size_t n = 1; n <= p->line_count; n++) {
+        struct st_str line = plan_essence(p->lines[n].text);
+        size_t *place = st_map_at(&places, 0, line);
+        *place = *place == 0 && line.n > 0 ? n : SIZE_MAX;
+    }
+    return places;
+}
+
+/* If the plan has lost most of a task, what is left is a phrase that any task may have, such as
+ * "commit". A title counts only if the plan has it, since a model may have worded it. */
+static bool is_in_text(const struct st_map *places, const struct plan_earlier *e)
+{
+    struct st_str title = plan_essence(st_str_of(e->title));
+    size_t found_size = st_map_get(places, 0, title) != 0 ? title.n : 0;
+    size_t size = found_size;
+
+    for (struct st_str rest = e->text, line; st_line_next(&rest, &line);) {
+        line = plan_essence(line);
+        size += line.n;
+        found_size += st_map_get(places, 0, line) != 0 ? line.n : 0;
+    }
+    return 2 * found_size > size;
+}
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
+/* A task, and the name of its plan. */
+struct task_origin {
+    const char *id, *name;
+};
+
+struct task_origins {
+    struct plan *p;
+    struct task_origin *list;
+    size_t count, cap;
+    struct st_map marks; /* by the id of a task: an enum planned_mark */
+    struct st_map places;
+};
+
+enum planned_mark { MARK_NONE, MARK_PLAIN, MARK_FOR_PERSON };
+
+static int note_use(void *arg, const strata_attribute *a)
+{
+    *(bool *)arg |= a->entity[0] == '#';
+    return 0;
+}
+
+int plan_is_used(struct host *h, bool *is_used)
+{
+    strata_fact_query query = {.size = sizeof query, .attribute = ST_PLANNED_FIELD};
+    int code = strata_fact_each(h->s, &query, note_use, is_used);
+    return code == STRATA_OK ? 0 : host_fail(h, code);
+}
+
 static int take_origin(void *arg, const strata_attribute *a)
 {
-    struct plan *p = arg;
-    struct st_str origin = st_str_of(a->shown != NULL ? a->shown->value : NULL);
-    bool is_of_plan = st_take_text(&origin, "from ") && st_str_equal(origin, st_str_of(p->name));
-    if (a->entity[0] != '#' || !is_of_plan)
+    struct task_origins *o = arg;
+    struct st_str name = st_str_of(a->shown != NULL ? a->shown->value : NULL);
+    if (a->entity[0] != '#' || !st_take_text(&name, "from "))
         return 0;
 
-    out_need_memory(
-        st_grow(&p->earlier, &p->earlier_cap, p->earlier_count + 1, sizeof *p->earlier));
-    p->earlier[p->earlier_count++] =
-        (struct plan_earlier){.id = plan_format(p, "%s", a->entity + 1)};
+    out_need_memory(st_grow(&o->list, &o->cap, o->count + 1, sizeof *o->list));
+    o->list[o->count++] = (struct task_origin){plan_format(o->p, "%s", a->entity + 1),
+                                               plan_format(o->p, "%s", name.p)};
     return 0;
+}
+
+static int take_mark(void *arg, const strata_attribute *a)
+{
+    struct task_origins *o = arg;
+    if (a->entity[0] != '#' || a->shown == NULL)
+        return 0;
+
+    bool is_for_person = st_str_equal(st_str_of(a->shown->value), ST_STR(ST_PLANNED_FOR_PERSON));
+    *st_map_at(&o->marks, 0, st_str_of(plan_format(o->p, "%s", a->entity + 1))) =
+        is_for_person ? MARK_FOR_PERSON : MARK_PLAIN;
+    return 0;
+}
+
+static const char *copy_some(struct plan *p, const char *text)
+{
+    return text[0] != '\0' ? plan_format(p, "%s", text) : NULL;
 }
 
 static void copy_task(struct plan *p, struct plan_earlier *e, const strata_task *t)
 {
-    enum strata_stage stage = strata_task_stage(t);
-    bool in_progress =
-        stage == STRATA_STAGE_HELD && st_hold_named(st_str_of(t->state)) == ST_HOLD_IN_PROGRESS;
-    bool awaits_start = stage == STRATA_STAGE_WAITING || stage == STRATA_STAGE_DEFERRED ||
-                        stage == STRATA_STAGE_READY || stage == STRATA_STAGE_HELD;
-    bool was_tried = t->checkpoint_size > 0 || t->retries > 0;
-
     e->key = plan_format(p, "%s", t->key);
     e->title = plan_format(p, "%s", t->title);
     e->text = st_str_of(plan_format(p, "%.*s", (int)t->data_size, t->data));
-    e->hold = stage == STRATA_STAGE_HELD ? plan_format(p, "%s", t->state) : NULL;
+    e->agent = copy_some(p, t->agent);
+    e->channel = copy_some(p, t->channel);
+    e->priority = t->priority;
+
+    e->depends_count = t->depends_count;
+    e->depends = plan_take(p, t->depends_count, sizeof *e->depends);
+    for (size_t i = 0; i < t->depends_count; i++)
+        e->depends[i] = plan_format(p, "%s", t->depends[i]);
+}
+
+static void copy_stage(struct plan *p, struct plan_earlier *e, const strata_task *t)
+{
+    enum strata_stage stage = strata_task_stage(t);
+    bool is_held = stage == STRATA_STAGE_HELD;
+    bool in_progress = is_held && st_hold_named(st_str_of(t->state)) == ST_HOLD_IN_PROGRESS;
+    bool awaits_start = stage == STRATA_STAGE_WAITING || stage == STRATA_STAGE_DEFERRED ||
+                        stage == STRATA_STAGE_READY || (is_held && !in_progress);
+    bool was_tried = t->checkpoint_size > 0 || t->retries > 0;
+
+    e->hold = is_held ? plan_format(p, "%s", t->state) : NULL;
+    e->reason = is_held ? copy_some(p, t->reason) : NULL;
     e->has_ended = t->finished;
-    e->is_replaced = stage == STRATA_STAGE_CANCELLED && strcmp(t->reason, REPLACED) == 0;
-    e->has_begun = !e->is_replaced && (!awaits_start || in_progress || was_tried);
+    e->is_cancelled = stage == STRATA_STAGE_CANCELLED;
+    e->is_replaced = e->is_cancelled && strcmp(t->reason, PLAN_REPLACED) == 0;
+    e->has_begun = !e->is_replaced && (!awaits_start || was_tried);
+    e->is_running = !t->finished && !awaits_start && stage != STRATA_STAGE_ASKING;
+}
+
+/* Replaces p->earlier with the tasks of this plan. Returns a code of the library. */
+static int read_plan(strata *s, struct task_origins *o, const char *name)
+{
+    struct plan *p = o->p;
+    p->earlier_count = 0;
+    for (size_t i = 0; i < o->count; i++) {
+        if (strcmp(o->list[i].name, name) != 0)
+            continue;
+
+        strata_task task;
+        int code = strata_task_get(s, o->list[i].id, &task);
+        if (code != STRATA_OK)
+            return code;
+
+        /* A group has no work of its own, and ends with its parts. */
+        if (task.group || task.key[0] == '\0')
+            continue;
+
+        struct plan_earlier e = {.id = o->list[i].id};
+        size_t mark = st_map_get(&o->marks, 0, st_str_of(e.id));
+        copy_task(p, &e, &task);
+        copy_stage(p, &e, &task);
+        e.is_planned = mark != MARK_NONE;
+        e.was_freed = mark == MARK_FOR_PERSON && e.hold == NULL && !e.has_ended;
+        e.is_in_text = is_in_text(&o->places, &e);
+
+        out_need_memory(
+            st_grow(&p->earlier, &p->earlier_cap, p->earlier_count + 1, sizeof *p->earlier));
+        p->earlier[p->earlier_count++] = e;
+    }
+    return STRATA_OK;
+}
+
+static const char *path_of(struct plan *p, const char *name, const char *tree)
+{
+    return name[0] == '/' ? name : plan_format(p, "%s/%s", tree, name);
+}
+
+/* If the file cannot be read, the plan stays without a text. */
+static void read_file(struct plan *p, const char *path)
+{
+    size_t size = 0;
+    char *bytes = st_is_file(path) ? st_file_read(path, PLAN_SIZE_MAX + 1, &size) : NULL;
+    if (bytes != NULL && plan_read_text(p, (struct st_str){bytes, size}) != NULL)
+        p->line_count = 0;
+    free(bytes);
+}
+
+/* A name such as "github:ann/shop" is no path. */
+static bool is_gone(struct plan *p, const char *name, const char *tree)
+{
+    return strchr(name, ':') == NULL && !st_exists(path_of(p, name, tree));
+}
+
+static bool has_most_tasks(const struct plan *p)
+{
+    size_t count = 0;
+    size_t found_count = 0;
+    for (const struct plan_earlier *e = p->earlier; e < p->earlier + p->earlier_count; e++) {
+        count += !e->is_replaced;
+        found_count += !e->is_replaced && e->is_in_text;
+    }
+    return 2 * found_count > count;
+}
+
+static int read_moved_plan(strata *s, struct task_origins *o, const char *tree)
+{
+    struct plan *p = o->p;
+    struct st_map seen = {0};
+    int code = STRATA_OK;
+    for (size_t i = 0; i < o->count && code == STRATA_OK && p->former_name == NULL; i++) {
+        const char *name = o->list[i].name;
+        if ((*st_map_at(&seen, 0, st_str_of(name)))++ > 0 || !is_gone(p, name, tree))
+            continue;
+
+        code = read_plan(s, o, name);
+        if (p->earlier_count > 0 && has_most_tasks(p))
+            p->former_name = name;
+        else
+            p->earlier_count = 0;
+    }
+    out_need_memory(st_map_release(&seen));
+    return code;
 }
 
 int plan_find_earlier(struct host *h, struct plan *p)
 {
-    strata_fact_query query = {.size = sizeof query, .attribute = "imported"};
-    int code = strata_fact_each(h->s, &query, take_origin, p);
+    char tree[STRATA_PATH_SIZE] = ".";
+    (void)strata_work_tree(h->dir, tree);
+    if (p->line_count == 0)
+        read_file(p, path_of(p, p->name, tree));
 
-    /* A group has no work of its own, and ends with its parts. */
-    size_t kept = 0;
-    for (size_t i = 0; i < p->earlier_count && code == STRATA_OK; i++) {
-        strata_task task;
-        code = strata_task_get(h->s, p->earlier[i].id, &task);
-        if (code != STRATA_OK || task.group || task.key[0] == '\0')
-            continue;
+    struct task_origins o = {.p = p, .places = find_places(p)};
+    strata_fact_query origins = {.size = sizeof origins, .attribute = "imported"};
+    strata_fact_query marks = {.size = sizeof marks, .attribute = ST_PLANNED_FIELD};
+    int code = strata_fact_each(h->s, &origins, take_origin, &o);
+    if (code == STRATA_OK)
+        code = strata_fact_each(h->s, &marks, take_mark, &o);
+    if (code == STRATA_OK)
+        code = read_plan(h->s, &o, p->name);
+    if (code == STRATA_OK && p->earlier_count == 0 && p->line_count > 0)
+        code = read_moved_plan(h->s, &o, tree);
 
-        p->earlier[kept].id = p->earlier[i].id;
-        copy_task(p, &p->earlier[kept++], &task);
-    }
-    p->earlier_count = kept;
+    free(o.list);
+    out_need_memory(st_map_release(&o.marks) && st_map_release(&o.places));
     return code == STRATA_OK ? 0 : host_fail(h, code);
 }
 
@@ -73,18 +258,10 @@ int plan_find_earlier(struct host *h, struct plan *p)
 /* The scopes of plan.begun_lines. */
 enum { SCOPE_TITLES, SCOPE_LINES /* plus the index of an earlier task */ };
 
-/* A line without its marker and its box, which people tick as the work goes on. */
-static struct st_str essence(struct st_str line)
-{
-    line = st_text_trim(line, " \t-*+#");
-    bool has_box = line.n >= 3 && line.p[0] == '[' && line.p[2] == ']';
-    return has_box ? st_line_trim(st_text_from(line, 3)) : line;
-}
-
 bool plan_has_begun_with(const struct plan *p, const struct plan_earlier *task, struct st_str line)
 {
     size_t scope = SCOPE_LINES + (size_t)(task - p->earlier);
-    return essence(line).n == 0 || st_map_get(&p->begun_lines, scope, essence(line)) != 0;
+    return plan_essence(line).n == 0 || st_map_get(&p->begun_lines, scope, plan_essence(line)) != 0;
 }
 
 const struct plan_earlier *plan_begun_titled(const struct plan *p, const char *title)
@@ -93,29 +270,16 @@ const struct plan_earlier *plan_begun_titled(const struct plan *p, const char *t
     return number != 0 ? &p->earlier[number - 1] : NULL;
 }
 
-/* `places` maps the essence of each line of the plan to its number, or to SIZE_MAX if it recurs. Only
- * a line that stands once tells a task. If the plan has lost most of a task, what is left is a phrase
- * that any task may have, such as "commit". */
+/* Only a line that stands once in the plan tells a task. */
 static void mark_task(struct plan *p, const struct st_map *places, size_t index)
 {
     const struct plan_earlier *e = &p->earlier[index];
     struct st_str text = st_str_of(plan_format(p, "%s\n%s", e->text.p, e->title));
     *st_map_at(&p->begun_lines, SCOPE_TITLES, st_str_of(e->title)) = index + 1;
 
-    struct st_str line;
-    size_t size = 0;
-    size_t found_size = 0;
-    for (struct st_str rest = text; st_line_next(&rest, &line);) {
-        bool is_found = st_map_get(places, 0, essence(line)) != 0;
-        bool is_title = rest.n == 0;
-        size += is_found || !is_title ? essence(line).n : 0;
-        found_size += is_found ? essence(line).n : 0;
-        *st_map_at(&p->begun_lines, SCOPE_LINES + index, essence(line)) = 1;
-        p->work++;
-    }
-
-    for (struct st_str rest = text; 2 * found_size > size && st_line_next(&rest, &line);) {
-        size_t n = st_map_get(places, 0, essence(line));
+    for (struct st_str line; st_line_next(&text, &line); p->work++) {
+        size_t n = e->is_in_text ? st_map_get(places, 0, plan_essence(line)) : 0;
+        *st_map_at(&p->begun_lines, SCOPE_LINES + index, plan_essence(line)) = 1;
         if (n != 0 && n != SIZE_MAX)
             p->lines[n].begun = e;
     }
@@ -123,13 +287,7 @@ static void mark_task(struct plan *p, const struct st_map *places, size_t index)
 
 void plan_mark_begun(struct plan *p)
 {
-    struct st_map places = {0};
-    for (size_t n = 1; n <= p->line_count; n++) {
-        struct st_str line = essence(p->lines[n].text);
-        size_t *place = st_map_at(&places, 0, line);
-        *place = *place == 0 && line.n > 0 ? n : SIZE_MAX;
-    }
-
+    struct st_map places = find_places(p);
     for (size_t i = 0; i < p->earlier_count; i++)
         if (p->earlier[i].has_begun)
             mark_task(p, &places, i);
@@ -138,8 +296,7 @@ void plan_mark_begun(struct plan *p)
 
 /* --- keys ------------------------------------------------------------------------------------- */
 
-/* If another plan has a key, the import appends "~2" to it. */
-static struct st_str own_key(const struct plan_earlier *e)
+struct st_str plan_own_key(const struct plan_earlier *e)
 {
     struct st_str key = st_str_of(e->key);
     const char *tilde = strrchr(e->key, '~');
@@ -168,7 +325,7 @@ void plan_choose_keys(struct plan *p)
     struct st_map used = {0};
     struct st_map by_title = {0};
     for (size_t i = 0; i < p->earlier_count; i++) {
-        *st_map_at(&used, 0, own_key(&p->earlier[i])) = 1;
+        *st_map_at(&used, 0, plan_own_key(&p->earlier[i])) = 1;
         if (!p->earlier[i].has_begun)
             *st_map_at(&by_title, 0, st_str_of(p->earlier[i].title)) = i + 1;
     }
@@ -188,78 +345,7 @@ void plan_choose_keys(struct plan *p)
     out_need_memory(st_map_release(&used) && st_map_release(&by_title));
 }
 
-/* --- around the import of a proposal ---------------------------------------------------------- */
-
 bool plan_replaces(const struct plan_earlier *task)
 {
     return !task->is_wanted && !task->has_begun && !task->is_replaced;
-}
-
-/* The new tasks have the lines of those that they replace, so that work would be done twice. */
-static int check_replaced(struct host *h, const struct plan *p, struct st_str keys)
-{
-    struct st_map replaced = {0};
-    for (struct st_str key; st_line_next(&keys, &key);)
-        *st_map_at(&replaced, 0, key) = 1;
-
-    const struct plan_earlier *begun = NULL;
-    for (size_t i = 0; i < p->earlier_count; i++)
-        if (p->earlier[i].has_begun && st_map_get(&replaced, 0, st_str_of(p->earlier[i].key)) != 0)
-            begun = &p->earlier[i];
-    out_need_memory(st_map_release(&replaced));
-
-    if (begun == NULL)
-        return 0;
-    return host_error(h, STRATA_CONFLICT,
-                      "nothing was added; plan again, perhaps after `strata pause`",
-                      "#%s has begun meanwhile, and the proposal would replace it", begun->id);
-}
-
-int plan_before_import(struct host *h, struct plan *p, struct import *im, bool dry_run)
-{
-    int status = check_replaced(h, p, im->replaces);
-    if (status != 0)
-        return status;
-
-    struct st_map items = {0};
-    for (size_t i = 0; i < im->task_count; i++)
-        *st_map_at(&items, 0, st_str_of(im->tasks[i].key)) = i + 1;
-
-    int code = STRATA_OK;
-    for (size_t i = 0; i < p->earlier_count && code == STRATA_OK; i++) {
-        struct plan_earlier *e = &p->earlier[i];
-        size_t number = st_map_get(&items, 0, st_str_of(e->key));
-        if (number == 0)
-            number = st_map_get(&items, 0, own_key(e));
-        e->is_wanted = number != 0;
-
-        /* Only a person ends a hold. */
-        if (e->is_wanted && e->hold != NULL)
-            im->tasks[number - 1].state = e->hold;
-        if (e->is_wanted && e->is_replaced && !dry_run)
-            code = strata_task_reopen(h->s, e->id, "its plan has it again");
-    }
-
-    out_need_memory(st_map_release(&items));
-    return code == STRATA_OK ? 0 : host_fail(h, code);
-}
-
-int plan_after_import(struct host *h, struct plan *p, bool dry_run)
-{
-    strata_task_change cancel = strata_task_no_change();
-    cancel.state = "cancelled";
-    cancel.reason = REPLACED;
-
-    for (size_t i = 0; i < p->earlier_count; i++) {
-        const struct plan_earlier *e = &p->earlier[i];
-        if (!plan_replaces(e))
-            continue;
-
-        int code = dry_run ? STRATA_OK : strata_task_update(h->s, e->id, &cancel, 0);
-        if (code != STRATA_OK)
-            return host_fail(h, code);
-        host_note(h, "#%s %s cancelled, since the proposal replaces it: %s", e->id,
-                  dry_run ? "would be" : "is", out_excerpt(e->title).text);
-    }
-    return 0;
 }

@@ -195,7 +195,7 @@ static const char *read_person(struct plan *p, const json_t *value, const char *
     bool is_empty = json_is_string(value) && json_string_length(value) == 0;
     if (is_missing(value) || json_is_false(value) || is_empty)
         return NULL;
-    return json_is_true(value) ? "whether it may start" : read_words(p, value, name, "person");
+    return json_is_true(value) ? PROPOSAL_ANY_DECISION : read_words(p, value, name, "person");
 }
 
 static void read_task(struct plan *p, struct plan_task *task, json_t *object)
@@ -312,6 +312,10 @@ static void match_begun(struct plan *p, struct plan_task *task)
     else if (old_line != 0)
         plan_fault(p, "%s has line %zu of #%s, which has begun, and so cannot get line %zu too",
                    task->part.name, old_line, begun->id, new_line);
+    else if (task->person == NULL)
+        task->person = plan_format(
+            p, "whether it repeats #%s, which has begun with this title and other lines",
+            begun->id);
     *is_listed |= new_line == 0 || old_line != 0;
 }
 

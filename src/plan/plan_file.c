@@ -69,7 +69,7 @@ static json_t **find_headings(struct plan *p)
 static json_t *task_json(struct plan *p, const struct plan_task *task, json_t *headings)
 {
     json_t *needs = json_array();
-    for (size_t i = 0; task->begun == NULL && i < task->need_count; i++)
+    for (size_t i = 0; i < task->need_count; i++)
         needs = out_json_append(needs, json_string(task->needs[i]->key));
 
     json_t *files = json_array();

@@ -335,7 +335,7 @@ END
 
 @test "in a numbered list, a dependency on 1 means step 1" {
     plan <<<$'- [ ] 1. a\n- [ ] 2.1 b\n- [ ] 2.2 c\n  - _Depends: 1_'
-    column depends '[[],[],[1]]'
+    column depends '[[],[],[1,2]]'
 }
 
 @test "a heading counts for the sections within it" {

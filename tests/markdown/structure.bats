@@ -157,3 +157,40 @@ END
     plan <<<$'- [ ] PR-1: dig\n- [ ] PR-1: fill\n## Task 4: a\n## Task 4: b'
     json '[.data.unread[] | select(.why | test("earlier task has the id")).from] == [2, 4]'
 }
+
+@test "steps below one heading run one after the other, though no task is above them" {
+    plan <<<$'# CSV\n## Step 1: Test\na\n## Step 2: Implement\nb\n# Config\n- [ ] 1.1 Add\n- [ ] 1.2 Test\n- [ ] 2.1 Tell'
+    column depends '[[],[1],[],[3],[]]'
+}
+
+@test "--in-phases claims no order that it has not set" {
+    printf '## Progress\n- [ ] (2026-02-02) Write\n- [ ] (2026-02-02) Verify\n' >plan.md
+    try 0 import plan.md --in-phases
+    has "$stderr" "--in-phases adds no order"
+}
+
+@test "a check mark within the words of a heading does not finish it" {
+    plan <<<$'## Task 1: Show a ✅ at the end\n## ✅ Task 2: b\n## Task 3: ✅ c\n## Task 4: d ✅ (May)\n## Task 5: e ✅ DONE'
+    column state '["ready","done","done","done","done"]'
+}
+
+@test "what may be meant in another way is named" {
+    cat >plan.md <<'END'
+## Task 1: Build it
+Write all of it.
+- [x] Ask Ann
+## Backlog
+| Task | Priority | Description |
+|--|--|--|
+| T-7 | low | Add references |
+## Milestones
+- [ ] Add references (T-7)
+- [x] Write B
+
+Never touch the database.
+END
+    try 0 import plan.md
+    has "$stderr" "line 1: \`Task 1: Build it\` is done, since"
+    has "$stderr" "line 9: a row of a table has the id \`T-7\` too"
+    has "$stderr" "line 12: this text belongs to the finished task"
+}

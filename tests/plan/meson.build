@@ -4,3 +4,4 @@ test('plan-answers', executable('test_plan_answers', 'test_plan_answers.c', incl
 
 command_tests += {'plan-command': files('plan.bats')}
 command_tests += {'plan-again': files('plan_again.bats')}
+command_tests += {'plan-heirs': files('plan_heirs.bats')}

@@ -44,19 +44,19 @@ refuses() { # refuses CAUSE
     same "$output" 'PLAN.md: 3 tasks
 
 Step 1, 2 tasks side by side:
-   1. Write the CSV  (lines 5-7)
-   2. Add the button  (lines 9-10)
+   [1] Write the CSV  (lines 5-7)
+   [2] Add the button  (lines 9-10)
 
 Step 2:
-   3. Release  (lines 12-13; after 1, 2)
-      held for a person: a release
+   [3] Release  (lines 12-13; after [1], [2])
+       held for a person: a release
 
-Longest chain, 2 tasks: 1 -> 3
+Longest chain, 2 tasks: [1] -> [3]
 Common to all tasks: lines 1-3
 Left out, line 15: finished
     15| Done: the old export.
-Same files: 1 and 2 may run side by side, and both change page.py
-Cost: the client has named none
+Same files: [1] and [2] may run side by side, and both change page.py
+Cost: not reported
 nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     same "$(tasks)" ""
 
@@ -66,7 +66,7 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
 
 @test "a person orders the tasks with the same files, and agrees" {
     answering $'y\ny' 0 plan PLAN.md -- model
-    has "$output" "Longest chain, 3 tasks: 1 -> 2 -> 3"
+    has "$output" "Longest chain, 3 tasks: [1] -> [2] -> [3]"
     same "$(tasks)" $'1 ready Write the CSV\n2 waiting Add the button\n3 held Release'
 }
 
@@ -147,7 +147,7 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     same "$(text_of 1)" "$(sed -n 5,8p PLAN.md)"
 
     try 0 fact show '#1' --json
-    json '[.data.facts[].attribute] | sort == ["data", "imported", "in_plan", "key", "title"]'
+    json '[.data.facts[].attribute] | sort == ["data", "imported", "in_plan", "key", "planned", "title"]'
 }
 
 @test "the words of the model and of the plan stay text" {

@@ -1,6 +1,8 @@
 /* plan_screen.c - see plan_screen.h. All text of the plan and of the model goes through say_line(). */
 #include "cli/work/plan_screen.h"
 
+#include <stdlib.h>
+
 /* Enough of what is left out to notice that it is work after all. Lines of each part; bytes of each. */
 #define LEFT_OUT_LINES_SHOWN 5
 #define LEFT_OUT_LINE_SHOWN  100
@@ -49,19 +51,31 @@ static const char *lines_of(struct plan *p, const struct plan_part *part)
                        plan_ranges(p, part));
 }
 
+static int by_number(const void *a, const void *b)
+{
+    const struct plan_task *first = *(const struct plan_task *const *)a;
+    const struct plan_task *second = *(const struct plan_task *const *)b;
+    return (first->number > second->number) - (first->number < second->number);
+}
+
+/* The titles have the plan's own numbers, so ours stand in brackets. */
 static void show_task(struct plan *p, const struct plan_task *task)
 {
-    say_put(stdout, "%4zu. %s  (%s", task->number, task->title, lines_of(p, &task->part));
-    if (task->begun != NULL) {
-        say_line(stdout, "; this is #%s)", task->begun->id);
-        return;
-    }
+    say_put(stdout, "%6s %s  (%s", plan_format(p, "[%zu]", task->number), task->title,
+            lines_of(p, &task->part));
+    if (task->begun != NULL)
+        say_put(stdout, "; this is #%s", task->begun->id);
+
+    struct plan_task **needs = plan_take(p, task->need_count + 1, sizeof(struct plan_task *));
+    for (size_t i = 0; i < task->need_count; i++)
+        needs[i] = task->needs[i];
+    qsort((void *)needs, task->need_count, sizeof(struct plan_task *), by_number);
 
     for (size_t i = 0; i < task->need_count; i++)
-        printf("%s%zu", i == 0 ? "; after " : ", ", task->needs[i]->number);
+        printf("%s[%zu]", i == 0 ? "; after " : ", ", needs[i]->number);
     puts(")");
-    if (task->person != NULL)
-        say_line(stdout, "      held for a person: %s", task->person);
+    if (task->person != NULL && task->begun == NULL)
+        say_line(stdout, "       held for a person: %s", task->person);
 }
 
 static void show_steps(struct plan *p)
@@ -86,7 +100,7 @@ static void show_chain(const struct plan_task *last)
 {
     if (last->longest != NULL)
         show_chain(last->longest);
-    printf("%s%zu", last->longest != NULL ? " -> " : "", last->number);
+    printf("%s[%zu]", last->longest != NULL ? " -> " : "", last->number);
 }
 
 static void show_left_out(struct plan *p, const struct plan_part *part)
@@ -105,11 +119,29 @@ static void show_left_out(struct plan *p, const struct plan_part *part)
 
 static void show_clash(const struct plan_clash *clash)
 {
-    say_put(stdout, "Same files: %zu and %zu may run side by side, and both change %s",
+    say_put(stdout, "Same files: [%zu] and [%zu] may run side by side, and both change %s",
             clash->first->number, clash->second->number, clash->file);
     if (clash->file_count > 1)
         printf(" and %zu more", clash->file_count - 1);
     putchar('\n');
+}
+
+static void show_earlier(const struct plan *p)
+{
+    if (p->former_name != NULL)
+        say_line(stdout, "Moved: this is the plan that was %s", p->former_name);
+
+    for (size_t i = 0; i < p->earlier_count; i++) {
+        const struct plan_earlier *e = &p->earlier[i];
+        bool is_lost = e->has_begun && !e->is_cancelled && !e->is_in_text && !e->is_wanted;
+        if (plan_replaces(e))
+            say_line(stdout, "To be cancelled, since it has not begun and is replaced: #%s %s",
+                     e->id, out_excerpt(e->title).text);
+        else if (is_lost)
+            say_line(stdout,
+                     "Has begun, but its lines are gone; see that no task repeats it: #%s %s",
+                     e->id, out_excerpt(e->title).text);
+    }
 }
 
 void plan_show(struct plan *p)
@@ -136,10 +168,7 @@ void plan_show(struct plan *p)
     if (!leaves_out)
         puts("Left out: nothing");
 
-    for (size_t i = 0; i < p->earlier_count; i++)
-        if (plan_replaces(&p->earlier[i]))
-            say_line(stdout, "To be cancelled, since it has not begun and is replaced: #%s %s",
-                     p->earlier[i].id, out_excerpt(p->earlier[i].title).text);
+    show_earlier(p);
     for (size_t i = 0; i < p->clash_count; i++)
         show_clash(&p->clashes[i]);
 }

@@ -66,6 +66,8 @@ static int check_item(strata *s, const strata_task_item *t)
         code = st_lib_value(s, "rest", (struct st_str){t->imported, t->imported_size});
     for (size_t i = 0; i < t->link_count && code == STRATA_OK; i++) {
         code = st_lib_name(s, "kind of link", t->links[i].kind);
+        if (code == STRATA_OK && strcmp(t->links[i].kind, ST_LINK_PLANNED) == 0)
+            code = st_lib_value(s, "reason", st_str_of(t->links[i].key));
         if (code == STRATA_OK && strcmp(t->links[i].key, t->key) == 0 &&
             strcmp(t->links[i].kind, "depends") == 0)
             code = st_lib_fail(s, ST_CONFLICT, "a cycle: %s waits for itself", t->key);
@@ -394,8 +396,10 @@ static bool has_begun(const strata_task *was, const struct st_task *summary)
     bool in_progress = summary->state == ST_TASK_HELD &&
                        st_hold_named(st_str_of(was->state)) == ST_HOLD_IN_PROGRESS;
     bool was_tried = was->checkpoint_size > 0 || was->retries > 0;
+    bool is_asking = strata_task_stage(was) == STRATA_STAGE_ASKING;
+    bool is_recurring = strata_task_stage(was) == STRATA_STAGE_RECURRING;
     return was->finished || st_task_is_handed_in(was) || was->holder[0] != '\0' || in_progress ||
-           was_tried;
+           was_tried || is_asking || is_recurring;
 }
 
 /* A new order may reverse the old one. With both, the tasks would wait for each other for ever. */
@@ -437,6 +441,7 @@ static int add_changes(struct task_import *m, size_t i, bool *changed)
         return code;
 
     if (m->plan.keep_started && has_begun(&was, &summary)) {
+        m->tasks[i].has_begun = true;
         m->tasks[i].state =
             summary.state == ST_TASK_OPEN ? NULL : st_arena_text(&m->texts, st_str_of(was.state));
         return STRATA_OK;
@@ -465,6 +470,16 @@ static int add_changes(struct task_import *m, size_t i, bool *changed)
     return STRATA_OK;
 }
 
+static bool names_task(const struct strata_task_link *link)
+{
+    static const char *const others[] = {STRATA_LINK_GROUP, STRATA_LINK_FORMER_KEY, ST_LINK_PLANNED,
+                                         ST_LINK_FORMER_PLAN};
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++)
+        if (strcmp(link->kind, others[i]) == 0)
+            return false;
+    return true;
+}
+
 /* Links come first: if they fill several records, the task must not be ready in between. */
 static int add_task(struct task_import *m, size_t i)
 {
@@ -473,8 +488,7 @@ static int add_task(struct task_import *m, size_t i)
     int code = STRATA_OK;
 
     for (size_t k = 0; k < t->link_count && code == STRATA_OK; k++) {
-        if (strcmp(t->links[k].kind, STRATA_LINK_GROUP) != 0 &&
-            strcmp(t->links[k].kind, STRATA_LINK_FORMER_KEY) != 0)
+        if (names_task(&t->links[k]))
             add_link(m, i, ST_OP_ADD, t->links[k].kind, t->links[k].key);
         if (m->op_count >= RECORD_OPS)
             code = st_import_write_record(m, 0, &r);
@@ -528,6 +542,9 @@ static int write_item(struct task_import *m, size_t i)
         return code;
 
     add_text(m, i, ST_IN_PLAN_FIELD, place);
+    add_text(m, i, ST_PLANNED_FIELD, st_import_new_mark(m, i));
+    add_text(m, i, "reason", st_import_new_reason(m, i));
+
     tell_outcome(m, i, changed);
     return STRATA_OK;
 }
@@ -578,6 +595,8 @@ static int run(struct task_import *m)
     if (code != STRATA_OK)
         return code;
     code = st_import_identify(m);
+    if (code == STRATA_OK)
+        code = st_import_match_repeats(m);
     if (code == STRATA_OK && m->plan.keep_started)
         code = list_known(m);
     for (size_t i = 0; i < m->count && code == STRATA_OK; i++)
@@ -617,6 +636,7 @@ static int import_items(struct task_import *m)
     strata *s = m->s;
     const strata_task_item *items = m->plan.items;
     m->count = m->plan.count;
+    m->former_name = m->count > 0 ? st_import_linked_key(items, ST_LINK_FORMER_PLAN) : NULL;
     *m->out = (strata_task_imported){.added = 0};
 
     int code = m->count < UINT32_MAX ? name_plan(m) : st_lib_fail(s, ST_LIMIT, "too many tasks");
@@ -628,11 +648,15 @@ static int import_items(struct task_import *m)
         code = place_all(m, items);
     for (size_t i = 0; i < m->count && code == STRATA_OK; i++)
         code = check_cycles(m, &m->tasks[i]);
+    if (code == STRATA_OK && m->former_name != NULL && m->from != NULL)
+        code = st_import_move(m);
     if (code == STRATA_OK)
         code = run(m);
 
     report_surprise(s, &m->reopened, "reopens finished tasks");
     report_surprise(s, &m->renamed, "replaces the titles of tasks with the same key");
+    report_surprise(s, &m->by_order,
+                    "knows steps with one title only by their order, as their headings changed");
     free(m->tasks);
     free(m->by_key);
     free(m->ops);

@@ -4,6 +4,7 @@
 
 #include "lib/tasks/tasks.h"
 #include "markdown/plan_text.h"
+#include "markdown/task_planned.h"
 #include "markdown/text_map.h"
 
 /* The attribute `imported` has this prefix and the name of the task's plan. If the plan has no
@@ -18,6 +19,7 @@ struct imported {
     bool known;                        /* the workspace has it already */
     bool has_former_key;               /* and under that key */
     bool takes_name;                   /* it has to record the name of its plan */
+    bool has_begun;                    /* and `keep_started` leaves it as it is */
     size_t open_parts;
     const char *state;   /* the item's, or the one that holds it */
     const char *unknown; /* the first dependency that names no task */
@@ -41,13 +43,14 @@ struct task_import {
     size_t count;
     struct imported **by_key; /* a hash table of 2 * count + 1 slots */
     size_t fresh;
-    bool redacted;    /* the workspace may store a key in another form */
-    const char *from; /* the value of `imported`; NULL if the plan has no name */
+    bool redacted;           /* the workspace may store a key in another form */
+    const char *from;        /* the value of `imported`; NULL if the plan has no name */
+    const char *former_name; /* see ST_LINK_FORMER_PLAN; or NULL */
     struct st_arena texts;
     char text_id[ST_PLAN_ID_SIZE + 1];
     bool has_text;
     struct st_map by_id; /* with `keep_started`: the item, from 1, of a known task such as "57" */
-    struct surprise reopened, renamed;
+    struct surprise reopened, renamed, by_order;
     struct st_op *ops;
     size_t op_count, bytes;
     bool changes_known_task; /* one of `ops` does */
@@ -77,13 +80,28 @@ int st_import_write_text(struct task_import *m);
 /* The value of `in_plan` that an item must get; "" if it has it, or needs none. It lives as long as
  * the import. */
 int st_import_new_place(struct task_import *m, size_t item, struct st_str *place);
+/* Each returns the value that an item must get, or "". See ST_LINK_PLANNED. */
+struct st_str st_import_new_mark(struct task_import *m, size_t item);
+struct st_str st_import_new_reason(struct task_import *m, size_t item);
+
+/* --- task_import_move.c; outside a read ------------------------------------------------------- */
+
+/* Gives the tasks of m->former_name the name of the plan. */
+int st_import_move(struct task_import *m);
 
 /* --- task_import_identity.c; within a read ---------------------------------------------------- */
 
 /* Finds the task of each item, or else the key for a new one. */
 int st_import_identify(struct task_import *m);
+/* Whether the task came from the plan of this import. */
+bool st_import_is_of_plan(const struct task_import *m, const char *entity);
 /* The task that a link out of the import means. ST_NOT_FOUND. */
 enum st_code st_import_find_outside(struct task_import *m, const char *key,
                                     char entity[ST_NUMBERED_SIZE + 1]);
+
+/* --- task_import_repeats.c; within a read ----------------------------------------------------- */
+
+/* Corrects what st_import_identify() has found for the items whose title recurs in their plan. */
+int st_import_match_repeats(struct task_import *m);
 
 #endif

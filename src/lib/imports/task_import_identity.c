@@ -326,7 +326,7 @@ int st_import_identify(struct task_import *m)
 
 /* --- links out of the import ------------------------------------------------------------------ */
 
-static bool is_of_plan(const struct task_import *m, const char *entity)
+bool st_import_is_of_plan(const struct task_import *m, const char *entity)
 {
     struct st_attribute a;
     struct st_str from;
@@ -350,7 +350,7 @@ enum st_code st_import_find_outside(struct task_import *m, const char *key,
     for (size_t n = 2; code == ST_OK && m->from != NULL; n++) {
         if (find_keyed(m, nth_key(key, n, room), other) != ST_OK)
             break;
-        if (is_of_plan(m, other))
+        if (st_import_is_of_plan(m, other))
             memcpy(entity, other, sizeof other);
     }
     return code;

@@ -33,7 +33,8 @@ static bool take_known_id(struct task_import *m)
             continue;
 
         struct st_plan_place place = st_plan_place_of(shown(m->s, t->entity, ST_IN_PLAN_FIELD));
-        bool is_same_plan = t->takes_name || st_str_equal(place.file, file_of(m));
+        bool was_moved = t->takes_name || m->former_name != NULL;
+        bool is_same_plan = was_moved || st_str_equal(place.file, file_of(m));
         if (place.id.n > 0 && is_same_plan) {
             memcpy(m->text_id, place.id.p, ST_PLAN_ID_SIZE);
             return true;
@@ -97,6 +98,7 @@ int st_import_write_text(struct task_import *m)
         make_id(m);
 
     int code = STRATA_OK;
+    bool differs = false;
     for (size_t number = 1; code == STRATA_OK; number++) {
         struct st_plan_part_name name = st_plan_part_name(st_str_of(m->text_id), number);
         struct st_str part = take_part(&rest);
@@ -110,7 +112,12 @@ int st_import_write_text(struct task_import *m)
         m->ops[m->op_count++] =
             st_task_op(part.n > 0 ? ST_OP_SET : ST_OP_UNSET, ST_PLANS_ENTITY, name.text, part);
         code = st_import_write_record(m, 0, &r);
+        differs = true;
     }
+
+    /* The counts of an import are of tasks, and would say that nothing has changed. */
+    if (code == STRATA_OK && differs && m->fresh < m->count)
+        st_lib_notice(m->s, "the import changes the plan's common text, which each brief has");
     return code;
 }
 
@@ -137,4 +144,31 @@ int st_import_new_place(struct task_import *m, size_t item, struct st_str *place
         return st_lib_fail(m->s, ST_NO_MEMORY, "out of memory");
     *place = st_str_of(kept);
     return STRATA_OK;
+}
+
+static struct st_str unless_stored(struct task_import *m, const struct imported *t,
+                                   const char *attribute, const char *value)
+{
+    bool is_stored = t->known && st_str_equal(shown(m->s, t->entity, attribute), st_str_of(value));
+    return st_str_of(is_stored ? "" : value);
+}
+
+struct st_str st_import_new_mark(struct task_import *m, size_t item)
+{
+    const struct imported *t = &m->tasks[item];
+    const char *decision = st_import_linked_key(t->item, ST_LINK_PLANNED);
+    if (decision == NULL)
+        return ST_STR("");
+    return unless_stored(m, t, ST_PLANNED_FIELD,
+                         decision[0] != '\0' ? ST_PLANNED_FOR_PERSON : ST_PLANNED_PLAIN);
+}
+
+struct st_str st_import_new_reason(struct task_import *m, size_t item)
+{
+    const struct imported *t = &m->tasks[item];
+    const char *decision = st_import_linked_key(t->item, ST_LINK_PLANNED);
+    bool is_held = !t->has_begun && st_task_state_of(st_str_of(t->state)) == ST_TASK_HELD;
+    if (!is_held || decision == NULL)
+        return ST_STR("");
+    return unless_stored(m, t, "reason", decision);
 }

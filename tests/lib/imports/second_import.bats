@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # second_import.bats - which tasks a second import updates, and which it leaves alone.
+# shellcheck disable=SC2154 # bats sets $stderr
 
 load ../../support/helpers
 
@@ -57,4 +58,37 @@ keys() { strata list --all --limit 0 --json | jq -r '[.data[] | "\(.key) \(.stat
     echo "- [ ] [depends:$(seq -s, 10000)] x" >a.md
     (ulimit -t 1 && strata import a.md)
     same "$(keys)" "x held"
+}
+
+tasks_with_commits() { # tasks_with_commits NAME ...: the name "A" is finished
+    for name; do
+        local box=' '
+        [ "$name" != A ] || box=x
+        printf '## Task 1: %s\n- [ ] Test %s\n- [%s] Commit\n' "$name" "$name" "$box"
+    done >steps.md
+}
+
+@test "steps with one title keep their tasks if others are inserted or removed" {
+    tasks_with_commits A B
+    try 0 import steps.md
+    for names in "Z A B" "Z A B" "B" "B A"; do
+        # shellcheck disable=SC2086 # a list
+        tasks_with_commits $names
+        try 0 import steps.md
+        try 0 list --all --json
+        json '[.data[] | select(.title == "Commit") | [.seq, .parent, .state == "done"]] ==
+            [[3, 1, true], [6, 4, false], [9, 7, false]]'
+    done
+}
+
+@test "a second import says that the common text changes" {
+    printf 'Use tabs.\n## Work\n- [ ] Cart\n' >rules.md
+    for _ in first second; do
+        try 0 import rules.md
+        hasnt "$stderr" "common text"
+    done
+
+    printf 'Use spaces.\n## Work\n- [ ] Cart\n' >rules.md
+    try 0 import rules.md --dry-run
+    has "$stderr" "changes the plan's common text"
 }
