@@ -57,6 +57,7 @@ static int add_task(void *arg, const strata_task *t)
         .checked = "",
         .base = "",
         .result = "",
+        .undone_moves = "",
         .verdict = AUDIT_NOT_JUDGED,
         .why = "",
         .by = "",
@@ -97,6 +98,8 @@ static int add_attribute(void *arg, const strata_attribute *a)
     } else if (strcmp(a->attribute, "land_step") == 0) {
         claim->base = take_commit(r, &value);
         claim->result = take_commit(r, &value);
+    } else if (strcmp(a->attribute, "undone_moves") == 0) {
+        claim->undone_moves = audit_landing_keep(r->audit, value);
     } else if (strcmp(a->attribute, "landed") == 0 && is_current) {
         claim->landed = audit_landing_keep(r->audit, value);
     } else if (strcmp(a->attribute, "checked") == 0 && is_current) {
@@ -217,8 +220,8 @@ static int read_all(struct claims_reader *r, strata *s)
     int code = strata_task_each(s, &tasks, add_task, r);
 
     /* The state comes first, because the others are compared with its record. */
-    static const char *const attributes[] = {"state",   "title",  "landed",
-                                             "checked", "commit", "land_step"};
+    static const char *const attributes[] = {"state",  "title",     "landed",      "checked",
+                                             "commit", "land_step", "undone_moves"};
     for (size_t i = 0; i < sizeof attributes / sizeof *attributes && code == STRATA_OK; i++) {
         strata_fact_query query = {.size = sizeof query, .attribute = attributes[i]};
         code = strata_fact_each(s, &query, add_attribute, r);

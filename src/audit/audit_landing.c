@@ -12,7 +12,7 @@
 #include <stdlib.h>
 
 /* The owner of a commit is the index of a claim plus one, or one of these. */
-#define OWNER_EARLIER SIZE_MAX       /* it was there before the first landing */
+#define OWNER_EARLIER SIZE_MAX /* it was there before the first landing, or its landing is undone */
 #define OWNER_OTHER   (SIZE_MAX - 1) /* no landing has brought it */
 
 struct audit_target {
@@ -90,18 +90,37 @@ static void assign_earlier(struct audit_target *t)
     audit_history_assign(h, oldest, OWNER_EARLIER);
 }
 
+/* A task that was undone and done again knows only its last move. Its undo has kept the earlier one.
+ * Sets `base` for the result of each such move. */
+static void find_undone_moves(const struct audit_target *t, size_t *base)
+{
+    for (size_t i = 0; i < t->audit->claim_count; i++) {
+        for (struct st_str rest = st_str_of(t->audit->claims[i].undone_moves); rest.n > 0;) {
+            size_t from = st_map_get(&t->history.numbers, 0, st_take_until(&rest, ' '));
+            base[st_map_get(&t->history.numbers, 0, st_take_until(&rest, '\n'))] = from;
+        }
+    }
+}
+
 /* A task that is open again has moved the target too, so all claims count here. */
 static bool assign_landings(struct audit_target *t)
 {
     struct audit_history *h = &t->history;
-    size_t *mover = calloc(h->count + 1, sizeof *mover);
+    size_t *mover = calloc(2 * (h->count + 1), sizeof *mover);
     if (mover == NULL)
         return false;
 
     for (size_t i = 0; i < t->audit->claim_count; i++)
         mover[audit_history_find(h, t->audit->claims[i].result)] = i + 1;
 
+    size_t *undone_base = mover + h->count + 1;
+    find_undone_moves(t, undone_base);
+
     for (size_t result = h->count; result > 0; result--) {
+        if (mover[result] == 0 && undone_base[result] != 0 && is_on_target(h, result)) {
+            audit_history_assign(h, undone_base[result], OWNER_OTHER);
+            audit_history_assign(h, result, OWNER_EARLIER);
+        }
         if (mover[result] == 0 || !is_on_target(h, result))
             continue;
 
@@ -258,6 +277,11 @@ static void judge_reverts(struct audit_target *t)
 
         struct audit_claim *claim = &t->audit->claims[owner - 1];
         if (!is_for(t, claim) || !was_moved(claim) || claim->verdict != AUDIT_VERIFIED)
+            continue;
+
+        /* An agent's merge of the target has the change of other tasks. */
+        const struct audit_commit *c = &h->commits[i];
+        if (c->parents.n > c->id.n && !st_str_equal(c->id, st_str_of(claim->result)))
             continue;
 
         size_t revert = audit_history_revert_of(h, i);

@@ -49,8 +49,10 @@ struct audit_claim {
     const char *landed, *target;
     const char *commit, *checked; /* these and the next two are valid ids */
     const char *base, *result;    /* the last move of the target for this task */
-    bool needs_check;             /* its rule has a check */
-    bool check_is_newer;          /* that check was set after the task was done */
+    const char
+        *undone_moves;   /* of an undo: a line "BASE RESULT" for each landing that it reverts */
+    bool needs_check;    /* its rule has a check */
+    bool check_is_newer; /* that check was set after the task was done */
 
     enum audit_verdict verdict;
     const char *why; /* of a finding, or of AUDIT_UNVERIFIED */

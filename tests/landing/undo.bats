@@ -90,6 +90,21 @@ setup() {
     target_has file
 }
 
+@test "the audit has no finding after an undo, also if an agent had merged the undone work" {
+    land_on main --method merge
+    landed first
+    git worktree add -q -b two "$TOP/two"
+    landed one
+    landed two 'touch two && git add . && git commit -qm two && git merge -q --no-edit main'
+    person 0 undo 2 --again
+    try 0 land
+    try 0 run -- touch better
+    state_is 2 'done'
+
+    try 0 audit --landing --json
+    json '.data | .counts.verified == 4 and .other_commits == []'
+}
+
 @test "its old commits do not land again" {
     landed one
     person 0 undo 1 --again

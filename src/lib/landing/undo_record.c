@@ -12,9 +12,9 @@ struct undo_draft {
     struct st_op *ops;
     size_t count, capacity;
     struct st_arena texts;
-    struct st_buf numbers, data; /* of the new task */
-    bool failed;                 /* out of memory */
-    struct st_op spare;          /* stands in for an operation that found no room */
+    struct st_buf numbers, moves, data; /* of the new task */
+    bool failed;                        /* out of memory */
+    struct st_op spare;                 /* stands in for an operation that found no room */
 };
 
 static void draft_release(struct undo_draft *d)
@@ -22,6 +22,7 @@ static void draft_release(struct undo_draft *d)
     free(d->ops);
     st_arena_reset(&d->texts);
     st_buf_release(&d->numbers);
+    st_buf_release(&d->moves);
     st_buf_release(&d->data);
 }
 
@@ -91,9 +92,16 @@ static enum st_code take_off(struct undo_draft *d, const char *entity)
 {
     const struct st_undoing *u = d->u;
     strata_range range;
+    struct st_last_work last;
     enum st_code code = st_range_read(u->s, entity, &range);
+    if (code == ST_OK)
+        code = st_range_read_last(u->s, entity, &last);
     if (code != ST_OK)
         return code;
+
+    /* The task's next landing replaces `land_step`, and the audit still needs it. */
+    if (last.step.to[0] != '\0')
+        st_buf_printf(&d->moves, "%s %s\n", last.step.from, last.step.to);
 
     st_buf_printf(&d->numbers, "%s%s", d->numbers.n > 0 ? " " : "", entity + 1);
     for (size_t i = 0; i < range.span_count; i++)
@@ -186,7 +194,10 @@ static enum st_code fill_draft(struct undo_draft *d)
 
     add_op(d, ST_OP_SET, NULL, "undoes", st_buf_str(&d->numbers));
     add_op(d, ST_OP_SET, NULL, "data", st_buf_str(&d->data));
-    bool has_failed = d->failed || d->numbers.failed || d->data.failed;
+    if (d->moves.n > 0)
+        add_op(d, ST_OP_SET, NULL, "undone_moves", st_buf_str(&d->moves));
+
+    bool has_failed = d->failed || d->moves.failed || d->numbers.failed || d->data.failed;
     return code == ST_OK && has_failed ? ST_NO_MEMORY : code;
 }
 
@@ -234,7 +245,8 @@ int st_undo_record(struct st_undoing *u)
         return code;
 
     ST_AUTO(draft_release)
-    struct undo_draft d = {.u = u, .numbers = st_buf_new(), .data = st_buf_new()};
+    struct undo_draft d = {
+        .u = u, .numbers = st_buf_new(), .moves = st_buf_new(), .data = st_buf_new()};
 
     /* Only a task that still has its code has spans to write. */
     code = check_survey(u->s, &u->survey);
