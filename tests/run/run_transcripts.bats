@@ -138,3 +138,13 @@ END
     same "$status" 1
     has "$("$STRATA" output 1 --attempt 1)" "it is "
 }
+
+@test "the live lines show what an agent does now" {
+    add_tasks 1
+    agent 'echo "reads the manual"; until [ -e "$TOP/go" ]; do sleep 0.05; done; touch work'
+    TERM=xterm script -qefc "'$STRATA' run -- '$TOP/agent'" /dev/null </dev/null >"$TOP/log" 3>&- &
+    NIGHT=$!
+    eventually grep -q 'task 1  task 1  > reads the manual' "$TOP/log"
+    touch "$TOP/go"
+    night_ends_with 0
+}
