@@ -116,7 +116,8 @@ struct attempt_place attempt_handed_in(strata *s, const char *task);
 
 /* A cursor is a place in a stream. 0 is its beginning. */
 uint64_t attempt_check_cursor(void);
-/* {steps, next, more}. While the agent runs, its steps may grow, so the page stays before the check. */
+/* {steps, next, more}, or NULL without memory. While the agent runs, its steps may grow, so the page
+ * stays before the check. */
 json_t *attempt_page(const struct attempt_place *at, const char *stream, uint64_t cursor);
 
 /* --- attempt_text.c --------------------------------------------------------------------------- */

@@ -317,7 +317,9 @@ json_t *attempt_page(const struct attempt_place *at, const char *stream, uint64_
     bool has_later = attempt_numbers_find(dir.text, &later);
 
     char *page = malloc(ATTEMPT_PAGE_SIZE + 1);
-    out_need_memory(page != NULL);
+    if (page == NULL)
+        return NULL;
+
     struct st_str text = read_part(dir.text, cursor, page);
     bool part_goes_on = text.n > ATTEMPT_PAGE_SIZE;
     if (part_goes_on)

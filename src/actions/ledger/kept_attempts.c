@@ -74,6 +74,8 @@ static void put_pages(struct action_call *call, const struct attempt_place *at, 
     bool has_more = true;
     while (has_more && !ferror(call->out)) {
         json_auto_t *page = attempt_page(at, stream, cursor);
+        out_need_memory(page != NULL);
+
         const json_t *steps = json_object_get(page, "steps");
         for (size_t i = 0; i < json_array_size(steps); i++) {
             if (action_given(call, &param_attempt_raw))
