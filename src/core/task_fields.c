@@ -198,6 +198,7 @@ const strata_task_field st_task_fields[] = {
     {.name = "undoes", .type = STRATA_FIELD_TEXT,
         .phrase = "undoes ", .phrase_removed = "undoes nothing"},
     {.name = "undone_moves", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
+    {.name = "planned", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "work_bases", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "as_one", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "checked", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
