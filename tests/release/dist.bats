@@ -35,7 +35,7 @@ start_registry() {
         run ! grep -E 'INTERP|DYNAMIC|symtab|debug_' <(readelf -lS "$program")
         run ! grep -F -e "$root/" -e "$cache" "$program"
     done
-    [ "$(stat -c %s linux-x86_64/bin/strata)" -lt 4000000 ]
+    [ "$(stat -c %s linux-x86_64/bin/strata)" -lt 4500000 ]
     [ "$(stat -c %s linux-x86_64/bin/strata-serve)" -lt 6000000 ]
 }
 

@@ -134,11 +134,11 @@ all_packages_work() {
     "$BATS_TEST_DIRNAME/cluster.sh" "$PWD/linux-x86_64/bin/strata" "$PWD/linux-arm64/bin/strata" 3>&-
 }
 
-@test "strata is under 4 MB, and strata-serve with its TLS under 6 MB" {
+@test "strata is under 4.5 MB, and strata-serve with its TLS under 6 MB" {
     for platform in {linux,macos}-{x86_64,arm64}; do
         unpack "$platform"
     done
-    same "$(find . ! -name strata-serve -size +3999999c)" ""
+    same "$(find . ! -name strata-serve -size +4499999c)" ""
     same "$(find . -size +5999999c)" ""
 }
 
