@@ -238,6 +238,8 @@ typedef struct strata_landing_halt {
     uint64_t since_ms;                /* only when it is read */
     /* Of STRATA_HOLD_CANNOT: the remote can be read, but refuses the push. Since 0.6.0. */
     bool push_refused;
+    /* Of STRATA_HOLD_CANNOT: the remote cannot be fetched, as without a network. Since 0.6.0. */
+    bool fetch_failed;
 } strata_landing_halt;
 
 /* Opens the one case of this target in `pending`, or updates it. A repeat writes nothing. */

@@ -125,6 +125,7 @@ struct night_job {
     enum work_stop stop;
     uint8_t task;
     uint8_t named; /* 1 + the task that it is to take; 0: any */
+    bool is_choosy;
 
     /* What the leader has not heard yet, in this order. */
     bool has_begun, has_ended, has_died;

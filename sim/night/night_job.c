@@ -222,6 +222,18 @@ static bool may_take(const struct night *n, const struct night_job *job, unsigne
            (job->named == 0 || job->named == task + 1);
 }
 
+static unsigned least_suspect_from(const struct night *n, const struct night_job *job,
+                                   unsigned first)
+{
+    const struct leader *l = night_leader_state(n);
+    unsigned least = first;
+    for (unsigned task = first + 1; task < n->plan->tasks; task++)
+        if (may_take(n, job, task) &&
+            leader_suspicion(l, task + 1) < leader_suspicion(l, least + 1))
+            least = task;
+    return least;
+}
+
 static void take_task(struct night *n, unsigned index)
 {
     struct night_job *job = &n->jobs[index];
@@ -229,7 +241,11 @@ static void take_task(struct night *n, unsigned index)
     while (task < n->plan->tasks && !may_take(n, job, task))
         task++;
 
+    if (job->is_choosy)
+        task = least_suspect_from(n, job, task);
+
     job->named = 0;
+    job->is_choosy = false;
     if (task == n->plan->tasks) {
         night_say("finds nothing");
         job->has_ended = true;

@@ -51,6 +51,7 @@ static void ask_job(struct night *n, const struct leader_order *order)
                   "only a free job is asked");
     job->phase = JOB_TAKES;
     job->named = (uint8_t)order->task;
+    job->is_choosy = order->is_choosy;
 }
 
 static void end_jobs_and_lander(struct night *n)

@@ -36,6 +36,8 @@ static json_t *title_of(const strata_landing_halt *halt)
         return out_json_line("uncommitted edits keep tasks from landing on %s", target);
     if (halt->push_refused)
         return out_json_line("nothing can land on %s: the remote refuses the push", target);
+    if (halt->fetch_failed)
+        return out_json_line("nothing can land on %s: the remote cannot be fetched", target);
     if (is_for_lock(halt))
         return lock_title(halt);
     if (target[0] == '\0')
@@ -50,6 +52,9 @@ static const char *advice_of(const strata_landing_halt *halt)
                "--land origin/night), and open one pull request from it; otherwise check your "
                "right "
                "to push. No work is lost";
+    if (halt->fetch_failed)
+        return "check the network, the remote's address and your login. A run waits for up to six "
+               "hours, and goes on when the remote is back. No work is lost";
     if (halt->kind == STRATA_HOLD_RED)
         return "commit a fix to the target, or add a task for it: work that passes the check still "
                "lands. If the check passes in your own tree, it needs files that Git does not "

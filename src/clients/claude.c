@@ -137,8 +137,18 @@ static void read_message(struct headless_result *r, const json_t *event)
                                                            {"server_error", CAUSE_SERVICE},
                                                            {0}};
     bool is_of_sub_agent = json_is_string(json_object_get(event, "parent_tool_use_id"));
+    r->has_stepped = true;
     if (!is_of_sub_agent)
         r->announced = headless_cause_of_words(codes, out_json_get(event, "error"));
+}
+
+/* Without a status, the service has not answered. */
+static void read_retry(struct headless_result *r, const json_t *event)
+{
+    json_int_t status = json_integer_value(json_object_get(event, "error_status"));
+    if (json_event_has(event, "subtype", "api_retry"))
+        headless_result_retry(r,
+                              status != 0 ? headless_cause_of_status(status, "") : CAUSE_SERVICE);
 }
 
 static enum job_cause cause_of(const struct headless_result *r, const json_t *event)
@@ -184,6 +194,7 @@ static void read_result(struct headless_result *r, const json_t *event)
 static const struct headless_event events[] = {
     {"rate_limit_event", {"rate_limit_info"}, read_limit},
     {"assistant", {"message", "session_id"}, read_message},
+    {"system", {"subtype", "retry_delay_ms"}, read_retry},
     {"result", {"is_error"}, read_result},
     {0},
 };

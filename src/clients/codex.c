@@ -309,8 +309,17 @@ static void read_failure(struct headless_result *r, const json_t *event)
 static void read_item(struct headless_result *r, const json_t *event)
 {
     const json_t *item = json_object_get(event, "item");
+    r->has_stepped |= !json_event_has(item, "type", "error");
     if (json_event_has(item, "type", "agent_message"))
         headless_result_set_answer(r, json_object_get(item, "text"));
+}
+
+/* Without any connection, Codex tries for ever. */
+static void read_retry(struct headless_result *r, const json_t *event)
+{
+    static const struct headless_words_of_cause known[] = {{"Reconnecting... ", CAUSE_SERVICE},
+                                                           {0}};
+    headless_result_retry(r, headless_cause_of_words(known, out_json_get(event, "message")));
 }
 
 static void read_success(struct headless_result *r, const json_t *event)
@@ -323,6 +332,7 @@ static const struct headless_event events[] = {
     {"item.completed", {"item"}, read_item},
     {"turn.completed", {"usage"}, read_success},
     {"turn.failed", {"error"}, read_failure},
+    {"error", {"message"}, read_retry},
     {0},
 };
 

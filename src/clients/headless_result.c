@@ -95,6 +95,16 @@ void headless_result_fail(struct headless_result *r, const char *why, enum job_c
     (void)out_clean(why, r->error, sizeof r->error);
 }
 
+void headless_result_retry(struct headless_result *r, enum job_cause cause)
+{
+    if (r->first_retry_ms == 0)
+        r->first_retry_ms = r->now_ms;
+
+    bool is_long = r->now_ms >= r->first_retry_ms + HEADLESS_BEGIN_MS_MAX;
+    r->retrying = cause;
+    r->cannot_begin = cause != CAUSE_NONE && is_long && !r->has_stepped;
+}
+
 void headless_result_succeed(struct headless_result *r)
 {
     r->has_answer = true;
@@ -117,11 +127,15 @@ static bool matches(const struct headless_event *known, const json_t *event)
 /* A client may print the events of another one. So only the first row that knows an event reads it. */
 static void read_event(void *arg, json_t *event)
 {
+    struct headless_result *r = arg;
+    r->retrying = CAUSE_NONE;
+    r->cannot_begin = false;
+
     for (size_t i = 0; clients[i] != NULL; i++) {
         const struct headless_event *known = clients[i]->events;
         for (; known != NULL && known->type != NULL; known++) {
             if (matches(known, event)) {
-                known->read(arg, event);
+                known->read(r, event);
                 return;
             }
         }
@@ -144,6 +158,7 @@ void headless_result_add(struct headless_result *r, struct st_str bytes, uint64_
 void headless_result_end(struct headless_result *r, int exit_status)
 {
     json_events_end(&r->events, read_event, r);
+    r->has_ended = true;
 
     if (r->failed && r->exits_with_http_status && r->cause == CAUSE_NONE)
         r->cause = headless_cause_of_status(exit_status + HTTP_STATUS_BEYOND_BYTE, r->error);

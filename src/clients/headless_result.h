@@ -7,6 +7,8 @@
 #include "clients/json_events.h"
 
 #define HEADLESS_ERROR_SIZE 400
+/* A leader believes that a job has got through if it lasts a minute. So this must be well below that. */
+#define HEADLESS_BEGIN_MS_MAX 30000
 
 struct headless_result {
     struct st_buf answer; /* the client's last words, without a NUL; may be empty */
@@ -17,11 +19,17 @@ struct headless_result {
     uint64_t limit_ends_ms; /* on the wall clock; 0: it named no time, or one in the past */
     size_t answer_size_max; /* of a longer answer, one byte more is kept; the caller may raise it */
     struct headless_denials denials;
+    /* These three are always up to date. */
+    bool has_ended;
+    enum job_cause retrying; /* its last event says that it tries again, for this cause */
+    bool cannot_begin;       /* it has tried so for HEADLESS_BEGIN_MS_MAX, and has made no step */
     /* for a client's row */
+    bool has_stepped; /* the model has answered */
     uint64_t now_ms;
     enum job_cause announced; /* an earlier event has named the cause of the failure that follows */
     bool exits_with_http_status; /* after this failure; the system keeps one byte of it */
     /* private */
+    uint64_t first_retry_ms;
     struct json_events events;
 };
 
@@ -53,6 +61,8 @@ struct headless_event {
 void headless_result_set_answer(struct headless_result *r, const json_t *text);
 void headless_result_extend_answer(struct headless_result *r, const json_t *text);
 void headless_result_fail(struct headless_result *r, const char *why, enum job_cause cause);
+/* The client tries again by itself. That holds until its next event. */
+void headless_result_retry(struct headless_result *r, enum job_cause cause);
 /* A client may recover from an error by itself, so this clears an earlier failure. */
 void headless_result_succeed(struct headless_result *r);
 

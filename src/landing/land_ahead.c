@@ -110,6 +110,22 @@ static bool has_room_for(const struct land_ahead_view *view, uint64_t work)
            check_of(view, work) == NO_CHECK;
 }
 
+/* All checks up to an entry may run together, with that of the lander's task. So the lowest limit among
+ * them ends the chain. */
+size_t land_ahead_reach(size_t jobs, const size_t *limits, size_t count)
+{
+    size_t lowest = SIZE_MAX;
+    for (size_t i = 0; i < count; i++) {
+        if (limits[i] < jobs && limits[i] < lowest)
+            lowest = limits[i];
+
+        size_t together = i + 2;
+        if (together > lowest)
+            return i;
+    }
+    return count;
+}
+
 struct land_ahead_plan land_ahead_decide(const struct land_ahead_view *view)
 {
     ST_ASSERT(view->check_count <= LAND_AHEAD_MAX);

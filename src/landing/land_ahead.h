@@ -63,6 +63,9 @@ struct land_ahead_plan {
 };
 
 bool land_ahead_runs(const struct land_ahead_check *check);
+/* How many hand-ins of the queue a view with `jobs` may have. `limits` are the checks at once that their
+ * own rules allow. */
+size_t land_ahead_reach(size_t jobs, const size_t *limits, size_t count);
 struct land_ahead_plan land_ahead_decide(const struct land_ahead_view *view);
 
 #endif

@@ -82,6 +82,19 @@ static int note_entry(void *lander, const strata_landing *task)
     return ahead->entry_count == LAND_AHEAD_MAX;
 }
 
+/* A channel may allow fewer checks at once than that of the lander's task. */
+static void keep_to_limits(struct lander *l)
+{
+    struct land_ahead *ahead = l->ahead;
+    size_t limits[LAND_AHEAD_MAX] = {0};
+    for (size_t i = 0; i < ahead->entry_count; i++) {
+        strata_landing_settings settings = {.size = sizeof settings};
+        if (strata_landing_settings_get(l->host->s, ahead->entries[i].task, &settings) == STRATA_OK)
+            limits[i] = (size_t)settings.check_jobs;
+    }
+    ahead->entry_count = land_ahead_reach(l->rules.check_jobs, limits, ahead->entry_count);
+}
+
 /* False: the queue is not known now. */
 static bool read_queue(struct lander *l)
 {
@@ -94,6 +107,7 @@ static bool read_queue(struct lander *l)
 
     ahead->entry_count = 0;
     bool has_read = strata_landing_each(l->host->s, note_entry, l) >= STRATA_OK;
+    keep_to_limits(l);
     ahead->cursor = has_read ? end : 0;
     return has_read;
 }

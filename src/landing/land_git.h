@@ -29,6 +29,7 @@ struct land_git {
 
     struct st_buf out, err; /* of the last call, each with a NUL behind it */
     const char *trouble;    /* why the last step has failed */
+    bool remote_is_away;    /* the last fetch has failed, and not for a missing ref */
     struct st_arena texts;  /* see land_format() */
 };
 

@@ -155,7 +155,11 @@ static int attempt(struct land_loop *loop, size_t chosen)
 
     size_t events_before = l->event_count;
     size_t lost_before = l->lost_count;
+    l->git.remote_is_away = false;
     loop->event.outcome = land_attempt(l, loop->task, &loop->event.target);
+    if (loop->event.outcome == LAND_TROUBLE && l->git.remote_is_away)
+        loop->event.outcome = LAND_AWAY;
+
     loop->event.has_told = l->event_count > events_before;
     loop->event.has_lost_race = l->lost_count > lost_before;
     return loop->event.outcome == LAND_FAILED ? l->error.code : STRATA_OK;
@@ -194,7 +198,8 @@ static int open_case(const struct land_loop *loop, enum land_outcome why)
                                 .kind = why == LAND_EDITS ? STRATA_HOLD_EDITS : STRATA_HOLD_CANNOT,
                                 .task = loop->task->id,
                                 .text = l->git.trouble,
-                                .push_refused = why == LAND_REFUSED};
+                                .push_refused = why == LAND_REFUSED,
+                                .fetch_failed = why == LAND_AWAY};
     if (why == LAND_RED) {
         halt.kind = STRATA_HOLD_RED;
         halt.task = NULL;

@@ -77,9 +77,14 @@ static void aside_remove(struct land_queue *q, struct land_aside *a)
     *a = q->asides[--q->count];
 }
 
+static bool awaits_remote(const struct land_aside *a)
+{
+    return a->why == LAND_REFUSED || a->why == LAND_AWAY;
+}
+
 static bool is_trouble(const struct land_aside *a)
 {
-    return a->why == LAND_TROUBLE || a->why == LAND_REFUSED;
+    return a->why == LAND_TROUBLE || awaits_remote(a);
 }
 
 /* Whether the lander itself will get further with it, without a person. */
@@ -124,6 +129,16 @@ static void forget_red(struct land_queue *q, const char *target)
         struct land_aside *a = &q->asides[i];
         if (is_red_on(a, target))
             aside_remove(q, a);
+    }
+}
+
+/* The remote has taken other work, so these tasks need not sit out their pauses. */
+static void hasten_pushes(struct land_queue *q, const char *target, uint64_t now_ms)
+{
+    for (size_t i = 0; i < q->count; i++) {
+        struct land_aside *a = &q->asides[i];
+        if (awaits_remote(a) && is_same_name(a->target, target) && a->due_ms > now_ms)
+            a->due_ms = now_ms;
     }
 }
 
@@ -317,15 +332,17 @@ static void after_reading(struct land_queue *q, const struct land_queue_event *e
             q->asides[i].due_ms = due_ms;
 }
 
-static void after_end(struct land_queue *q, const struct land_queue_event *event,
+static void after_end(struct land_queue *q, const struct land_queue_event *event, uint64_t now_ms,
                       struct land_queue_orders *orders)
 {
     const char *target = event->entry.target;
     struct land_aside *a = aside_of(q, &event->entry);
     if (a != NULL)
         aside_remove(q, a);
-    if (event->outcome == LAND_DONE)
+    if (event->outcome == LAND_DONE) {
         forget_red(q, target);
+        hasten_pushes(q, target, now_ms);
+    }
     begin_round(q);
 
     if (event->has_lost_race)
@@ -384,7 +401,7 @@ static bool after_attempt(struct land_queue *q, const struct land_queue_event *e
     if (event->outcome == LAND_AGAIN)
         return true;
     if (event->outcome == LAND_DONE || event->outcome == LAND_RETURNED) {
-        after_end(q, event, orders);
+        after_end(q, event, now_ms, orders);
         return true;
     }
 

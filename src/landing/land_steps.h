@@ -32,6 +32,7 @@ enum land_outcome {
     LAND_EDITS,    /* a person's work is in the way */
     LAND_TROUBLE,  /* the check cannot run, or Git fails */
     LAND_REFUSED,  /* the remote can be read, but refuses the push */
+    LAND_AWAY,     /* the remote cannot be fetched */
     LAND_UNKNOWN,  /* this machine lacks the target or the check */
     LAND_FAILED,   /* a call of the library has failed */
 };

@@ -12,13 +12,20 @@ static int ask_remote(struct land_git *g, const char *const *args)
     return land_git_call(g, &(struct land_call){.dir = g->root, .args = args, .network = true});
 }
 
+/* A remote that says that it lacks the ref is there. Git has no exit status for that. */
+static bool after_fetch(struct land_git *g, bool has_fetched)
+{
+    g->remote_is_away = !has_fetched && strstr(g->trouble, "couldn't find remote ref") == NULL;
+    return has_fetched;
+}
+
 static bool fetch(struct land_git *g, const char *remote, const char *from, const char *to)
 {
     const char *refspec = land_format(g, "+%s:%s", from, to);
     const char *const args[] = {
         "fetch", "--quiet", "--no-tags", "--no-write-fetch-head", "--no-recurse-submodules", "--",
         remote,  refspec,   NULL};
-    return ask_remote(g, args) == 0;
+    return after_fetch(g, ask_remote(g, args) == 0);
 }
 
 static bool push(struct land_git *g, const char *remote, const char *refspec)
@@ -39,8 +46,8 @@ bool land_target_read(struct land_git *g, const char *name, struct land_target *
     out->ref = ref;
     out->branch = land_format(g, "%s", place.branch);
     out->remote = place.remote[0] != '\0' ? land_format(g, "%s", place.remote) : NULL;
-    if (st_git_target_fetch(&git, &place) != ST_OK)
-        return land_git_failed(g);
+    if (!after_fetch(g, st_git_target_fetch(&git, &place) == ST_OK || land_git_failed(g)))
+        return false;
 
     /* One look gives both hashes, so they belong together even if the branch is moving. */
     if (land_git(g, g->root, "log", "-1", "--format=%H%n%T", "--ignore-missing", ref, "--", NULL) !=

@@ -76,10 +76,24 @@ int run_waits_json(strata *s, json_t **out)
     return *out != NULL ? run_waits_each(s, append_wait, *out) : STRATA_NO_MEMORY;
 }
 
+int run_waits_end(strata *s, bool *has_ended)
+{
+    json_auto_t *waits = NULL;
+    int code = run_waits_json(s, &waits);
+    for (size_t i = 0; i < json_array_size(waits) && code == STRATA_OK; i++) {
+        struct run_wait wait = {.name = out_json_get(json_array_get(waits, i), "name")};
+        code = run_wait_store(s, &wait);
+        *has_ended |= code == STRATA_OK;
+    }
+    return code;
+}
+
+/* A wait outlasts its run. So these words must not promise that one will go on. */
 struct say_words run_wait_text(const json_t *wait)
 {
     struct say_words plain;
-    st_format_whole(plain.text, sizeof plain.text, "%.80s waits until %.40s: %.240s",
+    st_format_whole(plain.text, sizeof plain.text,
+                    "no run of %.80s starts an agent before %.40s: %.240s",
                     out_json_get(wait, "name"), out_json_get(wait, "until"),
                     out_excerpt(out_json_get(wait, "reason")).text);
 

@@ -31,7 +31,9 @@ int run_waits_each(strata *s, int (*visit)(void *arg, const struct run_wait *wai
 
 /* Sets *out to a new list of the waits that last, each {"name", "reason", "until"}. */
 int run_waits_json(strata *s, json_t **out);
-/* "claude@desk waits until 2026-12-26T06:00:00.000Z: REASON", for one of that list. */
+/* Ends those waits. If there was one, it sets *has_ended. */
+int run_waits_end(strata *s, bool *has_ended);
+/* "no run of claude@desk starts an agent before TIME: REASON", for one of that list. */
 struct say_words run_wait_text(const json_t *wait);
 
 #endif

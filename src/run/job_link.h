@@ -14,6 +14,7 @@
 struct job_order {
     bool reviews;    /* take a review, and no task */
     bool is_alone;   /* no other job has set money aside, so a refusal of the budget is final */
+    bool takes_any;  /* if it cannot take `task` */
     uint64_t amount; /* the highest cost that any job has seen */
     char task[STRATA_TASK_SIZE];           /* the one to take or review; "": any */
     char taker[STRATA_AGENT_SIZE_MAX + 1]; /* the job also takes what is assigned to this name */

@@ -6,6 +6,8 @@
 #define OUTLOOK_MS 10000
 /* A halted queue tries new work, which may be the fix. That begins within this time. */
 #define SETTLE_MS 2000
+/* A refused push is waited for as long as so many first pauses. The lander tries several times in them. */
+#define REFUSAL_PAUSES 2
 /* A lander that ends this often without doing anything has said why. */
 #define LANDER_DEATHS_MAX 3
 
@@ -193,14 +195,18 @@ static void ask_a_job(struct leader_turn *t, uint32_t review)
     ST_ASSERT(!l->brakes.has_stopped && !l->brakes.is_refused && !l->brakes.awaits_recovery);
     ST_ASSERT(review == 0 || leader_may_review(l, review));
 
-    /* Other work waits for a task with precedence. So that comes first. */
+    /* Other work waits for a task with precedence. So that comes first, unless it is a suspect. */
     uint32_t task = review != 0 ? review : precedence_find(l, PRECEDENCE_AWAITS_JOB);
+    if (review == 0 && task != 0 && leader_suspicion(l, task) > 0)
+        task = 0;
+
     uint32_t index = free_job(l, review != 0);
     struct leader_job *job = &l->jobs[index];
     leader_give(t, (struct leader_order){.kind = LEADER_ASK_JOB,
                                          .job = index,
                                          .task = task,
                                          .is_new = job->state == JOB_ABSENT,
+                                         .is_choosy = task == 0 && suspects_exist(l),
                                          .is_alone = has_no_job_at_work(l),
                                          .amount = l->amount});
 
@@ -291,10 +297,27 @@ static void hear_outlook(struct leader_turn *t, const struct leader_outlook *out
     follow_outlook(t);
 }
 
+/* A network comes back by itself. A refusal mostly stays, but may also be a short fault of the server. */
+static bool is_remote_worth_waiting(struct leader_turn *t, const struct leader_sight *sight)
+{
+    struct leader *l = t->l;
+    bool awaits_remote = sight->remote_is_away || sight->push_is_refused;
+    if (awaits_remote && !l->lander.awaits_remote)
+        l->lander.remote_since_ms = t->now.awake_ms;
+    l->lander.awaits_remote = awaits_remote;
+    if (!awaits_remote || !l->settings.is_run || l->is_ending)
+        return false;
+
+    uint64_t patience_ms =
+        sight->remote_is_away ? LEADER_REMOTE_MS_MAX : REFUSAL_PAUSES * l->settings.first_pause_ms;
+    return t->now.awake_ms - l->lander.remote_since_ms < patience_ms;
+}
+
 /* Starts the lander if that is needed. Returns whether it can still land something without a person. */
 static bool see_landing(struct leader_turn *t, const struct leader_sight *sight)
 {
     struct leader_lander *lander = &t->l->lander;
+    bool remote_may_return = is_remote_worth_waiting(t, sight);
     if (!t->l->settings.lands || !sight->has_work_to_land || lander->deaths >= LANDER_DEATHS_MAX)
         return false;
 
@@ -306,7 +329,7 @@ static bool see_landing(struct leader_turn *t, const struct leader_sight *sight)
 
     bool has_a_task = lander->is_busy || sight->lander_has_task;
     bool may_begin = t->now.awake_ms - lander->news_ms < SETTLE_MS;
-    return !sight->queue_is_halted || has_a_task || may_begin;
+    return !sight->queue_is_halted || has_a_task || may_begin || remote_may_return;
 }
 
 static void hear_sight(struct leader_turn *t, const struct leader_sight *sight)

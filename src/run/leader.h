@@ -37,6 +37,8 @@
 #define LEADER_DEATHS_MAX 8
 /* Two tasks can both be hard. If so many fail quickly in a row, the fault lies elsewhere. */
 #define LEADER_QUICK_TASKS_MAX 3
+/* A run waits this long for a remote that cannot be fetched. Then nobody is mending that. */
+#define LEADER_REMOTE_MS_MAX (6ull * 3600 * 1000)
 /* In place of an exit status: too many jobs were killed. */
 #define LEADER_STATUS_DEATHS (-1)
 
@@ -50,7 +52,7 @@ struct leader_time {
 struct leader_sight {
     bool has_work_to_land;
     bool queue_is_halted, lander_has_task; /* any lander, not only the leader's own */
-    bool push_is_refused;                  /* for a target that a task is to land on */
+    bool push_is_refused, remote_is_away;  /* for a target that a task is to land on */
 
     bool pauses_are_unread;
     bool is_paused;  /* by `strata pause`, in a channel that the leader takes from */
@@ -129,7 +131,7 @@ enum leader_notice {
 };
 
 enum leader_order_kind {
-    LEADER_ASK_JOB, /* job, is_new, is_alone, amount; task: the one to take or review, or 0 for any */
+    LEADER_ASK_JOB, /* job, is_new, is_choosy, is_alone, amount; task: the one to take or review, or 0 */
     LEADER_REAP_JOB, /* job; it exits by itself */
     LEADER_START_LANDER,
     LEADER_END_PRECEDENCE, /* task; see landing/land_precedence.h */
@@ -158,8 +160,9 @@ struct leader_order {
     enum leader_order_kind kind;
     enum leader_notice notice;
     uint32_t job, task, count;
-    bool is_new;   /* the job has to be started first */
-    bool is_alone; /* no other job has set money aside, so a refusal of the budget is final */
+    bool is_new;    /* the job has to be started first */
+    bool is_choosy; /* of any task, the job is to take one with the least leader_suspicion() */
+    bool is_alone;  /* no other job has set money aside, so a refusal of the budget is final */
     enum job_cause cause;
     uint64_t ms, amount;
     uint64_t since_ms; /* the beginning of a wait that names no end; 0: it names one */
@@ -201,7 +204,9 @@ enum leader_precedence {
 
 struct leader_task {
     uint32_t releases;
-    uint32_t attempts;  /* that it had used when it got precedence */
+    uint32_t attempts; /* that it had used when it got precedence */
+    uint32_t not_nows; /* in a row; see leader_suspects.c */
+    bool was_cleared;
     uint8_t precedence; /* enum leader_precedence */
     uint8_t review_tries;
     bool has_spare_tree; /* its tree is still to be looked at for removal */
@@ -219,8 +224,10 @@ struct leader_brakes {
 };
 
 struct leader_lander {
-    uint64_t news_ms; /* its last event, or the last hand-in */
-    uint32_t deaths;  /* since it last finished with a task */
+    uint64_t news_ms;         /* its last event, or the last hand-in */
+    uint64_t remote_since_ms; /* while it `awaits_remote`: since when nothing has landed */
+    uint32_t deaths;          /* since it last finished with a task */
+    bool awaits_remote;
     bool runs, is_busy;
 };
 
@@ -267,6 +274,8 @@ void leader_grow(struct leader *l, uint32_t task_count);
 void leader_decide(struct leader *l, const struct leader_event *event, struct leader_time now,
                    struct leader_orders *orders);
 bool leader_may_review(const struct leader *l, uint32_t task);
+/* 0: nothing speaks against the task. See leader_suspects.c. */
+uint32_t leader_suspicion(const struct leader *l, uint32_t task);
 bool leader_has_precedence(const struct leader *l, uint32_t task);
 
 #endif

@@ -38,6 +38,7 @@ static void end_limit(struct leader_turn *t)
     b->limit_is_stored = false;
     b->pause_ms = 0;
     b->waits_since_ms = 0;
+    suspects_clear(t->l);
 
     leader_give(t, (struct leader_order){.kind = LEADER_STORE_LIMIT});
     leader_tell(t, NOTICE_LIMIT_OVER);

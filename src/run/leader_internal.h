@@ -53,6 +53,14 @@ uint32_t precedence_find(const struct leader *l, enum leader_precedence kind);
 /* `task` may be 0, or have none. */
 void precedence_lapse(struct leader_turn *t, uint32_t task);
 
+/* --- leader_suspects.c ------------------------------------------------------------------------ */
+
+bool suspects_exist(const struct leader *l);
+/* Of a job that works; a review makes no suspect. */
+void suspects_job_ended(struct leader_turn *t, const struct leader_event *report);
+/* The service works again. */
+void suspects_clear(struct leader *l);
+
 /* --- leader_brakes.c -------------------------------------------------------------------------- */
 
 /* Takes over what other processes have recorded. */

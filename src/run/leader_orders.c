@@ -102,6 +102,34 @@ static void tell(struct leader_process *p, const struct leader_order *order)
 
 /* --- processes -------------------------------------------------------------------------------- */
 
+struct task_choice {
+    struct leader_process *p;
+    uint32_t task;
+};
+
+static int weigh_task(void *arg, const strata_task *t)
+{
+    struct task_choice *choice = arg;
+    if (strata_task_stage(t) != STRATA_STAGE_READY || t->group)
+        return STRATA_OK;
+
+    uint32_t task = leader_task_number(choice->p, t->id);
+    const struct leader *l = choice->p->leader;
+    if (choice->task == 0 || leader_suspicion(l, task) < leader_suspicion(l, choice->task))
+        choice->task = task;
+    return leader_suspicion(l, task) == 0;
+}
+
+/* 0: none is ready. */
+static uint32_t least_suspect_task(struct leader_process *p)
+{
+    struct task_choice choice = {.p = p};
+    strata_task_query query = work_query(p->settings, p->name);
+    query.flags = STRATA_QUERY_UNPAUSED;
+    (void)strata_task_each(p->h->s, &query, weigh_task, &choice);
+    return choice.task;
+}
+
 static void ask_job(struct leader_process *p, const struct leader_order *order)
 {
     struct run_job *job = &p->jobs[order->job];
@@ -113,9 +141,12 @@ static void ask_job(struct leader_process *p, const struct leader_order *order)
         return;
     }
 
-    struct job_order message = {
-        .reviews = job->reviews, .is_alone = order->is_alone, .amount = order->amount};
-    (void)snprintf(message.task, sizeof message.task, "%s", leader_task_name(p, order->task));
+    uint32_t task = order->is_choosy ? least_suspect_task(p) : order->task;
+    struct job_order message = {.reviews = job->reviews,
+                                .takes_any = order->is_choosy,
+                                .is_alone = order->is_alone,
+                                .amount = order->amount};
+    (void)snprintf(message.task, sizeof message.task, "%s", leader_task_name(p, task));
     (void)snprintf(message.taker, sizeof message.taker, "%s", p->name);
 
     /* If it has died, its link says so. */

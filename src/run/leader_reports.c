@@ -48,6 +48,9 @@ static void hear_end(struct leader_turn *t, const struct leader_event *report, b
         leader_task_row(l, report->task)->review_tries = 0;
     else if (reviews && news != JOB_NOT_NOW)
         count_review_try(t, report->task);
+
+    if (!reviews)
+        suspects_job_ended(t, report);
     brakes_job_ended(t, report);
 }
 
@@ -138,6 +141,7 @@ void leader_hear_lander(struct leader_turn *t, const struct leader_event *news)
     l->is_last_ask = false;
     l->is_exhausted = false;
     l->lander.deaths = 0;
+    l->lander.awaits_remote = false;
 }
 
 void leader_hear_landers_end(struct leader *l)

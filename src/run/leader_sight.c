@@ -9,7 +9,8 @@
 struct leader_look {
     struct leader_process *p;
     struct leader_sight sight;
-    json_t *refused_targets, *guarded_tasks;
+    json_t *guarded_tasks;
+    json_t *remote_targets; /* that have a case; true: the push is refused, false: it is away */
 };
 
 /* --- landing ---------------------------------------------------------------------------------- */
@@ -27,21 +28,24 @@ static int note_halt(void *arg, const strata_landing_halt *halt)
 {
     struct leader_look *look = arg;
     look->sight.queue_is_halted = true;
-    if (halt->push_refused)
-        (void)json_object_set_new_nocheck(look->refused_targets, halt->target, json_true());
+    if (halt->push_refused || halt->fetch_failed)
+        (void)json_object_set_new_nocheck(look->remote_targets, halt->target,
+                                          json_boolean(halt->push_refused));
     return 0;
 }
 
-static int note_refused_task(void *arg, const strata_landing *task)
+static int note_halted_task(void *arg, const strata_landing *task)
 {
     struct leader_look *look = arg;
-    if (json_object_get(look->refused_targets, task->rule.target) == NULL)
+    const json_t *is_refused = json_object_get(look->remote_targets, task->rule.target);
+    look->sight.remote_is_away |= json_is_false(is_refused);
+    if (!json_is_true(is_refused))
         return 0;
 
     struct leader_words *words = &look->p->words;
     (void)snprintf(words->refused_target, sizeof words->refused_target, "%s", task->rule.target);
     look->sight.push_is_refused = true;
-    return 1;
+    return 0;
 }
 
 /* The halts come after the tasks, because the lander's last step may end one. */
@@ -54,13 +58,13 @@ static void read_landing(struct leader_look *look)
     (void)strata_landing_each(s, note_landing, look);
 
     json_auto_t *targets = json_object();
-    look->refused_targets = targets;
+    look->remote_targets = targets;
     (void)strata_landing_hold_each(s, note_halt, look);
 
     /* Only a lander closes the case, and one runs only while a task is to land. So a case without
      * such a task is old. */
     if (json_object_size(targets) > 0)
-        (void)strata_landing_each(s, note_refused_task, look);
+        (void)strata_landing_each(s, note_halted_task, look);
 
     strata_lander lander;
     if (look->sight.has_work_to_land && strata_lander_get(s, &lander) == STRATA_OK)

@@ -10,6 +10,7 @@ program_sources += files(
   'leader_process.c',
   'leader_reports.c',
   'leader_sight.c',
+  'leader_suspects.c',
   'preflight.c',
   'spare_trees.c',
   'trial.c',

@@ -217,6 +217,35 @@ static const char *remedy_of_check(struct trial_tree *t, const struct trial_poin
     return with_folder_hint(t, remedy);
 }
 
+/* What the failed run has left must not make the next one pass. Ignored files stay, as for the lander. */
+static bool clean_tree(struct trial_tree *t)
+{
+    struct tree_caller *caller = &t->tree->caller;
+    const char *path = t->tree->path.text;
+    return tree_git(caller, path, "reset", "-q", "--hard", NULL) == 0 &&
+           tree_git(caller, path, "clean", "-qfd", NULL) == 0;
+}
+
+static struct trial_point check_with_repeats(struct trial_tree *t,
+                                             const struct trial_command *check)
+{
+    struct trial_point point = trial_command_run(t->trial, check);
+    for (unsigned left = t->rules->check_retries; left > 0 && point.result != TRIAL_OK; left--) {
+        if (trial_is_interrupted() || !clean_tree(t))
+            break;
+
+        struct trial_point repeat = trial_command_run(t->trial, check);
+        if (repeat.result == TRIAL_OK) {
+            point.result = TRIAL_WARNING;
+            point.text = "the check is flaky: it failed, and passed on a repeat";
+            point.remedy = "work still lands, but each repeat costs time";
+            break;
+        }
+        point = repeat;
+    }
+    return point;
+}
+
 static void try_check(struct trial_tree *t, const char *dir)
 {
     struct trial_command check = {.name = "the check",
@@ -224,10 +253,10 @@ static void try_check(struct trial_tree *t, const char *dir)
                                   .dir = dir,
                                   .environment = t->environment.list,
                                   .timeout_ms = t->rules->rule.check_timeout_ms};
-    struct trial_point point = trial_command_run(t->trial, &check);
+    struct trial_point point = check_with_repeats(t, &check);
 
     point.name = "check";
-    if (point.result != TRIAL_OK)
+    if (point.result != TRIAL_OK && point.remedy == NULL)
         point.remedy = remedy_of_check(t, &point);
     trial_tell(t->trial, point);
 }

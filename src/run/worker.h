@@ -42,7 +42,8 @@ struct work_attempt {
 
     /* On ST_CLOCK_BOOT. */
     uint64_t renewed_ms, looked_ms;
-    uint64_t dismissed_ms; /* when a look at the target first noticed that; 0: it has not */
+    uint64_t retries_end_ms; /* from then on, a client's own retries are cut short; 0: never */
+    uint64_t dismissed_ms;   /* when a look at the target first noticed that; 0: it has not */
     uint64_t
         let_go_ms; /* when the command itself handed in its task, or gave it up; 0: it has not */
     /* On ST_CLOCK_AWAKE. */
@@ -110,6 +111,8 @@ bool work_bypassed_commit(struct worker *w, char commit[ST_OBJECT_ID_SIZE]);
 
 /* Stores what the command has written since the last look. False: the disk is full, so try again. */
 bool work_store_checkpoint(struct worker *w);
+/* For a claim that the workspace ends after this time. Sets the attempt's `retries_end_ms`. */
+void work_note_timeout(struct worker *w, uint64_t timeout_ms);
 /* The `tick` of the worker's child: renews the claim, and stops the command if there is a reason. */
 void work_tick(void *worker);
 /* After the command has ended: renews the claim if that is due, and the task is still the worker's. */

@@ -131,10 +131,13 @@ static struct headless_command make_command(const struct worker *w)
 static void see_output(void *worker, int stream, struct st_str bytes)
 {
     struct worker *w = worker;
-    w->attempt.sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
     work_record_add(w, stream, bytes);
     if (stream == 1)
         headless_result_add(&w->attempt.result, bytes, out_now_ms());
+
+    /* A client may try again for ever, and say so each time. */
+    if (w->attempt.result.retrying == CAUSE_NONE || !w->settings->knows_not_now)
+        w->attempt.sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
 }
 
 static int run_child(struct worker *w, const struct headless_command *command)
@@ -304,6 +307,9 @@ static int read_task(struct worker *w, char commit[COMMIT_SIZE])
     (void)snprintf(commit, COMMIT_SIZE, "%s", d.commit);
     bool times_out_itself = a->task.token != 0 && !a->is_review;
     a->timeout_ms = times_out_itself ? 0 : d.rules.timeout_ms;
+    if (times_out_itself)
+        work_note_timeout(w, d.rules.timeout_ms);
+
     a->retries = w->settings->retries || d.rules.attempts != 0 || w->settings->attempts != 0;
 
     struct st_str checkpoint = {d.task.checkpoint, d.task.checkpoint_size};
@@ -347,7 +353,8 @@ int work_attempt_run(struct worker *w)
 
     int status = read_task(w, commit);
     if (status == 0) {
-        work_show(w, a->is_review ? RUN_REVIEWING : RUN_STARTED, a->title);
+        if (a->repeats == 0)
+            work_show(w, a->is_review ? RUN_REVIEWING : RUN_STARTED, a->title);
         status = enter_and_run(w, commit);
     } else {
         work_give_back(w, "its worker could not go on");

@@ -3,6 +3,11 @@
 #include "run/worker.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
+
+/* To end a command and give its task back takes this part of a short time limit, and at most so long. */
+#define ENDING_PARTS_OF_TIMEOUT 3
+#define ENDING_MS_MAX           20000
 
 bool work_store_checkpoint(struct worker *w)
 {
@@ -75,6 +80,25 @@ bool work_is_dismissed(const struct worker *w)
     return w->link >= 0 && st_fd_wait(w->link, 0) > 0;
 }
 
+/* A claim that has timed out has used its attempt. So "not now" has to come before that. */
+void work_note_timeout(struct worker *w, uint64_t timeout_ms)
+{
+    uint64_t ending_ms = MIN(timeout_ms / ENDING_PARTS_OF_TIMEOUT, ENDING_MS_MAX);
+    if (timeout_ms != 0 && w->attempt.retries_end_ms == 0)
+        w->attempt.retries_end_ms = st_clock_ms(ST_CLOCK_BOOT) + timeout_ms - ending_ms;
+}
+
+static bool retries_in_vain(const struct worker *w, uint64_t now_ms)
+{
+    const struct work_attempt *a = &w->attempt;
+    bool is_retrying = a->result.retrying != CAUSE_NONE && !a->result.has_ended;
+    if (!is_retrying || !w->settings->knows_not_now)
+        return false;
+
+    bool is_late = a->retries_end_ms != 0 && now_ms >= a->retries_end_ms;
+    return is_late || a->result.cannot_begin;
+}
+
 static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
 {
     struct work_attempt *a = &w->attempt;
@@ -83,6 +107,8 @@ static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
 
     uint64_t silence_ms = w->settings->silence_ms;
     if (silence_ms != 0 && st_clock_ms(ST_CLOCK_AWAKE) - a->sign_ms >= silence_ms)
+        return WORK_SILENT;
+    if (retries_in_vain(w, now_ms))
         return WORK_SILENT;
 
     bool has_lapsed = a->task.token != 0 && now_ms >= a->term.until_ms;

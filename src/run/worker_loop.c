@@ -171,6 +171,9 @@ static int take_as_ordered(struct worker *w, const struct job_order *order)
         return take(w, order->taker, 0);
 
     int code = work_take_named(w, order);
+    if (code != STRATA_OK && order->takes_any)
+        return take(w, order->taker, 0);
+
     begin_term(w);
     return code;
 }

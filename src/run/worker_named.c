@@ -1,4 +1,4 @@
-/* worker_named.c - a job takes the one task that its leader names: the task that keeps its turn. */
+/* worker_named.c - a job takes the task that its leader names, such as one that keeps its turn. */
 #include "run/worker.h"
 
 struct named_search {

@@ -92,6 +92,20 @@ int work_spend_begin(struct worker *w, bool *granted)
     return *granted ? 0 : pass_over(w, code);
 }
 
+static void mark_estimate(struct worker *w, uint64_t cost)
+{
+    host_warn(w->h,
+              "the client of task %s was stopped, and printed no cost, so %s tokens are an "
+              "estimate; to correct it: strata spend settle %s COST",
+              w->attempt.task.id, strata_amount_text(cost).text, w->budget.key);
+
+    strata_op op = {.kind = STRATA_COUNT,
+                    .entity = REPORT_ESTIMATE_COUNTER,
+                    .delta = (int64_t)MIN(cost, STRATA_DELTA_MAX)};
+    if (strata_write(w->h->s, &op, 1, STRATA_NO_FLUSH, NULL, NULL) != STRATA_OK)
+        host_warn(w->h, "the report will not mark it: %s", strata_last_error(w->h->s)->message);
+}
+
 /* Without a cost and without --up-to, the worker would never reach the limit. So it stops. */
 int work_spend_end(struct worker *w, uint64_t cost, bool succeeded)
 {
@@ -103,10 +117,7 @@ int work_spend_end(struct worker *w, uint64_t cost, bool succeeded)
     if (code != STRATA_OK)
         return host_fail(w->h, code);
     if (w->budget.name != NULL && work_budget_is_estimate(&w->budget))
-        host_warn(w->h,
-                  "the client of task %s was stopped, and printed no cost, so %s tokens are an "
-                  "estimate; to correct it: strata spend settle %s COST",
-                  w->attempt.task.id, strata_amount_text(cost).text, w->budget.key);
+        mark_estimate(w, cost);
     if (w->budget.name == NULL || cost != STRATA_AMOUNT_NONE)
         return 0;
     host_warn(

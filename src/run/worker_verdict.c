@@ -137,12 +137,12 @@ static void show_reviewed(struct worker *w)
         work_show(w, RUN_SENT_BACK, "the review rejected it");
 }
 
-static void name_not_now(struct worker *w)
+static void name_not_now(struct worker *w, enum job_cause cause)
 {
     const char *what = "exited with 75";
-    if (w->attempt.result.cause == CAUSE_USAGE_LIMIT)
+    if (cause == CAUSE_USAGE_LIMIT)
         what = "has reached a usage limit";
-    if (w->attempt.result.cause == CAUSE_SERVICE)
+    if (cause == CAUSE_SERVICE)
         what = "found its service overloaded, or out of reach";
 
     if (!w->has_named_not_now)
@@ -196,7 +196,7 @@ static void show(struct concluding *c, enum verdict_scene scene)
         host_warn(w->h, "%s", c->error.message);
         break;
     case SCENE_NOT_NOW_IGNORED:
-        name_not_now(w);
+        name_not_now(w, c->verdict.command.cause);
         break;
     }
 }
@@ -457,6 +457,13 @@ static int conclude(struct worker *w, struct verdict_event first)
     return orders.list[orders.count - 1].is_fatal ? say_why_not_going_on(&c) : 0;
 }
 
+/* A client that is ended amid its own retries has no chance to report their cause. */
+static enum job_cause cause_of(const struct work_attempt *a)
+{
+    bool was_ended = a->child.timed_out || a->stop == WORK_SILENT;
+    return was_ended && a->result.cause == CAUSE_NONE ? a->result.retrying : a->result.cause;
+}
+
 static struct verdict_command command_of(const struct work_attempt *a)
 {
     return (struct verdict_command){.status = a->child.process.status,
@@ -466,7 +473,7 @@ static struct verdict_command command_of(const struct work_attempt *a)
                                     .client_failed = a->result.failed,
                                     .client_said_why = a->result.error[0] != '\0',
                                     .was_denied = a->result.denials.count > 0,
-                                    .cause = a->result.cause,
+                                    .cause = cause_of(a),
                                     .limit_ends_ms = a->result.limit_ends_ms};
 }
 

@@ -140,6 +140,36 @@ static void test_only_steps_without_a_cost_are_estimated(void **state)
     assert_false(is_estimate);
 }
 
+static void test_a_client_that_tries_again_by_itself(void **unused)
+{
+    (void)unused;
+    static const char *const clients_events[][2] = {
+        {"{\"type\":\"system\",\"subtype\":\"api_retry\",\"retry_delay_ms\":1,\"error_status\":529}"
+         "\n",
+         "{\"type\":\"assistant\",\"message\":{},\"session_id\":\"s\"}\n"},
+        {"{\"type\":\"error\",\"message\":\"Reconnecting... waiting for network\"}\n",
+         "{\"type\":\"item.completed\",\"item\":{\"type\":\"reasoning\"}}\n"}};
+
+    for (size_t i = 0; i < sizeof clients_events / sizeof *clients_events; i++) {
+        struct st_str retry = st_str_of(clients_events[i][0]);
+        struct headless_result r;
+        headless_result_begin(&r);
+        headless_result_add(&r, retry, 1);
+        assert_int_equal(r.retrying, CAUSE_SERVICE);
+        assert_false(r.cannot_begin);
+        headless_result_add(&r, retry, 1 + HEADLESS_BEGIN_MS_MAX);
+        assert_true(r.cannot_begin);
+
+        headless_result_add(&r, st_str_of(clients_events[i][1]), 2 + HEADLESS_BEGIN_MS_MAX);
+        assert_int_equal(r.retrying, CAUSE_NONE);
+        headless_result_add(&r, retry, 3 + HEADLESS_BEGIN_MS_MAX);
+        assert_false(r.cannot_begin);
+
+        headless_result_end(&r, 0);
+        headless_result_release(&r);
+    }
+}
+
 int main(int argc, char **argv)
 {
     if (argc != 2)
@@ -147,6 +177,7 @@ int main(int argc, char **argv)
 
     fixtures = argv[1];
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_client_that_tries_again_by_itself),
         cmocka_unit_test(test_a_service_that_is_overloaded_broken_or_out_of_reach),
         cmocka_unit_test(test_a_login_that_is_refused_or_missing),
         cmocka_unit_test(test_a_credit_that_is_spent),

@@ -184,9 +184,19 @@ static void free_repeats_end_without_a_verdict_on_the_work(void **unused)
     assert_int_equal(verdict_if_always(LAND_DISK_WAS_FULL), LAND_CHECK_MISSING);
 }
 
+static void a_task_that_allows_fewer_checks_shortens_the_chain(void **unused)
+{
+    (void)unused;
+    assert_int_equal(land_ahead_reach(4, (size_t[]){1, 4, 4}, 3), 0);
+    assert_int_equal(land_ahead_reach(4, (size_t[]){4, 1, 4}, 3), 1);
+    assert_int_equal(land_ahead_reach(4, (size_t[]){3, 4, 4}, 3), 2);
+    assert_int_equal(land_ahead_reach(2, (size_t[]){2, 2, 8}, 3), 3);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_task_that_allows_fewer_checks_shortens_the_chain),
         cmocka_unit_test(each_result_stands_on_those_before_it),
         cmocka_unit_test(the_jobs_include_the_landers_and_those_being_stopped),
         cmocka_unit_test(work_that_has_failed_leaves_the_chain),

@@ -264,9 +264,28 @@ static void a_rule_that_this_machine_lacks_opens_no_case(void **unused)
     ORDERS(look(both, 1), "end turn, end");
 }
 
+static void a_push_that_passes_ends_the_pause_of_a_task_that_the_remote_held_up(void **unused)
+{
+    (void)unused;
+    const enum land_outcome reasons[] = {LAND_REFUSED, LAND_AWAY};
+    for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++) {
+        begin(true);
+        ORDERS(look(both, 1), "attempt 1");
+        ORDERS(ends(reasons[i]), "aside");
+        ORDERS(ends(reasons[i]), "aside");
+        ORDERS(ends(reasons[i]), "aside, tell, open");
+
+        ORDERS(look(both, 2), "attempt 2");
+        ORDERS(ends(LAND_DONE), "");
+        ORDERS(look(both, 1), "attempt 1");
+        ORDERS(ends(LAND_DONE), "close");
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_push_that_passes_ends_the_pause_of_a_task_that_the_remote_held_up),
         cmocka_unit_test(tasks_are_tried_in_their_order_until_none_is_left),
         cmocka_unit_test(precedence_lasts_from_a_lost_race_until_the_next_verdict),
         cmocka_unit_test(a_follower_says_once_that_it_is_idle),

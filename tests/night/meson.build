@@ -1,6 +1,6 @@
 # The simulator of a night (sim/night/night.h). It links only the core, so it also shows that these decisions are pure.
 night_decisions = files('../../src/landing/land_queue.c', '../../src/landing/land_steps.c', '../../src/run/leader.c',
-  '../../src/run/leader_brakes.c', '../../src/run/leader_precedence.c', '../../src/run/leader_reports.c',
+  '../../src/run/leader_brakes.c', '../../src/run/leader_precedence.c', '../../src/run/leader_reports.c', '../../src/run/leader_suspects.c',
   '../../src/run/verdict.c')
 night_decisions += files('../../src/landing/land_ahead.c', '../../src/landing/land_repeat.c')
 night_sources = []

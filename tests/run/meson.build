@@ -1,12 +1,13 @@
 # The tests of src/run/.
 core_tests += {'run-leader': files('test_leader.c', '../../src/run/leader.c', '../../src/run/leader_brakes.c',
-  '../../src/run/leader_precedence.c', '../../src/run/leader_reports.c')}
+  '../../src/run/leader_precedence.c', '../../src/run/leader_reports.c', '../../src/run/leader_suspects.c')}
 core_tests += {'run-verdict': files('test_verdict.c', '../../src/run/verdict.c')}
 
 command_tests += {'run': files('run.bats')}
 command_tests += {'run-bypass': files('run_bypass.bats')}
 command_tests += {'run-guards': files('run_guards.bats')}
 command_tests += {'run-causes': files('run_causes.bats')}
+command_tests += {'run-outages': files('run_outages.bats')}
 command_tests += {'run-outside': files('run_outside.bats')}
 command_tests += {'run-left-work': files('run_left_work.bats')}
 command_tests += {'run-own-work': files('run_own_work.bats')}

@@ -119,7 +119,7 @@ race_of_three() { # race_of_three SCRIPT_OF_THAT_AGENT
     add_tasks 1
     agent '[ "$N" -gt 1 ] || exit 75; touch work'
     start_night --retry-in 20m
-    eventually sh -c '"$STRATA" status | grep -q "^run  *agent@desk waits until .*not now"'
+    eventually sh -c '"$STRATA" status | grep -q "^run  *no run of agent@desk starts an agent before .*not now"'
     try 0 status --json
     json '.data | .needs_you == 0 and .run_waits[0].name == "agent@desk"'
 

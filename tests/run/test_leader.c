@@ -413,6 +413,70 @@ static void a_wait_without_an_end_keeps_its_beginning_until_a_job_gets_through(v
     assert_int_equal(waits_since_ms, 0);
 }
 
+static void meets_an_outage(uint32_t task)
+{
+    now_ms = l->brakes.limit_ends_ms + LEADER_LOOK_MS;
+    job_takes(0, task);
+    struct job_outcome outage = {.news = JOB_NOT_NOW, .cause = CAUSE_SERVICE};
+    orders_after(
+        (struct leader_event){.kind = LEADER_JOB_REPORTED, .task = task, .outcome = outage});
+}
+
+static void gets_through(uint32_t task)
+{
+    now_ms = l->brakes.limit_ends_ms;
+    job_takes(0, task);
+    REPORT("limit until 0", 0, task, JOB_SUCCEEDED);
+}
+
+static void a_task_that_always_meets_an_outage_goes_last_and_is_cleared_only_once(void **state)
+{
+    (void)state;
+    begin_run(1);
+    meets_an_outage(1);
+    assert_int_equal(leader_suspicion(l, 1), 0);
+    meets_an_outage(1);
+    assert_true(leader_suspicion(l, 1) > 0);
+
+    gets_through(2);
+    assert_int_equal(leader_suspicion(l, 1), 0);
+    meets_an_outage(1);
+    gets_through(3);
+    assert_true(leader_suspicion(l, 1) > 0);
+
+    job_takes(0, 1);
+    REPORT("", 0, 1, JOB_SUCCEEDED);
+    assert_int_equal(leader_suspicion(l, 1), 0);
+}
+
+static void a_run_waits_for_a_remote_that_is_away_but_not_for_ever(void **state)
+{
+    (void)state;
+    begin_run(1);
+    sight.has_work_to_land = sight.queue_is_halted = sight.remote_is_away = true;
+    TURN("start lander, ask job 0");
+    REPORT("", 0, 0, JOB_NOTHING);
+
+    TURN_AFTER(LEADER_REMOTE_MS_MAX - 1, "ask job 0");
+    REPORT("", 0, 0, JOB_NOTHING);
+    TURN("");
+    finds_nothing_and_ends();
+}
+
+static void a_refused_push_gets_two_pauses_after_each_landing(void **state)
+{
+    (void)state;
+    begin_run(1);
+    sight.has_work_to_land = sight.queue_is_halted = sight.push_is_refused = true;
+    TURN("start lander");
+    TURN_AFTER(MINUTE, "");
+
+    STEP("", LEADER_LANDER_SAID, .landing = LANDING_LANDED);
+    TURN("");
+    TURN_AFTER(MINUTE, "");
+    TURN_AFTER(MINUTE, "dismiss, list trees");
+}
+
 static void task_3_loses_a_race(enum strata_stage stage)
 {
     STEP("", LEADER_LANDER_SAID, .landing = LANDING_RETURNED, .task = 3, .has_conflict = true);
@@ -475,6 +539,10 @@ int main(void)
         cmocka_unit_test_teardown(a_job_that_is_asked_at_the_moment_of_an_old_limit_is_its_probe,
                                   end_run),
         cmocka_unit_test_teardown(three_tasks_that_fail_quickly_in_a_row_stop_the_run, end_run),
+        cmocka_unit_test_teardown(
+            a_task_that_always_meets_an_outage_goes_last_and_is_cleared_only_once, end_run),
+        cmocka_unit_test_teardown(a_run_waits_for_a_remote_that_is_away_but_not_for_ever, end_run),
+        cmocka_unit_test_teardown(a_refused_push_gets_two_pauses_after_each_landing, end_run),
         cmocka_unit_test_teardown(a_refused_login_stops_the_run_once, end_run),
         cmocka_unit_test_teardown(
             a_wait_without_an_end_keeps_its_beginning_until_a_job_gets_through, end_run),

@@ -2,6 +2,7 @@
 #include "actions/tasks/task_params.h"
 
 #include "output/pause_output.h"
+#include "output/run_waits.h"
 
 static const struct param param_paused_channel = {
     .name = "channel",
@@ -149,8 +150,12 @@ static int resume_tasks(struct action_call *call)
     json_auto_t *workers = json_array();
     if (pause.worker != NULL && ended)
         workers = out_json_append(workers, json_string(pause.worker));
-    if (pause.worker == NULL && pause.channel == NULL)
+
+    bool resumes_all = pause.worker == NULL && pause.channel == NULL;
+    if (resumes_all)
         code = resume_workers(call, pause, workers);
+    if (resumes_all && code == STRATA_OK)
+        code = run_waits_end(call->s, &ended);
     if (code != STRATA_OK)
         return action_fail_midway(call, code, ended);
 

@@ -87,6 +87,7 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
             "their author commits or stashes them; `strata land --wait 10m` waits for that",
             "%s cannot land yet: a person's edits are in the way", left.text);
     case LAND_REFUSED:
+    case LAND_AWAY:
         return cli_error(c, STRATA_UNAVAILABLE, "see: strata pending",
                          "%s cannot land: the remote refuses the push to %s", left.text,
                          summary->target);

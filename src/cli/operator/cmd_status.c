@@ -2,6 +2,7 @@
 #include "cases/cases.h"
 #include "cli/base/unsent_records.h"
 #include "cli/cluster/cli_cluster.h"
+#include "cli/operator/full_disk.h"
 #include "output/landing_output.h"
 #include "output/pause_output.h"
 #include "output/run_waits.h"
@@ -17,6 +18,7 @@ static const struct cli_option opt_adopt = {
 /* What keeps a run from getting on. */
 struct standstill {
     json_t *pauses, *waits, *landing;
+    struct say_words disk;
 };
 
 static void standstill_release(struct standstill *still)
@@ -28,6 +30,9 @@ static void standstill_release(struct standstill *still)
 
 static int standstill_read(struct cli *c, struct standstill *still)
 {
+    if (!c->json)
+        still->disk = full_disk_text(c);
+
     int code = out_pauses(c->s, &still->pauses);
     if (code == STRATA_OK)
         code = run_waits_json(c->s, &still->waits);
@@ -42,6 +47,8 @@ static void put_standstill(const struct standstill *still)
         cli_line("paused     %s", out_pause_text(json_array_get(still->pauses, i)).text);
     for (size_t i = 0; i < json_array_size(still->waits); i++)
         cli_line("run        %s", run_wait_text(json_array_get(still->waits, i)).text);
+    if (still->disk.text[0] != '\0')
+        cli_line("disk       %s", still->disk.text);
     if (out_landing_current(still->landing) != NULL)
         cli_line("landing    %s", out_landing_summary(still->landing).text);
 }

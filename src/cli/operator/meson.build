@@ -4,6 +4,7 @@ program_sources += files(
   'cmd_log.c',
   'cmd_status.c',
   'cmd_top.c',
+  'full_disk.c',
   'landing_audit.c',
   'log_timeline.c',
   'top_keys.c',

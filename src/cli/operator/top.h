@@ -2,7 +2,7 @@
 #ifndef ST_CLI_TOP_H
 #define ST_CLI_TOP_H
 
-#include "cli/base/cli.h"
+#include "cli/operator/full_disk.h"
 
 /* TOP_CASES also shows the first agents and tasks. */
 enum top_view { TOP_CASES, TOP_AGENTS, TOP_TASKS, TOP_EVIDENCE, TOP_TIMELINE, TOP_HELP };
@@ -11,8 +11,9 @@ struct top {
     struct cli *c;
     json_t *waiting, *holders, *agents, *tasks, *timeline; /* as last read */
     json_t *pauses;
-    json_t *waits;   /* of run_waits_json() */
-    json_t *landing; /* of out_landing_glance() */
+    json_t *waits;         /* of run_waits_json() */
+    json_t *landing;       /* of out_landing_glance() */
+    struct say_words disk; /* of full_disk_text() */
     uint64_t task_counts[STRATA_COLUMNS];
     char trouble[600]; /* why the last read failed */
 

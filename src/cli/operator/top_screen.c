@@ -279,6 +279,8 @@ static void add_heading(json_t *lines, const struct top *t, enum top_view view)
         ADD(lines, RED, "  %s", out_pause_text(json_array_get(t->pauses, i)).text);
     for (size_t i = 0; view == TOP_TASKS && i < json_array_size(t->waits); i++)
         ADD(lines, RED, "  %s", run_wait_text(json_array_get(t->waits, i)).text);
+    if (view == TOP_TASKS && t->disk.text[0] != '\0')
+        ADD(lines, RED, "  %s", t->disk.text);
     if (view == TOP_TASKS)
         add_landing(lines, t->landing);
 }

@@ -138,6 +138,7 @@ int top_read(struct top *t)
     top_replace(&t->agents, json_incref(agents));
     top_replace(&t->tasks, json_incref(tasks));
     top_replace(&t->timeline, json_incref(timeline));
+    t->disk = full_disk_text(t->c);
     follow_open_case(t);
     return STRATA_OK;
 }

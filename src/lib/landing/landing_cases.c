@@ -2,8 +2,8 @@
  * landing_cases.c - what landing cannot settle without a person: a queue that is halted.
  *
  * A halt is the attribute "hold TARGET" of ST_LANDING_ENTITY. Its value is "KIND TASK COMMIT\nTEXT",
- * with "-" for a missing word. If a remote refuses the push, " refused" follows the commit. The target
- * is only a name to show there: no lander takes it from a halt.
+ * with "-" for a missing word. If a remote refuses the push, " refused" follows the commit, and " away"
+ * if it cannot be fetched. The target is only a name to show there: no lander takes it from a halt.
  */
 #include "lib/landing/landing_state.h"
 
@@ -11,6 +11,7 @@
 
 #define HALT    "hold"
 #define REFUSED "refused"
+#define AWAY    "away"
 
 static const char *const kind_words[] = {
     [STRATA_HOLD_RED] = "red",
@@ -55,15 +56,22 @@ static const char *word_or_dash(const char *word)
     return word != NULL && word[0] != '\0' ? word : "-";
 }
 
+/* With the space before it. */
+static const char *word_of_remote(const strata_landing_halt *halt)
+{
+    if (ST_HAS(halt, push_refused) && halt->push_refused)
+        return " " REFUSED;
+    return ST_HAS(halt, fetch_failed) && halt->fetch_failed ? " " AWAY : "";
+}
+
 int strata_landing_hold(strata *s, const strata_landing_halt *halt)
 {
     if (halt->kind < 0 || halt->kind >= KIND_COUNT)
         return st_lib_fail(s, ST_USAGE, "no hold has the kind %d", halt->kind);
 
     ST_AUTO(st_buf_release) struct st_buf value = st_buf_new();
-    bool is_refused = ST_HAS(halt, push_refused) && halt->push_refused;
     st_buf_printf(&value, "%s %.100s %.100s%s\n", kind_words[halt->kind], word_or_dash(halt->task),
-                  word_or_dash(halt->commit), is_refused ? " " REFUSED : "");
+                  word_or_dash(halt->commit), word_of_remote(halt));
     int code = st_lib_fit(s, "text", st_str_of(halt->text), ST_VALUE_SIZE_MAX - value.n, &value);
     return code == STRATA_OK ? write_halt(s, halt->target, st_buf_str(&value)) : code;
 }
@@ -106,6 +114,7 @@ static enum st_code visit_halt(void *arg, const struct st_attribute *a)
     halt.task = take_word(l->s, &head);
     halt.commit = take_word(l->s, &head);
     halt.push_refused = st_str_equal(head, ST_STR(REFUSED));
+    halt.fetch_failed = st_str_equal(head, ST_STR(AWAY));
     halt.text = st_arena_text(&l->s->arena, text);
     halt.since_ms = a->items[a->shown].time.ms;
     if (halt.target == NULL || halt.task == NULL || halt.commit == NULL || halt.text == NULL)

@@ -56,6 +56,7 @@ struct report_reading {
     json_t *remarks;   /* see remarks_note() */
     json_t *handed_in; /* by task, since when it waits to land */
     json_t *queued;    /* see report_add_time() */
+    uint64_t estimate; /* see REPORT_ESTIMATE_COUNTER */
     char own[80];      /* how the ids of this copy's records begin */
     uint64_t own_ms;   /* of the last of them that was read */
 };
@@ -143,6 +144,9 @@ static int visit_event(void *arg, const strata_event *e)
     struct st_str unit = st_str_of(e->entity);
     if (e->kind == STRATA_COUNT && e->delta > 0 && st_take_text(&unit, ST_COST_COUNTER_PREFIX))
         add_cost(r, "", unit.p, (uint64_t)e->delta);
+
+    if (e->kind == STRATA_COUNT && e->delta > 0 && strcmp(e->entity, REPORT_ESTIMATE_COUNTER) == 0)
+        r->estimate = MIN(r->estimate + (uint64_t)e->delta, STRATA_AMOUNT_MAX);
 
     struct st_str task = st_str_of(e->entity);
     if (e->kind == STRATA_COUNT && e->delta > 0 && st_take_text(&task, ST_FLAKY_COUNTER_PREFIX))
@@ -413,6 +417,11 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
 
     remarks_add(report, remarks, limit);
     out_need_memory(json_object_set_new(report, "costs", list_of_costs(costs)) == 0);
+    if (reading.estimate > 0) {
+        json_t *tokens = json_string(strata_amount_text(reading.estimate).text);
+        out_need_memory(json_object_set_new(report, "estimated_tokens", tokens) == 0);
+    }
+
     out_need_memory(json_object_set_new(report, "summary", report_summary(report)) == 0);
     *out = json_incref(report);
     return STRATA_OK;

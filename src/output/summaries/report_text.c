@@ -53,6 +53,10 @@ json_t *report_summary(const json_t *report)
         st_buf_printf(&line, "%s%s %s", i == 0 ? "; cost " : ", ", out_json_get(cost, "amount"),
                       out_json_get(cost, "unit"));
     }
+
+    const char *estimate = out_json_get(report, "estimated_tokens");
+    if (estimate[0] != '\0')
+        st_buf_printf(&line, " (%s tokens were booked as an estimate)", estimate);
     return line.failed ? NULL : out_json_line("%.*s", (int)line.n, line.p);
 }
 

@@ -10,6 +10,9 @@ bool st_disk_is_full(const char *path)
     if (statvfs(path, &disk) != 0 || disk.f_blocks == 0)
         return false;
 
-    /* Some file systems reserve blocks for root. */
-    return geteuid() == 0 ? disk.f_bfree == 0 : disk.f_bavail == 0;
+    /* Some file systems reserve room for root. Those that have no limit on files count none. */
+    bool is_root = geteuid() == 0;
+    bool has_blocks = (is_root ? disk.f_bfree : disk.f_bavail) > 0;
+    bool has_inodes = disk.f_files == 0 || (is_root ? disk.f_ffree : disk.f_favail) > 0;
+    return !has_blocks || !has_inodes;
 }

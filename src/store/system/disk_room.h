@@ -4,7 +4,8 @@
 
 #include <stdbool.h>
 
-/* Whether the file system of this path has no block left for this user. False if it cannot tell. */
+/* Whether the file system of this path has no block or no inode left for this user. False if it
+ * cannot tell. */
 bool st_disk_is_full(const char *path);
 
 #endif
