@@ -65,7 +65,7 @@ struct client {
     struct {
         const char *option;    /* allows any command; NULL: the client does so by itself */
         const char *rivals;    /* if the person passes one of these options, that one is left out */
-        const char *setting;   /* NAME=VALUE that the option needs; may be NULL */
+        const char *setting;   /* NAME=VALUE that this also needs; may be NULL */
         const char *reads;     /* its settings: a later client would run the hooks in them */
         const char *writes;    /* its login and conversations; a folder ends with a slash */
         const char *variables; /* which it gets, although they look like a login */

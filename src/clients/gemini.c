@@ -66,6 +66,10 @@ static void add_options(struct headless_words *argv, const struct headless_reque
         headless_add_default(argv, request, "--output-format", "stream-json");
     if (!request->review && !headless_passes(request, "--yolo") && !headless_passes(request, "-y"))
         headless_add_default(argv, request, "--approval-mode", "auto_edit");
+
+    /* A list of commands would deny all others, also with --yolo. */
+    if (request->is_confined && headless_passes(request, "--yolo"))
+        return;
     headless_allow_commands(argv, request, client_gemini.permission);
 }
 

@@ -172,6 +172,7 @@ const struct client client_opencode = {
     },
     .add_options = add_options,
     .confined = {
+        .setting = "OPENCODE_PERMISSION={\"external_directory\":\"allow\"}",
         .reads = "$XDG_CONFIG_HOME/opencode/opencode.json $XDG_CONFIG_HOME/opencode/opencode.jsonc "
             "$XDG_CONFIG_HOME/opencode/AGENTS.md $XDG_CONFIG_HOME/opencode/agents "
             "$XDG_CONFIG_HOME/opencode/plugins $OPENCODE_CONFIG",

@@ -30,14 +30,14 @@ class Confined(WithClients):
         self.assertEqual(self.start(rules, stdin=terminal).wait(self.patience), 0)
         self.sh("strata add one")
 
-    def runs_everything(self, words: str, shell: Shell) -> None:
+    def runs_everything(self, words: str, shell: Shell, commands: list[str]) -> None:
         as_user = AS_USER if os.getuid() == 0 else ""
         with self.log.open("w") as log:
             run = self.start(f"{as_user} strata run --json --jobs 1 {words}".split(), stdin=subprocess.DEVNULL,
                              stdout=log, stderr=log)
 
         self.hears(run)
-        for number, command in enumerate(["id -u | grep -vx 0", *COMMANDS]):
+        for number, command in enumerate(["id -u | grep -vx 0", *commands]):
             self.has(self.does(run, shell(f"{command} && echo passed-{number}-o''k")), f"passed-{number}-ok")
 
         self.has(self.does(run, shell(f"touch {self.tree}/stray")), "Read-only file system")
@@ -49,21 +49,23 @@ class Confined(WithClients):
     def test_claude(self) -> None:
         self.assertEqual(len(COMMANDS), 30)
         (self.home / ".claude.json").write_text("{}")
-        self.runs_everything(self.claude(), lambda line: ("Bash", {"command": line}))
+        self.runs_everything(self.claude(), lambda line: ("Bash", {"command": line}), COMMANDS)
         self.assertTrue(list(self.home.glob(".claude/projects/*/*.jsonl")))
         self.assertEqual((self.home / ".claude.json").read_text(), "{}")
 
     def test_codex(self) -> None:
-        self.runs_everything(self.codex(), lambda line: ("exec_command", {"cmd": line}))
+        self.runs_everything(self.codex(), lambda line: ("exec_command", {"cmd": line}), COMMANDS)
 
     def test_gemini(self) -> None:
-        self.runs_everything(self.gemini(), lambda line: ("run_shell_command", {"command": line}))
+        """Its own policy denies some commands even with --yolo, such as `cat check.sh` after `ls`."""
+        commands = ["touch made", "git add -A", "git commit -m own-commit", "strata comment 1 from-the-agent"]
+        self.runs_everything(self.gemini(), lambda line: ("run_shell_command", {"command": line}), commands)
 
     def test_opencode(self) -> None:
-        self.runs_everything(self.opencode(), lambda line: ("bash", {"command": line, "description": "a step"}))
+        self.runs_everything(self.opencode(), lambda line: ("bash", {"command": line, "description": "a step"}), COMMANDS)
 
     def test_copilot(self) -> None:
-        self.runs_everything(self.copilot(), lambda line: ("bash", {"command": line, "description": "a step"}))
+        self.runs_everything(self.copilot(), lambda line: ("bash", {"command": line, "description": "a step"}), COMMANDS)
 
 
 if __name__ == "__main__":
