@@ -9,7 +9,6 @@ extern const struct action dependency_actions[];
 extern const struct action ending_actions[];
 extern const struct action listing_actions[];
 extern const struct action show_actions[];
-extern const struct action attempt_actions[];
 extern const struct action board_actions[];
 extern const struct action taking_actions[];
 extern const struct action claimed_actions[];
@@ -50,49 +49,27 @@ static const struct {
     enum action_subject subject;
     const struct action *rows;
 } tables[] = {
-    {SUBJECT_START, prime_actions},
-    {SUBJECT_TASKS, last_output_actions},
-    {SUBJECT_TASKS, add_update_actions},
-    {SUBJECT_TASKS, reopen_assign_actions},
-    {SUBJECT_TASKS, dependency_actions},
-    {SUBJECT_TASKS, ending_actions},
-    {SUBJECT_TASKS, listing_actions},
-    {SUBJECT_TASKS, show_actions},
-    {SUBJECT_TASKS, attempt_actions},
-    {SUBJECT_TASKS, board_actions},
-    {SUBJECT_TASKS, taking_actions},
-    {SUBJECT_TASKS, claimed_actions},
-    {SUBJECT_TASKS, rule_actions},
-    {SUBJECT_TASKS, planning_actions},
-    {SUBJECT_TASKS, landing_actions},
-    {SUBJECT_TASKS, worker_step_actions},
-    {SUBJECT_MESSAGES, send_actions},
-    {SUBJECT_MESSAGES, inbox_actions},
-    {SUBJECT_MESSAGES, agent_actions},
-    {SUBJECT_MESSAGES, await_actions},
-    {SUBJECT_MESSAGES, hook_news_actions},
-    {SUBJECT_FACTS, fact_write_actions},
-    {SUBJECT_FACTS, fact_read_actions},
-    {SUBJECT_FACTS, search_actions},
-    {SUBJECT_FACTS, count_actions},
-    {SUBJECT_FILES, revert_actions},
-    {SUBJECT_LEDGER, op_list_actions},
-    {SUBJECT_LEDGER, op_decision_actions},
-    {SUBJECT_LEDGER, op_step_actions},
-    {SUBJECT_LEDGER, once_step_actions},
-    {SUBJECT_LEDGER, tool_begin_actions},
-    {SUBJECT_LEDGER, tool_note_actions},
-    {SUBJECT_LEDGER, lock_actions},
-    {SUBJECT_LEDGER, reserve_path_actions},
-    {SUBJECT_LEDGER, coordinator_actions},
-    {SUBJECT_BUDGETS, budget_actions},
-    {SUBJECT_BUDGETS, budget_statement_actions},
-    {SUBJECT_MACHINES, op_machine_actions},
-    {SUBJECT_OPERATOR, pending_actions},
-    {SUBJECT_OPERATOR, resolve_actions},
-    {SUBJECT_OPERATOR, pausing_actions},
-    {SUBJECT_OPERATOR, report_actions},
-    {SUBJECT_OPERATOR, history_actions},
+    {SUBJECT_START, prime_actions},         {SUBJECT_TASKS, last_output_actions},
+    {SUBJECT_TASKS, add_update_actions},    {SUBJECT_TASKS, reopen_assign_actions},
+    {SUBJECT_TASKS, dependency_actions},    {SUBJECT_TASKS, ending_actions},
+    {SUBJECT_TASKS, listing_actions},       {SUBJECT_TASKS, show_actions},
+    {SUBJECT_TASKS, board_actions},         {SUBJECT_TASKS, taking_actions},
+    {SUBJECT_TASKS, claimed_actions},       {SUBJECT_TASKS, rule_actions},
+    {SUBJECT_TASKS, planning_actions},      {SUBJECT_TASKS, landing_actions},
+    {SUBJECT_TASKS, worker_step_actions},   {SUBJECT_MESSAGES, send_actions},
+    {SUBJECT_MESSAGES, inbox_actions},      {SUBJECT_MESSAGES, agent_actions},
+    {SUBJECT_MESSAGES, await_actions},      {SUBJECT_MESSAGES, hook_news_actions},
+    {SUBJECT_FACTS, fact_write_actions},    {SUBJECT_FACTS, fact_read_actions},
+    {SUBJECT_FACTS, search_actions},        {SUBJECT_FACTS, count_actions},
+    {SUBJECT_FILES, revert_actions},        {SUBJECT_LEDGER, op_list_actions},
+    {SUBJECT_LEDGER, op_decision_actions},  {SUBJECT_LEDGER, op_step_actions},
+    {SUBJECT_LEDGER, once_step_actions},    {SUBJECT_LEDGER, tool_begin_actions},
+    {SUBJECT_LEDGER, tool_note_actions},    {SUBJECT_LEDGER, lock_actions},
+    {SUBJECT_LEDGER, reserve_path_actions}, {SUBJECT_LEDGER, coordinator_actions},
+    {SUBJECT_BUDGETS, budget_actions},      {SUBJECT_BUDGETS, budget_statement_actions},
+    {SUBJECT_MACHINES, op_machine_actions}, {SUBJECT_OPERATOR, pending_actions},
+    {SUBJECT_OPERATOR, resolve_actions},    {SUBJECT_OPERATOR, pausing_actions},
+    {SUBJECT_OPERATOR, report_actions},     {SUBJECT_OPERATOR, history_actions},
 };
 
 bool action_next(struct action_cursor *at)

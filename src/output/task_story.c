@@ -6,7 +6,7 @@
 #include "output/task_output.h"
 #include "output/words.h"
 
-/* A task that waits out a usage limit may have many. `strata attempts` has the earlier ones. */
+/* A task that waits out a usage limit may have many. `output --attempts` has the earlier ones. */
 #define ATTEMPTS_SHOWN 10
 
 void task_story_put_outcome(FILE *f, const strata_task *t)
@@ -36,7 +36,7 @@ void task_story_put_attempts(FILE *f, const strata_task *t, const json_t *attemp
     size_t count = json_array_size(attempts);
     size_t first = count > ATTEMPTS_SHOWN ? count - ATTEMPTS_SHOWN : 0;
     if (first > 0)
-        say_line(f, "attempts   for the earlier ones: strata attempts %s", t->id);
+        say_line(f, "attempts   for the earlier ones: strata output %s --attempts", t->id);
 
     for (size_t i = first; i < count; i++) {
         const json_t *attempt = json_array_get(attempts, i);

@@ -93,7 +93,6 @@ answers() {
     answers "op show" op show k
     answers "op output" op output k
     answers output output 1
-    answers attempts attempts 1
     answers unlock unlock unused
     answers "notify list" notify list
     answers "budget set" budget set ads 500 EUR

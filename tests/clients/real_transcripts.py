@@ -44,7 +44,7 @@ class Transcripts(WithClients):
         self.assertNotIn('{"', text)
 
         # The work has landed, so its tree is gone.
-        attempt = self.data("attempts 1")["attempts"][0]
+        attempt = self.data("output 1 --attempts")["attempts"][0]
         self.assertEqual((attempt["outcome"], attempt["last_words"]), ("landed", "All is done.\nGood night."))
         with self.log.open("w") as log:
             again = self.start(["sh", "-c", attempt["resume"].replace("codex resume", "codex exec resume") + resumes],

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# v6-attempts.bats - `attempts`, `output --attempt`, `show --all` and `report --markdown`.
+# v6-attempts.bats - `output --attempts` and `--attempt`, `show --all` and `report --markdown`.
 
 load ../support/helpers
 load ../support/run
@@ -10,7 +10,7 @@ load ../support/run
     agent 'echo words; touch work'
     night 0
 
-    try 0 attempts 1 --json
+    try 0 output 1 --attempts --json
     json '.data.attempts[0] | .task == "1" and .attempt == 1 and .job == "agent-job-1" and .review == false and
         .outcome == "landed" and .counts and .cost == null and .last_words == "words" and
         ([.began, .ended, .reason, .ending, .doing, .resume, .tree] | all(type == "string"))'

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# run_transcripts.bats - each attempt is kept: `attempts`, and `output --attempt`.
+# run_transcripts.bats - each attempt is kept: `output --attempts`, and `--attempt`.
 # tests/clients/transcripts/ has what the real clients printed; real_transcripts.py renews that.
 # shellcheck disable=SC2016,SC2030,SC2031,SC2154
 
@@ -16,7 +16,7 @@ teardown() {
 }
 
 outcomes_of() { # outcomes_of TASK
-    "$STRATA" attempts "$1" --json | jq -r '.data.attempts | map("\(.outcome):\(.counts)") | join(" ")'
+    "$STRATA" output --attempts "$1" --json | jq -r '.data.attempts | map("\(.outcome):\(.counts)") | join(" ")'
 }
 
 @test "an attempt keeps its brief, its output and its check, and a plain output is as before" {
@@ -34,7 +34,7 @@ outcomes_of() { # outcomes_of TASK
     hasnt "$("$STRATA" output 1)" "Task 1"
 
     try 1 output 1 --attempt 3
-    has "$stderr" "strata attempts 1"
+    has "$stderr" "strata output 1 --attempts"
     try 2 output 1 --raw
 }
 
@@ -54,7 +54,7 @@ outcomes_of() { # outcomes_of TASK
         hasnt "$output" '{"'
         "$STRATA" output $task --attempt 1 --raw | cmp - "$BATS_TEST_DIRNAME/../clients/transcripts/$client.txt"
     done
-    same "$("$STRATA" attempts 1 --json | jq -r '.data.attempts[0].cost.unit')" USD
+    same "$("$STRATA" output --attempts 1 --json | jq -r '.data.attempts[0].cost.unit')" USD
 }
 
 @test "reviews, and attempts that do not count, are kept too" {
@@ -68,13 +68,13 @@ outcomes_of() { # outcomes_of TASK
     add_tasks 1
     agent 'echo "$PPID" >"$TOP/job"; echo "reads the manual"; while [ -d "$TOP" ]; do sleep 0.05; done'
     start_night
-    eventually sh -c '"$STRATA" attempts --json | jq -e ".data.attempts[0].doing == \"reads the manual\""'
+    eventually sh -c '"$STRATA" output --attempts --json | jq -e ".data.attempts[0].doing == \"reads the manual\""'
 
     kill -9 "$NIGHT" "$(cat "$TOP/job")"
     night_ends_with 137
-    eventually sh -c '"$STRATA" attempts 1 | grep -q interrupted'
+    eventually sh -c '"$STRATA" output --attempts 1 | grep -q interrupted'
     has "$("$STRATA" output 1 --attempt 1)" "reads the manual"
-    same "$("$STRATA" attempts --json | jq -c .data.attempts)" "[]"
+    same "$("$STRATA" output --attempts --json | jq -c .data.attempts)" "[]"
 }
 
 @test "escape sequences stay text, and no id becomes a command" {

@@ -1,5 +1,5 @@
 /*
- * kept_attempts.c - the action `attempts`, and the transcript of one of them.
+ * kept_attempts.c - the list of a task's attempts, and the transcript of one of them.
  *
  * A transcript has whatever its agent has read on this machine. So neither is offered to a secret.
  */
@@ -13,10 +13,17 @@ const struct param param_attempt = {
     .name = "attempt",
     .option = "--attempt",
     .placeholder = "K",
-    .help = "show the transcript of this attempt; `strata attempts TASK` lists them",
+    .help = "show the transcript of this attempt; --attempts lists them",
     .type = PARAM_NUMBER,
     .min = 1,
     .max = UINT32_MAX,
+};
+
+const struct param param_attempt_list = {
+    .name = "attempts",
+    .option = "--attempts",
+    .help = "list the task's attempts; without a task, what each agent does now",
+    .type = PARAM_FLAG,
 };
 
 const struct param param_attempt_raw = {
@@ -105,7 +112,7 @@ int kept_attempt_answer(struct action_call *call, const char *task)
     if (attempt == NULL)
         return action_refuse(
             call, STRATA_NOT_FOUND,
-            action_format(call, "to see those that it keeps: strata attempts %s", task),
+            action_format(call, "to see those that it keeps: strata output %s --attempts", task),
             "this machine has no attempt %" PRIu64 " of task %s", at.number, task);
 
     const char *stream = is_raw ? "raw" : "steps";
@@ -129,56 +136,31 @@ int kept_attempt_answer(struct action_call *call, const char *task)
 
 /* --- the list --------------------------------------------------------------------------------- */
 
-static const struct param param_attempted_task = {
-    .name = "task",
-    .placeholder = "TASK",
-    .type = PARAM_TASK,
-};
-
-static int attempts(struct action_call *call)
+static void put_list(struct action_call *call, const json_t *list, bool is_of_task)
 {
-    const char *id = action_text(call, &param_attempted_task);
-    if (id == NULL)
-        return action_pack(call, "{s:o}", "attempts", attempts_running(call->s));
-
-    strata_task task;
-    int code = strata_task_get(call->s, id, &task);
-    if (code != STRATA_OK)
-        return code;
-    return action_pack(call, "{s:o}", "attempts", attempts_of_task(call->s, task.id));
-}
-
-static void attempts_text(struct action_call *call, FILE *f)
-{
-    bool is_of_task = action_given(call, &param_attempted_task);
-    const json_t *list = json_object_get(call->result, "attempts");
     if (json_array_size(list) == 0)
         action_note(call, is_of_task ? "this machine keeps no attempt of that task"
                                      : "no agent of `strata run` works on this machine now");
+    action_show_notes(call);
 
     for (size_t i = 0; i < json_array_size(list); i++) {
         if (!is_of_task)
-            say_line(f, "task %s", out_json_get(json_array_get(list, i), "task"));
-        attempt_put(f, json_array_get(list, i));
-        attempt_put_words(f, json_array_get(list, i));
+            say_line(call->out, "task %s", out_json_get(json_array_get(list, i), "task"));
+        attempt_put(call->out, json_array_get(list, i));
+        attempt_put_words(call->out, json_array_get(list, i));
     }
 }
 
-const struct action attempt_actions[] = {
-    {
-        .name = "attempts",
-        .params = {&param_attempted_task},
-        .offered = TO_CLI | TO_PAGE,
-        .reads = true,
-        .run = attempts,
-        .text = attempts_text,
-        .summary = "list a task's attempts, or what agents do now",
-        .details =
-            "For each attempt: who made it, how long it took, what it cost, how it ended, and "
-            "the agent's last words. Attempts stay on the machine where they ran, for 30 "
-            "days and up to 1 GB in all.",
-        .examples = {{"strata attempts 7", "why did it take three?"},
-                     {"strata attempts", "what is each agent doing now?"}},
-    },
-    {0},
-};
+int kept_attempts_list(struct action_call *call, const char *task)
+{
+    if (kept_attempt_is_wanted(call))
+        return action_refuse(call, STRATA_USAGE, "to read one of them: --attempt K",
+                             "--attempts only lists the attempts");
+
+    json_auto_t *list = task != NULL ? attempts_of_task(call->s, task) : attempts_running(call->s);
+    if (call->out == NULL)
+        return action_pack(call, "{s:O}", "attempts", list);
+
+    put_list(call, list, task != NULL);
+    return STRATA_OK;
+}

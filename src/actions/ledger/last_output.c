@@ -10,7 +10,6 @@ static const struct param param_worked_task = {
     .name = "task",
     .placeholder = "TASK",
     .type = PARAM_TASK,
-    .traits = PARAM_REQUIRED,
 };
 
 /* JSON has only valid text, but a file or a pipe gets the bytes as they were. So each form has a
@@ -44,12 +43,21 @@ static int answer_output(struct action_call *call, int kind, const char *name)
 
 static int task_output(struct action_call *call)
 {
+    const char *name = action_text(call, &param_worked_task);
+    bool lists = action_given(call, &param_attempt_list);
+    if (name == NULL && lists)
+        return kept_attempts_list(call, NULL);
+    if (name == NULL)
+        return action_refuse(call, STRATA_USAGE, "see: strata help output", "output needs TASK");
+
     strata_task task;
-    int code = strata_task_get(call->s, action_text(call, &param_worked_task), &task);
+    int code = strata_task_get(call->s, name, &task);
     if (code != STRATA_OK)
         return code;
 
     const char *id = action_format(call, "%s", task.id);
+    if (lists)
+        return kept_attempts_list(call, id);
     if (kept_attempt_is_wanted(call))
         return kept_attempt_answer(call, id);
     return answer_output(call, STRATA_OUTPUT_TASK, id);
@@ -73,17 +81,19 @@ static int op_output(struct action_call *call)
 const struct action last_output_actions[] = {
     {
         .name = "output",
-        .params = {&param_worked_task, &param_attempt, &param_attempt_raw, &param_attempt_check,
-                   &param_attempt_from},
+        .params = {&param_worked_task, &param_attempt_list, &param_attempt, &param_attempt_raw,
+                   &param_attempt_check, &param_attempt_from},
         .offered = TO_CLI | TO_PAGE,
         .reads = true,
         .run = task_output,
         .summary = "show a task's last output, or an attempt's transcript",
-        .details =
-            DETAILS "\n\nWith --attempt, it prints the brief, what the agent said and ran, the "
-                    "output of the check, and the command that resumes the conversation. Of a long "
-                    "transcript, the first 4 MB and at least the last 4 MB are kept.",
+        .details = DETAILS
+        "\n\nWith --attempt, it prints the brief, what the agent said and ran, the "
+        "output of the check, and the command that resumes the conversation. Of a long "
+        "transcript, the first 4 MB and at least the last 4 MB are kept. Attempts stay on "
+        "the machine where they ran, for 30 days and up to 1 GB in all.",
         .examples = {{"strata output 12 | tail", "why did it fail?"},
+                     {"strata output 12 --attempts", "why did it take three?"},
                      {"strata output 12 --attempt 1", "what did the first agent do?"}},
     },
     {

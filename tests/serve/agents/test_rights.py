@@ -20,7 +20,7 @@ OFFERED = {name: row for name, row in table.ALL_ACTIONS.items() if row["offered"
 EDIT_TASKS = {"add", "update", "dep add", "dep remove", "cancel", "move", "reopen", "assign"}
 # They reach files or commands of the server, or steer all of its agents.
 LOCAL = {"rules", "revert", "resolve", "pending", "report", "output", "op output", "op prune",
-         "attempts", "reserve", "reserve check", "reserve list", "reserve release", "pause", "resume",
+         "reserve", "reserve check", "reserve list", "reserve release", "pause", "resume",
          "budget set", "budget remove", "landing retry", "coordinator clear"}
 CANARY = "canaryword"
 
@@ -214,7 +214,7 @@ class Rights(AgentsCase):
 
     def test_a_secret_reads_no_transcript(self):
         self.workspace.shell(f""""$STRATA" add first --attempts 1 && ! "$STRATA" run -- sh -c 'echo {CANARY}; exit 1' """)
-        self.assertEqual(self.local("attempts", "1")["attempts"][0]["last_words"], CANARY)
+        self.assertEqual(self.local("output", "1", "--attempts")["attempts"][0]["last_words"], CANARY)
 
         secret = self.grant("ci", "--rate", "100000")
         server = self.serve()
