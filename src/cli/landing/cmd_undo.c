@@ -125,8 +125,13 @@ static const char *ask_comment(struct cli *c)
     (void)fflush(stderr);
 
     ST_AUTO(st_buf_release) struct st_buf line = st_buf_new();
-    for (int byte = fgetc(stdin); byte != EOF && byte != '\n'; byte = fgetc(stdin))
-        st_buf_add_char(&line, (char)byte);
+    char part[256];
+    bool has_ended = false;
+    while (!has_ended && fgets(part, sizeof part, stdin) != NULL) {
+        size_t size = strcspn(part, "\n");
+        has_ended = part[size] == '\n';
+        st_buf_add(&line, part, size);
+    }
     return line.n > 0 ? cli_format(c, "%.*s", (int)line.n, line.p) : NULL;
 }
 
