@@ -4,14 +4,10 @@
 #include "markdown/text_scan.h"
 #include "store/system/alloc.h"
 #include "store/system/file_replace.h"
+#include "store/system/process.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <unistd.h>
-
-#ifndef __linux__
-extern char **environ;
-#endif
 
 static void add_word(struct st_buf *words, const char *word)
 {
@@ -20,7 +16,7 @@ static void add_word(struct st_buf *words, const char *word)
 
 static void add_removals(const struct confinement *c, struct st_buf *words)
 {
-    for (char **setting = environ; *setting != NULL; setting++) {
+    for (const char *const *setting = st_process_environment(); *setting != NULL; setting++) {
         if (!confined_view_hides_variable(c, st_str_of(*setting)))
             continue;
 

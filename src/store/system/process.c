@@ -35,6 +35,11 @@ enum { END = 3 };     /* in st_process.fds */
 
 extern char **environ; /* NOLINT(readability-redundant-declaration): macOS declares none */
 
+const char *const *st_process_environment(void)
+{
+    return (const char *const *)environ;
+}
+
 static volatile sig_atomic_t forwarded, command_group;
 
 static void forward(int number)

@@ -50,6 +50,9 @@ struct st_process {
 void st_process_take_output(void *buf, int stream, struct st_str bytes);
 void st_process_take_both(void *bufs, int stream, struct st_str bytes);
 
+/* The settings NAME=VALUE of this process. The list ends with NULL. */
+const char *const *st_process_environment(void);
+
 /* False with errno: there is no new process. In a confined tree, see process_confined.h. */
 bool st_process_start(struct st_process *p);
 /* Waits at most `ms` for input, output or the end of the process. Passes input and output on. */
