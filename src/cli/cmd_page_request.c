@@ -6,8 +6,8 @@
  *   {"commands": [["cancel", "12"]], "key": KEY, "person": NAME} actions
  *
  * Each command prints what it prints with --json, and then PAGE_ANSWER_END. The row of a command
- * says whether the page may run it. None of those runs a user's program, or touches a file that
- * Strata does not keep.
+ * says whether the page may run it. None of those runs a user's command. Only `diff` and `undo`
+ * touch files that Strata does not keep, and they do so through Git.
  */
 #include "cli/commands.h"
 #include "cli/operator/cli_operator.h"

@@ -23,6 +23,22 @@ setup() {
     json '.data.done.tasks[0].change.added == 2'
 }
 
+@test "the text of a diff, whatever the person's settings, and the lanes of a report" {
+    git config diff.noprefix true
+    git config color.ui always
+    try 0 diff 1 --json --with-text
+    json '.data | (.text | startswith("diff --git a/one b/one\n") and endswith("+1\n+2\n")) and .cut == false'
+    try 2 diff 1 --with-text
+
+    try 0 report --json --lanes
+    json '.data.chart | .lanes_cut == false and [.lanes[].job] == ["one"]'
+    json '.data.chart.lanes[0].turns[0] | .task == "1" and .review == false and .began <= .ended'
+
+    hand_in long 'seq 500000 >long'
+    try 0 diff 2 --json --with-text
+    json '.data | (.text | length) == 2500000 and .cut and .added == 500000'
+}
+
 @test "the fields of undo" {
     person 0 undo 1 --dry-run --with-dependents --json
     json '.data | .outcome == "planned" and .task == null and .undone == [{seq: 1, title: "one", state: "done"}]'

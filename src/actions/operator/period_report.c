@@ -30,6 +30,13 @@ static const struct param param_report_markdown = {
     .type = PARAM_FLAG,
 };
 
+static const struct param param_report_lanes = {
+    .name = "lanes",
+    .option = "--lanes",
+    .help = "with --json: add when each job held which task",
+    .type = PARAM_FLAG,
+};
+
 static struct report_period period_of(const struct action_call *call)
 {
     uint64_t now_ms = out_now_ms();
@@ -68,14 +75,16 @@ static int report(struct action_call *call)
     if (period.since_ms > period.until_ms)
         return action_usage(call, "the period must begin before its end, and not in the future");
 
-    json_t *result;
+    json_auto_t *result = NULL;
     int code = report_make(call->s, period, action_limit(call), &result);
+    if (code == STRATA_OK && action_given(call, &param_report_lanes))
+        code = report_add_lanes(call->s, period, result);
     if (code != STRATA_OK)
         return code;
 
     if (action_given(call, &param_report_markdown))
         result = out_json_set(result, "markdown", markdown_of(result));
-    return action_result(call, result);
+    return action_result(call, json_incref(result));
 }
 
 static void report_text(struct action_call *call, FILE *f)
@@ -89,7 +98,8 @@ static void report_text(struct action_call *call, FILE *f)
 const struct action report_actions[] = {
     {
         .name = "report",
-        .params = {&param_report_since, &param_report_until, &param_limit, &param_report_markdown},
+        .params = {&param_report_since, &param_report_until, &param_limit, &param_report_markdown,
+                   &param_report_lanes},
         .offered = TO_CLI | TO_PAGE,
         .reads = true,
         .run = report,

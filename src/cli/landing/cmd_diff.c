@@ -19,10 +19,14 @@
 /* The longest character of UTF-8. */
 #define CHARACTER_SIZE_MAX 4
 /* Of Git's command, beside the spans and the person's arguments. */
-#define OWN_WORDS_MAX 10
+#define OWN_WORDS_MAX 16
+/* JSON may need six bytes for one, and an answer of the page's server has at most 16 MiB. */
+#define TEXT_SIZE_MAX 2500000
 
 static const struct cli_option opt_stat = {"--stat", 0, NULL,
                                            "only the files, and how much each has changed", 0};
+static const struct cli_option opt_with_text = {"--with-text", 0, NULL,
+                                                "with --json: add the first 2.5 MB of the diff", 0};
 
 struct shown_spans {
     struct cli *c;
@@ -280,6 +284,74 @@ static int show_spans(struct shown_spans *spans, const char **words)
                      "cannot start git: %s", strerror(errno));
 }
 
+/* --- for programs ----------------------------------------------------------------------------- */
+
+struct diff_text {
+    struct st_buf kept;
+    bool is_cut;
+};
+
+static void keep_piece(void *arg, int stream, struct st_str bytes)
+{
+    struct diff_text *text = arg;
+    if (stream != 1)
+        return;
+
+    size_t room = TEXT_SIZE_MAX - text->kept.n;
+    if (bytes.n > room) {
+        bytes.n = room;
+        text->is_cut = true;
+    }
+    st_buf_add_str(&text->kept, bytes);
+    out_need_memory(!text->kept.failed);
+}
+
+/* A program reads this text. So the person's settings must not change its form, nor start their programs. */
+static int add_text(struct shown_spans *spans, const char **words, json_t *change)
+{
+    static const char *const fixed_form[] = {"--no-color",
+                                             "--no-ext-diff",
+                                             "--no-textconv",
+                                             "--no-relative",
+                                             "--src-prefix=a/",
+                                             "--dst-prefix=b/",
+                                             "--submodule=short",
+                                             "--",
+                                             NULL};
+
+    size_t count = 0;
+    words[count++] = "-c";
+    words[count++] = "core.quotePath=false";
+    int status = spans->count > 0 ? add_revisions(spans, words, &count) : 0;
+    if (status != 0)
+        return status;
+    memcpy(words + count, fixed_form, sizeof fixed_form);
+
+    struct diff_text text = {.kept = {.alloc = st_alloc_libc()}};
+    if (spans->count > 0 && st_git_stream(cli_dir(spans->c), words, keep_piece, &text) != 0)
+        status = cli_error(spans->c, STRATA_IO, "`strata diff` without --json shows why",
+                           "Git could not make the diff");
+
+    json_auto_t *members = json_pack("{s:o,s:b}", "text",
+                                     out_json_text(text.kept.n > 0 ? text.kept.p : "", text.kept.n),
+                                     "cut", text.is_cut);
+    out_need_memory(json_object_update(change, members) == 0);
+    st_buf_release(&text.kept);
+    return status;
+}
+
+static int answer_in_json(struct shown_spans *spans, const char **words)
+{
+    struct cli *c = spans->c;
+    json_auto_t *change = json_object();
+    out_change_add(change, spans->list, spans->count);
+
+    int status = cli_given(c, &opt_with_text) ? add_text(spans, words, change) : 0;
+    return status == 0 ? cli_json(c, json_incref(change)) : status;
+}
+
+/* --- the command ------------------------------------------------------------------------------ */
+
 static int answer(struct shown_spans *spans)
 {
     struct cli *c = spans->c;
@@ -293,19 +365,16 @@ static int answer(struct shown_spans *spans)
             st_git_span_count(&spans->git, span);
     }
 
-    if (c->json) {
-        json_t *change = json_object();
-        out_change_add(change, spans->list, spans->count);
-        return cli_json(c, change);
-    }
+    size_t word_count = OWN_WORDS_MAX + spans->count + c->arg_count;
+    const char **words = st_arena_take(&c->texts, word_count * sizeof *words);
+    out_need_memory(words != NULL);
+
+    if (c->json)
+        return answer_in_json(spans, words);
     if (spans->count == 0) {
         cli_note(c, "the last run has landed nothing; `strata diff N` shows the work of a task");
         return 0;
     }
-
-    size_t word_count = OWN_WORDS_MAX + spans->count + c->arg_count;
-    const char **words = st_arena_take(&c->texts, word_count * sizeof *words);
-    out_need_memory(words != NULL);
     return show_spans(spans, words);
 }
 
@@ -315,6 +384,8 @@ static int cmd_diff(struct cli *c)
     bool has_task = task < c->arg_count;
     if (c->json && c->arg_count > (size_t)has_task)
         cli_usage(c, "with --json, it takes no options or paths for Git");
+    if (!c->json && cli_given(c, &opt_with_text))
+        cli_usage(c, "--with-text needs --json");
     if (cli_open(c) != 0)
         return c->status;
 
@@ -330,7 +401,7 @@ static int cmd_diff(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_diff_commands[] = {
-    {"diff", "[TASK] [-- PATH...]", 0, CLI_REPEATS_MAX, {&opt_stat},
+    {"diff", "[TASK] [-- PATH...]", 0, CLI_REPEATS_MAX, {&opt_stat, &opt_with_text},
      "show the change of a task, or all that the last run landed",
      "The task may have landed, wait to land, be in review, or have failed. If its work is not handed "
      "in, and `run` has a tree for it, you see that tree with its uncommitted files.\n\n"
@@ -341,7 +412,7 @@ const struct cli_command cli_diff_commands[] = {
      {{"strata diff --stat", "the files that the last run has changed"},
       {"strata diff 7", "the change of task 7"},
       {"strata diff 7 -w -- src", "a part of it, with an option of Git"}},
-     cmd_diff, CLI_READS | CLI_PASSES_ALL},
+     cmd_diff, CLI_READS | CLI_PASSES_ALL | CLI_PAGE_READS},
     {0},
 };
 /* clang-format on */

@@ -19,6 +19,8 @@
 
 /* Bars of the chart: enough for a narrow screen, and a quarter of an hour each in one day. */
 #define STEPS 96
+/* In all lanes together. More would be thinner than a pixel. */
+#define TURNS_MAX 2000
 /* Entries that one step back in the ledger covers. A read that starts at a multiple of it skips none. */
 #define WINDOW 256
 /* A claim that began earlier than this before the period counts from its first renewal after that. */
@@ -45,7 +47,10 @@ struct report_spans {
     struct report_edge *edges;
     size_t count, cap;
     uint64_t attempts;
-    json_t *open[LANES]; /* by key: of a lease, [begun, last sign]; of a pause, its next change */
+    json_t *open
+        [LANES];   /* by key: of a lease, [begun, last sign, agent]; of a pause, its next change */
+    json_t *turns; /* by job, its turns at tasks; NULL: nobody asks for them */
+    size_t turn_count; /* also those beyond TURNS_MAX */
 };
 
 static void add_level(struct report_spans *spans, enum report_lane lane, int level,
@@ -74,12 +79,46 @@ static uint64_t time_at(const json_t *lease, size_t index)
     return (uint64_t)json_integer_value(json_array_get(lease, index));
 }
 
-static void note_sign(json_t *open, const char *key, uint64_t time_ms)
+static void note_sign(json_t *open, const char *key, const char *agent, uint64_t time_ms)
 {
     const json_t *lease = json_object_get(open, key);
     uint64_t begun_ms = lease != NULL ? time_at(lease, 0) : time_ms;
-    json_t *times = json_pack("[I,I]", (json_int_t)begun_ms, (json_int_t)time_ms);
+    json_t *holder =
+        lease != NULL ? json_incref(json_array_get(lease, 2)) : out_json_text(agent, strlen(agent));
+    json_t *times = json_pack("[I,I,o]", (json_int_t)begun_ms, (json_int_t)time_ms, holder);
     out_need_memory(json_object_set_new_nocheck(open, key, times) == 0);
+}
+
+static void add_turn(struct report_spans *spans, const char *key, const json_t *lease)
+{
+    uint64_t from_ms = MAX(time_at(lease, 0), spans->period.since_ms);
+    uint64_t to_ms = MIN(time_at(lease, 1), spans->period.until_ms);
+    if (from_ms > to_ms)
+        return;
+
+    spans->turn_count++;
+    if (spans->turn_count > TURNS_MAX)
+        return;
+
+    const char *job = json_string_value(json_array_get(lease, 2));
+    if (json_object_get(spans->turns, job) == NULL)
+        out_need_memory(json_object_set_new(spans->turns, job, json_array()) == 0);
+
+    struct st_str task = st_str_of(key);
+    bool is_review = st_take_text(&task, ST_REVIEW_LOCK_PREFIX);
+    (void)st_take_text(&task, "#");
+    json_t *turn =
+        json_pack("{s:o,s:b,s:o,s:o}", "task", out_json_text(task.p, task.n), "review", is_review,
+                  "began", out_json_time(from_ms), "ended", out_json_time(to_ms));
+    out_need_memory(json_array_append_new(json_object_get(spans->turns, job), turn) == 0);
+}
+
+static void add_lease(struct report_spans *spans, enum report_lane lane, const char *key,
+                      const json_t *lease)
+{
+    add_span(spans, lane, time_at(lease, 0), time_at(lease, 1));
+    if (lane == LANE_JOBS && spans->turns != NULL)
+        add_turn(spans, key, lease);
 }
 
 /* A lapse may be noticed hours after the crash. So each lease ends with its last sign. */
@@ -89,7 +128,7 @@ static void end_lease(struct report_spans *spans, enum report_lane lane, const c
     if (lease == NULL)
         return;
 
-    add_span(spans, lane, time_at(lease, 0), time_at(lease, 1));
+    add_lease(spans, lane, key, lease);
     (void)json_object_del(spans->open[lane], key);
 }
 
@@ -120,7 +159,7 @@ static int visit_command(void *arg, const strata_command *k)
         spans->attempts++;
 
     if (!lapses)
-        note_sign(spans->open[lane], k->key, k->time_ms);
+        note_sign(spans->open[lane], k->key, k->agent, k->time_ms);
     if (lapses || finishes || strcmp(k->command, "lease-release") == 0)
         end_lease(spans, lane, k->key);
     return 0;
@@ -167,7 +206,7 @@ static int find_first_entry(strata *s, uint64_t since_ms, uint64_t *after)
 static void extend_if_open(struct report_spans *spans, enum report_lane lane, const char *key)
 {
     if (json_object_get(spans->open[lane], key) != NULL)
-        note_sign(spans->open[lane], key, spans->period.until_ms);
+        note_sign(spans->open[lane], key, "", spans->period.until_ms);
 }
 
 static int visit_claimed(void *spans, const strata_task *t)
@@ -201,8 +240,7 @@ static int read_leases(strata *s, struct report_spans *spans)
     for (enum report_lane lane = LANE_JOBS; lane <= LANE_CHECKS; lane++)
         for (void *at = json_object_iter(spans->open[lane]); at != NULL;
              at = json_object_iter_next(spans->open[lane], at))
-            add_span(spans, lane, time_at(json_object_iter_value(at), 0),
-                     time_at(json_object_iter_value(at), 1));
+            add_lease(spans, lane, json_object_iter_key(at), json_object_iter_value(at));
     return code == STRATA_UNAVAILABLE ? STRATA_OK : code; /* a copy without a ledger */
 }
 
@@ -391,7 +429,7 @@ static json_t *members_of(struct report_spans *spans)
     return out_json_set(members, "queue_delay_ms", json_integer((json_int_t)sums.delay_ms));
 }
 
-int report_add_time(strata *s, struct report_period period, const json_t *queued, json_t *report)
+static struct report_spans spans_new(struct report_period period)
 {
     ST_ASSERT(period.since_ms <= period.until_ms);
     struct report_spans spans = {.period = period};
@@ -399,7 +437,20 @@ int report_add_time(strata *s, struct report_period period, const json_t *queued
         spans.open[lane] = json_object();
         out_need_memory(spans.open[lane] != NULL);
     }
+    return spans;
+}
 
+static void spans_release(struct report_spans *spans)
+{
+    for (size_t lane = 0; lane < LANES; lane++)
+        json_decref(spans->open[lane]);
+    json_decref(spans->turns);
+    free(spans->edges);
+}
+
+int report_add_time(strata *s, struct report_period period, const json_t *queued, json_t *report)
+{
+    struct report_spans spans = spans_new(period);
     int code = read_leases(s, &spans);
     if (code == STRATA_OK)
         code = read_pauses(s, &spans);
@@ -410,8 +461,26 @@ int report_add_time(strata *s, struct report_period period, const json_t *queued
         out_need_memory(json_object_update(report, members) == 0);
     }
 
-    for (size_t lane = 0; lane < LANES; lane++)
-        json_decref(spans.open[lane]);
-    free(spans.edges);
+    spans_release(&spans);
+    return code;
+}
+
+int report_add_lanes(strata *s, struct report_period period, json_t *report)
+{
+    struct report_spans spans = spans_new(period);
+    spans.turns = json_object();
+    out_need_memory(spans.turns != NULL);
+    int code = read_leases(s, &spans);
+
+    json_t *lanes = json_array();
+    for (void *at = json_object_iter(spans.turns); at != NULL;
+         at = json_object_iter_next(spans.turns, at))
+        lanes = out_json_append(lanes, json_pack("{s:s,s:O}", "job", json_object_iter_key(at),
+                                                 "turns", json_object_iter_value(at)));
+
+    json_auto_t *members =
+        json_pack("{s:o,s:b}", "lanes", lanes, "lanes_cut", spans.turn_count > TURNS_MAX);
+    out_need_memory(json_object_update(json_object_get(report, "chart"), members) == 0);
+    spans_release(&spans);
     return code;
 }
