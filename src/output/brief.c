@@ -191,7 +191,7 @@ static void write_checkpoint(struct st_buf *out, const strata_task *t)
     if (t->checkpoint_size == 0)
         return;
 
-    st_buf_add_text(out, "## Checkpoint\n\nAn earlier attempt got this far:\n\n");
+    st_buf_add_text(out, "## Checkpoint\n\nThe last note of progress on this task:\n\n");
     add_quote(out, (struct st_str){t->checkpoint, t->checkpoint_size}, STRATA_VALUE_SIZE_MAX);
 }
 
@@ -233,6 +233,21 @@ static struct st_str last_reason(const struct brief *b, const strata_task_detail
     return st_str_of(b->past.left_is_old || left_to_ask ? "" : d->left_why);
 }
 
+/* The lander names the task's last output. But that is this attempt's as soon as it begins. */
+static void quote_reason_in_run(struct st_buf *out, struct st_str reason, const char *task)
+{
+    char pointer[STRATA_TASK_SIZE + 32];
+    (void)snprintf(pointer, sizeof pointer, "(more: strata output %s", task);
+    const char *found = st_text_find(reason, pointer);
+    size_t cut = found != NULL ? (size_t)(found - reason.p) + strlen(pointer) : reason.n;
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_buf_add(&text, reason.p, cut);
+    st_buf_add_text(&text, found != NULL ? " --check" : "");
+    st_buf_add(&text, reason.p + cut, reason.n - cut);
+    add_quote(out, st_buf_str(&text), STRATA_VALUE_SIZE_MAX);
+}
+
 static void add_why_unfinished(struct st_buf *out, const struct brief *b,
                                const strata_task_details *d)
 {
@@ -249,7 +264,10 @@ static void add_why_unfinished(struct st_buf *out, const struct brief *b,
         st_buf_add_text(out,
                         "An agent stopped to ask a person. The comments have the question, and "
                         "any answer.\n\n");
-    add_quote(out, reason, STRATA_VALUE_SIZE_MAX);
+    if (b->request->is_of_run)
+        quote_reason_in_run(out, reason, d->task.id);
+    else
+        add_quote(out, reason, STRATA_VALUE_SIZE_MAX);
 }
 
 static void add_tree_advice(struct st_buf *out, const char *advice)

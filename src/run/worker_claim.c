@@ -99,6 +99,20 @@ static bool retries_in_vain(const struct worker *w, uint64_t now_ms)
     return is_late || a->result.cannot_begin;
 }
 
+/* An agent of a run that gives its task up is told to end with its last message. */
+static bool has_given_up(struct worker *w)
+{
+    if (!w->settings->is_run)
+        return false;
+
+    char entity[STRATA_TASK_SIZE + 1];
+    (void)snprintf(entity, sizeof entity, "#%s", w->attempt.task.id);
+    strata_attribute state;
+    if (strata_fact_get(w->h->s, entity, "state", 0, &state) != STRATA_OK || state.shown == NULL)
+        return false;
+    return strcmp(state.shown->value, "failed") == 0 && strcmp(state.shown->agent, w->agent) == 0;
+}
+
 static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
 {
     struct work_attempt *a = &w->attempt;
@@ -113,7 +127,7 @@ static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
 
     bool has_lapsed = a->task.token != 0 && now_ms >= a->term.until_ms;
     enum claim_standing standing = has_lapsed ? WORK_CLAIMED : work_standing(w);
-    if (standing == WORK_TAKEN_AWAY)
+    if (standing == WORK_TAKEN_AWAY && !has_given_up(w))
         return WORK_CALLED_OFF;
 
     if (standing != WORK_CLAIMED && a->let_go_ms == 0)

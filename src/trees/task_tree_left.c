@@ -126,8 +126,11 @@ static bool has_later_twin(const struct tree_moves *moves, size_t index, bool by
     const struct tree_move *move = &moves->list[index];
     for (size_t i = 0; i < index; i++) {
         const struct tree_move *later = &moves->list[i];
-        bool is_alike = by_files ? strcmp(later->files, move->files) == 0
-                                 : strcmp(later->identity, move->identity) == 0;
+
+        /* A new commit may have the author, the second and the subject of another, but is no copy. */
+        bool is_copy =
+            later->kind != ST_GIT_MOVE_COMMITS && strcmp(later->identity, move->identity) == 0;
+        bool is_alike = by_files ? strcmp(later->files, move->files) == 0 : is_copy;
         if (is_alike && tree_move_makes_commit(later) && strcmp(later->commit, move->commit) != 0)
             return true;
     }

@@ -69,3 +69,20 @@ setup() {
     has "$stderr" "cannot land: draft"
     hasnt "$output$stderr" settings.local.json
 }
+
+@test "the brief names a command that still shows the failed check's output" {
+    person 0 rules --check 'test ! -e broken || { echo "it is broken"; false; }'
+    strata add dig
+    agent 'cat >"$TOP/brief"
+        [ "$N" = 2 ] || { touch broken; exit; }
+        "$S" $(sed -n "s/.*(more: strata \(.*\)):/\1/p" "$TOP/brief") >"$TOP/more"; rm broken; touch work'
+    night 0
+    has "$(cat "$TOP/more")" "it is broken"
+}
+
+@test "an agent that gives its task up may still say its last message" {
+    strata add dig
+    agent '"$S" fail 1 --reason rock; sleep 2.5; echo "it is all rock"'
+    night 1
+    same "$(strata output 1 --attempts --json | jq -r '.data.attempts[0].last_words')" "it is all rock"
+}

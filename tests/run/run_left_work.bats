@@ -38,6 +38,14 @@ is_named() { # is_named TEXT [TASK]
     same "$(git for-each-ref --format='%(subject)' 'refs/heads/strata/left-*')$(task_trees)" three
 }
 
+@test "a commit on another branch is named, also if a later one has its second and its subject" {
+    script 'export GIT_AUTHOR_DATE=2026-01-01T00:00:00Z
+        git switch -qc side; touch one; git add -A; git commit -qm work
+        git switch -q strata/task-1; touch two; git add -A; git commit -qm work'
+    night 0
+    is_named "on the branch side"
+}
+
 @test "commits that were amended, rebased, picked, squashed or thrown away are not named" {
     export ROOT=$PWD
     script '[ "$N" = 1 ] || { git rm -q broken; exit; }

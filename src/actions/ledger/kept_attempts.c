@@ -36,7 +36,7 @@ const struct param param_attempt_raw = {
 const struct param param_attempt_check = {
     .name = "check",
     .option = "--check",
-    .help = "show only what the attempt's check printed",
+    .help = "show only what the check printed; without --attempt, the last one",
     .type = PARAM_FLAG,
 };
 
@@ -97,17 +97,32 @@ static void put_pages(struct action_call *call, const struct attempt_place *at, 
     step_printer_end(&printer);
 }
 
+/* The last attempt that the lander has decided about; 0: there is none. */
+static uint64_t last_checked(strata *s, const char *task)
+{
+    json_auto_t *list = attempts_of_task(s, task);
+    for (size_t i = json_array_size(list); i-- > 0;) {
+        const json_t *attempt = json_array_get(list, i);
+        const char *outcome = out_json_get(attempt, "outcome");
+        if (strcmp(outcome, "sent_back") == 0 || strcmp(outcome, "landed") == 0)
+            return (uint64_t)json_integer_value(json_object_get(attempt, "attempt"));
+    }
+    return 0;
+}
+
 int kept_attempt_answer(struct action_call *call, const char *task)
 {
     bool is_raw = action_given(call, &param_attempt_raw);
     bool is_of_check = action_given(call, &param_attempt_check);
-    if (!action_given(call, &param_attempt))
+    uint64_t number = action_number(call, &param_attempt, 0);
+    if (number == 0 && is_of_check)
+        number = last_checked(call->s, task);
+    if (number == 0)
         return action_usage(call, "say which attempt, with --attempt K");
     if (is_raw && is_of_check)
         return action_usage(call, "give either --raw or --check");
 
-    struct attempt_place at =
-        attempt_place_of(call->s, task, action_number(call, &param_attempt, 0));
+    struct attempt_place at = attempt_place_of(call->s, task, number);
     json_auto_t *attempt = attempt_read(&at);
     if (attempt == NULL)
         return action_refuse(
