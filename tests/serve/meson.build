@@ -5,6 +5,7 @@ subdir('exchange')
 command_tests += {'overview': files('overview.bats')}
 
 test('notify-answer', executable('test_notify_answer', 'test_notify_answer.c', '../../src/serve/notify_answer.c',
+    '../../src/store/system/whole_format.c',
     include_directories: inc, dependencies: jansson))
 
 if is_variable('strata_serve')
