@@ -197,6 +197,7 @@ const strata_task_field st_task_fields[] = {
         .phrase = "undone by ", .phrase_removed = "not undone"},
     {.name = "undoes", .type = STRATA_FIELD_TEXT,
         .phrase = "undoes ", .phrase_removed = "undoes nothing"},
+    {.name = "done_before_undo", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "undone_moves", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "planned", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "work_bases", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},

@@ -163,6 +163,32 @@ enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert)
     return code;
 }
 
+/* The exit status of the script below. */
+enum { NOTHING_IN_COMMON = 3 };
+
+static const char overlap_script[] = WITH_OWN_INDEX
+    "export LC_ALL=C\n"
+    "changes() {\n"
+    "  git diff-tree -p -U0 --no-renames \"$1\" \"$2\" >\"$dir/patch\" || exit 1\n"
+    "  sed -n -e '/^--- /d' -e '/^+++ /d' -e '/^diff --git /p' -e '/^[-+]./p' \"$dir/patch\"\n"
+    "}\n"
+    "fork=$(git merge-base \"$1\" \"$2\") && [ \"$fork\" != \"$1\" ] || exit 1\n"
+    "changes \"$fork\" \"$1\" >\"$dir/work\"\n"
+    "while read -r from to; do changes \"$to\" \"$from\"; done >\"$dir/revert\"\n"
+    "sort -u -o \"$dir/work\" \"$dir/work\" && sort -u -o \"$dir/revert\" \"$dir/revert\" &&\n"
+    "comm -12 \"$dir/work\" \"$dir/revert\" >\"$dir/both\" || exit 1\n"
+    "[ -s \"$dir/both\" ] || exit 3";
+
+bool st_git_leaves_spans_alone(struct st_git *g, const char *work, const char *target,
+                               struct st_str spans)
+{
+    struct st_git_call call = {.name = "diff-tree",
+                               .script = overlap_script,
+                               .args = (const char *const[]){work, target, NULL},
+                               .input = spans};
+    return st_git_must(g, &call) == ST_IO && call.status == NOTHING_IN_COMMON;
+}
+
 /* --- for a person ----------------------------------------------------------------------------- */
 
 static const char **command_in(const char *dir, const char *const *args, struct st_arena *memory)

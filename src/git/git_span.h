@@ -33,6 +33,12 @@ struct st_git_revert {
  * ST_CONFLICT: later changes are in the way. ST_EXISTS: the base has none of the spans' changes. */
 enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert);
 
+/* Whether what `work` adds to `target` has nothing of a revert of the spans: no file of theirs, and no line,
+ * which may have moved to another file. `spans` has a line "FROM TO" for each. False also if Git cannot tell,
+ * or if the target has that work already. */
+bool st_git_leaves_spans_alone(struct st_git *g, const char *work, const char *target,
+                               struct st_str spans);
+
 /* These two run Git in `dir` for a person: with their settings, and without a limit of time or size. */
 
 /* Git takes the place of this process, so it has the terminal. Returns only if that fails, with errno. */

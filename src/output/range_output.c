@@ -34,6 +34,17 @@ void out_change_add(json_t *change, const strata_span *spans, size_t count)
     }
 }
 
+/* The code goes only when the task of the undo has landed. */
+static json_t *add_undo(strata *s, const char *undo, json_t *change)
+{
+    change = out_json_set(change, "undone_by", out_json_task_name(undo));
+
+    strata_task t;
+    if (strata_task_get(s, undo, &t) != STRATA_OK || strata_task_value(&t, "landed")[0] != '\0')
+        return change;
+    return out_json_set(change, "undo_state", json_string(t.state));
+}
+
 int out_change_set(strata *s, const char *id, unsigned flags, json_t *object)
 {
     strata_range range = {.size = sizeof range};
@@ -43,7 +54,7 @@ int out_change_set(strata *s, const char *id, unsigned flags, json_t *object)
 
     json_t *change = json_pack("{s:b}", "landed", range.has_landed);
     if (range.undone_by[0] != '\0')
-        change = out_json_set(change, "undone_by", out_json_task_name(range.undone_by));
+        change = add_undo(s, range.undone_by, change);
     out_need_memory(json_object_set_new(object, "change", change) == 0);
     out_change_add(change, range.spans, range.span_count);
     return STRATA_OK;
@@ -73,7 +84,10 @@ void out_put_change(FILE *f, const json_t *change, const char *id)
         say_put(f, "%.7s..%.7s ", out_json_get(range, "from"), out_json_get(range, "to"));
     }
 
-    if (json_object_get(change, "undone_by") != NULL)
+    const char *undo_state = out_json_get(change, "undo_state");
+    if (undo_state[0] != '\0')
+        say_put(f, "(still on the target; the state of its undo: %s) ", undo_state);
+    else if (json_object_get(change, "undone_by") != NULL)
         say_put(f, "(undone) ");
     if (id != NULL)
         say_put(f, "(strata diff %s)", id);

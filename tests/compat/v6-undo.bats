@@ -49,5 +49,5 @@ setup() {
     person 0 undo 1 --drop --json
     json '.data | .outcome == "repeated" and .task == 2'
     try 0 show 1 --json
-    json '.data.change | .undone_by == 2 and (.landed | not)'
+    json '.data.change | .undone_by == 2 and .undo_state == "landing" and (.landed | not)'
 }

@@ -137,6 +137,7 @@ END
     run grep -r hunter2 "$STATE/attempts"
     same "$status" 1
     has "$("$STRATA" output 1 --attempt 1)" "it is "
+    has "$("$STRATA" output 1 --attempt 1 --raw 2>&1)" "has removed it"
 }
 
 @test "the live lines show what an agent does now" {

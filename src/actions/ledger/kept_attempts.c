@@ -79,11 +79,13 @@ static void put_pages(struct action_call *call, const struct attempt_place *at, 
 {
     struct step_printer printer = {.out = call->out};
     bool has_more = true;
+    bool is_empty = cursor == 0;
     while (has_more && !ferror(call->out)) {
         json_auto_t *page = attempt_page(at, stream, cursor);
         out_need_memory(page != NULL);
 
         const json_t *steps = json_object_get(page, "steps");
+        is_empty = is_empty && json_array_size(steps) == 0;
         for (size_t i = 0; i < json_array_size(steps); i++) {
             if (action_given(call, &param_attempt_raw))
                 put_raw(call, json_array_get(steps, i));
@@ -95,6 +97,10 @@ static void put_pages(struct action_call *call, const struct attempt_place *at, 
         has_more = json_is_true(json_object_get(page, "more"));
     }
     step_printer_end(&printer);
+
+    if (is_empty && action_given(call, &param_attempt_raw))
+        action_note(call, "that attempt has no raw output: its command has printed nothing, or "
+                          "`strata redact` has removed it");
 }
 
 /* The last attempt that the lander has decided about; 0: there is none. */

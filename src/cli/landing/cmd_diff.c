@@ -384,6 +384,10 @@ static int cmd_diff(struct cli *c)
     bool has_task = task < c->arg_count;
     if (c->json && c->arg_count > (size_t)has_task)
         cli_usage(c, "with --json, it takes no options or paths for Git");
+    for (size_t i = task + 1; i < c->args_before_dashes; i++)
+        if (c->args[i][0] != '-')
+            cli_usage(c, "it takes one task; put `--` before paths, and write each option of Git "
+                         "as one word");
     if (!c->json && cli_given(c, &opt_with_text))
         cli_usage(c, "--with-text needs --json");
     if (cli_open(c) != 0)

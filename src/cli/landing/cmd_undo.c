@@ -209,13 +209,44 @@ static void say_fate(struct cli *c, const char *id)
         cli_line("%s will be done again, once the undo has landed", t.id);
 }
 
+/* The person may have given other answers this time, and must not believe that they count. */
+static void say_repeat(struct undo_talk *talk)
+{
+    struct cli *c = talk->c;
+    const char *undo = talk->undo.task;
+    cli_line("task %s undoes it already, so nothing was recorded", undo);
+
+    strata_task t;
+    if (strata_task_get(c->s, undo, &t) != STRATA_OK)
+        return;
+    if (strata_task_value(&t, "landed")[0] == '\0')
+        cli_line("the code is still on the target, and task %s has the state \"%s\"; `strata show "
+                 "%s` says more",
+                 undo, t.state, undo);
+    else
+        cli_line("it has landed; if it has left some of the code, `strata reopen %s` gives it to "
+                 "an agent",
+                 undo);
+
+    if (strata_task_get(c->s, c->args[0], &t) != STRATA_OK)
+        return;
+    if (cli_given(c, &opt_again) || cli_given(c, &opt_drop))
+        cli_line("%s has the state \"%s\"; `strata reopen %s` has it done again, and `strata "
+                 "cancel %s` drops it",
+                 t.id, t.state, t.id, t.id);
+    if (cli_given(c, &opt_undo_comment))
+        cli_line("to add the comment: strata comment %s TEXT", t.id);
+    if (cli_given(c, &opt_with_dependents))
+        cli_line("a landed task that depends on it needs its own `strata undo`");
+}
+
 static void say_outcome(struct undo_talk *talk)
 {
     struct cli *c = talk->c;
     const char *task = talk->undo.task;
     switch (talk->undo.outcome) {
     case STRATA_UNDO_REPEATED:
-        cli_line("task %s undoes it already; `strata show %s` has its state", task, task);
+        say_repeat(talk);
         return;
     case STRATA_UNDO_NEEDLESS:
         cli_line("the target no longer has that code, so task %s has nothing to revert", task);

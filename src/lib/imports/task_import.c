@@ -299,6 +299,23 @@ static int add_dependencies(struct task_import *m, size_t i, const struct st_map
     return code;
 }
 
+/* An undo removes `landed`, and the task's next landing writes it again. */
+static bool is_undone(const struct imported *t, const strata_task *was)
+{
+    return strata_task_value(was, "undone")[0] != '\0' &&
+           strata_task_value(was, "landed")[0] == '\0' && strcmp(was->title, t->item->title) == 0;
+}
+
+/* The box is older than the person's undo. So it neither revives a dropped task, nor ends one that has to be
+ * done again. */
+static bool keeps_its_undo(const struct imported *t, const strata_task *was)
+{
+    enum st_task_state in_file = st_task_state_of(st_str_of(t->state));
+    bool is_dropped =
+        st_task_is(was, ST_TASK_CANCELLED) || strata_task_stage(was) == STRATA_STAGE_HELD;
+    return is_undone(t, was) && (is_dropped || in_file == ST_TASK_DONE);
+}
+
 /* Nobody ticks the boxes of a plan while its tasks land. So an open box says nothing against work that
  * was handed in under a rule of landing, unless the key now stands for another task. */
 static bool keeps_its_work(struct task_import *m, size_t i, const strata_task *was)
@@ -306,6 +323,8 @@ static bool keeps_its_work(struct task_import *m, size_t i, const strata_task *w
     const struct imported *t = &m->tasks[i];
     bool file_says_open = t->state == NULL || st_task_state_of(st_str_of(t->state)) == ST_TASK_OPEN;
     bool is_handed_in = st_task_is_handed_in(was) || st_task_is(was, ST_TASK_DONE);
+    if (file_says_open && keeps_its_undo(t, was))
+        return true;
     if (!file_says_open || !is_handed_in || strcmp(was->title, t->item->title) != 0)
         return false;
 
@@ -318,6 +337,11 @@ static bool keeps_its_work(struct task_import *m, size_t i, const strata_task *w
 
 static bool has_to_wait(struct task_import *m, size_t i, const strata_task *was, const char *state)
 {
+    if (keeps_its_undo(&m->tasks[i], was)) {
+        st_lib_notice(m->s, "task %s keeps its state, because a person has undone it", was->id);
+        return true;
+    }
+
     const char *awaited = st_person_awaited(m->s, m->tasks[i].entity, was, state);
     if (awaited != NULL)
         st_lib_notice(m->s, "task %s keeps its state, because it needs %s", was->id, awaited);
@@ -387,6 +411,30 @@ static int discount_landed_part(struct task_import *m, size_t i)
         bool was_counted = !st_task_finished(st_task_state_of(st_str_of(group->state)));
         if (group->open_parts > 0 || !was_counted)
             break;
+    }
+    return STRATA_OK;
+}
+
+/* A ticked part that is undone is not finished, so its groups are not done either. */
+static int count_undone_part(struct task_import *m, size_t i)
+{
+    const struct imported *part = &m->tasks[i];
+    struct imported *group = group_of(m, part);
+    if (group == NULL || !part->known ||
+        !st_task_finished(st_task_state_of(st_str_of(part->state))))
+        return STRATA_OK;
+
+    struct st_task summary;
+    strata_task was = {.depends_count = 0};
+    int code = read_known(m, i, &was, &summary);
+    if (code != STRATA_OK || was.finished || !keeps_its_undo(part, &was))
+        return code;
+
+    for (; group != NULL; group = group_of(m, group)) {
+        group->open_parts++;
+        if (st_task_state_of(st_str_of(group->state)) != ST_TASK_DONE)
+            break;
+        group->state = NULL;
     }
     return STRATA_OK;
 }
@@ -599,6 +647,8 @@ static int run(struct task_import *m)
         code = st_import_match_repeats(m);
     if (code == STRATA_OK && m->plan.keep_started)
         code = list_known(m);
+    for (size_t i = 0; i < m->count && code == STRATA_OK; i++)
+        code = count_undone_part(m, i);
     for (size_t i = 0; i < m->count && code == STRATA_OK; i++)
         code = discount_landed_part(m, i);
     if (code == STRATA_OK)

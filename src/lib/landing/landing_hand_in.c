@@ -10,6 +10,7 @@
 #include "git/git_markers.h"
 #include "git/git_task_tree.h"
 #include "lib/facts/facts.h"
+#include "lib/landing/undo_work.h"
 #include "store/system/file_replace.h"
 #include "store/system/process_confined.h"
 
@@ -464,6 +465,8 @@ int st_hand_in_take(strata *s, struct hand_in *h, const char *revision)
 
     code = st_hand_in_refuse_stale_files(s, h, is_named);
     if (code == STRATA_OK)
+        code = st_undo_check_work(s, h);
+    if (code == STRATA_OK)
         code = pin(s, h);
     if (code == STRATA_OK)
         st_hand_in_find_bases(s, h);
@@ -493,6 +496,8 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
     }
     if (h.no_code) {
         code = refuse_code_in_own_tree(s, &h);
+        if (code == STRATA_OK)
+            code = st_undo_check_work(s, &h);
         return code == STRATA_OK ? record(s, &h) : code;
     }
 

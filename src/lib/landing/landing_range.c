@@ -63,7 +63,8 @@ static enum st_code add_older_landing(strata *s, const char *entity, strata_rang
     return code;
 }
 
-/* An undo writes `change` again, so it counts only until the next landing does. Nor does a cancelled one. */
+/* An undo writes `change` again, so it counts only until the next landing does. Nor does one that was
+ * cancelled before it had landed. */
 static enum st_code read_undo(strata *s, const char *entity, struct st_dot change,
                               strata_range *out)
 {
@@ -77,8 +78,11 @@ static enum st_code read_undo(strata *s, const char *entity, struct st_dot chang
     snprintf(undo, sizeof undo, "%.*s", (int)link.n, link.p);
 
     struct st_task t;
+    struct st_str landed = {0};
     code = st_task_summary(s, undo, &t);
-    if (code == ST_OK && t.state != ST_TASK_CANCELLED)
+    if (code == ST_OK)
+        code = st_task_shown(s, undo, "landed", &landed, &a);
+    if (code == ST_OK && (t.state != ST_TASK_CANCELLED || landed.n > 0))
         snprintf(out->undone_by, sizeof out->undone_by, "%s", undo + 1);
     return code == ST_NOT_FOUND ? ST_OK : code;
 }

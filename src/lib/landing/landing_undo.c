@@ -7,7 +7,8 @@
  * ones. So a kill leaves all or nothing, and a second call finds the first one's task.
  *
  * An undone task has `undone`, a link to the new task, and waits for it. The new task has `undoes`, their
- * numbers.
+ * numbers. It is done only with work that takes their code off (undo_work.h). If it is cancelled, they are
+ * done again (lib/tasks/task_call_off.h).
  */
 #include "lib/landing/undo_record.h"
 

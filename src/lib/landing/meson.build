@@ -20,4 +20,5 @@ library_sources += files(
   'task_git_advice.c',
   'undo_record.c',
   'undo_survey.c',
+  'undo_work.c',
 )

@@ -1,6 +1,7 @@
 /* undo_record.c - see undo_record.h. */
 #include "lib/landing/undo_record.h"
 
+#include "lib/tasks/task_call_off.h"
 #include "lib/tasks/task_duplicates.h"
 #include "markdown/text_scan.h"
 
@@ -88,6 +89,31 @@ static enum st_code forget_work(struct undo_draft *d, const char *entity)
     return code;
 }
 
+/* A person may call the undo off. A task that was reopened before has no "done" to get back then. */
+static enum st_code remember_done(struct undo_draft *d, const char *entity, const char *commit)
+{
+    struct st_item landed;
+    enum st_code code = st_task_beside_state(d->u->s, entity, "landed", &landed);
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    if (landed.value.n > 0)
+        st_buf_printf(&text, "%s\n%.*s", commit, (int)landed.value.n, landed.value.p);
+
+    d->failed |= text.failed;
+    add_op(d, text.n > 0 ? ST_OP_SET : ST_OP_UNSET, entity, ST_DONE_BEFORE_UNDO, st_buf_str(&text));
+    return code;
+}
+
+static void link_later_tasks(struct undo_draft *d, size_t taken_off)
+{
+    struct st_undo_survey *survey = &d->u->survey;
+    d->failed |= !st_undo_survey_find_links(survey, taken_off);
+    for (size_t i = 0; i < survey->count; i++)
+        if (survey->nodes[i].needs_link)
+            add_link(d, ST_OP_ADD, survey->nodes[i].entity, "depends",
+                     survey->nodes[taken_off].entity);
+}
+
 static enum st_code take_off(struct undo_draft *d, const char *entity)
 {
     const struct st_undoing *u = d->u;
@@ -96,6 +122,8 @@ static enum st_code take_off(struct undo_draft *d, const char *entity)
     enum st_code code = st_range_read(u->s, entity, &range);
     if (code == ST_OK)
         code = st_range_read_last(u->s, entity, &last);
+    if (code == ST_OK)
+        code = remember_done(d, entity, last.commit);
     if (code != ST_OK)
         return code;
 
@@ -186,10 +214,11 @@ static enum st_code fill_draft(struct undo_draft *d)
     enum st_code code = add_new_task(d);
     for (size_t i = 0; i < u->survey.count && code == ST_OK; i++) {
         const struct st_undo_node *node = &u->survey.nodes[i];
-        if (node->role == STRATA_UNDO_TAKEN_OFF)
-            code = take_off(d, node->entity);
-        else if (node->role != 0 && node->needs_link)
-            add_link(d, ST_OP_ADD, node->entity, "depends", u->entity);
+        if (node->role != STRATA_UNDO_TAKEN_OFF)
+            continue;
+
+        code = take_off(d, node->entity);
+        link_later_tasks(d, i);
     }
 
     add_op(d, ST_OP_SET, NULL, "undoes", st_buf_str(&d->numbers));

@@ -9,6 +9,7 @@
 void st_undo_survey_clear(struct st_undo_survey *survey)
 {
     free(survey->nodes);
+    free(survey->edges);
     (void)st_map_release(&survey->seen);
     st_arena_reset(&survey->names);
     *survey = (struct st_undo_survey){.root = survey->root,
@@ -18,21 +19,21 @@ void st_undo_survey_clear(struct st_undo_survey *survey)
 
 /* --- following the dependencies --------------------------------------------------------------- */
 
-static enum st_code reach(struct st_undo_survey *v, const char *entity, bool is_around,
-                          bool needs_link)
+static enum st_code reach(struct st_undo_survey *v, const char *entity, bool is_around)
 {
+    if (!st_grow(&v->edges, &v->edge_capacity, v->edge_count + 1, sizeof *v->edges))
+        return ST_NO_MEMORY;
+
     size_t place = st_map_get(&v->seen, is_around, st_str_of(entity));
-    if (place != 0) {
-        v->nodes[place - 1].needs_link |= needs_link;
+    v->edges[v->edge_count++] = place != 0 ? place - 1 : v->count;
+    if (place != 0)
         return ST_OK;
-    }
 
     const char *name = st_arena_text(&v->names, st_str_of(entity));
     if (name == NULL || !st_grow(&v->nodes, &v->capacity, v->count + 1, sizeof *v->nodes))
         return ST_NO_MEMORY;
 
-    v->nodes[v->count++] =
-        (struct st_undo_node){.entity = name, .is_around = is_around, .needs_link = needs_link};
+    v->nodes[v->count++] = (struct st_undo_node){.entity = name, .is_around = is_around};
     *st_map_at(&v->seen, is_around, st_str_of(name)) = v->count;
     return v->seen.failed ? ST_NO_MEMORY : ST_OK;
 }
@@ -43,7 +44,7 @@ static enum st_code reach_listed(strata *s, struct st_undo_survey *v, struct st_
     char next[ST_NUMBERED_SIZE + 1] = "";
     enum st_code code = st_task_list_next(s, list, from.entity, next);
     while (code == ST_OK) {
-        code = reach(v, next, false, from.is_settled || from.is_busy);
+        code = reach(v, next, false);
         if (code == ST_OK)
             code = st_task_list_next(s, list, from.entity, next);
     }
@@ -98,20 +99,57 @@ static enum st_code follow(strata *s, struct st_undo_survey *v, size_t index, si
     if (code == ST_OK && from.is_group && !from.is_around)
         code = reach_listed(s, v, from, st_task_key_parts);
     if (code == ST_OK && parent[1] != '\0' && st_task_is_group(s, parent))
-        code = reach(v, parent, true, false);
+        code = reach(v, parent, true);
     return code;
 }
 
 enum st_code st_undo_survey_read(strata *s, struct st_undo_survey *survey)
 {
-    enum st_code code = reach(survey, survey->root, false, false);
+    enum st_code code = reach(survey, survey->root, false);
     for (struct st_str rest = st_buf_str(&survey->sharers); code == ST_OK && rest.n > 0;)
-        code = reach(survey, st_take_until(&rest, '\0').p, false, false);
+        code = reach(survey, st_take_until(&rest, '\0').p, false);
 
     size_t sharer_count = survey->count - 1;
-    for (size_t i = 0; code == ST_OK && i < survey->count; i++)
+    for (size_t i = 0; code == ST_OK && i < survey->count; i++) {
+        survey->nodes[i].first_edge = survey->edge_count;
         code = follow(s, survey, i, sharer_count);
+        survey->nodes[i].edge_end = survey->edge_count;
+    }
     return code;
+}
+
+/* The search ends at each other task that is taken off, because those behind it wait for that one. */
+bool st_undo_survey_find_links(struct st_undo_survey *survey, size_t taken_off)
+{
+    size_t *queue = calloc(survey->count + 1, sizeof *queue);
+    if (queue == NULL)
+        return false;
+
+    for (size_t i = 0; i < survey->count; i++) {
+        survey->nodes[i].is_behind = false;
+        survey->nodes[i].needs_link = false;
+    }
+
+    size_t count = 0;
+    queue[count++] = taken_off;
+    for (size_t at = 0; at < count; at++) {
+        const struct st_undo_node *from = &survey->nodes[queue[at]];
+        for (size_t edge = from->first_edge; edge < from->edge_end; edge++) {
+            size_t index = survey->edges[edge];
+            struct st_undo_node *to = &survey->nodes[index];
+            bool is_open_group = to->is_group && !to->is_around && !to->is_settled;
+            bool can_wait = index != taken_off && (to->role != 0 || is_open_group);
+            if (can_wait && (from->is_settled || from->is_busy))
+                to->needs_link = true;
+
+            if (!to->is_behind && to->role != STRATA_UNDO_TAKEN_OFF)
+                queue[count++] = index;
+            to->is_behind = true;
+        }
+    }
+
+    free(queue);
+    return true;
 }
 
 /* --- tasks that share commits ----------------------------------------------------------------- */

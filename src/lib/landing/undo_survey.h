@@ -11,9 +11,10 @@ struct st_undo_node {
     bool is_group; /* then it has no role */
     bool
         is_around; /* a group that is reached only from a part, so its other parts are not concerned */
-    bool is_settled; /* it stays so after the undo, and holds up no task */
-    bool is_busy;    /* claimed, or handed in */
-    bool needs_link; /* a task in between is settled or busy, so it could start without the code */
+    bool is_settled;             /* it stays so after the undo, and holds up no task */
+    bool is_busy;                /* claimed, or handed in */
+    size_t first_edge, edge_end; /* in `edges`: the nodes that come right after it */
+    bool is_behind, needs_link;  /* see st_undo_survey_find_links() */
 };
 
 /* Begin with all zero but the first three members. */
@@ -25,6 +26,8 @@ struct st_undo_survey {
 
     struct st_undo_node *nodes; /* the root is the first */
     size_t count, capacity;
+    size_t *edges; /* indexes of nodes */
+    size_t edge_count, edge_capacity;
     uint64_t mark; /* differs if a task has changed in a way that matters */
     struct st_map seen;
     struct st_arena names;
@@ -34,6 +37,9 @@ struct st_undo_survey {
 enum st_code st_undo_survey_read(strata *s, struct st_undo_survey *survey);
 /* Outside a read: st_undo_survey_read(), until Git shows no further sharer. */
 int st_undo_survey_make(strata *s, struct st_git *git, struct st_undo_survey *survey);
+/* For one task that is taken off, sets `needs_link` of each node: a task in between is settled or busy, so it
+ * could start without that code. False: out of memory. */
+bool st_undo_survey_find_links(struct st_undo_survey *survey, size_t taken_off);
 /* Keeps the first three members. */
 void st_undo_survey_clear(struct st_undo_survey *survey);
 

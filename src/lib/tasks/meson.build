@@ -9,6 +9,7 @@ library_sources += files(
   'task_at_once.c',
   'task_attempts.c',
   'task_board.c',
+  'task_call_off.c',
   'task_claims.c',
   'task_commits.c',
   'task_describe.c',

@@ -6,6 +6,7 @@
  * may get the task before those fields are set. The ledger then follows, at the latest when an agent
  * asks for the task.
  */
+#include "lib/tasks/task_call_off.h"
 #include "lib/tasks/task_duplicates.h"
 
 #include <stdio.h>
@@ -41,6 +42,8 @@ static int undo_cancellation(strata *s, const struct st_task_now *now)
 {
     if (!st_task_is(&now->t, ST_TASK_CANCELLED))
         return STRATA_OK;
+    if (st_task_is_called_off(&now->t))
+        return st_task_refuse_called_off(s, &now->t);
     if (now->t.group)
         return st_task_reopen_parts(s, now->entity);
 

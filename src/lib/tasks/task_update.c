@@ -5,6 +5,7 @@
  * lock, because another process may end the task at any moment.
  */
 #include "lib/facts/facts.h"
+#include "lib/tasks/task_call_off.h"
 #include "lib/tasks/task_draft.h"
 #include "lib/tasks/task_duplicates.h"
 #include "lib/tasks/task_if_failed.h"
@@ -238,6 +239,9 @@ static int check_state(strata *s, struct task_update *u)
     if (code != STRATA_OK)
         return code;
 
+    if (st_task_is_called_off(&t) && u->state != ST_TASK_CANCELLED)
+        return st_task_refuse_called_off(s, &t);
+
     note_dropped_question(s, u, &t);
 
     bool over = st_task_has_ended(&t);
@@ -349,6 +353,19 @@ static int follow_record(strata *s, const struct task_update *u)
                               "cancel it again, for the rest of its parts");
 }
 
+/* An undo is cancelled by a record of its own. Then the change keeps only its other fields. */
+static int call_off_if_undo(strata *s, struct task_update *u)
+{
+    struct st_str *state = &u->draft.values[ST_TASK_FIELD_STATE];
+    if (st_task_state_of(*state) != ST_TASK_CANCELLED)
+        return STRATA_OK;
+
+    int code = st_task_call_off_undo(s, u->entity);
+    if (code == STRATA_OK)
+        *state = (struct st_str){0};
+    return code == STRATA_NOT_FOUND ? STRATA_OK : code;
+}
+
 static int update(strata *s, const char *id, const strata_task_change *change, unsigned flags)
 {
     struct st_op ops[OPS_MAX];
@@ -365,6 +382,10 @@ static int update(strata *s, const char *id, const strata_task_change *change, u
         return strata_task_reopen(s, u.entity, "reopened");
     if (is_empty(&u))
         return st_lib_fail(s, ST_USAGE, "nothing to change: no field was given");
+
+    code = call_off_if_undo(s, &u);
+    if (code != STRATA_OK || is_empty(&u))
+        return code;
 
     if (change->reopen) {
         st_draft_text(&u.draft, ST_TASK_FIELD_STATE, "open", STRATA_NUL);

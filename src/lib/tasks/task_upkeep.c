@@ -5,6 +5,7 @@
  * The attribute `attempt` is "START_MS TOKEN", and concerns only the claim with that token. For work
  * ahead, the start is 0 until the task no longer waits.
  */
+#include "lib/tasks/task_call_off.h"
 #include "lib/tasks/tasks.h"
 
 #include <inttypes.h>
@@ -115,7 +116,7 @@ static int reopen_part(strata *s, const char *part, const char *reason)
     char entity[ST_NUMBERED_SIZE + 1];
     strata_task t;
     int code = st_task_look(s, part, entity, &t);
-    if (code != STRATA_OK || strcmp(t.reason, reason) != 0)
+    if (code != STRATA_OK || strcmp(t.reason, reason) != 0 || st_task_is_called_off(&t))
         return code;
     if (t.group) /* so a cycle of groups ends here */
         code = st_task_note(s, part, "reason", ST_STR(""));

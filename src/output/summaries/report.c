@@ -339,6 +339,22 @@ static int add_present(strata *s, size_t limit, json_t *report)
     return STRATA_OK;
 }
 
+/* Such a task is in no list and has no case, but it keeps the tasks after it from starting. */
+static int remark_if_dropped(void *remarks, const strata_task *t)
+{
+    bool is_undone =
+        strata_task_value(t, "undone")[0] != '\0' && strata_task_value(t, "landed")[0] == '\0';
+    if (!is_undone || strata_task_stage(t) != STRATA_STAGE_HELD)
+        return STRATA_OK;
+
+    json_t *text = out_json_line("is undone, so the tasks after it wait for `strata reopen %s` or "
+                                 "`strata cancel %s`: %s",
+                                 t->id, t->id, out_excerpt(t->title).text);
+    json_t *remark = json_pack("{s:o,s:s,s:o}", "seq", out_json_task_name(t->id), "kind", "undone",
+                               "text", text);
+    return json_object_set_new(remarks, t->id, remark) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
 /* --- flaky checks ----------------------------------------------------------------------------- */
 
 static json_t *entry_of_check(json_t *list, const char *check)
@@ -406,6 +422,9 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
         code = list_ended(s, ended, limit, report);
     if (code == STRATA_OK)
         code = add_present(s, limit, report);
+    strata_task_query unfinished = {.size = sizeof unfinished, .view = STRATA_TASKS_UNFINISHED};
+    if (code == STRATA_OK)
+        code = strata_task_each(s, &unfinished, remark_if_dropped, remarks);
     if (code == STRATA_OK)
         code = read_budgets(s, &reading);
     if (code == STRATA_OK)
