@@ -5,12 +5,21 @@ import { browser } from './browser.js';
 import * as machines from './machines.js';
 import * as mishaps from './mishaps.js';
 import * as needsYou from './needs_you.js';
+import * as night from './night.js';
 import * as pauses from './pauses.js';
 import * as report from './report.js';
 import * as sections from './sections.js';
 
 describe('the page', () => {
   after(() => browser.close());
-  for (const addTests of Object.values({ ...needsYou, ...sections, ...mishaps, ...machines, ...pauses, ...report }))
+  for (const addTests of Object.values({
+    ...needsYou,
+    ...sections,
+    ...mishaps,
+    ...machines,
+    ...pauses,
+    ...report,
+    ...night,
+  }))
     addTests();
 });

@@ -1,6 +1,7 @@
 // What the tests in the browser share: one page, and for each test a new workspace.
 
 import assert from 'node:assert/strict';
+import axe from 'axe-core';
 import { faults, newPage, visit } from './browser.js';
 import { test, World } from './world.js';
 
@@ -40,4 +41,15 @@ export async function press(label, within = 'body') {
     click(`${within} :is(.answer, .more)`, label),
   ]);
   assert.equal(response.status(), 200, await response.text());
+}
+
+export async function assertAccessible() {
+  await page.evaluate(axe.source);
+  const { violations } = await page.evaluate(() =>
+    axe.run({ runOnly: ['wcag2a', 'wcag2aa'], resultTypes: ['violations'], preload: false }),
+  );
+  assert.deepEqual(
+    violations.map(one => `${one.id}: ${one.nodes[0].html}`),
+    [],
+  );
 }

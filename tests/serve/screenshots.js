@@ -31,7 +31,7 @@ for (const width of WIDTHS) {
     await capture(kind, '#case, li:has(article)');
   }
   await page.locator('#claimed a').first().click();
-  await capture('task', 'dialog:has(.entries)');
+  await capture('task', 'dialog:has(#story)');
   await page.keyboard.press('Escape');
   await page.getByRole('button', { name: 'Graph' }).click();
   await capture('graph', '#tasks');

@@ -2,25 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import axe from 'axe-core';
 import { track } from './cases.js';
-import { click, page, press, scene, sees } from './scene.js';
+import { assertAccessible, click, page, press, scene, sees } from './scene.js';
 import { story } from './story.js';
 import { eventually, World } from './world.js';
 
 /** @param {string} name */
 const field = name => page.locator('dialog').getByLabel(name);
-
-async function assertAccessible() {
-  await page.evaluate(axe.source);
-  const { violations } = await page.evaluate(() =>
-    axe.run({ runOnly: ['wcag2a', 'wcag2aa'], resultTypes: ['violations'], preload: false }),
-  );
-  assert.deepEqual(
-    violations.map(one => `${one.id}: ${one.nodes[0].html}`),
-    [],
-  );
-}
 
 async function filterTimeline() {
   const entries = page.locator('#timeline li');

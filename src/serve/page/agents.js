@@ -4,7 +4,7 @@ import { h } from './dom.js';
 import { icon } from './icons.js';
 import { age, failure, href, more, section, taskLink, text } from './parts.js';
 import { read, update } from './store.js';
-import { agents, board, cases, reservedBy } from './workspace.js';
+import { agents, board, cases, reservedBy, running } from './workspace.js';
 
 const AGENTS_SHOWN = 8;
 const HOLDINGS_SHOWN = 4;
@@ -45,6 +45,7 @@ function holdings({ agent, tasks, claimed_at, status }) {
 /** @param {Agent} one */
 function row(one) {
   const waits = caseOf(one);
+  const attempt = running().find(({ job }) => job === one.agent);
   const elsewhere = one.replica && one.replica !== read('status').data?.name;
   return h(
     'li',
@@ -63,6 +64,13 @@ function row(one) {
     ),
     one.status && h('p.soft.clamp', {}, text(one.status), one.status_at && ` · for ${age(one.status_at)}`),
     holdings(one),
+    attempt &&
+      h(
+        'a.link.clamp',
+        { href: href({ task: attempt.task, transcript: String(attempt.attempt) }) },
+        'now: ',
+        text(attempt.doing || 'starting'),
+      ),
     waits && h('a.you.clamp', { href: href({ case: waits.id }) }, 'waits for you: ', text(waits.subject)),
   );
 }

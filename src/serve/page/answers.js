@@ -44,13 +44,14 @@ function labelOf(one, answer, index) {
   return LABELS[`${one.kind} ${answer.name}`] ?? text(answer.label);
 }
 
-const sharedIsFilled = () =>
-  /** @type {HTMLTextAreaElement} */ (document.querySelector('article textarea')).reportValidity();
-
-/** @param {Case} one @param {boolean} disabled @param {() => void} answered */
-export function answers(one, disabled, answered) {
+/** @param {Case} one @param {boolean} disabled @param {() => void} answered
+ * @param {'case' | 'sheet'} place A task's sheet may show the case that is also open behind it. */
+export function answers(one, disabled, answered, place = 'case') {
   const form = draft(one.id);
   const shared = sharedLabel(one);
+
+  const sharedIsFilled = () =>
+    /** @type {HTMLTextAreaElement} */ (document.querySelector(`#${place}-answers textarea`)).reportValidity();
 
   function done() {
     discard(one.id);
@@ -74,14 +75,19 @@ export function answers(one, disabled, answered) {
       });
     return button(
       [h('kbd', { 'aria-hidden': true }, index + 1), labelOf(one, answer, index)],
-      { place: 'case', words, undo: answer.undo?.argv, done },
-      { id: `answer-${answer.name}`, input, disabled, allowed: label === shared ? sharedIsFilled : undefined },
+      { place, words, undo: answer.undo?.argv, done },
+      {
+        id: place === 'case' ? `answer-${answer.name}` : undefined,
+        input,
+        disabled,
+        allowed: label === shared ? sharedIsFilled : undefined,
+      },
     );
   }
 
   return h(
     'div.decide',
-    {},
+    { id: `${place}-answers` },
     shared && field(shared, h('textarea', { ...bound(form, shared, firstText(one)), required: true })),
     one.answers.map(choice),
     one.kind === 'doubt' && h('p.soft', {}, 'You cannot take this answer back: agents act on it at once.'),

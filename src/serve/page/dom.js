@@ -21,7 +21,7 @@ export function h(selector, props = {}, ...children) {
   return { name, props: { ...props, class: [...classes, props.class].filter(Boolean).join(' ') || null }, children };
 }
 
-/** @type {WeakMap<Element, {props: Props, nodes: Map<string, ChildNode>}>} */
+/** @type {WeakMap<Element, {view: Tag, nodes: Map<string, ChildNode>}>} */
 const drawn = new WeakMap();
 
 /**
@@ -55,6 +55,8 @@ function create(view) {
 /** @param {HTMLElement} element @param {Tag} view */
 export function patch(element, view) {
   const before = drawn.get(element);
+  if (before?.view === view) return;
+
   const children = collect(view.children, '', new Map());
   const nodes = new Map();
   before?.nodes.forEach((node, key) => children.has(key) || node.remove());
@@ -67,10 +69,10 @@ export function patch(element, view) {
     else if (node.nodeValue !== child) node.nodeValue = child;
     nodes.set(key, node);
   }
-  for (const name in { ...before?.props, ...view.props }) {
-    if (name !== 'key' && view.props[name] !== before?.props[name]) setProp(element, name, view.props[name]);
+  for (const name in { ...before?.view.props, ...view.props }) {
+    if (name !== 'key' && view.props[name] !== before?.view.props[name]) setProp(element, name, view.props[name]);
   }
-  drawn.set(element, { props: view.props, nodes });
+  drawn.set(element, { view, nodes });
 }
 
 /** @param {string} selector @returns {HTMLElement | null} */

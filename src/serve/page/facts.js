@@ -8,6 +8,7 @@ import { block, failure, href, more, section, sheet, text, time } from './parts.
 import { read, update } from './store.js';
 
 const filter = { words: '' };
+const shows = { internal: false };
 const lengths = { facts: 10, history: 20 };
 
 /** Tasks, messages and files are facts too, and a search finds them.
@@ -38,17 +39,20 @@ export function factsSection() {
   const words = filter.words.trim();
   const limit = `--limit=${lengths.facts}`;
   const { data, error } = words ? read('search', [limit, '--', words], 'facts') : read('fact list', [limit], 'facts');
-  const found = data && ('facts' in data ? data.facts : data.matches);
+  const all = data && ('facts' in data ? data.facts : data.matches);
+  const found = all?.filter(fact => words || shows.internal || !fact.entity.startsWith('strata:'));
   return section(
     { id: 'facts', title: 'Facts and files', tools: search('Search', bound(filter, 'words')) },
     failure(error) ?? h('ul.facts', {}, found?.map(row)),
     found?.length === 0 &&
+      !data?.more &&
       h(
         'p.soft',
         {},
         words ? 'Nothing has these words.' : ['No facts yet. Try ', h('code', {}, 'strata fact set api port 9090')],
       ),
     data?.more && more('More', () => update(lengths, { facts: lengths.facts * 3 })),
+    found?.length !== all?.length && more('Show Strata’s own facts', () => update(shows, { internal: true })),
     files(),
   );
 }

@@ -3,7 +3,7 @@
 import { undo } from './actions.js';
 import { find, h } from './dom.js';
 import { stepCase } from './needs.js';
-import { details, sheet } from './parts.js';
+import { details, group, sheet } from './parts.js';
 import { update } from './store.js';
 import { taskView } from './tasks.js';
 
@@ -17,9 +17,9 @@ function copyCommand() {
   (find('.action:focus-within .command') ?? find('article .command'))?.click();
 }
 
-/** @param {string} number */
-function goToAnswer(number) {
-  const form = `article form:nth-of-type(${number})`;
+/** @param {string} number @param {string} within */
+function goToAnswer(number, within) {
+  const form = `${within} form:nth-of-type(${number})`;
   (find(`${form} input`) ?? find(`${form} .answer`))?.focus();
 }
 
@@ -41,6 +41,26 @@ const KEYS = [
   ['?', 'These keys', () => location.assign('#keys')],
 ];
 
+/** Each of these but `e` belongs to a link or button of the sheet. @type {[key: string, meaning: string][]} */
+const REVIEW_KEYS = [
+  ['j k', 'Next and previous task of the report'],
+  ['s d t c', 'Story, diff, transcript and check'],
+  ['e', 'Write the comment or the answer'],
+  ['u', 'Undo the landed task; it asks first'],
+  ['r', 'Back to the report'],
+];
+
+/** @param {string} key @returns {(() => unknown) | undefined} */
+function meaningOf(key) {
+  const inSheet = find('dialog[open]') !== null;
+  if (/^[1-9]$/.test(key)) return () => goToAnswer(key, inSheet ? '#sheet-answers' : 'article');
+  if (!inSheet) return KEYS.find(([one]) => one === key)?.[2];
+  if (key === 'e') return () => find(':is(#sheet-answers, #undo) :is(textarea, input)')?.focus();
+
+  const control = find(`dialog [data-key="${CSS.escape(key)}"]`);
+  return control ? () => control.click() : undefined;
+}
+
 const areOn = () => localStorage.getItem('keys') !== 'off';
 
 export function keysSheet() {
@@ -57,6 +77,8 @@ export function keysSheet() {
       ['Alt ↑ ↓', 'Move a ready task'],
     ]),
     details(KEYS.map(([key, meaning]) => [key, meaning])),
+    group('In the report, and in a task'),
+    details(REVIEW_KEYS),
     h('label.name', {}, toggle, 'Single keys work on this page'),
   );
 }
@@ -64,10 +86,9 @@ export function keysSheet() {
 /** @param {KeyboardEvent} event */
 export function onKey(event) {
   const typing = find(':is(input, textarea, select):focus');
-  if (find('dialog[open]')) return;
-  if (event.key === 'Escape') typing?.blur();
+  if (event.key === 'Escape' && !find('dialog[open]')) typing?.blur();
   if (typing || !areOn() || event.ctrlKey || event.metaKey || event.altKey) return;
-  const run = /^[1-9]$/.test(event.key) ? () => goToAnswer(event.key) : KEYS.find(([key]) => key === event.key)?.[2];
+  const run = meaningOf(event.key);
   if (run) event.preventDefault();
   run?.();
 }

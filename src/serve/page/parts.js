@@ -14,13 +14,17 @@ export const text = (value, max = 300) => h('bdi', {}, value.length > max ? `${v
 export const block = value =>
   h('div.block', { dir: 'auto', tabindex: typeof value === 'string' && value.length > 300 ? 0 : null }, value);
 
+/** @param {string} output */
+export const withoutColours = output =>
+  output
+    .replace(/\x1b\[[\d;]*[mK]/g, '')
+    .replace(/\r\n?/g, '\n')
+    .trimEnd();
+
 /** A command and what it printed, without colours. The end of the output is in view.
  * @param {string} command @param {string | null} [output] */
 export function terminal(command, output) {
-  const printed = output
-    ?.replace(/\x1b\[[\d;]*[mK]/g, '')
-    .replace(/\r\n?/g, '\n')
-    .trimEnd();
+  const printed = output && withoutColours(output);
   return (
     (command || printed) &&
     h(
@@ -37,6 +41,18 @@ export const count = (n, noun) => `${n.toLocaleString('en')} ${noun}${n === 1 ? 
 
 /** @param {string} words */
 export const capital = words => words.charAt(0).toUpperCase() + words.slice(1);
+
+/** @param {ChangeSize} change */
+export const changeSize = ({ files, added = 0, removed = 0 }) =>
+  files ? `${count(files, 'file')}, +${added.toLocaleString('en')} −${removed.toLocaleString('en')}` : '';
+
+/** @param {number} ms */
+export function span(ms) {
+  const seconds = Math.round(ms / 1000);
+  const minutes = Math.floor(seconds / 60);
+  if (seconds < 120) return `${seconds} s`;
+  return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+}
 
 /** @param {string} since */
 export function age(since) {

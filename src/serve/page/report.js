@@ -2,8 +2,25 @@
 
 import { h } from './dom.js';
 import { bound, field, select } from './fields.js';
-import { capital, clock, count, details, failure, group, href, sheet, taskLink, text } from './parts.js';
-import { read } from './store.js';
+import { lanes } from './lanes.js';
+import {
+  capital,
+  changeSize,
+  clock,
+  count,
+  details,
+  failure,
+  group,
+  href,
+  more,
+  sheet,
+  span,
+  taskLink,
+  text,
+} from './parts.js';
+import { firstTask, partLinks, reviewInOrder } from './review.js';
+import { read, update } from './store.js';
+import { cases, limits } from './workspace.js';
 
 const PERIODS = [
   ['', 'Last run'],
@@ -18,6 +35,7 @@ const PERIODS = [
 const BAND_HEIGHT = 8;
 
 const choice = { period: '', since: '', until: '' };
+const lengths = { list: 50 };
 
 function periodWords() {
   if (choice.period !== 'other') return choice.period ? [`--since=${choice.period}`] : [];
@@ -28,20 +46,14 @@ function periodWords() {
     .map(([option, local]) => `--${option}=${new Date(local).toISOString()}`);
 }
 
-/** @param {number} ms */
-function span(ms) {
-  const seconds = Math.round(ms / 1000);
-  const minutes = Math.floor(seconds / 60);
-  if (seconds < 120) return `${seconds} s`;
-  return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
-}
-
 /** One bar for each step. @param {number[]} heights @param {number} base @param {string} name */
 const bars = (heights, base, name) =>
   h('path', { class: name, d: heights.map((height, step) => `M${step} ${base}v${-height}h1v${height}z`).join('') });
 
 /** @param {PeriodReport} report */
-function chart({ chart: { jobs, checks, pauses }, since, until }) {
+function chart(report) {
+  const { since, until } = report;
+  const { jobs, checks, pauses } = report.chart;
   const most = Math.max(1, Math.ceil(Math.max(...jobs) / 100));
   const bottom = 100 + 1.5 * BAND_HEIGHT;
   const paused = pauses.map(share => (share >= 50 ? 100 : 0));
@@ -50,7 +62,8 @@ function chart({ chart: { jobs, checks, pauses }, since, until }) {
   return h(
     'figure.chart',
     {},
-    h('p.soft', {}, count(most, 'job')),
+    lanes(report),
+    h('p.soft', {}, `Up to ${count(most, 'job')} at once`),
     h(
       'svg',
       {
@@ -83,19 +96,41 @@ const list = (title, total, rows) =>
     h(
       'ul',
       {},
-      rows.map(row => h('li', {}, row)),
+      rows.map(row => h('li.reported', {}, row)),
     ),
-    total > rows.length && h('p.soft', {}, `and ${total - rows.length} more`),
+    total > rows.length && more(`${total - rows.length} more`, () => update(lengths, { list: lengths.list * 2 })),
   );
 
 /** @param {ReportedTasks['tasks'][number]} task */
-const withReason = task => [taskLink(task), h('p.soft', {}, text(task.reason))];
+const taskRow = task => [
+  taskLink(task),
+  task.reason && h('p.soft', {}, text(task.reason)),
+  h('p.holds', {}, partLinks(String(task.seq)), task.change && h('span.soft', {}, changeSize(task.change))),
+];
+
+/** The task that a case is about, if there is one.
+ * @param {string} id */
+const taskOfCase = id => cases().find(one => one.id === id && one.evidence.task)?.subject;
+
+/** @param {PeriodReport['waiting']['cases'][number]} one */
+function caseRow({ id, title }) {
+  const task = taskOfCase(id);
+  return [
+    h('a.you', { href: href(task ? { task } : { case: id }) }, text(title)),
+    task && h('p.holds', {}, partLinks(task)),
+  ];
+}
 
 /** @param {PeriodReport} report */
 function content(report) {
   const { time, done, failed, cancelled, waiting } = report;
+  const ended = [...failed.tasks, ...cancelled.tasks, ...done.tasks].map(task => String(task.seq));
+  reviewInOrder([...waiting.cases.flatMap(({ id }) => taskOfCase(id) ?? []), ...ended]);
+  // Only the whole case names its task, and has its answers.
+  limits.cases = Math.max(limits.cases, waiting.cases.length);
+
   return [
-    h('p', {}, h('b', {}, text(capital(report.summary)))),
+    h('p.holds', {}, h('b', {}, text(capital(report.summary))), firstTask()),
     chart(report),
     details([
       ['Work', span(time.work_ms)],
@@ -104,23 +139,19 @@ function content(report) {
       ['Waiting', span(time.wait_ms)],
       ['Attempts', `${report.attempts}; all jobs together took ${span(time.job_ms)}`],
     ]),
-    list(
-      'Waits for you',
-      waiting.count,
-      waiting.cases.map(({ id, title }) => h('a.you', { href: href({ case: id }) }, text(title))),
-    ),
-    list('Failed', failed.count, failed.tasks.map(withReason)),
-    list('Cancelled', cancelled.count, cancelled.tasks.map(withReason)),
-    list('Done', done.count, done.tasks.map(taskLink)),
+    list('Waits for you', waiting.count, waiting.cases.map(caseRow)),
+    list('Failed', failed.count, failed.tasks.map(taskRow)),
+    list('Cancelled', cancelled.count, cancelled.tasks.map(taskRow)),
+    list('Done', done.count, done.tasks.map(taskRow)),
   ];
 }
 
 export function reportSheet() {
-  const { data, error } = read('report', periodWords(), 'report');
+  const { data, error } = read('report', [...periodWords(), '--lanes', `--limit=${lengths.list}`], 'report');
   return sheet(
     'Report',
     'What was done',
-    select('Period', bound(choice, 'period'), PERIODS),
+    select('Period', { id: 'period', ...bound(choice, 'period') }, PERIODS),
     choice.period === 'other' && [
       field('From', h('input', { type: 'datetime-local', ...bound(choice, 'since') })),
       field('Until', h('input', { type: 'datetime-local', ...bound(choice, 'until') })),

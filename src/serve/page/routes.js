@@ -2,7 +2,7 @@
 // and stay in the address. For the others, the page goes to a section.
 
 import { forget } from './actions.js';
-import { h } from './dom.js';
+import { find, h } from './dom.js';
 import { operationSheet } from './evidence.js';
 import { factSheet } from './facts.js';
 import { showFile } from './files.js';
@@ -12,10 +12,11 @@ import { reportSheet } from './report.js';
 import { draw } from './store.js';
 import { addSheet } from './task_forms.js';
 import { taskSheet } from './task_sheet.js';
+import { forgetUndo } from './task_undo.js';
 import { showChain } from './tasks.js';
 import { filterTimeline } from './timeline.js';
 
-/** @type {Map<string, (name: string, detail: string) => View>} */
+/** @type {Map<string, (name: string, detail: string, part: string) => View>} */
 const SHEETS = new Map(
   Object.entries({
     task: taskSheet,
@@ -38,8 +39,8 @@ const JUMPS = new Map([
 ]);
 
 function subject() {
-  const [kind = '', name = '', , detail = ''] = [...new URLSearchParams(location.hash.slice(1))].flat();
-  return { kind, name, detail };
+  const [kind = '', name = '', part = '', detail = ''] = [...new URLSearchParams(location.hash.slice(1))].flat();
+  return { kind, name, part, detail };
 }
 
 function clearAddress() {
@@ -49,7 +50,7 @@ function clearAddress() {
 }
 
 export function dialog() {
-  const { kind, name, detail } = subject();
+  const { kind, name, part, detail } = subject();
   return h(
     'dialog',
     {
@@ -59,7 +60,7 @@ export function dialog() {
         if (event.target === event.currentTarget) event.target.close();
       },
     },
-    h('div', { key: location.hash }, SHEETS.get(kind)?.(name, detail)),
+    h('div', { key: location.hash, tabindex: -1 }, SHEETS.get(kind)?.(name, detail, part)),
   );
 }
 
@@ -68,9 +69,11 @@ export function followAddress() {
   const box = document.querySelector('dialog');
   const jump = JUMPS.get(kind);
   forget('sheet');
+  forgetUndo();
   draw();
   if (!SHEETS.has(kind)) box?.close();
   else if (!box?.open) box?.showModal();
+  else find('dialog > div')?.focus(); // the link is gone, and the arrow keys should scroll the new sheet
   if (!jump) return;
   jump.show(name);
   clearAddress();

@@ -28,6 +28,14 @@ export function read(command, words = [], slot = JSON.stringify([command, words]
   return replies.get(slot) ?? {};
 }
 
+/** For a read that is too large to repeat after each change.
+ * @template {keyof Reads} Command
+ * @param {Command} command @param {string[]} words @returns {Promise<Reply<Reads[Command]>>} */
+export async function readOnce(command, words) {
+  const answers = await post('api/read', [[...command.split(' '), ...words]]);
+  return answers.error ? answers : answers[0];
+}
+
 /** A filter may scan the whole timeline. So a repeat asks only for what is new.
  * @param {string} slot @param {string[]} words @returns {Reads['log --all'] | undefined} */
 function timelineSoFar(slot, words) {

@@ -1,22 +1,32 @@
 // One task, with all that belongs to it.
 
 import { button, outcome, withArguments } from './actions.js';
-import { h } from './dom.js';
+import { answers } from './answers.js';
+import { diffView } from './diff_view.js';
+import { find, h } from './dom.js';
 import { bound, discard, draft } from './fields.js';
 import { icon } from './icons.js';
-import { block, details, failure, group, href, sheet, taskLink, terminal, text, time } from './parts.js';
-import { read } from './store.js';
+import { block, capital, details, failure, group, href, more, sheet, taskLink, terminal, text, time } from './parts.js';
+import { reviewBar } from './review.js';
+import { read, update } from './store.js';
 import { taskActions } from './task_forms.js';
-import { historyOf, messagesAbout } from './timeline.js';
-import { caseAt, caseBefore, reservedBy, titleOf } from './workspace.js';
+import { attemptLine, attemptList, taskOutcome } from './task_story.js';
+import { undoForm } from './task_undo.js';
+import { historyOf, isOfAttempt, messagesAbout } from './timeline.js';
+import { transcriptView } from './transcript.js';
+import { caseAt, caseBefore, cases, reservedBy, titleOf } from './workspace.js';
+
+/** The task whose history and internal steps the person has asked for. */
+const state = { inFull: '' };
 
 /** @param {View[]} items */
 const lines = items => items.map(item => h('p', {}, item));
 
-/** @param {WholeTask} task */
-function facts(task) {
+/** @param {WholeTask} task @param {boolean} inFull */
+function facts(task, inFull) {
   const chain = read('chain', [String(task.seq)]).data?.tasks ?? [];
-  const operations = read('op list', [`--task=${task.seq}`]).data ?? [];
+  const all = read('op list', [`--task=${task.seq}`]).data ?? [];
+  const operations = all.filter(one => inFull || !isOfAttempt(one.key));
   const files = new Set([
     ...(task.holder ? reservedBy(task.holder) : []),
     ...(task.left?.reserved ?? []),
@@ -30,8 +40,6 @@ function facts(task) {
     ['Last result', task.recurring?.previous?.result && block(task.recurring.previous.result)],
     ['Description', task.data && block(task.data)],
     ['Checkpoint', task.checkpoint && block(task.checkpoint)],
-    ['Result', task.result && block(task.result)],
-    ['Reason', task.reason && block(task.reason)],
     ['Commit', task.commit && [h('code', {}, task.commit.slice(0, 12)), task.branch && [' on ', text(task.branch)]]],
     ['Part of', task.parent && taskLink({ seq: task.parent })],
     ['Waits for', lines(chain.filter(other => other.steps === -1).map(taskLink))],
@@ -70,28 +78,83 @@ function comments(task) {
   ];
 }
 
-/** @param {string} id */
-export function taskSheet(id) {
-  const { data: task, error } = read('show', ['--', id]);
-  if (!task) return sheet('Task', text(`#${id}`), failure(error));
-  const waits = caseAt(task) ?? caseBefore(task);
-  return sheet(
-    [icon(task.state), text(`#${task.seq} · ${task.state}${task.holder && ` by ${task.holder}`}`)],
-    text(task.title),
-    waits &&
-      h(
-        'a.notice.warn',
-        { href: href({ case: waits.id }) },
-        icon(waits.kind),
-        h('span', {}, 'Waits for you: ', text(titleOf(waits))),
-      ),
-    facts(task),
-    terminal('', read('output', ['--', id]).data?.output),
+/** The answers to the task's own case, or else the way to a case that holds it up.
+ * @param {WholeTask} task */
+function waitsForYou(task) {
+  const own = cases().find(one => one.evidence.task && one.subject === String(task.seq));
+  const waits = own ?? caseAt(task) ?? caseBefore(task);
+  if (!waits) return null;
+
+  const isToldAbove = ['failed', 'review'].includes(waits.kind);
+  return [
+    h(
+      'a.notice.warn',
+      { href: href({ case: waits.id }) },
+      icon(waits.kind),
+      h('span', {}, 'Waits for you: ', text(titleOf(waits))),
+    ),
+    own && !isToldAbove && details(own.evidence.shown.map(row => [capital(row.label), block(row.text)])),
+    own && answers(own, false, () => find('dialog > div')?.focus(), 'sheet'),
+  ];
+}
+
+/** @param {WholeTask} task */
+const decisions = task => [waitsForYou(task), undoForm(task)];
+
+/** @param {WholeTask} task @param {Attempt[] | undefined} attempts */
+function story(task, attempts) {
+  const id = String(task.seq);
+  const inFull = state.inFull === id;
+  return [
+    taskOutcome(task, inFull),
+    attemptList(task, attempts ?? [], inFull),
+    decisions(task),
+    facts(task, inFull),
+    attempts?.length === 0 && terminal('', read('output', ['--', id]).data?.output),
     taskActions(task),
     comments(task),
     messagesAbout(task),
-    group('History'),
-    historyOf(`--task=${id}`),
+    more(inFull ? 'Hide the history' : 'Show the history', () => update(state, { inFull: inFull ? '' : id })),
+    inFull && historyOf(`--task=${id}`),
+  ];
+}
+
+/** @param {Attempt[]} attempts @param {string} part @param {string} number "": the last one that was no review. */
+function ofAttempt(attempts, part, number) {
+  const lastWork = attempts.findLast(one => !one.review) ?? attempts.at(-1);
+  const shown = attempts.find(one => String(one.attempt) === number) ?? lastWork;
+  if (!shown) return h('p.soft', {}, 'This machine keeps no attempt of this task.');
+
+  const others = attempts.filter(one => one !== shown);
+  /** @param {Attempt} one */
+  const link = one =>
+    h('a.link', { href: href({ task: one.task, [part]: String(one.attempt) }) }, `Attempt ${one.attempt}`);
+  return [
+    attemptLine(shown, part),
+    others.length > 0 && h('p.holds.soft', {}, 'Also:', others.map(link)),
+    transcriptView(shown, part === 'check'),
+  ];
+}
+
+/** @param {WholeTask} task @param {string} part @param {string} number */
+function content(task, part, number) {
+  if (part === 'diff') return [diffView(task), decisions(task)];
+
+  const { data, error } = read('output --attempts', ['--', String(task.seq)]);
+  if (part !== 'transcript' && part !== 'check') return story(task, data?.attempts);
+  return [failure(error), data && ofAttempt(data.attempts, part, number), decisions(task)];
+}
+
+/** @param {string} id @param {string} attempt @param {string} part See review.js. */
+export function taskSheet(id, attempt, part) {
+  const { data: task, error } = read('show', ['--', id]);
+  if (!task) return sheet('Task', text(`#${id}`), reviewBar(id, part), failure(error));
+
+  return sheet(
+    [icon(task.state), text(`#${task.seq} · ${task.state}${task.holder && ` by ${task.holder}`}`)],
+    text(task.title),
+    reviewBar(id, part),
+    content(task, part, attempt),
     outcome('sheet'),
   );
 }

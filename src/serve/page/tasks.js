@@ -142,7 +142,7 @@ function content() {
     column(columns, 'waiting'),
     column(columns, 'ready'),
     column(columns, 'claimed'),
-    h('div', {}, column(columns, 'stopped'), column(columns, 'closed')),
+    h('div', {}, columns.stopped.count > 0 && column(columns, 'stopped'), column(columns, 'closed')),
   );
 }
 

@@ -26,6 +26,15 @@ const lengths = { timeline: phone.matches ? 10 : 22, sheet: 30 };
 /** @param {Partial<typeof filter>} only */
 export const filterTimeline = only => update(filter, { ...NO_FILTER, ...only });
 
+/** Under a budget, each attempt is an operation of the ledger.
+ * @param {string} key */
+export const isOfAttempt = key => /^work-.+-[\da-f]+$/.test(key);
+
+/** @param {Entry} entry */
+const isBookkeeping = ({ kind, key = '', entity = '', action }) =>
+  (kind === 'fact' && entity.startsWith('strata:')) ||
+  (kind === 'operation' && isOfAttempt(key) && ['proposed', 'started', 'committed'].includes(action));
+
 /** @param {Entry} entry @returns {Record<string, string>} */
 function subjectOf({ kind, task, message, file, entity, attribute, key, agent }) {
   if (message) return { fact: `#${message}`, attribute: 'message' };
@@ -57,10 +66,12 @@ function entries(words, place, slot, minutes = Infinity) {
   const { data, error } = read('log --all', [...words, `--limit=${lengths[place]}`], slot);
   // A repeated read only adds entries, so the old ones leave here.
   const recent = data?.entries.filter(entry => !(Date.now() - Date.parse(entry.time) > minutes * 60000)) ?? [];
+  const asksForSteps = words.some(word => /^--(kind|key)=/.test(word));
+  const shown = recent.filter(entry => asksForSteps || !isBookkeeping(entry));
   return (
     failure(error) ??
     (data && [
-      h('ol.entries', {}, recent.map(line).reverse()),
+      h('ol.entries', {}, shown.map(line).reverse()),
       recent.length === 0 && h('p.soft', {}, words.length > 0 ? 'No entry matches.' : 'Nothing has happened yet.'),
       data.more &&
         recent.length === data.entries.length &&

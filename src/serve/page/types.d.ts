@@ -57,7 +57,41 @@ interface WholeTask extends Task {
   branch: string;
   comments: { author: string; text: string; time: string }[];
   left: { by: string; reserved: string[]; uncommitted: string[] } | null;
+  change?: TaskChange;
 }
+interface ChangeSize {
+  files?: number;
+  added?: number;
+  removed?: number;
+}
+interface TaskChange extends ChangeSize {
+  landed: boolean;
+  undone_by?: TaskId;
+  ranges: { from: string; to: string }[];
+}
+interface Attempt {
+  task: string;
+  attempt: number;
+  job: string;
+  review: boolean;
+  began: string;
+  ended: string | null;
+  cost: { amount: string; unit: string } | null;
+  ending: string;
+  last_words: string;
+  doing: string;
+  resume: string;
+  tree: string;
+}
+interface Step {
+  kind: string;
+  text: string;
+  continues: boolean;
+}
+type UndoPlan = Record<
+  'undone' | 'sharing' | 'dependents' | 'waiting' | 'under_way',
+  { seq: TaskId; title: string; state: string }[]
+>;
 interface Landing {
   id: string;
   title: string;
@@ -190,7 +224,13 @@ interface Pause {
 
 interface ReportedTasks {
   count: number;
-  tasks: { seq: TaskId; title: string; reason: string }[];
+  tasks: { seq: TaskId; title: string; reason: string; change?: TaskChange }[];
+}
+interface Turn {
+  task: string;
+  review: boolean;
+  began: string;
+  ended: string;
 }
 interface PeriodReport {
   since: string;
@@ -202,7 +242,10 @@ interface PeriodReport {
   waiting: { count: number; cases: { id: string; title: string }[] };
   attempts: number;
   time: Record<'work_ms' | 'check_ms' | 'pause_ms' | 'wait_ms' | 'job_ms', number>;
-  chart: Record<'jobs' | 'checks' | 'pauses', number[]>;
+  chart: Record<'jobs' | 'checks' | 'pauses', number[]> & {
+    lanes: { job: string; turns: Turn[] }[];
+    lanes_cut: boolean;
+  };
 }
 
 /** The data of each command that the page reads. */
@@ -218,7 +261,10 @@ interface Reads {
   chain: { tasks: (Task & { steps: number })[]; more: boolean };
   report: PeriodReport;
   show: WholeTask;
-  output: { output: string };
+  /** With `--attempt`, it has the members after the first. */
+  output: { output?: string; steps: Step[]; next: number; more: boolean };
+  'output --attempts': { attempts: Attempt[] };
+  diff: ChangeSize & { text: string; cut: boolean };
   'op list': Operation[];
   'op show': Operation;
   'log --all': { entries: Entry[]; more: boolean; next: string };

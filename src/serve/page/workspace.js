@@ -11,6 +11,9 @@ export const cases = () => pending().data?.cases ?? [];
 export const agents = () => read('agent list').data?.agents.filter(one => one.state !== 'gone' || one.tasks > 0) ?? [];
 export const board = () => read('board', [`--limit=${limits.board}`], 'board');
 
+/** The attempts that run on this machine now. */
+export const running = () => read('output --attempts').data?.attempts ?? [];
+
 /** @param {string} agent */
 export const reservedBy = agent =>
   (read('reserve list').data ?? []).filter(one => one.holder === agent).map(one => one.pattern);

@@ -1,0 +1,70 @@
+// Taking a landed task off the target. A dry run first names the tasks that this concerns.
+
+import { button } from './actions.js';
+import { post } from './connection.js';
+import { find, h } from './dom.js';
+import { bound, discard, draft, field } from './fields.js';
+import { failure, group, taskLink } from './parts.js';
+import { update } from './store.js';
+
+/** @type {[keyof UndoPlan, string][]} */
+const LISTS = [
+  ['undone', 'To be taken off the target'],
+  ['sharing', 'Landed in the same commits, so they can only go with it'],
+  ['dependents', 'Landed, and depending on it'],
+  ['waiting', 'Not started, and waiting until it is done again'],
+  ['under_way', 'Started on its code, and going on unless you cancel them'],
+];
+
+const state = { task: '', plan: /** @type {Reply<UndoPlan>} */ ({}), withDependents: false };
+
+export const forgetUndo = () => Object.assign(state, { task: '' });
+
+/** @param {string} task */
+async function plan(task) {
+  const reply = await post('api/run', ['undo', task, '--dry-run']);
+  update(state, { task, plan: reply, withDependents: false });
+  find('#undo textarea')?.focus();
+}
+
+/** Without either option, the command fails if a dependent task has landed since the dry run.
+ * @param {boolean} hasDependents */
+function dependentsOption(hasDependents) {
+  if (!hasDependents) return [];
+  return [state.withDependents ? '--with-dependents' : '--alone'];
+}
+
+/** @param {string} id @param {UndoPlan} lists */
+function questions(id, lists) {
+  const form = draft(`undo ${id}`);
+  const hasDependents = lists.dependents.length + lists.sharing.length > 0;
+  const options = [...dependentsOption(hasDependents), ...(form.comment ? ['--comment', { text: form.comment }] : [])];
+
+  function done() {
+    discard(`undo ${id}`);
+    forgetUndo();
+  }
+
+  const alsoDependents = h('input', {
+    type: 'checkbox',
+    checked: state.withDependents,
+    onchange: event => update(state, { withDependents: event.target.checked }),
+  });
+  return [
+    LISTS.map(([name, title]) => lists[name].length > 0 && h('div', {}, group(title), lists[name].map(taskLink))),
+    hasDependents && h('label.name', {}, alsoDependents, 'Undo those landed tasks too'),
+    field('What was wrong? The next agent reads it.', h('textarea', bound(form, 'comment'))),
+    button('Undo, and do it again', { place: 'sheet', words: ['undo', id, '--again', ...options], done }),
+    button('Undo, and drop it', { place: 'sheet', words: ['undo', id, '--drop', ...options], done }),
+  ];
+}
+
+/** @param {WholeTask} task */
+export function undoForm(task) {
+  if (!task.change?.landed) return null;
+
+  const id = String(task.seq);
+  const { data, error } = state.task === id ? state.plan : {};
+  const start = h('button.button', { 'data-key': 'u', onclick: () => plan(id) }, 'Undo…', h('kbd', {}, 'u'));
+  return h('div.decide', { id: 'undo' }, data ? questions(id, data) : h('div.holds', {}, start), failure(error));
+}
