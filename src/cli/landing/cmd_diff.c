@@ -368,6 +368,7 @@ static int answer(struct shown_spans *spans)
     size_t word_count = OWN_WORDS_MAX + spans->count + c->arg_count;
     const char **words = st_arena_take(&c->texts, word_count * sizeof *words);
     out_need_memory(words != NULL);
+    ST_ASSERT(words != NULL);
 
     if (c->json)
         return answer_in_json(spans, words);
