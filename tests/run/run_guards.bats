@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # run_guards.bats - a night with guarded files and denied commands, and what the report points out.
-# shellcheck disable=SC2016,SC2154
+# shellcheck disable=SC2016,SC2154,SC2030,SC2031
 
 load ../support/helpers
 load ../support/run
@@ -94,4 +94,17 @@ END
     has "$(cat "$TOP/brief")" "    echo prepared"
     states_are asking,done
     has_run 2
+}
+
+@test "each part of a denied script gets its option, once" {
+    add_tasks 1
+    mkdir "$TOP/clients"
+    jq -cn '{type: "result", is_error: false, result: "ok",
+             permission_denials: [$ARGS.positional[] | {tool_name: "Bash", tool_input: {command: .}}]}' --args \
+        'npm install zod 2>&1 | tail -5' 'cd test && node -e "a; f()" | tail -5' 'for a in b; do c; done' >"$TOP/result"
+    printf '#!/bin/sh\n[ -z "$STRATA_TASK" ] || { cat >/dev/null; cat "$TOP/result"; }\n' >"$TOP/clients/claude"
+    chmod +x "$TOP/clients/claude"
+    PATH=$TOP/clients:$PATH try 1 run claude
+
+    has "$(strata pending)" "-- $(printf "'--allowedTools=Bash(%s:*)' " 'npm install zod' 'tail -5' 'node -e' COMMAND)(or"
 }
