@@ -69,3 +69,24 @@ setup() {
     try 0 pending --json
     json '.data.cases == []'
 }
+
+@test "a pattern that would guard nothing is refused" {
+    for pattern in "$PWD/file" '~/file' ../file '!file' '*.{c,h}'; do
+        person 2 rules --guard Makefile --guard "$pattern"
+        has "$output" "would guard nothing"
+    done
+    person 2 rules --guard-existing a/../b
+    person 0 rules --guard /Makefile --guard '{{name}}/a..b'
+}
+
+@test "a rule that leaves a gap says so" {
+    person 0 rules --land 0 --guard Makefile
+    has "$output" "nothing is guarded yet"
+
+    person 0 rules --channel safe --land main --guard Makefile
+    has "$output" "an agent can add a task outside this channel"
+    [[ $output != *"nothing is guarded"* ]]
+
+    person 0 rules --land main --guard Makefile --confine
+    [[ $output != *"nothing is guarded"* && $output != *"can add a task"* ]]
+}

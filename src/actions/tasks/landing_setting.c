@@ -288,6 +288,98 @@ static void offer_folder(struct action_call *call, const strata_landing_change *
                 say_shown(folder).text);
 }
 
+/* --- confinement and guards ------------------------------------------------------------------- */
+
+/* "/Makefile" begins at the top of the repository. So only the top's own path gives a full path away. */
+static bool is_full_path(struct action_call *call, const char *pattern)
+{
+    char top[STRATA_PATH_SIZE];
+    if (pattern[0] != '/' || call->caller.dir == NULL || !strata_work_tree(call->caller.dir, top))
+        return false;
+
+    for (const char *end = pattern; *end != '\0';) {
+        end += 1 + strcspn(end + 1, "/");
+        const char *start = action_format(call, "%.*s", (int)(end - pattern), pattern);
+        if (st_is_same_file(start, top))
+            return !st_exists(st_path_in(top, "%s", start + 1).text);
+    }
+    return false;
+}
+
+/* NULL: it can match what the person means. */
+static const char *fault_of_pattern(struct action_call *call, const char *pattern)
+{
+    if (pattern[0] == '!')
+        return "a pattern makes no exception with !";
+
+    const char *brace = strchr(pattern, '{');
+    const char *comma = brace != NULL ? strchr(brace, ',') : NULL;
+    if (comma != NULL && strchr(comma, '}') != NULL)
+        return "braces list no alternatives, so repeat the option for each";
+
+    bool goes_up = strstr(action_format(call, "/%s/", pattern), "/../") != NULL;
+    if (goes_up || strncmp(pattern, "~/", 2) == 0 || is_full_path(call, pattern))
+        return "give the path from the top of the repository";
+    return NULL;
+}
+
+static int check_patterns(struct action_call *call, const struct param *param)
+{
+    if (!action_given(call, param))
+        return STRATA_OK;
+
+    for (const char *const *pattern = action_list(call, param); *pattern != NULL; pattern++) {
+        const char *fault = fault_of_pattern(call, *pattern);
+        if (fault != NULL)
+            return action_refuse(call, STRATA_INVALID, "nothing was changed",
+                                 "`%s` would guard nothing: %s", say_shown(*pattern).text, fault);
+    }
+    return STRATA_OK;
+}
+
+struct target_search {
+    const char *channel; /* NULL: any rule counts */
+    bool is_found;
+};
+
+static int note_target(void *arg, const char *channel, const char *task,
+                       const strata_landing_settings *settings)
+{
+    struct target_search *search = arg;
+    bool is_of_workspace = channel[0] == '\0' && task[0] == '\0';
+    bool applies =
+        search->channel == NULL || is_of_workspace || strcmp(channel, search->channel) == 0;
+    search->is_found |= applies && settings->rule.lands;
+    return 0;
+}
+
+/* If the rules cannot be read, their listing says so. */
+static bool lacks_target(struct action_call *call, const strata_landing_change *change)
+{
+    strata_landing_settings now = {.size = sizeof now};
+    if (change->task != NULL)
+        return strata_landing_settings_get(call->s, change->task, &now) == STRATA_OK &&
+               !now.rule.lands;
+
+    struct target_search search = {.channel = change->channel};
+    return strata_landing_settings_each(call->s, note_target, &search) == STRATA_OK &&
+           !search.is_found;
+}
+
+static void name_gaps(struct action_call *call, const strata_landing_change *change)
+{
+    bool guards = names_something(change->guard) || names_something(change->guard_existing);
+    if (guards && lacks_target(call, change))
+        action_warn(call, "nothing is guarded yet, because no work lands. Name a target: "
+                          "strata rules --land BRANCH");
+
+    if ((guards || names_something(change->confine)) && inherits(call))
+        action_warn(call,
+                    "an agent can add a task outside this %s, which is not confined or guarded by "
+                    "this rule. To cover all tasks, set it for the workspace",
+                    change->task != NULL ? "task" : "channel");
+}
+
 /* --- the change ------------------------------------------------------------------------------- */
 
 static int check_message(struct action_call *call, const char *template)
@@ -325,6 +417,10 @@ int landing_change(struct action_call *call)
 
     int code = check_message(call, change.message);
     if (code == STRATA_OK)
+        code = check_patterns(call, &param_guard);
+    if (code == STRATA_OK)
+        code = check_patterns(call, &param_guard_existing);
+    if (code == STRATA_OK)
         code = find_wrapper(call, &change.confine);
     if (code == STRATA_OK)
         code = find_folder(call, &change.folder);
@@ -332,7 +428,9 @@ int landing_change(struct action_call *call)
         code = strata_landing_rule_set(call->s, &change);
 
     call->wrote = code == STRATA_OK;
-    if (call->wrote)
+    if (call->wrote) {
         offer_folder(call, &change);
+        name_gaps(call, &change);
+    }
     return code;
 }
