@@ -130,8 +130,21 @@ static void tell_of_trouble(struct trial_tree *t)
 
 /* --- the set-up and the check ----------------------------------------------------------------- */
 
-static const char *with_folder_hint(struct trial_tree *t, const char *remedy)
+static const char *with_wrapper_hint(struct trial_tree *t, const char *remedy)
 {
+    if (!t->rules->confines)
+        return remedy;
+
+    return host_format(
+        t->h,
+        "%s. It runs confined, so your home is hidden, also behind a link: name "
+        "what it needs with `strata rules --confine-read PATH` or `--confine-env NAME`",
+        remedy);
+}
+
+static const char *with_hints(struct trial_tree *t, const char *remedy)
+{
+    remedy = with_wrapper_hint(t, remedy);
     const char *folder = run_current_folder(t->h, t->trial->trees.root);
     if (folder[0] == '\0' || t->rules->folder[0] != '\0')
         return remedy;
@@ -180,7 +193,7 @@ static const char *remedy_of_setup(struct trial_tree *t, const struct trial_poin
     const char *removed = remedy_of_environment(t);
     if (removed != NULL)
         remedy = host_format(t->h, "%s. Also, %s", remedy, removed);
-    return with_folder_hint(t, remedy);
+    return with_hints(t, remedy);
 }
 
 static bool try_setup(void *arg, const char *dir)
@@ -205,16 +218,16 @@ static const char *remedy_of_check(struct trial_tree *t, const struct trial_poin
     if (point->duration_ms >= t->rules->rule.check_timeout_ms)
         return "give it more time: strata rules --check-timeout DURATION";
     if (t->rules->setup[0] == '\0')
-        return with_folder_hint(t, "a fresh tree has only committed files. Install packages with "
-                                   "`strata rules --setup COMMAND`, and name files such as .env in "
-                                   ".worktreeinclude");
+        return with_hints(t, "a fresh tree has only committed files. Install packages with "
+                             "`strata rules --setup COMMAND`, and name files such as .env in "
+                             ".worktreeinclude");
 
     const char *remedy = "commit a fix. If the check passes in your own tree, add what it needs to "
                          "the set-up, or to .worktreeinclude";
     const char *removed = remedy_of_environment(t);
     if (removed != NULL)
         remedy = host_format(t->h, "%s. Otherwise, %s", removed, remedy);
-    return with_folder_hint(t, remedy);
+    return with_hints(t, remedy);
 }
 
 /* What the failed run has left must not make the next one pass. Ignored files stay, as for the lander. */
@@ -394,9 +407,9 @@ static void try_hooks(struct trial_tree *t)
         point.text = host_format(h, "a commit with the message \"%s\" fails in a fresh work tree",
                                  subject.text);
         point.output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error));
-        point.remedy =
-            "if a hook refuses the message: `strata rules --message 'feat: {{subject}}'`. "
-            "If it lacks a tool: `strata rules --setup COMMAND`";
+        point.remedy = with_wrapper_hint(
+            t, "if a hook refuses the message: `strata rules --message 'feat: {{subject}}'`. "
+               "If it lacks a tool: `strata rules --setup COMMAND`");
     }
     trial_tell(t->trial, point);
 }

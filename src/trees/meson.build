@@ -17,6 +17,7 @@ program_sources += files(
   'tree_call.c',
   'tree_confine.c',
   'tree_confine_git.c',
+  'tree_confine_settings.c',
   'tree_confine_view.c',
   'tree_conflicts.c',
   'tree_copy.c',

@@ -44,8 +44,9 @@ bool task_tree_lock(struct own_tree *t, bool waits)
 void task_tree_release(struct own_tree *t)
 {
     /* A tree that kept the target checked out would look like the person's to the lander. */
-    if (t->is_locked && t->is_entered && task_tree_is_ready(t))
-        (void)task_tree_leave_other_branch(t);
+    bool was_used = t->is_locked && t->is_entered && task_tree_is_ready(t);
+    if (was_used && task_tree_leave_other_branch(t))
+        (void)task_tree_copy_target(t);
 
     /* The lock goes last. While it is there, a later run finishes this. */
     static const char *const endings[] = {ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE,

@@ -80,18 +80,21 @@ static void add_bubblewrap(const struct confined_view *view, struct st_buf *word
     add_word(words, "--");
 }
 
-static void add_wrapper(const struct confinement *c, struct st_buf *words)
+static bool add_wrapper(const struct confinement *c, struct st_buf *words)
 {
     add_removals(c, words);
     st_buf_printf(words, ST_CONFINED_VARIABLE "=%s", c->tree);
     st_buf_add_char(words, '\0');
 
     ST_AUTO(confined_view_release) struct confined_view view = {0};
-    confined_view_make(c, &view);
+    if (!confined_view_make(c, &view))
+        return false;
+
     if (strcmp(c->rules->confine, STRATA_BUBBLEWRAP) == 0)
         add_bubblewrap(&view, words);
     else
         add_own_wrapper(c, &view, words);
+    return true;
 }
 
 bool tree_confine(const struct confinement *c)
@@ -100,11 +103,11 @@ bool tree_confine(const struct confinement *c)
         return tree_call_fail(c->caller, "the rule confines, but is not set on this machine");
 
     ST_AUTO(st_buf_release) struct st_buf words = st_buf_new();
-    if (c->rules->confines) {
-        add_wrapper(c, &words);
-    } else {
+    if (!c->rules->confines) {
         add_word(&words, "");
         add_word(&words, "env");
+    } else if (!add_wrapper(c, &words)) {
+        return false;
     }
     out_need_memory(!words.failed);
 

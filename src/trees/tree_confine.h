@@ -57,7 +57,7 @@ struct confined_view {
     struct st_arena texts;
 };
 
-void confined_view_make(const struct confinement *c, struct confined_view *view);
+bool confined_view_make(const struct confinement *c, struct confined_view *view);
 void confined_view_release(struct confined_view *view);
 /* Whether a variable, given as NAME=VALUE, has a login, or leads to one. */
 bool confined_view_hides_variable(const struct confinement *c, struct st_str setting);
@@ -67,8 +67,8 @@ bool confined_view_hides_variable(const struct confinement *c, struct st_str set
 /* Makes the tree anew, with copies of the person's references and no files. HEAD is at `start`, on
  * `branch` ("refs/heads/NAME") unless that is NULL. */
 bool tree_confined_make(const struct confinement *c, const char *branch, const char *start);
-/* Copies the commit from the tree to the person's repository, and lets `ref` name it there. The
- * repository has `known`, so its history need not be copied. */
+/* Copies the commit from the tree to the person's repository, and lets `ref` name it there unless that
+ * is NULL. The repository has `known`, so its history need not be copied. */
 bool tree_confined_fetch(struct tree_caller *caller, const char *root, const char *tree,
                          const char *commit, const char *known, const char *ref);
 

@@ -9,6 +9,7 @@
 #include "markdown/text_scan.h"
 #include "store/system/alloc.h"
 #include "store/system/file_replace.h"
+#include "trees/tree_confine_settings.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -59,24 +60,26 @@ static int link_hook(void *repositories, const char *name)
     return link_to_theirs(repositories, st_path_in("hooks", "%s", name).text) ? 0 : 1;
 }
 
-/* The person's settings hold, but the tree has no key to sign with, and needs a reflog. */
-static bool put_config(const struct repositories *r, const char *commit)
+/* The person's settings hold, but the tree has no key to sign with.
+ *
+ * A commit in the target's reflog counts as one that a person has taken off it. But here only the agent
+ * moves the target. So no branch gets a reflog. HEAD has one, because Git keeps up one that exists. */
+static bool put_config(const struct repositories *r, struct st_str settings, const char *commit)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    st_buf_add_text(&text, "[include]\npath = \"");
-    for (const char *at = r->theirs; *at != '\0'; at++)
-        st_buf_printf(&text, "%s%c", strchr("\\\"", *at) != NULL ? "\\" : "", *at);
+    confined_settings_write(settings, &text);
+    st_buf_add_text(&text, "[include]\npath = ");
+    confined_settings_quote(st_str_of(st_path_in(r->theirs, "config").text), &text);
 
     st_buf_printf(&text,
-                  "/config\"\n"
-                  "[core]\nrepositoryFormatVersion = 1\nbare = false\nlogAllRefUpdates = true\n"
+                  "\n[core]\nrepositoryFormatVersion = 1\nbare = false\nlogAllRefUpdates = false\n"
                   "sparseCheckout = false\nfsmonitor = false\n"
                   "[extensions]\nobjectFormat = %s\n"
                   "[commit]\ngpgSign = false\n[tag]\ngpgSign = false\n"
                   "[gc]\nauto = 0\n[maintenance]\nauto = false\n",
                   strlen(commit) == SHA1_DIGITS ? "sha1" : "sha256");
     out_need_memory(!text.failed);
-    return put(r, "config", st_buf_str(&text));
+    return put(r, "config", st_buf_str(&text)) && put(r, "logs/HEAD", ST_STR(""));
 }
 
 static bool put_head(const struct repositories *r, const char *branch, const char *commit)
@@ -132,6 +135,10 @@ bool tree_confined_make(const struct confinement *c, const char *branch, const c
                  "refs/remotes", "refs/tags", NULL) != 0)
         return false;
 
+    ST_AUTO(st_buf_release) struct st_buf settings = st_buf_new();
+    if (!confined_settings_read(c, &settings))
+        return false;
+
     /* The file beside the tree comes before the repository, so no Git ever runs there without it. */
     struct repositories r = {.ours = st_path_in(c->tree, ".git")};
     st_tree_remove(c->tree);
@@ -141,7 +148,7 @@ bool tree_confined_make(const struct confinement *c, const char *branch, const c
 
     bool is_made = has_place && put(&r, "packed-refs", st_buf_str(&caller->out)) &&
                    st_directory_make(st_path_in(r.ours.text, "refs").text, 0777) &&
-                   put_config(&r, commit) && put_shared_parts(c, &r) &&
+                   put_config(&r, st_buf_str(&settings), commit) && put_shared_parts(c, &r) &&
                    put_head(&r, branch, commit);
     return is_made || tree_call_fail(caller, "cannot make %s: %s", r.ours.text, strerror(errno));
 }
@@ -160,5 +167,5 @@ bool tree_confined_fetch(struct tree_caller *caller, const char *root, const cha
 
     caller->input = st_buf_str(&caller->out);
     return tree_git(caller, root, "unpack-objects", "-q", "--strict", NULL) == 0 &&
-           tree_git(caller, root, "update-ref", ref, commit, NULL) == 0;
+           (ref == NULL || tree_git(caller, root, "update-ref", ref, commit, NULL) == 0);
 }

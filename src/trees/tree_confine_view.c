@@ -8,8 +8,10 @@
  */
 #include "trees/tree_confine.h"
 
+#include "markdown/text_scan.h"
 #include "store/system/alloc.h"
 #include "store/system/this_process.h"
+#include "trees/tree_confine_settings.h"
 
 #include <stdlib.h>
 #include <strings.h>
@@ -37,7 +39,7 @@ static const char tool_chains[] =
     "$XDG_CONFIG_HOME/git/config $XDG_CONFIG_HOME/git/ignore $XDG_CONFIG_HOME/git/attributes "
     "~/.rustup $RUSTUP_HOME $CARGO_HOME/config.toml $GOROOT $XDG_CONFIG_HOME/go/env $JAVA_HOME "
     "~/.nvm ~/.volta ~/.pyenv ~/.rbenv ~/.asdf ~/.sdkman ~/.tool-versions ~/.local/lib "
-    "$VIRTUAL_ENV "
+    "~/.local/pipx $PIPX_HOME $VIRTUAL_ENV "
     "$XDG_DATA_HOME/mise $XDG_CONFIG_HOME/mise $XDG_DATA_HOME/pipx $XDG_DATA_HOME/uv/tools "
     "$XDG_CACHE_HOME/ms-playwright";
 
@@ -59,14 +61,23 @@ static const struct {
     {"ccache", "$XDG_CACHE_HOME/ccache $CCACHE_DIR"},
 };
 
+/* Those that run in a work tree; see githooks(5). */
+static const char hook_names[] =
+    "pre-commit prepare-commit-msg commit-msg post-commit pre-merge-commit post-merge "
+    "post-checkout "
+    "pre-rebase post-rewrite pre-push applypatch-msg pre-applypatch post-applypatch "
+    "reference-transaction post-index-change";
+
 static const char login_names[] =
     "SSH_* GPG_* GNUPGHOME KRB5* GIT_SSH* AWS_* AZURE_* ARM_* GOOGLE_* CLOUDSDK_* KUBECONFIG "
     "DOCKER_* VAULT_* OP_* PGPASSWORD DBUS_* VSCODE_* TMUX* DISPLAY WAYLAND_DISPLAY XAUTHORITY";
 /* One of these between the underscores of a name is enough. */
 static const char login_words[] =
-    "TOKEN SECRET PASSWORD PASSWD PASS PAT KEY APIKEY CREDENTIALS AUTH AUTHTOKEN ASKPASS";
-/* Git fails if one of its numbered keys is missing. */
-static const char harmless_names[] = "GIT_CONFIG_KEY_* STRATA_TASK_KEY";
+    "TOKEN SECRET SECRETS PASSWORD PASSWD PASSPHRASE PASS PWD SSHPASS PAT KEY APIKEY CREDENTIAL "
+    "CREDENTIALS AUTH AUTHTOKEN ASKPASS";
+/* Git fails if one of its numbered settings is missing, and no client reaches its model without the proxy. */
+static const char harmless_names[] =
+    "GIT_CONFIG_KEY_* GIT_CONFIG_VALUE_* STRATA_TASK_KEY PWD HTTP_PROXY HTTPS_PROXY ALL_PROXY";
 
 /* --- variables -------------------------------------------------------------------------------- */
 
@@ -83,6 +94,23 @@ static bool lists_name(const char *list, char separator, struct st_str name)
     return false;
 }
 
+/* As in postgres://ann:PASSWORD@host/shop. */
+static bool has_url_with_password(struct st_str value)
+{
+    while (value.n > 0) {
+        (void)st_take_until(&value, ':');
+        if (!st_take_text(&value, "//"))
+            continue;
+
+        struct st_str rest = value;
+        struct st_str authority = st_take_until(&rest, '/');
+        const char *at = memchr(authority.p, '@', authority.n);
+        if (at != NULL && memchr(authority.p, ':', (size_t)(at - authority.p)) != NULL)
+            return true;
+    }
+    return false;
+}
+
 bool confined_view_hides_variable(const struct confinement *c, struct st_str setting)
 {
     struct st_str name = st_take_until(&setting, '=');
@@ -93,7 +121,7 @@ bool confined_view_hides_variable(const struct confinement *c, struct st_str set
     for (struct st_str rest = name; rest.n > 0;)
         if (lists_name(login_words, ' ', st_take_until(&rest, '_')))
             return true;
-    return lists_name(login_names, ' ', name);
+    return lists_name(login_names, ' ', name) || has_url_with_password(setting);
 }
 
 /* --- places ----------------------------------------------------------------------------------- */
@@ -183,16 +211,24 @@ static void add_list(struct confined_view *view, const char *list, char separato
         add(view, expand(st_take_until(&rest, separator)).text, access);
 }
 
-/* A link may lead to another link, whose folder has to be there too. */
-static void add_links_between(struct confined_view *view, const char *program)
+/* A link may lead to another link, which has to be there too. A program may need the folder of each. */
+static void add_with_links(struct confined_view *view, const char *path, bool with_folders)
 {
-    struct st_pathname link = st_path_in("", "%s", program + 1);
+    if (path[0] != '/')
+        return;
+
+    struct st_pathname link = st_path_in("", "%s", path + 1);
     char target[ST_PATH_SIZE];
+    add(view, link.text, VIEW_READS);
     for (int count = 0; count < LINKS_MAX && st_link_read(link.text, target); count++) {
         *strrchr(link.text, '/') = '\0';
-        add(view, link.text, VIEW_READS);
+        if (with_folders)
+            add(view, link.text, VIEW_READS);
+
         link = target[0] == '/' ? st_path_in("", "%s", target + 1)
                                 : st_path_in(link.text, "%s", target);
+        if (!with_folders)
+            add(view, link.text, VIEW_READS);
     }
 }
 
@@ -207,9 +243,7 @@ static void add_program(struct confined_view *view, const char *program)
     if (packages != NULL)
         packages[strlen("/node_modules")] = '\0';
     add(view, real, VIEW_READS);
-    if (program[0] == '/')
-        add_links_between(view, program);
-    add(view, program, VIEW_READS);
+    add_with_links(view, program, true);
 }
 
 /* The directory above one of programs may have logins, as ~/.docker has. But with a `lib`, it is an
@@ -273,6 +307,35 @@ static void add_hidden(struct confined_view *view)
     }
 }
 
+/* Git skips a hook that it cannot see, and says nothing. */
+static void add_hooks(struct confined_view *view, const char *folder)
+{
+    for (struct st_str rest = st_str_of(hook_names); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, ' ');
+        struct st_pathname hook = st_path_in(folder, "%.*s", (int)name.n, name.p);
+        if (st_is_file(hook.text) && st_is_executable(hook.text))
+            add_with_links(view, hook.text, false);
+    }
+}
+
+/* A relative folder of hooks is part of the project. An agent may have made it a link, so only its hooks
+ * are shown. */
+static void add_named_by_git(const struct confinement *c, struct st_str settings,
+                             struct confined_view *view)
+{
+    static const char *const keys[] = {"core.hookspath", "core.excludesfile",
+                                       "core.attributesfile"};
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
+        add_with_links(view, expand(st_str_of(confined_settings_get(settings, keys[i]))).text,
+                       false);
+
+    struct st_pathname hooks = expand(st_str_of(confined_settings_get(settings, "core.hookspath")));
+    if (hooks.text[0] == '/')
+        add_hooks(view, hooks.text);
+    else if (hooks.text[0] != '\0')
+        add_hooks(view, st_path_in(c->root, "%s", hooks.text).text);
+}
+
 static void add_repository(const struct confinement *c, struct confined_view *view)
 {
     char own[ST_PATH_SIZE];
@@ -281,6 +344,8 @@ static void add_repository(const struct confinement *c, struct confined_view *vi
     if (st_git_own_dir(c->root, own) && st_git_common_dir(own, common)) {
         add(view, common, VIEW_READS);
         add(view, st_path_in(common, "lfs").text, VIEW_WRITES);
+        add_with_links(view, st_path_in(common, "hooks").text, false);
+        add_hooks(view, st_path_in(common, "hooks").text);
     }
 }
 
@@ -345,9 +410,14 @@ static void keep_needed(struct confined_view *view)
     }
 }
 
-void confined_view_make(const struct confinement *c, struct confined_view *view)
+bool confined_view_make(const struct confinement *c, struct confined_view *view)
 {
+    ST_AUTO(st_buf_release) struct st_buf settings = st_buf_new();
+    if (!confined_settings_read(c, &settings))
+        return false;
+
     add_hidden(view);
+    add_named_by_git(c, st_buf_str(&settings), view);
     add_list(view, tool_chains, ' ', VIEW_READS);
     add_search_path(view);
     for (size_t i = 0; i < sizeof caches / sizeof *caches; i++)
@@ -363,6 +433,7 @@ void confined_view_make(const struct confinement *c, struct confined_view *view)
     add_repository(c, view);
     add_strata(c, view);
     keep_needed(view);
+    return true;
 }
 
 void confined_view_release(struct confined_view *view)

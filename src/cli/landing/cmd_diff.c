@@ -81,6 +81,11 @@ static bool read_tree_of_run(struct cli *c, const char *id, strata_range *range)
         st_git_snapshot(&git, span.to) != ST_OK)
         return false;
 
+    /* A confined tree has objects of its own. If they cannot be copied, the caller says what it lacks. */
+    tree.path = task_tree_file(&tree, "");
+    (void)task_tree_fetch_commit(&tree, span.to, NULL);
+    task_tree_release(&tree);
+
     st_git_span_count(&git, &span);
     *range = (strata_range){.size = sizeof *range, .span_count = 1, .spans = {span}};
     return span.files > 0;

@@ -445,6 +445,18 @@ void st_hand_in_open(strata *s, struct hand_in *h)
         find_target(h);
 }
 
+/* A confined agent can move only its tree's copy of the target. The lander would not find those commits on
+ * the real one, and think that a person has taken them off. `run` puts the copy back before it hands in. */
+static int refuse_moved_copy(strata *s, const struct hand_in *h)
+{
+    if (getenv(ST_CONFINED_VARIABLE) == NULL || strstr(h->bases, ST_GIT_PART_MARK) == NULL)
+        return STRATA_OK;
+
+    st_lib_fail(s, ST_CONFLICT, "not accepted: your commits are on this tree's copy of %s",
+                h->target);
+    return st_lib_hint(s, "nothing was recorded. To hand them in, just end");
+}
+
 int st_hand_in_take(strata *s, struct hand_in *h, const char *revision)
 {
     int code = find_commit(s, h, revision);
@@ -468,9 +480,11 @@ int st_hand_in_take(strata *s, struct hand_in *h, const char *revision)
         code = st_undo_check_work(s, h);
     if (code == STRATA_OK)
         code = pin(s, h);
-    if (code == STRATA_OK)
-        st_hand_in_find_bases(s, h);
-    return code;
+    if (code != STRATA_OK)
+        return code;
+
+    st_hand_in_find_bases(s, h);
+    return refuse_moved_copy(s, h);
 }
 
 int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_task_end *end)
