@@ -4,11 +4,7 @@
 
 /* Kinds of links of an item. As with STRATA_LINK_FORMER_KEY, their keys name no task. */
 
-/* A model has made the item. The key is what a person must decide first, or "". It becomes the reason of a
- * task that is held. */
-#define ST_LINK_PLANNED "strata:planned"
-/* Only in the first item: the plan has moved, and the key is the name that its tasks still have. */
-#define ST_LINK_FORMER_PLAN "strata:former-plan"
+#include "core/own_entities.h"
 
 /* The attribute of a task that a model has made. Its value tells whether a person had to decide, and
  * stays when that person frees the task. */

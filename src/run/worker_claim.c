@@ -1,4 +1,5 @@
 /* worker_claim.c - keeps the claim and the checkpoint of a worker while its command runs. */
+#include "core/stage.h"
 #include "host/retrying.h"
 #include "run/worker.h"
 
@@ -110,7 +111,9 @@ static bool has_given_up(struct worker *w)
     strata_attribute state;
     if (strata_fact_get(w->h->s, entity, "state", 0, &state) != STRATA_OK || state.shown == NULL)
         return false;
-    return strcmp(state.shown->value, "failed") == 0 && strcmp(state.shown->agent, w->agent) == 0;
+
+    bool has_failed = st_stage_named(st_str_of(state.shown->value)) == STRATA_STAGE_FAILED;
+    return has_failed && strcmp(state.shown->agent, w->agent) == 0;
 }
 
 static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)

@@ -12,9 +12,6 @@
 
 #include <stdio.h>
 
-/* Counts the tokens that were booked on a budget as an estimate, in millionths. */
-#define REPORT_ESTIMATE_COUNTER "strata:estimate:tokens"
-
 /* On the wall clock. */
 struct report_period {
     uint64_t since_ms, until_ms;

@@ -71,7 +71,7 @@ def the_rest_is_rebuilt(site: Site) -> None:
     others = [path for name, path in files_of(desk).items() if name not in [*STOPS, "ledger"]]
     for _ in zip(*map(lost, others)):
         serve(desk)
-        wait_for("the cluster", lambda: status(desk)["available"])
+        wait_for("the cluster", lambda: bool(status(desk)["available"]))
         assert_runs_only_once(desk)
         stop_service(desk)
         assert all(path.read_bytes() for path in others)
