@@ -59,9 +59,9 @@ static json_t *title_of(const strata_landing_bypass *b, const json_t *commits)
                              own == 1 ? "" : "s", b->task, b->target, check);
 
     size_t count = lost > 0 ? lost : unsure;
+    const char *verb = lost > 0 ? "lost" : "got";
     return out_json_line("%s %s %zu commit%s without the lander while %s worked on task %s; %s",
-                         b->target, lost > 0 ? "lost" : "got", count, count == 1 ? "" : "s",
-                         b->agent, b->task, check);
+                         b->target, verb, count, count == 1 ? "" : "s", b->agent, b->task, check);
 }
 
 static int add_bypass(void *all, const strata_landing_bypass *b)

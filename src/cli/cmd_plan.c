@@ -200,9 +200,10 @@ static int write_plan_for_idea(struct planning *g)
     if (status != 0)
         return status;
 
-    const char *stem =
-        cli_format(c, "%s%splan-%s", c->dir != NULL ? c->dir : "", c->dir != NULL ? "/" : "",
-                   plan_slug(p, g->idea, FILE_SLUG_SIZE_MAX));
+    const char *stem = cli_format(c, "plan-%s", plan_slug(p, g->idea, FILE_SLUG_SIZE_MAX));
+    if (c->dir != NULL)
+        stem = cli_format(c, "%s/%s", c->dir, stem);
+
     g->path = write_new_file(c, stem, ".md", p->text);
     if (g->path == NULL)
         return c->status;

@@ -47,8 +47,11 @@ static struct leader_reason reason_of_report(const struct leader_process *p)
                       strstr(report->reason, report->client_words) == NULL;
 
     struct leader_reason reason;
-    (void)snprintf(reason.text, sizeof reason.text, "%s%s%s", report->reason,
-                   adds_words ? ": " : "", adds_words ? report->client_words : "");
+    if (adds_words)
+        (void)snprintf(reason.text, sizeof reason.text, "%s: %s", report->reason,
+                       report->client_words);
+    else
+        (void)snprintf(reason.text, sizeof reason.text, "%s", report->reason);
     return reason;
 }
 

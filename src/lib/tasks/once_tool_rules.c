@@ -68,7 +68,9 @@ static uint64_t strictness_of(struct st_str value)
 
     (void)st_take_until(&value, ' ');
     bool has_key_from = value.n > 0;
-    uint64_t rank = (rule.needs_approval ? 2U : 0U) + (has_key_from ? 1U : 0U);
+    uint64_t rank = rule.needs_approval ? 2U : 0U;
+    if (has_key_from)
+        rank++;
     return rank * TIME_MS_MAX + rule.window_ms;
 }
 
