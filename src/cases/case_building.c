@@ -1,5 +1,6 @@
 /* case_building.c - what each kind uses to add a case, and to give it evidence and answers. */
 #include "cases/cases_internal.h"
+#include "output/task_output.h"
 
 #include "output/evidence.h"
 #include "output/text.h"
@@ -84,6 +85,15 @@ int case_show_output(strata *s, struct found_case *c, int kind)
 {
     int code = out_add_output(s, kind, c->subject, c->evidence);
     case_show(c, "output", out_json_get(c->evidence, "output"));
+    return code;
+}
+
+int case_read_task(strata *s, struct found_case *c, strata_task_details *out)
+{
+    *out = (strata_task_details){.size = sizeof *out};
+    int code = strata_task_describe(s, c->subject, 0, out);
+    if (code == STRATA_OK)
+        case_set(c, c->evidence, "task", out_json_task_details(out));
     return code;
 }
 

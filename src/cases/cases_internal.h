@@ -116,6 +116,8 @@ void case_set(struct found_case *c, json_t *object, const char *key, json_t *val
 void case_show(struct found_case *c, const char *label, const char *text);
 /* Shows the kept output of the subject. `kind` is STRATA_OUTPUT_TASK or STRATA_OUTPUT_OPERATION. */
 int case_show_output(strata *s, struct found_case *c, int kind);
+/* Adds the task that is the subject to the evidence. Lends its details. */
+int case_read_task(strata *s, struct found_case *c, strata_task_details *out);
 /* What happens as long as nobody answers. */
 void case_say_meanwhile(struct found_case *c, const char *text);
 /* Sets *event to a new object, if the fact was ever written. It does not count as a read by the agent. */

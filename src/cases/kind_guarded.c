@@ -25,12 +25,11 @@ int guarded_case_describe(strata *s, struct found_case *c)
          .input = "What has to change?", .reads_files = true},
         {0},
     };
-    strata_task_details d = {.size = sizeof d};
-    int code = strata_task_describe(s, c->subject, 0, &d);
+    strata_task_details d;
+    int code = case_read_task(s, c, &d);
     if (code != STRATA_OK)
         return code;
 
-    case_set(c, c->evidence, "task", out_json_task_details(&d));
     case_show(c, "task", d.task.title);
     case_show(c, "result", d.task.result);
     case_show(c, "files", out_json_get(c->evidence, "files"));

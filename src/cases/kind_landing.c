@@ -143,12 +143,11 @@ static int describe_skipped(strata *s, struct found_case *c)
         {"waive", "Let it stay done", .call.command = {"landing", "waive"}},
         {0},
     };
-    strata_task_details d = {.size = sizeof d};
-    int code = strata_task_describe(s, c->subject, 0, &d);
+    strata_task_details d;
+    int code = case_read_task(s, c, &d);
     if (code != STRATA_OK)
         return code;
 
-    case_set(c, c->evidence, "task", out_json_task_details(&d));
     case_show(c, "commit", d.commit[0] != '\0' ? d.commit : "(none was recorded)");
     case_show(c, "branch", d.branch);
     case_offer(c, answers);

@@ -68,12 +68,11 @@ int recurring_case_describe(strata *s, struct found_case *c)
         {"cancel", "End the rule", .call.command = {"cancel"}, .undo.command = {"reopen"}},
         {0},
     };
-    strata_task_details d = {.size = sizeof d};
-    int code = strata_task_describe(s, c->subject, 0, &d);
+    strata_task_details d;
+    int code = case_read_task(s, c, &d);
     if (code != STRATA_OK)
         return code;
 
-    case_set(c, c->evidence, "task", out_json_task_details(&d));
     case_show(c, "rule", out_rule_summary(&d.task).text);
     case_show(c, "for", d.task.agent);
     case_offer(c, answers);

@@ -66,12 +66,11 @@ static int describe_question(strata *s, struct found_case *c)
         {"cancel", "Cancel the task", .call.command = {"cancel"}},
         {0},
     };
-    strata_task_details d = {.size = sizeof d};
-    int code = strata_task_describe(s, c->subject, 0, &d);
+    strata_task_details d;
+    int code = case_read_task(s, c, &d);
     if (code != STRATA_OK)
         return code;
 
-    case_set(c, c->evidence, "task", out_json_task_details(&d));
     case_show(c, "task", d.task.title);
     case_show(c, "question", out_json_get(c->evidence, "question"));
     case_show(c, "checkpoint", d.task.checkpoint);
