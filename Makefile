@@ -42,7 +42,7 @@ check-all: check check-long check-dist
 	packaging/build.sh linux-x86_64 $(BUILD)-dist/linux-x86_64 -Dlab=true
 	meson test -C $(BUILD)-dist/linux-x86_64 --print-errorlogs $(OWN_PROGRAMS_OUT)
 
-# See docs/release.md.
+# See docs/internals/release.md.
 dist:
 	./scripts/deps.sh dist
 	packaging/dist.sh $(BUILD)-dist dist
@@ -100,7 +100,7 @@ tidy: all
 	./scripts/deps.sh style
 	./scripts/tidy.sh $(BUILD)
 
-# See docs/failure-rates.md.
+# See docs/internals/failure-rates.md.
 experiment:
 	./scripts/deps.sh experiment
 	$(MAKE) all
@@ -125,7 +125,7 @@ lint:
 # Writes the reference of commands, and the output that the README, the tour and the guides show. Read the difference.
 manual: all
 	scripts/reference.py $(BUILD)/strata
-	STRATA=$(BUILD)/strata tests/manual/guides.py --write README.md docs/tour.md docs/guides/*.md
+	STRATA=$(BUILD)/strata tests/manual/guides.py --write README.md docs/guides/*.md
 
 install: all
 	meson install -C $(BUILD)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Counts the instructions of commands in workspaces with a long past (docs/performance.md), and prints their ratios.
+"""Counts the instructions of commands in workspaces with a long past (docs/internals/performance.md), and prints their ratios.
 
     bench/aging.py BUILD [--v050 PROGRAM] [--v040 PROGRAM --tracker FILE]
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures how commands grow with the workspace (docs/performance.md), and prints a Markdown table.
+"""Measures how commands grow with the workspace (docs/internals/performance.md), and prints a Markdown table.
 
 Each command runs on a small and on a large workspace. The figures are processor time, with that of Git, and the
 memory of the largest process. The script asserts nothing.

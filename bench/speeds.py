@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the speeds that count (docs/performance.md), and prints them as a Markdown table.
+"""Measures the speeds that count (docs/internals/performance.md), and prints them as a Markdown table.
 
 With several programs, each gets a column. They take turns, so that a busy machine slows all alike.
 It asserts nothing.

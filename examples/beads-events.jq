@@ -1,4 +1,4 @@
-# Converts the event log of beads for `strata audit`. See docs/audit.md.
+# Converts the event log of beads for `strata audit`. See docs/reference/audit.md.
 #
 #   jq -c -f beads-events.jq events.jsonl | strata audit -
 

@@ -1,4 +1,4 @@
-// Takes each ready task, and deploys it at most once. Needs STRATA_URL and STRATA_SECRET (docs/access.md).
+// Takes each ready task, and deploys it at most once. Needs STRATA_URL and STRATA_SECRET (docs/reference/access.md).
 import { randomUUID } from 'node:crypto';
 
 const agent = `ts-${randomUUID().slice(0, 8)}`;

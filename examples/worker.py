@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Takes each ready task, and deploys it at most once. Needs STRATA_URL and STRATA_SECRET (docs/access.md)."""
+"""Takes each ready task, and deploys it at most once. Needs STRATA_URL and STRATA_SECRET (docs/reference/access.md)."""
 import http.client, json, os, time, urllib.error, urllib.request, uuid
 from typing import Any
 

@@ -41,7 +41,7 @@ split_files() {
     mv strata/usr/lib strata/usr/include libstrata-dev/usr
     mv strata/usr/share/zsh/site-functions strata/usr/share/zsh/vendor-completions
     gzip -9n strata/usr/share/man/man1/*
-    install -D -m 644 -t strata/usr/share/doc/strata "$root"/docs/*.md
+    "$root/packaging/manual.sh" strata/usr/share/doc/strata
     printf '# In the embedded library dagre.\nspelling-error-in-binary boundries *\n' |
         install -D -m 644 /dev/stdin strata/usr/share/lintian/overrides/strata
     echo "libstrata 0 libstrata0 (>= $version)" >libstrata0/DEBIAN/shlibs

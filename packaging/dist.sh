@@ -1,5 +1,5 @@
 #!/bin/sh
-# dist.sh - `make dist`: all files of a release. See docs/release.md.
+# dist.sh - `make dist`: all files of a release. See docs/internals/release.md.
 #
 #   packaging/dist.sh WORK OUT [quick]     WORK holds the build directories
 #
@@ -44,7 +44,7 @@ END
 shared_files() { # DIR
     DESTDIR='' "$root/scripts/install-docs.sh" "$work/linux-x86_64/strata" "$1/man" "$1"
     install -D -m 644 -t "$1/doc/strata" "$root/LICENSE" "$root/README.md"
-    install -D -m 644 -t "$1/doc/strata/docs" "$root"/docs/*.md
+    "$root/packaging/manual.sh" "$1/doc/strata/docs"
     licences >"$1/doc/strata/THIRD-PARTY"
 }
 

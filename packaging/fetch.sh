@@ -23,11 +23,11 @@ newer_fixes() ( # DIR PATH
     apt_of_debian_13 deb-src source --diff-only "$package"
 
     current=$(echo "$release"-*.debian.tar.xz)
-    [ -f "$current" ] || die "Debian 13 no longer has $release. Pin its new release and fixes: see docs/release.md"
+    [ -f "$current" ] || die "Debian 13 no longer has $release. Pin its new release and fixes: see docs/internals/release.md"
     dpkg --compare-versions "$(version_of_fixes "$current")" gt "$(version_of_fixes "$pinned")" ||
         die "cannot get $2 with the checksum in pins.txt, and Debian has no successor of it"
 
-    echo "fetch.sh: $pinned has left Debian's pool, so this build takes $current. Pin it: see docs/release.md"
+    echo "fetch.sh: $pinned has left Debian's pool, so this build takes $current. Pin it: see docs/internals/release.md"
     echo "${2%/*}/$current" >../.successor
     mv "$current" ../archive
     cd ..
@@ -44,7 +44,7 @@ from_debian() { # DIR PATH SHA256
         download-file "$archive/pool/main/$2" "$1/archive" "SHA256:$3"; then
         case $2 in
         *.debian.tar.xz) newer_fixes "$1" "$2" ;;
-        *) die "cannot get $2. If Debian has replaced it, pin its successor in pins.txt: see docs/release.md" ;;
+        *) die "cannot get $2. If Debian has replaced it, pin its successor in pins.txt: see docs/internals/release.md" ;;
         esac
     fi
 

@@ -45,7 +45,7 @@ add_uninstaller() {
 set -eu
 cd "$(dirname "$0")/../.."
 xargs rm -f <share/strata/files
-rmdir share/strata share/doc/strata/docs share/doc/strata
+rmdir share/strata share/doc/strata/docs/*/ share/doc/strata/docs share/doc/strata
 echo "removed Strata from $PWD; your workspaces keep their data"
 END
     find bin share -type f >share/strata/files

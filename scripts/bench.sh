@@ -1,5 +1,5 @@
 #!/bin/sh
-# bench.sh - runs the benchmarks of docs/performance.md. DATA may name a folder with real trackers.
+# bench.sh - runs the benchmarks of docs/internals/performance.md. DATA may name a folder with real trackers.
 #
 #   scripts/bench.sh BUILD_DIR [small]
 #

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""reference.py - writes docs/commands.md from the program's help, which comes from its tables of commands.
+"""reference.py - writes docs/reference/commands.md from the program's help, which comes from its tables of commands.
 
     scripts/reference.py STRATA            writes the page
     scripts/reference.py STRATA --check    fails if the page is out of date
@@ -10,7 +10,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-PAGE = Path(__file__).resolve().parent.parent / "docs" / "commands.md"
+PAGE = Path(__file__).resolve().parent.parent / "docs" / "reference" / "commands.md"
 HEAD = """# Commands
 
 <!-- Do not edit: `make manual` writes this page from the tables of commands in src/cli. -->
@@ -69,7 +69,7 @@ def main() -> None:
     if not arguments.check:
         PAGE.write_text(text, encoding="utf-8")
     elif PAGE.read_text(encoding="utf-8") != text:
-        sys.exit("docs/commands.md differs from the help; run: make manual")
+        sys.exit("docs/reference/commands.md differs from the help; run: make manual")
 
 
 if __name__ == "__main__":

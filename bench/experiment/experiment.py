@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures how often each way to share a workspace fails, and rewrites the figures of docs/failure-rates.md."""
+"""Measures how often each way to share a workspace fails, and rewrites the figures of docs/internals/failure-rates.md."""
 import argparse
 import csv
 import itertools
@@ -15,7 +15,7 @@ import trial
 from arms import ARMS
 
 ROOT = Path(__file__).resolve().parents[2]
-FOLDER = ROOT / "docs/failure-rates"
+FOLDER = ROOT / "docs/internals/failure-rates"
 SERVER, SERVER_VERSION = "@modelcontextprotocol/server-memory", "2026.8.31"
 SKIPPED = 77
 

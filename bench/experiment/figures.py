@@ -1,4 +1,4 @@
-"""Turns the raw results into the tables and plots of docs/failure-rates.md."""
+"""Turns the raw results into the tables and plots of docs/internals/failure-rates.md."""
 import csv
 import random
 import re

@@ -1,4 +1,4 @@
-/* budgets.h - layer 3: budgets. Include it through strata.h. See docs/budgets.md. */
+/* budgets.h - layer 3: budgets. Include it through strata.h. See docs/concepts/budgets.md. */
 #ifndef STRATA_BUDGETS_H
 #define STRATA_BUDGETS_H
 

@@ -5,7 +5,7 @@
 /*
  * A view is a block of Markdown that shows a part of the state: "heartbeat", "facts" or "queue".
  * strata_files_update() records edits of its lines. Strata keeps the text outside the block. See
- * docs/views.md.
+ * docs/concepts/views.md.
  */
 typedef struct strata_view {
     const char *name;    /* strings are lent */
@@ -94,7 +94,7 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
                       const size_t sizes[3], char **merged, size_t *size);
 
 /*
- * Shares the lines of a file with all copies (docs/tracked-files.md). Strata compares an edit
+ * Shares the lines of a file with all copies (docs/concepts/tracked-files.md). Strata compares an edit
  * with what its author had read (strata_file_seen), else with the text last written. The file
  * has up to 64 MB of UTF-8, and a line up to 245,760 bytes.
  * path is relative to the current directory. A pattern also covers files that appear later.

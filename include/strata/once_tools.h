@@ -4,7 +4,7 @@
 
 /*
  * A person lists a tool, and `strata hook` makes each call of it a once-only operation. The rules
- * reach all copies of the workspace. See docs/once-tools.md.
+ * reach all copies of the workspace. See docs/concepts/once-tools.md.
  *
  * Clients spell one tool in several ways, so Strata compares *plain* names: in lower case, without
  * a leading "mcp_", and with one "_" for each run of "_", "-" and ".".

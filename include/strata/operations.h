@@ -6,7 +6,7 @@
 
 /*
  * An operation is an external effect that must not happen twice, such as a payment. All its
- * callers use the same key. See docs/ledger.md.
+ * callers use the same key. See docs/concepts/ledger.md.
  * 1. Call strata_op_begin(). Only the caller that gets STRATA_OP_RUN may act.
  * 2. Call strata_op_report(). If it is certain that nothing happened, call strata_op_refuse().
  * If the caller dies in between, the operation is in doubt until a person settles it.

@@ -1,5 +1,5 @@
 /*
- * audit.h - judges a history of events, by the rules in docs/audit.md.
+ * audit.h - judges a history of events, by the rules in docs/reference/audit.md.
  *
  * The checker knows nothing of Strata's records or rules. An event costs a few look-ups in hash maps,
  * and one more for each id that it names. Events are numbered from 1; 0 means none.

@@ -51,7 +51,7 @@ static bool is_offered(const struct cli *c)
 
 static int check_offered(struct cli *c)
 {
-    const char *hint = "docs/page.md lists what the server offers";
+    const char *hint = "docs/reference/page.md lists what the server offers";
     for (const struct cli_given_option *given = c->given; given->option != NULL; given++) {
         bool names_another = c->person != NULL && strcmp(given->value, c->person) != 0 &&
                              (given->option == &opt_agent || !strcmp(given->option->name, "--by"));

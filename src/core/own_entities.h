@@ -6,7 +6,7 @@
  *
  * Whoever handles an entity of a caller's choice asks st_own_entity(), and knows no name itself: the
  * guard of each write, the check of a secret, import, export, views, search and redaction.
- * docs/format.md has the same table, and a test compares the two.
+ * docs/internals/format.md has the same table, and a test compares the two.
  */
 #ifndef ST_CORE_OWN_ENTITIES_H
 #define ST_CORE_OWN_ENTITIES_H

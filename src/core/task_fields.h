@@ -2,7 +2,7 @@
  * task_fields.h - the table of all attributes that Strata gives to tasks and messages.
  *
  * Writing, JSON, the phrases of events, views and redaction read a field's properties from its row.
- * strata_limits.h explains the columns. docs/architecture.md says how to add a field.
+ * strata_limits.h explains the columns. docs/internals/architecture.md says how to add a field.
  */
 #ifndef ST_CORE_TASK_FIELDS_H
 #define ST_CORE_TASK_FIELDS_H

@@ -1,6 +1,6 @@
 /*
  * export.c - the visible state as our exchange format, CSV, the memory server's format, or a
- * Graphviz drawing (docs/import-export.md). Streams: holds at most one entity in memory.
+ * Graphviz drawing (docs/reference/import-export.md). Streams: holds at most one entity in memory.
  *
  * Of an attribute with several values that wait for a decision, the shown one is written, and
  * counted as pending.

@@ -7,7 +7,7 @@
  * may be written: that is what makes an import all or nothing as far as its input goes. With
  * `skip_broken`, an error costs only its record, which is listed as unread.
  *
- * The formats are described in docs/import-export.md.
+ * The formats are described in docs/reference/import-export.md.
  */
 #ifndef ST_FORMATS_IMPORT_H
 #define ST_FORMATS_IMPORT_H

@@ -1,6 +1,6 @@
 /*
  * memory_import.c - the file of the reference MCP memory server, and of its relatives: one JSON
- * object per line (docs/import-export.md).
+ * object per line (docs/reference/import-export.md).
  *
  *   {"type":"entity","name":N,"entityType":T,"observations":[O,...]}
  *       set N "type" T; add N "observation" O for each

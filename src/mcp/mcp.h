@@ -1,6 +1,6 @@
 /*
  * mcp.h - `strata mcp`: a server of the Model Context Protocol on standard input and output, for
- * one client. docs/mcp.md is its manual.
+ * one client. docs/reference/mcp.md is its manual.
  */
 #ifndef ST_MCP_MCP_H
 #define ST_MCP_MCP_H

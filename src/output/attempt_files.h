@@ -101,7 +101,7 @@ void attempts_prune(const char *state_dir, uint64_t now_ms, uint64_t size_max);
 
 /* --- attempt_reading.c ------------------------------------------------------------------------ */
 
-/* Each gives a new reference; docs/json.md lists the members. */
+/* Each gives a new reference; docs/reference/json.md lists the members. */
 
 /* NULL: this machine has no such attempt. */
 json_t *attempt_read(const struct attempt_place *at);

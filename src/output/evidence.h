@@ -1,4 +1,4 @@
-/* evidence.h - operations and kept output as JSON (docs/json.md). */
+/* evidence.h - operations and kept output as JSON (docs/reference/json.md). */
 #ifndef ST_OUTPUT_EVIDENCE_H
 #define ST_OUTPUT_EVIDENCE_H
 

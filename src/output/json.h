@@ -1,5 +1,5 @@
 /*
- * json.h - the objects in which the program and the MCP server answer (docs/json.md). Each function
+ * json.h - the objects in which the program and the MCP server answer (docs/reference/json.md). Each function
  * gives a new reference, or NULL when memory ran out.
  */
 #ifndef ST_OUTPUT_JSON_H

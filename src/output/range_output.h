@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-/* Adds the spans to the object `change` of docs/json.md. It begins as an empty object. */
+/* Adds the spans to the object `change` of docs/reference/json.md. It begins as an empty object. */
 void out_change_add(json_t *change, const strata_span *spans, size_t count);
 /* Sets the member "change" of `object`, if the task has one. `flags`: of strata_task_range(). Ends what
  * the library has lent. Returns a code of strata.h. */

@@ -1,4 +1,4 @@
-/* task_json.c - tasks and messages as JSON (docs/json.md). */
+/* task_json.c - tasks and messages as JSON (docs/reference/json.md). */
 #include "output/task_output.h"
 
 #include "core/task.h"

@@ -1,4 +1,4 @@
-/* event_stream.c - /events: server-sent events. docs/page.md describes them. */
+/* event_stream.c - /events: server-sent events. docs/reference/page.md describes them. */
 #include "serve/serve.h"
 
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-# strata-serve, with the page in it. docs/page.md describes both.
+# strata-serve, with the page in it. docs/reference/page.md describes both.
 fs = import('fs')
 
 page_files = files(

@@ -1,5 +1,5 @@
 /*
- * notify.h - sends the events of `strata notify` (docs/notify.md). The sender is a second process of
+ * notify.h - sends the events of `strata notify` (docs/guides/notify.md). The sender is a second process of
  * strata-serve, so that a slow target never delays the page.
  */
 #ifndef ST_SERVE_NOTIFY_H

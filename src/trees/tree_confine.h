@@ -33,7 +33,8 @@ struct confinement {
 
 #define TREE_CONFINE_HINT                                                                          \
     "install bubblewrap. Ubuntu also needs a profile of AppArmor that allows it user namespaces; " \
-    "see docs/confinement.md. Or name another wrapper with `strata rules --confine-with COMMAND`"
+    "see docs/guides/confinement.md. Or name another wrapper with `strata rules --confine-with "   \
+    "COMMAND`"
 
 /* Writes the file beside the tree. If the rules do not confine, its wrapper does nothing. */
 bool tree_confine(const struct confinement *c);

@@ -8,10 +8,10 @@ core_tests += {'test_state': files('test_state.c') + state_world}
 core_tests += {'test_state_rows': files('test_state_rows.c') + state_world}
 
 test('own-entities', executable('test_own_entities', 'test_own_entities.c', include_directories: test_inc,
-    dependencies: [cmocka, xxhash], link_with: memory_core), args: files('../../docs/format.md'))
+    dependencies: [cmocka, xxhash], link_with: memory_core), args: files('../../docs/internals/format.md'))
 test('stage-manual', executable('test_stage_manual', 'test_stage_manual.c',
     include_directories: test_inc, dependencies: [cmocka, xxhash], link_with: memory_core),
-  args: files('../../docs/tasks.md'))
+  args: files('../../docs/concepts/tasks.md'))
 
 test('codec-jansson', executable('test_codec_jansson', 'test_codec_jansson.c',
     include_directories: test_inc, dependencies: jansson, link_with: memory_core), suite: 'long', timeout: 300)

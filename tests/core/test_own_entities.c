@@ -1,7 +1,7 @@
 /*
  * test_own_entities.c - the table of Strata's own entities, and its copy in the manual.
  *
- *   test_own_entities docs/format.md
+ *   test_own_entities docs/internals/format.md
  *
  * tests/serve/agents/test_own_entities.py checks that the front ends do what the manual's table says.
  */
@@ -103,6 +103,6 @@ int main(int argc, char **argv)
         cmocka_unit_test(test_only_the_prefix_makes_another_name_our_own),
     };
 
-    manual_path = argc > 1 ? argv[1] : "docs/format.md";
+    manual_path = argc > 1 ? argv[1] : "docs/internals/format.md";
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-# Histories at the command boundary, and their checkers: docs/checkers.md.
+# Histories at the command boundary, and their checkers: docs/internals/checkers.md.
 test('histories', python, args: ['-B', files('record.py'), strata], suite: 'long', timeout: 600)
 test('histories-findings', bats, args: files('findings.bats'), env: cli_env, depends: [strata, strata_mortal],
   timeout: 120)

@@ -1,11 +1,11 @@
 #!/bin/sh
-# json.sh - docs/json.md lists exactly the keys that each command prints with --json.
+# json.sh - docs/reference/json.md lists exactly the keys that each command prints with --json.
 #
 #   STRATA=build/strata tests/manual/json.sh
 set -eu
 
 : "${STRATA:?path of the program}"
-page=$(cd "$(dirname "$0")/../.." && pwd)/docs/json.md
+page=$(cd "$(dirname "$0")/../.." && pwd)/docs/reference/json.md
 case $STRATA in
 /*) ;;
 *) STRATA=$PWD/$STRATA ;;
@@ -26,7 +26,7 @@ compare() {
     printf '%s\n' "$2" >"$dir/documented"
     printf '%s\n' "$3" >"$dir/printed"
     if ! diff -u "$dir/documented" "$dir/printed"; then
-        echo "json.sh: docs/json.md is wrong about: $1" >&2
+        echo "json.sh: docs/reference/json.md is wrong about: $1" >&2
         failed=1
     fi
 }
@@ -197,12 +197,12 @@ sed -n '/^| command/,/^$/p' "$page" | grep -v ' | an object ' |
     sed -n 's/^| `\([^|]*[^|` ]\)`* | .*/\1/p' >"$dir/rows"
 sed -n 's/^\*\*\([A-Z][a-z]*\)\*\*.*/\1/p' "$page" >"$dir/objects"
 if [ ! -s "$dir/rows" ] || [ ! -s "$dir/objects" ]; then
-    echo "json.sh: no rows or no objects found in docs/json.md" >&2
+    echo "json.sh: no rows or no objects found in docs/reference/json.md" >&2
     failed=1
 fi
 while read -r name; do
     if ! grep -qxF -e "$name" "$dir/compared"; then
-        echo "json.sh: docs/json.md has \`$name\`, that nothing is compared with" >&2
+        echo "json.sh: docs/reference/json.md has \`$name\`, that nothing is compared with" >&2
         failed=1
     fi
 done <<END

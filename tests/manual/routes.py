@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The table of routes in docs/access.md is that of the actions. `--write` updates it.
+"""The table of routes in docs/reference/access.md is that of the actions. `--write` updates it.
 
     STRATA=build/strata tests/manual/routes.py [--write]
 """
@@ -13,7 +13,7 @@ sys.path.insert(0, str(ROOT / "tests/actions"))
 
 import table
 
-PAGE = ROOT / "docs/access.md"
+PAGE = ROOT / "docs/reference/access.md"
 PLACE = re.compile(r"(?<=<!-- routes -->\n).*(?=<!-- /routes -->)", re.S)
 # They are for a person, or name an agent's own machine. So a caller with a secret has no use for them.
 UNLISTED = {"by", "for_agent", "commit", "guarded"}
@@ -43,7 +43,7 @@ def main():
     if "--write" in sys.argv:
         PAGE.write_text(new)
     elif new != old:
-        sys.exit("docs/access.md lacks a change of the actions: run this script with --write")
+        sys.exit("docs/reference/access.md lacks a change of the actions: run this script with --write")
 
 
 if __name__ == "__main__":

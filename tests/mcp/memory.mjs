@@ -130,7 +130,7 @@ const session = [
   ['delete_entities', { entityNames: ['ann', 'api', 'bare', 'extra', 'line\ttab'] }],
   ['read_graph', {}],
 ]
-// A tab in a name is a control character: refused here, and told (docs/mcp.md).
+// A tab in a name is a control character: refused here, and told (docs/reference/mcp.md).
 const forbidden = 'line\ttab'
 
 async function run(kind, file, steps = session) {

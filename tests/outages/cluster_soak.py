@@ -1,4 +1,4 @@
-"""Agents work on a cluster of three machines, while outages befall it. See docs/checkers.md.
+"""Agents work on a cluster of three machines, while outages befall it. See docs/internals/checkers.md.
 
 A round has each kind of outage once, and each kind of work. Only the first has no recovery.
 After a round, the soak's checker compares the copies with what Strata acknowledged, and the

@@ -1,4 +1,4 @@
-# A cluster on test machines, and what befalls it: docs/checkers.md.
+# A cluster on test machines, and what befalls it: docs/internals/checkers.md.
 # The machines cannot shift the clocks of a static program.
 if not has_cluster or linking == 'static'
   subdir_done()

@@ -1,5 +1,5 @@
 // figures [SECONDS] - measures the page on Linux, with 30 agents, 10,000 tasks and 100,000 records.
-// Each agent runs one command a second. The figures of docs/performance.md come from here.
+// Each agent runs one command a second. The figures of docs/internals/performance.md come from here.
 
 import { spawn, execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';

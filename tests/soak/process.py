@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Callable, ContextManager, Iterator, Mapping, Sequence
 
-# Exit statuses, from docs/json.md. `once` adds 110.
+# Exit statuses, from docs/reference/json.md. `once` adds 110.
 FAILED, CONFLICT, DENIED, TIMEOUT, UNAVAILABLE, UNKNOWN = 1, 3, 4, 5, 6, 7
 # No load makes a command take this long: it hangs. A long soak allows more, for its state grows.
 HANG_S = 180 + int(os.environ.get("SOAK_SECONDS", 0)) // 12

@@ -1,4 +1,4 @@
-/* cmd_mcp.c - `strata mcp`: the server of the Model Context Protocol (src/mcp, docs/mcp.md). */
+/* cmd_mcp.c - `strata mcp`: the server of the Model Context Protocol (src/mcp, docs/reference/mcp.md). */
 #include "cli/base/cli.h"
 #include "mcp/mcp.h"
 

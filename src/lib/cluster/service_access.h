@@ -1,6 +1,6 @@
 /*
  * service_access.h - the secrets with which agents on other machines call `strata serve`, and the
- * handles that serve them. docs/access.md describes what a secret allows.
+ * handles that serve them. docs/reference/access.md describes what a secret allows.
  *
  * The library never sees a secret, only its hash. Functions return STRATA_OK, or a code with the
  * error in the handle.

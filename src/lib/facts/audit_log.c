@@ -2,7 +2,7 @@
  * audit_log.c - the records as events for an audit.
  *
  * The index gives only their order. What a write replaced follows from the records alone, as
- * docs/format.md defines it, so that the audit does not depend on the rules of src/core.
+ * docs/internals/format.md defines it, so that the audit does not depend on the rules of src/core.
  */
 #include "lib/facts/archived_history.h"
 #include "markdown/text_map.h"

@@ -1,4 +1,4 @@
-/* redact.h - what the rest of the library has to do for redactions (docs/redact.md). */
+/* redact.h - what the rest of the library has to do for redactions (docs/guides/redact.md). */
 #ifndef ST_REDACT_H
 #define ST_REDACT_H
 

@@ -1,6 +1,6 @@
 /*
  * report.h - what the fleet did in a period. `strata report`, the last screen of `strata run`, the page
- * and a notification all show this one object. docs/json.md lists its members.
+ * and a notification all show this one object. docs/reference/json.md lists its members.
  *
  * A report is derived from the log and the ledger, so it covers all agents, and survives any crash.
  */

@@ -174,9 +174,10 @@ static bool read_call(struct posted_call *posted)
 
     posted->action = agents_action_of(r->path);
     if (posted->action == NULL)
-        return agents_refuse(&posted->answer, MHD_HTTP_NOT_FOUND, STRATA_USAGE,
-                             "docs/access.md lists the routes; the server may run an older Strata",
-                             "the server has no action %s", say_shown(r->path).text);
+        return agents_refuse(
+            &posted->answer, MHD_HTTP_NOT_FOUND, STRATA_USAGE,
+            "docs/reference/access.md lists the routes; the server may run an older Strata",
+            "the server has no action %s", say_shown(r->path).text);
     if ((posted->action->offered & TO_HTTP) == 0)
         return agents_refuse(&posted->answer, MHD_HTTP_FORBIDDEN, STRATA_DENIED,
                              "run it on a machine that has the workspace", "no secret allows `%s`",

@@ -39,9 +39,10 @@ static enum MHD_Result check_headers(struct agents_request *r)
 {
     const struct agents_route *route = route_of(r->path);
     if (route == NULL)
-        agents_refuse(&r->refusal, MHD_HTTP_NOT_FOUND, STRATA_NOT_FOUND,
-                      "docs/access.md lists the routes; the page is served only on loopback",
-                      "there is no such address");
+        agents_refuse(
+            &r->refusal, MHD_HTTP_NOT_FOUND, STRATA_NOT_FOUND,
+            "docs/reference/access.md lists the routes; the page is served only on loopback",
+            "there is no such address");
     else if (agents_admit(r, &r->refusal))
         r->route = route;
 

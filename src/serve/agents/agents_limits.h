@@ -1,4 +1,4 @@
-/* agents_limits.h - the limits of the routes for agents. docs/access.md states them. */
+/* agents_limits.h - the limits of the routes for agents. docs/reference/access.md states them. */
 #ifndef SERVE_AGENTS_LIMITS_H
 #define SERVE_AGENTS_LIMITS_H
 

@@ -115,7 +115,7 @@ static void describe(const struct exchange_link *link, struct exchange_peer_stat
     else if (link->state.forked)
         (void)snprintf(out->problem, sizeof out->problem,
                        "%s has another branch of a log, because a machine was rolled back; if this "
-                       "lasts, see \"Restored machines\" in docs/cluster-exchange.md",
+                       "lasts, see \"Restored machines\" in docs/internals/cluster-exchange.md",
                        link->name);
     else if (!out->connected && link->unreached.code != ST_OK)
         (void)snprintf(out->problem, sizeof out->problem, "%s", link->unreached.message);

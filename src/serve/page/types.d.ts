@@ -1,4 +1,4 @@
-// The data that the page reads (docs/json.md), and the libraries that it uses.
+// The data that the page reads (docs/reference/json.md), and the libraries that it uses.
 
 /** What a view returns. Texts always become text nodes. */
 type View = Tag | string | number | false | null | undefined | View[];

@@ -1,5 +1,5 @@
 /*
- * log.h - one replica's append-only log, shared by all processes of a machine. docs/format.md
+ * log.h - one replica's append-only log, shared by all processes of a machine. docs/internals/format.md
  * describes the files of a state directory.
  *
  * Segments. A segment is valid if its lines are valid records (record.h) of the directory's

@@ -3,7 +3,7 @@ core_tests += {'test_glob': files('test_glob.c')}
 core_tests += {'test_lease': files('test_lease.c')}
 core_tests += {'test_ledger': files('test_ledger.c')}
 
-# Every state of the ledger's rules, and of their Promela models: docs/ledger-checks.md.
+# Every state of the ledger's rules, and of their Promela models: docs/internals/ledger-checks.md.
 ledger_explorer = declare_dependency(include_directories: test_inc, dependencies: xxhash, link_with: memory_core)
 test('explore-ledger', executable('explore_ledger', 'explore_ledger.c', dependencies: ledger_explorer),
   suite: 'long', timeout: 600, priority: 85)

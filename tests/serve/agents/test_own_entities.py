@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Each front end treats each of Strata's own entities as the table in docs/format.md says.
+"""Each front end treats each of Strata's own entities as the table in docs/internals/format.md says.
 
 tests/core/test_own_entities.c checks that this table shows the rows of src/core/own_entities.c.
 
@@ -17,7 +17,7 @@ from agents_case import AgentsCase
 import served
 
 Row = namedtuple("Row", "entity write imported exported views search redact")
-MANUAL = Path(__file__).resolve().parents[3] / "docs/format.md"
+MANUAL = Path(__file__).resolve().parents[3] / "docs/internals/format.md"
 DENIED = "denied"
 CANARY = "canaryword"
 
