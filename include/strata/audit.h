@@ -1,4 +1,6 @@
-/* audit.h - a copy's history as the events of docs/reference/audit.md. Include it through strata.h. */
+/*
+ * audit.h - a copy's history as the events of docs/reference/audit.md. Include it through strata.h.
+ */
 #ifndef STRATA_AUDIT_H
 #define STRATA_AUDIT_H
 

@@ -1,5 +1,5 @@
-/* backup.h - backups of a state (docs/guides/backup.md). They need the programs tar and gzip. Include it
- * through strata.h. */
+/* backup.h - backups of a state (docs/guides/backup.md). They need the programs tar and gzip.
+ * Include it through strata.h. */
 #ifndef STRATA_BACKUP_H
 #define STRATA_BACKUP_H
 

@@ -94,10 +94,10 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
                       const size_t sizes[3], char **merged, size_t *size);
 
 /*
- * Shares the lines of a file with all copies (docs/concepts/tracked-files.md). Strata compares an edit
- * with what its author had read (strata_file_seen), else with the text last written. The file
- * has up to 64 MB of UTF-8, and a line up to 245,760 bytes.
- * path is relative to the current directory. A pattern also covers files that appear later.
+ * Shares the lines of a file with all copies (docs/concepts/tracked-files.md). Strata compares an
+ * edit with what its author had read (strata_file_seen), else with the text last written. The file
+ * has up to 64 MB of UTF-8, and a line up to 245,760 bytes. path is relative to the current
+ * directory. A pattern also covers files that appear later.
  */
 int strata_track(strata *s, const char *path);
 int strata_untrack(strata *s, const char *path);

@@ -21,7 +21,8 @@ typedef struct strata_import_plan {
     bool dry_run;
     bool hold_unknown; /* an open task with an unknown dependency gets the state "held" */
     /* The plan's name, such as its path; "" if it has none. A known key then means the same task
-     * only if that is of the same plan: see docs/reference/import-export.md. NULL: it always does. */
+     * only if that is of the same plan: see docs/reference/import-export.md. NULL: it always
+     * does. */
     const char *name;
     bool name_given; /* a person chose the name, so a plan of another name is another plan */
     /* Whether the plan of this name still exists, and so has not been moved. NULL: it does. */

@@ -1,5 +1,6 @@
 /*
- * night.h - a simulator of one night of `strata run`. docs/internals/checkers.md says what it plays and asserts.
+ * night.h - a simulator of one night of `strata run`. docs/internals/checkers.md says what it plays
+ * and asserts.
  *
  * The decisions are the real ones: run/leader.h, run/verdict.h, landing/land_queue.h and
  * landing/land_steps.h. Tasks move by the real table in core/stage.h. All else is a model:

@@ -1,4 +1,7 @@
-/* audit_json.c - the events of an audit as JSON, in both directions. docs/reference/audit.md has the format. */
+/*
+ * audit_json.c - the events of an audit as JSON, in both directions. docs/reference/audit.md has
+ * the format.
+ */
 #include "audit/audit.h"
 #include "core/text_form.h"
 #include "output/json.h"

@@ -2,7 +2,8 @@
  * headless_result.c - see headless_result.h.
  *
  * A model may quote a message about a limit or an outage. So a cause counts only in a member that the client
- * fills in itself, and only if the run then fails. docs/reference/run-clients.md lists those members.
+ * fills in itself, and only if the run then fails. docs/reference/run-clients.md lists those
+ * members.
  */
 #include "clients/headless_result.h"
 

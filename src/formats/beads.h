@@ -1,5 +1,6 @@
 /*
- * beads.h - what the import and the export of the tracker beads share (docs/reference/import-export.md).
+ * beads.h - what the import and the export of the tracker beads share
+ * (docs/reference/import-export.md).
  *
  * An issue's id is the task's key, and its description is the task's data. Import keeps the other
  * fields as JSON, the *rest*. Export starts from the rest, and changes what no longer holds.

@@ -1,5 +1,6 @@
 /*
- * csv_facts.c - a table of facts, as spreadsheets and people save it (docs/reference/import-export.md).
+ * csv_facts.c - a table of facts, as spreadsheets and people save it
+ * (docs/reference/import-export.md).
  *
  * The header is the first line that names the columns entity, attribute and value. It also shows
  * the separator. Fields follow RFC 4180. If a row lacks one of these columns, or has text outside

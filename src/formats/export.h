@@ -1,5 +1,6 @@
 /*
- * export.h - writing facts and tasks in the formats of other programs (docs/reference/import-export.md).
+ * export.h - writing facts and tasks in the formats of other programs
+ * (docs/reference/import-export.md).
  */
 #ifndef ST_FORMATS_EXPORT_H
 #define ST_FORMATS_EXPORT_H

@@ -1,5 +1,6 @@
 /*
- * items.h - knowledge graphs that keep an items.json for each entity (docs/reference/knowledge-graphs.md).
+ * items.h - knowledge graphs that keep an items.json for each entity
+ * (docs/reference/knowledge-graphs.md).
  *
  *   [{"id":"b-1","fact":"The beans are seedlings","category":"status","timestamp":"2026-04-01",
  *     "status":"superseded","supersededBy":"b-2","relatedEntities":["people/ann"]}, ...]

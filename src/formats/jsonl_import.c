@@ -1,5 +1,6 @@
 /*
- * jsonl_import.c - our own exchange format: one JSON object per line (docs/reference/import-export.md).
+ * jsonl_import.c - our own exchange format: one JSON object per line
+ * (docs/reference/import-export.md).
  *
  *   {"entity":E,"attribute":A,"value":V | "link":TARGET,"kind":"value"|"member"}
  *   {"counter":NAME,"total":N}

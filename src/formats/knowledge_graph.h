@@ -1,6 +1,7 @@
 /*
  * knowledge_graph.h - facts as the knowledge graph of the MCP memory server: entities with a type
- * and observations, and relations between them (docs/reference/import-export.md). Import, export and `strata mcp
+ * and observations, and relations between them (docs/reference/import-export.md). Import, export
+ * and `strata mcp
  * --memory` agree by going through here.
  *
  *   the value of the attribute "type"      the entity's type

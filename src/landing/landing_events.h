@@ -1,5 +1,6 @@
 /*
- * landing_events.h - what a lander tells: its events, and their one JSON form (docs/reference/json.md).
+ * landing_events.h - what a lander tells: its events, and their one JSON form
+ * (docs/reference/json.md).
  *
  * `strata land` prints them, and `strata run` reads the lines of the lander that it has started.
  */

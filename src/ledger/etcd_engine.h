@@ -1,6 +1,7 @@
 /*
  * etcd_engine.h - the etcd engine (engine.h): etcd orders the entries, and the log of the file engine
- * is this machine's copy of them. docs/internals/cluster-design.md explains it; etcd_values.h has the keys.
+ * is this machine's copy of them. docs/internals/cluster-design.md explains it; etcd_values.h has
+ * the keys.
  *
  * The processes of a machine share the file strong/queue (struct st_etcd_queue), and change it under
  * the log's append lock. No process holds that lock during a request. The file is only a cache: a

@@ -1,6 +1,6 @@
 /*
- * server.h - the protocol, in all revisions at once (docs/reference/mcp.md). No I/O and no clock: lines and
- * the time come in as arguments, what goes out goes through `send`.
+ * server.h - the protocol, in all revisions at once (docs/reference/mcp.md). No I/O and no clock:
+ * lines and the time come in as arguments, what goes out goes through `send`.
  *
  *   2026-07-28               stateless: each request names its version and the client's
  *                            capabilities in _meta; server/discover, subscriptions/listen

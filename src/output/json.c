@@ -1,6 +1,7 @@
 /*
  * json.c - the objects in which the program and the MCP server give times, values, attributes and
- * events (docs/reference/json.md). Times are RFC 3339 in UTC; unknown texts are "" and unknown times null.
+ * events (docs/reference/json.md). Times are RFC 3339 in UTC; unknown texts are "" and unknown
+ * times null.
  */
 #include "output/json.h"
 

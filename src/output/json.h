@@ -1,6 +1,6 @@
 /*
- * json.h - the objects in which the program and the MCP server answer (docs/reference/json.md). Each function
- * gives a new reference, or NULL when memory ran out.
+ * json.h - the objects in which the program and the MCP server answer (docs/reference/json.md).
+ * Each function gives a new reference, or NULL when memory ran out.
  */
 #ifndef ST_OUTPUT_JSON_H
 #define ST_OUTPUT_JSON_H

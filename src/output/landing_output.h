@@ -1,4 +1,6 @@
-/* landing_output.h - rules of landing and the queue, as text and as JSON (docs/reference/json.md). */
+/*
+ * landing_output.h - rules of landing and the queue, as text and as JSON (docs/reference/json.md).
+ */
 #ifndef ST_OUTPUT_LANDING_OUTPUT_H
 #define ST_OUTPUT_LANDING_OUTPUT_H
 

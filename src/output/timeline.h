@@ -1,4 +1,7 @@
-/* timeline.h - the log and the ledger as one list, in words. docs/concepts/operator.md describes an entry. */
+/*
+ * timeline.h - the log and the ledger as one list, in words. docs/concepts/operator.md describes an
+ * entry.
+ */
 #ifndef ST_OUTPUT_TIMELINE_H
 #define ST_OUTPUT_TIMELINE_H
 

@@ -1,4 +1,7 @@
-/* api.c - /api: turns a request into the words of commands. docs/reference/page.md describes the forms. */
+/*
+ * api.c - /api: turns a request into the words of commands. docs/reference/page.md describes the
+ * forms.
+ */
 #include "serve/serve.h"
 
 static enum MHD_Result reply_json(const struct serve_request *r, unsigned status,

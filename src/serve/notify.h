@@ -1,6 +1,6 @@
 /*
- * notify.h - sends the events of `strata notify` (docs/guides/notify.md). The sender is a second process of
- * strata-serve, so that a slow target never delays the page.
+ * notify.h - sends the events of `strata notify` (docs/guides/notify.md). The sender is a second
+ * process of strata-serve, so that a slow target never delays the page.
  */
 #ifndef ST_SERVE_NOTIFY_H
 #define ST_SERVE_NOTIFY_H

@@ -1,4 +1,7 @@
-/* test_stage_manual.c - docs/concepts/tasks.md, the argument, shows the life of a task as core/stage.c has it. */
+/*
+ * test_stage_manual.c - docs/concepts/tasks.md, the argument, shows the life of a task as
+ * core/stage.c has it.
+ */
 #include "core/stage.h"
 
 #include <setjmp.h>

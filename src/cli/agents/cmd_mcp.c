@@ -1,4 +1,7 @@
-/* cmd_mcp.c - `strata mcp`: the server of the Model Context Protocol (src/mcp, docs/reference/mcp.md). */
+/*
+ * cmd_mcp.c - `strata mcp`: the server of the Model Context Protocol (src/mcp,
+ * docs/reference/mcp.md).
+ */
 #include "cli/base/cli.h"
 #include "mcp/mcp.h"
 

@@ -220,7 +220,8 @@ const struct cli_command cli_audit_commands[] = {
      "time and id, and the ids of its causes in `after`.\n\n"
      "With --landing, it looks at each task that is done under a rule of landing. Its change must be "
      "on the target, and a check must be recorded if the rule has one. It also lists the commits that "
-     "came to the target by another way, which are no finding. docs/reference/audit.md has the details.",
+     "came to the target by another way, which are no finding. "
+     "docs/reference/audit.md has the details.",
      {{"strata audit", "this workspace"},
       {"strata audit --landing", "is the done work on the target?"},
       {"strata audit events.jsonl --json --limit 0", "another tracker, with all findings"},

@@ -1,5 +1,6 @@
 /*
- * recurring_policy.c - what a recurring task demands at a given time; see docs/concepts/recurring.md.
+ * recurring_policy.c - what a recurring task demands at a given time; see
+ * docs/concepts/recurring.md.
  *
  * Only the ledger knows whether an agent has started an occurrence. So only a copy that reaches the
  * ledger *keeps* a recurring task: it cancels occurrences, and records skips. A task for agent@copy

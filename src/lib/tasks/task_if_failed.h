@@ -1,4 +1,7 @@
-/* task_if_failed.h - imported tasks that run only if other tasks fail (docs/reference/import-export.md). */
+/*
+ * task_if_failed.h - imported tasks that run only if other tasks fail
+ * (docs/reference/import-export.md).
+ */
 #ifndef ST_TASK_IF_FAILED_H
 #define ST_TASK_IF_FAILED_H
 

@@ -1,6 +1,7 @@
 /*
  * exchange.h - the exchange of records between the machines of a cluster. It has its own threads,
- * and keeps the index and the files of the work tree current. docs/internals/cluster-exchange.md describes it.
+ * and keeps the index and the files of the work tree current. docs/internals/cluster-exchange.md
+ * describes it.
  *
  * It runs until the process ends, which may happen at any moment.
  */

@@ -1,6 +1,6 @@
 /*
- * log.h - one replica's append-only log, shared by all processes of a machine. docs/internals/format.md
- * describes the files of a state directory.
+ * log.h - one replica's append-only log, shared by all processes of a machine.
+ * docs/internals/format.md describes the files of a state directory.
  *
  * Segments. A segment is valid if its lines are valid records (record.h) of the directory's
  * writer, the counters run from the file's name without gaps, and each record names the checksum
