@@ -6,7 +6,8 @@ foreach name : ['guides', 'named_options']
 endforeach
 test('manual-routes', files('routes.py'), env: cli_env, depends: print_table)
 test('manual-reference', files('../../scripts/reference.py'), args: [strata, '--check'], timeout: 120)
-foreach name : ['hello', 'json', 'man', 'tour']
+test('json', files('json_keys.py'), env: cli_env, depends: programs, timeout: 300)
+foreach name : ['hello', 'man', 'tour']
   test(name, files(name + '.sh'), env: cli_env, depends: [strata, libstrata],
     workdir: meson.project_source_root(), timeout: 300)
 endforeach
