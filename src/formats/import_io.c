@@ -61,7 +61,12 @@ static int leave_out_refused(struct import_plan *p, strata *s)
         const strata_op *op = &im->ops[i];
         bool writes_fact = p->state[i] == IMPORT_WRITE && op->kind != STRATA_COUNT;
         const struct st_own_entity *own = writes_fact ? st_own_entity(st_str_of(op->entity)) : NULL;
-        if (own == NULL || !own->exported)
+        if (own == NULL)
+            continue;
+
+        /* No export has such a fact, so the file is forged, and the write refuses all of it. */
+        bool is_forged = !own->exported && own->refusal != NULL;
+        if (is_forged)
             continue;
 
         int code = own->imported ? strata_person_check(s, op) : STRATA_DENIED;

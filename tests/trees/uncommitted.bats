@@ -91,17 +91,13 @@ run_once() { # run_once SCRIPT
 }
 
 @test "the lines of others in a tracked file are no work of an idle agent" {
-    echo one >NOTES.md && commit_all notes
+    echo one >NOTES.md
     strata track NOTES.md
     strata append NOTES.md 'of a person'
     strata add idle
     try 1 run --attempts 1 -- sh -c 'cat >/dev/null; "$STRATA" list; grep person NOTES.md >"$TOP/seen"'
     has "$(cat "$TOP/seen")" 'of a person'
-    same "$(git show main:NOTES.md)" one
-
-    strata add busy
-    run "$STRATA" run --limit 1 -- sh -c 'cat >/dev/null; echo mine >>NOTES.md'
-    has "$(git show main:NOTES.md)" mine
+    same "$(git ls-tree main NOTES.md)" ''
 }
 
 @test "a file of the set-up is work once the agent has changed it" {

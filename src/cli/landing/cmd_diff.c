@@ -156,7 +156,9 @@ static int find_of_last_run(struct shown_spans *spans)
 /* The index of the argument that names the task; c->arg_count: none does. */
 static size_t task_argument(const struct cli *c)
 {
-    for (size_t i = 0; i < c->args_before_dashes; i++)
+    /* Programs put `--` before any argument. With --json there are no paths, so the task may follow it. */
+    size_t end = c->json ? c->arg_count : c->args_before_dashes;
+    for (size_t i = 0; i < end; i++)
         if (c->args[i][0] != '-')
             return i;
     return c->arg_count;
