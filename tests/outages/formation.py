@@ -1,4 +1,4 @@
-"""Makes a cluster of test machines with the commands of docs/guides/cluster.md, and looks at it."""
+"""Makes a cluster of test machines with the commands of docs/concepts/cluster.md, and looks at it."""
 
 import json
 import uuid

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Members that come, go, restart, and return from a backup. docs/guides/cluster.md promises each outcome."""
+"""Members that come, go, restart, and return from a backup. docs/concepts/cluster.md promises each outcome."""
 
 import json
 import shutil
