@@ -38,14 +38,13 @@ unpack() {
 }
 
 add_uninstaller() {
-    mkdir share/strata
     cat >share/strata/uninstall.sh <<'END'
 #!/bin/sh
 # Removes the files that install.sh put here. Workspaces and their data stay.
 set -eu
 cd "$(dirname "$0")/../.."
 xargs rm -f <share/strata/files
-rmdir share/strata share/doc/strata/docs/*/ share/doc/strata/docs share/doc/strata
+rmdir share/strata/forges share/strata share/doc/strata/docs/*/ share/doc/strata/docs share/doc/strata
 echo "removed Strata from $PWD; your workspaces keep their data"
 END
     find bin share -type f >share/strata/files

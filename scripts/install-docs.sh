@@ -1,5 +1,6 @@
 #!/bin/sh
 # install-docs.sh - writes the man pages and the shells' completions, which the program makes itself.
+# It also copies the scripts of `rules --via`, so that a person can adapt one.
 #
 #   scripts/install-docs.sh STRATA MANDIR DATADIR
 set -eu
@@ -22,6 +23,9 @@ write() { # FILE ARGUMENT...
     [ -d "${file%/*}" ] || mkdir -p "${file%/*}"
     "$strata" "$@" >"$file"
 }
+
+mkdir -p "$data/strata/forges"
+install -m 755 "$(dirname "$0")"/../src/landing/forges/*.sh "$data/strata/forges"
 
 write "$data/bash-completion/completions/strata" completion bash
 write "$data/zsh/site-functions/_strata" completion zsh

@@ -234,6 +234,7 @@ foreach folder : ['git', 'sync', 'lib/base', 'lib/facts', 'lib/ledger', 'lib/tas
     'cli/operator', 'cli']
   subdir(folder)
 endforeach
+subdir('landing/forges')
 
 core = static_library('core', core_sources,
   include_directories: inc,

@@ -1,4 +1,5 @@
 program_sources += files(
+  'forge_scripts.c',
   'guard_patterns.c',
   'land_advice.c',
   'land_ahead.c',

@@ -13,7 +13,7 @@ unset STRATA_DIR STRATA_STATE_DIR
 export DESTDIR="$dir/a root"
 
 meson install -C "$build" --no-rebuild --quiet
-for name in strata.1 strata-fact-set.1 _strata strata.fish; do
+for name in strata.1 strata-fact-set.1 _strata strata.fish github.sh gitea.sh; do
     [ -s "$(find "$DESTDIR" -name $name)" ]
 done
 ln -s "$DESTDIR" root

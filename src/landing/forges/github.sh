@@ -1,0 +1,228 @@
+#!/bin/sh
+# github.sh - `strata rules --via github`: finds or opens a task's pull request, and says how it stands.
+#
+# It needs gh, logged in at the remote's host. The manual's page "Pull requests" has the variables and the answers.
+# To change it, copy it to a place outside the project, and name it: strata rules --via 'sh /home/ann/bin/github.sh'
+#
+# shellcheck disable=SC2016 # single quotes hold the variables of jq and GraphQL
+set -eu
+
+tab=$(printf '\t')
+cr=$(printf '\r')
+
+fail() {
+    printf 'github: %s\n' "$*" >&2
+    exit 1
+}
+
+# Sets owner, repo, and the host for gh. The address may hold a password, so no message shows it.
+read_remote() {
+    case $STRATA_REMOTE_URL in
+    *://*) place=${STRATA_REMOTE_URL#*://} ;;
+    *:*) place=${STRATA_REMOTE_URL%%:*}/${STRATA_REMOTE_URL#*:} ;;
+    *) fail "the remote's address names no host" ;;
+    esac
+
+    host=${place%%/*}
+    host=${host##*@}
+    case $STRATA_REMOTE_URL in
+    http://* | https://*) ;;
+    *)
+        # The port of SSH is not that of the API, and the name may be an alias in SSH's settings.
+        host=${host%:*}
+        real_host=$(ssh -G -- "$host" 2>/dev/null | sed -n 's/^hostname //p')
+        host=${real_host:-$host}
+        ;;
+    esac
+    [ "$host" != ssh.github.com ] || host=github.com
+    export GH_HOST="$host"
+
+    path=/${place#*/}
+    path=${path%/}
+    owner=${path%/*}
+    owner=${owner##*/}
+    [ -n "$owner" ] || fail "the remote's address does not end in OWNER/REPOSITORY"
+    repo=repos/$owner/$(basename -- "$path" .git)
+}
+
+header() { # NAME: its value in the last response
+    grep -i "^$1:" "$work/response" | tail -n 1 | tr -cd 0-9
+}
+
+# Ends the script if the last request has failed for a primary or a secondary rate limit.
+obey_limits() {
+    grep -Eqi 'rate limit|HTTP 429' "$work/error" || return 0
+
+    seconds=$(header retry-after)
+    if [ -z "$seconds" ] && [ "$(header x-ratelimit-remaining)" = 0 ]; then
+        seconds=$(($(header x-ratelimit-reset) - $(date +%s)))
+    fi
+    [ "${seconds:-0}" -gt 0 ] || seconds=60
+
+    echo "later $seconds"
+    exit 0
+}
+
+try() { # FILE ARGUMENT...: calls `gh api`, and saves what it prints, without the headers
+    file=$work/$1
+    shift
+    if ! gh api --include "$@" >"$work/response" 2>"$work/error"; then
+        obey_limits
+        return 1
+    fi
+    LC_ALL=C sed -e "/^HTTP\/[0-9.]* [0-9]/,/^$cr\$/d" -e '/^$/d' "$work/response" >"$file"
+}
+
+give_up() {
+    fail "${url:-$GH_HOST/${repo#repos/}}: $(cat "$work/error")"
+}
+
+ask() {
+    try "$@" || give_up
+}
+
+list() { # FILE PATH FILTER ARGUMENT...: all pages, with a line for each array that the filter makes
+    into=$1 from=$2 filter=$3
+    shift 3
+    ask "$into" --method GET --paginate "$repo/$from" -f per_page=100 --jq "$filter | @tsv" "$@"
+}
+
+# A fork may have a branch of the same name.
+summary='select(.head.ref == env.STRATA_HEAD and .head.repo.id == .base.repo.id) |
+    [if .merged_at then "merged" else .state end, .number, .html_url, .head.sha, .node_id, .auto_merge != null,
+     .merge_commit_sha]'
+
+# If a person has opened a further one, an open one counts before a merged one, and that before a closed one.
+find_request() {
+    list requests pulls ".[] | $summary" -f state=all -f "head=$owner:$STRATA_HEAD" -f "base=$STRATA_BASE"
+    sort -r -o "$work/requests" "$work/requests"
+    [ -s "$work/requests" ]
+}
+
+# GitHub refuses a second open pull request for a branch. So if this fails, another caller may have been first.
+open_request() {
+    try requests "$repo/pulls" -f "head=$STRATA_HEAD" -f "base=$STRATA_BASE" -f "title=$STRATA_TITLE" \
+        -F "body=@$STRATA_BODY_FILE" --jq "$summary | @tsv" && return
+
+    refusal="$(cat "$work/error") $(tail -n 1 "$work/response")"
+    find_request || fail "cannot open a pull request: $refusal"
+}
+
+may_write() { # LOGIN
+    if [ ! -f "$work/permission-$1" ] && ! try "permission-$1" "$repo/collaborators/$1/permission" --jq .permission; then
+        grep -q 'HTTP 404' "$work/error" || give_up
+        echo none >"$work/permission-$1"
+    fi
+    grep -Eqx 'admin|write' "$work/permission-$1"
+}
+
+# A person's last verdict counts, and only if it is on this commit.
+changes_are_wanted() {
+    list reviews "pulls/$number/reviews" '.[] | select(.user and .state != "PENDING") |
+        [(.user.login | @uri), .state, .commit_id == env.STRATA_COMMIT, .body]'
+
+    objectors=$(awk '$2 != "COMMENTED" { verdict[$1] = $2 " " $3 }
+        END { for (login in verdict) if (verdict[login] == "CHANGES_REQUESTED true") print login }' "$work/reviews")
+    for login in $objectors; do
+        if may_write "$login"; then
+            return 0
+        fi
+    done
+    return 1
+}
+
+# A plain comment names no commit, so it counts if it is newer than the commit.
+quote_comments() {
+    ask since "$repo/git/commits/$STRATA_COMMIT" --jq .committer.date
+    list plain "issues/$number/comments" '.[] | select(.user) | [(.user.login | @uri), "comments", .body]' \
+        -f "since=$(cat "$work/since")"
+    list inline "pulls/$number/comments" '.[] | select(.user and .original_commit_id == env.STRATA_COMMIT) |
+        [(.user.login | @uri), "on \(.path)" + if .original_line then ":\(.original_line)" else "" end, .body]'
+    awk -F "$tab" -v OFS="$tab" '$3 != "true" { next }
+        $2 == "CHANGES_REQUESTED" { print $1, "wants changes", $4 }
+        $2 == "COMMENTED" && $4 != "" { print $1, "comments", $4 }' "$work/reviews" |
+        cat - "$work/inline" "$work/plain" >"$work/comments"
+
+    while IFS=$tab read -r login where text; do
+        if may_write "$login"; then
+            printf '%s %b:\n%b\n\n' "$login" "$where" "$text" >>"$work/report"
+        fi
+    done <"$work/comments"
+}
+
+# Each line has the number of a job of Actions, or 0, and what has failed.
+find_failures() {
+    list checks "commits/$STRATA_COMMIT/check-runs" '.check_runs[] |
+        select(.conclusion == "failure" or .conclusion == "timed_out") |
+        [if .app.slug == "github-actions" then .id else 0 end,
+         (["\(.name) has failed: \(.html_url)", .output.title, .output.summary] | map(values) | join("\n"))]'
+    list statuses "commits/$STRATA_COMMIT/status" '.statuses[] | select(.state == "failure" or .state == "error") |
+        [0, (["\(.context) has failed:", .description, .target_url] | map(values) | join(" "))]'
+    cat "$work/checks" "$work/statuses" >"$work/failures"
+}
+
+# After its last error, a job only cleans up. Each line of its log begins with the time.
+quote_log() { # JOB
+    # A newer gh refuses to print a log with colours, unless it gets this option. An older one does not know it.
+    colours=$(gh api --help | grep -o -e --allow-escape-sequences | head -n 1)
+    try log ${colours:+"$colours"} "$repo/actions/jobs/$1/logs" || return 0
+
+    last=$(grep -an '##\[error\]' "$work/log" | tail -n 1 | cut -d : -f 1)
+    LC_ALL=C sed -e 's/^[^ ]*[0-9]Z //' -e "${last:-\$}q" "$work/log" | tail -n 40 >>"$work/report"
+}
+
+quote_failures() {
+    while IFS=$tab read -r job text; do
+        printf '%b\n' "$text" >>"$work/report"
+        [ "$job" = 0 ] || quote_log "$job"
+    done <"$work/failures"
+}
+
+ask_for_auto_merge() {
+    ask method "$repo" --jq 'if .allow_squash_merge then "SQUASH" elif .allow_merge_commit then "MERGE" else "REBASE" end'
+    set -- -f "id=$node" -f "commit=$STRATA_COMMIT" -f "method=$(cat "$work/method")"
+    variables='$id: ID!, $commit: GitObjectID!, $method: PullRequestMergeMethod!'
+    input='(input: {pullRequestId: $id, expectedHeadOid: $commit, mergeMethod: $method}) { clientMutationId }'
+    try answer graphql -f "query=mutation($variables) { enablePullRequestAutoMerge$input }" "$@" && return
+
+    # GitHub has no auto-merge if its rules ask for nothing more. Then it is "clean", or "unstable" while other checks run.
+    case $(cat "$work/error") in
+    *'is in clean status'*) ask answer graphql -f "query=mutation($variables) { mergePullRequest$input }" "$@" ;;
+    *'is in unstable status'*) ;;
+    *) give_up ;;
+    esac
+}
+
+report_on_open_request() {
+    find_failures
+    if changes_are_wanted || [ -s "$work/failures" ]; then
+        quote_comments
+        quote_failures
+        echo "changes $url"
+        cat "$work/report"
+        return
+    fi
+
+    if [ -n "${STRATA_AUTO_MERGE:-}" ] && [ "$merges_by_itself" = false ]; then
+        ask_for_auto_merge
+    fi
+    echo "waiting $url"
+}
+
+command -v gh >/dev/null || fail "the program gh is missing: install it, and run: gh auth login"
+unset GH_DEBUG GH_FORCE_TTY CLICOLOR_FORCE # they change what gh prints
+url=
+read_remote
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+trap 'exit 1' HUP INT TERM
+
+find_request || open_request
+read -r state number url head node merges_by_itself merge_commit <"$work/requests"
+
+case $state in
+merged) echo "merged $url${merge_commit:+ $merge_commit}" ;;
+closed) echo "closed $url" ;;
+*) if [ "$head" = "$STRATA_COMMIT" ]; then report_on_open_request; else echo "waiting $url"; fi ;;
+esac
