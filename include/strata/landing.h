@@ -23,6 +23,10 @@
 /* A check that needs more repeats proves nothing, and each further job needs a work tree. Since 0.6.0. */
 #define STRATA_CHECK_RETRIES_MAX 10
 #define STRATA_CHECK_JOBS_MAX    32
+/* Unless a rule says otherwise, no further pull request is opened while so many are open: about what a
+ * team reviews in a morning. Since 0.6.0. */
+#define STRATA_OPEN_REQUESTS     10
+#define STRATA_OPEN_REQUESTS_MAX 1000
 /* As the rule `confine`: Strata starts bubblewrap itself. Since 0.6.0. */
 #define STRATA_BUBBLEWRAP "bubblewrap"
 
@@ -41,6 +45,9 @@ typedef struct strata_landing_change {
     const char *setup, *setup_when, *folder, *message;
     uint64_t check_retries, check_jobs; /* 0 keeps it; STRATA_RULE_REMOVE */
     const char *confine, *confine_read, *confine_write, *confine_env, *guard, *guard_existing;
+    const char *from, *via;
+    const char *auto_merge; /* "yes", "none" or "" */
+    uint64_t open_requests; /* 0 keeps it; STRATA_RULE_REMOVE */
 } strata_landing_change;
 
 /* The caller must have made sure that a person asks for this. All texts but the method go to the
@@ -82,6 +89,10 @@ typedef struct strata_landing_settings {
     const char *confine_read, *confine_write; /* further paths: absolute, or beginning with ~/ */
     const char *confine_env;                  /* names of further variables */
     const char *guard, *guard_existing;       /* patterns of files whose change needs a person */
+    const char *from; /* REMOTE/BRANCH, from which the target is made and kept up to date */
+    const char *via;  /* "github", "gitea" or a command for the shell: it opens pull requests */
+    const char *auto_merge; /* "yes": that command may ask the forge for auto-merge */
+    uint64_t open_requests; /* how many may be open at once; 0: not set, so STRATA_OPEN_REQUESTS */
 } strata_landing_settings;
 
 /* As strata_landing_rule_get() and strata_landing_rule_each(). Since 0.6.0. */

@@ -56,6 +56,12 @@ json_t *out_json_landing_settings(const strata_landing_settings *settings)
     rule = with_text(rule, "message", settings->message);
     rule = with_count(rule, "check_retries", settings->check_retries);
     rule = with_count(rule, "check_jobs", settings->check_jobs);
+    rule = with_text(rule, "from", settings->from);
+    rule = with_text(rule, "via", settings->via);
+    if (settings->auto_merge[0] != '\0')
+        rule = out_json_set(rule, "auto_merge",
+                            json_boolean(strcmp(settings->auto_merge, "yes") == 0));
+    rule = with_count(rule, "open_requests", settings->open_requests);
     rule = with_lines(rule, "setup_when", settings->setup_when);
     if (settings->confines || settings->confine[0] != '\0')
         rule = out_json_set(rule, "confine", text_or_null(settings->confine));
@@ -122,16 +128,29 @@ static struct say_words count_part(const json_t *rule, const char *key)
     return words;
 }
 
+/* "" if the rule lacks it. */
+static const char *flag_part(const json_t *rule, const char *key)
+{
+    if (json_object_get(rule, key) == NULL)
+        return "";
+    return is_true(rule, key) ? "yes" : "no";
+}
+
 void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
 {
     uint64_t ms = (uint64_t)json_integer_value(json_object_get(rule, "check_timeout_ms"));
     struct say_words timeout = say_span(ms);
     struct say_words retries = count_part(rule, "check_retries");
     struct say_words jobs = count_part(rule, "check_jobs");
+    struct say_words requests = count_part(rule, "open_requests");
     const struct {
         const char *name, *text;
     } parts[] = {
         {"land", local_part(rule, "target", "lands")},
+        {"from", out_json_get(rule, "from")},
+        {"via", out_json_get(rule, "via")},
+        {"auto-merge", flag_part(rule, "auto_merge")},
+        {"open requests", requests.text},
         {"method", out_json_get(rule, "method")},
         {"folder", out_json_get(rule, "folder")},
         {"set-up", out_json_get(rule, "setup")},
@@ -153,7 +172,8 @@ void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
     before = put_lists(f, before, rule);
     if (lacks_other_part(rule))
         say_put(f,
-                "%s(its set-up, folder, message, confinement or guard is not set on this machine)",
+                "%s(its set-up, folder, message, confinement or guard is not set on this machine, "
+                "or its way to pull requests)",
                 before);
     (void)fputc('\n', f);
 }

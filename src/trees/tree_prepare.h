@@ -32,15 +32,18 @@ struct tree_rules {
     bool confines;
     const char *confine, *confine_read, *confine_write, *confine_env;
     const char *guard, *guard_existing;
-    bool setup_runs_once; /* in a tree, so only a fresh tree can get it again */
+    const char *from, *via;
+    bool auto_merge;
+    unsigned open_requests; /* with the default filled in */
+    bool setup_runs_once;   /* in a tree, so only a fresh tree can get it again */
     struct st_arena texts;
 };
 
 #define TREE_RULE_LACKING_HINT                                                                     \
     "`strata rules` shows what is missing. A person gives each part on this machine: strata "      \
     "rules "                                                                                       \
-    "--land BRANCH --check COMMAND, with --setup, --setup-when, --folder, --message, --confine "   \
-    "and --guard if the "                                                                          \
+    "--land BRANCH --check COMMAND, with --setup, --setup-when, --folder, --message, --confine, "  \
+    "--guard, --from, --via and --auto-merge if the "                                              \
     "rule has them"
 
 /* Replaces *rules, which is zeroed or was read before. `task` NULL: the workspace's. `run_setup` is the

@@ -42,13 +42,19 @@ int tree_rules_read(strata *s, const char *task, const char *run_setup, struct t
                                  .confine_env = settings.confine_env,
                                  .guard = settings.guard,
                                  .guard_existing = settings.guard_existing,
+                                 .from = settings.from,
+                                 .via = settings.via,
+                                 .auto_merge = strcmp(settings.auto_merge, "yes") == 0,
+                                 .open_requests = settings.open_requests != 0
+                                                      ? (unsigned)settings.open_requests
+                                                      : STRATA_OPEN_REQUESTS,
                                  .setup_runs_once = run_setup != NULL};
 
-    const char **texts[] = {&rules->rule.target,   &rules->rule.check,  &rules->rule.method,
-                            &rules->setup,         &rules->setup_when,  &rules->folder,
-                            &rules->message,       &rules->confine,     &rules->confine_read,
-                            &rules->confine_write, &rules->confine_env, &rules->guard,
-                            &rules->guard_existing};
+    const char **texts[] = {&rules->rule.target,    &rules->rule.check,  &rules->rule.method,
+                            &rules->setup,          &rules->setup_when,  &rules->folder,
+                            &rules->message,        &rules->confine,     &rules->confine_read,
+                            &rules->confine_write,  &rules->confine_env, &rules->guard,
+                            &rules->guard_existing, &rules->from,        &rules->via};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         *texts[i] = st_arena_text(&rules->texts, st_str_of(*texts[i]));
         out_need_memory(*texts[i] != NULL);

@@ -29,8 +29,8 @@
 
 #include <stdio.h>
 
-/* `add` has the most, about twenty. */
-#define ACTION_PARAMS_MAX   56
+/* `rules` has the most, about forty. */
+#define ACTION_PARAMS_MAX   64
 #define ACTION_MESSAGE_SIZE 1024
 /* Entries of a listing unless the caller says otherwise: about as many as an agent can use. */
 #define ACTION_LIMIT_DEFAULT 50

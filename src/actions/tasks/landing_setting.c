@@ -2,6 +2,7 @@
 #include "actions/tasks/landing_setting.h"
 
 #include "actions/tasks/field_params.h"
+#include "actions/tasks/request_setting.h"
 #include "actions/tasks/task_answers.h"
 #include "output/commit_message.h"
 #include "store/system/file_io.h"
@@ -146,25 +147,13 @@ const struct param param_ruled_task = {
 
 bool landing_is_changed(const struct action_call *call)
 {
-    static const struct param *const parts[] = {&param_target,
-                                                &param_check,
-                                                &param_check_timeout,
-                                                &param_method,
-                                                &param_setup,
-                                                &param_setup_when,
-                                                &param_folder,
-                                                &param_commit_message,
-                                                &param_check_retries,
-                                                &param_check_jobs,
-                                                &param_confine,
-                                                &param_no_confine,
-                                                &param_confine_with,
-                                                &param_confine_read,
-                                                &param_confine_write,
-                                                &param_confine_env,
-                                                &param_guard,
-                                                &param_guard_existing,
-                                                NULL};
+    static const struct param *const parts[] = {
+        &param_target,        &param_check,          &param_check_timeout, &param_method,
+        &param_setup,         &param_setup_when,     &param_folder,        &param_commit_message,
+        &param_check_retries, &param_check_jobs,     &param_confine,       &param_no_confine,
+        &param_confine_with,  &param_confine_read,   &param_confine_write, &param_confine_env,
+        &param_guard,         &param_guard_existing, &param_from_branch,   &param_via,
+        &param_auto_merge,    &param_no_auto_merge,  &param_open_requests, NULL};
     for (const struct param *const *part = parts; *part != NULL; part++)
         if (action_given(call, *part))
             return true;
@@ -413,6 +402,9 @@ int landing_change(struct action_call *call)
         .confine_env = lines_or_removal(call, &param_confine_env),
         .guard = lines_or_removal(call, &param_guard),
         .guard_existing = lines_or_removal(call, &param_guard_existing),
+        .from = text_or_removal(call, &param_from_branch),
+        .via = text_or_removal(call, &param_via),
+        .open_requests = number_or_removal(call, &param_open_requests),
     };
 
     int code = check_message(call, change.message);
@@ -424,6 +416,8 @@ int landing_change(struct action_call *call)
         code = find_wrapper(call, &change.confine);
     if (code == STRATA_OK)
         code = find_folder(call, &change.folder);
+    if (code == STRATA_OK)
+        code = request_rules_complete(call, &change);
     if (code == STRATA_OK)
         code = strata_landing_rule_set(call->s, &change);
 

@@ -16,6 +16,7 @@ program_sources += files(
   'pictures.c',
   'planning.c',
   'reopen_assign.c',
+  'request_setting.c',
   'rule_setting.c',
   'send_message.c',
   'show.c',

@@ -2,6 +2,7 @@
 #include "actions/tasks/field_params.h"
 #include "actions/tasks/landing_setting.h"
 #include "actions/tasks/once_tool_setting.h"
+#include "actions/tasks/request_setting.h"
 #include "actions/tasks/task_answers.h"
 #include "output/commit_message.h"
 #include "output/landing_output.h"
@@ -116,15 +117,15 @@ static int rules(struct action_call *call)
 const struct action rule_actions[] = {
     {
         .name = "rules",
-        .params = {&param_task_channel,   &param_target,         &param_check,
-                   &param_check_timeout,  &param_check_retries,  &param_check_jobs,
-                   &param_method,         &param_setup,          &param_setup_when,
-                   &param_folder,         &param_commit_message, &param_confine,
-                   &param_no_confine,     &param_confine_with,   &param_confine_read,
-                   &param_confine_write,  &param_confine_env,    &param_guard,
-                   &param_guard_existing, &param_ruled_task,     &param_once_tool,
-                   &param_tool_key_from,  &param_tool_approval,  &param_tool_window,
-                   &param_tool_report,    &param_tool_lift},
+        .params =
+            {&param_task_channel,  &param_target,       &param_check,          &param_check_timeout,
+             &param_check_retries, &param_check_jobs,   &param_method,         &param_setup,
+             &param_setup_when,    &param_folder,       &param_commit_message, &param_confine,
+             &param_no_confine,    &param_confine_with, &param_confine_read,   &param_confine_write,
+             &param_confine_env,   &param_guard,        &param_guard_existing, &param_from_branch,
+             &param_via,           &param_auto_merge,   &param_no_auto_merge,  &param_open_requests,
+             &param_ruled_task,    &param_once_tool,    &param_tool_key_from,  &param_tool_approval,
+             &param_tool_window,   &param_tool_report,  &param_tool_lift},
         .more_params = field_params_of_rules,
         .offered = TO_CLI,
         .who = WHO_DEPENDS,
@@ -144,6 +145,9 @@ const struct action rule_actions[] = {
             "--confine surrounds the client, the set-up, the hooks of commits and the check. They "
             "do not see your keys and logins, but the network stays open. A repeated option, such "
             "as --guard, replaces its whole list. These rules also stay on this machine.\n\n"
+            "For a protected branch, --from keeps a branch for one pull request a night, and --via "
+            "opens one for each task. The forge then decides what is merged. These rules also stay "
+            "on this machine.\n\n"
             "With --once-tool, the hooks of `strata init --agents` refuse a second call of that "
             "tool for the same task. If only the arguments of --key-from are the same, `strata "
             "pending` asks you. Only a person at a terminal sets or lifts such a rule, and it "

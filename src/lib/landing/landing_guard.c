@@ -204,13 +204,20 @@ static bool keeps_restraints(const struct st_landing_rule *before,
     return true;
 }
 
+static bool keeps_way_to_target(const struct st_landing_rule *before,
+                                const struct st_landing_rule *after)
+{
+    return keeps_part(before, after, ST_LAND_TARGET) && keeps_part(before, after, ST_LAND_FROM) &&
+           keeps_part(before, after, ST_LAND_AUTO_MERGE);
+}
+
 /* Another scope may have a weaker check. And a new target would let `--no-code` skip the check. */
 static bool keeps_rule(const struct st_landing_rule *before, const struct st_landing_rule *after)
 {
     if (st_landing_restrains(before) && !keeps_restraints(before, after))
         return false;
 
-    bool keeps_target = before->lands ? keeps_part(before, after, ST_LAND_TARGET) : !after->lands;
+    bool keeps_target = before->lands ? keeps_way_to_target(before, after) : !after->lands;
     return keeps_target && (!before->checks || keeps_check(before, after));
 }
 

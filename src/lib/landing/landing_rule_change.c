@@ -43,6 +43,9 @@ static int check_counts(strata *s, const strata_landing_change *c)
                            STRATA_CHECK_RETRIES_MAX);
     if (is_above(c->check_jobs, STRATA_CHECK_JOBS_MAX))
         return st_lib_fail(s, ST_INVALID, "at most %d checks run at once", STRATA_CHECK_JOBS_MAX);
+    if (is_above(c->open_requests, STRATA_OPEN_REQUESTS_MAX))
+        return st_lib_fail(s, ST_INVALID, "at most %d pull requests are open at once",
+                           STRATA_OPEN_REQUESTS_MAX);
     return STRATA_OK;
 }
 
@@ -89,6 +92,10 @@ static int check_tree_parts(strata *s, const char *const texts[ST_LAND_PARTS])
         if (code != STRATA_OK)
             return code;
     }
+
+    const char *from = texts[ST_LAND_FROM];
+    if (is_given(from) && !is_branch_name(from))
+        return st_lib_fail(s, ST_INVALID, "'%.100s' is not the name of a branch", from);
 
     const char *folder = texts[ST_LAND_FOLDER];
     if (is_given(folder) && !is_folder_name(folder))
@@ -162,6 +169,9 @@ static int keep_locally(strata *s, enum st_landing_part part, const char *scope,
         return code;
 
     if (!has_text) {
+        if (part == ST_LAND_TARGET)
+            (void)st_file_remove(st_landing_hidden_path(&path).text);
+
         /* Who cannot write there must not lift the rule in the log either. */
         if (st_file_remove(path.text) || errno == ENOENT || errno == ENOTDIR)
             return STRATA_OK;
@@ -207,10 +217,10 @@ static const char *number_as_text(uint64_t number, char text[NUMBER_SIZE])
 
 int strata_landing_rule_set(strata *s, const strata_landing_change *change)
 {
-    char timeout[NUMBER_SIZE], retries[NUMBER_SIZE], jobs[NUMBER_SIZE];
+    char timeout[NUMBER_SIZE], retries[NUMBER_SIZE], jobs[NUMBER_SIZE], requests[NUMBER_SIZE];
     const char *texts[ST_LAND_PARTS] = {change->target, change->check, change->method,
                                         number_as_text(change->check_timeout_ms, timeout)};
-    if (ST_HAS(change, guard_existing)) {
+    if (ST_HAS(change, open_requests)) {
         texts[ST_LAND_SETUP] = change->setup;
         texts[ST_LAND_SETUP_WHEN] = change->setup_when;
         texts[ST_LAND_FOLDER] = change->folder;
@@ -223,12 +233,16 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
         texts[ST_LAND_CONFINE_ENV] = change->confine_env;
         texts[ST_LAND_GUARD] = change->guard;
         texts[ST_LAND_GUARD_EXISTING] = change->guard_existing;
+        texts[ST_LAND_FROM] = change->from;
+        texts[ST_LAND_VIA] = change->via;
+        texts[ST_LAND_AUTO_MERGE] = change->auto_merge;
+        texts[ST_LAND_OPEN_REQUESTS] = number_as_text(change->open_requests, requests);
     }
 
     char scope[ST_SCOPE_SIZE] = "";
     struct st_landing_rule before = {0};
     int code = check_change(s, change);
-    if (code == STRATA_OK && ST_HAS(change, guard_existing))
+    if (code == STRATA_OK && ST_HAS(change, open_requests))
         code = check_counts(s, change);
     if (code == STRATA_OK)
         code = check_tree_parts(s, texts);
@@ -259,6 +273,8 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
             code = keep_locally(s, part, scope, texts[part]);
     if (code == STRATA_OK && r.op_count > 0)
         code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
+    if (code == STRATA_OK)
+        code = st_landing_targets_place(s);
 
     if (code == STRATA_OK && (is_given(change->target) || is_given(change->check)))
         warn_of_old_copies(s, "0.5.0", "finishes tasks without landing them");
@@ -267,5 +283,7 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
                      is_given(texts[ST_LAND_GUARD_EXISTING]);
     if (code == STRATA_OK && restrains)
         warn_of_old_copies(s, "0.6.0", "lands tasks without confinement or guards");
+    else if (code == STRATA_OK && is_given(texts[ST_LAND_VIA]))
+        warn_of_old_copies(s, "0.6.0", "that has a target pushes tasks without a pull request");
     return code;
 }

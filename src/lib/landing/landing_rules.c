@@ -11,9 +11,10 @@
 #include <stdlib.h>
 
 const char *const st_landing_part_names[ST_LAND_PARTS] = {
-    "target",        "check",       "method",        "timeout_ms",    "setup",   "setup_when",
-    "folder",        "message",     "check_retries", "check_jobs",    "confine", "confine_read",
-    "confine_write", "confine_env", "guard",         "guard_existing"};
+    "target",        "check",       "method",        "timeout_ms",     "setup",
+    "setup_when",    "folder",      "message",       "check_retries",  "check_jobs",
+    "from",          "auto_merge",  "open_requests", "confine",        "confine_read",
+    "confine_write", "confine_env", "guard",         "guard_existing", "via"};
 static const char *const methods[] = {"rebase", "merge", "squash"};
 
 void st_landing_attribute(enum st_landing_part part, const char *scope,
@@ -25,7 +26,8 @@ void st_landing_attribute(enum st_landing_part part, const char *scope,
 
 bool st_landing_is_local(enum st_landing_part part)
 {
-    bool is_number = part == ST_LAND_TIMEOUT || part == ST_LAND_RETRIES || part == ST_LAND_JOBS;
+    bool is_number = part == ST_LAND_TIMEOUT || part == ST_LAND_RETRIES || part == ST_LAND_JOBS ||
+                     part == ST_LAND_OPEN_REQUESTS;
     return !is_number && part != ST_LAND_METHOD;
 }
 
@@ -60,7 +62,8 @@ bool st_landing_is_used(strata *s)
 
 static bool is_restraint(enum st_landing_part part)
 {
-    return part == ST_LAND_CONFINE || part == ST_LAND_GUARD || part == ST_LAND_GUARD_EXISTING;
+    return part == ST_LAND_CONFINE || part == ST_LAND_GUARD || part == ST_LAND_GUARD_EXISTING ||
+           part == ST_LAND_VIA;
 }
 
 /* If one copy has set a part that protects while another lifted it, it holds until a person decides. */
@@ -364,6 +367,9 @@ static const char *local_text(strata *s, const struct st_landing_rule *rule,
         return "";
 
     char *text = st_file_read(path.text, ST_VALUE_SIZE_MAX, NULL);
+    if (text == NULL && part == ST_LAND_TARGET)
+        text = st_file_read(st_landing_hidden_path(&path).text, ST_VALUE_SIZE_MAX, NULL);
+
     bool is_usable = text != NULL && !st_landing_text_is_outdated(s, path.text, text);
     const char *kept = st_arena_text(&s->arena, st_str_of(is_usable ? text : ""));
     free(text);
@@ -420,6 +426,10 @@ static enum st_code lend_as_set(strata *s, const struct st_landing_rule *rule, c
         .confine_env = texts[ST_LAND_CONFINE_ENV],
         .guard = texts[ST_LAND_GUARD],
         .guard_existing = texts[ST_LAND_GUARD_EXISTING],
+        .from = texts[ST_LAND_FROM],
+        .via = texts[ST_LAND_VIA],
+        .auto_merge = texts[ST_LAND_AUTO_MERGE],
+        .open_requests = count_in(rule, ST_LAND_OPEN_REQUESTS, STRATA_OPEN_REQUESTS_MAX),
     };
     return ST_OK;
 }
@@ -462,7 +472,7 @@ enum st_code st_landing_rule_lend(strata *s, const struct st_landing_rule *rule,
 
 int strata_landing_settings_get(strata *s, const char *id, strata_landing_settings *out)
 {
-    if (!ST_HAS(out, guard_existing))
+    if (!ST_HAS(out, open_requests))
         return st_lib_fail(s, ST_USAGE, "the size of strata_landing_settings is not set");
 
     char entity[ST_NUMBERED_SIZE + 1];

@@ -50,6 +50,9 @@ enum st_landing_part {
     ST_LAND_MESSAGE,
     ST_LAND_RETRIES,
     ST_LAND_JOBS,
+    ST_LAND_FROM,
+    ST_LAND_AUTO_MERGE,
+    ST_LAND_OPEN_REQUESTS,
     /* The parts from here on restrain agents. */
     ST_LAND_CONFINE,
     ST_LAND_CONFINE_READ,
@@ -57,6 +60,7 @@ enum st_landing_part {
     ST_LAND_CONFINE_ENV,
     ST_LAND_GUARD,
     ST_LAND_GUARD_EXISTING,
+    ST_LAND_VIA,
     ST_LAND_PARTS
 };
 
@@ -81,7 +85,7 @@ static inline bool st_landing_applies(const struct st_landing_rule *rule)
     return rule->lands || rule->checks;
 }
 
-/* Since when the rule confines agents, or guards files. 0: it does neither. */
+/* Since when the rule confines agents, guards files, or asks for pull requests. 0: it does none of that. */
 uint64_t st_landing_restrains_since_ms(const struct st_landing_rule *rule);
 
 static inline bool st_landing_restrains(const struct st_landing_rule *rule)

@@ -11,6 +11,7 @@ library_sources += files(
   'landing_queue.c',
   'landing_range.c',
   'landing_rule_change.c',
+  'landing_rule_hiding.c',
   'landing_rule_list.c',
   'landing_rule_texts.c',
   'landing_rules.c',

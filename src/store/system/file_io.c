@@ -259,6 +259,11 @@ bool st_file_link(const char *path, const char *second)
     return link(path, second) == 0;
 }
 
+bool st_file_rename(const char *path, const char *new_path)
+{
+    return rename(path, new_path) == 0;
+}
+
 bool st_file_remove(const char *path)
 {
     return unlink(path) == 0;

@@ -80,6 +80,7 @@ void st_file_touch(const char *path);
 void st_fd_touch(int fd);
 bool st_file_set_mode(const char *path, mode_t mode);
 bool st_file_link(const char *path, const char *second); /* gives it a second name */
+bool st_file_rename(const char *path, const char *new_path);
 bool st_file_remove(const char *path);
 
 /* Also true if it exists. */
