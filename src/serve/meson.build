@@ -1,4 +1,4 @@
-# strata-serve, with the page in it. docs/reference/page.md describes both.
+# strata-serve, with the page in it. docs/internals/parts.md says where to begin.
 fs = import('fs')
 
 page_files = files(

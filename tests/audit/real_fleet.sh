@@ -3,7 +3,7 @@
 set -eu
 here=$(dirname "$0")
 if [ ! -r "$2" ]; then
-    echo "SKIP: $2 is missing; see docs/reference/audit.md"
+    echo "SKIP: $2 is missing; see docs/internals/real-data.md"
     exit 77
 fi
 found=$(mktemp)

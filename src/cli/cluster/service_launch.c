@@ -22,7 +22,7 @@ const char *cli_find_server(struct cli *c, const char *program)
         return cli_format(c, "%s", path.text);
 
     cli_refuse(c, STRATA_NOT_FOUND,
-               "docs/reference/page.md says what its build needs; `strata top` works without it",
+               "docs/reference/systems.md says what its build needs; `strata top` works without it",
                "the program strata-serve is not installed beside %s", program);
     return NULL;
 }
