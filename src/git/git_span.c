@@ -47,17 +47,33 @@ enum st_code st_git_span_as_commit(struct st_git *g, const strata_span *span, co
     return st_git_make(g, call, commit);
 }
 
+/* A copy of the tree's index spares Git the reading of each file. */
+#define WITH_COPY_OF_INDEX                                                                         \
+    "own=$(git rev-parse --git-path index) || exit\n" WITH_OWN_INDEX                               \
+    "cp -p \"$own\" \"$GIT_INDEX_FILE\" || exit\n"
+#define COMMIT_INDEX                                                                               \
+    "files=$(git write-tree) && git commit-tree --no-gpg-sign -m \"$1\" -p HEAD \"$files\""
+
 enum st_code st_git_snapshot(struct st_git *g, char commit[ST_OBJECT_ID_SIZE])
 {
-    /* A copy of the tree's index spares Git the reading of each file. */
+    struct st_git_call call = {.name = "add",
+                               .args = (const char *const[]){"Uncommitted work", NULL},
+                               .environment = st_git_fallback_identity,
+                               .script = WITH_COPY_OF_INDEX "git add --all && " COMMIT_INDEX};
+    return st_git_make(g, call, commit);
+}
+
+enum st_code st_git_snapshot_of(struct st_git *g, struct st_str paths, const char *message,
+                                char commit[ST_OBJECT_ID_SIZE])
+{
+    /* Without --sparse, Git refuses a file outside a sparse checkout. */
     struct st_git_call call = {
         .name = "add",
-        .args = (const char *const[]){"Uncommitted work", NULL},
-        .environment = st_git_fallback_identity,
-        .script =
-            "own=$(git rev-parse --git-path index) || exit\n" WITH_OWN_INDEX
-            "cp -p \"$own\" \"$GIT_INDEX_FILE\" && git add --all && files=$(git write-tree) &&\n"
-            "git commit-tree --no-gpg-sign -m \"$1\" -p HEAD \"$files\""};
+        .args = (const char *const[]){message, NULL},
+        .input = paths,
+        .script = WITH_COPY_OF_INDEX
+        "git --literal-pathspecs add --sparse --pathspec-from-file=- --pathspec-file-nul &&\n"
+        "git add --sparse --update && " COMMIT_INDEX};
     return st_git_make(g, call, commit);
 }
 

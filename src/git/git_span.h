@@ -17,6 +17,9 @@ enum st_code st_git_span_as_commit(struct st_git *g, const strata_span *span, co
                                    char commit[ST_OBJECT_ID_SIZE]);
 /* Makes a commit of all that the work tree at g->cwd has, and that Git does not ignore. */
 enum st_code st_git_snapshot(struct st_git *g, char commit[ST_OBJECT_ID_SIZE]);
+/* The same, but of the files that Git does not track it takes only `paths`, each with a NUL behind it. */
+enum st_code st_git_snapshot_of(struct st_git *g, struct st_str paths, const char *message,
+                                char commit[ST_OBJECT_ID_SIZE]);
 
 /* Puts the newest span first. ST_NOT_FOUND: the repository lacks a commit. */
 enum st_code st_git_spans_sort(struct st_git *g, strata_span *spans, size_t count);

@@ -220,6 +220,8 @@ const char *task_tree_keep_on_branch(struct own_tree *t, const char *message,
 /* Aborts an open rebase. All that the tree has then goes to a branch first, which is named.
  * If that fails, the rebase stays open. */
 void task_tree_abort_rebase(struct own_tree *t, struct st_buf *advice);
+/* The same for a merge, also that of a stash or a picked commit. One that nobody has touched needs no branch. */
+bool task_tree_abort_merge(struct own_tree *t, struct st_buf *advice);
 
 /* --- task_tree_conflicts.c -------------------------------------------------------------------- */
 
@@ -236,7 +238,7 @@ bool task_tree_submodules_are_unedited(struct own_tree *t);
 /* Commits what the agent has left. `linear`: the commits must be fit for a rebase.
  * *changed: the tree differs from the target that it builds on. */
 bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed);
-/* Makes a commit of HEAD and all uncommitted work. It moves no branch, and changes no file. */
+/* Makes a commit of HEAD and all uncommitted work. It moves no branch, and changes no file and no index. */
 bool task_tree_snapshot(struct own_tree *t, const char *message, char commit[ST_OBJECT_ID_SIZE]);
 /* False also if Git fails. What the set-up or Strata has written does not count. */
 bool task_tree_is_clean(struct own_tree *t);

@@ -20,7 +20,11 @@ static bool has_code_of(struct own_tree *t, const char *task)
         return true;
 
     const char *needed = d.commit[0] != '\0' ? d.commit : t->start;
-    return GIT(t, "merge-base", "--is-ancestor", "--end-of-options", needed, "HEAD") == 0;
+    if (GIT(t, "merge-base", "--is-ancestor", "--end-of-options", needed, "HEAD") == 0)
+        return true;
+
+    return task_tree_is_merging(t) &&
+           GIT(t, "merge-base", "--is-ancestor", "--end-of-options", needed, "MERGE_HEAD") == 0;
 }
 
 bool task_tree_lacks_dependency(struct own_tree *t, char task[STRATA_TASK_SIZE])

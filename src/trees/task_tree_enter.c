@@ -179,13 +179,27 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
     return true;
 }
 
+/* A stash or a picked commit leaves its conflicts without MERGE_HEAD. Keeps the caller's last error. */
+static bool has_unfinished_merge(const struct own_tree *t)
+{
+    if (task_tree_is_merging(t))
+        return true;
+
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {.environment = t->caller.environment};
+    return !task_tree_is_rebasing(t) &&
+           tree_git(&caller, t->path.text, "ls-files", "--unmerged", NULL) == 0 && caller.out.n > 0;
+}
+
 static enum tree_edits make_way_for_dependencies(struct own_tree *t, struct st_buf *advice)
 {
     char lacked[STRATA_TASK_SIZE];
     if (!task_tree_lacks_dependency(t, lacked))
         return TREE_EDITS_STAY;
 
+    /* Git merges one thing at a time. So a merge that no commit can end has to make way. */
     enum tree_edits edits = task_tree_commit_edits(t);
+    if (edits == TREE_EDITS_STAY && has_unfinished_merge(t) && task_tree_abort_merge(t, advice))
+        edits = task_tree_commit_edits(t);
     if (edits != TREE_EDITS_STAY)
         return edits;
 

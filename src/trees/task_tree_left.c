@@ -341,3 +341,41 @@ void task_tree_abort_rebase(struct own_tree *t, struct st_buf *advice)
                       "task needs.\n\n",
                       branch);
 }
+
+/* With its markers, AUTO_MERGE is what Git has made of the merge. An older Git does not note that. */
+static bool is_untouched_merge(struct own_tree *t, const char *snapshot)
+{
+    return task_tree_is_merging(t) &&
+           GIT(t, "diff-tree", "--quiet", "-r", "AUTO_MERGE", snapshot, "--") == 0;
+}
+
+static bool keep_work_of_merge(struct own_tree *t, const char *snapshot, struct st_buf *advice)
+{
+    const char *branch = make_branch(t, snapshot);
+    if (branch == NULL)
+        return false;
+
+    const char *text = host_format(
+        t->h, "task %s has left work of an unfinished merge on the branch %s", t->task, branch);
+    if (!task_tree_name_place(t, text))
+        return tree_call_fail(&t->caller, "cannot note where the edits of the merge are");
+
+    st_buf_printf(advice,
+                  "An unfinished merge in this work tree was aborted, because the task needs newer "
+                  "code. The edits that were not committed are on the branch %s. Take from there "
+                  "what the task needs.\n\n",
+                  branch);
+    return true;
+}
+
+bool task_tree_abort_merge(struct own_tree *t, struct st_buf *advice)
+{
+    char snapshot[ST_OBJECT_ID_SIZE];
+    const char *message = host_format(t->h, "Unfinished merge of task %s", t->task);
+    if (!task_tree_submodules_are_unedited(t) || !task_tree_snapshot(t, message, snapshot))
+        return false;
+    if (!is_untouched_merge(t, snapshot) && !keep_work_of_merge(t, snapshot, advice))
+        return false;
+
+    return GIT(t, "reset", "--quiet", "--hard") == 0;
+}

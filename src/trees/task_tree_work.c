@@ -2,6 +2,7 @@
 #include "trees/task_tree.h"
 
 #include "git/git_included.h"
+#include "git/git_span.h"
 #include "store/system/alloc.h"
 #include "store/system/file_replace.h"
 
@@ -135,24 +136,18 @@ static bool read_staged(struct own_tree *t, char hash[HASH_LINE_SIZE])
     return true;
 }
 
+/* Staging decides a conflict, and we may be killed at any moment. So the tree's index stays as it is. */
 bool task_tree_snapshot(struct own_tree *t, const char *message, char commit[ST_OBJECT_ID_SIZE])
 {
-    char tracked[HASH_LINE_SIZE];
-    if (GIT(t, "add", "--sparse", "--update") != 0 || !read_staged(t, tracked))
+    ST_AUTO(st_buf_release) struct st_buf unstaged = {.alloc = st_alloc_libc()};
+    struct changes changes = {.tree = t, .unstaged = &unstaged};
+    if (!read_changes(&changes))
         return false;
 
-    char all[HASH_LINE_SIZE];
-    bool any = false;
-    if (!stage_changes(t, &any) || !read_staged(t, all))
-        return false;
-
-    /* A reset would remove the new files if they stayed in the index. */
-    if (GIT(t, "read-tree", "--reset", tracked) != 0)
-        return false;
-
-    const char *args[] = {"commit-tree", "--no-gpg-sign", "-m", message, "-p", "HEAD", all, NULL};
+    out_need_memory(!unstaged.failed);
     struct st_git git = tree_git_in(&t->caller, t->path.text);
-    return st_git_make(&git, (struct st_git_call){.args = args}, commit) == ST_OK;
+    return st_git_snapshot_of(&git, st_buf_str(&unstaged), message, commit) == ST_OK ||
+           tree_git_failed(&t->caller);
 }
 
 /* A report shows only the first line of a reason, but a hook says its cause last. */
