@@ -3,7 +3,7 @@
  * an operation in doubt, two values of a fact, a halted queue, a copy that refuses work.
  *
  * There is one list of them. `pending`, `status`, `prime`, `top`, `notify`, the report, the page and
- * strata://pending all read it here. docs/concepts/operator.md describes the fields of a case.
+ * strata://pending all read it here. docs/reference/cases.md describes the fields of a case.
  *
  * Cases are derived from the log and the ledger, and never stored. So a case ends when its cause ends,
  * on every copy, and a crash cannot leave one behind. A conflict has the id of strata_pending. Other

@@ -21,7 +21,7 @@
  * strata_session_find() to other programs, so lib/ledger/agent_clients.c has the variables that name
  * a session. And mcp/session.c reads the session from a call of Codex.
  *
- * docs/reference/run-clients.md says how to add a client.
+ * docs/internals/adding-a-client.md says how to add a client.
  */
 #ifndef ST_CLIENTS_CLIENT_H
 #define ST_CLIENTS_CLIENT_H

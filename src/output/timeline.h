@@ -1,5 +1,5 @@
 /*
- * timeline.h - the log and the ledger as one list, in words. docs/concepts/operator.md describes an
+ * timeline.h - the log and the ledger as one list, in words. docs/reference/cases.md describes an
  * entry.
  */
 #ifndef ST_OUTPUT_TIMELINE_H

@@ -11,7 +11,7 @@ test('own-entities', executable('test_own_entities', 'test_own_entities.c', incl
     dependencies: [cmocka, xxhash], link_with: memory_core), args: files('../../docs/internals/format.md'))
 test('stage-manual', executable('test_stage_manual', 'test_stage_manual.c',
     include_directories: test_inc, dependencies: [cmocka, xxhash], link_with: memory_core),
-  args: files('../../docs/concepts/tasks.md'))
+  args: files('../../docs/reference/task-states.md'))
 
 test('codec-jansson', executable('test_codec_jansson', 'test_codec_jansson.c',
     include_directories: test_inc, dependencies: jansson, link_with: memory_core), suite: 'long', timeout: 300)

@@ -11,6 +11,7 @@ A page is one session of `sh`, so `cd` and `export` last. It begins in the empty
     ...                     In the output, this stands for any text; on a line of its own, for any lines.
     <!-- run: COMMAND -->   Runs a command that the reader does not see. It must succeed.
     <!-- file: NAME -->     Saves the next block as an executable file.
+    <!-- needs: COMMAND --> If that command fails, this machine lacks something, and the page is skipped.
     <!-- terminal -->       The commands of the next block have a terminal, so they count as a person's.
 
 Times, ids, hashes and sizes may differ. If a command fails, the page must show its error. Programs in /home/ann/bin
@@ -34,6 +35,7 @@ SECONDS_MAX = 240
 PART = re.compile(r"^<!-- run: (?P<hidden>.*?) -->$"
                   r"|^(?:<!-- (?:file: (?P<file>\S+)|(?P<terminal>terminal)) -->\n+)?"
                   r"```(?P<kind>\w*)\n(?P<block>.*?)^```$", re.M | re.S)
+NEED = re.compile(r"^<!-- needs: (.*) -->$", re.M)
 COMMAND = re.compile(r"^\$ ((?:.*\\\n)*.*)\n((?:(?!\$ ).*\n)*)", re.M)
 VARYING = [
     (r"\b[0-9a-f]{8,}\b|(?<=-)[0-9a-f]{4,6}\b|(?<=:)[0-9a-f]{6,}\b|\b(?=[a-f]*\d)[0-9a-f]{7}\b", "ID"),
@@ -164,7 +166,12 @@ def check(text: str) -> tuple[list[str], list[str], str]:
     return failures, differences, text
 
 
+def unmet_needs(text: str) -> list[str]:
+    return [need for need in NEED.findall(text) if subprocess.run(need, shell=True, capture_output=True).returncode]
+
+
 def check_the_check() -> None:
+    assert unmet_needs("<!-- needs: true -->\n<!-- needs: false -->\n") == ["false"]
     right = "<!-- run: A=1 -->\n```console\n$ echo $A 2; echo 3; echo 4\n1 ...\n...\n```\n"
     assert check(right) == ([], [], right)
     assert check("```console\n$ echo 1\n2\n```\n")[1:] == (["$ echo 1\n- 2\n+ 1"], "```console\n$ echo 1\n1\n```\n")
@@ -181,7 +188,13 @@ def main() -> None:
 
     failed = False
     for page in arguments.pages:
-        failures, differences, rewritten = check(page.read_text(encoding="utf-8"))
+        text = page.read_text(encoding="utf-8")
+        unmet = unmet_needs(text)
+        if unmet:
+            print(f"{page}: skipped, because this fails here: {unmet[0]}")
+            continue
+
+        failures, differences, rewritten = check(text)
         for fault in failures + differences:
             print(f"{page}: {fault}\n")
 

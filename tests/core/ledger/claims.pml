@@ -1,5 +1,5 @@
 /*
- * claims.pml - claims on one task and their outbox (docs/concepts/ledger.md) as a Promela model: written from the
+ * claims.pml - claims on one task and their outbox (docs/internals/ledger-design.md) as a Promela model: written from the
  * table, not from the C code.
  *
  * A holder is known by the token alone, so agents are the choices that their tokens still have:

@@ -25,10 +25,10 @@
  * assumption: valid_until is set so early that what was started before it has arrived before the
  * service forgets.
  *
- * Checked on every state and every answer: the seven invariants of docs/concepts/ledger.md, and
- * that whatever is carried out is a row of its table (transitions[], written from that table); at
- * the end, that every row was taken. `explore_ledger [-N] [SCOPE...]` runs all, or these; with -N
- * (1 to 7) only that invariant is judged: what a wrong variant leads to, not where it leaves the
+ * Checked on every state and every answer: the seven invariants of docs/internals/ledger-design.md,
+ * and that whatever is carried out is a row of its table (transitions[], written from that table);
+ * at the end, that every row was taken. `explore_ledger [-N] [SCOPE...]` runs all, or these; with
+ * -N (1 to 7) only that invariant is judged: what a wrong variant leads to, not where it leaves the
  * table. Exit status 1 and a trace at the first violation.
  */
 #include <inttypes.h>

@@ -1,5 +1,5 @@
 /*
- * ledger.pml - the life of one operation (docs/concepts/ledger.md) as a Promela model: written from the
+ * ledger.pml - the life of one operation (docs/internals/ledger-design.md) as a Promela model: written from the
  * table, not from the C code, so that both can be wrong only in the same way if the table is.
  *
  * Three agents, TOKENS tokens, one coordinator, children that outlive their agents. Messages are
