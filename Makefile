@@ -10,7 +10,7 @@ RUN_TESTS = meson test --print-errorlogs --timeout-multiplier 2 \
 # These tests compile programs with the flags of the usual build, so other builds leave them out.
 OWN_PROGRAMS_OUT = --no-suite defects --no-suite proof
 
-.PHONY: all demo check check-long check-all check-dist dist judges soak proof screenshots bench asan tidy fuzz format \
+.PHONY: all demo check check-long check-all check-dist dist judges soak proof screenshots pictures bench asan tidy fuzz format \
     bench-peers lint manual install coverage experiment uninstall clean
 
 all:
@@ -77,6 +77,12 @@ screenshots:
 	./scripts/deps.sh check
 	$(MAKE) all
 	STRATA=$(BUILD)/strata tests/serve/node.sh screenshots $(BUILD)/screenshots
+
+# Writes the pictures of the README and the manual.
+pictures:
+	./scripts/deps.sh check
+	$(MAKE) all
+	STRATA=$(BUILD)/strata tests/serve/node.sh pictures docs
 
 bench: all
 	scripts/bench.sh $(BUILD) $(if $(SMALL),small)

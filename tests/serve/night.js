@@ -150,6 +150,7 @@ async function undoFares(w) {
   await look('undo');
   await press('Undo, and do it again', '#undo');
 
+  await sees('#story', 'still on the target');
   w.attempt('crew', 'land');
   await sees('#story', 'its work is undone');
   assert.equal(shell(w, 'git ls-tree --name-only main && git show main:prices'), 'prices\nadult 12\nchild 6\n');

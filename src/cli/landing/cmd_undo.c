@@ -252,10 +252,11 @@ static void say_outcome(struct undo_talk *talk)
         cli_line("the target no longer has that code, so task %s has nothing to revert", task);
         break;
     case STRATA_UNDO_CONFLICTS:
-        cli_line(
-            "task %s is the revert, and later work is in its way; unless Git can merge the two, "
-            "an agent of `strata run` gets it",
-            task);
+        cli_line("task %s is the revert, and later work is in its way, so the code is still on the "
+                 "target",
+                 task);
+        cli_line("next: `strata run` lands the revert, and gives it to an agent if Git cannot merge "
+                 "the two");
         break;
     default:
         cli_line("task %s is the revert; %s", task, landing_outlook(c->s));

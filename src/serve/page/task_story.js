@@ -11,6 +11,7 @@ const STEPS_FOR_AGENTS =
 
 /** @param {WholeTask} task */
 function headline({ state, change }) {
+  if (change?.undo_state) return `${capital(state)}; its work is still on the target, and is to be undone`;
   if (change?.undone_by) return `${capital(state)}; its work is undone`;
   return change?.landed ? `${capital(state)}; its work has landed` : capital(state);
 }

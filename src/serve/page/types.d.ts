@@ -67,6 +67,7 @@ interface ChangeSize {
 interface TaskChange extends ChangeSize {
   landed: boolean;
   undone_by?: TaskId;
+  undo_state?: string;
   ranges: { from: string; to: string }[];
 }
 interface Attempt {
