@@ -80,6 +80,15 @@ setup() {
     has "$(cat "$TOP/more")" "it is broken"
 }
 
+@test "the report has the last words of an agent that has failed, except in Markdown" {
+    strata add dig --attempts 1
+    agent 'echo "the spade is broken"; exit 1'
+    night 1
+    has "$output" "last words: the spade is broken"
+    has "$(strata report)" "last words: the spade is broken"
+    hasnt "$(strata report --markdown)" spade
+}
+
 @test "an agent that gives its task up may still say its last message" {
     strata add dig
     agent '"$S" fail 1 --reason rock; sleep 2.5; echo "it is all rock"'

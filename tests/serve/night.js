@@ -200,6 +200,7 @@ export function night() {
       await page.keyboard.press('r');
       await sees('dialog', '2 tasks done, 1 failed');
       await sees('.lane [data-kind=failed]', '#3');
+      await sees('.reported', "Last words: Cannot find module 'sharp'");
       assert.equal(await page.locator('.lane a').count(), 3);
       await look('report');
       await assertAccessible();

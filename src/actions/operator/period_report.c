@@ -82,6 +82,7 @@ static int report(struct action_call *call)
     if (code != STRATA_OK)
         return code;
 
+    report_add_last_words(call->s, result);
     if (action_given(call, &param_report_markdown))
         result = out_json_set(result, "markdown", markdown_of(result));
     return action_result(call, json_incref(result));

@@ -255,8 +255,9 @@ static void say_outcome(struct undo_talk *talk)
         cli_line("task %s is the revert, and later work is in its way, so the code is still on the "
                  "target",
                  task);
-        cli_line("next: `strata run` lands the revert, and gives it to an agent if Git cannot merge "
-                 "the two");
+        cli_line(
+            "next: `strata run` lands the revert, and gives it to an agent if Git cannot merge "
+            "the two");
         break;
     default:
         cli_line("task %s is the revert; %s", task, landing_outlook(c->s));

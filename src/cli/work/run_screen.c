@@ -203,7 +203,11 @@ static void end(void *arg)
     json_auto_t *report = NULL;
     if (report_make(c->s, period, c->json ? 0 : LISTED_MAX, &report) != STRATA_OK) {
         cli_warn(c, "cannot make the report: %s", strata_last_error(c->s)->message);
-    } else if (c->json) {
+        return;
+    }
+
+    report_add_last_words(c->s, report);
+    if (c->json) {
         (void)cli_json(c, json_incref(report));
     } else if (!c->quiet) {
         (void)putchar('\n');

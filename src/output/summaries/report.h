@@ -43,6 +43,12 @@ struct report_span_words {
 };
 struct report_span_words report_span(uint64_t ms);
 
+/* --- report_last_words.c ---------------------------------------------------------------------- */
+
+/* Adds "last_words" to the failed tasks that have some. Transcripts stay on their machine, so a report that
+ * leaves it goes without. */
+void report_add_last_words(strata *s, json_t *report);
+
 /* --- report_markdown.c ----------------------------------------------------------------------- */
 
 void report_put_markdown(FILE *f, const json_t *report);

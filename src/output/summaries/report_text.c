@@ -91,6 +91,10 @@ static void put_task(FILE *f, const json_t *task, bool is_done)
     if (is_done && size.text[0] != '\0')
         say_put(f, "  %s", size.text);
     (void)fputc('\n', f);
+
+    const char *last_words = out_json_get(task, "last_words");
+    if (last_words[0] != '\0')
+        say_line(f, "     last words: %s", last_words);
 }
 
 static void put_tasks(FILE *f, const json_t *report, const char *list, const char *heading)

@@ -105,8 +105,12 @@ const list = (title, total, rows) =>
 const taskRow = task => [
   taskLink(task),
   task.reason && h('p.soft', {}, text(task.reason)),
+  task.last_words && h('p.soft', {}, 'Last words: ', text(task.last_words)),
   h('p.holds', {}, partLinks(String(task.seq)), task.change && h('span.soft', {}, changeSize(task.change))),
 ];
+
+/** @param {{ seq: TaskId, text: string }} remark */
+const remarkRow = remark => h('p', {}, taskLink({ seq: remark.seq }), ' ', text(remark.text));
 
 /** The task that a case is about, if there is one.
  * @param {string} id */
@@ -123,7 +127,7 @@ function caseRow({ id, title }) {
 
 /** @param {PeriodReport} report */
 function content(report) {
-  const { time, done, failed, cancelled, waiting } = report;
+  const { time, done, failed, cancelled, waiting, remarks } = report;
   const ended = [...failed.tasks, ...cancelled.tasks, ...done.tasks].map(task => String(task.seq));
   reviewInOrder([...waiting.cases.flatMap(({ id }) => taskOfCase(id) ?? []), ...ended]);
   // Only the whole case names its task, and has its answers.
@@ -140,6 +144,7 @@ function content(report) {
       ['Attempts', `${report.attempts}; all jobs together took ${span(time.job_ms)}`],
     ]),
     list('Waits for you', waiting.count, waiting.cases.map(caseRow)),
+    remarks && list('Worth a look', remarks.count, remarks.tasks.map(remarkRow)),
     list('Failed', failed.count, failed.tasks.map(taskRow)),
     list('Cancelled', cancelled.count, cancelled.tasks.map(taskRow)),
     list('Done', done.count, done.tasks.map(taskRow)),

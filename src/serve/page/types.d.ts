@@ -225,7 +225,7 @@ interface Pause {
 
 interface ReportedTasks {
   count: number;
-  tasks: { seq: TaskId; title: string; reason: string; change?: TaskChange }[];
+  tasks: { seq: TaskId; title: string; reason: string; last_words?: string; change?: TaskChange }[];
 }
 interface Turn {
   task: string;
@@ -241,6 +241,7 @@ interface PeriodReport {
   failed: ReportedTasks;
   cancelled: ReportedTasks;
   waiting: { count: number; cases: { id: string; title: string }[] };
+  remarks?: { count: number; tasks: { seq: TaskId; text: string }[] };
   attempts: number;
   time: Record<'work_ms' | 'check_ms' | 'pause_ms' | 'wait_ms' | 'job_ms', number>;
   chart: Record<'jobs' | 'checks' | 'pauses', number[]> & {
