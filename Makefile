@@ -11,7 +11,7 @@ RUN_TESTS = meson test --print-errorlogs --timeout-multiplier 2 \
 OWN_PROGRAMS_OUT = --no-suite defects --no-suite proof
 
 .PHONY: all demo check check-long check-all check-dist dist judges soak proof screenshots pictures bench asan tidy fuzz format \
-    bench-peers lint manual install coverage experiment uninstall clean
+    lint manual install coverage experiment uninstall clean
 
 all:
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
@@ -84,14 +84,9 @@ pictures:
 	$(MAKE) all
 	STRATA=$(BUILD)/strata tests/serve/node.sh pictures docs
 
-bench: all
-	scripts/bench.sh $(BUILD) $(if $(SMALL),small)
-
-# Strata beside Taskwarrior and Backlog.md, on the same tasks. Use an idle machine.
-bench-peers: all
-	./scripts/deps.sh peers
-	npm install --silent --ignore-scripts --prefix $(BUILD)/peers backlog.md@1.52.0
-	bench/peers.py $(BUILD)/strata "$$(command -v task)" $(BUILD)/peers/node_modules/backlog.md-*/backlog
+# Writes the tables of docs/internals/performance.md; ONLY: only these. Use an idle machine.
+bench:
+	./scripts/bench.sh $(BUILD) $(if $(SMALL),--small) $(ONLY)
 
 # GCC's AddressSanitizer and UndefinedBehaviorSanitizer under everything that the tests start; TESTS: only these.
 asan:

@@ -1,18 +1,14 @@
 #!/usr/bin/env python3
-"""Counts the instructions of commands in workspaces with a long past (docs/internals/performance.md), and prints their ratios.
-
-    bench/aging.py BUILD [--v050 PROGRAM] [--v040 PROGRAM --tracker FILE]
-
-BUILD has `strata` and `tests/growth/aged`. The older programs must be built with the same options. Needs Valgrind.
-"""
-import argparse
+"""Counts the instructions of commands in workspaces with a long past, beside young ones. Needs Valgrind."""
 import os
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterator
 from pathlib import Path
 
-PERSON = Path(__file__).resolve().parent.parent / "tests/compat/tools.py"
+from benchmark import Setting, as_person, print_table, setting, use_home
+
 NOTHING_READY = 5
 
 
@@ -22,76 +18,46 @@ def run(*words: object) -> None:
         sys.exit(f"failed: {words}\n{status.stderr.decode()}")
 
 
-def instructions(program: Path, place: str, line: str) -> int:
-    run("valgrind", "--tool=callgrind", "--callgrind-out-file=counted", program, "-C", place, "--agent", "ann", *line.split())
+def instructions(given: Setting, place: str, line: str) -> int:
+    run("valgrind", "--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=counted",
+        given.strata, "-C", place, "--agent", "ann", *line.split())
     return int(Path("counted").read_text(encoding="utf-8").split("\nsummary: ")[1].split()[0])
 
 
-def workspace(program: Path, place: str) -> str:
+def aged(given: Setting, kind: str, count: int) -> str:
+    place = f"{kind}-{count}"
     Path(place).mkdir()
-    run(program, "init", "--new", place)
-    return place
-
-
-def aged(build: Path, kind: str, count: int) -> str:
-    place = workspace(build / "strata", f"{kind}-{count}")
+    run(given.strata, "init", "--new", place)
     if kind != "hourly":
-        run(sys.executable, PERSON, "person", build / "strata", "-C", place, "rules", "--check", "true")
-    run(build / "tests/growth/aged", kind, count, place)
-    run(build / "strata", "-C", place, "status")
+        as_person(Path(place), given.strata, "rules", "--check", "true")
+
+    run(given.build / "tests/growth/aged", kind, count, place)
+    run(given.strata, "-C", place, "status")
     return place
 
 
-def adopted(program: Path, place: str) -> str:
-    tasks = "".join(f"- [ ] mend the part number {n} of the parser\n" for n in range(5_000))
-    Path(workspace(program, place), "QUEUE.md").write_text(f"## Ready\n\n{tasks}\n## In progress\n\n## Done\n", encoding="utf-8")
-    run(program, "-C", place, "view", "add", "queue", "--adopt")
-    run(program, "-C", place, "--agent", "bob", "next")
-    return place
-
-
-def row(what: str, count: int, beside: int, goal: float) -> None:
-    print(f"| {what} | {count / 1e6:,.1f} | {beside / 1e6:,.1f} | {count / beside:.2f} | {goal} |", flush=True)
-
-
-def measure(args: argparse.Namespace) -> None:
-    program = args.build / "strata"
-    print("| command | millions | beside | ratio | goal |\n" + "|---" * 5 + "|")
-
+def rows(given: Setting) -> Iterator[list[str]]:
     # A listing shows 50 tasks, so the short queue fills one.
-    for kind, few, many, lines, goal in (("landed", 1, 10_000, ("status", "pending"), 1.3),
-                                         ("waiting", 50, 8_000, ("next", "list", "show 1"), 2)):
-        small, large = aged(args.build, kind, few), aged(args.build, kind, many)
+    for kind, words, few, many, lines in (
+            ("landed", "have landed", 1, given.size(10_000, 2), ("status", "pending")),
+            ("waiting", "wait to land", 50, given.size(8_000, 51), ("next", "list", "show 1"))):
+        young, old = aged(given, kind, few), aged(given, kind, many)
         for line in lines:
-            row(f"`{line}`, {many:,} {kind} tasks beside {few}",
-                instructions(program, large, line), instructions(program, small, line), goal)
+            ratio = instructions(given, old, line) / instructions(given, young, line)
+            yield [f"`{line}`", f"{many:,} tasks {words}", str(few), f"{ratio:.2f}"]
 
-    year = aged(args.build, "hourly", 52 * 7 * 24)
-    row("`report --since 52w` of an hourly task, beside `list --all --limit 0`",
-        instructions(program, year, "report --since 52w"), instructions(program, year, "list --all --limit 0"), 2)
-
-    if args.v050:
-        row("`next` in an adopted file of 5,000 tasks, beside 0.5.0", instructions(program, adopted(program, "new"), "next"),
-            instructions(args.v050, adopted(args.v050, "old"), "next"), 0.33)
-
-    if args.v040 and args.tracker:
-        line = f"import --format beads {args.tracker}"
-        row("`import` of a tracker, beside 0.4.0", instructions(program, workspace(program, "now"), line),
-            instructions(args.v040, workspace(args.v040, "then"), line), 1.2)
+    year = aged(given, "hourly", given.size(52 * 7 * 24, 2))
+    report, listing = "report --since 52w", "list --all --limit 0"
+    ratio = instructions(given, year, report) / instructions(given, year, listing)
+    yield [f"`{report}`", "a year of an hourly task", f"`{listing}`", f"{ratio:.2f}"]
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    for name in ("build", "--v050", "--v040", "--tracker"):
-        parser.add_argument(name, type=lambda path: Path(path).resolve())
-    args = parser.parse_args()
-
+    given = setting()
     with tempfile.TemporaryDirectory() as scratch:
         os.chdir(scratch)
-        os.environ.pop("STRATA_AGENT", None)
-        os.environ.update(HOME=scratch, XDG_STATE_HOME=scratch, XDG_CONFIG_HOME=scratch)
-        measure(args)
-        os.chdir("/")
+        use_home(Path(scratch))
+        print_table(["Command", "Workspace", "Beside", "Ratio of instructions"], rows(given))
 
 
 if __name__ == "__main__":

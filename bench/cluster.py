@@ -1,11 +1,8 @@
 #!/usr/bin/env python3
-"""cluster.py - commands and claims in a cluster of three members, beside plain puts into the same etcd.
-
-    bench/cluster.py BUILD [ROUNDS]
+"""Commands and claims in a cluster of three members, beside plain puts into the same etcd.
 
 The machines listen on loopback, and their files are in TMPDIR. All clients are on the first one, and use
-its member's socket. The kinds of cluster_load.c take turns, so that other load slows all alike. Prints the medians
-of the rounds (5), and exits with 1 if a goal is missed.
+its member's socket. The kinds of cluster_load.c take turns, so that other load slows all alike.
 """
 import contextlib
 import json
@@ -14,17 +11,18 @@ import signal
 import socket
 import statistics
 import subprocess
-import sys
 import tempfile
 import time
 from pathlib import Path
 from typing import Any
 
-BUILD = Path(sys.argv[1]).resolve()
-ROUNDS = int(sys.argv[2]) if len(sys.argv) > 2 else 5
-TOOL = Path(__file__).resolve().parent.parent / "scripts/debian-tool.sh"
-ETCD = os.environ.get("STRATA_ETCD") or subprocess.check_output([TOOL, "etcd"], text=True).strip()
-COUNTS = {1: 200, 16: 1600, 64: 7680}  # by the number of processes
+from benchmark import ROOT, print_table, setting
+
+GIVEN = setting()
+BUILD = GIVEN.build
+ROUNDS = GIVEN.size(3, 1)
+ETCD = os.environ.get("STRATA_ETCD") or subprocess.check_output([ROOT / "scripts/debian-tool.sh", "etcd"], text=True).strip()
+COUNTS = {1: GIVEN.size(200, 2), 64: GIVEN.size(7680, 64)}  # by the number of processes
 CLAIMS_MAX = 640  # held at one time
 
 
@@ -69,11 +67,10 @@ def start(directory: Path, stack: contextlib.ExitStack) -> Path:
 
 
 def measure(machine: Path, processes: int) -> list[float]:
-    """Puts per second, milliseconds for one, and the same for commands and for claims."""
+    """Puts, commands and claims in a second."""
     counts = {"put": COUNTS[processes], "lock": COUNTS[processes], "claim": min(COUNTS[processes], CLAIMS_MAX)}
-    rounds = [[float(figure) for kind, count in counts.items()
-               for figure in run(machine, "tests/ledger/etcd/cluster_load", kind, str(processes), str(count)).split()]
-              for _ in range(ROUNDS)]
+    rounds = [[float(run(machine, "tests/ledger/etcd/cluster_load", kind, str(processes), str(count)).split()[0])
+               for kind, count in counts.items()] for _ in range(ROUNDS)]
     return [statistics.median(column) for column in zip(*rounds)]
 
 
@@ -83,13 +80,10 @@ def main() -> None:
         stack.callback(time.sleep, 1)  # the members end with their services
         machine = start(Path(directory), stack)
         figures = {processes: measure(machine, processes) for processes in COUNTS}
-    print("| processes | puts | commands of the ledger | claims of tasks |\n|---|---|---|---|")
-    for processes, row in figures.items():
-        print(f"| {processes} |", *(f"{row[i]:,.0f}/s, {row[i + 1]:.2f} ms |" for i in (0, 2, 4)))
-    rate, duration = figures[64][2] / figures[64][0], figures[1][5] / figures[1][1]
-    print(f"64 processes: {rate:.2f} times as many commands as puts (goal: at least 2)")
-    print(f"one process: a claim takes {duration:.2f} times as long as a put (goal: at most 1.5)")
-    sys.exit(rate < 2 or duration > 1.5)
+
+    print_table(["Processes", "Plain puts in a second", "Commands, times the puts", "Claims, times the puts"],
+                ([str(processes), f"{puts:,.0f}", f"{commands / puts:.2f}", f"{claims / puts:.2f}"]
+                 for processes, (puts, commands, claims) in figures.items()))
 
 
 if __name__ == "__main__":

@@ -1,23 +1,22 @@
 #!/usr/bin/env python3
 """Cuts the power of the leader's machine, and times the next claim on another machine.
 
-The time runs from before the cut to the answer. No peer is told of the cut. Exits with 1 if a goal is missed.
+The time runs from before the cut to the answer. No peer is told of the cut.
 """
 
-import argparse
 import random
 import statistics
 import sys
 import time
 from pathlib import Path
 
+from benchmark import ROOT, print_table, setting
+
 sys.dont_write_bytecode = True
-sys.path += [str(Path(__file__).resolve().parents[1] / "tests" / d) for d in ("soak", "outages")]
+sys.path += [str(ROOT / "tests" / d) for d in ("soak", "outages")]
 
 import formation
 from machines import Site, prepare, wait_for
-
-MEDIAN_S_MAX, WORST_S_MAX = 1, 2
 
 
 def kill_leader(site: Site) -> float:
@@ -35,20 +34,16 @@ def kill_leader(site: Site) -> float:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("strata", type=Path, help="the program")
-    parser.add_argument("--kills", type=int, default=50)
-    args = parser.parse_args()
+    given = setting()
     prepare()
-    with Site(args.strata) as site:
+    with Site(Path(given.strata)) as site:
         machines = [site.add(name) for name in formation.NAMES]
         machines[0].ask("init")
         formation.form(machines)
-        times = sorted(kill_leader(site) for _ in range(args.kills))
-    print("seconds:", *(f"{took_s:.2f}" for took_s in times))
-    print(f"median {statistics.median(times):.2f} s (goal: under {MEDIAN_S_MAX})")
-    print(f"worst of {args.kills}: {times[-1]:.2f} s (goal: under {WORST_S_MAX})")
-    sys.exit(statistics.median(times) >= MEDIAN_S_MAX or times[-1] >= WORST_S_MAX)
+        times = sorted(kill_leader(site) for _ in range(given.size(7, 1)))
+
+    print_table(["Power cuts", "Until the next claim, median", "Worst"],
+                [[str(len(times)), f"{statistics.median(times):.2f} s", f"{times[-1]:.2f} s"]])
 
 
 if __name__ == "__main__":

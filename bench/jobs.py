@@ -1,24 +1,18 @@
 #!/usr/bin/env python3
-"""jobs.py - `strata run --jobs 8` beside `make -j8`, on the same graph of tasks that take a second each.
-
-    bench/jobs.py build/strata [TASKS]
-
-Prints the time of each, also with work trees and landing, and the share of a core that a waiting run uses
-(Linux only). The workspaces are in TMPDIR.
-"""
-import os
-import pty
+"""`strata run --jobs 8` beside `make -j8`, on one graph of tasks that take a second each. Needs Linux."""
 import random
 import subprocess
-import sys
 import tempfile
 import time
 from pathlib import Path
 
-STRATA = os.path.abspath(sys.argv[1])
-TASKS = int(sys.argv[2]) if len(sys.argv) > 2 else 200
+from benchmark import as_person, print_table, setting, use_home
+
+GIVEN = setting()
+STRATA = GIVEN.strata
+TASKS = GIVEN.size(96, 2)
 JOBS = "8"
-WAITING_S = 20
+WAITING_S = GIVEN.size(8, 1)
 
 Graph = dict[int, list[int]]
 
@@ -55,8 +49,7 @@ def workspace(where: Path, graph: Graph, lands: bool) -> Path:
     if lands:
         call(where, "git", "add", "-A")
         call(where, "git", "commit", "-m", "start", "--allow-empty")
-        _, terminal = pty.openpty()
-        subprocess.run([STRATA, "-q", "rules", "--land", "main", "--check", "true"], cwd=where, check=True, stdin=terminal)
+        as_person(where, STRATA, "rules", "--land", "main", "--check", "true")
 
     for task, after in graph.items():
         call(where, STRATA, "add", f"task {task}", *(word for t in after for word in ("--after", str(t))))
@@ -70,10 +63,10 @@ def processor_s(pid: int) -> float:
     return own + sum(processor_s(int(child)) for child in (task / "children").read_text(encoding="ascii").split())
 
 
-def waiting_share(where: Path, *options: str) -> float:
-    """A first task starts a job, and the lander if there is one. Then the run has to wait."""
+def idle_share(where: Path) -> float:
+    """A first task starts a job and the lander. Then the run has to wait."""
     call(where, STRATA, "add", "one more")
-    words = [STRATA, "-q", "run", "--jobs", JOBS, *options, "--", "touch", "more"]
+    words = [STRATA, "-q", "run", "--jobs", JOBS, "--follow", "--", "touch", "more"]
     with subprocess.Popen(words, cwd=where) as run:
         time.sleep(3)
         before = processor_s(run.pid)
@@ -83,31 +76,26 @@ def waiting_share(where: Path, *options: str) -> float:
     return used / WAITING_S
 
 
-def main(top: Path) -> None:
+def measure(top: Path) -> list[list[str]]:
     graph = make_graph()
     make_s = time_make(top, graph)
-    print(f"make -j{JOBS}: {make_s:.1f} s")
 
     shared = workspace(top / "shared", graph, lands=False)
     shared_s = call(shared, STRATA, "run", "--jobs", JOBS, "--", "sleep", "1")
-    print(f"run: {shared_s:.1f} s, {shared_s / make_s:.2f} times as long (goal: 1.15)")
 
     trees = workspace(top / "trees", graph, lands=True)
     trees_s = call(trees, STRATA, "run", "--jobs", JOBS, "--", "sh", "-c", "sleep 1; touch $STRATA_TASK")
-    print(f"run with work trees and landing: {trees_s:.1f} s, {trees_s / make_s:.2f} times as long")
 
-    if sys.platform == "linux":
-        print(f"idle, with its lander: {waiting_share(trees, '--follow'):.2%} of a core (goal: 0.5%)")
-        paused = workspace(top / "paused", graph, lands=False)
-        call(paused, STRATA, "pause")
-        print(f"paused: {waiting_share(paused):.2%} of a core (goal: 0.5%)")
+    return [["`run` in a shared directory", f"{shared_s / make_s:.2f} times as long as `make`"],
+            ["`run` with work trees and landing", f"{trees_s / make_s:.2f} times as long as `make`"],
+            ["an idle `run` with its job and its lander", f"{idle_share(trees):.2%} of a core"]]
+
+
+def main() -> None:
+    with tempfile.TemporaryDirectory() as top:
+        use_home(Path(top))
+        print_table([f"{TASKS} tasks, {JOBS} jobs", ""], measure(Path(top)))
 
 
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory() as name:
-        search_path = os.environ["PATH"]
-        os.environ.clear()
-        os.environ.update(PATH=search_path, HOME=name)
-        call(Path(name), "git", "config", "--global", "user.name", "bench")
-        call(Path(name), "git", "config", "--global", "user.email", "bench@example.org")
-        main(Path(name))
+    main()

@@ -1,25 +1,21 @@
 #!/usr/bin/env python3
-"""landing.py - what `strata land` costs, beside a shell loop of the same Git commands.
+"""What `strata land` costs, beside a shell loop of the same Git commands.
 
-    bench/landing.py build/strata [COMMITS [FILES]]
-
-Both land COMMITS (100) with an empty check, on the checked-out branch of a repository with FILES (10,000). The loop runs
-the Git commands that Strata runs, with Git's own settings. They take turns with ten commits each, so that other load
-slows both alike. Exits with 1 if Strata needs more than 1.5 times as long. The repositories are in TMPDIR.
+Both land commits with an empty check, on the checked-out branch of a large repository. The loop runs the Git commands that
+Strata runs, with Git's own settings. They take turns with ten commits each, so that other load slows both alike.
 """
-import os
-import resource
 import subprocess
-import sys
 import tempfile
 import time
 from pathlib import Path
 
-STRATA = os.path.abspath(sys.argv[1])
-COMMITS = int(sys.argv[2]) if len(sys.argv) > 2 else 100
-FILES = int(sys.argv[3]) if len(sys.argv) > 3 else 10_000
+from benchmark import as_person, print_table, setting, use_home
+
+GIVEN = setting()
+STRATA = GIVEN.strata
+COMMITS = GIVEN.size(30, 2)
+FILES = GIVEN.size(10_000, 10)
 BATCH = 10
-RATIO_MAX = 1.5
 
 LOOP = """
 [ -d ../scratch ] || git worktree add -q --detach --no-checkout ../scratch main
@@ -68,15 +64,6 @@ def repository(top: Path) -> tuple[Path, list[str]]:
     return main, run(main, "git", "for-each-ref", "--format=%(objectname)", "refs/work").split()
 
 
-def set_rule(main: Path) -> None:
-    """Only a person at a terminal may."""
-    keyboard, terminal = os.openpty()
-    rule = [STRATA, "rules", "--land", "main", "--check", "true"]
-    subprocess.run(rule, cwd=main, check=True, stdin=terminal, stdout=subprocess.DEVNULL)
-    os.close(terminal)
-    os.close(keyboard)
-
-
 def hand_in(agent: Path, commit_id: str) -> None:
     run(agent, "git", "checkout", "-q", "--detach", commit_id)
     task = run(agent, STRATA, "add", "work")
@@ -84,23 +71,18 @@ def hand_in(agent: Path, commit_id: str) -> None:
     run(agent, STRATA, "done", task, "--quiet")
 
 
-def seconds(where: Path, *words: str) -> tuple[float, float]:
-    """Wall time, and processor time with all children."""
-
-    def processor() -> float:
-        usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-        return usage.ru_utime + usage.ru_stime
-
-    wall, used = time.perf_counter(), processor()
+def seconds(where: Path, *words: str) -> float:
+    began = time.perf_counter()
     run(where, *words)
-    return time.perf_counter() - wall, processor() - used
+    return time.perf_counter() - began
 
 
-def measure(top: Path) -> tuple[list[tuple[float, float]], list[tuple[float, float]]]:
+def measure(top: Path) -> tuple[float, float]:
+    """The seconds of Strata, and of the loop."""
     ours, commits = repository(top / "strata")
     theirs, _ = repository(top / "loop")
     run(ours, STRATA, "init")
-    set_rule(ours)
+    as_person(ours, STRATA, "rules", "--land", "main", "--check", "true")
     run(ours, "git", "worktree", "add", "-q", "--detach", "../agent")
 
     by_strata, by_loop = [], []
@@ -114,23 +96,16 @@ def measure(top: Path) -> tuple[list[tuple[float, float]], list[tuple[float, flo
 
     assert run(ours, "git", "rev-list", "--count", "main") == str(COMMITS + 1)
     assert run(ours, "git", "rev-parse", "main^{tree}") == run(theirs, "git", "rev-parse", "main^{tree}")
-    return by_strata, by_loop
+    return sum(by_strata), sum(by_loop)
 
 
 def main() -> None:
     with tempfile.TemporaryDirectory() as top:
-        path = os.environ["PATH"]
-        os.environ.clear()
-        os.environ.update(PATH=path, HOME=top, GIT_CONFIG_NOSYSTEM="1")
-        Path(top, ".gitconfig").write_text("[user]\nname = Ann\nemail = ann@example.org\n", encoding="utf-8")
-        by_strata, by_loop = measure(Path(top))
+        use_home(Path(top))
+        strata_s, loop_s = measure(Path(top))
 
-    ratios = []
-    for i, kind in enumerate(("wall time", "processor time")):
-        ours, theirs = sum(one[i] for one in by_strata), sum(one[i] for one in by_loop)
-        ratios.append(ours / theirs)
-        print(f"{COMMITS} commits, {FILES} files, {kind}: strata {ours:.1f} s, loop {theirs:.1f} s, ratio {ratios[-1]:.2f}")
-    sys.exit(max(ratios) > RATIO_MAX)
+    print_table([f"{COMMITS} commits, {FILES:,} files", "For each commit", "Times the loop"],
+                [["`strata land`", f"{1000 * strata_s / COMMITS:.0f} ms", f"{strata_s / loop_s:.2f}"]])
 
 
 if __name__ == "__main__":

@@ -1,25 +1,27 @@
 #!/usr/bin/env python3
-"""Times everyday commands of Strata, Taskwarrior and Backlog.md on the same 1,000 tasks, and prints a Markdown table.
+"""Times everyday commands of Strata, Taskwarrior and Backlog.md on the same 1,000 tasks.
 
-`make bench-peers` installs the other two, and runs this. It times whole processes. The programs take turns, so that
+`make bench` installs the other two. It times whole processes. The programs take turns, so that
 a busy machine slows all alike. Each answer must name the expected task, so a command that does nothing cannot win.
 
 Backlog.md runs as its native program, without the launcher of npm, and does not look at other branches or remotes.
 Taskwarrior has its default settings. Strata flushes each write to disk, as it does by default.
 """
-import argparse
 import json
 import os
+import shutil
 import statistics
 import subprocess
+import sys
 import tempfile
 import time
 import uuid
 from collections import defaultdict
 from pathlib import Path
 
+from benchmark import print_table, setting
+
 TASKS = 1000
-ROUNDS = 21
 URGENT = 500  # the one task with a high priority
 Commands = dict[str, list[str]]  # for each row of the table, the arguments of the program
 
@@ -150,33 +152,32 @@ def measure(trackers: list[Tracker], rounds: int) -> dict[tuple[str, str], list[
     return samples
 
 
-def print_table(trackers: list[Tracker], samples: dict[tuple[str, str], list[float]]) -> None:
-    headings = [f"{tracker.name} {tracker.run('--version').removeprefix('strata').split()[0]}" for tracker in trackers]
-    print(f"| {TASKS:,} tasks; median, ms (times Strata) |", " | ".join(headings), "|")
-    print("|---" * (len(trackers) + 1) + "|")
-
+def print_times(trackers: list[Tracker], samples: dict[tuple[str, str], list[float]]) -> None:
+    rows = []
     for row, label in ROWS.items():
         ours, *theirs = (statistics.median(samples[row, tracker.name]) for tracker in trackers)
-        cells = [f"{ours:.1f}"] + [f"{ms:.1f} ({ms / ours:.1f})" for ms in theirs]
-        print(f"| {label} |", " | ".join(cells), "|")
+        rows.append([label, f"{ours:.1f}", *(f"{ms / ours:.1f}" for ms in theirs)])
+
+    peers = [f"{tracker.name} {tracker.run('--version').split()[0]}, times Strata" for tracker in trackers[1:]]
+    print_table([f"{TASKS:,} tasks", "Strata, ms", *peers], rows)
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    for program in ("strata", "task", "backlog"):
-        parser.add_argument(program, type=lambda path: str(Path(path).absolute()), help="the path of that program")
-    parser.add_argument("--rounds", type=int, default=ROUNDS, choices=range(1, URGENT), metavar="N")
-    arguments = parser.parse_args()
+    given = setting()
+    task = shutil.which("task")
+    backlog = next(given.build.glob("peers/node_modules/backlog.md-*/backlog"), None)
+    if task is None or backlog is None:
+        sys.exit("peers.py needs Taskwarrior, and Backlog.md in the folder `peers` of the build")
 
     with tempfile.TemporaryDirectory() as directory:
-        trackers = [Strata(arguments.strata, Path(directory, "strata")),
-                    Taskwarrior(arguments.task, Path(directory, "taskwarrior")),
-                    Backlog(arguments.backlog, Path(directory, "backlog"))]
+        trackers = [Strata(given.strata, Path(directory, "strata")),
+                    Taskwarrior(task, Path(directory, "taskwarrior")),
+                    Backlog(str(backlog), Path(directory, "backlog"))]
         for tracker in trackers:
             tracker.load()
         os.sync()
 
-        print_table(trackers, measure(trackers, arguments.rounds))
+        print_times(trackers, measure(trackers, given.size(7, 1)))
 
 
 if __name__ == "__main__":

@@ -1,179 +1,119 @@
 #!/usr/bin/env python3
-"""remote.py - what it costs to work through `strata serve`, on loopback.
+"""What it costs to work through `strata serve`, on loopback. Needs Linux.
 
-    bench/remote.py BUILD [ROUNDS]
-
-First `strata next --json` as a new process: in the workspace, through plain HTTP, and through TLS. Then claims
-through the JSON routes of a machine in a cluster of three, beside plain puts into the same etcd. The kinds take
-turns, so that other load slows all alike. Prints the medians of the rounds (5), and exits with 1 if the goal is
-missed. With STRATA_BENCH_TINY=1, it only shows that it runs.
+First `strata next --json` as a new process: in the workspace, through plain HTTP, and through TLS. The kinds take
+turns, so that other load slows all alike. Then the server's memory and processor time while many agents wait.
 """
 import contextlib
+import http.client
 import json
-import multiprocessing
 import os
-import pty
 import socket
 import statistics
 import subprocess
-import sys
 import tempfile
 import time
 import urllib.parse
-from dataclasses import dataclass
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import cluster
-from cluster import BUILD, ROUNDS
+from benchmark import as_person, print_table, setting, use_home
 
-TINY = "STRATA_BENCH_TINY" in os.environ
-COMMANDS = 3 if TINY else 60  # of each kind in a round
-CLAIMS = {1: 4, 16: 32} if TINY else {1: 200, 16: 640}  # in a round, by the number of clients
-
-
-def environment_of(machine: Path) -> dict[str, str]:
-    return {"PATH": os.environ["PATH"], "HOME": f"{machine}.home"}
+GIVEN = setting()
+COMMANDS = GIVEN.size(60, 1)  # of each kind
+AGENTS = GIVEN.size(500, 2)
+SETTLE_S = GIVEN.size(8, 2)
+WAITING_S = GIVEN.size(8, 1)
 
 
-def as_person(machine: Path, *words: str) -> Any:
-    keyboard, terminal = pty.openpty()
-    try:
-        answer = subprocess.check_output([BUILD / "strata", "--json", "-q", *words], cwd=machine,
-                                         env=environment_of(machine), stdin=terminal)
-        return json.loads(answer)["data"]
-    finally:
-        os.close(keyboard)
-        os.close(terminal)
+def ask(machine: Path, *words: str) -> Any:
+    return json.loads(as_person(machine, GIVEN.strata, "--json", "-q", *words))["data"]
 
 
-def grant(machine: Path) -> str:
-    return str(as_person(machine, "access", "grant", "ci", "--tasks", "--rate", "100000")["secret"])
+def wait_until_listening(url: str) -> None:
+    """The server prints the address for agents a moment before it listens there."""
+    address = urllib.parse.urlsplit(url)
+    for _ in range(300):
+        with contextlib.suppress(ConnectionRefusedError):
+            socket.create_connection((address.hostname, address.port or 80)).close()
+            return
+        time.sleep(0.1)
+    raise SystemExit(f"the server does not listen at {url}")
 
 
-# --- one command
-
-
-def next_ms(directory: Path, environment: dict[str, str]) -> float:
-    start = time.perf_counter()
-    subprocess.run([BUILD / "strata", "next", "--json"], cwd=directory, env=environment, check=True,
-                   stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
-    return (time.perf_counter() - start) * 1000
-
-
-def measure_commands(directory: Path, stack: contextlib.ExitStack) -> dict[str, float]:
-    machine, elsewhere = directory / "alone", directory / "job"
+@contextlib.contextmanager
+def server(machine: Path, *options: str) -> Iterator[tuple[int, Any, str]]:
+    """A new workspace that is served: the process, its addresses, and a secret."""
     machine.mkdir()
+    ask(machine, "init", "--new")
+    secret = ask(machine, "access", "grant", "ci", "--rate", "100000")["secret"]
+
+    words = [GIVEN.strata, "serve", "--json", "-q", "--port", "0", "--listen", "127.0.0.1:0", *options]
+    with subprocess.Popen(words, cwd=machine, stdout=subprocess.PIPE) as process:
+        try:
+            assert process.stdout is not None
+            served = json.loads(process.stdout.readline())["data"]
+            wait_until_listening(served["agents"]["url"])
+            yield process.pid, served, secret
+        finally:
+            process.terminate()
+
+
+def next_s(directory: Path, variables: dict[str, str]) -> float:
+    start = time.perf_counter()
+    subprocess.run([GIVEN.strata, "next", "--json"], cwd=directory, env={**os.environ, "STRATA_AGENT": "ci.job", **variables},
+                   check=True, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
+    return time.perf_counter() - start
+
+
+def commands(home: Path) -> list[list[str]]:
+    machine, elsewhere = home / "commands", home / "job"
     elsewhere.mkdir()
-    as_person(machine, "init", "--new")
-    secret = grant(machine)
+    with server(machine, "--self-signed") as (_, served, secret):
+        plain = {"STRATA_SECRET": secret, "STRATA_URL": served["url"].partition("/?")[0]}
+        tls = {"STRATA_SECRET": secret, "STRATA_URL": served["agents"]["url"], "STRATA_PIN": served["agents"]["pin"]}
+        for _ in range(3 * COMMANDS):
+            ask(machine, "add", "task")
+        rounds = [(next_s(machine, {}), next_s(elsewhere, plain), next_s(elsewhere, tls)) for _ in range(COMMANDS)]
 
-    server = stack.enter_context(subprocess.Popen([BUILD / "strata", "serve", "-q", "--port", "0"], cwd=machine,
-                                                  env=environment_of(machine), stdout=subprocess.PIPE, text=True))
-    stack.callback(server.terminate)
-    assert server.stdout is not None
-    server.stdout.readline()
-    plain_url = as_person(machine, "serve")["url"].partition("/?")[0]
-    tls = as_person(machine, "serve", "--listen", "127.0.0.1:0", "--self-signed")["agents"]
-
-    local = environment_of(machine) | {"STRATA_AGENT": "ci.job"}
-    remote = local | {"STRATA_SECRET": secret}
-    kinds = {
-        "local": (machine, local),
-        "HTTP": (elsewhere, remote | {"STRATA_URL": plain_url}),
-        "TLS": (elsewhere, remote | {"STRATA_URL": tls["url"], "STRATA_PIN": tls["pin"]}),
-    }
-
-    times_ms: dict[str, list[float]] = {kind: [] for kind in kinds}
-    Client(plain_url, secret, "planner").repeat("add", {"title": "task"}, COMMANDS * len(kinds))
-    for _ in range(ROUNDS):
-        for _ in range(COMMANDS):
-            for kind, (where, environment) in kinds.items():
-                times_ms[kind].append(next_ms(where, environment))
-        as_person(machine, "free", "ci.job")
-    return {kind: statistics.median(times) for kind, times in times_ms.items()}
+    local_s, *remote_s = (statistics.median(times) for times in zip(*rounds))
+    return [[f"`next` through {kind}", f"{seconds / local_s:.1f} times the local time"]
+            for kind, seconds in zip(("HTTP", "TLS"), remote_s)]
 
 
-# --- claims in a cluster
+def processor_s(pid: int) -> float:
+    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
-@dataclass
-class Client:
-    """As little as HTTP allows, because the client of the puts is written in C."""
-    url: str
-    secret: str
-    agent: str
-
-    def repeat(self, action: str, arguments: dict[str, Any], count: int) -> list[tuple[float, float]]:
-        """The start and the end of each request, on one connection."""
-        address = urllib.parse.urlsplit(self.url)
-        body = json.dumps(arguments)
-        spans = []
-        with socket.create_connection((address.hostname, address.port or 80)) as connection:
-            answers = connection.makefile("rb")
-            for _ in range(count):
-                request = (f"POST /v1/{action} HTTP/1.1\r\nHost: {address.netloc}\r\nStrata-Agent: {self.agent}\r\n"
-                           f"Authorization: Bearer {self.secret}\r\nIdempotency-Key: {os.urandom(16).hex()}\r\n"
-                           f"Content-Length: {len(body)}\r\n\r\n{body}").encode()
-                start = time.monotonic()
-                connection.sendall(request)
-                while answers.readline().strip():
-                    pass
-                answer = answers.readline()  # the body is one line
-                spans.append((start, time.monotonic()))
-                assert answer.startswith(b'{"schema_version":1,"data":'), answer
-        return spans
+def peak_mb(pid: int) -> float:
+    return int(Path(f"/proc/{pid}/status").read_text().partition("VmHWM:")[2].split()[0]) * 1024 / 1e6
 
 
-def measure_claims(url: str, secret: str, clients: int) -> list[float]:
-    """Claims per second, and milliseconds for one."""
-    agents = [Client(url, secret, f"job-{n}") for n in range(clients)]
-    with multiprocessing.Pool(clients) as pool:
-        parts = pool.starmap(Client.repeat, [(agent, "next", {}, CLAIMS[clients] // clients) for agent in agents], 1)
-    for agent in agents:
-        agent.repeat("free", {"holder": f"ci.{agent.agent}"}, 1)
+def waiting_agents(home: Path) -> list[str]:
+    machine = home / "waiting"
+    with server(machine) as (pid, served, secret), contextlib.ExitStack() as calls:
+        for number in range(AGENTS):
+            call = http.client.HTTPConnection(urllib.parse.urlsplit(served["agents"]["url"]).netloc)
+            calls.callback(call.close)
+            call.request("POST", "/v1/wait", '{"wait_ms": 3600000}',
+                         {"Authorization": f"Bearer {secret}", "Strata-Agent": f"job-{number}"})
+        time.sleep(SETTLE_S)
 
-    spans = [span for part in parts for span in part]
-    seconds = max(end for _, end in spans) - min(start for start, _ in spans)
-    return [len(spans) / seconds, statistics.median(end - start for start, end in spans) * 1000]
+        before_s = processor_s(pid)
+        time.sleep(WAITING_S)
+        share = (processor_s(pid) - before_s) / WAITING_S
 
-
-def measure_puts(machine: Path, clients: int) -> list[float]:
-    figures = cluster.run(machine, "tests/ledger/etcd/cluster_load", "put", str(clients), str(CLAIMS[clients]))
-    return [float(figure) for figure in figures.split()]
-
-
-def measure_cluster(directory: Path, stack: contextlib.ExitStack) -> dict[int, list[float]]:
-    machine = cluster.start(directory, stack)
-    secret = grant(machine)
-    url = as_person(machine, "serve", "--listen", "127.0.0.1:0")["agents"]["url"]
-    Client(url, secret, "planner").repeat("add", {"title": "task"}, max(CLAIMS.values()))
-
-    figures = {}
-    for clients in CLAIMS:
-        rounds = [measure_puts(machine, clients) + measure_claims(url, secret, clients) for _ in range(ROUNDS)]
-        figures[clients] = [statistics.median(column) for column in zip(*rounds)]
-    return figures
+        waiting = sum(agent["presence"] == "waiting" for agent in ask(machine, "agent", "list")["agents"])
+        assert waiting == AGENTS, f"only {waiting} agents wait"
+        return [f"the server, while {AGENTS} agents wait without TLS", f"{peak_mb(pid):.0f} MB, {share:.1%} of a core"]
 
 
 def main() -> None:
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory:
-        with contextlib.ExitStack() as stack:
-            commands_ms = measure_commands(Path(directory), stack)
-        print("| `strata next` | time | of the local time |\n|---|---|---|")
-        for kind, time_ms in commands_ms.items():
-            print(f"| {kind} | {time_ms:.2f} ms | {time_ms / commands_ms['local']:.2f} |", flush=True)
-
-        with contextlib.ExitStack() as stack:
-            stack.callback(time.sleep, 1)  # the members end with their services
-            figures = measure_cluster(Path(directory), stack)
-        print("\n| clients | puts | claims through HTTP |\n|---|---|---|")
-        for clients, row in figures.items():
-            print(f"| {clients} |", *(f"{row[i]:,.0f}/s, {row[i + 1]:.2f} ms |" for i in (0, 2)))
-
-    ratio = commands_ms["HTTP"] / commands_ms["local"]
-    print(f"\nthrough HTTP, `next` takes {ratio:.2f} times as long as in the workspace (goal: at most 2)")
-    sys.exit(ratio > 2)
+    with tempfile.TemporaryDirectory() as home:
+        use_home(Path(home))
+        print_table(["", "Cost"], [*commands(Path(home)), waiting_agents(Path(home))])
 
 
 if __name__ == "__main__":

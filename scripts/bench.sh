@@ -1,37 +1,37 @@
 #!/bin/sh
-# bench.sh - runs the benchmarks of docs/internals/performance.md. DATA may name a folder with real trackers.
+# bench.sh - `make bench`: builds what the benchmarks need, and lets bench/performance.py write the tables of
+# docs/internals/performance.md. DATA may name a folder with real trackers.
 #
-#   scripts/bench.sh BUILD_DIR [small]
+#   scripts/bench.sh BUILD_DIR [--small] [TABLE...]
 #
-# `small` is for CI, where no speed can be judged. It loads each benchmark, and runs one short section.
+# --small leaves the page alone. Without a TABLE it is for CI: it loads each benchmark, and runs the quickest ones.
 set -eu
 cd "$(dirname "$0")/.."
-build=${1:?build directory} size=${2:-}
-export STRATA="$build/strata" NODE="$build/tests/serve/exchange/node"
+build=${1:?build directory}
+shift
 
 # Under a name other than __main__, a script imports and defines everything, and measures nothing.
-load() { # SCRIPT ARGUMENT...
-    PYTHONPATH=$(dirname "$1") python3 -B -c 'import runpy, sys; del sys.argv[0]; runpy.run_path(sys.argv[0])' "$@"
+load() { # SCRIPT
+    PYTHONPATH=bench python3 -B -c 'import runpy, sys; del sys.argv[0]; runpy.run_path(sys.argv[0])' "$1" "$build"
     echo "$1 loads"
 }
 
-measure() { # SCRIPT ARGUMENT...
-    if [ "$size" = small ]; then
-        load "$@"
-    else
-        python3 -B "$@"
-    fi
+# If a tool cannot be installed, only the benchmark that needs it fails.
+install_tools() {
+    scripts/deps.sh bench || true
+    [ -d "$build/peers/node_modules/backlog.md" ] ||
+        npm install --silent --ignore-scripts --prefix "$build/peers" backlog.md@1.52.0 || true
 }
 
-ninja -C "$build" tests/ledger/etcd/cluster_load tests/serve/exchange/node
-measure bench/speeds.py "$STRATA" ${DATA:+--data "$DATA"}
-measure bench/growth.py "$STRATA"
-measure bench/jobs.py "$STRATA"
-measure bench/landing.py "$STRATA"
-measure bench/checks_ahead.py "$STRATA"
-measure bench/failover.py "$STRATA"
-measure bench/held_claims.py "$STRATA"
-measure tests/serve/exchange/measure.py
-measure bench/cluster.py "$build"
+if [ "$*" = --small ]; then
+    for script in bench/*.py; do
+        load "$script"
+    done
+    set -- --small speeds landing growth
+else
+    install_tools
+fi
 
-[ "$size" != small ] || python3 -B bench/speeds.py "$STRATA" --only mcp
+scripts/setup.sh "$build"
+ninja -C "$build" programs fleet tests/growth/aged tests/ledger/etcd/cluster_load tests/serve/exchange/node
+exec python3 -B bench/performance.py "$build" "$@"

@@ -4,7 +4,7 @@
 #
 #   scripts/deps.sh build    what the program and the demo need
 #   scripts/deps.sh check    the tests too
-#   scripts/deps.sh proof    Coq and OCaml; coverage: llvm; experiment: gnuplot; peers: Taskwarrior and npm
+#   scripts/deps.sh proof    Coq and OCaml; coverage: llvm; experiment: gnuplot; bench: Taskwarrior, Valgrind and npm
 #   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes
 #   scripts/deps.sh dist     what `make dist` needs, except micromamba; check-dist: its tests too
 set -eu
@@ -27,12 +27,12 @@ check) wanted="$build $check" ;;
 proof) wanted="$build libcmocka-dev coq ocaml-nox" ;;
 coverage) wanted="$build $check llvm" ;;
 experiment) wanted="$build python3 git gnuplot-nox nodejs npm" ;;
-peers) wanted="python3 git taskwarrior nodejs npm" ;;
+bench) wanted="$build libcmocka-dev bats python3 git taskwarrior nodejs npm valgrind bubblewrap openssl iproute2 nftables" ;;
 style) wanted=$style ;;
 dist) wanted="$build $dist" ;;
 check-dist) wanted=$check_dist ;;
 *)
-    echo "usage: scripts/deps.sh build|check|proof|coverage|experiment|peers|style|dist|check-dist" >&2
+    echo "usage: scripts/deps.sh build|check|proof|coverage|experiment|bench|style|dist|check-dist" >&2
     exit 2
     ;;
 esac

@@ -44,7 +44,7 @@ instructions() { # instructions DIRECTORY ARGUMENT...
     [ -z "${STRATA_SANITIZE:-}" ] || skip "valgrind cannot run a sanitized program"
     # It reads as many more pages of the index, but starts with far fewer instructions.
     linking=$(strata --version --json | jq -r .data.linking)
-    [ "$linking" != static ] || skip "the static program misses this ratio: see docs/internals/performance.md"
+    [ "$linking" != static ] || skip "the ratio is that of the dynamic program"
     workspace one 0 >/dev/null
     workspace many $((EPOCHS - 1)) >/dev/null
     same "$(find many/.strata/log -mindepth 1 -maxdepth 1 | wc -l)" "$EPOCHS"

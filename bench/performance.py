@@ -1,0 +1,128 @@
+#!/usr/bin/env python3
+"""Runs the benchmarks one after another, and writes their tables into docs/internals/performance.md.
+
+Each benchmark is a script of this folder that prints one table. In the page, its table stands between
+`<!-- NAME: ORIGIN -->` and `<!-- end -->`. ORIGIN names the machine and the commit, and the block `origins` shows them
+to the reader. If a benchmark fails, its table and its origin stay as they are, and the exit status is 1.
+"""
+import argparse
+import json
+import os
+import platform
+import re
+import signal
+import subprocess
+import sys
+import time
+from collections import defaultdict
+from pathlib import Path
+
+from benchmark import ROOT
+
+PAGE = ROOT / "docs/internals/performance.md"
+BLOCK = re.compile(r"^<!-- (?P<name>\w+)(?:: (?P<origin>[^\n]*))? -->\n.*?^<!-- end -->$", re.M | re.S)
+# The longest benchmark needs three minutes, so one that takes twice as long hangs.
+SECONDS_MAX = 360
+
+
+def output(*words: str) -> str:
+    return subprocess.run(words, cwd=ROOT, capture_output=True, text=True).stdout.strip()
+
+
+def processor() -> str:
+    description = Path("/proc/cpuinfo")
+    text = description.read_text(encoding="utf-8") if description.exists() else ""
+    model = re.search(r"^model name\s*: (.*)", text, re.M)
+    kind = "virtual cores" if " hypervisor" in text else "cores"
+    return f"{output('getconf', '_NPROCESSORS_ONLN')} {kind} of {model[1] if model else platform.machine()}"
+
+
+def origin(build: Path) -> str:
+    options = json.loads((build / "meson-info/intro-buildoptions.json").read_text(encoding="utf-8"))
+    build_type = next(option["value"] for option in options if option["name"] == "buildtype")
+
+    commit = output("git", "rev-parse", "--short", "HEAD") or "unknown"
+    if output("git", "status", "--porcelain", "--", "src", "include"):
+        commit += " with changes"
+    return f"{processor()}, {platform.system()}; a {build_type} build of commit {commit}"
+
+
+def with_block(page: str, name: str, label: str, text: str) -> str:
+    def replaced(block: re.Match[str]) -> str:
+        return f"<!-- {label} -->\n\n{text.strip()}\n\n<!-- end -->" if block["name"] == name else block[0]
+
+    return BLOCK.sub(replaced, page)
+
+
+def tables(page: str) -> list[re.Match[str]]:
+    return [block for block in BLOCK.finditer(page) if block["origin"]]
+
+
+def origins(page: str) -> str:
+    """One line if all tables are from one run. Otherwise each origin names the headings of its tables."""
+    headings = defaultdict(list)
+    for table in tables(page):
+        headings[table["origin"]].append(re.findall(r"^#+ (.*)", page[:table.start()], re.M)[-1])
+
+    if len(headings) == 1:
+        return f"Measured on {next(iter(headings))}."
+    return "\n".join(f"- Measured on {one}: {', '.join(f'*{name}*' for name in names)}." for one, names in headings.items())
+
+
+def measure(name: str, build: Path, small: bool) -> str | None:
+    """The table, or None if the benchmark fails. Its errors go to the terminal."""
+    words = [sys.executable, "-B", str(ROOT / "bench" / f"{name}.py"), str(build), *(["--small"] if small else [])]
+    with subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True) as benchmark:
+        try:
+            printed, _ = benchmark.communicate(timeout=SECONDS_MAX)
+        except subprocess.TimeoutExpired:
+            print(f"{name} takes more than {SECONDS_MAX} s", file=sys.stderr)
+            # Python then leaves its `with` blocks, and these stop the services.
+            benchmark.send_signal(signal.SIGINT)
+            return None
+
+    table = "".join(line for line in printed.splitlines(keepends=True) if line.startswith("|"))
+    return table if benchmark.returncode == 0 and table else None
+
+
+def main() -> None:
+    names = [table["name"] for table in tables(PAGE.read_text(encoding="utf-8"))]
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("build", type=Path, help="the build directory")
+    parser.add_argument("only", nargs="*", help="only these: " + ", ".join(names))
+    parser.add_argument("--small", action="store_true", help="the smallest sizes; writes BUILD/performance.md instead")
+    arguments = parser.parse_intermixed_args()
+
+    unknown = set(arguments.only) - set(names)
+    if unknown:
+        parser.error(f"the page has no table of {', '.join(unknown)}")
+    if "DATA" not in os.environ and not arguments.only:
+        print("trackers: left as it is, because DATA names no folder with real trackers")
+        names.remove("trackers")
+
+    page = PAGE
+    if arguments.small:
+        page = arguments.build / PAGE.name
+        page.write_bytes(PAGE.read_bytes())
+
+    this_run = origin(arguments.build)
+    failed = []
+    for name in arguments.only or names:
+        began = time.monotonic()
+        table = measure(name, arguments.build, arguments.small)
+        print(f"{name}, {time.monotonic() - began:.0f} s:\n{table or 'FAILED'}", flush=True)
+        if table is None:
+            failed.append(name)
+            continue
+
+        text = with_block(page.read_text(encoding="utf-8"), name, f"{name}: {this_run}", table)
+        page.write_text(with_block(text, "origins", "origins", origins(text)), encoding="utf-8")
+
+    if failed:
+        sys.exit(f"{page} keeps the last tables of the benchmarks that failed. To repeat them:\n"
+                 f"    make bench ONLY='{' '.join(failed)}'")
+    print(f"wrote {page}")
+
+
+if __name__ == "__main__":
+    main()
