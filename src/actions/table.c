@@ -45,38 +45,24 @@ extern const struct action tool_note_actions[];
 extern const struct action hook_news_actions[];
 
 /* Each table ends with a row that has no name. */
-static const struct {
-    enum action_subject subject;
-    const struct action *rows;
-} tables[] = {
-    {SUBJECT_START, prime_actions},         {SUBJECT_TASKS, last_output_actions},
-    {SUBJECT_TASKS, add_update_actions},    {SUBJECT_TASKS, reopen_assign_actions},
-    {SUBJECT_TASKS, dependency_actions},    {SUBJECT_TASKS, ending_actions},
-    {SUBJECT_TASKS, listing_actions},       {SUBJECT_TASKS, show_actions},
-    {SUBJECT_TASKS, board_actions},         {SUBJECT_TASKS, taking_actions},
-    {SUBJECT_TASKS, claimed_actions},       {SUBJECT_TASKS, rule_actions},
-    {SUBJECT_TASKS, planning_actions},      {SUBJECT_TASKS, landing_actions},
-    {SUBJECT_TASKS, worker_step_actions},   {SUBJECT_MESSAGES, send_actions},
-    {SUBJECT_MESSAGES, inbox_actions},      {SUBJECT_MESSAGES, agent_actions},
-    {SUBJECT_MESSAGES, await_actions},      {SUBJECT_MESSAGES, hook_news_actions},
-    {SUBJECT_FACTS, fact_write_actions},    {SUBJECT_FACTS, fact_read_actions},
-    {SUBJECT_FACTS, search_actions},        {SUBJECT_FACTS, count_actions},
-    {SUBJECT_FILES, revert_actions},        {SUBJECT_LEDGER, op_list_actions},
-    {SUBJECT_LEDGER, op_decision_actions},  {SUBJECT_LEDGER, op_step_actions},
-    {SUBJECT_LEDGER, once_step_actions},    {SUBJECT_LEDGER, tool_begin_actions},
-    {SUBJECT_LEDGER, tool_note_actions},    {SUBJECT_LEDGER, lock_actions},
-    {SUBJECT_LEDGER, reserve_path_actions}, {SUBJECT_LEDGER, coordinator_actions},
-    {SUBJECT_BUDGETS, budget_actions},      {SUBJECT_BUDGETS, budget_statement_actions},
-    {SUBJECT_MACHINES, op_machine_actions}, {SUBJECT_OPERATOR, pending_actions},
-    {SUBJECT_OPERATOR, resolve_actions},    {SUBJECT_OPERATOR, pausing_actions},
-    {SUBJECT_OPERATOR, report_actions},     {SUBJECT_OPERATOR, history_actions},
+static const struct action *const tables[] = {
+    prime_actions,        last_output_actions, add_update_actions,  reopen_assign_actions,
+    dependency_actions,   ending_actions,      listing_actions,     show_actions,
+    board_actions,        taking_actions,      claimed_actions,     rule_actions,
+    planning_actions,     landing_actions,     worker_step_actions, send_actions,
+    inbox_actions,        agent_actions,       await_actions,       hook_news_actions,
+    fact_write_actions,   fact_read_actions,   search_actions,      count_actions,
+    revert_actions,       op_list_actions,     op_decision_actions, op_step_actions,
+    once_step_actions,    tool_begin_actions,  tool_note_actions,   lock_actions,
+    reserve_path_actions, coordinator_actions, budget_actions,      budget_statement_actions,
+    op_machine_actions,   pending_actions,     resolve_actions,     pausing_actions,
+    report_actions,       history_actions,
 };
 
 bool action_next(struct action_cursor *at)
 {
     for (; at->table < sizeof tables / sizeof tables[0]; at->table++) {
-        at->subject = tables[at->table].subject;
-        at->action = &tables[at->table].rows[at->row++];
+        at->action = &tables[at->table][at->row++];
         if (at->action->name != NULL)
             return true;
         at->row = 0;

@@ -10,9 +10,10 @@ static const struct cli_option opt_man = {"--man", 0, NULL, "print the man page 
 static const struct cli_option opt_all_help = {"--all", 0, NULL,
                                                "all commands, common options and exit statuses", 0};
 
-#define COLUMNS     78
-#define COMMAND_PAD 18
-#define EXAMPLE_PAD 46
+#define COLUMNS      78
+#define COMMAND_PAD  18
+#define EVERYDAY_PAD 10
+#define EXAMPLE_PAD  46
 
 /* Prints text (paragraphs separated by an empty line) in lines of at most 78 columns. */
 static void put_wrapped(const char *text, int indent)
@@ -73,33 +74,22 @@ static void put_examples(const struct action_example *examples, size_t max)
     }
 }
 
-static const char *const subject_titles[SUBJECT_COUNT] = {
-    [SUBJECT_START] = "Start",
-    [SUBJECT_TASKS] = "Tasks",
-    [SUBJECT_MESSAGES] = "Messages and agents",
-    [SUBJECT_FACTS] = "Facts",
-    [SUBJECT_FILES] = "Files",
-    [SUBJECT_LEDGER] = "Once and locks",
-    [SUBJECT_BUDGETS] = "Budgets",
-    [SUBJECT_MACHINES] = "Several machines",
-    [SUBJECT_OPERATOR] = "Operator",
-    [SUBJECT_REPAIR] = "Exchange and repair",
-    [SUBJECT_STORAGE] = "Archives, secrets and backups",
-};
-
-/* The commands whose names begin with the prefix. With "", all commands by subject. */
-static void put_commands(const char *prefix)
+static void put_groups(FILE *f, const struct cli_help_group *groups, int pad)
 {
-    enum action_subject subject = SUBJECT_COUNT;
-    for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {
-        if (prefix[0] == '\0' && at.subject != subject)
-            (void)printf("\n%s:\n", subject_titles[at.subject]);
-        subject = at.subject;
-
-        if (strncmp(at.command->name, prefix, strlen(prefix)) == 0 &&
-            !cli_has(at.command, CLI_HIDDEN))
-            (void)printf("  %-*s %s\n", COMMAND_PAD, at.command->name, at.command->summary);
+    for (const struct cli_help_group *group = groups; group->title != NULL; group++) {
+        (void)fprintf(f, "\n%s:\n", group->title);
+        for (const char *const *name = group->commands; *name != NULL; name++)
+            (void)fprintf(f, "  %-*s %s\n", pad, *name, cli_help_group_command(*name)->summary);
     }
+}
+
+static void put_commands_beginning(const char *prefix)
+{
+    for (const struct cli_help_group *group = cli_all_groups; group->title != NULL; group++)
+        for (const char *const *name = group->commands; *name != NULL; name++)
+            if (strncmp(*name, prefix, strlen(prefix)) == 0)
+                (void)printf("  %-*s %s\n", COMMAND_PAD, *name,
+                             cli_help_group_command(*name)->summary);
 }
 
 static void put_usage(const struct cli_command *command)
@@ -114,7 +104,7 @@ static void help_all(void)
     put_examples(cli_introduction, SIZE_MAX);
     (void)fputs("\nusage: strata COMMAND [options] [arguments]\n\n", stdout);
     put_wrapped(cli_description, 0);
-    put_commands("");
+    put_groups(stdout, cli_all_groups, COMMAND_PAD);
     put_options("\nOptions of all commands:\n", cli_global_options);
     (void)fputs("\nEnvironment:\n", stdout);
     for (const struct action_example *e = cli_environment; e->command != NULL; e++)
@@ -126,20 +116,8 @@ static void help_all(void)
 
 void cli_help_everyday(FILE *f)
 {
-    static const struct {
-        const char *title, *commands[7];
-    } groups[] = {
-        {"Let agents work through a plan", {"init", "plan", "import", "rules", "run", "report"}},
-        {"Watch, and answer", {"status", "pending", "serve"}},
-        {"Work beside the agents", {"add", "list", "next", "done"}},
-        {"Share, and do nothing twice", {"fact set", "send", "once", "lock", "sync"}},
-    };
     (void)fputs("usage: strata COMMAND [options] [arguments]\n", f);
-    for (size_t i = 0; i < sizeof groups / sizeof groups[0]; i++) {
-        (void)fprintf(f, "\n%s:\n", groups[i].title);
-        for (const char *const *name = groups[i].commands; *name != NULL; name++)
-            (void)fprintf(f, "  %-10s %s\n", *name, cli_command_find(*name)->summary);
-    }
+    put_groups(f, cli_everyday_groups, EVERYDAY_PAD);
     (void)fputs("\nOne command: strata help COMMAND. All commands: strata help --all\n", f);
 }
 
@@ -177,7 +155,7 @@ static int cmd_help(struct cli *c)
         cli_help_everyday(stdout);
     } else if (cli_group_known(name)) {
         (void)printf("usage: strata %s COMMAND [options] [arguments]\n\n", name);
-        put_commands(cli_format(c, "%s ", name));
+        put_commands_beginning(cli_format(c, "%s ", name));
         (void)printf("\nmore: strata help %s COMMAND\n", name);
     } else {
         return cli_refuse_command(c, name, NULL);

@@ -34,19 +34,20 @@ const struct action_example cli_environment[] = {
 };
 
 const char cli_description[] =
-    "Facts, files, tasks, messages, locks and once-only operations for agents that share a "
-    "workspace on one machine or a few. When a command has answered, your write is kept: it is the "
-    "current value, or in `strata history` under what replaced it, or in `strata pending` because "
+    "Strata lets many agents work on one project: nothing is lost, nothing is done twice, and "
+    "only checked work reaches your main branch. When a command has answered, your write is kept: "
+    "it is the current value, or in `strata history` under what replaced it, or in `strata "
+    "pending` because "
     "another copy wrote the same attribute at the same time. Strata keeps only an agent's last "
     "heartbeat, and `count` may lose its last seconds in a power cut.";
 
 const struct action_example cli_introduction[] = {
-    {"strata init", "set up the workspace, once"},
-    {"strata fact set api port 9090", "write; the answer says what was replaced"},
-    {"strata fact get api port", "read"},
-    {"strata add \"build frontend\" --after 141", "a task; `strata next` takes a ready one"},
-    {"strata once --key deploy-42 -- ./deploy.sh", "what must not happen twice"},
-    {"strata pending", "what waits for a decision"},
+    {"strata init --agents", "set up the workspace and your clients, once"},
+    {"strata import PLAN.md", "each item of the list becomes a task"},
+    {"strata rules --land main --check 'npm test'", "done means checked, and on main"},
+    {"strata run claude --jobs 4", "four agents take the plan to its end"},
+    {"strata report", "what landed, what failed, and the cost"},
+    {"strata pending", "what waits for you"},
     {NULL, NULL},
 };
 
@@ -102,7 +103,6 @@ static struct listed_command {
     const char *name;
     const struct action *action;       /* NULL: it is a plain command */
     const struct cli_command *command; /* of an action, NULL until command_of() has made it */
-    enum action_subject subject;
 } listed[COMMANDS_MAX];
 static size_t listed_count;
 
@@ -113,24 +113,15 @@ static struct listed_command *list_command(void)
     return &listed[listed_count++];
 }
 
-/* Both kinds of tables are ordered by subject. In each subject, the actions come first. */
 static void list_commands(void)
 {
-    const struct cli_command_table *table = cli_command_tables;
-    struct action_cursor at = {0};
-    bool has_action = action_next(&at);
+    for (struct action_cursor at = {0}; action_next(&at);)
+        if ((at.action->offered & TO_CLI) != 0)
+            *list_command() = (struct listed_command){at.action->name, at.action, NULL};
 
-    for (enum action_subject subject = 0; subject < SUBJECT_COUNT; subject++) {
-        for (; has_action && at.subject == subject; has_action = action_next(&at))
-            if ((at.action->offered & TO_CLI) != 0)
-                *list_command() =
-                    (struct listed_command){at.action->name, at.action, NULL, subject};
-
-        for (; table->subject == subject; table++)
-            for (const struct cli_command *row = table->rows; row->name != NULL; row++)
-                *list_command() = (struct listed_command){row->name, NULL, row, subject};
-    }
-    ST_ASSERT(!has_action && table->rows == NULL);
+    for (const struct cli_command *const *table = cli_command_tables; *table != NULL; table++)
+        for (const struct cli_command *row = *table; row->name != NULL; row++)
+            *list_command() = (struct listed_command){row->name, NULL, row};
 }
 
 static size_t command_count(void)
@@ -154,7 +145,6 @@ bool cli_command_next(struct cli_command_cursor *at)
         return false;
 
     at->command = command_of(&listed[at->index]);
-    at->subject = listed[at->index].subject;
     at->index++;
     return true;
 }

@@ -7,11 +7,8 @@
 
 /* --- command_tables.c ------------------------------------------------------------------------- */
 
-/* The tables of all cmd_*.c files, in the order of `strata help --all`; then one without rows. */
-extern const struct cli_command_table {
-    enum action_subject subject;
-    const struct cli_command *rows;
-} cli_command_tables[];
+/* The tables of all cmd_*.c files; then NULL. */
+extern const struct cli_command *const cli_command_tables[];
 
 /* --- action_commands.c ------------------------------------------------------------------------ */
 
@@ -37,7 +34,6 @@ int cli_answer_remotely(struct cli *c, const struct action_call *call, json_t *w
 struct cli_command_cursor {
     size_t index;
     const struct cli_command *command;
-    enum action_subject subject;
 };
 /* Steps through all commands. Start with a zeroed cursor. */
 bool cli_command_next(struct cli_command_cursor *at);
@@ -59,6 +55,18 @@ bool cli_begins_with_noun(const char *name);
 const struct cli_command *cli_command_find(const char *name);
 /* Whether some commands are called "<word> ...". */
 bool cli_group_known(const char *word);
+
+/* --- help_groups.c ---------------------------------------------------------------------------- */
+
+/* Each list ends with NULL. */
+struct cli_help_group {
+    const char *title;
+    const char *const *commands;
+};
+extern const struct cli_help_group cli_everyday_groups[]; /* a first week, in the order of use */
+extern const struct cli_help_group cli_all_groups[];
+/* The command for a name in one of the groups. */
+const struct cli_command *cli_help_group_command(const char *name);
 
 /* --- suggestions.c ---------------------------------------------------------------------------- */
 

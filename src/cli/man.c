@@ -191,12 +191,12 @@ static void page_of_program(void)
     (void)puts(".Sh SYNOPSIS\n.Nm\n.Ar command\n.Op Ar options\n.Op Ar arguments\n.Sh DESCRIPTION");
     put_paragraphs(cli_description);
     (void)puts(".Ss Commands\n.Bl -tag -width Ds");
-    for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {
-        const struct cli_command *command = at.command;
-        if (cli_has(command, CLI_HIDDEN))
-            continue;
-        (void)printf(".It Cm %s", command->name);
-        put_item_end(command->arguments, command->summary);
+    for (const struct cli_help_group *group = cli_all_groups; group->title != NULL; group++) {
+        for (const char *const *name = group->commands; *name != NULL; name++) {
+            const struct cli_command *command = cli_help_group_command(*name);
+            (void)printf(".It Cm %s", command->name);
+            put_item_end(command->arguments, command->summary);
+        }
     }
     (void)puts(".El\n.Ss Options of all commands");
     put_options(cli_global_options);

@@ -17,6 +17,7 @@ program_sources += files(
   'command_line.c',
   'command_tables.c',
   'commands.c',
+  'help_groups.c',
   'import_proposal.c',
   'import_tasks.c',
   'main.c',

@@ -270,7 +270,7 @@ def check_exact(directory):
 
 def commands_not_covered(lines):
     listing = subprocess.check_output([STRATA, "help", "--all"], text=True)
-    listing = listing[listing.index("\nStart:"):listing.index("\nEnvironment:")]
+    listing = listing[listing.index("\nSet up:"):listing.index("\nEnvironment:")]
     for name in re.findall(r"^  ([a-z][-a-z]*(?: [-a-z]+)?)(?:  | (?<=^.{21}))", listing, re.M):
         is_run = any(re.match(f"[>!? ]*{name}( |$)", line) for line in lines)
         if not is_run and not any(re.fullmatch(names, name) for names in NOT_RUN.values()):

@@ -4,6 +4,8 @@
 #include "actions/tasks/field_params.h"
 #include "actions/tasks/request_setting.h"
 #include "actions/tasks/task_answers.h"
+#include "git/git_target.h"
+#include "git/git_tree.h"
 #include "output/commit_message.h"
 #include "store/system/file_io.h"
 
@@ -371,6 +373,30 @@ static void name_gaps(struct action_call *call, const strata_landing_change *cha
 
 /* --- the change ------------------------------------------------------------------------------- */
 
+/* The branch may come later, so this only warns. A remote's branch may not be fetched yet. */
+static void name_missing_target(struct action_call *call, const char *name)
+{
+    const char *here = call->caller.dir;
+    char top[STRATA_PATH_SIZE];
+    struct st_git_tree tree;
+    bool is_in_git = here != NULL && strata_work_tree(here, top) && st_git_tree_open(top, &tree);
+    if (!names_something(name) || !is_in_git)
+        return;
+
+    st_git_tree_read_head(&tree);
+    if (strcmp(tree.branch, name) == 0)
+        return;
+
+    struct st_git_target target;
+    bool is_local =
+        st_git_target_find(&tree.git, name, &target) == ST_OK && target.remote[0] == '\0';
+    if (is_local && !st_git_tree_resolve(&tree, target.ref))
+        action_warn(
+            call,
+            "there is no branch %s, so nothing can land yet. `git branch --all` lists the branches",
+            say_shown(name).text);
+}
+
 static int check_message(struct action_call *call, const char *template)
 {
     struct st_str unknown = commit_message_unknown_part(template != NULL ? template : "");
@@ -423,6 +449,7 @@ int landing_change(struct action_call *call)
 
     call->wrote = code == STRATA_OK;
     if (call->wrote) {
+        name_missing_target(call, change.target);
         offer_folder(call, &change);
         name_gaps(call, &change);
     }

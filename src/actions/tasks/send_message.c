@@ -214,6 +214,25 @@ static int answer_question(struct action_call *call, const strata_message_new *a
     return action_pack(call, "{s:n,s:o}", "seq", "answers", out_json_task_name(answer->answers));
 }
 
+/* Tasks and messages share their numbers. So who replies to a task wants to tell its agent something. */
+static int refuse_no_message(struct action_call *call, const char *id)
+{
+    const char *why = action_format(call, "%s", strata_last_error(call->s)->message);
+    strata_task task;
+    if (strata_task_get(call->s, id, &task) != STRATA_OK)
+        return action_refuse(call, STRATA_NOT_FOUND, "`strata inbox` lists your messages", "%s",
+                             why);
+
+    const char *hint =
+        action_format(call, "to tell its next agent something: strata comment %s TEXT", task.id);
+    if (strata_task_stage(&task) == STRATA_STAGE_FAILED)
+        hint = action_format(call, "%s. To try it again: strata reopen %s", hint, task.id);
+
+    action_refuse(call, STRATA_NOT_FOUND, hint,
+                  "%s is not a message, but a task that asks no question", task.id);
+    return action_recommend(call, "comment");
+}
+
 static int reply(struct action_call *call)
 {
     bool as_option = action_given(call, &param_reply_option);
@@ -231,6 +250,8 @@ static int reply(struct action_call *call)
 
     char *id = action_memory(call, STRATA_TASK_SIZE);
     int code = strata_message_post(call->s, &message, id);
+    if (code == STRATA_NOT_FOUND)
+        return refuse_no_message(call, message.answers);
     if (code != STRATA_OK)
         return code;
 

@@ -62,10 +62,9 @@ const struct cli_option opt_watch = {"--watch", 0, "INTERVAL",
                                      "repeat, with this pause between syncs (10s, 5m)", 0};
 const struct cli_option opt_channel = {"--channel", 'c', "NAME",
                                        "the channel, a separate queue of tasks", 0};
-const struct cli_option opt_retry_in = {"--retry-in", 0, "DURATION",
-                                        "allow another attempt after this time; after five "
-                                        "attempts, or its --attempts, the task has failed",
-                                        0};
+const struct cli_option opt_retry_in = {
+    "--retry-in", 0, "DURATION",
+    "after an attempt has failed, wait this long before the next; see --attempts", 0};
 const struct cli_option opt_term = {"--term", 0, "DURATION",
                                     "how long a claim lasts without a sign of life; default: 10m "
                                     "or as the rules say, for `work` 30s",

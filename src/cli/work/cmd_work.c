@@ -81,6 +81,29 @@ static bool may_start_agent(struct cli *c, const struct work_settings *settings)
     return settings->follows || run_may_get_work(cli_host(c), settings);
 }
 
+static int is_found(void *arg, const strata_budget *budget)
+{
+    (void)arg;
+    (void)budget;
+    return STRATA_OK;
+}
+
+/* People expect --budget to take an amount. So the hint shows how to give one a name. */
+static int check_budget_exists(struct cli *c, const char *name)
+{
+    if (name == NULL || strata_budget_each(c->s, name, is_found, NULL) != STRATA_NOT_FOUND)
+        return 0;
+
+    const char *hint = "`strata budget` lists them, and `strata budget set` makes one";
+    bool is_amount = name[strspn(name, "0123456789.")] == '\0';
+    if (is_amount)
+        hint = cli_format(c,
+                          "--budget takes a name. Run `strata budget set llm %s USD`, and "
+                          "pass: --budget llm",
+                          name);
+    return cli_refuse(c, STRATA_NOT_FOUND, hint, "there is no budget '%s'", say_shown(name).text);
+}
+
 static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
 {
     if (cli_open_with_room(c) != 0)
@@ -88,7 +111,9 @@ static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
     if (!settings->is_run || !may_start_agent(c, settings))
         return run_preflight(cli_host(c), settings);
 
-    int status = run_propose_rule(c, settings);
+    int status = check_budget_exists(c, settings->budget.name);
+    if (status == 0)
+        status = run_propose_rule(c, settings);
     if (status == 0)
         status = run_preflight(cli_host(c), settings);
     return status != 0 ? status : run_try_before_agents(c, settings);

@@ -37,7 +37,10 @@ const struct cli_option opt_work_brief = {
 const struct cli_option opt_work_template = {"--template", 0, "FILE", "your own text for the brief",
                                              0};
 const struct cli_option opt_work_attempts = {
-    "--attempts", 0, "N", "the attempts of a task that has no such rule; for run, 3 by default", 0};
+    "--attempts", 0, "N",
+    "the attempts of a task that has no such rule; default: 3 for run, and for work 1, or 5 "
+    "with --retry-in",
+    0};
 const struct cli_option opt_work_silence = {
     "--silence", 0, "DURATION",
     "end an agent that shows no sign for this long; 0: never; for run, 30m by default", 0};
@@ -213,7 +216,7 @@ static void read_taking(struct cli *c, struct work_settings *settings)
     settings->wait_ms = cli_ms(c, &opt_wait, 0);
     settings->patience_ms = cli_ms(c, &opt_wait, UINT64_MAX);
 
-    /* `work` has always kept running, unless --wait limits that. */
+    /* `work` keeps running, unless --wait limits that. */
     bool follows_by_default = !settings->is_run && !cli_given(c, &opt_wait);
     settings->follows = cli_given(c, &opt_work_follow) || follows_by_default;
 }
