@@ -72,7 +72,7 @@ int strata_landing_rule_each(strata *s,
                                           const strata_landing_rule *r),
                              void *arg);
 
-/* A rule with the parts that have come since 0.6.0. Strings are lent; "" when there is nothing. */
+/* A rule with all its parts. Since 0.6.0. Strings are lent; "" when there is nothing. */
 typedef struct strata_landing_settings {
     size_t size;
     strata_landing_rule rule;

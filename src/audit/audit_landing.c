@@ -296,7 +296,7 @@ static void judge_check(struct audit_target *t, struct audit_claim *claim)
     size_t checked = audit_history_find(h, claim->checked);
     size_t landed = audit_history_find(h, claim->commit);
 
-    /* 0.5.0 noted no check. But it recorded a move only after the check had passed on its result. */
+    /* Records of 0.5.0 have no check. There, a move implies that the check has passed. */
     if (claim->checked[0] == '\0' && was_moved(claim))
         return;
 

@@ -260,7 +260,7 @@ const struct cli_command cli_doctor_commands[] = {
      "is in doubt.\n\n"
      "Each restart of a machine and each new copy uses one of 4,096 epochs. --fold-epochs raises "
      "that limit to 100,000, also if writes are already refused. It removes nothing. Afterwards, "
-     "versions before 0.5.0 ask for an update.",
+     "each copy needs Strata 0.5.0 or later.",
      {{"strata doctor", "check"}, {"strata doctor --fix", "check and repair"},
       {"strata doctor --fix --replaced east --with west", "after sed s/east/west/ on all files"},
       {"strata doctor --fix --from ../backup", "restore lines from another copy"},

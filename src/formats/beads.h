@@ -15,7 +15,7 @@
 #define BEADS_STATE_LABEL "strata:"
 /* Holds a task that must run only if another one fails. */
 #define BEADS_IF_FAILED "if_failed"
-/* In the rest: the task got its time from defer_until. Releases before 0.3.0 did not do that. */
+/* In the rest: the task got its time from defer_until. Tasks stored before 0.3.0 lack it. */
 #define BEADS_TIME_TAKEN "strata_not_before"
 /* The search for an issue's epics ends here, as parents may form a cycle. Plans have 2 or 3. */
 #define BEADS_LEVELS_MAX 16

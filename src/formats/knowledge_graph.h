@@ -1,8 +1,7 @@
 /*
  * knowledge_graph.h - facts as the knowledge graph of the MCP memory server: entities with a type
  * and observations, and relations between them (docs/reference/import-export.md). Import, export
- * and `strata mcp
- * --memory` agree by going through here.
+ * and `strata mcp --memory` agree by going through here.
  *
  *   the value of the attribute "type"      the entity's type
  *   a link                                 a relation, whose type is the attribute

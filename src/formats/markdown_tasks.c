@@ -242,8 +242,8 @@ static void set_former_key(struct import *im, strata_task_item *item, const char
     item->link_count++;
 }
 
-/* Version 0.5.0 took "[SEQ:7]" for a part of the title, and so of the key. The tasks of `im` get the keys
- * that it gave to their lines as their former ones. */
+/* In tasks that 0.5.0 has stored, "[SEQ:7]" is a part of the title, and so of the key. The tasks of
+ * `im` get such keys as their former ones. */
 static void link_former_keys(struct import *im, struct st_str text)
 {
     struct st_plan old = {0};

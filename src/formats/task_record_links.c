@@ -149,7 +149,7 @@ static void give_key(struct linker *l, size_t n)
     if (l->r->tracker == &tracker_backlog && dash != NULL && strncasecmp(id, "draft-", 6) != 0)
         name_record(l, n, BY_ALIAS, dash + 1);
 
-    /* Releases before 0.5.0 took the issues of GitHub for those of beads, with this as their id. */
+    /* An issue of GitHub that was stored before 0.5.0 has this as its key. */
     if (l->r->tracker == &tracker_github && st_str_of(record->alias).n > 0)
         add_link(l, n, STRATA_LINK_FORMER_KEY, record->alias);
 }

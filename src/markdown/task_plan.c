@@ -116,7 +116,7 @@ static struct st_str state_of(struct st_plan *p, size_t i, const struct st_task_
     return counts && t->fields[ST_FIELD_STATUS].n == 0 ? section : line->state;
 }
 
-/* Earlier versions read only the first line of a wrapped title. Their keys stay valid. */
+/* A stored key may have only the first line of a wrapped title. It stays valid. */
 static struct st_str title_key(struct st_plan *p, const struct st_listed *t, struct st_str title)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
@@ -128,7 +128,7 @@ static struct st_str title_key(struct st_plan *p, const struct st_listed *t, str
     return wrapped ? st_md_join(&p->md, line.title, "", ST_STR("")) : title;
 }
 
-/* Before version 0.3.0, a key kept the escapes and comments of its source. `key` may be "". */
+/* A key stored before 0.3.0 has the escapes and comments of its source. `key` may be "". */
 static void link_former_key(struct st_plan *p, size_t i, struct st_str key)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
@@ -181,7 +181,7 @@ static void identify(struct st_plan *p, size_t i, const struct st_task_line *lin
     *st_map_at(&p->by_key, 0, st_str_of(task->item.key)) = i + 1;
     task->repeats_id = key.n > 0 && st_map_get(&p->keys, KEYS, key) > 1;
 
-    /* Before version 0.5.0, the key of such a task was its title. */
+    /* If such a task was stored before 0.5.0, its key is its title. */
     link_former_key(p, i, by_label ? title_key(p, t, line->title) : key);
     task->label = key.n > 0 ? lowered(p, key) : st_word_label(words);
     if (task->label.n == 0)

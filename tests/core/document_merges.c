@@ -5,8 +5,8 @@
  *
  * The directory has NAME.base.md, NAME.ours.md, NAME.theirs.md and NAME.result.md, the last as people merged it. Two
  * copies track the base; one edits it to ours, the other to theirs; then they exchange. What comes out is compared with
- * the result, with `git merge-file`, plain and --union, and with what version 0.1.0 showed: of two changes of a line
- * the later. With NAME, the merged text alone is printed.
+ * the result, with `git merge-file`, plain and --union, and with a merge that takes the later of two changes
+ * of a line. With NAME, the merged text alone is printed.
  *
  * No line that one side added may be missing, and 19 of 20 merges that Git makes without a conflict have to come out as
  * Git's.

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """page_links.py - each link of the manual leads to a file and a heading, and the contents lists each page.
+Each page and heading that the source, a script or a message names exists too.
 
 Addresses on the web are not fetched, because tests do not use the network.
 """
@@ -14,6 +15,10 @@ from urllib.parse import unquote
 from pages import FENCED, INLINE, ROOT, all_pages, without_blocks
 
 CONTENTS = ROOT / "docs" / "README.md"
+CODE = ("Makefile", "meson.build", ".ci/*", "scripts/*", "packaging/**/*", "include/**/*", "src/**/*", "sim/**/*", "bench/**/*",
+        "proof/*.sh", "fuzz/*.c", "examples/**/*", "tests/**/*")
+# Examples and tests make up a user's files, such as docs/plan.md. So only the manual's own folders count.
+MANUAL_FOLDERS = ("docs/guides/", "docs/concepts/", "docs/reference/", "docs/internals/")
 
 
 def anchors(page: Path) -> set[str]:
@@ -46,16 +51,43 @@ def broken_links(page: Path) -> Iterator[str]:
             yield f"{link}: no such heading"
 
 
+def missing_pages(code: str, root: Path) -> Iterator[str]:
+    for name, anchor in re.findall(r"(?<![\w/])(docs/[\w/-]+\.md)(?:#([\w-]+))?", code):
+        if not name.startswith(MANUAL_FOLDERS):
+            continue
+        if not (root / name).exists():
+            yield f"{name}: no such file"
+        elif anchor and anchor not in anchors(root / name):
+            yield f"{name}#{anchor}: no such heading"
+
+
+def faults_of_code() -> Iterator[str]:
+    for file in sorted(file for pattern in CODE for file in ROOT.glob(pattern)):
+        if not file.is_file() or {"node_modules", "__pycache__"} & set(file.parts):
+            continue
+
+        for fault in missing_pages(file.read_text(encoding="utf-8", errors="replace"), ROOT):
+            yield f"{file.relative_to(ROOT)}: {fault}"
+
+
 def check_the_check() -> None:
     with tempfile.TemporaryDirectory() as directory:
         page = Path(directory) / "a.md"
         page.write_text("# The `top`, again\n\n[1](#the-top-again) [2](b.md) [`3`](a.md#top) `[4](c.md)`\n")
         assert list(broken_links(page)) == ["b.md: no such file", "a.md#top: no such heading"]
 
+        guides = page.parent / MANUAL_FOLDERS[0]
+        guides.mkdir(parents=True)
+        page.rename(guides / "a.md")
+        code = " ".join(MANUAL_FOLDERS[0] + name for name in ("a.md#the-top-again,", "b.md", "a.md#top."))
+        assert [fault.split(": ")[1] for fault in missing_pages(code, page.parent)] == ["no such file", "no such heading"]
+
 
 def main() -> None:
     check_the_check()
     faults = [f"{page.relative_to(ROOT)}: {fault}" for page in all_pages() for fault in broken_links(page)]
+
+    faults += faults_of_code()
 
     listed = {file for _, file, _ in links(CONTENTS)} | {CONTENTS}
     for page in sorted(set(CONTENTS.parent.rglob("*.md")) - listed):

@@ -283,7 +283,7 @@ static int find_twin(void *arg, const strata_reservation *reservation)
     return is_twin;
 }
 
-/* Before version 0.3.0, a path meant the same in every directory. With its token it still does: it
+/* With its token, a path means the same in every directory, because scripts rely on that. So it
  * is enough that the reserved path contains the given one. */
 static bool names_reserved_path(struct action_call *call, const char *reserved)
 {

@@ -154,7 +154,7 @@ static int read_param(struct action_call *call, const struct param *param, unsig
     if (opposite != NULL && field->type == STRATA_FIELD_YES_NO)
         return action_usage(call, "give either %s or %s", action_label(call, opposite),
                             action_label(call, param));
-    /* `--group --no-group` has always made a group. */
+    /* `--group --no-group` makes a group, because scripts may rely on that. */
     if (opposite != NULL)
         return STRATA_OK;
 

@@ -123,10 +123,9 @@ const struct action landing_actions[] = {
         .who = WHO_PEOPLE,
         .run = settle_skipped,
         .text = task_changed_text,
-        .summary = "land a task that an older Strata finished without landing",
-        .details =
-            "The task is landing, with the commit that the older program recorded. The tasks "
-            "after it wait again.",
+        .summary = "land a task that was finished without landing",
+        .details = "The task is landing, with the commit that was recorded for it. The tasks "
+                   "after it wait again.",
         .examples = {{"strata landing add 143", "put it into the queue"}},
     },
     {
@@ -140,7 +139,7 @@ const struct action landing_actions[] = {
         .details =
             "If the task's agent has moved the target by itself, this only closes that case. "
             "Otherwise a task that waits to land is done, although its commit has not landed. A "
-            "task that an older Strata finished without landing stays done.",
+            "task that was finished without landing stays done.",
         .examples = {{"strata landing waive 143", "end its case"}},
     },
     {0},

@@ -149,7 +149,7 @@ int hook_answer(struct hook *h, const char *event, const char *text)
         return HOOK_INTERRUPTS;
     }
     if (h->verdict == HOOK_STARTS && h->dialect->starts_with_plain_text && h->parent == NULL)
-        (void)fputs(text, stdout); /* as scripts know it from earlier releases */
+        (void)fputs(text, stdout); /* scripts rely on plain text here */
     else if (text[0] != '\0' || h->rewritten)
         (void)cli_json_line(h->c, answer_of(h, event, text));
     return 0;

@@ -111,13 +111,13 @@ static int cmd_cluster_pin_keys(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_cluster_keys_commands[] = {
-    {"cluster pin-keys", "", 0, 0, {NULL}, "let `cluster leave` lock machines out of an older cluster",
-     "In a cluster that Strata 0.4.0 began, all machines share one key. After this command, each "
+    {"cluster pin-keys", "", 0, 0, {NULL}, "give each machine its own key, if all share one",
+     "If all machines share one key, `cluster leave` cannot lock one out. After this command, each "
      "has only its own, and trusts only those of the machines on the list. That also locks out the "
-     "machines that have left before. A newer cluster works like this from its start.\n\n"
+     "machines that have left before. `cluster start` makes a cluster that needs no such step.\n\n"
      "First update Strata on all machines. Then run this once, on any of them. The services "
      "restart, so claims pause for some seconds. A machine that is off follows when it returns; if "
-     "it cannot, it needs a new invitation. Strata 0.4.0 can no longer join.",
+     "it cannot, it needs a new invitation. Joining then needs Strata 0.5.0 or later.",
      {{"strata cluster pin-keys", "once all machines are updated"}}, cmd_cluster_pin_keys, 0},
     {0},
 };

@@ -299,7 +299,7 @@ const struct cli_command cli_cluster_manage_commands[] = {
      "withdraws the invitation.\n\n"
      "The machine is then locked out, also if it kept a copy of its files. For that, the members "
      "restart their etcd in turn. The command warns of what it cannot lock out: an existing etcd, "
-     "and a cluster of Strata 0.4.0 before `strata cluster pin-keys`.",
+     "and machines that share one key (see `strata cluster pin-keys`).",
      {{"strata cluster leave", "this machine"},
       {"strata cluster leave desk", "a machine that broke"},
       {"strata cluster leave --force", "this machine, if the cluster is gone"}},

@@ -159,7 +159,7 @@ const struct cli_command cli_redact_commands[] = {
      "remove a leaked secret from every copy",
      "Strata puts a marker in the place of the value: in facts, tasks, messages, tracked files, "
      "results and command lines, with all their history. Each other copy does the same at its next "
-     "exchange. This cannot be undone. Afterwards, versions before 0.4.0 ask for an update.\n\n"
+     "exchange. This cannot be undone. Afterwards, each copy needs Strata 0.4.0 or later.\n\n"
      "VALUE is `-` for standard input, @FILE, or the text itself, which your shell's history would "
      "keep. Each of its lines counts as a secret, except those that other files have too, such as "
      "the BEGIN and END lines of a key. Strata also finds a secret as JSON, shells and URLs spell "

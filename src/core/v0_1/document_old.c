@@ -6,8 +6,8 @@
  * records arrive, and the rules can never change:
  * - Without a parent all lines are new. Copies that track the same text apart add the same lines.
  * - A person changed the text of one parent: lines that it lacks are taken out, others are new.
- * - The program merged several parents. In 0.1.0 such merges lost lines, even lines that all
- *   parents had, and doubled others. So a merge adds no line that a parent has, and takes out none.
+ * - The program merged several parents. Such a stored merge may lack lines, even lines that all
+ *   parents have, and double others. So a merge adds no line that a parent has, and takes out none.
  * - A person settled what several parents have: the text is that of one of them, or has a line that
  *   none has. Then all that it lacks is taken out. But where a "seen" names a parent, the person
  *   had not seen that text: only what all parents have is taken out, and nothing if there is no

@@ -86,7 +86,7 @@ static bool take_entry(struct st_file_list *r, char *f[FIELDS_MAX], size_t n)
         e.committed = strcmp(f[3], "committed") == 0;
         strcpy(e.rendering, f[4]);
     } else if ((n == 5 || n == 6) && (strcmp(f[0], "file") == 0 || strcmp(f[0], "held") == 0)) {
-        /* Version 0.1.0 did not note the last line. */
+        /* An entry of version 0.1.0 lacks the last line. */
         e = (struct st_file_entry){.kind = ST_ENTRY_FILE, .base = f[1], .path = f[n - 1]};
         e.last = n == 6 ? f[2] : "";
         e.held = f[0][0] == 'h';

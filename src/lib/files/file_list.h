@@ -19,7 +19,7 @@
  * base       tracked file: what it shows (lib/files/tracked.h); empty: that is not known
  * last line  of that text, as "cut" names it (core/document.h)
  *
- * <home>/files has the views, <home>/tracked the rest: version 0.1.0 kept all in the first, and
+ * <home>/files has the views, <home>/tracked the rest: version 0.1.0 keeps all in the first, and
  * would write texts of its own into tracked files that it finds there. Its entries move to the
  * second list.
  *

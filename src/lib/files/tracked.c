@@ -56,7 +56,7 @@ bool st_tracked_base(struct st_tracked *t, struct st_shown *out)
     *out = (struct st_shown){0};
     if (st_shown_parse(t->e->base, out))
         return true;
-    /* Version 0.1.0 noted the dot of a version. Find the number of that edit. */
+    /* An entry of version 0.1.0 has the dot of a version. Find the number of that edit. */
     if (!st_dot_parse(st_str_of(t->e->base), &dot) || st_lib_begin(t->s) != STRATA_OK)
         return false;
     enum st_code code = st_history_find(t->s, st_str_of(t->entity), ST_STR(ST_DOCUMENT_TEXT), dot,

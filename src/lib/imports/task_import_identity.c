@@ -5,8 +5,8 @@
  * key keeps it, and later ones get "KEY~2", "KEY~3" and so on. The tasks with these keys are the
  * *candidates* of an item. The item is the candidate that belongs to the same plan.
  *
- * A task records the name of its plan. But a file may be moved or piped, and releases before 0.5.0
- * recorded no name. So a plan with another name, or with none, is compared by its titles.
+ * A task records the name of its plan. But a file may be moved or piped, and tasks stored before
+ * 0.5.0 have no name. So a plan with another name, or with none, is compared by its titles.
  */
 #include "lib/imports/task_import.h"
 

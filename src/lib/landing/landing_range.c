@@ -47,7 +47,7 @@ enum st_code st_range_read_last(strata *s, const char *entity, struct st_last_wo
     return code;
 }
 
-/* 0.5.0 recorded only the move of the target. */
+/* A task that 0.5.0 has landed has only the move of the target. */
 static enum st_code add_older_landing(strata *s, const char *entity, strata_range *range)
 {
     struct st_attribute a;

@@ -115,7 +115,7 @@ static int lock_command(strata *s, enum st_command_kind kind, const char *name, 
 
 int strata_lock_renew(strata *s, const char *name, uint64_t token, uint64_t ttl_ms)
 {
-    /* Any term is accepted, as in earlier releases. */
+    /* Any term is accepted, because released programs may use any. */
     return lock_command(s, ST_CMD_LEASE_RENEW, name, token, ttl_ms);
 }
 

@@ -4,8 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 
-/* If the path's first directory exists only at the root, the path counts from there. Before version
- * 0.3.0, all paths did. */
+/* If the path's first directory exists only at the root, the path counts from there. */
 static const char *start_of(const char *tree, const char *dir, const char *given)
 {
     int first = (int)strcspn(given, "/");

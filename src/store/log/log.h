@@ -106,7 +106,7 @@ struct st_page {
     uint32_t sleepers; /* used by version 0.1.0 only */
     struct st_tail tail[2];
     struct st_holder holders[ST_LOCK_KINDS];
-    uint32_t closing;   /* format 2: the open segment takes no more records; 0.1.0 used it too */
+    uint32_t closing;   /* format 2: the open segment takes no more records; 0.1.0 uses it too */
     uint32_t boot_time; /* atomic: when the kernel started (log_boot.c); 0: not known */
 };
 

@@ -184,7 +184,7 @@ static bool is_renumbered(struct st_log *log)
     if (!log->env->volume_id(log->env->ctx, log->dir, &now))
         return false;
     int n = st_read_start(log->env, st_path_in(log->dir, "volume").text, text, sizeof text);
-    if (n == -ENOENT) /* version 0.1.0 wrote none: then the birth times decide */
+    if (n == -ENOENT) /* a state of 0.1.0 has none: then the birth times decide */
         return log->identity.birth_ns != 0;
     return n == VOLUME_LENGTH && st_parse_hex64(text, &before) && before == now;
 }

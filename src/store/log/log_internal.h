@@ -266,7 +266,7 @@ enum st_code st_log_reader_decode(struct st_log_reader *r, struct st_str line,
 enum st_code st_segment_find(const struct st_env *env, const char *dir, uint64_t counter,
                              uint64_t *segment, struct st_fault *fault);
 
-/* Version 0.1.0 left room behind the last record: empty lines, or zeros after a power failure. */
+/* A log of version 0.1.0 may have room behind the last record: empty lines, or zeros after a power failure. */
 struct st_room {
     uint64_t begin, end;
     int error; /* 0, or a negative errno value */
