@@ -15,7 +15,7 @@ build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev 
 check="libcmocka-dev bats mandoc jq valgrind clang libclang-rt-dev
        python3 spin bubblewrap zsh fish mount
        rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm curl git procps xxd
-       iproute2 nftables openssl strace
+       iproute2 nftables openssl strace gh
        git-lfs git-crypt cmake golang-go python3-venv python3-pip python3-pytest python3-setuptools python3-wheel"
 style="clang-format clang-tidy shellcheck mypy pyflakes3 jq nodejs npm"
 dist="make git tcl jq nodejs npm dpkg-dev xz-utils"

@@ -24,3 +24,5 @@ foreach name : ['test_guard_patterns', 'test_land_ahead', 'test_land_queue', 'te
   test(name, executable(name, name + '.c', include_directories: test_inc,
     dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]))
 endforeach
+
+subdir('forges')

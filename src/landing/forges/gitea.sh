@@ -148,8 +148,8 @@ find_objections() {
 
 # A plain comment names no commit, so it counts if it is newer than the commit.
 quote_comments() {
-    jq 'select(.commit_id == env.STRATA_COMMIT and (.state | IN("COMMENT", "REQUEST_CHANGES")))' "$work/reviews" \
-        >"$work/comments"
+    jq 'select(.commit_id == env.STRATA_COMMIT and (.state | IN("COMMENT", "REQUEST_CHANGES")) and (.dismissed | not))' \
+        "$work/reviews" >"$work/comments"
     for review in $(jq 'select(.comments_count > 0) | .id' "$work/comments"); do
         ask inline "pulls/$number/reviews/$review/comments"
         jq '.[]' "$work/inline" >>"$work/comments"

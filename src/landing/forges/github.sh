@@ -51,7 +51,7 @@ header() { # NAME: its value in the last response
 
 # Ends the script if the last request has failed for a primary or a secondary rate limit.
 obey_limits() {
-    grep -Eqi 'rate limit|HTTP 429' "$work/error" || return 0
+    [ "$status" = 429 ] || grep -qi 'rate limit' "$work/error" || return 0
 
     seconds=$(header retry-after)
     if [ -z "$seconds" ] && [ "$(header x-ratelimit-remaining)" = 0 ]; then
@@ -63,10 +63,11 @@ obey_limits() {
     exit 0
 }
 
-try() { # FILE ARGUMENT...: calls `gh api`, and saves what it prints, without the headers
+try() { # FILE ARGUMENT...: calls `gh api`, and saves what it prints, without the headers. A failure sets status.
     file=$work/$1
     shift
     if ! gh api --include "$@" >"$work/response" 2>"$work/error"; then
+        status=$(LC_ALL=C sed -n 's/^HTTP\/[0-9.]* \([0-9]*\).*/\1/p' "$work/response" | tail -n 1)
         obey_limits
         return 1
     fi
@@ -74,7 +75,7 @@ try() { # FILE ARGUMENT...: calls `gh api`, and saves what it prints, without th
 }
 
 give_up() {
-    fail "${url:-$GH_HOST/${repo#repos/}}: $(cat "$work/error")"
+    fail "${url:-$GH_HOST/${repo#repos/}}${status:+ answers $status}: $(cat "$work/error")"
 }
 
 ask() {
@@ -110,7 +111,7 @@ open_request() {
 
 may_write() { # LOGIN
     if [ ! -f "$work/permission-$1" ] && ! try "permission-$1" "$repo/collaborators/$1/permission" --jq .permission; then
-        grep -q 'HTTP 404' "$work/error" || give_up
+        [ "$status" = 404 ] || give_up
         echo none >"$work/permission-$1"
     fi
     grep -Eqx 'admin|write' "$work/permission-$1"

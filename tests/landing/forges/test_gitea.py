@@ -1,0 +1,168 @@
+#!/usr/bin/env python3
+"""Landing on a protected branch of a real Gitea: the script of `--via gitea` alone, then whole nights.
+
+    STRATA=build/strata STRATA_GITEA=DIR/bin/gitea tests/landing/forges/test_gitea.py [-k NAME]
+"""
+import os
+import shutil
+import subprocess
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+from calling import ODD_TEXTS, answer_of, error_of, put_program, skip, start_script
+from gitea_server import PASSWORD, Gitea, Repository, wait_for
+
+PROGRAM = os.environ.get("STRATA_GITEA") or shutil.which("gitea")
+gitea = None
+
+
+def setUpModule():
+    global gitea
+    gitea = Gitea()
+    unittest.addModuleCleanup(gitea.stop)
+    gitea.start(PROGRAM)
+
+
+class InClone(unittest.TestCase):
+    def setUp(self):
+        self.home = Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.home, ignore_errors=True)
+        self.work = self.home / "work"
+        self.work.mkdir()
+        self.environment = {"PATH": os.environ["PATH"], "HOME": str(self.home), "GIT_CONFIG_NOSYSTEM": "1",
+                            "GITEA_TOKEN": gitea.bot_token, "LANG": "C.UTF-8"}
+        (self.home / ".gitconfig").write_text("[user]\nname = Ann\nemail = ann@example.org\n")
+
+        self.repo = Repository(gitea, self._testMethodName)
+        self.git("clone", "-q", self.repo.address, ".")
+
+    def git(self, *arguments):
+        ended = subprocess.run(["git", *arguments], cwd=self.work, env=self.environment, capture_output=True, text=True)
+        self.assertEqual(ended.returncode, 0, ended.stderr)
+        return ended.stdout.strip()
+
+
+class Script(InClone):
+    branch = "strata/task-7"
+
+    def setUp(self):
+        super().setUp()
+        (self.home / "body").write_text("\n".join(ODD_TEXTS), encoding="utf-8")
+        self.url = f"{gitea.url}/ann/{self.repo.name}/pulls/1"
+        self.waiting = f"waiting {self.url}\n"
+        self.commit = self.new_commit("one")
+
+    def new_commit(self, text):
+        (self.work / "cart.c").write_text(f"{text}\n")
+        self.git("add", ".")
+        self.git("commit", "-qm", text)
+        return self.git("rev-parse", "HEAD")
+
+    def push(self):
+        self.git("push", "-q", "origin", f"HEAD:refs/heads/{self.branch}")
+
+    def start(self, **changed):
+        return start_script("gitea", self.work, {
+            **self.environment, "STRATA_REMOTE_URL": self.repo.address, "STRATA_BASE": "main", "STRATA_HEAD": self.branch,
+            "STRATA_COMMIT": self.commit, "STRATA_TITLE": ODD_TEXTS[0], "STRATA_BODY_FILE": str(self.home / "body"),
+            "STRATA_REQUEST": "", "STRATA_AUTO_MERGE": "", **changed})
+
+    def call(self, **changed):
+        return answer_of(self.start(**changed))
+
+    def test_callers_share_one_pull_request_and_a_fork_has_its_own(self):
+        self.push()
+        self.repo.call("POST", "forks", by="eve")
+        self.repo.call("POST", "pulls", by="eve", head=f"eve:{self.branch}", base="main", title="From a fork")
+
+        callers = [self.start() for _ in range(3)]
+        answers = [answer_of(caller) for caller in callers]
+        ours, = [pull for pull in self.repo.pulls()[1:] if pull["state"] == "open"]
+        self.assertEqual(answers, [f"waiting {ours['html_url']}\n"] * 3)
+        self.assertEqual((ours["title"], ours["body"]), (ODD_TEXTS[0], "\n".join(ODD_TEXTS)))
+
+        # The merge deletes the branch, and the caller may have lost the address.
+        self.repo.set_status(self.commit, "success")
+        self.repo.merge(ours["number"], "squash")
+        merged = f"merged {ours['html_url']} {self.repo.call('GET', 'branches/main')['commit']['id']}\n"
+        self.assertEqual([self.call(), self.call(STRATA_REQUEST=ours["html_url"])], [merged] * 2)
+
+    def test_only_writers_reach_the_agent_and_only_about_this_commit(self):
+        self.push()
+        self.assertEqual(self.call(), self.waiting)
+        self.repo.set_status(self.commit, "failure", "old")
+        self.repo.review(1, "bob", "REQUEST_CHANGES", "old")
+        self.repo.comment(1, "bob", "old")
+
+        time.sleep(1)  # Gitea's times are whole seconds
+        self.commit = self.new_commit("two")
+        self.assertEqual(self.call(), self.waiting)
+        self.push()
+        wait_for("the new head", lambda: self.repo.pulls()[0]["head"]["sha"] == self.commit)
+
+        def review(by, event, body, inline=None):
+            comments = [{"path": "cart.c", "new_position": 1, "body": inline}] if inline else []
+            return self.repo.review(1, by, event, body, commit_id=self.commit, comments=comments)
+
+        review("eve", "REQUEST_CHANGES", "stranger", "stranger")
+        self.repo.comment(1, "eve", "stranger")
+        dismissed = review("ann", "REQUEST_CHANGES", "Dismissed.")
+        self.repo.call("POST", f"pulls/1/reviews/{dismissed['id']}/dismissals", message="Never mind.")
+        self.assertEqual(self.call(), self.waiting)
+
+        review("bob", "REQUEST_CHANGES", ODD_TEXTS[0], "--help")
+        self.repo.comment(1, "bob", "@body\n\ttwo lines")
+        expected = (f"changes {self.url}\nbob wants changes:\n{ODD_TEXTS[0]}\n\nbob on cart.c:1:\n--help\n\n"
+                    "bob comments:\n@body\n\ttwo lines\n\n")
+        self.assertEqual(self.call(), expected)
+        self.assertEqual(self.call(GITEA_TOKEN=gitea.admin_token), expected)
+
+        review("bob", "APPROVED", "")
+        self.assertEqual(self.call(), self.waiting)
+
+    def test_a_failed_job_comes_with_the_end_of_its_log(self):
+        (self.work / ".gitea/workflows").mkdir(parents=True)
+        (self.work / ".gitea/workflows/ci.yml").write_text("on: push\njobs:\n  test:\n    runs-on: any\n"
+                                                           "    steps:\n    - run: make\n")
+        self.commit = self.new_commit("two")
+        self.push()
+        log = [f"line {number}" for number in range(100)]
+        self.repo.fail_a_job(log)
+        for context in "abc":
+            self.repo.set_status(self.commit, "success", context=context)
+
+        lines = self.call().splitlines()
+        self.assertEqual(lines[0], f"changes {self.url}")
+        self.assertIn("test (push) has failed", lines[1])
+        self.assertEqual(lines[2:], log[-40:])
+
+    def test_addresses_and_what_is_missing(self):
+        self.push()
+        name = self.repo.name
+        self.assertEqual(self.call(STRATA_REMOTE_URL=f"{gitea.url}/ann/{name}/"), self.waiting)
+        self.repo.call("PATCH", "pulls/1", state="closed")
+        for address in (f"git@forge.test:ann/{name}.git", f"ssh://git@forge.test:2222/ann/{name}"):
+            self.assertEqual(self.call(STRATA_REMOTE_URL=address, GITEA_URL=f"{gitea.url}/"), f"closed {self.url}\n")
+
+        self.assertIn("GITEA_TOKEN is not set", error_of(self.start(GITEA_TOKEN="")))
+        self.assertIn("GITEA_TOKEN is not accepted", error_of(self.start(GITEA_TOKEN="wrong")))
+        self.assertIn("the program curl is missing", error_of(self.start(PATH=str(self.home))))
+        self.assertNotIn(PASSWORD, error_of(self.start(STRATA_REMOTE_URL=self.repo.address.replace(name, "other"))))
+
+        # This curl only shows its arguments, and answers as a proxy with a rate limit does.
+        put_program(self.home / "curl", 'echo "$*" >arguments; until [ "$1" = --dump-header ]; do shift; done\n'
+                                        'printf "Retry-After: 17\\r\\n" >"$2"; printf 429')
+        for address, site in [("git@forge.test:ann/shop", "https://forge.test"),
+                              ("https://u:p@forge.test:8443/git/ann/shop.git", "https://forge.test:8443/git")]:
+            self.assertEqual(self.call(STRATA_REMOTE_URL=address, PATH=f"{self.home}:{os.environ['PATH']}"), "later 17\n")
+            arguments = (self.work / "arguments").read_text()
+            self.assertIn(f"--url {site}/api/v1/repos/ann/shop/pulls/main/{self.branch}\n", arguments)
+            self.assertNotIn(gitea.bot_token, arguments)
+
+
+if __name__ == "__main__":
+    if not PROGRAM:
+        skip("it needs Gitea: set STRATA_GITEA to the program, which conda-forge has")
+    unittest.main()
