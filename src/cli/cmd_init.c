@@ -6,6 +6,7 @@
 #include "cli/files/found_files.h"
 #include "cli/files/git_driver_setup.h"
 #include "cli/files/git_records_setup.h"
+#include "cli/uninit_leftovers.h"
 
 #include <string.h>
 
@@ -241,15 +242,19 @@ static void put_removed(const json_t *changes)
         (void)printf("removed: %s\n", json_string_value(json_array_get(changes, i)));
 }
 
-static void put_undone(const char *state_dir, const struct client_report *report,
-                       const struct kept_files *kept)
+static void put_undone(struct cli *c, const char *state_dir, const struct client_report *report,
+                       const struct kept_files *kept, const json_t *leftovers)
 {
     put_removed(report->settings.changes);
     put_removed(report->calls.changes);
-    if (CLIENT_COUNT(report, changes) + CLIENT_COUNT(report, left) + CLIENT_COUNT(report, shared) ==
-        0)
+
+    size_t set_up =
+        CLIENT_COUNT(report, changes) + CLIENT_COUNT(report, left) + CLIENT_COUNT(report, shared);
+    if (set_up == 0 && json_array_size(leftovers) == 0)
         (void)fputs("nothing was set up outside the state directory, so there is nothing to undo\n",
                     stdout);
+
+    uninit_leftovers_offer(c, leftovers);
     put_kept_files(kept);
     cli_line("your data stays in %s; `strata init` continues with it", state_dir);
 }
@@ -260,7 +265,7 @@ static int cmd_uninit(struct cli *c)
     struct client_report report = {0};
     struct kept_files kept = {0};
     bool removed = false, records = false;
-    const char *state_dir = strata_state_dir(c->s);
+    const char *state_dir = cli_format(c, "%s", strata_state_dir(c->s));
     int status = git_driver_remove(c, &removed);
     if (status == 0)
         status = git_records_remove(c, &records);
@@ -274,14 +279,17 @@ static int cmd_uninit(struct cli *c)
         (void)cli_append(report.calls.changes, json_string("git-records"));
     if (strata_view_each(c->s, count_view, &kept) == STRATA_OK)
         (void)strata_file_each(c->s, count_tracked, &kept);
+
+    json_t *leftovers = uninit_leftovers_read(c);
     if (c->json)
-        return cli_pack(c, "{s:o,s:O,s:O,s:O,s:b,s:I,s:I,s:{s:O,s:O,s:O}}", "state_dir",
+        return cli_pack(c, "{s:o,s:O,s:O,s:O,s:b,s:I,s:I,s:{s:O,s:O,s:O},s:O*}", "state_dir",
                         cli_string(state_dir), "unwired", report.calls.changes, "left",
                         report.calls.left, "shared", report.calls.shared, "data_kept", 1, "views",
                         (json_int_t)kept.views, "tracked", (json_int_t)kept.tracked, "settings",
                         "unwired", report.settings.changes, "left", report.settings.left, "shared",
-                        report.settings.shared);
-    put_undone(state_dir, &report, &kept);
+                        report.settings.shared, "leftovers",
+                        json_array_size(leftovers) > 0 ? leftovers : NULL);
+    put_undone(c, state_dir, &report, &kept, leftovers);
     return 0;
 }
 
@@ -316,16 +324,22 @@ const struct cli_command cli_init_commands[] = {
       {"strata init --name laptop ~/project", "in ~/project, with a name for this copy"},
       {"strata init --agents", "also set up the agents' clients"}},
      cmd_init, 0},
-    {"uninit", "", 0, 0, {&opt_yes},
+    {"uninit", "", 0, 0, {&opt_yes, &opt_clean},
      "undo the set-up of clients and Git; keep the data",
      "Undoes what init changed outside the state directory. Facts, history and all other data "
      "stay, and `strata init` continues with them. Views and tracked files stay too; to end them, "
      "use `strata view remove` and `strata untrack`.\n\n"
      "It asks before it runs a client's program. Without your consent, it prints the commands "
      "instead. If several of your workspaces share a client's entry, the entry stays until you "
-     "run uninit in the last one.",
+     "run uninit in the last one.\n\n"
+     "It also names the work trees, branches and directories that Strata has left. At a terminal, "
+     "it offers to remove those that hold no work; --clean does so without a question, and --yes "
+     "does not. What has uncommitted changes or commits that are not on the target always stays, "
+     "and so does all while a run is at work. If nothing else stays, this machine's part of the "
+     "rules of landing goes too.",
      {{"strata uninit", "undo the set-up"},
-      {"strata uninit --yes", "do not ask about each client"}},
+      {"strata uninit --yes", "do not ask about each client"},
+      {"strata uninit --clean", "also remove what holds no work"}},
      cmd_uninit, CLI_OPENS},
     {0},
 };

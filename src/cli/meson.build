@@ -25,5 +25,6 @@ program_sources += files(
   'remote_commands.c',
   'serve_listen.c',
   'suggestions.c',
+  'uninit_leftovers.c',
   'version.c',
 )

@@ -11,6 +11,8 @@ program_sources += files(
   'leader_reports.c',
   'leader_sight.c',
   'leader_suspects.c',
+  'leftovers.c',
+  'leftovers_git.c',
   'preflight.c',
   'spare_trees.c',
   'trial.c',

@@ -232,11 +232,15 @@ static bool hides_no_file(struct own_tree *t)
     return true;
 }
 
-/* An agent may have made a branch of its own, and handed that in. */
-static bool holds_no_work(struct own_tree *t, const char *handed_in)
+static bool has_only_commits(struct own_tree *t)
 {
-    if (!task_tree_is_clean(t) || !hides_no_file(t) || !task_tree_holds_no_repository(t) ||
-        tree_git(&t->caller, t->path.text, "rev-parse", "HEAD", NULL) != 0)
+    return task_tree_is_clean(t) && hides_no_file(t) && task_tree_holds_no_repository(t);
+}
+
+/* An agent may have made a branch of its own, and handed that in. */
+static bool head_has_landed(struct own_tree *t, const char *handed_in)
+{
+    if (tree_git(&t->caller, t->path.text, "rev-parse", "HEAD", NULL) != 0)
         return false;
 
     char head[COMMIT_SIZE];
@@ -244,26 +248,33 @@ static bool holds_no_work(struct own_tree *t, const char *handed_in)
     return has_landed(t, head, handed_in);
 }
 
-bool task_tree_remove_if_landed(struct own_tree *t)
+static bool branch_has_landed(struct own_tree *t, const char *handed_in)
+{
+    return task_tree_fetch_branch(t) &&
+           has_landed(t, st_path_in("refs/heads", "%s", t->branch).text, handed_in);
+}
+
+/* The tree of a task that has failed or is cancelled or waived goes only if the target has all of it.
+ * So `handed_in` is "" for those. False: the task cannot be read. */
+static bool read_handed_in(struct own_tree *t, char handed_in[COMMIT_SIZE], bool *is_finished)
 {
     strata_task_details d = {.size = sizeof d};
-    if (strata_task_describe(t->s, t->task, 0, &d) != STRATA_OK || !d.task.finished ||
-        task_tree_is_watched(t))
+    if (strata_task_describe(t->s, t->task, 0, &d) != STRATA_OK)
         return false;
 
-    /* The tree of a task that has failed or is cancelled or waived goes only if the target has all of it. */
+    *is_finished = d.task.finished;
     bool is_done = strata_task_stage(&d.task) == STRATA_STAGE_DONE;
-    char handed_in[COMMIT_SIZE];
-    (void)snprintf(handed_in, sizeof handed_in, "%s", is_done ? d.commit : "");
+    (void)snprintf(handed_in, COMMIT_SIZE, "%s", is_done ? d.commit : "");
     if (is_waived(t))
         handed_in[0] = '\0';
     trace_back(t, handed_in);
+    return true;
+}
 
+static bool remove_with_branch(struct own_tree *t, const char *handed_in)
+{
     char branch[sizeof t->branch + 16];
     (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
-    if (!task_tree_fetch_branch(t) || !has_landed(t, branch, handed_in) ||
-        (task_tree_is_ready(t) && !holds_no_work(t, handed_in)))
-        return false;
     if (task_tree_is_ready(t) && !task_tree_name_left_work(t, handed_in))
         return false;
 
@@ -283,6 +294,46 @@ bool task_tree_remove_if_landed(struct own_tree *t)
     st_tree_remove(t->path.text);
     (void)tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL);
     return !st_exists(t->path.text);
+}
+
+bool task_tree_remove_if_landed(struct own_tree *t)
+{
+    char handed_in[COMMIT_SIZE];
+    bool is_finished = false;
+    if (!read_handed_in(t, handed_in, &is_finished) || !is_finished || task_tree_is_watched(t) ||
+        !branch_has_landed(t, handed_in))
+        return false;
+
+    bool holds_work =
+        task_tree_is_ready(t) && !(has_only_commits(t) && head_has_landed(t, handed_in));
+    return !holds_work && remove_with_branch(t, handed_in);
+}
+
+/* No later run will make the tree again. So the files of one that is not ready count too. */
+static const char *why_needed(struct own_tree *t, char handed_in[COMMIT_SIZE])
+{
+    bool is_finished = false;
+    if (!read_handed_in(t, handed_in, &is_finished) || !st_exists(task_tree_file(t, "/.git").text))
+        return "Strata cannot tell what it holds";
+    if (!has_only_commits(t))
+        return "it has uncommitted changes";
+    if (!branch_has_landed(t, handed_in) || !head_has_landed(t, handed_in))
+        return TREE_HAS_COMMITS;
+    if (task_tree_is_watched(t))
+        return "its job was killed, and no run has looked at it since";
+    return NULL;
+}
+
+const char *task_tree_why_needed(struct own_tree *t)
+{
+    char handed_in[COMMIT_SIZE];
+    return why_needed(t, handed_in);
+}
+
+bool task_tree_remove_if_spare(struct own_tree *t)
+{
+    char handed_in[COMMIT_SIZE];
+    return why_needed(t, handed_in) == NULL && remove_with_branch(t, handed_in);
 }
 
 void task_tree_forget_if_gone(struct own_tree *t)

@@ -28,6 +28,8 @@
 #define TREE_WATCH    ".watch"
 #define TREE_REVIEWED ".reviewed"
 
+#define TREE_HAS_COMMITS "it has commits that are not on the target"
+
 struct own_tree {
     struct host *h; /* only to name places and cases; else it may be NULL */
     strata *s;
@@ -60,6 +62,10 @@ bool task_tree_make(struct own_tree *t, const char *commit);
 bool task_tree_make_detached(struct own_tree *t, const char *commit);
 /* Removes it if the task is finished, and nothing would be lost. Returns whether it is gone. */
 bool task_tree_remove_if_landed(struct own_tree *t);
+/* Whatever the task's state, says what would be lost with the tree and its branch. NULL: nothing. */
+const char *task_tree_why_needed(struct own_tree *t);
+/* Removes both if that is nothing. Returns whether they are gone. */
+bool task_tree_remove_if_spare(struct own_tree *t);
 /* Git removes a tree's directory first, and its own entry second. This finishes the second step. */
 void task_tree_forget_if_gone(struct own_tree *t);
 void task_tree_release(struct own_tree *t);
