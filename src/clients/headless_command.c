@@ -183,6 +183,37 @@ bool headless_client_reports(const struct client *client, enum cost_measure meas
     return false;
 }
 
+/* How many words at `at` choose a model. All clients spell that in the same way. */
+static size_t count_model_words(const char *const *at)
+{
+    struct st_str word = st_str_of(at[0]);
+    if (st_take_text(&word, "--model="))
+        return 1;
+
+    bool is_option = strcmp(at[0], "--model") == 0 || strcmp(at[0], "-m") == 0;
+    return is_option && at[1] != NULL ? 2 : 0;
+}
+
+/* Some clients refuse a second model. */
+static void add_arguments(struct headless_words *argv, const struct headless_request *request)
+{
+    if (request->model != NULL) {
+        headless_add(argv, "--model");
+        headless_add(argv, request->model);
+    }
+
+    for (const char *const *at = request->arguments; *at != NULL;) {
+        size_t replaced = request->model != NULL ? count_model_words(at) : 0;
+        if (replaced > 0) {
+            at += replaced;
+            continue;
+        }
+
+        headless_add(argv, *at);
+        at++;
+    }
+}
+
 static struct headless_command make_command(const struct headless_request *request)
 {
     struct headless_words argv = {0};
@@ -193,8 +224,7 @@ static struct headless_command make_command(const struct headless_request *reque
         else
             request->client->add_options(&argv, request);
     }
-    for (const char *const *at = request->arguments; *at != NULL; at++)
-        headless_add(&argv, *at);
+    add_arguments(&argv, request);
 
     /* opencode believes this variable rather than its real directory. */
     struct headless_words environment = {0};

@@ -22,6 +22,7 @@ struct headless_request {
     bool is_confined;             /* it may run any command */
     bool only_reads;              /* it may change nothing; the client has add_reading_options */
     const char *state_dir;        /* Strata's, which a sandbox has to leave writable */
+    const char *model;            /* replaces the one among the arguments; NULL: none */
     const char *const *arguments; /* the person's, ended by NULL; or the whole command */
 };
 

@@ -89,6 +89,8 @@ struct work_settings {
     const struct client *client;
     const char *const *arguments; /* for the client; without one, the whole command */
     const char *program;
+    const char *const *models; /* each as CHANNEL=MODEL; only with a client */
+    size_t model_count;
 
     bool is_run;     /* the command is `run`: it shows events, and not what its agents print */
     bool has_leader; /* the work is done by jobs */

@@ -75,6 +75,25 @@ bool work_agent_may_run(const struct worker *w, const struct headless_command *c
     return true;
 }
 
+/* --- the model -------------------------------------------------------------------------------- */
+
+const char *work_agent_model(const struct worker *w)
+{
+    const struct work_settings *settings = w->settings;
+    strata_task t;
+    if (settings->model_count == 0 || w->attempt.is_review ||
+        strata_task_get(w->h->s, w->attempt.task.id, &t) != STRATA_OK || t.channel == NULL)
+        return NULL;
+
+    const char *model = NULL;
+    for (size_t i = 0; i < settings->model_count; i++) {
+        struct st_str rest = st_str_of(settings->models[i]);
+        if (st_str_equal(st_take_until(&rest, '='), st_str_of(t.channel)))
+            model = rest.p;
+    }
+    return model;
+}
+
 /* --- old messages ----------------------------------------------------------------------------- */
 
 static int note_message(void *id, const strata_message *message)

@@ -23,5 +23,7 @@ void work_agent_end(struct worker *w, int note_fd);
 
 /* What an earlier agent on the task has answered. The caller frees it. NULL: nothing. */
 char *work_agent_earlier_answer(const struct worker *w);
+/* The model for the attempt's channel. NULL: the usual one, which also makes all reviews. */
+const char *work_agent_model(const struct worker *w);
 
 #endif

@@ -124,6 +124,7 @@ static struct headless_command make_command(const struct worker *w)
                                        .check = w->attempt.check,
                                        .setup = w->attempt.rules.setup,
                                        .state_dir = is_found ? state_dir : given_dir,
+                                       .model = work_agent_model(w),
                                        .arguments = w->settings->arguments};
     return headless_command_make(&request);
 }

@@ -72,3 +72,4 @@ test('compat-beside', files('state.py'), args: ['beside', strata, old_dir], suit
 test('compat-cli', files('cli.py'), args: strata, suite: 'compat', timeout: 300)
 test('compat-api', files('check-api.sh'), args: meson.project_build_root(), env: cli_env, depends: libstrata,
   suite: 'compat', timeout: 300)
+compat_tests += {'compat-v6-recipes': files('v6-recipes.bats')}

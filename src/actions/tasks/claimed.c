@@ -12,6 +12,13 @@ static const struct param param_any_claim = {
     .type = PARAM_FLAG,
     .traits = PARAM_OVERRULES,
 };
+static const struct param param_hold = {
+    .name = "hold",
+    .option = "--hold",
+    .help = "with --force: also hold the task, so that no agent takes it again",
+    .type = PARAM_FLAG,
+    .traits = PARAM_OVERRULES,
+};
 static const struct param param_ask = {
     .name = "ask",
     .option = "--ask",
@@ -79,12 +86,31 @@ static int ask_person(struct action_call *call)
                           "this task gets the answer");
 }
 
+/* The hold comes first, or a free job would take the task in between. */
+static int stop_and_hold(struct action_call *call, const char *id)
+{
+    strata_task_change change = strata_task_no_change();
+    change.state = "blocked";
+    int code = strata_task_update(call->s, id, &change, 0);
+    if (code != STRATA_OK)
+        return code;
+
+    /* The attempt may just have ended. Then the hold is all that was needed. */
+    code = strata_task_free(call->s, id);
+    return answer_briefly(call, code == STRATA_CONFLICT ? STRATA_OK : code,
+                          "no longer claimed, and held; `strata update N --state open` frees it");
+}
+
 static int give_back(struct action_call *call)
 {
+    if (action_given(call, &param_hold) && !action_given(call, &param_any_claim))
+        return action_usage(call, "--hold needs --force");
     if (action_given(call, &param_ask))
         return ask_person(call);
 
     const char *id = action_text(call, &param_task);
+    if (action_given(call, &param_hold))
+        return stop_and_hold(call, id);
     if (action_given(call, &param_any_claim))
         return answer_briefly(call, strata_task_free(call->s, id), "no longer claimed");
 
@@ -191,17 +217,21 @@ static void free_text(struct action_call *call, FILE *f)
 const struct action claimed_actions[] = {
     {
         .name = "release",
-        .params = {&param_task, &param_task_token, &param_any_claim, &param_ask},
+        .params = {&param_task, &param_task_token, &param_any_claim, &param_hold, &param_ask},
         .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .run = release,
         .text = brief_text,
         .summary = "give a task back, for others to take",
-        .details = "The holder's reserved files go with the task. If a rule limits the attempts, a "
-                   "release without a new checkpoint uses one. For a task in review, this gives "
-                   "back your claim on the review.\n\n"
-                   "With --ask, the task waits until a person answers with `strata reply`. That "
-                   "uses no attempt. The question appears in `strata pending`.",
+        .details =
+            "The holder's reserved files go with the task. If a rule limits the attempts, a "
+            "release without a new checkpoint uses one. For a task in review, this gives "
+            "back your claim on the review.\n\n"
+            "With --ask, the task waits until a person answers with `strata reply`. That "
+            "uses no attempt. The question appears in `strata pending`.\n\n"
+            "--force stops an agent of `run` or `work`, and the next one starts at once. With "
+            "--hold, none does until `strata update N --state open`.",
         .examples = {{"strata release 143", "end your claim"},
+                     {"strata release 143 --force --hold", "stop a running task, for now"},
                      {"strata release 143 --ask \"Postgres or SQLite?\"",
                       "a person has to decide"}},
     },

@@ -184,7 +184,7 @@ const struct cli_command cli_work_commands[] = {
       {"strata work --budget llm --up-to 2 -- claude -p --output-format json", "within a budget"}},
      cmd_work, CLI_WRAPS | CLI_AGENT},
     {"run", "CLIENT [ARGUMENT ...] | -- COMMAND [ARGUMENT ...]", 1, 4096,
-     {SHARED_OPTIONS, &opt_work_try},
+     {SHARED_OPTIONS, &opt_work_try, &opt_work_model_for},
      "take a plan to its end, with agents that need no person",
      "CLIENT is one of " HEADLESS_NAMES ". "
      "It runs headless, once for each task, and may edit files, "

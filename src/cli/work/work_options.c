@@ -16,6 +16,10 @@
 const struct cli_option opt_work_channel = {"--channel", 'c', "NAME",
                                             "take tasks only from this channel; can be repeated",
                                             CLI_OPTION_REPEATS};
+const struct cli_option opt_work_model_for = {
+    "--model-for", 0, "CHANNEL=MODEL",
+    "the client's model for this channel's tasks; can be repeated",
+    CLI_OPTION_REPEATS | CLI_OPTION_EXACT};
 const struct cli_option opt_work_limit = {"--limit", 'n', "N", "stop after N attempts", 0};
 const struct cli_option opt_work_assigned = {
     "--assigned", 0, NULL,
@@ -205,11 +209,34 @@ static const char *const *arguments_for_jobs(struct cli *c)
     return words;
 }
 
+/* The list ends with NULL. */
+static const char *const *values_of(struct cli *c, const struct cli_option *option, size_t *count)
+{
+    const char **values = new_words(c, c->repeat_count);
+    *count = 0;
+    for (size_t i = 0; i < c->repeat_count; i++)
+        if (c->repeated_options[i] == option)
+            values[(*count)++] = c->repeated[i];
+    return values;
+}
+
+static void read_models(struct cli *c, struct work_settings *settings)
+{
+    settings->models = values_of(c, &opt_work_model_for, &settings->model_count);
+    if (settings->model_count > 0 && settings->client == NULL)
+        cli_usage(c, "--model-for needs a client, one of " HEADLESS_NAMES);
+
+    for (size_t i = 0; i < settings->model_count; i++) {
+        const char *pair = settings->models[i];
+        const char *equals = strchr(pair, '=');
+        if (equals == NULL || equals == pair || equals[1] == '\0')
+            cli_usage(c, "--model-for takes CHANNEL=MODEL, such as cheap=haiku");
+    }
+}
+
 static void read_taking(struct cli *c, struct work_settings *settings)
 {
-    /* No other option of these commands can be repeated. */
-    settings->channels = c->repeated;
-    settings->channel_count = c->repeat_count;
+    settings->channels = values_of(c, &opt_work_channel, &settings->channel_count);
     settings->awaits_assigned = cli_given(c, &opt_work_assigned);
     settings->retries = cli_given(c, &opt_retry_in);
     settings->retry_in_ms = cli_ms(c, &opt_retry_in, 0);
@@ -242,6 +269,7 @@ struct work_settings work_settings_of(struct cli *c)
     settings.reviews = is_run || cli_given(c, &opt_work_reviews);
 
     read_command(c, &settings);
+    read_models(c, &settings);
     if (cli_given(c, &opt_work_try) && cli_given(c, &opt_work_dry_run))
         cli_usage(c, "pass either --try or --dry-run");
 

@@ -52,6 +52,7 @@ struct report_reading {
     json_t *ended; /* by task, the time of its last end in the period */
     json_t
         *costs; /* by "BUDGET UNIT", {"budget", "unit", "amount"} with the amount in millionths */
+    json_t *set_aside; /* the same, for the spends whose cost is not known yet */
     json_t *flaky;     /* its keys are the tasks for which a check has passed only on a repeat */
     json_t *remarks;   /* see remarks_note() */
     json_t *handed_in; /* by task, since when it waits to land */
@@ -72,18 +73,17 @@ static bool is_within(struct report_period period, uint64_t ms)
     return ms >= period.since_ms && ms <= period.until_ms;
 }
 
-static void add_cost(struct report_reading *r, const char *budget, const char *unit,
-                     uint64_t amount)
+static void add_cost(json_t *costs, const char *budget, const char *unit, uint64_t amount)
 {
     json_auto_t *key = json_sprintf("%s %s", budget, unit);
     out_need_memory(key != NULL);
 
-    const json_t *before = json_object_get(r->costs, json_string_value(key));
+    const json_t *before = json_object_get(costs, json_string_value(key));
     uint64_t sum = (uint64_t)json_integer_value(json_object_get(before, "amount"));
     sum = MIN(sum + MIN(amount, STRATA_AMOUNT_MAX), STRATA_AMOUNT_MAX);
     json_t *cost =
         json_pack("{s:s,s:s,s:I}", "budget", budget, "unit", unit, "amount", (json_int_t)sum);
-    out_need_memory(json_object_set_new(r->costs, json_string_value(key), cost) == 0);
+    out_need_memory(json_object_set_new(costs, json_string_value(key), cost) == 0);
 }
 
 /* Stops at the first event of this copy. The newest event is always this copy's, because a copy records what it receives. */
@@ -143,7 +143,7 @@ static int visit_event(void *arg, const strata_event *e)
 
     struct st_str unit = st_str_of(e->entity);
     if (e->kind == STRATA_COUNT && e->delta > 0 && st_take_text(&unit, ST_COST_COUNTER_PREFIX))
-        add_cost(r, "", unit.p, (uint64_t)e->delta);
+        add_cost(r->costs, "", unit.p, (uint64_t)e->delta);
 
     if (e->kind == STRATA_COUNT && e->delta > 0 && strcmp(e->entity, REPORT_ESTIMATE_COUNTER) == 0)
         r->estimate = MIN(r->estimate + (uint64_t)e->delta, STRATA_AMOUNT_MAX);
@@ -184,8 +184,13 @@ static int read_log(strata *s, struct report_reading *r)
 static int visit_spend(void *arg, const strata_spend *spend)
 {
     struct report_reading *r = arg;
-    if (spend->state == STRATA_SPEND_SPENT && is_within(r->period, spend->time_ms))
-        add_cost(r, spend->budget, spend->unit, spend->spent);
+    if (!is_within(r->period, spend->time_ms))
+        return 0;
+
+    if (spend->state == STRATA_SPEND_SPENT)
+        add_cost(r->costs, spend->budget, spend->unit, spend->spent);
+    else if (spend->set_aside > 0)
+        add_cost(r->set_aside, spend->budget, spend->unit, spend->set_aside);
     return 0;
 }
 
@@ -400,6 +405,7 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
 {
     json_auto_t *ended = json_object();
     json_auto_t *costs = json_object();
+    json_auto_t *set_aside = json_object();
     json_auto_t *flaky = json_object();
     json_auto_t *remarks = json_object();
     json_auto_t *handed_in = json_object();
@@ -413,6 +419,7 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
     struct report_reading reading = {.period = period,
                                      .ended = ended,
                                      .costs = costs,
+                                     .set_aside = set_aside,
                                      .flaky = flaky,
                                      .remarks = remarks,
                                      .handed_in = handed_in,
@@ -436,6 +443,8 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
 
     remarks_add(report, remarks, limit);
     out_need_memory(json_object_set_new(report, "costs", list_of_costs(costs)) == 0);
+    if (json_object_size(set_aside) > 0)
+        out_need_memory(json_object_set_new(report, "set_aside", list_of_costs(set_aside)) == 0);
     if (reading.estimate > 0) {
         json_t *tokens = json_string(strata_amount_text(reading.estimate).text);
         out_need_memory(json_object_set_new(report, "estimated_tokens", tokens) == 0);

@@ -33,6 +33,15 @@ static uint64_t count_of(const json_t *report, const char *list)
     return number_at(json_object_get(report, list), "count");
 }
 
+static void add_amounts(struct st_buf *line, const char *opening, const json_t *amounts)
+{
+    for (size_t i = 0; i < json_array_size(amounts); i++) {
+        const json_t *entry = json_array_get(amounts, i);
+        st_buf_printf(line, "%s%s %s", i == 0 ? opening : ", ", out_json_get(entry, "amount"),
+                      out_json_get(entry, "unit"));
+    }
+}
+
 json_t *report_summary(const json_t *report)
 {
     ST_AUTO(st_buf_release) struct st_buf line = {.alloc = st_alloc_libc()};
@@ -47,16 +56,13 @@ json_t *report_summary(const json_t *report)
         st_buf_printf(&line, "; %s for you",
                       say_count(count_of(report, "waiting"), "case waits", "cases wait").text);
 
-    const json_t *costs = json_object_get(report, "costs");
-    for (size_t i = 0; i < json_array_size(costs); i++) {
-        const json_t *cost = json_array_get(costs, i);
-        st_buf_printf(&line, "%s%s %s", i == 0 ? "; cost " : ", ", out_json_get(cost, "amount"),
-                      out_json_get(cost, "unit"));
-    }
+    add_amounts(&line, "; cost ", json_object_get(report, "costs"));
 
     const char *estimate = out_json_get(report, "estimated_tokens");
     if (estimate[0] != '\0')
         st_buf_printf(&line, " (%s tokens were booked as an estimate)", estimate);
+
+    add_amounts(&line, "; still set aside: ", json_object_get(report, "set_aside"));
     return line.failed ? NULL : out_json_line("%.*s", (int)line.n, line.p);
 }
 
