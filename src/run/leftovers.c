@@ -157,17 +157,17 @@ static void name_cluster(struct leftover_walk *w)
 /* --- the user's directory --------------------------------------------------------------------- */
 
 /* This workspace's directories in it. */
-struct own_places {
+struct project_places {
     struct st_pathname trees, rules, page;
 };
 
-static bool is_own(const struct own_places *own, const char *path)
+static bool is_own(const struct project_places *own, const char *path)
 {
     return strcmp(path, own->trees.text) == 0 || strcmp(path, own->rules.text) == 0 ||
            strcmp(path, own->page.text) == 0;
 }
 
-static bool has_only_own(const char *folder, const struct own_places *own)
+static bool has_only_own(const char *folder, const struct project_places *own)
 {
     json_auto_t *names = leftover_names_in(folder);
     for (size_t i = 0; i < json_array_size(names); i++)
@@ -177,7 +177,8 @@ static bool has_only_own(const char *folder, const struct own_places *own)
     return st_is_directory(folder);
 }
 
-static bool serves_others(struct leftover_walk *w, const char *home, const struct own_places *own)
+static bool serves_others(struct leftover_walk *w, const char *home,
+                          const struct project_places *own)
 {
     json_auto_t *names = leftover_names_in(home);
     for (size_t i = 0; i < json_array_size(names); i++) {
@@ -222,10 +223,10 @@ static void judge_user_directory(struct leftover_walk *w)
 
     /* Both names begin with the checksum of the state's path; see st_landing_local_path(). */
     const char *checksum = strrchr(link.dir.text, '/') + 1;
-    struct own_places own = {.trees = w->trees.dir,
-                             .rules =
-                                 st_path_in(home.text, "landing/%s-%s", checksum, status.workspace),
-                             .page = link.dir};
+    struct project_places own = {
+        .trees = w->trees.dir,
+        .rules = st_path_in(home.text, "landing/%s-%s", checksum, status.workspace),
+        .page = link.dir};
 
     /* A run may have begun since the trees were judged. */
     if (w->removes)
