@@ -250,7 +250,7 @@ static void put_undone(struct cli *c, const char *state_dir, const struct client
 
     size_t set_up =
         CLIENT_COUNT(report, changes) + CLIENT_COUNT(report, left) + CLIENT_COUNT(report, shared);
-    if (set_up == 0 && json_array_size(leftovers) == 0)
+    if (set_up == 0 && uninit_leftovers_only_stay(leftovers))
         (void)fputs("nothing was set up outside the state directory, so there is nothing to undo\n",
                     stdout);
 

@@ -36,13 +36,26 @@ json_t *uninit_leftovers_read(struct cli *c)
     return read_things(c, cli_given(c, &opt_clean));
 }
 
+static bool has_state(const json_t *thing, enum leftover_state state)
+{
+    return strcmp(out_json_get(thing, "state"), states[state].name) == 0;
+}
+
+bool uninit_leftovers_only_stay(const json_t *things)
+{
+    for (size_t i = 0; i < json_array_size(things); i++)
+        if (!has_state(json_array_get(things, i), LEFTOVER_STAYS))
+            return false;
+    return true;
+}
+
 /* Returns how many things have that state. */
 static size_t put_group(const json_t *things, enum leftover_state state)
 {
     size_t count = 0;
     for (size_t i = 0; i < json_array_size(things); i++) {
         const json_t *thing = json_array_get(things, i);
-        if (strcmp(out_json_get(thing, "state"), states[state].name) != 0)
+        if (!has_state(thing, state))
             continue;
 
         if (count == 0)

@@ -71,7 +71,7 @@ two_copies() {
 
 @test "uninit keeps the data" {
     strata fact set api port 1 >/dev/null
-    try 0 uninit
+    XDG_STATE_HOME=$BATS_TEST_TMPDIR/state try 0 uninit
     has "$output" "nothing was set up outside the state directory"
     has "$output" "your data stays in"
     same "$(strata fact get api port)" 1
