@@ -31,10 +31,11 @@ static void remove_scratch_tree(struct leftover_walk *w, const char *path)
 
 /* --- the trees of tasks ----------------------------------------------------------------------- */
 
-/* A trial, and a check of the target, leave their tree only if they are killed. No agent works there. */
+/* These are for a trial of the run or of the wrapper, and for a check of the target. No agent works there. */
 static bool is_scratch(const char *name)
 {
-    return strcmp(name, "trial") == 0 || st_text_starts(st_str_of(name), "target-");
+    return strcmp(name, "trial") == 0 || strcmp(name, "wrapper") == 0 ||
+           st_text_starts(st_str_of(name), "target-");
 }
 
 static void judge_locked_tree(struct leftover_walk *w, struct own_tree *t, const char *what)

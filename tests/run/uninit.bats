@@ -103,6 +103,21 @@ nothing_is_left() {
     has "$(git log --branches --format=%s)" aside
 }
 
+@test "confined trees go too, unless they hold work" {
+    bwrap --unshare-pid --ro-bind / / --dev /dev --proc /proc true || skip "bubblewrap cannot run here"
+    person 0 rules --confine
+    add_tasks 2
+    try 1 run -- sh -c '[ "$STRATA_TASK" = 1 ] || touch new; "$STRATA" release "$STRATA_TASK" --ask why'
+
+    try 0 uninit --clean --json
+    state_of /1 removed
+    state_of /2 holds_work
+
+    rm "$OWN"/trees/*/2/new
+    try 0 uninit --clean
+    nothing_is_left
+}
+
 @test "a run that works or waits keeps everything" {
     add_tasks 1
     agent 'until [ -e "$TOP/go" ]; do sleep 0.05; done; touch "$T"'
