@@ -50,6 +50,7 @@ static int add_task(void *arg, const strata_task *t)
         .parent = keep(r, t->parent),
         .done = strata_task_stage(t) == STRATA_STAGE_DONE,
         .is_undo = strata_task_value(t, "undoes")[0] != '\0',
+        .merges_source = strncmp(t->key, ST_MERGE_KEY_PREFIX, strlen(ST_MERGE_KEY_PREFIX)) == 0,
         .state_record = "",
         .landed = "",
         .target = "",

@@ -1,6 +1,7 @@
 /* audit_history.c - see audit_history.h. */
 #include "audit/audit_history.h"
 
+#include "git/git_night.h"
 #include "markdown/text_scan.h"
 #include "store/system/alloc.h"
 
@@ -121,6 +122,16 @@ static bool find_tip(struct audit_history *h, const char *prefix, const char *ta
     return st_git_line(h->git, args, tip, ST_OBJECT_ID_SIZE) == ST_OK;
 }
 
+/* A night's branch begins anew after its pull request. What was merged by then counts as on the target. */
+static enum st_code list_merged_nights(struct audit_history *h, const char *target,
+                                       struct st_str *tips)
+{
+    char pattern[REF_SIZE];
+    (void)snprintf(pattern, sizeof pattern, ST_GIT_NIGHTS "%s/" ST_GIT_NIGHT_MERGED "*", target);
+    const char *const args[] = {"for-each-ref", "--format=%(objectname)", pattern, NULL};
+    return audit_history_ask(h, (struct st_git_call){.args = args}, tips);
+}
+
 enum st_code audit_history_read(struct audit_history *h, const char *target, struct st_str ids)
 {
     const char *const shallow[] = {"rev-parse", "--is-shallow-repository", NULL};
@@ -140,11 +151,15 @@ enum st_code audit_history_read(struct audit_history *h, const char *target, str
     const char *const reflog[] = {"rev-list", "--walk-reflogs", ref, "--", NULL};
     struct st_str earlier_tips;
     code = audit_history_ask(h, (struct st_git_call){.args = reflog}, &earlier_tips);
+    struct st_str merged_tips = ST_STR("");
+    if (code == ST_OK && h->is_remote)
+        code = list_merged_nights(h, target, &merged_tips);
     if (code != ST_OK)
         return code;
 
     ST_AUTO(st_buf_release) struct st_buf tips = st_buf_new();
     st_buf_printf(&tips, "%s\n", tip);
+    st_buf_add_str(&tips, merged_tips);
     st_buf_add_str(&tips, earlier_tips);
     st_buf_add_str(&tips, ids);
     code = tips.failed ? no_memory(h) : read_graph(h, st_buf_str(&tips));
@@ -152,6 +167,7 @@ enum st_code audit_history_read(struct audit_history *h, const char *target, str
         return code;
 
     place_all(h, st_str_of(tip), AUDIT_ON_TARGET);
+    place_all(h, merged_tips, AUDIT_ON_TARGET);
     place_all(h, earlier_tips, AUDIT_ONCE_ON_TARGET);
     return ST_OK;
 }

@@ -278,6 +278,8 @@ static void judge_reverts(struct audit_target *t)
         struct audit_claim *claim = &t->audit->claims[owner - 1];
         if (!is_for(t, claim) || !was_moved(claim) || claim->verdict != AUDIT_VERIFIED)
             continue;
+        if (claim->merges_source)
+            continue;
 
         /* An agent's merge of the target has the change of other tasks. */
         const struct audit_commit *c = &h->commits[i];

@@ -46,6 +46,7 @@ struct audit_claim {
     const char *state_record; /* the id of the record that wrote the state */
     bool is_added_done;       /* that record also wrote the title */
     bool is_undo;             /* its change is a revert, which later work may bring back */
+    bool merges_source;       /* its commits are those of others, on a night's source */
     const char *landed, *target;
     const char *commit, *checked; /* these and the next two are valid ids */
     const char *base, *result;    /* the last move of the target for this task */

@@ -147,4 +147,9 @@ struct case_answer {
 /* The list ends with a NULL name. */
 void case_offer(struct found_case *c, const struct case_answer *answers);
 
+/* --- refused_push.c --------------------------------------------------------------------------- */
+
+/* A new string with the ways past a protected branch, as commands for the rule of this target. */
+json_t *refused_push_advice(strata *s, const char *target);
+
 #endif

@@ -45,13 +45,11 @@ static json_t *title_of(const strata_landing_halt *halt)
     return out_json_line("nothing can land on %s: the check cannot run, or Git fails", target);
 }
 
+/* That for a refused push needs the rules, which cannot be read within a listing. So it comes later. */
 static const char *advice_of(const strata_landing_halt *halt)
 {
     if (halt->push_refused)
-        return "if the branch is protected, push a branch for the night, land there (strata rules "
-               "--land origin/night), and open one pull request from it; otherwise check your "
-               "right "
-               "to push. No work is lost";
+        return "";
     if (halt->fetch_failed)
         return "check the network, the remote's address and your login. A run waits for up to six "
                "hours, and goes on when the remote is back. No work is lost";
@@ -159,6 +157,10 @@ int landing_case_describe(strata *s, struct found_case *c)
 {
     if (c->kind == CASE_UNLANDED)
         return describe_skipped(s, c);
+
+    if (out_json_get(c->evidence, "advice")[0] == '\0')
+        case_set(c, c->evidence, "advice",
+                 refused_push_advice(s, out_json_get(c->evidence, "target")));
 
     case_show(c, "task", out_json_get(c->evidence, "landing_task"));
     case_show(c, "commit", out_json_get(c->evidence, "commit"));

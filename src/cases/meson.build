@@ -18,4 +18,5 @@ program_sources += files(
   'kind_silent.c',
   'kind_stop.c',
   'kind_task.c',
+  'refused_push.c',
 )

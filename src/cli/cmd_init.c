@@ -2,9 +2,9 @@
 #include "cli/agents/client_setup.h"
 #include "cli/base/cli.h"
 #include "cli/base/git_call.h"
+#include "cli/base/git_driver_setup.h"
 #include "cli/base/sync_progress.h"
 #include "cli/files/found_files.h"
-#include "cli/files/git_driver_setup.h"
 #include "cli/files/git_records_setup.h"
 #include "cli/uninit_leftovers.h"
 

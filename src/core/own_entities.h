@@ -71,6 +71,8 @@
 #define ST_REVIEW_LOCK_PREFIX "strata:review:"
 /* A lander's turn is a lock with this name and its target's. */
 #define ST_LAND_LOCK_PREFIX "land:"
+/* The key of a task that merges the source into a night's branch begins so. */
+#define ST_MERGE_KEY_PREFIX "strata-merge:"
 /* The key of a request's tag in an entry of the ledger. */
 #define ST_REQUEST_TAG_KEY "strata:request"
 

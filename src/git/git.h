@@ -6,6 +6,7 @@
  *   git_tree.h        which commits a work tree has
  *   git_changes.h     what is uncommitted
  *   git_target.h      what a target such as "origin/main" means
+ *   git_night.h       a target that reaches another branch by a pull request
  *   git_work.h        which commits are a task's work
  *   git_reflog.h      which commits were made in a work tree
  *   git_included.h    which files a task must not commit

@@ -6,6 +6,8 @@ library_sources += files(
   'git_included.c',
   'git_layout.c',
   'git_markers.c',
+  'git_night.c',
+  'git_night_merged.c',
   'git_objects.c',
   'git_reflog.c',
   'git_span.c',

@@ -2,6 +2,7 @@
 #include "landing/lander.h"
 
 #include "landing/land_later.h"
+#include "landing/land_night.h"
 
 #include "output/attempt_files.h"
 #include "store/system/trace.h"
@@ -74,7 +75,7 @@ struct land_sighting land_sighting_of(const struct lander *l, const struct land_
 static struct land_step_event read_target(struct land_job *job)
 {
     if (!begin_with_commit(job) ||
-        !land_target_read(job->git, job->task->rule.target, &job->target))
+        !land_night_read(job->lander, job->task->rule.target, &job->target))
         return hindered(LAND_TROUBLE);
     land_point("land:read");
 
@@ -129,7 +130,8 @@ struct land_merge land_merge_of(struct lander *l, const strata_landing *task,
 {
     return (struct land_merge){
         .s = l->host->s,
-        .method = method_of(&task->rule),
+        .method = l->rules.merges_source ? LAND_BY_MERGE : method_of(&task->rule),
+        .source = l->rules.merges_source ? l->rules.from : NULL,
         .base = target->tip.text,
         .base_tree = target->tree.text,
         .commit = task->commit,
@@ -218,6 +220,9 @@ static struct land_step_event unless_guarded(struct land_job *job, struct land_s
         job->change = (struct land_range){job->target.tip.text, job->merge.result.text};
     else
         return found;
+
+    if (!land_night_own_change(job->lander, &job->change))
+        return hindered(LAND_TROUBLE);
 
     enum land_outcome why;
     bool passes = land_guards_judge(job->lander, job->task, job->merge.bases, job->change, &why);
@@ -366,6 +371,7 @@ static struct land_step_event move_target(struct land_job *job)
 static struct land_step_event unpin(struct land_job *job)
 {
     const strata_landing *task = job->task;
+    land_night_keep(job->lander);
     land_target_unpin(job->git, job->scratch, &job->target, task->id, task->commit);
     if (task->rule.lands)
         land_point("land:unpinned");

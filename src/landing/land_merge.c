@@ -2,6 +2,7 @@
 #include "landing/land_merge.h"
 
 #include "landing/land_later.h"
+#include "landing/land_night.h"
 #include "landing/land_notes.h"
 #include "landing/land_whole.h"
 #include "output/commit_message.h"
@@ -57,7 +58,7 @@ int land_merge_find(struct land_git *g, struct land_merge *m)
 /* --- the three methods ------------------------------------------------------------------------ */
 
 /* Git fails with the same status for many reasons. Only unmerged paths prove a conflict. */
-static enum land_merged why_not_merged(struct land_git *g, const char *tree, struct land_merge *m)
+enum land_merged land_merge_why_not(struct land_git *g, const char *tree, struct land_merge *m)
 {
     const char *trouble = g->trouble;
     int status = land_git(g, tree, "diff", "--name-only", "--diff-filter=U", NULL);
@@ -88,7 +89,7 @@ static enum land_merged by_merge(struct land_git *g, const char *tree, struct la
         land_format(g, "%s%s", m->template[0] != '\0' ? "" : "Merge: ", subject_of(g, m));
     if (land_git(g, tree, "merge", "--quiet", "--no-ff", "--no-edit", "--no-stat", "--no-autostash",
                  "-m", message, commit, NULL) != 0)
-        return why_not_merged(g, tree, m);
+        return land_merge_why_not(g, tree, m);
     return LAND_MERGED;
 }
 
@@ -99,7 +100,7 @@ static enum land_merged by_rebase(struct land_git *g, const char *tree, struct l
     if (land_git(g, tree, "rebase", "--quiet", "--merge", "--empty=drop", "--no-autosquash",
                  "--no-autostash", "--no-fork-point", picks, "--onto", m->base, since, m->commit,
                  NULL) != 0)
-        return why_not_merged(g, tree, m);
+        return land_merge_why_not(g, tree, m);
     return LAND_MERGED;
 }
 
@@ -152,7 +153,7 @@ static enum land_merged squash(struct land_git *g, const char *tree, struct land
 
     if (land_git(g, tree, "merge", "--quiet", "--squash", "--ff", "--no-stat", "--no-autostash",
                  m->commit, NULL) != 0)
-        return why_not_merged(g, tree, m);
+        return land_merge_why_not(g, tree, m);
 
     if (leaves_out && land_git(g, tree, "reset", "--quiet", "--soft", m->base, NULL) != 0)
         return LAND_MERGE_TROUBLE;
@@ -339,7 +340,7 @@ enum land_merged land_merge_confirm(struct land_git *g, const struct land_scratc
 
     if (land_git(g, tree, "cherry-pick", "--no-commit", change.text, NULL) != 0) {
         struct land_merge probe = *m;
-        if (why_not_merged(g, tree, &probe) != LAND_MERGE_CONFLICT)
+        if (land_merge_why_not(g, tree, &probe) != LAND_MERGE_CONFLICT)
             return LAND_MERGE_TROUBLE;
 
         bool applies_in_part =
@@ -403,6 +404,8 @@ enum land_merged land_merge(struct land_git *g, const struct land_scratch *scrat
         return LAND_MERGE_TROUBLE;
     }
 
+    if (m->source != NULL)
+        return land_night_merge_task(g, scratch, m);
     if (m->work.count == 0)
         return unless_incomplete(g, scratch, m, without_new_commits(g, scratch, m));
     if (m->work.amends_former)

@@ -28,11 +28,13 @@ struct land_merge {
     const char *task, *title, *template; /* for the message of a new commit */
     const char *earlier_base, *earlier_result; /* the record of an earlier hand-in; "": none */
     bool is_shared;                            /* other machines land on this target too */
+    const char *source; /* of a merge task, which lands as it is; see land_night.h. Else NULL */
     /* out; see land_format() */
     struct land_hash result,
         tree;              /* if the merge is needless, the result is a commit of the base */
     const char *conflicts; /* the paths, one on each line */
     struct st_git_work work;
+    struct land_hash stand_in; /* for the source; see st_git_night_stand_in() */
 };
 
 /* Sets m->result and returns 1 if the base has a result that was made from the commit. The repository
@@ -44,6 +46,8 @@ enum land_merged land_merge(struct land_git *g, const struct land_scratch *scrat
  * base still has it (LAND_MERGE_NEEDLESS). `from` NULL: the first parent. */
 enum land_merged land_merge_confirm(struct land_git *g, const struct land_scratch *scratch,
                                     const struct land_merge *m, const char *from, const char *to);
+/* After Git has failed to merge in `tree`: LAND_MERGE_CONFLICT with m->conflicts, or LAND_MERGE_TROUBLE. */
+enum land_merged land_merge_why_not(struct land_git *g, const char *tree, struct land_merge *m);
 /* Notes that the result is about to land. */
 void land_merge_note(const struct land_scratch *scratch, const char *commit, const char *result);
 bool land_merge_is_noted(struct land_git *g, const struct land_scratch *scratch, const char *commit,

@@ -2,6 +2,7 @@
 #include "landing/lander.h"
 
 #include "host/retrying.h"
+#include "landing/land_night.h"
 #include "store/system/job_note.h"
 
 strata_landing land_task_copy(struct land_git *g, const strata_landing *task)
@@ -55,7 +56,8 @@ static int work(struct lander *l, struct landing_summary *summary)
 
     host_watch_signals();
     note_end(l, 0);
-    int code = land_loop_run(l, summary);
+    json_t *nights = l->options->nights;
+    int code = nights != NULL ? land_nights_start(l, nights) : land_loop_run(l, summary);
     int status = code == STRATA_OK ? 0 : host_fail_with(l->host, code, &l->error);
     summary->event_count = l->event_count;
     summary->done_count = l->done_count;

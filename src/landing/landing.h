@@ -25,7 +25,7 @@
  * land_prepare.c and land_check.c run the check there. land_target.c moves the target, also if a person
  * has it checked out (land_checkout.c, land_edits.c). land_advice.c tells an agent how to go on, and
  * landing_events.h has what a lander tells a person or a run. Under a run, a task that has lost a race
- * keeps its turn: land_precedence.h.
+ * keeps its turn: land_precedence.h. land_night.h has the rule --from.
  */
 #ifndef ST_LANDING_H
 #define ST_LANDING_H
@@ -42,6 +42,7 @@ struct landing_options {
     bool serves_run;         /* the run has warned of all that it could know at its start */
     const char *run_setup;   /* see tree_rules_read() */
     const char *order_ahead; /* if set, this process does only that check ahead */
+    json_t *nights;          /* if set, it only merges their sources in; see out_night_rules() */
     int run_link;            /* see land_precedence.h; -1: no run gives turns */
 
     void *arg;

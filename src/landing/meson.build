@@ -15,6 +15,8 @@ program_sources += files(
   'land_later.c',
   'land_loop.c',
   'land_merge.c',
+  'land_night.c',
+  'land_night_start.c',
   'land_notes.c',
   'land_precedence.c',
   'land_prepare.c',

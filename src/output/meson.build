@@ -12,6 +12,7 @@ program_sources += files(
   'json.c',
   'landing_output.c',
   'message_text.c',
+  'night_rules.c',
   'once_advice.c',
   'pause_output.c',
   'plan_context.c',

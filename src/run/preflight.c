@@ -75,13 +75,6 @@ static void name_unseen_work(struct host *h, struct own_tree *t)
         host_note(h, "%s", unseen.files);
 }
 
-static void name_borrowing(struct host *h, const struct task_trees *trees, const char *setup)
-{
-    ST_AUTO(tree_rules_release) struct tree_rules rules = {0};
-    if (tree_rules_read(h->s, NULL, setup, &rules) == STRATA_OK)
-        tree_warn_of_borrowing(h, trees, &rules);
-}
-
 int run_preflight(struct host *h, const struct work_settings *settings)
 {
     struct task_trees trees;
@@ -93,11 +86,16 @@ int run_preflight(struct host *h, const struct work_settings *settings)
     /* The rule's texts are lent only until the next call of the library. */
     const char *target = host_format(h, "%s", rule.target);
 
+    ST_AUTO(tree_rules_release) struct tree_rules rules = {0};
+    int code = tree_rules_read(h->s, NULL, settings->setup, &rules);
+    if (code != STRATA_OK)
+        return host_fail(h, code);
+
     /* For `run`, its trial does this, and for each rule. */
     if (!settings->is_run)
-        name_borrowing(h, &trees, settings->setup);
+        tree_warn_of_borrowing(h, &trees, &rules);
 
-    struct own_tree t = {.s = h->s, .trees = &trees, .target = target};
+    struct own_tree t = {.s = h->s, .trees = &trees, .target = target, .rules = &rules};
 
     /* Without the target, each task would use up its attempts before any agent has started. */
     int status = 0;

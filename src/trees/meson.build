@@ -12,6 +12,7 @@ program_sources += files(
   'task_tree_outside.c',
   'task_tree_ready.c',
   'task_tree_review.c',
+  'task_tree_source.c',
   'task_tree_watch.c',
   'task_tree_work.c',
   'tree_call.c',

@@ -86,7 +86,7 @@ bool task_tree_find_target(struct own_tree *t, bool fetches)
     /* Without the network, an agent can still work on what this machine has. */
     if (fetches)
         (void)st_git_target_fetch(&git, &t->place);
-    return has_commit(t, t->start) ||
+    return has_commit(t, t->start) || task_tree_start_at_source(t, fetches) ||
            tree_call_fail(&t->caller, "there is no branch %s", t->target);
 }
 

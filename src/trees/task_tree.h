@@ -150,6 +150,10 @@ void task_tree_note_base(struct own_tree *t, const char *revision);
 bool task_tree_find_work(struct own_tree *t, struct st_git_work *work);
 /* For a tree whose work is committed. If the target conflicts, a merge stays open for the agent. */
 void task_tree_bring_in_target(struct own_tree *t);
+/* The same for a merge task (landing/land_night.h), which also gets the source. */
+void task_tree_merge_source(struct own_tree *t);
+/* A night's branch that is missing will begin at its source, so t->start becomes that. False: it has none. */
+bool task_tree_start_at_source(struct own_tree *t, bool fetches);
 
 /* --- task_tree_moves.c ------------------------------------------------------------------------ */
 

@@ -81,6 +81,11 @@ static bool make_stand_in(struct own_tree *t, const struct st_git_work *work,
  * by editing files. */
 void task_tree_bring_in_target(struct own_tree *t)
 {
+    if (t->rules->merges_source) {
+        task_tree_merge_source(t);
+        return;
+    }
+
     struct st_git_work work;
     if (t->is_from_target || !task_tree_find_work(t, &work))
         return;

@@ -174,7 +174,7 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
                   "yourself. Resolve the conflicts in these files, and remove their markers. "
                   "Where a file has none, such as a binary or a deleted one, write it, remove "
                   "it, or keep it with `git add`:",
-                  t->target);
+                  t->rules->merges_source ? t->rules->from : t->target);
     add_quote(advice, t->caller.out.p);
     return true;
 }

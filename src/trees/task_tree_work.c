@@ -215,7 +215,7 @@ static bool find_start(struct own_tree *t, const struct st_git_work *work,
  * also merged commits that are left out, no single commit is its start; the lander squashes such work. */
 static bool needs_one_commit(const struct own_tree *t, const struct st_git_work *work, bool linear)
 {
-    if (work->has_merges && work->left_out_count > 0)
+    if (t->rules->merges_source || (work->has_merges && work->left_out_count > 0))
         return false;
 
     bool is_as_one = work->count > 1 && st_exists(task_tree_file(t, ST_TREE_AS_ONE).text);
@@ -250,6 +250,7 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
             "--") != 0)
         return false;
 
-    *changed = t->caller.out.n > 0;
+    /* The merge of a source counts even if each conflict was decided against it. */
+    *changed = t->caller.out.n > 0 || (t->rules->merges_source && work.count > 0);
     return task_tree_check_links(t, st_buf_str(&t->caller.out)) && task_tree_fetch_branch(t);
 }

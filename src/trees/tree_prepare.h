@@ -35,6 +35,7 @@ struct tree_rules {
     const char *from, *via;
     bool auto_merge;
     unsigned open_requests; /* with the default filled in */
+    bool merges_source;     /* the task merges `from` into the target */
     bool setup_runs_once;   /* in a tree, so only a fresh tree can get it again */
     struct st_arena texts;
 };

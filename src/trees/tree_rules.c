@@ -1,6 +1,8 @@
 /* tree_rules.c - where the work trees are, and the rules by which they are prepared. */
 #include "trees/tree_prepare.h"
 
+#include "core/own_entities.h"
+
 #include <inttypes.h>
 
 bool task_trees_find(struct host *h, struct task_trees *trees)
@@ -59,7 +61,14 @@ int tree_rules_read(strata *s, const char *task, const char *run_setup, struct t
         *texts[i] = st_arena_text(&rules->texts, st_str_of(*texts[i]));
         out_need_memory(*texts[i] != NULL);
     }
-    return STRATA_OK;
+    if (task == NULL || rules->from[0] == '\0')
+        return STRATA_OK;
+
+    strata_task t;
+    code = strata_task_get(s, task, &t);
+    rules->merges_source =
+        code == STRATA_OK && strncmp(t.key, ST_MERGE_KEY_PREFIX, strlen(ST_MERGE_KEY_PREFIX)) == 0;
+    return code;
 }
 
 void tree_rules_release(struct tree_rules *rules)

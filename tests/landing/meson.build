@@ -13,6 +13,8 @@ command_tests += {'land-checkout': files('land_checkout.bats')}
 command_tests += {'land-guards': files('land_guards.bats')}
 command_tests += {'land-kills': files('land_kills.bats')}
 command_tests += {'land-lock': files('land_lock.bats')}
+command_tests += {'night-branch': files('night_branch.bats')}
+command_tests += {'night-merge': files('night_merge.bats')}
 long_tests += ['land-appends', 'land-kills']
 
 foreach name : has_cluster ? ['on_one_machine', 'on_a_cluster'] : ['on_one_machine']

@@ -450,6 +450,7 @@ int landing_change(struct action_call *call)
     call->wrote = code == STRATA_OK;
     if (call->wrote) {
         name_missing_target(call, change.target);
+        request_rules_make_branch(call, &change);
         offer_folder(call, &change);
         name_gaps(call, &change);
     }

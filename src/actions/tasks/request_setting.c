@@ -1,7 +1,7 @@
 /* request_setting.c - see request_setting.h. */
 #include "actions/tasks/request_setting.h"
 
-#include "git/git_target.h"
+#include "git/git_night.h"
 
 const struct param param_from_branch = {
     .name = "from",
@@ -167,4 +167,27 @@ int request_rules_complete(struct action_call *call, strata_landing_change *chan
     struct route route;
     int code = find_route(call, change, &route);
     return code == STRATA_OK ? check_route(call, &route) : code;
+}
+
+void request_rules_make_branch(struct action_call *call, const strata_landing_change *change)
+{
+    struct route route;
+    bool names_branch = names_something(change->target) || names_something(change->from);
+    if (!names_branch || find_route(call, change, &route) != STRATA_OK || route.from[0] == '\0')
+        return;
+
+    struct st_fault fault;
+    struct st_git git;
+    struct st_git_night night;
+    st_git_init_at(&git, ST_GIT_FOR_LANDING, call->caller.dir != NULL ? call->caller.dir : ".",
+                   &fault);
+    enum st_code code = st_git_night_find(&git, route.target, route.from, &night);
+    if (code == ST_OK)
+        code = st_git_night_ensure(&git, &night);
+
+    if (code != ST_OK)
+        action_warn(call, "the rule is set, but %s cannot be made from %s now: %s", route.target,
+                    route.from, fault.message);
+    else if (night.notice[0] != '\0')
+        action_warn(call, "%s", night.notice);
 }

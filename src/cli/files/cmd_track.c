@@ -2,7 +2,7 @@
  * cmd_track.c - tracked files: track, untrack, append.
  */
 #include "cli/base/cli.h"
-#include "cli/files/git_driver_setup.h"
+#include "cli/base/git_driver_setup.h"
 #include "cli/files/git_records_setup.h"
 
 static const struct cli_option opt_seen_file = {

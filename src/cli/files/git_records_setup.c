@@ -2,8 +2,8 @@
 #include "cli/files/git_records_setup.h"
 
 #include "cli/base/git_call.h"
+#include "cli/base/git_driver_setup.h"
 #include "cli/base/user_file.h"
-#include "cli/files/git_driver_setup.h"
 
 #include <errno.h>
 #include <string.h>

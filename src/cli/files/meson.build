@@ -5,7 +5,6 @@ program_sources += files(
   'cmd_view.c',
   'cmd_watch.c',
   'found_files.c',
-  'git_driver_setup.c',
   'git_records_setup.c',
   'merge_conflicts.c',
 )

@@ -1,6 +1,7 @@
 /* cmd_land.c - `land`: checks the tasks that wait to land, and moves their target. */
 #include "cli/base/cli.h"
-#include "cli/files/git_driver_setup.h"
+#include "cli/base/git_driver_setup.h"
+#include "cli/work/night_start.h"
 #include "host/retrying.h"
 #include "landing/landing.h"
 #include "run/job_process.h"
@@ -132,6 +133,11 @@ static int cmd_land(struct cli *c)
     if (cli_open_with_room(c) != 0)
         return c->status;
 
+    bool is_on_its_own = !cli_given(c, &opt_of_run) && !cli_given(c, &opt_ahead);
+    int status = is_on_its_own ? cli_start_nights(c, NULL, false) : 0;
+    if (status != 0)
+        return status;
+
     struct land_output output = {.c = c, .events = cli_array(c)};
     struct landing_options options = {.follows = cli_given(c, &opt_follow),
                                       .wait_ms = cli_ms(c, &opt_wait, 0),
@@ -145,7 +151,7 @@ static int cmd_land(struct cli *c)
                                       .set_up_merge_driver = set_up_merge_driver};
 
     struct landing_summary summary;
-    int status = landing_work(cli_host(c), &options, &summary);
+    status = landing_work(cli_host(c), &options, &summary);
     bool has_summary = !options.follows && options.order_ahead == NULL;
     return status != 0 || !has_summary ? status : summarise(&output, &summary);
 }

@@ -1,5 +1,6 @@
 /* cmd_work.c - `work` and `run`: a command for each task, by one worker or by the jobs of a leader. */
 #include "cli/base/remote_open.h"
+#include "cli/work/night_start.h"
 #include "cli/work/run_proposal.h"
 #include "cli/work/run_screen.h"
 #include "cli/work/run_try.h"
@@ -108,10 +109,14 @@ static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
 {
     if (cli_open_with_room(c) != 0)
         return c->status;
+
+    int status = settings->has_trees ? cli_start_nights(c, settings->setup, true) : 0;
+    if (status != 0)
+        return status;
     if (!settings->is_run || !may_start_agent(c, settings))
         return run_preflight(cli_host(c), settings);
 
-    int status = check_budget_exists(c, settings->budget.name);
+    status = check_budget_exists(c, settings->budget.name);
     if (status == 0)
         status = run_propose_rule(c, settings);
     if (status == 0)

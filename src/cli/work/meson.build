@@ -1,5 +1,6 @@
 program_sources += files(
   'cmd_work.c',
+  'night_start.c',
   'plan_screen.c',
   'run_live.c',
   'run_proposal.c',

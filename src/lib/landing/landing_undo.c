@@ -12,6 +12,8 @@
  */
 #include "lib/landing/undo_record.h"
 
+#include "core/own_entities.h"
+#include "git/git_night.h"
 #include "git/git_span.h"
 #include "markdown/text_scan.h"
 
@@ -54,6 +56,10 @@ static int read_task(struct st_undoing *u)
         return st_lib_hint_format(s, "to have the work done again: strata reopen %.*s",
                                   (int)strcspn(undone, " "), undone);
     }
+    if (st_text_starts(st_str_of(now.t.key), ST_MERGE_KEY_PREFIX)) {
+        st_lib_fail(s, ST_CONFLICT, "%s has merged the work of others into the night's branch", id);
+        return st_lib_hint(s, "to change how it has resolved a conflict, add a task");
+    }
     if (now.t.group) {
         st_lib_fail(s, ST_CONFLICT, "%s is a group, so it has no code of its own", id);
         return st_lib_hint_format(s, "undo its parts; see: strata list --all --parent %s", id);
@@ -70,6 +76,29 @@ static int read_task(struct st_undoing *u)
                               "`strata cancel %s` drops the task, and `strata reopen %s` has it "
                               "done again",
                               id, id);
+}
+
+/* A forge deletes a night's branch after its merge. A dry run does not make it again. */
+static int fetch_target(struct st_undoing *u)
+{
+    struct hand_in *work = &u->work;
+    struct st_git *git = &work->tree.git;
+    strata_landing_settings rule = {.size = sizeof rule};
+    int code = strata_landing_settings_get(u->s, u->entity, &rule);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_git_night night = {.notice = ""};
+    bool is_night =
+        rule.from[0] != '\0' && st_git_night_find(git, work->target, rule.from, &night) == ST_OK;
+    if (is_night && u->order->dry_run)
+        return STRATA_OK;
+
+    enum st_code fetched =
+        is_night ? st_git_night_ensure(git, &night) : st_git_target_fetch(git, &work->place);
+    if (night.notice[0] != '\0')
+        st_lib_notice(u->s, "%s", night.notice);
+    return fetched == ST_OK ? STRATA_OK : st_lib_fault(u->s, &work->tree.fault);
 }
 
 static int find_target(struct st_undoing *u)
@@ -90,9 +119,7 @@ static int find_target(struct st_undoing *u)
 
     /* The lander's manner, because a fetch may need the person's password. */
     st_git_init_at(&work->tree.git, ST_GIT_FOR_LANDING, work->tree.root, &work->tree.fault);
-    if (st_git_target_fetch(&work->tree.git, &work->place) != ST_OK)
-        return st_lib_fault(s, &work->tree.fault);
-    return STRATA_OK;
+    return fetch_target(u);
 }
 
 /* The new task takes its target from the place of the first. A rule of that task alone would not reach it. */

@@ -4,6 +4,7 @@ program_sources += files(
   'report.c',
   'report_last_words.c',
   'report_markdown.c',
+  'report_night.c',
   'report_text.c',
   'report_time.c',
 )

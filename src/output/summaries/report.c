@@ -438,6 +438,8 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
         code = add_flaky(s, flaky, limit, report);
     if (code == STRATA_OK)
         code = report_add_time(s, period, queued, report);
+    if (code == STRATA_OK)
+        code = report_add_nights(s, report);
     if (code != STRATA_OK)
         return code;
 

@@ -53,6 +53,14 @@ void report_add_last_words(strata *s, json_t *report);
 
 void report_put_markdown(FILE *f, const json_t *report);
 
+/* --- report_night.c --------------------------------------------------------------------------- */
+
+/* Sets the member "nights" if a night's branch has something new. Runs Git. Returns a code of strata.h. */
+int report_add_nights(strata *s, json_t *report);
+/* For an entry of that list: its command or address, and the sentence before that. Both are lent. */
+const char *report_way_to_open(const json_t *night);
+const char *report_night_advice(const json_t *night);
+
 /* --- report_time.c ---------------------------------------------------------------------------- */
 
 /* Sets the members "attempts", "time" and "chart", and "queue_delay_ms" if the queue has held the work up.

@@ -138,6 +138,19 @@ static void put_time(FILE *f, const json_t *report)
     }
 }
 
+static void put_nights(FILE *f, const json_t *report)
+{
+    const json_t *nights = json_object_get(report, "nights");
+    for (size_t i = 0; i < json_array_size(nights); i++) {
+        const json_t *night = json_array_get(nights, i);
+        put_text(f, "\n### Pull request\n\nDone means: on ", out_json_get(night, "target"));
+        put_text(f, ". That work reaches ", out_json_get(night, "from"));
+        say_line(f, " only by a pull request. %s", report_night_advice(night));
+        (void)fputc('\n', f);
+        say_line(f, "    %s", report_way_to_open(night));
+    }
+}
+
 void report_put_markdown(FILE *f, const json_t *report)
 {
     put_text(f, "## Report: ", out_json_get(report, "summary"));
@@ -147,4 +160,5 @@ void report_put_markdown(FILE *f, const json_t *report)
     put_list(f, report, "cancelled", "Cancelled");
     put_list(f, report, "waiting", "Waits for a person");
     put_time(f, report);
+    put_nights(f, report);
 }

@@ -188,6 +188,19 @@ static void put_time(FILE *f, const json_t *report)
                  report_span(delay_ms).text);
 }
 
+static void put_nights(FILE *f, const json_t *report)
+{
+    const json_t *nights = json_object_get(report, "nights");
+    for (size_t i = 0; i < json_array_size(nights); i++) {
+        const json_t *night = json_array_get(nights, i);
+        (void)fputc('\n', f);
+        say_line(f, "Done means: on %s. That work reaches %s only by a pull request.",
+                 out_json_get(night, "target"), out_json_get(night, "from"));
+        say_line(f, "%s", report_night_advice(night));
+        say_line(f, "  %s", report_way_to_open(night));
+    }
+}
+
 void report_put(FILE *f, const json_t *report)
 {
     say_line(f, "%s", out_json_get(report, "summary"));
@@ -198,4 +211,5 @@ void report_put(FILE *f, const json_t *report)
     put_remarks(f, report);
     put_flaky(f, report);
     put_time(f, report);
+    put_nights(f, report);
 }

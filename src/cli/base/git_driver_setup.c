@@ -3,7 +3,7 @@
  * clone's configuration, and lines of our own, between two comments, in its info/attributes.
  * Neither is tracked, both are shared by all work trees of the clone, and hooks are left alone.
  */
-#include "cli/files/git_driver_setup.h"
+#include "cli/base/git_driver_setup.h"
 
 #include "cli/base/git_call.h"
 #include "cli/base/user_file.h"

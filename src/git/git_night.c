@@ -1,0 +1,240 @@
+/* git_night.c - see git_night.h. */
+#include "git/git_night.h"
+
+#include "git/git_work.h"
+#include "markdown/text_scan.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define KEPT_TIP "tip-"
+
+struct ref_name {
+    char text[ST_GIT_REF_SIZE + ST_OBJECT_ID_SIZE + 32];
+};
+
+struct kept_tip {
+    unsigned long number; /* 0: there is none */
+    char commit[ST_OBJECT_ID_SIZE];
+};
+
+static const char *name_of(const struct st_git_target *branch)
+{
+    return branch->ref + strlen("refs/remotes/");
+}
+
+enum st_code st_git_night_find(struct st_git *g, const char *target, const char *source,
+                               struct st_git_night *out)
+{
+    out->notice[0] = '\0';
+    enum st_code code = st_git_target_find(g, target, &out->target);
+    if (code == ST_OK)
+        code = st_git_target_find(g, source, &out->source);
+    if (code != ST_OK)
+        return code;
+
+    const char *remote = out->target.remote;
+    bool share_remote = remote[0] != '\0' && strcmp(remote, out->source.remote) == 0;
+    if (share_remote && strcmp(target, source) != 0)
+        return ST_OK;
+    return st_fail(g->fault, ST_NOT_FOUND, "%.100s and %.100s are not two branches of one remote",
+                   target, source);
+}
+
+/* --- the kept references ---------------------------------------------------------------------- */
+
+static struct ref_name kept_name(const char *branch, const char *last_part)
+{
+    struct ref_name name;
+    (void)snprintf(name.text, sizeof name.text, ST_GIT_NIGHTS "%.*s/%.72s", STRATA_NAME_SIZE_MAX,
+                   branch, last_part);
+    return name;
+}
+
+static struct ref_name kept_here(const struct st_git_night *night, const char *last_part)
+{
+    return kept_name(name_of(&night->target), last_part);
+}
+
+static struct ref_name kept_there(const struct st_git_night *night, const char *last_part)
+{
+    return kept_name(night->target.branch + strlen("refs/heads/"), last_part);
+}
+
+static enum st_code fetch_kept(struct st_git *g, const struct st_git_night *night)
+{
+    char refspec[2 * sizeof(struct ref_name) + 2];
+    (void)snprintf(refspec, sizeof refspec, "+%s:%s", kept_there(night, "*").text,
+                   kept_here(night, "*").text);
+
+    const char *const args[] = {"fetch",
+                                "--quiet",
+                                "--no-tags",
+                                "--no-prune",
+                                "--no-write-fetch-head",
+                                "--no-recurse-submodules",
+                                "--",
+                                night->target.remote,
+                                refspec,
+                                NULL};
+    return st_git_must(g, &(struct st_git_call){.args = args, .network = true});
+}
+
+static enum st_code push(struct st_git *g, const struct st_git_night *night, const char *commit,
+                         const char *ref)
+{
+    char refspec[2 * sizeof(struct ref_name) + 2];
+    (void)snprintf(refspec, sizeof refspec, "%s:%s", commit, ref);
+
+    const char *const args[] = {"push",  "--quiet", "--no-follow-tags", "--", night->target.remote,
+                                refspec, NULL};
+    return st_git_must(g, &(struct st_git_call){.args = args, .network = true});
+}
+
+static struct kept_tip read_kept_tip(struct st_git *g, const struct st_git_night *night)
+{
+    struct ref_name pattern = kept_here(night, KEPT_TIP "*");
+    const char *const args[] = {
+        "for-each-ref", "--count=1", "--sort=-version:refname", "--format=%(objectname) %(refname)",
+        pattern.text,   NULL};
+    struct kept_tip kept = {0};
+    char line[ST_OBJECT_ID_SIZE + sizeof pattern];
+    if (st_git_line(g, args, line, sizeof line) != ST_OK)
+        return kept;
+
+    kept.number = strtoul(strrchr(line, '-') + 1, NULL, 10);
+    (void)snprintf(kept.commit, sizeof kept.commit, "%.*s", (int)strcspn(line, " "), line);
+    return kept;
+}
+
+static enum st_code keep_here(struct st_git *g, const struct st_git_night *night,
+                              const char *last_part, const char *commit)
+{
+    int status = st_git_ask(g, NULL, "update-ref", kept_here(night, last_part).text, commit, NULL);
+    return status == 0 ? ST_OK : g->fault->code;
+}
+
+/* The branch no longer has this commit. */
+static enum st_code end_history(struct st_git *g, struct st_git_night *night, const char *last)
+{
+    struct st_git_night_state state;
+    enum st_code code = st_git_night_compare(g, last, night->source.ref, &state);
+    if (code != ST_OK)
+        return code;
+
+    if (state.has_news)
+        (void)snprintf(night->notice, sizeof night->notice,
+                       "%s has lost commits that %s lacks too. Their tasks stay done, and `strata "
+                       "audit --landing` names them. The branch was at %.12s",
+                       name_of(&night->target), name_of(&night->source), last);
+
+    const char *merged = state.has_news ? state.merged : last;
+    if (merged[0] == '\0')
+        return ST_OK;
+
+    char last_part[sizeof ST_GIT_NIGHT_MERGED + ST_OBJECT_ID_SIZE];
+    (void)snprintf(last_part, sizeof last_part, ST_GIT_NIGHT_MERGED "%s", merged);
+    (void)push(g, night, merged, kept_there(night, last_part).text);
+    return keep_here(g, night, last_part, merged);
+}
+
+/* A remote may refuse such references. Then only this clone has them. */
+static enum st_code keep_tip(struct st_git *g, struct st_git_night *night, const char *tip)
+{
+    struct kept_tip kept = read_kept_tip(g, night);
+    if (strcmp(kept.commit, tip) == 0)
+        return ST_OK;
+
+    int goes_on = kept.number > 0 ? st_git_history_has(g, tip, kept.commit) : 0;
+    if (goes_on < 0)
+        return g->fault->code;
+
+    bool has_ended = kept.number > 0 && !goes_on;
+    enum st_code code = has_ended ? end_history(g, night, kept.commit) : ST_OK;
+    if (code != ST_OK)
+        return code;
+
+    char last_part[32];
+    (void)snprintf(last_part, sizeof last_part, KEPT_TIP "%lu", kept.number + !goes_on);
+    (void)push(g, night, tip, kept_there(night, last_part).text);
+    return keep_here(g, night, last_part, tip);
+}
+
+/* --- a branch that is missing ----------------------------------------------------------------- */
+
+static bool resolve(struct st_git *g, const char *ref, char commit[ST_OBJECT_ID_SIZE])
+{
+    const char *const args[] = {"rev-parse", "--verify", "--quiet", ref, NULL};
+    return st_git_line(g, args, commit, ST_OBJECT_ID_SIZE) == ST_OK;
+}
+
+/* A person may have added commits, or taken some off, after the last landing. */
+static bool has_seen_later(struct st_git *g, const struct st_git_night *night, const char *kept)
+{
+    const char *ref = night->target.ref;
+    if (st_git_history_has(g, ref, kept) == 1)
+        return true;
+
+    ST_AUTO(st_buf_release) struct st_buf tips = st_buf_new();
+    return st_git_ask(g, &tips, "rev-list", "--walk-reflogs", ref, "--", NULL) == 0 && tips.n > 0 &&
+           strstr(tips.p, kept) != NULL;
+}
+
+/* "": the branch was never seen. */
+static void find_last_tip(struct st_git *g, const struct st_git_night *night,
+                          char last[ST_OBJECT_ID_SIZE])
+{
+    struct kept_tip kept = read_kept_tip(g, night);
+    bool is_seen = resolve(g, night->target.ref, last);
+    if (!is_seen || (kept.number > 0 && !has_seen_later(g, night, kept.commit)))
+        memcpy(last, kept.commit, ST_OBJECT_ID_SIZE);
+}
+
+static enum st_code create(struct st_git *g, struct st_git_night *night)
+{
+    char last[ST_OBJECT_ID_SIZE];
+    find_last_tip(g, night, last);
+
+    struct st_git_night_state state = {0};
+    enum st_code code = last[0] != '\0' ? keep_tip(g, night, last) : ST_OK;
+    if (code == ST_OK && last[0] != '\0')
+        code = st_git_night_compare(g, last, night->source.ref, &state);
+    if (code != ST_OK)
+        return code;
+
+    code = push(g, night, state.has_news ? last : night->source.ref, night->target.branch);
+    if (code == ST_OK && state.has_news)
+        (void)snprintf(night->notice, sizeof night->notice,
+                       "%s was deleted with work that %s lacks, so it is back at %.12s. To drop "
+                       "the work of a task: strata undo TASK",
+                       name_of(&night->target), name_of(&night->source), last);
+
+    /* If the push has failed, another machine may have been faster. */
+    struct st_fault of_push = *g->fault;
+    enum st_code fetched = st_git_target_fetch(g, &night->target);
+    if (fetched == ST_OK || code == ST_OK)
+        return fetched;
+
+    *g->fault = of_push;
+    return code;
+}
+
+/* The kept tip is read before the branch. So it is never the newer one, which would look like a reset. */
+enum st_code st_git_night_ensure(struct st_git *g, struct st_git_night *night)
+{
+    enum st_code code = fetch_kept(g, night);
+    if (code == ST_OK)
+        code = st_git_target_fetch(g, &night->source);
+    if (code != ST_OK)
+        return code;
+
+    /* Git has no exit status for a missing branch. */
+    code = st_git_target_fetch(g, &night->target);
+    if (code != ST_OK && strstr(g->fault->message, "couldn't find remote ref") != NULL)
+        code = create(g, night);
+    if (code != ST_OK)
+        return code;
+
+    char tip[ST_OBJECT_ID_SIZE];
+    return resolve(g, night->target.ref, tip) ? keep_tip(g, night, tip) : ST_NOT_FOUND;
+}
