@@ -11,7 +11,7 @@ TIMES = re.compile(r"^(.+): (\d+) ms, confined (\d+) ms$", re.M)
 
 def main() -> None:
     given = setting()
-    words = [sys.executable, str(ROOT / "bench/confinement.py"), given.strata, str(given.size(10, 1))]
+    words = [sys.executable, str(ROOT / "bench/confinement.py"), given.strata, str(given.size(6, 1))]
 
     # A slow attempt also gives the status 1, so only missing lines show a failure.
     times = TIMES.findall(subprocess.run(words, stdout=subprocess.PIPE, text=True).stdout)

@@ -107,7 +107,8 @@ def waiting_agents(home: Path) -> list[str]:
 
         waiting = sum(agent["presence"] == "waiting" for agent in ask(machine, "agent", "list")["agents"])
         assert waiting == AGENTS, f"only {waiting} agents wait"
-        return [f"the server, while {AGENTS} agents wait without TLS", f"{peak_mb(pid):.0f} MB, {share:.1%} of a core"]
+        memory_mb = peak_mb(pid)
+    return [f"the server, while {AGENTS} agents wait without TLS", f"{memory_mb:.0f} MB, {share:.1%} of a core"]
 
 
 def main() -> None:
