@@ -17,6 +17,10 @@
 #define BEADS_IF_FAILED "if_failed"
 /* In the rest: the task got its time from defer_until. Tasks stored before 0.3.0 lack it. */
 #define BEADS_TIME_TAKEN "strata_not_before"
+/* A task without a key has this prefix and its number as its id. While that is another task's key, the id gets
+ * the ending. */
+#define BEADS_MADE_PREFIX "strata-"
+#define BEADS_MADE_ENDING "-own"
 /* The search for an issue's epics ends here, as parents may form a cycle. Plans have 2 or 3. */
 #define BEADS_LEVELS_MAX 16
 

@@ -41,19 +41,18 @@ static const char *keep(struct beads_export *x, const char *text)
 static int collect_task(void *arg, const strata_task *t)
 {
     struct beads_export *x = arg;
-    char made[STRATA_TASK_SIZE + 8];
     if (!st_grow(&x->tasks, &x->cap, x->count + 1, sizeof *x->tasks))
         return STRATA_NO_MEMORY;
-    (void)snprintf(made, sizeof made, "strata-%s", t->id);
     struct known_task *k = &x->tasks[x->count++];
     *k = (struct known_task){.id = keep(x, t->id),
-                             .key = keep(x, t->key[0] != '\0' ? t->key : made),
+                             .key = keep(x, t->key),
                              .parent = keep(x, t->parent),
                              .state = "open",
                              .group = t->group,
                              .state_ms = t->created_ms};
     *st_map_at(&x->numbers, BY_ID, st_str_of(k->id)) = x->count;
-    *st_map_at(&x->numbers, BY_KEY, st_str_of(k->key)) = x->count;
+    if (k->key[0] != '\0')
+        *st_map_at(&x->numbers, BY_KEY, st_str_of(k->key)) = x->count;
     return x->numbers.failed ? STRATA_NO_MEMORY : 0;
 }
 
@@ -86,6 +85,20 @@ static struct known_task *find(const struct beads_export *x, size_t by, const ch
 {
     size_t number = st_map_get(&x->numbers, by, st_str_of(name));
     return number != 0 ? &x->tasks[number - 1] : NULL;
+}
+
+/* The import of another workspace's export leaves keys of the same form. */
+static void make_key(struct beads_export *x, struct known_task *k)
+{
+    ST_AUTO(st_buf_release) struct st_buf made = st_buf_new();
+    st_buf_printf(&made, BEADS_MADE_PREFIX "%s", k->id);
+    while (!made.failed && find(x, BY_KEY, made.p) != NULL)
+        st_buf_printf(&made, BEADS_MADE_ENDING);
+
+    x->no_memory |= made.failed;
+    k->key = keep(x, made.failed ? "" : made.p);
+    *st_map_at(&x->numbers, BY_KEY, st_str_of(k->key)) = (size_t)(k - x->tasks) + 1;
+    x->no_memory |= x->numbers.failed;
 }
 
 /* --- fields ----------------------------------------------------------------------------------- */
@@ -286,6 +299,9 @@ int export_beads(strata *s, FILE *out, struct export_counts *counts)
     struct beads_export x = {.out = out, .counts = counts};
     strata_task_query q = {.size = sizeof q, .view = STRATA_TASKS_ALL};
     int code = strata_task_each(s, &q, collect_task, &x);
+    for (size_t i = 0; i < x.count; i++)
+        if (x.tasks[i].key[0] == '\0')
+            make_key(&x, &x.tasks[i]);
     for (size_t i = 0; code == STRATA_OK && i < x.count; i++)
         code = collect_fields(&x, s, &x.tasks[i]);
     if (code == STRATA_OK)

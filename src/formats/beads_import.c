@@ -4,11 +4,13 @@
  * The first pass reads each issue alone. The second pass turns dependencies into links, because
  * their meaning depends on the issue that they lead to.
  */
+#include "core/own_entities.h"
 #include "core/task.h"
 #include "formats/beads.h"
 #include "output/text.h"
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <stdlib.h>
 
 /* --- one issue -------------------------------------------------------------------------------- */
@@ -202,12 +204,13 @@ static size_t number_of(const struct issue_file *t, const char *id)
     return id != NULL ? st_map_get(&t->numbers, 0, st_str_of(id)) : 0;
 }
 
-static uint64_t updated_ms(const strata_task_item *item)
+/* 0: the issue has no such time. */
+static uint64_t time_of(const strata_task_item *item, const char *field)
 {
     json_auto_t *rest = json_loads(item->imported, 0, NULL);
     uint64_t ms;
     bool strict;
-    return beads_time(out_json_get(rest, "updated_at"), &ms, &strict) ? ms : 0;
+    return beads_time(out_json_get(rest, field), &ms, &strict) ? ms : 0;
 }
 
 /* A merge in Git may leave two versions of an issue. The newer one counts. */
@@ -220,7 +223,8 @@ static void number_issues(struct issue_file *t)
         if (*number == 0) {
             *number = ++count;
         } else {
-            bool older = updated_ms(&im->tasks[i]) < updated_ms(&im->tasks[*number - 1]);
+            bool older = time_of(&im->tasks[i], "updated_at") <
+                         time_of(&im->tasks[*number - 1], "updated_at");
             size_t line = im->lines[older ? i : *number - 1];
             import_unread(im, line, line, "the file has a newer version of %s", im->tasks[i].key);
             if (older)
@@ -336,6 +340,24 @@ static void link_issue(struct issue_file *t, size_t n)
     }
 }
 
+/* The issue may be a task of the workspace that has no key. */
+static void link_exported(struct issue_file *t, size_t n)
+{
+    const strata_task_item *item = &t->im->tasks[n - 1];
+    struct st_str id = st_str_of(item->key);
+    if (!st_take_text(&id, BEADS_MADE_PREFIX))
+        return;
+
+    struct st_str ending = ST_STR(BEADS_MADE_ENDING);
+    while (id.n > ending.n && st_str_equal(st_text_from(id, id.n - ending.n), ending))
+        id.n -= ending.n;
+
+    char mark[STRATA_TASK_SIZE + 24];
+    (void)snprintf(mark, sizeof mark, "%" PRIu64 " %.*s", time_of(item, "created_at"), (int)id.n,
+                   id.p);
+    add_link(t, n, ST_LINK_EXPORTED, import_keep(t->im, st_str_of(mark)));
+}
+
 static void keep_links(struct issue_file *t, size_t n)
 {
     struct st_buf *links = &t->issues[n].links;
@@ -349,7 +371,7 @@ static void keep_links(struct issue_file *t, size_t n)
 int import_parse_beads(struct import *im, const char *text, size_t n)
 {
     static void (*const steps[])(struct issue_file *, size_t) = {describe_issue, link_issue,
-                                                                 keep_links};
+                                                                 link_exported, keep_links};
     if (import_records(im, (struct st_str){text, n}, read_record) != STRATA_OK)
         return im->code;
     struct issue_file t = {.im = im, .issues = calloc(im->task_count + 1, sizeof *t.issues)};

@@ -521,7 +521,7 @@ static int add_changes(struct task_import *m, size_t i, bool *changed)
 static bool names_task(const struct strata_task_link *link)
 {
     static const char *const others[] = {STRATA_LINK_GROUP, STRATA_LINK_FORMER_KEY, ST_LINK_PLANNED,
-                                         ST_LINK_FORMER_PLAN};
+                                         ST_LINK_FORMER_PLAN, ST_LINK_EXPORTED};
     for (size_t i = 0; i < sizeof others / sizeof *others; i++)
         if (strcmp(link->kind, others[i]) == 0)
             return false;

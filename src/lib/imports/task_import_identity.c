@@ -250,6 +250,33 @@ static bool add_candidate(struct identity *x, size_t item, const char *key, bool
     return true;
 }
 
+/* Each workspace has a task with this number. Only the time of its making tells that the item is this one. */
+static bool take_exported(struct identity *x, struct imported *t)
+{
+    struct st_str mark = st_str_of(st_import_linked_key(t->item, ST_LINK_EXPORTED));
+    uint64_t created_ms;
+    if (!st_take_digits(&mark, UINT64_MAX, &created_ms) || !st_take_text(&mark, " "))
+        return false;
+
+    char entity[ST_NUMBERED_SIZE + 1];
+    struct st_task_id id;
+    (void)snprintf(entity, sizeof entity, "#%.*s", (int)mark.n, mark.p);
+    if (!st_task_id_parse(st_str_of(entity), &id))
+        return false;
+
+    strata_task task = {.depends_count = 0};
+    st_arena_reset(&x->m->s->arena);
+    if (!went_well(x, st_task_fill(x->m->s, st_str_of(entity), &task)))
+        return false;
+
+    /* If the task has got a key since, another item may mean it. */
+    bool is_claimed_by_key = task.key[0] != '\0' && *st_import_slot(x->m, task.key) != NULL;
+    t->known = task.created_ms == created_ms && !is_claimed_by_key;
+    if (t->known)
+        memcpy(t->entity, entity, sizeof entity);
+    return t->known;
+}
+
 /* Also leaves the first free key in the item. */
 static void add_candidates(struct identity *x, size_t item)
 {
@@ -257,6 +284,8 @@ static void add_candidates(struct identity *x, size_t item)
     const char *former = st_import_linked_key(t->item, STRATA_LINK_FORMER_KEY);
     char room[STRATA_NAME_SIZE_MAX + 1];
 
+    if (take_exported(x, t))
+        return;
     if (former != NULL)
         (void)add_candidate(x, item, former, true);
     if (!add_candidate(x, item, t->item->key, false) || x->m->plan.name == NULL)
