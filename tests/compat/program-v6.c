@@ -156,6 +156,31 @@ static void use_person(strata *s)
     assert(strata_person_asks(s, false));
 }
 
+static int read_halt(void *read, const strata_landing_halt *halt)
+{
+    SAME(halt->target, "origin/main");
+    strata_landing_halt *flags = read;
+    flags->push_refused = halt->push_refused;
+    flags->fetch_failed = halt->fetch_failed;
+    return 0;
+}
+
+static void use_halt(strata *s, bool push_refused, bool fetch_failed)
+{
+    strata_landing_halt halt = {.size = sizeof halt,
+                                .target = "origin/main",
+                                .kind = STRATA_HOLD_CANNOT,
+                                .text = "Git fails",
+                                .push_refused = push_refused,
+                                .fetch_failed = fetch_failed};
+    OK(strata_landing_hold(s, &halt));
+
+    strata_landing_halt read = {.push_refused = !push_refused, .fetch_failed = !fetch_failed};
+    OK(strata_landing_hold_each(s, read_halt, &read));
+    assert(read.push_refused == push_refused && read.fetch_failed == fetch_failed);
+    OK(strata_landing_resume(s, "origin/main"));
+}
+
 int main(void)
 {
     strata *s;
@@ -171,6 +196,9 @@ int main(void)
     use_bypasses(s);
     use_readers(s);
     use_person(s);
+    use_halt(s, true, false);
+    use_halt(s, false, true);
+    use_halt(s, false, false);
     strata_close(s);
     return 0;
 }
