@@ -63,7 +63,7 @@ enum st_task_fate {
     ST_FATE_TEXT,   /* it is no task of the workspace, so its lines stay as they are */
     ST_FATE_NEW,    /* it is to become one */
     ST_FATE_KNOWN,  /* it is the task `number` */
-    ST_FATE_DOUBLE, /* another line shows the same task */
+    ST_FATE_DOUBLE, /* another line shows the same task, or a restore has taken it; it is left out */
 };
 
 struct st_file_task {
@@ -155,11 +155,16 @@ struct st_new_tasks {
     size_t awaited;   /* lines of tasks whose records this copy may still receive */
 };
 
+struct st_queue_origin {
+    const char *base_name; /* "": the version is unknown */
+    bool is_adopted_now;
+    bool may_be_ahead; /* another copy may have rendered it, from records that are yet to arrive */
+};
+
 /* Some of the new lines are tasks already: a process died after it had added them, an editor saved
- * them twice, or they were imported before. Those become known, and the others are listed.
- * `base_name` is "" if the version is unknown. */
-void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f, const char *base_name,
-                             bool adopting, struct st_new_tasks *out);
+ * them twice, or they were imported before. Those become known, and the others are listed. */
+void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f,
+                             struct st_queue_origin origin, struct st_new_tasks *out);
 
 /* --- writing (queue_file_write.c, queue_file_restore.c) --------------------------------------- */
 

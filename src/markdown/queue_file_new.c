@@ -22,8 +22,7 @@ enum scope {
 struct sorting {
     struct st_view_call *call;
     struct st_queue_file *f;
-    const char *base_name;
-    bool adopting;
+    struct st_queue_origin origin;
     struct st_rendering queue; /* only if the base is unknown */
     size_t *next_listed;       /* for each of its lines: the next with the same title, from 1 */
     struct st_map seen;
@@ -78,7 +77,7 @@ static struct st_str take_listed(struct sorting *s, struct st_str title)
 static const char *line_key(struct sorting *s, struct st_str title)
 {
     struct st_view_call *c = s->call;
-    uint64_t parts[] = {st_checksum(s->base_name, strlen(s->base_name)),
+    uint64_t parts[] = {st_checksum(s->origin.base_name, strlen(s->origin.base_name)),
                         st_checksum(title.p, title.n), ++*st_map_at(&s->seen, TITLE_COUNT, title)};
     st_buf_reset(&c->text);
     st_buf_printf(&c->text, ST_QUEUE_OWN_KEY "%016" PRIx64, st_checksum(parts, sizeof parts));
@@ -93,7 +92,7 @@ static const char *own_key(const struct sorting *s, const struct st_file_task *t
     const char *key = task->planned->item.key;
     bool is_seq = st_str_equal(st_str_of(key), task->seq);
     bool is_repeated = strstr(key, " #") != NULL;
-    if (task->planned->keyed_by_title || is_repeated || (is_seq && !s->adopting))
+    if (task->planned->keyed_by_title || is_repeated || (is_seq && !s->origin.is_adopted_now))
         return NULL;
     return key;
 }
@@ -148,9 +147,8 @@ static void take_as_known(struct sorting *s, struct st_file_task *task, struct s
 /* Whether the line was rendered on another copy, whose records have not arrived. */
 static bool is_awaited(const struct sorting *s, const struct st_file_task *task)
 {
-    bool from_elsewhere = s->base_name[0] == '\0' && s->f->marker_count > 0;
     bool is_foreign = st_text_find(task->seq, "@") != NULL || !s->call->src->founding;
-    return from_elsewhere && task->seq.n > 0 && is_foreign;
+    return s->origin.may_be_ahead && task->seq.n > 0 && is_foreign;
 }
 
 static void sort_line(struct sorting *s, struct st_file_task *task)
@@ -251,15 +249,15 @@ static void fill_item(struct sorting *s, const struct st_new_task *new, strata_t
     item->key = new->key;
     if (item->channel == NULL && s->call->src->subject[0] != '\0')
         item->channel = s->call->src->subject;
-    if (!s->adopting && is_finished_only_by_place(s, new->task))
+    if (!s->origin.is_adopted_now && is_finished_only_by_place(s, new->task))
         item->state = NULL;
     fill_links(s, item);
 }
 
-void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f, const char *base_name,
-                             bool adopting, struct st_new_tasks *out)
+void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f,
+                             struct st_queue_origin origin, struct st_new_tasks *out)
 {
-    struct sorting s = {c, f, base_name, adopting, .out = out};
+    struct sorting s = {c, f, origin, .out = out};
     *out = (struct st_new_tasks){
         .list = st_arena_take(&c->arena, (f->task_count + 1) * sizeof *out->list),
         .items = st_arena_take(&c->arena, (f->task_count + 1) * sizeof *out->items),
@@ -269,7 +267,7 @@ void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f, co
         return;
     }
 
-    if (base_name[0] == '\0')
+    if (origin.base_name[0] == '\0')
         list_titles(&s);
     for (size_t i = 0; i < f->task_count; i++) {
         *st_map_at(&s.seen, PLAN_KEY, st_str_of(f->tasks[i].planned->item.key)) = i + 1;

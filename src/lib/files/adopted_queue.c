@@ -189,6 +189,15 @@ static void report_appended_state(struct update *u, const struct st_new_tasks *n
                       u->e->path, task->line + 1, state, (int)section->words.n, section->words.p);
 }
 
+/* A text of an unknown version may have come through Git, ahead of its records. But if it was here before the
+ * state was put back, its records may be lost, and the queue would wait for ever. */
+static bool may_be_ahead(const struct update *u)
+{
+    bool is_unknown = u->base_name[0] == '\0' && u->file.marker_count > 0;
+    bool was_written_here = u->base == &u->latest && u->e->rendering[0] != '\0';
+    return is_unknown && !was_written_here && !u->next->follows_restore;
+}
+
 /* Finds what to record, in one read of the state. */
 static int find_changes(struct update *u, const struct st_edits *edits, struct st_file_ops *ops,
                         struct st_new_tasks *new)
@@ -202,7 +211,10 @@ static int find_changes(struct update *u, const struct st_edits *edits, struct s
     u->call.out = ops;
     st_view_check(&u->call, st_queue_apply(&source, edits, ops));
     st_queue_file_note_edits(&u->call, &u->file, u->base);
-    st_queue_file_new_tasks(&u->call, &u->file, u->base_name, u->next->adoption != NULL, new);
+    struct st_queue_origin origin = {.base_name = u->base_name,
+                                     .is_adopted_now = u->next->adoption != NULL,
+                                     .may_be_ahead = may_be_ahead(u)};
+    st_queue_file_new_tasks(&u->call, &u->file, origin, new);
     u->call.src = NULL;
     u->call.out = NULL;
     return st_lib_end_with(u->s, u->call.code);
@@ -313,6 +325,23 @@ static int record(struct update *u)
 
 /* --- the next version ------------------------------------------------------------------------- */
 
+/* The state that a restore has replaced has these tasks. If their lines stayed, the next edit would add them
+ * a second time. */
+static void drop_newer_tasks(const struct st_view_source *source, struct st_queue_file *f)
+{
+    ST_AUTO(st_view_call_end) struct st_view_call call = st_view_call_begin(source, NULL);
+    for (size_t i = 0; i < f->task_count; i++) {
+        struct st_file_task *task = &f->tasks[i];
+        if (task->fate != ST_FATE_KNOWN)
+            continue;
+
+        struct st_queue_task found;
+        bool exists = st_queue_task_read(&call, st_queue_entity(&call, task->number), NULL, &found);
+        if (!exists && call.code == ST_OK)
+            task->fate = ST_FATE_DOUBLE;
+    }
+}
+
 static int write_version(struct update *u, struct st_queue_file *f, bool all,
                          struct st_rendering *out, struct st_str *text)
 {
@@ -324,6 +353,8 @@ static int write_version(struct update *u, struct st_queue_file *f, bool all,
     if (code != STRATA_OK)
         return code;
     struct st_view_source source = st_view_source(u->s, u->e->subject);
+    if (u->next->follows_restore)
+        drop_newer_tasks(&source, f);
     return st_lib_end_with(u->s, st_queue_file_write(&source, f, version + 1, all, out, text));
 }
 

@@ -14,6 +14,7 @@ struct st_adopted_next {
     struct st_buf *text;          /* plain text; empty if the file stays as it is */
     char name[ST_BLOCK_HASH_SIZE];
     strata_adoption *adoption; /* gets the counts while the file is being adopted; else NULL */
+    bool follows_restore;      /* the file is read for the first time since then */
 };
 
 /* Records the edits in a plain text of the file, and makes its next version. Unless `forced`, a

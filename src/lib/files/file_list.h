@@ -14,7 +14,7 @@
  *   end <number of lines between>
  *
  * rendering  hash of the block that was last written or recorded (view.h)
- * content    checksum of the whole file as it was last looked at, hex; 0: never
+ * content    checksum of the whole file as it was last looked at, hex; 0: never; 1: not since a restore
  * stamp      <size> <inode> <mtime ns> <ctime ns> <when it was looked at, ns>
  * base       tracked file: what it shows (lib/files/tracked.h); empty: that is not known
  * last line  of that text, as "cut" names it (core/document.h)
@@ -41,6 +41,8 @@
 /* How coarse a file system's clock may be: ext4 and similar ones use the timer tick.
  * Nanoseconds. */
 #define ST_STAMP_GRAIN_NS (20 * 1000000)
+
+#define ST_CONTENT_RESTORED 1
 
 enum st_entry_kind { ST_ENTRY_VIEW, ST_ENTRY_FILE, ST_ENTRY_GLOB };
 

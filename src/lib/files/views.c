@@ -33,6 +33,7 @@ struct job {
     struct st_buf file;        /* the content of the file; `text`, unless that was displaced */
     struct st_buf next;        /* what the step writes */
     strata_adoption *adoption; /* for the first step of an adopted queue; else NULL */
+    bool follows_restore;      /* the file is read for the first time since then */
 };
 
 static int job_begin(strata *s, struct st_file_entry *e, unsigned why, struct job *j)
@@ -289,7 +290,10 @@ static int decode_adopted(struct job *j)
 static int step_adopted(struct job *j)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    struct st_adopted_next next = {.version = &j->now, .text = &text, .adoption = j->adoption};
+    struct st_adopted_next next = {.version = &j->now,
+                                   .text = &text,
+                                   .adoption = j->adoption,
+                                   .follows_restore = j->follows_restore};
     j->adoption = NULL;
     int code = decode_adopted(j);
     if (code == STRATA_OK)
@@ -385,6 +389,7 @@ static int update_file(struct job *j)
     /* Times cannot prove this within one clock tick of a write, and so never right after our own. */
     bool unchanged =
         !j->missing && j->e->looked_ns != 0 && st_checksum(j->file.p, j->file.n) == j->e->content;
+    j->follows_restore = j->e->content == ST_CONTENT_RESTORED;
     if (!j->missing)
         st_files_looked(j->s, j->e, &stamp, st_buf_str(&j->file));
     else if (j->e->content != 0)
@@ -394,6 +399,8 @@ static int update_file(struct job *j)
         code = step_until_done(j);
     if (code != STRATA_OK)
         j->e->looked_ns = 0; /* the edit is not recorded: read the file again next time */
+    if (j->follows_restore && code != STRATA_OK)
+        j->e->content = ST_CONTENT_RESTORED;
     return code;
 }
 

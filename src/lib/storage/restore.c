@@ -10,6 +10,7 @@
 
 #include "lib/files/file_list.h"
 #include "lib/storage/redact.h"
+#include "markdown/view_renderings.h"
 #include "store/log/redaction.h"
 #include "store/system/mount_check.h"
 
@@ -62,6 +63,49 @@ static enum st_code forget_file_bases(struct restore_run *r)
     return st_file_list_save(&list, st_env_posix(), path.text, false, false, &r->fault);
 }
 
+/* With this version as its base, what the earlier state has recorded of an adopted queue is no edit. Otherwise
+ * its newer tasks would be there twice in the end. */
+static void carry_queue_version(struct restore_run *r, struct st_file_entry *e,
+                                const struct st_file_entry *earlier)
+{
+    char key[ST_BLOCK_KEY_SIZE];
+    st_view_key(&st_view_adopted_queue, e->subject, key);
+
+    ST_AUTO(st_rendering_release) struct st_rendering version = {0};
+    struct st_pathname from = st_path_in(r->out->state_dir, "views/kept");
+    struct st_pathname to = st_path_in(r->state.text, "views/kept");
+    if (st_kept_load(from.text, key, earlier->rendering, &version) == ST_OK &&
+        st_kept_save(st_env_posix(), to.text, key, &version, &r->fault) == ST_OK)
+        memcpy(e->rendering, earlier->rendering, sizeof e->rendering);
+}
+
+/* An adopted queue may show tasks that the backup lacks. They may be lost, so it must not wait for them. */
+static enum st_code mark_views(struct restore_run *r)
+{
+    ST_AUTO(st_file_list_release) struct st_file_list list = {0}, earlier = {0};
+    struct st_pathname path = st_path_in(r->state.text, "views/files");
+    if (st_file_list_load(&list, path.text, &r->fault) != ST_OK)
+        return ST_OK; /* there is none, or `doctor` reports it */
+    if (edits_survive(r) && !r->origin.foreign)
+        (void)st_file_list_load(&earlier, st_path_in(r->out->state_dir, "views/files").text,
+                                &r->fault);
+
+    for (size_t i = 0; i < list.count; i++) {
+        /* Such a list is older than adopted queues, and saving it would drop its tracked files. */
+        struct st_file_entry *e = &list.list[i];
+        if (e->kind != ST_ENTRY_VIEW)
+            return ST_OK;
+
+        e->content = ST_CONTENT_RESTORED;
+        e->stamp = (struct st_file_stamp){0};
+        bool is_adopted = st_view_find(e->name) == &st_view_adopted_queue;
+        for (size_t k = 0; is_adopted && k < earlier.count; k++)
+            if (strcmp(earlier.list[k].path, e->path) == 0)
+                carry_queue_version(r, e, &earlier.list[k]);
+    }
+    return st_file_list_save(&list, st_env_posix(), path.text, true, false, &r->fault);
+}
+
 static char *file_of(const char *state, const char *name)
 {
     return st_file_read(st_path_in(state, "%s", name).text, SIZE_MAX, NULL);
@@ -78,6 +122,8 @@ static enum st_code prepare(struct restore_run *r)
     (void)st_file_remove(st_path_in(state, ST_BACKUP_PROJECT).text);
     st_redact_forget_progress(state);
     enum st_code code = forget_file_bases(r);
+    if (code == ST_OK)
+        code = mark_views(r);
     (void)st_group_closed(state, st_find_group(place), true);
     return code == ST_OK ? st_tree_flush(state, &r->fault) : code;
 }

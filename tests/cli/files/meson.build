@@ -15,3 +15,4 @@ foreach view : ['queue', 'facts']
   test('versions-' + view, files('queue_versions.py'), args: view, env: cli_env, depends: strata,
     suite: 'long', timeout: 300)
 endforeach
+command_tests += {'adopt-restored': files('adopt_restored.bats')}
