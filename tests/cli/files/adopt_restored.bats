@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # adopt_restored.bats - an adopted queue waits for the records of another copy, but not for those that a restore has lost.
+# shellcheck disable=SC2154
 
 load ../../support/helpers
 
