@@ -14,6 +14,8 @@
 /* Another lander gives the turn back when its queue is empty. A longer wait would cost the night. */
 #define TURN_WAIT_MS (10ull * 60 * 1000)
 #define TURN_LOOK_MS 200
+/* In the task. Git shows its agent the rest. */
+#define CONFLICTS_NAMED_MAX 30
 /* The check needs a name for its output, and gets it as STRATA_TASK. No task has this one. */
 #define NO_TASK "0"
 
@@ -168,8 +170,13 @@ static enum land_outcome add_merge_task(struct night_start *n, const char *why, 
 
 static const char *list_of_conflicts(struct night_start *n)
 {
-    const char *paths = n->merge.conflicts;
-    return land_format(n->git, "The files: %s\n", say_cut(paths, strlen(paths), SAY_CUT_MAX).text);
+    const char *list = "The files:\n";
+    struct st_str rest = st_str_of(n->merge.conflicts);
+    for (size_t count = 0; rest.n > 0 && count < CONFLICTS_NAMED_MAX; count++) {
+        struct st_str path = st_take_until(&rest, '\n');
+        list = land_format(n->git, "%s  %s\n", list, say_cut(path.p, path.n, SAY_VALUE_SHOWN).text);
+    }
+    return rest.n > 0 ? land_format(n->git, "%s  and more\n", list) : list;
 }
 
 static struct land_checked check_merge(struct night_start *n)
