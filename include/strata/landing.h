@@ -321,6 +321,53 @@ int strata_landing_guarded_each(strata *s,
 int strata_landing_guarded_answer(strata *s, const char *id, bool allows, const char *person,
                                   const char *text);
 
+/* --- pull requests. Since 0.6.0 ---------------------------------------------------------------- */
+
+enum {
+    STRATA_REQUEST_NONE,        /* the task has none, or has given its last one up */
+    STRATA_REQUEST_QUEUED,      /* it gets one when fewer are open */
+    STRATA_REQUEST_PUSHED,      /* the forge has not answered since the push or the hand-in */
+    STRATA_REQUEST_WAITING,     /* for the forge */
+    STRATA_REQUEST_CHANGES,     /* the task goes back for them */
+    STRATA_REQUEST_CLOSED,      /* a case */
+    STRATA_REQUEST_UNCONFIRMED, /* a case: the forge says "merged", but the target lacks the change */
+    STRATA_REQUEST_MERGED,
+};
+
+#define STRATA_ADDRESS_SIZE 512
+
+/* The last pull request of a task. Texts are "" when there is nothing. */
+typedef struct strata_landing_request {
+    size_t size;
+    char task[STRATA_TASK_SIZE];
+    int state;
+    uint64_t token;   /* of the hand-in for which the state holds */
+    uint64_t retired; /* how many branches the task has used up; each has had one pull request */
+    bool is_answered; /* the task has gone back once for `commit` */
+    char target[STRATA_NAME_SIZE_MAX + 1], branch[STRATA_NAME_SIZE_MAX + 1];
+    char address[STRATA_ADDRESS_SIZE];
+    /* Full ids. The branch is at `commit`, which has the task's commit `work` on top of the target's
+     * `base`. `own` is the same without what people have pushed to the branch. */
+    char work[65], base[65], own[65], commit[65];
+    /* Only when it is read. */
+    bool is_current; /* the task is landing with this token, and its rule asks for pull requests */
+    uint64_t since_ms;
+} strata_landing_request;
+
+/* Such as "waiting". Static. */
+const char *strata_landing_request_word(int state);
+/* A task that never had one gets STRATA_REQUEST_NONE. */
+int strata_landing_request_get(strata *s, const char *id, strata_landing_request *out);
+/* A repeat writes nothing. STRATA_CONFLICT: the task is not landing with request->token. */
+int strata_landing_request_set(strata *s, const strata_landing_request *request);
+/* Visits those that are neither NONE nor MERGED, whatever has become of their tasks. `visit` may call
+ * the library. */
+int strata_landing_request_each(strata *s,
+                                int (*visit)(void *arg, const strata_landing_request *request),
+                                void *arg);
+/* A person's answer to its case: the task gets a new pull request. STRATA_CONFLICT: it has no such case. */
+int strata_landing_request_renew(strata *s, const char *id);
+
 /* --- tasks that did not land ------------------------------------------------------------------ */
 
 /* Visits the tasks that an older program has finished under a rule. */

@@ -32,6 +32,7 @@ static const struct case_family families[] = {
      landing_case_describe},
     {KIND(CASE_BYPASS), bypass_cases_find, bypass_case_weigh, bypass_case_describe},
     {KIND(CASE_GUARDED), guarded_cases_find, task_case_weigh, guarded_case_describe},
+    {KIND(CASE_REQUEST), pull_request_cases_find, task_case_weigh, pull_request_case_describe},
     {KIND(CASE_BUDGET) | KIND(CASE_COST), budget_cases_find, NULL, budget_case_describe},
     {KIND(CASE_SILENT), silent_cases_find, silent_case_weigh, silent_case_describe},
 };

@@ -58,6 +58,7 @@ enum case_kind {
     CASE_QUARANTINE,
     CASE_BYPASS,
     CASE_GUARDED,
+    CASE_REQUEST,
     CASE_KINDS
 };
 extern const char *const case_kind_names[CASE_KINDS]; /* "conflict", ... */

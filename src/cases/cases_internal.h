@@ -60,6 +60,9 @@ int cycle_case_describe(strata *s, struct found_case *c);
 int guarded_cases_find(struct case_search *all);
 int guarded_case_describe(strata *s, struct found_case *c);
 
+int pull_request_cases_find(struct case_search *all);
+int pull_request_case_describe(strata *s, struct found_case *c);
+
 int key_cases_find(struct case_search *all);
 int key_case_describe(strata *s, struct found_case *c);
 

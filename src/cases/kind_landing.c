@@ -3,6 +3,7 @@
 #include "cases/cases_internal.h"
 #include "core/own_entities.h"
 #include "output/landing_output.h"
+#include "output/request_output.h"
 #include "output/task_output.h"
 #include "output/text.h"
 
@@ -27,6 +28,12 @@ static json_t *lock_title(const strata_landing_halt *halt)
     return out_json_line("nothing can land on %s: %.*s", halt->target, size, halt->text);
 }
 
+static bool is_for_forge(const strata_landing_halt *halt)
+{
+    return halt->kind == STRATA_HOLD_CANNOT &&
+           strncmp(halt->text, OUT_VIA_FAILS, strlen(OUT_VIA_FAILS)) == 0;
+}
+
 static json_t *title_of(const strata_landing_halt *halt)
 {
     const char *target = halt->target;
@@ -40,6 +47,8 @@ static json_t *title_of(const strata_landing_halt *halt)
         return out_json_line("nothing can land on %s: the remote cannot be fetched", target);
     if (is_for_lock(halt))
         return lock_title(halt);
+    if (is_for_forge(halt))
+        return out_json_line("nothing can land on %s: " OUT_VIA_FAILS " fails", target);
     if (target[0] == '\0')
         return json_string("the check cannot run");
     return out_json_line("nothing can land on %s: the check cannot run, or Git fails", target);
@@ -60,6 +69,9 @@ static const char *advice_of(const strata_landing_halt *halt)
                "install them with `strata rules --setup COMMAND`, or name them in .worktreeinclude";
     if (halt->kind == STRATA_HOLD_EDITS)
         return "commit or stash the edits; Strata never discards them";
+    if (is_for_forge(halt))
+        return "check that the forge is up, and that the lander has a login or a token for it. No "
+               "work is lost";
     if (is_for_lock(halt))
         return "have the holder release the lock, or free it with `strata unlock NAME --force`";
     return "remove the cause; `strata rules` shows and sets the check and its time limit. If the "
@@ -98,7 +110,8 @@ static int find_halts(struct case_search *all)
 static int add_skipped(void *all, const strata_task *t, uint64_t done_ms)
 {
     bool has_landed = strata_task_value(t, "landed")[0] != '\0';
-    const char *lack = has_landed ? "its confinement or its guards" : "landing it";
+    const char *lack =
+        has_landed ? "its confinement or its guards, or its pull request" : "landing it";
     json_t *title = out_json_line("an older Strata finished task %s without %s: %s", t->id, lack,
                                   out_excerpt(t->title).text);
     return case_add(all, CASE_UNLANDED, NULL, t->id, done_ms, title, json_object());

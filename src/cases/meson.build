@@ -12,6 +12,7 @@ program_sources += files(
   'kind_key.c',
   'kind_landing.c',
   'kind_operation.c',
+  'kind_pull_request.c',
   'kind_recovery.c',
   'kind_recurring.c',
   'kind_request.c',

@@ -90,7 +90,7 @@ static void keep_to_limits(struct lander *l)
     for (size_t i = 0; i < ahead->entry_count; i++) {
         strata_landing_settings settings = {.size = sizeof settings};
         if (strata_landing_settings_get(l->host->s, ahead->entries[i].task, &settings) == STRATA_OK)
-            limits[i] = (size_t)settings.check_jobs;
+            limits[i] = settings.via[0] == '\0' ? (size_t)settings.check_jobs : 0;
     }
     ahead->entry_count = land_ahead_reach(l->rules.check_jobs, limits, ahead->entry_count);
 }
@@ -272,7 +272,8 @@ static void drop_check(struct land_ahead *ahead, size_t index)
 
 void land_ahead_resume(struct lander *l, const struct land_ahead_need *need)
 {
-    bool is_wanted = l->rules.check_jobs > 1 && l->git.common != NULL;
+    /* Pull requests do not build on each other, so no result that is made ahead would be used. */
+    bool is_wanted = l->rules.check_jobs > 1 && l->git.common != NULL && l->rules.via[0] == '\0';
     if (l->ahead == NULL && is_wanted)
         l->ahead = calloc(1, sizeof *l->ahead);
     if (l->ahead == NULL)

@@ -20,6 +20,7 @@ struct land_job {
     struct land_range change;  /* that the work makes on the target, or has made */
     struct land_hash own_tree; /* of the commit of a task that is only checked */
     struct land_checked checked, alone; /* the result or the work; the target */
+    struct land_request request;
 };
 
 static struct land_step_event answer(enum land_answer what)
@@ -189,7 +190,7 @@ static struct land_step_event find_work(struct land_job *job)
         return event_of_merge(
             land_confirm_beneath_tasks(g, job->scratch, &job->merge, from, job->landed));
 
-    job->is_recorded = resume_recorded(job);
+    job->is_recorded = !job->request.is_needed && resume_recorded(job);
     if (!job->is_recorded)
         return answer(LAND_ABSENT);
 
@@ -208,7 +209,10 @@ static struct land_step_event merge(struct land_job *job)
     if (!options->set_up_merge_driver(options->arg, g->common))
         ST_TRACE("land: cannot set up the merge driver for appended lines");
 
-    return event_of_merge(land_merge(g, job->scratch, &job->merge));
+    enum land_merged merged = land_merge(g, job->scratch, &job->merge);
+    if (merged == LAND_MERGED && job->request.is_needed)
+        merged = land_branch_join(&job->request);
+    return event_of_merge(merged);
 }
 
 /* Each way to a check, and to the target, begins with one of these answers. */
@@ -315,6 +319,7 @@ static bool rule_is_unchanged(struct land_job *job)
            now.rule.known && strcmp(now.rule.target, used->target) == 0 &&
            strcmp(now.rule.check, used->check) == 0 && strcmp(now.guard, l->rules.guard) == 0 &&
            strcmp(now.guard_existing, l->rules.guard_existing) == 0 &&
+           strcmp(now.via, l->rules.via) == 0 && now.auto_merge == l->rules.auto_merge &&
            tree_rules_mark(&now) == tree_rules_mark(&l->rules);
 }
 
@@ -417,6 +422,8 @@ static struct land_step_event end_task(struct land_job *job, enum landing_reason
     if (task->rule.lands)
         land_remark(l, task, job->change);
 
+    land_request_end(&job->request);
+
     struct landing_event event = event_of_end(job, reason);
     struct attempt_place attempt = attempt_handed_in(l->host->s, task->id);
     int code = strata_landing_end_checked(l->host->s, task->id, task->token, event.commit,
@@ -436,6 +443,8 @@ static struct land_step_event end_task(struct land_job *job, enum landing_reason
 static const char *advice_for(struct land_job *job, enum landing_reason reason)
 {
     const strata_landing *task = job->task;
+    if (reason == LANDING_CHANGES_WANTED)
+        return job->request.complaint;
     if (reason == LANDING_CONFLICT)
         return land_conflict_text(job->lander, task, &job->target, &job->merge);
     if (reason == LANDING_CHECK_FAILED || reason == LANDING_CHECK_TIMEOUT)
@@ -452,13 +461,14 @@ static struct land_step_event send_back(struct land_job *job, enum landing_reaso
     if (has_run_on_target)
         land_check_recall(l, task, &job->checked);
 
-    const char *text = advice_for(job, reason);
+    const char *text = land_text_with_branch(&job->request, advice_for(job, reason));
     if (!land_turn_confirm(l))
         return hindered(LAND_AGAIN);
     if (task->commit[0] != '\0')
         land_target_note_pin(job->git, job->scratch, task->id, task->commit);
 
-    bool has_lost_race = reason == LANDING_CONFLICT && land_note_lost_race(l, task, &job->merge);
+    bool conflicts_with_target = reason == LANDING_CONFLICT && !job->request.has_others;
+    bool has_lost_race = conflicts_with_target && land_note_lost_race(l, task, &job->merge);
     int outcome = has_lost_race ? STRATA_LANDING_OVERTAKEN : STRATA_LANDING_BACK;
     struct attempt_place attempt = attempt_handed_in(l->host->s, task->id);
     int code = strata_landing_end(l->host->s, task->id, task->token, outcome, NULL, text);
@@ -506,9 +516,10 @@ static struct land_step_event obey(struct land_job *job, struct land_order order
         return unpin(job);
     case LAND_END_TASK:
         return end_task(job, order.reason);
-    default:
-        ST_ASSERT(order.step == LAND_SEND_BACK);
+    case LAND_SEND_BACK:
         return send_back(job, order.reason);
+    default:
+        return land_request_obey(&job->request, order);
     }
 }
 
@@ -529,10 +540,16 @@ enum land_outcome land_attempt(struct lander *l, const strata_landing *task,
                                struct land_sighting *target)
 {
     struct land_job job = {.lander = l, .git = &l->git, .scratch = &l->turn.scratch, .task = task};
+    job.request = (struct land_request){.lander = l,
+                                        .task = task,
+                                        .target = &job.target,
+                                        .merge = &job.merge,
+                                        .is_needed = task->rule.lands && l->rules.via[0] != '\0'};
     struct land_plan plan = {.is_rule_known = task->rule.known,
                              .lands = task->rule.lands,
                              .checks = task->rule.checks,
-                             .has_commit = task->commit[0] != '\0'};
+                             .has_commit = task->commit[0] != '\0',
+                             .needs_request = job.request.is_needed};
 
     struct land_steps steps;
     struct land_order order = land_steps_begin(&steps, plan);

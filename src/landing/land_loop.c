@@ -156,10 +156,12 @@ static int attempt(struct land_loop *loop, size_t chosen)
     size_t events_before = l->event_count;
     size_t lost_before = l->lost_count;
     l->git.remote_is_away = false;
+    l->later_ms = 0;
     loop->event.outcome = land_attempt(l, loop->task, &loop->event.target);
     if (loop->event.outcome == LAND_TROUBLE && l->git.remote_is_away)
         loop->event.outcome = LAND_AWAY;
 
+    loop->event.later_ms = l->later_ms;
     loop->event.has_told = l->event_count > events_before;
     loop->event.has_lost_race = l->lost_count > lost_before;
     return loop->event.outcome == LAND_FAILED ? l->error.code : STRATA_OK;
@@ -319,9 +321,23 @@ static int take_rounds(struct land_loop *loop)
     return STRATA_OK;
 }
 
+/* To wait for the forge is the usual course, so any other obstacle matters more. */
+static void note_obstacle(struct lander *l, struct landing_summary *summary)
+{
+    for (size_t i = 0; i < l->queue.count; i++) {
+        const struct land_aside *a = &l->queue.asides[i];
+        summary->obstacle = a->why;
+        summary->target = host_format(l->host, "%s", a->target);
+        if (a->why != LAND_REQUESTED && a->why != LAND_FULL)
+            return;
+    }
+}
+
 int land_loop_run(struct lander *l, struct landing_summary *summary)
 {
     l->queue = land_queue_begin(st_alloc_libc(), l->follows, l->options->wait_ms, now_ms());
+    if (l->options->ask_pause_ms != 0)
+        l->queue.ask_pause_ms = l->options->ask_pause_ms;
     l->precedence = land_precedence_begin(l->options->run_link);
     struct land_loop loop = {.lander = l, .look = {.git = &l->git}};
     int code = take_rounds(&loop);
@@ -329,10 +345,7 @@ int land_loop_run(struct lander *l, struct landing_summary *summary)
 
     summary->guarded_count = json_object_size(l->guarded);
     summary->left_count = loop.look.task_count + summary->guarded_count;
-    if (l->queue.count > 0) {
-        summary->obstacle = l->queue.asides[0].why;
-        summary->target = host_format(l->host, "%s", l->queue.asides[0].target);
-    }
+    note_obstacle(l, summary);
 
     json_decref(l->guarded);
     free(loop.look.tasks);

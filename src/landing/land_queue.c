@@ -10,6 +10,9 @@
 #define FIRST_PAUSE_MS       1000
 #define LOOK_PAUSE_MS_MAX    16000
 #define TROUBLE_PAUSE_MS_MAX (10ull * 60 * 1000)
+/* The pause between two questions to the forge grows by its first length after so many, up to a limit. */
+#define ASKS_PER_GROWTH 10
+#define ASK_GROWTH_MAX  10
 /* A look ends with at most this many orders that close no case. */
 #define CLOSING_ORDERS_MAX 3
 
@@ -391,6 +394,37 @@ static void set_aside(struct land_queue *q, struct land_aside *a,
         give(orders, (struct land_queue_order){.kind = LAND_QUEUE_OPEN_CASE, .why = why});
 }
 
+/* A pull request may have ended, so the tasks that lacked room are tried again. */
+static void forget_full(struct land_queue *q)
+{
+    for (size_t i = q->count; i-- > 0;)
+        if (q->asides[i].why == LAND_FULL)
+            aside_remove(q, &q->asides[i]);
+}
+
+/* The attempt has said and recorded what the task waits for. That needs no case of the target. */
+static void leave_to_forge(struct land_queue *q, struct land_aside *a,
+                           const struct land_queue_event *event, uint64_t now_ms,
+                           struct land_queue_orders *orders)
+{
+    bool is_repeated = a->why == event->outcome && !event->has_told;
+    a->tries = is_repeated ? a->tries + 1 : 1;
+    a->why = event->outcome;
+    a->has_had_turn = true;
+    a->has_case = false;
+
+    uint64_t growth = 1 + a->tries / ASKS_PER_GROWTH;
+    uint64_t pause_ms = q->ask_pause_ms * (growth < ASK_GROWTH_MAX ? growth : ASK_GROWTH_MAX);
+    a->due_ms = now_ms + (event->later_ms > pause_ms ? event->later_ms : pause_ms);
+
+    if (event->entry.has_precedence)
+        give_plain(orders, LAND_QUEUE_END_PRECEDENCE);
+
+    bool has_heard_forge = event->outcome == LAND_REQUESTED && event->later_ms == 0;
+    if (has_heard_forge && !needs_case(q, event->entry.target))
+        close_case(orders, event->entry.target);
+}
+
 static bool after_attempt(struct land_queue *q, const struct land_queue_event *event,
                           uint64_t now_ms, struct land_queue_orders *orders)
 {
@@ -400,6 +434,8 @@ static bool after_attempt(struct land_queue *q, const struct land_queue_event *e
 
     if (event->outcome == LAND_AGAIN)
         return true;
+    if (event->has_told && event->outcome != LAND_FULL)
+        forget_full(q);
     if (event->outcome == LAND_DONE || event->outcome == LAND_RETURNED) {
         after_end(q, event, now_ms, orders);
         return true;
@@ -411,7 +447,10 @@ static bool after_attempt(struct land_queue *q, const struct land_queue_event *e
     if (a == NULL)
         return false;
 
-    set_aside(q, a, event, now_ms, orders);
+    if (event->outcome == LAND_REQUESTED || event->outcome == LAND_FULL)
+        leave_to_forge(q, a, event, now_ms, orders);
+    else
+        set_aside(q, a, event, now_ms, orders);
     ST_ASSERT(a->due_ms > now_ms);
     return true;
 }
@@ -433,8 +472,10 @@ bool land_queue_next(struct land_queue *q, const struct land_queue_event *event,
 struct land_queue land_queue_begin(const struct st_alloc *alloc, bool follows, uint64_t wait_ms,
                                    uint64_t now_ms)
 {
-    return (struct land_queue){
-        .alloc = alloc, .follows = follows, .until_ms = follows ? UINT64_MAX : now_ms + wait_ms};
+    return (struct land_queue){.alloc = alloc,
+                               .follows = follows,
+                               .until_ms = follows ? UINT64_MAX : now_ms + wait_ms,
+                               .ask_pause_ms = LAND_ASK_PAUSE_MS};
 }
 
 void land_queue_release(struct land_queue *q)

@@ -22,6 +22,9 @@
 /* For one event. Cases that are over and do not fit are closed at the next look. */
 #define LAND_QUEUE_ORDERS_MAX 16
 
+/* How soon a lander asks the forge again about a pull request. The pause grows to ten times that. */
+#define LAND_ASK_PAUSE_MS 60000
+
 /* A task that is handed in. The texts are borrowed. */
 struct land_entry {
     const char *task, *target;
@@ -51,6 +54,7 @@ struct land_queue {
     const struct st_alloc *alloc;
     bool follows;      /* it goes on when no task is left to try */
     uint64_t until_ms; /* no task that needs a person is tried again after this */
+    uint64_t ask_pause_ms;
 
     struct land_aside *asides;
     size_t count, cap;
@@ -78,6 +82,7 @@ struct land_queue_event {
     enum land_outcome outcome; /* of an attempt; never LAND_FAILED */
     bool has_told;             /* the attempt has reported an event */
     bool has_lost_race;        /* of LAND_RETURNED */
+    uint64_t later_ms;         /* of LAND_REQUESTED: the forge takes no questions for that long */
 };
 
 enum land_queue_order_kind {

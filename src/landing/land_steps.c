@@ -31,8 +31,10 @@ static struct land_order after_turn(const struct land_plan *plan)
         return end_task(LANDING_NEEDLESS);
     if (!plan->lands)
         return take(LAND_FETCH_WORK);
+    if (!plan->has_commit)
+        return send_back(LANDING_UNCOMMITTED);
 
-    return plan->has_commit ? take(LAND_READ_TARGET) : send_back(LANDING_UNCOMMITTED);
+    return take(plan->needs_request ? LAND_READ_REQUEST : LAND_READ_TARGET);
 }
 
 static struct land_order after_finding_it_present(const struct land_steps *s)
@@ -121,6 +123,71 @@ static struct land_order after_check_of_target(struct land_steps *s, enum land_v
     return has_failed(alone) ? finish(LAND_RED) : cannot_check(alone);
 }
 
+/* --- pull requests ---------------------------------------------------------------------------- */
+
+static struct land_order await(enum landing_reason reason)
+{
+    return (struct land_order){.step = LAND_AWAIT, .reason = reason};
+}
+
+/* The pull request may have been merged or closed while the check ran. */
+static struct land_order ask_or_push(struct land_steps *s)
+{
+    s->may_push = true;
+    return take(s->has_request ? LAND_ASK : LAND_PUSH);
+}
+
+static struct land_order after_asking(const struct land_steps *s, enum land_answer said)
+{
+    if (said == LAND_SAID_MERGED)
+        return take(LAND_CONFIRM);
+    if (said == LAND_SAID_CLOSED)
+        return await(LANDING_REQUEST_CLOSED);
+
+    /* A complaint about earlier work is no fault of this work. */
+    if (said == LAND_SAID_CHANGES && s->request_has_work)
+        return send_back(LANDING_CHANGES_WANTED);
+
+    if (s->has_pushed)
+        return await(LANDING_REQUEST_OPEN);
+    if (s->may_push)
+        return take(LAND_PUSH);
+    return take(s->request_has_work ? LAND_COMPARE : LAND_FIND_WORK);
+}
+
+static struct land_order after_step_of_request(struct land_steps *s, enum land_answer answer)
+{
+    switch (s->order.step) {
+    case LAND_READ_REQUEST:
+        s->has_request = answer != LAND_ABSENT;
+        s->request_has_work = answer == LAND_OK;
+        return take(LAND_READ_TARGET);
+
+    case LAND_ASK:
+        return after_asking(s, answer);
+
+    case LAND_COMPARE:
+        return answer == LAND_OK ? await(LANDING_REQUEST_OPEN) : take(LAND_FIND_WORK);
+
+    case LAND_PUSH:
+        return take(LAND_NOTE_PUSH);
+
+    case LAND_NOTE_PUSH:
+        s->has_pushed = s->has_request = s->request_has_work = true;
+        return take(LAND_ASK);
+
+    case LAND_CONFIRM:
+        return answer == LAND_PRESENT ? take(LAND_RETIRE) : await(LANDING_REQUEST_UNCONFIRMED);
+
+    case LAND_RETIRE:
+        return finish(LAND_AGAIN);
+
+    default:
+        ST_ASSERT(s->order.step == LAND_AWAIT);
+        return finish(LAND_REQUESTED);
+    }
+}
+
 /* --- the order of the steps ------------------------------------------------------------------- */
 
 static struct land_order after_answer(struct land_steps *s, struct land_step_event event)
@@ -132,7 +199,7 @@ static struct land_order after_answer(struct land_steps *s, struct land_step_eve
 
     case LAND_READ_TARGET:
         s->is_known_red = event.answer == LAND_KNOWN_RED;
-        return take(LAND_FIND_WORK);
+        return take(s->has_request ? LAND_ASK : LAND_FIND_WORK);
 
     case LAND_FIND_WORK:
     case LAND_MERGE:
@@ -151,6 +218,8 @@ static struct land_order after_answer(struct land_steps *s, struct land_step_eve
     case LAND_LOOK_AGAIN:
         if (s->was_present)
             return take(LAND_UNPIN);
+        if (plan->needs_request)
+            return ask_or_push(s);
         return plan->lands ? take(LAND_RECORD) : end_task(LANDING_NO_REASON);
 
     case LAND_RECORD:
@@ -177,6 +246,9 @@ static struct land_order after_answer(struct land_steps *s, struct land_step_eve
     case LAND_SEND_BACK:
     case LAND_FINISH:
         break;
+
+    default:
+        return after_step_of_request(s, event.answer);
     }
     return finish(LAND_RETURNED);
 }
@@ -188,9 +260,11 @@ static void assert_is_safe(const struct land_steps *s, struct land_order order)
 
     if (order.step == LAND_MOVE)
         ST_ASSERT(s->plan.lands && is_checked && s->is_recorded && !is_on_target);
+    if (order.step == LAND_MOVE || order.step == LAND_PUSH)
+        ST_ASSERT(is_checked && s->plan.needs_request == (order.step == LAND_PUSH));
     if (order.step == LAND_END_TASK)
         ST_ASSERT(is_checked && (is_on_target || !s->plan.lands));
-    if (order.step == LAND_SEND_BACK)
+    if (order.step == LAND_SEND_BACK && order.reason != LANDING_CHANGES_WANTED)
         ST_ASSERT(!is_on_target && !s->has_passed);
 }
 

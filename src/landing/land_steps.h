@@ -14,6 +14,16 @@
  * After a kill, the next attempt starts from the top, and finds the recorded result on the target. So a
  * commit lands once, even if a squash has hidden it.
  *
+ * Under the rule `via`, the forge moves the target. Steps 4 to 6 are then:
+ *
+ *   4. look at the turn and the rule again, push the result to the task's branch, and note that
+ *   5. ask the forge, which opens the pull request of that branch unless there is one
+ *
+ * While the task has a pull request, each attempt asks first. It goes on with step 2 only if the branch
+ * lacks the work or the target's tip. After "merged", Git has to confirm the change. That records the
+ * result, so the next attempt finds the work on the target. A task gets another branch only after that,
+ * or from a person. So it never has two pull requests.
+ *
  * Each order gets exactly one event as its answer. No step depends on the time: whoever runs the check
  * watches its limit. The state is plain data. land_attempt.c carries the orders out.
  */
@@ -24,17 +34,19 @@
 
 /* How an attempt at a task has ended. */
 enum land_outcome {
-    LAND_DONE,     /* the task is done */
-    LAND_RETURNED, /* the task has gone back to an agent */
-    LAND_AGAIN,    /* something has changed meanwhile: begin anew */
-    LAND_BUSY,     /* another lander works on the target */
-    LAND_RED,      /* the target itself fails the check */
-    LAND_EDITS,    /* a person's work is in the way */
-    LAND_TROUBLE,  /* the check cannot run, or Git fails */
-    LAND_REFUSED,  /* the remote can be read, but refuses the push */
-    LAND_AWAY,     /* the remote cannot be fetched */
-    LAND_UNKNOWN,  /* this machine lacks the target or the check */
-    LAND_FAILED,   /* a call of the library has failed */
+    LAND_DONE,      /* the task is done */
+    LAND_RETURNED,  /* the task has gone back to an agent */
+    LAND_AGAIN,     /* something has changed meanwhile: begin anew */
+    LAND_BUSY,      /* another lander works on the target */
+    LAND_RED,       /* the target itself fails the check */
+    LAND_EDITS,     /* a person's work is in the way */
+    LAND_TROUBLE,   /* the check cannot run, or Git fails */
+    LAND_REFUSED,   /* the remote can be read, but refuses the push */
+    LAND_AWAY,      /* the remote cannot be fetched */
+    LAND_UNKNOWN,   /* this machine lacks the target or the check */
+    LAND_FAILED,    /* a call of the library has failed */
+    LAND_REQUESTED, /* its pull request waits for the forge, or for a person */
+    LAND_FULL,      /* too many pull requests are open */
 };
 
 enum land_verdict {
@@ -62,7 +74,15 @@ enum land_step {
     LAND_UNPIN,        /* LAND_OK */
     LAND_END_TASK,     /* as done: LAND_OK */
     LAND_SEND_BACK,    /* LAND_OK */
-    LAND_FINISH,       /* the attempt is over, and takes no more events */
+    LAND_READ_REQUEST, /* in the records: LAND_ABSENT, LAND_OK, LAND_OUTDATED */
+    LAND_ASK, /* the forge: LAND_SAID_WAITING, LAND_SAID_CHANGES, LAND_SAID_CLOSED, LAND_SAID_MERGED */
+    LAND_COMPARE,   /* the branch with the target: LAND_OK, LAND_OUTDATED */
+    LAND_PUSH,      /* the result to the branch: LAND_OK */
+    LAND_NOTE_PUSH, /* LAND_OK */
+    LAND_CONFIRM, /* that the target has the branch's change, and record it: LAND_PRESENT, LAND_ABSENT */
+    LAND_RETIRE, /* the branch: LAND_OK */
+    LAND_AWAIT,  /* note what the pull request waits for: LAND_OK */
+    LAND_FINISH, /* the attempt is over, and takes no more events */
 };
 
 enum land_answer {
@@ -77,6 +97,11 @@ enum land_answer {
     LAND_REMOVED,   /* the work was on the target, and is no longer */
     LAND_EMPTY,     /* the task's commits change nothing */
     LAND_CHECK_ENDED,
+    LAND_OUTDATED,     /* the branch lacks the work that is handed in, or the target's tip */
+    LAND_SAID_WAITING, /* also if the task has gone back once for the changes that are wanted */
+    LAND_SAID_CHANGES,
+    LAND_SAID_CLOSED,
+    LAND_SAID_MERGED,
 };
 
 struct land_step_event {
@@ -87,7 +112,7 @@ struct land_step_event {
 
 struct land_order {
     enum land_step step;
-    enum landing_reason reason; /* of LAND_END_TASK and LAND_SEND_BACK */
+    enum landing_reason reason; /* of LAND_END_TASK, LAND_SEND_BACK and LAND_AWAIT */
     enum land_outcome outcome;  /* of LAND_FINISH */
     bool afresh;                /* of LAND_CHECK_TARGET: even if the target has passed before */
 };
@@ -97,6 +122,7 @@ struct land_plan {
     bool is_rule_known; /* on this machine */
     bool lands, checks;
     bool has_commit;
+    bool needs_request;
 };
 
 struct land_steps {
@@ -105,6 +131,7 @@ struct land_steps {
     enum land_verdict verdict; /* on the result */
     bool is_known_red;
     bool has_passed, is_recorded, has_moved, was_present;
+    bool has_request, request_has_work, may_push, has_pushed;
 };
 
 /* Both return the next order. */

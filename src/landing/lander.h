@@ -10,6 +10,7 @@
 #include "landing/land_precedence.h"
 #include "landing/land_queue.h"
 #include "landing/land_repeat.h"
+#include "landing/land_request.h"
 #include "landing/land_target.h"
 #include "landing/landing.h"
 #include "trees/tree_prepare.h"
@@ -39,6 +40,7 @@ struct lander {
     struct land_queue queue;
     struct land_precedence precedence;
     struct json_t *guarded; /* its keys are the tasks that waited for a person at the last look */
+    uint64_t later_ms;      /* after LAND_REQUESTED: the forge takes no questions for that long */
     size_t event_count, done_count, returned_count;
     size_t lost_count; /* of those returned, the ones that have only lost a race */
 };
@@ -158,6 +160,12 @@ void land_report(struct lander *l, const strata_landing *task, struct landing_ev
 /* What the agent of a task reads when it comes back; see land_format(). */
 const char *land_conflict_text(struct lander *l, const strata_landing *task,
                                const struct land_target *target, const struct land_merge *merge);
+/* Text from outside, bounded and without control characters. Each line begins with a bar. */
+const char *land_quote(struct land_git *g, struct st_str text);
+/* `said`: what the forge has for the agent. */
+const char *land_changes_text(struct lander *l, const struct land_request *r, struct st_str said);
+/* Adds to a text of the other functions what the agent must know of commits that people have pushed. */
+const char *land_text_with_branch(const struct land_request *r, const char *text);
 /* For the reasons that are neither a conflict nor a failed check. */
 const char *land_refusal_text(struct lander *l, const strata_landing *task,
                               enum landing_reason reason);

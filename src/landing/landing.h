@@ -26,6 +26,7 @@
  * has it checked out (land_checkout.c, land_edits.c). land_advice.c tells an agent how to go on, and
  * landing_events.h has what a lander tells a person or a run. Under a run, a task that has lost a race
  * keeps its turn: land_precedence.h. land_night.h has the rule --from.
+ * Under --via, land_request.h takes the place of the move.
  */
 #ifndef ST_LANDING_H
 #define ST_LANDING_H
@@ -39,6 +40,7 @@
 struct landing_options {
     bool follows;            /* goes on when the queue is empty */
     uint64_t wait_ms;        /* otherwise: how long it tries a task that cannot land now */
+    uint64_t ask_pause_ms;   /* in place of LAND_ASK_PAUSE_MS; 0: that */
     bool serves_run;         /* the run has warned of all that it could know at its start */
     const char *run_setup;   /* see tree_rules_read() */
     const char *order_ahead; /* if set, this process does only that check ahead */

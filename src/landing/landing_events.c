@@ -26,6 +26,11 @@ static const char *const reason_words[] = {
     [LANDING_RULE_UNKNOWN] = "rule",
     [LANDING_PRECEDENCE] = "turn",
     [LANDING_GUARDED] = "guarded",
+    [LANDING_CHANGES_WANTED] = "changes",
+    [LANDING_REQUEST_OPEN] = "request",
+    [LANDING_REQUEST_CLOSED] = "closed",
+    [LANDING_REQUEST_UNCONFIRMED] = "unconfirmed",
+    [LANDING_REQUEST_LIMIT] = "limit",
 };
 
 #define KIND_COUNT   (sizeof kind_words / sizeof kind_words[0])

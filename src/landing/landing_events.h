@@ -25,20 +25,25 @@ enum landing_event_kind {
 
 enum landing_reason {
     LANDING_NO_REASON,
-    LANDING_WAS_PRESENT,   /* landed: the target had the work already */
-    LANDING_NEEDLESS,      /* checked: there was no check either */
-    LANDING_UNCOMMITTED,   /* returned */
-    LANDING_CONFLICT,      /* returned */
-    LANDING_UNRELATED,     /* returned: no history in common with the target */
-    LANDING_EMPTY,         /* returned: its commits change nothing */
-    LANDING_REMOVED,       /* returned: its work has been taken off the target, or reverted */
-    LANDING_CHECK_FAILED,  /* returned */
-    LANDING_CHECK_TIMEOUT, /* returned */
-    LANDING_OTHER_LANDER,  /* delayed */
-    LANDING_EDITS,         /* delayed */
-    LANDING_RULE_UNKNOWN,  /* trouble */
-    LANDING_PRECEDENCE,    /* delayed: another task keeps its turn */
-    LANDING_GUARDED,       /* delayed: it touches guarded files, and waits for a person */
+    LANDING_WAS_PRESENT,    /* landed: the target had the work already */
+    LANDING_NEEDLESS,       /* checked: there was no check either */
+    LANDING_UNCOMMITTED,    /* returned */
+    LANDING_CONFLICT,       /* returned */
+    LANDING_UNRELATED,      /* returned: no history in common with the target */
+    LANDING_EMPTY,          /* returned: its commits change nothing */
+    LANDING_REMOVED,        /* returned: its work has been taken off the target, or reverted */
+    LANDING_CHECK_FAILED,   /* returned */
+    LANDING_CHECK_TIMEOUT,  /* returned */
+    LANDING_OTHER_LANDER,   /* delayed */
+    LANDING_EDITS,          /* delayed */
+    LANDING_RULE_UNKNOWN,   /* trouble */
+    LANDING_PRECEDENCE,     /* delayed: another task keeps its turn */
+    LANDING_GUARDED,        /* delayed: it touches guarded files, and waits for a person */
+    LANDING_CHANGES_WANTED, /* returned: by a review of its pull request, or by the forge's CI */
+    LANDING_REQUEST_OPEN,   /* delayed: its pull request waits for the forge */
+    LANDING_REQUEST_CLOSED, /* delayed: it waits for a person */
+    LANDING_REQUEST_UNCONFIRMED, /* delayed: the same; the forge says "merged", but Git does not */
+    LANDING_REQUEST_LIMIT, /* delayed: too many are open, or the forge takes no questions now */
 };
 
 /* The texts are borrowed. A missing one is NULL or ""; the reader always gives "". */

@@ -1,6 +1,7 @@
 /* landing_output.c - see landing_output.h. */
 #include "output/landing_output.h"
 
+#include "output/request_output.h"
 #include "output/task_output.h"
 #include "output/text.h"
 #include "store/system/whole_format.h"
@@ -262,7 +263,8 @@ int out_landing_guarded(strata *s, json_t **tasks)
 }
 
 /* What the entry waits for. */
-static json_t *progress_of(const json_t *overview, const json_t *entry, const json_t *guarded)
+static json_t *progress_of(const json_t *overview, const json_t *entry, const json_t *guarded,
+                           const strata_landing_request *request)
 {
     const json_t *rule = json_object_get(entry, "rule");
     const char *step = out_json_get(entry, "step");
@@ -275,6 +277,8 @@ static json_t *progress_of(const json_t *overview, const json_t *entry, const js
 
     if (json_object_get(guarded, out_json_get(entry, "id")) != NULL)
         return json_string("it touches guarded files; see `strata pending`");
+    if (out_request_rests(request))
+        return out_request_progress(request);
     if (!is_true(rule, "known"))
         return json_string("this machine lacks the target or the check, or another part of the "
                            "rule; see `strata rules`");
@@ -306,7 +310,11 @@ static int complete_overview(strata *s, json_t *queue, const strata_lander *land
     *out = json_pack("{s:b,s:O,s:O}", "lander_runs", lander->runs, "holds", holds, "queue", queue);
     for (size_t i = 0; *out != NULL && i < json_array_size(queue); i++) {
         json_t *entry = json_array_get(queue, i);
-        (void)json_object_set_new(entry, "progress", progress_of(*out, entry, guarded));
+        strata_landing_request request = {0};
+        (void)strata_landing_request_get(s, out_json_get(entry, "id"), &request);
+        if (request.is_current && request.state != STRATA_REQUEST_NONE)
+            (void)json_object_set_new(entry, "request", out_json_request(&request));
+        (void)json_object_set_new(entry, "progress", progress_of(*out, entry, guarded, &request));
     }
     return *out != NULL ? STRATA_OK : STRATA_NO_MEMORY;
 }

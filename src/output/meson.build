@@ -19,6 +19,7 @@ program_sources += files(
   'range_output.c',
   'recurring_output.c',
   'remarks.c',
+  'request_output.c',
   'run_waits.c',
   'search_output.c',
   'task_events.c',

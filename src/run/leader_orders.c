@@ -158,6 +158,7 @@ static void ask_job(struct leader_process *p, const struct leader_order *order)
 
 static void start_lander(struct leader_process *p)
 {
+    p->lander_is_idle = false;
     if (run_lander_start(p->h, &p->lander, p->settings->setup, p->settings->is_run))
         return;
 

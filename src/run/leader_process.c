@@ -66,6 +66,13 @@ static enum run_event_kind kind_of_return(struct leader_process *p, const char *
     return has_failed ? RUN_FAILED : RUN_SENT_BACK;
 }
 
+static bool is_wait_of_task(enum landing_reason reason)
+{
+    return reason == LANDING_GUARDED || reason == LANDING_REQUEST_OPEN ||
+           reason == LANDING_REQUEST_CLOSED || reason == LANDING_REQUEST_UNCONFIRMED ||
+           reason == LANDING_REQUEST_LIMIT;
+}
+
 /* The screen of `run` has its own words for each kind. `work` passes on those of the lander. */
 static void show_landing(struct leader_process *p, const struct landing_event *e)
 {
@@ -84,7 +91,7 @@ static void show_landing(struct leader_process *p, const struct landing_event *e
         leader_show(p, kind_of_return(p, e->task), e->task, is_run ? e->explanation : e->text);
         break;
     case LANDING_DELAYED:
-        if (e->reason == LANDING_GUARDED)
+        if (is_wait_of_task(e->reason))
             leader_show(p, RUN_WAITS, e->task, e->text);
         else
             leader_show(p, RUN_NOTE, e->reason == LANDING_PRECEDENCE ? e->task : NULL, e->text);
@@ -103,6 +110,8 @@ static void hear_lander(void *process, const struct landing_event *e)
 {
     struct leader_process *p = process;
     show_landing(p, e);
+    if (e->reason != LANDING_PRECEDENCE)
+        p->lander_is_idle = e->kind == LANDING_IDLE;
 
     struct leader_event news = {.kind = LEADER_LANDER_SAID,
                                 .landing = e->kind,

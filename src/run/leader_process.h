@@ -28,6 +28,7 @@ struct leader_process {
 
     struct run_job *jobs; /* as those of the leader */
     struct run_lander lander;
+    bool lander_is_idle; /* that is what it has said last */
     struct task_trees trees;
     struct spare_trees spare;
 

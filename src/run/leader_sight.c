@@ -3,13 +3,14 @@
 
 #include "host/retrying.h"
 #include "output/landing_output.h"
+#include "output/request_output.h"
 #include "output/run_waits.h"
 #include "store/system/whole_format.h"
 
 struct leader_look {
     struct leader_process *p;
     struct leader_sight sight;
-    json_t *guarded_tasks;
+    json_t *awaited_tasks;  /* that only a person or the forge can bring further */
     json_t *remote_targets; /* that have a case; true: the push is refused, false: it is away */
 };
 
@@ -19,9 +20,24 @@ static int note_landing(void *arg, const strata_landing *landing)
 {
     struct leader_look *look = arg;
     bool has_rule_here = landing->rule.known || (!landing->rule.lands && !landing->rule.checks);
-    bool awaits_person = json_object_get(look->guarded_tasks, landing->id) != NULL;
+    bool awaits_person = json_object_get(look->awaited_tasks, landing->id) != NULL;
     look->sight.has_work_to_land = has_rule_here && !awaits_person;
     return look->sight.has_work_to_land;
+}
+
+static int note_request(void *tasks, const strata_landing_request *request)
+{
+    if (out_request_rests(request))
+        (void)json_object_set_new(tasks, request->task, json_true());
+    return 0;
+}
+
+/* A pull request may have been merged since the last run. Only an idle lander has asked about all. */
+static bool has_asked_forge(struct leader_process *p)
+{
+    strata_lander lander;
+    return p->lander.runs && p->lander_is_idle &&
+           strata_lander_get(p->h->s, &lander) == STRATA_OK && lander.task[0] == '\0';
 }
 
 static int note_halt(void *arg, const strata_landing_halt *halt)
@@ -54,7 +70,9 @@ static void read_landing(struct leader_look *look)
     strata *s = look->p->h->s;
     json_auto_t *guarded = NULL;
     (void)out_landing_guarded(s, &guarded);
-    look->guarded_tasks = guarded;
+    look->awaited_tasks = guarded;
+    if (has_asked_forge(look->p))
+        (void)strata_landing_request_each(s, note_request, guarded);
     (void)strata_landing_each(s, note_landing, look);
 
     json_auto_t *targets = json_object();

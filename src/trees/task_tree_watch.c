@@ -236,6 +236,15 @@ static void note_result_without_step(struct own_tree *t, const struct tree_bypas
         out_need_memory(json_object_set_new(bases, result, json_string(b->since)) == 0);
 }
 
+/* The forge may merge a pull request while its task is with an agent again. */
+static int note_request(void *bases, const strata_landing_request *request)
+{
+    if (request->commit[0] != '\0' && request->base[0] != '\0')
+        out_need_memory(json_object_set_new(bases, request->commit, json_string(request->base)) ==
+                        0);
+    return STRATA_OK;
+}
+
 static bool find_landed(struct own_tree *t, const struct tree_bypass *b, const char *log,
                         json_t *landed)
 {
@@ -244,6 +253,8 @@ static bool find_landed(struct own_tree *t, const struct tree_bypass *b, const c
     if (strata_fact_each(t->s, &steps, note_step, &(struct step_search){log, bases}) != STRATA_OK)
         return false;
     note_result_without_step(t, b, bases);
+    if (strata_landing_request_each(t->s, note_request, bases) != STRATA_OK)
+        return false;
 
     for (void *at = json_object_iter(bases); at != NULL; at = json_object_iter_next(bases, at)) {
         const char *base = json_string_value(json_object_iter_value(at));

@@ -15,7 +15,9 @@ command_tests += {'land-kills': files('land_kills.bats')}
 command_tests += {'land-lock': files('land_lock.bats')}
 command_tests += {'night-branch': files('night_branch.bats')}
 command_tests += {'night-merge': files('night_merge.bats')}
-long_tests += ['land-appends', 'land-kills']
+command_tests += {'land-requests': files('land_requests.bats')}
+command_tests += {'land-request-kills': files('land_request_kills.bats')}
+long_tests += ['land-appends', 'land-kills', 'land-request-kills']
 
 foreach name : has_cluster ? ['on_one_machine', 'on_a_cluster'] : ['on_one_machine']
   test('land-' + name.replace('_', '-'), files('land_storm.py'), args: [strata, name], env: cluster_env,

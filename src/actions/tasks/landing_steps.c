@@ -63,6 +63,14 @@ static int settle_skipped(struct action_call *call)
     return task_answer_changed(call, code, lands ? NULL : "stays done, without landing");
 }
 
+static int add_to_queue(struct action_call *call)
+{
+    int code = strata_landing_request_renew(call->s, action_text(call, &param_task));
+    if (code == STRATA_CONFLICT)
+        return settle_skipped(call);
+    return task_answer_changed(call, code, "gets a new pull request with the next `strata land`");
+}
+
 static int waive_landing(struct action_call *call, const char *id, const strata_landing *l)
 {
     char commit[STRATA_NAME_SIZE_MAX];
@@ -121,11 +129,12 @@ const struct action landing_actions[] = {
         .params = {&param_task},
         .offered = TO_CLI | TO_PAGE,
         .who = WHO_PEOPLE,
-        .run = settle_skipped,
+        .run = add_to_queue,
         .text = task_changed_text,
-        .summary = "land a task that was finished without landing",
+        .summary =
+            "land a task that was finished without landing, or whose pull request was closed",
         .details = "The task is landing, with the commit that was recorded for it. The tasks "
-                   "after it wait again.",
+                   "after it wait again. If its pull request was closed, it gets a new one.",
         .examples = {{"strata landing add 143", "put it into the queue"}},
     },
     {

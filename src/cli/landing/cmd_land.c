@@ -4,9 +4,12 @@
 #include "cli/work/night_start.h"
 #include "host/retrying.h"
 #include "landing/landing.h"
+#include "output/landing_output.h"
 #include "run/job_process.h"
 #include "store/system/process_link.h"
 #include "trees/tree_prepare.h"
+
+#include <stdlib.h>
 
 static const struct cli_option opt_follow = {"--follow", 'f', NULL,
                                              "keep running, and land each task as it comes", 0};
@@ -76,6 +79,10 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
             return 0;
         return cli_error(c, STRATA_TIMEOUT, "a person decides; see: strata pending",
                          "%s cannot land yet because of guarded files", left.text);
+    case LAND_REQUESTED:
+    case LAND_FULL:
+        return cli_error(c, STRATA_TIMEOUT, "`strata land` asks again, and --follow waits for them",
+                         "%s cannot land yet because of pull requests", left.text);
     case LAND_RED:
         return cli_error(
             c, STRATA_CONFLICT,
@@ -103,6 +110,21 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
     }
 }
 
+static void list_requests(struct cli *c)
+{
+    json_auto_t *overview = NULL;
+    if (out_landing_overview(c->s, &overview) != STRATA_OK)
+        return;
+
+    const json_t *queue = json_object_get(overview, "queue");
+    for (size_t i = 0; i < json_array_size(queue); i++) {
+        const json_t *entry = json_array_get(queue, i);
+        const char *address = out_json_get(json_object_get(entry, "request"), "address");
+        if (address[0] != '\0')
+            cli_line("  %s  %s", out_json_get(entry, "id"), address);
+    }
+}
+
 static int summarise(const struct land_output *output, const struct landing_summary *summary)
 {
     struct cli *c = output->c;
@@ -111,12 +133,14 @@ static int summarise(const struct land_output *output, const struct landing_summ
         status = cli_pack(c, "{s:I,s:I,s:I,s:O}", "done", (json_int_t)summary->done_count,
                           "returned", (json_int_t)summary->returned_count, "left",
                           (json_int_t)summary->left_count, "events", output->events);
-    else if (summary->event_count == 0 && summary->guarded_count == 0)
+    else if (summary->event_count == 0 && summary->left_count == 0)
         cli_note(c, "no task waits to land");
     else if (!c->quiet)
         cli_line("%zu done, %zu sent back, %zu left", summary->done_count, summary->returned_count,
                  summary->left_count);
 
+    if (!c->json && !c->quiet && summary->left_count > 0)
+        list_requests(c);
     (void)cli_flush(c);
     return status != 0 ? status : say_what_is_left(c, summary);
 }
@@ -126,6 +150,14 @@ static int read_run_link(struct cli *c)
     if (!cli_given(c, &opt_run_link))
         return -1;
     return st_link_adopt((int)cli_number(c, "--run-link", cli_value(c, &opt_run_link), INT32_MAX));
+}
+
+/* Tests cannot wait for a minute. A variable also reaches the lander of a run. */
+static uint64_t read_ask_pause_ms(void)
+{
+    uint64_t ms = 0;
+    struct st_str text = st_str_of(getenv("STRATA_ASK_PAUSE_MS"));
+    return st_take_digits(&text, UINT32_MAX, &ms) ? ms : 0;
 }
 
 static int cmd_land(struct cli *c)
@@ -141,6 +173,7 @@ static int cmd_land(struct cli *c)
     struct land_output output = {.c = c, .events = cli_array(c)};
     struct landing_options options = {.follows = cli_given(c, &opt_follow),
                                       .wait_ms = cli_ms(c, &opt_wait, 0),
+                                      .ask_pause_ms = read_ask_pause_ms(),
                                       .serves_run = cli_given(c, &opt_of_run),
                                       .run_setup = cli_value(c, &opt_run_setup),
                                       .order_ahead = cli_value(c, &opt_ahead),
@@ -170,10 +203,13 @@ const struct cli_command cli_land_commands[] = {
      "or Git fails, Strata tries three times. Both cases then appear in `strata pending`.\n\n"
      "If the target is checked out, Strata updates that work tree. It never discards a person's "
      "edits: the task waits until they are out of the way.\n\n"
+     "Under `rules --via`, the result goes to a pull request instead, and the task is done when the "
+     "forge has merged that. This command asks the forge at once; with --follow or --wait, it asks again "
+     "about once a minute.\n\n"
      "Several landers may run at once, and any may be killed: the next one goes on.\n\n"
      "The exit status is 0 if the queue is empty, even if tasks went back. Otherwise it is 3 if the "
      "target fails the check, 4 if this machine lacks the rule's target or check, 5 if edits are in "
-     "the way, and 6 if the check cannot run or Git fails. With --wait, the lander keeps trying for "
+     "the way or pull requests are open, and 6 if the check cannot run or Git fails. With --wait, the lander keeps trying for "
      "that long. With --follow and --json, it prints one event on each line.",
      {{"strata land", "work the queue until it is empty"},
       {"strata land --follow", "keep running"},

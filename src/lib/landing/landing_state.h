@@ -13,6 +13,7 @@
  *   landing_skipped.c      tasks that an older program finished without landing them
  *   landing_bypass.c       the case of an agent that has moved the target
  *   landing_guarded.c      the case of work that touches guarded files, and a person's answer
+ *   landing_requests.c     the pull request of a task
  *   landing_second_done.c  a later `done` brings a fix
  *   landing_range.c        which commits are a task's change
  *   landing_undo.c         a person takes a task off the target; with undo_survey.c and undo_record.c

@@ -10,6 +10,7 @@ library_sources += files(
   'landing_presence.c',
   'landing_queue.c',
   'landing_range.c',
+  'landing_requests.c',
   'landing_rule_change.c',
   'landing_rule_hiding.c',
   'landing_rule_list.c',

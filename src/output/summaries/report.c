@@ -5,6 +5,7 @@
 #include "core/task.h"
 #include "output/range_output.h"
 #include "output/remarks.h"
+#include "output/request_output.h"
 #include "output/task_events.h"
 #include "output/task_output.h"
 #include "output/words.h"
@@ -344,6 +345,16 @@ static int add_present(strata *s, size_t limit, json_t *report)
     return STRATA_OK;
 }
 
+/* The rule bounds their number, so all are listed. */
+static int add_requests(strata *s, json_t *report)
+{
+    json_auto_t *requests = NULL;
+    int code = out_requests_open(s, &requests);
+    if (json_array_size(requests) > 0)
+        out_need_memory(json_object_set(report, "requests", requests) == 0);
+    return code;
+}
+
 /* Such a task is in no list and has no case, but it keeps the tasks after it from starting. */
 static int remark_if_dropped(void *remarks, const strata_task *t)
 {
@@ -429,6 +440,8 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
         code = list_ended(s, ended, limit, report);
     if (code == STRATA_OK)
         code = add_present(s, limit, report);
+    if (code == STRATA_OK)
+        code = add_requests(s, report);
     strata_task_query unfinished = {.size = sizeof unfinished, .view = STRATA_TASKS_UNFINISHED};
     if (code == STRATA_OK)
         code = strata_task_each(s, &unfinished, remark_if_dropped, remarks);

@@ -142,6 +142,22 @@ static void put_remarks(FILE *f, const json_t *report)
     put_rest(f, count_of(report, "remarks"), remarks);
 }
 
+static void put_requests(FILE *f, const json_t *report)
+{
+    const json_t *requests = json_object_get(report, "requests");
+    if (json_array_size(requests) > 0)
+        (void)fputs("\nOpen pull requests (the next run, or `strata land`, goes on with them):\n",
+                    f);
+
+    for (size_t i = 0; i < json_array_size(requests); i++) {
+        const json_t *entry = json_array_get(requests, i);
+        const char *title = out_json_get(entry, "title");
+        put_number(f, "  ", json_object_get(entry, "seq"));
+        say_line(f, "  %s  %s", say_cut(title, strlen(title), SAY_VALUE_SHOWN).text,
+                 out_json_get(entry, "address"));
+    }
+}
+
 static void put_flaky(FILE *f, const json_t *report)
 {
     const json_t *checks = json_object_get(report, "flaky");
@@ -208,6 +224,7 @@ void report_put(FILE *f, const json_t *report)
     put_tasks(f, report, "failed", "Failed:");
     put_tasks(f, report, "cancelled", "Cancelled:");
     put_cases(f, report);
+    put_requests(f, report);
     put_remarks(f, report);
     put_flaky(f, report);
     put_time(f, report);

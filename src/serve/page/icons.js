@@ -33,6 +33,7 @@ const SHAPES = new Map(
     recurring: 'M13 8a5 5 0 1 1-1.5-3.5M12 2v3H9M8 5.5V8l1.5 1',
     landing: 'M8 2v8M5 7l3 3 3-3M3 13.5h10',
     unlanded: 'M8 2v6M5.5 5.5L8 8l2.5-2.5M3 13.5h3M10 13.5h3',
+    request: 'M4 3v10M12 13V6a2 2 0 0 0-2-2H7M9 2L7 4l2 2',
     guarded: 'M8 2l5 2v4c0 3-2 5-5 6-3-1-5-3-5-6V4z',
     bypass: 'M3 13.5h10M8 2v3a3 3 0 0 1 0 6M9.5 9.5L8 11l1.5 1.5',
     quarantine: 'M2 3h12v3H2zM3 6v7.5h10V6M6.5 9h3',
