@@ -64,7 +64,7 @@ class Strata(Tracker):
     def load(self) -> None:
         self.run("init", "--new")
         for number in range(1, TASKS + 1):
-            self.run("add", title(number), "--priority", "1" if number == URGENT else "2")
+            self.run("add", title(number), "--priority", "1" if number == URGENT else "2", "--no-flush")
 
     def commands(self, number: int) -> Commands:
         return {"add": ["add", title(TASKS + number)],
