@@ -13,6 +13,10 @@ A page is one session of `sh`, so `cd` and `export` last. It begins in the empty
     <!-- file: NAME -->     Saves the next block as an executable file.
     <!-- needs: COMMAND --> If that command fails, this machine lacks something, and the page is skipped.
     <!-- terminal -->       The commands of the next block have a terminal, so they count as a person's.
+    <!-- tested in: FILE -->
+                            The next block needs more than a test of a page has. That test reads the page, and runs it.
+
+A guide must not show a `strata` command in any other block that does not run.
 
 Times, ids, hashes and sizes may differ. If a command fails, the page must show its error. Programs in /home/ann/bin
 come first on the PATH, so a page can put a stand-in there for a program that a test must not call.
@@ -29,14 +33,18 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
-from pages import ROOT
+from pages import FENCED, ROOT
 
+GUIDES = ROOT / "docs" / "guides"
 SECONDS_MAX = 240
 PART = re.compile(r"^<!-- run: (?P<hidden>.*?) -->$"
                   r"|^(?:<!-- (?:file: (?P<file>\S+)|(?P<terminal>terminal)) -->\n+)?"
                   r"```(?P<kind>\w*)\n(?P<block>.*?)^```$", re.M | re.S)
 NEED = re.compile(r"^<!-- needs: (.*) -->$", re.M)
 COMMAND = re.compile(r"^\$ ((?:.*\\\n)*.*)\n((?:(?!\$ ).*\n)*)", re.M)
+TESTED_ELSEWHERE = re.compile(r"^<!-- tested in: (\S+) -->\n+```\w*\n.*?^```$", re.M | re.S)
+INDENTED = re.compile(r"(?<=\n\n)(?: {4,}\S.*\n)+")
+CALL = re.compile(r"(?:^|[$;&|(]) *(?:\w+=\S* +)*strata +[-a-z]")
 VARYING = [
     (r"\b[0-9a-f]{8,}\b|(?<=-)[0-9a-f]{4,6}\b|(?<=:)[0-9a-f]{6,}\b|\b(?=[a-f]*\d)[0-9a-f]{7}\b", "ID"),
     (r"\d{4}-\d\d-\d\d[T ][\d:.]+Z?", "TIME"),
@@ -67,6 +75,18 @@ def steps_of(text: str) -> list[Step]:
             for found in COMMAND.finditer(text, *part.span("block")):
                 steps.append(Step(found[1], found.span(2), bool(part["terminal"])))
     return steps
+
+
+def commands_not_run(page_name: str, text: str) -> list[str]:
+    """The lines of code with a command of Strata that no test runs. A command within a sentence does not count."""
+    def reads_page(test: str) -> bool:
+        return (ROOT / test).is_file() and page_name in (ROOT / test).read_text(encoding="utf-8")
+
+    text = TESTED_ELSEWHERE.sub(lambda block: "" if reads_page(block[1]) else block[0], text)
+    text = PART.sub(lambda part: "" if part["hidden"] or part["file"] or part["kind"] == "console" else part[0], text)
+
+    blocks = FENCED.findall(text) + INDENTED.findall(FENCED.sub("", text))
+    return [line.strip() for block in blocks for line in block.splitlines() if CALL.search(line)]
 
 
 def environment(home: Path) -> dict[str, str]:
@@ -178,11 +198,17 @@ def check_the_check() -> None:
     assert check("```console\n$ false\n```\n")[0]
     assert check("```sh\ntrue\n```\n")[0]
 
+    fenced = "```sh\ncd a && strata init\n```\n"
+    for wrong in (fenced, "Run:\n\n    A=1 strata next\n", f"<!-- tested in: Makefile -->\n{fenced}"):
+        assert commands_not_run("no-such-page.md", wrong), wrong
+    for allowed in ("Run `strata init`.\n", "```console\n$ strata init\n```\n", f"<!-- file: a.sh -->\n{fenced}"):
+        assert not commands_not_run("no-such-page.md", allowed), allowed
+
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--write", action="store_true")
-    parser.add_argument("pages", nargs="*", type=Path, default=sorted((ROOT / "docs" / "guides").glob("*.md")))
+    parser.add_argument("pages", nargs="*", type=Path, default=sorted(GUIDES.glob("*.md")))
     arguments = parser.parse_args()
     check_the_check()
 
@@ -195,6 +221,9 @@ def main() -> None:
             continue
 
         failures, differences, rewritten = check(text)
+        if page.resolve().parent == GUIDES:
+            failures += [f"{line}\nis in a block that does not run" for line in commands_not_run(page.name, text)]
+
         for fault in failures + differences:
             print(f"{page}: {fault}\n")
 
