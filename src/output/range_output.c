@@ -13,8 +13,8 @@ static long long figure(const json_t *change, const char *name)
 
 static void add_figure(json_t *change, const char *name, uint64_t more)
 {
-    json_t *sum = json_integer((json_int_t)((uint64_t)figure(change, name) + more));
-    out_need_memory(json_object_set_new(change, name, sum) == 0);
+    uint64_t sum = (uint64_t)figure(change, name) + more;
+    out_need_memory(json_object_set_new(change, name, json_integer((json_int_t)sum)) == 0);
 }
 
 void out_change_add(json_t *change, const strata_span *spans, size_t count)

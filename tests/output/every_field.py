@@ -128,7 +128,7 @@ board
 chain 3
 comment 1
 > output 8
-attempts 8
+output 8 --attempts
 report --markdown
 inbox
 inbox --agent bob

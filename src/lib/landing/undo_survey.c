@@ -197,7 +197,7 @@ static int list_commits(strata *s, struct st_git *git, const char *entity, struc
         return code;
 
     strata_range range;
-    struct st_last_work last;
+    struct st_last_work last = {0};
     enum st_code got = st_range_read(s, entity, &range);
     code = st_lib_end_with(s, got == ST_OK ? st_range_read_last(s, entity, &last) : got);
 
