@@ -1,7 +1,7 @@
 /*
  * land_forge.c - calls the command of the rule `via`, and reads its answer.
  *
- * docs/guides/a-protected-main-branch.md has the contract. All texts reach the command in its
+ * The guide "A protected main branch" has the contract. All texts reach the command in its
  * environment or in a file, so no shell reads them as code.
  */
 #include "landing/lander.h"

@@ -312,6 +312,21 @@ provoke_guarded() {
     each_answer guarded accept reject
 }
 
+provoke_request() {
+    in_landing_repository
+    git clone -q --bare . "$TOP/hub"
+    git remote add origin "$TOP/hub"
+    git fetch -q origin
+    person 0 rules --land origin/main --via 'echo closed https://forge.example/1'
+    add_tasks 1
+    agent 'touch work'
+    night 1
+}
+
+@test "a pull request" {
+    each_answer request land cancel waive
+}
+
 @test "landing" {
     each_answer landing retry
     each_answer unlanded land waive

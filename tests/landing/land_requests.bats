@@ -159,7 +159,7 @@ retries_are() { # retries_are TASK COUNT
     try 5 land
     forge_merges 3
     try 0 land
-    person 0 undo 2 --drop
+    person 0 undo 3 --drop
     try 5 land
     same "$(files_of main), $(files_of "$(branch_of 4)")" "more one two, more one"
 }

@@ -17,3 +17,7 @@ test('night-race', night, args: ['race', '2', '2', '1'], suite: 'long', timeout:
 test('night-search', night, args: ['search', '3', '2', '1'], suite: 'long', timeout: 600)
 test('night-search-two-mishaps', night, args: ['search', '2', '2', '2'], suite: 'long', timeout: 600)
 test('night-search-ahead', night, args: ['ahead', '2', '2', '1'], suite: 'long', timeout: 600)
+
+requests = executable('requests', files('../../sim/night/requests.c', '../../src/landing/land_steps.c'), include_directories: inc,
+  dependencies: xxhash, link_with: core, override_options: ['optimization=2'])
+test('night-requests', requests, args: ['3'], timeout: 600)

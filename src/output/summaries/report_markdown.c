@@ -151,6 +151,21 @@ static void put_nights(FILE *f, const json_t *report)
     }
 }
 
+static void put_requests(FILE *f, const json_t *report)
+{
+    const json_t *requests = json_object_get(report, "requests");
+    if (json_array_size(requests) > 0)
+        (void)fputs("\n### Open pull requests\n\n", f);
+
+    for (size_t i = 0; i < json_array_size(requests); i++) {
+        const json_t *entry = json_array_get(requests, i);
+        (void)fputs("- ", f);
+        put_task(f, entry, false);
+        put_text(f, ", ", out_json_get(entry, "address"));
+        (void)fputc('\n', f);
+    }
+}
+
 void report_put_markdown(FILE *f, const json_t *report)
 {
     put_text(f, "## Report: ", out_json_get(report, "summary"));
@@ -159,6 +174,7 @@ void report_put_markdown(FILE *f, const json_t *report)
     put_list(f, report, "failed", "Failed");
     put_list(f, report, "cancelled", "Cancelled");
     put_list(f, report, "waiting", "Waits for a person");
+    put_requests(f, report);
     put_time(f, report);
     put_nights(f, report);
 }

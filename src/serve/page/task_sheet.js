@@ -154,6 +154,7 @@ export function taskSheet(id, attempt, part) {
     [icon(task.state), text(`#${task.seq} · ${task.state}${task.holder && ` by ${task.holder}`}`)],
     text(task.title),
     reviewBar(id, part),
+    task.in_queue?.request?.address && h('p.soft', {}, text(task.in_queue.progress)),
     content(task, part, attempt),
     outcome('sheet'),
   );

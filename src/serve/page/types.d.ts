@@ -51,6 +51,7 @@ interface Task {
 interface WholeTask extends Task {
   data: string | null;
   checkpoint: string | null;
+  in_queue?: Landing | null;
   result: string | null;
   reason: string | null;
   commit: string;
@@ -98,6 +99,7 @@ interface Landing {
   title: string;
   progress: string;
   output: string | null;
+  request?: { address: string | null };
 }
 
 type Column = 'waiting' | 'ready' | 'claimed' | 'stopped' | 'closed';

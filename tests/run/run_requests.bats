@@ -1,0 +1,51 @@
+#!/usr/bin/env bats
+# `strata run` under `rules --via`.
+# shellcheck disable=SC2016,SC2030,SC2031
+
+load ../support/helpers
+load ../support/lander
+load ../support/requests
+
+ADDRESS=https://forge.example/pulls
+
+setup() {
+    with_forge
+    unset STRATA_AGENT
+}
+
+teardown() {
+    [ -z "${NIGHT:-}" ] || { kill "$NIGHT" && wait "$NIGHT"; } || true
+}
+
+@test "a run ends when only pull requests are left, the next goes on, and --follow waits" {
+    strata add first
+    strata add second --after 1
+    local agent=(-- sh -c 'touch "work$STRATA_TASK"')
+    run strata run "${agent[@]}"
+    has "$output" "first  $ADDRESS/1"
+
+    forge_merges 1
+    run strata run "${agent[@]}"
+    has "$output" "second  $ADDRESS/2"
+    state_is 1 "done"
+
+    : >"$TOP/asked"
+    STRATA_ASK_PAUSE_MS=50 "$STRATA" run --follow "${agent[@]}" >/dev/null 2>&1 3>&- &
+    NIGHT=$!
+    eventually test -s "$TOP/asked"
+    forge_merges 2
+    eventually state_is 2 "done"
+}
+
+@test "the next brief quotes the comments, and the same pull request gets the new work" {
+    strata add first
+    local agent=(-- sh -c 'cat >"$TOP/brief"; mktemp work.XXXXXX')
+    run strata run "${agent[@]}"
+    forge_wants 1 'ann: -n `rename` "it"'
+    run strata run "${agent[@]}"
+    has "$(cat "$TOP/brief")" '| ann: -n `rename` "it"'
+    has "$(strata report --markdown)" "$ADDRESS/1"
+    same "$(files_of "$(branch_of 1)" | wc -w | xargs)" 2
+    requests_are 1
+    cases_are 0
+}
