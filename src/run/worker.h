@@ -26,12 +26,16 @@
 /* A model that has handed in its task still writes its answer, and its client reports the cost. */
 #define WORK_LAST_WORDS_MS (2ull * 60 * 1000)
 
+/* The reason with which the workspace ends an attempt under the rule --timeout. */
+#define WORK_TIMED_OUT "timed out"
+
 struct work_attempt {
     strata_task_taken task;
     bool is_review;
     struct child_term term; /* of the task's claim; an assigned task has no token and no term */
     uint64_t timeout_ms;    /* of a task without a claim */
     bool retries;           /* a failure gives the task back */
+    uint64_t used_before;   /* the task's attempts before this one */
     char title[WORK_TEXT_SIZE], key[WORK_TEXT_SIZE];
     char last_result[WORK_TEXT_SIZE];      /* of a recurring task */
     char target[STRATA_NAME_SIZE_MAX + 1]; /* "": its work does not land */
@@ -117,11 +121,14 @@ void work_note_timeout(struct worker *w, uint64_t timeout_ms);
 void work_tick(void *worker);
 /* After the command has ended: renews the claim if that is due, and the task is still the worker's. */
 void work_keep_claim(struct worker *w);
+bool work_has_lapsed(const struct worker *w);
+/* For a claim that was taken away. */
+bool work_has_timed_out(struct worker *w);
 bool work_is_dismissed(const struct worker *w);
 
 enum claim_standing work_standing(struct worker *w);
-/* Ends the claim without using an attempt. */
-void work_give_back(struct worker *w, const char *why);
+/* Ends the claim without using an attempt. Returns a code of strata.h. */
+int work_give_back(struct worker *w, const char *why);
 
 /* --- worker_machine.c ------------------------------------------------------------------------- */
 
@@ -137,7 +144,7 @@ bool work_should_repeat_step(struct worker *w);
 uint64_t work_asleep_ms(void);
 /* Before a task is taken. After a sleep, it leaves the other workers time for work_excuse_lapse(). */
 void work_let_others_wake(struct worker *w);
-/* After an attempt: gives the task back if a sleep or a full disk has made its claim lapse. */
+/* After an attempt: if the machine has made its claim lapse, sees to it that this does not count. */
 void work_excuse_lapse(struct worker *w);
 
 /* --- worker_last_words.c ---------------------------------------------------------------------- */

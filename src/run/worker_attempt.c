@@ -311,6 +311,7 @@ static int read_task(struct worker *w, char commit[COMMIT_SIZE])
     if (times_out_itself)
         work_note_timeout(w, d.rules.timeout_ms);
 
+    a->used_before = d.task.retries;
     a->retries = w->settings->retries || d.rules.attempts != 0 || w->settings->attempts != 0;
 
     struct st_str checkpoint = {d.task.checkpoint, d.task.checkpoint_size};
@@ -338,7 +339,7 @@ static int enter_and_run(struct worker *w, const char *commit)
         return status;
     a->record.brief = st_str_of(input.p);
 
-    if (a->task.token != 0 && st_clock_ms(ST_CLOCK_BOOT) >= a->term.until_ms) {
+    if (work_has_lapsed(w)) {
         host_warn(w->h, "%s was lost: its term ended before the command could start", a->task.id);
         return 0;
     }

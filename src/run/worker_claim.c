@@ -44,7 +44,7 @@ bool work_store_checkpoint(struct worker *w)
     return true;
 }
 
-void work_give_back(struct worker *w, const char *why)
+int work_give_back(struct worker *w, const char *why)
 {
     const strata_task_taken *task = &w->attempt.task;
     int code;
@@ -52,6 +52,7 @@ void work_give_back(struct worker *w, const char *why)
         code = w->attempt.is_review ? strata_review_release(w->h->s, task->id)
                                     : reach_task_not_now(w->h->s, task->id, task->token, why);
     while (host_try_again(w->h, code, 0, 0));
+    return code;
 }
 
 enum claim_standing work_standing(struct worker *w)
@@ -74,6 +75,19 @@ enum claim_standing work_standing(struct worker *w)
     if (stage == STRATA_STAGE_DONE || stage == STRATA_STAGE_REVIEW || stage == STRATA_STAGE_LANDING)
         return WORK_HANDED_IN;
     return stage == STRATA_STAGE_ASKING ? WORK_ASKS : WORK_TAKEN_AWAY;
+}
+
+bool work_has_lapsed(const struct worker *w)
+{
+    const struct work_attempt *a = &w->attempt;
+    return a->task.token != 0 && st_clock_ms(ST_CLOCK_BOOT) >= a->term.until_ms;
+}
+
+bool work_has_timed_out(struct worker *w)
+{
+    strata_task t;
+    return reach_task_get(w->h->s, w->attempt.task.id, &t) == STRATA_OK &&
+           strcmp(t.reason, WORK_TIMED_OUT) == 0;
 }
 
 bool work_is_dismissed(const struct worker *w)
@@ -113,7 +127,10 @@ static bool has_given_up(struct worker *w)
         return false;
 
     bool has_failed = st_stage_named(st_str_of(state.shown->value)) == STRATA_STAGE_FAILED;
-    return has_failed && strcmp(state.shown->agent, w->agent) == 0;
+    bool is_in_own_name = has_failed && strcmp(state.shown->agent, w->agent) == 0;
+
+    /* The workspace ends an attempt whose time is up in the name of its holder. */
+    return is_in_own_name && !work_has_timed_out(w);
 }
 
 static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
@@ -128,8 +145,11 @@ static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
     if (retries_in_vain(w, now_ms))
         return WORK_SILENT;
 
-    bool has_lapsed = a->task.token != 0 && now_ms >= a->term.until_ms;
-    enum claim_standing standing = has_lapsed ? WORK_CLAIMED : work_standing(w);
+    enum claim_standing standing = work_has_lapsed(w) ? WORK_CLAIMED : work_standing(w);
+
+    /* The machine may have slept during that look. */
+    if (standing == WORK_TAKEN_AWAY && work_has_lapsed(w))
+        return WORK_NOT_STOPPED;
     if (standing == WORK_TAKEN_AWAY && !has_given_up(w))
         return WORK_CALLED_OFF;
 

@@ -2,11 +2,12 @@
  * worker_machine.c - a worker on a machine whose disk is full, or that has slept.
  *
  * Neither is a task's fault. So a step that has failed for lack of room is repeated, and a claim that has
- * lapsed meanwhile is given back. Otherwise the next agent that takes the task would count the lapse.
+ * lapsed meanwhile is given back. Otherwise the next agent that takes the task would count the lapse. If one
+ * has done so already, the attempt is refunded. A worker that was killed can do neither, so its lapse counts.
  */
+#include "core/stage.h"
 #include "host/retrying.h"
 #include "run/worker.h"
-#include "store/system/alloc.h"
 #include "store/system/disk_room.h"
 
 #include <errno.h>
@@ -19,6 +20,9 @@
 /* A worker that has lost its term ends its command within a tenth of it, and then gives its task back. */
 #define WAKING_PARTS_OF_TERM 4
 #define WAKING_MS_MAX        10000
+/* An agent counts a lapse just after it has taken the task. From another machine, that arrives later. */
+#define COUNT_WAIT_MS 10000
+#define COUNT_LOOK_MS 50
 
 /* --- the disk --------------------------------------------------------------------------------- */
 
@@ -98,40 +102,83 @@ void work_let_others_wake(struct worker *w)
     w->asleep_ms = work_asleep_ms();
 }
 
-/* A lapse stays one, even if its holder gives the task back. But a checkpoint revives the claim, unless
- * another agent has taken the task. So this stores the checkpoint that the task has. */
-static bool revive_claim(struct worker *w)
+/* --- a claim that has lapsed ------------------------------------------------------------------ */
+
+/* A task that another agent has given up since must stay failed. */
+static bool has_failed_by_this_attempt(const struct worker *w, const strata_task *t)
 {
-    const strata_task_taken *task = &w->attempt.task;
-    ST_AUTO(st_buf_release) struct st_buf checkpoint = {.alloc = st_alloc_libc()};
+    struct st_str reason = st_str_of(t->reason);
+    bool has_lapsed = st_take_text(&reason, w->agent) && st_take_text(&reason, " did not finish");
+    bool is_ours = has_lapsed || strcmp(t->reason, WORK_TIMED_OUT) == 0;
+    return is_ours && strata_task_stage(t) == STRATA_STAGE_FAILED;
+}
+
+/* False: the attempt has not been counted. */
+static bool await_count(struct worker *w)
+{
+    const struct work_attempt *a = &w->attempt;
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     strata_task t;
-    (void)work_store_checkpoint(w);
-    if (reach_task_get(w->h->s, task->id, &t) != STRATA_OK)
+    while (strata_task_get(w->h->s, a->task.id, &t) == STRATA_OK) {
+        if (t.finished)
+            return has_failed_by_this_attempt(w, &t);
+        if (t.retries > a->used_before)
+            return true;
+
+        bool is_overdue = st_clock_ms(ST_CLOCK_AWAKE) - since_ms >= COUNT_WAIT_MS;
+        if (is_overdue || host_end_asked != 0 || work_is_dismissed(w))
+            break;
+        st_sleep_ms(COUNT_LOOK_MS);
+    }
+    return false;
+}
+
+/* A server offers no refund, and without a limit of attempts nobody counts. */
+static bool refund(struct worker *w, const char *why)
+{
+    if (w->h->s == NULL || !w->attempt.retries || !await_count(w))
         return false;
 
-    st_buf_add(&checkpoint, t.checkpoint, t.checkpoint_size);
-    out_need_memory(!checkpoint.failed);
     int code;
     do
-        code = reach_task_checkpoint(w->h->s, task->id, task->token, st_buf_str(&checkpoint),
-                                     w->settings->term_ms);
+        code = strata_task_refund(w->h->s, w->attempt.task.id, why);
     while (host_try_again(w->h, code, 0, 0));
     return code == STRATA_OK;
+}
+
+/* NULL: the lapse counts. A job stops renewing a claim that was taken away, so that is no standstill. */
+static const char *excuse_of_lapse(const struct worker *w)
+{
+    if (has_slept(w))
+        return "the machine has slept";
+    if (w->attempt.saw_full_disk)
+        return "the disk was full";
+
+    bool has_stood_still = w->settings->is_run && w->attempt.stop != WORK_CALLED_OFF;
+    return has_stood_still ? "its job has stood still" : NULL;
 }
 
 void work_excuse_lapse(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
-    bool has_lapsed = a->task.token != 0 && st_clock_ms(ST_CLOCK_BOOT) >= a->term.until_ms;
+    const char *why = excuse_of_lapse(w);
     bool is_unjudged = a->report.outcome.news == JOB_CALLED_OFF;
-    if (!has_lapsed || !is_unjudged || !(has_slept(w) || a->saw_full_disk))
+    if (why == NULL || !is_unjudged || a->is_review)
         return;
 
-    const char *why = has_slept(w) ? "the machine has slept" : "the disk was full";
-    if (a->is_review || !revive_claim(w))
+    bool is_excused = false;
+    if (a->stop == WORK_CALLED_OFF && has_slept(w) && work_has_timed_out(w)) {
+        /* The rule --timeout goes by the wall clock, so even a short sleep takes from that time. */
+        is_excused = refund(w, why);
+    } else if (work_has_lapsed(w)) {
+        (void)work_store_checkpoint(w);
+        int code = work_give_back(w, why);
+        is_excused = code == STRATA_OK || (code == STRATA_CONFLICT && refund(w, why));
+    }
+    if (!is_excused)
         return;
 
-    work_give_back(w, why);
-    a->report.outcome.lost_claim = false;
+    /* A task may be what makes its job stand still. So the leader counts that as it counts a release. */
+    a->report.outcome.lost_claim = !has_slept(w) && !a->saw_full_disk;
     work_show(w, RUN_GIVEN_BACK, why);
 }

@@ -473,6 +473,23 @@ int st_claims_release(strata *s, const char *name, uint64_t token)
     return with_term(s, name, c, ST_TERM_UNTOUCHED);
 }
 
+/* Only a held claim can be released, and only a checkpoint revives one. In one entry, nobody sees it held. */
+int st_claims_release_lapsed(strata *s, const char *name, uint64_t token, struct st_str checkpoint)
+{
+    struct st_request e;
+    int code = entry_begin(s, &name, 1, 0, &e);
+    if (code != STRATA_OK)
+        return code;
+
+    st_request_add(&e, (struct st_command){.kind = ST_CMD_CLAIM_CHECKPOINT,
+                                           .key = st_str_of(name),
+                                           .token = token,
+                                           .result = checkpoint,
+                                           .deadline = term(s, 0)});
+    struct st_command c = {.kind = ST_CMD_LEASE_RELEASE, .lease = ST_LEASE_CLAIM, .token = token};
+    return with_token(s, &e, name, c);
+}
+
 int st_claims_reopen_at(strata *s, const char *name, uint64_t token)
 {
     struct st_command c = {.kind = ST_CMD_CLAIM_REOPEN, .token = token};

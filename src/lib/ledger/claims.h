@@ -100,6 +100,8 @@ int st_claims_position(strata *s, const char *name, uint64_t *position);
 /* STRATA_CONFLICT, with the reason: the token is not the current one, or it has an outcome. */
 int st_claims_renew(strata *s, const char *name, uint64_t token, uint64_t term_ms);
 int st_claims_release(strata *s, const char *name, uint64_t token);
+/* The same for a claim that has lapsed, so that its next holder finds no lapse. It stores `checkpoint`. */
+int st_claims_release_lapsed(strata *s, const char *name, uint64_t token, struct st_str checkpoint);
 /* Stores the text (UTF-8, at most ST_CLAIM_TEXT_SIZE_MAX bytes) and restarts the term, also of
  * a claim that has lapsed. */
 #define ST_TERM_UNTOUCHED UINT64_MAX

@@ -182,7 +182,23 @@ int st_task_explain_loss(strata *s, const char *entity, int code)
 
 /* --- giving up claims ------------------------------------------------------------------------- */
 
-enum release_cost { FREE_OF_ATTEMPTS, MAY_USE_ATTEMPT };
+enum release_cost { FREE_OF_ATTEMPTS, FREE_EVEN_IF_LAPSED, MAY_USE_ATTEMPT };
+
+static int release_lapsed(strata *s, const char *entity, uint64_t token)
+{
+    struct st_task_now now;
+    int code = st_task_now(s, entity, &now);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_buf_release) struct st_buf checkpoint = st_buf_new();
+    st_buf_add(&checkpoint, now.t.checkpoint, now.t.checkpoint_size);
+    if (checkpoint.failed)
+        return st_lib_no_memory(s);
+
+    code = st_claims_release_lapsed(s, entity, token, st_buf_str(&checkpoint));
+    return code == STRATA_OK ? st_task_accepted(s) : code;
+}
 
 /* The note comes first, because the next holder may be waiting. token 0: the current one. */
 static int release(strata *s, const char *entity, uint64_t token, const char *why,
@@ -206,6 +222,8 @@ static int release(strata *s, const char *entity, uint64_t token, const char *wh
         (void)st_task_leave(s, entity, holder, c.here, why); /* the release must work without it */
     if (is_current && cost == MAY_USE_ATTEMPT && st_release_uses_attempt(s, entity, token))
         return st_release_as_attempt(s, entity, token, holder);
+    if (is_current && cost == FREE_EVEN_IF_LAPSED && c.lapsed)
+        return release_lapsed(s, entity, token);
     return st_claims_release(s, entity, token);
 }
 
@@ -235,7 +253,7 @@ int strata_task_not_now(strata *s, const char *id, uint64_t token, const char *w
 {
     if (why != NULL && st_status_check(st_str_of(why)) != ST_OK)
         return st_lib_fail(s, ST_INVALID, "the reason must be one short line of text");
-    return release_own(s, id, token, why, FREE_OF_ATTEMPTS);
+    return release_own(s, id, token, why, FREE_EVEN_IF_LAPSED);
 }
 
 int strata_task_free(strata *s, const char *id)
