@@ -36,12 +36,17 @@ static void end_limit(struct leader_turn *t)
     ST_ASSERT(b->limit_ends_ms != 0);
     b->limit_ends_ms = 0;
     b->limit_is_stored = false;
-    b->pause_ms = 0;
-    b->waits_since_ms = 0;
     suspects_clear(t->l);
 
     leader_give(t, (struct leader_order){.kind = LEADER_STORE_LIMIT});
     leader_tell(t, NOTICE_LIMIT_OVER);
+}
+
+/* A probe may last, and still end with "not now". So only an attempt with another end breaks the row. */
+static void forget_pauses(struct leader_brakes *b)
+{
+    b->pause_ms = 0;
+    b->waits_since_ms = 0;
 }
 
 static void tell_limit(struct leader_turn *t, enum leader_notice notice)
@@ -55,8 +60,10 @@ static void see_limit(struct leader_turn *t, const struct leader_sight *sight)
     const struct leader_brakes *b = &t->l->brakes;
 
     /* Another leader's probe has got through, or a person knows better. */
-    if (sight->has_no_limit && b->limit_is_stored)
+    if (sight->has_no_limit && b->limit_is_stored) {
         end_limit(t);
+        forget_pauses(&t->l->brakes);
+    }
     if (sight->limit_ends_ms <= b->limit_ends_ms)
         return;
 
@@ -239,6 +246,8 @@ void brakes_job_ended(struct leader_turn *t, const struct leader_event *report)
 
     if (is_probe(l, job))
         end_limit(t);
+    if (l->brakes.limit_ends_ms == 0)
+        forget_pauses(&l->brakes);
     if (outcome->news == JOB_NOT_NOW) {
         stop_for(t, outcome->cause);
         return;

@@ -2,7 +2,7 @@
  * leader_suspects.c - tasks whose own requests may be what the service fails at. Pure, as leader.c is.
  *
  * If such a task were the probe after each pause, no other would ever start. So a task that has met an
- * outage twice in a row is a *suspect*, and is taken only if no other task is ready.
+ * outage, or exited with 75, twice in a row is a *suspect*, and is taken only if no other task is ready.
  *
  * In a real outage, each task that is tried becomes one. So when a probe gets through, the suspects get
  * their places back, but only once.
@@ -35,8 +35,9 @@ void suspects_job_ended(struct leader_turn *t, const struct leader_event *report
         return;
     }
 
-    /* Other causes lie with the account or the machine, and status 75 asks for a pause of all. */
-    if (outcome->news != JOB_NOT_NOW || outcome->cause != CAUSE_SERVICE)
+    /* Other causes lie with the account or the machine. Status 75 names none, so it may lie with the task. */
+    bool may_be_of_task = outcome->cause == CAUSE_SERVICE || outcome->cause == CAUSE_NONE;
+    if (outcome->news != JOB_NOT_NOW || !may_be_of_task)
         return;
 
     row->not_nows++;

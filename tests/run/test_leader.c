@@ -413,6 +413,29 @@ static void a_wait_without_an_end_keeps_its_beginning_until_a_job_gets_through(v
     assert_int_equal(waits_since_ms, 0);
 }
 
+/* A client may try for minutes before it gives up. */
+static void a_wait_keeps_its_beginning_if_a_probe_lasts_and_then_meets_it_again(void **state)
+{
+    (void)state;
+    begin_run(1);
+    now_ms = 1000;
+    job_takes(0, 1);
+    REPORT("limit until 61000", 0, 1, JOB_NOT_NOW);
+    now_ms += MINUTE;
+    job_takes(0, 1);
+    TURN_AFTER(MINUTE, "limit until 0");
+    REPORT("limit until 241000", 0, 1, JOB_NOT_NOW, .cause = CAUSE_SERVICE);
+    assert_int_equal(waits_since_ms, 1000);
+
+    now_ms = 241000;
+    job_takes(0, 2);
+    TURN_AFTER(MINUTE, "limit until 0");
+    REPORT("", 0, 2, JOB_SUCCEEDED);
+    job_takes(0, 1);
+    REPORT("limit until 361000", 0, 1, JOB_NOT_NOW);
+    assert_int_equal(waits_since_ms, 301000);
+}
+
 static void meets_an_outage(uint32_t task)
 {
     now_ms = l->brakes.limit_ends_ms + LEADER_LOOK_MS;
@@ -538,6 +561,8 @@ int main(void)
         cmocka_unit_test_teardown(after_a_limit_one_job_probes_and_the_pause_doubles, end_run),
         cmocka_unit_test_teardown(a_job_that_is_asked_at_the_moment_of_an_old_limit_is_its_probe,
                                   end_run),
+        cmocka_unit_test_teardown(
+            a_wait_keeps_its_beginning_if_a_probe_lasts_and_then_meets_it_again, end_run),
         cmocka_unit_test_teardown(three_tasks_that_fail_quickly_in_a_row_stop_the_run, end_run),
         cmocka_unit_test_teardown(
             a_task_that_always_meets_an_outage_goes_last_and_is_cleared_only_once, end_run),
