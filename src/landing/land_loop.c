@@ -8,8 +8,8 @@
 
 #include <stdlib.h>
 
-/* How soon an idle lander notices a signal, or that its reader has gone. */
-#define IDLE_STEP_MS 1000
+/* How soon an idle lander notices a signal, or that its reader has gone. Each run waits for that at its end. */
+#define IDLE_STEP_MS 40
 /* How long a lander without --follow waits for a ledger that does not answer. */
 #define PATIENCE_MS 30000
 
