@@ -245,8 +245,7 @@ static enum land_outcome ask_person(struct judging *j, const strata_landing *tas
         return code == STRATA_CONFLICT ? LAND_AGAIN : land_failed(l);
 
     land_precedence_end(l, task->id);
-    const char *why =
-        land_format(j->git, "waits for a person: it touches guarded files: %s", j->files.p);
+    const char *why = land_format(j->git, "it touches guarded files: %s", j->files.p);
     land_report(l, task,
                 (struct landing_event){
                     .kind = LANDING_DELAYED, .reason = LANDING_GUARDED, .explanation = why});

@@ -24,6 +24,8 @@ static const char *lead_of(const struct landing_event *event)
         return "goes back: ";
     if (event->kind == LANDING_HALTED)
         return "waits for a fix: ";
+    if (event->reason == LANDING_GUARDED)
+        return "waits for a person: ";
     return event->reason == LANDING_EDITS ? "waits: " : "";
 }
 

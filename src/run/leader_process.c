@@ -92,7 +92,7 @@ static void show_landing(struct leader_process *p, const struct landing_event *e
         break;
     case LANDING_DELAYED:
         if (is_wait_of_task(e->reason))
-            leader_show(p, RUN_WAITS, e->task, e->text);
+            leader_show(p, RUN_WAITS, e->task, is_run ? e->explanation : e->text);
         else
             leader_show(p, RUN_NOTE, e->reason == LANDING_PRECEDENCE ? e->task : NULL, e->text);
         break;

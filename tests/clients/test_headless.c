@@ -245,6 +245,19 @@ static void test_denials_of_calls_name_their_commands(void **state)
     }
 }
 
+/* The brief of a later attempt advises these. Codex and opencode get no list of commands. */
+static void test_each_list_of_commands_lets_an_agent_look_at_its_tree(void **state)
+{
+    (void)state;
+    const struct client *const with_list[] = {&client_claude, &client_gemini, &client_copilot,
+                                              NULL};
+    for (const struct client *const *client = with_list; *client != NULL; client++) {
+        const char *command = command_of((struct headless_request){.client = *client});
+        assert_non_null(strstr(command, "(git status"));
+        assert_non_null(strstr(command, "(git log"));
+    }
+}
+
 static void test_a_reviewer_may_judge_but_not_edit(void **state)
 {
     (void)state;
@@ -279,6 +292,7 @@ int main(void)
         cmocka_unit_test(test_a_check_allows_only_itself),
         cmocka_unit_test(test_a_rule_for_a_whole_program_is_only_for_build_tools),
         cmocka_unit_test(test_denials_of_calls_name_their_commands),
+        cmocka_unit_test(test_each_list_of_commands_lets_an_agent_look_at_its_tree),
         cmocka_unit_test(test_a_reviewer_may_judge_but_not_edit),
         cmocka_unit_test(test_the_persons_option_is_the_only_one),
     };

@@ -41,6 +41,16 @@ setup() {
     try 4 update 1 --channel free
 }
 
+@test "the home itself is refused, because it stays hidden" {
+    for home in '~' '~/' '~/.' "$HOME" "$HOME/"; do
+        person 2 rules --confine-read /opt --confine-read "$home"
+        has "$output" "is your home, which always stays hidden"
+    done
+    person 2 rules --confine-write "$HOME"
+    try 0 rules --json
+    json '.data[0].landing | .confine_read == null and .confine_write == null'
+}
+
 @test "a machine that lacks one of them does not know the rule" {
     person 0 rules --guard Makefile
     rm "$HOME"/.local/state/strata/landing/*/*.guard

@@ -20,6 +20,7 @@ remarks() {
     agent 'cat >"$TOP/brief$T"; if [ $T = 1 ]; then touch Makefile; else touch "file$T"; fi'
     night 1
     has "$output$stderr" "task 1 touches guarded files: Makefile"
+    has "$output$stderr" "task 1 waits: it touches guarded files: Makefile"
     states_are landing,done,waiting
     has "$(cat "$TOP/brief1")" "    tests/**"
     has "$(cat "$TOP/brief1")" "If a test contradicts the task, ask."

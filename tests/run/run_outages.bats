@@ -24,6 +24,28 @@ teardown() {
     same "$(paste -sd, "$EFFECTS")" 1,1,2,1,3,1
 }
 
+@test "a task whose command always exits with 75 lets the others pass" {
+    add_tasks 3
+    agent '[ "$T" != 1 ] || grep -qx 3 "$EFFECTS" || exit 75; touch "work$T"'
+    night 0 -j 1 --retry-in 10ms
+    same "$(paste -sd, "$EFFECTS")" 1,1,2,1,3,1
+}
+
+@test "land says that a remote is away, and not that it refuses" {
+    git init -q --bare "$TOP/remote"
+    git remote add origin "$TOP/remote"
+    git push -q origin main
+    person 0 rules --land origin/main
+    add_tasks 1
+    git checkout -qb mine
+    touch work && git add work && git commit -qm work
+    strata "done" 1
+    mv "$TOP/remote" "$TOP/away"
+
+    run "$STRATA" land
+    has "$output" "cannot land on origin/main: the remote cannot be fetched"
+}
+
 @test "a client that is ended amid its own retries uses no attempt" {
     "$STRATA" add -q one --attempts 1
     agent 'while [ "$N" = 1 ]; do

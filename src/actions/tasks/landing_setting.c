@@ -9,6 +9,8 @@
 #include "output/commit_message.h"
 #include "store/system/file_io.h"
 
+#include <stdlib.h>
+
 const struct param param_target = {
     .name = "land",
     .option = "--land",
@@ -328,6 +330,35 @@ static int check_patterns(struct action_call *call, const struct param *param)
     return STRATA_OK;
 }
 
+static bool is_home(const char *path)
+{
+    const char *named = getenv("HOME");
+    char home[ST_PATH_SIZE], real[ST_PATH_SIZE];
+    if (named == NULL || !st_real_path(named, home))
+        return false;
+
+    struct st_str rest = st_str_of(path);
+    if (strcmp(path, "~") == 0)
+        return true;
+    if (st_take_text(&rest, "~/"))
+        return st_real_path(st_path_in(home, "%s", rest.p).text, real) && strcmp(real, home) == 0;
+    return path[0] == '/' && st_real_path(path, real) && strcmp(real, home) == 0;
+}
+
+static int check_not_home(struct action_call *call, const struct param *param)
+{
+    if (!action_given(call, param))
+        return STRATA_OK;
+
+    for (const char *const *path = action_list(call, param); *path != NULL; path++)
+        if (is_home(*path))
+            return action_refuse(call, STRATA_INVALID,
+                                 "nothing was changed; name a file or a folder in it",
+                                 "%s is your home, which always stays hidden from confined agents",
+                                 say_shown(*path).text);
+    return STRATA_OK;
+}
+
 struct target_search {
     const char *channel; /* NULL: any rule counts */
     bool is_found;
@@ -438,6 +469,10 @@ int landing_change(struct action_call *call)
         code = check_patterns(call, &param_guard);
     if (code == STRATA_OK)
         code = check_patterns(call, &param_guard_existing);
+    if (code == STRATA_OK)
+        code = check_not_home(call, &param_confine_read);
+    if (code == STRATA_OK)
+        code = check_not_home(call, &param_confine_write);
     if (code == STRATA_OK)
         code = find_wrapper(call, &change.confine);
     if (code == STRATA_OK)

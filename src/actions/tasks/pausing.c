@@ -203,7 +203,9 @@ const struct action pausing_actions[] = {
         .summary = "end a pause",
         .details = "Agents that wait get tasks again within a second. Without an option, this ends "
                    "the pause of the workspace, and lets each worker go on that has stopped by "
-                   "itself. A channel stays paused until you name it.",
+                   "itself. A run that waits for a usage limit, an outage or room on a disk tries "
+                   "again at once. "
+                   "A channel stays paused until you name it.",
         .examples = {{"strata resume", "the workspace"},
                      {"strata resume --channel deploy", "one channel"}},
     },

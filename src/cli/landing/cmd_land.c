@@ -94,8 +94,11 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
             c, STRATA_TIMEOUT,
             "their author commits or stashes them; `strata land --wait 10m` waits for that",
             "%s cannot land yet: a person's edits are in the way", left.text);
-    case LAND_REFUSED:
     case LAND_AWAY:
+        return cli_error(c, STRATA_UNAVAILABLE, "see: strata pending",
+                         "%s cannot land on %s: the remote cannot be fetched", left.text,
+                         summary->target);
+    case LAND_REFUSED:
         return cli_error(c, STRATA_UNAVAILABLE, "see: strata pending",
                          "%s cannot land: the remote refuses the push to %s", left.text,
                          summary->target);
