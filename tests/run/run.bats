@@ -64,15 +64,20 @@ teardown() {
     ran 2
 }
 
+# A task that has said "not now" twice goes last, so the probe may have any of them.
+one_of_six_is_claimed() {
+    [ "$("$STRATA" list --json | jq -r '.data | map(.state) | sort | join(",")')" = claimed,ready,ready,ready,ready,ready ]
+}
+
 @test "not now uses no attempt, pauses all jobs, and one job probes" {
     add_tasks 6
-    agent '[ -e open ] || exit 75; until [ -e go ]; do sleep 0.02; done'
+    agent '[ -e open ] || exit 75; touch probes; until [ -e go ]; do sleep 0.02; done'
     start_night --jobs 3 --retry-in 100ms --attempts 1
     eventually sh -c '[ "$(grep -c paused "$TOP/log")" -ge 3 ]'
     touch open
-    eventually states_are claimed,ready,ready,ready,ready,ready
+    eventually test -e probes
     sleep 0.6
-    states_are claimed,ready,ready,ready,ready,ready
+    one_of_six_is_claimed
     touch go
     night_ends_with 0
     same "$(fields retries)" 0,0,0,0,0,0

@@ -39,7 +39,7 @@ on_small_disk() { # on_small_disk 'COMMAND OPTION...'
         script -qec "\"$STRATA\" rules --land main --check true" /dev/null </dev/null >/dev/null
         "$STRATA" add -q one --attempts 1 >/dev/null
         timeout 100 "$STRATA" '"$1"' -- "$TOP/agent" >"$TOP/log" 2>&1 </dev/null &
-        until grep -q "keeps trying" "$TOP/log" || ! kill -0 $!; do sleep 0.05; done
+        until grep -qs "keeps trying" "$TOP/log" || ! kill -0 $!; do sleep 0.05; done
         rm "$TOP/disk/fill"
         wait $! || cat "$TOP/log"
         "$STRATA" show 1 --json | jq -r .data.state' 3>&-
