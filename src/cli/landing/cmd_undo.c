@@ -240,31 +240,35 @@ static void say_repeat(struct undo_talk *talk)
         cli_line("a landed task that depends on it needs its own `strata undo`");
 }
 
-static void say_outcome(struct undo_talk *talk)
+static void say_what_is_left(struct undo_talk *talk)
 {
-    struct cli *c = talk->c;
     const char *task = talk->undo.task;
     switch (talk->undo.outcome) {
-    case STRATA_UNDO_REPEATED:
-        say_repeat(talk);
-        return;
     case STRATA_UNDO_NEEDLESS:
         cli_line("the target no longer has that code, so task %s has nothing to revert", task);
         break;
     case STRATA_UNDO_CONFLICTS:
-        cli_line("task %s is the revert, and later work is in its way, so the code is still on the "
-                 "target",
+        cli_line("task %s is the revert, and later work is in its way, so the code is still there",
                  task);
-        cli_line(
-            "next: `strata run` lands the revert, and gives it to an agent if Git cannot merge "
-            "the two");
+        cli_line("`strata run` lands the revert, and gives it to an agent if Git cannot merge it");
         break;
     default:
-        cli_line("task %s is the revert; %s", task, landing_outlook(c->s));
+        cli_line("the code is still there until its revert, task %s, has landed", task);
+        cli_line("%s", landing_outlook(talk->c->s));
+    }
+}
+
+/* A reader takes the last line for the result, so that one says what has not happened yet. */
+static void say_outcome(struct undo_talk *talk)
+{
+    if (talk->undo.outcome == STRATA_UNDO_REPEATED) {
+        say_repeat(talk);
+        return;
     }
 
     for (size_t i = 0; i < count_of(talk, STRATA_UNDO_TAKEN_OFF); i++)
-        say_fate(c, id_in(talk, STRATA_UNDO_TAKEN_OFF, i));
+        say_fate(talk->c, id_in(talk, STRATA_UNDO_TAKEN_OFF, i));
+    say_what_is_left(talk);
 }
 
 static int talk_and_undo(struct undo_talk *talk)
