@@ -156,7 +156,7 @@ find_failures() {
     list checks "commits/$STRATA_COMMIT/check-runs" '.check_runs[] |
         select(.conclusion == "failure" or .conclusion == "timed_out") |
         [if .app.slug == "github-actions" then .id else 0 end,
-         (["\(.name) has failed: \(.html_url)", .output.title, .output.summary] | map(values) | join("\n"))]'
+         (["\(.name) has failed: \(.html_url)", .output.title, .output.summary[:2000]] | map(values) | join("\n"))]'
     list statuses "commits/$STRATA_COMMIT/status" '.statuses[] | select(.state == "failure" or .state == "error") |
         [0, (["\(.context) has failed:", .description, .target_url] | map(values) | join(" "))]'
     cat "$work/checks" "$work/statuses" >"$work/failures"

@@ -65,9 +65,10 @@ def wait_for(what, condition):
 class Relay(socketserver.BaseRequestHandler):
     def handle(self):
         gitea = self.server.gitea
-        if gitea.is_down:
-            gitea.refusals += 1
-            return
+        with gitea.lock:
+            if gitea.connections_to_drop > 0:
+                gitea.connections_to_drop -= 1
+                return
 
         with socket.socket(socket.AF_UNIX) as inner:
             other = {inner: self.request, self.request: inner}
@@ -81,8 +82,8 @@ class Relay(socketserver.BaseRequestHandler):
 
 class Gitea:
     def __init__(self):
-        self.is_down = False
-        self.refusals = 0
+        self.connections_to_drop = 0  # an outage lasts this long, so a slow machine sees the same one
+        self.lock = threading.Lock()
         self.process = None
         self.opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
@@ -104,7 +105,10 @@ class Gitea:
         if is_root:
             subprocess.run(["chown", "-R", f"{NOBODY}:{NOBODY}", self.home], check=True)
             command = ["setpriv", f"--reuid={NOBODY}", f"--regid={NOBODY}", "--clear-groups", *command]
-        place = {"cwd": self.home, "env": {"PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": self.home, "USER": user}}
+
+        # Each hook of a push starts Gitea anew. With fewer collections of garbage, that takes half the time.
+        environment = {"PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": self.home, "USER": user, "GOGC": "400"}
+        place = {"cwd": self.home, "env": environment}
 
         def gitea(*arguments):
             return subprocess.run([*command, *arguments], check=True, stdout=subprocess.PIPE, text=True, **place).stdout

@@ -3,6 +3,7 @@
 
     STRATA=build/strata STRATA_GITEA=DIR/bin/gitea tests/landing/forges/test_gitea.py [-k NAME]
 """
+import json
 import os
 import shutil
 import subprocess
@@ -142,6 +143,9 @@ class Script(InClone):
         self.push()
         name = self.repo.name
         self.assertEqual(self.call(STRATA_REMOTE_URL=f"{gitea.url}/ann/{name}/"), self.waiting)
+        with self.assertRaisesRegex(OSError, "404"):
+            self.repo.call("DELETE", "pulls/1/merge")  # nobody has asked for auto-merge
+
         self.repo.call("PATCH", "pulls/1", state="closed")
         for address in (f"git@forge.test:ann/{name}.git", f"ssh://git@forge.test:2222/ann/{name}"):
             self.assertEqual(self.call(STRATA_REMOTE_URL=address, GITEA_URL=f"{gitea.url}/"), f"closed {self.url}\n")
@@ -160,6 +164,159 @@ class Script(InClone):
             arguments = (self.work / "arguments").read_text()
             self.assertIn(f"--url {site}/api/v1/repos/ann/shop/pulls/main/{self.branch}\n", arguments)
             self.assertNotIn(gitea.bot_token, arguments)
+
+
+class Nights(InClone):
+    def setUp(self):
+        super().setUp()
+        self.program = Path(os.environ["STRATA"]).resolve()
+        self.environment |= {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
+        put_program(self.home / "agent", 'cat >"$HOME/brief-$STRATA_TASK"; echo work >>"part-$STRATA_TASK"\n'
+                                         'echo "$STRATA_TASK" >>"$HOME/attempts"')
+        self.strata("init", "--new")
+
+    def strata(self, *arguments, status=0, stdin=subprocess.DEVNULL):
+        ended = subprocess.run([self.program, *arguments], cwd=self.work, env=self.environment, stdin=stdin,
+                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8")
+        self.assertEqual(ended.returncode, status, ended.stdout)
+        return ended.stdout
+
+    def as_person(self, *arguments):
+        keyboard, terminal = os.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        return self.strata(*arguments, stdin=terminal)
+
+    def night(self, status):
+        return self.strata("run", "--", self.home / "agent", status=status)
+
+    def night_after_an_outage(self, status):
+        gitea.connections_to_drop = 5
+        self.addCleanup(setattr, gitea, "connections_to_drop", 0)
+        self.night(status)
+        self.assertEqual(gitea.connections_to_drop, 0)
+
+    def states(self):
+        tasks = json.loads(self.strata("list", "--all", "--json"))["data"]
+        return [task["state"] for task in sorted(tasks, key=lambda task: task["seq"])]
+
+    def read(self, name):
+        return (self.home / name).read_text(encoding="utf-8")
+
+    def head_of(self, number):
+        """Gitea notes a push in the pull request a moment later."""
+        def head():
+            shown = self.repo.call("GET", f"pulls/{number}")["head"]
+            noted, pushed = (self.git("ls-remote", "origin", name).split()[0]
+                             for name in (f"refs/pull/{number}/head", f"refs/heads/{shown['ref']}"))
+            return shown["sha"] == noted == pushed and pushed
+
+        return wait_for("the pull request's head", head)
+
+    def files_on_main(self):
+        self.git("fetch", "-q", "origin", "main")
+        return self.git("ls-tree", "--name-only", "FETCH_HEAD").split()
+
+    def test_a_pull_request_for_each_task(self):
+        self.as_person("rules", "--land", "origin/main", "--check", "true", "--via", "gitea")
+        for title in (ODD_TEXTS[0], "Is not wanted", "Needs the first"):
+            self.strata("add", "--", title)
+        self.strata("dep", "add", "3", "1")
+
+        said = self.night(1)
+        first, unwanted = self.repo.pulls()
+        self.assertEqual([first["title"], unwanted["title"]], [ODD_TEXTS[0], "Is not wanted"])
+        self.assertIn(first["html_url"], said)
+        self.assertEqual(self.states(), ["landing", "landing", "waiting"])
+
+        self.repo.set_status(self.head_of(1), "failure", "cart_test fails")
+        self.repo.comment(1, "eve", "A stranger's advice")
+        self.repo.call("PATCH", "pulls/2", state="closed")
+        self.night(1)
+        self.assertIn("cart_test fails", self.read("brief-1"))
+        self.assertNotIn("stranger", self.read("brief-1"))
+        self.assertIn(unwanted["html_url"], self.strata("pending"))
+        self.as_person("cancel", "2")
+
+        commit = self.head_of(1)
+        self.repo.review(1, "eve", "REQUEST_CHANGES", "A stranger's wish", commit_id=commit)
+        self.repo.review(1, "bob", "REQUEST_CHANGES", ODD_TEXTS[0], commit_id=commit)
+        self.night(1)
+        self.assertIn(ODD_TEXTS[0], self.read("brief-1").split("bob wants changes:")[1])
+        self.assertNotIn("stranger", self.read("brief-1"))
+        self.assertEqual(self.files_on_main(), ["README.md"])
+
+        self.repo.set_status(self.head_of(1), "success")
+        self.repo.merge(1, "squash")
+        self.as_person("rules", "--auto-merge")
+        self.night_after_an_outage(1)
+        self.assertEqual(self.states(), ["done", "cancelled", "landing"])
+
+        # Gitea takes no wish for auto-merge while it looks for conflicts. Then the next question brings it.
+        wait_for("Gitea's look for conflicts", lambda: self.repo.call("GET", "pulls/3")["mergeable"])
+        self.night(1)
+        self.assertEqual(self.files_on_main(), ["README.md", "part-1"])
+        self.repo.set_status(self.head_of(3), "success")
+        wait_for("the auto-merge", lambda: self.repo.call("GET", "pulls/3")["merged"])
+        self.night(0)
+
+        self.assertEqual(self.states(), ["done", "cancelled", "done"])
+        self.assertEqual(self.files_on_main(), ["README.md", "part-1", "part-3"])
+        self.assertEqual(self.git("show", "FETCH_HEAD:part-1").split(), ["work"] * 3)
+        self.assertEqual(self.read("attempts").split(), ["1", "2", "1", "1", "3"])
+        self.assertEqual([pull["merged"] for pull in self.repo.pulls()], [True, False, True])
+        self.strata("audit", "--landing")
+
+    def open_for_the_night(self):
+        """Returns its number, and the files that it shows."""
+        number = self.repo.call("POST", "pulls", head="night", base="main", title="A night")["number"]
+        return number, [file["filename"] for file in self.repo.call("GET", f"pulls/{number}/files")]
+
+    def test_a_pull_request_for_each_night(self):
+        self.as_person("rules", "--land", "origin/main", "--check", "true")
+        self.strata("add", "Build the cart")
+
+        # After a refused push, a run would wait for minutes. So this task is done by hand.
+        self.strata("claim", "1", "--agent", "cy")
+        self.git("switch", "-qc", "cart")
+        (self.work / "part-1").write_text("work\n")
+        self.git("add", ".")
+        self.git("commit", "-qm", "Build the cart")
+        self.strata("done", "1", "--agent", "cy")
+        self.strata("land", status=6)
+        case = self.strata("pending")
+        self.assertIn("--from origin/main", case)
+        self.assertIn("--via", case)
+
+        self.as_person("rules", "--land", "origin/night", "--from", "origin/main")
+        self.assertIn(f"{gitea.url}/ann/{self.repo.name}/compare/main...night", self.night(0))
+        number, files = self.open_for_the_night()
+        self.assertEqual(files, ["part-1"])
+
+        # Nothing on the forge reaches an agent. The person makes a task of it, and the night's work outlasts a closing.
+        self.repo.set_status(self.head_of(number), "failure")
+        self.repo.review(number, "bob", "REQUEST_CHANGES", "Test the cart.")
+        self.repo.comment(number, "eve", "A stranger's advice")
+        self.repo.call("PATCH", f"pulls/{number}", state="closed")
+        self.strata("add", "Test the cart")
+        self.night_after_an_outage(0)
+        self.assertNotIn("stranger", self.read("brief-2"))
+
+        number, files = self.open_for_the_night()
+        self.assertEqual(files, ["part-1", "part-2"])
+        self.repo.set_status(self.head_of(number), "success")
+        self.repo.merge(number, "squash")
+
+        self.strata("add", "Take payments")
+        self.night(0)
+        number, files = self.open_for_the_night()
+        self.assertEqual(files, ["part-3"])
+        self.repo.set_status(self.head_of(number), "success")
+        self.repo.merge(number, "merge")
+
+        self.assertEqual(self.files_on_main(), ["README.md", "part-1", "part-2", "part-3"])
+        self.assertEqual(self.read("attempts").split(), ["2", "3"])
+        self.strata("audit", "--landing")
 
 
 if __name__ == "__main__":

@@ -241,6 +241,15 @@ class Script(unittest.TestCase):
         self.assertIn("names no host", error_of(self.start(STRATA_REMOTE_URL="/srv/shop.git")))
         self.assertNotIn("secret", error_of(self.start(STRATA_REMOTE_URL=f"https://ann:secret@{HOST}/shop")))
 
+    def test_the_host_for_ssh_over_port_443_is_not_that_of_the_api(self):
+        stand_ins = self.home / "stand-ins"
+        stand_ins.mkdir()
+        put_program(stand_ins / "gh", 'echo "asked $GH_HOST" >&2; exit 1')
+
+        said = error_of(self.start(STRATA_REMOTE_URL="ssh://git@ssh.github.com:443/acme/shop.git",
+                                   PATH=f"{stand_ins}:{self.home}/bin:{os.environ['PATH']}"))
+        self.assertIn("asked github.com\n", said)
+
     def test_it_says_what_is_missing(self):
         self.assertIn("the program gh is missing", error_of(self.start(PATH=f"{self.home}/bin")))
         self.assertIn("Bad credentials", error_of(self.start(GH_ENTERPRISE_TOKEN="wrong")))
