@@ -168,11 +168,13 @@ quote_comments() {
 
 find_failures() {
     list statuses "commits/$STRATA_COMMIT/status" .statuses
-    jq -r 'select(.status | IN("failure", "error")) | "\(.context) has failed: \(.description) \(.target_url)"' \
+    jq -r --arg host "$(field '.html_url | split("/")[:3] | join("/")')" 'select(.status | IN("failure", "error")) |
+        "\(.context) has failed: \(.description) \(.target_url | sub("^/"; $host + "/"))"' \
         "$work/statuses" >"$work/failures"
 }
 
-# Only the jobs of Gitea Actions have a log here, and an older Gitea does not list them. Each line begins with the time.
+# Only the jobs of Gitea Actions have a log here, and only a repository's owner may list their runs.
+# Each line of a log begins with the time.
 quote_logs() {
     grep -q /actions/runs/ "$work/failures" || return 0
     try runs "actions/runs?head_sha=$STRATA_COMMIT&limit=50" || return 0

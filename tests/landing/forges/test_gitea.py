@@ -134,10 +134,10 @@ class Script(InClone):
         for context in "abc":
             self.repo.set_status(self.commit, "success", context=context)
 
-        lines = self.call().splitlines()
-        self.assertEqual(lines[0], f"changes {self.url}")
-        self.assertIn("test (push) has failed", lines[1])
-        self.assertEqual(lines[2:], log[-40:])
+        first, failure = self.call().splitlines()
+        self.assertEqual(first, f"changes {self.url}")
+        self.assertRegex(failure, rf"test \(push\) has failed: .* {gitea.url}/ann/{self.repo.name}/actions/runs/")
+        self.assertEqual(self.call(GITEA_TOKEN=gitea.admin_token).splitlines(), [first, failure, *log[-40:]])
 
     def test_addresses_and_what_is_missing(self):
         self.push()
@@ -190,11 +190,9 @@ class Nights(InClone):
     def night(self, status):
         return self.strata("run", "--", self.home / "agent", status=status)
 
-    def night_after_an_outage(self, status):
+    def begin_outage(self):
         gitea.connections_to_drop = 5
         self.addCleanup(setattr, gitea, "connections_to_drop", 0)
-        self.night(status)
-        self.assertEqual(gitea.connections_to_drop, 0)
 
     def states(self):
         tasks = json.loads(self.strata("list", "--all", "--json"))["data"]
@@ -249,12 +247,16 @@ class Nights(InClone):
         self.repo.set_status(self.head_of(1), "success")
         self.repo.merge(1, "squash")
         self.as_person("rules", "--auto-merge")
-        self.night_after_an_outage(1)
+
+        # Only a pull request is left, so a run need not wait for the forge. The same command continues later.
+        self.begin_outage()
+        wait_for("the end of the outage", lambda: self.night(1) and gitea.connections_to_drop == 0)
+        self.night(1)
         self.assertEqual(self.states(), ["done", "cancelled", "landing"])
 
         # Gitea takes no wish for auto-merge while it looks for conflicts. Then the next question brings it.
         wait_for("Gitea's look for conflicts", lambda: self.repo.call("GET", "pulls/3")["mergeable"])
-        self.night(1)
+        self.strata("land", status=5)
         self.assertEqual(self.files_on_main(), ["README.md", "part-1"])
         self.repo.set_status(self.head_of(3), "success")
         wait_for("the auto-merge", lambda: self.repo.call("GET", "pulls/3")["merged"])
@@ -299,7 +301,9 @@ class Nights(InClone):
         self.repo.comment(number, "eve", "A stranger's advice")
         self.repo.call("PATCH", f"pulls/{number}", state="closed")
         self.strata("add", "Test the cart")
-        self.night_after_an_outage(0)
+        self.begin_outage()
+        self.night(0)
+        self.assertEqual(gitea.connections_to_drop, 0)
         self.assertNotIn("stranger", self.read("brief-2"))
 
         number, files = self.open_for_the_night()
