@@ -130,3 +130,35 @@ enum land_moved land_checkout_move(struct land_git *g, const struct land_scratch
                              .input = st_buf_str(&stages)};
     return land_git_call(g, &call) == 0 ? LAND_MOVED : LAND_MOVE_TROUBLE;
 }
+
+/* Git would write over a file that it ignores. */
+static bool lacks_new_files(struct land_git *g, const char *tree, const char *base,
+                            const char *result)
+{
+    if (land_git(g, tree, "diff-tree", "-r", "-z", "--name-only", "--diff-filter=A", base, result,
+                 NULL) != 0)
+        return false;
+
+    for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, '\0');
+        if (name.n > 0 && st_exists(st_path_in(tree, "%.*s", (int)name.n, name.p).text))
+            return false;
+    }
+    return true;
+}
+
+/* `git switch` takes no lock on the branch. If it came between our look and the move, its tree has the
+ * files from before, and its next commit would undo the task. For a tree that has the result, this changes
+ * nothing. */
+void land_checkout_catch_up(struct land_git *g, const struct land_target *target,
+                            const char *result)
+{
+    const char *tree;
+    if (land_checkout_find(g, target, &tree) != LAND_MOVED || tree == NULL)
+        return;
+
+    const char *base = target->tip.text;
+    bool is_clear = lacks_new_files(g, tree, base, result);
+    if (!is_clear || land_git(g, tree, "read-tree", "-m", "-u", base, result, NULL) != 0)
+        ST_TRACE("land: %s has switched to the target during the move, and stays as it is", tree);
+}

@@ -18,5 +18,8 @@ void land_checkout_clear_locks(struct land_git *g, const struct land_scratch *sc
 enum land_moved land_checkout_move(struct land_git *g, const struct land_scratch *scratch,
                                    const struct land_target *target, const char *tree,
                                    const char *result);
+/* After a move that found no checkout: brings along a tree that has switched to the target meanwhile. */
+void land_checkout_catch_up(struct land_git *g, const struct land_target *target,
+                            const char *result);
 
 #endif

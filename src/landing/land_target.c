@@ -126,7 +126,11 @@ static enum land_moved move_local(struct land_git *g, const struct land_scratch 
 
     int status = land_git_to_the_end(g, "update-ref", "-m", "strata land", target->branch, result,
                                      target->tip.text, NULL);
-    return status == 0 ? LAND_MOVED : LAND_MOVE_TROUBLE;
+    if (status != 0)
+        return LAND_MOVE_TROUBLE;
+
+    land_checkout_catch_up(g, target, result);
+    return LAND_MOVED;
 }
 
 enum land_moved land_target_move(struct land_git *g, const struct land_scratch *scratch,

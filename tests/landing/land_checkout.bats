@@ -87,3 +87,20 @@ setup() {
     has "$(cat PLAN.md)" better
     has "$(cat PLAN.md)" later
 }
+
+@test "a tree that switches to the target during the move gets the task's files" {
+    hand_in one 'echo task >new'
+    git switch -qc aside
+    mkdir "$TOP/bin"
+    cat >"$TOP/bin/git" <<END
+#!/bin/sh
+case "\$*" in *"update-ref -m strata land"*) $(command -v git) -C "$PWD" switch -q main ;; esac
+exec $(command -v git) "\$@"
+END
+    chmod +x "$TOP/bin/git"
+
+    PATH=$TOP/bin:$PATH try 0 land
+    same "$(git branch --show-current)" main
+    same "$(git status --porcelain)" ""
+    same "$(cat new)" task
+}
