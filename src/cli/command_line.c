@@ -106,6 +106,9 @@ static int refuse_option(struct cli *c, const char *arg)
     const struct cli_option *meant = suggest_option(c, name);
     struct say_words shown = say_shown(name);
 
+    bool asks_for_help = cli_given(c, &opt_help) || cli_given(c, &opt_help_short);
+    if (c->command == NULL && asks_for_help && strcmp(name, "--all") == 0)
+        return cli_usage(c, "to see all commands: strata help --all");
     if (refuse_habit(c, name))
         return c->status;
     if (meant != NULL && strcmp(meant->name, name) == 0)

@@ -45,6 +45,7 @@ static const struct {
     {"done -m|done -r|done --reason|done --comment", "done N --result TEXT"},
     {"rm|delete|remove|kill", "cancel N"},
     {"stop", "release N --force --hold"},
+    {"uninstall|deinit", "uninit"},
     {"cost|costs|usage", "report"},
     {"restart|rerun", "reopen N"},
     {"review|pr", "list --review"},

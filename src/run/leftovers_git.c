@@ -29,6 +29,16 @@ static void remove_scratch_tree(struct leftover_walk *w, const char *path)
     (void)tree_git(&caller, w->trees.root, "worktree", "remove", "-ff", path, NULL);
 }
 
+/* Git runs in the caller's tree. If that went, nothing after it could be judged. */
+static bool keep_if_caller_is_in(struct leftover_walk *w, const char *tree, const char *what)
+{
+    char real[ST_PATH_SIZE];
+    bool is_in = st_real_path(tree, real) && strcmp(real, w->trees.root) == 0;
+    if (is_in)
+        keep(w, tree, what, LEFTOVER_IN_USE, "you are in it");
+    return is_in;
+}
+
 /* --- the trees of tasks ----------------------------------------------------------------------- */
 
 /* These are for a trial of the run or of the wrapper, and for a check of the target. No agent works there. */
@@ -40,6 +50,9 @@ static bool is_scratch(const char *name)
 
 static void judge_locked_tree(struct leftover_walk *w, struct own_tree *t, const char *what)
 {
+    if (keep_if_caller_is_in(w, t->path.text, what))
+        return;
+
     if (is_scratch(t->task)) {
         if (w->removes)
             remove_scratch_tree(w, t->path.text);
@@ -84,9 +97,14 @@ void leftover_task_trees(struct leftover_walk *w)
     json_auto_t *names = leftover_names_in(w->trees.dir.text);
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
-        bool is_tree = st_is_directory(st_path_in(w->trees.dir.text, "%s", name).text);
+        struct st_pathname path = st_path_in(w->trees.dir.text, "%s", name);
+        bool is_tree = st_is_directory(path.text);
         if (is_tree && strcmp(name, ST_GIT_LANDERS_DIR) != 0)
             judge_tree(w, name);
+
+        /* A person may have saved a tree's work beside it, as with `git diff >../2.patch`. */
+        if (!is_tree && !task_trees_own_file(name) && st_exists(path.text))
+            keep(w, path.text, "a file", LEFTOVER_HOLDS_WORK, "Strata has not written it");
     }
 }
 
@@ -108,6 +126,8 @@ void leftover_check_trees(struct leftover_walk *w)
             keep(w, tree.text, what, LEFTOVER_IN_USE, LEFTOVER_BUSY);
             continue;
         }
+        if (keep_if_caller_is_in(w, tree.text, what))
+            continue;
 
         if (w->removes)
             remove_scratch_tree(w, tree.text);

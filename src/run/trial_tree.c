@@ -505,7 +505,7 @@ void trial_in_tree(struct trial *trial, struct own_tree *tree)
     t.preparation.included = st_buf_str(&included);
 
     const char *mark = mark_of(&t);
-    struct st_pathname passed = task_tree_file(tree, ".passed");
+    struct st_pathname passed = task_tree_file(tree, TREE_PASSED);
     if (!trial->is_asked_for && mark != NULL && st_file_has_line(passed.text, mark))
         return;
 

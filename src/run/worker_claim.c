@@ -55,14 +55,26 @@ int work_give_back(struct worker *w, const char *why)
     return code;
 }
 
+/* A reviewer that has decided may say its last words. One whose task is cancelled has none to say. */
+static enum claim_standing standing_of_review(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    strata_task t;
+    if (reach_task_get(w->h->s, a->task.id, &t) != STRATA_OK || t.in_review)
+        return WORK_CLAIMED;
+    if (strata_task_stage(&t) != STRATA_STAGE_CANCELLED)
+        return WORK_HANDED_IN;
+
+    (void)snprintf(a->why.message, sizeof a->why.message, "%s is cancelled", a->task.id);
+    return WORK_TAKEN_AWAY;
+}
+
 enum claim_standing work_standing(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
     strata_task t;
-    if (a->is_review) {
-        bool is_decided = reach_task_get(w->h->s, a->task.id, &t) == STRATA_OK && !t.in_review;
-        return is_decided ? WORK_HANDED_IN : WORK_CLAIMED;
-    }
+    if (a->is_review)
+        return standing_of_review(w);
 
     if (reach_task_check(w->h->s, a->task.id, a->task.token) != STRATA_CONFLICT)
         return WORK_CLAIMED;

@@ -9,6 +9,22 @@
 /* The reflog tells which commits were made in a tree. Once it exists, Git keeps it up. */
 #define WITH_REFLOG "-c", "core.logAllRefUpdates=true"
 
+/* The files that go when their tree has gone. The lock is last: while it is there, a later run finishes that. */
+static const char *const endings[] = {ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE, TREE_WATCH,
+                                      TREE_REVIEWED, ST_CONFINED,       ".lock"};
+
+bool task_trees_own_file(const char *name)
+{
+    const char *ending = strrchr(name, '.');
+    if (ending == NULL)
+        return strcmp(name, TREES_LIST_LOCK) == 0;
+
+    for (size_t i = 0; i < sizeof endings / sizeof *endings; i++)
+        if (strcmp(ending, endings[i]) == 0)
+            return true;
+    return strcmp(ending, ST_TREE_READY) == 0 || strcmp(ending, TREE_PASSED) == 0;
+}
+
 struct st_pathname task_tree_file(const struct own_tree *t, const char *ending)
 {
     return st_path_in(t->trees->dir.text, "%s%s", t->task, ending);
@@ -48,10 +64,6 @@ void task_tree_release(struct own_tree *t)
     if (was_used && task_tree_leave_other_branch(t))
         (void)task_tree_copy_target(t);
 
-    /* The lock goes last. While it is there, a later run finishes this. */
-    static const char *const endings[] = {ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE,
-                                          TREE_WATCH,    TREE_REVIEWED,     ST_CONFINED,
-                                          ".lock"};
     bool is_gone = t->is_locked && !st_exists(t->path.text);
     for (size_t i = 0; is_gone && i < sizeof endings / sizeof *endings; i++)
         (void)st_file_remove(task_tree_file(t, endings[i]).text);
@@ -93,7 +105,7 @@ bool task_tree_find_target(struct own_tree *t, bool fetches)
 /* Git fails if it reads its list of work trees while another process changes that. */
 static int lock_list(struct own_tree *t)
 {
-    return tree_call_lock(&t->caller, st_path_in(t->trees->dir.text, "list-lock").text, true);
+    return tree_call_lock(&t->caller, st_path_in(t->trees->dir.text, TREES_LIST_LOCK).text, true);
 }
 
 /* Two --force take over the entry of a tree that a killed process left half made. */

@@ -27,6 +27,9 @@
 
 #define TREE_WATCH    ".watch"
 #define TREE_REVIEWED ".reviewed"
+#define TREE_PASSED   ".passed"
+
+#define TREES_LIST_LOCK "list-lock"
 
 #define TREE_HAS_COMMITS "it has commits that are not on the target"
 
@@ -72,6 +75,8 @@ void task_tree_release(struct own_tree *t);
 /* Sets t->place and t->start, and fetches the target if it is a remote's. */
 bool task_tree_find_target(struct own_tree *t, bool fetches);
 struct st_pathname task_tree_file(const struct own_tree *t, const char *ending);
+/* Whether Strata writes a file of this name into the folder of the trees. */
+bool task_trees_own_file(const char *name);
 
 /* --- task_tree_enter.c ------------------------------------------------------------------------ */
 

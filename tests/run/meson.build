@@ -29,4 +29,5 @@ command_tests += {'work': files('work.bats')}
 test('run-night', files('night.py'), args: strata, suite: 'long', timeout: 900)
 long_tests += ['run-mishaps']
 command_tests += {'run-uninit': files('uninit.bats')}
+command_tests += {'run-recipes': files('recipes.bats')}
 command_tests += {'run-requests': files('run_requests.bats')}

@@ -145,3 +145,27 @@ nothing_is_left() {
     has "$(cd ../other && strata rules)" "make other"
     same "$(find "$OWN/landing" -mindepth 1 -maxdepth 1 | wc -l)" 1
 }
+
+@test "a file that a person has saved beside the trees stays" {
+    leave_spare_things
+    local trees=("$OWN"/trees/*)
+    echo work >"${trees[0]}/2.patch"
+
+    try 0 uninit --clean --json
+    state_of /2 removed
+    state_of /2.patch holds_work
+
+    rm "${trees[0]}/2.patch"
+    try 0 uninit --clean
+    nothing_is_left
+}
+
+@test "the tree that the caller is in stays" {
+    leave_spare_things
+    git branch strata/left-1-abc
+    cd "$OWN"/trees/*/2
+
+    try 0 uninit --clean --json
+    state_of /2 in_use
+    state_of left-1-abc removed
+}

@@ -28,9 +28,37 @@ static void refuse_for_server(struct cli *c)
             (void)cli_needs_state(c, cli_format(c, "work %s", (*option)->name));
 }
 
+static int note_task(void *has_task, const strata_task *t)
+{
+    (void)t;
+    *(bool *)has_task = true;
+    return 0;
+}
+
+/* With a misspelt channel, the whole night would run on the dearer model. */
+static void warn_of_unused_models(struct cli *c, const struct work_settings *settings)
+{
+    for (size_t i = 0; i < settings->model_count; i++) {
+        const char *pair = settings->models[i];
+        const char *channel = cli_format(c, "%.*s", (int)strcspn(pair, "="), pair);
+        strata_task_query query = {
+            .size = sizeof query, .view = STRATA_TASKS_ALL, .channel = channel, .limit = 1};
+
+        bool has_task = false;
+        (void)strata_task_each(c->s, &query, note_task, &has_task);
+        if (!has_task)
+            cli_warn(c, "--model-for names the channel `%s`, but no task is in it",
+                     say_shown(channel).text);
+    }
+}
+
 static int only_try(struct cli *c, const struct work_settings *settings)
 {
-    int status = cli_open(c) != 0 ? c->status : run_propose_rule(c, settings);
+    if (cli_open(c) != 0)
+        return c->status;
+
+    warn_of_unused_models(c, settings);
+    int status = run_propose_rule(c, settings);
     return status != 0 ? status : run_try(c, settings);
 }
 
@@ -66,6 +94,8 @@ static int only_preview(struct cli *c, const struct work_settings *settings)
     int status = cli_open(c) != 0 ? c->status : run_preflight(cli_host(c), settings);
     if (status != 0)
         return status;
+
+    warn_of_unused_models(c, settings);
 
     struct work_preview preview;
     status = work_preview_make(cli_host(c), settings, &preview);
@@ -116,6 +146,7 @@ static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
     if (!settings->is_run || !may_start_agent(c, settings))
         return run_preflight(cli_host(c), settings);
 
+    warn_of_unused_models(c, settings);
     status = check_budget_exists(c, settings->budget.name);
     if (status == 0)
         status = run_propose_rule(c, settings);
