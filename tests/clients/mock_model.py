@@ -140,7 +140,7 @@ class Handler(BaseHTTPRequestHandler):
         is_turn = request.get("tools") and "count" not in self.path  # clients also ask for titles and sizes
         if is_turn and not self.server.is_outside_script(request):
             moves = self.server.moves  # a test that has heard the request may replace the queue
-            self.server.requests.put(request)
+            self.server.requests.put(request | {"path": self.path})
             move = moves.get()
         api = (anthropic, openai, google)[service_of(self.path)]
         self.send_response(200)

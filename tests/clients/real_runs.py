@@ -211,6 +211,32 @@ class Runs(WithClients):
     def test_copilot_pauses_at_its_limit(self) -> None:
         self.pauses_at_its_limit(self.copilot(), names_time=False)
 
+    def asks_model_of_channel(self, words: str, model: str) -> None:
+        """Google's API has the model in the path."""
+        self.sh("strata add one -c cheap")
+        run = self.begin(f"--model-for cheap={model} {words}")
+        self.eventually(lambda: not self.model.requests.empty() or run.poll() is not None)
+        self.assertFalse(self.model.requests.empty(), self.log.read_text()[-3000:])
+
+        request = self.model.requests.get()
+        self.has(request.get("model", request["path"]), model.removeprefix("anthropic/"))
+        self.model.moves.put(None)
+
+    def test_claude_asks_model_of_channel(self) -> None:
+        self.asks_model_of_channel(self.claude(), "claude-haiku-4-5")
+
+    def test_codex_asks_model_of_channel(self) -> None:
+        self.asks_model_of_channel(self.codex(), "gpt-5.4-mini")
+
+    def test_gemini_asks_model_of_channel(self) -> None:
+        self.asks_model_of_channel(self.gemini(), "gemini-2.5-flash-lite")
+
+    def test_opencode_asks_model_of_channel(self) -> None:
+        self.asks_model_of_channel(self.opencode(), "anthropic/claude-haiku-4-5")
+
+    def test_copilot_asks_model_of_channel(self) -> None:
+        self.asks_model_of_channel(self.copilot(), "claude-haiku-4.5")
+
     def test_claude_names_each_cause(self) -> None:
         self.names_each_cause(self.claude())
 
