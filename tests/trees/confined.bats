@@ -162,6 +162,34 @@ END
     git cat-file -e main:work
 }
 
+@test "a check ahead is confined too, and its pass counts" {
+    # The first check waits for the second, so that one is a check ahead.
+    cat >check <<'END'
+#!/bin/sh
+for place in "$TOP/work/stray" ../stray "$TOP/work/.git/stray"; do ! touch "$place" || exit 1; done
+touch built && echo "$STRATA_CONFINED" >>"$EFFECTS" || exit 1
+until [ "$(wc -l <"$EFFECTS")" -ge 2 ]; do sleep 0.05; done
+END
+    git add check
+    git commit -qm check
+    person 0 rules --check 'sh check' --check-jobs 2 --check-timeout 2m
+    add_tasks 2
+    for task in 1 2; do
+        strata claim "$task"
+        git checkout -qb "mine$task" main
+        touch "work$task"
+        git add "work$task"
+        git commit -qm "work $task"
+        strata 'done' "$task"
+    done
+
+    try 0 land
+    git cat-file -e main:work1
+    git cat-file -e main:work2
+    has_run 2
+    grep -e '-ahead-.*-confined$' "$EFFECTS"
+}
+
 @test "a tree that is older than the rule is made again, with its work" {
     person 0 rules --no-confine
     add_tasks 1
