@@ -13,7 +13,7 @@ build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev 
        libmd4c-dev libutf8proc-dev libyaml-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev
        python3-xstatic-dagre node-diff"
 check="libcmocka-dev bats mandoc jq valgrind clang libclang-rt-dev
-       python3 spin bubblewrap zsh fish mount
+       python3 spin bubblewrap socat ripgrep zsh fish mount
        rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm curl git procps xxd
        iproute2 nftables openssl strace gh
        git-lfs git-crypt cmake golang-go python3-venv python3-pip python3-pytest python3-setuptools python3-wheel"

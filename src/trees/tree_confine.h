@@ -52,6 +52,7 @@ struct confined_view {
         const char *path;
         enum view_access access;
         bool is_link; /* its real path is another place */
+        bool is_of_project;
         size_t order;
     } * places; /* a directory comes before what is in it */
     size_t count, capacity;

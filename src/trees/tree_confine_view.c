@@ -179,7 +179,8 @@ static void append(struct confined_view *view, struct st_str path, enum view_acc
     const char *kept = st_arena_text(&view->texts, path);
     out_need_memory(kept != NULL &&
                     st_grow(&view->places, &view->capacity, view->count + 1, sizeof *view->places));
-    view->places[view->count] = (struct view_place){kept, access, is_link, view->count};
+    view->places[view->count] = (struct view_place){
+        .path = kept, .access = access, .is_link = is_link, .order = view->count};
     view->count++;
 }
 
@@ -336,13 +337,21 @@ static void add_named_by_git(const struct confinement *c, struct st_str settings
         add_hooks(view, st_path_in(c->root, "%s", hooks.text).text);
 }
 
+static void add_of_project(struct confined_view *view, const char *path)
+{
+    size_t first = view->count;
+    add(view, path, VIEW_READS);
+    for (size_t i = first; i < view->count; i++)
+        view->places[i].is_of_project = true;
+}
+
 static void add_repository(const struct confinement *c, struct confined_view *view)
 {
     char own[ST_PATH_SIZE];
     char common[ST_PATH_SIZE];
-    add(view, c->root, VIEW_READS);
+    add_of_project(view, c->root);
     if (st_git_own_dir(c->root, own) && st_git_common_dir(own, common)) {
-        add(view, common, VIEW_READS);
+        add_of_project(view, common);
         add(view, st_path_in(common, "lfs").text, VIEW_WRITES);
         add_with_links(view, st_path_in(common, "hooks").text, false);
         add_hooks(view, st_path_in(common, "hooks").text);
@@ -383,18 +392,20 @@ static int compare_places(const void *first, const void *second)
     return a->order < b->order ? -1 : 1;
 }
 
-static enum view_access access_so_far(const struct confined_view *view, const char *path)
+static enum view_access access_so_far(const struct confined_view *view, const char *path,
+                                      enum view_access otherwise)
 {
     for (size_t i = view->count; i-- > 0;) {
         struct st_str rest = st_str_of(path);
         if (st_take_text(&rest, view->places[i].path) && (rest.n == 0 || rest.p[0] == '/'))
             return view->places[i].access;
     }
-    return VIEW_READS;
+    return otherwise;
 }
 
-/* Each place costs every process some time. A link needs one only where it is hidden itself. */
-static void keep_needed(struct confined_view *view)
+/* Each place costs every process some time. A link needs one only where it is hidden itself.
+ * Another wrapper may be a container. That has no project unless it is listed, and mounts no path twice. */
+static void keep_needed(struct confined_view *view, bool is_for_bubblewrap)
 {
     size_t count = view->count;
     qsort(view->places, count, sizeof *view->places, compare_places);
@@ -402,7 +413,15 @@ static void keep_needed(struct confined_view *view)
     view->count = 0;
     for (size_t i = 0; i < count; i++) {
         struct view_place place = view->places[i];
-        enum view_access around = access_so_far(view, place.path);
+        bool is_overruled = i + 1 < count && strcmp(view->places[i + 1].path, place.path) == 0;
+        if (is_overruled && !place.is_link) {
+            view->places[i + 1].is_of_project |= place.is_of_project;
+            continue;
+        }
+
+        bool may_be_missing = place.is_of_project && !is_for_bubblewrap;
+        enum view_access around =
+            access_so_far(view, place.path, may_be_missing ? VIEW_HIDES : VIEW_READS);
         bool is_plain = strstr(place.path, "/..") == NULL;
         bool changes = place.access != around || place.access == VIEW_HIDES;
         if (place.is_link ? around == VIEW_HIDES && is_plain : changes)
@@ -432,7 +451,7 @@ bool confined_view_make(const struct confinement *c, struct confined_view *view)
 
     add_repository(c, view);
     add_strata(c, view);
-    keep_needed(view);
+    keep_needed(view, strcmp(c->rules->confine, STRATA_BUBBLEWRAP) == 0);
     return true;
 }
 

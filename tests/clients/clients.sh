@@ -44,6 +44,15 @@ else
     # opencode 2 has the same command as version 1.
     install opencode2 "@opencode/cli-$system@2.2.5"
     ln -sf "$folder/node_modules/@opencode/cli-$system/bin/opencode" "$dir/bin/opencode2"
+
+    install sandbox-runtime @anthropic-ai/sandbox-runtime@0.0.78
+    srt=$folder/node_modules/.bin/srt
+fi
+
+# Single tests of the clients leave out the manual's recipe for sandbox-runtime. That closes the network itself.
+if [ $# = 0 ]; then
+    env PATH="$dir/claude/node_modules/.bin:$PATH" SRT="$srt" STRATA="$strata" \
+        bats "$here/../trees/confined_recipes.bats" -f sandbox-runtime
 fi
 
 etcd=$("$here/../../scripts/debian-tool.sh" etcd)

@@ -4,4 +4,5 @@ command_tests += {'tree-uncommitted': files('uncommitted.bats')}
 command_tests += {'tree-preparation': files('preparation.bats')}
 command_tests += {'tree-confined': files('confined.bats')}
 command_tests += {'tree-confined-home': files('confined_home.bats')}
+command_tests += {'tree-confined-recipes': files('confined_recipes.bats')}
 command_tests += {'tree-dependencies': files('dependencies.bats')}
