@@ -1,6 +1,7 @@
 /* git_former.c - the commits that were once on a target; see git_work.h. */
 #include "git/git_work.h"
 
+#include "git/git_layout.h"
 #include "markdown/text_scan.h"
 
 #include <stdio.h>
@@ -77,6 +78,19 @@ static void add_earlier_tips(struct st_git *g, const struct st_git_work_query *q
     free(reflog);
 }
 
+/* Usually the target has not moved since the work began, and no process is needed to tell. */
+static bool are_all_the_tip(const struct st_git_work_query *query, struct st_str commits)
+{
+    char tip[ST_OBJECT_ID_SIZE];
+    if (!st_git_ref_read(query->common_dir, query->tip, tip))
+        return false;
+
+    while (commits.n > 0)
+        if (!st_str_equal(st_take_until(&commits, '\n'), st_str_of(tip)))
+            return false;
+    return true;
+}
+
 enum st_code st_git_former_commits(struct st_git *g, const struct st_git_work_query *query,
                                    struct st_buf *out)
 {
@@ -88,6 +102,10 @@ enum st_code st_git_former_commits(struct st_git *g, const struct st_git_work_qu
     }
     add_earlier_tips(g, query, &commits);
 
+    st_buf_reset(out);
+    if (!commits.failed && are_all_the_tip(query, st_buf_str(&commits)))
+        return ST_OK;
+
     /* Git would list HEAD if it got no commit at all. */
     st_buf_printf(&commits, "%s\n^%s\n", query->tip, query->tip);
     if (commits.failed)
@@ -96,7 +114,6 @@ enum st_code st_git_former_commits(struct st_git *g, const struct st_git_work_qu
     const char *const format = "--format=%H " ST_GIT_IDENTITY_FORMAT;
     const char *const args[] = {
         "log", "--no-show-signature", "--ignore-missing", format, "--stdin", "--", NULL};
-    st_buf_reset(out);
     return st_git_must(
         g, &(struct st_git_call){.args = args, .input = st_buf_str(&commits), .out = out});
 }

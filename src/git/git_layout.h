@@ -6,6 +6,7 @@
 #ifndef ST_GIT_LAYOUT_H
 #define ST_GIT_LAYOUT_H
 
+#include "git/git.h"
 #include "store/system/file_io.h"
 
 /* Git's directory of the work tree whose top is `tree`. False: it is not the top of one. */
@@ -14,6 +15,9 @@ bool st_git_own_dir(const char *tree, char out[ST_PATH_SIZE]);
 struct st_pathname st_git_own_file(const char *tree, const char *name);
 /* From a work tree's directory to the one that all work trees share. */
 bool st_git_common_dir(const char *own_dir, char out[ST_PATH_SIZE]);
+
+/* What a reference such as "refs/heads/main" names; an id names itself. False: only Git can tell. */
+bool st_git_ref_read(const char *common_dir, const char *ref, char id[ST_OBJECT_ID_SIZE]);
 
 /* Whether the work tree with this directory of Git is in a merge or a rebase of the branch
  * ("refs/heads/main"). `has_branch`: it has that checked out. */

@@ -10,8 +10,6 @@
 #include <stdlib.h>
 
 #define BRANCHES "refs/heads/"
-/* For a reference further down in packed-refs, git is faster than we are. Bytes. */
-#define PACKED_READ_MAX (256u * 1024)
 
 bool st_git_tree_open(const char *dir, struct st_git_tree *t)
 {
@@ -51,22 +49,6 @@ bool st_git_tree_resolve(struct st_git_tree *t, const char *revision)
            take_id(line, t->head);
 }
 
-static void read_packed(struct st_git_tree *t)
-{
-    char ending[sizeof t->branch + sizeof BRANCHES + 2];
-    size_t size = 0;
-    char *text = st_file_read(st_path_in(t->common, "packed-refs").text, PACKED_READ_MAX, &size);
-    snprintf(ending, sizeof ending, " " BRANCHES "%s\n", t->branch);
-    const char *line = text != NULL ? strstr(text, ending) : NULL;
-    while (line != NULL && line > text && line[-1] != '\n')
-        line--;
-    if (line != NULL)
-        (void)take_id(line, t->head);
-    else if (size == PACKED_READ_MAX)
-        (void)st_git_tree_resolve(t, "HEAD");
-    free(text);
-}
-
 /* See gitrepository-layout(5). With the reftable format, HEAD names the branch ".invalid". */
 void st_git_tree_read_head(struct st_git_tree *t)
 {
@@ -81,9 +63,14 @@ void st_git_tree_read_head(struct st_git_tree *t)
         return;
     }
     snprintf(t->branch, sizeof t->branch, "%.*s", (int)name.n, name.p);
-    if (st_file_head(st_path_in(t->common, BRANCHES "%s", t->branch).text, line, sizeof line) < 0)
-        read_packed(t);
-    else if (!take_id(line, t->head))
+    struct st_pathname ref = st_path_in("refs/heads", "%s", t->branch);
+    if (st_git_ref_read(t->common, ref.text, t->head))
+        return;
+
+    /* A new repository has no commit yet, and Git need not be asked. */
+    t->head[0] = '\0';
+    if (st_exists(st_path_in(t->common, "%s", ref.text).text) ||
+        st_exists(st_path_in(t->common, "packed-refs").text))
         (void)st_git_tree_resolve(t, "HEAD");
 }
 

@@ -1,6 +1,7 @@
 /* git_work.c - see git_work.h. */
 #include "git/git_work.h"
 
+#include "git/git_layout.h"
 #include "markdown/text_map.h"
 #include "markdown/text_scan.h"
 #include "store/system/file_replace.h"
@@ -326,6 +327,18 @@ static enum st_code sum_up(const struct work_survey *s, struct st_git_work *out)
     return ST_OK;
 }
 
+static void find_tip_below(const struct work_survey *s, struct st_git_work *out)
+{
+    char tip[ST_OBJECT_ID_SIZE];
+    if (!st_git_ref_read(s->query->common_dir, s->query->tip, tip))
+        return;
+
+    for (size_t i = 0; i < s->count; i++)
+        for (struct st_str parents = s->candidates[i].parents; parents.n > 0;)
+            if (st_str_equal(st_take_until(&parents, ' '), st_str_of(tip)))
+                memcpy(out->tip_below, tip, sizeof tip);
+}
+
 static enum st_code survey(struct work_survey *s, struct st_git_work *out)
 {
     enum st_code code = list_candidates(s);
@@ -341,6 +354,7 @@ static enum st_code survey(struct work_survey *s, struct st_git_work *out)
     leave_out_ancestors(s);
     leave_out_copies(s);
     leave_out_ancestors(s);
+    find_tip_below(s, out);
     return s->map.failed ? st_fail(s->git->fault, ST_NO_MEMORY, "out of memory") : sum_up(s, out);
 }
 
@@ -368,7 +382,10 @@ enum st_code st_git_work_start(struct st_git *g, const struct st_git_work_query 
         return code;
 
     const char *const args[] = {"merge-base", query->commit, query->tip, NULL};
-    code = st_git_line(g, args, start, ST_OBJECT_ID_SIZE);
+    if (work.tip_below[0] != '\0')
+        memcpy(start, work.tip_below, ST_OBJECT_ID_SIZE);
+    else
+        code = st_git_line(g, args, start, ST_OBJECT_ID_SIZE);
 
     /* Work that has merged the target stands on that, unless it still has what was taken off. */
     bool has_followed = work.has_merges && !work.stands_on_former;

@@ -53,6 +53,8 @@ struct st_git_work {
     /* The newest commits that are left out although the target lacks them. */
     char left_out[ST_GIT_LEFT_OUT_MAX][ST_OBJECT_ID_SIZE];
     size_t left_out_count;
+    /* The target's tip, if it is a parent of one of the commits, and so their merge base. Otherwise "". */
+    char tip_below[ST_OBJECT_ID_SIZE];
 };
 
 enum st_code st_git_work_find(struct st_git *g, const struct st_git_work_query *query,

@@ -282,9 +282,9 @@ struct commit_hooks {
 };
 
 /* Since Git 2.54, the configuration can define hooks. An older Git lacks this command. */
-static bool has_hook(struct trial_tree *t, const char *dir, const char *name)
+static bool has_hook(struct trial_tree *t, const char *dir, const char *folder, const char *name)
 {
-    if (st_is_executable(st_path_in(hooks_folder(t, dir), "%s", name).text))
+    if (st_is_executable(st_path_in(folder, "%s", name).text))
         return true;
 
     struct tree_caller *caller = &t->tree->caller;
@@ -293,10 +293,15 @@ static bool has_hook(struct trial_tree *t, const char *dir, const char *name)
 
 static struct commit_hooks find_hooks(struct trial_tree *t)
 {
+    const char *tree = t->tree->path.text;
+    const char *root = t->trial->trees.root;
+    const char *tree_folder = hooks_folder(t, tree);
+    const char *root_folder = hooks_folder(t, root);
+
     struct commit_hooks hooks = {"", ""};
     for (const char *const *name = commit_hook_names; *name != NULL; name++) {
-        bool runs = has_hook(t, t->tree->path.text, *name);
-        if (!runs && !has_hook(t, t->trial->trees.root, *name))
+        bool runs = has_hook(t, tree, tree_folder, *name);
+        if (!runs && !has_hook(t, root, root_folder, *name))
             continue;
 
         const char **list = runs ? &hooks.running : &hooks.missing;

@@ -149,6 +149,8 @@ bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earli
 /* An agent may have switched to another branch, even to the target. Puts the tree back on the task's
  * branch, or else on none, and changes no file. So no commit of Strata moves a branch of the person's. */
 bool task_tree_leave_other_branch(struct own_tree *t);
+/* Reads Git's file, and starts no process. With the reftable format, it is always false. */
+bool task_tree_is_on_own_branch(const struct own_tree *t);
 /* Notes that the target has, or has had, this commit. */
 void task_tree_note_base(struct own_tree *t, const char *revision);
 /* The task's own commits in the tree. */

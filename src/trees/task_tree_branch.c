@@ -10,17 +10,18 @@ static bool is_ancestor(struct own_tree *t, const char *older, const char *newer
     return GIT(t, "merge-base", "--is-ancestor", older, newer) == 0;
 }
 
+bool task_tree_is_on_own_branch(const struct own_tree *t)
+{
+    char line[sizeof t->branch + 24];
+    (void)snprintf(line, sizeof line, "ref: refs/heads/%s", t->branch);
+    return st_file_has_line(st_git_own_file(t->path.text, "HEAD").text, line);
+}
+
 bool task_tree_leave_other_branch(struct own_tree *t)
 {
     char branch[sizeof t->branch + 16];
     (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
-
-    /* Git's file answers in the usual case, without a process. */
-    char usual[sizeof branch + 8];
-    (void)snprintf(usual, sizeof usual, "ref: %s", branch);
-    if (st_file_has_line(st_git_own_file(t->path.text, "HEAD").text, usual))
-        return true;
-    if (task_tree_is_rebasing(t))
+    if (task_tree_is_on_own_branch(t) || task_tree_is_rebasing(t))
         return true;
 
     /* The task's branch follows only if it has no work that this would drop. */
@@ -32,9 +33,12 @@ bool task_tree_leave_other_branch(struct own_tree *t)
 
 void task_tree_note_base(struct own_tree *t, const char *revision)
 {
-    if (GIT(t, "rev-parse", "--verify", "--quiet", revision) == 0)
-        (void)st_file_write(task_tree_file(t, ST_TREE_BASES).text, ST_FILE_APPEND,
-                            st_buf_str(&t->caller.out));
+    char id[ST_OBJECT_ID_SIZE];
+    struct st_pathname bases = task_tree_file(t, ST_TREE_BASES);
+    if (st_git_ref_read(task_tree_common_dir(t).text, revision, id))
+        (void)st_file_print(bases.text, ST_FILE_APPEND, "%s\n", id);
+    else if (GIT(t, "rev-parse", "--verify", "--quiet", revision) == 0)
+        (void)st_file_write(bases.text, ST_FILE_APPEND, st_buf_str(&t->caller.out));
 }
 
 bool task_tree_find_work(struct own_tree *t, struct st_git_work *work)

@@ -31,15 +31,13 @@ static struct st_pathname branch_of(const struct own_tree *t)
 static bool read_ref(struct own_tree *t, const char *dir, const char *ref,
                      char id[ST_OBJECT_ID_SIZE])
 {
-    char line[ST_OBJECT_ID_SIZE + 1];
-    const char *found = line;
-    if (st_file_head(st_path_in(dir, ".git/%s", ref).text, line, sizeof line) <= 0) {
-        if (tree_git(&t->caller, dir, "rev-parse", "--verify", "--quiet", ref, NULL) != 0)
-            return false;
-        found = t->caller.out.p;
-    }
+    if (st_git_ref_read(st_path_in(dir, ".git").text, ref, id))
+        return true;
+    if (tree_git(&t->caller, dir, "rev-parse", "--verify", "--quiet", ref, NULL) != 0)
+        return false;
 
-    (void)snprintf(id, ST_OBJECT_ID_SIZE, "%.*s", (int)strcspn(found, "\n"), found);
+    const char *line = t->caller.out.p;
+    (void)snprintf(id, ST_OBJECT_ID_SIZE, "%.*s", (int)strcspn(line, "\n"), line);
     return st_object_id_valid(id) || tree_call_fail(&t->caller, "%s is damaged in %s", ref, dir);
 }
 
@@ -52,13 +50,12 @@ bool task_tree_make_confined(struct own_tree *t, const char *start, bool is_deta
     }
 
     char id[ST_OBJECT_ID_SIZE];
-    if (!st_object_id_valid(start) && !read_ref(t, t->trees->root, start, id))
+    if (!read_ref(t, t->trees->root, start, id))
         return false;
 
     struct confinement c = confinement_of(t);
     struct st_pathname branch = branch_of(t);
-    return tree_confined_make(&c, is_detached ? NULL : branch.text,
-                              st_object_id_valid(start) ? start : id) &&
+    return tree_confined_make(&c, is_detached ? NULL : branch.text, id) &&
            GIT(t, "checkout", "--quiet", "--force") == 0;
 }
 
@@ -92,13 +89,9 @@ bool task_tree_copy_target(struct own_tree *t)
     if (!read_ref(t, t->trees->root, t->start, tip))
         return false;
 
-    struct st_pathname loose = st_git_own_file(t->path.text, t->start);
-    char packed[ST_OBJECT_ID_SIZE + ST_GIT_REF_SIZE + 1];
-    (void)snprintf(packed, sizeof packed, "%s %s", tip, t->start);
+    char copy[ST_OBJECT_ID_SIZE];
     bool is_current =
-        st_exists(loose.text)
-            ? st_file_has_line(loose.text, tip)
-            : st_file_has_line(st_git_own_file(t->path.text, "packed-refs").text, packed);
+        st_git_ref_read(task_tree_common_dir(t).text, t->start, copy) && strcmp(copy, tip) == 0;
     return is_current || GIT(t, "update-ref", t->start, tip) == 0;
 }
 

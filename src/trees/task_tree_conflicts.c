@@ -41,27 +41,28 @@ static bool is_as_git_left_it(struct own_tree *t, const char *path, struct st_st
     return GIT(t, "hash-object", "--", path) != 0 || strncmp(t->caller.out.p, side.p, side.n) == 0;
 }
 
-/* `which` lists the paths that are in conflict, or those that were until the agent staged them. */
-static bool check_paths(struct own_tree *t, const char *which, bool are_staged)
+/* Git lists the paths that are in conflict, and with the tag U those that were until the agent staged them. */
+bool task_tree_conflicts_are_decided(struct own_tree *t)
 {
-    if (GIT(t, "ls-files", "-z", which) != 0)
+    if (GIT(t, "ls-files", "-z", "-t", "--unmerged", "--resolve-undo") != 0)
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf entries = {.alloc = st_alloc_libc()};
     st_buf_add_str(&entries, st_buf_str(&t->caller.out));
     out_need_memory(!entries.failed);
 
-    /* Each side has an entry: "MODE OBJECT STAGE", a tab and the path. */
+    /* Each side has an entry: "TAG MODE OBJECT STAGE", a tab and the path. */
     for (struct st_str rest = st_buf_str(&entries); rest.n > 0;) {
         struct st_str entry = st_take_until(&rest, '\0');
         struct st_str head = st_take_until(&entry, '\t');
+        bool is_staged = st_str_equal(st_take_until(&head, ' '), ST_STR("U"));
         (void)st_take_until(&head, ' ');
         struct st_str side = st_take_until(&head, ' ');
         const char *path = entry.p;
 
         if (has_markers(t, path))
             return tree_call_fail(&t->caller, "%s still has the markers of a conflict", path);
-        if (!are_staged && is_as_git_left_it(t, path, side))
+        if (!is_staged && is_as_git_left_it(t, path, side))
             return tree_call_fail(
                 &t->caller,
                 "the conflict in %s is not decided: write or remove that file, or "
@@ -69,9 +70,4 @@ static bool check_paths(struct own_tree *t, const char *which, bool are_staged)
                 path);
     }
     return true;
-}
-
-bool task_tree_conflicts_are_decided(struct own_tree *t)
-{
-    return check_paths(t, "--unmerged", false) && check_paths(t, "--resolve-undo", true);
 }

@@ -115,7 +115,7 @@ static bool make_and_prepare(struct own_tree *t, const char *commit, bool is_rev
 
     check_out_folder(t);
     if (t->is_from_target)
-        task_tree_note_base(t, "HEAD");
+        task_tree_note_base(t, st_path_in("refs/heads", "%s", t->branch).text);
     if (!is_review)
         task_tree_bring_in_target(t);
     return prepare(t, &(struct earlier_files){0}, true, advice) == TREE_PREPARED;

@@ -292,7 +292,7 @@ bool task_tree_name_left_work(struct own_tree *t, const char *handed_in)
 bool task_tree_has_work_of_branch(struct own_tree *t)
 {
     const char *branch = host_format(t->h, "refs/heads/%s", t->branch);
-    if (GIT(t, "merge-base", "--is-ancestor", branch, "HEAD") == 0)
+    if (task_tree_is_on_own_branch(t) || GIT(t, "merge-base", "--is-ancestor", branch, "HEAD") == 0)
         return true;
 
     ST_AUTO(tree_moves_release) struct tree_moves moves = {0};

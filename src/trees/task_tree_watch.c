@@ -32,22 +32,11 @@ static void copy_id(char id[ST_OBJECT_ID_SIZE], struct st_str text)
     (void)snprintf(id, ST_OBJECT_ID_SIZE, "%.*s", (int)text.n, text.n > 0 ? text.p : "");
 }
 
-/* Git's files answer in the usual case, without a process. `likely` may be "". */
-static bool read_tip(struct own_tree *t, const char *likely, char tip[ST_OBJECT_ID_SIZE])
+/* Git's files answer in the usual case, without a process. */
+static bool read_tip(struct own_tree *t, char tip[ST_OBJECT_ID_SIZE])
 {
-    struct st_pathname common = task_tree_common_dir(t);
-    struct st_pathname loose = st_path_in(common.text, "%s", t->start);
-    char line[ST_OBJECT_ID_SIZE + ST_GIT_REF_SIZE + 2] = "";
-    bool is_loose = st_file_head(loose.text, line, sizeof line) > 0;
-    copy_id(tip, (struct st_str){line, strcspn(line, "\n")});
-    if (is_loose && st_object_id_valid(tip))
+    if (st_git_ref_read(task_tree_common_dir(t).text, t->start, tip))
         return true;
-
-    (void)snprintf(line, sizeof line, "%s %s", likely, t->start);
-    if (!is_loose && st_file_has_line(st_path_in(common.text, "packed-refs").text, line)) {
-        copy_id(tip, st_str_of(likely));
-        return true;
-    }
 
     if (GIT(t, "rev-parse", "--verify", "--quiet", t->start) != 0)
         return false;
@@ -69,7 +58,7 @@ void task_tree_watch_target(struct own_tree *t, const char *agent)
 
     char tip[ST_OBJECT_ID_SIZE];
     bool has_target = t->start != NULL || task_tree_find_target(t, false);
-    if (has_target && !task_tree_is_watched(t) && read_tip(t, "", tip))
+    if (has_target && !task_tree_is_watched(t) && read_tip(t, tip))
         (void)st_file_print(task_tree_file(t, TREE_WATCH).text, ST_FILE_OVERWRITE, "%s %s\n", tip,
                             agent);
 }
@@ -318,7 +307,7 @@ bool task_tree_find_bypass(struct own_tree *t, struct tree_bypass *b)
     }
 
     bool is_local = t->start != NULL && t->place.remote[0] == '\0';
-    if ((!is_local && !task_tree_find_target(t, true)) || !read_tip(t, b->since, b->tip))
+    if ((!is_local && !task_tree_find_target(t, true)) || !read_tip(t, b->tip))
         return false;
 
     b->commits = json_array();

@@ -201,11 +201,12 @@ static bool commit_changes(struct own_tree *t, const char *message)
 static bool find_start(struct own_tree *t, const struct st_git_work *work,
                        char start[HASH_LINE_SIZE])
 {
-    const char *line = work->left_out[0];
-    if (work->left_out_count == 0 && GIT(t, "merge-base", "HEAD", t->start) != 0)
-        return false;
-    if (work->left_out_count == 0)
+    const char *line = work->left_out_count > 0 ? work->left_out[0] : work->tip_below;
+    if (line[0] == '\0') {
+        if (GIT(t, "merge-base", "HEAD", t->start) != 0)
+            return false;
         line = t->caller.out.p;
+    }
 
     (void)snprintf(start, HASH_LINE_SIZE, "%.*s", (int)strcspn(line, "\n"), line);
     return true;
