@@ -8,6 +8,8 @@
 #include <stdlib.h>
 
 #define KEPT_TIP "tip-"
+/* The newest pull requests, among which that of a deleted branch is sought. All of them are fetched. */
+#define REQUESTS_MAX 50
 
 struct ref_name {
     char text[ST_GIT_REF_SIZE + ST_OBJECT_ID_SIZE + 32];
@@ -39,6 +41,33 @@ enum st_code st_git_night_find(struct st_git *g, const char *target, const char 
         return ST_OK;
     return st_fail(g->fault, ST_NOT_FOUND, "%.100s and %.100s are not two branches of one remote",
                    target, source);
+}
+
+bool st_git_night_taken_off(struct st_git *g, const struct st_git_night *night, const char *tip,
+                            char out[ST_OBJECT_ID_SIZE])
+{
+    const char *const args[] = {"rev-parse", "--path-format=absolute", "--git-common-dir", NULL};
+    char common[ST_PATH_SIZE];
+    const char *source = night->source.ref;
+    struct st_git_work_query query = {.common_dir = common, .tip = source, .ref = source};
+    ST_AUTO(st_buf_release) struct st_buf former = st_buf_new();
+    if (st_git_line(g, args, common, sizeof common) != ST_OK ||
+        st_git_former_commits(g, &query, &former) != ST_OK || former.n == 0)
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf own = st_buf_new();
+    if (st_git_ask(g, &own, "rev-list", tip, "--not", source, "--", NULL) != 0)
+        return false;
+
+    for (struct st_str rest = st_buf_str(&former); rest.n > 0 && own.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        struct st_str id = st_take_until(&line, ' ');
+        if (memmem(own.p, own.n, id.p, id.n) != NULL) {
+            (void)snprintf(out, ST_OBJECT_ID_SIZE, "%.*s", (int)id.n, id.p);
+            return true;
+        }
+    }
+    return false;
 }
 
 /* --- the kept references ---------------------------------------------------------------------- */
@@ -134,7 +163,11 @@ static enum st_code end_history(struct st_git *g, struct st_git_night *night, co
 
     char last_part[sizeof ST_GIT_NIGHT_MERGED + ST_OBJECT_ID_SIZE];
     (void)snprintf(last_part, sizeof last_part, ST_GIT_NIGHT_MERGED "%s", merged);
-    (void)push(g, night, merged, kept_there(night, last_part).text);
+
+    /* Such a commit may hold a secret, which the remote must not get again. */
+    char taken_off[ST_OBJECT_ID_SIZE];
+    if (!st_git_night_taken_off(g, night, merged, taken_off))
+        (void)push(g, night, merged, kept_there(night, last_part).text);
     return keep_here(g, night, last_part, merged);
 }
 
@@ -190,20 +223,98 @@ static void find_last_tip(struct st_git *g, const struct st_git_night *night,
         memcpy(last, kept.commit, ST_OBJECT_ID_SIZE);
 }
 
-static enum st_code create(struct st_git *g, struct st_git_night *night)
+/* Forges keep the head of each pull request under such a name, also after its branch is deleted. `heads` gets
+ * a commit on each line. */
+static bool fetch_requests(struct st_git *g, const char *remote, struct st_buf *heads)
 {
-    char last[ST_OBJECT_ID_SIZE];
-    find_last_tip(g, night, last);
+    ST_AUTO(st_buf_release) struct st_buf listed = st_buf_new();
+    const char *const list[] = {"ls-remote",        "--sort=-version:refname",    "--", remote,
+                                "refs/pull/*/head", "refs/merge-requests/*/head", NULL};
+    if (st_git_must(g, &(struct st_git_call){.args = list, .out = &listed, .network = true}) !=
+        ST_OK)
+        return false;
 
-    struct st_git_night_state state = {0};
-    enum st_code code = last[0] != '\0' ? keep_tip(g, night, last) : ST_OK;
-    if (code == ST_OK && last[0] != '\0')
-        code = st_git_night_compare(g, last, night->source.ref, &state);
+    struct st_str rest = st_buf_str(&listed);
+    for (size_t count = 0; rest.n > 0 && count < REQUESTS_MAX; count++) {
+        struct st_str line = st_take_until(&rest, '\n');
+        st_buf_add_str(heads, st_take_until(&line, '\t'));
+        st_buf_add_char(heads, '\n');
+    }
+    if (heads->n == 0 || heads->failed)
+        return false;
+
+    const char *const fetch[] = {"fetch",
+                                 "--quiet",
+                                 "--no-tags",
+                                 "--no-write-fetch-head",
+                                 "--no-recurse-submodules",
+                                 "--stdin",
+                                 "--",
+                                 remote,
+                                 NULL};
+    struct st_git_call call = {.args = fetch, .input = st_buf_str(heads), .network = true};
+    return st_git_must(g, &call) == ST_OK;
+}
+
+/* Reviewers may have changed the branch after it was last seen. What they took out would then look like work
+ * that was never merged. Anyone can open a pull request, so only a head counts that the source has got. */
+static bool find_merged_request(struct st_git *g, const struct st_git_night *night,
+                                char last[ST_OBJECT_ID_SIZE])
+{
+    ST_AUTO(st_buf_release) struct st_buf heads = st_buf_new();
+    if (!fetch_requests(g, night->target.remote, &heads))
+        return false;
+
+    for (struct st_str rest = st_buf_str(&heads); rest.n > 0;) {
+        struct st_str id = st_take_until(&rest, '\n');
+        char head[ST_OBJECT_ID_SIZE];
+        (void)snprintf(head, sizeof head, "%.*s", (int)id.n, id.p);
+
+        struct st_git_night_state state;
+        if (st_git_history_has(g, head, last) != 1 ||
+            st_git_night_compare(g, head, night->source.ref, &state) != ST_OK)
+            continue;
+
+        if (strcmp(state.merged, head) == 0) {
+            memcpy(last, head, sizeof head);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Notes where the deleted branch was last. Sets `last` to that if it has to come back, or else to "". */
+static enum st_code judge_deleted(struct st_git *g, struct st_git_night *night,
+                                  char last[ST_OBJECT_ID_SIZE])
+{
+    find_last_tip(g, night, last);
+    if (last[0] == '\0')
+        return ST_OK;
+
+    struct st_git_night_state state;
+    enum st_code code = st_git_night_compare(g, last, night->source.ref, &state);
     if (code != ST_OK)
         return code;
 
-    code = push(g, night, state.has_news ? last : night->source.ref, night->target.branch);
-    if (code == ST_OK && state.has_news)
+    char taken_off[ST_OBJECT_ID_SIZE];
+    bool comes_back = state.has_news && !st_git_night_taken_off(g, night, last, taken_off) &&
+                      !find_merged_request(g, night, last);
+    code = keep_tip(g, night, last);
+    if (!comes_back)
+        last[0] = '\0';
+    return code;
+}
+
+static enum st_code create(struct st_git *g, struct st_git_night *night)
+{
+    char last[ST_OBJECT_ID_SIZE];
+    enum st_code code = judge_deleted(g, night, last);
+    if (code != ST_OK)
+        return code;
+
+    bool comes_back = last[0] != '\0';
+    code = push(g, night, comes_back ? last : night->source.ref, night->target.branch);
+    if (code == ST_OK && comes_back)
         (void)snprintf(night->notice, sizeof night->notice,
                        "%s was deleted with work that %s lacks, so it is back at %.12s. To drop "
                        "the work of a task: strata undo TASK",

@@ -29,8 +29,14 @@ struct st_git_night {
 enum st_code st_git_night_find(struct st_git *g, const char *target, const char *source,
                                struct st_git_night *out);
 /* Fetches both branches, and keeps the night's tip. If the remote lacks that branch, it begins anew at the
- * source. But if it had work that the source lacks, it comes back as it was. */
+ * source. But if it had work that the source lacks, it comes back as it was, unless it also had commits that
+ * were taken off the source. */
 enum st_code st_git_night_ensure(struct st_git *g, struct st_git_night *night);
+
+/* Finds the newest commit of `tip` that a forced push has taken off the source. A merge cannot remove it, so
+ * the pull request would bring it back. Only this clone's reflog tells. False: none is known. */
+bool st_git_night_taken_off(struct st_git *g, const struct st_git_night *night, const char *tip,
+                            char out[ST_OBJECT_ID_SIZE]);
 
 /* --- git_night_merged.c ----------------------------------------------------------------------- */
 

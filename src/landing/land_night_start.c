@@ -338,6 +338,13 @@ static enum land_outcome start_night(struct night_start *n)
         outcome = try_once(n);
     land_turn_end(l);
 
+    char taken_off[ST_OBJECT_ID_SIZE];
+    if (st_git_night_taken_off(&git, &n->night, n->night.target.ref, taken_off))
+        host_warn(l->host,
+                  "%s has commits that were taken off %s, such as %.12s. Its pull request would "
+                  "bring them back. Rebuild the branch without them, or delete it",
+                  n->name, n->from, taken_off);
+
     if (outcome == LAND_AGAIN)
         land_trouble(n->git, "it keeps moving");
     return outcome;

@@ -1,6 +1,7 @@
 /* leftovers_git.c - the work trees and references that Strata has left; see leftovers.h. */
 #include "run/leftovers.h"
 
+#include "git/git_night.h"
 #include "markdown/text_scan.h"
 #include "run/spare_trees.h"
 
@@ -229,14 +230,12 @@ static const char *take_word(struct leftover_walk *w, struct st_str *rest, char 
     return host_format(w->h, "%.*s", (int)word.n, word.p);
 }
 
-/* They may have records that this copy has not taken in, and the next sync builds on them. */
-static void name_records(struct leftover_walk *w, const char *prefix)
+static void name_data(struct leftover_walk *w, const char *prefix, const char *what)
 {
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
     int status = tree_git(&caller, w->trees.root, "for-each-ref", "--count=1", prefix, NULL);
     if (status == 0 && caller.out.n > 0)
-        leftover_tell(w, prefix, "the references of `strata sync`", LEFTOVER_STAYS,
-                      "they are a part of your data");
+        leftover_tell(w, prefix, what, LEFTOVER_STAYS, "they are a part of your data");
 }
 
 void leftover_references(struct leftover_walk *w)
@@ -261,6 +260,8 @@ void leftover_references(struct leftover_walk *w)
         judge_reference(w, targets, &ref);
     }
 
-    name_records(w, "refs/strata/");
-    name_records(w, "refs/strata-remote/");
+    /* They may have records that this copy has not taken in, and the next sync builds on them. */
+    name_data(w, "refs/strata/", "the references of `strata sync`");
+    name_data(w, "refs/strata-remote/", "the references of `strata sync`");
+    name_data(w, ST_GIT_NIGHTS, "the commits of earlier nights, here and on the remote");
 }

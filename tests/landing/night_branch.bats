@@ -154,3 +154,56 @@ END
     request_shows one
     same "$(hub rev-list --merges --count night)" 1
 }
+
+# A reviewer pushes to the branch, and this clone never fetches that.
+reviewed() { # reviewed REFERENCE SCRIPT
+    (
+        cd "$TOP/forge" && git fetch -q && git checkout -q origin/night && eval "$2" &&
+            git commit -qam review && git push -q origin HEAD:night "HEAD:$1" && git checkout -q main
+    )
+}
+
+@test "what reviewers took out before a squash stays out, if the remote keeps the pull request's head" {
+    landed one
+    landed two 'sed -i.old "s/^3$/three/" file && rm file.old'
+    reviewed refs/pull/7/head 'rm one && sed -i.old "s/^three$/drei/" file && rm file.old'
+    merge_request squash
+    delete_night
+
+    try 0 land
+    same "$stderr" "strata: note: no task waits to land"
+    same "$(hub rev-parse night)" "$(hub rev-parse main)"
+    try 0 diff 2
+}
+
+@test "a pull request that takes all back, and was not merged, does not cost a deleted branch its work" {
+    landed one
+    reviewed refs/merge-requests/7/head 'rm one'
+    delete_night
+    try 0 land
+    request_shows one
+}
+
+@test "commits that were taken off main are named, and a deleted branch does not bring them back" {
+    on_main 'echo key >secret'
+    try 0 land
+    landed one
+    secret=$(hub rev-parse main)
+    hub update-ref refs/heads/main main^
+
+    try 0 land
+    [[ $stderr == *"taken off origin/main, such as ${secret:0:12}"* ]]
+    try 0 report --json
+    same "$(jq -r '.data.nights[0].taken_off' <<<"$output")" "$secret"
+
+    hub branch -qD night
+    try 0 land
+    [[ $stderr == *"origin/night has lost commits"* ]]
+    same "$(hub rev-parse night)" "$(hub rev-parse main)"
+    try 3 audit --landing
+}
+
+@test "uninit names the references of the nights" {
+    try 0 uninit
+    [[ $output == *"refs/strata-nights/  (the commits of earlier nights"* ]]
+}

@@ -166,6 +166,10 @@ static json_t *entry_of(struct st_git *git, const char *target, const char *from
 
     json_t *entry = json_pack("{s:s,s:s,s:b}", "target", target, "from", from, "partly_merged",
                               state.merged[0] != '\0');
+
+    char taken_off[ST_OBJECT_ID_SIZE];
+    if (st_git_night_taken_off(git, &night, night.target.ref, taken_off))
+        entry = out_json_set(entry, "taken_off", json_string(taken_off));
     return with_way_to_open(entry, git, &night);
 }
 
@@ -202,6 +206,9 @@ const char *report_way_to_open(const json_t *night)
 
 const char *report_night_advice(const json_t *night)
 {
+    if (json_object_get(night, "taken_off") != NULL)
+        return "It would bring back commits that a forced push has removed, so see `strata land` "
+               "first. Then open it:";
     if (json_is_true(json_object_get(night, "partly_merged")))
         return "A part is merged already, so run `strata land` first. Then open the pull request:";
     return "Unless its pull request is open already, open it:";
