@@ -365,6 +365,10 @@ int strata_landing_request_set(strata *s, const strata_landing_request *request)
 int strata_landing_request_each(strata *s,
                                 int (*visit)(void *arg, const strata_landing_request *request),
                                 void *arg);
+/* A pull request with earlier work of the task has landed, as the commits from `base` to `result`. They
+ * become a part of its change, and it goes on landing. STRATA_CONFLICT: as for strata_landing_record(). */
+int strata_landing_record_part(strata *s, const char *id, uint64_t token, const char *base,
+                               const char *result);
 /* A person's answer to its case: the task gets a new pull request. STRATA_CONFLICT: it has no such case. */
 int strata_landing_request_renew(strata *s, const char *id);
 

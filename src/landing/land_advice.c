@@ -10,6 +10,8 @@
 /* A comment often is one long line. It is broken, and not cut. */
 #define QUOTE_LINE_SIZE 160
 
+#define STEPS_HEAD "\nTo go on:\n"
+
 /* The command that puts the work on top of the target, without the commits that are not the task's. */
 static const char *update_command(struct land_git *g, const struct land_target *target,
                                   const struct land_merge *merge)
@@ -178,9 +180,17 @@ const char *land_text_with_branch(const struct land_request *r, const char *text
     if (!r->has_others)
         return text;
 
-    return land_format(&r->lander->git,
+    /* The steps at the end of the text may rebase, and that would drop those commits. */
+    struct land_git *g = &r->lander->git;
+    size_t size = strlen(text);
+    for (const char *at = strstr(text, STEPS_HEAD); at != NULL; at = strstr(at + 1, STEPS_HEAD))
+        size = (size_t)(at - text);
+
+    const char *repair = land_format(
+        g, "get them with `git merge --no-edit %s/%s`, mend the work, and commit; do not rebase",
+        r->target->remote, r->record.branch);
+    return land_format(g,
                        "it does not fit the commits that people have pushed to its pull request\n"
-                       "Get them first, with `git merge --no-edit %s/%s`, and do not rebase after "
-                       "that. With them, %s",
-                       r->target->remote, r->record.branch, text);
+                       "With them, %.*s\n%s",
+                       (int)size, text, steps_to_go_on(g, r->task, NULL, NULL, repair));
 }

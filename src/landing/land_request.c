@@ -251,9 +251,11 @@ static struct land_step_event confirm(struct land_request *r)
     land_merge_note(&l->turn.scratch, r->record.work, to.text);
 
     /* Work that was handed in later is still to land. */
-    int code = STRATA_OK;
+    int code;
     if (strcmp(r->record.work, task->commit) == 0)
         code = strata_landing_record(l->host->s, task->id, task->token, from.text, to.text);
+    else
+        code = strata_landing_record_part(l->host->s, task->id, task->token, from.text, to.text);
     land_point("land:confirmed");
     return after_call(r, code, LAND_PRESENT);
 }

@@ -1,7 +1,10 @@
 /* trial_target.c - whether the target could be moved, and whether Git can handle its files here. */
 #include "run/trial.h"
 
+#include "landing/forge_scripts.h"
 #include "run/preflight.h"
+
+#include <stdlib.h>
 
 /* A remote that is silent for this long counts as unreachable. */
 #define REMOTE_MS_MAX 60000
@@ -76,6 +79,20 @@ static struct trial_point try_remote(struct trial *t, const struct own_tree *tre
         point.remedy = "agents can work, but nothing lands until it is back";
     }
     return point;
+}
+
+/* To ask the command would open a pull request. So only a missing token shows, and no wrong one. */
+static void try_forge(struct trial *t)
+{
+    const char *token = getenv(ST_GITEA_TOKEN);
+    bool has_token = token != NULL && token[0] != '\0';
+    if (strcmp(t->rule->parts.via, ST_VIA_GITEA) == 0 && !has_token)
+        trial_tell(
+            t, (struct trial_point){
+                   .name = "target",
+                   .result = TRIAL_FAILED,
+                   .text = "no pull request can be opened: " ST_GITEA_TOKEN " is not set",
+                   .remedy = "give it a token that may write to repositories, and read issues"});
 }
 
 /* --- a local branch --------------------------------------------------------------------------- */
@@ -224,6 +241,7 @@ bool trial_of_target(struct trial *t, struct own_tree *tree)
 
     bool is_local = strncmp(tree->start, LOCAL_PREFIX, strlen(LOCAL_PREFIX)) == 0;
     trial_tell(t, is_local ? try_local(t, tree) : try_remote(t, tree));
+    try_forge(t);
     if (t->is_asked_for)
         name_unseen_work(t, tree);
     return try_filters(t, tree);

@@ -1,5 +1,6 @@
 /* worker_attempt.c - one run of a worker's command: its input, its environment and its output. */
 #include "host/retrying.h"
+#include "landing/forge_scripts.h"
 #include "output/brief.h"
 #include "output/task_output.h"
 #include "run/worker_agent.h"
@@ -219,6 +220,11 @@ static void describe_attempt(const struct worker *w, struct variables *v)
             add_variable(v, tree_slot_setting(), NULL);
         return;
     }
+
+    /* Only the lander needs it. The variables of `gh` stay, because a client may log in with them. */
+    bool is_passed_on = strstr(a->rules.confine_env, ST_GITEA_TOKEN) != NULL;
+    if (strcmp(a->rules.via, ST_VIA_GITEA) == 0 && !is_passed_on)
+        add_variable(v, ST_GITEA_TOKEN, NULL);
 
     for (size_t i = 0; i < a->environment.count; i++)
         v->list[v->count++] = a->environment.list[i];

@@ -11,6 +11,7 @@ program_sources += files(
   'task_tree_nested.c',
   'task_tree_outside.c',
   'task_tree_ready.c',
+  'task_tree_request.c',
   'task_tree_review.c',
   'task_tree_source.c',
   'task_tree_watch.c',

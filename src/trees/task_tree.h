@@ -162,6 +162,17 @@ void task_tree_merge_source(struct own_tree *t);
 /* A night's branch that is missing will begin at its source, so t->start becomes that. False: it has none. */
 bool task_tree_start_at_source(struct own_tree *t, bool fetches);
 
+/* --- task_tree_request.c ---------------------------------------------------------------------- */
+
+/* These are about the commits that people have pushed to the task's pull request, if it has one. */
+
+/* For a tree whose work is committed. If they conflict, a merge stays open for the agent. */
+void task_tree_merge_request(struct own_tree *t);
+/* For a tree with an open merge. */
+bool task_tree_is_merging_request(struct own_tree *t);
+/* Then no rebase or squash may rewrite the tree's commits. */
+bool task_tree_has_commits_of_people(struct own_tree *t);
+
 /* --- task_tree_moves.c ------------------------------------------------------------------------ */
 
 struct tree_move {

@@ -90,8 +90,13 @@ void task_tree_bring_in_target(struct own_tree *t)
         return;
     }
 
+    if (t->is_from_target)
+        return;
+
+    /* Git merges one thing at a time. The lander merges the target in any case. */
+    task_tree_merge_request(t);
     struct st_git_work work;
-    if (t->is_from_target || !task_tree_find_work(t, &work))
+    if (task_tree_is_merging(t) || !task_tree_find_work(t, &work))
         return;
 
     bool leaves_out = work.left_out_count > 0;
@@ -102,7 +107,7 @@ void task_tree_bring_in_target(struct own_tree *t)
     (void)GIT(t, "reset", "--quiet", "--hard", work.count == 0 ? t->start : "HEAD");
     bool is_done = work.count == 0;
 
-    if (!is_done && !work.has_merges) {
+    if (!is_done && !work.has_merges && !task_tree_has_commits_of_people(t)) {
         const char *since = leaves_out ? work.left_out[0] : t->start;
         is_done = GIT(t, "rebase", "--quiet", "--onto", t->start, since) == 0;
         if (!is_done)

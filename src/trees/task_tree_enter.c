@@ -163,6 +163,10 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
 {
     if (!task_tree_is_merging(t))
         return true;
+
+    const char *merged = t->rules->merges_source ? t->rules->from : t->target;
+    if (task_tree_is_merging_request(t))
+        merged = "what people have pushed to the pull request";
     if (GIT(t, "diff", "--name-only", "--diff-filter=U") != 0)
         return false;
 
@@ -174,7 +178,7 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
                   "yourself. Resolve the conflicts in these files, and remove their markers. "
                   "Where a file has none, such as a binary or a deleted one, write it, remove "
                   "it, or keep it with `git add`:",
-                  t->rules->merges_source ? t->rules->from : t->target);
+                  merged);
     add_quote(advice, t->caller.out.p);
     return true;
 }

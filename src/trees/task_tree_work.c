@@ -214,13 +214,13 @@ static bool find_start(struct own_tree *t, const struct st_git_work *work,
 
 /* A rebase drops a merge, and would meet the conflict again that the merge has resolved. If the work has
  * also merged commits that are left out, no single commit is its start; the lander squashes such work. */
-static bool needs_one_commit(const struct own_tree *t, const struct st_git_work *work, bool linear)
+static bool needs_one_commit(struct own_tree *t, const struct st_git_work *work, bool linear)
 {
     if (t->rules->merges_source || (work->has_merges && work->left_out_count > 0))
         return false;
 
     bool is_as_one = work->count > 1 && st_exists(task_tree_file(t, ST_TREE_AS_ONE).text);
-    return is_as_one || (linear && work->has_merges);
+    return (is_as_one || (linear && work->has_merges)) && !task_tree_has_commits_of_people(t);
 }
 
 bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed)

@@ -154,6 +154,7 @@ retries_are() { # retries_are TASK COUNT
     forge_merges 2
     try 0 land
     same "$(files_of main)" "more one"
+    same "$(strata diff 1 | sed -n 's#^diff --git a/\([^ ]*\).*#\1#p' | sort | xargs)" "more one"
 
     hand_in two 'touch two'
     try 5 land

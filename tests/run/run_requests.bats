@@ -49,3 +49,36 @@ teardown() {
     requests_are 1
     cases_are 0
 }
+
+@test "the next agent finds what people have pushed to the pull request, and may edit it" {
+    strata add first
+    local agent=(-- sh -c 'echo agent >>work')
+    run strata run "${agent[@]}"
+    has "$output" "task 1 waits for its pull request"
+    team_commits "$(branch_of 1)" 'echo person >work'
+    try 5 land
+    forge_wants 1 more
+    run strata run "${agent[@]}"
+    same "$(git -C "$TOP/hub" show "$(branch_of 1):work" | xargs)" "person agent"
+
+    forge_merges 1
+    try 0 land
+    state_is 1 "done"
+    requests_are 1
+}
+
+@test "cancel names the pull request that stays open" {
+    strata add first
+    run strata run -- touch work
+    has "$(strata cancel 1 2>&1)" "can still be merged: $ADDRESS/1"
+}
+
+@test "the trial misses Gitea's token, and the agent does not get it" {
+    land_on origin/main --via gitea
+    strata add first
+    GITEA_TOKEN='' run strata run --try -- true
+    has "$output" "GITEA_TOKEN is not set"
+
+    GITEA_TOKEN=secret run strata run -n 1 -- sh -c 'echo "${GITEA_TOKEN-none}" >"$TOP/seen"; exit 1'
+    same "$(cat "$TOP/seen")" none
+}

@@ -165,6 +165,8 @@ static int cancel(struct action_call *call)
     /* A task that is done cannot be cancelled, and the caller may well have meant to undo it. */
     if ((code == STRATA_OK || code == STRATA_CONFLICT) && stays != NULL)
         action_note(call, "%s", stays);
+    if (code == STRATA_OK)
+        landing_note_left_request(call, id);
     return task_answer_changed(call, code, NULL);
 }
 

@@ -74,3 +74,14 @@ const char *landing_code_stays(struct action_call *call, const char *id)
                                       say_shown(undone).text)
                       : NULL;
 }
+
+void landing_note_left_request(struct action_call *call, const char *id)
+{
+    strata_landing_request request;
+    if (strata_landing_request_get(call->s, id, &request) != STRATA_OK)
+        return;
+
+    if (request.address[0] != '\0' && request.state <= STRATA_REQUEST_CHANGES)
+        action_note(call, "Strata does not close its pull request, so that can still be merged: %s",
+                    request.address);
+}

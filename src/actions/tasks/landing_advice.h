@@ -12,6 +12,9 @@ const char *landing_outlook(strata *s);
 /* Before a task is reopened or cancelled: the note that code stays on the target, or NULL. The text lives
  * as long as the call. Ends what the library has lent. */
 const char *landing_code_stays(struct action_call *call, const char *id);
+/* After a task has ended without landing: no lander looks after its pull request any more. Ends what
+ * the library has lent. */
+void landing_note_left_request(struct action_call *call, const char *id);
 /* Below a listing for people: what the queue does, unless it is empty. */
 void landing_note_queue(struct action_call *call);
 

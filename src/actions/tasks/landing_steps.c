@@ -1,4 +1,5 @@
 /* landing_steps.c - the actions that show the queue of landing, and answer its cases. */
+#include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
 #include "output/landing_output.h"
 
@@ -79,6 +80,8 @@ static int waive_landing(struct action_call *call, const char *id, const strata_
     if (code == STRATA_OK && commit[0] != '\0')
         action_note(call, "its commit has not landed, and stays at " STRATA_LANDING_PINS "%s",
                     commit);
+    if (code == STRATA_OK)
+        landing_note_left_request(call, action_text(call, &param_task));
     return task_answer_changed(call, code, "is done, without landing");
 }
 

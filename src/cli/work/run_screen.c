@@ -87,7 +87,11 @@ static void add_event_text(struct st_buf *out, const struct run_event *event, co
     st_buf_printf(out, "%s ", st_local_time(out_now_ms()).text + strlen("2026-11-23 "));
     if (or_empty(event->task)[0] != '\0')
         st_buf_printf(out, "task %s ", out_excerpt(event->task).text);
-    st_buf_add_text(out, event_words[event->kind].phrase);
+
+    /* "waits for its pull request" needs no phrase before it. */
+    bool is_sentence = event->kind == RUN_WAITS && strncmp(text, "waits ", strlen("waits ")) == 0;
+    if (!is_sentence)
+        st_buf_add_text(out, event_words[event->kind].phrase);
 
     bool names_agent = event->kind == RUN_STARTED || event->kind == RUN_REVIEWING;
     if (names_agent && or_empty(event->agent)[0] != '\0')
@@ -99,7 +103,8 @@ static void add_event_text(struct st_buf *out, const struct run_event *event, co
     if (event->kind == RUN_LANDED)
         rest.n = MIN(rest.n, REPORT_COMMIT_SHOWN);
     if (rest.n > 0)
-        st_buf_printf(out, ": %s", say_cut(rest.p, rest.n, TEXT_SIZE_MAX).text);
+        st_buf_printf(out, "%s%s", is_sentence ? "" : ": ",
+                      say_cut(rest.p, rest.n, TEXT_SIZE_MAX).text);
 }
 
 static void print_event(struct cli *c, const struct run_event *event)

@@ -270,21 +270,44 @@ static int check_commit(strata *s, const char *id)
                        id != NULL ? id : "");
 }
 
+static int check_move(strata *s, const char *id, uint64_t token, const char *base,
+                      const char *result, struct landing_step *step)
+{
+    int code = check_commit(s, base);
+    if (code == STRATA_OK)
+        code = check_commit(s, result);
+    return code == STRATA_OK ? look_again(s, id, token, step) : code;
+}
+
 int strata_landing_record(strata *s, const char *id, uint64_t token, const char *base,
                           const char *result)
 {
     struct landing_step step;
-    int code = check_commit(s, base);
-    if (code == STRATA_OK)
-        code = check_commit(s, result);
-    if (code == STRATA_OK)
-        code = look_again(s, id, token, &step);
+    int code = check_move(s, id, token, base, result, &step);
     if (code != STRATA_OK)
         return code;
 
     char text[3 * ST_OBJECT_ID_SIZE];
     snprintf(text, sizeof text, "%s %s %s", base, result, step.commit);
     struct st_op op = st_task_op(ST_OP_SET, step.now.entity, "land_step", st_str_of(text));
+    struct st_record r = st_lib_record(s, &op, 1);
+    return st_lib_append(s, &r, check_token, &step, 0);
+}
+
+int strata_landing_record_part(strata *s, const char *id, uint64_t token, const char *base,
+                               const char *result)
+{
+    struct landing_step step;
+    int code = check_move(s, id, token, base, result, &step);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_buf_release) struct st_buf change = st_buf_new();
+    code = st_range_note_part(s, step.now.entity, base, result, &change);
+    if (code != STRATA_OK || change.n == 0)
+        return code;
+
+    struct st_op op = st_task_op(ST_OP_SET, step.now.entity, "change", st_buf_str(&change));
     struct st_record r = st_lib_record(s, &op, 1);
     return st_lib_append(s, &r, check_token, &step, 0);
 }

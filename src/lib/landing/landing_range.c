@@ -216,6 +216,31 @@ void st_range_note_landing(strata *s, const char *entity, const char *landed, st
     st_range_write(&range, out);
 }
 
+int st_range_note_part(strata *s, const char *entity, const char *from, const char *to,
+                       struct st_buf *out)
+{
+    strata_range range;
+    int code = st_lib_begin(s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(s, st_range_read(s, entity, &range));
+    if (code != STRATA_OK)
+        return code;
+
+    if (!range.has_landed)
+        range.span_count = 0;
+
+    strata_span part = {0};
+    snprintf(part.from, sizeof part.from, "%s", from);
+    snprintf(part.to, sizeof part.to, "%s", to);
+    add_span(&range, &part);
+
+    struct st_git_tree tree;
+    if (st_git_tree_open(s->dir, &tree))
+        count_spans(&tree.git, &range);
+    st_range_write(&range, out);
+    return out->failed ? st_lib_no_memory(s) : STRATA_OK;
+}
+
 /* For a task that is not done, the work that has not landed matters most. */
 static int ask_git(strata *s, const char *entity, const struct st_last_work *last,
                    strata_range *range)
