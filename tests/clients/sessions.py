@@ -377,8 +377,9 @@ class SetUp(World):
         used = {name for path in sources for name in re.findall(r'"(STRATA_[A-Z_]+)["=]', path.read_text())}
         of_other_clients = {name for name in used if re.match("STRATA_(SESSION|OPENC)", name)}
         for_the_wrapper = {"STRATA_WRITABLE", "STRATA_READABLE", "STRATA_HIDDEN"}  # Strata sets these, and never reads them
+        for_the_lander = {"STRATA_ASK_PAUSE_MS"}  # no client starts a lander
         allowed = set(whole["security"]["environmentVariableRedaction"]["allowed"])
-        self.assertEqual(used - of_other_clients - for_the_wrapper - allowed, set())
+        self.assertEqual(used - of_other_clients - for_the_wrapper - for_the_lander - allowed, set())
 
         file.write_text(json.dumps({key: whole[key] for key in ("mcpServers", "hooks")}))  # as an earlier release wrote it
         self.assertIn("Gemini hides Strata's variables", self.sh("strata doctor || true"))

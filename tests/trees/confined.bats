@@ -78,7 +78,7 @@ END
     [ ! -e "$HOME/.profile" ]
     same "$(git config core.hooksPath)" ""
     same "$(git for-each-ref --format='%(refname)' refs/heads refs/strata/landing)" refs/heads/main
-    same "$(find "$HOME"/.local/state/strata/trees/*/ -maxdepth 1 -name '1*')" ""
+    same "$(find "$HOME"/.local/state/strata/trees/*/ -mindepth 1 -maxdepth 1 -name '1*')" ""
 }
 
 @test "Strata's commands and Git work inside, and an agent can hand in by itself" {

@@ -173,14 +173,15 @@ hand_in() { # hand_in SCRIPT: a new task, from a tree of the agent's own
 }
 
 @test "the remedy for a rule that this machine lacks names all its parts" {
+    local parts="--setup, --setup-when, --folder, --message, --confine, --guard, --from, --via and --auto-merge"
     person 0 rules --setup true
     rm "$TOP"/.local/state/strata/landing/*/*.setup
     add_tasks 1
     agent true
     night 1 --try
-    has "$output" "--setup, --setup-when, --folder, --message, --confine and --guard"
+    has "$output" "$parts"
     night 4
-    has "$stderr" "--setup, --setup-when, --folder, --message, --confine and --guard"
+    has "$stderr" "$parts"
     hand_in 'touch a' && try 4 land
-    has "$stderr" "--setup, --setup-when, --folder, --message, --confine and --guard"
+    has "$stderr" "$parts"
 }
