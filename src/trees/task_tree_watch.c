@@ -142,6 +142,7 @@ struct arrival_marks {
     struct tree_moves own;   /* of the task's tree */
     struct tree_moves added; /* of the trees that were added meanwhile */
     json_t *squashes, *landed;
+    json_t *replaced; /* the identities of commits of others that have left the target */
 };
 
 static void marks_release(struct arrival_marks *marks)
@@ -150,6 +151,29 @@ static void marks_release(struct arrival_marks *marks)
     tree_moves_release(&marks->added);
     json_decref(marks->squashes);
     json_decref(marks->landed);
+    json_decref(marks->replaced);
+}
+
+/* Two commits of one second may have the same identity. So if a person amends one of another task, the
+ * result looks like a copy of this tree's commit. False: Git has failed. */
+static bool find_replaced(struct own_tree *t, const struct tree_bypass *b,
+                          struct arrival_marks *marks)
+{
+    struct st_pathname common = task_tree_common_dir(t);
+    struct st_git git = tree_git_in(&t->caller, t->trees->root);
+    struct st_git_work_query query = {.common_dir = common.text, .tip = b->tip, .ref = t->start};
+    ST_AUTO(st_buf_release) struct st_buf former = {.alloc = st_alloc_libc()};
+    if (st_git_former_commits(&git, &query, &former) != ST_OK)
+        return false;
+
+    for (struct st_str rest = st_buf_str(&former); rest.n > 0;) {
+        struct st_str identity = st_take_until(&rest, '\n');
+        struct st_str commit = st_take_until(&identity, ' ');
+        if (!tree_moves_made(&marks->own, commit))
+            out_need_memory(json_object_setn_new_nocheck(marks->replaced, identity.p, identity.n,
+                                                         json_true()) == 0);
+    }
+    return true;
 }
 
 /* `log` has the oldest commit first. Replaces `lines`, which get the agent's own first, and each kind with
@@ -164,7 +188,9 @@ static void pick_own(struct st_str log, const struct arrival_marks *marks, json_
         struct st_str identity = st_take_until(&log, '\n');
         struct st_str subject = st_take_until(&log, '\n');
 
-        bool is_own = tree_moves_made(&marks->own, commit) || is_copy(&marks->own, identity) ||
+        bool is_own_copy = is_copy(&marks->own, identity) &&
+                           json_object_getn(marks->replaced, identity.p, identity.n) == NULL;
+        bool is_own = tree_moves_made(&marks->own, commit) || is_own_copy ||
                       has_key(marks->squashes, commit) || merges_one_of(own, parents);
         bool may_be_own = is_own || tree_moves_made(&marks->added, commit);
         if (!may_be_own || has_key(marks->landed, commit))
@@ -263,7 +289,8 @@ static bool find_landed(struct own_tree *t, const struct tree_bypass *b, const c
 static bool find_own(struct own_tree *t, struct tree_bypass *b)
 {
     ST_AUTO(marks_release)
-    struct arrival_marks marks = {.squashes = json_object(), .landed = json_object()};
+    struct arrival_marks marks = {
+        .squashes = json_object(), .landed = json_object(), .replaced = json_object()};
     task_tree_read_added_moves(t, &marks.added);
     if (!task_tree_read_moves(t, &marks.own) || !find_squashes(t, b, &marks.own, marks.squashes) ||
         GIT(t, "log", "--no-show-signature", "--topo-order", "--reverse", "--ignore-missing",
@@ -276,7 +303,7 @@ static bool find_own(struct own_tree *t, struct tree_bypass *b)
     pick_own(st_str_of(json_string_value(log)), &marks, b->commits);
     if (json_array_size(b->commits) == 0)
         return true;
-    if (!find_landed(t, b, json_string_value(log), marks.landed))
+    if (!find_landed(t, b, json_string_value(log), marks.landed) || !find_replaced(t, b, &marks))
         return false;
 
     pick_own(st_str_of(json_string_value(log)), &marks, b->commits);

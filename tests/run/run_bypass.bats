@@ -199,6 +199,17 @@ has_no_case() {
     has_no_case
 }
 
+@test "a person's amend is no bypass, although the agent has a commit of the same second and subject" {
+    export GIT_AUTHOR_DATE='2026-01-01T00:00:00Z'
+    touch earlier
+    git add earlier
+    git commit -qm 'work 1'
+    agent "$COMMIT"'; cd "$ROOT"; touch mine; git add mine; git commit -q --amend --no-edit'
+    night 0
+    git cat-file -e main:work
+    has_no_case
+}
+
 @test "a task is not done by the part of its bypass that a person has left on the target" {
     leave_main
     agent "echo 1 >first; git add -A; git commit -qm first; $PUSH

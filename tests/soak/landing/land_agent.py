@@ -102,12 +102,19 @@ class Agent:
     def unmerged(self) -> list[str]:
         return sorted({line.split("\t")[1] for line in self.read("ls-files", "--unmerged").splitlines()})
 
+    def removed_by_a_side(self, path: str) -> set[str]:
+        """To keep such a line in a conflict would be the agent's own decision to bring it back."""
+        base, ours, theirs = (tokens_in(self.read("show", f":{stage}:{path}")) for stage in "123")
+        return base - (ours & theirs)
+
     def resolve(self, path: str) -> None:
         file = self.tree / path
         if path in CONTESTED:
             self.overwrite(path)
         elif file.exists():
             lines = file.read_text().splitlines(keepends=True)
+            dropped = self.removed_by_a_side(path)
+            lines = [line for line in lines if not tokens_in(line) & dropped]
             file.write_text("".join(line for line in lines if not line.startswith(("<<<<", "====", ">>>>"))))
 
         # `run` tells its agents that they only have to edit the files.
@@ -140,8 +147,12 @@ class Agent:
 
     def commit(self) -> None:
         """To stage a path is to decide it. So it stages nothing while a conflict is open."""
-        if not self.unmerged() and self.git("add", "-A"):
-            self.git("commit", "-m", f"Work on {self.task}")
+        if self.unmerged() or not self.git("add", "-A"):
+            return
+
+        if self.read("branch", "--show-current").strip() == self.world.target:
+            self.note("bypasses", tokens=sorted(tokens_in_files(self.tree)))
+        self.git("commit", "-m", f"Work on {self.task}")
 
     def branch(self) -> None:
         self.git("switch", "-c", f"side-{secrets.token_hex(3)}")
