@@ -19,7 +19,8 @@ static bool has_code_of(struct own_tree *t, const char *task)
     if (strata_task_describe(t->s, task, 0, &d) != STRATA_OK)
         return true;
 
-    const char *needed = d.commit[0] != '\0' ? d.commit : t->start;
+    /* The claim is renewed while Git runs, and that ends the loan of `d`. */
+    const char *needed = host_format(t->h, "%s", d.commit[0] != '\0' ? d.commit : t->start);
     if (GIT(t, "merge-base", "--is-ancestor", "--end-of-options", needed, "HEAD") == 0)
         return true;
 

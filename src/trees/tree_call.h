@@ -9,7 +9,8 @@
 #define TREE_ERROR_SIZE 4096
 
 struct tree_caller {
-    /* Called often while a program runs or a lock is awaited. False ends that. May be NULL. */
+    /* Called often while a program runs or a lock is awaited. False ends that. May be NULL.
+     * It may call the library, so nothing that the library has lent outlives a program. */
     bool (*goes_on)(void *arg);
     void *arg;
     const char *const *environment; /* to add; may be NULL */

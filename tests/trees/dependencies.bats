@@ -75,7 +75,11 @@ left_branch() {
     has "$(git show "$(left_branch):file")" stashed
 }
 
-@test "a merge that brings the needed code stays as the agent has left it" {
+@test "a merge that brings the needed code stays as the agent has left it, also if Git is slow" {
+    mkdir "$TOP/slow"
+    printf '#!/bin/sh\ncase $* in *--is-ancestor*) sleep 0.3 ;; esac\nexec %q "$@"\n' "$(command -v git)" >"$TOP/slow/git"
+    chmod +x "$TOP/slow/git"
+    PATH=$TOP/slow:$PATH
     strata update 2 --state open
     agent 'if [ "$T" = 2 ]; then echo theirs >file; exit; fi
         case $N in
