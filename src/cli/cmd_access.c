@@ -235,7 +235,7 @@ const struct cli_command cli_access_commands[] = {
     {"access grant", "NAME", 1, 1,
      {&opt_secret_term, &opt_read_only, &opt_edits_tasks, &opt_secret_channel, &opt_rate,
       &opt_waiting, &opt_by},
-     "make a secret for agents that call `strata serve`; only a person",
+     "make a secret for agents that call `strata serve` (people only)",
      "Prints the secret once. Strata stores only its hash. Its agents act as NAME, or as NAME.OWN if "
      "they give a name of their own.\n\n"
      "They can take and finish tasks, and use facts, messages, locks and once-only operations. A task "
@@ -250,7 +250,7 @@ const struct cli_command cli_access_commands[] = {
      {{"strata access list", "without the secrets themselves"}},
      cmd_access_list, CLI_OPENS | CLI_READS},
     {"access revoke", "NAME", 1, 1, {&opt_by},
-     "end a secret, and the claims and locks of its agents; only a person",
+     "end a secret, and the claims and locks of its agents (people only)",
      "A server on this machine refuses the secret at once, and ends its waiting calls. Any other "
      "server does so when the record arrives: in a cluster by itself, otherwise with `strata sync`. "
      "An operation that its agents have started is in doubt when its term ends.",

@@ -334,9 +334,11 @@ const struct cli_command cli_init_commands[] = {
      "run uninit in the last one.\n\n"
      "It also names the work trees, branches and directories that Strata has left. At a terminal, "
      "it offers to remove those that hold no work; --clean does so without a question, and --yes "
-     "does not. What has uncommitted changes or commits that are not on the target always stays, "
-     "and so does all while a run is at work. If nothing else stays, this machine's part of the "
-     "rules of landing goes too.",
+     "does not. Work is uncommitted changes, or commits that are not on the target. Files that Git "
+     "ignores do not count, nor does anything in the tree of a check. While a run is at work, "
+     "everything stays.\n\n"
+     "The targets of `strata notify` are removed too. If nothing else stays, so is this machine's "
+     "part of the rules of landing.",
      {{"strata uninit", "undo the set-up"},
       {"strata uninit --yes", "do not ask about each client"},
       {"strata uninit --clean", "also remove what holds no work"}},

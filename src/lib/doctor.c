@@ -74,8 +74,8 @@ static void check_writer(struct doctor *d, const struct st_state *state, struct 
                r.dir, r.counter, named);
     else
         report(d, 0, r.dir, false,
-               "%016" PRIx64 ", epoch %" PRIu64 ": %" PRIu64 " records, all whole", w.replica,
-               st_epoch_ordinal(w.epoch), r.counter);
+               "%016" PRIx64 ", epoch %" PRIu64 ": %" PRIu64 " record%s, all whole", w.replica,
+               st_epoch_ordinal(w.epoch), r.counter, r.counter == 1 ? "" : "s");
     st_record_scratch_release(&scratch);
     st_log_reader_close(&r);
 }
@@ -148,8 +148,8 @@ static void check_index(struct doctor *d)
     bool same = have.digest[0] == should.digest[0] && have.digest[1] == should.digest[1];
     bool fixed = !same && d->fix && st_index_rebuild(d->s->index) == ST_OK;
     if (same)
-        report(d, 0, d->s->log.dir, false, "the index agrees with the logs (%" PRIu64 " records)",
-               should.records);
+        report(d, 0, d->s->log.dir, false, "the index agrees with the logs (%" PRIu64 " record%s)",
+               should.records, should.records == 1 ? "" : "s");
     else
         report(d, 2, d->s->log.dir, fixed, "the index does not agree with the logs%s",
                fixed ? "; it was rebuilt" : "");

@@ -87,3 +87,15 @@ first_of() { # first_of TITLE
     try 1 reply 6 "use port 80"
     has "$stderr" "strata inbox"
 }
+
+@test "help --all marks the commands that refuse an agent" {
+    strata help --all >all
+    for command in undo "landing retry" "landing add" "landing waive" "access grant" "access revoke"; do
+        has "$(grep "^  $command  " all)" "(people only)"
+    done
+}
+
+@test "the help says what --up-to begins with, and what uninit takes for work" {
+    has "$(strata help run | tr -s ' \n' ' ')" "the highest cost that this run has seen, so 0 at first"
+    has "$(strata help uninit | tr -s ' \n' ' ')" "Files that Git ignores do not count"
+}

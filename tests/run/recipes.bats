@@ -27,6 +27,16 @@ teardown() {
     done
 }
 
+@test "--model-for refuses a second model for one channel" {
+    strata add one -c cheap
+
+    run "$STRATA" run claude --dry-run --model-for cheap=small --model-for b=tiny --model-for cheap=large
+    same "$status" 2
+    has "$output" "names a channel twice"
+
+    try 0 run claude --dry-run --model-for cheaper=tiny --model-for cheap=small
+}
+
 # The reviewer would end by itself before the time for its last words is over, and leave a file.
 @test "cancel stops a reviewer" {
     strata add one --review

@@ -121,7 +121,7 @@ const struct action landing_actions[] = {
         .who = WHO_PEOPLE,
         .run = retry,
         .text = retry_text,
-        .summary = "let a held queue try again",
+        .summary = "let a held queue try again (people only)",
         .details =
             "Without BRANCH, it is the queue of the tasks that are only checked. If the cause "
             "is still there, the queue is held again.",
@@ -134,8 +134,8 @@ const struct action landing_actions[] = {
         .who = WHO_PEOPLE,
         .run = add_to_queue,
         .text = task_changed_text,
-        .summary =
-            "land a task that was finished without landing, or whose pull request was closed",
+        .summary = "land a task that was finished without landing, or whose pull request was "
+                   "closed (people only)",
         .details = "The task is landing, with the commit that was recorded for it. The tasks "
                    "after it wait again. If its pull request was closed, it gets a new one.",
         .examples = {{"strata landing add 143", "put it into the queue"}},
@@ -147,7 +147,8 @@ const struct action landing_actions[] = {
         .who = WHO_PEOPLE,
         .run = waive,
         .text = task_changed_text,
-        .summary = "close a task's case of landing, or let it be done without landing",
+        .summary =
+            "close a task's case of landing, or let it be done without landing (people only)",
         .details =
             "If the task's agent has moved the target by itself, this only closes that case. "
             "Otherwise a task that waits to land is done, although its commit has not landed. A "

@@ -334,7 +334,7 @@ static int cmd_undo(struct cli *c)
 const struct cli_command cli_undo_commands[] = {
     {"undo", "TASK", 1, 1,
      {&opt_again, &opt_drop, &opt_undo_comment, &opt_with_dependents, &opt_alone, &opt_dry_run},
-     "take a landed task off the target",
+     "take a landed task off the target (people only)",
      "Strata makes the commit that reverts the task, and adds a new task for it. That is checked and "
      "lands like any other work; history is not rewritten. If it conflicts or fails the check, an "
      "agent gets it.\n\n"

@@ -133,8 +133,8 @@ static const char *size_text(struct cli *c, uint64_t bytes)
 
 static void put_replica(const strata_replica_info *r)
 {
-    cli_put("copy       %s (%s%s): %" PRIu64 " records", r->name[0] != '\0' ? r->name : r->id,
-            r->id, r->self ? ", this one" : "", r->records);
+    cli_put("copy       %s (%s%s): %s", r->name[0] != '\0' ? r->name : r->id, r->id,
+            r->self ? ", this one" : "", say_count(r->records, "record", "records").text);
     if (r->last_ms != 0)
         cli_put(", last %s", say_age(r->last_ms).text);
     if (strcmp(r->version, strata_version()) != 0)

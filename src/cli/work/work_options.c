@@ -18,7 +18,7 @@ const struct cli_option opt_work_channel = {"--channel", 'c', "NAME",
                                             CLI_OPTION_REPEATS};
 const struct cli_option opt_work_model_for = {
     "--model-for", 0, "CHANNEL=MODEL",
-    "the client's model for this channel's tasks; can be repeated",
+    "the client's model for this channel's tasks; can be repeated for other channels",
     CLI_OPTION_REPEATS | CLI_OPTION_EXACT};
 const struct cli_option opt_work_limit = {"--limit", 'n', "N", "stop after N attempts", 0};
 const struct cli_option opt_work_assigned = {
@@ -59,9 +59,10 @@ const struct cli_option opt_work_link = {"--job-link", 0, "N", "this process is 
 const struct cli_option opt_work_budget = {
     "--budget", 0, "BUDGET", "count each task's cost against this budget, and stop at its limit",
     0};
-const struct cli_option opt_work_up_to = {
-    "--up-to", 0, "AMOUNT", "set this much aside for each task; default: the highest cost so far",
-    0};
+const struct cli_option opt_work_up_to = {"--up-to", 0, "AMOUNT",
+                                          "set this much aside for each attempt; default: the "
+                                          "highest cost that this run has seen, so 0 at first",
+                                          0};
 const struct cli_option opt_work_rate = {"--rate", 0, "AMOUNT",
                                          "what one US dollar is in the budget's unit", 0};
 
@@ -220,6 +221,17 @@ static const char *const *values_of(struct cli *c, const struct cli_option *opti
     return values;
 }
 
+/* Whether one of the first `count` pairs has the same channel as `pair`. */
+static bool has_channel_of(const char *const *pairs, size_t count, const char *pair)
+{
+    /* The sign is compared too, because one channel's name may begin with another's. */
+    size_t size = strcspn(pair, "=") + 1;
+    for (size_t i = 0; i < count; i++)
+        if (strncmp(pairs[i], pair, size) == 0)
+            return true;
+    return false;
+}
+
 static void read_models(struct cli *c, struct work_settings *settings)
 {
     settings->models = values_of(c, &opt_work_model_for, &settings->model_count);
@@ -231,6 +243,9 @@ static void read_models(struct cli *c, struct work_settings *settings)
         const char *equals = strchr(pair, '=');
         if (equals == NULL || equals == pair || equals[1] == '\0')
             cli_usage(c, "--model-for takes CHANNEL=MODEL, such as cheap=haiku");
+        else if (has_channel_of(settings->models, i, pair))
+            cli_usage(c, "--model-for names a channel twice, the second time in `%s`",
+                      say_shown(pair).text);
     }
 }
 
