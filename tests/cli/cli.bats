@@ -1006,3 +1006,13 @@ conflict() {
     try 0 list --json
     json '.data == []'
 }
+
+@test "doctor and status count one record in the singular" {
+    strata fact set api port 8080
+
+    try 0 doctor
+    has "$output" ": 1 record, all whole"
+    has "$output" "(1 record)"
+    try 0 status
+    has "$output" "): 1 record,"
+}
