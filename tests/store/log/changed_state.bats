@@ -125,7 +125,8 @@ leave_a_stand_in() {
 @test "a replacement within the ids of this copy hides no record" {
     for field in epoch replica; do
         digits=$(jq -r ".${field}[8:13]" .strata/identity)
-        for new in 90909 other; do
+        # A word that can overlap itself, such as 90909, may begin earlier in a random id than where it was put.
+        for new in 90817 other; do
             cp "$segment" ../original
             sed -i "s/$digits/$new/g" "$segment" .strata/identity
             run ! strata doctor --fix
