@@ -68,9 +68,47 @@ int st_task_import_as(strata *s, const strata_task_item *items, size_t count,
 struct imported **st_import_slot(const struct task_import *m, const char *key);
 /* The key of the first link of this kind, or NULL. */
 const char *st_import_linked_key(const strata_task_item *t, const char *kind);
+/* NULL if the link is no dependency, or leads out of the import. */
+struct imported *st_import_dependency(const struct task_import *m,
+                                      const struct strata_task_link *link);
+bool st_import_is_group(const strata_task_item *t);
+/* NULL if there is no such priority. */
+const char *st_import_priority_text(int priority);
+/* Holds an open task with an unknown dependency, if the plan asks for that. */
+void st_import_hold_if_unknown(const struct task_import *m, struct imported *t);
+
+/* --- task_import_check.c ---------------------------------------------------------------------- */
+
+int st_import_check_item(strata *s, const strata_task_item *t);
+/* Searches depth first from t. All searches together follow each link once. */
+int st_import_check_cycles(const struct task_import *m, struct imported *t);
+
+/* --- task_import_record.c --------------------------------------------------------------------- */
+
+/* Borrows the value until the record is written. An empty value adds nothing. */
+void st_import_add_text(struct task_import *m, size_t item, const char *attribute,
+                        struct st_str value);
+/* If no task has the key, the link only counts as unknown. */
+void st_import_add_link(struct task_import *m, size_t item, enum st_op_kind kind,
+                        const char *attribute, const char *key);
+/* The entity of the task with this key, perhaps in `room`. NULL if there is none. */
+const char *st_import_target_of(struct task_import *m, const char *key,
+                                char room[ST_NUMBERED_SIZE + 1]);
 
 /* Writes the operations that were collected, if any. `new_count` tasks get their numbers by it. */
 int st_import_write_record(struct task_import *m, uint32_t new_count, struct st_record *r);
+/* Writes them if this item may not fit into the same record. */
+int st_import_make_room(struct task_import *m, const strata_task_item *t);
+/* Writes them if no further link fits. */
+int st_import_write_if_full(struct task_import *m);
+
+/* --- task_import_known.c; within a read ------------------------------------------------------- */
+
+/* Fills m->by_id, and corrects the groups whose parts keep their state. Call it before any item is
+ * written. */
+int st_import_survey_known(struct task_import *m);
+/* Adds the operations for a known item. Sets *changed if they change its task. */
+int st_import_add_changes(struct task_import *m, size_t i, bool *changed);
 
 /* --- task_import_text.c ----------------------------------------------------------------------- */
 
