@@ -42,6 +42,40 @@ int st_landing_case_write(strata *s, const char *attribute, struct st_str value)
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }
 
+struct case_task_search {
+    const char *prefix;
+    bool (*is_wanted)(struct st_str value);
+    struct st_buf *tasks;
+};
+
+static enum st_code note_task(void *arg, const struct st_attribute *a)
+{
+    const struct case_task_search *search = arg;
+    struct st_str task = a->attribute;
+    bool has_value = a->shown < a->count && a->items[a->shown].kind == ST_ITEM_VALUE;
+    if (!has_value || !st_take_text(&task, search->prefix))
+        return ST_OK;
+
+    if (search->is_wanted == NULL || search->is_wanted(a->items[a->shown].value)) {
+        st_buf_add_str(search->tasks, task);
+        st_buf_add_char(search->tasks, '\0');
+    }
+    return ST_OK;
+}
+
+int st_landing_case_tasks(strata *s, const char *prefix, bool (*is_wanted)(struct st_str value),
+                          struct st_buf *tasks)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct case_task_search search = {.prefix = prefix, .is_wanted = is_wanted, .tasks = tasks};
+    enum st_code got = st_attribute_each(st_index_kv(s->index), ST_STR(ST_LANDING_ENTITY),
+                                         ST_STR(""), ST_STR(""), &s->read, note_task, &search);
+    return st_lib_end_with(s, tasks->failed ? ST_NO_MEMORY : got);
+}
+
 static int write_halt(strata *s, const char *target, struct st_str value)
 {
     char attribute[ST_NAME_SIZE_MAX + 8] = HALT;

@@ -179,29 +179,12 @@ int strata_landing_guarded_get(strata *s, const char *id, strata_landing_guarded
     return code != STRATA_OK || is_open ? code : refuse_without_case(s, ST_NOT_FOUND, names.task);
 }
 
-static enum st_code note_task(void *tasks, const struct st_attribute *a)
-{
-    struct st_str task = a->attribute;
-    bool has_value = a->shown < a->count && a->items[a->shown].kind == ST_ITEM_VALUE;
-    if (has_value && st_take_text(&task, AWAITS)) {
-        st_buf_add_str(tasks, task);
-        st_buf_add_char(tasks, '\0');
-    }
-    return ST_OK;
-}
-
 int strata_landing_guarded_each(strata *s,
                                 int (*visit)(void *arg, const strata_landing_guarded *work),
                                 void *arg)
 {
     ST_AUTO(st_buf_release) struct st_buf tasks = st_buf_new();
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-
-    enum st_code got = st_attribute_each(st_index_kv(s->index), ST_STR(ST_LANDING_ENTITY),
-                                         ST_STR(""), ST_STR(""), &s->read, note_task, &tasks);
-    code = st_lib_end_with(s, tasks.failed ? ST_NO_MEMORY : got);
+    int code = st_landing_case_tasks(s, AWAITS, NULL, &tasks);
 
     for (struct st_str rest = st_buf_str(&tasks); code == STRATA_OK && rest.n > 0;) {
         strata_landing_guarded work;

@@ -131,20 +131,10 @@ int strata_landing_request_get(strata *s, const char *id, strata_landing_request
     return code == STRATA_CONFLICT ? STRATA_OK : code;
 }
 
-static enum st_code note_task(void *tasks, const struct st_attribute *a)
+static bool is_unfinished(struct st_str value)
 {
-    struct st_str task = a->attribute;
-    bool has_value = a->shown < a->count && a->items[a->shown].kind == ST_ITEM_VALUE;
-    if (!has_value || !st_take_text(&task, REQUEST))
-        return ST_OK;
-
-    struct st_str text = a->items[a->shown].value;
-    int state = take_state(&text);
-    if (state != STRATA_REQUEST_NONE && state != STRATA_REQUEST_MERGED) {
-        st_buf_add_str(tasks, task);
-        st_buf_add_char(tasks, '\0');
-    }
-    return ST_OK;
+    int state = take_state(&value);
+    return state != STRATA_REQUEST_NONE && state != STRATA_REQUEST_MERGED;
 }
 
 int strata_landing_request_each(strata *s,
@@ -152,13 +142,7 @@ int strata_landing_request_each(strata *s,
                                 void *arg)
 {
     ST_AUTO(st_buf_release) struct st_buf tasks = st_buf_new();
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-
-    enum st_code got = st_attribute_each(st_index_kv(s->index), ST_STR(ST_LANDING_ENTITY),
-                                         ST_STR(""), ST_STR(""), &s->read, note_task, &tasks);
-    code = st_lib_end_with(s, tasks.failed ? ST_NO_MEMORY : got);
+    int code = st_landing_case_tasks(s, REQUEST, is_unfinished, &tasks);
 
     for (struct st_str rest = st_buf_str(&tasks); code == STRATA_OK && rest.n > 0;) {
         strata_landing_request request;

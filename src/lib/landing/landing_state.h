@@ -134,6 +134,10 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
 
 /* Sets an attribute of ST_LANDING_ENTITY; an empty value removes it. A repeat writes nothing. */
 int st_landing_case_write(strata *s, const char *attribute, struct st_str value);
+/* Appends each TASK, with a NUL, for which that entity has the attribute "PREFIXTASK". If `is_wanted` is
+ * not NULL, it must also accept the value. */
+int st_landing_case_tasks(strata *s, const char *prefix, bool (*is_wanted)(struct st_str value),
+                          struct st_buf *tasks);
 
 /* --- landing_second_done.c -------------------------------------------------------------------- */
 
