@@ -9,9 +9,9 @@
 
 static bool state_differs(const struct imported *task, const strata_task *is, bool is_open)
 {
-    const char *state = task->state;
-    if (st_task_state_of(st_str_of(state)) != ST_TASK_OPEN)
-        return is_open || strcmp(state, is->state) != 0;
+    struct st_str state = st_str_of(task->state);
+    if (st_task_state_of(state) != ST_TASK_OPEN)
+        return is_open || !st_str_equal(state, st_str_of(is->state));
     /* A group without open parts would only end again. */
     return !is_open && !(is->group && is->finished && task->open_parts == 0);
 }
