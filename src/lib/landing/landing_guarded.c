@@ -207,7 +207,7 @@ int strata_landing_guarded_answer(strata *s, const char *id, bool allows, const 
         return st_lib_fail(s, ST_USAGE, "an answer needs a person, and a no needs a text");
 
     struct guarded_names names;
-    strata_landing_guarded work;
+    strata_landing_guarded work = {.size = sizeof work};
     int code = find_names(s, id, &names);
     if (code != STRATA_OK)
         return code;
