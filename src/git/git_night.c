@@ -90,6 +90,22 @@ static struct ref_name kept_there(const struct st_git_night *night, const char *
     return kept_name(night->target.branch + strlen("refs/heads/"), last_part);
 }
 
+/* Each has a first tip, whatever has become of it since. */
+enum st_code st_git_night_names(struct st_git *g, struct st_buf *out)
+{
+    const char *last_part = "/" KEPT_TIP "1";
+    ST_AUTO(st_buf_release) struct st_buf refs = st_buf_new();
+    if (st_git_ask(g, &refs, "for-each-ref", "--format=%(refname:lstrip=2)",
+                   ST_GIT_NIGHTS "**/" KEPT_TIP "1", NULL) != 0)
+        return g->fault->code;
+
+    for (struct st_str rest = st_buf_str(&refs); rest.n > 0;) {
+        struct st_str ref = st_take_until(&rest, '\n');
+        st_buf_printf(out, "%.*s\n", (int)(ref.n - strlen(last_part)), ref.p);
+    }
+    return ST_OK;
+}
+
 static enum st_code fetch_kept(struct st_git *g, const struct st_git_night *night)
 {
     char refspec[2 * sizeof(struct ref_name) + 2];

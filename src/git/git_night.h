@@ -33,6 +33,9 @@ enum st_code st_git_night_find(struct st_git *g, const char *target, const char 
  * were taken off the source. */
 enum st_code st_git_night_ensure(struct st_git *g, struct st_git_night *night);
 
+/* Adds to `out` the names of all night's branches that this clone has known, one on each line. */
+enum st_code st_git_night_names(struct st_git *g, struct st_buf *out);
+
 /* Finds the newest commit of `tip` that a forced push has taken off the source. A merge cannot remove it, so
  * the pull request would bring it back. Only this clone's reflog tells. False: none is known. */
 bool st_git_night_taken_off(struct st_git *g, const struct st_git_night *night, const char *tip,

@@ -4,6 +4,7 @@
 #ifndef ST_LANDING_FORGE_SCRIPTS_H
 #define ST_LANDING_FORGE_SCRIPTS_H
 
+#define ST_VIA_GITHUB  "github"
 #define ST_VIA_GITEA   "gitea"
 #define ST_GITEA_TOKEN "GITEA_TOKEN"
 

@@ -1,7 +1,11 @@
 /* trial_target.c - whether the target could be moved, and whether Git can handle its files here. */
 #include "run/trial.h"
 
+#include "git/git_night.h"
+#include "host/child.h"
 #include "landing/forge_scripts.h"
+#include "markdown/text_scan.h"
+#include "output/night_rules.h"
 #include "run/preflight.h"
 
 #include <stdlib.h>
@@ -11,6 +15,8 @@
 
 #define LOCAL_PREFIX "refs/heads/"
 #define CRYPT_FILTER "git-crypt"
+/* It stands for the branches of pull requests, and is never made. */
+#define TASK_BRANCH LOCAL_PREFIX "strata/trial"
 
 /* The first line of the last call's output; see host_format(). */
 static const char *first_line(struct trial *t, const struct own_tree *tree)
@@ -37,13 +43,59 @@ static bool takes_push(struct tree_caller *caller, const char *root, const char 
     return status == 0 || strstr(caller->out.p, "\t[rejected]") != NULL;
 }
 
+/* `name` is "REMOTE/BRANCH". False also if the remote does not answer. */
+static bool is_gone(struct trial *t, const struct own_tree *tree, const char *name)
+{
+    const char *remote = tree->place.remote;
+    size_t remote_size = strlen(remote);
+    if (strncmp(name, remote, remote_size) != 0 || name[remote_size] != '/')
+        return false;
+
+    const char *branch = host_format(t->h, LOCAL_PREFIX "%s", name + remote_size + 1);
+    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + REMOTE_MS_MAX;
+    ST_AUTO(tree_caller_release)
+    struct tree_caller caller = {.goes_on = is_in_time, .arg = &until_ms};
+    int status = tree_git(&caller, t->trees.root, "ls-remote", "--", remote, branch, NULL);
+    return status == 0 && caller.out.n == 0;
+}
+
+/* A push would create a branch that is gone, and this clone still has its copy. So only the remote tells.
+ * A night's branch may be missing, because the run makes it from its source. */
+static struct trial_point after_taken_push(struct trial *t, const struct own_tree *tree)
+{
+    struct host *h = t->h;
+    const struct tree_rules *rules = &t->rule->parts;
+    bool is_night = rules->from[0] != '\0';
+    const char *needed = is_night ? rules->from : tree->target;
+
+    struct trial_point point = {.name = "target"};
+    if (is_gone(t, tree, needed)) {
+        point.result = TRIAL_FAILED;
+        point.text = host_format(h, "%s is no longer on the remote", needed);
+        point.remedy = host_format(h, "if it was renamed, name it anew: strata rules %s BRANCH",
+                                   is_night ? "--from" : "--land");
+    } else if (rules->via[0] != '\0') {
+        point.text = host_format(h,
+                                 "%s takes the branch of a task, as far as Git can tell; the "
+                                 "login to the forge is not tried",
+                                 tree->place.remote);
+    } else {
+        point.text =
+            host_format(h,
+                        "%s takes a push, as far as Git can tell: a protected branch shows "
+                        "only at a real one",
+                        tree->target);
+    }
+    return point;
+}
+
 static struct trial_point try_remote(struct trial *t, const struct own_tree *tree)
 {
     struct host *h = t->h;
     const char *root = t->trees.root;
-    const char *slash = strchr(tree->target, '/');
-    const char *remote = host_format(h, "%.*s", (int)(slash - tree->target), tree->target);
-    const char *branch = host_format(h, LOCAL_PREFIX "%s", slash + 1);
+    const char *remote = tree->place.remote;
+    bool has_requests = t->rule->parts.via[0] != '\0';
+    const char *branch = has_requests ? TASK_BRANCH : tree->place.branch;
     const char *refspec = host_format(h, "%s:%s", tree->start, branch);
 
     uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + REMOTE_MS_MAX;
@@ -57,20 +109,15 @@ static struct trial_point try_remote(struct trial *t, const struct own_tree *tre
     if (is_reached && !is_taken)
         is_taken = takes_push(&caller, root, remote, refspec);
 
-    struct trial_point point = {.name = "target"};
-    if (is_taken) {
-        point.text =
-            host_format(h,
-                        "%s takes a push, as far as Git can tell: a protected branch shows "
-                        "only at a real one",
-                        tree->target);
-        return point;
-    }
+    if (is_taken)
+        return after_taken_push(t, tree);
 
+    struct trial_point point = {.name = "target"};
     point.output = trial_last_lines(t, st_str_of(caller.error));
     if (is_reached && is_in_time(&until_ms)) {
         point.result = TRIAL_HOPELESS;
-        point.text = host_format(h, "%s can be fetched, but refuses a push", tree->target);
+        point.text = host_format(h, "%s can be fetched, but refuses a push",
+                                 has_requests ? remote : tree->target);
         point.remedy = "get the right to push without a prompt, or land on a local branch: strata "
                        "rules --land BRANCH";
     } else {
@@ -81,18 +128,78 @@ static struct trial_point try_remote(struct trial *t, const struct own_tree *tre
     return point;
 }
 
+/* --- pull requests ---------------------------------------------------------------------------- */
+
+static void fail_at_forge(struct trial *t, const char *cause, const char *remedy)
+{
+    const char *text = host_format(t->h, "no pull request can be opened: %s", cause);
+    trial_tell(t, (struct trial_point){
+                      .name = "target", .result = TRIAL_FAILED, .text = text, .remedy = remedy});
+}
+
+static void need_program(struct trial *t, const char *program)
+{
+    if (child_check(t->h, program) != 0)
+        fail_at_forge(t, host_format(t->h, "the program %s is missing", program),
+                      "install it, or add its directory to PATH");
+}
+
 /* To ask the command would open a pull request. So only a missing token shows, and no wrong one. */
 static void try_forge(struct trial *t)
 {
+    const char *via = t->rule->parts.via;
+    if (strcmp(via, ST_VIA_GITHUB) == 0)
+        need_program(t, "gh");
+    if (strcmp(via, ST_VIA_GITEA) != 0)
+        return;
+
+    need_program(t, "curl");
+    need_program(t, "jq");
+
     const char *token = getenv(ST_GITEA_TOKEN);
-    bool has_token = token != NULL && token[0] != '\0';
-    if (strcmp(t->rule->parts.via, ST_VIA_GITEA) == 0 && !has_token)
-        trial_tell(
-            t, (struct trial_point){
-                   .name = "target",
-                   .result = TRIAL_FAILED,
-                   .text = "no pull request can be opened: " ST_GITEA_TOKEN " is not set",
-                   .remedy = "give it a token that may write to repositories, and read issues"});
+    if (token == NULL || token[0] == '\0')
+        fail_at_forge(t, ST_GITEA_TOKEN " is not set",
+                      "give it a token that may write to repositories, and read issues");
+}
+
+static void name_if_unmerged(struct trial *t, struct own_tree *tree, const char *name)
+{
+    const char *from = t->rule->parts.from;
+    const char *source = from[0] != '\0' ? from : tree->target;
+    struct st_git git = tree_git_in(&tree->caller, t->trees.root);
+    struct st_git_night night;
+    struct st_git_night_state state;
+    if (st_git_night_find(&git, name, source, &night) != ST_OK ||
+        st_git_night_compare(&git, night.target.ref, night.source.ref, &state) != ST_OK ||
+        !state.has_news || is_gone(t, tree, name))
+        return;
+
+    const char *text = host_format(
+        t->h, "tasks are done on %s, but %s lacks their work, so agents will not see it", name,
+        source);
+    trial_tell(t, (struct trial_point){.name = "target",
+                                       .result = TRIAL_WARNING,
+                                       .text = text,
+                                       .remedy = "merge the pull request of that branch first. If "
+                                                 "its work is not wanted, delete the branch"});
+}
+
+/* Once no rule names a night's branch, the report no longer tells that it needs a pull request. But the
+ * tasks after its tasks are ready. */
+static void name_left_nights(struct trial *t, struct own_tree *tree)
+{
+    json_auto_t *ruled = NULL;
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    struct st_git git = tree_git_in(&tree->caller, t->trees.root);
+    if (out_night_rules(t->h->s, &ruled) != STRATA_OK || st_git_night_names(&git, &names) != ST_OK)
+        return;
+
+    for (struct st_str rest = st_buf_str(&names); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        const char *name = host_format(t->h, "%.*s", (int)line.n, line.p);
+        if (json_object_get(ruled, name) == NULL)
+            name_if_unmerged(t, tree, name);
+    }
 }
 
 /* --- a local branch --------------------------------------------------------------------------- */
@@ -242,6 +349,8 @@ bool trial_of_target(struct trial *t, struct own_tree *tree)
     bool is_local = strncmp(tree->start, LOCAL_PREFIX, strlen(LOCAL_PREFIX)) == 0;
     trial_tell(t, is_local ? try_local(t, tree) : try_remote(t, tree));
     try_forge(t);
+    if (!is_local)
+        name_left_nights(t, tree);
     if (t->is_asked_for)
         name_unseen_work(t, tree);
     return try_filters(t, tree);

@@ -51,6 +51,38 @@ second_night() { # second_night METHOD [delete]
     same "${lines[-1]}" "  git request-pull refs/remotes/origin/main origin refs/remotes/origin/night:night"
 }
 
+@test "the trial tries the night's branch, and misses a main that was renamed" {
+    strata add one
+    try 0 run --try -- true
+    has "$output" "origin/night takes a push"
+
+    hub branch -m main trunk
+    try 1 run --try -- true
+    has "$output" "origin/main is no longer on the remote"
+    has "$output" "strata rules --from BRANCH"
+}
+
+@test "after the rule is lifted, a run names the night's work until it is merged or deleted" {
+    local warning="tasks are done on origin/night, but origin/main lacks their work"
+    landed one
+    strata add two
+    try 0 run --try -- true
+    [[ $output != *"tasks are done on"* ]]
+
+    person 0 rules --land origin/main --from none
+    run strata run -n 1 -- false
+    has "$output" "$warning"
+
+    hub branch -m night away
+    try 0 run --try -- true
+    [[ $output != *"$warning"* ]]
+
+    hub branch -m away night
+    merge_request squash
+    try 0 run --try -- true
+    [[ $output != *"$warning"* ]]
+}
+
 @test "after a squash, the next night keeps main's later changes" {
     second_night squash
 }

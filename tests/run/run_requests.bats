@@ -82,3 +82,25 @@ teardown() {
     GITEA_TOKEN=secret run strata run -n 1 -- sh -c 'echo "${GITEA_TOKEN-none}" >"$TOP/seen"; exit 1'
     same "$(cat "$TOP/seen")" none
 }
+
+@test "the trial does not say that main takes a push, and misses a main that was renamed" {
+    strata add first
+    try 0 run --try -- true
+    has "$output" "origin takes the branch of a task"
+    [[ $output != *"origin/main takes"* ]]
+    same "$(git -C "$TOP/hub" for-each-ref --format='%(refname)' refs/heads)" refs/heads/main
+
+    git -C "$TOP/hub" branch -m main trunk
+    try 1 run --try -- true
+    has "$output" "origin/main is no longer on the remote"
+}
+
+@test "the trial misses the program that a forge's script needs" {
+    land_on origin/main --via github
+    strata add first
+    mkdir "$TOP/few"
+    ln -s "$(command -v git)" "$(command -v sh)" "$TOP/few"
+    run env PATH="$TOP/few" "$STRATA" run --try -- sh
+    same "$status" 1
+    has "$output" "the program gh is missing"
+}
