@@ -80,6 +80,14 @@ static int name_branch(struct land_request *r)
     return STRATA_OK;
 }
 
+/* No lander asks about it any more, and the report no longer lists it. */
+static void name_left_request(struct land_request *r, const strata_landing_request *left)
+{
+    if (left->address[0] != '\0' && left->state <= STRATA_REQUEST_CHANGES)
+        host_warn(r->lander->host, "task %s no longer uses %s; if that is still open, close it",
+                  r->task->id, left->address);
+}
+
 struct open_count {
     const struct land_request *request;
     unsigned count;
@@ -104,6 +112,9 @@ static struct land_step_event prepare_new(struct land_request *r)
 {
     struct lander *l = r->lander;
     strata_landing_request last = r->record;
+    if (has_branch(&last))
+        name_left_request(r, &last);
+
     r->record =
         (strata_landing_request){.size = sizeof r->record,
                                  .state = has_branch(&last) ? STRATA_REQUEST_NONE : last.state,
@@ -153,6 +164,7 @@ void land_request_end(struct land_request *r)
         r->record.state == STRATA_REQUEST_MERGED)
         return;
 
+    name_left_request(r, &r->record);
     r->record.retired += has_branch(&r->record);
     (void)store(r, STRATA_REQUEST_NONE);
 }

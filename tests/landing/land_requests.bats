@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # `rules --via`: one pull request for each task.
-# shellcheck disable=SC2016
+# shellcheck disable=SC2016,SC2154
 
 load ../support/helpers
 load ../support/lander
@@ -225,6 +225,21 @@ retries_are() { # retries_are TASK COUNT
     try 5 land
     person 0 rules --via 0
     IS_TEAM=1 try 0 land
+    has "$stderr" "task 1 no longer uses $ADDRESS/1"
     same "$(files_of main)" one
     [[ $(strata report) != *"$ADDRESS"* ]]
+}
+
+@test "under another target, a task gets a new pull request, and the old one is named" {
+    hand_in one 'touch one'
+    try 5 land
+    git -C "$TOP/hub" branch trunk main
+    person 0 rules --land origin/trunk
+    try 5 land
+    has "$stderr" "task 1 no longer uses $ADDRESS/1"
+    requests_are 2
+
+    forge_says 2 closed
+    try 5 land
+    [[ $stderr != *"no longer uses"* ]]
 }

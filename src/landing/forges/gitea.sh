@@ -241,5 +241,10 @@ case $(field 'if .merged then "merged" elif .state == "closed" then "closed" els
 merged) field '["merged", .html_url, .merge_commit_sha | values] | join(" ")' ;;
 closed) echo "closed $url" ;;
 "$STRATA_COMMIT") report_on_open_request ;;
-*) echo "waiting $url" ;;
+*)
+    # A pull request follows its branch to a new name. It would then wait for our commit for ever.
+    [ "$(field .head.label)" = "$STRATA_HEAD" ] ||
+        fail "the branch of $url was renamed, so it gets no new commits: merge it as it is, or close it"
+    echo "waiting $url"
+    ;;
 esac

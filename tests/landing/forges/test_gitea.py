@@ -139,6 +139,15 @@ class Script(InClone):
         self.assertRegex(failure, rf"test \(push\) has failed: .* {gitea.url}/ann/{self.repo.name}/actions/runs/")
         self.assertEqual(self.call(GITEA_TOKEN=gitea.admin_token).splitlines(), [first, failure, *log[-40:]])
 
+    def test_a_renamed_branch_is_told_once_it_lacks_a_commit(self):
+        self.push()
+        self.assertEqual(self.call(), self.waiting)
+        self.repo.call("PATCH", f"branches/{self.branch}", name="nicer")
+        self.assertEqual(self.call(STRATA_REQUEST=self.url), self.waiting)
+
+        self.commit = self.new_commit("two")
+        self.assertIn("was renamed", error_of(self.start(STRATA_REQUEST=self.url)))
+
     def test_addresses_and_what_is_missing(self):
         self.push()
         name = self.repo.name
