@@ -44,8 +44,8 @@ static void receive_first(struct cli *c, const strata_init_result *joined,
         error = *strata_last_error(s);
     }
     if (code == STRATA_OK)
-        cli_note(c, "received %llu records of %s; `strata sync %s` sends what is written here",
-                 (unsigned long long)result.taken, joined->remote, joined->remote);
+        cli_note(c, "received %s of %s; `strata sync %s` sends what is written here",
+                 say_count(result.taken, "record", "records").text, joined->remote, joined->remote);
     else
         cli_warn(c, "its records are not here yet: %s; try `strata sync`", error.message);
     strata_close(s);

@@ -103,10 +103,8 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
         (void)printf("  the ledger: received %s, to read\n",
                      say_count(r->ledger_taken, "entry", "entries").text);
     if (r->waiting > 0)
-        cli_note(y->c,
-                 "%llu records wait for earlier ones from a copy that still has to sync with this "
-                 "remote",
-                 (unsigned long long)r->waiting);
+        cli_note(y->c, "%s for earlier ones from a copy that still has to sync with this remote",
+                 say_count(r->waiting, "record waits", "records wait").text);
 }
 
 static void tell(struct syncing *y, const strata_sync_result *r)

@@ -177,12 +177,13 @@ static int no_consent(struct round *r, const strata_sync_offer *offer)
 {
     char ledger[80] = "";
     if (offer->entries > 0)
-        snprintf(ledger, sizeof ledger, " and %llu entries of the ledger, with results,",
-                 (unsigned long long)offer->entries);
+        snprintf(ledger, sizeof ledger, " and %llu %s of the ledger, with results,",
+                 (unsigned long long)offer->entries, offer->entries == 1 ? "entry" : "entries");
     st_lib_fail(r->s, ST_DENIED,
-                "syncing with %.200s needs consent: %llu records of this copy%s would become "
+                "syncing with %.200s needs consent: %llu %s of this copy%s would become "
                 "readable at %.200s",
-                r->y.remote, (unsigned long long)offer->records, ledger, r->url);
+                r->y.remote, (unsigned long long)offer->records,
+                offer->records == 1 ? "record" : "records", ledger, r->url);
     return st_lib_hint(
         r->s, "nothing was sent; to agree, a person runs `strata sync` with this remote in "
               "a terminal, or with --yes");

@@ -27,6 +27,19 @@ load ../support/sync_helpers
     same "$output" "origin: nothing new here or there"
 }
 
+@test "one record is counted in the singular" {
+    clone a
+    "$STRATA" init --new --name a a >/dev/null
+    "$STRATA" -C a fact set api port 1 >/dev/null
+    try_in 4 a sync origin
+    has "$stderr" "1 record of this copy would become readable"
+
+    sync a origin --yes
+    clone b
+    try 0 init --name b b
+    has "$stderr" "received 1 record of origin"
+}
+
 @test "two remotes: no copy passes on what another wrote; what has seen it waits, and sync says so" {
     clones a b
     git init -q --bare other

@@ -200,8 +200,8 @@ static void status_text(struct cli *c, const strata_status *st, const strata_tas
     put_standstill(still);
     cli_line("records    %" PRIu64 ", %s", st->records, size_text(c, st->log_size));
     if (st->waiting > 0)
-        (void)printf("waiting    %llu records of other copies, for earlier ones that are missing\n",
-                     (unsigned long long)st->waiting);
+        (void)printf("waiting    %s of other copies, for earlier ones that are missing\n",
+                     say_count(st->waiting, "record", "records").text);
     unsent_records_each(c, put_unsent, NULL);
     if (st->quarantined > 0)
         cli_line("moved away %s of damaged log (strata doctor)", size_text(c, st->quarantined));
@@ -255,8 +255,8 @@ static int cmd_merge_state(struct cli *c)
                  say_count(r.records, "record", "records").text, r.pending_after,
                  r.pending_after > 0 ? " (strata pending)" : "");
     if (r.waiting > 0)
-        cli_note(c, "%llu records wait for earlier ones that the copy does not have",
-                 (unsigned long long)r.waiting);
+        cli_note(c, "%s for earlier ones that the copy does not have",
+                 say_count(r.waiting, "record waits", "records wait").text);
     return 0;
 }
 
