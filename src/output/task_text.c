@@ -174,7 +174,7 @@ void out_put_briefing(FILE *f, const strata_task_details *d, bool all,
     plan_context_put_pointer(f, &d->task, job_interface(job));
     out_put_recurrence(f, &d->task, job);
     (void)out_put_rules(f, "rules      ", &d->rules);
-    if (d->rules.review == STRATA_YES && !d->task.finished)
+    if (d->rules.review == STRATA_YES && !d->task.finished && !strata_task_is_landing(&d->task))
         (void)fputs(
             "review     when the work is handed in, another agent or a person has to accept it\n",
             f);

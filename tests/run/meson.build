@@ -9,6 +9,7 @@ command_tests += {'run-guards': files('run_guards.bats')}
 command_tests += {'run-causes': files('run_causes.bats')}
 command_tests += {'run-sleep': files('run_sleep.bats')}
 command_tests += {'run-outages': files('run_outages.bats')}
+command_tests += {'run-morning': files('run_morning.bats')}
 command_tests += {'run-outside': files('run_outside.bats')}
 command_tests += {'run-left-work': files('run_left_work.bats')}
 command_tests += {'run-own-work': files('run_own_work.bats')}

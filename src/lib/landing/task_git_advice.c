@@ -154,12 +154,15 @@ static const char *update_command(strata *s, struct st_git_tree *t, const strata
     return kept_command(s, &command);
 }
 
-/* An agent must not merge what comes with the target, nor the work that it reviews. */
+/* An agent must not merge what comes with the target, nor the work that it reviews. Nobody goes on with
+ * work that waits to land or was cancelled, and a merge of it into the target would pass no check. */
 static void drop_needless_merges(struct st_git_tree *t, const char *target, strata_task_details *d)
 {
     strata_commit *list = (strata_commit *)(uintptr_t)d->missing; /* st_task_commits() made it */
+    bool needs_none = d->task.in_review || strata_task_is_landing(&d->task) ||
+                      strata_task_stage(&d->task) == STRATA_STAGE_CANCELLED;
     size_t kept = 0;
-    for (size_t i = 0; i < d->missing_count && !d->task.in_review; i++) {
+    for (size_t i = 0; i < d->missing_count && !needs_none; i++) {
         bool is_own = strcmp(list[i].id, d->commit) == 0;
         if (list[i].fetched ? !is_ancestor(t, list[i].id, target) : is_own)
             list[kept++] = list[i];

@@ -6,6 +6,10 @@
  */
 #include "lib/tasks/task_attempts.h"
 
+#include "git/git_tree.h"
+#include "lib/tasks/task_hooks.h"
+#include "store/system/job_note.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -81,12 +85,39 @@ int st_task_release_paths(strata *s, const char *entity, const char *agent, stru
 
 /* --- what an agent left ----------------------------------------------------------------------- */
 
+static bool has_target(strata *s, const char *entity)
+{
+    if (st_lib_begin(s) != STRATA_OK)
+        return false;
+
+    strata_landing_rule rule;
+    bool lands = s->task_hooks->read_target(s, entity, &rule) == ST_OK && rule.lands;
+    st_lib_end(s);
+    return lands;
+}
+
+/* Under a target, a job works in the task's own tree, but claims it from where a person has started the run.
+ * So the commits and the edits of that directory are the person's, and no work of the task. */
+static bool is_start_of_run(strata *s, const char *entity, const char *agent, const char *tree)
+{
+    struct st_git_tree t;
+    if (!st_job_note_names_job(s->log.dir, agent) || !has_target(s, entity) ||
+        !st_git_tree_open(tree, &t))
+        return false;
+
+    char branch[STRATA_TASK_SIZE + 16];
+    snprintf(branch, sizeof branch, "strata/task-%s", entity + 1);
+    st_git_tree_read_head(&t);
+    return strcmp(t.branch, branch) != 0;
+}
+
 int st_task_leave(strata *s, const char *entity, const char *agent, bool here, const char *why)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     char dir[ST_PATH_SIZE], tree[STRATA_PATH_SIZE];
     bool known = here && st_leases_directory(s, agent, dir) && strata_work_tree(dir, tree) &&
-                 st_status_check(st_str_of(tree)) == ST_OK;
+                 st_status_check(st_str_of(tree)) == ST_OK &&
+                 !is_start_of_run(s, entity, agent, tree);
     st_buf_printf(&text, "%s\n%s\n%s", agent, why != NULL ? why : "given back", known ? tree : "");
     size_t before_paths = text.n;
     int code = st_task_release_paths(s, entity, agent, &text);

@@ -102,6 +102,11 @@ bool st_job_note_of_caller(const char *state_dir, const char *agent, struct st_j
            st_job_note_of_agent(state_dir, getenv("STRATA_AGENT"), out);
 }
 
+bool st_job_note_names_job(const char *state_dir, const char *agent)
+{
+    return job_name_in(agent).n > 0 && st_exists(st_path_in(state_dir, "work/name-%s", agent).text);
+}
+
 void st_job_note_set_end(const char *state_dir, const char *agent, uint64_t ended_ms)
 {
     struct st_pathname path = st_path_in(state_dir, "work/name-%s", agent);

@@ -35,6 +35,9 @@ bool st_job_note_of_agent(const char *state_dir, const char *agent, struct st_jo
  * So an agent of a job stays one if it gives another name. */
 bool st_job_note_of_caller(const char *state_dir, const char *agent, struct st_job_note *out);
 
+/* Whether a job on this machine has or had this name. */
+bool st_job_note_names_job(const char *state_dir, const char *agent);
+
 /* The name of a lander, unless a person gives it another. */
 #define ST_LANDER_NAME "lander"
 
