@@ -1,5 +1,6 @@
 /* kind_task.c - the cases of tasks that have failed for good, or need a review. */
 #include "cases/cases_internal.h"
+#include "output/job_voice.h"
 #include "output/task_output.h"
 #include "output/text.h"
 #include "store/system/job_note.h"
@@ -15,7 +16,15 @@ static const struct case_answer failed_answers[] = {
      "Give to another agent",
      {{"reopen"}, .options = {"--for", "NAME"}},
      .input = "Which agent?"},
+    {0},
+};
+static const struct case_answer cancel_answers[] = {
     {"cancel", "Cancel", {{"cancel"}, .options = {0}}, .undo = {{"reopen"}, .options = {0}}},
+    {0},
+};
+/* An undo that was called off cannot be reopened. */
+static const struct case_answer call_off_answers[] = {
+    {"cancel", "Cancel, and keep the code", .call.command = {"cancel"}},
     {0},
 };
 static const struct case_answer review_answers[] = {
@@ -86,6 +95,28 @@ int task_case_weigh(strata *s, struct found_case *c)
     return case_blocks_dependents(s, c, c->subject);
 }
 
+/* A long text is shown by its last lines. But the lander names the cause in its first line, and ends with
+ * steps that are meant for an agent. */
+static void show_reason(struct found_case *c, const char *reason)
+{
+    struct st_str details = job_reason(st_str_of(reason));
+    if (details.n == strlen(reason)) {
+        case_show(c, "reason", reason);
+        return;
+    }
+
+    struct st_str cause = st_take_until(&details, '\n');
+    json_auto_t *cause_text = json_stringn(cause.p, cause.n);
+    json_auto_t *details_text = json_stringn(details.n > 0 ? details.p : "", details.n);
+    if (cause_text == NULL || details_text == NULL) {
+        c->failed = true;
+        return;
+    }
+
+    case_show(c, "reason", json_string_value(cause_text));
+    case_show(c, "details", json_string_value(details_text));
+}
+
 int task_case_describe(strata *s, struct found_case *c)
 {
     strata_task_details d = {.size = sizeof d};
@@ -98,7 +129,7 @@ int task_case_describe(strata *s, struct found_case *c)
     case_set(c, c->evidence, "task", out_json_task_details(&d));
     case_show(c, "agent", out_json_get(c->evidence, "agent"));
     if (failed)
-        case_show(c, "reason", d.task.reason);
+        show_reason(c, d.task.reason);
     else
         case_show(c, "result", d.task.result);
     case_show(c, "attempts", d.task.retries > 0 ? attempts : "");
@@ -106,6 +137,11 @@ int task_case_describe(strata *s, struct found_case *c)
     case_show(c, "commit", d.commit);
     case_show(c, "branch", d.branch);
     case_offer(c, failed ? failed_answers : review_answers);
+
+    bool is_undo = strata_task_value(&d.task, "undoes")[0] != '\0';
+    if (failed)
+        case_offer(c, is_undo ? call_off_answers : cancel_answers);
+
     case_say_meanwhile(c, failed ? "No agent tries it again." : "It does not count as done.");
     return case_show_output(s, c, STRATA_OUTPUT_TASK);
 }

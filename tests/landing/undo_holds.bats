@@ -45,6 +45,29 @@ no_code() { # no_code NAME [OPTION OF add...]
     try 0 claim 1
 }
 
+@test "nothing offers to take back the cancelling of an undo" {
+    landed one
+    person 0 undo 1 --again --json
+    undo=$(jq .data.task <<<"$output")
+    person 3 undo "$undo" --drop
+    has "$output" "to call it off: strata cancel $undo"
+
+    try 0 show "$undo" --json
+    json '.data.undoes == [1]'
+    try 0 show 1 --json
+    json '.data | has("undoes") | not'
+
+    try 0 reopen "$undo"
+    try 0 claim "$undo"
+    try 0 fail "$undo" --reason "too hard"
+    try 0 pending --json
+    json '.data.cases[0].answers | map(select(.name == "cancel") | .undo) == [null]'
+
+    try 0 cancel "$undo"
+    person 3 undo "$undo" --drop
+    has "$output" "a person begins a new one: strata undo 1"
+}
+
 @test "an undo cannot be called off once its revert may be on the target" {
     landed one
     person 0 undo 1 --again

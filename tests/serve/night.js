@@ -215,6 +215,21 @@ export function night() {
   );
 
   scene(
+    'an undo that is called off offers no way to reopen it',
+    async w => {
+      w.add('Add the fares');
+      w.attempt('crew', 'run', 'claude');
+      w.type('strata undo 1 --drop');
+      await click('a', 'Undo task 1');
+      await press('Cancel the task');
+      await sees('#story', 'Cancelled');
+      await sees('dialog .outcome', 'Done');
+      assert.equal(await page.getByRole('button', { name: /Take it back|Reopen/ }).count(), 0);
+    },
+    repository,
+  );
+
+  scene(
     'a night: the page shows what an agent does now, and takes verdicts beside the diff',
     async w => {
       shell(w, 'mkfifo "$HOME/gate"');

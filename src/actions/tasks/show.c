@@ -182,6 +182,23 @@ static int read_history(struct action_call *call, const char *entity,
     return strata_history(call->s, entity, NULL, ACTION_LIMIT_DEFAULT, visit_event, &history);
 }
 
+static json_t *details_json(const strata_task_details *d)
+{
+    json_t *o = out_json_task_details(d);
+    struct st_str numbers = st_str_of(strata_task_value(&d->task, "undoes"));
+    if (numbers.n == 0)
+        return o;
+
+    json_t *undone = json_array();
+    while (numbers.n > 0) {
+        struct st_str number = st_take_until(&numbers, ' ');
+        char id[STRATA_TASK_SIZE];
+        (void)snprintf(id, sizeof id, "%.*s", (int)number.n, number.p);
+        undone = out_json_append(undone, out_json_task_name(id));
+    }
+    return out_json_set(o, "undoes", undone);
+}
+
 /* Reading the history ends the loan of the details. So they go into the answer first. */
 static int show(struct action_call *call)
 {
@@ -201,7 +218,7 @@ static int show(struct action_call *call)
     if (call->out != NULL)
         put_details(call, &details, is_of_run ? &job : NULL);
     else
-        (void)action_result(call, out_json_task_details(&details));
+        (void)action_result(call, details_json(&details));
     free(reason);
 
     json_auto_t *rule = NULL;

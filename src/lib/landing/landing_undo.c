@@ -15,6 +15,7 @@
 #include "core/own_entities.h"
 #include "git/git_night.h"
 #include "git/git_span.h"
+#include "lib/tasks/task_call_off.h"
 #include "markdown/text_scan.h"
 
 #include <stdio.h>
@@ -37,6 +38,20 @@ static void make_title(struct st_undoing *u, const char *title)
 
 /* --- refusals --------------------------------------------------------------------------------- */
 
+static int refuse_undo_of_undo(strata *s, const strata_task *t)
+{
+    if (st_task_is_called_off(t))
+        return st_task_refuse_called_off(s, t);
+
+    st_lib_fail(s, ST_CONFLICT, "%s is itself an undo", t->id);
+    if (strata_task_value(t, "landed")[0] == '\0')
+        return st_lib_hint_format(s, "it has not landed; to call it off: strata cancel %s", t->id);
+
+    const char *undone = strata_task_value(t, "undoes");
+    return st_lib_hint_format(s, "to have the work done again: strata reopen %.*s",
+                              (int)strcspn(undone, " "), undone);
+}
+
 /* Sets u->order->task if the task is undone already. */
 static int read_task(struct st_undoing *u)
 {
@@ -50,12 +65,8 @@ static int read_task(struct st_undoing *u)
     make_title(u, now.t.title);
 
     const char *id = u->entity + 1;
-    const char *undone = strata_task_value(&now.t, "undoes");
-    if (undone[0] != '\0') {
-        st_lib_fail(s, ST_CONFLICT, "%s is itself an undo", id);
-        return st_lib_hint_format(s, "to have the work done again: strata reopen %.*s",
-                                  (int)strcspn(undone, " "), undone);
-    }
+    if (strata_task_value(&now.t, "undoes")[0] != '\0')
+        return refuse_undo_of_undo(s, &now.t);
     if (st_text_starts(st_str_of(now.t.key), ST_MERGE_KEY_PREFIX)) {
         st_lib_fail(s, ST_CONFLICT, "%s has merged the work of others into the night's branch", id);
         return st_lib_hint(s, "to change how it has resolved a conflict, add a task");

@@ -75,6 +75,8 @@ export function taskActions(task) {
   const id = String(task.seq);
   const place = 'sheet';
   const reopen = button('Reopen', { place, words: ['reopen', id] });
+  // An undo that was called off cannot be reopened.
+  if (task.undoes && task.state === 'cancelled') return null;
   if (['done', 'cancelled'].includes(task.state)) return h('div.decide', {}, reopen);
   const form = draft(`task ${id}`);
   /** @type {Record<string, string>} */
@@ -97,6 +99,6 @@ export function taskActions(task) {
     task.state === 'failed' && reopen,
     task.every && ruleActions(task),
     task.holder && button('Release the claim', { place, words: ['release', id, '--force'] }),
-    button('Cancel the task', { place, words: ['cancel', id], undo: ['reopen', id] }),
+    button('Cancel the task', { place, words: ['cancel', id], undo: task.undoes ? undefined : ['reopen', id] }),
   );
 }

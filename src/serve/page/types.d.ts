@@ -59,6 +59,7 @@ interface WholeTask extends Task {
   comments: { author: string; text: string; time: string }[];
   left: { by: string; reserved: string[]; uncommitted: string[] } | null;
   change?: TaskChange;
+  undoes?: TaskId[];
 }
 interface ChangeSize {
   files?: number;
