@@ -209,10 +209,9 @@ static struct land_step_event merge(struct land_job *job)
     if (!options->set_up_merge_driver(options->arg, g->common))
         ST_TRACE("land: cannot set up the merge driver for appended lines");
 
-    enum land_merged merged = land_merge(g, job->scratch, &job->merge);
-    if (merged == LAND_MERGED && job->request.is_needed)
-        merged = land_branch_join(&job->request);
-    return event_of_merge(merged);
+    if (job->request.is_needed)
+        return event_of_merge(land_request_merge(&job->request));
+    return event_of_merge(land_merge(g, job->scratch, &job->merge));
 }
 
 /* Each way to a check, and to the target, begins with one of these answers. */

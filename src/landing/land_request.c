@@ -264,10 +264,12 @@ static struct land_step_event confirm(struct land_request *r)
 
     /* Work that was handed in later is still to land. */
     int code;
-    if (strcmp(r->record.work, task->commit) == 0)
+    if (strcmp(r->record.work, task->commit) == 0) {
         code = strata_landing_record(l->host->s, task->id, task->token, from.text, to.text);
-    else
+    } else {
+        land_request_note_part(r, to.text);
         code = strata_landing_record_part(l->host->s, task->id, task->token, from.text, to.text);
+    }
     land_point("land:confirmed");
     return after_call(r, code, LAND_PRESENT);
 }

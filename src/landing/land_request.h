@@ -1,10 +1,11 @@
 /*
  * land_request.h - landing through a pull request, under the rule `via`. land_steps.h orders the steps.
  *
- *   land_request.c   carries them out, and keeps the record of the pull request
- *   land_branch.c    the task's branch on the remote, which is never pushed with force
- *   land_forge.c     calls the rule's command
- *   land_confirm.c   finds the change on the target, however the forge has merged it
+ *   land_request.c         carries them out, and keeps the record of the pull request
+ *   land_request_later.c   merges the work, also if a pull request has landed an earlier form of it
+ *   land_branch.c          the task's branch on the remote, which is never pushed with force
+ *   land_forge.c           calls the rule's command
+ *   land_confirm.c         finds the change on the target, however the forge has merged it
  *
  * The name of the branch follows from the task and from how many it has used up. And the command opens
  * a pull request only for a branch that has none. So each step can be repeated, by any lander.
@@ -41,6 +42,13 @@ struct land_request {
 struct land_step_event land_request_obey(struct land_request *r, struct land_order order);
 /* The task is about to be done. If that is not through its pull request, this gives the request up. */
 void land_request_end(struct land_request *r);
+
+/* --- land_request_later.c --------------------------------------------------------------------- */
+
+/* The target has got r->record.work as `landed`, but the task has handed in another commit since. */
+void land_request_note_part(struct land_request *r, const char *landed);
+/* land_merge() and land_branch_join(), for r->merge. */
+enum land_merged land_request_merge(struct land_request *r);
 
 /* --- land_branch.c ---------------------------------------------------------------------------- */
 

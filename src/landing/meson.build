@@ -27,6 +27,7 @@ program_sources += files(
   'land_remarks.c',
   'land_repeat.c',
   'land_request.c',
+  'land_request_later.c',
   'land_scratch.c',
   'land_steps.c',
   'land_target.c',

@@ -165,6 +165,40 @@ retries_are() { # retries_are TASK COUNT
     same "$(files_of main), $(files_of "$(branch_of 4)")" "more one two, more one"
 }
 
+# The forge merges the first commit, which the second replaces.
+amended_after_merge() { # amended_after_merge STYLE SCRIPT
+    hand_in one 'echo first >one; touch debug'
+    try 5 land
+    forge_wants 1 more
+    try 0 land
+    team_commits main 'touch other'
+    forge_merges 1 "$1"
+    hand_in_again 1 one "$2 && git commit -qa --amend -m amended"
+}
+
+@test "an amended commit that comes after the merge takes back what it has removed" {
+    amended_after_merge merge 'rm debug'
+    try 5 land
+    forge_merges 2
+    try 0 land
+    same "$(files_of main)" "one other"
+}
+
+@test "one that is also rebased may edit what was merged" {
+    amended_after_merge squash 'git fetch -q && git rebase -q origin/main~1 && echo second >one'
+    try 5 land
+    forge_merges 2
+    try 0 land
+    same "$(git -C "$TOP/hub" show main:one), $(files_of main)" "second, debug one other"
+}
+
+@test "one with the same change is done" {
+    amended_after_merge squash true
+    try 0 land
+    state_is 1 "done"
+    requests_are 1
+}
+
 @test "a closed pull request waits for a person, who can have a new one opened" {
     hand_in one 'touch one'
     try 5 land
