@@ -28,12 +28,6 @@ static json_t *lock_title(const strata_landing_halt *halt)
     return out_json_line("nothing can land on %s: %.*s", halt->target, size, halt->text);
 }
 
-static bool is_for_forge(const strata_landing_halt *halt)
-{
-    return halt->kind == STRATA_HOLD_CANNOT &&
-           strncmp(halt->text, OUT_VIA_FAILS, strlen(OUT_VIA_FAILS)) == 0;
-}
-
 static json_t *title_of(const strata_landing_halt *halt)
 {
     const char *target = halt->target;
@@ -47,7 +41,7 @@ static json_t *title_of(const strata_landing_halt *halt)
         return out_json_line("nothing can land on %s: the remote cannot be fetched", target);
     if (is_for_lock(halt))
         return lock_title(halt);
-    if (is_for_forge(halt))
+    if (out_halt_is_for_forge(halt))
         return out_json_line("nothing can land on %s: " OUT_VIA_FAILS " fails", target);
     if (target[0] == '\0')
         return json_string("the check cannot run");
@@ -69,7 +63,7 @@ static const char *advice_of(const strata_landing_halt *halt)
                "install them with `strata rules --setup COMMAND`, or name them in .worktreeinclude";
     if (halt->kind == STRATA_HOLD_EDITS)
         return "commit or stash the edits; Strata never discards them";
-    if (is_for_forge(halt))
+    if (out_halt_is_for_forge(halt))
         return "check that the forge is up, and that the lander has a login or a token for it. No "
                "work is lost";
     if (is_for_lock(halt))

@@ -67,3 +67,9 @@ int out_requests_open(strata *s, json_t **list)
     *list = json_array();
     return strata_landing_request_each(s, add_if_open, &(struct request_listing){s, *list});
 }
+
+bool out_halt_is_for_forge(const strata_landing_halt *halt)
+{
+    return halt->kind == STRATA_HOLD_CANNOT &&
+           strncmp(halt->text, OUT_VIA_FAILS, strlen(OUT_VIA_FAILS)) == 0;
+}

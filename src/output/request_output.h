@@ -7,6 +7,8 @@
 /* The text of a halt begins so if the command of the rule `via` is its cause. */
 #define OUT_VIA_FAILS "the command of --via"
 
+bool out_halt_is_for_forge(const strata_landing_halt *halt);
+
 /* Whether only the forge or a person can bring its task further. */
 bool out_request_rests(const strata_landing_request *request);
 /* What its task waits for, as a new string. */

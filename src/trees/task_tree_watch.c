@@ -143,6 +143,7 @@ struct arrival_marks {
     struct tree_moves added; /* of the trees that were added meanwhile */
     json_t *squashes, *landed;
     json_t *replaced; /* the identities of commits of others that have left the target */
+    bool has_request; /* the task has a pull request, which the forge may copy or squash */
 };
 
 static void marks_release(struct arrival_marks *marks)
@@ -190,8 +191,9 @@ static void pick_own(struct st_str log, const struct arrival_marks *marks, json_
 
         bool is_own_copy = is_copy(&marks->own, identity) &&
                            json_object_getn(marks->replaced, identity.p, identity.n) == NULL;
-        bool is_own = tree_moves_made(&marks->own, commit) || is_own_copy ||
-                      has_key(marks->squashes, commit) || merges_one_of(own, parents);
+        bool looks_own = is_own_copy || has_key(marks->squashes, commit);
+        bool is_own = tree_moves_made(&marks->own, commit) || (looks_own && !marks->has_request) ||
+                      merges_one_of(own, parents);
         bool may_be_own = is_own || tree_moves_made(&marks->added, commit);
         if (!may_be_own || has_key(marks->landed, commit))
             continue;
@@ -285,12 +287,20 @@ static bool find_landed(struct own_tree *t, const struct tree_bypass *b, const c
 
 /* --- the look --------------------------------------------------------------------------------- */
 
+static bool has_request(struct own_tree *t)
+{
+    strata_landing_request request;
+    return strata_landing_request_get(t->s, t->task, &request) == STRATA_OK &&
+           request.commit[0] != '\0';
+}
+
 /* False: Git has failed. */
 static bool find_own(struct own_tree *t, struct tree_bypass *b)
 {
     ST_AUTO(marks_release)
     struct arrival_marks marks = {
         .squashes = json_object(), .landed = json_object(), .replaced = json_object()};
+    marks.has_request = has_request(t);
     task_tree_read_added_moves(t, &marks.added);
     if (!task_tree_read_moves(t, &marks.own) || !find_squashes(t, b, &marks.own, marks.squashes) ||
         GIT(t, "log", "--no-show-signature", "--topo-order", "--reverse", "--ignore-missing",

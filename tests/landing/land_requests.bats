@@ -225,6 +225,7 @@ amended_after_merge() { # amended_after_merge STYLE SCRIPT
     for instead in 'echo down >&2; exit 7' 'echo merged; exit'; do
         echo "$instead" >"$TOP/instead"
         try 6 land
+        has "$stderr" "the command of --via fails"
         has "$(strata pending)" "the command of --via fails"
     done
     retries_are 1 0

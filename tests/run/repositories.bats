@@ -293,7 +293,7 @@ with_git_crypt() {
 
     # The second agent may start before the first push. It then works until the refusal is known.
     agent 'until [ "$T" = 1 ] || "$S" pending | grep -q GH006; do sleep 0.1; done; touch "part$T"'
-    night 1 --jobs 1 --silence 2m
+    night 1 --jobs 1 --silence 2m --retry-in 2s
     [ "$(wc -l <"$EFFECTS")" -le 2 ]
 
     try 0 pending

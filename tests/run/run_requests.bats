@@ -67,6 +67,25 @@ teardown() {
     requests_are 1
 }
 
+is_not_blamed_for() { # is_not_blamed_for METHOD_OF_THE_FORGE
+    export -f forge_merges as_team branch_of forge_says
+    strata add first
+    run strata run -- touch work
+    forge_wants 1 more
+    run strata run -- bash -c "forge_merges 1 $1 && touch more"
+    has "$output" "task 1 handed in"
+    hasnt "$output" "by itself"
+    cases_are 0
+}
+
+@test "an agent is not blamed if the forge squashes its pull request while it works" {
+    is_not_blamed_for squash
+}
+
+@test "an agent is not blamed if the forge rebases its pull request while it works" {
+    is_not_blamed_for rebase
+}
+
 @test "cancel names the pull request that stays open" {
     strata add first
     run strata run -- touch work

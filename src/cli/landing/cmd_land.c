@@ -5,6 +5,7 @@
 #include "host/retrying.h"
 #include "landing/landing.h"
 #include "output/landing_output.h"
+#include "output/request_output.h"
 #include "run/job_process.h"
 #include "store/system/process_link.h"
 #include "trees/tree_prepare.h"
@@ -65,6 +66,19 @@ static void command_ahead(void *arg, const char *order, const char *argv[LANDING
     }
 }
 
+static int note_forge_halt(void *is_failing, const strata_landing_halt *halt)
+{
+    *(bool *)is_failing |= out_halt_is_for_forge(halt);
+    return STRATA_OK;
+}
+
+static bool is_forge_failing(struct cli *c)
+{
+    bool is_failing = false;
+    (void)strata_landing_hold_each(c->s, note_forge_halt, &is_failing);
+    return is_failing;
+}
+
 /* The exit status says why the queue is not empty. */
 static int say_what_is_left(struct cli *c, const struct landing_summary *summary)
 {
@@ -82,7 +96,8 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
     case LAND_REQUESTED:
     case LAND_FULL:
         return cli_error(c, STRATA_TIMEOUT, "`strata land` asks again, and --follow waits for them",
-                         "%s cannot land yet because of pull requests", left.text);
+                         "%s cannot land yet because of pull requests%s", left.text,
+                         summary->guarded_count > 0 ? " and guarded files" : "");
     case LAND_RED:
         return cli_error(
             c, STRATA_CONFLICT,
@@ -108,8 +123,9 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
                          "another part of the rule",
                          left.text);
     default:
-        return cli_error(c, STRATA_UNAVAILABLE, "see: strata pending",
-                         "%s cannot land: the check cannot run, or Git fails", left.text);
+        return cli_error(
+            c, STRATA_UNAVAILABLE, "see: strata pending", "%s cannot land: %s", left.text,
+            is_forge_failing(c) ? OUT_VIA_FAILS " fails" : "the check cannot run, or Git fails");
     }
 }
 

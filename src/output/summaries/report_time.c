@@ -448,6 +448,13 @@ static void spans_release(struct report_spans *spans)
     free(spans->edges);
 }
 
+/* Under pull requests, no checks run ahead. So more of them at once would not help. */
+static bool can_check_ahead(strata *s)
+{
+    strata_landing_settings settings = {.size = sizeof settings};
+    return strata_landing_settings_get(s, NULL, &settings) != STRATA_OK || settings.via[0] == '\0';
+}
+
 int report_add_time(strata *s, struct report_period period, const json_t *queued, json_t *report)
 {
     struct report_spans spans = spans_new(period);
@@ -458,6 +465,8 @@ int report_add_time(strata *s, struct report_period period, const json_t *queued
         code = read_backlog(s, queued, &spans);
     if (code == STRATA_OK) {
         json_auto_t *members = members_of(&spans);
+        if (!can_check_ahead(s))
+            (void)json_object_del(members, "queue_delay_ms");
         out_need_memory(json_object_update(report, members) == 0);
     }
 
