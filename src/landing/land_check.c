@@ -2,6 +2,7 @@
 #include "landing/lander.h"
 
 #include "host/retrying.h"
+#include "markdown/text_scan.h"
 #include "output/attempt_files.h"
 #include "store/system/trace.h"
 
@@ -101,16 +102,10 @@ static const char *output_tail(struct lander *l, const char *id, uint64_t skippe
     const char *end = output.text + output.size;
     uint64_t size = output.total - skipped < output.size ? output.total - skipped : output.size;
     const char *first = end - (size < TAIL_SIZE_MAX ? size : TAIL_SIZE_MAX);
-    while (end > first && end[-1] == '\n')
-        end--;
-
-    const char *start = end;
-    for (size_t lines = 0; start > first; start--)
-        if (start[-1] == '\n' && ++lines == TAIL_LINES_MAX)
-            break;
+    struct st_str printed = {first, (size_t)(end - first)};
 
     const char *tail = "";
-    for (struct st_str rest = {start, (size_t)(end - start)}; rest.n > 0;) {
+    for (struct st_str rest = st_text_last_lines(printed, TAIL_LINES_MAX); rest.n > 0;) {
         struct st_str line = st_take_until(&rest, '\n');
         tail = land_format(&l->git, "%s  %s\n", tail, say_cut(line.p, line.n, SAY_CUT_MAX).text);
     }

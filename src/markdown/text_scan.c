@@ -85,6 +85,21 @@ size_t st_line_count(struct st_str text)
     return count;
 }
 
+struct st_str st_text_last_lines(struct st_str text, size_t count)
+{
+    while (text.n > 0 && text.p[text.n - 1] == '\n')
+        text.n--;
+
+    size_t start = text.n;
+    for (size_t lines = 0; start > 0; start--) {
+        lines += text.p[start - 1] == '\n';
+        if (lines == count)
+            break;
+    }
+    st_take_front(&text, start);
+    return text;
+}
+
 struct st_str st_line_trim(struct st_str s)
 {
     return st_text_trim(s, " \t");

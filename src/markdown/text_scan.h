@@ -29,6 +29,8 @@ bool st_text_is_crlf(struct st_str s);
 bool st_line_next(struct st_str *rest, struct st_str *line);
 /* Counts a last line without \n, too. */
 size_t st_line_count(struct st_str text);
+/* The last `count` lines, without the newlines at the end of the text. `count` is above 0. */
+struct st_str st_text_last_lines(struct st_str text, size_t count);
 /* Without spaces and tabs at both ends. */
 struct st_str st_line_trim(struct st_str s);
 

@@ -1,6 +1,7 @@
 /* trial_command.c - runs a person's command in a trial, with a time limit and signs of progress. */
 #include "run/trial.h"
 
+#include "markdown/text_scan.h"
 #include "store/system/alloc.h"
 #include "store/system/process.h"
 
@@ -50,18 +51,9 @@ static void keep_end(void *arg, int stream, struct st_str bytes)
 
 const char *trial_last_lines(struct trial *t, struct st_str output)
 {
-    while (output.n > 0 && output.p[output.n - 1] == '\n')
-        output.n--;
-
-    size_t start = output.n;
-    for (size_t lines = 0; start > 0; start--)
-        if (output.p[start - 1] == '\n' && ++lines == TAIL_LINES_MAX)
-            break;
-    st_take_front(&output, start);
-
     const char *tail = "";
-    while (output.n > 0) {
-        struct st_str line = st_take_until(&output, '\n');
+    for (struct st_str rest = st_text_last_lines(output, TAIL_LINES_MAX); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
         tail = host_format(t->h, "%s%s\n", tail, say_cut(line.p, line.n, SAY_CUT_MAX).text);
     }
     return tail;
