@@ -55,15 +55,18 @@ void case_search_release(struct case_search *all)
 bool case_id_split(const char *id, enum case_kind *kind, char subject[STRATA_NAME_SIZE_MAX + 1],
                    uint64_t *since_ms)
 {
-    const char *first = strchr(id, ':'), *last = strrchr(id, ':');
-    char *end;
+    const char *first = strchr(id, ':');
+    const char *last = strrchr(id, ':');
     if (first == NULL || first == last || last - first - 1 > STRATA_NAME_SIZE_MAX)
         return false;
+
+    char *end;
     (void)snprintf(subject, STRATA_NAME_SIZE_MAX + 1, "%.*s", (int)(last - first - 1), first + 1);
     *since_ms = strtoull(last + 1, &end, 16);
+
+    struct st_str name = {id, (size_t)(first - id)};
     for (*kind = 0; *kind < CASE_KINDS; ++*kind)
-        if (st_str_equal((struct st_str){id, (size_t)(first - id)},
-                         st_str_of(case_kind_names[*kind])))
+        if (st_str_equal(name, st_str_of(case_kind_names[*kind])))
             return *end == '\0';
     return false;
 }

@@ -122,10 +122,12 @@ static void check_place_to_save(struct cli *c, const char *path)
     char start[128];
     const char *slash = strrchr(path, '/');
     (void)st_file_head(path, start, sizeof start);
+    bool is_taken =
+        start[0] != '\0' ? !import_is_proposal(st_str_of(start)) : st_is_directory(path);
 
     if (slash != NULL && !st_is_directory(cli_format(c, "%.*s", (int)(slash - path + 1), path)))
         cli_refuse(c, STRATA_NOT_FOUND, NULL, "cannot save %s: there is no such folder", path);
-    else if (start[0] != '\0' ? !import_is_proposal(st_str_of(start)) : st_is_directory(path))
+    else if (is_taken)
         cli_refuse(c, STRATA_CONFLICT, "give --save another name", "%s exists, and is no proposal",
                    path);
 }

@@ -102,8 +102,13 @@ static bool open_workspace(struct edit_search *e)
 static void note_overlap(void *overlaps, size_t line, const char *base, size_t base_size,
                          const char *ours, size_t ours_size, const char *theirs, size_t theirs_size)
 {
-    (void)line, (void)base, (void)base_size, (void)ours, (void)ours_size;
-    (void)theirs, (void)theirs_size;
+    (void)line;
+    (void)base;
+    (void)base_size;
+    (void)ours;
+    (void)ours_size;
+    (void)theirs;
+    (void)theirs_size;
     *(bool *)overlaps = true;
 }
 

@@ -217,7 +217,9 @@ static int read_moved_plan(strata *s, struct task_origins *o, const char *tree)
     int code = STRATA_OK;
     for (size_t i = 0; i < o->count && code == STRATA_OK && p->former_name == NULL; i++) {
         const char *name = o->list[i].name;
-        if ((*st_map_at(&seen, 0, st_str_of(name)))++ > 0 || !is_gone(p, name, tree))
+        size_t *times_seen = st_map_at(&seen, 0, st_str_of(name));
+        (*times_seen)++;
+        if (*times_seen > 1 || !is_gone(p, name, tree))
             continue;
 
         code = read_plan(s, o, name);

@@ -73,7 +73,10 @@ static void find_heirs(struct plan *p, const struct import *im, struct st_map *i
         size_t number = line.n > 0 ? st_map_get(items, SCOPE_LINES, line) : 0;
         if (number == 0 || number == SIZE_MAX)
             continue;
-        if ((*st_map_at(items, scope, st_str_of(im->tasks[number - 1].key)))++ == 0)
+
+        size_t *shared_lines = st_map_at(items, scope, st_str_of(im->tasks[number - 1].key));
+        (*shared_lines)++;
+        if (*shared_lines == 1)
             e->heirs[e->heir_count++] = number - 1;
     }
 }

@@ -188,7 +188,8 @@ struct commit_history {
 static int note_commit(void *arg, const strata_event *event)
 {
     struct commit_history *history = arg;
-    if (++history->count == 2 && event->value != NULL)
+    history->count++;
+    if (history->count == 2 && event->value != NULL)
         (void)snprintf(history->commit, COMMIT_SIZE, "%.*s", (int)strcspn(event->value, " "),
                        event->value);
     return 0;

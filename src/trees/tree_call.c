@@ -113,13 +113,14 @@ bool tree_git_failed(struct tree_caller *caller)
 int tree_git(struct tree_caller *caller, const char *dir, ...)
 {
     const char *args[GIT_ARGS_MAX];
-    size_t count = 0;
     va_list list;
     va_start(list, dir);
-    do {
-        ST_ASSERT(count < GIT_ARGS_MAX);
-        args[count] = va_arg(list, const char *);
-    } while (args[count++] != NULL);
+    for (size_t i = 0;; i++) {
+        ST_ASSERT(i < GIT_ARGS_MAX);
+        args[i] = va_arg(list, const char *);
+        if (args[i] == NULL)
+            break;
+    }
     va_end(list);
 
     struct st_buf streams[2] = {{.alloc = st_alloc_libc()}, {.alloc = st_alloc_libc()}};

@@ -135,6 +135,7 @@ bool tree_confined_make(const struct confinement *c, const char *branch, const c
                  "refs/remotes", "refs/tags", NULL) != 0)
         return false;
 
+    /* The steps below run Git with a caller of their own, so caller->out keeps the references. */
     ST_AUTO(st_buf_release) struct st_buf settings = st_buf_new();
     if (!confined_settings_read(c, &settings))
         return false;
