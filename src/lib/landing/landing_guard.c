@@ -111,7 +111,7 @@ static enum st_code find_lifted(strata *s, const struct st_record *r, const char
                                 const struct st_landing_rule *part, char out[ST_SCOPE_SIZE])
 {
     snprintf(out, ST_SCOPE_SIZE, "%s", parent);
-    for (int depth = 0; depth < ST_LANDING_GROUPS_MAX && out[0] != '\0'; depth++) {
+    for (struct st_group_climb climb = {0}; st_group_climb_enters(&climb, out);) {
         char above[ST_SCOPE_SIZE];
         bool is_group;
         enum st_code code = st_landing_place_after(s, r, out, &is_group, above);

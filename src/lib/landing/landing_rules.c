@@ -218,12 +218,26 @@ static enum st_code read_task_scope(strata *s, const char *entity, struct st_lan
     return st_landing_scope_read(s, source, rule);
 }
 
+/* Brent's method: the group that is kept changes at each power of two, so at last it lies in the cycle. */
+bool st_group_climb_enters(struct st_group_climb *climb, const char *group)
+{
+    if (group[0] == '\0' || climb->depth == ST_LANDING_GROUPS_MAX ||
+        strcmp(group, climb->passed) == 0)
+        return false;
+
+    climb->depth++;
+    bool is_power_of_two = (climb->depth & (climb->depth - 1)) == 0;
+    if (is_power_of_two)
+        snprintf(climb->passed, sizeof climb->passed, "%s", group);
+    return true;
+}
+
 static enum st_code read_groups(strata *s, const struct st_record *r, const char *first,
                                 struct st_landing_rule *rule)
 {
     char group[ST_SCOPE_SIZE];
     snprintf(group, sizeof group, "%s", first);
-    for (int depth = 0; depth < ST_LANDING_GROUPS_MAX && group[0] != '\0'; depth++) {
+    for (struct st_group_climb climb = {0}; st_group_climb_enters(&climb, group);) {
         struct standing standing;
         enum st_code code = read_standing(s, r, group, &standing);
         if (code != ST_OK || !standing.is_group)

@@ -71,6 +71,16 @@ enum st_landing_part {
 /* Other rules end at ST_GROUP_DEPTH_MAX. This one must not end where an agent can nest its way to. */
 #define ST_LANDING_GROUPS_MAX 4096
 
+/* A way up through the groups of a task. It begins zeroed. */
+struct st_group_climb {
+    unsigned depth;
+    char passed[ST_SCOPE_SIZE]; /* one of the groups so far */
+};
+
+/* Whether `group` is to be looked at next. Two copies can make groups parts of each other, so the way also
+ * ends once it has gone around. */
+bool st_group_climb_enters(struct st_group_climb *climb, const char *group);
+
 /* The rule of a task, as far as the log knows it. */
 struct st_landing_rule {
     bool lands, checks;

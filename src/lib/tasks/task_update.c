@@ -99,10 +99,13 @@ static int find_tasks(strata *s, struct task_update *u, const char *id)
         code = st_draft_find_tasks(d);
 
     const char *parent = d->values[ST_TASK_FIELD_PARENT].p;
-    if (code == STRATA_OK && st_draft_sets(d, ST_TASK_FIELD_PARENT) && st_task_is_group(s, parent))
-        code = check_part(s, u->entity, parent);
-
     u->group = st_draft_sets(d, ST_TASK_FIELD_GROUP);
+    if (code == STRATA_OK && st_draft_sets(d, ST_TASK_FIELD_PARENT)) {
+        bool becomes_own_group = u->group && strcmp(parent, u->entity) == 0;
+        if (becomes_own_group || st_task_is_group(s, parent))
+            code = check_part(s, u->entity, parent);
+    }
+
     if (code == STRATA_OK && u->group)
         code = check_new_group(s, u->entity);
     if (code == STRATA_OK && !st_draft_has(d, ST_TASK_FIELD_GROUP))

@@ -138,3 +138,15 @@ all_rules() {
     done
     [ $accepted -gt 30 ]
 }
+
+@test "a task cannot become its own group, and groups that are parts of each other keep their rule" {
+    person 0 rules --land main --check true
+    strata add outer
+    run ! strata update 1 --parent 1 --group
+    has "$output" 'that would be a cycle: 1 -> 1'
+
+    strata add inner --group --parent 1
+    strata update 1 --parent 2 --group
+    strata add part --parent 2
+    same "$(rule_of 3)" main/true
+}
