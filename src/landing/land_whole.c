@@ -131,13 +131,30 @@ static struct described take_described(struct st_str *lines)
     return d;
 }
 
+static bool is_alike(const struct described *own, const struct described *other)
+{
+    return st_str_equal(own->origin, other->origin) &&
+           (st_str_equal(own->parents, other->parents) ||
+            st_str_equal(own->subject, other->subject));
+}
+
+static bool are_any_alike(struct st_str own_lines, struct st_str other_lines)
+{
+    while (other_lines.n > 0) {
+        struct described other = take_described(&other_lines);
+        for (struct st_str rest = own_lines; rest.n > 0;) {
+            struct described own = take_described(&rest);
+            if (is_alike(&own, &other))
+                return true;
+        }
+    }
+    return false;
+}
+
 /* A mere copy is no amend: to pick a reverted commit is the usual way to bring it back on purpose. */
 static bool amends(struct land_git *g, const struct described *own, const struct described *other)
 {
-    bool is_alike =
-        st_str_equal(own->origin, other->origin) &&
-        (st_str_equal(own->parents, other->parents) || st_str_equal(own->subject, other->subject));
-    if (!is_alike)
+    if (!is_alike(own, other))
         return false;
 
     const char *id = text_of(g, own->id);
@@ -157,10 +174,21 @@ static bool has_landed_for_other(struct land_git *g, const struct land_merge *m,
     return land_history_has(g, m->base, original) == 1;
 }
 
-/* The commits of the target that the work lacks, and those from which this lander has made some. NULL: Git
- * has failed. */
+/* The files of the task's commits, one on each line. "": Git has failed, or has had to quote a name. */
+static const char *own_files(struct land_git *g, const struct land_merge *m)
+{
+    if (land_git(g, g->root, "log", "--no-merges", "--format=", "--name-only", "--no-renames",
+                 m->commit, "--not", m->base, "--", NULL) != 0)
+        return "";
+
+    const char *files = text_of(g, st_buf_str(&g->out));
+    return strchr(files, '"') == NULL ? files : "";
+}
+
+/* The commits of the target that the work lacks, and those from which this lander has made some. With
+ * `files`, only those that change one of them. NULL: Git has failed. */
 static const char *describe_others(struct land_git *g, const struct land_scratch *scratch,
-                                   const struct land_merge *m)
+                                   const struct land_merge *m, const char *files)
 {
     ST_AUTO(st_buf_release) struct st_buf input = {.alloc = g->out.alloc};
     st_buf_printf(&input, "%s\n^%s\n", m->base, m->commit);
@@ -173,10 +201,20 @@ static const char *describe_others(struct land_git *g, const struct land_scratch
         if (land_is_hash(commit))
             st_buf_printf(&input, "%s\n", commit);
     }
+    if (files[0] != '\0')
+        st_buf_printf(&input, "--\n%s", files);
     out_need_memory(!input.failed);
 
-    const char *const args[] = {"log", "--no-merges", "--ignore-missing", AMEND_FORMAT, "--stdin",
-                                "--",  NULL};
+    const char *const args[] = {"--literal-pathspecs",
+                                "log",
+                                "--no-merges",
+                                "--full-history",
+                                "--no-follow",
+                                "--ignore-missing",
+                                AMEND_FORMAT,
+                                "--stdin",
+                                "--",
+                                NULL};
     struct land_call call = {.dir = g->root, .args = args, .input = st_buf_str(&input)};
     return land_git_call(g, &call) == 0 ? text_of(g, st_buf_str(&g->out)) : NULL;
 }
@@ -194,12 +232,21 @@ static bool is_amended(struct land_git *g, const struct described *other, struct
 enum land_merged land_refuse_reverted_work(struct land_git *g, const struct land_scratch *scratch,
                                            const struct land_merge *m)
 {
-    const char *others = describe_others(g, scratch, m);
+    const char *others = describe_others(g, scratch, m, "");
     if (others == NULL || land_git(g, g->root, "log", "--no-merges", AMEND_FORMAT, m->commit,
                                    "--not", m->base, "--", NULL) != 0)
         return LAND_MERGE_TROUBLE;
 
     struct st_str own_lines = st_str_of(text_of(g, st_buf_str(&g->out)));
+    if (!are_any_alike(own_lines, st_str_of(others)))
+        return LAND_MERGED;
+
+    /* Jobs often commit within one second, and each suspect costs a merge. But an amend that has the work
+     * of its original also changes its files. */
+    others = describe_others(g, scratch, m, own_files(g, m));
+    if (others == NULL)
+        return LAND_MERGE_TROUBLE;
+
     enum land_merged merged = LAND_MERGED;
     for (struct st_str rest = st_str_of(others); rest.n > 0 && merged == LAND_MERGED;) {
         struct described other = take_described(&rest);

@@ -77,6 +77,17 @@ lacks_file() {
     done
 }
 
+@test "commits of one second that share no file are not merged with each other" {
+    export GIT_AUTHOR_DATE='2026-01-01T00:00:00Z'
+    for name in a b c d; do
+        hand_in $name "touch $name"
+    done
+
+    GIT_TRACE=$TOP/trace try 0 land
+    grep -q 'git rebase' "$TOP/trace"
+    same "$(grep -c 'git cherry-pick' "$TOP/trace")" 0
+}
+
 @test "reverted prose in a file with a view does not come back with a line beside it" {
     echo 'The manual.' >DOC.md
     strata fact set api port 80
