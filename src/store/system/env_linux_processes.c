@@ -2,6 +2,7 @@
 #ifdef __linux__
 #include "store/system/other_process.h"
 
+#include <dirent.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,14 +15,37 @@ bool st_process_facts(uint32_t id, struct st_process_facts *out)
     unsigned threads;
     (void)st_file_head(st_path_in("/proc", "%" PRIu32 "/stat", id).text, text, sizeof text);
     const char *fields = strrchr(text, ')'); /* the program's name may contain anything */
-    if (fields == NULL ||
-        sscanf(fields,
-               ") %c %" SCNu32 " %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %u "
-               "%*s %" SCNu64,
-               &state, &out->parent, &threads, &out->start) != 4)
+    if (fields == NULL || sscanf(fields,
+                                 ") %c %" SCNu32 " %" SCNu32
+                                 " %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s %*s"
+                                 " %u %*s %" SCNu64,
+                                 &state, &out->parent, &out->group, &threads, &out->start) != 5)
         return false;
     out->zombie = state == 'Z' && threads <= 1;
     return true;
+}
+
+bool st_process_group_has_only_zombies(uint32_t group)
+{
+    DIR *processes = st_process_place() != 0 ? opendir("/proc") : NULL;
+    if (processes == NULL)
+        return false;
+
+    bool has_zombie = false;
+    bool has_living = false;
+    for (struct dirent *entry = readdir(processes); entry != NULL && !has_living;
+         entry = readdir(processes)) {
+        struct st_process_facts facts;
+        uint32_t id = (uint32_t)strtoul(entry->d_name, NULL, 10);
+        if (id == 0 || !st_process_facts(id, &facts) || facts.group != group)
+            continue;
+
+        has_zombie = has_zombie || facts.zombie;
+        has_living = !facts.zombie;
+    }
+
+    closedir(processes);
+    return has_zombie && !has_living;
 }
 
 uint64_t st_process_place(void)

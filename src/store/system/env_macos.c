@@ -195,10 +195,18 @@ bool st_process_facts(uint32_t id, struct st_process_facts *out)
     if (sysctl(name, 4, &info, &size, NULL, 0) != 0 || size != sizeof info)
         return false;
     out->parent = (uint32_t)info.kp_eproc.e_ppid;
+    out->group = (uint32_t)info.kp_eproc.e_pgid;
     out->start = (uint64_t)info.kp_proc.p_starttime.tv_sec * 1000000 +
                  (uint64_t)info.kp_proc.p_starttime.tv_usec;
     out->zombie = info.kp_proc.p_stat == SZOMB;
     return true;
+}
+
+/* launchd reaps an orphan at once. */
+bool st_process_group_has_only_zombies(uint32_t group)
+{
+    (void)group;
+    return false;
 }
 
 uint64_t st_process_place(void)

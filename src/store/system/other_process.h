@@ -24,11 +24,13 @@ bool st_process_runs_program(uint32_t id, const char *program);
 /* --- what each system has to provide ---------------------------------------------------------- */
 
 struct st_process_facts {
-    uint32_t parent;
+    uint32_t parent, group;
     uint64_t start;
     bool zombie;
 };
 bool st_process_facts(uint32_t id, struct st_process_facts *out);
+/* Whether the group has members, and all of them have ended. False if that cannot be seen. */
+bool st_process_group_has_only_zombies(uint32_t group);
 /* Equal for two processes if ids and start times mean the same to both. 0: unknown. */
 uint64_t st_process_place(void);
 /* The start of its arguments, each with a NUL behind it. Returns their size, or 0. */

@@ -3,6 +3,7 @@
 
 #include "store/system/file_io.h"
 #include "store/system/os_internal.h"
+#include "store/system/other_process.h"
 #include "store/system/process_confined.h"
 #include "store/system/this_process.h"
 
@@ -304,9 +305,11 @@ void st_process_stop(const struct st_process *p, bool force)
         kill(-p->id, force ? SIGKILL : SIGTERM);
 }
 
+/* An orphan stays in its group until process 1 reaps it, which that of a container may never do. And
+ * bubblewrap always leaves one. */
 bool st_process_group_lives(const struct st_process *p)
 {
-    return kill(-p->id, 0) == 0;
+    return kill(-p->id, 0) == 0 && !st_process_group_has_only_zombies((uint32_t)p->id);
 }
 
 bool st_process_was_asked_to_end(void)

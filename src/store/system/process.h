@@ -62,7 +62,7 @@ int st_process_output_fd(const struct st_process *p);
 bool st_process_ended(struct st_process *p);
 /* Asks its process group to end, or kills it. Not for ST_PROCESS_PLAIN. */
 void st_process_stop(const struct st_process *p, bool force);
-/* Whether its process group still has a member, even after its own end. */
+/* Whether its process group still has a living member, even after its own end. */
 bool st_process_group_lives(const struct st_process *p);
 /* Whether a signal that asks us to end has been passed on to the running command. */
 bool st_process_was_asked_to_end(void);

@@ -2,6 +2,7 @@ command_tests += {'disks': files('disks.bats')}
 command_tests += {'machines': files('machines.bats')}
 command_tests += {'readonly': files('readonly.bats')}
 library_tests += {'assertion': files('test_assertion.c')}
+library_tests += {'process_groups': files('test_process_groups.c')}
 core_tests += {'sim': files('test_sim.c') + sim_sources}
 
 test('substitutes', executable('test_substitutes', 'test_substitutes.c', include_directories: inc, dependencies: cmocka))
