@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""What `strata land` costs, beside a shell loop of the same Git commands.
+"""What `strata land` costs, beside a shell loop that rebases and moves the branch.
 
 Both land commits with an empty check, on the checked-out branch of a large repository. The loop runs the Git commands that
-Strata runs, with Git's own settings. They take turns with ten commits each, so that other load slows both alike.
+any lander needs, with Git's own settings. They take turns with ten commits each, so that other load slows both alike.
 """
 import subprocess
 import tempfile
