@@ -95,7 +95,7 @@ void task_tree_bring_in_target(struct own_tree *t)
 
     /* Git merges one thing at a time. The lander merges the target in any case. */
     task_tree_merge_request(t);
-    struct st_git_work work;
+    struct st_git_work work = {0};
     if (task_tree_is_merging(t) || !task_tree_find_work(t, &work))
         return;
 

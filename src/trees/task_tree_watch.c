@@ -394,7 +394,8 @@ const char *task_tree_open_bypass(struct own_tree *t, const struct tree_bypass *
                                         [STRATA_BYPASS_PASSES] = "the check passes",
                                         [STRATA_BYPASS_FAILS] = "the check fails",
                                         [STRATA_BYPASS_NO_CHECK] = "there is no check"};
-    bool is_sure = strchr(STRATA_BYPASS_UNSURE STRATA_BYPASS_LOST, commits.p[0]) == NULL;
+    const char *first = json_string_value(json_array_get(b->commits, 0));
+    bool is_sure = strchr(STRATA_BYPASS_UNSURE STRATA_BYPASS_LOST, first[0]) == NULL;
     if (!is_sure)
         return host_format(t->h, "%s may have moved %s in task %s, and %s; see `strata pending`",
                            b->agent, t->target, t->task, words[bypass.check]);
