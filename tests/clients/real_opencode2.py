@@ -2,6 +2,7 @@
 """The real opencode 2, which has another interface for plugins. tests/clients/clients.sh runs this."""
 import json
 import os
+import time
 import unittest
 from pathlib import Path
 
@@ -58,7 +59,16 @@ class Opencode2(Project):
 
         s = self.sessions["opencode"]
         s.start("strata work --budget llm --wait 0s -- opencode run --standalone --format json", {})
-        s.hears()
+        seen = s.hears()
+        calls = 1
+
+        # opencode asks the model before its MCP servers have answered, and announces their tools in a later turn.
+        deadline = time.monotonic() + self.patience
+        while "tools.mail.send(" not in seen:
+            self.assertLess(time.monotonic(), deadline, "opencode has not loaded the tool")
+            seen = s.does(("shell", {"command": "sleep 1"}))
+            calls += 1
+
         send = "execute", {"code": "return await tools.mail.send({to: 'ann', text: 'hello'})"}
         self.assertIn("sent, id 77", s.does(send)[-2000:])
         self.assertIn("ALREADY DONE", s.does(send)[-2000:])
@@ -67,7 +77,7 @@ class Opencode2(Project):
         for _ in range(3):
             s.model.moves.put(None)
         s.process.wait(self.patience)
-        calls = 3 + s.model.requests.qsize()
+        calls += 2 + s.model.requests.qsize()
         self.assertRegex(self.sh("strata budget"), rf"\b{1000 - 2 * calls} of 1000")  # two tokens for a call
 
 

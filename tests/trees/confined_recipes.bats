@@ -56,13 +56,14 @@ night_with_recipe() { # night_with_recipe HEADING [OPTION OF rules...]
     night_with_recipe sandbox-runtime
 }
 
-# Like a container, the stand-in has only the system, and the volumes and variables that it is given.
+# Like a container, the stand-in has only its image, and the volumes and variables that it is given.
+# The manual asks for an image with Strata.
 @test "a night with a stand-in for docker" {
     cat >"$TOP/programs/docker" <<'END'
 #!/bin/bash
 printf '%s\n' "$@" >"$TOP/arguments"
 options=(--dev /dev --proc /proc --unshare-pid --cap-drop ALL --tmpfs /tmp --clearenv)
-for path in /usr /etc /bin /lib /lib64; do options+=(--ro-bind-try "$path" "$path"); done
+for path in /usr /etc /bin /lib /lib64 "$STRATA"; do options+=(--ro-bind-try "$path" "$path"); done
 for name in PATH STRATA EFFECTS PROJECT; do options+=(--setenv "$name" "${!name}"); done
 
 volumes=()
