@@ -151,6 +151,8 @@ bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earli
 bool task_tree_leave_other_branch(struct own_tree *t);
 /* Reads Git's file, and starts no process. With the reftable format, it is always false. */
 bool task_tree_is_on_own_branch(const struct own_tree *t);
+/* Asks Git in the tree. False also if that fails. */
+bool task_tree_is_ancestor(struct own_tree *t, const char *older, const char *newer);
 /* Notes that the target has, or has had, this commit. */
 void task_tree_note_base(struct own_tree *t, const char *revision);
 /* The task's own commits in the tree. */

@@ -5,7 +5,7 @@
 
 #define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
 
-static bool is_ancestor(struct own_tree *t, const char *older, const char *newer)
+bool task_tree_is_ancestor(struct own_tree *t, const char *older, const char *newer)
 {
     return GIT(t, "merge-base", "--is-ancestor", older, newer) == 0;
 }
@@ -25,7 +25,8 @@ bool task_tree_leave_other_branch(struct own_tree *t)
         return true;
 
     /* The task's branch follows only if it has no work that this would drop. */
-    bool can_follow = is_ancestor(t, branch, "HEAD") || is_ancestor(t, branch, t->start);
+    bool can_follow =
+        task_tree_is_ancestor(t, branch, "HEAD") || task_tree_is_ancestor(t, branch, t->start);
     if (!can_follow)
         return GIT(t, "update-ref", "--no-deref", "HEAD", "HEAD") == 0;
     return GIT(t, "update-ref", branch, "HEAD") == 0 && GIT(t, "symbolic-ref", "HEAD", branch) == 0;
@@ -100,7 +101,7 @@ void task_tree_bring_in_target(struct own_tree *t)
         return;
 
     bool leaves_out = work.left_out_count > 0;
-    if (!leaves_out && is_ancestor(t, t->start, "HEAD"))
+    if (!leaves_out && task_tree_is_ancestor(t, t->start, "HEAD"))
         return;
 
     /* Only Strata's own files have changed. If the task has no commits, it simply starts anew. */

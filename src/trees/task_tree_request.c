@@ -19,11 +19,6 @@ struct request_branch {
     char head[ST_OBJECT_ID_SIZE];
 };
 
-static bool is_ancestor(struct own_tree *t, const char *older, const char *newer)
-{
-    return GIT(t, "merge-base", "--is-ancestor", older, newer) == 0;
-}
-
 /* A confined tree has references of its own, so Git is asked in the person's. */
 static bool find_branch(struct own_tree *t, bool fetches, struct request_branch *b)
 {
@@ -77,8 +72,9 @@ bool task_tree_is_merging_request(struct own_tree *t)
 static bool make_merge(struct own_tree *t, const struct request_branch *b, const char *message,
                        char commit[ST_OBJECT_ID_SIZE])
 {
-    bool has_all_work = is_ancestor(t, "HEAD", b->record.work) &&
-                        is_ancestor(t, b->record.own, b->head) && !is_ancestor(t, "HEAD", b->head);
+    bool has_all_work = task_tree_is_ancestor(t, "HEAD", b->record.work) &&
+                        task_tree_is_ancestor(t, b->record.own, b->head) &&
+                        !task_tree_is_ancestor(t, "HEAD", b->head);
     if (!has_all_work)
         return false;
 
