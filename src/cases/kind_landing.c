@@ -2,6 +2,7 @@
  * finished without landing it. */
 #include "cases/cases_internal.h"
 #include "core/own_entities.h"
+#include "git/git.h"
 #include "output/landing_output.h"
 #include "output/request_output.h"
 #include "output/task_output.h"
@@ -18,6 +19,12 @@ static bool is_for_lock(const strata_landing_halt *halt)
     static const char words[] = " holds the lock " ST_LAND_LOCK_PREFIX;
     return halt->kind == STRATA_HOLD_CANNOT &&
            memmem(clause.p, clause.n, words, strlen(words)) != NULL;
+}
+
+static bool is_for_missing_branch(const strata_landing_halt *halt)
+{
+    return halt->kind == STRATA_HOLD_CANNOT &&
+           strstr(halt->text, ST_GIT_NO_REMOTE_REF "refs/heads/") != NULL;
 }
 
 static json_t *lock_title(const strata_landing_halt *halt)
@@ -43,6 +50,8 @@ static json_t *title_of(const strata_landing_halt *halt)
         return lock_title(halt);
     if (out_halt_is_for_forge(halt))
         return out_json_line("nothing can land on %s: " OUT_VIA_FAILS " fails", target);
+    if (is_for_missing_branch(halt))
+        return out_json_line("nothing can land on %s: the remote lacks a branch", target);
     if (target[0] == '\0')
         return json_string("the check cannot run");
     return out_json_line("nothing can land on %s: the check cannot run, or Git fails", target);
@@ -68,6 +77,9 @@ static const char *advice_of(const strata_landing_halt *halt)
                "work is lost";
     if (is_for_lock(halt))
         return "have the holder release the lock, or free it with `strata unlock NAME --force`";
+    if (is_for_missing_branch(halt))
+        return "if the branch was renamed, give `strata rules` its new name. Otherwise push it "
+               "again. No work is lost";
     return "remove the cause; `strata rules` shows and sets the check and its time limit. If the "
            "check lacks packages, install them with `strata rules --setup COMMAND`";
 }

@@ -106,6 +106,9 @@ struct st_git_call {
     char message[ST_GIT_MESSAGE_SIZE]; /* of standard error, on one line */
 };
 
+/* Git has no exit status for a reference that the remote lacks. It says this, and then the name. */
+#define ST_GIT_NO_REMOTE_REF "couldn't find remote ref "
+
 /* The variables that would lead Git to another repository, as a list that removes them. */
 extern const char *const st_git_foreign_variables[];
 /* The variables for commits if Git knows no name. The first is the author's name. */

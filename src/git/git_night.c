@@ -355,9 +355,8 @@ enum st_code st_git_night_ensure(struct st_git *g, struct st_git_night *night)
     if (code != ST_OK)
         return code;
 
-    /* Git has no exit status for a missing branch. */
     code = st_git_target_fetch(g, &night->target);
-    if (code != ST_OK && strstr(g->fault->message, "couldn't find remote ref") != NULL)
+    if (code != ST_OK && strstr(g->fault->message, ST_GIT_NO_REMOTE_REF) != NULL)
         code = create(g, night);
     if (code != ST_OK)
         return code;

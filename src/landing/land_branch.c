@@ -42,7 +42,7 @@ static bool fetch(struct land_request *r, const char *ref, struct land_hash *hea
 
     *head = (struct land_hash){""};
     if (ask_remote(g, args) != 0) {
-        g->remote_is_away = strstr(g->trouble, "couldn't find remote ref") == NULL;
+        g->remote_is_away = strstr(g->trouble, ST_GIT_NO_REMOTE_REF) == NULL;
         return !g->remote_is_away;
     }
 

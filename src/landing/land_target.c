@@ -12,10 +12,10 @@ static int ask_remote(struct land_git *g, const char *const *args)
     return land_git_call(g, &(struct land_call){.dir = g->root, .args = args, .network = true});
 }
 
-/* A remote that says that it lacks the ref is there. Git has no exit status for that. */
+/* A remote that says that it lacks the ref is there. */
 static bool after_fetch(struct land_git *g, bool has_fetched)
 {
-    g->remote_is_away = !has_fetched && strstr(g->trouble, "couldn't find remote ref") == NULL;
+    g->remote_is_away = !has_fetched && strstr(g->trouble, ST_GIT_NO_REMOTE_REF) == NULL;
     return has_fetched;
 }
 

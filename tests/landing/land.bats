@@ -241,6 +241,22 @@ teardown() {
     ran 2
 }
 
+@test "a branch that the remote has renamed is named as the cause, and the work lands on the new one" {
+    with_hub
+    land_on origin/main
+    hand_in one 'touch one'
+    git -C "$TOP/hub" branch -m main trunk
+    try 6 land
+    try 0 pending
+    has "$output" "nothing can land on origin/main: the remote lacks a branch"
+    hasnt "$output" --setup
+
+    person 0 rules --land origin/trunk
+    try 0 land
+    history_is start,one origin/trunk
+    cases_are 0
+}
+
 @test "--follow lands what comes, shows a running check, and ends on request" {
     land_on main
     "$STRATA" land --follow --json >"$TOP/events" 3>&- &
