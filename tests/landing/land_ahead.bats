@@ -179,6 +179,17 @@ report_after_slow_check() {
     "$STRATA_MORTAL" report | grep '^Queue: .* up by .* --check-jobs N'
 }
 
+@test "under pull requests, the report does not advise more checks at once" {
+    with_hub
+    land_on origin/main
+    START=origin/main report_after_slow_check
+    json '.data.queue_delay_ms >= 12000'
+
+    person 0 rules --via true
+    STRATA=$STRATA_MORTAL try 0 report --json
+    json '.data | has("queue_delay_ms") | not'
+}
+
 @test "with a job for each task, the queue holds nothing up" {
     land_on main --check-jobs 2
     report_after_slow_check

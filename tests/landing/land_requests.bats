@@ -247,6 +247,7 @@ amended_after_merge() { # amended_after_merge STYLE SCRIPT
     hand_in one 'touch one'
     hand_in two 'touch two'
     try 5 land
+    has "$stderr" "because of pull requests and guarded files"
     requests_are 1
     has "$(strata show 3)" "waits until fewer pull requests are open"
 

@@ -1,5 +1,6 @@
 /* test_process_groups.c - a process that has ended keeps no group alive, although nobody has reaped it. */
 #include "store/system/other_process.h"
+#include "store/system/process.h"
 #include "support/lib_world.h"
 
 #include <signal.h>
@@ -38,11 +39,12 @@ static void test_a_group_ends_with_its_last_living_member(void **state)
     pid_t leader = start_member(0);
     pid_t member = start_member(leader);
     make_zombie(leader);
-    assert_false(st_process_group_has_only_zombies((uint32_t)leader));
+    const struct st_process command = {.id = leader};
+    assert_true(st_process_group_lives(&command));
 
     make_zombie(member);
     assert_int_equal(kill(-leader, 0), 0);
-    assert_true(st_process_group_has_only_zombies((uint32_t)leader));
+    assert_false(st_process_group_lives(&command));
 
     assert_int_equal(waitpid(leader, NULL, 0), leader);
     assert_int_equal(waitpid(member, NULL, 0), member);
