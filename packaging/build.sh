@@ -17,8 +17,7 @@ mkdir -p "$dir"
 if [ ! -f "$dir/build.ninja" ]; then
     # The bytes must not depend on where the sources are.
     flags=-ffile-prefix-map=$(realpath --relative-to="$dir" "$root")/=
-    # Nothing unwinds the stack of a stripped program with musl, and the tables take a quarter of a megabyte.
-    case $platform in linux-*) flags="$flags -fno-unwind-tables -fno-asynchronous-unwind-tables" ;; esac
+    flags="$flags $no_unwind_tables"
     quietly meson setup "$dir" "$root" --cross-file "$libraries/cross.ini" -Dlab=false -Dserve=enabled \
         "-Doptimization=$level" "-Dc_args=$flags" "$@"
 elif [ $# -gt 0 ]; then

@@ -5,6 +5,8 @@ root=${root:-$(cd "$(dirname "$0")/.." && pwd)}
 packaging=$root/packaging
 version=$(sed -n "s/^  version: '\(.*\)',/\1/p" "$root/meson.build")
 cache=${STRATA_DIST_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/strata-dist}
+# Nothing unwinds the stack of a stripped program, and the tables take up to 0.4 MB.
+no_unwind_tables="-fno-unwind-tables -fno-asynchronous-unwind-tables"
 export LC_ALL=C.UTF-8 TZ=UTC
 umask 022
 

@@ -42,7 +42,8 @@ split_files() {
     mv strata/usr/share/zsh/site-functions strata/usr/share/zsh/vendor-completions
     gzip -9n strata/usr/share/man/man1/*
     "$root/packaging/manual.sh" strata/usr/share/doc/strata
-    printf '# In the embedded library dagre.\nspelling-error-in-binary boundries *\n' |
+    printf '%s\n' '# In the embedded library dagre.' 'spelling-error-in-binary boundries *' \
+        '# An import also understands the wrong spelling.' 'spelling-error-in-binary superceded *' |
         install -D -m 644 /dev/stdin strata/usr/share/lintian/overrides/strata
     echo "libstrata 0 libstrata0 (>= $version)" >libstrata0/DEBIAN/shlibs
     echo 'activate-noawait ldconfig' >libstrata0/DEBIAN/triggers

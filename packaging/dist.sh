@@ -66,6 +66,9 @@ for platform in $platforms; do
     OPTIMIZATION=$level "$packaging/build.sh" "$platform" "$dir"
     [ "$platform" != linux-x86_64 ] || rm -rf "$work/trees"
     install -D -t "$work/trees/$platform/bin" "$dir/strata" "$dir/src/serve/strata-serve"
+    case $platform in
+    macos-*) "$("$packaging/fetch.sh" strip)/bin/llvm-strip-18" "$work/trees/$platform/bin"/* ;;
+    esac
 done
 
 mkdir -p "$out"

@@ -19,9 +19,6 @@ zig=$("$packaging/fetch.sh" zig)/bin/zig
 # The flag for a library that is optimized for size.
 small=-Os
 [ "$level" != 0 ] || small=-O0
-# As in build.sh: nothing unwinds the stack on Linux.
-tables=
-[ "$system" != linux ] || tables="-fno-unwind-tables -fno-asynchronous-unwind-tables"
 
 defines() { # PREFIX NAME...
     start=$1
@@ -39,7 +36,8 @@ library() {
     for source; do
         number=$((number + 1))
         # shellcheck disable=SC2086 # a list of words
-        "$out/cc" "-O$level" $tables -w -DNDEBUG -U_DEBUG "-ffile-prefix-map=$cache=" $flags -c "$source" -o "$out/$number.o"
+        "$out/cc" "-O$level" $no_unwind_tables -w -DNDEBUG -U_DEBUG "-ffile-prefix-map=$cache=" $flags \
+            -c "$source" -o "$out/$number.o"
     done
     "$zig" ar rcs "$out/lib/lib$short.a" "$out"/*.o
     rm "$out"/*.o
