@@ -3,6 +3,7 @@
 
 #include "git/git_included.h"
 #include "git/git_span.h"
+#include "markdown/text_scan.h"
 #include "store/system/alloc.h"
 #include "store/system/file_replace.h"
 
@@ -15,6 +16,9 @@
 #define COMMIT_ROUNDS_MAX 4
 /* With SHA-256, a newline and the NUL. */
 #define HASH_LINE_SIZE 66
+
+/* Leaves the author of a commit to Git's settings. */
+#define USUAL_AUTHOR "--no-author"
 
 bool task_tree_is_rebasing(const struct own_tree *t)
 {
@@ -164,7 +168,7 @@ static bool fail_by_refusal(struct own_tree *t, const char *words)
 
 /* A hook may format files. Some hooks then refuse the commit, and others let it pass without their
  * changes. So we commit again for as long as a hook changes something. */
-static bool commit_changes(struct own_tree *t, const char *message)
+static bool commit_changes(struct own_tree *t, const char *message, const char *author_option)
 {
     char tried[HASH_LINE_SIZE] = "";
     char refusal[TREE_ERROR_SIZE] = "";
@@ -185,7 +189,7 @@ static bool commit_changes(struct own_tree *t, const char *message)
         memcpy(tried, staged, sizeof tried);
         t->caller.input = st_str_of(message);
         int status = GIT(t, "commit", "--quiet", "--allow-empty", "--cleanup=whitespace",
-                         "--file=-", has_committed ? "--amend" : NULL);
+                         "--file=-", author_option, has_committed ? "--amend" : NULL);
         if (status < 0)
             return false;
 
@@ -223,6 +227,38 @@ static bool needs_one_commit(struct own_tree *t, const struct st_git_work *work,
     return (is_as_one || (linear && work->has_merges)) && !task_tree_has_commits_of_people(t);
 }
 
+/* A commit that `run` has made begins with the task's own message, which is needed only once. */
+static void add_message(struct st_buf *all, const char *own, struct st_str message)
+{
+    struct st_str rest = message;
+    bool begins_with_own = st_take_text(&rest, own) && st_take_text(&rest, "\n");
+    if (!begins_with_own)
+        st_buf_add_text(all, "\n* ");
+    st_buf_add_str(all, begins_with_own ? rest : message);
+}
+
+/* As with a squash, the commit gets the author of the last commit, and the messages of all. */
+static bool make_one_commit(struct own_tree *t, const char *start, const char *message)
+{
+    if (GIT(t, "log", "-1", "--no-show-signature", "--format=--author=%an <%ae>") != 0)
+        return false;
+    const char *line = t->caller.out.p;
+    const char *author = host_format(t->h, "%.*s", (int)strcspn(line, "\n"), line);
+
+    if (GIT(t, "log", "-z", "--reverse", "--no-merges", "--no-show-signature", "--format=%B",
+            "HEAD", "--not", start, "--") != 0)
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf all = st_buf_new();
+    st_buf_printf(&all, "%s\n", message);
+    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;)
+        add_message(&all, message, st_take_until(&rest, '\0'));
+    st_buf_add_char(&all, '\0');
+    out_need_memory(!all.failed);
+
+    return GIT(t, "reset", "--quiet", "--soft", start) == 0 && commit_changes(t, all.p, author);
+}
+
 bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed)
 {
     if (task_tree_is_rebasing(t))
@@ -232,15 +268,14 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
     if (!task_tree_copy_target(t))
         return false;
     if (!task_tree_submodules_are_unedited(t) || !task_tree_conflicts_are_decided(t) ||
-        !commit_changes(t, message))
+        !commit_changes(t, message, USUAL_AUTHOR))
         return false;
 
     struct st_git_work work;
     char start[HASH_LINE_SIZE];
     if (!task_tree_find_work(t, &work) || !find_start(t, &work, start))
         return false;
-    if (needs_one_commit(t, &work, linear) &&
-        (GIT(t, "reset", "--quiet", "--soft", start) != 0 || !commit_changes(t, message)))
+    if (needs_one_commit(t, &work, linear) && !make_one_commit(t, start, message))
         return false;
 
     struct st_git git = tree_git_in(&t->caller, t->path.text);

@@ -44,6 +44,17 @@ as_person() { # as_person SCRIPT: for an agent's script; the person does this in
     test -e 1 -a -e 2
 }
 
+@test "work that lands as one commit keeps the agent's messages and author, through several attempts" {
+    agent 'case $N in
+        1) touch broken ;;
+        2) touch two && git add . && git commit -qm "fix overflow" -m "Fixes #12" ;;
+        3) git rm -q broken && git commit -qm "task 1" -m "Why: it broke" --author "Bob <bob@example.invalid>" ;;
+        esac'
+    night 0
+    same "$(git log --format=%s main | paste -sd,)" "task 1,start"
+    same "$(git log -1 --format='%an%n%b' main | grep . | paste -sd,)" "Bob,* fix overflow,Fixes #12,Why: it broke"
+}
+
 @test "a retry drops the commits that a person has taken off the target, also through a conflict" {
     echo secret >key && git add . && git commit -qm key
     amend='git rm -q key && echo theirs >file && git commit -qa --amend -m clean && git reflog expire --expire=now --all'
