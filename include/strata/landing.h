@@ -149,6 +149,9 @@ int strata_landing_verify(strata *s, const char *id, uint64_t token);
 /* The second look, and a durable note that the target is about to move from `base` to `result`. */
 int strata_landing_record(strata *s, const char *id, uint64_t token, const char *base,
                           const char *result);
+/* A task can leave the queue while the target moves, and then no strata_landing_end() tells of its code. If
+ * the target has the recorded result, this makes it a part of the task's change. It needs no token. */
+int strata_landing_note_move(strata *s, const char *id);
 
 enum {
     STRATA_LANDED,       /* the task is done */

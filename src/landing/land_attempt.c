@@ -414,6 +414,21 @@ static const char *checked_commit(const struct land_job *job, enum landing_reaso
     return reason == LANDING_WAS_PRESENT ? job->target.tip.text : job->merge.result.text;
 }
 
+/* Whoever has cancelled or reopened the task believes that its code has stayed off the target. If it
+ * is done, another lander has only been faster. */
+static void tell_of_late_leaving(struct land_job *job)
+{
+    struct host *host = job->lander->host;
+    strata_task now;
+    if (strata_task_get(host->s, job->task->id, &now) == STRATA_OK &&
+        strata_task_stage(&now) == STRATA_STAGE_DONE)
+        return;
+
+    (void)strata_landing_note_move(host->s, job->task->id);
+    host_warn(host, "task %s has left the queue too late: its code is on %s, as %.12s",
+              job->task->id, job->target.name, job->landed);
+}
+
 static struct land_step_event end_task(struct land_job *job, enum landing_reason reason)
 {
     struct lander *l = job->lander;
@@ -427,6 +442,9 @@ static struct land_step_event end_task(struct land_job *job, enum landing_reason
     struct attempt_place attempt = attempt_handed_in(l->host->s, task->id);
     int code = strata_landing_end_checked(l->host->s, task->id, task->token, event.commit,
                                           checked_commit(job, reason));
+    bool has_moved = task->rule.lands && reason != LANDING_WAS_PRESENT;
+    if (code == STRATA_CONFLICT && has_moved)
+        tell_of_late_leaving(job);
     if (code != STRATA_OK)
         return refused(job, code);
 

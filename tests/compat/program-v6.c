@@ -82,6 +82,7 @@ static void use_checked_end(strata *s)
     strata_task_new added = {.size = sizeof added, .title = "checked"};
     OK(strata_task_add(s, &added, 0, id, NULL));
     assert(strata_landing_end_checked(s, id, 1, NULL, NULL) == STRATA_CONFLICT);
+    OK(strata_landing_note_move(s, id));
 
     SAME(STRATA_LANDING_BASES, "work_bases");
     SAME(STRATA_LANDING_AS_ONE, "as_one");

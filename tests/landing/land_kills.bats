@@ -80,6 +80,37 @@ kill_at_each_point() { # kill_at_each_point TARGET
     history_is start
 }
 
+@test "a task that is cancelled while the target moves is named, and can be undone" {
+    with_hub
+    land_on origin/main
+    hand_in one 'touch one'
+    at land:recorded "'$STRATA' cancel 1 2>'$TOP/told'" 0
+    has "$(cat "$TOP/told")" "may land all the same"
+    has "$stderr" "task 1 has left the queue too late: its code is on origin/main"
+    state_is 1 cancelled
+
+    person 0 undo 1 --drop
+    try 0 land
+    same "$(git -C "$TOP/hub" ls-tree --name-only main one)" ""
+}
+
+@test "after a kill, cancel tells whether the target had moved" {
+    land_on main --method squash
+    hand_in one 'touch one'
+    killed_at land:recorded
+    try 0 cancel 1
+    same "$stderr" ""
+    person 3 undo 1 --drop
+
+    hand_in two 'touch two'
+    killed_at land:moved
+    try 0 cancel 2
+    has "$stderr" "the code of 2 stays on the target"
+    person 0 undo 2 --drop
+    try 0 land
+    [ ! -e two ]
+}
+
 @test "a task that is handed in again during its check lands with its new commit only" {
     land_on main
     hand_in one 'touch old'

@@ -54,8 +54,18 @@ void landing_note_queue(struct action_call *call)
         action_note(call, "%s; `strata landing list` shows the queue", summary.text);
 }
 
+static bool is_moving_target(strata *s, const char *id)
+{
+    strata_lander lander;
+    return strata_lander_get(s, &lander) == STRATA_OK && lander.runs &&
+           strcmp(lander.task, id) == 0 && strcmp(lander.step, "moving") == 0;
+}
+
 const char *landing_code_stays(struct action_call *call, const char *id)
 {
+    /* A lander may have been killed just after it has moved the target. */
+    (void)strata_landing_note_move(call->s, id);
+
     strata_range range = {.size = sizeof range};
     strata_task t;
     if (strata_task_range(call->s, id, 0, &range) != STRATA_OK ||
@@ -67,6 +77,12 @@ const char *landing_code_stays(struct action_call *call, const char *id)
         return action_format(call,
                              "the code of %s stays on the target; a person takes it off with "
                              "`strata undo %s`",
+                             t.id, t.id);
+
+    if (undone[0] == '\0' && is_moving_target(call->s, t.id))
+        return action_format(call,
+                             "the code of %s is on its way to the target, and may land all the "
+                             "same; a person then takes it off with `strata undo %s`",
                              t.id, t.id);
 
     bool drops_undo = undone[0] != '\0' && !range.has_landed && action_is(call, "cancel");

@@ -10,7 +10,7 @@ const char *landing_uncommitted_note(struct action_call *call, const strata_task
 /* For a task that was just handed in: whether a lander will come. Keeps what the library has lent. */
 const char *landing_outlook(strata *s);
 /* Before a task is reopened or cancelled: the note that code stays on the target, or NULL. The text lives
- * as long as the call. Ends what the library has lent. */
+ * as long as the call. Records a move that a killed lander has made. Ends what the library has lent. */
 const char *landing_code_stays(struct action_call *call, const char *id);
 /* After a task has ended without landing: no lander looks after its pull request any more. Ends what
  * the library has lent. */

@@ -15,13 +15,19 @@ void st_range_take_id(struct st_str *text, char separator, char out[ST_OBJECT_ID
         out[0] = '\0';
 }
 
+static bool has_span_to(const strata_range *range, const char *commit)
+{
+    for (size_t i = 0; i < range->span_count; i++)
+        if (strcmp(range->spans[i].to, commit) == 0)
+            return true;
+    return false;
+}
+
 static void add_span(strata_range *range, const strata_span *span)
 {
-    bool is_new = span->from[0] != '\0' && span->to[0] != '\0' && strcmp(span->from, span->to) != 0;
-    for (size_t i = 0; i < range->span_count; i++)
-        is_new = is_new && strcmp(range->spans[i].to, span->to) != 0;
-
-    if (is_new && range->span_count < STRATA_SPANS_MAX)
+    bool is_change =
+        span->from[0] != '\0' && span->to[0] != '\0' && strcmp(span->from, span->to) != 0;
+    if (is_change && !has_span_to(range, span->to) && range->span_count < STRATA_SPANS_MAX)
         range->spans[range->span_count++] = *span;
 }
 
@@ -239,6 +245,47 @@ int st_range_note_part(strata *s, const char *entity, const char *from, const ch
         count_spans(&tree.git, &range);
     st_range_write(&range, out);
     return out->failed ? st_lib_no_memory(s) : STRATA_OK;
+}
+
+int strata_landing_note_move(strata *s, const char *id)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_last_work last;
+    strata_range range;
+    code = st_task_find(s, id, entity);
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_range_read(s, entity, &range));
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_range_read_last(s, entity, &last));
+    st_lib_end(s);
+    if (code != STRATA_OK)
+        return code;
+
+    bool has_step = last.stepped[0] != '\0' && strcmp(last.stepped, last.commit) == 0;
+    if (!has_step || has_span_to(&range, last.step.to))
+        return STRATA_OK;
+
+    struct hand_in h = {.entity = entity};
+    code = st_hand_in_read(s, &h);
+    if (code != STRATA_OK)
+        return code;
+
+    st_hand_in_open(s, &h);
+    if (!h.in_git || h.target[0] == '\0' || !is_below(&h.tree, last.step.to, h.place.ref))
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf change = st_buf_new();
+    code = st_range_note_part(s, entity, last.step.from, last.step.to, &change);
+    if (code != STRATA_OK || change.n == 0)
+        return code;
+
+    struct st_op op = st_task_op(ST_OP_SET, entity, "change", st_buf_str(&change));
+    struct st_record r = st_lib_record(s, &op, 1);
+    return st_lib_append(s, &r, NULL, NULL, 0);
 }
 
 /* For a task that is not done, the work that has not landed matters most. */
