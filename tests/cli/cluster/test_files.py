@@ -13,7 +13,8 @@ from saved_keys import SavedKeys
 
 # For a file whose loss stops the cluster here: what `cluster status` then advises.
 STOPS = {"config.json": "keys are not in your home", "roster.json": "list of machines is damaged",
-         "machine.key": "cannot read or write the keys", "machine": "keys are not in your home"}
+         "machine.key": "cannot read or write the keys", "machine": "keys are not in your home",
+         "ledger": "the ledger has not moved in yet"}
 
 
 def files_of(machine: Machine) -> dict[str, Path]:
@@ -50,7 +51,7 @@ def assert_runs_only_once(desk: Machine) -> None:
 def what_stops_the_cluster_is_named(site: Site) -> None:
     desk = desk_after_an_operation(site)
     files = files_of(desk)
-    for name in [*STOPS, "ledger"]:
+    for name in STOPS:
         for mishap in lost(files[name]):
             if (name, mishap) == ("machine", "removed"):
                 assert "has lost its id" in desk.strata("doctor").out
@@ -58,8 +59,7 @@ def what_stops_the_cluster_is_named(site: Site) -> None:
                 continue
 
             serve(desk)
-            if name in STOPS:
-                wait_for(f"the advice for {name}, {mishap}", lambda: STOPS[name] in advice(desk))
+            wait_for(f"the advice for {name}, {mishap}", lambda: STOPS[name] in advice(desk))
             said = desk.strata("doctor").out
             assert "are refused" in said or "does not decide" in said, f"{name}, {mishap}: {said}"
             assert_runs_only_once(desk)
@@ -68,7 +68,7 @@ def what_stops_the_cluster_is_named(site: Site) -> None:
 
 def the_rest_is_rebuilt(site: Site) -> None:
     desk = desk_after_an_operation(site)
-    others = [path for name, path in files_of(desk).items() if name not in [*STOPS, "ledger"]]
+    others = [path for name, path in files_of(desk).items() if name not in STOPS]
     for _ in zip(*map(lost, others)):
         serve(desk)
         wait_for("the cluster", lambda: bool(status(desk)["available"]))
