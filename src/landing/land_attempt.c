@@ -297,6 +297,30 @@ static struct land_step_event check_target(struct land_job *job, bool afresh)
     return check_ended(job, run);
 }
 
+/* The check of the target says nothing about a part that later tasks have removed; see land_later.h. */
+static struct land_step_event unless_unchecked(struct land_job *job, struct land_step_event found)
+{
+    const struct land_merge *m = &job->merge;
+    if (found.answer != LAND_PRESENT || m->whole.text[0] == '\0' || !job->task->rule.checks)
+        return found;
+
+    struct land_subject whole = {
+        .commit = m->whole.text,
+        .tree = m->whole_tree.text,
+        .name = land_format(job->git, "%s without the later tasks", job->target.name)};
+    struct land_checked run = check_commit(job, whole);
+    switch (check_ended(job, &run).verdict) {
+    case LAND_CHECK_PASSED:
+        return found;
+    case LAND_CHECK_STOPPED:
+        return hindered(LAND_AGAIN);
+    case LAND_CHECK_BROKEN:
+        return hindered(LAND_TROUBLE);
+    default:
+        return answer(LAND_REMOVED);
+    }
+}
+
 static struct land_step_event check_work(struct land_job *job)
 {
     const strata_landing *task = job->task;
@@ -514,7 +538,7 @@ static struct land_step_event obey(struct land_job *job, struct land_order order
     case LAND_FIND_WORK:
         return unless_guarded(job, find_work(job));
     case LAND_MERGE:
-        return unless_guarded(job, merge(job));
+        return unless_unchecked(job, unless_guarded(job, merge(job)));
     case LAND_CHECK_RESULT:
         return check_result(job);
     case LAND_CHECK_TARGET:

@@ -109,8 +109,7 @@ static bool take_back_tasks(struct land_git *g, const struct land_scratch *scrat
 }
 
 enum land_merged land_confirm_beneath_tasks(struct land_git *g, const struct land_scratch *scratch,
-                                            const struct land_merge *m, const char *from,
-                                            const char *to)
+                                            struct land_merge *m, const char *from, const char *to)
 {
     enum land_merged found = land_merge_confirm(g, scratch, m, from, to);
     if (found != LAND_MERGE_REMOVED || !take_back_tasks(g, scratch, m, to))
@@ -125,6 +124,8 @@ enum land_merged land_confirm_beneath_tasks(struct land_git *g, const struct lan
         return LAND_MERGE_TROUBLE;
     struct land_hash commit = land_git_hash(g, 0);
 
+    m->whole = commit;
+    m->whole_tree = tree;
     struct land_merge probe = {.base = commit.text, .base_tree = tree.text};
     return land_merge_confirm(g, scratch, &probe, from, to);
 }
@@ -146,8 +147,9 @@ const char *land_find_carrier(struct land_git *g, const struct land_scratch *scr
 
         bool has_carried = land_is_hash(base) && land_is_hash(commit) && lists(later, result) &&
                            land_history_has(g, commit, m->commit) == 1;
+        struct land_merge probe = *m;
         if (has_carried &&
-            land_confirm_beneath_tasks(g, scratch, m, base, result) == LAND_MERGE_NEEDLESS)
+            land_confirm_beneath_tasks(g, scratch, &probe, base, result) == LAND_MERGE_NEEDLESS)
             return result;
     }
     return NULL;

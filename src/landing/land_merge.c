@@ -374,7 +374,7 @@ static enum land_merged without_new_commits(struct land_git *g, const struct lan
 
 /* For work that the base seems to have. */
 static enum land_merged unless_incomplete(struct land_git *g, const struct land_scratch *scratch,
-                                          const struct land_merge *m, enum land_merged found)
+                                          struct land_merge *m, enum land_merged found)
 {
     if (found != LAND_MERGE_NEEDLESS)
         return found;
@@ -384,7 +384,7 @@ static enum land_merged unless_incomplete(struct land_git *g, const struct land_
 }
 
 static enum land_merged judge_result(struct land_git *g, const struct land_scratch *scratch,
-                                     const struct land_merge *m)
+                                     struct land_merge *m)
 {
     enum land_merged merged = land_require_whole_work(g, scratch, m, m->result.text);
 

@@ -34,6 +34,8 @@ struct land_merge {
         tree;              /* if the merge is needless, the result is a commit of the base */
     const char *conflicts; /* the paths, one on each line */
     struct st_git_work work;
+    /* Only if later tasks have removed some of the work: the base without them, which has all of it. */
+    struct land_hash whole, whole_tree;
     struct land_hash stand_in; /* for the source; see st_git_night_stand_in() */
 };
 

@@ -92,8 +92,8 @@ bool land_parts_change_nothing(struct land_git *g, const struct land_merge *m)
 /* Only people can revert a part. What other tasks have changed since does not count. */
 static enum land_merged require_part_beneath_tasks(struct land_git *g,
                                                    const struct land_scratch *scratch,
-                                                   const struct land_merge *m,
-                                                   struct work_span part, const char *result)
+                                                   struct land_merge *m, struct work_span part,
+                                                   const char *result)
 {
     enum land_merged merged = require_part(g, scratch, m, part, result);
     if (merged != LAND_MERGE_REMOVED || strcmp(result, m->base) != 0)
@@ -104,7 +104,7 @@ static enum land_merged require_part_beneath_tasks(struct land_git *g,
 }
 
 enum land_merged land_require_whole_work(struct land_git *g, const struct land_scratch *scratch,
-                                         const struct land_merge *m, const char *result)
+                                         struct land_merge *m, const char *result)
 {
     struct work_span earlier_landing = {m->earlier_base, m->earlier_result};
     enum land_merged merged = require_part(g, scratch, m, earlier_landing, result);

@@ -16,7 +16,7 @@ bool land_parts_change_nothing(struct land_git *g, const struct land_merge *m);
 
 /* For the parts of the work that have reached the target earlier. `result` is to be the target's tip. */
 enum land_merged land_require_whole_work(struct land_git *g, const struct land_scratch *scratch,
-                                         const struct land_merge *m, const char *result);
+                                         struct land_merge *m, const char *result);
 /* For commits of the target that the agent has amended. */
 enum land_merged land_refuse_reverted_work(struct land_git *g, const struct land_scratch *scratch,
                                            const struct land_merge *m);

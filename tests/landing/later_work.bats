@@ -78,6 +78,27 @@ as_person() { # as_person SCRIPT
     state_is 2 'done'
 }
 
+@test "work that broke the target is not done because a later task has removed it" {
+    work_on 1 'touch bad'
+    try 3 land
+    hand_in mend 'git rm -q bad'
+    try 0 land
+    has "$output" "has been taken off or reverted"
+    state_is 1 ready
+    state_is 2 'done'
+}
+
+@test "nor is it if that task has removed only the part that broke it" {
+    work_on 1 'touch one bad'
+    hand_in mend 'git rm -q bad' -p 0
+    try 0 land
+    state_is 1 ready
+
+    strata claim 1 && commit 'touch good' && strata 'done' 1
+    try 0 land
+    state_is 1 'done'
+}
+
 @test "a person's undoing counts beside a later task's change" {
     work_on 1 'touch one todo'
     work_on 2 'rm todo'
