@@ -102,10 +102,12 @@ static bool name_stashes(struct own_tree *t, const struct tree_moves *moves)
             is_ours = true;
             are_named &= make_branch(t, host_format(t->h, "%.*s", (int)stash.n, stash.p)) != NULL;
         }
+
+        /* A short hash may have only digits, and `git stash` takes those for the number of a stash. */
         if (is_ours)
             are_named &= task_tree_name_place(
-                t, host_format(t->h, "task %s has left work in a stash: git stash apply %.12s",
-                               t->task, stash.p));
+                t, host_format(t->h, "task %s has left work in a stash: git stash apply %.*s",
+                               t->task, (int)stash.n, stash.p));
     }
     return are_named;
 }

@@ -24,7 +24,7 @@ is_named() { # is_named TEXT [TASK]
     echo mine >>file && git stash -q
     script 'echo idea >>file; git stash -q; touch work'
     night 0
-    is_named "git stash apply $(git rev-parse 'stash@{0}' | cut -c-12)"
+    is_named "git stash apply $(git rev-parse 'stash@{0}')"
     same "$(grep -c 'stash apply' <<<"$stderr")$(task_trees)" 1
 }
 
