@@ -20,7 +20,10 @@ static const char *update_command(struct land_git *g, const struct land_target *
         return land_format(g, "git rebase --onto %s %.12s", target->name, merge->work.left_out[0]);
     if (merge->method == LAND_BY_MERGE || merge->work.has_merges)
         return land_format(g, "git merge --no-edit %s", target->name);
-    return land_format(g, "git rebase %s", target->name);
+
+    struct st_git git = land_git_runner(g);
+    const char *option = st_git_rebase_option(&git, merge->base, merge->commit);
+    return land_format(g, "git rebase %s%s", option, target->name);
 }
 
 static const char *steps_to_go_on(struct land_git *g, const strata_landing *task,

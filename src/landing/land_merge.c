@@ -4,6 +4,7 @@
 #include "landing/land_later.h"
 #include "landing/land_night.h"
 #include "landing/land_notes.h"
+#include "landing/land_picks.h"
 #include "landing/land_whole.h"
 #include "output/commit_message.h"
 #include "store/system/trace.h"
@@ -102,13 +103,6 @@ static enum land_merged by_rebase(struct land_git *g, const char *tree, struct l
                  NULL) != 0)
         return land_merge_why_not(g, tree, m);
     return LAND_MERGED;
-}
-
-/* Whether the base has a commit with the same change as one of the task's. */
-static bool has_picked_commit(struct land_git *g, const struct land_merge *m)
-{
-    return land_git(g, g->root, "cherry", m->base, m->commit, NULL) == 0 && g->out.n > 0 &&
-           strchr(g->out.p, '-') != NULL;
 }
 
 /* Moves to a commit with the files of the base, whose history has the commits that are left out. */
@@ -227,7 +221,10 @@ static enum land_merged in_straight_line(struct land_git *g, const struct land_s
     /* Git would skip a commit that a person has picked, even if they have reverted it since. But if
      * later work has built on the pick, it has to be skipped. */
     enum land_merged merged = by_rebase(g, tree, m, "--reapply-cherry-picks");
-    if (merged == LAND_MERGE_CONFLICT && has_picked_commit(g, m)) {
+    if (merged != LAND_MERGE_CONFLICT)
+        return merged;
+
+    if (land_picks_are_proven(g, scratch, m)) {
         if (!land_scratch_show(g, scratch, m->base))
             return LAND_MERGE_TROUBLE;
         merged = by_rebase(g, tree, m, "--no-reapply-cherry-picks");

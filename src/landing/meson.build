@@ -21,6 +21,7 @@ program_sources += files(
   'land_night.c',
   'land_night_start.c',
   'land_notes.c',
+  'land_picks.c',
   'land_precedence.c',
   'land_prepare.c',
   'land_queue.c',

@@ -5,6 +5,9 @@
 
 #define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
 
+/* With these options, a rebase drops a commit only if that changes nothing; see st_git_alike_commits(). */
+#define SKIPPING_NOTHING "--merge", "--reapply-cherry-picks", "--empty=drop"
+
 bool task_tree_is_ancestor(struct own_tree *t, const char *older, const char *newer)
 {
     return GIT(t, "merge-base", "--is-ancestor", older, newer) == 0;
@@ -110,7 +113,7 @@ void task_tree_bring_in_target(struct own_tree *t)
 
     if (!is_done && !work.has_merges && !task_tree_has_commits_of_people(t)) {
         const char *since = leaves_out ? work.left_out[0] : t->start;
-        is_done = GIT(t, "rebase", "--quiet", "--onto", t->start, since) == 0;
+        is_done = GIT(t, "rebase", "--quiet", SKIPPING_NOTHING, "--onto", t->start, since) == 0;
         if (!is_done)
             (void)GIT(t, "rebase", "--abort");
     }

@@ -177,6 +177,55 @@ goes_back_as_removed() {
     same "$(git show main:feature)" 2
 }
 
+@test "several commits that a person has picked and built on are skipped, an empty one too" {
+    hand_in one 'for n in 1 2; do echo $n >feature && git add . && git commit -qm "step $n"; done
+        git commit -q --allow-empty -m nothing && touch docs'
+    touch newer && git add . && git commit -qm newer
+    git cherry-pick --allow-empty main..one~ && echo 3 >feature && git commit -qam more
+    try 0 land
+    state_is 1 'done'
+    same "$(git show main:feature)" 3
+    files_are docs,feature,newer
+}
+
+# Git compares patches without their white space and line breaks.
+@test "work that only resembles a commit of the target is not taken for picked" {
+    hand_in inside 'printf "if failed:\n    warn()\n    stop()\n" >code.py'
+    hand_in outside 'printf "if failed:\n    warn()\nstop()\n" >code.py'
+    try 0 land --json
+    json '.data.done == 1 and .data.events[-1].reason == "conflict"'
+    state_is 2 ready
+}
+
+@test "nor is the line 12, after a 1 was put above a 2" {
+    hand_in twelve 'echo 12 >>file'
+    echo 2 >>file && git commit -qam 'add 2'
+    sed -i '$i 1' file && git commit -qam 'add 1'
+    same "$(git cherry main twelve | cut -c1)" -
+    try 0 land
+    state_is 1 ready
+}
+
+@test "nor is work whose pick was reverted before others changed its lines" {
+    hand_in one 'echo 1 >feature'
+    touch newer && git add . && git commit -qm newer
+    git cherry-pick one && git revert --no-edit HEAD
+    echo 2 >feature && git add . && git commit -qm other
+    try 0 land
+    state_is 1 ready
+}
+
+@test "the advice for such work keeps its commit" {
+    hand_in spaces 'echo "    step" >recipe'
+    hand_in tab 'printf "\tstep\n" >recipe'
+    try 0 land
+    has "$(strata show 2)" "git rebase --reapply-cherry-picks main"
+
+    cd "$TOP/tab"
+    run ! sh -c "$(strata show 2 --json | jq -er .data.update_command)"
+    has "$output" "CONFLICT"
+}
+
 @test "a merge of the target into commits that were taken off is no work" {
     commit_key
     git worktree add -q -b one "$TOP/one"

@@ -41,6 +41,18 @@ race_of_three() { # race_of_three SCRIPT_OF_THAT_AGENT
     [ "$(wc -l <"$EFFECTS")" -gt 24 ]
 }
 
+@test "work that differs from landed work only in white space reaches its next agent, as a conflict" {
+    add_tasks 2
+    agent "$AWAIT"'
+        case $T.$N in
+        1.1) await "[ \$(wc -l <$EFFECTS) = 2 ]"; echo "    step" >>file ;;
+        2.1) await "git grep -q step main -- file"; printf "\tstep\n" >>file ;;
+        2.2) sed -i "/^[<=>]\{7\}/d" file ;;
+        esac'
+    night 0 --jobs 2 --attempts 1
+    same "$(git show main:file | LC_ALL=C sort)" $'\tstep\n    step\nstart'
+}
+
 @test "work on the same file waits for the turn, other work passes, and status says why" {
     race_of_three 'await "[ -e $TOP/go ]"'
     eventually grep -q "task 3 .*waits until task 2 has resolved its conflict; both change file" "$TOP/log"

@@ -150,7 +150,8 @@ static const char *update_command(strata *s, struct st_git_tree *t, const strata
     else if (strcmp(rule->method, "merge") == 0)
         st_buf_printf(&command, "git merge --autostash --no-edit %s", word);
     else
-        st_buf_printf(&command, "git rebase --autostash %s", word);
+        st_buf_printf(&command, "git rebase --autostash %s%s",
+                      st_git_rebase_option(&t->git, place.ref, "HEAD"), word);
     return kept_command(s, &command);
 }
 
