@@ -5,6 +5,7 @@
 #include "landing/land_night.h"
 
 #include "output/attempt_files.h"
+#include "output/remarks.h"
 #include "store/system/trace.h"
 
 struct land_job {
@@ -449,8 +450,11 @@ static void tell_of_late_leaving(struct land_job *job)
         return;
 
     (void)strata_landing_note_move(host->s, job->task->id);
-    host_warn(host, "task %s has left the queue too late: its code is on %s, as %.12s",
-              job->task->id, job->target.name, job->landed);
+    const char *text =
+        land_format(job->git, "has left the queue too late: its code is on %s, as %.12s",
+                    job->target.name, job->landed);
+    remark_write(host->s, job->task->id, "late", text);
+    host_warn(host, "task %s %s", job->task->id, text);
 }
 
 static struct land_step_event end_task(struct land_job *job, enum landing_reason reason)

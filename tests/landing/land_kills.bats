@@ -88,6 +88,8 @@ kill_at_each_point() { # kill_at_each_point TARGET
     has "$(cat "$TOP/told")" "may land all the same"
     has "$stderr" "task 1 has left the queue too late: its code is on origin/main"
     state_is 1 cancelled
+    try 0 report --json
+    json '.data.remarks.tasks | map([.seq, .kind]) == [[1, "late"]]'
 
     person 0 undo 1 --drop
     try 0 land
