@@ -46,7 +46,7 @@ TESTED_ELSEWHERE = re.compile(r"^<!-- tested in: (\S+) -->\n+```\w*\n.*?^```$", 
 INDENTED = re.compile(r"(?<=\n\n)(?: {4,}\S.*\n)+")
 CALL = re.compile(r"(?:^|[$;&|(]) *(?:\w+=\S* +)*strata +[-a-z]")
 VARYING = [
-    (r"\b[0-9a-f]{8,}\b|(?<=-)[0-9a-f]{4,6}\b|(?<=:)[0-9a-f]{6,}\b|\b(?=[a-f]*\d)[0-9a-f]{7}\b", "ID"),
+    (r"\b[0-9a-f]{7,}\b|(?<=-)[0-9a-f]{4,6}\b|(?<=:)[0-9a-f]{6}\b", "ID"),
     (r"\d{4}-\d\d-\d\d[T ][\d:.]+Z?", "TIME"),
     (r"just now|\d+ (s|min|h) ago", "AGO"),
     (r"\b\d+(\.\d+)? (ms|s|min)\b( \d+ s\b)?", "DURATION"),
@@ -197,6 +197,8 @@ def check_the_check() -> None:
     assert check("```console\n$ echo 1\n2\n```\n")[1:] == (["$ echo 1\n- 2\n+ 1"], "```console\n$ echo 1\n1\n```\n")
     assert check("```console\n$ false\n```\n")[0]
     assert check("```sh\ntrue\n```\n")[0]
+    for commit in ("1234567", "abcdefa"):  # a short hash may lack letters, or digits
+        assert matches("on main, bb984cf\n", f"on main, {commit}\n"), commit
 
     fenced = "```sh\ncd a && strata init\n```\n"
     for wrong in (fenced, "Run:\n\n    A=1 strata next\n", f"<!-- tested in: Makefile -->\n{fenced}"):
