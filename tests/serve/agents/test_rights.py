@@ -153,7 +153,8 @@ class Rights(AgentsCase):
     def test_a_secret_of_another_channel_neither_sees_nor_changes_a_task(self):
         self.local("add", CANARY, "--channel", "theirs", "--key", "k", "--data", CANARY)
         self.local("add", CANARY, "--channel", "theirs", "--after", "1")
-        self.local("add", CANARY, "--channel", "theirs", "--every", "1h")
+        # An occurrence would change their tasks by itself, so none is due during the test.
+        self.local("add", CANARY, "--channel", "theirs", "--every", "1h", "--not-before", "2090-01-01")
         self.local("add", CANARY, "--channel", "theirs", "--review")
         self.local("done", "4", "--result", CANARY, "--agent", "ann")
         own = self.local("add", "own", "--channel", "ours")["seq"]
