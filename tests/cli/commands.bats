@@ -167,8 +167,9 @@ answers() {
 
 @test "commands for persons answer in JSON, too" {
     for key in doubt again; do
-        token=$(strata op begin --key $key --term 1s)
+        token=$(strata op begin --key $key)
         strata op start $key --token "$token"
+        strata op renew $key --token "$token" --term 1s
     done
     sleep 1.1
     for key in doubt again; do

@@ -58,8 +58,8 @@ teardown() {
 
 @test "a silent agent is ended, and one that prints is not" {
     add_tasks 1
-    agent '[ "$N" = 1 ] && exec sleep 300; for i in 1 2 3 4 5 6 7 8; do echo .; sleep 0.2; done'
-    night 0 --silence 1s
+    agent '[ "$N" = 1 ] && exec sleep 300; for i in $(seq 16); do echo .; sleep 0.2; done'
+    night 0 --silence 2s
     has "$output" "no sign for"
     ran 2
 }

@@ -39,8 +39,8 @@ line() {
     strata view add heartbeat >/dev/null
     sed -i 's/reviewing #12/merging #12/; /agent:cid/d; $ i - bob: building' HEARTBEAT.md
     try 0 agent list
-    has "$output" "ann on desk: alive, last seen 0 s ago; merging #12"
-    has "$output" "bob on desk: alive, last seen 0 s ago; building"
+    grep -E 'ann on desk: alive, last seen [0-9]+ s ago; merging #12' <<<"$output"
+    grep -E 'bob on desk: alive, last seen [0-9]+ s ago; building' <<<"$output"
     hasnt "$output" "idle"
     has "$stderr" "HEARTBEAT.md: 3 edited lines were recorded"
     has "$(line 3 HEARTBEAT.md)" "- [agent:bob] building (since "

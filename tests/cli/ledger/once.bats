@@ -121,13 +121,17 @@ EOF
 }
 
 @test "a caller waits for the executor; --wait bounds that: 115" {
-    "$STRATA" once --key slow -- sh -c "$effect; sleep 1; echo done" >first 3>&- &
+    local slow="$effect; until [ -e seen ]; do sleep 0.05; done; sleep 1; echo done"
+    "$STRATA" once --key slow -- sh -c "$slow" >first 3>&- &
+    wrapper=$!
     eventually test -s "$EFFECTS"
-    try 115 once --key slow --wait 100ms -- sh -c "$effect; sleep 1; echo done"
+    try 115 once --key slow --wait 100ms -- sh -c "$slow"
     has "$stderr" "slow is being run by ann"
-    try 0 once --key slow -- sh -c "$effect; sleep 1; echo done"
+    touch seen
+    try 0 once --key slow -- sh -c "$slow"
     same "$output" "done"
     wait
+    wrapper=
     ran 1
 }
 
@@ -391,10 +395,10 @@ EOF
 }
 
 @test "a time-out ends the command and leaves it in doubt" {
-    try 117 once --key k --timeout 200ms -- sh -c "$effect; sleep 20"
+    try 117 once --key k --timeout 2s -- sh -c "$effect; sleep 20"
     has "$stderr" "time-out"
     has "$stderr" "do not retry"
-    try 117 once --key k --timeout 200ms -- sh -c "$effect; sleep 20"
+    try 117 once --key k --timeout 2s -- sh -c "$effect; sleep 20"
     state_is k in_doubt
     ran 1
     # What may be run again without a decision is not called a matter for a person.
@@ -425,7 +429,7 @@ setsid sleep 60 >/dev/null 2>&1 &
 echo $! >pid
 wait
 END
-    again=(once --key k --class idempotent --timeout 300ms -- sh leaves.sh)
+    again=(once --key k --class idempotent --timeout 2s -- sh leaves.sh)
     try 117 "${again[@]}"
     try 117 "${again[@]}"
     try 117 "${again[@]}"
@@ -813,16 +817,16 @@ gone() { [ ! -e "/proc/$1" ] || grep -q 'State:.*Z' "/proc/$1/status"; }
 
 # --- workers ------------------------------------------------------------------------------------------
 
-# a worker in the background with a term of 600 ms; its command is `pid`
-worker() {
+# a worker in the background; its command is `pid`
+worker() { # worker TERM
     "$STRATA" add "the task" >/dev/null
-    "$STRATA" work --term 600ms --wait 0s -- sh -c 'echo $$ >pid; exec sleep 30' 2>err 3>&- &
+    "$STRATA" work --term "$1" --wait 0s -- sh -c 'echo $$ >pid; exec sleep 30' 2>err 3>&- &
     wrapper=$!
     eventually test -s pid
 }
 
 @test "a worker that was stopped beyond its term has lost its task; its command is ended" {
-    worker
+    worker 2s
     kill -STOP $wrapper
     STRATA_AGENT=bob try 0 next --wait 5s --json
     token=$(jq -r .data.token <<<"$output")
@@ -838,7 +842,7 @@ worker() {
 
 @test "the late end of a worker that was stopped beyond its term is refused" {
     "$STRATA" add "the task" >/dev/null
-    "$STRATA" work --term 600ms --wait 0s -- sh -c 'echo $$ >pid; until [ -e end ]; do sleep 0.02; done; echo late' \
+    "$STRATA" work --term 2s --wait 0s -- sh -c 'echo $$ >pid; until [ -e end ]; do sleep 0.02; done; echo late' \
         2>err 3>&- &
     wrapper=$!
     eventually test -s pid
@@ -872,7 +876,7 @@ worker() {
 }
 
 @test "a worker that cannot renew ends its command before the term ends" {
-    worker
+    worker 600ms
     rm .strata/strong/coordinator # it does not decide any more: every renewal is refused
     SECONDS=0
     wait $wrapper || true

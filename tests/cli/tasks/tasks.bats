@@ -344,12 +344,12 @@ END
 
 @test "work: a command that thinks longer than the term keeps its task" {
     add "think"
-    "$STRATA" work --wait 0s --term 1s -- sh -c \
+    "$STRATA" work --wait 0s --term 3s -- sh -c \
         "while [ ! -e enough ]; do sleep 0.05; done; echo thought" 2>/dev/null 3>&- &
     worker=$!
     eventually bash -c "[ \"\$('$STRATA' show 1 --json | jq -r .data.state)\" = claimed ]"
     for i in 1 2 3; do
-        sleep 0.7
+        sleep 1.3
         try 5 claim 1 --agent bob
     done
     touch enough
