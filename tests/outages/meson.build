@@ -4,12 +4,13 @@ if not has_cluster or linking == 'static'
   subdir_done()
 endif
 
-foreach name, args : {'cluster_soak': ['--seconds', '0'], 'suspended_laptop': [], 'long_cut': [],
+foreach name, args : {'cluster_soak': ['--seconds', '0', '--seed', '1'], 'suspended_laptop': [], 'long_cut': [],
     'old_version': [old_dir]}
   test(name.replace('_', '-'), python, args: ['-B', files(name + '.py'), strata, args], depends: programs,
     suite: 'long', timeout: 900, priority: 70)
 endforeach
 test('cluster-histories', python, depends: programs, suite: 'long', timeout: 600,
-  args: ['-B', files('../histories/record.py'), strata, '--cluster', '--kinds', 'lock', 'claim', 'operation'])
+  args: ['-B', files('../histories/record.py'), strata, '--seed', '1', '--cluster',
+    '--kinds', 'lock', 'claim', 'operation'])
 test('recoveries', files('recoveries.py'), args: strata, env: cluster_env, depends: programs, suite: 'long', timeout: 900,
   priority: 80)
