@@ -211,7 +211,7 @@ enum {
 /* What an undo means for a task. */
 enum {
     STRATA_UNDO_TAKEN_OFF = 1,
-    STRATA_UNDO_SHARES,    /* it has landed in the same commits, so `with_dependents` is needed */
+    STRATA_UNDO_SHARES,    /* it has landed the same commits or lines; see `with_dependents` */
     STRATA_UNDO_STAYS,     /* it depends on an undone task, and its code stays */
     STRATA_UNDO_WAITS,     /* it depends on one, and now waits */
     STRATA_UNDO_UNDER_WAY, /* the same, but it is claimed or handed in, and goes on */

@@ -2,6 +2,7 @@
 #include "git/git_span.h"
 
 #include "git/git_internal.h"
+#include "markdown/text_map.h"
 #include "markdown/text_scan.h"
 
 #include <stdio.h>
@@ -203,6 +204,63 @@ bool st_git_leaves_spans_alone(struct st_git *g, const char *work, const char *t
                                .args = (const char *const[]){work, target, NULL},
                                .input = spans};
     return st_git_must(g, &call) == ST_IO && call.status == NOTHING_IN_COMMON;
+}
+
+/* --- comparing -------------------------------------------------------------------------------- */
+
+struct patch_reader {
+    struct st_str rest;
+    size_t file; /* a checksum of its name */
+    bool is_in_hunk;
+};
+
+/* Takes the next line that tells what the patch does. In the head of a file, that is the one with the ids
+ * of its two versions, or its new mode. Any two changes may share a line that has only brackets. */
+static bool take_telling_line(struct patch_reader *reader, struct st_str *line)
+{
+    while (reader->rest.n > 0) {
+        *line = st_take_until(&reader->rest, '\n');
+        if (st_text_starts(*line, "diff --git ")) {
+            reader->file = (size_t)st_checksum(line->p, line->n);
+            reader->is_in_hunk = false;
+        }
+        reader->is_in_hunk |= st_text_starts(*line, "@@");
+
+        bool is_edit = st_text_starts(*line, "+") || st_text_starts(*line, "-");
+        if (reader->is_in_hunk && is_edit && st_text_trim(*line, "+- \t\r()[]{},;").n > 0)
+            return true;
+        if (st_text_starts(*line, "index ") || st_text_starts(*line, "new mode "))
+            return true;
+    }
+    return false;
+}
+
+static bool read_patch(struct st_git *g, const strata_span *span, struct st_buf *out)
+{
+    return st_git_ask(g, out, "diff-tree", "-p", "-U0", "--full-index", "--no-renames", span->from,
+                      span->to, NULL) == 0;
+}
+
+bool st_git_spans_overlap(struct st_git *g, const strata_span *one, const strata_span *other)
+{
+    ST_AUTO(st_buf_release) struct st_buf first = {.alloc = g->alloc};
+    ST_AUTO(st_buf_release) struct st_buf second = {.alloc = g->alloc};
+    if (!read_patch(g, one, &first) || !read_patch(g, other, &second))
+        return false;
+
+    struct st_map lines = {0};
+    struct st_str line;
+    struct patch_reader reader = {.rest = st_buf_str(&first)};
+    while (take_telling_line(&reader, &line))
+        *st_map_at(&lines, reader.file, line) = 1;
+
+    bool is_shared = false;
+    reader = (struct patch_reader){.rest = st_buf_str(&second)};
+    while (!is_shared && take_telling_line(&reader, &line))
+        is_shared = st_map_get(&lines, reader.file, line) != 0;
+
+    (void)st_map_release(&lines);
+    return is_shared;
 }
 
 /* --- for a person ----------------------------------------------------------------------------- */

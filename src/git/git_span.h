@@ -42,6 +42,10 @@ enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert);
 bool st_git_leaves_spans_alone(struct st_git *g, const char *work, const char *target,
                                struct st_str spans);
 
+/* Whether both spans add or remove the same line of a file, or change a file in the same way. False also if
+ * Git cannot tell. */
+bool st_git_spans_overlap(struct st_git *g, const strata_span *one, const strata_span *other);
+
 /* These two run Git in `dir` for a person: with their settings, and without a limit of time or size. */
 
 /* Git takes the place of this process, so it has the terminal. Returns only if that fails, with errno. */

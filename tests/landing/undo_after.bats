@@ -79,6 +79,26 @@ setup() {
     state_is 1 cancelled
 }
 
+@test "so do two tasks that have made the same change, whichever is undone" {
+    hand_in near 'sed -i "1i }" file'
+    hand_in one 'sed -i "10a fix" file && touch more'
+    hand_in twin 'sed -i -e "1i }" -e "10a fix" file'
+    try 0 land --json
+    json '.data.done == 3 and .data.events[-1].reason == "present"'
+
+    person 3 undo 2 --drop --alone
+    has "$output" "have the work of 3 too"
+    person 3 undo 3 --drop --alone
+    has "$output" "have the work of 2 too"
+    person 0 undo 1 --dry-run
+    hasnt "$output" twin
+
+    person 0 undo 2 --drop --with-dependents
+    try 0 land
+    hasnt "$(git show main:file)" fix
+    state_is 3 cancelled
+}
+
 @test "the page's server does not undo without its person" {
     landed one
     run "$STRATA" page-request --json <<<'{"commands": [["undo", "1", "--drop"]]}'

@@ -21,7 +21,8 @@ static const struct {
     const char *key, *heading;
 } roles[] = {
     [STRATA_UNDO_TAKEN_OFF] = {"undone", "To be taken off the target:"},
-    [STRATA_UNDO_SHARES] = {"sharing", "Landed in the same commits, so they can only go with it:"},
+    [STRATA_UNDO_SHARES] = {"sharing",
+                            "Landed in the same commits or lines, so they can only go with it:"},
     [STRATA_UNDO_STAYS] = {"dependents", "Landed, and depending on it:"},
     [STRATA_UNDO_WAITS] = {"waiting", "Not started, and waiting until it is done again:"},
     [STRATA_UNDO_UNDER_WAY] = {"under_way",

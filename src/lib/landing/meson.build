@@ -22,5 +22,6 @@ library_sources += files(
   'task_git_advice.c',
   'undo_record.c',
   'undo_survey.c',
+  'undo_twins.c',
   'undo_work.c',
 )

@@ -1,6 +1,7 @@
 /* undo_survey.c - see undo_survey.h. */
 #include "lib/landing/undo_survey.h"
 
+#include "lib/landing/undo_twins.h"
 #include "markdown/text_scan.h"
 
 #include <stdio.h>
@@ -161,20 +162,26 @@ struct sharer_search {
     struct st_buf commits; /* those of the undone tasks, one on each line */
 };
 
-static bool is_sharer(const struct st_undo_survey *v, const char *entity)
+bool st_undo_survey_takes_off(const struct st_undo_survey *survey, const char *entity)
 {
-    for (struct st_str rest = st_buf_str(&v->sharers); rest.n > 0;)
+    size_t place = st_map_get(&survey->seen, false, st_str_of(entity));
+    return place != 0 && survey->nodes[place - 1].role == STRATA_UNDO_TAKEN_OFF;
+}
+
+void st_undo_survey_add_sharer(struct st_undo_survey *survey, const char *entity)
+{
+    for (struct st_str rest = st_buf_str(&survey->sharers); rest.n > 0;)
         if (st_str_equal(st_take_until(&rest, '\0'), st_str_of(entity)))
-            return true;
-    return false;
+            return;
+
+    st_buf_add(&survey->sharers, entity, strlen(entity) + 1);
 }
 
 static int note_sharer(void *arg, const strata_attribute *change)
 {
     struct sharer_search *search = arg;
     struct st_undo_survey *v = search->survey;
-    size_t place = st_map_get(&v->seen, false, st_str_of(change->entity));
-    bool is_undone = place != 0 && v->nodes[place - 1].role == STRATA_UNDO_TAKEN_OFF;
+    bool is_undone = st_undo_survey_takes_off(v, change->entity);
     if (change->entity[0] != '#' || change->shown == NULL || is_undone)
         return 0;
 
@@ -183,8 +190,8 @@ static int note_sharer(void *arg, const strata_attribute *change)
         char to[ST_OBJECT_ID_SIZE];
         (void)st_take_until(&line, ' ');
         st_range_take_id(&line, ' ', to);
-        if (to[0] != '\0' && strstr(search->commits.p, to) != NULL && !is_sharer(v, change->entity))
-            st_buf_add(&v->sharers, change->entity, strlen(change->entity) + 1);
+        if (to[0] != '\0' && strstr(search->commits.p, to) != NULL)
+            st_undo_survey_add_sharer(v, change->entity);
     }
     return 0;
 }
@@ -224,6 +231,8 @@ static int find_sharers(strata *s, struct st_git *git, struct st_undo_survey *su
     strata_fact_query changes = {.size = sizeof changes, .attribute = "change"};
     if (code == STRATA_OK && search.commits.n > 0)
         code = strata_fact_each(s, &changes, note_sharer, &search);
+    if (code == STRATA_OK)
+        code = st_undo_find_twins(s, git, survey);
 
     st_buf_release(&search.commits);
     return code == STRATA_OK && survey->sharers.failed ? st_lib_no_memory(s) : code;

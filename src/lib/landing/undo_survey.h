@@ -40,6 +40,9 @@ int st_undo_survey_make(strata *s, struct st_git *git, struct st_undo_survey *su
 /* For one task that is taken off, sets `needs_link` of each node: a task in between is settled or busy, so it
  * could start without that code. False: out of memory. */
 bool st_undo_survey_find_links(struct st_undo_survey *survey, size_t taken_off);
+bool st_undo_survey_takes_off(const struct st_undo_survey *survey, const char *entity);
+/* Unless it is one already. */
+void st_undo_survey_add_sharer(struct st_undo_survey *survey, const char *entity);
 /* Keeps the first three members. */
 void st_undo_survey_clear(struct st_undo_survey *survey);
 

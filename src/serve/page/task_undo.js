@@ -10,7 +10,7 @@ import { update } from './store.js';
 /** @type {[keyof UndoPlan, string][]} */
 const LISTS = [
   ['undone', 'To be taken off the target'],
-  ['sharing', 'Landed in the same commits, so they can only go with it'],
+  ['sharing', 'Landed in the same commits or lines, so they can only go with it'],
   ['dependents', 'Landed, and depending on it'],
   ['waiting', 'Not started, and waiting until it is done again'],
   ['under_way', 'Started on its code, and going on unless you cancel them'],
