@@ -103,6 +103,23 @@ static enum land_merged require_part_beneath_tasks(struct land_git *g,
     return merged == LAND_MERGE_NEEDLESS ? LAND_MERGED : merged;
 }
 
+/* Since the hand-in, a person may have merged the first commits of the work. The base then counts as having
+ * them, even after a revert. Commits that a lander has brought are another task's, on which this one stood. */
+static bool find_merged_part(struct land_git *g, const struct land_merge *m, struct work_span *part)
+{
+    const char *fork = land_format(g, "%.*s", (int)strcspn(m->bases, " "), m->bases);
+    bool has_base_moved = land_is_hash(fork) && strcmp(fork, m->base) != 0;
+    if (m->work.count == 0 || !has_base_moved ||
+        land_git(g, g->root, "merge-base", m->base, m->commit, NULL) != 0)
+        return false;
+
+    struct land_merge merged = *m;
+    merged.commit = land_format(g, "%s", land_git_hash(g, 0).text);
+    *part = (struct work_span){fork, merged.commit};
+    return strcmp(fork, merged.commit) != 0 && land_history_has(g, merged.commit, fork) == 1 &&
+           land_merge_find(g, &merged) == 0;
+}
+
 enum land_merged land_require_whole_work(struct land_git *g, const struct land_scratch *scratch,
                                          struct land_merge *m, const char *result)
 {
@@ -110,6 +127,9 @@ enum land_merged land_require_whole_work(struct land_git *g, const struct land_s
     enum land_merged merged = require_part(g, scratch, m, earlier_landing, result);
 
     struct work_span part;
+    if (merged == LAND_MERGED && find_merged_part(g, m, &part))
+        merged = require_part_beneath_tasks(g, scratch, m, part, result);
+
     struct st_str rest = st_str_of(m->bases);
     while (merged == LAND_MERGED && take_part(g, &rest, &part))
         merged = require_part_beneath_tasks(g, scratch, m, part, result);

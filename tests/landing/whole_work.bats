@@ -33,6 +33,17 @@ lacks_file() {
     state_is 2 'done'
 }
 
+@test "a task goes back if a person has merged its first commit, and reverted that" {
+    hand_in kept 'commit first && touch second'
+    hand_in reverted 'commit third && touch fourth'
+    git merge -q --no-edit kept~ reverted~
+    git revert --no-edit reverted~
+    try 0 land
+    state_is 1 'done'
+    state_is 2 ready
+    lacks_file fourth
+}
+
 @test "it goes back if a person has undone a part of any of its commits" {
     strata add one
     strata claim 1
