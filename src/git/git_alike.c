@@ -25,10 +25,3 @@ enum st_code st_git_alike_commits(struct st_git *g, const char *upstream, const 
     }
     return out->failed ? st_fail(g->fault, ST_NO_MEMORY, "out of memory") : ST_OK;
 }
-
-const char *st_git_rebase_option(struct st_git *g, const char *upstream, const char *head)
-{
-    ST_AUTO(st_buf_release) struct st_buf alike = st_buf_new();
-    bool would_skip = st_git_alike_commits(g, upstream, head, &alike) == ST_OK && alike.n > 0;
-    return would_skip ? "--reapply-cherry-picks " : "";
-}

@@ -82,12 +82,12 @@ enum st_code st_git_former_commits(struct st_git *g, const struct st_git_work_qu
 /* --- git_alike.c ------------------------------------------------------------------------------ */
 
 /* By default, a rebase skips a commit whose patch the upstream has. But Git compares patches without their
- * white space, line breaks and line numbers, and overlooks a revert. So that may lose work. */
+ * white space, line breaks and line numbers, and overlooks a revert. So that may lose work. With this
+ * option, it applies such a commit like any other. */
+#define ST_GIT_KEEP_ALIKE "--reapply-cherry-picks"
 
 /* Appends a line for each such commit of `head`, the oldest first. */
 enum st_code st_git_alike_commits(struct st_git *g, const char *upstream, const char *head,
                                   struct st_buf *out);
-/* For advice: the option that keeps such commits, with a space behind it. "": there are none. */
-const char *st_git_rebase_option(struct st_git *g, const char *upstream, const char *head);
 
 #endif

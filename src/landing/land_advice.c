@@ -21,9 +21,8 @@ static const char *update_command(struct land_git *g, const struct land_target *
     if (merge->method == LAND_BY_MERGE || merge->work.has_merges)
         return land_format(g, "git merge --no-edit %s", target->name);
 
-    struct st_git git = land_git_runner(g);
-    const char *option = st_git_rebase_option(&git, merge->base, merge->commit);
-    return land_format(g, "git rebase %s%s", option, target->name);
+    /* The agent reads this later. By then, any commit may resemble one of its own. */
+    return land_format(g, "git rebase %s " ST_GIT_KEEP_ALIKE, target->name);
 }
 
 static const char *steps_to_go_on(struct land_git *g, const strata_landing *task,

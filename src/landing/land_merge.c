@@ -200,6 +200,34 @@ static enum land_merged by_squash(struct land_git *g, const struct land_scratch 
     return land_scratch_show(g, scratch, m->base) ? squash(g, tree, m, false) : LAND_MERGE_TROUBLE;
 }
 
+/* A rebase drops a commit whose change the base has, and then applies the next one, which may take that
+ * change back. That would remove the work of others. So a rebase has to end as the whole change does. */
+static enum land_merged rebased_unless_unlike_whole(struct land_git *g,
+                                                    const struct land_scratch *scratch,
+                                                    const struct land_merge *m)
+{
+    const char *tree = scratch->tree.text;
+    if (land_git(g, tree, "rev-parse", "HEAD", NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+
+    struct land_hash rebased = land_git_hash(g, 0);
+    if (strcmp(rebased.text, m->commit) == 0)
+        return LAND_MERGED;
+    if (!land_scratch_show(g, scratch, m->base))
+        return LAND_MERGE_TROUBLE;
+
+    /* The whole change conflicts if later commits build on one that a person has picked. */
+    struct land_merge whole = *m;
+    enum land_merged squashed = squash(g, tree, &whole, m->work.left_out_count > 0);
+    if (squashed == LAND_MERGE_TROUBLE)
+        return squashed;
+
+    bool is_unlike = squashed == LAND_MERGED &&
+                     land_git(g, tree, "diff-tree", "--quiet", "HEAD", rebased.text, NULL) == 1;
+    return is_unlike || land_scratch_show(g, scratch, rebased.text) ? LAND_MERGED
+                                                                    : LAND_MERGE_TROUBLE;
+}
+
 /* A merge would put all ancestors of the commit into the target's history. */
 static bool is_true_merge(const struct land_merge *m)
 {
@@ -220,7 +248,9 @@ static enum land_merged in_straight_line(struct land_git *g, const struct land_s
 
     /* Git would skip a commit that a person has picked, even if they have reverted it since. But if
      * later work has built on the pick, it has to be skipped. */
-    enum land_merged merged = by_rebase(g, tree, m, "--reapply-cherry-picks");
+    enum land_merged merged = by_rebase(g, tree, m, ST_GIT_KEEP_ALIKE);
+    if (merged == LAND_MERGED && m->work.count > 1)
+        return rebased_unless_unlike_whole(g, scratch, m);
     if (merged != LAND_MERGE_CONFLICT)
         return merged;
 

@@ -9,21 +9,65 @@ static const char *take_commit(struct land_git *g, struct st_str *commits)
     return land_format(g, "%.*s", (int)line.n, line.p);
 }
 
-/* A merge compares bytes. So a commit has a change if that applies to it, and changes nothing. */
-static bool has_change_of(struct land_git *g, const struct land_scratch *scratch, const char *pick,
-                          const char *own)
+enum change_fit { CHANGE_IS_THERE, CHANGE_IS_LACKING, CHANGE_CONFLICTS };
+
+/* A merge compares bytes. So a commit has the change of `own` if that applies to it, and does nothing. If Git
+ * fails, the change counts as lacking. */
+static enum change_fit fit_on(struct land_git *g, const struct land_scratch *scratch,
+                              const char *commit, const char *own)
 {
     const char *tree = scratch->tree.text;
-    return land_scratch_show(g, scratch, pick) &&
-           land_git(g, tree, "cherry-pick", "--no-commit", own, NULL) == 0 &&
-           land_git(g, tree, "diff", "--cached", "--quiet", NULL) == 0;
+    if (!land_scratch_show(g, scratch, commit))
+        return CHANGE_IS_LACKING;
+
+    struct land_merge probe = {0};
+    bool applies = land_git(g, tree, "cherry-pick", "--no-commit", own, NULL) == 0;
+    if (!applies && land_merge_why_not(g, tree, &probe) != LAND_MERGE_CONFLICT)
+        return CHANGE_IS_LACKING;
+    if (land_git(g, tree, "diff", "--cached", "--quiet", "--diff-filter=u", NULL) != 0)
+        return CHANGE_IS_LACKING;
+    return applies ? CHANGE_IS_THERE : CHANGE_CONFLICTS;
+}
+
+/* The commits of the base since the pick that change one of its files, the newest first. NULL: Git has
+ * failed. */
+static const char *later_commits(struct land_git *g, const struct land_merge *m, const char *pick)
+{
+    if (land_git(g, g->root, "diff-tree", "-r", "--name-only", "--no-commit-id", pick, NULL) != 0)
+        return NULL;
+
+    /* Git does not read the names that it has had to quote. Then all commits count. */
+    bool names_files = g->out.n > 0 && strchr(g->out.p, '"') == NULL;
+    const char *input =
+        land_format(g, "%s\n^%s\n--\n%s", m->base, pick, names_files ? g->out.p : "");
+    const char *const args[] = {"--literal-pathspecs", "rev-list", "--first-parent", "--stdin",
+                                NULL};
+    struct land_call call = {.dir = g->root, .args = args, .input = st_str_of(input)};
+    return land_git_call(g, &call) == 0 ? land_format(g, "%s", g->out.n > 0 ? g->out.p : "") : NULL;
+}
+
+/* A conflict does not tell whether later work stands on the pick, or on its revert. The last commit without
+ * a conflict does. */
+static bool was_there_until_conflict(struct land_git *g, const struct land_scratch *scratch,
+                                     const struct land_merge *m, const char *pick)
+{
+    const char *later = later_commits(g, m, pick);
+    if (later == NULL)
+        return false;
+
+    enum change_fit fit = CHANGE_CONFLICTS;
+    for (struct st_str rest = st_str_of(later); rest.n > 0 && fit == CHANGE_CONFLICTS;)
+        fit = fit_on(g, scratch, take_commit(g, &rest), pick);
+    return fit != CHANGE_IS_LACKING;
 }
 
 static bool base_still_has(struct land_git *g, const struct land_scratch *scratch,
                            const struct land_merge *m, const char *pick)
 {
     enum land_merged found = land_merge_confirm(g, scratch, m, NULL, pick);
-    return found == LAND_MERGE_NEEDLESS || found == LAND_MERGE_EMPTY;
+    if (found == LAND_MERGE_EMPTY)
+        return true;
+    return found == LAND_MERGE_NEEDLESS && was_there_until_conflict(g, scratch, m, pick);
 }
 
 /* Picks usually keep their order, so the next search begins at the pick that this one has found. If they
@@ -34,7 +78,8 @@ static bool find_pick(struct land_git *g, const struct land_scratch *scratch,
     for (struct st_str rest = *candidates; rest.n > 0;) {
         *candidates = rest;
         const char *pick = take_commit(g, &rest);
-        if (has_change_of(g, scratch, pick, own) && base_still_has(g, scratch, m, pick))
+        bool is_pick = fit_on(g, scratch, pick, own) == CHANGE_IS_THERE;
+        if (is_pick && base_still_has(g, scratch, m, pick))
             return true;
     }
     return false;

@@ -5,8 +5,8 @@
 
 #define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
 
-/* With these options, a rebase drops a commit only if that changes nothing; see st_git_alike_commits(). */
-#define SKIPPING_NOTHING "--merge", "--reapply-cherry-picks", "--empty=drop"
+/* With these options, a rebase drops a commit only if that changes nothing. */
+#define SKIPPING_NOTHING "--merge", ST_GIT_KEEP_ALIKE, "--empty=drop"
 
 bool task_tree_is_ancestor(struct own_tree *t, const char *older, const char *newer)
 {

@@ -215,11 +215,28 @@ goes_back_as_removed() {
     state_is 1 ready
 }
 
+@test "nor if no message names that revert" {
+    hand_in one 'sed -i "10a fix" file && git commit -qam fix && touch docs'
+    git cherry-pick -x one~ && git revert -n HEAD && git commit -qm 'not yet'
+    sed -i '10a other' file && git commit -qam other
+    try 0 land
+    state_is 1 ready
+}
+
+@test "a change that a task makes and takes back stays on the target, if another task has landed it" {
+    hand_in one 'sed -i "10a fix" file'
+    hand_in two 'sed -i "10a fix" file && git commit -qam try && sed -i /fix/d file && touch docs'
+    try 0 land
+    state_is 2 'done'
+    has "$(git show main:file)" fix
+    files_are docs
+}
+
 @test "the advice for such work keeps its commit" {
     hand_in spaces 'echo "    step" >recipe'
     hand_in tab 'printf "\tstep\n" >recipe'
     try 0 land
-    has "$(strata show 2)" "git rebase --reapply-cherry-picks main"
+    has "$(strata show 2)" "git rebase main --reapply-cherry-picks"
 
     cd "$TOP/tab"
     run ! sh -c "$(strata show 2 --json | jq -er .data.update_command)"

@@ -123,6 +123,13 @@ static bool is_ancestor(struct st_git_tree *t, const char *older, const char *ne
     return st_git_must(&t->git, &(struct st_git_call){.args = args}) == ST_OK;
 }
 
+static const char *option_for_alike(struct st_git_tree *t, const char *target)
+{
+    ST_AUTO(st_buf_release) struct st_buf alike = st_buf_new();
+    bool would_skip = st_git_alike_commits(&t->git, target, "HEAD", &alike) == ST_OK && alike.n > 0;
+    return would_skip ? " " ST_GIT_KEEP_ALIKE : "";
+}
+
 /* Strata writes tracked files into the tree. Without --autostash, they would stop Git. */
 static const char *update_command(strata *s, struct st_git_tree *t, const strata_landing_rule *rule)
 {
@@ -150,8 +157,8 @@ static const char *update_command(strata *s, struct st_git_tree *t, const strata
     else if (strcmp(rule->method, "merge") == 0)
         st_buf_printf(&command, "git merge --autostash --no-edit %s", word);
     else
-        st_buf_printf(&command, "git rebase --autostash %s%s",
-                      st_git_rebase_option(&t->git, place.ref, "HEAD"), word);
+        st_buf_printf(&command, "git rebase --autostash %s%s", word,
+                      option_for_alike(t, place.ref));
     return kept_command(s, &command);
 }
 
