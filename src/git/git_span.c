@@ -208,7 +208,7 @@ bool st_git_leaves_spans_alone(struct st_git *g, const char *work, const char *t
 
 /* --- comparing -------------------------------------------------------------------------------- */
 
-struct patch_reader {
+struct telling_lines {
     struct st_str rest;
     size_t file; /* a checksum of its name */
     bool is_in_hunk;
@@ -216,7 +216,7 @@ struct patch_reader {
 
 /* Takes the next line that tells what the patch does. In the head of a file, that is the one with the ids
  * of its two versions, or its new mode. Any two changes may share a line that has only brackets. */
-static bool take_telling_line(struct patch_reader *reader, struct st_str *line)
+static bool take_telling_line(struct telling_lines *reader, struct st_str *line)
 {
     while (reader->rest.n > 0) {
         *line = st_take_until(&reader->rest, '\n');
@@ -250,12 +250,12 @@ bool st_git_spans_overlap(struct st_git *g, const strata_span *one, const strata
 
     struct st_map lines = {0};
     struct st_str line;
-    struct patch_reader reader = {.rest = st_buf_str(&first)};
+    struct telling_lines reader = {.rest = st_buf_str(&first)};
     while (take_telling_line(&reader, &line))
         *st_map_at(&lines, reader.file, line) = 1;
 
     bool is_shared = false;
-    reader = (struct patch_reader){.rest = st_buf_str(&second)};
+    reader = (struct telling_lines){.rest = st_buf_str(&second)};
     while (!is_shared && take_telling_line(&reader, &line))
         is_shared = st_map_get(&lines, reader.file, line) != 0;
 

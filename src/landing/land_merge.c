@@ -200,11 +200,13 @@ static enum land_merged by_squash(struct land_git *g, const struct land_scratch 
     return land_scratch_show(g, scratch, m->base) ? squash(g, tree, m, false) : LAND_MERGE_TROUBLE;
 }
 
-/* A rebase drops a commit whose change the base has, and then applies the next one, which may take that
- * change back. That would remove the work of others. So a rebase has to end as the whole change does. */
-static enum land_merged rebased_unless_unlike_whole(struct land_git *g,
-                                                    const struct land_scratch *scratch,
-                                                    const struct land_merge *m)
+/*
+ * A rebase drops a commit whose change the base has, and then applies the next one, which may take that
+ * change back. That is right if the base has a copy of the commit. Otherwise it removes the work of others.
+ * So if the rebase in the scratch tree ends in other files than a squash, this leaves the squash there.
+ */
+static enum land_merged keep_work_of_others(struct land_git *g, const struct land_scratch *scratch,
+                                            const struct land_merge *m)
 {
     const char *tree = scratch->tree.text;
     if (land_git(g, tree, "rev-parse", "HEAD", NULL) != 0)
@@ -216,16 +218,16 @@ static enum land_merged rebased_unless_unlike_whole(struct land_git *g,
     if (!land_scratch_show(g, scratch, m->base))
         return LAND_MERGE_TROUBLE;
 
-    /* The whole change conflicts if later commits build on one that a person has picked. */
-    struct land_merge whole = *m;
-    enum land_merged squashed = squash(g, tree, &whole, m->work.left_out_count > 0);
+    struct land_merge probe = *m;
+    enum land_merged squashed = squash(g, tree, &probe, m->work.left_out_count > 0);
     if (squashed == LAND_MERGE_TROUBLE)
         return squashed;
 
-    bool is_unlike = squashed == LAND_MERGED &&
-                     land_git(g, tree, "diff-tree", "--quiet", "HEAD", rebased.text, NULL) == 1;
-    return is_unlike || land_scratch_show(g, scratch, rebased.text) ? LAND_MERGED
-                                                                    : LAND_MERGE_TROUBLE;
+    bool differs = squashed == LAND_MERGED &&
+                   land_git(g, tree, "diff-tree", "--quiet", "HEAD", rebased.text, NULL) == 1;
+    if (differs && !land_picks_exist(g, m))
+        return LAND_MERGED;
+    return land_scratch_show(g, scratch, rebased.text) ? LAND_MERGED : LAND_MERGE_TROUBLE;
 }
 
 /* A merge would put all ancestors of the commit into the target's history. */
@@ -250,7 +252,7 @@ static enum land_merged in_straight_line(struct land_git *g, const struct land_s
      * later work has built on the pick, it has to be skipped. */
     enum land_merged merged = by_rebase(g, tree, m, ST_GIT_KEEP_ALIKE);
     if (merged == LAND_MERGED && m->work.count > 1)
-        return rebased_unless_unlike_whole(g, scratch, m);
+        return keep_work_of_others(g, scratch, m);
     if (merged != LAND_MERGE_CONFLICT)
         return merged;
 

@@ -103,3 +103,28 @@ bool land_picks_are_proven(struct land_git *g, const struct land_scratch *scratc
             return false;
     return true;
 }
+
+/* Each line has a line break before it and behind it. */
+static const char *identities_of(struct land_git *g, const char *tip, const char *below,
+                                 const char *also_below)
+{
+    bool has_any =
+        land_git(g, g->root, "log", "--no-show-signature", "--format=" ST_GIT_IDENTITY_FORMAT, tip,
+                 "--not", below, also_below, "--", NULL) == 0 &&
+        g->out.n > 0;
+    return land_format(g, "\n%s", has_any ? g->out.p : "");
+}
+
+bool land_picks_exist(struct land_git *g, const struct land_merge *m)
+{
+    const char *start = m->work.left_out_count > 0 ? m->work.left_out[0] : m->base;
+    const char *of_task = identities_of(g, m->commit, m->base, start);
+    const char *of_base = identities_of(g, m->base, m->commit, m->commit);
+
+    for (struct st_str rest = st_str_of(of_task + 1); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        if (strstr(of_base, land_format(g, "\n%.*s\n", (int)line.n, line.p)) != NULL)
+            return true;
+    }
+    return false;
+}

@@ -103,21 +103,39 @@ static enum land_merged require_part_beneath_tasks(struct land_git *g,
     return merged == LAND_MERGE_NEEDLESS ? LAND_MERGED : merged;
 }
 
-/* Since the hand-in, a person may have merged the first commits of the work. The base then counts as having
- * them, even after a revert. Commits that a lander has brought are another task's, on which this one stood. */
-static bool find_merged_part(struct land_git *g, const struct land_merge *m, struct work_span *part)
+static bool names_commit_of(struct land_git *g, const char *messages, struct work_span span)
+{
+    if (land_git(g, g->root, "rev-list", span.to, "--not", span.from, "--", NULL) != 0)
+        return false;
+
+    for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;)
+        if (strstr(messages, text_of(g, st_take_until(&rest, '\n'))) != NULL)
+            return true;
+    return false;
+}
+
+/* Since the hand-in, a person may have merged the first commits of the work, and reverted one. The base still
+ * has them in its history. They may also be the person's own, which others have changed since, so only a
+ * revert that names one counts. And if a lander has brought them, they are another task's. */
+static bool find_reverted_part(struct land_git *g, const struct land_merge *m,
+                               struct work_span *part)
 {
     const char *fork = land_format(g, "%.*s", (int)strcspn(m->bases, " "), m->bases);
     bool has_base_moved = land_is_hash(fork) && strcmp(fork, m->base) != 0;
-    if (m->work.count == 0 || !has_base_moved ||
+    if (m->work.count == 0 || !has_base_moved)
+        return false;
+
+    int status = land_git(g, g->root, "log", "--no-show-signature", ST_GIT_REVERTS, "--format=%b",
+                          m->base, "--not", m->commit, "--", NULL);
+    const char *reverts = text_of(g, st_buf_str(&g->out));
+    if (status != 0 || reverts[0] == '\0' ||
         land_git(g, g->root, "merge-base", m->base, m->commit, NULL) != 0)
         return false;
 
     struct land_merge merged = *m;
     merged.commit = land_format(g, "%s", land_git_hash(g, 0).text);
     *part = (struct work_span){fork, merged.commit};
-    return strcmp(fork, merged.commit) != 0 && land_history_has(g, merged.commit, fork) == 1 &&
-           land_merge_find(g, &merged) == 0;
+    return names_commit_of(g, reverts, *part) && land_merge_find(g, &merged) == 0;
 }
 
 enum land_merged land_require_whole_work(struct land_git *g, const struct land_scratch *scratch,
@@ -127,7 +145,7 @@ enum land_merged land_require_whole_work(struct land_git *g, const struct land_s
     enum land_merged merged = require_part(g, scratch, m, earlier_landing, result);
 
     struct work_span part;
-    if (merged == LAND_MERGED && find_merged_part(g, m, &part))
+    if (merged == LAND_MERGED && find_reverted_part(g, m, &part))
         merged = require_part_beneath_tasks(g, scratch, m, part, result);
 
     struct st_str rest = st_str_of(m->bases);

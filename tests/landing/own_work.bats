@@ -232,6 +232,14 @@ goes_back_as_removed() {
     files_are docs
 }
 
+@test "it goes if a person has picked it from that very task" {
+    hand_in one 'sed -i "10a hack" file && git commit -qam try && sed -i /hack/d file && touch docs'
+    git cherry-pick -x one~
+    try 0 land
+    hasnt "$(git show main:file)" hack
+    history_is start,try,one
+}
+
 @test "the advice for such work keeps its commit" {
     hand_in spaces 'echo "    step" >recipe'
     hand_in tab 'printf "\tstep\n" >recipe'

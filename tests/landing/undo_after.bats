@@ -99,6 +99,16 @@ setup() {
     state_is 3 cancelled
 }
 
+@test "but not once the second of them is reopened" {
+    hand_in one 'sed -i "10a fix" file'
+    hand_in twin 'sed -i "10a fix" file'
+    try 0 land
+    try 0 reopen 2
+    person 0 undo 1 --drop --alone
+    try 0 land
+    hasnt "$(git show main:file)" fix
+}
+
 @test "the page's server does not undo without its person" {
     landed one
     run "$STRATA" page-request --json <<<'{"commands": [["undo", "1", "--drop"]]}'

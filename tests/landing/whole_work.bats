@@ -38,6 +38,7 @@ lacks_file() {
     hand_in reverted 'commit third && touch fourth'
     git merge -q --no-edit kept~ reverted~
     git revert --no-edit reverted~
+    git mv first renamed && git commit -qm 'no revert'
     try 0 land
     state_is 1 'done'
     state_is 2 ready

@@ -52,10 +52,17 @@ static int list_bringers(struct twin_search *search, const struct last_change *o
     if (code != STRATA_OK)
         return code;
 
+    struct st_task task = {0};
     struct st_last_work last = {0};
-    code = st_lib_end_with(search->s, st_range_read_last(search->s, own->entity, &last));
+    enum st_code got = st_task_summary(search->s, own->entity, &task);
+    if (got == ST_OK)
+        got = st_range_read_last(search->s, own->entity, &last);
+    code = st_lib_end_with(search->s, got == ST_NOT_FOUND ? ST_OK : got);
+
+    /* A task that is no longer done does not need its change. */
+    bool matters = task.state == ST_TASK_DONE || own->is_taken_off;
     bool has_ids = last.commit[0] != '\0' && own->span.to[0] != '\0';
-    if (code != STRATA_OK || !has_ids || strcmp(last.commit, own->span.to) == 0)
+    if (code != STRATA_OK || !matters || !has_ids || strcmp(last.commit, own->span.to) == 0)
         return code;
 
     /* A person may have merged the task's own commit. And if this clone lacks one, nothing is known. */
