@@ -9,6 +9,7 @@ core_sources = files(
   'core/document_apply.c',
   'core/document_cases.c',
   'core/document_form.c',
+  'core/document_presence.c',
   'core/document_rows.c',
   'core/document_side.c',
   'core/document_twins.c',

@@ -83,6 +83,8 @@ enum {
     STRATA_FILES_EDITS = 1,  /* only record edits; write only edited files */
     STRATA_FILES_ALL = 2,    /* look into every file, whatever its times say */
     STRATA_FILES_RENDER = 4, /* write views that Git has, too */
+    /* The caller has just recorded the edits, so read only tracked files with new records. Since 0.7.0. */
+    STRATA_FILES_NO_SCAN = 8,
 };
 
 /*
@@ -97,7 +99,8 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
  * Shares the lines of a file with all copies (docs/concepts/tracked-files.md). Strata compares an
  * edit with what its author had read (strata_file_seen), else with the text last written. The file
  * has up to 64 MB of UTF-8, and a line up to 245,760 bytes. path is relative to the current
- * directory. A pattern also covers files that appear later.
+ * directory. A pattern also covers files that appear later, here or on another replica. Since 0.7.0,
+ * a path that ends with a slash tracks a directory, and shares deletions too.
  */
 int strata_track(strata *s, const char *path);
 int strata_untrack(strata *s, const char *path);
@@ -106,10 +109,14 @@ typedef struct strata_tracked {
     const char *path; /* from the top of the work tree */
     bool pattern;
     bool held; /* Git put its text there; Strata leaves it until it is edited */
+    /* Since 0.7.0. */
+    bool directory;    /* a tracked directory: path ends with a slash, and `pattern` is set too */
+    bool in_directory; /* a file of such a directory */
 } strata_tracked;
 /* Visits the tracked files and patterns of the work tree. */
 int strata_file_each(strata *s, int (*visit)(void *arg, const strata_tracked *file), void *arg);
-/* Makes the file's current text the shared text. Lines that it lacks are removed on all copies. */
+/* Makes the file's current text the shared text. Lines that it lacks are removed on all copies.
+ * For a directory: does so with the files that Git has put back, and deletes the missing ones. */
 int strata_file_take(strata *s, const char *path);
 /* Notes that the handle's agent has read the file. Its next edit is compared with this text. */
 int strata_file_seen(strata *s, const char *path);

@@ -59,6 +59,7 @@ enum case_kind {
     CASE_BYPASS,
     CASE_GUARDED,
     CASE_REQUEST,
+    CASE_FILE,
     CASE_KINDS
 };
 extern const char *const case_kind_names[CASE_KINDS]; /* "conflict", ... */

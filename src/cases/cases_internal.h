@@ -57,6 +57,9 @@ int cycle_cases_find(struct case_search *all);
 int cycle_case_weigh(strata *s, struct found_case *c);
 int cycle_case_describe(strata *s, struct found_case *c);
 
+int file_cases_find(struct case_search *all);
+int file_case_describe(strata *s, struct found_case *c);
+
 int guarded_cases_find(struct case_search *all);
 int guarded_case_describe(strata *s, struct found_case *c);
 

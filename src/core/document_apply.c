@@ -147,8 +147,21 @@ uint64_t st_document_note(const struct st_change *c)
     return edits + 1;
 }
 
-/* Lists lines of other agents that the operation took out, and that its author may not have
- * seen. */
+/* Appends these lines of a run, as far as they fit a value. */
+static void add_lost_lines(struct st_buf *out, struct st_str text, const struct st_lines_id *lines)
+{
+    for (uint32_t i = 0; i <= lines->last && text.n > 0; i++) {
+        struct st_str line = st_take_until(&text, '\n');
+        if (i < lines->first || out->n + line.n >= ST_VALUE_SIZE_MAX)
+            continue;
+        if (out->n > 0)
+            st_buf_add_char(out, '\n');
+        st_buf_add_str(out, line);
+    }
+}
+
+/* Lists lines of other agents that the operation took out, and that its author may not have seen.
+ * Agents on two replicas can have one name, so the record that the operation names always counts. */
 static void note_unseen(const struct st_change *c)
 {
     struct st_work *w = c->w;
@@ -158,17 +171,20 @@ static void note_unseen(const struct st_change *c)
                                 .agent = c->r->agent,
                                 .time = c->r->time,
                                 .lost_kind = ST_ITEM_VALUE};
+    struct st_buf lost = {.alloc = &w->alloc};
     struct st_lines_id lines;
     while (st_lines_take(&cuts, &lines)) {
         struct st_run r;
+        bool is_named = st_dot_compare(lines.run.dot, c->op->dot) == 0;
         if (!st_run_load(w, c->op->entity, lines.run, &w->row, &r) ||
-            st_str_equal(r.agent, c->r->agent))
+            (!is_named && st_str_equal(r.agent, c->r->agent)))
             continue;
         row.lost_count += lines.last - lines.first + 1;
         row.lost = lines.run.dot;
         row.lost_agent = r.agent;
         row.lost_time = r.time;
-        row.lost_value = r.text;
+        add_lost_lines(&lost, r.text, &lines);
+        row.lost_value = st_buf_str(&lost);
         st_unseen_encode(st_work_value(w), &row);
     }
     st_unseen_key(st_work_key(w), c->r->dot, c->index);

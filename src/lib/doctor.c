@@ -258,6 +258,14 @@ static void check_file_list(struct doctor *d, const char *name)
     st_file_list_release(&list);
 }
 
+static int check_file(void *arg, const struct st_problem_file *file)
+{
+    if (file->problem == ST_PROBLEM_UNSHARED)
+        report(arg, 2, "", false, "%s cannot be shared: %s; see `strata pending`", file->path,
+               file->reason);
+    return STRATA_OK;
+}
+
 /* Only a view leaves texts in `kept`, and its list outlasts the last view. */
 static void check_view_list(struct doctor *d)
 {
@@ -335,6 +343,7 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
     check_view_list(&d);
     check_file_list(&d, "files");
     check_file_list(&d, "tracked");
+    (void)st_problem_file_each(s, check_file, &d);
     if (st_requests_are_lost(s->log.dir))
         report(&d, 1, "", false, ST_REQUESTS_LOST_TEXT);
     check_clocks(&d);

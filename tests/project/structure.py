@@ -18,11 +18,11 @@ ORDER = """core core/ledger store/system store/log store/index store/archive led
     remote clients host trees landing run plan
     serve/peers serve/exchange serve/cluster serve/agents serve
     cli/base cli/facts cli/ledger cli/work cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli""".split()
-# These reach a workspace through strata.h only, and through the headers for the service, which are not installed.
+# These reach a workspace through strata.h only, and through the headers for our own programs, which are not installed.
 FRONT = ("output", "formats", "audit", "machine", "cases", "actions", "mcp", "remote", "clients", "host", "trees",
          "landing", "run", "plan", "cli", "serve")
 PRIVATE = ("store/log", "store/index", "store/archive", "ledger", "sync", "lib")
-SERVICE_HEADERS = "lib/cluster/service_"
+SERVICE_HEADERS = ("lib/cluster/service_", "lib/files/front_")
 CORE_HEADERS = ("strata_limits.h", "stddef.h", "stdint.h", "stdbool.h", "limits.h", "string.h")
 
 # A pattern, the folders in which it is wrong, and what to do instead.
@@ -59,7 +59,7 @@ def wrong_use(path: str, name: str, other: str, for_service: set[str]) -> str | 
     declares = path.startswith(SERVICE_HEADERS) and path.endswith(".h") and there == "lib"  # as strata.h does
     if ORDER.index(there) > ORDER.index(here) and not declares:
         return f"{here}/ uses {name} of {there}/, which comes after it: move one of the two, or pass a function"
-    offered = name.startswith(("strata_", SERVICE_HEADERS)) or name in for_service
+    offered = name.startswith(("strata_", *SERVICE_HEADERS)) or name in for_service
     if here.startswith(FRONT) and there.startswith(PRIVATE) and not offered:
         return f"{name} is private to the library: use a function of strata.h"
     if name.endswith("_internal.h") and here.split("/")[0] != there.split("/")[0]:

@@ -2,13 +2,16 @@
 #include "actions/operator/case_option.h"
 
 #include "cases/cases.h"
+#include "core/document_presence.h"
+#include "markdown/text_scan.h"
 #include "output/evidence.h"
 #include "output/task_output.h"
 
 static const struct param param_unseen = {
     .name = "unseen",
     .option = "--unseen",
-    .help = "list values that an agent overwrote without reading them",
+    .help =
+        "list values that an agent overwrote without reading them, and guesses about saved files",
     .type = PARAM_FLAG,
 };
 
@@ -27,8 +30,33 @@ static int list_entry(void *arg, const strata_pending *entry)
 
 /* --- values that were overwritten unseen ------------------------------------------------------ */
 
+/* False: the entry is about something else. */
+static bool put_unseen_in_file(FILE *f, const json_t *entry)
+{
+    struct st_str path = st_str_of(out_json_get(entry, "entity"));
+    struct st_str attribute = st_str_of(out_json_get(entry, "attribute"));
+    bool is_save = st_text_starts(attribute, ST_DOCUMENT_SAVED);
+    bool is_removal = st_document_is_text(path, attribute);
+    if (!st_take_text(&path, ST_DOCUMENT_PREFIX) || !(is_save || is_removal))
+        return false;
+
+    const char *id = out_json_get(entry, "id");
+    const json_t *items = json_object_get(entry, "items"), *later = json_array_get(items, 1);
+    if (is_save)
+        say_line(f, "%s: %s: %s", id, path.p, out_json_get(later, "value"));
+    else
+        say_line(f, "%s: %s: %s on %s removed lines, and may not have read them", id, path.p,
+                 out_holder(out_json_get(later, "agent")), out_json_get(later, "replica"));
+    (void)fputs(is_save ? "  saved " : "  removed ", f);
+    case_put_candidate(f, json_array_get(items, 0), false);
+    return true;
+}
+
 static void put_unseen(FILE *f, const json_t *entry)
 {
+    if (put_unseen_in_file(f, entry))
+        return;
+
     say_line(f, "%s: %s %s was overwritten by an agent that had not read it",
              out_json_get(entry, "id"), say_name(out_json_get(entry, "entity")).text,
              say_name(out_json_get(entry, "attribute")).text);
@@ -61,7 +89,9 @@ static void unseen_text(struct action_call *call, FILE *f)
     for (size_t i = 0; i < json_array_size(entries); i++)
         put_unseen(f, json_array_get(entries, i));
 
-    action_note(call, "when you have looked at one, such as the first: strata resolve %s --seen",
+    action_note(call,
+                "when you have looked at one, such as the first: strata resolve %s --seen"
+                " (or --all --seen); --json has the whole texts",
                 out_json_get(json_array_get(entries, 0), "id"));
     if (call->more)
         note_more(call);

@@ -39,7 +39,7 @@ static const struct param param_seen = {
 static const struct param param_all_conflicts = {
     .name = "all",
     .option = "--all",
-    .help = "settle all conflicts; needs --take latest",
+    .help = "settle all conflicts with --take latest, or all overwritten values with --seen",
     .type = PARAM_FLAG,
 };
 static const struct param param_under = {
@@ -335,15 +335,45 @@ static void say_settled(struct action_call *call)
 
 /* --- settling all ----------------------------------------------------------------------------- */
 
+struct unseen_ids {
+    const char *entity; /* NULL: any */
+    json_t *ids;
+};
+
+static int collect_id(void *arg, const strata_pending *pending)
+{
+    struct unseen_ids *found = arg;
+    if (found->entity == NULL || strcmp(found->entity, pending->entity) == 0)
+        out_need_memory(json_array_append_new(found->ids, json_string(pending->id)) == 0);
+    return 0;
+}
+
+static int mark_all_seen(strata *s, const char *entity, size_t *count)
+{
+    json_auto_t *ids = json_array();
+    int code = strata_pending_each(s, STRATA_PENDING_UNSEEN, 0, collect_id,
+                                   &(struct unseen_ids){entity, ids});
+    while (code == STRATA_OK && *count < json_array_size(ids)) {
+        code = strata_resolve(s, json_string_value(json_array_get(ids, *count)), NULL, NULL);
+        if (code == STRATA_NOT_FOUND) /* one mark covers all values that a record overwrote */
+            code = STRATA_OK;
+        *count += code == STRATA_OK;
+    }
+    return code;
+}
+
 static int resolve_all(struct action_call *call)
 {
     if (action_given(call, &param_case))
         return action_usage(call, "give either ID or --all");
-    if (count_ways(call) != 1 || !takes_latest(call))
-        return action_usage(call, "--all goes with --take latest only");
+    bool only_seen = action_given(call, &param_seen);
+    if (count_ways(call) != 1 || !(takes_latest(call) || only_seen))
+        return action_usage(call, "--all goes with --take latest only, or with --seen");
 
     size_t count = 0;
-    int code = strata_resolve_all(call->s, action_text(call, &param_under), &count);
+    const char *entity = action_text(call, &param_under);
+    int code = only_seen ? mark_all_seen(call->s, entity, &count)
+                         : strata_resolve_all(call->s, entity, &count);
     if (code != STRATA_OK)
         return action_fail_midway(call, code, count);
     return action_pack(call, "{s:I}", "count", (json_int_t)count);
@@ -353,8 +383,12 @@ static void say_all_settled(struct action_call *call)
 {
     json_int_t count = json_integer_value(json_object_get(call->result, "count"));
     const char *digits = action_format(call, "%lld", count);
-    action_say_done(call, digits,
-                    "settled %s by the latest value; the other values stay in the history", digits);
+    if (action_given(call, &param_seen))
+        action_say_done(call, digits, "marked %s as seen; the values stay in the history", digits);
+    else
+        action_say_done(call, digits,
+                        "settled %s by the latest value; the other values stay in the history",
+                        digits);
 }
 
 /* --- the action ------------------------------------------------------------------------------- */

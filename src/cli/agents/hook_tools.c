@@ -2,6 +2,7 @@
 #include "cli/agents/hook.h"
 
 #include "cli/agents/shell_naming.h"
+#include "lib/files/front_files.h"
 #include "output/job_voice.h"
 #include "output/summaries/prime.h"
 #include "store/system/alloc.h"
@@ -101,6 +102,22 @@ static void name_in_arguments(struct hook *h)
                    json_object_set_new(h->arguments, "agent", json_string(h->c->agent)) == 0;
 }
 
+/* A tool that is not known to patch a file may write all of it. */
+static struct st_tool_write write_of(const struct hook *h)
+{
+    static const char *const patching[] = {"Edit", "MultiEdit",   "NotebookEdit",
+                                           "edit", "apply_patch", "replace"};
+    for (size_t i = 0; h->tool_name != NULL && i < sizeof patching / sizeof *patching; i++)
+        if (strcmp(h->tool_name, patching[i]) == 0)
+            return (struct st_tool_write){.is_whole = false};
+    return (struct st_tool_write){true, st_str_of(hook_text(h->arguments, "content file_text"))};
+}
+
+static void announce_write(struct hook *h, const char *file)
+{
+    (void)st_hook_will_write(h->c->s, file, write_of(h));
+}
+
 void hook_pre_tool(struct hook *h)
 {
     if (h->tool == TOOL_EDITS)
@@ -111,6 +128,8 @@ void hook_pre_tool(struct hook *h)
         hook_once_begin(h);
     if (h->c->agent == NULL)
         return;
+    if (h->tool == TOOL_EDITS && h->verdict != HOOK_REFUSES)
+        hook_each_file(h, announce_write);
     if (h->verdict != HOOK_REFUSES && h->tool != TOOL_ASKS && !h->dialect->hides_end_of_call)
         strata_agent_tool_call(h->c->s, h->call, true);
     if (h->tool == TOOL_STRATA && !h->dialect->names_caller_to_server &&
@@ -123,7 +142,12 @@ void hook_pre_tool(struct hook *h)
 /* For a tracked file: the agent's next edit is merged against what it has read now. */
 static void note_seen(struct hook *h, const char *file)
 {
-    (void)strata_file_seen(h->c->s, file);
+    (void)st_hook_has_read(h->c->s, file);
+}
+
+static void record_write(struct hook *h, const char *file)
+{
+    (void)st_hook_has_written(h->c->s, file, write_of(h));
 }
 
 void hook_post_tool(struct hook *h)
@@ -138,11 +162,13 @@ void hook_post_tool(struct hook *h)
         if (h->parent == NULL)
             (void)strata_beat(s, NULL);
         /* Records the edit as this agent's, before another agent's command finds it. */
+        hook_each_file(h, record_write);
         (void)strata_files_update(s, 0, NULL);
+        h->c->files_scanned_ms = st_clock_ms(ST_CLOCK_AWAKE);
         if (h->dialect->takes_no_text_before_call)
             hook_each_file(h, warn_if_reserved);
     }
-    if (h->tool == TOOL_EDITS || h->tool == TOOL_READS)
+    if (h->tool == TOOL_READS)
         hook_each_file(h, note_seen);
 
     /* The caller cannot pass a text on, so the messages have to stay unread. */

@@ -125,6 +125,7 @@ struct cli {
     const char *agent;     /* set by cli_open(); NULL: none */
     enum cli_named_by named_by;
     strata_session session;
+    uint64_t files_scanned_ms; /* when cli_open() had recorded the edits of files; 0: it has not */
 
     /* set for a request of the page; see cmd_page_request.c */
     const char *person; /* has shown the page's key, and needs no terminal */

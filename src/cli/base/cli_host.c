@@ -23,7 +23,9 @@ static void show_notices(struct host *h)
 
 static void update_files(struct host *h)
 {
-    cli_update_files(h->front_end);
+    struct cli *c = h->front_end;
+    c->files_scanned_ms = 0; /* Git has written files since */
+    cli_update_files(c);
 }
 
 struct host *cli_host(struct cli *c)

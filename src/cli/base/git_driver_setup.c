@@ -7,6 +7,7 @@
 
 #include "cli/base/git_call.h"
 #include "cli/base/user_file.h"
+#include "lib/files/front_files.h"
 #include "store/system/alloc.h"
 
 #include <errno.h>
@@ -238,15 +239,40 @@ struct patterns {
     size_t count, cap;
 };
 
+/* A path as a pattern. In the place of a character that would need quotes, any one may stand. */
+static const char *pattern_of(struct cli *c, const char *path)
+{
+    char *pattern = cli_format(c, "/%s", path);
+    for (char *p = pattern; *p != '\0'; p++)
+        if ((unsigned char)*p <= ' ' || strchr("\"\\[*", *p) != NULL)
+            *p = '?';
+    return pattern;
+}
+
+static void push_pattern(struct patterns *p, const char *pattern)
+{
+    out_need_memory(st_grow(&p->list, &p->cap, p->count + 1, sizeof *p->list));
+    p->list[p->count++] = pattern;
+}
+
+static void add_directory(struct patterns *p, const char *path)
+{
+    const char *start = strcmp(path, "./") == 0 ? "/" : pattern_of(p->c, path);
+    for (struct st_str rest = ST_STR(ST_SHARED_EXTENSIONS); rest.n > 0;) {
+        struct st_str extension = st_take_until(&rest, ' ');
+        push_pattern(p, cli_format(p->c, "%s**/*.%.*s", start, (int)extension.n, extension.p));
+    }
+}
+
 static int add_pattern(void *arg, const strata_tracked *file)
 {
     struct patterns *p = arg;
     /* Git would take these for the end of the pattern. */
-    if (strpbrk(file->path, " \t\"") != NULL)
-        return 0;
-    if (!st_grow(&p->list, &p->cap, p->count + 1, sizeof *p->list))
-        return STRATA_NO_MEMORY;
-    p->list[p->count++] = cli_format(p->c, "/%s", file->path);
+    bool needs_quotes = strpbrk(file->path, " \t\"") != NULL;
+    if (file->directory)
+        add_directory(p, file->path);
+    else if (!file->in_directory && !needs_quotes)
+        push_pattern(p, cli_format(p->c, "/%s", file->path));
     return 0;
 }
 
@@ -254,6 +280,8 @@ int git_driver_tracked(struct cli *c)
 {
     struct patterns p = {.c = c};
     int code = strata_file_each(c->s, add_pattern, &p), status = 0;
+    if (code == STRATA_OK && p.count > 0)
+        code = st_shared_files_stage(c->s);
     if (code != STRATA_OK)
         status = cli_fail(c, code);
     else if (p.count > 0)
@@ -269,16 +297,6 @@ struct shared_files {
     const char *attributes; /* the text of info/attributes */
     bool any_is_there;
 };
-
-/* A path as a pattern. In the place of a character that would need quotes, any one may stand. */
-static const char *pattern_of(struct cli *c, const char *path)
-{
-    char *pattern = cli_format(c, "/%s", path);
-    for (char *p = pattern; *p != '\0'; p++)
-        if ((unsigned char)*p <= ' ' || strchr("\"\\[*", *p) != NULL)
-            *p = '?';
-    return pattern;
-}
 
 /* If a person has chosen a driver for the file, it stays. */
 static bool has_driver(struct cli *c, const char *top, const char *path)
@@ -302,14 +320,13 @@ static int add_shared_path(void *arg, const char *path)
     if (!strata_work_tree(p->c->dir, top) || has_driver(p->c, top, path))
         return 0;
 
-    out_need_memory(st_grow(&p->list, &p->cap, p->count + 1, sizeof *p->list));
-    p->list[p->count++] = pattern;
+    push_pattern(p, pattern);
     return 0;
 }
 
 static int add_shared_tracked(void *arg, const strata_tracked *file)
 {
-    return file->pattern ? 0 : add_shared_path(arg, file->path);
+    return file->pattern || file->in_directory ? 0 : add_shared_path(arg, file->path);
 }
 
 static int add_shared_view(void *arg, const strata_view *view)

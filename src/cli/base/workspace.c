@@ -151,13 +151,20 @@ int cli_open(struct cli *c)
         return 0;
 
     update_files(c, STRATA_FILES_EDITS);
+    c->files_scanned_ms = st_clock_ms(ST_CLOCK_AWAKE);
     return cli_has(c->command, CLI_AGENT) ? cli_need_agent(c) : 0;
 }
 
+/* A scan costs a system call for each tracked file. A command that is over within this time, and has
+ * started no other program, leaves a save since its first scan to the next command. */
+#define RESCAN_MS 1000
+
 void cli_update_files(struct cli *c)
 {
+    bool is_fresh = c->files_scanned_ms != 0 && !cli_has(c->command, CLI_WRAPS) &&
+                    st_clock_ms(ST_CLOCK_AWAKE) - c->files_scanned_ms < RESCAN_MS;
     if (c->s != NULL)
-        update_files(c, 0);
+        update_files(c, is_fresh ? STRATA_FILES_NO_SCAN : 0);
 }
 
 int cli_need_agent(struct cli *c)

@@ -7,4 +7,5 @@ program_sources += files(
   'found_files.c',
   'git_records_setup.c',
   'merge_conflicts.c',
+  'track_remarks.c',
 )

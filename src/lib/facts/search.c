@@ -1,6 +1,7 @@
 /* search.c - full-text search over entities, attributes and current values. */
 #include "lib/facts/facts.h"
 
+#include "core/document_presence.h"
 #include "core/own_entities.h"
 #include "core/task.h"
 #include "lib/facts/search_lines.h"
@@ -25,6 +26,24 @@ static bool is_for_others(strata *s, struct st_str agent, const char *entity, co
         return false;
     const struct st_item *item = &to.items[to.shown];
     return !st_str_equal(item->value, agent) && !st_str_equal(item->agent, agent);
+}
+
+/* A deleted file keeps its lines, and a renamed one would be found twice. */
+static bool is_in_no_file(strata *s, struct st_str entity, struct st_str attribute)
+{
+    if (st_entity_kind(entity) != ST_ENTITY_DOCUMENT)
+        return false;
+    if (st_str_equal(attribute, ST_STR(ST_DOCUMENT_PRESENCE)) ||
+        st_text_starts(attribute, ST_DOCUMENT_SAVED))
+        return true;
+
+    ST_AUTO(st_document_release) struct st_document text = {0};
+    const struct st_kv *kv = st_index_kv(s->index);
+    struct st_file_presence presence;
+    return st_file_presence_read(kv, entity, &s->read, &presence) == ST_OK &&
+           presence.deletion_count > 0 &&
+           st_document_read(kv, entity, UINT64_MAX, st_alloc_libc(), &text) == ST_OK &&
+           st_document_is_deleted(&text, &presence);
 }
 
 struct searching {
@@ -60,7 +79,8 @@ static enum st_code find_own(struct searching *q)
             size_t size = strlen(found.p + at) + 1;
             const char *attribute = found.p + at + size;
             size += strlen(attribute) + 1;
-            if (!is_for_others(q->s, agent, found.p + at, attribute)) {
+            if (!is_for_others(q->s, agent, found.p + at, attribute) &&
+                !is_in_no_file(q->s, st_str_of(found.p + at), st_str_of(attribute))) {
                 st_buf_add(out, found.p + at, size);
                 kept++;
             }

@@ -1,10 +1,8 @@
 /*
- * files.c - finds, locks and updates the views and tracked files of a work tree.
+ * files.c - finds and locks the views and tracked files of a work tree.
  */
 #include "lib/files/tracked.h"
 
-#include "lib/files/inherited_files.h"
-#include "lib/ledger/claims.h"
 #include "lib/tasks/task_duplicates.h"
 #include "store/system/path_names.h"
 
@@ -31,7 +29,7 @@ bool st_files_find(strata *s)
     const char *name = strrchr(f->root, '/') + 1;
     if (st_agent_check(st_str_of(name)) == ST_OK)
         strcpy(f->agent, name);
-    f->lock_fd = -1;
+    f->lock_fd = f->root_fd = -1;
     s->files = f;
     return true;
 }
@@ -49,6 +47,7 @@ void st_files_close(strata *s)
     st_file_list_release(&s->files->registry);
     st_file_watch_close(&s->files->watch.events);
     st_fd_close(&s->files->lock_fd);
+    st_fd_close(&s->files->root_fd);
     free(s->files);
     s->files = NULL;
 }
@@ -92,7 +91,7 @@ int st_files_list(strata *s)
 }
 
 /* Most work trees track no file, and need no second list. */
-static bool has_tracked(const struct st_files *f)
+bool st_files_has_tracked(const struct st_files *f)
 {
     for (size_t i = 0; i < f->registry.count; i++)
         if (f->registry.list[i].kind != ST_ENTRY_VIEW)
@@ -100,20 +99,42 @@ static bool has_tracked(const struct st_files *f)
     return f->stamps[1].inode != 0;
 }
 
+void st_files_changed(strata *s, const struct st_file_entry *e)
+{
+    if (e->kind == ST_ENTRY_VIEW)
+        s->files->changed = true;
+    else
+        s->files->changed_tracked = true;
+}
+
 static int list_save(strata *s)
 {
     struct st_files *f = s->files;
     struct st_fault fault;
     enum st_code code = ST_OK;
-    if (!f->changed && !f->changed_set)
+    f->changed_set |= st_file_list_compact(&f->registry);
+    if (!f->changed && !f->changed_tracked && !f->changed_set)
         return STRATA_OK;
-    for (int i = 0; code == ST_OK && i <= has_tracked(f); i++)
-        code = st_file_list_save(&f->registry, s->log.env, f->lists[i], i == 0, f->changed_set,
-                                 &fault);
+
+    /* The state says that the tracked files are up to date, so it is saved after them. Format 1 has
+     * it in both lists. */
+    bool saves_tracked =
+        f->changed_tracked || f->changed_set || !st_file_list_has_new_rules(&f->registry);
+    bool has_two_lists = f->stamps[1].inode != 0;
+    if (saves_tracked && has_two_lists)
+        code =
+            st_file_list_save(&f->registry, s->log.env, f->lists[1], false, f->changed_set, &fault);
+    if (code == ST_OK)
+        code =
+            st_file_list_save(&f->registry, s->log.env, f->lists[0], true, f->changed_set, &fault);
+    /* Entries of 0.1.0 must leave the first list before the second has them. */
+    if (code == ST_OK && !has_two_lists && st_files_has_tracked(f))
+        code =
+            st_file_list_save(&f->registry, s->log.env, f->lists[1], false, f->changed_set, &fault);
     if (code == ST_OK && f->changed_set)
         s->log.env->sync_directory(s->log.env->ctx, f->home);
     f->loaded = code == ST_OK && stamp_lists(f, f->stamps, &fault) == ST_OK;
-    f->changed = f->changed_set = false;
+    f->changed = f->changed_tracked = f->changed_set = false;
     return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
 }
 
@@ -132,6 +153,30 @@ int st_files_path(strata *s, const char *relative, char out[ST_PATH_SIZE])
     return STRATA_OK;
 }
 
+enum st_file_type st_files_stamp(strata *s, const char *relative, struct st_file_stamp *out)
+{
+    if (s->files->root_fd < 0)
+        s->files->root_fd = st_directory_open(s->files->root);
+    return st_file_stamp_at(s->files->root_fd, relative, out);
+}
+
+int st_files_make_parents(strata *s, const char *relative)
+{
+    for (const char *end = strchr(relative, '/'); end != NULL; end = strchr(end + 1, '/')) {
+        int size = (int)(end - relative);
+        struct st_pathname parent = st_path_in(s->files->root, "%.*s", size, relative);
+        struct st_file_stamp stamp;
+        enum st_file_type type = st_files_stamp(s, parent.text, &stamp);
+        if (type == ST_TYPE_MISSING && !st_directory_make(parent.text, 0777))
+            return st_lib_fail_system(s, -errno, "create", parent.text);
+        if (type != ST_TYPE_MISSING && type != ST_TYPE_DIRECTORY)
+            return st_lib_fail(s, ST_INVALID, "%.*s is %s here, so the file was not written", size,
+                               relative,
+                               type == ST_TYPE_LINK ? "a symbolic link" : "not a directory");
+    }
+    return STRATA_OK;
+}
+
 static bool is_private(const char *root, const char *path)
 {
     char first[ST_PATH_SIZE];
@@ -139,9 +184,30 @@ static bool is_private(const char *root, const char *path)
     return st_path_same(root, first, ".git") || st_path_same(root, first, ".strata");
 }
 
-int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
+static int below_root(strata *s, const char *given, const char *real, char out[ST_PATH_SIZE])
 {
     struct st_files *f = s->files;
+    size_t root = strlen(f->root);
+    if (strncmp(real, f->root, root) != 0 || real[root] != '/')
+        return st_lib_fail(s, ST_DENIED, "'%.200s' is outside of the work tree %s", given, f->root);
+    const char *path = real + root + 1;
+    if (is_private(f->root, path))
+        return st_lib_fail(s, ST_DENIED, "'%.200s' belongs to Git or Strata", given);
+    if (strlen(path) > ST_FILE_PATH_MAX)
+        return st_lib_fail(s, ST_LIMIT, "the path '%.80s' is over %d bytes", path,
+                           ST_FILE_PATH_MAX);
+    if (st_name_check(st_str_of(path)) != ST_OK)
+        return st_lib_fail(s, ST_INVALID,
+                           "the path '%.200s' has control characters, invalid UTF-8, or a space at "
+                           "an end",
+                           path);
+    const struct st_file_entry *known = st_files_entry(s, path); /* perhaps in another spelling */
+    snprintf(out, ST_PATH_SIZE, "%s", known != NULL ? known->path : path);
+    return STRATA_OK;
+}
+
+int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
+{
     char full[ST_PATH_SIZE], real[PATH_MAX];
     int n = given[0] == '/' ? snprintf(full, sizeof full, "%s", given)
                             : snprintf(full, sizeof full, "%s/%s", s->dir, given);
@@ -167,32 +233,42 @@ int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
     } else if (st_is_irregular(real)) {
         return st_lib_fail(s, ST_INVALID, "'%.200s' is not a regular file", given);
     }
-    size_t root = strlen(f->root);
-    if (strncmp(real, f->root, root) != 0 || real[root] != '/')
-        return st_lib_fail(s, ST_DENIED, "'%.200s' is outside of the work tree %s", given, f->root);
-    const char *path = real + root + 1;
-    if (is_private(f->root, path))
-        return st_lib_fail(s, ST_DENIED, "'%.200s' belongs to Git or Strata", given);
-    if (strlen(path) > ST_FILE_PATH_MAX)
-        return st_lib_fail(s, ST_LIMIT, "the path '%.80s' is over %d bytes", path,
-                           ST_FILE_PATH_MAX);
-    if (st_name_check(st_str_of(path)) != ST_OK)
-        return st_lib_fail(s, ST_INVALID,
-                           "the path '%.200s' has control characters, invalid UTF-8, or a space at "
-                           "an end",
-                           path);
-    const struct st_file_entry *known = st_files_entry(s, path); /* perhaps in another spelling */
-    snprintf(out, ST_PATH_SIZE, "%s", known != NULL ? known->path : path);
-    return STRATA_OK;
+    return below_root(s, given, real, out);
+}
+
+int st_files_relative_any(strata *s, const char *given, char out[ST_PATH_SIZE])
+{
+    struct st_pathname full =
+        given[0] == '/' ? st_path_in("", "%s", given + 1) : st_path_in(s->dir, "%s", given);
+    size_t size = strlen(full.text);
+    bool is_directory = given[0] != '\0' && full.text[size - 1] == '/';
+
+    /* Resolves the longest part that exists. */
+    char real[PATH_MAX];
+    struct st_pathname start = full;
+    size_t missing_count = 0;
+    for (; !st_real_path(start.text, real); missing_count++) {
+        char *slash = strrchr(start.text, '/');
+        if (slash == NULL)
+            return st_files_relative(s, given, out);
+        *slash = '\0';
+    }
+    const char *rest = full.text + strlen(start.text);
+    bool is_plain =
+        strstr(rest, "/.") == NULL && strstr(rest, "//") == NULL && st_is_directory(real);
+    if (!is_plain || (!is_directory && missing_count <= 1))
+        return st_files_relative(s, given, out);
+
+    if (rest[0] == '\0' && strcmp(real, s->files->root) == 0) {
+        strcpy(out, "./");
+        return STRATA_OK;
+    }
+    return below_root(s, given, st_path_in(real, "%s", rest + (rest[0] == '/')).text, out);
 }
 
 struct st_file_entry *st_files_entry(strata *s, const char *path)
 {
-    for (size_t i = 0; i < s->files->registry.count; i++)
-        if (st_path_same(s->files->root, s->files->registry.list[i].path, path) &&
-            s->files->registry.list[i].kind != ST_ENTRY_GLOB)
-            return &s->files->registry.list[i];
-    return NULL;
+    return st_file_list_find(&s->files->registry, s->files->root, path);
 }
 
 struct st_file_entry *st_files_add(strata *s, const struct st_file_entry *entry)
@@ -223,7 +299,7 @@ static size_t op_weight(const struct st_op *op)
     return OP_SIZE + op->entity.n + op->attribute.n + op->value.n + op->at_count * 56;
 }
 
-int st_files_write_counting(strata *s, const struct st_file_ops *ops, size_t *written)
+int st_files_append(strata *s, const struct st_file_ops *ops, size_t *written)
 {
     *written = 0;
     struct st_record last = {0};
@@ -249,9 +325,26 @@ int st_files_write_counting(strata *s, const struct st_file_ops *ops, size_t *wr
                 st_lib_append(s, &last, NULL, NULL, STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_DECREE));
         s->files->recorded = s->files->recorded || code == STRATA_OK;
         *written += code == STRATA_OK ? n : 0;
+        if (code == STRATA_OK)
+            s->files->unflushed = last.dot;
     }
     free(batch);
-    return code == STRATA_OK && ops->count > 0 ? st_lib_wait(s, &last) : code;
+    return code;
+}
+
+int st_files_flush(strata *s)
+{
+    struct st_record last = {.dot = s->files->unflushed};
+    int code = last.dot.counter != 0 ? st_lib_wait(s, &last) : STRATA_OK;
+    if (code == STRATA_OK)
+        s->files->unflushed.counter = 0;
+    return code;
+}
+
+int st_files_write_counting(strata *s, const struct st_file_ops *ops, size_t *written)
+{
+    int code = st_files_append(s, ops, written);
+    return code == STRATA_OK ? st_files_flush(s) : code;
 }
 
 int st_files_write(strata *s, const struct st_file_ops *ops)
@@ -307,10 +400,22 @@ static void forget_moved_bases(strata *s)
         struct st_file_entry *e = &r->list[i];
         if (e->kind == ST_ENTRY_FILE && st_shown_parse(e->base, &base) &&
             (!st_fork_keeps(&s->log, base.at) || st_document_base_moved(s, e))) {
-            e->base = "";
-            s->files->changed = true;
+            e->base = e->arrivals = "";
+            st_files_changed(s, e);
         }
     }
+}
+
+static struct st_pathname busy_mark(const strata *s)
+{
+    return st_path_in(s->files->home, "busy");
+}
+
+void st_files_busy(strata *s)
+{
+    if (!s->files->is_busy)
+        st_file_create(busy_mark(s).text);
+    s->files->is_busy = true;
 }
 
 /* The first steps under the lock. */
@@ -319,6 +424,7 @@ static int load_and_recover(strata *s)
     int code = st_files_list(s);
     if (code != STRATA_OK)
         return code;
+    s->files->is_busy = s->files->was_interrupted = st_exists(busy_mark(s).text);
     forget_moved_bases(s);
     return st_files_recover(s);
 }
@@ -358,8 +464,17 @@ int st_files_begin_in_turn(strata *s)
     return begin(s, true);
 }
 
-/* Whether the same call may succeed later. */
-static bool is_temporary(int code)
+int st_files_begin_update(strata *s)
+{
+    int code = files_lock(s, ST_FILES_WAIT_MS);
+    if (code != STRATA_OK)
+        return code;
+
+    code = load_and_recover(s);
+    return code == STRATA_OK ? code : st_files_end(s, code);
+}
+
+bool st_files_is_temporary(int code)
 {
     return code == ST_NO_SPACE || code == ST_TIMEOUT || code == ST_UNAVAILABLE ||
            code == ST_READ_ONLY || code == ST_IO || code == ST_NO_MEMORY;
@@ -367,7 +482,17 @@ static bool is_temporary(int code)
 
 int st_files_end(strata *s, int code)
 {
-    int saved = list_save(s);
+    struct st_files *f = s->files;
+    st_git_stage_new_files(s);
+    int saved = st_files_flush(s);
+    f->unflushed.counter = 0;
+    if (saved == STRATA_OK)
+        saved = list_save(s);
+    else
+        f->loaded = false;
+    if (saved == STRATA_OK && f->is_busy && !f->was_interrupted)
+        (void)st_file_remove(busy_mark(s).text);
+    f->is_busy = f->has_asked_remotes = f->is_adopting = false;
     files_unlock(s);
     bool recorded = s->files->recorded;
     s->files->recorded = false;
@@ -378,165 +503,4 @@ int st_files_end(strata *s, int code)
     return st_lib_after_write(
         s, code, "an edit is recorded",
         "the next command that can write updates the file; read it before you repeat this");
-}
-
-/* --- updating --------------------------------------------------------------------------------- */
-
-/* Whether the log has changed since the views were last rendered. */
-static bool state_moved(strata *s, const struct st_file_list *r, struct st_tail *tail)
-{
-    memset(tail, 0, sizeof *tail);
-    if (st_log_tail(&s->log, tail) != ST_OK)
-        return false;
-    return r->epoch != st_log_writer(&s->log).epoch || r->counter != tail->counter;
-}
-
-bool st_files_show(const struct st_file_list *r, bool claims)
-{
-    for (size_t i = 0; i < r->count; i++) {
-        const struct st_view *v =
-            r->list[i].kind == ST_ENTRY_VIEW ? st_view_find(r->list[i].name) : NULL;
-        if (v != NULL && (claims ? v->shows_claims : v->shows_board))
-            return true;
-    }
-    return false;
-}
-
-/* A number that changes with the heartbeats and claims that views show. 0: no view shows any. */
-static uint64_t beside_of(strata *s, const struct st_file_list *r)
-{
-    char board[ST_PATH_SIZE + 8];
-    snprintf(board, sizeof board, "%s/board", s->log.dir);
-    return (st_files_show(r, false) ? (uint64_t)st_file_mtime_ns(board) : 0) +
-           (st_files_show(r, true) ? st_claims_moves(s) : 0);
-}
-
-static bool entry_dirty(strata *s, const struct st_file_entry *e)
-{
-    char path[ST_PATH_SIZE];
-    struct st_file_stamp stamp;
-    struct st_fault fault;
-    if (e->kind == ST_ENTRY_GLOB)
-        return st_pattern_moved(s, e);
-    if (snprintf(path, sizeof path, "%s/%s", s->files->root, e->path) >= (int)sizeof path)
-        return false;
-    if (st_file_stamp_get(path, &stamp, &fault) != ST_OK)
-        return e->kind == ST_ENTRY_VIEW || e->content != 0;
-    return !st_entry_unchanged(e, &stamp);
-}
-
-struct work {
-    unsigned flags;
-    bool moved;    /* what the files show may have changed */
-    bool log_only; /* and only new records can be the cause */
-    struct st_tail tail;
-    uint64_t beside;
-    uint64_t now_ms;
-};
-
-/* What there is to do. Without the lock this is a guess. */
-static struct work look(strata *s, unsigned flags)
-{
-    const struct st_file_list *r = &s->files->registry;
-    uint64_t now = s->log.env->wall_ms(s->log.env->ctx);
-    struct work w = {.flags = flags, .beside = beside_of(s, r), .now_ms = now};
-    bool aged = now < r->checked_ms || now - r->checked_ms > ST_FILES_BOARD_MS;
-    bool beside_moved = w.beside != 0 && (w.beside != r->beside || aged);
-    bool log_moved = state_moved(s, r, &w.tail);
-    w.log_only = !beside_moved && (flags & STRATA_FILES_RENDER) == 0;
-    w.moved = (log_moved || !w.log_only) && (flags & STRATA_FILES_EDITS) == 0;
-    return w;
-}
-
-static unsigned why_of(strata *s, const struct work *w, const struct st_file_entry *e)
-{
-    unsigned why = 0;
-    if ((w->flags & STRATA_FILES_ALL) != 0 || entry_dirty(s, e))
-        why |= ST_VIEW_DIRTY;
-    if (w->moved && !e->committed && (!w->log_only || st_files_moved(s, e, &w->tail)))
-        why |= ST_VIEW_STALE;
-    if ((w->flags & STRATA_FILES_RENDER) != 0)
-        why |= ST_VIEW_STALE | ST_VIEW_FORCE;
-    return why;
-}
-
-static int entry_update(strata *s, struct st_file_entry *e, unsigned why)
-{
-    if (e->kind == ST_ENTRY_GLOB)
-        return st_pattern_update(s, e);
-    return e->kind == ST_ENTRY_VIEW ? st_view_update(s, e, why) : st_document_update(s, e, why);
-}
-
-/* If one file fails, reports that and continues with the others. */
-static void update_entries(strata *s, const struct work *w)
-{
-    struct st_file_list *r = &s->files->registry;
-    bool later = false; /* the next command has to try again */
-    for (size_t i = 0; i < r->count; i++) {
-        struct st_file_entry *e = &r->list[i];
-        unsigned why = why_of(s, w, e);
-        int code = why != 0 ? entry_update(s, e, why) : STRATA_OK;
-        e = &r->list[i]; /* new files of a pattern may have moved the list */
-        if (code != STRATA_OK)
-            st_lib_notice(s, "%s: %s", e->path, s->error.message);
-        later = later || is_temporary(code) || code == ST_OUTCOME_UNKNOWN;
-    }
-    if (w->moved && !later) {
-        r->epoch = st_log_writer(&s->log).epoch;
-        r->counter = w->tail.counter;
-        r->beside = w->beside;
-        r->checked_ms = w->now_ms;
-        s->files->changed = true;
-    }
-}
-
-static int update_once(strata *s, unsigned flags, bool *again)
-{
-    const struct st_file_list *r = &s->files->registry;
-    bool received, dirty = (flags & STRATA_FILES_ALL) != 0;
-    *again = false;
-    int code = st_files_list(s);
-    if (code == STRATA_OK && !s->files->loaded)
-        code = st_files_inherit(s);
-    if (code != STRATA_OK || !s->files->loaded)
-        return code;
-    for (size_t i = 0; !dirty && i < r->count; i++)
-        dirty = entry_dirty(s, &r->list[i]);
-    if (!dirty && !look(s, flags).moved && !st_late_writes_due(s))
-        return STRATA_OK;
-    /* Receive first, so that lines which Git has put into a tracked file are known. */
-    if (dirty && has_tracked(s->files) && s->take_fetched(s, &received) != STRATA_OK)
-        st_lib_notice(s, "cannot receive the records that `git fetch` brought: %s",
-                      s->error.message);
-    code = files_lock(s, ST_FILES_WAIT_MS);
-    if (code != STRATA_OK)
-        return code == ST_TIMEOUT ? STRATA_OK : code;
-    code = load_and_recover(s);
-    if (code == STRATA_OK && s->files->loaded) {
-        struct work w = look(s, flags);
-        update_entries(s, &w);
-        st_late_writes_record(s);
-    }
-    code = st_files_end(s, code);
-    struct st_tail tail;
-    *again = code == STRATA_OK && (flags & STRATA_FILES_EDITS) == 0 && state_moved(s, r, &tail);
-    return code;
-}
-
-int strata_files_update(strata *s, unsigned flags, strata_files_result *result)
-{
-    if (result != NULL)
-        memset(result, 0, sizeof *result);
-    if (s->log.read_only || !st_files_find(s))
-        return STRATA_OK;
-    s->files->result = (strata_files_result){0};
-    int code = STRATA_OK;
-    bool again = true;
-    for (int i = 0; code == STRATA_OK && again && i < 4; i++) {
-        code = update_once(s, flags, &again);
-        flags &= ~(unsigned)(STRATA_FILES_ALL | STRATA_FILES_RENDER);
-    }
-    if (result != NULL)
-        *result = s->files->result;
-    return code;
 }

@@ -22,19 +22,15 @@
  * interval. Milliseconds. */
 #define ST_FILES_BOARD_MS 60000
 
-/* The marks of one agent: what it has read of which files, for some thousand files. Bytes. */
-#define ST_SEEN_SIZE_MAX (256u * 1024)
-
 /* How often to rewrite a file that other processes keep changing. Then the next command tries. */
 #define ST_FILES_TRIES 8
-
-struct st_shown; /* tracked.h */
 
 /* What strata_files_wait() watches. */
 struct st_watch {
     struct st_file_watch events;   /* closed before the first call */
     struct st_file_stamp lists[2]; /* of the lists that the watches are for */
     uint64_t writer_epoch;
+    size_t folder_count;
     bool blind; /* some directory is not watched */
 };
 
@@ -48,9 +44,17 @@ struct st_files {
     struct st_file_stamp
         stamps[2]; /* of the lists that `registry` was read from; 0: there was none */
     int lock_fd;
-    bool loaded, changed, changed_set; /* changed_set: entries came or went */
-    bool recorded;                     /* this call has written a record, or appended to a file */
-    strata_files_result result;        /* of the current strata_files_update() */
+    int root_fd; /* see st_files_stamp() */
+    bool loaded;
+    bool changed, changed_tracked; /* a view or the state; any other entry */
+    bool changed_set;              /* entries came or went */
+    bool is_busy;                  /* see st_files_busy() */
+    bool was_interrupted;    /* a process died while it was busy, so entries may be out of date */
+    bool has_asked_remotes;  /* for records; once is enough for all files of an update */
+    bool is_adopting;        /* `track` is adding files that were there before */
+    struct st_dot unflushed; /* the last record of st_files_append(); counter 0: it is durable */
+    bool recorded;           /* this call has written a record, or appended to a file */
+    strata_files_result result; /* of the current strata_files_update() */
     struct st_watch watch;
 };
 
@@ -74,9 +78,22 @@ int st_files_begin(strata *s);
 int st_files_end(strata *s, int code);
 /* As st_files_begin(), but it waits as long as the lock goes from one process to the next. */
 int st_files_begin_in_turn(strata *s);
+/* As st_files_begin(), for an update: it waits only for ST_FILES_WAIT_MS. */
+int st_files_begin_update(strata *s);
+/* Call it before a step that makes the saved entry of a tracked file wrong. */
+void st_files_busy(strata *s);
+/* The entry has to be saved. */
+void st_files_changed(strata *s, const struct st_file_entry *e);
+/* Whether the worktree has a list of tracked files, or needs one. */
+bool st_files_has_tracked(const struct st_files *f);
+/* Whether the same call may succeed later. */
+bool st_files_is_temporary(int code);
 
 /* Makes a user's path relative to the work tree, and resolves symbolic links. */
 int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE]);
+/* The same, but the file's directories need not exist. A path that ends with a slash names a
+ * directory, and keeps that slash; the top is "./". */
+int st_files_relative_any(strata *s, const char *given, char out[ST_PATH_SIZE]);
 /* The view or tracked file with this path; NULL. */
 struct st_file_entry *st_files_entry(strata *s, const char *path);
 /* Adds a copy of the entry to the list. NULL: the list is full, see the error. */
@@ -87,6 +104,9 @@ int st_files_lock(strata *s, const char *path, int *fd, uint64_t wait_ms);
 
 /* The absolute path of an entry. ST_LIMIT; ST_INVALID: a directory on the way leads elsewhere. */
 int st_files_path(strata *s, const char *relative, char out[ST_PATH_SIZE]);
+/* Creates the directories above a file. ST_INVALID: one of them is a symbolic link or a file. */
+int st_files_make_parents(strata *s, const char *relative);
+enum st_file_type st_files_stamp(strata *s, const char *relative, struct st_file_stamp *out);
 
 /* Whether any view shows claims or, if `claims` is false, heartbeats. */
 bool st_files_show(const struct st_file_list *r, bool claims);
@@ -95,6 +115,10 @@ bool st_files_show(const struct st_file_list *r, bool claims);
 int st_files_write(strata *s, const struct st_file_ops *ops);
 /* The same. The first *written operations are in the log, also after an error. */
 int st_files_write_counting(strata *s, const struct st_file_ops *ops, size_t *written);
+/* The two steps of st_files_write(), so that many files share one flush. Replacing a file and saving
+ * the list flush first. */
+int st_files_append(strata *s, const struct st_file_ops *ops, size_t *written);
+int st_files_flush(strata *s);
 
 /* Whether the same edit would get this error again. */
 bool st_files_is_refusal(int code);
@@ -144,18 +168,10 @@ bool st_late_writes_due(strata *s);
 /* Records what programs have written to such files, or puts it aside. Needs the lock. */
 void st_late_writes_record(strata *s);
 
-/* --- tracked_list.c --------------------------------------------------------------------------- */
+/* --- files_update.c --------------------------------------------------------------------------- */
 
-/* Tracks the files that match the pattern now. May reallocate the list of entries. */
-int st_pattern_update(strata *s, struct st_file_entry *e);
-/* Whether the pattern's directory has changed since the last update. */
-bool st_pattern_moved(strata *s, const struct st_file_entry *e);
-
-/* Which text the handle's agent has marked as read. A mark is valid for one edit: drop it when the
- * file shows that edit. False: there is no valid mark. */
-bool st_files_seen_get(strata *s, const char *path, struct st_shown *out);
-/* An empty mark drops the old one. False: it could not be written. */
-bool st_files_seen_set(strata *s, const char *path, const char *mark);
+/* strata_files_update() for a caller that has the lock. May move the entries. */
+void st_files_update_locked(strata *s, unsigned flags);
 
 /* --- tracked.c -------------------------------------------------------------------------------- */
 
@@ -172,6 +188,8 @@ bool st_document_base_moved(strata *s, struct st_file_entry *e);
 int st_document_append(strata *s, struct st_file_entry *e, struct st_str text);
 /* As st_view_absorb(). */
 int st_document_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now);
+/* As st_files_put_aside(), and `pending --unseen` lists the text. */
+int st_document_put_aside(strata *s, struct st_file_entry *e, struct st_str text, const char *why);
 
 /* Whether Git has this file of the work tree in its index (runs git). */
 bool st_git_has(strata *s, const char *path);
@@ -179,6 +197,9 @@ bool st_git_has(strata *s, const char *path);
 bool st_git_ignores(strata *s, const char *path);
 /* Whether the file is as in HEAD (runs git). */
 bool st_git_has_unchanged(strata *s, const char *path);
+
+/* If records travel with commits, adds the files with `is_new` to Git's index. Clears that flag. */
+void st_git_stage_new_files(strata *s);
 
 /* --- git_exclude.c ---------------------------------------------------------------------------- */
 

@@ -17,7 +17,7 @@ void st_files_looked(strata *s, struct st_file_entry *e, const struct st_file_st
     e->stamp = *stamp;
     e->content = st_checksum(text.p, text.n);
     e->looked_ns = st_clock_ns(ST_CLOCK_WALL);
-    s->files->changed = true;
+    st_files_changed(s, e);
 }
 
 int st_files_read(strata *s, const char *path, struct st_buf *text, struct st_file_stamp *stamp)
@@ -59,7 +59,7 @@ static void journal_end(strata *s, const char *beside)
 void st_files_displaced_done(strata *s, const char *path)
 {
     char beside[ST_PATH_SIZE];
-    if (st_replace_beside(path, beside))
+    if (st_replace_beside(path, beside) && st_files_flush(s) == STRATA_OK)
         journal_end(s, beside);
 }
 
@@ -87,6 +87,9 @@ int st_files_replace(strata *s, struct st_file_entry *e, const char *path, struc
     struct st_replace r;
     struct st_fault fault;
     struct st_file_stamp stamp;
+    if (st_files_flush(s) != STRATA_OK)
+        return s->error.code;
+
     enum st_code code = st_replace_prepare(s->log.env, path, text, &r, &fault);
     if (code == ST_OK)
         code = journal_write(s, e, &r, text, made_from, &fault);
@@ -103,7 +106,7 @@ int st_files_replace(strata *s, struct st_file_entry *e, const char *path, struc
         st_files_looked(s, e, &stamp, text);
         e->looked_ns = stamp.ctime_ns; /* the stamp may include a write since the exchange */
     }
-    s->files->changed = true;
+    st_files_changed(s, e);
     if (result == STRATA_OK)
         journal_end(s, r.beside);
     s->files->result.written++;
@@ -118,6 +121,8 @@ int st_files_take_away(strata *s, struct st_file_entry *e, const char *path,
     struct st_fault fault;
     if (!st_replace_beside(path, r.beside))
         return st_lib_fail(s, ST_LIMIT, "the name of %s is too long", path);
+    if (st_files_flush(s) != STRATA_OK)
+        return s->error.code;
     if (journal_write(s, e, &r, ST_STR(""), made_from, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     int moved = env->rename(env->ctx, path, r.beside);
@@ -176,13 +181,14 @@ static int absorb(strata *s, const struct journal *j, const char *path, struct s
     struct st_file_entry *e = st_files_entry(s, j->path);
     int result = st_files_read(s, path, &now, NULL);
     uint64_t sum = st_checksum(now.p, now.n);
+    const char *why = "a process died while it wrote the file, and the file has changed since";
     if (result == STRATA_OK && e != NULL && (sum == j->text || sum == j->made_from))
         result = e->kind == ST_ENTRY_VIEW ? st_view_absorb(s, e, unseen, st_buf_str(&now))
                                           : st_document_absorb(s, e, unseen, st_buf_str(&now));
+    else if (e != NULL && e->kind == ST_ENTRY_FILE)
+        result = st_document_put_aside(s, e, unseen, why);
     else
-        result = st_files_put_aside(
-            s, path, unseen,
-            "a process died while it wrote the file, and the file has changed since");
+        result = st_files_put_aside(s, path, unseen, why);
     return result;
 }
 

@@ -7,11 +7,15 @@
  * The commit of a task of `run` is checked, reviewed and landed by itself, so it must have only that
  * task's lines. So its tree follows no tracked file that Git has. There the file is an ordinary one, and
  * the main tree records its lines when they land. What the tree does follow stays out of its commits.
+ *
+ * A tracked directory may cover the whole project. So no further tree takes that rule, and of its files
+ * only those that Git does not have there.
  */
 #include "lib/files/inherited_files.h"
 
 #include "git/git_task_tree.h"
 #include "lib/files/adopted_queue.h"
+#include "lib/files/tracked_rules.h"
 #include "store/system/trace.h"
 
 #include <stdio.h>
@@ -52,7 +56,7 @@ static bool has_file_beside(const strata *s, const char *ending)
 }
 
 /* While a set-up is repeated, the tree is not ready, but it has its bases. */
-static bool is_tree_of_task(const strata *s)
+bool st_files_is_tree_of_task(const strata *s)
 {
     return is_further_tree(s) &&
            (has_file_beside(s, ST_TREE_READY) || has_file_beside(s, ST_TREE_BASES));
@@ -66,25 +70,24 @@ static void load_main_list(strata *s, const char *name, struct st_file_list *out
         (void)st_file_list_load(out, path.text, &ignored);
 }
 
-static bool main_tree_tracks(strata *s, const char *path)
+/* ST_SCOPE_NONE: the main tree does not track the file. */
+static enum st_scope scope_in_main_tree(strata *s, const char *path)
 {
     ST_AUTO(st_file_list_release) struct st_file_list main_list = {0};
     load_main_list(s, "tracked", &main_list);
 
-    for (size_t i = 0; i < main_list.count; i++)
-        if (main_list.list[i].kind == ST_ENTRY_FILE && strcmp(main_list.list[i].path, path) == 0)
-            return true;
-    return false;
+    const struct st_file_entry *e = st_file_list_find(&main_list, s->files->root, path);
+    return e != NULL ? e->scope : ST_SCOPE_NONE;
 }
 
 bool st_files_tracked_for_lander(strata *s, const char *path)
 {
-    return is_tree_of_lander(s) && main_tree_tracks(s, path);
+    return is_tree_of_lander(s) && scope_in_main_tree(s, path) < ST_SCOPE_DIRECTORY;
 }
 
 bool st_files_is_lent_to_task(strata *s, const char *path)
 {
-    return is_tree_of_task(s) && main_tree_tracks(s, path);
+    return st_files_is_tree_of_task(s) && scope_in_main_tree(s, path) != ST_SCOPE_NONE;
 }
 
 /* --- tracked files ---------------------------------------------------------------------------- */
@@ -110,10 +113,8 @@ static int inherit_file(strata *s, const char *path)
     int code = st_files_path(s, path, t.path);
     if (code == STRATA_OK)
         code = st_files_read(s, t.path, &t.file, &t.stamp);
-    if (code == STRATA_NOT_FOUND) {
-        (void)st_directory_make_above(t.path, 0777);
+    if (code == STRATA_NOT_FOUND)
         return st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
-    }
     if (code != STRATA_OK)
         return code;
 
@@ -173,16 +174,41 @@ static int inherit_entry(strata *s, const struct st_file_entry *from)
     if (from->kind == ST_ENTRY_VIEW)
         return inherit_queue(s, from);
 
-    struct st_file_entry pattern = {.kind = ST_ENTRY_GLOB, .path = from->path};
+    struct st_file_entry pattern = {
+        .kind = ST_ENTRY_RULE, .scope = from->scope, .path = from->path};
     return st_files_add(s, &pattern) != NULL ? STRATA_OK : s->error.code;
 }
 
 /* A new file of a pattern reaches the main tree only in a commit, unless Git ignores it. */
-static bool lands_with_task(strata *s, const struct st_file_entry *e)
+static bool is_inherited(strata *s, const struct st_file_entry *e, bool is_task)
 {
-    if (e->kind == ST_ENTRY_VIEW || !is_tree_of_task(s))
+    if (e->kind == ST_ENTRY_VIEW)
+        return is_adopted_queue(e);
+    if (e->kind == ST_ENTRY_FILE)
+        return e->scope != ST_SCOPE_DIRECTORY || e->content != 0;
+    if (e->kind == ST_ENTRY_FOLDER || e->scope == ST_SCOPE_DIRECTORY)
         return false;
-    return e->kind == ST_ENTRY_GLOB ? !st_git_ignores(s, e->path) : st_git_has(s, e->path);
+    return !is_task || e->scope == ST_SCOPE_NONE || st_git_ignores(s, e->path);
+}
+
+static bool must_be_uncommitted(const struct st_file_entry *e, bool is_task)
+{
+    return e->kind == ST_ENTRY_FILE && (is_task || e->scope == ST_SCOPE_DIRECTORY);
+}
+
+static void drop_committed(strata *s, struct st_file_list *list, bool is_task)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    bool is_known = st_git_index_paths(s, &paths);
+    for (size_t i = 0; !is_known && i < list->count; i++)
+        list->list[i].is_dropped |= must_be_uncommitted(&list->list[i], is_task);
+
+    for (struct st_str rest = st_buf_str(&paths); is_known && rest.n > 0;) {
+        const char *path = st_take_until(&rest, '\0').p;
+        struct st_file_entry *e = st_file_list_find(list, s->files->root, path);
+        if (e != NULL && must_be_uncommitted(e, is_task))
+            e->is_dropped = true;
+    }
 }
 
 void st_files_heritage(strata *s, struct st_file_list *out)
@@ -192,12 +218,14 @@ void st_files_heritage(strata *s, struct st_file_list *out)
 
     load_main_list(s, "files", out);
     load_main_list(s, "tracked", out);
-    for (size_t i = out->count; i-- > 0;) {
-        struct st_file_entry *e = &out->list[i];
-        bool is_other_view = e->kind == ST_ENTRY_VIEW && !is_adopted_queue(e);
-        if (is_other_view || lands_with_task(s, e))
-            st_file_list_remove(out, e);
+    bool is_task = out->count > 0 && st_files_is_tree_of_task(s), needs_git = false;
+    for (size_t i = 0; i < out->count; i++) {
+        out->list[i].is_dropped = !is_inherited(s, &out->list[i], is_task);
+        needs_git = needs_git || must_be_uncommitted(&out->list[i], is_task);
     }
+    if (needs_git)
+        drop_committed(s, out, is_task);
+    (void)st_file_list_compact(out);
 }
 
 int st_files_inherit(strata *s)

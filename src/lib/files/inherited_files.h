@@ -6,6 +6,8 @@
 
 /* For a work tree without a list of files. Takes the lock. */
 int st_files_inherit(strata *s);
+/* Whether this is the worktree of a task of `run`. */
+bool st_files_is_tree_of_task(const strata *s);
 /* Whether this is the scratch tree of a lander, and the main tree tracks the file. */
 bool st_files_tracked_for_lander(strata *s, const char *path);
 /* Whether this is the tree of a task of `run`, and the main tree tracks the file. If the tree follows such a

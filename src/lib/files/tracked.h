@@ -4,7 +4,7 @@
 #ifndef ST_TRACKED_H
 #define ST_TRACKED_H
 
-#include "core/document.h"
+#include "core/document_presence.h"
 #include "lib/files/files.h"
 
 /* Which text a file shows, as the list of the work tree has it ("base"). */
@@ -17,6 +17,14 @@ struct st_shown {
 
 bool st_shown_parse(const char *base, struct st_shown *out);
 
+/* The first save that an update records. */
+struct st_file_writer {
+    uint64_t content;                  /* the checksum of the saved text; 0: there was no save */
+    char agent[ST_AGENT_SIZE_MAX + 1]; /* as a mark names it; "": not known */
+    bool is_announced;                 /* by a hook */
+    uint64_t first_edit, last_edit;    /* what the save became */
+};
+
 /* A tracked file during an update. */
 struct st_tracked {
     strata *s;
@@ -28,22 +36,23 @@ struct st_tracked {
     struct st_file_ops ops; /* not written yet */
     bool failed;            /* memory ran out while they were collected */
     const char *author;
-    struct st_dot unseen; /* added lines that the author may have removed unseen */
-    bool marked;          /* an edit was recorded against the agent's mark */
-    bool merged;          /* Git may have put lines of others into it */
-    bool found;           /* the file's text comes from a commit */
+    struct st_file_writer writer;
+    bool is_refused; /* the file is no text that can be recorded */
+    bool merged;     /* Git may have put lines of others into it */
+    bool found;      /* the file's text comes from a commit */
     /* The text as it is now; read anew by st_tracked_read(). */
     struct st_document text;
     struct st_shown now;
+    struct st_file_presence presence;
 };
 
-/* The entry of a file that has to be tracked. */
+/* The entry of a file that has to be tracked. Adds one if a rule takes a new or deleted file. */
 int st_tracked_entry(strata *s, const char *given, struct st_file_entry **e);
 
 /* Reads nothing yet. */
 struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e);
 void st_tracked_end(struct st_tracked *t);
-/* Sets t->now, without reading lines. */
+/* Sets t->now and t->presence, without reading lines. */
 int st_tracked_look(struct st_tracked *t);
 /* Whether the list says that the file shows t->now. */
 bool st_tracked_is_current(const struct st_tracked *t);
@@ -75,6 +84,8 @@ int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text)
 /* After a restore, the file may show records that only Git still has. Receives them. If that fails,
  * the edit has to wait: it would add their lines a second time. */
 int st_tracked_receive_restored(struct st_tracked *t);
+/* Records `file` as the next text, without a merge or a guess. */
+int st_tracked_record_exactly(struct st_tracked *t, struct st_str file);
 /* Records the changes in `file` as an edit. */
 int st_tracked_record(struct st_tracked *t, struct st_str file);
 /* Collects an operation of the author on the file. `op` points into `text`. */
@@ -85,6 +96,33 @@ void st_tracked_reform(struct st_tracked *t, unsigned form);
 int st_tracked_write(struct st_tracked *t);
 /* Writes them, if there are any, and reads the text again. */
 int st_tracked_apply(struct st_tracked *t);
+
+/* --- tracked_presence.c ----------------------------------------------------------------------- */
+
+bool st_tracked_was_created(const struct st_tracked *t);
+/* Needs the text. */
+bool st_tracked_is_deleted(const struct st_tracked *t);
+/* What an operator has to know of a file that is not deleted. */
+enum st_file_problem st_tracked_presence_problem(const struct st_tracked *t);
+/* Collects the operation that creates the file, or restores it. */
+void st_tracked_create(struct st_tracked *t);
+/* The same for an edit of a file that was deleted elsewhere. Otherwise a later edit could return to
+ * the deleted lines, and the file would go. */
+void st_tracked_undo_deletions(struct st_tracked *t);
+/* Restores a deleted file, or confirms its return. */
+int st_document_keep(strata *s, struct st_file_entry *e, bool *changed);
+/* Records that the missing file was deleted, as it last showed. */
+int st_document_delete(strata *s, struct st_file_entry *e);
+/* Tells the replicas that share this path as a plain file. */
+int st_document_announce_view(strata *s, const char *path, bool is_view);
+
+/* --- tracked_problems.c ----------------------------------------------------------------------- */
+
+/* Copies the reason. */
+void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_problem problem,
+                          const char *reason);
+/* Keeps a saved text that the file will not have, and lists it in `pending --unseen`. */
+int st_tracked_list_saved(struct st_tracked *t, struct st_str saved, const char *reason);
 
 /* --- tracked_join.c --------------------------------------------------------------------------- */
 
@@ -124,6 +162,9 @@ bool st_tracked_knows(const struct st_tracked *t, struct st_str text);
 
 /* If Git has put t->file there and it is not an edit, holds the file. */
 int st_tracked_hold(struct st_tracked *t, bool *held);
+/* Whether t->file is an earlier text of a deleted file, and not a new file. That is so if it was there
+ * before `track`, or if Git has brought it. Holds the file in the second case. */
+int st_tracked_find_leftover(struct st_tracked *t, bool *is_leftover);
 
 /* Whether HEAD last moved by `git commit`, and the merge has no autostash. Otherwise lines that the
  * file lacks may be in a stash: no author has removed them. */

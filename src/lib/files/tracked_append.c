@@ -17,7 +17,9 @@ static int record(struct st_tracked *t, struct st_line_place end, struct st_str 
     st_tracked_add(t, op, &place);
     if ((t->now.form & ST_FORM_OPEN) != 0)
         st_tracked_reform(t, t->now.form & ~(unsigned)ST_FORM_OPEN);
-    return st_tracked_write(t);
+    st_tracked_undo_deletions(t);
+    int code = st_tracked_write(t);
+    return code == STRATA_OK ? st_files_flush(t->s) : code;
 }
 
 /* Whether the file is current and its stamp unchanged. Then *end is behind its last line. */
@@ -26,8 +28,9 @@ static bool is_untouched(struct st_tracked *t, struct st_line_place *end)
     struct st_fault fault;
     struct st_lines_id line;
     struct st_str text = st_str_of(t->e->last);
-    if (t->e->held || !st_tracked_is_current(t) || t->now.form != 0 || text.n == 0 ||
-        !st_lines_take(&text, &line) || st_files_path(t->s, t->e->path, t->path) != STRATA_OK ||
+    if (t->e->held || t->e->problem != ST_PROBLEM_NONE || !st_tracked_is_current(t) ||
+        t->now.form != 0 || text.n == 0 || !st_lines_take(&text, &line) ||
+        st_files_path(t->s, t->e->path, t->path) != STRATA_OK ||
         st_file_stamp_get(t->path, &t->stamp, &fault) != ST_OK ||
         !st_file_stamp_equal(&t->stamp, &t->e->stamp))
         return false;
@@ -90,6 +93,7 @@ static int append(struct st_tracked *t, struct st_str lines)
         code = st_tracked_update(t, true, false);
     if (code == STRATA_OK)
         code = record(t, st_tracked_last(t), lines);
+    t->e->is_dropped &= code != STRATA_OK; /* the line brings back a file that was just deleted */
     return code == STRATA_OK ? st_tracked_update(t, true, false) : code;
 }
 

@@ -1,20 +1,14 @@
 /*
  * tracked_edits.c - records the changes in a tracked file as an edit of its lines.
  *
- * The edit is the difference from the text that its author had: the one that a hook named, or the
- * one that the file showed. An author may have had an older one, and not say so: see
- * written_from_older().
+ * The edit is the difference from the text that its author had: see tracked_save.h.
  */
-#include "lib/files/tracked.h"
+#include "lib/files/tracked_save.h"
 
 #include "lib/files/inherited_files.h"
-#include "markdown/line_merge.h"
 #include "markdown/text_edit.h"
 
 #include <stdlib.h>
-
-/* An author may not have read a line that another agent added within this time. */
-#define RECENT_MS (10u * 60 * 1000)
 
 int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text)
 {
@@ -86,7 +80,9 @@ static void name_old_copies(struct st_tracked *t)
 int st_tracked_write(struct st_tracked *t)
 {
     st_files_note_own_edit(t->s);
-    int code = t->failed ? st_lib_no_memory(t->s) : st_files_write(t->s, &t->ops);
+    st_files_busy(t->s);
+    size_t written;
+    int code = t->failed ? st_lib_no_memory(t->s) : st_files_append(t->s, &t->ops, &written);
     st_file_ops_release(&t->ops);
     if (code == STRATA_OK) {
         t->s->files->result.taken_in++;
@@ -104,130 +100,6 @@ int st_tracked_apply(struct st_tracked *t)
 }
 
 /* --- which text the author had ---------------------------------------------------------------- */
-
-/* If two lines share more than half of their bytes, one counts as a change of the other. */
-static bool are_alike(struct st_str a, struct st_str b)
-{
-    size_t longer = a.n > b.n ? a.n : b.n, shorter = a.n > b.n ? b.n : a.n, same = 0, end = 0;
-    while (same < shorter && a.p[same] == b.p[same])
-        same++;
-    while (end < shorter - same && a.p[a.n - 1 - end] == b.p[b.n - 1 - end])
-        end++;
-    return 2 * (same + end) > longer;
-}
-
-/* A line of the base, and whether the new text has it. */
-struct old_line {
-    const struct st_run *run;
-    struct st_str text;
-    bool kept;
-};
-
-static struct old_line *old_lines(const struct st_document *base, const size_t *match,
-                                  size_t *count)
-{
-    struct old_line *list = calloc(base->line_count + 1, sizeof *list);
-    size_t n = 0;
-    for (size_t i = 0; list != NULL && i < base->span_count; i++)
-        for (uint32_t k = 0; k < base->spans[i].count; k++, n++) {
-            const struct st_run *r = &base->runs[base->spans[i].run];
-            list[n] = (struct old_line){r, st_run_line(r, base->spans[i].first + k),
-                                        match[n] != ST_NO_LINE};
-        }
-    *count = n;
-    return list;
-}
-
-/* Recent lines of other agents that the new text lacks, and that are newer than all it keeps. */
-struct loss {
-    uint64_t first; /* the first of their edits */
-    struct st_dot dot;
-    size_t count;
-    struct st_str line, agent;
-};
-
-static struct loss find_loss(struct st_tracked *t, const struct old_line *list, size_t count)
-{
-    uint64_t kept = 0, now = t->s->log.env->wall_ms(t->s->log.env->ctx);
-    struct loss loss = {0};
-    for (size_t i = 0; i < count; i++)
-        if (list[i].kept && list[i].text.n > 0 && list[i].run->edit > kept)
-            kept = list[i].run->edit;
-    for (size_t i = 0; i < count; i++) {
-        const struct st_run *r = list[i].run;
-        if (list[i].kept || r->edit <= kept || r->time.ms + RECENT_MS < now ||
-            st_str_equal(r->agent, st_str_of(t->author)))
-            continue;
-        if (loss.count++ == 0)
-            loss = (struct loss){r->edit, r->id.dot, 1, list[i].text, r->agent};
-        if (r->edit < loss.first) {
-            loss.first = r->edit;
-            loss.dot = r->id.dot;
-        }
-    }
-    return loss;
-}
-
-/* Whether the new text has lines that the base lacks, and none of them is a change of one that is
- * gone. */
-static bool only_adds(const struct old_line *list, size_t count, struct st_str text,
-                      const size_t *match)
-{
-    struct st_str line;
-    bool added = false;
-    size_t lines = 0;
-    for (struct st_str rest = text; st_line_next(&rest, &line);)
-        lines++;
-    bool *known = calloc(lines + 1, sizeof *known);
-    for (size_t i = 0; known != NULL && i < count; i++)
-        if (match[i] != ST_NO_LINE)
-            known[match[i]] = true;
-    for (size_t j = 0; known != NULL && st_line_next(&text, &line); j++) {
-        added = added || !known[j];
-        for (size_t i = 0; !known[j] && i < count; i++)
-            if (!list[i].kept && are_alike(list[i].text, line)) {
-                free(known);
-                return false;
-            }
-    }
-    free(known);
-    return added;
-}
-
-/*
- * An author who rewrites the file may have read it before other agents added lines. If all those
- * lines are missing and something else is new, the base is the text before them. If nothing is new,
- * the author removed them. That is reported, because the author may not have seen them.
- */
-static int written_from_older(struct st_tracked *t, struct st_document *base, struct st_str text)
-{
-    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
-    size_t *match = NULL, count;
-    st_document_text(base, &before);
-    enum st_code got =
-        before.failed ? ST_NO_MEMORY : st_lines_match(st_buf_str(&before), text, &match);
-    struct old_line *list = got == ST_OK ? old_lines(base, match, &count) : NULL;
-    int code = list != NULL ? STRATA_OK : st_lib_no_memory(t->s);
-    struct loss loss = list != NULL ? find_loss(t, list, count) : (struct loss){0};
-    if (loss.count > 0 && only_adds(list, count, text, match)) {
-        uint64_t edits = loss.first - 1;
-        st_document_release(base);
-        code = st_tracked_read_at(t, edits, base);
-    } else if (loss.count > 0) {
-        t->unseen = loss.dot;
-        st_lib_notice(t->s,
-                      "%s: %zu %s that %.*s added lately %s removed: \"%.*s\"; see: "
-                      "strata pending --unseen",
-                      t->e->path, loss.count, loss.count == 1 ? "line" : "lines",
-                      loss.agent.n > 0 ? (int)loss.agent.n : 13,
-                      loss.agent.n > 0 ? loss.agent.p : "another agent",
-                      loss.count == 1 ? "was" : "were", loss.line.n < 80 ? (int)loss.line.n : 80,
-                      loss.line.p);
-    }
-    free(list);
-    free(match);
-    return code;
-}
 
 static bool has_removed_line(const struct st_run *r, struct st_str text)
 {
@@ -275,72 +147,192 @@ int st_tracked_receive_restored(struct st_tracked *t)
     return code == STRATA_OK && received ? st_tracked_read(t) : code;
 }
 
-/* Reads the text that the author had: that of `shown`, plus the later lines that `text` has too. */
-static int read_base(struct st_tracked *t, const struct st_shown *shown, bool known, bool marked,
-                     struct st_str text, struct st_document *base)
+/* A merge in Git may put the later lines of others anywhere. That is no edit. */
+static int leave_out_merged(struct st_save *save)
 {
-    int code = st_tracked_read_at(t, known ? shown->edits : 0, base);
-    if (code == STRATA_OK && known && !marked)
-        code = written_from_older(t, base, text);
-    if (code == STRATA_OK && !marked && may_be_restored(t))
-        return complete_restored(t, base, text);
-    if (code == STRATA_OK && st_edit_complete(base, &t->text, text, known) != ST_OK)
-        code = st_lib_no_memory(t->s);
-    return code;
+    struct st_tracked *t = save->t;
+    size_t size = save->lines.n;
+    if (st_edit_complete(&save->base, &t->text, st_buf_str(&save->lines), true) != ST_OK ||
+        st_edit_leave_out(&save->base, &save->lines) != ST_OK)
+        return st_lib_no_memory(t->s);
+
+    /* If a commit has the text, Git keeps it. */
+    if (save->lines.n != size && (!t->found || st_tracked_committed_here(t)))
+        save->reason =
+            "some lines seemed to come from a Git merge, and were not added a second time";
+    return STRATA_OK;
+}
+
+/* Without a mark: the text that the file showed, plus the later lines that the save has too. */
+static int read_unmarked_base(struct st_save *save)
+{
+    struct st_tracked *t = save->t;
+    struct st_str text = st_buf_str(&save->lines);
+    int code = st_tracked_ask(t, text);
+    if (code == STRATA_OK && !save->is_shown_known) {
+        save->shown = t->now;
+        code = st_tracked_find(t, text, &save->shown.edits);
+        save->is_shown_known = save->shown.edits > 0;
+    }
+
+    bool known = save->is_shown_known;
+    save->base_form = known || t->now.edits == 0 ? save->shown.form : save->form;
+    if (code == STRATA_OK)
+        code = st_tracked_read_at(t, known ? save->shown.edits : 0, &save->base);
+    if (code == STRATA_OK)
+        code = st_save_guess(save);
+    if (code != STRATA_OK)
+        return code;
+
+    if (may_be_restored(t))
+        return complete_restored(t, &save->base, text);
+    if (known)
+        return t->merged ? leave_out_merged(save) : st_save_complete(save, &save->base);
+    return st_edit_complete(&save->base, &t->text, text, false) == ST_OK ? STRATA_OK
+                                                                         : st_lib_no_memory(t->s);
 }
 
 /* --- recording -------------------------------------------------------------------------------- */
 
-static int write_changes(struct st_tracked *t, const struct st_document *base, struct st_str text,
-                         bool found, unsigned had, unsigned form)
+/* Makes each operation that removes doubted lines name their record, which lists them. */
+static void list_doubted(struct st_save *save)
 {
-    struct st_file_ops *ops = &t->ops;
-    struct st_str entity = st_str_of(t->entity);
-    enum st_code got =
-        t->merged && t->now.edits > 0
-            ? st_edit_find_standins(base, entity, text, st_log_writer(&t->s->log).replica, ops)
-            : st_edit_find(base, entity, text, found, ops);
-    t->failed = got != ST_OK;
-    if (form != had)
-        st_tracked_reform(t, form);
-    for (size_t i = 0; i < ops->count; i++) {
-        ops->list[i].agent = st_str_of(t->author);
-        if (ops->list[i].op.cuts.n > 0)
-            ops->list[i].op.dot = t->unseen;
+    struct st_tracked *t = save->t;
+    struct st_str agent = {0}, line = {0};
+    size_t count = 0;
+    for (size_t i = 0; save->doubted != NULL && i < t->ops.count; i++) {
+        struct st_op *op = &t->ops.list[i].op;
+        struct st_lines_id lines;
+        for (struct st_str cuts = op->cuts; cuts.n > 0 && st_lines_take(&cuts, &lines);) {
+            const struct st_run *r = st_document_run(&save->base, lines.run);
+            if (r == NULL || !save->doubted[r - save->base.runs])
+                continue;
+            op->dot = r->id.dot;
+            count += lines.last - lines.first + 1;
+            agent = r->agent.n > 0 ? r->agent : ST_STR("another agent");
+            for (uint32_t k = lines.first; line.n == 0 && k <= lines.last; k++)
+                line = st_text_cut(st_run_line(r, k), 80);
+        }
     }
-    return st_tracked_apply(t);
+    if (count > 0)
+        st_lib_notice(
+            t->s, "%s: %zu %s that %.*s added %s removed: \"%.*s\"; see: strata pending --unseen",
+            t->e->path, count, count == 1 ? "line" : "lines", (int)agent.n, agent.p,
+            count == 1 ? "was" : "were", (int)line.n, line.p);
+}
+
+/* Collects the operations. `found`: other replicas may find the same text. */
+static void find_changes(struct st_save *save, bool found)
+{
+    struct st_tracked *t = save->t;
+    struct st_str entity = st_str_of(t->entity), text = st_buf_str(&save->lines);
+    enum st_code got = t->merged && t->now.edits > 0
+                           ? st_edit_find_standins(&save->base, entity, text,
+                                                   st_log_writer(&t->s->log).replica, &t->ops)
+                           : st_edit_find(&save->base, entity, text, found, &t->ops);
+    t->failed = got != ST_OK;
+    if (save->form != save->base_form)
+        st_tracked_reform(t, save->form);
+    for (size_t i = 0; i < t->ops.count; i++)
+        t->ops.list[i].agent = st_str_of(t->author);
+}
+
+/* Writes the operations, and notes which edits they became, unless others arrived in between. */
+static int apply_save(struct st_tracked *t, bool is_first)
+{
+    uint64_t before = t->now.edits, count = 0;
+    for (size_t i = 0; i < t->ops.count; i++)
+        count += t->ops.list[i].op.kind == ST_OP_EDIT;
+
+    int code = st_tracked_apply(t);
+    if (is_first) {
+        t->writer.first_edit = before + 1;
+        t->writer.last_edit = t->now.edits == before + count ? t->now.edits : before;
+    }
+    return code;
+}
+
+static void save_release(struct st_save *save)
+{
+    st_buf_release(&save->lines);
+    st_document_release(&save->base);
+    free(save->doubted);
+}
+
+/* A save may be recorded hours later, so its time is that of the file. */
+static uint64_t time_of_save(const struct st_tracked *t)
+{
+    uint64_t now_ms = t->s->log.env->wall_ms(t->s->log.env->ctx);
+    int64_t saved_ns =
+        t->stamp.ctime_ns > t->stamp.mtime_ns ? t->stamp.ctime_ns : t->stamp.mtime_ns;
+    int64_t age_ns = saved_ns != 0 ? st_clock_ns(ST_CLOCK_WALL) - saved_ns : 0;
+    uint64_t age_ms = age_ns > 0 ? (uint64_t)age_ns / ST_NS_PER_MS : 0;
+    return age_ms < now_ms ? now_ms - age_ms : now_ms;
+}
+
+/* Only the first save of an update can be the one that a mark is about. */
+static int save_begin(struct st_save *save, struct st_tracked *t, struct st_str file)
+{
+    *save = (struct st_save){t, file, st_buf_new(), .time_ms = time_of_save(t)};
+    int code = st_tracked_check(t, t->e->path, file);
+    t->is_refused = code != STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
+
+    save->form = st_form_take_off(file, &save->lines);
+    save->is_shown_known = st_tracked_base(t, &save->shown);
+    if (save->lines.failed)
+        return st_lib_no_memory(t->s);
+    if (t->writer.content != 0)
+        return STRATA_OK;
+
+    t->writer.content = st_checksum(file.p, file.n);
+    return st_save_read_marks(save);
+}
+
+int st_tracked_record_exactly(struct st_tracked *t, struct st_str file)
+{
+    ST_AUTO(save_release) struct st_save save = {0};
+    int code = save_begin(&save, t, file);
+    if (code != STRATA_OK)
+        return code;
+
+    st_document_release(&save.base);
+    save.base_form = t->now.form;
+    code = st_tracked_read_at(t, t->now.edits, &save.base);
+    if (code != STRATA_OK)
+        return code;
+
+    find_changes(&save, t->now.edits == 0);
+    if (t->presence.deletion_count > 0)
+        st_tracked_create(t);
+    return apply_save(t, true);
 }
 
 int st_tracked_record(struct st_tracked *t, struct st_str file)
 {
-    struct st_shown shown;
-    ST_AUTO(st_document_release) struct st_document base = {0};
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    int code = st_tracked_check(t, t->e->path, file);
+    ST_AUTO(save_release) struct st_save save = {0};
+    bool is_first = t->writer.content == 0;
+    int code = save_begin(&save, t, file);
+    if (code == STRATA_OK && !save.has_marked_base)
+        code = read_unmarked_base(&save);
+    if (code == STRATA_OK && save.reason != NULL)
+        code = st_tracked_list_saved(t, file, save.reason);
     if (code != STRATA_OK)
         return code;
-    bool marked = !t->marked && st_files_seen_get(t->s, t->e->path, &shown);
-    t->marked = t->marked || marked;
-    if (marked)
-        t->author = t->s->agent;
-    bool known = marked || st_tracked_base(t, &shown), held = t->e->held;
-    unsigned form = st_form_take_off(file, &text);
-    if (!marked)
-        code = st_tracked_ask(t, st_buf_str(&text));
-    if (code == STRATA_OK && !known) {
-        shown = t->now;
-        code = st_tracked_find(t, st_buf_str(&text), &shown.edits);
-        known = shown.edits > 0;
-    }
-    unsigned had = known ? shown.form : t->now.edits > 0 ? form : 0;
-    if (code == STRATA_OK)
-        code = text.failed ? st_lib_no_memory(t->s)
-                           : read_base(t, &shown, known, marked, st_buf_str(&text), &base);
-    if (code == STRATA_OK && known && t->merged && st_edit_leave_out(&base, &text) != ST_OK)
-        code = st_lib_no_memory(t->s);
-    if (code == STRATA_OK)
-        code = write_changes(t, &base, st_buf_str(&text), !known, had, form);
-    if (code == STRATA_OK && held && !known)
+
+    bool known = save.has_marked_base || save.is_shown_known;
+    find_changes(&save, !known);
+    list_doubted(&save);
+
+    bool is_new_and_empty = save.lines.n == 0 && t->now.edits == 0 && !t->presence.is_written;
+    if (is_new_and_empty && t->e->scope != ST_SCOPE_LOCAL)
+        st_tracked_create(t);
+    else if (t->ops.count > 0)
+        st_tracked_undo_deletions(t);
+
+    code = apply_save(t, is_first);
+    if (code == STRATA_OK && t->e->held && !known)
         st_lib_notice(t->s,
                       "%s was made from a text of another commit: its extra lines are shared now, "
                       "and the lines that it lacked are back",

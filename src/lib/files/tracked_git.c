@@ -16,9 +16,11 @@
  *   the shown text was committed elsewhere. None of this holds for an edit that was committed
  *   before Strata saw it.
  *
+ * - No commit has taken the text from the file since it was written. That would make it an edit.
+ *
  * A file with an unresolved merge is held too.
  */
-#include "lib/files/tracked.h"
+#include "lib/files/tracked_rules.h"
 
 #include "git/git.h"
 
@@ -161,7 +163,7 @@ static int hold(struct st_tracked *t, uint64_t known)
     struct st_shown shown = {.edits = known, .form = t->now.form, .at = t->now.at};
     t->e->held = true;
     t->e->base = "";
-    t->s->files->changed = true;
+    st_files_changed(t->s, t->e);
     const char *path = t->e->path;
     if (st_tracked_caller_may_track(t))
         st_lib_notice(t->s,
@@ -183,6 +185,34 @@ static int read_shown(struct st_tracked *t, struct st_buf *out, uint64_t *time_m
         if (t->text.runs[i].edit <= shown.edits && t->text.runs[i].time.ms > *time_ms)
             *time_ms = t->text.runs[i].time.ms;
     return st_tracked_file_at(t, shown.edits, shown.form, out);
+}
+
+/* Whether HEAD is a commit made here, which took this very save from the file. */
+static bool was_just_committed(const struct st_tracked *t, struct question *q)
+{
+    char reflog[ST_PATH_SIZE], name[4 * ST_PATH_SIZE];
+    const char *const args[] = {
+        "diff-tree", "--root", "-r", "--no-commit-id", "--name-only", "HEAD", "--", q->spec, NULL};
+    return st_find_git_file(t->s->files->root, "logs/HEAD", reflog) &&
+           st_file_mtime_ns(reflog) >= t->stamp.mtime_ns && st_tracked_committed_here(t) &&
+           st_git_line(&q->git, args, name, sizeof name) == ST_OK;
+}
+
+int st_tracked_find_leftover(struct st_tracked *t, bool *is_leftover)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    uint64_t known = 0;
+    (void)st_form_take_off(st_buf_str(&t->file), &lines);
+    int code =
+        lines.failed ? st_lib_no_memory(t->s) : st_tracked_find(t, st_buf_str(&lines), &known);
+    *is_leftover = known != 0 || (t->now.edits == 0 && t->file.n == 0);
+    if (code != STRATA_OK || !*is_leftover || t->s->files->is_adopting)
+        return code;
+
+    struct question q;
+    *is_leftover = index_is_newer(t) && st_git_head_moved(t->s) && begin(&q, t->s, t->e->path) &&
+                   is_as_committed(&q) && !was_just_committed(t, &q);
+    return *is_leftover ? hold(t, known) : STRATA_OK;
 }
 
 int st_tracked_hold(struct st_tracked *t, bool *held)
@@ -208,7 +238,8 @@ int st_tracked_hold(struct st_tracked *t, bool *held)
     int code = read_shown(t, &was, &time_ms);
     if (code == STRATA_OK && !st_str_equal(st_buf_str(&was), file)) {
         code = st_tracked_find(t, st_buf_str(&lines), &known);
-        *held = code == STRATA_OK && is_no_edit(&q, st_buf_str(&was), time_ms, known != 0);
+        *held = code == STRATA_OK && is_no_edit(&q, st_buf_str(&was), time_ms, known != 0) &&
+                !was_just_committed(t, &q);
     }
     return *held ? hold(t, known) : code;
 }
@@ -230,12 +261,20 @@ bool st_tracked_committed_here(const struct st_tracked *t)
 /* The longest wait for a fetch that the user did not ask for. Milliseconds. */
 #define ASK_MS 5000
 
-/* Whether Git has fetched something since the file was looked at. */
-static bool has_fetched(const struct st_tracked *t)
+/* Whether Git has written this file of its own since the tracked file was looked at. */
+static bool has_git_written(const struct st_tracked *t, const char *name)
 {
     char path[ST_PATH_SIZE];
-    return st_find_git_file(t->s->files->root, "FETCH_HEAD", path) &&
+    return st_find_git_file(t->s->files->root, name, path) && st_exists(path) &&
            st_file_mtime_ns(path) + ST_STAMP_GRAIN_NS > t->e->looked_ns;
+}
+
+/* A fetch alone changes no file. Whatever does, writes the index. */
+static bool has_pulled(const struct st_tracked *t)
+{
+    return has_git_written(t, "FETCH_HEAD") &&
+           (has_git_written(t, "index") || has_git_written(t, "index.lock") ||
+            has_git_written(t, "ORIG_HEAD"));
 }
 
 static void fetch_records(struct question *q, const char *remote)
@@ -254,13 +293,14 @@ int st_tracked_ask(struct st_tracked *t, struct st_str text)
     char remotes[ST_PATH_SIZE + 2];
     struct question q;
     bool received = false;
-    t->merged = t->found || has_fetched(t);
-    if (!t->merged || st_tracked_knows(t, text))
+    t->merged = t->found || has_pulled(t);
+    if (!t->merged || t->s->files->has_asked_remotes || st_tracked_knows(t, text))
         return STRATA_OK;
     ssize_t size =
         st_file_head(st_path_in(t->s->log.dir, "git-records").text, remotes, sizeof remotes);
     if (size < 0 || size > ST_PATH_SIZE || !begin(&q, t->s, t->e->path))
         return STRATA_OK;
+    t->s->files->has_asked_remotes = true;
     st_git_limit(&q.git, ASK_MS);
     for (char *rest = remotes; rest != NULL && *rest != '\0';)
         fetch_records(&q, strsep(&rest, "\n"));

@@ -1,132 +1,13 @@
-/*
- * tracked_list.c - which files of a work tree are tracked: by name, by pattern; and what each agent
- * has read of them.
- *
- * <home>/seen-<agent>, the marks of one agent, the oldest first:
- *   <content>:<base> <path>
- * with a tab before the path. See file_list.h for the fields.
- */
-#include "lib/files/tracked.h"
+/* tracked_list.c - tracks and untracks files: by name, by pattern, or with their directory. */
+#include "lib/files/tracked_rules.h"
 
 #include "core/ledger/glob.h"
+#include "lib/files/inherited_files.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
-/* --- patterns --------------------------------------------------------------------------------- */
-
-/* Finds the directory of a pattern, and returns its modification time; 0: it is missing. */
-static int64_t directory_ns(strata *s, const char *pattern, char out[ST_PATH_SIZE])
-{
-    if (snprintf(out, ST_PATH_SIZE, "%s/%s", s->files->root, pattern) >= ST_PATH_SIZE)
-        return 0;
-    *strrchr(out, '/') = '\0';
-    return st_file_mtime_ns(out);
-}
-
-struct matches {
-    strata *s;
-    const char *pattern;
-    size_t prefix; /* of the pattern, up to its last slash */
-    int code;
-};
-
-static int match_one(void *arg, const char *name)
-{
-    struct matches *m = arg;
-    char relative[ST_PATH_SIZE], path[ST_PATH_SIZE];
-    struct st_file_stamp stamp;
-    struct st_fault fault;
-    int n = snprintf(relative, sizeof relative, "%.*s%s", (int)m->prefix, m->pattern, name);
-    if (name[0] == '.' || n > ST_FILE_PATH_MAX || st_files_entry(m->s, relative) != NULL ||
-        !st_glob_match(st_str_of(m->pattern), st_str_of(relative)) ||
-        st_files_path(m->s, relative, path) != STRATA_OK ||
-        st_file_stamp_get(path, &stamp, &fault) != ST_OK)
-        return 0;
-    struct st_file_entry entry = {.kind = ST_ENTRY_FILE, .path = relative};
-    m->code = st_files_add(m->s, &entry) != NULL ? STRATA_OK : m->s->error.code;
-    return m->code;
-}
-
-int st_pattern_update(strata *s, struct st_file_entry *e)
-{
-    char dir[ST_PATH_SIZE];
-    const char *pattern = e->path, *slash = strrchr(pattern, '/');
-    struct matches m = {s, pattern, slash != NULL ? (size_t)(slash - pattern) + 1 : 0, STRATA_OK};
-    int64_t ns = directory_ns(s, pattern, dir);
-    /* The list may move while it grows: the entry is changed first. */
-    e->looked_ns = ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL) ? ns : 0;
-    s->files->changed = true;
-    s->log.env->list(s->log.env->ctx, dir, match_one, &m);
-    return m.code;
-}
-
-bool st_pattern_moved(strata *s, const struct st_file_entry *e)
-{
-    char dir[ST_PATH_SIZE];
-    return directory_ns(s, e->path, dir) != e->looked_ns;
-}
-
-/* --- what an agent has read ------------------------------------------------------------------- */
-
-/* If the marks exceed the limit, drops the oldest. */
-static struct st_str newest_marks(struct st_str marks)
-{
-    struct st_str line;
-    while (marks.n > ST_SEEN_SIZE_MAX && st_line_next(&marks, &line))
-        ;
-    return marks;
-}
-
-/* Reads the agent's marks. Copies the mark of a path to `mark` ("": none), and appends all other
- * lines to `others` unless that is NULL. */
-static void marks_read(strata *s, const char *path, char file[ST_PATH_SIZE + 80],
-                       char mark[ST_ID_SIZE], struct st_buf *others)
-{
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    struct st_fault fault;
-    snprintf(file, ST_PATH_SIZE + 80, "%s/seen-%s", s->files->home, s->agent);
-    (void)st_file_get(file, ST_SEEN_SIZE_MAX, &text, NULL, &fault);
-    st_buf_add_char(&text, '\0');
-    mark[0] = '\0';
-    for (char *rest = text.failed ? NULL : text.p; rest != NULL;) {
-        char *of = strsep(&rest, "\n"), *has = strsep(&of, "\t");
-        if (of != NULL && strcmp(of, path) == 0)
-            strcpy(mark, strlen(has) < ST_ID_SIZE ? has : "");
-        else if (of != NULL && others != NULL)
-            st_buf_printf(others, "%s\t%s\n", has, of);
-    }
-}
-
-bool st_files_seen_set(strata *s, const char *path, const char *mark)
-{
-    char file[ST_PATH_SIZE + 80], old[ST_ID_SIZE];
-    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
-    struct st_fault fault;
-    marks_read(s, path, file, old, &out);
-    if (mark[0] != '\0')
-        st_buf_printf(&out, "%s\t%s\n", mark, path);
-    bool written = !out.failed && st_file_put(s->log.env, file, newest_marks(st_buf_str(&out)),
-                                              false, &fault) == ST_OK;
-    return written || strcmp(old, mark) == 0;
-}
-
-bool st_files_seen_get(strata *s, const char *path, struct st_shown *out)
-{
-    char file[ST_PATH_SIZE + 80], mark[ST_ID_SIZE], *rest;
-    if (s->agent[0] == '\0')
-        return false;
-    marks_read(s, path, file, mark, NULL);
-    struct st_file_entry seen = {.path = path, .content = strtoull(mark, &rest, 16)};
-    seen.base = rest + 1;
-    if (*rest != ':' || !st_shown_parse(seen.base, out) || !st_fork_keeps(&s->log, out->at))
-        return false;
-    /* A mark can outlive a restore, and then name a text that the agent never read. */
-    return out->at.writer.epoch == st_log_writer(&s->log).epoch ||
-           !st_document_base_moved(s, &seen);
-}
+/* --- finding ---------------------------------------------------------------------------------- */
 
 static int not_tracked(strata *s, const char *path)
 {
@@ -136,82 +17,234 @@ static int not_tracked(strata *s, const char *path)
     return ST_NOT_FOUND;
 }
 
+/* The scope that the rules give to a path. */
+static int scope_of(strata *s, const char *path, enum st_scope *scope)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates one = {0};
+    st_path_candidates_add(&one, (struct st_path_candidate){.path = path});
+    int code = st_path_candidates_judge(s, &one);
+    *scope = code == STRATA_OK ? one.list[0].scope : ST_SCOPE_NONE;
+    return code;
+}
+
+static bool shares_names(enum st_scope scope)
+{
+    return scope == ST_SCOPE_PATTERN || scope == ST_SCOPE_DIRECTORY;
+}
+
 int st_tracked_entry(strata *s, const char *given, struct st_file_entry **e)
 {
     char path[ST_PATH_SIZE];
-    int code = st_files_relative(s, given, path);
+    struct st_path_candidate unlisted = {.path = path, .scope = ST_SCOPE_NONE};
+    int code = st_files_relative_any(s, given, path);
     *e = code == STRATA_OK ? st_files_entry(s, path) : NULL;
-    if (code == STRATA_OK && (*e == NULL || (*e)->kind != ST_ENTRY_FILE))
-        code = not_tracked(s, path);
+    if (code == STRATA_OK && *e == NULL && !st_path_is_directory(path))
+        code = scope_of(s, path, &unlisted.scope);
+    if (code != STRATA_OK)
+        return code;
+
+    if (shares_names(unlisted.scope)) {
+        *e = st_path_candidate_track(s, &unlisted);
+        return *e != NULL ? STRATA_OK : s->error.code;
+    }
+    return *e != NULL && (*e)->kind == ST_ENTRY_FILE ? STRATA_OK : not_tracked(s, path);
+}
+
+static struct st_file_entry *find_rule(strata *s, const char *path, bool is_exception)
+{
+    struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++) {
+        struct st_file_entry *e = &r->list[i];
+        if (e->kind == ST_ENTRY_RULE && (e->scope == ST_SCOPE_NONE) == is_exception &&
+            strcmp(e->path, path) == 0)
+            return e;
+    }
+    return NULL;
+}
+
+static bool remove_rule(strata *s, const char *path, bool is_exception)
+{
+    struct st_file_entry *rule = find_rule(s, path, is_exception);
+    if (rule != NULL)
+        st_file_list_remove(&s->files->registry, rule);
+    s->files->changed_set |= rule != NULL;
+    return rule != NULL;
+}
+
+static int set_rule(strata *s, const char *path, enum st_scope scope)
+{
+    struct st_file_entry *rule = find_rule(s, path, scope == ST_SCOPE_NONE);
+    if (rule == NULL)
+        rule = st_files_add(s, &(struct st_file_entry){.kind = ST_ENTRY_RULE, .path = path});
+    if (rule == NULL)
+        return s->error.code;
+
+    rule->scope = scope;
+    s->files->changed_set = true;
+    return STRATA_OK;
+}
+
+/* A file of a tracked directory may have brackets in its name. */
+static bool is_pattern(strata *s, const char *given)
+{
+    char path[ST_PATH_SIZE];
+    if (strpbrk(given, "*?[") == NULL || st_path_is_directory(given))
+        return false;
+    if (st_files_relative_any(s, given, path) != STRATA_OK)
+        return true;
+
+    struct st_file_entry unlisted = {.kind = ST_ENTRY_FILE, .path = path};
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &unlisted);
+    bool has_records = st_tracked_look(&t) == STRATA_OK && st_tracked_was_created(&t);
+    bool is_file = has_records || st_files_entry(s, path) != NULL;
+    return !is_file || find_rule(s, given, false) != NULL;
+}
+
+/* --- after a change of the rules -------------------------------------------------------------- */
+
+/* The files of a pattern stay tracked without it, by their names. Those of a directory go with it. */
+static int apply_scope(strata *s, struct st_file_entry *e, enum st_scope scope,
+                       const char *untracked)
+{
+    if (e->kind == ST_ENTRY_VIEW)
+        return shares_names(scope) ? st_document_announce_view(s, e->path, true) : STRATA_OK;
+
+    if (e->kind == ST_ENTRY_FOLDER)
+        e->is_dropped = scope == ST_SCOPE_NONE;
+    else if (scope != ST_SCOPE_NONE)
+        e->scope = scope;
+    else if (e->scope != ST_SCOPE_LOCAL && st_path_is_within(e->path, untracked))
+        e->is_dropped = true;
+    else if (e->scope == ST_SCOPE_PATTERN)
+        e->scope = ST_SCOPE_LOCAL;
+    return STRATA_OK;
+}
+
+/* Gives each entry its scope, and has the next update look for files on disk and in the records.
+ * `untracked` is the path that has lost its rule, or "". */
+static int apply_rules(strata *s, const char *untracked)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates listed = {0};
+    struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++) {
+        struct st_file_entry *e = &r->list[i];
+        if (e->kind == ST_ENTRY_RULE || e->kind == ST_ENTRY_FOLDER)
+            e->looked_ns = 0;
+        if (e->kind != ST_ENTRY_RULE)
+            st_path_candidates_add(&listed, (struct st_path_candidate){e->path, .source = i});
+    }
+    r->counter = r->cursor = 0;
+    s->files->changed_set = true;
+
+    int code = st_path_candidates_judge(s, &listed);
+    for (size_t i = 0; code == STRATA_OK && i < listed.count; i++)
+        code = apply_scope(s, &r->list[listed.list[i].source], listed.list[i].scope, untracked);
     return code;
 }
 
-int strata_file_take(strata *s, const char *given)
+/* Tracks what the rules take now. */
+static int adopt_files(strata *s)
 {
-    struct st_file_entry *e;
-    int code = st_files_begin(s);
-    if (code != STRATA_OK)
-        return code;
-    code = st_tracked_entry(s, given, &e);
+    int code = apply_rules(s, "");
+    s->files->is_adopting = true;
     if (code == STRATA_OK)
-        code = st_document_take(s, e);
-    return st_files_end(s, code);
+        st_files_update_locked(s, 0);
+    return code;
 }
 
-int strata_file_seen(strata *s, const char *given)
+void st_tracked_yield_to_view(strata *s, const char *path)
 {
-    char mark[ST_ID_SIZE] = "";
-    struct st_file_entry *e;
-    if (s->agent[0] == '\0')
-        return st_lib_fail(s, ST_USAGE, "a mark needs an agent's name");
-    int code = st_files_begin(s);
-    if (code != STRATA_OK)
-        return code;
-    code = st_tracked_entry(s, given, &e);
-    if (code == STRATA_OK)
-        code = st_document_update(s, e, ST_VIEW_DIRTY);
-    if (code == STRATA_OK && e->base[0] != '\0')
-        snprintf(mark, sizeof mark, "%" PRIx64 ":%s", e->content, e->base);
-    if (code == STRATA_OK && !st_files_seen_set(s, e->path, mark) && mark[0] != '\0')
-        code =
-            st_lib_fail(s, ST_NO_SPACE, "cannot write the mark for %s; is the disk full?", e->path);
-    return st_files_end(s, code);
+    struct st_file_entry *e = st_files_entry(s, path);
+    enum st_scope scope;
+    if (e != NULL && e->kind == ST_ENTRY_FILE && shares_names(e->scope))
+        e->is_dropped = true;
+    if (scope_of(s, path, &scope) == STRATA_OK && shares_names(scope))
+        (void)st_document_announce_view(s, path, true);
 }
 
-static bool is_pattern(const char *path)
+void st_tracked_follow_view(strata *s, const char *path)
 {
-    return strpbrk(path, "*?[") != NULL;
+    enum st_scope scope;
+    if (st_files_entry(s, path) != NULL || scope_of(s, path, &scope) != STRATA_OK ||
+        !shares_names(scope))
+        return;
+    (void)st_document_announce_view(s, path, false);
+    (void)apply_rules(s, "");
 }
+
+/* --- patterns and directories ----------------------------------------------------------------- */
 
 static int track_pattern(strata *s, const char *pattern)
 {
-    const char *slash = strrchr(pattern, '/');
-    if (st_glob_check(st_str_of(pattern)) != ST_OK || strstr(pattern, "**") != NULL ||
-        (slash != NULL && strcspn(pattern, "*?[") < (size_t)(slash - pattern)))
-        return st_lib_fail(
-            s, ST_INVALID,
-            "'%.80s': a pattern is a directory of the work tree, a slash, and a name "
-            "with * ? or [..] in it",
-            pattern);
-    struct st_file_entry entry = {.kind = ST_ENTRY_GLOB, .path = pattern};
-    for (size_t i = 0; i < s->files->registry.count; i++)
-        if (s->files->registry.list[i].kind == ST_ENTRY_GLOB &&
-            strcmp(s->files->registry.list[i].path, pattern) == 0)
-            return STRATA_OK;
-    struct st_file_entry *e = st_file_list_add(&s->files->registry, &entry);
-    if (e == NULL)
-        return st_lib_no_memory(s);
-    s->files->changed_set = true;
-    int code = st_pattern_update(s, e);
-    for (size_t i = 0; code == STRATA_OK && i < s->files->registry.count; i++) {
-        e = &s->files->registry.list[i];
-        if (e->kind != ST_ENTRY_FILE || e->content != 0)
+    if (st_glob_check(st_str_of(pattern)) != ST_OK)
+        return st_lib_fail(s, ST_INVALID,
+                           "'%.80s': a pattern is a path from the top of the worktree, with * ? or "
+                           "[..] in its names, and ** for any directories",
+                           pattern);
+    int code = set_rule(s, pattern, ST_SCOPE_PATTERN);
+    return code == STRATA_OK ? adopt_files(s) : code;
+}
+
+/* Answers for the files of a directory that are missing, or that Git has put back. With `take`, what
+ * is on disk counts. Otherwise the shared state does. */
+static int settle_directory(strata *s, const char *directory, bool take)
+{
+    struct st_file_list *r = &s->files->registry;
+    int code = STRATA_OK;
+    for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
+        struct st_file_entry *e = &r->list[i];
+        bool is_missing = e->content == 0 && e->problem != ST_PROBLEM_UNSHARED;
+        if (e->kind != ST_ENTRY_FILE || e->scope != ST_SCOPE_DIRECTORY || e->is_dropped ||
+            !(is_missing || e->held) || !st_path_is_within(e->path, directory))
             continue;
-        if (st_document_update(s, e, ST_VIEW_DIRTY) != STRATA_OK)
-            st_lib_notice(s, "%s: %s", e->path, s->error.message);
+
+        if (!take)
+            code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
+        else
+            code = is_missing ? st_document_delete(s, e) : st_document_take(s, e);
     }
     return code;
 }
+
+static int find_directory(strata *s, const char *given, char path[ST_PATH_SIZE])
+{
+    int code = st_files_relative_any(s, given, path);
+    if (code == STRATA_OK && !st_path_is_directory(path))
+        return st_lib_fail(s, ST_INVALID, "'%.200s' is not a directory", given);
+    return code;
+}
+
+static int track_directory(strata *s, const char *given)
+{
+    char path[ST_PATH_SIZE];
+    if (st_files_is_tree_of_task(s)) {
+        st_lib_fail(s, ST_DENIED,
+                    "a task's worktree cannot track a directory: its changes are "
+                    "shared when the task has landed");
+        return st_lib_hint(s, "track the directory in the main worktree");
+    }
+    int code = find_directory(s, given, path);
+    if (code != STRATA_OK)
+        return code;
+
+    /* What Git did before the first directory was tracked has removed none of its files. */
+    bool has_mark = st_git_head_mark(s) != 0;
+    (void)remove_rule(s, path, true);
+    code = set_rule(s, path, ST_SCOPE_DIRECTORY);
+    if (!has_mark)
+        s->files->registry.git_mark = st_git_head_mark(s);
+
+    if (code == STRATA_OK)
+        code = adopt_files(s);
+    if (code == STRATA_OK)
+        code = settle_directory(s, path, false);
+    if (code == STRATA_OK && !st_is_directory(st_path_in(s->files->root, "%s", path).text))
+        st_lib_notice(s, "there is no directory %s yet; it is created with its first received file",
+                      path);
+    return code;
+}
+
+/* --- single files ----------------------------------------------------------------------------- */
 
 /* A file that was always empty has no records. If it was tracked before, creates it again. */
 static int track_empty(strata *s, const char *relative, bool added)
@@ -229,21 +262,48 @@ static int track_empty(strata *s, const char *relative, bool added)
     return STRATA_OK;
 }
 
+static int refuse_directory(strata *s, const char *given)
+{
+    st_lib_fail(s, ST_INVALID, "'%.200s' is not a regular file", given);
+    return st_lib_hint_format(s, "to name a directory, end it with a slash: %s/",
+                              st_lib_shell_word(s, given));
+}
+
+static int find_file(strata *s, const char *given, char path[ST_PATH_SIZE])
+{
+    struct st_pathname full = st_path_in(given[0] == '/' ? "" : s->dir, "%s", given);
+    if (given[0] != '\0' && st_is_directory(full.text))
+        return refuse_directory(s, given);
+    return st_files_relative_any(s, given, path);
+}
+
 static int track_file(strata *s, const char *given)
 {
     char path[ST_PATH_SIZE];
-    int code = st_files_relative(s, given, path);
-    struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, path) : NULL;
+    int code = find_file(s, given, path);
     if (code != STRATA_OK)
         return code;
+
+    (void)remove_rule(s, path, true);
+    struct st_file_entry *e = st_files_entry(s, path);
     if (e != NULL && e->kind != ST_ENTRY_FILE)
         return st_lib_fail(s, ST_EXISTS, "%s has a view in it; it cannot be tracked as well", path);
-    bool added = e == NULL;
-    if (added)
-        e = st_files_add(s, &(struct st_file_entry){.kind = ST_ENTRY_FILE, .path = path});
+
+    bool added = e == NULL, is_restored;
+    struct st_path_candidate file = {.path = path};
+    if (added && scope_of(s, path, &file.scope) == STRATA_OK) {
+        file.scope = shares_names(file.scope) ? file.scope : ST_SCOPE_LOCAL;
+        e = st_path_candidate_track(s, &file);
+    }
     if (e == NULL)
         return s->error.code;
-    code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
+
+    code = st_document_keep(s, e, &is_restored);
+    if (code == STRATA_OK)
+        code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
+    if (code == STRATA_OK && e->content == 0)
+        code =
+            st_files_relative(s, given, path); /* no replica has it, so its directory must exist */
     if (code == STRATA_OK && e->content == 0)
         code = track_empty(s, path, added);
     if (code != STRATA_OK && added)
@@ -251,33 +311,96 @@ static int track_file(strata *s, const char *given)
     return code;
 }
 
+/* --- the API ---------------------------------------------------------------------------------- */
+
 int strata_track(strata *s, const char *given)
 {
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
-    return st_files_end(s, is_pattern(given) ? track_pattern(s, given) : track_file(s, given));
+
+    if (st_path_is_directory(given))
+        code = track_directory(s, given);
+    else
+        code = is_pattern(s, given) ? track_pattern(s, given) : track_file(s, given);
+    return st_files_end(s, code);
+}
+
+static int take_directory(strata *s, const char *given)
+{
+    char path[ST_PATH_SIZE];
+    enum st_scope scope = ST_SCOPE_DIRECTORY;
+    int code = find_directory(s, given, path);
+    if (code == STRATA_OK && find_rule(s, path, false) == NULL)
+        code = scope_of(s, path, &scope);
+    if (code != STRATA_OK)
+        return code;
+    if (scope != ST_SCOPE_DIRECTORY)
+        return not_tracked(s, path);
+
+    st_files_update_locked(s, 0);
+    return settle_directory(s, path, true);
+}
+
+static int take_file(strata *s, const char *given)
+{
+    struct st_file_entry *e;
+    struct st_file_stamp stamp;
+    int code = st_tracked_entry(s, given, &e);
+    if (code != STRATA_OK)
+        return code;
+    if (e->scope != ST_SCOPE_DIRECTORY || st_files_stamp(s, e->path, &stamp) != ST_TYPE_MISSING)
+        return st_document_take(s, e);
+
+    e->is_dropped = e->is_new;
+    return e->is_new ? st_lib_fail(s, ST_NOT_FOUND, "there is no file %s", e->path)
+                     : st_document_delete(s, e);
+}
+
+int strata_file_take(strata *s, const char *given)
+{
+    int code = st_files_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    return st_files_end(s, st_path_is_directory(given) ? take_directory(s, given)
+                                                       : take_file(s, given));
+}
+
+/* If a rule would take the path again, it gets an exception. */
+static int untrack_path(strata *s, const char *given)
+{
+    char path[ST_PATH_SIZE];
+    int code =
+        st_path_is_directory(given) ? find_directory(s, given, path) : find_file(s, given, path);
+    if (code != STRATA_OK)
+        return code;
+
+    enum st_scope scope;
+    bool had_rule = remove_rule(s, path, false);
+    code = scope_of(s, path, &scope);
+    if (code == STRATA_OK && shares_names(scope))
+        code = set_rule(s, path, ST_SCOPE_NONE);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_file_entry *e = st_files_entry(s, path);
+    if (e != NULL && e->kind == ST_ENTRY_FILE) {
+        e->is_dropped = true;
+        return STRATA_OK;
+    }
+    return had_rule || shares_names(scope) ? apply_rules(s, path) : not_tracked(s, path);
 }
 
 int strata_untrack(strata *s, const char *given)
 {
-    char path[ST_PATH_SIZE];
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
-    if (is_pattern(given))
-        snprintf(path, sizeof path, "%s", given);
+
+    if (is_pattern(s, given))
+        code = remove_rule(s, given, false) ? apply_rules(s, "") : not_tracked(s, given);
     else
-        code = st_files_relative(s, given, path);
-    struct st_file_list *r = &s->files->registry;
-    bool found = false;
-    for (size_t i = r->count; code == STRATA_OK && i > 0; i--)
-        if (r->list[i - 1].kind != ST_ENTRY_VIEW && strcmp(r->list[i - 1].path, path) == 0) {
-            st_file_list_remove(r, &r->list[i - 1]);
-            found = s->files->changed_set = true;
-        }
-    if (code == STRATA_OK && !found)
-        code = not_tracked(s, path);
+        code = untrack_path(s, given);
     return st_files_end(s, code);
 }
 
@@ -288,8 +411,12 @@ int strata_file_each(strata *s, int (*visit)(void *arg, const strata_tracked *fi
     int code = st_files_list(s), result = 0;
     for (size_t i = 0; code == STRATA_OK && result == 0 && i < s->files->registry.count; i++) {
         const struct st_file_entry *e = &s->files->registry.list[i];
-        strata_tracked file = {e->path, e->kind == ST_ENTRY_GLOB, e->held};
-        if (e->kind != ST_ENTRY_VIEW)
+        bool is_rule = e->kind == ST_ENTRY_RULE && e->scope != ST_SCOPE_NONE;
+        bool is_file = e->kind == ST_ENTRY_FILE && !e->is_dropped;
+        bool has_directory = e->scope == ST_SCOPE_DIRECTORY;
+        strata_tracked file = {e->path, is_rule, e->held, is_rule && has_directory,
+                               is_file && has_directory};
+        if (is_rule || is_file)
             result = visit(arg, &file);
     }
     return code == STRATA_OK && result < 0 ? result : code;

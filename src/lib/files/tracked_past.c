@@ -32,6 +32,7 @@ int strata_file_lines(strata *s, const char *path, uint64_t as_of_ms,
         code = st_tracked_entry(s, path, &e);
     if (code != STRATA_OK)
         return code;
+    e->is_dropped = e->is_new; /* without the lock, a deleted file's entry serves only this call */
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     code = read_as_of(&t, as_of_ms, &t.text);
     for (size_t i = 0; code == STRATA_OK && i < t.text.span_count; i++) {
@@ -79,6 +80,13 @@ int strata_file_revert(strata *s, const char *path, uint64_t as_of_ms, bool *cha
         code = st_document_update(s, e, ST_VIEW_DIRTY);
     if (code == STRATA_OK)
         code = record_revert(s, e, as_of_ms, changed);
+
+    bool is_restored = false;
+    if (code == STRATA_OK) {
+        e->is_dropped = false;
+        code = st_document_keep(s, e, &is_restored);
+    }
+    *changed = *changed || is_restored;
     if (code == STRATA_OK)
         code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
     return st_files_end(s, code);

@@ -2,6 +2,7 @@
  * view_list.c - adds, removes and lists the views of a work tree.
  */
 #include "lib/files/adopted_queue.h"
+#include "lib/files/tracked_rules.h"
 
 #include <stdio.h>
 #include <strings.h>
@@ -152,6 +153,7 @@ static int add_locked(strata *s, const struct st_view *view, const strata_view_o
     if (!existed && !e->committed)
         st_git_ignore(s, relative, true);
     *out = view_of(e);
+    st_tracked_yield_to_view(s, relative);
     return STRATA_OK;
 }
 
@@ -187,7 +189,8 @@ static int check_adoptable(strata *s, const char *relative, const char *subject)
 
     for (size_t i = 0; i < s->files->registry.count; i++) {
         const struct st_file_entry *e = &s->files->registry.list[i];
-        if (e->kind == ST_ENTRY_GLOB || strcmp(e->path, relative) != 0)
+        if (e->kind == ST_ENTRY_RULE || e->scope != ST_SCOPE_LOCAL ||
+            strcmp(e->path, relative) != 0)
             continue;
         if (e->kind == ST_ENTRY_FILE)
             return st_lib_fail(s, ST_CONFLICT, "%s is tracked; run `strata untrack %s` first",
@@ -229,6 +232,7 @@ static int adopt_locked(strata *s, const strata_view_options *o, const char *sub
     }
 
     out->view = view_of(e);
+    st_tracked_yield_to_view(s, relative);
     if (block != NULL) /* the list may have moved, and has the block's view first */
         st_file_list_remove(&s->files->registry, view_find(s, "queue", NULL, relative));
     return STRATA_OK;
@@ -253,8 +257,10 @@ static void forget(strata *s, struct st_file_entry *e)
 {
     if (is_missing(s, e->path))
         st_git_ignore(s, e->path, false);
+    const char *path = e->path;
     st_file_list_remove(&s->files->registry, e);
     s->files->changed_set = true;
+    st_tracked_follow_view(s, path);
 }
 
 static int restore_locked(strata *s, const char *path)

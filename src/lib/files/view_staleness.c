@@ -73,8 +73,6 @@ bool st_files_moved(strata *s, const struct st_file_entry *e, const struct st_ta
 {
     const struct st_file_list *r = &s->files->registry;
     uint64_t epoch = st_log_writer(&s->log).epoch, counter = r->epoch == epoch ? r->counter : 0;
-    if (e->kind != ST_ENTRY_VIEW)
-        return true; /* tracked files have their own check */
     if (e->shown_epoch == epoch && e->shown_counter > counter)
         counter = e->shown_counter;
     else if (r->epoch != epoch)

@@ -8,7 +8,7 @@
  * After any event, all files are checked (one stat(2) each). The kind of event only shows whether
  * the watches need renewing, and whether events were lost.
  */
-#include "lib/files/files.h"
+#include "lib/files/tracked_rules.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -39,11 +39,11 @@ static bool add(strata *s, const char *dir, enum st_file_events events)
 
 /* Watches an entry's directory and its parents, from the top. So a directory that appears later
  * raises an event in its parent. Adding a watch twice is harmless. */
-static void add_entry(strata *s, const struct st_file_entry *e)
+static void add_entry(strata *s, const char *relative)
 {
     char path[ST_PATH_SIZE];
     const char *root = s->files->root;
-    if (snprintf(path, sizeof path, "%s/%s", root, e->path) >= (int)sizeof path)
+    if (snprintf(path, sizeof path, "%s/%s", root, relative) >= (int)sizeof path)
         return;
     for (char *slash = path + strlen(root); slash != NULL;) {
         char *next = strchr(slash + 1, '/');
@@ -59,8 +59,15 @@ static void arm(strata *s)
     struct st_watch *w = &s->files->watch;
     char path[ST_PATH_SIZE + 64];
     struct st_writer writer = st_log_writer(&s->log);
-    for (size_t i = 0; i < s->files->registry.count; i++)
-        add_entry(s, &s->files->registry.list[i]);
+    w->folder_count = 0;
+    for (size_t i = 0; i < s->files->registry.count; i++) {
+        const struct st_file_entry *e = &s->files->registry.list[i];
+        w->folder_count += e->kind == ST_ENTRY_FOLDER;
+        if (e->kind == ST_ENTRY_RULE)
+            add_entry(s, st_folder_of(e).text);
+        else if (e->scope == ST_SCOPE_LOCAL) /* the folders of the other files have entries */
+            add_entry(s, e->path);
+    }
     add(s, s->files->home, ST_EVENTS_REPLACED);
     snprintf(path, sizeof path, "%s/log/%016llx-%016llx", s->log.dir,
              (unsigned long long)writer.replica, (unsigned long long)writer.epoch);
@@ -102,10 +109,15 @@ int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
         *all = true; /* what happened before is not known */
         return STRATA_OK;
     }
+    size_t watched_folders = w->folder_count;
     if (!st_file_stamp_equal(&w->lists[0], &f->stamps[0]) ||
         !st_file_stamp_equal(&w->lists[1], &f->stamps[1]) ||
         w->writer_epoch != st_log_writer(&s->log).epoch)
         arm(s);
+    /* What happened in a new folder between its scan and its watch has raised no event. */
+    if (w->folder_count != watched_folders)
+        return STRATA_OK;
+
     int timeout = wait_ms > INT_MAX ? INT_MAX : (int)wait_ms;
     if (w->blind && timeout > POLL_MS)
         timeout = POLL_MS;

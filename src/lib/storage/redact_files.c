@@ -227,7 +227,7 @@ int st_sweep_saved_files(struct st_sweep *w)
 static void sweep_entry(struct st_sweep *w, struct st_file_entry *e)
 {
     char path[ST_PATH_SIZE];
-    if (e->kind == ST_ENTRY_GLOB || st_files_path(w->s, e->path, path) != STRATA_OK ||
+    if (e->kind == ST_ENTRY_RULE || st_files_path(w->s, e->path, path) != STRATA_OK ||
         !st_is_file(path))
         return;
     if (w->write && e->kind == ST_ENTRY_FILE && count_shown(w, path) > 0) {

@@ -53,12 +53,12 @@ static enum st_code forget_file_bases(struct restore_run *r)
                                 &r->fault);
     for (size_t i = 0; i < list.count; i++) {
         struct st_file_entry *e = &list.list[i];
-        e->base = e->last = "";
+        e->base = e->last = e->arrivals = "";
         e->stamp = (struct st_file_stamp){0};
         e->looked_ns = st_clock_ns(ST_CLOCK_WALL); /* so no earlier fetch counts as the cause */
-        for (size_t k = 0; k < earlier.count; k++)
-            if (earlier.list[k].content != 0 && strcmp(earlier.list[k].path, e->path) == 0)
-                e->content = earlier.list[k].content;
+        const struct st_file_entry *was = st_file_list_find(&earlier, r->state.text, e->path);
+        if (was != NULL && was->content != 0)
+            e->content = was->content;
     }
     return st_file_list_save(&list, st_env_posix(), path.text, false, false, &r->fault);
 }

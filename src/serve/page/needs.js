@@ -36,6 +36,7 @@ const KINDS = {
   unlanded: 'Not landed',
   bypass: 'An agent moved the target',
   guarded: 'Guarded files',
+  file: 'Shared file',
   request: 'Pull request',
   quarantine: 'Ledger in quarantine',
 };

@@ -41,6 +41,26 @@ enum st_code st_file_stamp_get(const char *path, struct st_file_stamp *out, stru
     return regular(path, &st, fault);
 }
 
+int st_directory_open(const char *path)
+{
+    return open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+enum st_file_type st_file_stamp_at(int directory, const char *relative, struct st_file_stamp *out)
+{
+    struct stat st;
+    *out = (struct st_file_stamp){0};
+    if (fstatat(directory, relative, &st, AT_SYMLINK_NOFOLLOW) < 0)
+        return errno == ENOENT || errno == ENOTDIR ? ST_TYPE_MISSING : ST_TYPE_OTHER;
+
+    *out = stamp_of(&st);
+    if (S_ISREG(st.st_mode))
+        return ST_TYPE_FILE;
+    if (S_ISDIR(st.st_mode))
+        return ST_TYPE_DIRECTORY;
+    return S_ISLNK(st.st_mode) ? ST_TYPE_LINK : ST_TYPE_OTHER;
+}
+
 struct st_file_stamp st_file_stamp_follow(const char *path)
 {
     struct stat st;

@@ -31,7 +31,12 @@ struct st_file_stamp {
 
 /* ST_OK, ST_NOT_FOUND, ST_INVALID (a symbolic link, a directory, a device). */
 enum st_code st_file_stamp_get(const char *path, struct st_file_stamp *out, struct st_fault *fault);
-/* The same of whatever the path leads to; all 0 if nothing is there. */
+/* For many files below one directory, whose own path the system then resolves only once. The first
+ * function returns a descriptor, or -1. The second follows no symbolic link at the end. */
+enum st_file_type { ST_TYPE_MISSING, ST_TYPE_FILE, ST_TYPE_DIRECTORY, ST_TYPE_LINK, ST_TYPE_OTHER };
+int st_directory_open(const char *path);
+enum st_file_type st_file_stamp_at(int directory, const char *relative, struct st_file_stamp *out);
+/* The stamp of whatever the path leads to; all 0 if nothing is there. */
 struct st_file_stamp st_file_stamp_follow(const char *path);
 /* The modification time of any kind of file; 0: it is missing. */
 int64_t st_file_mtime_ns(const char *path);

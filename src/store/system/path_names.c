@@ -65,6 +65,26 @@ struct st_pathname st_path_key(const char *root, const char *path)
     return strcmp(key.text, path) == 0 || ignores_case(root) ? key : folded(path, IF_CASE_COUNTS);
 }
 
+/* FNV-1a, blind to the case of ASCII letters. */
+static uint32_t hash_caseless(const char *text, bool *is_ascii)
+{
+    uint32_t hash = 2166136261u;
+    unsigned bits = 0;
+    for (const unsigned char *p = (const unsigned char *)text; *p != '\0'; p++) {
+        hash = (hash ^ (*p | 0x20u)) * 16777619u;
+        bits |= *p;
+    }
+    *is_ascii = bits < 0x80;
+    return hash;
+}
+
+uint32_t st_path_hash(const char *path)
+{
+    bool is_ascii;
+    uint32_t hash = hash_caseless(path, &is_ascii);
+    return is_ascii ? hash : hash_caseless(folded(path, ALL_SPELLINGS).text, &is_ascii);
+}
+
 /* Most pairs differ in an ASCII character before any other comes. */
 static bool differ_plainly(const char *a, const char *b)
 {

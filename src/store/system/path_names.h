@@ -12,6 +12,8 @@
 
 /* Asks the system only if the two differ in nothing but case and composition. */
 bool st_path_same(const char *root, const char *a, const char *b);
+/* Equal for all paths that are the same on any file system. */
+uint32_t st_path_hash(const char *path);
 /* One spelling for all paths that are the same: composed, and in lower case if the file system ignores
  * case. Elsewhere, and if it is not UTF-8, `path` itself. It suits glob patterns too. */
 struct st_pathname st_path_key(const char *root, const char *path);

@@ -831,7 +831,7 @@ died_replacing() {
     sed -i /four/d MEMORY.md && strata status >/dev/null
     cp older MEMORY.md
     try 0 status
-    has "$stderr" '1 line that bob added lately was removed: "added by bob"'
+    has "$stderr" '1 line that bob added was removed: "added by bob"'
     same "$(tr '\n' ' ' <MEMORY.md)" "one two three "
     try 0 pending --unseen
     has "$output" "added by bob"
@@ -840,8 +840,9 @@ died_replacing() {
     echo five >>MEMORY.md && strata status >/dev/null
     sed -i /five/d MEMORY.md
     try 0 status
-    hasnt "$stderr" lately
-    same "$(strata pending --unseen --json | jq '.data.pending | length')" 1
+    hasnt "$stderr" removed
+    # each guess is listed: the save that was merged, and the removal
+    same "$(strata pending --unseen --json | jq '.data.pending | length')" 2
 }
 
 # the shared text of NOTES.md, whatever this work tree has
@@ -964,7 +965,7 @@ shared() {
     strata status >/dev/null
     same "$(strata fact get file:memory/b.md text)" b
     try 1 fact get file:memory/t.txt text
-    try 2 track '**/*.md'
+    try 2 track 'a**/*.md'
 }
 
 @test "append: many at once, tracked or not; each line once and whole" {
