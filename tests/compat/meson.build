@@ -52,6 +52,8 @@ compat_tests += {'compat-v6-restraints': files('v6-restraints.bats')}
 compat_tests += {'compat-v6-requests': files('v6-requests.bats')}
 compat_tests += {'compat-v6-setup': files('v6-setup.bats')}
 compat_tests += {'compat-v6-handing-in': files('v6-handing-in.bats')}
+compat_tests += {'compat-v7-directories': files('v7-directories.bats')}
+long_tests += ['compat-v7-directories'] # it builds 0.6.0
 
 if is_variable('strata_serve')
   compat_tests += {'compat-v3-notify': files('v3-notify.bats')}

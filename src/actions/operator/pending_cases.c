@@ -42,13 +42,22 @@ static bool put_unseen_in_file(FILE *f, const json_t *entry)
 
     const char *id = out_json_get(entry, "id");
     const json_t *items = json_object_get(entry, "items"), *later = json_array_get(items, 1);
-    if (is_save)
+    const json_t *lost = json_array_get(items, 0);
+    if (is_save) {
         say_line(f, "%s: %s: %s", id, path.p, out_json_get(later, "value"));
-    else
-        say_line(f, "%s: %s: %s on %s removed lines, and may not have read them", id, path.p,
-                 out_holder(out_json_get(later, "agent")), out_json_get(later, "replica"));
-    (void)fputs(is_save ? "  saved " : "  removed ", f);
-    case_put_candidate(f, json_array_get(items, 0), false);
+        (void)fputs("  saved ", f);
+        case_put_candidate(f, lost, false);
+        return true;
+    }
+
+    say_line(f, "%s: %s: %s on %s removed lines of %s, perhaps unread (%s)", id, path.p,
+             out_holder(out_json_get(later, "agent")), out_json_get(later, "replica"),
+             out_holder(out_json_get(lost, "agent")), say_age(out_json_get_ms(later, "time")).text);
+    struct st_str rest = st_text_trim(st_str_of(out_json_get(lost, "value")), "\n"), line;
+    for (size_t i = 0; i < CASE_LINES_LISTED && st_line_next(&rest, &line); i++)
+        say_line(f, "  %.*s", (int)line.n, line.p);
+    if (rest.n > 0)
+        say_line(f, "  ... and %zu more", st_line_count(rest));
     return true;
 }
 

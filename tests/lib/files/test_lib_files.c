@@ -2,7 +2,7 @@
  * writes, work trees that share a file of Git's, watching. */
 #include "support/file_tools.h"
 
-#include "lib/files/files.h"
+#include "lib/files/tracked_marks.h"
 #include "store/log/log.h"
 
 #include <fcntl.h>
@@ -26,19 +26,20 @@ static void test_marks_that_are_full(void **state)
     strata *s = workspace();
     file_put_text(world_path("a/M.md"), "one\ntwo\nthree\n");
     ok(s, strata_track(s, "M.md"));
-    FILE *f = fopen(world_file("a", "views/seen-ann"), "we");
-    assert_non_null(f);
-    const unsigned lines = ST_SEEN_SIZE_MAX / 64;
-    for (unsigned i = 0; i < lines; i++)
-        fprintf(f, "%016x-%016x-1\tmarks/%019u.m\n", 7, 9, i);
-    assert_int_equal(ftell(f), ST_SEEN_SIZE_MAX);
-    assert_int_equal(fclose(f), 0);
+    for (int i = 0; i < ST_MARKS_MAX; i++) {
+        char name[32];
+        snprintf(name, sizeof name, "reader-%d", i);
+        strata *reader = world_open("a", name);
+        ok(reader, st_hook_has_read(reader, "M.md"));
+        strata_close(reader);
+    }
     ok(s, strata_file_seen(s, "M.md"));
-    assert_false(file_has(world_file("a", "views/seen-ann"), "\tmarks/0000000000000000000.m\n"));
-    char last[64];
-    snprintf(last, sizeof last, "\tmarks/%019u.m\n", lines - 1);
-    file_must_have(world_file("a", "views/seen-ann"), last);
-    file_must_have(world_file("a", "views/seen-ann"), "\tM.md\n");
+
+    struct st_file_marks marks;
+    st_file_marks_load(s, "M.md", &marks);
+    assert_null(st_file_marks_find(&marks, "reader-0", false));
+    assert_non_null(st_file_marks_find(&marks, "reader-1", false));
+    assert_non_null(st_file_marks_find(&marks, "ann", false));
     /* Another version comes; what ann then writes is an edit of what she had read. */
     file_edit(world_path("a/M.md"), "one\n", "1\n");
     files_update_by("a");
@@ -355,7 +356,7 @@ static void test_watch_directories_that_change(void **state)
     strata_close(s);
 }
 
-/* As many files as one tree may have; one of them is edited. */
+/* One of them is edited. Entries of missing files fill the list to its limit. */
 static void test_watch_ten_thousand_files(void **state)
 {
     (void)state;
@@ -366,7 +367,7 @@ static void test_watch_ten_thousand_files(void **state)
     world_init("a");
     world_run("cd a && for d in $(seq 0 99); do mkdir d$d; done");
     world_run("mkdir -p a/.strata/views");
-    for (int i = 0; i < ST_FILES_MAX; i++) {
+    for (int i = 0; i < 10000; i++) {
         snprintf(name, sizeof name, "a/d%d/f%d.md", i % 100, i);
         int n = snprintf(line, sizeof line, "file %d\n", i);
         file_put_text(world_path(name), line);
@@ -374,6 +375,11 @@ static void test_watch_ten_thousand_files(void **state)
         e.content = st_checksum(line, (size_t)n);
         assert_int_equal(st_file_stamp_get(world_path(name), &e.stamp, &fault), ST_OK);
         e.looked_ns = e.stamp.ctime_ns + 2 * ST_STAMP_GRAIN_NS; /* and was looked at later */
+        assert_non_null(st_file_list_add(&r, &e));
+    }
+    while (r.count < ST_FILES_MAX) {
+        snprintf(name, sizeof name, "gone%zu.md", r.count);
+        struct st_file_entry e = {.kind = ST_ENTRY_FILE, .scope = ST_SCOPE_PATTERN, .path = name};
         assert_non_null(st_file_list_add(&r, &e));
     }
     assert_int_equal(st_file_list_save(&r, st_env_posix(), world_file("a", "views/tracked"), false,

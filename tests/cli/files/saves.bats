@@ -1,0 +1,113 @@
+#!/usr/bin/env bats
+# saves.bats - what hooks and read marks make of a save. lib/files/test_lib_saves.c has the guesses.
+
+load ../../support/helpers
+load ../../support/shared_directory
+
+setup_file() {
+    make_hub
+}
+
+setup() {
+    two_clones
+    put a/M.md idle 8080
+    share ./
+}
+
+# hook NAME TOOL [TEXT]: of one session on b, about M.md
+hook() {
+    jq -n --arg cwd "$PWD/b" --arg tool "$2" --arg text "${3:-}" \
+        '{session_id: "s1", cwd: $cwd, tool_name: $tool, tool_input: {path: "M.md", content: $text}}' |
+        on b hook "$1" --client openclaw
+}
+
+# saves TOOL LINE...: a sync records it before the tool's second hook comes
+saves() {
+    local text
+    printf -v text '%s\n' "${@:2}"
+    hook pre-tool "$1" "$text"
+    put b/M.md "${@:2}"
+    syncs b
+    hook post-tool "$1" "$text"
+}
+
+arrives() {
+    put a/M.md "$@"
+    syncs a b
+}
+
+@test "with hooks, lines that the agent never read outlast its writes" {
+    hook post-tool read
+    arrives idle 8080 paid
+    saves write idle 9090
+    text_is b/M.md 'idle|9090|paid'
+    saves edit 9090 paid
+    saves write idle 8080
+    text_is b/M.md 'idle|8080|paid'
+    same "$(listed b)" ""
+    same "$(on b pending)" "nothing is pending"
+    has "$(on b blame M.md)" openclaw-1
+}
+
+@test "with hooks, a removal is taken as written" {
+    arrives idle 8080 paid
+    hook post-tool read
+    saves write idle 8080 tea
+    text_is b/M.md 'idle|8080|tea'
+    same "$(listed b)" ""
+}
+
+@test "an old read does not undo a later patch, or a save without hooks" {
+    hook post-tool read
+    arrives running 9090
+    saves edit idle 9090
+    text_is b/M.md 'idle|9090'
+    same "$(listed b)" ""
+    put b/M.md idle 8080 tea
+    syncs b
+    text_is b/M.md 'idle|8080|tea'
+}
+
+@test "a saved line that another writer had changed is listed with the whole save" {
+    hook post-tool read
+    arrives running 8080
+    saves write idle 8080 tea
+    syncs b a
+    text_is a/M.md 'running|8080|tea'
+    same "$(listed a)" 'idle|8080|tea'
+    has "$(on a status)" "unseen     1"
+    on a resolve --all --seen
+    syncs a b
+    same "$(listed b)" ""
+}
+
+@test "a write without a read lists what it removes" {
+    saves write idle quiet
+    text_is b/M.md 'idle|quiet'
+    same "$(listed b)" 8080
+    has "$(on b pending --unseen)" "M.md: openclaw-1"
+}
+
+@test "a read mark counts whichever process records the save, and only once" {
+    on b track --seen M.md --agent bob
+    arrives running 8080 paid
+    put b/M.md idle 8080 tea
+    syncs b
+    text_is b/M.md 'running|8080|paid|tea'
+    has "$(on b blame M.md | grep tea)" bob
+
+    put b/M.md idle 8080 tea
+    syncs b
+    text_is b/M.md 'idle|8080|tea'
+}
+
+@test "a status that is set back and committed at once is an edit" {
+    put b/M.md new
+    commit_all b
+    syncs b a
+    arrives running 8080
+    put b/M.md idle 8080
+    commit_all b
+    syncs b a
+    text_is a/M.md 'idle|8080'
+}
