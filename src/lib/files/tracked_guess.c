@@ -22,6 +22,8 @@
 #define ARRIVAL_GRAIN_MS 60000u
 /* A correction stands near the line that it replaces. Lines in either direction. */
 #define CORRECTION_REACH 200
+/* The entries of two writers can have this many lines in common by chance. */
+#define COMMON_LINES_MAX 2
 
 /* --- arrivals --------------------------------------------------------------------------------- */
 
@@ -78,22 +80,48 @@ static struct st_str take_timestamp(struct st_str *line)
     return st_take_front(line, has_time ? end : 0);
 }
 
-/* The two share over half of their bytes. But entries of a log resemble each other by their times
- * alone, and the headings of two entries often differ in one word. */
-bool st_line_is_correction(struct st_str old, struct st_str new)
+/* What is left of `old` without the start and the end that it shares with `new`. */
+static struct st_str changed_part(struct st_str old, struct st_str new)
 {
-    if (st_str_equal(old, new))
-        return true;
-    if (st_text_starts(old, "#") || !st_str_equal(take_timestamp(&old), take_timestamp(&new)))
-        return false;
-
-    size_t longer = old.n > new.n ? old.n : new.n, shorter = old.n + new.n - longer;
-    size_t start = 0, end = 0;
+    size_t shorter = old.n < new.n ? old.n : new.n, start = 0, end = 0;
     while (start < shorter && old.p[start] == new.p[start])
         start++;
     while (end < shorter - start && old.p[old.n - 1 - end] == new.p[new.n - 1 - end])
         end++;
-    return 2 * (start + end) > longer;
+    return (struct st_str){old.p + start, old.n - start - end};
+}
+
+static bool share_over_half(struct st_str old, struct st_str new)
+{
+    size_t longer = old.n > new.n ? old.n : new.n;
+    return 2 * (old.n - changed_part(old, new).n) > longer;
+}
+
+/* Entries of a log resemble each other by their times alone, and the headings of two entries often
+ * differ in one word. */
+static bool corrects_line(struct st_str old, struct st_str new)
+{
+    if (st_text_starts(old, "#"))
+        return false;
+
+    struct st_str old_time = take_timestamp(&old), new_time = take_timestamp(&new);
+    return st_str_equal(old_time, new_time) && share_over_half(old, new);
+}
+
+static bool has_digit(struct st_str text)
+{
+    for (size_t i = 0; i < text.n; i++)
+        if (isdigit((unsigned char)text.p[i]))
+            return true;
+    return false;
+}
+
+/* All rows of a table resemble each other. Their ids and times tell them apart. */
+static bool corrects_row(struct st_str old, struct st_str new)
+{
+    struct st_str changed = changed_part(old, new);
+    bool extends_number = has_digit(st_text_cut(changed_part(new, old), 1));
+    return share_over_half(old, new) && has_digit(old) && !has_digit(changed) && !extends_number;
 }
 
 /* --- what the save has of each run ------------------------------------------------------------ */
@@ -179,14 +207,17 @@ static bool compare(struct guess *g)
     return true;
 }
 
-/* Rows of a table or a log all resemble each other, so there only a moved one counts. */
+/* Whether the save has moved the line, or corrected it. */
 static bool has_correction(const struct guess *g, struct st_str line, size_t near)
 {
     bool has_rows = st_name_has_extension(g->save->t->e->path, "jsonl ndjson csv");
     size_t first = near > CORRECTION_REACH ? near - CORRECTION_REACH : 0;
-    for (size_t j = first; j < g->line_count && j < near + CORRECTION_REACH; j++)
-        if (has_rows ? st_str_equal(line, g->added[j]) : st_line_is_correction(line, g->added[j]))
+    for (size_t j = first; j < g->line_count && j < near + CORRECTION_REACH; j++) {
+        struct st_str added = g->added[j];
+        bool corrects = has_rows ? corrects_row(line, added) : corrects_line(line, added);
+        if (corrects || st_str_equal(line, added))
             return true;
+    }
     return false;
 }
 
@@ -299,7 +330,8 @@ static void decide(struct guess *g)
             continue;
 
         bool is_addition = !is_first_text(g, r) && !g->replaces[r->edit];
-        bool is_absent = !fate->has_head && !fate->is_corrected && fate->kept <= fate->missing;
+        bool is_absent = !fate->has_head && !fate->is_corrected && fate->kept <= COMMON_LINES_MAX &&
+                         fate->kept <= fate->missing;
         if (may_keep && fate->is_recent && r->edit > read && is_addition && is_absent) {
             for (uint32_t twin = r->first_twin; twin != ST_NO_RUN;
                  twin = save->base.runs[twin].next_twin)

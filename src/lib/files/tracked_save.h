@@ -45,7 +45,5 @@ int st_save_complete(const struct st_save *save, struct st_document *base);
 void st_tracked_note_arrival(struct st_tracked *t, uint64_t edits);
 /* Takes the additions that the writer has probably not seen out of the base, and sets `doubted`. */
 int st_save_guess(struct st_save *save);
-/* Whether the second line looks like a correction of the first. Pure. */
-bool st_line_is_correction(struct st_str old, struct st_str new);
 
 #endif

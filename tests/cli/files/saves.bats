@@ -111,3 +111,19 @@ arrives() {
     syncs b a
     text_is a/M.md 'idle|8080'
 }
+
+@test "a row that has just arrived is corrected under its id, and kept beside another id" {
+    touch a/log.jsonl
+    syncs a b
+    put a/log.jsonl '{"id": 1, "status": "open"}'
+    syncs a b
+    put b/log.jsonl '{"id": 1, "status": "done"}'
+    syncs b a
+    text_is a/log.jsonl '{"id": 1, "status": "done"}'
+
+    echo '{"id": 2, "status": "open"}' >>a/log.jsonl
+    syncs a b
+    sed -i s/2/21/ b/log.jsonl
+    syncs b
+    same "$(jq .id b/log.jsonl | xargs)" "1 2 21"
+}
