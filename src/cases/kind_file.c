@@ -8,6 +8,10 @@
 /* An item about a directory names this many of its files, and counts all. */
 #define FILES_NAMED 100
 
+#define COVERS_BOTH                                                                                \
+    "An answer for a directory covers its missing files and those that Git has put back; name "    \
+    "files in its place to decide one by one."
+
 struct file_answer {
     const char *name, *label, *command, *option;
 };
@@ -34,14 +38,14 @@ static const struct file_wording {
          {{"keep", "Keep it", "track", NULL}}},
     [ST_PROBLEM_VANISHED] = {"vanished",
                              "missing here; delete on all replicas?",
-                             "The other replicas keep these files.",
+                             "The other replicas keep these files. " COVERS_BOTH,
                              true,
                              {{"restore", "Restore here", "track", NULL},
                               {"delete", "Delete everywhere", "track", "--take"}}},
     [ST_PROBLEM_HELD] =
         {"held",
          "Git has put a text there that is not the shared one",
-         "Such a file stays as Git has it, and receives nothing, until it is edited.",
+         "Such a file stays as Git has it, and receives nothing, until it is edited. " COVERS_BOTH,
          true,
          {{"restore", "Write the shared text", "track", NULL},
           {"take", "Share Git's text", "track", "--take"}}},

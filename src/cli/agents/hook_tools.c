@@ -113,6 +113,11 @@ static struct st_tool_write write_of(const struct hook *h)
     return (struct st_tool_write){true, st_str_of(hook_text(h->arguments, "content file_text"))};
 }
 
+static void announce_read(struct hook *h, const char *file)
+{
+    (void)st_hook_will_read(h->c->s, file);
+}
+
 static void announce_write(struct hook *h, const char *file)
 {
     (void)st_hook_will_write(h->c->s, file, write_of(h));
@@ -130,6 +135,8 @@ void hook_pre_tool(struct hook *h)
         return;
     if (h->tool == TOOL_EDITS && h->verdict != HOOK_REFUSES)
         hook_each_file(h, announce_write);
+    if (h->tool == TOOL_READS && h->verdict != HOOK_REFUSES)
+        hook_each_file(h, announce_read);
     if (h->verdict != HOOK_REFUSES && h->tool != TOOL_ASKS && !h->dialect->hides_end_of_call)
         strata_agent_tool_call(h->c->s, h->call, true);
     if (h->tool == TOOL_STRATA && !h->dialect->names_caller_to_server &&
@@ -148,6 +155,11 @@ static void note_seen(struct hook *h, const char *file)
 static void record_write(struct hook *h, const char *file)
 {
     (void)st_hook_has_written(h->c->s, file, write_of(h));
+}
+
+static void withdraw_write(struct hook *h, const char *file)
+{
+    (void)st_hook_write_failed(h->c->s, file);
 }
 
 void hook_post_tool(struct hook *h)
@@ -170,6 +182,8 @@ void hook_post_tool(struct hook *h)
     }
     if (h->tool == TOOL_READS)
         hook_each_file(h, note_seen);
+    if (h->tool == TOOL_OTHER && hook_tool_kind(h->tool_name) == TOOL_EDITS)
+        hook_each_file(h, withdraw_write);
 
     /* The caller cannot pass a text on, so the messages have to stay unread. */
     if (json_is_true(json_object_get(h->input, "quiet")))

@@ -21,9 +21,11 @@ struct st_tool_write {
     struct st_str text; /* that text; p is NULL if the hook does not have it */
 };
 
+int st_hook_will_read(strata *s, const char *given);
 int st_hook_has_read(strata *s, const char *given);
 int st_hook_will_write(strata *s, const char *given, struct st_tool_write write);
 int st_hook_has_written(strata *s, const char *given, struct st_tool_write write);
+int st_hook_write_failed(strata *s, const char *given);
 
 /* --- files that need an operator -------------------------------------------------------------- */
 

@@ -22,6 +22,7 @@ library_sources += files(
   'tracked_edits.c',
   'tracked_git.c',
   'tracked_guess.c',
+  'tracked_hooks.c',
   'tracked_join.c',
   'tracked_list.c',
   'tracked_marks.c',

@@ -16,6 +16,8 @@
 
 /* An agent that has not saved this long after `track --seen` has probably only read. */
 #define SEEN_MS (60u * 60 * 1000)
+/* A tool writes within this time after its hook, unless the call is denied or awaits an approval. */
+#define ANNOUNCED_MS (60u * 1000)
 
 /* --- later edits that the writer knew --------------------------------------------------------- */
 
@@ -148,7 +150,7 @@ static int take_base(struct st_save *save, const struct st_shown *had,
 static void name_writer(struct st_tracked *t, const struct st_file_mark *mark)
 {
     snprintf(t->writer.agent, sizeof t->writer.agent, "%s", mark->agent);
-    t->writer.is_announced = st_file_mark_is_write(mark);
+    t->writer.is_announced = st_file_mark_is_of_call(mark);
     t->author = t->writer.agent;
 }
 
@@ -166,7 +168,7 @@ find_announcement(const struct st_save *save, const struct st_file_marks *marks,
             continue;
         if (m->coming == save->t->writer.content)
             return m;
-        if (m->time_ms + ST_RECENT_MS < save->time_ms)
+        if (m->time_ms + ANNOUNCED_MS < save->time_ms)
             continue;
         count++;
         if (latest == NULL || m->time_ms >= latest->time_ms)
@@ -201,7 +203,9 @@ static int take_announced_base(struct st_save *save, struct st_file_marks *marks
     struct st_shown had;
     const struct st_file_mark *read = st_file_marks_find(marks, write->agent, false);
     save->is_blind = read == NULL || !st_file_mark_shown(save->t, read, &had);
-    return save->is_blind ? STRATA_OK : take_base(save, &had, read, is_certain);
+    if (save->is_blind)
+        return STRATA_OK;
+    return take_base(save, &had, read, is_certain && read->kind != ST_MARK_RACED);
 }
 
 /* --- `track --seen` --------------------------------------------------------------------------- */
@@ -259,7 +263,8 @@ int st_save_read_marks(struct st_save *save)
     /* An agent that has marked a read, and whose own command finds the save, is its writer. */
     struct st_shown had;
     const struct st_file_mark *own = st_file_marks_find(&marks, t->s->agent, false);
-    if (own != NULL && own->kind != ST_MARK_READ && st_file_mark_shown(t, own, &had)) {
+    bool has_marked = own != NULL && (own->kind == ST_MARK_SEEN || own->kind == ST_MARK_SPENT);
+    if (has_marked && st_file_mark_shown(t, own, &had)) {
         name_writer(t, own);
         return take_base(save, &had, NULL, false);
     }

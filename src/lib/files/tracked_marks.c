@@ -8,9 +8,10 @@
 /* Far more than ST_MARKS_MAX lines, and all that versions up to 0.6.0 kept for one agent. Bytes. */
 #define MARKS_SIZE_MAX (256u * 1024)
 
-bool st_file_mark_is_write(const struct st_file_mark *mark)
+bool st_file_mark_is_of_call(const struct st_file_mark *mark)
 {
-    return mark->kind == ST_MARK_WHOLE || mark->kind == ST_MARK_PATCH || mark->kind == ST_MARK_DONE;
+    return mark->kind == ST_MARK_READING || mark->kind == ST_MARK_WHOLE ||
+           mark->kind == ST_MARK_PATCH || mark->kind == ST_MARK_DONE;
 }
 
 bool st_file_mark_shown(struct st_tracked *t, const struct st_file_mark *mark, struct st_shown *out)
@@ -28,16 +29,15 @@ bool st_file_mark_shown(struct st_tracked *t, const struct st_file_mark *mark, s
 /* --- the list --------------------------------------------------------------------------------- */
 
 struct st_file_mark *st_file_marks_find(struct st_file_marks *marks, const char *agent,
-                                        bool of_write)
+                                        bool of_call)
 {
     for (struct st_file_mark *mark = marks->list; mark < marks->list + marks->count; mark++)
-        if (strcmp(mark->agent, agent) == 0 && st_file_mark_is_write(mark) == of_write)
+        if (strcmp(mark->agent, agent) == 0 && st_file_mark_is_of_call(mark) == of_call)
             return mark;
     return NULL;
 }
 
-/* `mark` may be NULL. */
-static void drop(struct st_file_marks *marks, struct st_file_mark *mark)
+void st_file_marks_drop(struct st_file_marks *marks, struct st_file_mark *mark)
 {
     if (mark == NULL)
         return;
@@ -45,17 +45,17 @@ static void drop(struct st_file_marks *marks, struct st_file_mark *mark)
     memmove(mark, mark + 1, (size_t)(marks->list + marks->count - mark) * sizeof *mark);
 }
 
-static void put(struct st_file_marks *marks, struct st_file_mark mark)
+void st_file_marks_put(struct st_file_marks *marks, struct st_file_mark mark)
 {
-    drop(marks, st_file_marks_find(marks, mark.agent, st_file_mark_is_write(&mark)));
+    st_file_marks_drop(marks,
+                       st_file_marks_find(marks, mark.agent, st_file_mark_is_of_call(&mark)));
     if (marks->count == ST_MARKS_MAX)
-        drop(marks, marks->list);
+        st_file_marks_drop(marks, marks->list);
     marks->list[marks->count++] = mark;
 }
 
-/* A mark of the text that the file shows. */
-static struct st_file_mark mark_of(strata *s, const struct st_file_entry *e,
-                                   enum st_file_mark_kind kind, const char *agent)
+struct st_file_mark st_file_mark_of(strata *s, const struct st_file_entry *e,
+                                    enum st_file_mark_kind kind, const char *agent)
 {
     struct st_file_mark mark = {kind, .time_ms = s->log.env->wall_ms(s->log.env->ctx),
                                 .content = e->content};
@@ -98,7 +98,7 @@ static void load(strata *s, const char *path, struct st_file_marks *out)
     for (char *rest = text; rest != NULL;) {
         struct st_file_mark mark;
         if (parse(strsep(&rest, "\n"), &mark))
-            put(out, mark);
+            st_file_marks_put(out, mark);
     }
     free(text);
 }
@@ -108,7 +108,7 @@ void st_file_marks_forget(strata *s, const char *path)
     (void)st_file_remove(file_of(s, path).text);
 }
 
-static int save(strata *s, const char *path, const struct st_file_marks *marks)
+int st_file_marks_save(strata *s, const char *path, const struct st_file_marks *marks)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     for (const struct st_file_mark *m = marks->list; m < marks->list + marks->count; m++) {
@@ -146,8 +146,8 @@ static void import_old_marks(strata *s, struct st_file_marks *scratch)
         if (path == NULL || !parse(line, &mark))
             continue;
         load(s, path, scratch);
-        put(scratch, mark);
-        (void)save(s, path, scratch);
+        st_file_marks_put(scratch, mark);
+        (void)st_file_marks_save(s, path, scratch);
     }
     if (text != NULL)
         (void)st_file_remove(old.text);
@@ -190,11 +190,11 @@ static void advance_announced(struct st_tracked *t, struct st_file_marks *marks)
     bool knows_file = write->kind == ST_MARK_WHOLE && t->e->content == writer->content;
     write->kind = ST_MARK_DONE;
     if (knows_file) {
-        put(marks, mark_of(t->s, t->e, ST_MARK_READ, writer->agent));
+        st_file_marks_put(marks, st_file_mark_of(t->s, t->e, ST_MARK_READ, writer->agent));
     } else if (read != NULL) {
-        read->kind = ST_MARK_READ;
+        read->kind = read->kind == ST_MARK_RACED ? ST_MARK_RACED : ST_MARK_READ;
         if (!add_own_edits(read, (struct st_edit_range){writer->first_edit, writer->last_edit}))
-            drop(marks, read);
+            st_file_marks_drop(marks, read);
     }
 }
 
@@ -209,120 +209,8 @@ void st_file_marks_advance(struct st_tracked *t)
     if (t->writer.is_announced)
         advance_announced(t, &marks);
     else if (strcmp(t->writer.agent, t->s->agent) == 0)
-        drop(&marks, read);
+        st_file_marks_drop(&marks, read);
     else if (read != NULL)
         read->kind = ST_MARK_SPENT;
-    (void)save(t->s, t->e->path, &marks);
-}
-
-/* --- making marks ----------------------------------------------------------------------------- */
-
-static struct st_file_mark announcement(strata *s, const struct st_file_entry *e,
-                                        struct st_tool_write write)
-{
-    struct st_file_mark mark =
-        mark_of(s, e, write.is_whole ? ST_MARK_WHOLE : ST_MARK_PATCH, s->agent);
-    mark.coming = write.text.p != NULL ? st_checksum(write.text.p, write.text.n) : 0;
-    return mark;
-}
-
-/* Records an earlier save, so that the entry names the text on disk. To write newer lines into the
- * file now would make them count as read. */
-static int record_earlier_save(strata *s, struct st_file_entry *e)
-{
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
-    int code = st_files_path(s, e->path, t.path);
-    if (code != STRATA_OK || st_tracked_is_as_left(&t))
-        return code;
-    return st_document_update(s, e, ST_VIEW_DIRTY);
-}
-
-static int mark_locked(strata *s, const char *given, enum st_file_mark_kind kind,
-                       struct st_tool_write write)
-{
-    struct st_file_entry *e;
-    int code = st_tracked_entry(s, given, &e);
-    if (code == STRATA_OK)
-        code = record_earlier_save(s, e);
-    if (code != STRATA_OK)
-        return code;
-
-    struct st_file_marks marks;
-    st_file_marks_load(s, e->path, &marks);
-    drop(&marks, st_file_marks_find(&marks, s->agent, true)); /* that call has failed */
-    put(&marks, kind == ST_MARK_WHOLE ? announcement(s, e, write) : mark_of(s, e, kind, s->agent));
-    return save(s, e->path, &marks);
-}
-
-static int finish_write_locked(strata *s, const char *given, struct st_tool_write write)
-{
-    struct st_file_entry *e;
-    int code = st_tracked_entry(s, given, &e);
-    if (code != STRATA_OK)
-        return code;
-
-    /* The hook before the write may be missing, or long ago. */
-    struct st_file_marks marks;
-    st_file_marks_load(s, e->path, &marks);
-    struct st_file_mark renewed = announcement(s, e, write);
-    struct st_file_mark *announced = st_file_marks_find(&marks, s->agent, true);
-    if (announced != NULL)
-        announced->time_ms = renewed.time_ms;
-    else
-        put(&marks, renewed);
-
-    (void)save(s, e->path, &marks);
-    code = st_document_update(s, e, ST_VIEW_DIRTY);
-    if (code != STRATA_OK)
-        return code;
-
-    load(s, e->path, &marks);
-    drop(&marks, st_file_marks_find(&marks, s->agent, true));
-    if (renewed.coming != 0 && renewed.coming == e->content)
-        put(&marks, mark_of(s, e, ST_MARK_READ, s->agent));
-    return save(s, e->path, &marks);
-}
-
-static int begin_marking(strata *s)
-{
-    if (s->agent[0] == '\0')
-        return st_lib_fail(s, ST_USAGE, "a mark needs an agent's name");
-    return st_files_begin(s);
-}
-
-/* Most worktrees track nothing, and then a hook needs no lock. */
-static int begin_hook(strata *s)
-{
-    int code = st_files_list(s);
-    if (code == STRATA_OK && !st_files_has_tracked(s->files))
-        return STRATA_NOT_FOUND;
-    return code == STRATA_OK ? begin_marking(s) : code;
-}
-
-int strata_file_seen(strata *s, const char *given)
-{
-    int code = begin_marking(s);
-    if (code != STRATA_OK)
-        return code;
-    return st_files_end(s, mark_locked(s, given, ST_MARK_SEEN, (struct st_tool_write){0}));
-}
-
-int st_hook_has_read(strata *s, const char *given)
-{
-    int code = begin_hook(s);
-    if (code != STRATA_OK)
-        return code;
-    return st_files_end(s, mark_locked(s, given, ST_MARK_READ, (struct st_tool_write){0}));
-}
-
-int st_hook_will_write(strata *s, const char *given, struct st_tool_write write)
-{
-    int code = begin_hook(s);
-    return code == STRATA_OK ? st_files_end(s, mark_locked(s, given, ST_MARK_WHOLE, write)) : code;
-}
-
-int st_hook_has_written(strata *s, const char *given, struct st_tool_write write)
-{
-    int code = begin_hook(s);
-    return code == STRATA_OK ? st_files_end(s, finish_write_locked(s, given, write)) : code;
+    (void)st_file_marks_save(t->s, t->e->path, &marks);
 }

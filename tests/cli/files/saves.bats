@@ -81,6 +81,24 @@ arrives() {
     same "$(listed b)" ""
 }
 
+@test "a line that arrives between a read and its hook does not count as read" {
+    hook pre-tool read
+    arrives idle 8080 paid
+    hook post-tool read
+    saves write idle 9090
+    text_is b/M.md 'idle|9090|paid'
+}
+
+@test "after a failed edit, the next save is not taken for that agent's" {
+    arrives idle 8080 paid
+    hook pre-tool edit
+    echo '{"session_id": "s1", "tool_name": "edit", "tool_input": {"path": "M.md"}, "error": "no match"}' |
+        on b hook post-tool --client openclaw
+    put b/M.md idle 8080 tea
+    syncs b
+    text_is b/M.md 'idle|8080|paid|tea'
+}
+
 @test "a write without a read lists what it removes" {
     saves write idle quiet
     text_is b/M.md 'idle|quiet'
