@@ -416,3 +416,55 @@ provoke_cluster() {
     export STRATA_ETCD
     each_answer cluster start 3>&-
 }
+
+# --- tracked files ----------------------------------------------------------------------------------
+
+provoke_file_unshared() {
+    in_workspace
+    printf '\0' >'my notes.md'
+    strata track ./
+}
+
+provoke_file_vanished() {
+    in_workspace
+    touch {1..10}.md
+    strata track ./
+    rm ./*.md
+}
+
+provoke_file_held() {
+    in_workspace git
+    echo one >NOTES.md
+    git add NOTES.md
+    git -c user.name=ann -c user.email=ann@example.org commit -qm one
+    strata track ./
+    strata append NOTES.md two
+    git checkout -q NOTES.md
+}
+
+deleted_and_edited() { # deleted_and_edited TRACKED
+    in_workspace
+    echo one >NOTES.md
+    strata track "$1"
+    second_copy
+    strata -C ../pi track NOTES.md
+    strata -C ../pi append NOTES.md two
+    rm NOTES.md
+    strata merge-state ../pi
+}
+
+provoke_file_returned() {
+    deleted_and_edited ./
+}
+
+provoke_file_missing() {
+    deleted_and_edited NOTES.md
+}
+
+@test "the answers about tracked files" {
+    each_answer file_unshared untrack
+    each_answer file_vanished restore delete
+    each_answer file_held restore take
+    each_answer file_returned keep
+    each_answer file_missing restore untrack
+}
