@@ -146,14 +146,6 @@ struct guess {
     bool *replaces; /* for each edit: it removed lines that the writer has surely seen */
 };
 
-static void guess_release(struct guess *g)
-{
-    free(g->fates);
-    free(g->match);
-    free(g->added);
-    free(g->replaces);
-}
-
 static void read_arrivals(struct guess *g)
 {
     const struct st_save *save = g->save;
@@ -347,32 +339,40 @@ static void decide(struct guess *g)
     st_document_order(&save->base);
 }
 
-int st_save_guess(struct st_save *save)
+/* False: out of memory. */
+static bool guess(struct guess *g)
 {
-    ST_AUTO(guess_release) struct guess g = {.save = save};
+    struct st_save *save = g->save;
     const struct st_document *base = &save->base;
-    if (base->span_count == 0)
-        return STRATA_OK;
-
-    g.fates = calloc(base->run_count, sizeof *g.fates);
-    if (g.fates == NULL)
-        return st_lib_no_memory(save->t->s);
-
     bool has_doubt = save->is_blind;
-    read_arrivals(&g);
+    read_arrivals(g);
     for (size_t i = 0; i < base->run_count; i++) {
-        g.fates[i].is_recent = base->runs[i].edit <= base->edits && is_recent(&g, &base->runs[i]);
-        has_doubt |= g.fates[i].is_recent;
+        g->fates[i].is_recent = base->runs[i].edit <= base->edits && is_recent(g, &base->runs[i]);
+        has_doubt |= g->fates[i].is_recent;
     }
     if (!has_doubt)
+        return true;
+
+    g->replaces = calloc(base->edits + 1, sizeof *g->replaces);
+    save->doubted = calloc(base->run_count, sizeof *save->doubted);
+    if (g->replaces == NULL || save->doubted == NULL || !compare(g))
+        return false;
+
+    find_fates(g);
+    decide(g);
+    return true;
+}
+
+int st_save_guess(struct st_save *save)
+{
+    if (save->base.span_count == 0 || save->base.run_count == 0)
         return STRATA_OK;
 
-    g.replaces = calloc(base->edits + 1, sizeof *g.replaces);
-    save->doubted = calloc(base->run_count, sizeof *save->doubted);
-    if (g.replaces == NULL || save->doubted == NULL || !compare(&g))
-        return st_lib_no_memory(save->t->s);
-
-    find_fates(&g);
-    decide(&g);
-    return STRATA_OK;
+    struct guess g = {.save = save, .fates = calloc(save->base.run_count, sizeof *g.fates)};
+    bool has_memory = g.fates != NULL && guess(&g);
+    free(g.fates);
+    free(g.match);
+    free(g.added);
+    free(g.replaces);
+    return has_memory ? STRATA_OK : st_lib_no_memory(save->t->s);
 }
