@@ -43,7 +43,8 @@ typedef struct strata_adoption {
 /*
  * Makes an existing Markdown file the queue: takes in its tasks, and from then on reads and writes
  * them wherever they stand. They keep the numbers of their [seq:N] marks where those are free.
- * options->name must be "queue". A queue view that the file has ends, and its lines stay.
+ * options->name is "queue". A queue view that the file has ends, and its lines stay.
+ * With "heartbeat", the `- NAME: STATUS` lines of the file become statuses, and *out counts those.
  * STRATA_NOT_FOUND: there is no such file. STRATA_EXISTS: it is adopted already.
  * STRATA_INVALID: its tasks cannot be added, and nothing has changed.
  */

@@ -120,7 +120,8 @@ struct queue_search {
 static int find_adopted(void *arg, const strata_view *view)
 {
     struct queue_search *search = arg;
-    search->found = view->adopted && strcmp(view->path, search->path) == 0;
+    bool is_adopted_queue = view->adopted && strcmp(view->name, "queue") == 0;
+    search->found = is_adopted_queue && strcmp(view->path, search->path) == 0;
     return search->found;
 }
 

@@ -20,6 +20,8 @@ const struct st_view *st_view_find(const char *name)
     for (size_t i = 0; (v = st_view_at(i)) != NULL; i++)
         if (strcmp(v->name, name) == 0)
             return v;
+    if (strcmp(name, ST_ADOPTED_HEARTBEAT) == 0)
+        return &st_view_heartbeat;
     return strcmp(name, st_view_adopted_queue.name) == 0 ? &st_view_adopted_queue : NULL;
 }
 

@@ -258,6 +258,8 @@ void st_view_key(const struct st_view *view, const char *subject, char out[ST_BL
 void st_rendering_hash(const char *key, struct st_str text, char out[ST_BLOCK_HASH_SIZE]);
 
 extern const struct st_view st_view_heartbeat;
+/* A second name of that view, for a file whose statuses also count outside the block. */
+#define ST_ADOPTED_HEARTBEAT "adopted-heartbeat"
 extern const struct st_view st_view_facts;
 extern const struct st_view st_view_queue;
 /* A queue that is a whole file (queue_file.h). It has a name of its own, so that older versions

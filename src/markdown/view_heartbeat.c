@@ -197,6 +197,20 @@ static bool add_beat(struct st_file_ops *out, struct st_str agent, struct st_str
     return st_file_ops_add(out, agent, &op, NULL, 0);
 }
 
+enum st_code st_board_set(const struct st_view_source *src, struct st_str agent,
+                          struct st_str status, bool only_first, struct st_file_ops *out)
+{
+    struct board b;
+    enum st_code code = board_read(src, &b);
+    const struct board_row *now = row_find(&b, agent);
+    bool has_status = now != NULL && now->has_status;
+    bool stays = has_status && (only_first || st_str_equal(status, st_str_of(now->status)));
+    if (code == ST_OK && !stays && !add_beat(out, agent, status))
+        code = ST_NO_MEMORY;
+    free(b.rows);
+    return code;
+}
+
 /* If the agent set a status after the rendering, that status stays. The edit is recorded for the
  * history, and then the newer status is recorded again. */
 static enum st_code apply_one(const struct board *b, const struct st_edit *e,

@@ -83,5 +83,8 @@ enum st_line_class st_facts_classify(struct st_str line);
 /* "- [agent:ann] text" is an item, and "- ann: text" a new one. Does not check the status. */
 enum st_line_class st_board_line_parse(struct st_str line, struct st_str *agent,
                                        struct st_str *status);
+/* Adds the operation for a status, unless the agent has that one. With `only_first`, unless it has any. */
+enum st_code st_board_set(const struct st_view_source *src, struct st_str agent,
+                          struct st_str status, bool only_first, struct st_file_ops *out);
 
 #endif

@@ -14,7 +14,7 @@ static const struct cli_option opt_committed = {
     "the file is committed to Git: rewrite it only after edits and on `view render`", 0};
 
 static const struct cli_option opt_adopt = {
-    "--adopt", 0, NULL, "for a queue: take in the tasks of the file, and keep them in place", 0};
+    "--adopt", 0, NULL, "take in the tasks or statuses that the file has already", 0};
 static const struct cli_option opt_restore = {
     "--restore", 0, NULL, "give an adopted file the text that it had before", 0};
 
@@ -65,6 +65,12 @@ static int adopt(struct cli *c, const strata_view_options *options)
     const char *known = "";
     if (made.known > 0)
         known = cli_format(c, ", and %zu that the workspace had already", made.known);
+    if (!is_queue(options->name)) {
+        cli_done(c, made.view.path, "%s shows the statuses now: %s%s", made.view.path,
+                 say_count(made.added, "new status", "new statuses").text, known);
+        return cli_done(c, NULL, "its earlier text is in %s", made.earlier_text);
+    }
+
     cli_done(c, made.view.path, "%s is the queue now: %s%s", made.view.path,
              say_count(made.added, "new task", "new tasks").text, known);
     cli_done(
@@ -163,7 +169,9 @@ const struct cli_command cli_view_commands[] = {
      "the block with any editor. The next strata command in this work tree records the edit.\n\n"
      "If you have a QUEUE.md already, use --adopt. Its tasks become tasks of the workspace, with "
      "their own numbers where those are free. Your headings and prose stay. A task line then "
-     "counts anywhere in the file, and a move to a section such as Done changes the task's state.",
+     "counts anywhere in the file, and a move to a section such as Done changes the task's state.\n\n"
+     "For heartbeat, --adopt moves the file's `- NAME: STATUS` lines into the block, now and "
+     "later.",
      {{"strata view add heartbeat --file AGENTS-STATUS.md", "the agents' statuses"},
       {"strata view add facts", "all facts"},
       {"strata view add facts --entity api --file docs/api.md", "a page for one entity"},

@@ -35,9 +35,18 @@ int st_adopted_add_tasks(strata *s, const char *path, const struct st_new_tasks 
  * that differ only in what authors wrote. `s` may be NULL. ST_OK or ST_NO_MEMORY. */
 enum st_code st_adopted_align(strata *s, struct st_buf texts[3]);
 
+/* --- adopted_board.c -------------------------------------------------------------------------- */
+
+/* Records the `- NAME: STATUS` lines outside of *blocks. Appends the text without them to `rest`, and
+ * makes *blocks fit that. `adoption` gets the counts while the file is being adopted; else it is NULL.
+ * STRATA_INVALID: a file to adopt is no list of statuses, or has two for one agent. */
+int st_adopted_board_gather(strata *s, const char *path, struct st_str text,
+                            struct st_blocks *blocks, struct st_buf *rest,
+                            strata_adoption *adoption);
+
 /* --- view_adoption.c -------------------------------------------------------------------------- */
 
-/* Keeps a copy of the entry's file, takes in its tasks, and writes its first version. */
+/* Keeps a copy of the entry's file, takes in its tasks or statuses, and writes its first version. */
 int st_view_adopt(strata *s, struct st_file_entry *e, strata_adoption *out);
 /* Records any edit. Then removes the marker, or with `restore` writes the copy back. */
 int st_view_give_back(strata *s, struct st_file_entry *e, bool restore);

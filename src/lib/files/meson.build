@@ -1,4 +1,5 @@
 library_sources += files(
+  'adopted_board.c',
   'adopted_merge.c',
   'adopted_queue.c',
   'adopted_tasks.c',

@@ -1,5 +1,5 @@
 /*
- * view_adoption.c - begins and ends an adopted queue, and tells the owner of a queue view about it.
+ * view_adoption.c - adopts a file, gives a queue back, and tells the owner of a queue view of --adopt.
  *
  * <state>/views/aside/<hash of the file's path>-before-adoption has the bytes that the file had.
  * <home>/outside-<hash of the file's path> has the number of tasks that were last reported to stand
@@ -56,7 +56,9 @@ static int rewrite(strata *s, struct st_str bytes, const struct st_file_entry *e
         return st_lib_fail(s, ST_INVALID, "line %zu of %s is not text; save the file as UTF-8",
                            form.bad_line, e->path);
 
-    if (adopting)
+    if (strcmp(e->name, ST_ADOPTED_HEARTBEAT) == 0)
+        st_buf_add_str(&changed, text);
+    else if (adopting)
         add_without_block(text, e->subject, &changed);
     else
         st_queue_file_rename(text, NULL, &changed);
@@ -72,7 +74,7 @@ int st_view_adopt(strata *s, struct st_file_entry *e, strata_adoption *out)
     int code = st_files_path(s, e->path, path);
     if (code == STRATA_OK)
         code = st_files_read(s, path, &file, NULL);
-    if (code == STRATA_OK)
+    if (code == STRATA_OK || code == STRATA_NOT_FOUND)
         code = rewrite(s, st_buf_str(&file), e, true, &text);
     if (code == STRATA_OK)
         code = keep_earlier_text(s, path, st_buf_str(&file));

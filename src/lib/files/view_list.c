@@ -14,6 +14,9 @@ static bool is_adopted(const struct st_file_entry *e)
 
 static strata_view view_of(const struct st_file_entry *e)
 {
+    if (strcmp(e->name, ST_ADOPTED_HEARTBEAT) == 0)
+        return (strata_view){st_view_heartbeat.name, e->subject, e->path, e->committed, true};
+
     const char *name = is_adopted(e) ? st_view_queue.name : e->name;
     return (strata_view){name, e->subject, e->path, e->committed, is_adopted(e)};
 }
@@ -66,7 +69,8 @@ static int check_instructions(strata *s, const char *path, const char *relative)
                 "read as one of them",
                 relative);
     return st_lib_hint(
-        s, "nothing was changed; use: strata view add heartbeat --file AGENTS-STATUS.md");
+        s, "nothing was changed; use: strata view add heartbeat --file AGENTS-STATUS.md; "
+           "if its lines are `- NAME: STATUS`, use --adopt");
 }
 
 static bool is_missing(strata *s, const char *relative)
@@ -160,7 +164,7 @@ static int add_locked(strata *s, const struct st_view *view, const strata_view_o
 int strata_view_add(strata *s, const strata_view_options *o, strata_view *out)
 {
     const struct st_view *view = o->name != NULL ? st_view_find(o->name) : NULL;
-    if (view == NULL || view == &st_view_adopted_queue) {
+    if (view == NULL || view == &st_view_adopted_queue || strcmp(view->name, o->name) != 0) {
         st_lib_fail(s, ST_INVALID, "there is no view '%.40s'", o->name != NULL ? o->name : "");
         return st_lib_hint(s, "views are: heartbeat, facts, queue");
     }
@@ -178,14 +182,22 @@ int strata_view_add(strata *s, const strata_view_options *o, strata_view *out)
 
 /* --- adopting --------------------------------------------------------------------------------- */
 
+/* A further replica gets its queue from the others, so it needs no QUEUE.md of its own. */
+static int check_present(strata *s, const struct st_view *view, const char *relative)
+{
+    bool has_joined = s->log.identity.number_suffix[0] != '\0';
+    bool is_usual_queue = view == &st_view_queue && strcmp(relative, view->file) == 0;
+    if (!is_missing(s, relative) || (has_joined && is_usual_queue))
+        return STRATA_OK;
+
+    st_lib_fail(s, ST_NOT_FOUND, "there is no file %s to adopt", relative);
+    return st_lib_hint(s, "name yours with --file, or leave out --adopt for a new one");
+}
+
 static int check_adoptable(strata *s, const char *relative, const char *subject)
 {
     if (adopted_find(s, relative) != NULL)
         return st_lib_fail(s, ST_EXISTS, "%s is adopted already", relative);
-    if (is_missing(s, relative)) {
-        st_lib_fail(s, ST_NOT_FOUND, "there is no file %s to adopt", relative);
-        return st_lib_hint(s, "name yours with --file, or leave out --adopt for a new one");
-    }
 
     for (size_t i = 0; i < s->files->registry.count; i++) {
         const struct st_file_entry *e = &s->files->registry.list[i];
@@ -204,13 +216,47 @@ static int check_adoptable(strata *s, const char *relative, const char *subject)
     return STRATA_OK;
 }
 
+static int adopt_entry(strata *s, const struct st_file_entry *entry, strata_adoption *out)
+{
+    struct st_file_entry *e = st_files_add(s, entry);
+    if (e == NULL)
+        return s->error.code;
+
+    int code = st_view_adopt(s, e, out);
+    if (code == STRATA_OK)
+        out->view = view_of(e);
+    else
+        st_file_list_remove(&s->files->registry, e);
+    return code;
+}
+
+static int adopt_board(strata *s, const strata_view_options *o, const char *relative,
+                       strata_adoption *out)
+{
+    if (view_find(s, st_view_heartbeat.name, NULL, relative) != NULL)
+        return st_lib_fail(s, ST_EXISTS, "%s has this view already", relative);
+
+    struct st_file_entry entry = {.kind = ST_ENTRY_VIEW,
+                                  .name = ST_ADOPTED_HEARTBEAT,
+                                  .subject = "",
+                                  .path = relative,
+                                  .committed = ST_HAS(o, committed) && o->committed};
+    return adopt_entry(s, &entry, out);
+}
+
 static int adopt_locked(strata *s, const strata_view_options *o, const char *subject,
                         strata_adoption *out)
 {
     char relative[ST_PATH_SIZE], path[ST_PATH_SIZE];
-    int code = find_file(s, &st_view_queue, o, subject, relative, path);
+    const struct st_view *view = st_view_find(o->name);
+    int code = find_file(s, view, o, subject, relative, path);
+    if (code == STRATA_OK)
+        code = check_present(s, view, relative);
     if (code == STRATA_OK)
         code = check_adoptable(s, relative, subject);
+    if (code == STRATA_OK && view == &st_view_heartbeat)
+        return adopt_board(s, o, relative, out);
+
     struct st_file_entry *block = code == STRATA_OK ? view_find(s, "queue", NULL, relative) : NULL;
     if (block != NULL)
         code = st_view_update(s, block, ST_VIEW_DIRTY | ST_VIEW_STALE | ST_VIEW_FORCE);
@@ -222,17 +268,10 @@ static int adopt_locked(strata *s, const strata_view_options *o, const char *sub
                                   .subject = subject,
                                   .path = relative,
                                   .committed = ST_HAS(o, committed) && o->committed};
-    struct st_file_entry *e = st_files_add(s, &entry);
-    if (e == NULL)
-        return s->error.code;
-    code = st_view_adopt(s, e, out);
-    if (code != STRATA_OK) {
-        st_file_list_remove(&s->files->registry, e);
+    code = adopt_entry(s, &entry, out);
+    if (code != STRATA_OK)
         return code;
-    }
 
-    out->view = view_of(e);
-    st_tracked_yield_to_view(s, relative);
     if (block != NULL) /* the list may have moved, and has the block's view first */
         st_file_list_remove(&s->files->registry, view_find(s, "queue", NULL, relative));
     return STRATA_OK;
@@ -241,8 +280,11 @@ static int adopt_locked(strata *s, const strata_view_options *o, const char *sub
 int strata_view_adopt(strata *s, const strata_view_options *o, strata_adoption *out)
 {
     const char *subject = ST_HAS(o, subject) && o->subject != NULL ? o->subject : "";
-    if (o->name == NULL || strcmp(o->name, st_view_queue.name) != 0)
-        return st_lib_fail(s, ST_USAGE, "only a queue can be adopted");
+    const struct st_view *view = o->name != NULL ? st_view_find(o->name) : NULL;
+    if (view != &st_view_queue && view != &st_view_heartbeat)
+        return st_lib_fail(s, ST_USAGE, "only a queue or a heartbeat file can be adopted");
+    if (subject[0] != '\0' && !view->takes_subject)
+        return st_lib_fail(s, ST_USAGE, "the view %s takes no entity", view->name);
     int code = subject[0] != '\0' ? st_lib_name(s, "channel", subject) : STRATA_OK;
     if (code == STRATA_OK)
         code = st_files_begin(s);

@@ -105,7 +105,7 @@ static const char *subject_of(const struct view_merge *m, const struct st_view *
         return colon + 1;
     for (size_t i = 0; m->s != NULL && i < m->s->files->registry.count; i++) {
         const struct st_file_entry *e = &m->s->files->registry.list[i];
-        if (e->kind != ST_ENTRY_VIEW || strcmp(e->name, view->name) != 0)
+        if (e->kind != ST_ENTRY_VIEW || st_view_find(e->name) != view)
             continue;
         st_view_key(view, e->subject, is);
         if (strcmp(is, key) == 0)

@@ -32,7 +32,7 @@ struct job {
     struct st_buf below;       /* its lines that do not belong to the view */
     struct st_buf file;        /* the content of the file; `text`, unless that was displaced */
     struct st_buf next;        /* what the step writes */
-    strata_adoption *adoption; /* for the first step of an adopted queue; else NULL */
+    strata_adoption *adoption; /* for the first step of an adopted file; else NULL */
     bool follows_restore;      /* the file is read for the first time since then */
 };
 
@@ -231,6 +231,21 @@ static int record_edits(struct job *j)
     return record(j, &edits);
 }
 
+/* After record_edits(), for an adopted heartbeat file: moves its other statuses into the block. */
+static int gather_statuses(struct job *j)
+{
+    struct st_buf rest = st_buf_new();
+    int code = st_adopted_board_gather(j->s, j->e->path, j->utf8, &j->blocks, &rest, j->adoption);
+    j->adoption = NULL;
+    if (rest.n != j->utf8.n)
+        j->why |= ST_VIEW_FORCE;
+
+    st_buf_release(&j->decoded);
+    j->decoded = rest;
+    j->utf8 = st_buf_str(&j->decoded);
+    return code;
+}
+
 /* --- writing ---------------------------------------------------------------------------------- */
 
 /* Sets j->next to the text, saved as the file was. Mere white space becomes nothing. */
@@ -319,6 +334,8 @@ static int step(struct job *j)
         return step_adopted(j);
 
     int code = record_edits(j);
+    if (code == STRATA_OK && strcmp(j->e->name, ST_ADOPTED_HEARTBEAT) == 0)
+        code = gather_statuses(j);
     if (code == STRATA_OK && j->view == &st_view_queue && (j->why & ST_VIEW_DIRTY) != 0)
         st_view_note_outside(j->s, j->e, j->utf8);
     if (j->blocks.count == 0 && j->e->rendering[0] != '\0' && !j->missing)
