@@ -206,6 +206,19 @@ static size_t outdent_of(const struct file_writing *w, size_t i)
     return together ? w->tasks[outer - 1].outdent : own;
 }
 
+/* If two replicas adopt one file, its tasks are twins. Only the lead has their state, so the line
+ * becomes the lead's. */
+static void follow_lead(struct file_writing *w, struct st_file_task *task)
+{
+    struct st_view_call *c = &w->call;
+    struct st_task t;
+    enum st_code code = st_task_read(c->src->kv, st_queue_entity(c, task->number), &c->text, &t);
+    if (code == ST_OK && st_task_folded(&t) && !t.twin.worked)
+        task->number = st_md_join(&w->f->plan.md, st_text_from(t.twin.lead, 1), "", ST_STR(""));
+    if (st_map_get(&w->seen, SHOWN, task->number))
+        task->fate = ST_FATE_DOUBLE;
+}
+
 static void place_own_tasks(struct file_writing *w)
 {
     for (size_t i = 0; i < w->f->task_count; i++) {
@@ -213,6 +226,8 @@ static void place_own_tasks(struct file_writing *w)
         struct placed_task *placed = add_placed(w);
         if (placed == NULL)
             return;
+        if (task->fate == ST_FATE_KNOWN)
+            follow_lead(w, task);
         if (task->fate == ST_FATE_KNOWN) {
             struct st_str state = render_line(w, task->number, placed);
             if (state.n > 0)

@@ -117,6 +117,7 @@ END
         states "1 ready, 2 done, 3 done, 4 ready"
         same "$(grep -c 'The vet comes' QUEUE.md) $(grep -c 'mend the fence' QUEUE.md)" "1 1"
     done
+    same "$(strata add next)" 5 # a twin would have taken this number
 }
 
 @test "changed notes become the task's data, and a hold in a title counts" {
