@@ -24,6 +24,7 @@ static const struct case_family families[] = {
      operation_case_describe},
     {KIND(CASE_COMMAND), command_cases_find, NULL, command_case_describe},
     {KIND(CASE_CYCLE), cycle_cases_find, cycle_case_weigh, cycle_case_describe},
+    {KIND(CASE_DEPENDENCY), dependency_cases_find, dependency_case_weigh, dependency_case_describe},
     {KIND(CASE_KEY), key_cases_find, NULL, key_case_describe},
     {KIND(CASE_QUARANTINE), quarantine_cases_find, NULL, quarantine_case_describe},
     {KIND(CASE_QUESTION) | KIND(CASE_STOPPED), request_cases_find, request_case_weigh,

@@ -63,10 +63,12 @@ static json_t *page_of(const struct case_search *all, size_t shown)
         if (i < shown)
             cases = out_json_append(cases, json_incref(all->list[i].json));
     }
-    /* Programs compare this object, so a kind that 0.6.0 lacks is there only with items. */
-    for (int kind = 0; kind < CASE_KINDS; kind++)
-        if (kind < CASE_FILE || count[kind] > 0)
+    for (int kind = 0; kind < CASE_KINDS; kind++) {
+        /* Programs may compare the counts of 0.6.0 as a whole, so later kinds appear only when set. */
+        bool is_always_shown = kind <= CASE_REQUEST;
+        if (is_always_shown || count[kind] > 0)
             counts = out_json_set(counts, case_kind_names[kind], json_integer(count[kind]));
+    }
     return json_pack("{s:o,s:b,s:I,s:o}", "cases", cases, "more", shown < all->count, "total",
                      (json_int_t)all->count, "counts", counts);
 }

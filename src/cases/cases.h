@@ -60,6 +60,7 @@ enum case_kind {
     CASE_GUARDED,
     CASE_REQUEST,
     CASE_FILE,
+    CASE_DEPENDENCY,
     CASE_KINDS
 };
 extern const char *const case_kind_names[CASE_KINDS]; /* "conflict", ... */

@@ -60,6 +60,12 @@ int cycle_case_describe(strata *s, struct found_case *c);
 int file_cases_find(struct case_search *all);
 int file_case_describe(strata *s, struct found_case *c);
 
+int dependency_cases_find(struct case_search *all);
+int dependency_case_weigh(strata *s, struct found_case *c);
+int dependency_case_describe(strata *s, struct found_case *c);
+/* Whether some task waits for a dependency that is or was unclear. */
+bool dependency_any_unclear(strata *s);
+
 int guarded_cases_find(struct case_search *all);
 int guarded_case_describe(strata *s, struct found_case *c);
 

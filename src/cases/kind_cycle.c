@@ -1,8 +1,9 @@
 /*
  * kind_cycle.c - the cases of tasks that wait for each other.
  *
- * One copy refuses a cycle, so only two copies can make one together. The search is costly, and
- * `status` and `prime` run it. So it begins only when the plan stands still, and it is bounded.
+ * Commands refuse a cycle, so it takes two replicas, or a dependency on a line that comes later. The
+ * search is costly, and `status` and `prime` run it. So it begins only when the plan stands still, and
+ * it is bounded.
  */
 #include "cases/cases_internal.h"
 
@@ -114,10 +115,12 @@ static bool search_is_due(const struct case_search *all)
     if (strata_task_totals_get(all->s, &tasks) != STRATA_OK)
         return false;
     bool stands_still = tasks.waiting > 0 && tasks.available == 0 && tasks.claimed == 0;
+    if (!stands_still)
+        return false;
 
     strata_status status;
-    return stands_still && strata_status_get(all->s, &status) == STRATA_OK &&
-           status.replica_count > 1;
+    bool has_replicas = strata_status_get(all->s, &status) == STRATA_OK && status.replica_count > 1;
+    return has_replicas || dependency_any_unclear(all->s);
 }
 
 int cycle_cases_find(struct case_search *all)

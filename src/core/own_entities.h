@@ -48,6 +48,8 @@
 #define ST_PLANS_ENTITY "strata:plans"
 /* What the report points out about tasks; see output/remarks.h. */
 #define ST_REMARKS_ENTITY "strata:remarks"
+/* The numbers that lines of a queue were written with; see markdown/queue_names.h. */
+#define ST_LINES_ENTITY "strata:lines"
 /* The hashes of secrets. Every version refuses to write facts of a name that looks like a number, and
  * no task has this one. */
 #define ST_SECRETS_ENTITY "#0:secrets"
@@ -61,7 +63,7 @@
 #define ST_FLAKY_COUNTER_PREFIX "strata:flaky:"
 /* Counts the tokens that were booked on a budget as an estimate, in millionths. */
 #define REPORT_ESTIMATE_COUNTER "strata:estimate:tokens"
-/* The next three are kinds of links between the items of an import. */
+/* The next five are kinds of links between the items of an import. */
 /* A model has made the item. The key is what a person must decide first, or "". It becomes the reason of a
  * task that is held. */
 #define ST_LINK_PLANNED "strata:planned"
@@ -69,6 +71,10 @@
 #define ST_LINK_FORMER_PLAN "strata:former-plan"
 /* The item may be the export of a task that has no key. The key is "MS ID": when that was made, and its number. */
 #define ST_LINK_EXPORTED "strata:exported"
+/* The key is the number that the item's line was written with. */
+#define ST_LINK_WRITTEN_AS "strata:written-as"
+/* The item depends on the key, which may fit no task or several. */
+#define ST_LINK_UNCLEAR "strata:unclear"
 /* The claim on a review is a lock with this name and the task's. */
 #define ST_REVIEW_LOCK_PREFIX "strata:review:"
 /* A lander's turn is a lock with this name and its target's. */

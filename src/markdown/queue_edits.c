@@ -2,6 +2,7 @@
 #include "markdown/queue_rows.h"
 
 #include "core/task.h"
+#include "markdown/queue_names.h"
 #include "store/system/file_io.h"
 
 #include <inttypes.h>
@@ -84,22 +85,36 @@ static void write_field(const struct queue_edit *q, const char *attribute, struc
         st_view_register_write(q->call, &f, &was, q->edit);
 }
 
+static void remove_link(const struct queue_edit *q, struct st_str link)
+{
+    struct st_view_fact f = st_queue_fact(q->entity, "depends", link);
+    st_view_member_remove(q->call, &f, q->edit);
+}
+
+/* An author may write another name for a dependency that the line showed. Then that one stays.
+ * Returns whether the name means nothing else. */
+static bool keep_fits(const struct queue_edit *q, struct st_str name, struct st_map *wanted)
+{
+    struct st_str fits = st_queue_fits(q->call, name);
+    for (struct st_str rest = fits, id; st_task_line_next(&rest, &id);)
+        *st_map_at(wanted, 0, id) = true;
+    return st_queue_is_single(fits) && st_queue_lists(q->before.depends, fits);
+}
+
 static void write_depends(const struct queue_edit *q, struct st_str before, struct st_str after)
 {
     struct st_view_call *c = q->call;
     struct st_map wanted = {0};
     for (struct st_str name; st_task_line_next(&after, &name);) {
-        struct st_str entity = st_queue_is_number(name) ? ST_STR("") : st_queue_keyed(c, name);
-        if (entity.n > 0)
-            name = st_text_from(entity, 1);
         *st_map_at(&wanted, 0, name) = true;
-        if (!st_queue_lists(before, name))
+        if (!st_queue_lists(before, name) && !keep_fits(q, name, &wanted))
             wish(q, ST_WISH_DEPEND, name);
     }
     for (struct st_str name; st_task_line_next(&before, &name);) {
-        struct st_view_fact f = st_queue_fact(q->entity, "depends", st_queue_entity(c, name));
-        if (!st_map_get(&wanted, 0, name) && st_queue_is_number(name))
-            st_view_member_remove(c, &f, q->edit);
+        if (st_map_get(&wanted, 0, name))
+            continue;
+        remove_link(q, st_queue_entity(c, name));
+        remove_link(q, st_queue_missing_link(c, name));
     }
     st_view_allocated(c, st_map_release(&wanted));
 }

@@ -19,6 +19,7 @@
  * One update takes these steps. None of them touches a file or writes a record.
  *
  *   st_queue_file_read()       the lines, tasks and sections of a text
+ *   st_queue_file_renumber()   the text with ids in place of the numbers that its author chose
  *   st_queue_file_compare()    which task each line is, and what its author changed
  *   st_queue_file_new_tasks()  the tasks that the workspace lacks
  *   st_queue_file_write()      the text with each task as it is now, in the section of its state
@@ -123,6 +124,12 @@ bool st_queue_has_marker(struct st_str text);
 void st_queue_marker_add(struct st_buf *out, const char *name, uint64_t version);
 /* Appends the text with this name in its markers. If the name is NULL, leaves the markers out. */
 void st_queue_file_rename(struct st_str text, const char *name, struct st_buf *out);
+
+/* --- numbers (queue_file_numbers.c) ----------------------------------------------------------- */
+
+/* Appends nothing if each task that `base` shows has its id in the file, or is missing. */
+void st_queue_file_renumber(struct st_view_call *c, const struct st_queue_file *f,
+                            const struct st_queue_version *base, struct st_buf *out);
 
 /* --- edits (queue_file_edits.c) --------------------------------------------------------------- */
 

@@ -130,10 +130,29 @@ static void choose_lines(struct file_comparison *c)
     }
 }
 
-/* False if another line was chosen for the task's number. Then this sets the task's fate. */
+/* The author of a text without a marker may never have seen the task with this number. If its open line
+ * renamed a task that has begun or ended, that work would count for the line. */
+static bool is_other_work(const struct file_comparison *c, const struct st_file_task *task)
+{
+    const struct st_file_task *shown = shown_task(c->base, task->seq);
+    if (c->f->marker_count > 0 || shown == NULL || task->planned->item.key == NULL)
+        return false;
+
+    bool is_open = st_task_state_of(st_str_of(task->planned->item.state)) == ST_TASK_OPEN;
+    bool was_open = st_task_state_of(st_str_of(shown->planned->item.state)) == ST_TASK_OPEN;
+    return is_open && !was_open && !titles_begin_alike(task, shown) &&
+           !has_same_title(c, task, shown);
+}
+
+/* False if the line is not the task of its number. Then this sets the task's fate. */
 static bool is_chosen(struct file_comparison *c, size_t i)
 {
     struct st_file_task *task = &c->f->tasks[i];
+    if (is_other_work(c, task)) {
+        task->fate = ST_FATE_NEW;
+        return false;
+    }
+
     size_t chosen = st_map_get(&c->seen, CHOSEN, task->seq);
     if (chosen == 0 || chosen == i + 1)
         return true;

@@ -3,6 +3,7 @@
 #include "markdown/queue_file.h"
 
 #include "core/task.h"
+#include "markdown/queue_names.h"
 #include "store/system/file_io.h"
 
 #include <inttypes.h>
@@ -15,9 +16,13 @@ enum scope {
     TITLE_COUNT, /* how many new lines have each title */
     LISTED,      /* from the title of a task in the queue to its line, from 1 */
     PLAN_KEY,    /* from a key in the plan to the file's task, from 1 */
-    NEW_SEQ,     /* from the seq in a line to the new task, from 1 */
     NEW_TASK,    /* from a key in the plan to the new task, from 1 */
+    ABOVE,       /* from a seq or key to the new line above the current one that has it */
+    WRITTEN,     /* the same for all lines that the base lacks */
 };
+
+/* ABOVE and WRITTEN give a task of the file, from 1, or this. */
+#define SEVERAL_LINES SIZE_MAX
 
 struct sorting {
     struct st_view_call *call;
@@ -106,9 +111,12 @@ static struct st_str find_existing(struct sorting *s, struct st_new_task *new)
     if (entity.n > 0)
         return entity;
 
-    entity = st_queue_entity(c, new->task->seq);
-    if (ever_had_title(c, entity, title))
-        return entity;
+    struct st_str fits = st_queue_fits(c, new->task->seq);
+    for (struct st_str id; st_task_line_next(&fits, &id);) {
+        entity = st_queue_entity(c, id);
+        if (ever_had_title(c, entity, title))
+            return entity;
+    }
 
     const char *key = own_key(s, new->task);
     entity = key != NULL ? st_queue_keyed(c, st_str_of(key)) : ST_STR("");
@@ -171,9 +179,6 @@ static void sort_line(struct sorting *s, struct st_file_task *task)
         new.wanted = 0;
     s->out->list[s->out->count++] = new;
     *st_map_at(&s->seen, NEW_TASK, st_str_of(item->key)) = s->out->count;
-    size_t *by_seq = st_map_at(&s->seen, NEW_SEQ, task->seq);
-    if (*by_seq == 0)
-        *by_seq = s->out->count;
 }
 
 /* --- items ------------------------------------------------------------------------------------ */
@@ -193,18 +198,77 @@ static const char *link_target(struct sorting *s, const char *plan_key)
     return st_queue_is_number(name) ? st_queue_entity(c, name).p : plan_key;
 }
 
-/* An author may give a new line a number that is taken. The author's other new lines then mean that
- * line, and not the older task. */
-static const char *dependency_target(struct sorting *s, const strata_task_item *item,
-                                     const char *plan_key)
+static void note_line(struct sorting *s, enum scope scope, struct st_str name, size_t task)
 {
-    size_t new = st_map_get(&s->seen, NEW_SEQ, st_str_of(plan_key));
-    if (new != 0 && s->out->list[new - 1].key != item->key)
-        return s->out->list[new - 1].key;
-    return link_target(s, plan_key);
+    size_t *line = st_map_at(&s->seen, scope, name);
+    *line = *line == 0 || *line == task + 1 ? task + 1 : SEVERAL_LINES;
 }
 
-static void fill_links(struct sorting *s, strata_task_item *item)
+static void note_names(struct sorting *s, enum scope scope, const struct st_file_task *task)
+{
+    size_t index = (size_t)(task - s->f->tasks);
+    note_line(s, scope, task->seq, index);
+    note_line(s, scope, st_str_of(task->planned->item.key), index);
+}
+
+/* What a name may mean, as link_target() gives it. */
+struct meaning {
+    const char *target; /* NULL: nothing yet */
+    bool is_ambiguous;
+};
+
+static void may_mean(struct meaning *m, const char *target)
+{
+    if (m->target != NULL && strcmp(m->target, target) != 0)
+        m->is_ambiguous = true;
+    m->target = target;
+}
+
+static void may_mean_line(struct sorting *s, struct meaning *m, size_t line)
+{
+    if (line == SEVERAL_LINES)
+        *m = (struct meaning){"", .is_ambiguous = true};
+    else if (line != 0)
+        may_mean(m, link_target(s, s->f->tasks[line - 1].planned->item.key));
+}
+
+/* A name means what its author saw. So the nearest place that has it decides: the lines that were just
+ * written above it, then the rest of the saved text, then the workspace. */
+static struct meaning meaning_of(struct sorting *s, const struct st_file_task *task,
+                                 struct st_str name)
+{
+    struct meaning m = {NULL, false};
+    may_mean_line(s, &m, st_map_get(&s->seen, ABOVE, name));
+    if (m.target != NULL)
+        return m;
+
+    struct meaning in_workspace = {NULL, false};
+    for (struct st_str fits = st_queue_fits(s->call, name), id; st_task_line_next(&fits, &id);) {
+        const char *entity = st_queue_entity(s->call, id).p;
+        may_mean(&in_workspace, entity);
+        if (st_map_get(&s->seen, SHOWN, id))
+            may_mean(&m, entity);
+    }
+
+    size_t written = st_map_get(&s->seen, WRITTEN, name);
+    bool is_own_line = written == (size_t)(task - s->f->tasks) + 1;
+    if (!is_own_line)
+        may_mean_line(s, &m, written);
+    return m.target != NULL ? m : in_workspace;
+}
+
+static struct strata_task_link resolve(struct sorting *s, const struct st_file_task *task,
+                                       struct strata_task_link link)
+{
+    if (strcmp(link.kind, ST_LINK_UNCLEAR) != 0)
+        return (struct strata_task_link){link.kind, link_target(s, link.key)};
+
+    struct meaning m = meaning_of(s, task, st_str_of(link.key));
+    bool is_clear = m.target != NULL && !m.is_ambiguous;
+    return is_clear ? (struct strata_task_link){"depends", m.target} : link;
+}
+
+static void fill_links(struct sorting *s, const struct st_file_task *task, strata_task_item *item)
 {
     const struct strata_task_link *planned = item->links;
     size_t planned_count = item->link_count;
@@ -215,15 +279,14 @@ static void fill_links(struct sorting *s, strata_task_item *item)
     if (!st_view_allocated(s->call, links != NULL) || links == NULL)
         return;
 
-    for (size_t i = 0; i < planned_count; i++) {
-        struct strata_task_link link = planned[i];
-        if (strcmp(link.kind, STRATA_LINK_FORMER_KEY) == 0)
-            continue;
-        if (strcmp(link.kind, "depends") == 0)
-            link.key = dependency_target(s, item, link.key);
-        else
-            link.key = link_target(s, link.key);
-        links[item->link_count++] = link;
+    for (size_t i = 0; i < planned_count; i++)
+        if (strcmp(planned[i].kind, STRATA_LINK_FORMER_KEY) != 0)
+            links[item->link_count++] = resolve(s, task, planned[i]);
+
+    bool key_says_seq = st_str_equal(st_str_of(item->key), task->seq);
+    if (st_queue_is_number(task->seq) && !key_says_seq) {
+        const char *number = st_view_keep(s->call, task->seq).p;
+        links[item->link_count++] = (struct strata_task_link){ST_LINK_WRITTEN_AS, number};
     }
     if (item->parent != NULL)
         item->parent = link_target(s, item->parent);
@@ -251,7 +314,8 @@ static void fill_item(struct sorting *s, const struct st_new_task *new, strata_t
         item->channel = s->call->src->subject;
     if (!s->origin.is_adopted_now && is_finished_only_by_place(s, new->task))
         item->state = NULL;
-    fill_links(s, item);
+    fill_links(s, new->task, item);
+    note_names(s, ABOVE, new->task);
 }
 
 void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f,
@@ -273,6 +337,8 @@ void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f,
         *st_map_at(&s.seen, PLAN_KEY, st_str_of(f->tasks[i].planned->item.key)) = i + 1;
         if (f->tasks[i].fate == ST_FATE_KNOWN)
             *st_map_at(&s.seen, SHOWN, f->tasks[i].number) = true;
+        else if (f->tasks[i].fate == ST_FATE_NEW)
+            note_names(&s, WRITTEN, &f->tasks[i]);
     }
 
     for (size_t i = 0; c->code == ST_OK && i < f->task_count; i++)

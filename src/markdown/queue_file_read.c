@@ -245,6 +245,7 @@ static enum st_code read_file(struct st_str text, enum depth depth, struct st_qu
 
     st_md_read(&out->plan.md, st_buf_str(&out->own_text), false);
     detach_remarks(&out->plan.md);
+    out->plan.is_queue = true;
     if (depth == WITH_MEANING)
         st_plan_read(&out->plan);
     else

@@ -4,6 +4,7 @@
 #include "core/occurrence.h"
 #include "core/stage.h"
 #include "core/task_fields.h"
+#include "markdown/queue_names.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -35,11 +36,13 @@ static struct st_str depends_of(struct st_view_call *c, const struct st_attribut
         const struct st_item *item = &a->items[i];
         bool again =
             i > 0 && a->items[i - 1].kind == ST_ITEM_MEMBER && st_item_same(&a->items[i - 1], item);
-        if (item->kind != ST_ITEM_MEMBER || again || !st_task_id_parse(item->value, &id))
+        struct st_str name = item->value;
+        const char *prefix = st_task_id_parse(name, &id) ? "#" : ST_MISSING_LINK;
+        if (item->kind != ST_ITEM_MEMBER || again || !st_take_text(&name, prefix))
             continue;
         if (c->text.n > 0)
             st_buf_add_char(&c->text, ',');
-        st_buf_add(&c->text, item->value.p + 1, item->value.n - 1);
+        st_buf_add_str(&c->text, name);
     }
     st_view_allocated(c, !c->text.failed);
     return st_view_keep(c, st_buf_str(&c->text));

@@ -1,6 +1,7 @@
 /* task_plan.c - see task_plan.h. */
 #include "markdown/task_plan.h"
 
+#include "core/own_entities.h"
 #include "core/stage.h"
 
 #include <ctype.h>
@@ -9,8 +10,14 @@
 /* More than any label such as "2.1" takes. Bytes. */
 #define LABEL_SIZE_MAX 64
 
-static const char unknown_dependency[] = "a dependency names no task of this file; unless it is a "
-                                         "key in the workspace, the task is held";
+/* NULL for a queue, which reports such a name once it has asked the workspace. */
+static const char *unknown_dependency(const struct st_plan *p)
+{
+    if (p->is_queue)
+        return NULL;
+    return "a dependency names no task of this file; unless it is a key in the workspace, the task "
+           "is held";
+}
 
 enum key_scope { KEYS, FORMER_KEYS };
 
@@ -241,6 +248,7 @@ static void read_task(struct st_plan *p, size_t i)
         .depends = st_str_of(keep_some(p, line.depends)),
         .parent = st_str_of(keep_some(p, line.parent)),
         .links = st_buf_new(),
+        .has_seq = line.seq.n > 0,
     };
 
     struct st_str state = st_str_of(p->tasks[i].item.state);
@@ -284,6 +292,19 @@ static struct st_planned *dependency(struct st_plan *p, size_t i, struct st_str 
     return sibling != NULL && sibling < &p->tasks[i] ? sibling : named(p, i, name);
 }
 
+/* The plan knows only the first line with a number, and not the numbers that lines were written with.
+ * A part that names its group needs no link at all. */
+static bool is_left_to_queue(const struct st_planned *from, const struct st_planned *other,
+                             struct st_str name)
+{
+    if (other == NULL)
+        return true;
+
+    bool is_number = st_text_trim(name, "0123456789").n == 0;
+    bool is_own_group = from->whole == other || other->whole == from;
+    return is_number && other->has_seq && !is_own_group;
+}
+
 /* Returns whether all the names are in this file. Others may be keys in the workspace. */
 static bool link_names(struct st_plan *p, size_t i, struct st_str names, bool blocks)
 {
@@ -291,6 +312,12 @@ static bool link_names(struct st_plan *p, size_t i, struct st_str names, bool bl
     for (struct st_str name; st_task_line_next(&names, &name);) {
         struct st_planned *other = dependency(p, i, name);
         all = all && other != NULL;
+        if (p->is_queue && !blocks && is_left_to_queue(&p->tasks[i], other, name)) {
+            add_link(&p->tasks[i], ST_LINK_UNCLEAR,
+                     keep(p, st_text_cut(name, STRATA_NAME_SIZE_MAX)));
+            continue;
+        }
+
         if (other != NULL && blocks)
             st_plan_add_dependency(other, &p->tasks[i]);
         else if (other != NULL)
@@ -312,7 +339,7 @@ static void link_field(struct st_plan *p, size_t i, enum st_task_field field)
     if (link_names(p, i, whole ? text : st_word_names(&p->md, text), blocks))
         return;
     p->list.left_out[t->end - 1] =
-        blocks ? "`Blocks` names no task of this file" : unknown_dependency;
+        blocks ? "`Blocks` names no task of this file" : unknown_dependency(p);
     bool noted = t->notes.n > 0 && memmem(t->notes.p, t->notes.n, text.p, text.n) != NULL;
     if (!noted && t->notes.n + text.n + 16 < STRATA_VALUE_SIZE_MAX)
         st_buf_printf(&t->notes, "%s%s: %.*s", t->notes.n > 0 ? "\n" : "",
@@ -359,7 +386,7 @@ static void link_parent(struct st_plan *p, size_t i)
 static void link_dependencies(struct st_plan *p, size_t i)
 {
     if (!link_names(p, i, p->tasks[i].depends, false))
-        p->list.left_out[p->list.tasks[i].first] = unknown_dependency;
+        p->list.left_out[p->list.tasks[i].first] = unknown_dependency(p);
     link_field(p, i, ST_FIELD_DEPENDS);
     link_field(p, i, ST_FIELD_BLOCKS);
 }

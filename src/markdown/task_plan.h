@@ -34,7 +34,7 @@ struct st_planned {
     struct st_step_run peers; /* those that begin with it, and have no task above them */
     struct st_step_run *run;  /* that it belongs to; or NULL */
     const struct st_planned *last_waiter;
-    bool group, optional;
+    bool group, optional, has_seq;
     bool has_subtasks, has_open_subtasks;
     bool goes_first, goes_last; /* the file says so of it and one of its subtasks */
     bool follows_peer;          /* it waits for the step before it, though no task is above them */
@@ -49,6 +49,9 @@ struct st_plan {
     /* The caller may set these two. An adopted queue stays a file that people edit, and sets neither. */
     bool is_imported; /* all text is kept, and plain structure gives tasks and an order */
     bool in_phases;   /* each phase waits for the one before it */
+
+    /* An adopted queue sets this. It resolves the names that the plan gives as ST_LINK_UNCLEAR. */
+    bool is_queue;
 
     struct st_md md;
     struct st_task_list list; /* left_out also has what was not understood in the line of a task */

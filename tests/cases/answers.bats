@@ -115,6 +115,19 @@ provoke_cycle() {
     strata merge-state ../pi
 }
 
+provoke_dependency() {
+    in_workspace
+    echo '[seq:1] [depends:2] deploy' >QUEUE.md
+    strata view add queue --adopt
+    strata add build
+}
+
+provoke_dependency_ambiguous() {
+    in_workspace
+    printf '%s\n' '[seq:1] api' '[seq:1] ui' '[seq:2] [depends:1] deploy' >QUEUE.md
+    strata view add queue --adopt
+}
+
 provoke_key() {
     in_workspace
     second_copy
@@ -138,6 +151,11 @@ provoke_key_twice() {
     each_answer conflict take-1 take-2 value
     each_answer overlap take-1 take-2 value
     each_answer removal take-1 take-2
+}
+
+@test "an unknown or ambiguous dependency" {
+    each_answer dependency remove-1 link cancel
+    each_answer dependency_ambiguous remove-1 remove-2 cancel
 }
 
 @test "a cycle, and two tasks with one key" {

@@ -2,6 +2,7 @@
 #include "actions/tasks/task_answers.h"
 
 #include "actions/base/secret_scope.h"
+#include "markdown/queue_names.h"
 #include "output/recurring_output.h"
 
 #include "actions/tasks/landing_advice.h"
@@ -111,6 +112,17 @@ static size_t put_remark(FILE *f, size_t before, const char *label, const char *
     return 1;
 }
 
+/* The first dependency that names no task; "" if there is none, or it no longer matters. */
+static const char *first_missing(const strata_task *t)
+{
+    for (size_t i = 0; i < t->depends_count && !t->finished; i++) {
+        struct st_str name = st_str_of(t->depends[i]);
+        if (st_take_text(&name, ST_MISSING_ID))
+            return name.p;
+    }
+    return "";
+}
+
 void task_put_line(FILE *f, const strata_task *t)
 {
     (void)fprintf(f, "%s  P%d  %s  ", t->id, t->priority, t->state);
@@ -121,6 +133,7 @@ void task_put_line(FILE *f, const strata_task *t)
         remarks += put_remark(f, remarks, "channel", t->channel);
     remarks += put_remark(f, remarks, "claimed by", t->holder);
     remarks += put_remark(f, remarks, "for", t->agent);
+    remarks += put_remark(f, remarks, "waits for unknown", first_missing(t));
     if (remarks > 0)
         (void)fputc(')', f);
 

@@ -164,6 +164,7 @@ static void put_waiting(const json_t *waiting)
                                                   [CASE_STOPPED] = "about a stopped worker",
                                                   [CASE_KEY] = "about a key",
                                                   [CASE_FILE] = "about files",
+                                                  [CASE_DEPENDENCY] = "about a dependency",
                                                   [CASE_QUARANTINE] =
                                                       "about a ledger in quarantine",
                                                   [CASE_CYCLE] = "about a cycle of tasks"};

@@ -15,7 +15,8 @@ struct update {
     struct st_file_entry *e;
     struct st_adopted_next *next;
     char key[ST_BLOCK_KEY_SIZE];
-    struct st_buf saved; /* the author's text */
+    struct st_buf saved;      /* the author's text */
+    struct st_buf renumbered; /* the text of `file`, unless that is `saved` */
     struct st_queue_file file;
     struct st_queue_version latest, older;
     struct st_queue_version *base; /* one of these two; an empty one if it is unknown */
@@ -31,6 +32,7 @@ static void update_end(struct update *u)
     st_queue_version_release(&u->latest);
     st_queue_version_release(&u->older);
     st_buf_release(&u->saved);
+    st_buf_release(&u->renumbered);
 }
 
 static int memory_code(strata *s, enum st_code code)
@@ -122,6 +124,24 @@ static int find_base(struct update *u)
         u->base_name = "";
     u->edited = !is_same_text(st_buf_str(&u->saved), u->base->text);
     return code;
+}
+
+static int renumber(struct update *u)
+{
+    int code = st_lib_begin(u->s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_view_source source = st_view_source(u->s, u->e->subject);
+    struct st_view_call call = st_view_call_begin(&source, NULL);
+    u->renumbered = st_buf_new();
+    st_queue_file_renumber(&call, &u->file, u->base, &u->renumbered);
+    code = st_lib_end_with(u->s, st_view_call_end(&call));
+    if (code != STRATA_OK || u->renumbered.n == 0)
+        return code;
+
+    st_queue_file_release(&u->file);
+    return memory_code(u->s, st_queue_file_read(st_buf_str(&u->renumbered), &u->file));
 }
 
 /* --- recording -------------------------------------------------------------------------------- */
@@ -445,6 +465,8 @@ static int update_edited(struct update *u)
                            u->file.conflict_line);
     if (code == STRATA_OK)
         code = find_base(u);
+    if (code == STRATA_OK && is_known(u->base))
+        code = renumber(u);
     if (code == STRATA_OK)
         code = record(u);
     if (code != STRATA_OK)

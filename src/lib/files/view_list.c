@@ -223,11 +223,14 @@ static int adopt_entry(strata *s, const struct st_file_entry *entry, strata_adop
         return s->error.code;
 
     int code = st_view_adopt(s, e, out);
-    if (code == STRATA_OK)
-        out->view = view_of(e);
-    else
+    if (code != STRATA_OK) {
         st_file_list_remove(&s->files->registry, e);
-    return code;
+        return code;
+    }
+
+    out->view = view_of(e);
+    st_tracked_yield_to_view(s, e->path);
+    return STRATA_OK;
 }
 
 static int adopt_board(strata *s, const strata_view_options *o, const char *relative,

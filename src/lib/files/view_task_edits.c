@@ -7,7 +7,7 @@
  */
 #include "git/git_tree.h"
 #include "lib/files/files.h"
-#include "lib/tasks/tasks.h"
+#include "lib/tasks/task_unclear.h"
 
 #include <stdio.h>
 
@@ -118,18 +118,37 @@ static const char *link_name(struct task_edits *w, struct st_arena *arena, struc
                                                          : text;
 }
 
+/* Within a read. Its key is NULL if memory ran out. */
+static struct strata_task_link dependency_link(struct task_edits *w, struct st_arena *arena,
+                                               struct st_str name)
+{
+    const char *key = new_key(w, name);
+    if (key != NULL)
+        return (struct strata_task_link){"depends", key};
+
+    struct st_str fits;
+    if (st_task_fits(w->s, name, &fits) != ST_OK || !st_queue_is_single(fits))
+        return (struct strata_task_link){ST_LINK_UNCLEAR, st_arena_text(arena, name)};
+
+    char entity[ST_NUMBERED_SIZE + 1];
+    snprintf(entity, sizeof entity, "#%s", fits.p);
+    return (struct strata_task_link){"depends", st_arena_text(arena, st_str_of(entity))};
+}
+
 static bool fill_links(struct task_edits *w, struct st_arena *arena,
                        const struct st_task_line *line, strata_task_item *item)
 {
     struct st_str list = line->depends, name;
-    /* A name and its separator take two bytes at least. */
-    struct strata_task_link *links = st_arena_take(arena, (list.n / 2 + 1) * sizeof *links);
+    /* A name and its separator take two bytes at least. One more link is for the seq. */
+    struct strata_task_link *links = st_arena_take(arena, (list.n / 2 + 2) * sizeof *links);
     bool good = links != NULL;
     item->links = links;
     while (good && st_task_line_next(&list, &name)) {
-        links[item->link_count] = (struct strata_task_link){"depends", link_name(w, arena, name)};
+        links[item->link_count] = dependency_link(w, arena, name);
         good = links[item->link_count++].key != NULL;
     }
+    if (good && line->seq.n > 0)
+        links[item->link_count++] = (struct strata_task_link){ST_LINK_WRITTEN_AS, line->seq.p};
     if (good && line->parent.n > 0) {
         item->parent = link_name(w, arena, line->parent);
         good = item->parent != NULL;
@@ -193,21 +212,20 @@ static int add_tasks(struct task_edits *w, size_t count)
 
 /* --- tasks that are there --------------------------------------------------------------------- */
 
-static int depend(struct task_edits *w, const char *id, struct st_str name)
+static int depend(struct task_edits *w, const char *entity, struct st_str name)
 {
-    char entity[ST_NUMBERED_SIZE + 1] = "#";
+    int code = st_lib_begin(w->s);
+    if (code != STRATA_OK)
+        return code;
+
     const char *key = new_key(w, name);
-    bool changed;
-    if (key != NULL) {
-        int code = st_lib_begin(w->s);
-        if (code != STRATA_OK)
-            return code;
-        enum st_code got = st_task_keyed(w->s, key, entity);
-        st_lib_end(w->s);
-        if (got != ST_OK && got != ST_NOT_FOUND)
-            return st_lib_index_fault(w->s, got);
-    }
-    return strata_task_depend(w->s, id, key != NULL ? entity + 1 : name.p, false, &changed);
+    struct st_str fits;
+    code = st_lib_end_with(w->s, st_task_fits(w->s, key != NULL ? st_str_of(key) : name, &fits));
+    if (code != STRATA_OK)
+        return code;
+    if (!st_queue_is_single(fits))
+        return st_unclear_add(w->s, entity, name);
+    return strata_task_depend(w->s, entity + 1, fits.p, false, NULL);
 }
 
 static int update_state(strata *s, const char *id, const char *word)
@@ -303,7 +321,7 @@ static int carry_out(struct task_edits *w)
     for (size_t i = 0; code == STRATA_OK && i < w->ops->wish_count; i++) {
         const struct st_wish *x = &w->ops->wishes[i];
         if (x->kind == ST_WISH_DEPEND && !is_left_out(w, x))
-            code = refusal(w, depend(w, x->entity.p + 1, x->value), x->entity.p + 1);
+            code = refusal(w, depend(w, x->entity.p, x->value), x->entity.p + 1);
     }
     if (code == STRATA_OK)
         code = st_task_held(w->s);

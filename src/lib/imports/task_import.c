@@ -7,6 +7,8 @@
  */
 #include "lib/imports/task_import.h"
 
+#include "lib/tasks/task_unclear.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -107,6 +109,42 @@ static bool names_task(const struct strata_task_link *link)
     return true;
 }
 
+static void add_written_number(struct task_import *m, size_t i, const char *number)
+{
+    struct st_op op = st_task_op(ST_OP_ADD, ST_LINES_ENTITY, number, st_str_of(m->tasks[i].entity));
+    op.value_kind = ST_VALUE_LINK;
+    m->ops[m->op_count++] = op;
+    m->bytes += 150;
+}
+
+static int add_unclear(struct task_import *m, size_t i, const char *name)
+{
+    const struct imported *t = &m->tasks[i];
+    if (!st_unclear_ops(&m->texts, t->entity, st_str_of(name), &m->ops[m->op_count]))
+        return st_lib_no_memory(m->s);
+    m->op_count += ST_UNCLEAR_OPS;
+    m->bytes += ST_UNCLEAR_OPS * (strlen(name) + 150);
+
+    bool waits = !st_task_finished(st_task_state_of(st_str_of(t->state)));
+    if (waits && !m->plan.dry_run && !m->has_unclear) {
+        st_unclear_report(m->s, t->entity, st_str_of(name));
+        m->has_unclear = true;
+    }
+    return STRATA_OK;
+}
+
+static int add_link(struct task_import *m, size_t i, const struct strata_task_link *link)
+{
+    if (strcmp(link->kind, ST_LINK_UNCLEAR) == 0)
+        return add_unclear(m, i, link->key);
+
+    if (strcmp(link->kind, ST_LINK_WRITTEN_AS) == 0)
+        add_written_number(m, i, link->key);
+    else if (names_task(link))
+        st_import_add_link(m, i, ST_OP_ADD, link->kind, link->key);
+    return STRATA_OK;
+}
+
 /* Links come first: if they fill several records, the task must not be ready in between. */
 static int add_task(struct task_import *m, size_t i)
 {
@@ -114,9 +152,9 @@ static int add_task(struct task_import *m, size_t i)
     int code = STRATA_OK;
 
     for (size_t k = 0; k < t->link_count && code == STRATA_OK; k++) {
-        if (names_task(&t->links[k]))
-            st_import_add_link(m, i, ST_OP_ADD, t->links[k].kind, t->links[k].key);
-        code = st_import_write_if_full(m);
+        code = add_link(m, i, &t->links[k]);
+        if (code == STRATA_OK)
+            code = st_import_write_if_full(m);
     }
 
     st_import_hold_if_unknown(m, &m->tasks[i]);

@@ -49,6 +49,7 @@ struct task_import {
     struct st_arena texts;
     char text_id[ST_PLAN_ID_SIZE + 1];
     bool has_text;
+    bool has_unclear;    /* a dependency of that kind was reported */
     struct st_map by_id; /* with `keep_started`: the item, from 1, of a known task such as "57" */
     struct surprise reopened, renamed, by_order;
     struct st_op *ops;

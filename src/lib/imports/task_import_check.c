@@ -24,6 +24,8 @@ int st_import_check_item(strata *s, const strata_task_item *t)
         code = st_lib_name(s, "kind of link", t->links[i].kind);
         if (code == STRATA_OK && strcmp(t->links[i].kind, ST_LINK_PLANNED) == 0)
             code = st_lib_value(s, "reason", st_str_of(t->links[i].key));
+        if (code == STRATA_OK && strcmp(t->links[i].kind, ST_LINK_UNCLEAR) == 0)
+            code = st_lib_name(s, "dependency", t->links[i].key);
         if (code == STRATA_OK && strcmp(t->links[i].key, t->key) == 0 &&
             strcmp(t->links[i].kind, "depends") == 0)
             code = st_lib_fail(s, ST_CONFLICT, "a cycle: %s waits for itself", t->key);

@@ -34,6 +34,7 @@ library_sources += files(
   'task_review.c',
   'task_rules.c',
   'task_trace.c',
+  'task_unclear.c',
   'task_update.c',
   'task_upkeep.c',
 )

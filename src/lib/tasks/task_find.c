@@ -2,6 +2,8 @@
 #include "lib/tasks/tasks.h"
 
 #include "core/state_rows.h"
+#include "lib/tasks/task_unclear.h"
+#include "markdown/queue_rows.h"
 #include "store/log/redaction.h"
 
 #include <inttypes.h>
@@ -72,10 +74,28 @@ static enum st_code next_bearer(strata *s, const char *key, char entity[ST_NUMBE
     }
 }
 
+/* The number that a line was written with serves as a key, if only one line had it. */
+static bool find_written_as(strata *s, const char *key, char entity[ST_NUMBERED_SIZE + 1])
+{
+    if (!st_queue_is_number(st_str_of(key)))
+        return false;
+
+    char name[ST_NUMBERED_SIZE + sizeof "key:"];
+    snprintf(name, sizeof name, "key:%s", key);
+
+    struct st_str fits;
+    if (st_task_fits(s, st_str_of(name), &fits) != ST_OK || !st_queue_is_single(fits))
+        return false;
+    snprintf(entity, ST_NUMBERED_SIZE + 1, "#%s", fits.p);
+    return true;
+}
+
 /* Two copies may each have added a different task with one key. Then the key names neither. */
 static int find_by_key(strata *s, const char *key, char entity[ST_NUMBERED_SIZE + 1])
 {
     enum st_code code = st_task_keyed(s, key, entity);
+    if (code == ST_NOT_FOUND && find_written_as(s, key, entity))
+        return STRATA_OK;
     if (code == ST_NOT_FOUND) {
         st_lib_fail(s, ST_NOT_FOUND, "no task has the key '%.90s'", key);
         st_lib_hint(s, "`strata list` shows what there is");

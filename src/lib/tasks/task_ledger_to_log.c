@@ -16,6 +16,7 @@
  */
 #include "lib/tasks/task_duplicates.h"
 #include "lib/tasks/task_if_failed.h"
+#include "lib/tasks/task_unclear.h"
 #include "lib/tasks/tasks.h"
 
 #include <inttypes.h>
@@ -357,25 +358,30 @@ int st_task_write_retry(strata *s, const char *entity, uint64_t retried, struct 
 
 /* --- settling --------------------------------------------------------------------------------- */
 
+struct due_work {
+    bool reports, twins, unclear, upkeep;
+    uint64_t rules;
+};
+
 /* Usually these lists are empty and no task recurs, so one read looks at all of that. */
-static int find_due(strata *s, bool *reports, bool *twins, bool *upkeep, uint64_t *rules)
+static int find_due(strata *s, struct due_work *out)
 {
     char reported[ST_NUMBERED_SIZE + 1] = "", due[ST_NUMBERED_SIZE + 1] = "";
     char folded[ST_NUMBERED_SIZE + 1] = "";
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    *reports = st_task_list_next(s, st_buf_add_str, "qw", reported) != ST_NOT_FOUND;
-    *twins = st_task_list_next(s, st_buf_add_str, "qh", folded) != ST_NOT_FOUND;
-    *upkeep = st_task_list_next(s, st_buf_add_str, "qc", due) != ST_NOT_FOUND;
-    *rules = s->task_hooks->schedules_stamp(s);
+    out->reports = st_task_list_next(s, st_buf_add_str, "qw", reported) != ST_NOT_FOUND;
+    out->twins = st_task_list_next(s, st_buf_add_str, "qh", folded) != ST_NOT_FOUND;
+    out->unclear = st_unclear_is_due(s);
+    out->upkeep = st_task_list_next(s, st_buf_add_str, "qc", due) != ST_NOT_FOUND;
+    out->rules = s->task_hooks->schedules_stamp(s);
     return st_lib_end_with(s, ST_OK);
 }
 
 int st_task_settle(strata *s)
 {
-    bool reports = false, twins = false, upkeep = false;
-    uint64_t rules = 0;
+    struct due_work due = {.rules = 0};
     if (s->log.read_only)
         return STRATA_OK;
 
@@ -383,18 +389,20 @@ int st_task_settle(strata *s)
     strata_error kept = s->error;
     /* The order matters. If another process decides a report meanwhile, it removes the report only
      * after the end is in the ledger. So the second step finds that end. */
-    int code = find_due(s, &reports, &twins, &upkeep, &rules);
-    if (code == STRATA_OK && reports)
+    int code = find_due(s, &due);
+    if (code == STRATA_OK && due.reports)
         code = st_task_reports_decide(s);
     if (code == STRATA_OK)
         code = st_task_mirror_all(s);
-    if (code == STRATA_OK && twins)
+    if (code == STRATA_OK && due.twins)
         code = st_twins_follow_claims(s);
     if (st_task_undecided(s, code)) {
         s->error = kept;
         code = STRATA_OK;
     }
-    if (code == STRATA_OK && upkeep)
+    if (code == STRATA_OK && due.unclear)
+        code = st_unclear_follow(s);
+    if (code == STRATA_OK && due.upkeep)
         code = st_task_upkeep(s);
-    return code == STRATA_OK && rules != 0 ? s->task_hooks->make_due(s, rules) : code;
+    return code == STRATA_OK && due.rules != 0 ? s->task_hooks->make_due(s, due.rules) : code;
 }

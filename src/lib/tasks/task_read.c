@@ -481,7 +481,7 @@ static int visit_unsettled(struct awaited *w, const char *entity)
 
 static int visit_awaited(struct awaited *w, const char *entity)
 {
-    char other[ST_NUMBERED_SIZE + 1];
+    char other[ST_NAME_SIZE_MAX + 1]; /* a missing dependency has any name */
     struct st_groups groups = {.count = 0};
     struct st_task group;
     strata_task t;

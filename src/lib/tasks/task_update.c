@@ -9,6 +9,7 @@
 #include "lib/tasks/task_draft.h"
 #include "lib/tasks/task_duplicates.h"
 #include "lib/tasks/task_if_failed.h"
+#include "lib/tasks/task_unclear.h"
 
 #include <stdio.h>
 
@@ -471,17 +472,13 @@ static int check_link(strata *s, void *arg)
     return STRATA_OK;
 }
 
-int strata_task_depend(strata *s, const char *id, const char *on, bool remove, bool *changed)
+static int change_link(strata *s, const char *entity, const char *on, bool remove, bool *changed)
 {
-    char entity[ST_NUMBERED_SIZE + 1], target[ST_NUMBERED_SIZE + 1];
-    if (changed != NULL)
-        *changed = false;
+    char target[ST_NUMBERED_SIZE + 1];
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
-    code = st_task_find(s, id, entity);
-    if (code == STRATA_OK)
-        code = remove ? st_number_find(s, on, target) : st_task_find(s, on, target);
+    code = remove ? st_number_find(s, on, target) : st_task_find(s, on, target);
     st_lib_end(s);
     if (code != STRATA_OK)
         return code;
@@ -493,7 +490,32 @@ int strata_task_depend(strata *s, const char *id, const char *on, bool remove, b
     op.value_kind = ST_VALUE_LINK;
     struct st_record r = st_task_record(s, &op, 1);
     code = st_lib_append(s, &r, check_link, &op, ST_APPEND_ONCE);
-    if (changed != NULL)
-        *changed = r.dot.counter != 0;
+    *changed = r.dot.counter != 0;
     return code == STRATA_EXISTS ? strata_flush(s) : code;
+}
+
+int strata_task_depend(strata *s, const char *id, const char *on, bool remove, bool *changed)
+{
+    /* The handle may have lent the names, and each read ends that loan. */
+    char name[ST_NAME_SIZE_MAX + sizeof "key:"], entity[ST_NUMBERED_SIZE + 1];
+    snprintf(name, sizeof name, "%s", on != NULL ? on : "");
+    int code = st_lib_begin(s);
+    if (code == STRATA_OK) {
+        code = st_task_find(s, id, entity);
+        st_lib_end(s);
+    }
+
+    /* Both answer a wait for a missing line of this name. The link comes first, so that the task is
+     * not ready in between. */
+    bool linked = false, dropped = false;
+    if (code == STRATA_OK && !remove)
+        code = change_link(s, entity, name, false, &linked);
+    if (code == STRATA_OK)
+        code = st_unclear_drop(s, entity, name, &dropped);
+    if (code == STRATA_OK && remove && !dropped)
+        code = change_link(s, entity, name, true, &linked);
+
+    if (changed != NULL)
+        *changed = linked || dropped;
+    return code;
 }

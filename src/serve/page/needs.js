@@ -29,6 +29,7 @@ const KINDS = {
   coordinator: 'Coordinator',
   cluster: 'Cluster',
   cycle: 'Cycle of tasks',
+  dependency: 'Unclear dependency',
   question: 'Question',
   stopped: 'Stopped worker',
   recurring: 'Recurring task',

@@ -168,7 +168,8 @@ two_tasks() {
     sed -i 's/\[seq:1\]/[seq:1] [depends:2]/; $ i - [ ] [seq:2] again\n- [ ] [seq:9@pi-3f9a2c] elsewhere\n- [ ] last [depends:nobody]' QUEUE.md
     try 0 list --all --json
     has "$stderr" "QUEUE.md: 1: that would be a cycle"
-    has "$stderr" "name 1 task that is not known"
+    has "$stderr" "which is unknown"
+    json '.data[2].state == "waiting"'
     json '[.data[].title] == ["build backend", "build frontend", "last"]'
     json '.data[0].depends == []'
     has "$(cat .git/strata/views/aside/*)" "again"
