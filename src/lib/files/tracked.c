@@ -9,7 +9,7 @@
 #include "lib/files/tracked.h"
 
 #include "lib/facts/facts.h"
-#include "lib/files/tracked_save.h"
+#include "lib/files/tracked_base.h"
 #include "markdown/code_fences.h"
 #include "store/system/job_note.h"
 

@@ -5,7 +5,7 @@
  *   a hook has announced a patch        the text on disk
  *   `track --seen`                      the marked text that the save is closest to
  */
-#include "lib/files/tracked_save.h"
+#include "lib/files/tracked_base.h"
 
 #include "markdown/line_merge.h"
 #include "markdown/text_edit.h"
@@ -49,7 +49,7 @@ static bool apply_known_cuts(struct st_document *base, bool *known, uint64_t las
 }
 
 /* `mark` has the writer's own edits, and may be NULL. */
-static int complete(const struct st_save *save, struct st_document *base,
+static int complete(const struct st_new_save *save, struct st_document *base,
                     const struct st_file_mark *mark)
 {
     struct st_tracked *t = save->t;
@@ -80,7 +80,7 @@ static int complete(const struct st_save *save, struct st_document *base,
     return STRATA_OK;
 }
 
-int st_save_complete(const struct st_save *save, struct st_document *base)
+int st_new_save_complete(const struct st_new_save *save, struct st_document *base)
 {
     return complete(save, base, NULL);
 }
@@ -88,7 +88,7 @@ int st_save_complete(const struct st_save *save, struct st_document *base)
 /* --- a marked text as the base ---------------------------------------------------------------- */
 
 /* How many lines only one of the save and the text after so many edits has. */
-static int distance_to(const struct st_save *save, uint64_t edits, size_t *distance)
+static int distance_to(const struct st_new_save *save, uint64_t edits, size_t *distance)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new(), common = st_buf_new();
     struct st_str saved = st_buf_str(&save->lines);
@@ -105,7 +105,7 @@ struct staleness {
     bool drops_lines; /* the save has lines of the base that the file did not show any more */
 };
 
-static int measure_staleness(const struct st_save *save, struct staleness *out)
+static int measure_staleness(const struct st_new_save *save, struct staleness *out)
 {
     struct st_map saved = {0};
     for (struct st_str rest = st_buf_str(&save->lines); rest.n > 0;)
@@ -127,7 +127,7 @@ static int measure_staleness(const struct st_save *save, struct staleness *out)
 }
 
 /* `is_certain`: the save is known to be that of the mark's agent. */
-static int take_base(struct st_save *save, const struct st_shown *had,
+static int take_base(struct st_new_save *save, const struct st_shown *had,
                      const struct st_file_mark *mark, bool is_certain)
 {
     save->has_marked_base = true;
@@ -157,8 +157,9 @@ static void name_writer(struct st_tracked *t, const struct st_file_mark *mark)
 /* --- hooks ------------------------------------------------------------------------------------ */
 
 /* A call can be denied after its hook, so an announcement lapses, unless it has this very text. */
-static const struct st_file_mark *
-find_announcement(const struct st_save *save, const struct st_file_marks *marks, bool *is_certain)
+static const struct st_file_mark *find_announcement(const struct st_new_save *save,
+                                                    const struct st_file_marks *marks,
+                                                    bool *is_certain)
 {
     const struct st_file_mark *latest = NULL;
     size_t count = 0;
@@ -179,7 +180,7 @@ find_announcement(const struct st_save *save, const struct st_file_marks *marks,
 }
 
 /* The tool reads the file after its hook. Strata may have replaced the file before that, or after. */
-static int take_patch_base(struct st_save *save, const struct st_file_mark *patch)
+static int take_patch_base(struct st_new_save *save, const struct st_file_mark *patch)
 {
     struct st_shown at_hook;
     size_t to_hook = 0, to_shown = 0;
@@ -194,7 +195,7 @@ static int take_patch_base(struct st_save *save, const struct st_file_mark *patc
                              : code;
 }
 
-static int take_announced_base(struct st_save *save, struct st_file_marks *marks,
+static int take_announced_base(struct st_new_save *save, struct st_file_marks *marks,
                                const struct st_file_mark *write, bool is_certain)
 {
     if (write->kind == ST_MARK_PATCH)
@@ -211,7 +212,7 @@ static int take_announced_base(struct st_save *save, struct st_file_marks *marks
 /* --- `track --seen` --------------------------------------------------------------------------- */
 
 /* Any process may record the save, so the text has to tell whose it is. */
-static int take_closest_base(struct st_save *save, const struct st_file_marks *marks)
+static int take_closest_base(struct st_new_save *save, const struct st_file_marks *marks)
 {
     const struct st_file_mark *best = NULL;
     struct st_shown best_shown = {0};
@@ -245,7 +246,7 @@ static int take_closest_base(struct st_save *save, const struct st_file_marks *m
     return take_base(save, &best_shown, NULL, false);
 }
 
-int st_save_read_marks(struct st_save *save)
+int st_new_save_read_marks(struct st_new_save *save)
 {
     struct st_tracked *t = save->t;
     struct st_file_marks marks;

@@ -1,9 +1,9 @@
 /*
  * tracked_edits.c - records the changes in a tracked file as an edit of its lines.
  *
- * The edit is the difference from the text that its author had: see tracked_save.h.
+ * The edit is the difference from the text that its author had: see tracked_base.h.
  */
-#include "lib/files/tracked_save.h"
+#include "lib/files/tracked_base.h"
 
 #include "lib/files/inherited_files.h"
 #include "markdown/text_edit.h"
@@ -148,7 +148,7 @@ int st_tracked_receive_restored(struct st_tracked *t)
 }
 
 /* A merge in Git may put the later lines of others anywhere. That is no edit. */
-static int leave_out_merged(struct st_save *save)
+static int leave_out_merged(struct st_new_save *save)
 {
     struct st_tracked *t = save->t;
     size_t size = save->lines.n;
@@ -164,7 +164,7 @@ static int leave_out_merged(struct st_save *save)
 }
 
 /* Without a mark: the text that the file showed, plus the later lines that the save has too. */
-static int read_unmarked_base(struct st_save *save)
+static int read_unmarked_base(struct st_new_save *save)
 {
     struct st_tracked *t = save->t;
     struct st_str text = st_buf_str(&save->lines);
@@ -180,14 +180,14 @@ static int read_unmarked_base(struct st_save *save)
     if (code == STRATA_OK)
         code = st_tracked_read_at(t, known ? save->shown.edits : 0, &save->base);
     if (code == STRATA_OK)
-        code = st_save_guess(save);
+        code = st_new_save_guess(save);
     if (code != STRATA_OK)
         return code;
 
     if (may_be_restored(t))
         return complete_restored(t, &save->base, text);
     if (known)
-        return t->merged ? leave_out_merged(save) : st_save_complete(save, &save->base);
+        return t->merged ? leave_out_merged(save) : st_new_save_complete(save, &save->base);
     return st_edit_complete(&save->base, &t->text, text, false) == ST_OK ? STRATA_OK
                                                                          : st_lib_no_memory(t->s);
 }
@@ -195,7 +195,7 @@ static int read_unmarked_base(struct st_save *save)
 /* --- recording -------------------------------------------------------------------------------- */
 
 /* Makes each operation that removes doubted lines name their record, which lists them. */
-static void list_doubted(struct st_save *save)
+static void list_doubted(struct st_new_save *save)
 {
     struct st_tracked *t = save->t;
     struct st_str agent = {0}, line = {0};
@@ -222,7 +222,7 @@ static void list_doubted(struct st_save *save)
 }
 
 /* Collects the operations. `found`: other replicas may find the same text. */
-static void find_changes(struct st_save *save, bool found)
+static void find_changes(struct st_new_save *save, bool found)
 {
     struct st_tracked *t = save->t;
     struct st_str entity = st_str_of(t->entity), text = st_buf_str(&save->lines);
@@ -252,7 +252,7 @@ static int apply_save(struct st_tracked *t, bool is_first)
     return code;
 }
 
-static void save_release(struct st_save *save)
+static void save_release(struct st_new_save *save)
 {
     st_buf_release(&save->lines);
     st_document_release(&save->base);
@@ -271,9 +271,9 @@ static uint64_t time_of_save(const struct st_tracked *t)
 }
 
 /* Only the first save of an update can be the one that a mark is about. */
-static int save_begin(struct st_save *save, struct st_tracked *t, struct st_str file)
+static int save_begin(struct st_new_save *save, struct st_tracked *t, struct st_str file)
 {
-    *save = (struct st_save){t, file, st_buf_new(), .time_ms = time_of_save(t)};
+    *save = (struct st_new_save){t, file, st_buf_new(), .time_ms = time_of_save(t)};
     int code = st_tracked_check(t, t->e->path, file);
     t->is_refused = code != STRATA_OK;
     if (code != STRATA_OK)
@@ -287,12 +287,12 @@ static int save_begin(struct st_save *save, struct st_tracked *t, struct st_str 
         return STRATA_OK;
 
     t->writer.content = st_checksum(file.p, file.n);
-    return st_save_read_marks(save);
+    return st_new_save_read_marks(save);
 }
 
 int st_tracked_record_exactly(struct st_tracked *t, struct st_str file)
 {
-    ST_AUTO(save_release) struct st_save save = {0};
+    ST_AUTO(save_release) struct st_new_save save = {0};
     int code = save_begin(&save, t, file);
     if (code != STRATA_OK)
         return code;
@@ -311,7 +311,7 @@ int st_tracked_record_exactly(struct st_tracked *t, struct st_str file)
 
 int st_tracked_record(struct st_tracked *t, struct st_str file)
 {
-    ST_AUTO(save_release) struct st_save save = {0};
+    ST_AUTO(save_release) struct st_new_save save = {0};
     bool is_first = t->writer.content == 0;
     int code = save_begin(&save, t, file);
     if (code == STRATA_OK && !save.has_marked_base)

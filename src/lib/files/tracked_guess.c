@@ -8,7 +8,7 @@
  * A line may arrive days after it was written. So the file's entry has its recent arrivals, the
  * oldest first: "<edits before>@<time, ms>,".
  */
-#include "lib/files/tracked_save.h"
+#include "lib/files/tracked_base.h"
 
 #include "lib/files/tracked_names.h"
 #include "markdown/line_merge.h"
@@ -135,7 +135,7 @@ struct run_fate {
 };
 
 struct guess {
-    struct st_save *save;
+    struct st_new_save *save;
     uint64_t recent_after; /* the edits after so many have arrived lately */
     uint64_t first_text;   /* the edits that the file had when it came */
     struct run_fate *fates;
@@ -148,7 +148,7 @@ struct guess {
 
 static void read_arrivals(struct guess *g)
 {
-    const struct st_save *save = g->save;
+    const struct st_new_save *save = g->save;
     struct st_str rest = st_str_of(save->t->e->arrivals);
     struct arrival first, second;
     g->recent_after = take_recent(&rest, save->time_ms, &first) ? first.edits : UINT64_MAX;
@@ -307,7 +307,7 @@ static void spread_to_parts(struct guess *g)
 
 static void decide(struct guess *g)
 {
-    struct st_save *save = g->save;
+    struct st_new_save *save = g->save;
     uint64_t read = last_edit_read(g);
     while (find_replacements(g, read))
         ;
@@ -342,7 +342,7 @@ static void decide(struct guess *g)
 /* False: out of memory. */
 static bool guess(struct guess *g)
 {
-    struct st_save *save = g->save;
+    struct st_new_save *save = g->save;
     const struct st_document *base = &save->base;
     bool has_doubt = save->is_blind;
     read_arrivals(g);
@@ -363,7 +363,7 @@ static bool guess(struct guess *g)
     return true;
 }
 
-int st_save_guess(struct st_save *save)
+int st_new_save_guess(struct st_new_save *save)
 {
     if (save->base.span_count == 0 || save->base.run_count == 0)
         return STRATA_OK;

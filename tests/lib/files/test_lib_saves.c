@@ -1,8 +1,8 @@
 /* test_lib_saves.c - saves without hooks, kills, and the names that a tracked directory skips. */
 #include "support/file_tools.h"
 
+#include "lib/files/tracked_base.h"
 #include "lib/files/tracked_names.h"
-#include "lib/files/tracked_save.h"
 
 #include <stdlib.h>
 #include <unistd.h>
