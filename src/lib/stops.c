@@ -62,27 +62,20 @@ static bool service_is_down(const strata *s)
     return unlocked;
 }
 
-/* Whether this copy has written records, and no other one has. */
-static bool is_the_only_copy(strata *s)
+/* Only the founder gives out numbers without a suffix, and that outlasts a reboot. */
+static bool has_founded_workspace(const strata *s)
 {
-    if (st_lib_begin(s) != STRATA_OK)
-        return false;
-
-    const strata_replica_info *copies;
-    size_t count;
-    bool is_alone = st_lib_replicas(s, &copies, &count) == ST_OK && count == 1 && copies[0].self;
-    st_lib_end(s);
-    return is_alone;
+    return s->log.identity.number_suffix[0] == '\0';
 }
 
-/* A copy that gives the role up has no inode in its role file. One that has joined has no such file, but
- * it was not founded here, and has the records of another copy. Strata never leaves the file empty. */
+/* A replica that gives the role up has no inode in its role file, and one that has joined has no such
+ * file. Strata never leaves the file empty. */
 static bool had_the_role(strata *s)
 {
     char role[512];
     ssize_t size = st_file_head(st_path_in(s->log.dir, ROLE_FILE).text, role, sizeof role);
     if (size < 0)
-        return strcmp(s->log.identity.reason, "init") == 0 || is_the_only_copy(s);
+        return has_founded_workspace(s);
     return size == 0 || strstr(role, "\"inode\":") != NULL;
 }
 
