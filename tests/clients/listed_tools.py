@@ -125,6 +125,42 @@ class ListedTools(World):
         Call(self, "claude", second).runs()
         Call(self, "claude", second).is_refused("ALREADY DONE")
 
+    def test_without_a_key_argument_only_an_exact_repeat_is_refused(self) -> None:
+        self.rule("--key-from action,to")
+        parts: list[Json] = [{}, {"action": "send"}, {"action": "send", "to": None}, {"action": "send", "to": ""}]
+        for part in parts:
+            for text in "for Ann", "for Bob":
+                Call(self, "openclaw", part | {"text": text}, session_id=text).runs()
+                Call(self, "openclaw", part | {"text": text}).is_refused("ALREADY DONE")
+        self.assertEqual(cases(self, "approval"), [])
+
+    def test_a_task_without_a_key_argument_holds_back_only_its_own_calls(self) -> None:
+        self.env["STRATA_AGENT"] = "bob"
+        self.sh("strata add one && strata claim 1")
+        Call(self, "claude", {"text": "the report"}).runs()
+        Call(self, "claude", {"text": "the report, reworded"}).is_refused("other arguments")
+
+        self.env["STRATA_AGENT"] = "ann"
+        Call(self, "claude", {"text": "the report"}).is_refused("ALREADY DONE")
+        Call(self, "claude", {"text": "the report, reworded"}).is_refused("other arguments")
+        Call(self, "claude", {"text": "a reply"}).runs()
+
+    def test_only_with_key_lets_replies_pass_on_every_replica(self) -> None:
+        Call(self).runs()
+        self.rule("--key-from to --only-with-key")
+        self.sh("git init -q --bare ../hub && strata sync ../hub --yes && git init -q ../other && cd ../other && "
+                "strata init --join ../hub")
+        for self.tree, refusal in (self.tree, "ALREADY DONE"), (self.root / "other", "cannot check"):
+            Call(self).is_refused(refusal)
+            for _ in range(2):
+                Call(self, "openclaw", {"text": "OK"}).runs()
+
+        # Of two concurrent rules, the one that guards every call counts.
+        self.rule("--key-from to --only-with-key --window 2h")
+        as_person(self, "-C ../tree rules --once-tool mcp__mail__send --key-from to")
+        self.sh("strata merge-state ../tree")
+        Call(self, "openclaw", {"text": "OK"}).is_refused("cannot check")
+
     def test_the_key_is_of_the_task(self) -> None:
         self.rule("--window 1s")
         self.sh("strata add one && strata add two")

@@ -6,6 +6,7 @@
  */
 #include "actions/agents/tool_keys.h"
 #include "actions/agents/tool_notes.h"
+#include "core/once_tool_mark.h"
 #include "store/system/trace.h"
 
 #include <stdlib.h>
@@ -267,11 +268,20 @@ static int hook_begin(struct action_call *hook)
         code = strata_once_tool_find(hook->s, call.use.name, &call.rule);
     if (code == STRATA_NOT_FOUND)
         return let_pass(hook); /* the rule was just lifted */
+    if (code != STRATA_OK)
+        return code;
 
-    if (code == STRATA_OK) {
-        call.rule.key_from = action_format(hook, "%s", call.rule.key_from);
-        code = strata_ledger_catch_up(hook->s, true);
+    struct st_str names = st_str_of(call.rule.key_from);
+    bool only_with_key = st_take_only_with_key(&names);
+    call.rule.key_from = action_format(hook, "%.*s", (int)names.n, names.p);
+
+    /* This needs no ledger, so such a call also passes where the coordinator is out of reach. */
+    if (only_with_key && tool_use_lacks_key(&call.use, &call.rule)) {
+        ST_TRACE("hook: the call of %s lacks a key argument, and is not guarded", call.use.name);
+        return let_pass(hook);
     }
+
+    code = strata_ledger_catch_up(hook->s, true);
     if (code == STRATA_OK)
         code = tool_keys_find(hook, &call.use, &call.rule, &call.keys);
     if (code == STRATA_OK)

@@ -7,6 +7,9 @@
  * SCOPE is "task-7", "job-HASH" for an occasion that the client names, or "any". A new round begins
  * if the client has denied all calls of the last one, or if the window of the scope "any" is over.
  * Callers that race arrive at the same round, so the ledger lets only one of them run.
+ *
+ * If a call lacks an argument that the rule names, only a task or an occasion relates it to other calls.
+ * So without those, HASH is of all its arguments, and only an exact repeat has the same key.
  */
 #include "actions/agents/tool_keys.h"
 
@@ -17,6 +20,8 @@
 
 /* Leaves room in a key for the longest name of a task. The hash covers the whole name. Bytes. */
 #define NAME_IN_KEY_MAX 80
+/* The description of an operation may be cut, but not before this. Bytes. */
+#define DESCRIPTION_COMPARED 4096
 
 #define TASK_SCOPE   "task-"
 #define FILTER_SCOPE "any"
@@ -47,6 +52,19 @@ static json_t *argument_at(json_t *arguments, struct st_str path)
         value = json_object_getn(value, name.p, name.n);
     }
     return value;
+}
+
+bool tool_use_lacks_key(const struct tool_use *use, const strata_once_tool *rule)
+{
+    json_auto_t *arguments = json_loads(use->arguments, JSON_DECODE_ANY, NULL);
+    out_need_memory(arguments != NULL);
+    for (struct st_str rest = st_str_of(rule->key_from); rest.n > 0;) {
+        const json_t *value = argument_at(arguments, st_take_until(&rest, ','));
+        bool is_empty = json_is_string(value) && json_string_length(value) == 0;
+        if (value == NULL || json_is_null(value) || is_empty)
+            return true;
+    }
+    return false;
 }
 
 /* An object, so that the order of the names in the rule makes no difference. */
@@ -264,15 +282,16 @@ static void set_round(struct action_call *call, struct tool_keys *keys, struct s
     keys->variant = action_format(call, "%s:%s", keys->first, hash_of(call, keys->arguments));
 }
 
-int tool_keys_find(struct action_call *call, const struct tool_use *use,
-                   const strata_once_tool *rule, struct tool_keys *out)
+/* `task` is the caller's own, or NULL. */
+static int find_keys(struct action_call *call, const struct tool_use *use,
+                     const strata_once_tool *rule, const char *task, struct tool_keys *out)
 {
-    *out = (struct tool_keys){.arguments = use->arguments};
+    *out = (struct tool_keys){.arguments = use->arguments, .task = task};
     const char *stem = stem_of(call, use, rule);
     const char *occasion = use->occasion;
 
-    int code = find_task(call, use, &out->task);
-    if (code == STRATA_OK && out->task == NULL)
+    int code = STRATA_OK;
+    if (task == NULL)
         code = find_task_with_call(call, stem, rule->window_ms, &out->task);
     if (code != STRATA_OK)
         return code;
@@ -295,6 +314,43 @@ int tool_keys_find(struct action_call *call, const struct tool_use *use,
         out->variant_waits = true;
     }
     return code;
+}
+
+/* Whether exactly this call may have been made under these keys: for a task, or by 0.6.0. */
+static bool may_be_recorded(strata *s, const struct tool_keys *keys)
+{
+    strata_operation known;
+    if (strata_op_get(s, keys->variant, &known) != STRATA_NOT_FOUND)
+        return true;
+    if (strata_op_get(s, keys->first, &known) == STRATA_NOT_FOUND)
+        return false;
+
+    const strata_op_description *first;
+    if (strata_op_describe(s, keys->first, &first) != STRATA_OK)
+        return true;
+
+    const char *after_name = strchr(first->command, ' ');
+    return after_name == NULL ||
+           strncmp(after_name + 1, keys->arguments, DESCRIPTION_COMPARED) == 0;
+}
+
+int tool_keys_find(struct action_call *call, const struct tool_use *use,
+                   const strata_once_tool *rule, struct tool_keys *out)
+{
+    const char *task;
+    int code = find_task(call, use, &task);
+    if (code == STRATA_OK)
+        code = find_keys(call, use, rule, task, out);
+    if (code != STRATA_OK)
+        return code;
+
+    bool stands_alone = task == NULL && use->occasion == NULL && tool_use_lacks_key(use, rule);
+    if (!stands_alone || may_be_recorded(call->s, out))
+        return STRATA_OK;
+
+    strata_once_tool by_all_arguments = *rule;
+    by_all_arguments.key_from = "";
+    return find_keys(call, use, &by_all_arguments, NULL, out);
 }
 
 void tool_keys_skip(struct action_call *call, struct tool_keys *keys)

@@ -25,6 +25,8 @@ struct tool_keys {
     bool variant_waits;    /* it was proposed before, and has not run */
 };
 
+/* Whether an argument that the rule names is missing, null or an empty text. */
+bool tool_use_lacks_key(const struct tool_use *use, const strata_once_tool *rule);
 /* Returns a code of strata.h. */
 int tool_keys_find(struct action_call *call, const struct tool_use *use,
                    const strata_once_tool *rule, struct tool_keys *out);

@@ -2,6 +2,7 @@
 #include "actions/tasks/once_tool_setting.h"
 
 #include "actions/tasks/task_answers.h"
+#include "core/once_tool_mark.h"
 
 const struct param param_once_tool = {
     .name = "once_tool",
@@ -17,6 +18,12 @@ const struct param param_tool_key_from = {
     .help = "the arguments that tell its calls apart; default: all",
     .type = PARAM_WORD,
     .traits = PARAM_LIST,
+};
+const struct param param_tool_only_with_key = {
+    .name = "only_with_key",
+    .option = "--only-with-key",
+    .help = "do not guard a call that lacks an argument of --key-from",
+    .type = PARAM_FLAG,
 };
 const struct param param_tool_approval = {
     .name = "needs_approval",
@@ -51,8 +58,9 @@ const struct param param_tool_lift = {
 
 static bool describes_rule(const struct param *param)
 {
-    return param == &param_tool_key_from || param == &param_tool_approval ||
-           param == &param_tool_window || param == &param_tool_report;
+    return param == &param_tool_key_from || param == &param_tool_only_with_key ||
+           param == &param_tool_approval || param == &param_tool_window ||
+           param == &param_tool_report;
 }
 
 static int check_options(struct action_call *call)
@@ -75,6 +83,9 @@ static int check_options(struct action_call *call)
             return action_usage(call, "--lift removes the whole rule, so leave out %s",
                                 action_label(call, param));
     }
+
+    if (action_given(call, &param_tool_only_with_key) && !action_given(call, &param_tool_key_from))
+        return action_usage(call, "--only-with-key needs --key-from");
     return STRATA_OK;
 }
 
@@ -84,6 +95,8 @@ static const char *key_from_of(struct action_call *call)
     const char *joined = "";
     for (size_t i = 0; i < action_value(call, &param_tool_key_from)->count; i++)
         joined = action_format(call, "%s%s%s", joined, i > 0 ? "," : "", names[i]);
+    if (action_given(call, &param_tool_only_with_key))
+        joined = action_format(call, "%s" ST_ONLY_WITH_KEY_MARK, joined);
     return joined;
 }
 
@@ -120,15 +133,18 @@ int once_tool_change(struct action_call *call)
 
 static json_t *rule_json(const strata_once_tool *rule)
 {
+    struct st_str rest = st_str_of(rule->key_from);
+    json_t *only_with_key = st_take_only_with_key(&rest) ? json_true() : NULL;
     json_t *names = json_array();
-    for (struct st_str rest = st_str_of(rule->key_from); rest.n > 0;) {
+    while (rest.n > 0) {
         struct st_str name = st_take_until(&rest, ',');
         (void)json_array_append_new(names, out_json_text(name.p, name.n));
     }
 
-    return json_pack("{s:s,s:o,s:b,s:I,s:I}", "tool", rule->tool, "key_from", names,
+    return json_pack("{s:s,s:o,s:b,s:I,s:I,s:o*}", "tool", rule->tool, "key_from", names,
                      "needs_approval", rule->needs_approval, "window_ms",
-                     (json_int_t)rule->window_ms, "report_within_ms", (json_int_t)rule->report_ms);
+                     (json_int_t)rule->window_ms, "report_within_ms", (json_int_t)rule->report_ms,
+                     "only_with_key", only_with_key);
 }
 
 /* These are rules of the workspace, so they join its entry. */
@@ -162,12 +178,17 @@ static int visit_rule(void *arg, const strata_once_tool *rule)
     if (call->out == NULL)
         return add_rule_json(call, rule);
 
-    const char *key = rule->key_from[0] != '\0' ? rule->key_from : "all arguments";
+    struct st_str names = st_str_of(rule->key_from);
+    const char *exemption = st_take_only_with_key(&names) ? "; calls without it pass" : "";
+    const char *key = "all arguments";
+    if (names.n > 0)
+        key = action_format(call, "%.*s", (int)names.n, names.p);
+
     if (!call->caller.quiet)
         say_line(call->out,
-                 "tool %s  key: task, %s%s; without a task, once in %s; in doubt "
+                 "tool %s  key: task, %s%s%s; without a task, once in %s; in doubt "
                  "after %s without a result",
-                 say_name(rule->tool).text, say_shown(key).text,
+                 say_name(rule->tool).text, say_shown(key).text, exemption,
                  rule->needs_approval ? "; needs approval" : "", say_span(rule->window_ms).text,
                  say_span(rule->report_ms).text);
     return 0;

@@ -4,8 +4,8 @@
 
 #include "actions/base/action.h"
 
-extern const struct param param_once_tool, param_tool_key_from, param_tool_approval,
-    param_tool_window, param_tool_report, param_tool_lift;
+extern const struct param param_once_tool, param_tool_key_from, param_tool_only_with_key,
+    param_tool_approval, param_tool_window, param_tool_report, param_tool_lift;
 
 /* Sets or lifts the rule that the call names, if any. Returns a code. */
 int once_tool_change(struct action_call *call);

@@ -6,6 +6,7 @@
  *
  * Hooks first look at a file that repeats the plain names; see once_tool_list.h.
  */
+#include "core/once_tool_mark.h"
 #include "core/own_entities.h"
 #include "lib/tasks/once_tool_list.h"
 #include "lib/tasks/tasks.h"
@@ -59,7 +60,8 @@ static bool take_numbers(struct st_str *value, strata_once_tool *out)
     return valid && out->window_ms != 0 && out->report_ms != 0;
 }
 
-/* An approval counts most, then a key of some arguments, which more calls share, and then the window. */
+/* Guarding every call counts most. Then come an approval, a key of some arguments, which more calls
+ * share, and the window. */
 static uint64_t strictness_of(struct st_str value)
 {
     strata_once_tool rule;
@@ -71,6 +73,8 @@ static uint64_t strictness_of(struct st_str value)
     uint64_t rank = rule.needs_approval ? 2U : 0U;
     if (has_key_from)
         rank++;
+    if (!st_take_only_with_key(&value))
+        rank += 4;
     return rank * TIME_MS_MAX + rule.window_ms;
 }
 
