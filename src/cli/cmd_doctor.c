@@ -6,6 +6,7 @@
 #include "cli/files/git_records_setup.h"
 #include "cli/ledger/cli_ledger.h"
 #include "cli/storage/lost_guards.h"
+#include "cli/sync_unit.h"
 #include "machine/machine_files.h"
 #include "machine/notify_stop.h"
 
@@ -236,6 +237,7 @@ static int cmd_doctor(struct cli *c)
     notify_stopped_each(strata_state_dir(c->s), visit_missing, &x);
     notify_lost_each(strata_state_dir(c->s), visit_missing, &x);
     unsent_records_each(c, visit_missing, &x);
+    sync_unit_check(c, visit_missing, &x);
     client_home_each_warning(c, visit_missing, &x);
     client_setup_check(c, strata_state_dir(c->s), visit_client, &x);
     (void)strata_quarantine_each(c->s, examine_quarantined, &x);

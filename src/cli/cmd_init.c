@@ -6,6 +6,7 @@
 #include "cli/base/sync_progress.h"
 #include "cli/files/found_files.h"
 #include "cli/files/git_records_setup.h"
+#include "cli/sync_unit.h"
 #include "cli/uninit_leftovers.h"
 
 #include <string.h>
@@ -264,9 +265,11 @@ static int cmd_uninit(struct cli *c)
 {
     struct client_report report = {0};
     struct kept_files kept = {0};
-    bool removed = false, records = false;
+    bool removed = false, records = false, unit = false;
     const char *state_dir = cli_format(c, "%s", strata_state_dir(c->s));
-    int status = git_driver_remove(c, &removed);
+    int status = sync_unit_remove(c, &unit);
+    if (status == 0)
+        status = git_driver_remove(c, &removed);
     if (status == 0)
         status = git_records_remove(c, &records);
     if (status == 0)
@@ -277,6 +280,8 @@ static int cmd_uninit(struct cli *c)
         (void)cli_append(report.calls.changes, json_string("git-merge"));
     if (records)
         (void)cli_append(report.calls.changes, json_string("git-records"));
+    if (unit)
+        (void)cli_append(report.calls.changes, json_string("sync-unit"));
     if (strata_view_each(c->s, count_view, &kept) == STRATA_OK)
         (void)strata_file_each(c->s, count_tracked, &kept);
 
@@ -326,7 +331,8 @@ const struct cli_command cli_init_commands[] = {
      cmd_init, 0},
     {"uninit", "", 0, 0, {&opt_yes, &opt_clean},
      "undo the set-up of clients and Git; keep the data",
-     "Undoes what init changed outside the state directory. Facts, history and all other data "
+     "Undoes what init changed outside the state directory, and removes the unit of `strata sync "
+     "--unit`. Facts, history and all other data "
      "stay, and `strata init` continues with them. Views and tracked files stay too; to end them, "
      "use `strata view remove` and `strata untrack`.\n\n"
      "It asks before it runs a client's program. Without your consent, it prints the commands "

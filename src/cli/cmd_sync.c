@@ -5,6 +5,7 @@
 #include "cli/base/cli.h"
 #include "cli/base/sync_progress.h"
 #include "cli/files/git_records_setup.h"
+#include "cli/sync_unit.h"
 #include "store/system/alloc.h"
 
 #include <string.h>
@@ -16,6 +17,9 @@ static const struct cli_option opt_retire = {"--retire", 0, "COPY",
 static const struct cli_option opt_before_push = {
     "--before-push", 0, NULL,
     "for Git's pre-push hook: send new records within 20 s, and never fail", 0};
+static const struct cli_option opt_sync_unit = {
+    "--unit", 0, NULL, "keep syncing in the background, through a systemd or launchd unit", 0};
+static const struct cli_option opt_no_unit = {"--no-unit", 0, NULL, "stop and remove that unit", 0};
 
 /* Remotes that are synced when none is named: more than any clone has. */
 #define REMOTES_MAX 64
@@ -29,8 +33,9 @@ struct syncing {
     char *remotes[REMOTES_MAX];
     size_t count;
     bool watching;
-    bool repeating; /* a round of --watch has succeeded, with its set-up of Git */
-    bool agreed;    /* a person has said yes to the remote just now */
+    bool repeating;          /* a round of --watch has succeeded, with its set-up of Git */
+    bool agreed;             /* a person has said yes to the remote just now */
+    const char *unit_remote; /* REMOTE, in a form that holds in any directory; NULL: none */
     struct sync_progress progress;
 };
 
@@ -133,6 +138,13 @@ static int git_records(struct syncing *y, const char *remote)
     return git_records_add(y->c, remote);
 }
 
+static void prepare_unit(struct syncing *y, const strata_sync_result *r)
+{
+    if (y->c->arg_count > 0)
+        y->unit_remote = cli_format(y->c, "%s", r->remote);
+    sync_unit_note_login(y->c, r->url);
+}
+
 static int sync_one(struct syncing *y, const char *remote)
 {
     strata_sync_options options = {
@@ -155,6 +167,8 @@ static int sync_one(struct syncing *y, const char *remote)
         return cli_fail(y->c, code);
     if (code == STRATA_OK || result.refused_count > 0)
         tell(y, &result);
+    if (code == STRATA_OK && cli_given(y->c, &opt_sync_unit))
+        prepare_unit(y, &result);
     for (size_t i = 1; i < result.refused_count; i++) /* the first is the error below */
         cli_warn(y->c, "%s cannot be used: %s", result.refused[i].ref, result.refused[i].why);
     return code == STRATA_OK ? git_records(y, remote) : cli_fail(y->c, code);
@@ -205,6 +219,9 @@ static int watch(struct syncing *y, uint64_t interval_ms)
         y->repeating |= status == 0;
         put_new_notices(y->c, &notices);
         st_sleep_ms(interval_ms);
+
+        /* No other command may have run since a file was saved, so each round records the edits. */
+        cli_update_files(y->c);
     }
 }
 
@@ -234,6 +251,36 @@ static int before_push(struct cli *c)
     return 0;
 }
 
+/* The first sync asks for consent, and shows that the remote works. So a unit comes only after it. */
+static int sync_now(struct syncing *y)
+{
+    struct cli *c = y->c;
+    json_auto_t *unit = NULL;
+    int status = sync_all(y);
+    if (status == 0 && cli_given(c, &opt_sync_unit))
+        status = sync_unit_add(c, y->unit_remote, &unit);
+    else if (cli_given(c, &opt_sync_unit))
+        cli_note(c, "no unit was written; fix that, and run this command again");
+
+    int printed = 0;
+    if (json_array_size(c->list) > 0)
+        printed = cli_pack(c, "{s:b,s:O,s:O*}", "dry_run", cli_given(c, &opt_dry_run), "remotes",
+                           c->list, "unit", unit);
+    return status != 0 ? status : printed;
+}
+
+static int remove_unit(struct cli *c)
+{
+    bool removed = false;
+    int status = sync_unit_remove(c, &removed);
+    if (status != 0)
+        return status;
+    if (c->json)
+        return cli_pack(c, "{s:b}", "unit_removed", removed);
+    return cli_done(c, NULL, "%s",
+                    removed ? "removed the sync unit" : "this replica has no sync unit");
+}
+
 static int cmd_sync(struct cli *c)
 {
     if (cli_given(c, &opt_before_push))
@@ -241,10 +288,18 @@ static int cmd_sync(struct cli *c)
     uint64_t interval_ms = cli_duration(c, "--watch", cli_value(c, &opt_watch));
     if (cli_given(c, &opt_watch) && interval_ms < INTERVAL_MS_MIN)
         cli_usage(c, "--watch: at least %d s", INTERVAL_MS_MIN / 1000);
-    if (cli_given(c, &opt_watch) + cli_given(c, &opt_dry_run) + cli_given(c, &opt_retire) > 1)
-        cli_usage(c, "give only one of --watch, --dry-run and --retire");
+
+    bool adds_unit = cli_given(c, &opt_sync_unit);
+    bool repeats = adds_unit || cli_given(c, &opt_watch);
+    int mode_count = repeats + cli_given(c, &opt_no_unit) + cli_given(c, &opt_dry_run) +
+                     cli_given(c, &opt_retire);
+    if (mode_count > 1)
+        cli_usage(c, "give only one of --watch (or --unit), --no-unit, --dry-run and --retire");
     if (cli_open(c) != 0)
         return c->status;
+    if (cli_given(c, &opt_no_unit))
+        return remove_unit(c);
+
     struct syncing y = {.c = c};
     int code =
         c->arg_count > 0 ? add_remote(&y, c->args[0]) : strata_sync_remotes(c->s, add_remote, &y);
@@ -253,20 +308,16 @@ static int cmd_sync(struct cli *c)
     if (y.count == 0)
         return cli_usage(c,
                          "no remote has been agreed to yet: name one, as in `strata sync origin`");
-    if (interval_ms != 0)
+    if (repeats && !adds_unit)
         return watch(&y, interval_ms);
-    int status = sync_all(&y), printed = 0;
-    if (json_array_size(c->list) > 0)
-        printed =
-            cli_pack(c, "{s:b,s:O}", "dry_run", cli_given(c, &opt_dry_run), "remotes", c->list);
-    return status != 0 ? status : printed;
+    return sync_now(&y);
 }
 
 /* clang-format off */
 const struct cli_command cli_sync_commands[] = {
     {"sync", "[REMOTE]", 0, 1,
-     {&opt_dry_run, &opt_yes, &opt_watch, &opt_ledger, &opt_git_records, &opt_retire,
-      &opt_before_push},
+     {&opt_dry_run, &opt_yes, &opt_watch, &opt_sync_unit, &opt_no_unit, &opt_ledger,
+      &opt_git_records, &opt_retire, &opt_before_push},
      "exchange records with other copies through a Git repository",
      "REMOTE is a remote of the clone, or the address or path of a repository. A plain bare "
      "repository is enough. Without REMOTE, Strata syncs with every remote that you agreed to "
@@ -287,12 +338,15 @@ const struct cli_command cli_sync_commands[] = {
      "merge tracked files with Strata, and turns on merge.autoStash and rebase.autoStash unless "
      "you have set them. At a terminal, the first sync with a remote offers this. `strata uninit` "
      "undoes it.\n\n"
+     "--unit syncs once, and then installs and starts a user unit that syncs every "
+     SYNC_UNIT_INTERVAL ", or as --watch says. Each round records the edits of tracked files. A "
+     "replica has one such unit: --unit replaces it, and --no-unit or `strata uninit` removes it.\n\n"
      "If a push is too large or too slow for the host, Strata sends the records in several smaller "
      "ones. --wait limits the time of each fetch and each push. The default is 10m.",
      {{"strata sync origin", "asks only the first time"},
       {"strata sync origin --git-records", "and from now on with each `git fetch` and `git push`"},
       {"strata sync", "with all remotes that were agreed to"},
-      {"strata sync --watch 1m", "every minute, until it is interrupted"},
+      {"strata sync origin --unit", "and from now on in the background, also after a reboot"},
       {"strata sync origin --dry-run", "show what would be sent, and whether there is news"}},
      cmd_sync, 0},
     {0},

@@ -25,6 +25,7 @@ program_sources += files(
   'remote_commands.c',
   'serve_listen.c',
   'suggestions.c',
+  'sync_unit.c',
   'uninit_leftovers.c',
   'version.c',
 )

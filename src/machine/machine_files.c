@@ -103,7 +103,7 @@ void machine_forget(const struct machine *m)
     if (names_machine(m->state_dir, m)) {
         (void)st_file_remove(cluster_file(m->state_dir, "machine").text);
         (void)st_file_remove(cluster_file(m->state_dir, ST_CLUSTER_TOKEN_FILE).text);
-        service_unit_remove(m->state_dir);
+        service_unit_remove(UNIT_CLUSTER, m->state_dir);
     }
     if (m->config == NULL || m->private_dir.text[0] == '\0')
         return;

@@ -1,6 +1,7 @@
 command_tests += {'git_records': files('git_records.bats')}
 command_tests += {'safety-sync': files('unsent.bats')}
 command_tests += {'sync': files('sync.bats')}
+command_tests += {'sync-setup': files('setup.bats')}
 library_tests += {'lib-fetched': files('test_lib_fetched.c')}
 
 long_tests += ['git_records', 'safety-sync', 'sync']

@@ -90,16 +90,16 @@ void cli_offer_unit(struct cli *c, const struct machine *m)
 {
     struct serve_line line;
     struct st_fault fault;
-    struct st_pathname path = service_unit_path(m->state_dir);
+    struct st_pathname path = service_unit_path(UNIT_CLUSTER, m->state_dir);
     if (!make_serve_line(c, m, &line) || (!cli_given(c, &opt_unit) && st_exists(path.text)))
         return;
     if (!cli_given(c, &opt_unit) && !ask_for_unit(c, path.text)) {
         cli_note(c, "the service does not return after a reboot; `strata cluster start --unit` "
                     "changes that");
-    } else if (service_unit_add(m->state_dir, line.argv, &fault) != ST_OK) {
+    } else if (service_unit_add(UNIT_CLUSTER, m->state_dir, line.argv, &fault) != ST_OK) {
         cli_warn(c, "%s; after a reboot, run `strata cluster start`", fault.message);
     } else {
-        const char *advice = service_unit_prepare_boot(m->state_dir);
+        const char *advice = service_unit_prepare_boot(UNIT_CLUSTER, m->state_dir);
         cli_note(c, "enabled %s; %s", path.text, advice);
     }
 }
@@ -157,7 +157,7 @@ int cli_await_service(struct cli *c, const struct machine *m, cli_condition *hol
         if (waited_ms >= (c->wait_ms != 0 ? c->wait_ms : AWAIT_MS))
             return give_up(c, m, file, what);
         if (waited_ms >= launch_ms && !cli_service_holds_lock(m->state_dir)) {
-            if (launch_ms > 0 || !service_unit_start(m->state_dir))
+            if (launch_ms > 0 || !service_unit_start(UNIT_CLUSTER, m->state_dir))
                 launch(c, m);
             launch_ms = waited_ms + RELAUNCH_MS;
         }

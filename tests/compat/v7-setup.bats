@@ -1,0 +1,34 @@
+#!/usr/bin/env bats
+# v7-setup.bats - the options, fields and stored forms of `sync --unit` and `rules --only-with-key`.
+
+load ../support/pending
+load ../support/plans
+
+setup() {
+    program_alone
+    in_repository
+}
+
+@test "sync --unit and --no-unit" {
+    export HOME=$BATS_TEST_TMPDIR PATH=$BATS_TEST_TMPDIR/fakes:$PATH
+    mkdir ~/fakes
+    for program in systemctl loginctl launchctl; do ln -s /usr/bin/true ~/fakes/$program; done
+    git init -q --bare ~/hub
+
+    try 0 sync ~/hub --yes --json
+    json '.data | has("unit") | not'
+    try 0 sync --unit --watch 1m --json
+    json '.data.unit | .enabled and (.path | test("/strata-sync-[0-9a-f]{16}[.]"))'
+    try 0 uninit --json
+    json '.data.unwired == ["sync-unit"]'
+    try 0 sync --no-unit --json
+    json '.data.unit_removed == false'
+}
+
+@test "--only-with-key, and how it is stored" {
+    person 2 rules --once-tool message --only-with-key
+    person 0 rules --once-tool message --key-from target --only-with-key
+    try 0 rules --json
+    json '.data[0].once_tools[0] | .key_from == ["target"] and .only_with_key'
+    same "$(strata fact get strata:once-tools message)" "0 3600000 300000 message target,(only-with-key)"
+}
