@@ -322,7 +322,9 @@ const struct cli_command cli_init_commands[] = {
      "agrees to all but waking, which needs --wake.\n\n"
      "In OpenClaw's home (~/.openclaw, or a directory in it), --agents also gives all agents of the "
      "Gateway this workspace, under their own ids. --skip-heartbeats saves the model call of a "
-     "heartbeat while nothing waits in Strata; --no-wake ends that too.",
+     "heartbeat while nothing waits in Strata; --no-wake ends that too.\n\n"
+     "In an OpenClaw workspace, --agents offers to adopt the queue and to track the directory. --yes "
+     "does not agree to those, and prints their commands.",
      {{"strata init", "in this directory"},
       {"strata init --git-merge '*.jsonl'", "and merge trackers without loss"},
       {"strata init --dry-run", "only say what would be made"},

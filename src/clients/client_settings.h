@@ -77,6 +77,7 @@ struct client_home {
     const char *last_step;                /* which the person has to take */
     const char *settings_file;            /* JSON, in the directory */
     const char *without_settings;         /* what to do if that file is missing */
+    const char *agent_file;               /* marks an agent's folder, also outside the directory */
 
     /* Adds or removes the entries for a work tree and its view of facts. False: the settings have
      * another shape. */

@@ -113,6 +113,7 @@ static const struct client_home home = {
     .last_step = "if OpenClaw's Gateway runs, restart it: openclaw gateway restart",
     .settings_file = "openclaw.json",
     .without_settings = "set up OpenClaw first",
+    .agent_file = "SOUL.md",
     .change_settings = change_settings,
     .is_agent_folder = is_agent_folder,
     .warning_about = warning_about,

@@ -103,6 +103,32 @@ class Home(World):
         self.assertIn("water", self.sh("strata ready"))
         self.assertIn("likes tea", (self.tree / "STRATA-FACTS.md").read_text())
 
+    def at_terminal(self, answer: str, options: str = "") -> str:
+        return self.sh(f"yes {answer} | head | script -qec 'strata init --agents {options}' /dev/null")
+
+    def test_notes_are_tracked_only_after_an_answer(self) -> None:
+        self.enter_home()
+        self.sh("echo '- likes tea' >MEMORY.md")
+        for answer, options in ("y", "--dry-run"), ("y", "--yes"), ("n", ""):
+            self.assertIn(": strata track ./", self.at_terminal(answer, options))
+            self.assertFalse((self.tree / "QUEUE.md").exists())
+        self.assertEqual(self.data("track")["files"], [])
+
+        self.at_terminal("y")
+        self.sh("echo '- [ ] water' >>QUEUE.md")
+        self.assertIn("water", self.sh("strata ready"))
+        self.assertEqual({file["file"] for file in self.data("track")["files"]}, {"./", "MEMORY.md"})
+        self.assertNotIn("strata track", self.at_terminal("y"))
+
+    def test_only_the_folders_of_agents_are_offered(self) -> None:
+        self.assertNotIn("strata track", self.sh("strata init --agents"))
+        self.assertIn("strata track ./", self.sh("touch SOUL.md && strata init --agents"))
+
+        self.enter_home()
+        in_home = self.sh("cd .. && touch SOUL.md && strata init --agents")
+        self.assertIn("strata track workspace/", in_home)
+        self.assertNotIn("strata track ./", in_home)
+
 
 if __name__ == "__main__":
     unittest.main()

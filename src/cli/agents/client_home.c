@@ -5,7 +5,6 @@
 #include "cli/agents/client_setup.h"
 
 #include "cli/base/user_file.h"
-#include "cli/files/found_files.h"
 
 #include <stdlib.h>
 
@@ -76,31 +75,25 @@ void client_home_each_warning(struct cli *c, void (*visit)(void *arg, const char
     }
 }
 
-void client_home_offer_files(struct cli *c, const struct client_place *at,
-                             const struct client_home *home,
-                             bool (*ask)(struct cli *c, const char *question))
+json_t *client_home_folders_in(struct cli *c, const struct client_home *home, const char *tree)
 {
-    const char *given_dir = c->dir;
+    json_t *inside = cli_array(c);
     const json_t *folders = agent_folders(c, home);
-    json_t *found = cli_array(c);
-    for (size_t i = 0; i < json_array_size(folders); i++) {
-        c->dir = json_string_value(json_array_get(folders, i));
-        struct st_str rest = st_str_of(cli_format(c, "%s/", c->dir));
-        if (st_take_text(&rest, cli_format(c, "%s/", at->tree)))
-            (void)json_array_extend(found, found_files(c));
+    bool is_in_home = client_home_has(c, home, tree);
+    for (size_t i = 0; is_in_home && i < json_array_size(folders); i++) {
+        const char *folder = json_string_value(json_array_get(folders, i));
+        struct st_str rest = st_str_of(cli_format(c, "%s/", folder));
+        if (st_take_text(&rest, cli_format(c, "%s/", tree)))
+            (void)cli_append(inside, cli_string(rest.p));
     }
-    c->dir = given_dir;
 
-    for (size_t i = 0; i < json_array_size(found); i++) {
-        const json_t *file = json_array_get(found, i);
-        const char *command = out_json_get(file, "command");
-        const char *question = cli_format(c, "%s is %s; run `%s`", out_json_get(file, "path"),
-                                          out_json_get(file, "what"), command);
-        const char *argv[] = {"sh", "-c", command, NULL};
-        const char *answer = ask(c, question) ? client_run(c, argv, at->tree) : NULL;
-        if (answer != NULL)
-            (void)fputs(answer, stdout);
-    }
+    /* The home has the client's credentials, so no directory that contains it counts. */
+    struct st_str home_path = st_str_of(cli_format(c, "%s/", directory_of(c, home)));
+    bool contains_home = st_take_text(&home_path, cli_format(c, "%s/", tree));
+    bool is_marked = st_exists(cli_format(c, "%s/%s", tree, home->agent_file));
+    if (json_array_size(inside) == 0 && is_marked && !contains_home)
+        (void)cli_append(inside, cli_string(""));
+    return inside;
 }
 
 /* --- settings --------------------------------------------------------------------------------- */

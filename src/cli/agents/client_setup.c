@@ -257,8 +257,6 @@ static int add_home(struct cli *c, const struct client_place *at, const struct c
     add_text(report->settings.changes, line);
     int status = note_change(c, at->state_dir, line);
     bool offer = is_new && !cli_given(c, &opt_yes);
-    if (status == 0 && offer)
-        client_home_offer_files(c, at, home, ask);
     if (status == 0 && is_new)
         cli_note(c, "%s", home->last_step);
     return status == 0 ? add_skipping(c, at, home, offer, report) : status;
@@ -386,9 +384,13 @@ int client_setup_add(struct cli *c, const strata_init_result *made, struct clien
         const struct client_part *part = client_part_at(i);
         status = add_part(c, &at, made, part, lists_of(report, part));
     }
-    for (size_t i = 0; status == 0 && clients[i] != NULL; i++)
-        if (clients[i]->home != NULL)
-            status = add_home(c, &at, clients[i]->home, report);
+    for (size_t i = 0; status == 0 && clients[i] != NULL; i++) {
+        if (clients[i]->home == NULL)
+            continue;
+        status = add_home(c, &at, clients[i]->home, report);
+        if (status == 0)
+            client_offer_files(c, &at, clients[i]->home, ask);
+    }
     if (status == 0 && !dry)
         status = add_waking(c, &at, report);
     if (status == 0 && !dry && cli_given(c, &opt_agents_md))

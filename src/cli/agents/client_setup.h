@@ -65,12 +65,17 @@ bool client_home_has(struct cli *c, const struct client_home *home, const char *
 /* Adds or removes the entries in the settings, and the view of facts. False: a warning says why. */
 bool client_home_change(struct cli *c, const struct client_place *at,
                         const struct client_home *home, bool add);
-/* Asks about each queue and graph of the home's agents, and takes it in. */
-void client_home_offer_files(struct cli *c, const struct client_place *at,
-                             const struct client_home *home,
-                             bool (*ask)(struct cli *c, const char *question));
+/* The agents' folders in the worktree, relative to it: "workspace/", or "" for itself. From cli_array(). */
+json_t *client_home_folders_in(struct cli *c, const struct client_home *home, const char *tree);
 /* Visits the warnings about the agents' folders, if the work tree is in a client's home. */
 void client_home_each_warning(struct cli *c, void (*visit)(void *arg, const char *what), void *arg);
+
+/* client_offers.c */
+/* Offers to adopt the queue, import the graph and track the notes of each agent's folder that is not
+ * tracked yet. Prints the commands that `ask` does not agree to. */
+void client_offer_files(struct cli *c, const struct client_place *at,
+                        const struct client_home *home,
+                        bool (*ask)(struct cli *c, const char *question));
 
 /* agents_md.c */
 int agents_md_add(struct cli *c, const char *path, bool *added);

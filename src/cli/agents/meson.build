@@ -3,6 +3,7 @@ program_sources += files(
   'client_calls.c',
   'client_files.c',
   'client_home.c',
+  'client_offers.c',
   'client_plugin.c',
   'client_setup.c',
   'client_shared.c',
