@@ -6,6 +6,7 @@ tests/clients/clients.sh runs this.
 import json
 import os
 import re
+import shlex
 import subprocess
 import threading
 import time
@@ -19,12 +20,21 @@ from mock_model import Model, Move
 from session_world import Json, Process, World, name_in
 
 GUIDE = Path(__file__).resolve().parents[2] / "docs/guides/openclaw.md"
-LIST_MESSAGE = "rules --once-tool message --key-from target"
+LIST_MESSAGE = "rules --once-tool message --key-from target --only-with-key"
 BRIEF = {"action": "send", "channel": "telegram", "target": "42", "message": "the-brief"}
 SEND: Move = ("tool_call", {"id": "message", "args": BRIEF})
 # After a crash, OpenClaw resumes the interrupted turn with these words, before or after the plugin has woken the agent.
 # Two conversations would take each other's moves, so the model ends the resumed one.
 RESUMED = "Your previous turn was interrupted by a gateway restart"
+# The Gateway's `strata`: notes what each hook gets.
+SPY = r"""#!/bin/sh
+[ "$1" = hook ] || exec {strata} "$@"
+input=$(cat)
+printf '%s %s\n' "$2" "$input" >>{hooks}
+exec {strata} "$@" <<END
+$input
+END
+"""
 
 
 def commands_of_guide(heading: str) -> list[str]:
@@ -82,11 +92,15 @@ class Machine(World):
         self.tree = self.home / ".openclaw/workspace"
         self.tree.mkdir(parents=True)
         self.settings, self.log = self.home / ".openclaw/openclaw.json", self.root / "log"
+        self.hooks = self.root / "hooks"
         self.model = Model(unscripted=RESUMED)
         self.gateway: Process
 
         for program in "openclaw", "node":
             (self.bin / program).symlink_to(Path(os.environ["CLIENTS"], program))
+        (self.bin / "systemctl").symlink_to(Path(__file__).resolve().parents[1] / "support/systemctl.py")
+        (self.bin / "loginctl").symlink_to("/bin/true")
+        self.addCleanup(self.sh, "systemctl --user stop")
         (self.home / ".profile").write_text(f"PATH={self.env['PATH']}\n")
         self.settings.write_text(json.dumps({
             "gateway": {"mode": "local", "bind": "loopback", "port": port, "auth": {"mode": "token", "token": "test"}},
@@ -101,19 +115,15 @@ class Machine(World):
                                               "timeoutSeconds": 3600,  # the test answers when it is ready
                                               "models": [{"id": "mock", "name": "mock"}]}}}}))
 
-    def follow_guide(self, heading: str, address: str) -> None:
-        """Both machines are on one host, so each gets its address. Neither has a service manager."""
+    def follow_guide(self, heading: str) -> None:
+        """Types the commands at a terminal, and agrees to each question."""
         commands = commands_of_guide(heading)
-        self.assertLessEqual(len(commands), 5, "installing is the sixth")
+        self.assertIn(len(commands), range(1, 5), "three commands, and the Gateway's restart")
         for command in commands:
             if command == "openclaw gateway restart":
                 self.boot()
-            elif command.startswith("strata rules"):
-                as_person(self, command.removeprefix("strata "))
-            elif "strata cluster" in command:
-                self.sh(f"{command} --address {address} --wait 150s")
             else:
-                self.sh(command)
+                self.sh(f"yes | head -n 20 | script -qec {shlex.quote(command)} /dev/null")
 
     def change(self, change: Json) -> None:
         """A busy Gateway may fail to reload its settings, and tries again only after the next write."""
@@ -130,8 +140,13 @@ class Machine(World):
     def boot(self) -> None:
         """On a busy machine a start may fail, so this tries again, as a service manager does."""
         service = "for try in 1 2 3 4 5; do openclaw gateway run; done"
+        spy = self.root / "spy/strata"
+        spy.parent.mkdir(exist_ok=True)
+        spy.write_text(SPY.format(strata=self.bin / "strata", hooks=self.hooks))
+        spy.chmod(0o755)
+        env = {"PATH": f"{spy.parent}:{self.env['PATH']}"}
         with self.log.open("a") as log:
-            self.gateway = self.start(["sh", "-c", service], stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            self.gateway = self.start(["sh", "-c", service], env, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def crash(self) -> None:
         """The model's open request gets an answer that no one reads."""
@@ -153,6 +168,26 @@ class Machine(World):
     def runs(self, command: str) -> str:
         return self.does(("exec", {"command": command, "yieldMs": 120000}))
 
+    def uses(self, tool: str, **arguments: object) -> str:
+        """Calls a file tool, and checks that both hooks get its arguments."""
+        self.hooks.write_text("")
+        answer = self.does((tool, arguments))
+        self.assertNotIn('"is_error": true', answer)
+        for hook in "pre-tool", "post-tool":
+            report = re.compile(f'^{hook} (.*"tool_name":"{tool}".*)$', re.M)
+            self.eventually(lambda: report.search(self.hooks.read_text()))
+            self.assertEqual(json.loads(report.findall(self.hooks.read_text())[0])["tool_input"], arguments)
+        return answer
+
+    def text_of(self, file: str) -> str:
+        path = self.tree / file
+        return path.read_text() if path.exists() else ""
+
+    def ticks(self, title: str) -> None:
+        self.uses("read", path="QUEUE.md")
+        (line,) = (line for line in self.text_of("QUEUE.md").splitlines() if title in line)
+        self.uses("edit", path="QUEUE.md", edits=[{"oldText": line, "newText": "- [x]" + line[len("- [ ]"):]}])
+
     def claims(self) -> None:
         self.has(self.runs("strata next --wait 100s; echo status=$?")[-1500:], "status=0")
 
@@ -165,7 +200,7 @@ class Machine(World):
 
     def looks(self) -> None:
         """Waits until the plugin has asked what waits, which leaves a file."""
-        note = self.tree / ".strata/addresses/deploy"
+        note = self.tree / ".git/strata/addresses/deploy"
         note.unlink(missing_ok=True)
         self.eventually(note.exists)
 
@@ -243,14 +278,62 @@ class Gateways(unittest.TestCase):
         (pi.bin / "ssh").write_text(f'#!/bin/sh\n[ "$3" = ann@box ] && cd {box.home} && HOME=$PWD sh -c "$4"\n')
         (pi.bin / "ssh").chmod(0o755)
 
-        box.follow_guide("On the first machine", "127.0.0.1")
-        pi.follow_guide("On the second machine", "127.0.0.2")
+        box.sh("git init -q --bare ~/hub.git")
+        for m, heading in (box, "On the first machine"), (pi, "On the second machine"):
+            m.sh(f"git init -q . && git remote add origin {box.home}/hub.git")
+            m.follow_guide(heading)
         for m in box, pi:
             m.looks()
         return box, pi
 
+    def test_two_gateways_share_notes_and_finish_a_chain(self) -> None:
+        box, pi = self.two_machines()
+        as_person(box, LIST_MESSAGE)
+        build, deploy = commands_of_guide("Build, then deploy")
+        monday, tuesday = "memory/2026-01-05.md", "memory/2026-01-06.md"
+
+        # The chain is written on the replica that is not the coordinator, one line at a time.
+        pi.sh("strata send main plan-the-release --agent ann")
+        pi.hears()
+        pi.runs("strata inbox --ack")
+        pi.uses("write", path=monday, content="# Monday\n- planned\n")
+        for line in build, deploy:
+            pi.uses("read", path="QUEUE.md")
+            pi.uses("write", path="QUEUE.md", content=f"{pi.text_of('QUEUE.md')}{line}\n")
+        pi.model.moves.put(None)
+
+        box.hears()
+        box.eventually(lambda: "deploy the site" in box.text_of("QUEUE.md"))
+        box.has(box.runs("strata next")[-1500:], "build the site")
+        box.has(box.uses("read", path=monday), "- planned")
+        box.uses("edit", path=monday, edits=[{"oldText": "- planned", "newText": "- planned\n- built"}])
+        box.uses("apply_patch", input=f"*** Begin Patch\n*** Add File: {tuesday}\n+- watch the logs\n*** End Patch")
+        pi.eventually(lambda: pi.text_of(tuesday) == "- watch the logs\n")
+        pi.looks()
+        pi.looks()
+        self.assertTrue(pi.model.requests.empty(), "the deployment waits for the build")
+        box.ticks("build the site")
+        box.model.moves.put(None)
+
+        pi.hears()
+        pi.has(pi.runs("strata next")[-1500:], "deploy the site")
+        pi.has(pi.uses("read", path=monday), "- built")
+        pi.uses("edit", path=monday, edits=[{"oldText": "- built", "newText": "- built\n- deployed"}])
+        pi.ticks("deploy the site")
+        pi.model.moves.put(None)
+
+        for m in box, pi:
+            m.eventually(lambda: m.text_of("QUEUE.md").count("- [x]") == 2)
+            self.assertEqual(m.text_of(monday), "# Monday\n- planned\n- built\n- deployed\n")
+            self.assertEqual([task["state"] for task in m.data("list --all")["tasks"]], ["done", "done"])
+            self.assertEqual(m.data("pending")["cases"], [])
+
     def test_two_gateways_are_killed(self) -> None:
         box, pi = self.two_machines()
+        box.follow_guide("A daily message, sent once")
+        start, join = commands_of_guide("A cluster")
+        box.sh(f"{start} --address 127.0.0.1 --wait 150s")
+        pi.sh(f"{join} --address 127.0.0.2 --wait 150s")
         as_person(box, f"{LIST_MESSAGE} --report-within 1m")
         soon = time.strftime("%M %H %d %m *", time.gmtime(time.time() + 70))
         box.sh(f"strata update 1 --every '{soon}' --tz UTC")
