@@ -182,6 +182,7 @@ library_sources = files(
   'ledger/rewritten_entries.c',
   'ledger/run_files.c',
   'markdown/code_fences.c',
+  'markdown/json_scan.c',
   'markdown/line_merge.c',
   'markdown/markdown_blocks.c',
   'markdown/markdown_inline.c',

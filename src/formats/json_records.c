@@ -5,7 +5,7 @@
  * the lists of one enclosing object. Only one record is in memory as a tree at a time.
  */
 #include "formats/import.h"
-#include "formats/json_scan.h"
+#include "markdown/json_scan.h"
 #include "markdown/task_words.h"
 
 #include <strings.h>

@@ -1,8 +1,8 @@
 /* jsonl_merge.c - see jsonl_merge.h. */
 #include "formats/jsonl_merge.h"
 
-#include "formats/json_scan.h"
 #include "formats/jsonl_merge_fields.h"
+#include "markdown/json_scan.h"
 #include "markdown/text_map.h"
 #include "markdown/text_scan.h"
 

@@ -2,7 +2,7 @@
 #include "formats/jsonl_merge_fields.h"
 
 #include "core/date.h"
-#include "formats/json_scan.h"
+#include "markdown/json_scan.h"
 #include "markdown/text_map.h"
 #include "markdown/text_scan.h"
 

@@ -16,7 +16,6 @@ program_sources += files(
   'items_changes.c',
   'items_parse.c',
   'json_records.c',
-  'json_scan.c',
   'jsonl_import.c',
   'jsonl_merge.c',
   'jsonl_merge_fields.c',

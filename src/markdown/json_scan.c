@@ -1,5 +1,5 @@
 /* json_scan.c - see json_scan.h. */
-#include "formats/json_scan.h"
+#include "markdown/json_scan.h"
 
 struct json_scan {
     const char *p, *end;
