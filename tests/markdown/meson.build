@@ -15,3 +15,5 @@ long_tests += ['markdown-views']
 command_tests += {'task-lists-structure': files('structure.bats')}
 command_tests += {'task-lists-texts': files('texts.bats')}
 command_tests += {'task-lists-random': files('random_plans.py')}
+test('structured-merges', executable('test_structured_merges', 'test_structured_merges.c',
+    include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))
