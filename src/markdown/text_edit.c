@@ -2,6 +2,7 @@
 #include "markdown/text_edit.h"
 
 #include "markdown/code_fences.h"
+#include "markdown/outline.h"
 
 #include <stdlib.h>
 
@@ -513,16 +514,24 @@ enum st_code st_edit_complete(struct st_document *base, const struct st_document
 /* The value of `other` for a new line that is not an edit. */
 #define LEFT_OUT (ST_NO_LINE - 1)
 
-/* Marks the first new piece with this text, and the new empty lines in front of it. */
-static void leave_out(struct edit_side *text, struct st_str piece, size_t count)
+static struct st_str head_of(const struct st_outline_piece *p)
 {
-    for (size_t at = 0; at + count <= text->count; at++) {
-        struct st_str first = text->lines[at], last = text->lines[at + count - 1];
-        last.n -= last.n > 0 && last.p[last.n - 1] == '\r';
-        if (text->other[at] != ST_NO_LINE || text->within[at] > 0 || text->within[at + count] > 0 ||
-            !st_str_equal(piece, (struct st_str){first.p, (size_t)(last.p + last.n - first.p)}))
+    return p->head != NULL ? p->head->text : ST_STR("");
+}
+
+/* Marks the first new piece with the text and the head of `known`, and the new empty lines in front
+ * of it. Two entries may have a line in common, so its text alone proves nothing. */
+static void leave_out(struct edit_side *text, const struct st_outline *pieces,
+                      const struct st_outline_piece *known)
+{
+    for (size_t i = 0; i < pieces->count; i++) {
+        const struct st_outline_piece *p = &pieces->list[i];
+        size_t at = p->line;
+        if (text->other[at] != ST_NO_LINE || !st_str_equal(p->text, known->text))
             continue;
-        for (size_t k = 0; k < count; k++)
+        if (!st_str_equal(head_of(p), head_of(known)))
+            continue;
+        for (size_t k = st_line_count(p->text); k-- > 0;)
             text->other[at + k] = LEFT_OUT;
         while (at-- > 0 && text->lines[at].n == 0 && text->other[at] == ST_NO_LINE)
             text->other[at] = LEFT_OUT;
@@ -544,7 +553,50 @@ static bool is_moved(const struct edit_side *old, struct st_str piece)
     return false;
 }
 
-enum st_code st_edit_leave_out(const struct st_document *base, struct st_buf *text)
+/* Appends the base with all later lines. Appends a flag for each line: whether the base lacks it. */
+static void add_with_later(struct st_document *base, struct st_buf *lines, struct st_buf *lacks)
+{
+    ST_AUTO(st_buf_release) struct st_buf states = st_buf_new();
+    unsigned char *all = base->runs[0].states;
+    st_buf_add(&states, all, base->line_count);
+    lines->failed = states.failed;
+    if (states.p == NULL)
+        return;
+
+    for (size_t i = 0; i < base->run_count; i++)
+        if (base->runs[i].edit > base->edits)
+            memset(base->runs[i].states, ST_LINE_SHOWN, base->runs[i].line_count);
+    st_document_order(base);
+    st_document_text(base, lines);
+
+    memcpy(all, states.p, states.n);
+    for (size_t i = 0; i < base->span_count; i++) {
+        const struct st_span *span = &base->spans[i];
+        for (uint32_t k = span->first; k < span->first + span->count; k++)
+            st_buf_add_char(lacks, (char)(base->runs[span->run].states[k] == ST_LINE_GONE));
+    }
+    st_document_order(base);
+}
+
+static enum st_code leave_out_later(struct st_document *base, struct st_str text,
+                                    const struct edit_side *old, struct edit_side *new)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new(), lacks = st_buf_new();
+    add_with_later(base, &lines, &lacks);
+    ST_AUTO(st_outline_release) struct st_outline known = st_outline_of(st_buf_str(&lines), true);
+    ST_AUTO(st_outline_release) struct st_outline pieces = st_outline_of(text, true);
+    if (lines.failed || lacks.failed || known.list == NULL || pieces.list == NULL)
+        return ST_NO_MEMORY;
+
+    for (size_t i = 0; i < known.count; i++) {
+        const struct st_outline_piece *p = &known.list[i];
+        if (lacks.p[p->line] && !is_moved(old, p->text))
+            leave_out(new, &pieces, p);
+    }
+    return ST_OK;
+}
+
+enum st_code st_edit_leave_out(struct st_document *base, struct st_buf *text)
 {
     struct edit_side old = {0}, new = {0};
     struct st_buf lines = st_buf_new();
@@ -552,14 +604,8 @@ enum st_code st_edit_leave_out(const struct st_document *base, struct st_buf *te
     enum st_code code = lines.failed
                             ? ST_NO_MEMORY
                             : compare_pieces(st_buf_str(&lines), st_buf_str(text), &old, &new);
-    for (size_t i = 0; code == ST_OK && i < base->run_count; i++) {
-        const struct st_run *r = &base->runs[i];
-        struct st_str rest = r->text, piece;
-        for (size_t k = 0, count;
-             r->edit > base->edits && (count = st_piece_next(&rest, &piece)) > 0; k += count)
-            if (r->states[k] == ST_LINE_GONE && piece.n > 0 && !is_moved(&old, piece))
-                leave_out(&new, piece, count);
-    }
+    if (code == ST_OK && base->run_count > 0)
+        code = leave_out_later(base, st_buf_str(text), &old, &new);
     text->n = 0;
     for (size_t i = 0; code == ST_OK && i < new.count; i++)
         if (new.other[i] != LEFT_OUT) {

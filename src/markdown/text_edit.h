@@ -33,7 +33,8 @@ enum st_code st_edit_complete(struct st_document *base, const struct st_document
                               struct st_str text, bool whole);
 
 /* Removes from the text the lines that the document received after the base. A merge in Git may put
- * such lines anywhere, and may keep some that are gone by now. Neither is an edit. */
-enum st_code st_edit_leave_out(const struct st_document *base, struct st_buf *text);
+ * such lines anywhere, and may keep some that are gone by now. Neither is an edit. But an equal
+ * line with another head (outline.h) is one. The base is as before when this returns. */
+enum st_code st_edit_leave_out(struct st_document *base, struct st_buf *text);
 
 #endif
