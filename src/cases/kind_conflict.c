@@ -1,6 +1,7 @@
 /* kind_conflict.c - the cases of writes that did not know of each other: values of a fact, edits of
  * the same text, and lines that went missing from a view. */
 #include "cases/cases_internal.h"
+#include "core/merge_items.h"
 #include "core/missing_lines.h"
 #include "core/own_entities.h"
 #include "output/text.h"
@@ -26,6 +27,30 @@ static json_t *conflict_evidence(const strata_pending *p)
     return out_json_set(case_pending_json(p), "exact_id", json_string(exact));
 }
 
+static bool is_about_heading(const char *attribute)
+{
+    return strncmp(attribute, ST_ITEM_HEADING, strlen(ST_ITEM_HEADING)) == 0;
+}
+
+static json_t *overlap_title(const char *path, const strata_pending *p)
+{
+    if (is_about_heading(p->attribute))
+        return out_json_line("%s: a merge put lines under another heading", path);
+
+    struct st_str pointer = st_str_of(p->attribute);
+    const char *what = "the same text";
+    if (out_ends_with(p->attribute, STRATA_MERGE_MARK))
+        what = p->attribute;
+    else if (st_take_text(&pointer, ST_ITEM_JSON) && pointer.n > 0)
+        what = pointer.p;
+    return out_json_line("%s: %s was changed in %zu places at once", path, what, p->count);
+}
+
+static bool asks_about_heading(const struct found_case *c)
+{
+    return c->kind == CASE_OVERLAP && is_about_heading(out_json_get(c->evidence, "attribute"));
+}
+
 static int add_conflict(void *arg, const strata_pending *p)
 {
     struct case_search *all = arg;
@@ -45,12 +70,7 @@ static int add_conflict(void *arg, const strata_pending *p)
                         out_json_line("%.*s went missing from %s: remove them, or keep them?",
                                       (int)strcspn(p->attribute, ","), p->attribute, path),
                         evidence);
-    return case_add(all, CASE_OVERLAP, p->id, path, since_ms,
-                    out_json_line("%s: %s was changed in %zu places at once", path,
-                                  out_ends_with(p->attribute, STRATA_MERGE_MARK) ? p->attribute
-                                                                                 : "the same text",
-                                  p->count),
-                    evidence);
+    return case_add(all, CASE_OVERLAP, p->id, path, since_ms, overlap_title(path, p), evidence);
 }
 
 int conflict_cases_find(struct case_search *all)
@@ -64,6 +84,10 @@ static void offer_item(struct found_case *c, const json_t *item, size_t number)
     char name[32], label[256];
     (void)snprintf(label, sizeof label, "%zu) %s on %s", number,
                    out_holder(out_json_get(item, "agent")), out_json_get(item, "replica"));
+    if (asks_about_heading(c)) {
+        bool is_shown = json_is_true(json_object_get(item, "shown"));
+        (void)snprintf(label, sizeof label, "%zu) as %s", number, is_shown ? "merged" : "written");
+    }
 
     struct st_str lines = st_str_of(value);
     bool removes = st_take_text(&lines, ST_MISSING_REMOVE);
@@ -107,7 +131,7 @@ int conflict_case_describe(strata *s, struct found_case *c)
 
     const struct st_own_entity *own = st_own_entity(st_str_of(out_json_get(c->evidence, "entity")));
     bool takes_any_value = own == NULL || own->writers != ST_WRITTEN_BY_ITS_COMMAND;
-    if (c->kind != CASE_REMOVAL && takes_any_value)
+    if (c->kind != CASE_REMOVAL && takes_any_value && !asks_about_heading(c))
         case_offer(c, another);
     case_say_meanwhile(c, meanwhile_of(c->kind));
     return STRATA_OK;

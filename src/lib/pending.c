@@ -2,7 +2,7 @@
  * an agent overwrote after reading an older one. */
 #include "core/own_entities.h"
 #include "lib/facts/facts.h"
-#include "lib/files/tracked.h"
+#include "lib/files/tracked_items.h"
 #include "lib/tasks/once_tool_list.h"
 #include "lib/tasks/tasks.h"
 
@@ -77,7 +77,7 @@ static enum st_code conflict_of(strata *s, struct st_str key, strata_pending *ou
     out->attribute = converted.attribute;
     out->items = converted.items;
     out->count = converted.count;
-    return ST_OK;
+    return st_is_merge_item(entity, attribute) ? st_merge_item_present(s, out) : ST_OK;
 }
 
 static enum st_code unseen_row(strata *s, struct st_str key, struct st_unseen_row *row)
@@ -211,7 +211,7 @@ static int check_new_value(strata *s, const strata_pending *p, const strata_reso
 
 /* The operation that settles a conflict: an edit for lines of a tracked file, else one value. */
 static int settle_conflict(strata *s, const struct pending_row *row, const strata_resolution *r,
-                           struct st_op *op)
+                           struct st_op *op, struct st_merge_choice *choice)
 {
     strata_pending p;
     size_t chosen;
@@ -239,6 +239,8 @@ static int settle_conflict(strata *s, const struct pending_row *row, const strat
     }
     if (st_is_case(op->entity, op->attribute))
         code = st_case_settle(s, op->entity, op->attribute, chosen, op->value, op);
+    else if (st_is_merge_item(op->entity, op->attribute))
+        code = st_merge_item_settle(s, op, choice);
     return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
 }
 
@@ -246,6 +248,7 @@ struct settlement {
     struct pending_row row;
     const strata_resolution *resolution;
     struct st_op op;
+    struct st_merge_choice *choice; /* gets the effect on a tracked file; may be NULL */
 };
 
 /* Fills the operation under the append lock. So if two processes settle the same conflict at once,
@@ -263,20 +266,25 @@ static int settle(strata *s, void *arg)
         return st_lib_recommend(s, "pending");
     }
     if (!x->row.unseen)
-        return settle_conflict(s, &x->row, x->resolution, &x->op);
+        return settle_conflict(s, &x->row, x->resolution, &x->op, x->choice);
     code = unseen_row(s, key_of(&x->row), &unseen);
     x->op = (struct st_op){.kind = ST_OP_ACK, .dot = unseen.dot};
     return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
 }
 
-/* The case of lines that are missing from a view has an effect. That comes first, so the case stays
- * open if it fails. */
+/* Settling has an effect if lines are missing from a view, or if a tracked file was merged. That
+ * comes first, so the item stays open if it fails. */
 static int act_on(strata *s, struct settlement x, bool *is_of_rule)
 {
     char entity[ST_NAME_SIZE_MAX + 1], attribute[ST_NAME_SIZE_MAX + 1], chosen[32];
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
+
+    /* The file has the latest value, or an even newer one. So that choice changes nothing. */
+    ST_AUTO(st_merge_choice_release) struct st_merge_choice choice = {0};
+    if (x.resolution != NULL && x.resolution->take != STRATA_TAKE_LATEST)
+        x.choice = &choice;
     code = settle(s, &x);
     *is_of_rule = st_str_equal(x.op.entity, ST_STR(ST_LANDING_ENTITY)) ||
                   st_str_equal(x.op.entity, ST_STR(ST_ONCE_TOOLS_ENTITY));
@@ -288,6 +296,8 @@ static int act_on(strata *s, struct settlement x, bool *is_of_rule)
         snprintf(chosen, sizeof chosen, "%.*s", (int)x.op.value.n, x.op.value.p);
     }
     st_lib_end(s);
+    if (sets && choice.edits)
+        return st_merge_choice_apply(s, entity, attribute, &choice);
     return sets ? st_view_missing_settle(s, entity, attribute, st_str_of(chosen)) : code;
 }
 

@@ -9,7 +9,7 @@
  * Texts are compared by pieces: a line that is not empty, or a whole code block. In doubt a piece
  * stays twice.
  */
-#include "lib/files/tracked.h"
+#include "lib/files/tracked_merge.h"
 
 #include "markdown/code_fences.h"
 
@@ -161,6 +161,10 @@ static void pair(struct st_tracked *t, struct text_piece *same, size_t count)
 
 int st_tracked_drop_standins(struct st_tracked *t)
 {
+    /* Equal lines of JSON say nothing. Its merge finds equal changes by their keys. */
+    if (st_tracked_is_json(t))
+        return STRATA_OK;
+
     bool any = false;
     for (size_t i = 0; !any && i < t->text.run_count; i++)
         any = is_standin(t, &t->text.runs[i]);

@@ -6,18 +6,10 @@
  * tells after which edits the sum was that of the text; only those texts are put together and
  * compared.
  */
-#include "lib/files/tracked.h"
+#include "lib/files/tracked_merge.h"
+#include "lib/files/tracked_saves.h"
 
 #include <stdlib.h>
-
-static uint64_t sum_of(struct st_str text)
-{
-    uint64_t sum = 0;
-    struct st_str line;
-    while (st_line_next(&text, &line))
-        sum += st_checksum(line.p, line.n);
-    return sum;
-}
 
 uint64_t st_run_line_end(const struct st_run *r, uint32_t line)
 {
@@ -50,7 +42,7 @@ static uint64_t *changes_of(const struct st_document *d, uint64_t edits)
 
 int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
 {
-    uint64_t *changes = changes_of(&t->text, t->now.edits), sum = 0, wanted = sum_of(text);
+    uint64_t *changes = changes_of(&t->text, t->now.edits), sum = 0, wanted = st_lines_sum(text);
     int code = changes != NULL ? STRATA_OK : st_lib_no_memory(t->s);
     *edits = 0;
     for (uint64_t i = 1; code == STRATA_OK && i <= t->now.edits; i++)
@@ -65,4 +57,26 @@ int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
     }
     free(changes);
     return code;
+}
+
+bool st_tracked_was_saved(struct st_tracked *t, struct st_str text, uint64_t after)
+{
+    uint64_t edits = 0;
+    if (st_tracked_find(t, text, &edits) == STRATA_OK && edits > after)
+        return true;
+    if (!st_tracked_knows(t, text) || st_lib_begin(t->s) != STRATA_OK)
+        return false;
+
+    ST_AUTO(st_saves_release) struct st_saves h = {.t = t, .is_json = st_tracked_is_json(t)};
+    bool found = false;
+    st_saves_read(&h, true);
+    for (size_t age = 0; !found && age < h.count && age < ST_SAVES_SEARCHED_MAX; age++) {
+        size_t index = h.count - 1 - age;
+        if (h.list[index].edits <= after)
+            break;
+        ST_AUTO(st_buf_release) struct st_buf saved = st_saves_text_of(&h, index);
+        found = st_str_equal(st_buf_str(&saved), text);
+    }
+    st_lib_end(t->s);
+    return found && h.code == ST_OK;
 }

@@ -144,6 +144,14 @@ enum st_code st_folds_expand(struct st_log *log, struct st_vector *v)
     return st_vector_join(v, &f.named) ? code : st_log_vector_fail(log, v->count + f.named.count);
 }
 
+enum st_code st_folds_context_of(struct st_log *log, struct st_dot dot, uint64_t segment,
+                                 struct st_vector *v)
+{
+    struct st_tail until = {.segment = segment, .counter = dot.counter};
+    enum st_code code = st_context_read(log, dot.writer, NULL, &until, v);
+    return code == ST_OK ? st_folds_expand(log, v) : code;
+}
+
 void st_folds_expand_readable(struct st_log *log, struct st_vector *v)
 {
     struct st_fault before = log->fault;

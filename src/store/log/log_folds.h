@@ -28,6 +28,10 @@ enum st_code st_folds_expand(struct st_log *log, struct st_vector *v);
 /* The same, but skips the folds that cannot be read. */
 void st_folds_expand_readable(struct st_log *log, struct st_vector *v);
 
+/* Joins the expanded context of any writer's record into *v. Reads its segment up to the record. */
+enum st_code st_folds_context_of(struct st_log *log, struct st_dot dot, uint64_t segment,
+                                 struct st_vector *v);
+
 /* Removes the entries that the folds in *v name. `own` is going to write *v. */
 void st_folds_drop_implied(struct st_log *log, struct st_writer own, struct st_vector *v);
 /* The same. If *v is still long, and `id` allows it, replaces most of it by new folds. The append lock
