@@ -2,13 +2,16 @@
  * tracked_merge_driver.c - merges two commits of a tracked file for Git.
  *
  * If this copy has the records of both, the shared text is the result, so nothing is decided twice.
- * Otherwise a merge by lines keeps what both sides wrote, and the next command records it. So a
- * tracked file never stops a merge.
+ * Otherwise JSON is merged by keys, and other texts by lines, and the next command records the result.
+ * What needs an operator becomes a pending item. So a tracked file never stops a merge.
  */
-#include "lib/files/tracked.h"
+#include "lib/files/tracked_merge.h"
 
 #include "lib/files/inherited_files.h"
+#include "lib/files/tracked_sides.h"
 #include "markdown/code_fences.h"
+#include "markdown/json_scan.h"
+#include "markdown/outline.h"
 
 #include <stdlib.h>
 
@@ -188,6 +191,57 @@ static bool changes_nothing(const struct st_str sides[3])
     return merge_lines(sides, &merged) && st_str_equal(st_buf_str(&merged), sides[1]);
 }
 
+/* Theirs is the change that Git applies. So it counts as the later save, and wins a conflict. */
+static struct st_merge_sides sides_of(const struct st_tracked *t, const struct st_str texts[3],
+                                      struct st_merge_side list[2])
+{
+    const struct st_env *env = t->s->log.env;
+    uint64_t now_ms = env->wall_ms(env->ctx);
+    struct st_candidate ours = {.text = texts[1], .agent = ST_STR("ours"), .time_ms = now_ms};
+    struct st_candidate theirs = {.text = texts[2], .agent = ST_STR("theirs"), .time_ms = now_ms};
+    list[0] = (struct st_merge_side){.saved = ours};
+    list[1] = (struct st_merge_side){.saved = theirs, .base = texts[0]};
+    return (struct st_merge_sides){list, 2};
+}
+
+static bool are_json(const struct st_tracked *t, const struct st_str sides[3])
+{
+    struct st_merge_side list[2];
+    return st_tracked_is_json(t) && st_sides_are_json(sides_of(t, sides, list));
+}
+
+/* `out` is empty, and has no memory yet. */
+static int merge_without_records(struct st_tracked *t, const struct st_str sides[3],
+                                 struct st_buf *out)
+{
+    int code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_merge_side list[2];
+    enum st_code got = ST_OK;
+    bool needs_outline = sides[0].n == 0 || (st_tracked_is_prose(t) &&
+                                             st_outline_add_alike(sides[0], sides[1], sides[2]));
+    if (are_json(t, sides)) {
+        *out = st_sides_merge_json(sides_of(t, sides, list));
+        got = st_sides_list_conflicts(t, sides_of(t, sides, list));
+    } else if (needs_outline) {
+        (void)st_outline_merge(sides[0], sides[1], sides[2], st_tracked_is_prose(t), out);
+    } else if (!merge_lines(sides, out)) {
+        got = ST_NO_MEMORY;
+    }
+    if (got == ST_OK && !out->failed && st_tracked_is_prose(t))
+        got = st_merge_items_of_headings(t, sides + 1, 2, st_buf_str(out));
+
+    code = st_lib_end_with(t->s, t->failed ? ST_NO_MEMORY : got);
+    if (code == STRATA_OK && t->ops.count > 0) {
+        st_lib_notice(t->s, "%s: check the merge; see: strata pending", t->e->path);
+        code = st_files_write(t->s, &t->ops);
+    }
+    st_file_ops_release(&t->ops);
+    return code;
+}
+
 /* sides: base, ours, theirs, without their form. */
 static int merge(struct st_tracked *t, struct st_str sides[3], bool is_landing, struct st_buf *out)
 {
@@ -197,6 +251,10 @@ static int merge(struct st_tracked *t, struct st_str sides[3], bool is_landing, 
     bool good = !lines.failed && sum_runs(&t->text, &ever) && sum_text(st_buf_str(&lines), &now);
     bool known = good && is_known(&ever, &now, sides[0], sides[1]) &&
                  is_known(&ever, &now, sides[0], sides[2]);
+    /* The same lines can make another JSON value, so only whole texts count. */
+    if (good && are_json(t, sides))
+        known = lines.n > 0 && st_json_valid(st_buf_str(&lines)) &&
+                st_tracked_was_saved(t, sides[1], 0) && st_tracked_was_saved(t, sides[2], 0);
     if (known && is_landing)
         known = was_shared(t, sides[2]) && !changes_nothing(sides);
     if (known)
@@ -204,8 +262,10 @@ static int merge(struct st_tracked *t, struct st_str sides[3], bool is_landing, 
     free(ever.list);
     free(now.list);
     if (good && !known) {
-        st_buf_reset(&lines);
-        good = merge_lines(sides, &lines);
+        st_buf_release(&lines);
+        int code = merge_without_records(t, sides, &lines);
+        if (code != STRATA_OK)
+            return code;
     }
     st_form_put_on(st_buf_str(&lines), t->now.form, out);
     st_buf_reserve(out, 1); /* the caller of the API gets memory even for an empty text */
@@ -271,6 +331,8 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     /* If Git rebases or applies a stash, the pulled commit is "ours". */
     for (int i = 1; code == STRATA_OK && i < 3; i++)
         code = st_tracked_ask(&t, sides[i]);
+    if (code == STRATA_OK)
+        code = st_tracked_reconcile(&t);
     if (code == STRATA_OK)
         code = merge(&t, sides, is_unlisted, &out);
     for (int i = 0; i < 3; i++)
