@@ -4,6 +4,7 @@
  * If nothing has changed, that takes one stat(2) for each file and folder, and no lock.
  */
 #include "lib/files/inherited_files.h"
+#include "lib/files/tracked_merge.h"
 #include "lib/files/tracked_rules.h"
 #include "lib/ledger/claims.h"
 
@@ -145,6 +146,8 @@ void st_files_update_locked(strata *s, unsigned flags)
     report(s, &w, "received files", st_file_news_admit(s, &news));
     update_entries(s, &w, first_received);
     st_late_writes_record(s);
+    if (w.moved && st_files_has_tracked(f))
+        report(s, &w, "settled merges", st_tracked_close_settled(s));
 
     if (scans(flags)) {
         f->changed_tracked |= r->git_mark != git_mark;

@@ -10,6 +10,7 @@
 
 #include "lib/facts/facts.h"
 #include "lib/files/tracked_base.h"
+#include "lib/files/tracked_merge.h"
 #include "markdown/code_fences.h"
 #include "store/system/job_note.h"
 
@@ -411,7 +412,7 @@ static int update(struct st_tracked *t, bool restore, bool take)
     if (code == STRATA_OK)
         code = record_save(t, take);
     if (code == STRATA_OK || missing)
-        code = st_tracked_join(t);
+        code = st_tracked_reconcile(t);
     if (code == STRATA_OK)
         code = st_tracked_drop_standins(t);
     if (restore)

@@ -20,6 +20,7 @@ bool st_shown_parse(const char *base, struct st_shown *out);
 /* The first save that an update records. */
 struct st_file_writer {
     uint64_t content;                  /* the checksum of the saved text; 0: there was no save */
+    uint64_t replaced;                 /* the checksum of what the file had before */
     char agent[ST_AGENT_SIZE_MAX + 1]; /* as a mark names it; "": not known */
     bool is_announced;                 /* by a hook */
     uint64_t first_edit, last_edit;    /* what the save became */
@@ -123,11 +124,6 @@ void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_probl
                           const char *reason);
 /* Keeps a saved text that the file will not have, and lists it in `pending --unseen`. */
 int st_tracked_list_saved(struct st_tracked *t, struct st_str saved, const char *reason);
-
-/* --- tracked_join.c --------------------------------------------------------------------------- */
-
-/* Joins texts that copies began to track separately. */
-int st_tracked_join(struct st_tracked *t);
 
 /* --- tracked_commit_lines.c ------------------------------------------------------------------- */
 

@@ -7,6 +7,7 @@
  */
 #include "lib/files/tracked_base.h"
 
+#include "lib/files/tracked_merge.h"
 #include "markdown/line_merge.h"
 #include "markdown/text_edit.h"
 #include "markdown/text_map.h"
@@ -90,13 +91,17 @@ int st_new_save_complete(const struct st_new_save *save, struct st_document *bas
 /* How many lines only one of the save and the text after so many edits has. */
 static int distance_to(const struct st_new_save *save, uint64_t edits, size_t *distance)
 {
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new(), common = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     struct st_str saved = st_buf_str(&save->lines);
     int code = st_tracked_file_at(save->t, edits, 0, &text);
-    if (code == STRATA_OK && st_lines_common(st_buf_str(&text), saved, &common) != ST_OK)
+    size_t *match = NULL, count = st_line_count(st_buf_str(&text));
+    if (code == STRATA_OK && st_lines_match(st_buf_str(&text), saved, &match) != ST_OK)
         code = st_lib_no_memory(save->t->s);
-    *distance = st_line_count(st_buf_str(&text)) + st_line_count(saved) -
-                2 * st_line_count(st_buf_str(&common));
+
+    *distance = count + st_line_count(saved);
+    for (size_t i = 0; code == STRATA_OK && i < count; i++)
+        *distance -= match[i] != ST_NO_LINE ? 2 : 0;
+    free(match);
     return code;
 }
 
@@ -139,7 +144,12 @@ static int take_base(struct st_new_save *save, const struct st_shown *had,
     struct staleness stale = {0};
     if (code == STRATA_OK && had->edits < save->shown.edits)
         code = measure_staleness(save, &stale);
-    if (stale.drops_lines)
+
+    /* JSON is merged by keys from the text that was read, which lacks the writer's later edits. */
+    if (st_tracked_is_json(save->t) && mark != NULL && mark->own_count > 0)
+        save->reason = "the writer saved again without reading the merged JSON; keys that it left "
+                       "as it had read them were not changed";
+    else if (stale.drops_lines)
         save->reason = "the save had lines that another writer had changed or removed since they "
                        "were read; that change stays";
     else if (stale.keeps_lines && !is_certain)

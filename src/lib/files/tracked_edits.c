@@ -6,6 +6,7 @@
 #include "lib/files/tracked_base.h"
 
 #include "lib/files/inherited_files.h"
+#include "lib/files/tracked_merge.h"
 #include "markdown/text_edit.h"
 
 #include <stdlib.h>
@@ -168,7 +169,10 @@ static int read_unmarked_base(struct st_new_save *save)
 {
     struct st_tracked *t = save->t;
     struct st_str text = st_buf_str(&save->lines);
+    uint64_t edits = t->now.edits;
     int code = st_tracked_ask(t, text);
+    if (code == STRATA_OK && t->now.edits != edits)
+        code = st_tracked_reconcile(t);
     if (code == STRATA_OK && !save->is_shown_known) {
         save->shown = t->now;
         code = st_tracked_find(t, text, &save->shown.edits);
@@ -186,10 +190,10 @@ static int read_unmarked_base(struct st_new_save *save)
 
     if (may_be_restored(t))
         return complete_restored(t, &save->base, text);
-    if (known)
-        return t->merged ? leave_out_merged(save) : st_new_save_complete(save, &save->base);
-    return st_edit_complete(&save->base, &t->text, text, false) == ST_OK ? STRATA_OK
-                                                                         : st_lib_no_memory(t->s);
+    if (!known)
+        return STRATA_OK; /* st_tracked_rebase() merges the two texts */
+    return t->merged && !st_tracked_is_json(t) ? leave_out_merged(save)
+                                               : st_new_save_complete(save, &save->base);
 }
 
 /* --- recording -------------------------------------------------------------------------------- */
@@ -276,6 +280,8 @@ static int save_begin(struct st_new_save *save, struct st_tracked *t, struct st_
     *save = (struct st_new_save){t, file, st_buf_new(), .time_ms = time_of_save(t)};
     int code = st_tracked_check(t, t->e->path, file);
     t->is_refused = code != STRATA_OK;
+    if (code == STRATA_OK)
+        code = st_tracked_reconcile(t);
     if (code != STRATA_OK)
         return code;
 
@@ -286,6 +292,7 @@ static int save_begin(struct st_new_save *save, struct st_tracked *t, struct st_
     if (t->writer.content != 0)
         return STRATA_OK;
 
+    t->writer.replaced = t->e->content;
     t->writer.content = st_checksum(file.p, file.n);
     return st_new_save_read_marks(save);
 }
@@ -309,6 +316,19 @@ int st_tracked_record_exactly(struct st_tracked *t, struct st_str file)
     return apply_save(t, true);
 }
 
+/* `doubted` goes by the numbers of the runs, and those shift if a run has arrived meanwhile. */
+static int rebase(struct st_new_save *save, bool known)
+{
+    size_t run_count = save->base.run_count;
+    int code = st_tracked_rebase(save->t, known, &save->base, &save->lines);
+    if (code != STRATA_OK || save->doubted == NULL || save->base.run_count == run_count)
+        return code;
+
+    free(save->doubted);
+    save->doubted = NULL;
+    return st_tracked_list_saved(save->t, save->file, "the save may have replaced lines unread");
+}
+
 int st_tracked_record(struct st_tracked *t, struct st_str file)
 {
     ST_AUTO(save_release) struct st_new_save save = {0};
@@ -318,10 +338,14 @@ int st_tracked_record(struct st_tracked *t, struct st_str file)
         code = read_unmarked_base(&save);
     if (code == STRATA_OK && save.reason != NULL)
         code = st_tracked_list_saved(t, file, save.reason);
+
+    bool known = save.has_marked_base || save.is_shown_known;
+    if (code == STRATA_OK)
+        code = rebase(&save, known);
     if (code != STRATA_OK)
         return code;
 
-    bool known = save.has_marked_base || save.is_shown_known;
+    uint64_t edits_before = t->now.edits;
     find_changes(&save, !known);
     list_doubted(&save);
 
@@ -332,6 +356,8 @@ int st_tracked_record(struct st_tracked *t, struct st_str file)
         st_tracked_undo_deletions(t);
 
     code = apply_save(t, is_first);
+    if (code == STRATA_OK && save.base.edits < edits_before)
+        code = st_tracked_list_misplaced(t, edits_before, st_buf_str(&save.lines));
     if (code == STRATA_OK && t->e->held && !known)
         st_lib_notice(t->s,
                       "%s was made from a text of another commit: its extra lines are shared now, "

@@ -10,6 +10,7 @@
  */
 #include "lib/files/tracked_base.h"
 
+#include "lib/files/tracked_merge.h"
 #include "lib/files/tracked_names.h"
 #include "markdown/line_merge.h"
 
@@ -314,7 +315,7 @@ static void decide(struct guess *g)
     spread_to_parts(g);
 
     /* If nothing is new, the removal was the purpose. Lines cannot be put back into JSON. */
-    bool may_keep = g->adds_lines && !st_name_has_extension(save->t->e->path, "json");
+    bool may_keep = g->adds_lines && !st_tracked_is_json(save->t);
     for (size_t i = 0; i < save->base.run_count; i++) {
         struct st_run *r = &save->base.runs[i];
         const struct run_fate *fate = &g->fates[i];

@@ -187,7 +187,9 @@ static void advance_announced(struct st_tracked *t, struct st_file_marks *marks)
     if (write == NULL)
         return;
 
-    bool knows_file = write->kind == ST_MARK_WHOLE && t->e->content == writer->content;
+    bool had_read_all = read != NULL && read->own_count == 0 && read->content == writer->replaced;
+    bool knows_save = write->kind == ST_MARK_WHOLE || had_read_all;
+    bool knows_file = knows_save && t->e->content == writer->content;
     write->kind = ST_MARK_DONE;
     if (knows_file) {
         st_file_marks_put(marks, st_file_mark_of(t->s, t->e, ST_MARK_READ, writer->agent));

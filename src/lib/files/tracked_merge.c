@@ -1,6 +1,7 @@
 /* tracked_merge.c - see tracked_merge.h. */
 #include "lib/files/tracked_merge.h"
 
+#include "lib/files/tracked_names.h"
 #include "lib/files/tracked_repair.h"
 #include "lib/files/tracked_sides.h"
 #include "markdown/json_parts.h"
@@ -8,30 +9,18 @@
 #include "markdown/outline.h"
 #include "store/system/trace.h"
 
-#include <strings.h>
-
 /* The base of a merge may itself be a merge that no replica has recorded. Below this depth, its lines
  * are taken as they are. A wrong base gives a needless conflict. */
 #define BASE_DEPTH_MAX 4
 
-static const char *extension_of(const struct st_tracked *t)
-{
-    const char *dot = strrchr(t->e->path, '.');
-    return dot != NULL && strchr(dot, '/') == NULL ? dot + 1 : "";
-}
-
 bool st_tracked_is_json(const struct st_tracked *t)
 {
-    return strcasecmp(extension_of(t), "json") == 0;
+    return st_name_has_extension(t->e->path, "json");
 }
 
 bool st_tracked_is_prose(const struct st_tracked *t)
 {
-    static const char *const extensions[] = {"md", "markdown", "mdx", "txt"};
-    for (size_t i = 0; i < sizeof extensions / sizeof *extensions; i++)
-        if (strcasecmp(extension_of(t), extensions[i]) == 0)
-            return true;
-    return false;
+    return st_name_has_extension(t->e->path, "md markdown mdx txt");
 }
 
 /* --- the sides of a version ------------------------------------------------------------------- */

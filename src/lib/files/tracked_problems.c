@@ -2,6 +2,7 @@
 #include "lib/files/tracked_rules.h"
 
 #include "lib/files/tracked_names.h"
+#include "lib/files/tracked_saves.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -88,9 +89,6 @@ int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg)
 
 /* --- saves ------------------------------------------------------------------------------------ */
 
-/* The author of the reason. It has to differ from the author of the text. */
-#define MERGER "strata.merge"
-
 /* The author writes the saved text as a fact, and Strata overwrites it with the reason, unread. So
  * every version lists the text as overwritten, on each replica. Each replica has its own attribute,
  * so that two such notes are no conflict. */
@@ -116,7 +114,7 @@ static int record_saved(struct st_tracked *t, struct st_str saved, const char *r
                       : "; the whole text is in views/aside of that replica's state directory");
     op.value = st_str_of(why);
     op.dot = t->now.at;
-    added = added && st_file_ops_add(&ops, ST_STR(MERGER), &op, NULL, 0);
+    added = added && st_file_ops_add(&ops, ST_STR(ST_REPAIR_AGENT), &op, NULL, 0);
     return added ? st_files_write(t->s, &ops) : st_lib_no_memory(t->s);
 }
 
