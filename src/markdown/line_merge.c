@@ -399,17 +399,3 @@ void st_line_append(struct st_buf *out, char before, struct st_str text)
     if (text.n == 0 || text.p[text.n - 1] != '\n')
         st_buf_add_char(out, '\n');
 }
-
-enum st_code st_lines_common(struct st_str a, struct st_str b, struct st_buf *out)
-{
-    struct lines la = {0}, lb = {0};
-    size_t *match = NULL;
-    enum st_code code = split(a, &la) && split(b, &lb) ? compare(&la, &lb, &match) : ST_NO_MEMORY;
-    for (size_t i = 0; code == ST_OK && i < la.count; i++)
-        if (match[i] != NONE)
-            st_buf_add_str(out, la.list[i].text);
-    free(la.list);
-    free(lb.list);
-    free(match);
-    return code == ST_OK && out->failed ? ST_NO_MEMORY : code;
-}

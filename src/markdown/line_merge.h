@@ -50,7 +50,4 @@ enum st_code st_lines_match(struct st_str a, struct st_str b, size_t **match);
 /* Appends a text as whole lines. `before` is the character that precedes it. */
 void st_line_append(struct st_buf *out, char before, struct st_str text);
 
-/* Appends the lines that both texts have, in order. */
-enum st_code st_lines_common(struct st_str a, struct st_str b, struct st_buf *out);
-
 #endif

@@ -26,7 +26,6 @@ library_sources += files(
   'tracked_guess.c',
   'tracked_hooks.c',
   'tracked_items.c',
-  'tracked_join.c',
   'tracked_list.c',
   'tracked_marks.c',
   'tracked_merge.c',
