@@ -20,3 +20,4 @@ foreach view : ['queue', 'facts']
     suite: 'long', timeout: 300)
 endforeach
 command_tests += {'adopt-restored': files('adopt_restored.bats')}
+test('concurrent-saves', files('concurrent_saves.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
