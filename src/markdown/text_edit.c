@@ -416,6 +416,24 @@ static void renew_standins(const struct finding *f, struct edit_side *old, struc
     }
 }
 
+static bool is_among_changes(const struct edit_side *s, size_t i)
+{
+    return i > 0 && i + 1 < s->count && s->other[i - 1] == ST_NO_LINE &&
+           s->other[i + 1] == ST_NO_LINE;
+}
+
+/* An empty line that stays within a rewritten entry would cut it into two runs, and another author's
+ * entry could come between them. So it is written anew. */
+static void renew_empty_lines(struct edit_side *old, struct edit_side *new)
+{
+    for (size_t i = 0; i < old->count; i++) {
+        size_t j = old->other[i];
+        if (j != ST_NO_LINE && old->lines[i].n == 0 && is_among_changes(old, i) &&
+            is_among_changes(new, j))
+            old->other[i] = new->other[j] = ST_NO_LINE;
+    }
+}
+
 static enum st_code find(struct finding f, struct st_str text)
 {
     const struct st_document *base = f.base;
@@ -429,6 +447,7 @@ static enum st_code find(struct finding f, struct st_str text)
         code = ST_NO_MEMORY;
     if (code == ST_OK) {
         renew_standins(&f, &old, &new);
+        renew_empty_lines(&old, &new);
         code = find_changes(&f, &old, &new);
     }
     free(f.ids);

@@ -364,13 +364,35 @@ static int merge_view(struct driver *d, strata *s)
     return code;
 }
 
-/* Merges a tracked file or a view with the help of the state, and sets *status. Returns false for
- * any other file. Leaves the work tree alone, because Git is changing it. */
-static bool merge_by_state(struct driver *d, int *status)
+/* NULL: there is none. */
+static strata *open_workspace(const struct driver *d)
 {
     strata_options options = {.size = sizeof options, .program = "strata merge-driver"};
     strata_error ignored;
     strata *s = NULL;
+    return strata_open(d->c->dir, &options, &s, &ignored) == STRATA_OK ? s : NULL;
+}
+
+static int stop_at_file(void *driver, const strata_tracked *file)
+{
+    const struct driver *d = driver;
+    return file->in_directory && strcmp(file->path, d->path) == 0 ? STRATA_EXISTS : 0;
+}
+
+/* The records of such a file know more than its three texts, so it is not merged by ids. */
+static bool is_in_tracked_directory(struct driver *d)
+{
+    strata *s = open_workspace(d);
+    bool is_found = s != NULL && strata_file_each(s, stop_at_file, d) == STRATA_EXISTS;
+    strata_close(s);
+    return is_found;
+}
+
+/* Merges a tracked file or a view with the help of the state, and sets *status. Returns false for
+ * any other file. Leaves the work tree alone, because Git is changing it. */
+static bool merge_by_state(struct driver *d, int *status)
+{
+    strata *s = open_workspace(d);
     const char *texts[ST_JSONL_SIDES];
     size_t sizes[ST_JSONL_SIDES], size = 0;
     char *merged = NULL;
@@ -378,8 +400,6 @@ static bool merge_by_state(struct driver *d, int *status)
         texts[i] = d->bytes[i].n > 0 ? d->bytes[i].p : "";
         sizes[i] = d->bytes[i].n;
     }
-    if (strata_open(d->c->dir, &options, &s, &ignored) != STRATA_OK)
-        s = NULL;
     int code = STRATA_NOT_FOUND;
     if (s != NULL && d->c->arg_count > 4)
         code = strata_file_merge(s, d->path, texts, sizes, &merged, &size);
@@ -500,7 +520,7 @@ static int cmd_merge_driver(struct cli *c)
     if (status == 0)
         status = decode_all(&d);
     if (status == 0)
-        status = is_jsonl(&d) ? merge_jsonl(&d) : merge_text(&d);
+        status = is_jsonl(&d) && !is_in_tracked_directory(&d) ? merge_jsonl(&d) : merge_text(&d);
     st_buf_release(&d.out);
     for (int s = 0; s < ST_JSONL_SIDES; s++) {
         st_buf_release(&d.bytes[s]);

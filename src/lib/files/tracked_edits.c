@@ -164,6 +164,23 @@ static int leave_out_merged(struct st_new_save *save)
     return STRATA_OK;
 }
 
+/* Git may bring a text whose records came first, and a process may have died after writing one. */
+static bool is_later_text(const struct st_new_save *save)
+{
+    struct st_tracked *t = save->t;
+    bool may_be = (t->merged || t->s->files->was_interrupted) && save->shown.edits < t->now.edits;
+    return may_be && st_tracked_was_saved(t, st_buf_str(&save->lines), save->shown.edits);
+}
+
+static int change_no_line(struct st_new_save *save)
+{
+    st_buf_reset(&save->lines);
+    st_document_text(&save->t->text, &save->lines);
+    if (save->lines.failed)
+        return st_lib_no_memory(save->t->s);
+    return st_tracked_read_at(save->t, save->t->now.edits, &save->base);
+}
+
 /* Without a mark: the text that the file showed, plus the later lines that the save has too. */
 static int read_unmarked_base(struct st_new_save *save)
 {
@@ -181,6 +198,8 @@ static int read_unmarked_base(struct st_new_save *save)
 
     bool known = save->is_shown_known;
     save->base_form = known || t->now.edits == 0 ? save->shown.form : save->form;
+    if (code == STRATA_OK && known && is_later_text(save))
+        return change_no_line(save);
     if (code == STRATA_OK)
         code = st_tracked_read_at(t, known ? save->shown.edits : 0, &save->base);
     if (code == STRATA_OK)

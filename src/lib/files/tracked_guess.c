@@ -130,8 +130,9 @@ static bool corrects_row(struct st_str old, struct st_str new)
 /* Empty lines do not count. */
 struct run_fate {
     uint32_t kept, missing;
-    bool has_head;  /* its first line is kept */
-    bool is_recent; /* it is another writer's, and has come lately */
+    bool has_head;   /* its first line is kept */
+    bool is_recent;  /* it is another writer's, and has come lately */
+    bool is_section; /* that line is a heading */
     bool is_corrected;
 };
 
@@ -229,6 +230,7 @@ static void find_fates(struct guess *g)
 
             if (fate->kept + fate->missing == 0) {
                 fate->has_head = is_kept;
+                fate->is_section = line.p[0] == '#';
                 fate->is_corrected = !is_kept && fate->is_recent && has_correction(g, line, near);
             }
             fate->kept += is_kept;
@@ -242,6 +244,14 @@ static void find_fates(struct guess *g)
 static bool was_read(const struct run_fate *fate)
 {
     return fate->has_head && fate->kept > fate->missing;
+}
+
+/* Whether the save lacks the run as a whole, apart from lines that its own entry has by chance. */
+static bool is_absent(const struct run_fate *fate)
+{
+    bool is_chance =
+        fate->kept <= COMMON_LINES_MAX && fate->kept < fate->missing + fate->is_section;
+    return !fate->has_head && !fate->is_corrected && is_chance;
 }
 
 /* Whoever has read a run has seen all that had arrived before it, and the rest of its record. */
@@ -323,9 +333,7 @@ static void decide(struct guess *g)
             continue;
 
         bool is_addition = !is_first_text(g, r) && !g->replaces[r->edit];
-        bool is_absent = !fate->has_head && !fate->is_corrected && fate->kept <= COMMON_LINES_MAX &&
-                         fate->kept <= fate->missing;
-        if (may_keep && fate->is_recent && r->edit > read && is_addition && is_absent) {
+        if (may_keep && fate->is_recent && r->edit > read && is_addition && is_absent(fate)) {
             for (uint32_t twin = r->first_twin; twin != ST_NO_RUN;
                  twin = save->base.runs[twin].next_twin)
                 memset(save->base.runs[twin].states, ST_LINE_GONE, r->line_count);

@@ -289,14 +289,7 @@ static int rebase_json(struct st_tracked *t, uint64_t edits, struct st_merge_sid
                        struct st_buf *out)
 {
     ST_AUTO(st_buf_release) struct st_buf base = st_buf_new();
-    /* Git may have brought a later shared text. That is no edit, so it is its own base. */
-    int code = STRATA_OK;
-    if (t->merged && st_tracked_was_saved(t, sides.list[1].saved.text, edits))
-        st_buf_add_str(&base, sides.list[1].saved.text);
-    else
-        code = st_tracked_file_at(t, edits, 0, &base);
-    if (base.failed)
-        code = st_lib_no_memory(t->s);
+    int code = st_tracked_file_at(t, edits, 0, &base);
     if (code == STRATA_OK)
         code = st_lib_begin(t->s);
     if (code != STRATA_OK)

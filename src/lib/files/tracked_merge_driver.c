@@ -183,6 +183,14 @@ static bool was_shared(struct st_tracked *t, struct st_str text)
     return st_tracked_find(t, text, &edits) == STRATA_OK && edits > 0;
 }
 
+/* Then the records cover the side, even if a line that it removes was written again since. */
+static bool was_saved_after(struct st_tracked *t, struct st_str side, struct st_str base)
+{
+    uint64_t edits = 0;
+    return st_tracked_find(t, base, &edits) == STRATA_OK && edits > 0 &&
+           st_tracked_was_saved(t, side, edits);
+}
+
 /* A lander applies a change again to learn whether a commit has it. The answer must not depend on lines
  * that were shared since. */
 static bool changes_nothing(const struct st_str sides[3])
@@ -249,8 +257,9 @@ static int merge(struct st_tracked *t, struct st_str sides[3], bool is_landing, 
     struct sums ever = {0}, now = {0};
     st_document_text(&t->text, &lines);
     bool good = !lines.failed && sum_runs(&t->text, &ever) && sum_text(st_buf_str(&lines), &now);
-    bool known = good && is_known(&ever, &now, sides[0], sides[1]) &&
-                 is_known(&ever, &now, sides[0], sides[2]);
+    bool known = good;
+    for (int i = 1; known && i < 3; i++)
+        known = is_known(&ever, &now, sides[0], sides[i]) || was_saved_after(t, sides[i], sides[0]);
     /* The same lines can make another JSON value, so only whole texts count. */
     if (good && are_json(t, sides))
         known = lines.n > 0 && st_json_valid(st_buf_str(&lines)) &&

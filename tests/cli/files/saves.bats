@@ -145,3 +145,65 @@ arrives() {
     syncs b
     same "$(jq .id b/log.jsonl | xargs)" "1 2 21"
 }
+
+@test "two rewrites of one entry each stay whole" {
+    arrives '## old' '' text
+    put b/M.md '## b' '' 'of b'
+    arrives '## a' '' 'of a'
+    has "$(paste -sd'|' b/M.md)" '## a||of a'
+    has "$(paste -sd'|' b/M.md)" '## b||of b'
+}
+
+# --- with commits -----------------------------------------------------------------------------------
+
+with_records() {
+    on a sync origin --git-records --yes
+    on b sync origin --git-records --yes
+}
+
+publish() {
+    on a status
+    commit_all a
+    git -C a push -q
+}
+
+@test "a pulled text whose records came along is no edit, also if it moves lines" {
+    with_records
+    arrives '## 1' one paid '## 2' two paid '## 3' three paid
+    publish
+    git -C b pull -q
+    syncs b
+    put a/M.md '## 3' three paid '## 2' two paid '## 1' one paid
+    publish
+    git -C b pull -q
+    syncs b a
+    cmp a/M.md b/M.md
+    hasnt "$(on b history file:M.md)" "on b"
+}
+
+@test "a rebase does not repeat a recorded removal" {
+    with_records
+    publish
+    git -C b pull -q
+    put b/M.md 8080
+    syncs b a
+    commit_all b
+    arrives idle 8080 paid
+    publish
+    git -C b pull -q --rebase
+    syncs b a
+    text_is a/M.md 'idle|8080|paid'
+}
+
+@test "Git merges JSON Lines of a tracked directory by their records" {
+    with_records
+    put a/log.jsonl '{"e": "one"}' '{"e": "two"}'
+    syncs a b
+    publish
+    sed -i s/one/uno/ b/log.jsonl
+    syncs b
+    commit_all b
+    git -C b pull -q --no-rebase --no-edit
+    syncs b
+    same "$(jq -r .e b/log.jsonl | xargs)" "uno two"
+}

@@ -71,6 +71,7 @@ static void test_guesses(void **state)
         {"running\n", "failed\ntea\n", NULL, 1},
         {"idle\n- [ ] pay the invoice\n", "idle\n- [x] pay the invoice\n", NULL, 1},
         {"idle\npaid\n", "idle\n", NULL, 1},
+        {"idle\ncall\npaid\n", "idle\ntea\npaid\n", NULL, 1},
         {"idle\n", "busy\n", NULL, 1},
         /* The save shows that its writer has read the new lines. */
         {"idle\npaid\n", "idle\npaid\ntea\n", NULL, 0},
