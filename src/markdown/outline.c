@@ -15,6 +15,7 @@ enum { RANK_TITLE = 1, RANK_PARAGRAPH = 7, RANK_LINE };
 
 static bool is_heading(const struct st_outline_piece *p)
 {
+    ST_ASSERT(p != NULL);
     return p->rank < RANK_PARAGRAPH;
 }
 
@@ -52,6 +53,7 @@ static uint64_t id_of(const struct st_outline_piece *p)
 
 static void add_piece(struct st_outline *o, struct st_outline_piece p)
 {
+    ST_ASSERT(o->list != NULL);
     p.head = o->count > 0 ? &o->list[o->count - 1] : NULL;
     while (p.head != NULL && !can_be_head(p.head, &p))
         p.head = p.head->head;
@@ -69,12 +71,13 @@ struct st_outline st_outline_of(struct st_str text, bool is_prose)
     struct st_outline o = {.end = text};
     if (is_prose && text.n > 0)
         st_md_read(&md, text, false);
-    if (!md.failed)
-        o.list = calloc(st_line_count(text) + 1, sizeof *o.list);
+    size_t cap = 0;
+    if (md.failed || !st_grow(&o.list, &cap, st_line_count(text) + 1, sizeof *o.list))
+        return (struct st_outline){0};
 
     struct st_outline_piece p = {0};
     size_t at = 0, count;
-    for (; o.list != NULL && (count = st_piece_next(&text, &p.text)) > 0; p.line += count) {
+    for (; (count = st_piece_next(&text, &p.text)) > 0; p.line += count) {
         if (st_line_trim(p.text).n == 0)
             continue;
         while (at < md.count && md.lines[at].number <= p.line)

@@ -24,8 +24,8 @@ static struct st_str key_of(const struct keyed_outline *o, size_t index)
 /* False: out of memory. */
 static bool add_keys(struct keyed_outline *o)
 {
-    o->keys = calloc(o->pieces.count + 1, sizeof *o->keys);
-    if (o->pieces.list == NULL || o->keys == NULL)
+    size_t cap = 0;
+    if (o->pieces.list == NULL || !st_grow(&o->keys, &cap, o->pieces.count + 1, sizeof *o->keys))
         return false;
 
     struct st_map counts = {0};
@@ -83,6 +83,7 @@ static void wait_from(struct outline_merge *m, size_t index)
 static void add_waiting(struct outline_merge *m, size_t rank_min)
 {
     const struct st_outline_piece *list = m->follower->pieces.list;
+    ST_ASSERT(list != NULL);
     while (m->waiting_count > 0) {
         size_t best = 0;
         for (size_t i = 1; i < m->waiting_count; i++)
