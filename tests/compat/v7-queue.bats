@@ -30,7 +30,7 @@ with_unknown_dependency() {
 }
 
 @test "an older replica waits for an unknown dependency too" {
-    old=$("$BATS_TEST_DIRNAME/build-old.sh" "$STRATA_OLD_DIR" 0.4.0) || { [ $? -eq 77 ] && skip "it is not in this history"; }
+    old=$("$BATS_TEST_DIRNAME/build-old.sh" "$STRATA_OLD_DIR" 0.6.0) || { [ $? -eq 77 ] && skip "it is not in this history"; }
     ready_there() {
         "$old" -C ../old merge-state "$PWD" >/dev/null
         "$old" -C ../old ready --json | jq -c '[.data[].title]'
