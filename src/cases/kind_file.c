@@ -62,6 +62,10 @@ static const struct file_wording {
          "`strata view add queue --adopt`.",
          false,
          {{"untrack", "Stop sharing it", "untrack", NULL}}},
+    [ST_PROBLEM_FOLDER] =
+        {.name = "folder",
+         .title = "has files that cannot be shared",
+         .meanwhile = "Those stay local until you fix the cause. The other files are shared."},
 };
 
 /* Collects the evidence of each item, under "<problem> <subject>". */

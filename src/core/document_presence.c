@@ -15,6 +15,8 @@ enum st_code st_file_presence_read(const struct st_kv *kv, struct st_str entity,
         uint64_t sum;
         bool is_deletion = st_take_text(&value, ST_PRESENCE_DELETED) && value.n == 16 &&
                            st_parse_hex64(value.p, &sum);
+        if (is_deletion && a.items[i].time.ms > out->deleted_ms)
+            out->deleted_ms = a.items[i].time.ms;
         if (is_deletion && out->deletion_count < ST_DELETIONS_MAX)
             out->deletions[out->deletion_count++] = sum;
     }

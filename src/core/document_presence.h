@@ -32,6 +32,7 @@
 struct st_file_presence {
     bool is_written; /* the attribute has an item */
     bool has_returned, is_view;
+    uint64_t deleted_ms; /* of the latest deletion */
     size_t deletion_count;
     uint64_t deletions[ST_DELETIONS_MAX]; /* their sums */
 };

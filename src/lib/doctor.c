@@ -263,6 +263,9 @@ static int check_file(void *arg, const struct st_problem_file *file)
     if (file->problem == ST_PROBLEM_UNSHARED)
         report(arg, 2, "", false, "%s cannot be shared: %s; see `strata pending`", file->path,
                file->reason);
+    if (file->problem == ST_PROBLEM_FOLDER)
+        report(arg, 2, "", false, "%s has files that cannot be shared: %s", file->path,
+               file->reason);
     return STRATA_OK;
 }
 

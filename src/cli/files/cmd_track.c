@@ -5,14 +5,18 @@
 #include "cli/base/git_driver_setup.h"
 #include "cli/files/git_records_setup.h"
 #include "cli/files/track_remarks.h"
+#include "lib/files/front_files.h"
 
 static const struct cli_option opt_seen_file = {
     "--seen", 0, NULL, "the agent has read FILE: merge its next edit against the current text", 0};
 static const struct cli_option opt_take_file = {
     "--take", 0, NULL,
-    "record the text of FILE as the next version, without a merge; missing lines are removed. With "
+    "record the text of FILE as the next version, without a merge; missing lines are removed; with "
     "DIR/: also delete its missing files on all replicas",
     0};
+static const struct cli_option opt_except = {
+    "--except", 0, "PATH", "never share this file or DIR/ of the directory; can be repeated",
+    CLI_OPTION_REPEATS};
 
 static int visit_file(void *arg, const strata_tracked *file)
 {
@@ -68,6 +72,12 @@ static int count_file(void *count, const strata_tracked *file)
 
 static int track_given(struct cli *c)
 {
+    for (size_t i = 0; i < c->repeat_count; i++) {
+        int code = st_track_except(c->s, c->repeated[i]);
+        if (code != STRATA_OK)
+            return cli_fail(c, code);
+    }
+
     bool has_rule = false;
     for (size_t i = 0; i < c->arg_count; i++)
         has_rule = has_rule || out_ends_with(c->args[i], "/") || strpbrk(c->args[i], "*?[") != NULL;
@@ -92,6 +102,8 @@ static int cmd_track(struct cli *c)
         return cli_usage(c, "--seen and --take do not go together");
     if (c->arg_count == 0 && (seen || take))
         return cli_usage(c, "%s needs a FILE", seen ? "--seen" : "--take");
+    if (c->repeat_count > 0 && (c->arg_count == 0 || seen || take))
+        return cli_usage(c, "--except goes with a directory or pattern to track");
     int status = cli_open(c);
     if (status != 0)
         return status;
@@ -131,7 +143,7 @@ static int cmd_append(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_track_commands[] = {
-    {"track", "[FILE ...]", 0, 1024, {&opt_seen_file, &opt_take_file},
+    {"track", "[FILE ...]", 0, 1024, {&opt_seen_file, &opt_take_file, &opt_except},
      "share files or a directory, merged by lines; without FILE, list them",
      "You can change a tracked file with any editor. The next strata command records the edit, "
      "and merges it with the edits of other writers and replicas. If two edits change the same "

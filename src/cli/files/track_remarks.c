@@ -63,7 +63,7 @@ static void say(struct cli *c, enum st_track_remark remark, const char *detail, 
     else if (remark == ST_REMARK_INSTRUCTIONS)
         cli_note(c,
                  "agents follow these instruction files, and any replica can change them "
-                 "(`strata untrack FILE` keeps one local): %s",
+                 "(`strata untrack FILE` ends that): %s",
                  names);
     else
         cli_note(c, "run `%s` to get these files of other replicas: %s",

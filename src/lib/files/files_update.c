@@ -149,6 +149,8 @@ void st_files_update_locked(strata *s, unsigned flags)
     if (w.moved && st_files_has_tracked(f))
         report(s, &w, "settled merges", st_tracked_close_settled(s));
 
+    if (scans(flags) && r->git_mark != git_mark)
+        st_git_settle_autostash(s);
     if (scans(flags)) {
         f->changed_tracked |= r->git_mark != git_mark;
         r->git_mark = git_mark;

@@ -11,6 +11,8 @@
 /* The extensions of the files that a tracked directory shares, with spaces between them. */
 #define ST_SHARED_EXTENSIONS "md markdown txt json jsonl ndjson yaml yml csv"
 
+/* Keeps tracked directories and patterns from taking this file or DIR/, also future ones. */
+int st_track_except(strata *s, const char *given);
 /* If records travel with commits, adds the files of tracked directories and patterns to Git's index. */
 int st_shared_files_stage(strata *s);
 
@@ -38,6 +40,7 @@ enum st_file_problem {
     ST_PROBLEM_HELD,     /* Git has put another text there */
     ST_PROBLEM_MISSING,  /* it is deleted only here, and has new edits */
     ST_PROBLEM_VIEW,     /* it is a view on another replica, which ignores its lines */
+    ST_PROBLEM_FOLDER,   /* a directory cannot be read, or has a name that cannot be shared */
     ST_PROBLEM_KINDS
 };
 

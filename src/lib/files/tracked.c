@@ -339,6 +339,25 @@ static void leave_missing(struct st_tracked *t)
     st_files_changed(t->s, e);
 }
 
+bool st_entry_is_directory_now(strata *s, const struct st_file_entry *e)
+{
+    struct st_file_stamp stamp;
+    return e->scope == ST_SCOPE_DIRECTORY &&
+           st_files_stamp(s, e->path, &stamp) == ST_TYPE_DIRECTORY;
+}
+
+static int create_file(struct st_tracked *t)
+{
+    if (st_entry_is_directory_now(t->s, t->e))
+        st_directory_remove(t->path); /* if it is empty */
+    if (st_entry_is_directory_now(t->s, t->e))
+        return st_lib_fail(t->s, ST_INVALID, "a directory has its name here; move that aside");
+
+    t->e->held = false;
+    int code = st_files_make_parents(t->s, t->e->path);
+    return code == STRATA_OK ? write_file(t, true) : code;
+}
+
 static int update_missing(struct st_tracked *t, bool restore)
 {
     struct st_file_entry *e = t->e;
@@ -351,9 +370,7 @@ static int update_missing(struct st_tracked *t, bool restore)
     if (is_unwanted || follows_deletion(t)) {
         forget(t);
     } else if ((restore || is_received) && st_tracked_was_created(t)) {
-        e->held = false;
-        int code = st_files_make_parents(t->s, e->path);
-        return code == STRATA_OK ? write_file(t, true) : code;
+        return create_file(t);
     } else if (is_in_directory) {
         e->has_vanished = e->content != 0; /* st_vanished_settle() judges all such files together */
     } else if (!restore) {
@@ -408,7 +425,8 @@ static int update(struct st_tracked *t, bool restore, bool take)
         return code;
     st_file_await_writers(s->log.env, t->path);
     code = st_files_read(s, t->path, &t->file, &t->stamp);
-    bool missing = code == STRATA_NOT_FOUND;
+    bool missing =
+        code == STRATA_NOT_FOUND || (code == STRATA_INVALID && st_entry_is_directory_now(s, t->e));
     if (code == STRATA_OK)
         code = record_save(t, take);
     if (code == STRATA_OK || missing)

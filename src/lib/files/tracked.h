@@ -50,6 +50,9 @@ struct st_tracked {
 /* The entry of a file that has to be tracked. Adds one if a rule takes a new or deleted file. */
 int st_tracked_entry(strata *s, const char *given, struct st_file_entry **e);
 
+/* Whether a directory has taken the name of a file in a tracked directory. That file is missing. */
+bool st_entry_is_directory_now(strata *s, const struct st_file_entry *e);
+
 /* Reads nothing yet. */
 struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e);
 void st_tracked_end(struct st_tracked *t);
@@ -159,7 +162,7 @@ bool st_tracked_knows(const struct st_tracked *t, struct st_str text);
 /* If Git has put t->file there and it is not an edit, holds the file. */
 int st_tracked_hold(struct st_tracked *t, bool *held);
 /* Whether t->file is an earlier text of a deleted file, and not a new file. That is so if it was there
- * before `track`, or if Git has brought it. Holds the file in the second case. */
+ * before `track`, or if Git has brought it. Holds it if that may be on purpose, as with a checkout. */
 int st_tracked_find_leftover(struct st_tracked *t, bool *is_leftover);
 
 /* Whether HEAD last moved by `git commit`, and the merge has no autostash. Otherwise lines that the

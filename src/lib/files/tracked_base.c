@@ -8,6 +8,7 @@
 #include "lib/files/tracked_base.h"
 
 #include "lib/files/tracked_merge.h"
+#include "lib/files/tracked_sides.h"
 #include "markdown/line_merge.h"
 #include "markdown/text_edit.h"
 #include "markdown/text_map.h"
@@ -131,6 +132,33 @@ static int measure_staleness(const struct st_new_save *save, struct staleness *o
     return st_map_release(&saved) ? code : st_lib_no_memory(save->t->s);
 }
 
+/* The writer's earlier saves were merged by keys, so their lines may hold keys that it has never
+ * seen. Its text is the one that it read, with only the keys that those saves changed. */
+static int replay_own_json(struct st_new_save *save, uint64_t read, const struct st_file_mark *mark)
+{
+    int code = st_tracked_file_at(save->t, read, 0, &save->json_base);
+    for (size_t i = 0; code == STRATA_OK && i < mark->own_count; i++) {
+        ST_AUTO(st_buf_release) struct st_buf before = st_buf_new(), after = st_buf_new();
+        code = st_tracked_file_at(save->t, mark->own[i].first - 1, 0, &before);
+        if (code == STRATA_OK)
+            code = st_tracked_file_at(save->t, mark->own[i].last, 0, &after);
+
+        struct st_merge_side list[] = {
+            {.saved.text = st_buf_str(&save->json_base)},
+            {.saved.text = st_buf_str(&after), .base = st_buf_str(&before)}};
+        struct st_merge_sides sides = {list, 2};
+        if (code != STRATA_OK || !st_sides_are_json(sides))
+            continue;
+
+        struct st_buf replayed = st_sides_merge_json(sides);
+        st_buf_release(&save->json_base);
+        save->json_base = replayed;
+        if (replayed.failed)
+            code = st_lib_no_memory(save->t->s);
+    }
+    return code;
+}
+
 /* `is_certain`: the save is known to be that of the mark's agent. */
 static int take_base(struct st_new_save *save, const struct st_shown *had,
                      const struct st_file_mark *mark, bool is_certain)
@@ -145,11 +173,10 @@ static int take_base(struct st_new_save *save, const struct st_shown *had,
     if (code == STRATA_OK && had->edits < save->shown.edits)
         code = measure_staleness(save, &stale);
 
-    /* JSON is merged by keys from the text that was read, which lacks the writer's later edits. */
-    if (st_tracked_is_json(save->t) && mark != NULL && mark->own_count > 0)
-        save->reason = "the writer saved again without reading the merged JSON; keys that it left "
-                       "as it had read them were not changed";
-    else if (stale.drops_lines)
+    bool replays = st_tracked_is_json(save->t) && mark != NULL && mark->own_count > 0;
+    if (code == STRATA_OK && replays)
+        code = replay_own_json(save, had->edits, mark);
+    if (stale.drops_lines)
         save->reason = "the save had lines that another writer had changed or removed since they "
                        "were read; that change stays";
     else if (stale.keeps_lines && !is_certain)

@@ -24,6 +24,7 @@ struct st_new_save {
     bool is_shown_known;
 
     struct st_document base;
+    struct st_buf json_base; /* if not empty: the text from which a merge by keys starts */
     unsigned base_form;
     bool has_marked_base;
     bool is_blind; /* the hooks know that the writer has never read the file */

@@ -56,6 +56,16 @@ static bool is_git_at_work(const strata *s)
     return git_file_stamp(s, "index.lock").inode != 0 || (age_ms >= 0 && age_ms < GIT_STEP_MS);
 }
 
+bool st_git_is_merging(const strata *s)
+{
+    static const char *const signs[] = {"MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD",
+                                        "rebase-merge", "rebase-apply"};
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+        if (git_file_stamp(s, signs[i]).inode != 0)
+            return true;
+    return false;
+}
+
 /* A commit moves HEAD too, but touches no file. */
 static bool has_only_commits(struct st_str reflog)
 {
@@ -77,7 +87,7 @@ bool st_git_head_moved(strata *s)
     }
 
     /* An unfinished merge has changed files, and may still be aborted. */
-    if (git_file_stamp(s, "MERGE_HEAD").inode != 0)
+    if (st_git_is_merging(s))
         return true;
 
     uint64_t mark = s->files->registry.git_mark;
@@ -159,6 +169,59 @@ bool st_git_index_paths(strata *s, struct st_buf *out)
     return run_git(s, &call) == STRATA_OK && call.status == 0;
 }
 
+static bool has_git_records(const strata *s)
+{
+    return st_exists(st_path_in(s->log.dir, "git-records").text);
+}
+
+/* Gives the index these files as they are on disk, also if they are missing. */
+static int update_index(strata *s, const struct st_buf *paths)
+{
+    if (paths->failed)
+        return st_lib_no_memory(s);
+    if (paths->n == 0)
+        return STRATA_OK;
+
+    for (int i = 0; i < GIT_STEPS_MAX && git_file_stamp(s, "index.lock").inode != 0; i++)
+        s->log.env->sleep_ns(s->log.env->ctx, GIT_STEP_MS * ST_NS_PER_MS);
+    const char *const args[] = {"update-index", "--add", "--remove", "-z", "--stdin", NULL};
+    return run_git(s, &(struct st_git_call){args, .input = st_buf_str(paths)});
+}
+
+/* Whether the records have deleted the file, or have the text that is on disk. */
+static bool is_decided(strata *s, const char *path)
+{
+    const struct st_file_entry *e = st_files_entry(s, path);
+    if (e != NULL)
+        return e->scope == ST_SCOPE_DIRECTORY && e->problem == ST_PROBLEM_NONE;
+
+    struct st_file_stamp stamp;
+    struct st_file_entry unlisted = {.kind = ST_ENTRY_FILE, .path = path};
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &unlisted);
+    return st_files_stamp(s, path, &stamp) == ST_TYPE_MISSING && st_tracked_read(&t) == STRATA_OK &&
+           st_tracked_is_deleted(&t);
+}
+
+/* To Git, what Strata writes or deletes is a local change. If a pull has the other of the two, Git
+ * runs no merge driver, and the unmerged file blocks each later pull. */
+void st_git_settle_autostash(strata *s)
+{
+    if (!has_git_records(s) || st_git_is_merging(s))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf stages = st_buf_new(), decided = st_buf_new();
+    const char *const args[] = {"ls-files", "--unmerged", "-z", NULL};
+    int code = run_git(s, &(struct st_git_call){args, .out = &stages});
+    for (struct st_str rest = st_buf_str(&stages); code == STRATA_OK && rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        (void)st_take_until(&path, '\t');
+        if (path.n > 0 && is_decided(s, path.p))
+            st_buf_add(&decided, path.p, path.n + 1);
+    }
+    if (code != STRATA_OK || update_index(s, &decided) != STRATA_OK)
+        st_lib_notice(s, "check `git status` for unmerged files: %s", s->error.message);
+}
+
 /* `git pull` refuses to overwrite an untracked file, even with the same text. But its autostash
  * carries a staged one along, and the merge driver then joins the two. */
 static int stage(strata *s, const struct st_map *paths)
@@ -171,15 +234,7 @@ static int stage(strata *s, const struct st_map *paths)
         if (st_map_get(paths, 0, path) != 0)
             st_buf_add(&wanted, path.p, path.n + 1);
     }
-    if (wanted.failed)
-        return st_lib_no_memory(s);
-    if (wanted.n == 0)
-        return code;
-
-    for (int i = 0; i < GIT_STEPS_MAX && git_file_stamp(s, "index.lock").inode != 0; i++)
-        s->log.env->sleep_ns(s->log.env->ctx, GIT_STEP_MS * ST_NS_PER_MS);
-    const char *const add[] = {"update-index", "--add", "--remove", "-z", "--stdin", NULL};
-    return run_git(s, &(struct st_git_call){add, .input = st_buf_str(&wanted)});
+    return code == STRATA_OK ? update_index(s, &wanted) : code;
 }
 
 void st_git_stage_new_files(strata *s)
@@ -193,7 +248,7 @@ void st_git_stage_new_files(strata *s)
         e->is_new = false;
     }
 
-    bool is_wanted = paths.count > 0 && st_exists(st_path_in(s->log.dir, "git-records").text);
+    bool is_wanted = paths.count > 0 && has_git_records(s);
     if (is_wanted && stage(s, &paths) != STRATA_OK)
         st_lib_notice(s, "run `git add` for the new shared files, or they may block `git pull`: %s",
                       s->error.message);

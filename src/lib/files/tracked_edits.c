@@ -279,6 +279,7 @@ static void save_release(struct st_new_save *save)
 {
     st_buf_release(&save->lines);
     st_document_release(&save->base);
+    st_buf_release(&save->json_base);
     free(save->doubted);
 }
 
@@ -296,7 +297,8 @@ static uint64_t time_of_save(const struct st_tracked *t)
 /* Only the first save of an update can be the one that a mark is about. */
 static int save_begin(struct st_new_save *save, struct st_tracked *t, struct st_str file)
 {
-    *save = (struct st_new_save){t, file, st_buf_new(), .time_ms = time_of_save(t)};
+    *save = (struct st_new_save){t, file, st_buf_new(), .json_base = st_buf_new(),
+                                 .time_ms = time_of_save(t)};
     int code = st_tracked_check(t, t->e->path, file);
     t->is_refused = code != STRATA_OK;
     if (code == STRATA_OK)
@@ -339,7 +341,7 @@ int st_tracked_record_exactly(struct st_tracked *t, struct st_str file)
 static int rebase(struct st_new_save *save, bool known)
 {
     size_t run_count = save->base.run_count;
-    int code = st_tracked_rebase(save->t, known, &save->base, &save->lines);
+    int code = st_tracked_rebase(save->t, known, &save->base, &save->json_base, &save->lines);
     if (code != STRATA_OK || save->doubted == NULL || save->base.run_count == run_count)
         return code;
 
@@ -360,7 +362,7 @@ int st_tracked_record(struct st_tracked *t, struct st_str file)
 
     bool known = save.has_marked_base || save.is_shown_known;
     if (code == STRATA_OK)
-        code = rebase(&save, known);
+        code = rebase(&save, known || may_be_restored(t));
     if (code != STRATA_OK)
         return code;
 

@@ -187,6 +187,16 @@ static int read_shown(struct st_tracked *t, struct st_buf *out, uint64_t *time_m
     return st_tracked_file_at(t, shown.edits, shown.form, out);
 }
 
+/* Whether the newest entry of the reflog begins so. `command` has six letters at most. */
+static bool last_moved_by(struct question *q, const char *command)
+{
+    char action[32];
+    const char *const args[] = {
+        "log", "--walk-reflogs", "-1", "--format=%<(8,trunc)%gs", "HEAD", "--", NULL};
+    return st_git_line(&q->git, args, action, sizeof action) == ST_OK &&
+           st_text_starts(st_str_of(action), command);
+}
+
 /* Whether HEAD is a commit made here, which took this very save from the file. */
 static bool was_just_committed(const struct st_tracked *t, struct question *q)
 {
@@ -205,14 +215,23 @@ int st_tracked_find_leftover(struct st_tracked *t, bool *is_leftover)
     (void)st_form_take_off(st_buf_str(&t->file), &lines);
     int code =
         lines.failed ? st_lib_no_memory(t->s) : st_tracked_find(t, st_buf_str(&lines), &known);
-    *is_leftover = known != 0 || (t->now.edits == 0 && t->file.n == 0);
+    *is_leftover = known != 0 || t->file.n == 0;
     if (code != STRATA_OK || !*is_leftover || t->s->files->is_adopting)
         return code;
 
     struct question q;
-    *is_leftover = index_is_newer(t) && st_git_head_moved(t->s) && begin(&q, t->s, t->e->path) &&
-                   is_as_committed(&q) && !was_just_committed(t, &q);
-    return *is_leftover ? hold(t, known) : STRATA_OK;
+    bool may_be_of_git =
+        index_is_newer(t) && st_git_head_moved(t->s) && begin(&q, t->s, t->e->path);
+    bool is_in_conflict = may_be_of_git && is_unmerged(&q);
+    *is_leftover =
+        is_in_conflict || (may_be_of_git && is_as_committed(&q) && !was_just_committed(t, &q));
+    if (!*is_leftover)
+        return STRATA_OK;
+
+    /* Commits often lag behind the records. Git counts whole seconds. */
+    bool is_late_commit = last_moved_by(&q, "pull") &&
+                          is_older(&q, t->presence.deleted_ms + 1000) && !st_git_is_merging(t->s);
+    return is_late_commit ? STRATA_OK : hold(t, known);
 }
 
 int st_tracked_hold(struct st_tracked *t, bool *held)
@@ -247,13 +266,8 @@ int st_tracked_hold(struct st_tracked *t, bool *held)
 bool st_tracked_committed_here(const struct st_tracked *t)
 {
     struct question q;
-    char action[32];
-    const char *const args[] = {
-        "log", "--walk-reflogs", "-1", "--format=%<(8,trunc)%gs", "HEAD", "--", NULL};
     const char *const stashed[] = {"rev-parse", "--verify", "--quiet", "MERGE_AUTOSTASH", NULL};
-    return begin(&q, t->s, t->e->path) && !succeeds(&q, stashed) &&
-           st_git_line(&q.git, args, action, sizeof action) == ST_OK &&
-           strncmp(action, "commit", 6) == 0;
+    return begin(&q, t->s, t->e->path) && !succeeds(&q, stashed) && last_moved_by(&q, "commit");
 }
 
 /* --- records that did not come along ---------------------------------------------------------- */

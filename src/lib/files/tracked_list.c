@@ -367,7 +367,7 @@ int strata_file_take(strata *s, const char *given)
 }
 
 /* If a rule would take the path again, it gets an exception. */
-static int untrack_path(strata *s, const char *given)
+static int untrack_path(strata *s, const char *given, bool always_except)
 {
     char path[ST_PATH_SIZE];
     int code =
@@ -378,17 +378,38 @@ static int untrack_path(strata *s, const char *given)
     enum st_scope scope;
     bool had_rule = remove_rule(s, path, false);
     code = scope_of(s, path, &scope);
-    if (code == STRATA_OK && shares_names(scope))
+    bool needs_exception = always_except || shares_names(scope);
+    if (code == STRATA_OK && needs_exception)
         code = set_rule(s, path, ST_SCOPE_NONE);
     if (code != STRATA_OK)
         return code;
 
     struct st_file_entry *e = st_files_entry(s, path);
+    if (e != NULL && needs_exception)
+        st_lib_notice(s,
+                      "later changes of %s stay local; what is recorded already still reaches the "
+                      "other replicas, unless you remove it with `strata redact`",
+                      path);
     if (e != NULL && e->kind == ST_ENTRY_FILE) {
         e->is_dropped = true;
         return STRATA_OK;
     }
-    return had_rule || shares_names(scope) ? apply_rules(s, path) : not_tracked(s, path);
+    return had_rule || needs_exception ? apply_rules(s, path) : not_tracked(s, path);
+}
+
+int st_track_except(strata *s, const char *given)
+{
+    int code = st_files_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    if (is_pattern(s, given))
+        code = st_lib_fail(s, ST_INVALID,
+                           "'%.80s': an exception is a file or DIR/; put a pattern into .gitignore",
+                           given);
+    else
+        code = untrack_path(s, given, true);
+    return st_files_end(s, code);
 }
 
 int strata_untrack(strata *s, const char *given)
@@ -400,7 +421,7 @@ int strata_untrack(strata *s, const char *given)
     if (is_pattern(s, given))
         code = remove_rule(s, given, false) ? apply_rules(s, "") : not_tracked(s, given);
     else
-        code = untrack_path(s, given);
+        code = untrack_path(s, given, false);
     return st_files_end(s, code);
 }
 

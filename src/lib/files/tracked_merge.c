@@ -285,23 +285,22 @@ static struct st_candidate saved_side(struct st_tracked *t, struct st_str text)
                                  .time_ms = env->wall_ms(env->ctx)};
 }
 
-static int rebase_json(struct st_tracked *t, uint64_t edits, struct st_merge_sides sides,
-                       struct st_buf *out)
+static int rebase_json(struct st_tracked *t, uint64_t edits, struct st_buf *base,
+                       struct st_merge_sides sides, struct st_buf *out)
 {
-    ST_AUTO(st_buf_release) struct st_buf base = st_buf_new();
-    int code = st_tracked_file_at(t, edits, 0, &base);
+    int code = base->n == 0 ? st_tracked_file_at(t, edits, 0, base) : STRATA_OK;
     if (code == STRATA_OK)
         code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
 
-    sides.list[1].base = st_buf_str(&base);
+    sides.list[1].base = st_buf_str(base);
     *out = st_sides_merge_json(sides);
     return st_lib_end_with(t->s, st_sides_list_conflicts(t, sides));
 }
 
 int st_tracked_rebase(struct st_tracked *t, bool known, struct st_document *base,
-                      struct st_buf *text)
+                      struct st_buf *json_base, struct st_buf *text)
 {
     if (base->edits >= t->now.edits || (known && !st_tracked_is_json(t)))
         return STRATA_OK;
@@ -316,7 +315,7 @@ int st_tracked_rebase(struct st_tracked *t, bool known, struct st_document *base
     struct st_merge_sides sides = {list, 2};
     int code = STRATA_OK;
     if (st_tracked_is_json(t) && st_sides_are_json(sides))
-        code = rebase_json(t, base->edits, sides, &merged);
+        code = rebase_json(t, base->edits, json_base, sides, &merged);
     else if (!known)
         (void)st_outline_merge(ST_STR(""), st_buf_str(text), st_buf_str(&current),
                                st_tracked_is_prose(t), &merged);

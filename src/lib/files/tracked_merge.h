@@ -26,9 +26,10 @@ int st_tracked_reconcile(struct st_tracked *t);
 /*
  * Prepares a saved `text` whose `base` is not the current text. If it is JSON, or if the base is not
  * `known`, this merges it with the current text, which becomes the base. Conflicts go into t->ops.
+ * JSON is merged from `json_base`, which gets the text of the base if it is empty.
  */
 int st_tracked_rebase(struct st_tracked *t, bool known, struct st_document *base,
-                      struct st_buf *text);
+                      struct st_buf *json_base, struct st_buf *text);
 /* After a stale text is recorded: lists the lines that are under another heading now. `edits` is the
  * number before it. */
 int st_tracked_list_misplaced(struct st_tracked *t, uint64_t edits, struct st_str saved);

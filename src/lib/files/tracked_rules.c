@@ -200,7 +200,7 @@ static void apply_exception(const struct st_file_entry *exception, struct st_pat
             st_path_is_within(c->rule, exception->path))
             continue;
         c->scope = ST_SCOPE_NONE;
-        c->skipped = "excluded with `strata untrack`";
+        c->skipped = "excluded by you";
     }
 }
 

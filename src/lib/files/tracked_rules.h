@@ -82,6 +82,10 @@ uint64_t st_git_head_mark(strata *s);
 /* Whether Git has moved HEAD since the list's mark in a way that can add or remove files. Waits
  * briefly for a Git command that is at work. */
 bool st_git_head_moved(strata *s);
+/* Whether a merge, rebase, cherry-pick or revert waits to be continued. */
+bool st_git_is_merging(const strata *s);
+/* Ends the conflicts that an autostash has left between shared deletions and shared edits. */
+void st_git_settle_autostash(strata *s);
 /* Of `paths`, appends to `out` those that Git ignores below `folder`. They are relative to that
  * folder, and each ends with a NUL. */
 int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out);

@@ -50,9 +50,6 @@ static int add_name(void *arg, const char *name)
     struct folder_reading *reading = arg;
     char path[2 * ST_PATH_SIZE];
     int size = snprintf(path, sizeof path, "%s%s", reading->folder.text, name);
-    if (st_files_entry(reading->s, path) != NULL)
-        return 0;
-
     struct st_file_stamp stamp;
     if (st_files_stamp(reading->s, path, &stamp) == ST_TYPE_DIRECTORY)
         memcpy(path + size, "/", sizeof "/");
@@ -108,7 +105,7 @@ static void note_failure(strata *s, size_t index)
     struct st_file_entry *e = &s->files->registry.list[index];
     e->looked_ns = SCAN_AGAIN;
     e->has_news = false;
-    st_entry_set_problem(s, e, ST_PROBLEM_UNSHARED, s->error.message);
+    st_entry_set_problem(s, e, ST_PROBLEM_FOLDER, s->error.message);
 }
 
 /* Sets `has_news` of the entry, which stays unless a step of its scan fails. */

@@ -30,16 +30,22 @@ static bool was_there(const struct st_file_entry *e)
            !e->is_new && e->content != 0 && e->base[0] != '\0';
 }
 
+static bool is_gone(strata *s, const struct st_file_entry *e)
+{
+    struct st_file_stamp stamp;
+    char path[ST_PATH_SIZE];
+    enum st_file_type type = st_files_stamp(s, e->path, &stamp);
+    return (type == ST_TYPE_MISSING || type == ST_TYPE_DIRECTORY) &&
+           st_files_path(s, e->path, path) == STRATA_OK;
+}
+
 /* Looks at all files again. False: the same ones are missing. */
 static bool look_again(strata *s)
 {
     struct st_file_list *r = &s->files->registry;
     bool differs = false;
     for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
-        struct st_file_stamp stamp;
-        char path[ST_PATH_SIZE];
-        bool is_missing = was_there(e) && st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING &&
-                          st_files_path(s, e->path, path) == STRATA_OK;
+        bool is_missing = was_there(e) && is_gone(s, e);
         differs = differs || is_missing != e->has_vanished;
         e->has_vanished = is_missing;
     }

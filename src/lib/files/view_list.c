@@ -228,9 +228,13 @@ static int adopt_entry(strata *s, const struct st_file_entry *entry, strata_adop
         return code;
     }
 
-    out->view = view_of(e);
+    /* A read empties the handle's arena, which lends this path. */
+    char earlier_text[ST_PATH_SIZE];
+    snprintf(earlier_text, sizeof earlier_text, "%s", out->earlier_text);
     st_tracked_yield_to_view(s, e->path);
-    return STRATA_OK;
+    out->view = view_of(e);
+    out->earlier_text = st_arena_text(&s->arena, st_str_of(earlier_text));
+    return out->earlier_text != NULL ? STRATA_OK : st_lib_no_memory(s);
 }
 
 static int adopt_board(strata *s, const strata_view_options *o, const char *relative,

@@ -9,6 +9,7 @@
 #include "lib/storage/backup_internal.h"
 
 #include "lib/files/file_list.h"
+#include "lib/files/tracked_rules.h"
 #include "lib/storage/redact.h"
 #include "markdown/view_renderings.h"
 #include "store/log/redaction.h"
@@ -37,6 +38,49 @@ static bool edits_survive(const struct restore_run *r)
     return out->newer >= 0 || r->origin.foreign || (out->ledger_kept && out->backup.in_cluster);
 }
 
+static bool has_rule(const struct st_file_list *list, const struct st_file_entry *rule)
+{
+    for (const struct st_file_entry *e = list->list; e < list->list + list->count; e++)
+        if (e->kind == ST_ENTRY_RULE && e->scope == rule->scope && strcmp(e->path, rule->path) == 0)
+            return true;
+    return false;
+}
+
+/* The next scan adds those again that another rule still takes. */
+static void drop_files_within(struct st_file_list *list, const char *path)
+{
+    for (struct st_file_entry *e = list->list; e < list->list + list->count; e++)
+        if (e->kind == ST_ENTRY_FILE && e->scope != ST_SCOPE_LOCAL &&
+            st_path_is_within(e->path, path))
+            e->is_dropped = true;
+}
+
+/* What the operator has stopped sharing since the backup may be private by now. False: out of memory. */
+static bool keep_untracked(struct restore_run *r, struct st_file_list *list)
+{
+    ST_AUTO(st_file_list_release) struct st_file_list now = {0};
+    if (st_file_list_load(&now, st_path_in(r->out->state_dir, "views/tracked").text, &r->fault) !=
+        ST_OK)
+        return true;
+
+    for (size_t i = 0; !r->origin.foreign && i < list->count; i++) {
+        struct st_file_entry *e = &list->list[i];
+        if (e->kind != ST_ENTRY_RULE || e->scope != ST_SCOPE_DIRECTORY || has_rule(&now, e))
+            continue;
+        e->is_dropped = true;
+        drop_files_within(list, e->path);
+    }
+    for (size_t i = 0; i < now.count; i++) {
+        if (now.list[i].scope != ST_SCOPE_NONE || has_rule(list, &now.list[i]))
+            continue;
+        drop_files_within(list, now.list[i].path);
+        if (st_file_list_add(list, &now.list[i]) == NULL)
+            return false;
+    }
+    (void)st_file_list_compact(list);
+    return true;
+}
+
 /*
  * The files of this work tree may be older or newer than those that the list remembers. Without a
  * base, a line that a file lacks is not removed, and a line that it once had is not new. A text that
@@ -48,6 +92,8 @@ static enum st_code forget_file_bases(struct restore_run *r)
     struct st_pathname path = st_path_in(r->state.text, "views/tracked");
     if (st_file_list_load(&list, path.text, &r->fault) != ST_OK)
         return ST_OK; /* there is none, or `doctor` reports it */
+    if (!keep_untracked(r, &list))
+        return st_fail(&r->fault, ST_NO_MEMORY, "out of memory");
     if (edits_survive(r))
         (void)st_file_list_load(&earlier, st_path_in(r->out->state_dir, "views/tracked").text,
                                 &r->fault);

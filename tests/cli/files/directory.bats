@@ -212,12 +212,37 @@ twelve_notes() {
     text_is b/USER.md 'one|two'
 }
 
+@test "what is excluded is never recorded, also after a restore" {
+    put a/USER.md zebra
+    put a/day.md one
+    on a track ./ --except USER.md
+    on a backup ../backup.tgz
+    has "$(on a untrack day.md 2>&1)" "recorded already still reaches"
+    echo zebra >>a/day.md
+    on a restore ../backup.tgz --replace
+    same "$(on a track)" "./ (and what matches later)"
+    run ! grep -r zebra a/.git/strata/log
+}
+
+@test "a file becomes a directory, and a file again" {
+    put a/day.md one
+    share ./
+    rm a/day.md
+    put a/day.md/inner.md two
+    syncs a b
+    text_is b/day.md/inner.md two
+    rm -r b/day.md
+    put b/day.md three
+    syncs b a
+    text_is a/day.md three
+}
+
 @test "a file that cannot be shared is pending, and fails doctor, until it is fixed" {
     put a/day.md one
     share ./
     printf '\033[31mFAIL\n' >>a/day.md
     put a/odd/$'a\nb.md' 1
-    same "$(problems a | sort | xargs)" "unshared day.md unshared odd/"
+    same "$(problems a | sort | xargs)" "folder odd/ unshared day.md"
     run ! on a doctor
     has "$output" "day.md cannot be shared"
 
@@ -286,7 +311,7 @@ twelve_notes() {
 @test "a queue that only one replica has adopted is pending on the other" {
     put a/QUEUE.md '- [ ] build'
     share ./
-    on a view add queue --adopt
+    has "$(on a view add queue --adopt --json)" "/a/.git/strata/views/"
     syncs a b
     same "$(problems b)" "view QUEUE.md"
     on b view add queue --adopt

@@ -14,10 +14,10 @@ setup() {
     share ./
 }
 
-# hook NAME TOOL [TEXT]: of one session on b, about M.md
+# hook NAME TOOL [TEXT]: of one session on b, about $FILE or M.md
 hook() {
-    jq -n --arg cwd "$PWD/b" --arg tool "$2" --arg text "${3:-}" \
-        '{session_id: "s1", cwd: $cwd, tool_name: $tool, tool_input: {path: "M.md", content: $text}}' |
+    jq -n --arg cwd "$PWD/b" --arg path "${FILE:-M.md}" --arg tool "$2" --arg text "${3:-}" \
+        '{session_id: "s1", cwd: $cwd, tool_name: $tool, tool_input: {path: $path, content: $text}}' |
         on b hook "$1" --client openclaw
 }
 
@@ -26,7 +26,7 @@ saves() {
     local text
     printf -v text '%s\n' "${@:2}"
     hook pre-tool "$1" "$text"
-    put b/M.md "${@:2}"
+    put "b/${FILE:-M.md}" "${@:2}"
     syncs b
     hook post-tool "$1" "$text"
 }
@@ -47,6 +47,20 @@ arrives() {
     same "$(listed b)" ""
     same "$(on b pending)" "nothing is pending"
     has "$(on b blame M.md)" openclaw-1
+}
+
+@test "with hooks, an agent's saves of JSON follow each other, beside a key that it never read" {
+    put a/state.json '{"busy": 0}'
+    syncs a b
+    FILE=state.json
+    hook post-tool read
+    put a/state.json '{"busy": 0, "mail": 7}'
+    syncs a b
+    for value in 1 2 0; do
+        saves write "{\"busy\": $value}"
+        text_is b/state.json "{\"busy\": $value, \"mail\": 7}"
+    done
+    same "$(on b pending)" "nothing is pending"
 }
 
 @test "with hooks, a removal is taken as written" {
@@ -206,4 +220,27 @@ publish() {
     git -C b pull -q --no-rebase --no-edit
     syncs b
     same "$(jq -r .e b/log.jsonl | xargs)" "uno two"
+}
+
+@test "commits that lag behind a deletion neither undo it nor block the next pull" {
+    with_records
+    put a/other.md one
+    publish
+    git -C b pull -q
+    echo paid >>a/M.md
+    put a/new.md one
+    publish
+    rm a/M.md a/new.md
+    echo two >>a/other.md
+    syncs a b
+    git -C b pull -q
+    syncs b a
+    same "$(echo ?/*.md)" "a/other.md b/other.md"
+
+    rm a/other.md
+    publish
+    git -C b pull -q
+    syncs b a
+    git -C b pull -q
+    same "$(echo ?/*.md)$(problems b)" "?/*.md"
 }
