@@ -342,7 +342,9 @@ static void decide(struct guess *g)
         } else if (save->is_blind) {
             save->doubted[i] = !is_own(save->t, r);
         } else {
-            save->doubted[i] = fate->is_recent && !was_read(fate);
+            /* Two writers' values can share most lines, such as brackets. Two whole files do not. */
+            bool has_read_file = is_first_text(g, r) && was_read(fate);
+            save->doubted[i] = fate->is_recent && !has_read_file;
         }
     }
     st_document_order(&save->base);

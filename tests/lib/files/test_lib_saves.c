@@ -72,10 +72,10 @@ static void test_guesses(void **state)
         {"idle\n- [ ] pay the invoice\n", "idle\n- [x] pay the invoice\n", NULL, 1},
         {"idle\npaid\n", "idle\n", NULL, 1},
         {"idle\ncall\npaid\n", "idle\ntea\npaid\n", NULL, 1},
+        {"idle\n{\npaid\n}\n", "idle\n{\ntea\n}\n", NULL, 1},
         {"idle\n", "busy\n", NULL, 1},
         /* The save shows that its writer has read the new lines. */
         {"idle\npaid\n", "idle\npaid\ntea\n", NULL, 0},
-        {"idle\none\ntwo\nthree\n", "idle\none\ntwo\ntea\n", NULL, 0},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         share("idle\n");
