@@ -63,7 +63,7 @@ static void arm(strata *s)
     for (size_t i = 0; i < s->files->registry.count; i++) {
         const struct st_file_entry *e = &s->files->registry.list[i];
         w->folder_count += e->kind == ST_ENTRY_FOLDER;
-        if (e->kind == ST_ENTRY_RULE)
+        if (e->kind == ST_ENTRY_RULE && e->scope != ST_SCOPE_NONE)
             add_entry(s, st_folder_of(e).text);
         else if (e->scope == ST_SCOPE_LOCAL) /* the folders of the other files have entries */
             add_entry(s, e->path);

@@ -356,7 +356,7 @@ static void test_watch_directories_that_change(void **state)
     strata_close(s);
 }
 
-/* One of them is edited. Entries of missing files fill the list to its limit. */
+/* One of them is edited. Exceptions fill the list to its limit. */
 static void test_watch_ten_thousand_files(void **state)
 {
     (void)state;
@@ -378,8 +378,8 @@ static void test_watch_ten_thousand_files(void **state)
         assert_non_null(st_file_list_add(&r, &e));
     }
     while (r.count < ST_FILES_MAX) {
-        snprintf(name, sizeof name, "gone%zu.md", r.count);
-        struct st_file_entry e = {.kind = ST_ENTRY_FILE, .scope = ST_SCOPE_PATTERN, .path = name};
+        snprintf(name, sizeof name, "private%zu.md", r.count);
+        struct st_file_entry e = {.kind = ST_ENTRY_RULE, .scope = ST_SCOPE_NONE, .path = name};
         assert_non_null(st_file_list_add(&r, &e));
     }
     assert_int_equal(st_file_list_save(&r, st_env_posix(), world_file("a", "views/tracked"), false,
