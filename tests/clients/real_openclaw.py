@@ -293,39 +293,36 @@ class Gateways(unittest.TestCase):
         monday, tuesday = "memory/2026-01-05.md", "memory/2026-01-06.md"
 
         # The chain is written on the replica that is not the coordinator, one line at a time.
-        pi.sh("strata send main plan-the-release --agent ann")
+        pi.sh("strata add 'plan the release' --for main@pi")
         pi.hears()
-        pi.runs("strata inbox --ack")
         pi.uses("write", path=monday, content="# Monday\n- planned\n")
         for line in build, deploy:
             pi.uses("read", path="QUEUE.md")
             pi.uses("write", path="QUEUE.md", content=f"{pi.text_of('QUEUE.md')}{line}\n")
+        pi.ticks("plan the release")
+        pi.has(pi.runs("strata next")[-700:], "build the site")
+
+        box.eventually(lambda: "deploy the site" in box.text_of("QUEUE.md"))
+        box.looks()
+        box.looks()
+        self.assertTrue(box.model.requests.empty(), "the deployment waits for the build")
+        pi.uses("edit", path=monday, edits=[{"oldText": "- planned", "newText": "- planned\n- built"}])
+        pi.ticks("build the site")
         pi.model.moves.put(None)
 
         box.hears()
-        box.eventually(lambda: "deploy the site" in box.text_of("QUEUE.md"))
-        box.has(box.runs("strata next")[-1500:], "build the site")
-        box.has(box.uses("read", path=monday), "- planned")
-        box.uses("edit", path=monday, edits=[{"oldText": "- planned", "newText": "- planned\n- built"}])
+        box.has(box.runs("strata next")[-700:], "deploy the site")
+        box.has(box.uses("read", path=monday), "- built")
+        box.uses("edit", path=monday, edits=[{"oldText": "- built", "newText": "- built\n- deployed"}])
         box.uses("apply_patch", input=f"*** Begin Patch\n*** Add File: {tuesday}\n+- watch the logs\n*** End Patch")
-        pi.eventually(lambda: pi.text_of(tuesday) == "- watch the logs\n")
-        pi.looks()
-        pi.looks()
-        self.assertTrue(pi.model.requests.empty(), "the deployment waits for the build")
-        box.ticks("build the site")
+        box.ticks("deploy the site")
         box.model.moves.put(None)
 
-        pi.hears()
-        pi.has(pi.runs("strata next")[-1500:], "deploy the site")
-        pi.has(pi.uses("read", path=monday), "- built")
-        pi.uses("edit", path=monday, edits=[{"oldText": "- built", "newText": "- built\n- deployed"}])
-        pi.ticks("deploy the site")
-        pi.model.moves.put(None)
-
         for m in box, pi:
-            m.eventually(lambda: m.text_of("QUEUE.md").count("- [x]") == 2)
+            m.eventually(lambda: m.text_of("QUEUE.md").count("- [x]") == 3)
+            self.assertEqual([task["state"] for task in m.data("list --all")], 3 * ["done"])
             self.assertEqual(m.text_of(monday), "# Monday\n- planned\n- built\n- deployed\n")
-            self.assertEqual([task["state"] for task in m.data("list --all")["tasks"]], ["done", "done"])
+            self.assertEqual(m.text_of(tuesday), "- watch the logs\n")
             self.assertEqual(m.data("pending")["cases"], [])
 
     def test_two_gateways_are_killed(self) -> None:
