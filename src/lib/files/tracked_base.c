@@ -228,8 +228,8 @@ static int take_patch_base(struct st_new_save *save, const struct st_file_mark *
             code = distance_to(save, save->shown.edits, &to_shown);
     }
     bool is_stale = to_hook > 0 && to_hook <= to_shown;
-    return code == STRATA_OK ? take_base(save, is_stale ? &at_hook : &save->shown, NULL, false)
-                             : code;
+    const struct st_shown *had = is_stale ? &at_hook : &save->shown;
+    return code == STRATA_OK ? take_base(save, had, NULL, false) : code;
 }
 
 static int take_announced_base(struct st_new_save *save, struct st_file_marks *marks,
