@@ -4,11 +4,13 @@
  *   SOAK_CLOCK_S   seconds that are added to the wall clock
  *   SOAK_CLOCKS    a file with the `shifts` of a machine's clocks; they may change at any time
  *   SOAK_DISK      a directory: no file in it grows while the file <directory>.full exists
+ *   SOAK_KILL_AT   a number n: the process gets SIGKILL before its n-th write; its children do not
  */
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -72,13 +74,32 @@ static bool lacks_room(int fd, off_t end)
     return lacks;
 }
 
+static long writes_left;
+
+__attribute__((constructor)) static void plan_kill(void)
+{
+    const char *count = getenv("SOAK_KILL_AT");
+    if (count == NULL)
+        return;
+    writes_left = atol(count);
+    unsetenv("SOAK_KILL_AT");
+}
+
+static void count_write(void)
+{
+    if (writes_left > 0 && --writes_left == 0)
+        raise(SIGKILL);
+}
+
 ssize_t write(int fd, const void *p, size_t size)
 {
+    count_write();
     return lacks_room(fd, LONG_MAX) ? -1 : syscall(SYS_write, fd, p, size);
 }
 
 ssize_t pwrite(int fd, const void *p, size_t size, off_t at)
 {
+    count_write();
     return lacks_room(fd, at + (off_t)size) ? -1 : syscall(SYS_pwrite64, fd, p, size, at);
 }
 

@@ -1,0 +1,88 @@
+"""Agents on three replicas share a tracked directory, and use nothing but file tools.
+
+After each round, the replicas exchange all records, and the checker judges what the agents saw.
+A failed run keeps its directory. There, search the file `trace` for the path that the breach names.
+"""
+
+import argparse
+import random
+import sys
+from collections import Counter
+from json import JSONDecodeError
+from pathlib import Path
+
+TESTS = Path(__file__).resolve().parents[2]
+sys.path += [str(TESTS / "soak"), str(TESTS / "cli/cluster")]
+
+import files_checker
+import machines
+from files_journal import Round
+from files_operator import Operator
+from files_round import Play
+from files_texts import Texts
+from files_transports import TRANSPORTS, Transport
+
+
+def play_round(operator: Operator, play: Play) -> list[str]:
+    try:
+        play.run()
+    except JSONDecodeError as error:
+        return [f"valid_json: an agent has read {error.doc!r}"]
+    operator.inspect(play.journal)
+    return list(dict.fromkeys(files_checker.breaches(play.journal)))
+
+
+def simulate(transport: Transport, args: argparse.Namespace) -> None:
+    texts = Texts(transport.chance)
+    operator = Operator(transport)
+    operator.set_up(texts)
+    if args.watch:
+        for replica in transport.replicas[1:]:
+            replica.start_daemon("watch")
+
+    journal = Round({})
+    tally: Counter[str] = Counter()
+    for number in range(1, args.rounds + 1):
+        operator.answer()
+        transport.site.trace(f"round {number} begins")
+        transport.chance.seed(f"{args.seed} {number}")
+        journal = Round(operator.first.files(), private=journal.private, depends=journal.depends, ticked=journal.ticked)
+        play = Play(transport, texts, journal, number)
+        if args.focus:
+            play.focus(args.focus)
+
+        breaches = [breach for breach in play_round(operator, play) if breach.startswith(args.rule)]
+        for breach in breaches:
+            print(f"VIOLATION in round {number}, {breach}")
+        if breaches:
+            sys.exit(f"seed {args.seed} fails")
+
+        tally["saves"] += len(journal.saves)
+        tally["stale"] += sum(save.stale for save in journal.saves)
+        tally.update(item.kind for item in journal.items)
+    print(f"ok seed {args.seed}:", ", ".join(f"{count} {what}" for what, count in tally.items()))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("strata", type=Path, help="the program")
+    parser.add_argument("--over", choices=TRANSPORTS, default="sync", help="how records travel")
+    parser.add_argument("--watch", action="store_true", help="with `--over sync`: two replicas run `strata watch`")
+    parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
+    parser.add_argument("--rounds", type=int, default=6, help="six have each mix of hooks and kills")
+    parser.add_argument("--rule", default="", help="report only the breaches of this rule")
+    parser.add_argument("--focus", metavar="FILE", help="short rounds on one file, such as state.json or QUEUE.md")
+    args = parser.parse_args()
+    if args.watch and args.over != "sync":
+        parser.error("--watch needs --over sync")
+    if args.over == "cluster":
+        machines.prepare()
+
+    print(f"# seed {args.seed} over {args.over}")
+    with machines.Site(args.strata.resolve()) as site:
+        transport = TRANSPORTS[args.over](site, random.Random(args.seed))
+        simulate(transport, args)
+
+
+if __name__ == "__main__":
+    main()
