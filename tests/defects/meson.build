@@ -36,6 +36,9 @@ endif
 if has_cluster
   defect_folders += {'cluster': 4, 'exchange': 1}
 endif
+if linking != 'static'
+  defect_folders += {'directories': 1}
+endif
 if is_variable('failing_malloc')
   defect_folders += {'faults': 1}
 endif
