@@ -173,6 +173,12 @@ class Cluster(Transport):
             clusters.stop_service(replica.machine)
             self.start_service(replica)
 
+    def agree(self) -> bool:
+        """A task that was ticked without a quorum shows `done?` until the cluster has accepted its end."""
+        if not super().agree():
+            return False
+        return not any("done?" in (replica.read(QUEUE) or "") for replica in self.replicas)
+
     def start_service(self, replica: Replica) -> None:
         replica.start_daemon("serve", "--port", "0")
 
