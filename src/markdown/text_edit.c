@@ -434,6 +434,41 @@ static void renew_empty_lines(struct edit_side *old, struct edit_side *new)
     }
 }
 
+static bool is_heading(const struct edit_side *s, size_t i)
+{
+    return s->within[i] == 0 && st_text_starts(s->lines[i], "#");
+}
+
+/* A section with a new heading and mostly new lines is a new entry. What it has in common with the
+ * old one must not go if another author removes that, so all of it is written anew. */
+static void renew_sections(struct edit_side *old, struct edit_side *new)
+{
+    for (size_t first = 0, end; first < new->count; first = end) {
+        size_t kept = 0, written = 0;
+        bool replaces = false;
+        for (end = first; end < new->count && (end == first || !is_heading(new, end)); end++) {
+            size_t i = new->other[end];
+            if (new->lines[end].n == 0)
+                continue;
+            if (i != ST_NO_LINE && kept == 0)
+                replaces = i > 0 && old->other[i - 1] == ST_NO_LINE;
+            kept += i != ST_NO_LINE;
+            written += i == ST_NO_LINE;
+        }
+
+        bool has_new_heading = is_heading(new, first) && new->other[first] == ST_NO_LINE;
+        if (!has_new_heading || !replaces || kept >= written)
+            continue;
+        for (size_t j = first; kept > 0; j++) {
+            if (new->other[j] == ST_NO_LINE)
+                continue;
+            kept -= new->lines[j].n > 0;
+            old->other[new->other[j]] = ST_NO_LINE;
+            new->other[j] = ST_NO_LINE;
+        }
+    }
+}
+
 static enum st_code find(struct finding f, struct st_str text)
 {
     const struct st_document *base = f.base;
@@ -448,6 +483,7 @@ static enum st_code find(struct finding f, struct st_str text)
     if (code == ST_OK) {
         renew_standins(&f, &old, &new);
         renew_empty_lines(&old, &new);
+        renew_sections(&old, &new);
         code = find_changes(&f, &old, &new);
     }
     free(f.ids);

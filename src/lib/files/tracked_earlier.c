@@ -40,6 +40,18 @@ static uint64_t *changes_of(const struct st_document *d, uint64_t edits)
     return changes;
 }
 
+/* The edits of a record arrive together, so no file ever had the text between two of them. */
+static bool is_within_record(const struct st_document *d, uint64_t edits)
+{
+    for (size_t i = 1; i < d->run_count; i++) {
+        const struct st_run *before = &d->runs[i - 1], *after = &d->runs[i];
+        bool spans = before->edit <= edits && edits < after->edit;
+        if (spans && st_dot_compare(before->id.dot, after->id.dot) == 0)
+            return true;
+    }
+    return false;
+}
+
 int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
 {
     uint64_t *changes = changes_of(&t->text, t->now.edits), sum = 0, wanted = st_lines_sum(text);
@@ -48,7 +60,7 @@ int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
     for (uint64_t i = 1; code == STRATA_OK && i <= t->now.edits; i++)
         sum += changes[i];
     for (uint64_t i = t->now.edits; code == STRATA_OK && *edits == 0 && i > 0; i--) {
-        if (sum == wanted) {
+        if (sum == wanted && !is_within_record(&t->text, i)) {
             ST_AUTO(st_buf_release) struct st_buf was = st_buf_new();
             code = st_tracked_file_at(t, i, 0, &was);
             *edits = st_str_equal(st_buf_str(&was), text) ? i : 0;

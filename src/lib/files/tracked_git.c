@@ -23,6 +23,7 @@
 #include "lib/files/tracked_rules.h"
 
 #include "git/git.h"
+#include "lib/files/tracked_merge.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -208,6 +209,13 @@ static bool was_just_committed(const struct st_tracked *t, struct question *q)
            st_git_line(&q->git, args, name, sizeof name) == ST_OK;
 }
 
+static bool has_git_brought(const struct st_tracked *t, struct question *q)
+{
+    if (!index_is_newer(t) || !st_git_head_moved(t->s))
+        return false;
+    return is_unmerged(q) || (is_as_committed(q) && !was_just_committed(t, q));
+}
+
 int st_tracked_find_leftover(struct st_tracked *t, bool *is_leftover)
 {
     ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
@@ -215,23 +223,22 @@ int st_tracked_find_leftover(struct st_tracked *t, bool *is_leftover)
     (void)st_form_take_off(st_buf_str(&t->file), &lines);
     int code =
         lines.failed ? st_lib_no_memory(t->s) : st_tracked_find(t, st_buf_str(&lines), &known);
-    *is_leftover = known != 0 || t->file.n == 0;
-    if (code != STRATA_OK || !*is_leftover || t->s->files->is_adopting)
+    if (code != STRATA_OK)
         return code;
 
+    bool is_recorded =
+        known != 0 || t->file.n == 0 || st_tracked_was_saved(t, st_buf_str(&lines), 0);
     struct question q;
-    bool may_be_of_git =
-        index_is_newer(t) && st_git_head_moved(t->s) && begin(&q, t->s, t->e->path);
-    bool is_in_conflict = may_be_of_git && is_unmerged(&q);
-    *is_leftover =
-        is_in_conflict || (may_be_of_git && is_as_committed(&q) && !was_just_committed(t, &q));
-    if (!*is_leftover)
+    *is_leftover = is_recorded && t->s->files->is_adopting;
+    if (*is_leftover || !begin(&q, t->s, t->e->path) || !has_git_brought(t, &q))
         return STRATA_OK;
 
     /* Commits often lag behind the records. Git counts whole seconds. */
-    bool is_late_commit = last_moved_by(&q, "pull") &&
-                          is_older(&q, t->presence.deleted_ms + 1000) && !st_git_is_merging(t->s);
-    return is_late_commit ? STRATA_OK : hold(t, known);
+    bool precedes_deletion = is_older(&q, t->presence.deleted_ms + 1000);
+    bool is_pulled = last_moved_by(&q, "pull") && !st_git_is_merging(t->s);
+    bool can_go = is_recorded && precedes_deletion && is_pulled;
+    *is_leftover = is_recorded || precedes_deletion;
+    return *is_leftover && !can_go ? hold(t, known) : STRATA_OK;
 }
 
 int st_tracked_hold(struct st_tracked *t, bool *held)

@@ -92,7 +92,8 @@ twelve_notes() {
     share ./
     rm a/day.md a/week.md
     on a status
-    (cd a && person 0 redact hunter2hunter2 --yes && person 0 archive --older-than 0s)
+    person 0 -C a redact hunter2hunter2 --yes
+    person 0 -C a archive --older-than 0s
     on a track ./
     [ ! -e a/day.md ]
     syncs a

@@ -161,10 +161,10 @@ arrives() {
 }
 
 @test "two rewrites of one entry each stay whole" {
-    arrives '## old' '' text
+    arrives '## old' '' text paid
     put b/M.md '## b' '' 'of b'
-    arrives '## a' '' 'of a'
-    has "$(paste -sd'|' b/M.md)" '## a||of a'
+    arrives '## a' '' 'of a' paid
+    has "$(paste -sd'|' b/M.md)" '## a||of a|paid'
     has "$(paste -sd'|' b/M.md)" '## b||of b'
 }
 
@@ -205,6 +205,8 @@ publish() {
     arrives idle 8080 paid
     publish
     git -C b pull -q --rebase
+    git -C b push -q
+    git -C a pull -q
     syncs b a
     text_is a/M.md 'idle|8080|paid'
 }
