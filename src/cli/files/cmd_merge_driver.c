@@ -14,6 +14,7 @@
 #include "cli/files/merge_conflicts.h"
 #include "core/text_form.h"
 #include "git/git.h"
+#include "lib/files/front_files.h"
 #include "markdown/line_merge.h"
 #include "markdown/queue_file.h"
 #include "store/system/file_replace.h"
@@ -373,17 +374,11 @@ static strata *open_workspace(const struct driver *d)
     return strata_open(d->c->dir, &options, &s, &ignored) == STRATA_OK ? s : NULL;
 }
 
-static int stop_at_file(void *driver, const strata_tracked *file)
-{
-    const struct driver *d = driver;
-    return file->in_directory && strcmp(file->path, d->path) == 0 ? STRATA_EXISTS : 0;
-}
-
 /* The records of such a file know more than its three texts, so it is not merged by ids. */
 static bool is_in_tracked_directory(struct driver *d)
 {
     strata *s = open_workspace(d);
-    bool is_found = s != NULL && strata_file_each(s, stop_at_file, d) == STRATA_EXISTS;
+    bool is_found = s != NULL && st_directory_shares(s, d->path);
     strata_close(s);
     return is_found;
 }

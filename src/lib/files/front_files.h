@@ -11,6 +11,8 @@
 /* The extensions of the files that a tracked directory shares, with spaces between them. */
 #define ST_SHARED_EXTENSIONS "md markdown txt json jsonl ndjson yaml yml csv"
 
+/* Whether a tracked directory shares this path of the worktree. The file may be deleted. */
+bool st_directory_shares(strata *s, const char *path);
 /* Keeps tracked directories and patterns from taking this file or DIR/, also future ones. */
 int st_track_except(strata *s, const char *given);
 /* If records travel with commits, adds the files of tracked directories and patterns to Git's index. */

@@ -27,6 +27,18 @@ static int scope_of(strata *s, const char *path, enum st_scope *scope)
     return code;
 }
 
+bool st_directory_shares(strata *s, const char *path)
+{
+    if (st_files_list(s) != STRATA_OK)
+        return false;
+
+    enum st_scope scope;
+    const struct st_file_entry *e = st_files_entry(s, path);
+    if (e != NULL)
+        return e->scope == ST_SCOPE_DIRECTORY;
+    return scope_of(s, path, &scope) == STRATA_OK && scope == ST_SCOPE_DIRECTORY;
+}
+
 static bool shares_names(enum st_scope scope)
 {
     return scope == ST_SCOPE_PATTERN || scope == ST_SCOPE_DIRECTORY;

@@ -313,9 +313,11 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     int code = st_files_list(s);
     struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, path) : NULL;
 
-    /* The tree of a lander follows no file, but its merges need the shared text all the same. */
+    /* The tree of a lander follows no file, and a deleted file has no entry. Their merges need the
+     * shared text all the same. */
     struct st_file_entry unlisted = {.kind = ST_ENTRY_FILE, .path = path, .base = "", .last = ""};
-    bool is_unlisted = code == STRATA_OK && e == NULL && st_files_tracked_for_lander(s, path);
+    bool is_landing = code == STRATA_OK && e == NULL && st_files_tracked_for_lander(s, path);
+    bool is_unlisted = is_landing || (e == NULL && st_directory_shares(s, path));
     if (is_unlisted)
         e = &unlisted;
 
@@ -343,7 +345,7 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     if (code == STRATA_OK)
         code = st_tracked_reconcile(&t);
     if (code == STRATA_OK)
-        code = merge(&t, sides, is_unlisted, &out);
+        code = merge(&t, sides, is_landing, &out);
     for (int i = 0; i < 3; i++)
         st_buf_release(&lines[i]);
     if (code != STRATA_OK)
