@@ -198,7 +198,8 @@ bool st_git_ignores(strata *s, const char *path);
 /* Whether the file is as in HEAD (runs git). */
 bool st_git_has_unchanged(strata *s, const char *path);
 
-/* If records travel with commits, adds the files with `is_new` to Git's index. Clears that flag. */
+/* If records travel with commits, adds the files with `is_new` to Git's index, and removes the
+ * deleted ones. Clears that flag. */
 void st_git_stage_new_files(strata *s);
 
 /* --- git_exclude.c ---------------------------------------------------------------------------- */

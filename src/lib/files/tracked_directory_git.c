@@ -237,6 +237,24 @@ static int stage(strata *s, const struct st_map *paths)
     return code == STRATA_OK ? update_index(s, &wanted) : code;
 }
 
+/* An autostash would bring back a file that is staged and missing. */
+static void stage_deletions(strata *s)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++) {
+        const struct st_file_entry *e = &r->list[i];
+        struct st_file_stamp stamp;
+        bool has_gone = e->is_dropped && e->scope == ST_SCOPE_DIRECTORY && e->base[0] != '\0';
+        if (has_gone && st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING)
+            st_buf_add(&paths, e->path, strlen(e->path) + 1);
+    }
+    if (paths.n > 0 && has_git_records(s) && update_index(s, &paths) != STRATA_OK)
+        st_lib_notice(s,
+                      "run `git add` for the deleted files, or `git pull` may bring them back: %s",
+                      s->error.message);
+}
+
 void st_git_stage_new_files(strata *s)
 {
     struct st_file_list *r = &s->files->registry;
@@ -253,6 +271,7 @@ void st_git_stage_new_files(strata *s)
         st_lib_notice(s, "run `git add` for the new shared files, or they may block `git pull`: %s",
                       s->error.message);
     (void)st_map_release(&paths);
+    stage_deletions(s);
 }
 
 int st_shared_files_stage(strata *s)

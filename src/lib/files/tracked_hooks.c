@@ -111,6 +111,11 @@ static int mark(strata *s, const char *given, struct st_tool_write write,
     code = st_tracked_entry(s, given, &m.e);
     if (code == STRATA_OK && step == end_write)
         renew_write(&m);
+
+    /* The command ends with an update, and the read that follows would see its lines. */
+    bool precedes_read = step == note_seen || step == begin_read;
+    if (code == STRATA_OK && precedes_read)
+        code = st_document_update(s, m.e, ST_VIEW_STALE);
     if (code == STRATA_OK)
         code = record_and_load(&m);
     if (code == STRATA_OK) {

@@ -131,9 +131,9 @@ def queue(directory, versions):
             depends = filter(None, marks.get("depends", "").split(","))
             status = next(word for word, b in BOXES.items() if b == box)
             assert marks["key"] not in shown, marks
-            shown[marks["key"]] = (title, status, frozenset(keys[seq] for seq in depends))
-        # What a version says of items that no version ever had is nothing that can be shown.
-        known = {k: (t, s, frozenset(d for d in on if d in numbers)) for k, (t, s, on) in items.items()}
+            shown[marks["key"]] = (title, status, frozenset(keys.get(seq, seq) for seq in depends))
+        # A dependency on an item that no version had yet stays as it was written.
+        known = {k: (t, s, frozenset(on)) for k, (t, s, on) in items.items()}
         if shown != known or len(tail) != 1:
             wrong = [k for k in {**shown, **known} if shown.get(k) != known.get(k)]
             sys.exit(f"version {n}: {[(k, shown.get(k), known.get(k)) for k in wrong[:3]]}; {tail}; {notes}")

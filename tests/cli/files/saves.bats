@@ -246,3 +246,24 @@ publish() {
     git -C b pull -q
     same "$(echo ?/*.md)$(problems b)" "?/*.md"
 }
+
+@test "an autostash does not bring back a file that was staged and then deleted" {
+    with_records
+    put b/brief.md one
+    on b status
+    rm b/brief.md
+    on b status
+    publish
+    git -C b pull -q
+    [ ! -e b/brief.md ]
+}
+
+@test "a read mark covers the lines that its own command writes into the file" {
+    git -C b worktree add -q ../second
+    on second append M.md paid
+    on b track --seen M.md --agent bob
+    text_is b/M.md 'idle|8080|paid'
+    put b/M.md idle 8080 tea
+    on b status --agent bob
+    text_is b/M.md 'idle|8080|tea'
+}
