@@ -62,7 +62,7 @@ judges: all
 soak:
 	./scripts/deps.sh check
 	$(MAKE) all
-	$(BUILD)/tests/store/log/test_log_sim $(if $(SMALL),-c 0,-n 10000)
+	$(BUILD)/tests/engine/store/log/test_log_sim $(if $(SMALL),-c 0,-n 10000)
 	scripts/soak.sh $(BUILD)/strata $(or $(SECONDS),3600) $(SEED:%=--seed %) $(if $(SMALL),--help)
 
 # See proof/README.md.
@@ -76,13 +76,13 @@ proof:
 screenshots:
 	./scripts/deps.sh check
 	$(MAKE) all
-	STRATA=$(BUILD)/strata tests/serve/node.sh screenshots $(BUILD)/screenshots
+	STRATA=$(BUILD)/strata tests/frontends/serve/node.sh screenshots $(BUILD)/screenshots
 
 # Writes the pictures of the README and the manual.
 pictures:
 	./scripts/deps.sh check
 	$(MAKE) all
-	STRATA=$(BUILD)/strata tests/serve/node.sh pictures docs
+	STRATA=$(BUILD)/strata tests/frontends/serve/node.sh pictures docs
 
 # Writes the tables of docs/internals/performance.md; ONLY: only these. Use an idle machine.
 bench:

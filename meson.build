@@ -12,7 +12,7 @@ add_project_arguments('-D_GNU_SOURCE', '-fno-strict-aliasing',
 macos = host_machine.system() == 'darwin'
 portable = macos or get_option('portable')
 if portable
-  add_project_arguments('-DST_PORTABLE', '-include', meson.current_source_dir() / 'src/store/system/gnu_strings.h',
+  add_project_arguments('-DST_PORTABLE', '-include', meson.current_source_dir() / 'src/base/os/gnu_strings.h',
     language: 'c')
 endif
 linking = get_option('linking')
@@ -69,7 +69,7 @@ elif linking == 'static' and not macos
     program_link_args += '-Wl,--wrap=' + name
   endforeach
   program_dependencies += declare_dependency(link_with:
-    static_library('musl_front', 'src/store/system/musl_front.c', c_args: ['-DST_MUSL_FRONT', '-O2']))
+    static_library('musl_front', 'src/base/os/musl_front.c', c_args: ['-DST_MUSL_FRONT', '-O2']))
 endif
 
 build_info = configuration_data()
@@ -102,12 +102,17 @@ jansson = declare_dependency(dependencies: [jansson, yaml], version: jansson.ver
 programs = [strata]
 microhttpd = dependency('libmicrohttpd', required: get_option('serve'))
 curl = dependency('libcurl', required: false)
-if curl.found() and linking != 'static' # see notify_post.c
+if curl.found() and linking != 'static' # see notify_webhook.c
   curl = declare_dependency(dependencies: curl, compile_args: '-DHAVE_LIBCURL')
 endif
 if microhttpd.found()
-  subdir('src/serve')
-  if is_variable('strata_serve')
+  subdir('src/frontends/serve')
+  if is_variable('serve_sources')
+    strata_serve = executable('strata-serve', serve_sources, embedded_page,
+      include_directories: inc,
+      dependencies: serve_dependencies,
+      link_with: [strata_parts, libstrata],
+      install: true)
     programs += strata_serve
   endif
 endif

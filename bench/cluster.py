@@ -27,7 +27,7 @@ CLAIMS_MAX = 640  # held at one time
 
 
 def run(machine: Path, program: str, *words: str) -> str:
-    environment = {"PATH": f"{BUILD}/src/serve:{os.environ['PATH']}", "HOME": f"{machine}.home", "STRATA_ETCD": ETCD}
+    environment = {"PATH": f"{BUILD}:{os.environ['PATH']}", "HOME": f"{machine}.home", "STRATA_ETCD": ETCD}
     done = subprocess.run([BUILD / program, *words], cwd=machine, env=environment, text=True, capture_output=True,
                           stdin=subprocess.DEVNULL)
     if done.returncode != 0:
@@ -69,7 +69,7 @@ def start(directory: Path, stack: contextlib.ExitStack) -> Path:
 def measure(machine: Path, processes: int) -> list[float]:
     """Puts, commands and claims in a second."""
     counts = {"put": COUNTS[processes], "lock": COUNTS[processes], "claim": min(COUNTS[processes], CLAIMS_MAX)}
-    rounds = [[float(run(machine, "tests/ledger/etcd/cluster_load", kind, str(processes), str(count)).split()[0])
+    rounds = [[float(run(machine, "tests/engine/strong/ledger/etcd/cluster_load", kind, str(processes), str(count)).split()[0])
                for kind, count in counts.items()] for _ in range(ROUNDS)]
     return [statistics.median(column) for column in zip(*rounds)]
 

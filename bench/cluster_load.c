@@ -9,8 +9,8 @@
  * Each process keeps one connection, and does its share of COUNT. Prints the rate per second and the
  * median in milliseconds.
  */
-#include "ledger/etcd_client.h"
-#include "lib/base/handle.h"
+#include "api/handle/handle.h"
+#include "engine/strong/ledger/etcd_client.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -12,8 +12,8 @@ GIVEN = setting()
 WRITES = GIVEN.size(30, 1)
 
 sys.dont_write_bytecode = True
-sys.path.append(str(ROOT / "tests/serve/exchange"))
-os.environ.update(STRATA=GIVEN.strata, NODE=str(GIVEN.build / "tests/serve/exchange/node"))
+sys.path.append(str(ROOT / "tests/frontends/serve/exchange"))
+os.environ.update(STRATA=GIVEN.strata, NODE=str(GIVEN.build / "tests/frontends/serve/exchange/node"))
 
 from nodes import Node, Nodes, agree, connect
 

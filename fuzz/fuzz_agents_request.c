@@ -4,9 +4,9 @@
  * goes to the action both as plain JSON and as the words of a command line.
  */
 /* The archive of the fuzz targets has nothing of the server. */
-#include "serve/agents/agents_headers.c" // NOLINT(bugprone-suspicious-include)
+#include "frontends/serve/agents/agents_headers.c" // NOLINT(bugprone-suspicious-include)
 
-#include "actions/base/call_wire.h"
+#include "actions/dispatch/call_wire.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* fuzz_audit.c - any bytes as a history. Each finding has at least two of its events, in order. */
-#include "audit/audit.h"
+#include "actions/audit/audit.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

@@ -1,7 +1,7 @@
 /* fuzz_cluster_addresses.c - any text as an invitation, and as etcd's URL. What parses is safe in a
  * file name or a URL, and its own spelling parses to the same. */
-#include "core/record.h"
-#include "machine/cluster_addresses.h"
+#include "actions/machine/cluster_addresses.h"
+#include "engine/core/record.h"
 
 #include <stdlib.h>
 

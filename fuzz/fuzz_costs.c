@@ -1,7 +1,7 @@
 /* fuzz_costs.c - any bytes as an agent's output, whose costs do not depend on how it is cut into
  * pieces; and as an amount, which keeps its value when it is printed. */
-#include "clients/agent_costs.h"
-#include "core/ledger/amount.h"
+#include "engine/strong/rules/amount.h"
+#include "runner/clients/agent_costs.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

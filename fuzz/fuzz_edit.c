@@ -5,8 +5,8 @@
  * In the end both copies have the same rows and the same text, every earlier text can be read, and a file that shows
  * the text is no edit. The bytes are also parsed as what an operation says of places and lines.
  */
-#include "markdown/text_edit.h"
-#include "store/system/alloc.h"
+#include "base/util/alloc.h"
+#include "engine/markdown/text_edit.h"
 #include "support/memkv.h"
 
 #include <stdlib.h>

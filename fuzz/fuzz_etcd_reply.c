@@ -1,8 +1,8 @@
 /* fuzz_etcd_reply.c - any bytes as etcd's response, as its JSON, and as a batch. What the engine reads
  * from a batch must come back from its own encoding. */
-#include "ledger/etcd_http.h"
-#include "ledger/etcd_values.h"
-#include "markdown/text_scan.h"
+#include "base/util/text_scan.h"
+#include "engine/strong/ledger/etcd_http.h"
+#include "engine/strong/ledger/etcd_values.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

@@ -2,8 +2,8 @@
  *
  * The byte 0xff separates the objects. An id is one byte: the object's position, from 0. The two
  * functions of git.h below replace Git. */
-#include "store/system/alloc.h"
-#include "sync/catalog.h"
+#include "base/util/alloc.h"
+#include "engine/sync/catalog.h"
 
 #include <stdlib.h>
 

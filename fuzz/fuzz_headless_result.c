@@ -1,7 +1,7 @@
 /* fuzz_headless_result.c - any bytes as a client's output, whose meaning does not depend on how it is
  * cut into pieces; as a model's words, which are never a limit; and as the time of a limit. */
-#include "clients/headless_result.h"
-#include "clients/limit_times.h"
+#include "runner/clients/headless_result.h"
+#include "runner/clients/usage_limit_times.h"
 
 #include <stdlib.h>
 

@@ -2,7 +2,7 @@
  * fuzz_import_beads.c - any bytes as input of `strata import --format beads`. What is accepted has
  * each id once, a rest that export can read, and no time that the library would ignore.
  */
-#include "core/task.h"
+#include "engine/causal/task.h"
 #include "fuzz_tasks.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)

@@ -4,7 +4,7 @@
  */
 #include "fuzz_import.h"
 
-#include "formats/items.h"
+#include "actions/import_export/items.h"
 
 static void check_facts(const struct items *items)
 {

@@ -4,7 +4,7 @@
  */
 #include "fuzz_tasks.h"
 
-#include "markdown/task_line.h"
+#include "engine/markdown/task_line.h"
 
 static void line_comes_back(struct st_str line)
 {

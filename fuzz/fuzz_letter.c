@@ -1,8 +1,8 @@
 /* fuzz_letter.c - any bytes as a letter of another machine, with its parcel. If they parse, their
  * own spelling parses to the same. */
-#include "lib/cluster/exchange_letter.h"
-#include "markdown/text_scan.h"
-#include "store/log/parcel_internal.h"
+#include "api/cluster/exchange_message.h"
+#include "base/util/text_scan.h"
+#include "engine/store/log/parcel_internal.h"
 
 #include <stdlib.h>
 

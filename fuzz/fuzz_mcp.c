@@ -2,8 +2,8 @@
  * fuzz_mcp.c - any bytes from a client of the MCP server: they are cut into lines and served by the
  * protocol, with a tool that answers and one that waits. Every answer has to be a line of JSON-RPC.
  */
-#include "mcp/jsonrpc.h"
-#include "mcp/server.h"
+#include "frontends/mcp/jsonrpc.h"
+#include "frontends/mcp/server.h"
 
 #include <stdint.h>
 #include <stdlib.h>

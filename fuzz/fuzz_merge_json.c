@@ -3,9 +3,9 @@
  * reads both sides and finds no key twice, the same holds for the result, and for the result with each conflict decided
  * the other way. Without a conflict, the preferred side makes no difference.
  */
-#include "markdown/json_merge.h"
-#include "markdown/json_parts.h"
-#include "markdown/json_scan.h"
+#include "engine/merge/json_merge.h"
+#include "engine/merge/json_parts.h"
+#include "engine/merge/json_scan.h"
 
 #include <jansson.h>
 

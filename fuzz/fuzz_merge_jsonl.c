@@ -3,8 +3,8 @@
  * 0x1e between them. A line that only one side has and base has not is in the result; what only one
  * side changed is that side's; and merging is over in either direction.
  */
-#include "formats/jsonl_merge.h"
-#include "store/log/log.h"
+#include "actions/import_export/jsonl_merge.h"
+#include "engine/store/log/log.h"
 
 #include <stdlib.h>
 

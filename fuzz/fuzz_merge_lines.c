@@ -4,7 +4,7 @@
  * overlap tells of the side that was not preferred; no line is made up; what only one side changed is that
  * side's; which side is which makes no difference to what overlaps.
  */
-#include "markdown/line_merge.h"
+#include "engine/merge/line_merge.h"
 
 #include <stdlib.h>
 

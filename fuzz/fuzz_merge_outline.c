@@ -2,8 +2,8 @@
  * fuzz_merge_outline.c - base, ours and theirs of a merge by entries, with a byte 0x1e between them. The result has
  * each piece that a side has added. Moving a misplaced line loses no byte.
  */
-#include "markdown/line_merge.h"
-#include "markdown/outline.h"
+#include "engine/markdown/outline.h"
+#include "engine/merge/line_merge.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

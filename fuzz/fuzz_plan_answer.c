@@ -1,7 +1,7 @@
 /* fuzz_plan_answer.c - any bytes as a model's answer about a plan, and as a proposal. If the answer is
  * taken, its proposal has each line of the plan once, can be imported, and has no task too early. */
-#include "formats/plan_proposal.h"
-#include "plan/plan.h"
+#include "actions/import_export/plan_proposal.h"
+#include "runner/planner/plan.h"
 
 #include <stdlib.h>
 

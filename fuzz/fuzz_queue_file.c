@@ -2,7 +2,7 @@
  * fuzz_queue_file.c - any bytes as an adopted queue. In a workspace that has none of its tasks,
  * Strata must write each of its lines again, and an edit must come to an end.
  */
-#include "markdown/queue_file.h"
+#include "engine/markdown/queue_file.h"
 
 #include "support/memkv.h"
 

@@ -8,11 +8,11 @@
  * Most mutations break the end of the line or its frame, which hides what is inside; so the
  * input is also tried as the list of operations of a sound frame.
  *
- *   clang -g -O1 -fsanitize=fuzzer,address,undefined -Isrc fuzz/fuzz_record.c src/core/{base,clock,
+ *   clang -g -O1 -fsanitize=fuzzer,address,undefined -Isrc fuzz/fuzz_record.c src/engine/core/{base,clock,
  *     record,record_unknown,record_encode,record_decode}.c -ljansson -o fuzz_record
  *   ./fuzz_record -max_len=4096 fuzz/corpus/record
  */
-#include "core/record.h"
+#include "engine/core/record.h"
 
 #include <jansson.h>
 #include <stdlib.h>

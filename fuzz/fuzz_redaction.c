@@ -3,10 +3,10 @@
  * tried as it is, as a record, and as a command of the ledger. A redacted record keeps its place in
  * the chain, and has one spelling.
  */
-#include "ledger/rewritten_entries.h"
-#include "markdown/text_scan.h"
-#include "store/log/redaction.h"
-#include "store/log/undo_replacements.h"
+#include "base/util/text_scan.h"
+#include "engine/store/log/redaction.h"
+#include "engine/store/log/undo_replacements.h"
+#include "engine/strong/ledger/rewritten_entries.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

@@ -4,8 +4,8 @@
  * The first line is the schedule, and the rest is the zone. A schedule that is accepted has a next
  * time, and looking back finds that time again.
  */
-#include "core/occurrence.h"
-#include "core/schedule.h"
+#include "engine/causal/cron_schedule.h"
+#include "engine/causal/occurrence.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -3,8 +3,8 @@
  * remove, and one to insert. The repair has an unbroken chain and every untouched line. With the
  * original as a source, a second repair gives the original.
  */
-#include "markdown/text_scan.h"
-#include "store/log/segment_draft.h"
+#include "base/util/text_scan.h"
+#include "engine/store/log/segment_draft.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

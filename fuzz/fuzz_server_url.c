@@ -1,6 +1,6 @@
 /* fuzz_server_url.c - any bytes as STRATA_URL. */
-#include "core/base.h"
-#include "remote/remote_settings.h"
+#include "actions/remote/remote_settings.h"
+#include "base/pure/buffer.h"
 
 #include <stdlib.h>
 

@@ -2,8 +2,8 @@
  * fuzz_shell_naming.c - any bytes as a sub-agent's shell command. The scanner only inserts its option,
  * and leaves the same bytes alone if they are in single quotes.
  */
-#include "cli/agents/shell_naming.h"
-#include "store/system/alloc.h"
+#include "base/util/alloc.h"
+#include "frontends/cli/agents/shell_naming.h"
 
 #include <stdlib.h>
 

@@ -1,6 +1,6 @@
 /* fuzz_snapshot.c - any lines as a snapshot. If they apply, a snapshot of that state applies too. */
-#include "core/snapshot.h"
-#include "store/system/alloc.h"
+#include "base/util/alloc.h"
+#include "engine/core/snapshot.h"
 #include "support/memkv.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

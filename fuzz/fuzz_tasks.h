@@ -4,7 +4,7 @@
 #ifndef STRATA_FUZZ_TASKS_H
 #define STRATA_FUZZ_TASKS_H
 
-#include "formats/export.h"
+#include "actions/import_export/export.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,8 +2,8 @@
  * fuzz_text_form.c - any bytes as a file. Its plain text is UTF-8 unless a line is named, and the
  * file comes back from that text and its form, unless its line endings are mixed.
  */
-#include "core/text_form.h"
-#include "markdown/text_scan.h"
+#include "base/pure/text_encoding.h"
+#include "base/util/text_scan.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 

@@ -2,8 +2,8 @@
  * fuzz_view.c - any bytes as a file with a view in it. Looking for its block and at its lines has to
  * come to an end; the block as it is written then is whole, and what was outside is still there.
  */
-#include "markdown/view.h"
-#include "store/log/log.h"
+#include "engine/markdown/view.h"
+#include "engine/store/log/log.h"
 
 #include <stdlib.h>
 

@@ -48,7 +48,7 @@ foreach name : fuzz_targets
   test('replay-' + name, replay, args: files(corpus.strip().split()))
 
   # With a low limit, short inputs reach what the merge does beyond it.
-  own_sources = name == 'merge_lines' ? files('../src/markdown/line_merge.c') : []
+  own_sources = name == 'merge_lines' ? files('../src/engine/merge/line_merge.c') : []
   own_limits = name == 'merge_lines' ? ['-DST_LINES_EDITS_MAX=12'] : []
   if is_fuzzing
     executable('fuzz_' + name, f'fuzz_@name@.c', own_sources, c_args: own_limits, link_args: '-fsanitize=fuzzer',

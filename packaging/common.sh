@@ -63,7 +63,7 @@ apt_of_debian_13() {
 
 # The JavaScript that strata-serve embeds, in the versions of its lock file.
 page_libraries() {
-    page=$root/src/serve
+    page=$root/src/frontends/serve
     [ -n "$(find "$page/node_modules" -prune -newer "$page/package-lock.json" 2>/dev/null)" ] ||
         quietly npm ci --prefix "$page" --ignore-scripts --no-audit --no-fund
 }

@@ -63,7 +63,7 @@ documents() { # DIR
         echo "Strata has the Apache License 2.0: see /usr/share/common-licenses/Apache-2.0."
         printf '\nIt includes code under these licences:\n\n'
         cat "$("$packaging/fetch.sh" xxhash)/LICENSE" "$("$packaging/fetch.sh" utf8proc)/LICENSE.md" \
-            "$root"/src/serve/node_modules/*/LICENSE | tr -d '\r'
+            "$root"/src/frontends/serve/node_modules/*/LICENSE | tr -d '\r'
     } >"$1/copyright"
     printf 'strata (%s) unstable; urgency=medium\n\n  * Release %s.\n\n -- %s  %s\n' "$version" "$version" \
         "$maintainer" "$(date -R -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$1/changelog.gz"

@@ -30,7 +30,7 @@ END
         printf '==== %s\n\n' "${file##*/libc/}"
         cat "$("$packaging/fetch.sh" "${file%%/*}")/${file#*/}"
     done
-    for file in "$root"/src/serve/node_modules/*/LICENSE; do
+    for file in "$root"/src/frontends/serve/node_modules/*/LICENSE; do
         printf '==== %s\n\n' "${file##*/node_modules/}"
         cat "$file"
     done
@@ -65,7 +65,7 @@ for platform in $platforms; do
     esac
     OPTIMIZATION=$level "$packaging/build.sh" "$platform" "$dir"
     [ "$platform" != linux-x86_64 ] || rm -rf "$work/trees"
-    install -D -t "$work/trees/$platform/bin" "$dir/strata" "$dir/src/serve/strata-serve"
+    install -D -t "$work/trees/$platform/bin" "$dir/strata" "$dir/strata-serve"
     case $platform in
     macos-*) "$("$packaging/fetch.sh" strip)/bin/llvm-strip-18" "$work/trees/$platform/bin"/* ;;
     esac

@@ -21,12 +21,10 @@ link_signed() {
 is_cold() {
     for argument; do
         case $argument in
-        */src/actions/*.c | */src/audit/*.c | */src/cli/*.c | */src/formats/*.c | */src/mcp/*.c) return 0 ;;
-        */src/serve/*.c | */src/sync/*.c | */src/lib/cluster/*.c | */src/lib/storage/*.c) return 0 ;;
-        */src/machine/*.c | */src/remote/*.c | */src/clients/*.c | */src/host/*.c | */src/git/*.c) return 0 ;;
-        */src/trees/*.c | */src/landing/*.c | */src/run/*.c | */src/cases/*.c | */src/output/*.c) return 0 ;;
-        */src/lib/imports/*.c | */src/lib/landing/*.c | */src/lib/recurring/*.c | */src/lib/files/*.c) return 0 ;;
-        */src/ledger/etcd_*.c | */src/plan/*.c | */src/markdown/task_*.c) return 0 ;;
+        */src/actions/*.c | */src/runner/*.c | */src/frontends/*.c | */src/base/git/*.c) return 0 ;;
+        */src/api/cluster/*.c | */src/api/commits/*.c | */src/api/files/*.c | */src/api/imports/*.c) return 0 ;;
+        */src/api/landing/*.c | */src/api/recurring/*.c | */src/api/storage/*.c) return 0 ;;
+        */src/engine/sync/*.c | */src/engine/strong/ledger/etcd_*.c | */src/engine/markdown/task_*.c) return 0 ;;
         esac
     done
     return 1

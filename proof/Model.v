@@ -1,4 +1,4 @@
-(* Model.v - layer 1 as functions that run. They follow src/core/state.c and fact_apply.c.
+(* Model.v - layer 1 as functions that run. They follow src/engine/core/state.c and fact_crdt.c.
    Numbers stand for all names and values. A writer's counters begin at 0 here, and at 1 in C. *)
 From Coq Require Export Arith Bool List ZArith.
 Export ListNotations.

@@ -33,5 +33,5 @@ else
 fi
 
 scripts/setup.sh "$build"
-ninja -C "$build" programs fleet tests/growth/aged tests/ledger/etcd/cluster_load tests/serve/exchange/node
+ninja -C "$build" programs fleet tests/growth/aged tests/engine/strong/ledger/etcd/cluster_load tests/frontends/serve/exchange/node
 exec python3 -B bench/performance.py "$build" "$@"

@@ -20,10 +20,10 @@ other_subject='defects|proof|valgrind|clients|judges|formatters|^page|checker-|i
 CC=clang CFLAGS="-fprofile-instr-generate=$dir/profiles/%m%c.profraw -fcoverage-mapping -fprofile-update=atomic
     -mllvm -runtime-counter-relocation -Wno-unused-command-line-argument" scripts/setup.sh "$dir" -Doptimization=0
 rm -rf "$dir/profiles"
-programs="strata src/serve/strata-serve libstrata.so"
+programs="strata strata-serve libstrata.so"
 
 if [ "${1:-}" = small ]; then
-    ninja -C "$dir" -t query programs strata src/serve/strata-serve >/dev/null # they still have these names
+    ninja -C "$dir" -t query programs strata strata-serve >/dev/null # they still have these names
     programs=tests/test_clock
     set -- test_clock
 else

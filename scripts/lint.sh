@@ -21,5 +21,5 @@ git ls-files '*.bats' '*.bash' | xargs tests/project/bats_assertions.py || statu
 # A file is typed if a function in it names its result.
 git grep -lE '^ *def .*\) ->' -- '*.py' | xargs mypy --strict --cache-dir=/dev/null || status=1
 git ls-files '*.py' | xargs "$(command -v pyflakes3 || echo pyflakes)" || status=1
-tests/serve/node.sh lint || status=1
+tests/frontends/serve/node.sh lint || status=1
 exit "$status"

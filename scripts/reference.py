@@ -13,7 +13,7 @@ from pathlib import Path
 PAGE = Path(__file__).resolve().parent.parent / "docs" / "reference" / "commands.md"
 HEAD = """# Commands
 
-<!-- Do not edit: `make manual` writes this page from the tables of commands in src/cli. -->
+<!-- Do not edit: `make manual` writes this page from the tables of commands in src/frontends/cli. -->
 
 This page has the same text as `strata help COMMAND` and the man pages. Every command also takes the
 [common options](#options-of-all-commands), and ends with one of the [exit statuses](#exit-status).

@@ -1,5 +1,5 @@
 /*
- * sim.h - a deterministic simulator behind struct st_env (store/system/env.h).
+ * sim.h - a deterministic simulator behind struct st_env (base/os/env.h).
  *
  * One OS thread; everything that happens follows from one seed. Simulated processes are
  * coroutines; every call into the environment is a place where the scheduler may switch to
@@ -29,8 +29,8 @@
 #ifndef SIM_SIM_H
 #define SIM_SIM_H
 
-#include "core/base.h"
-#include "store/system/env.h"
+#include "base/os/env.h"
+#include "base/pure/buffer.h"
 
 #include <stdio.h>
 

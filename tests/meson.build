@@ -62,7 +62,7 @@ if get_option('b_sanitize') != 'none'
   cli_env += {'STRATA_SANITIZE': get_option('b_sanitize')}
 endif
 cluster_env = {
-  'PYTHONPATH': '@0@/soak:@0@/cli/cluster'.format(meson.current_source_dir()),
+  'PYTHONPATH': '@0@/soak:@0@/frontends/cli/cluster'.format(meson.current_source_dir()),
   'PYTHONDONTWRITEBYTECODE': '1',
 }
 
@@ -76,27 +76,12 @@ add_test_setup('default', exe_wrapper: no_client, is_default: true, exclude_suit
 
 # --- the folders that mirror src/
 
-subdir('core')
-subdir('store')
-subdir('ledger')
-subdir('markdown')
-subdir('sync')
-subdir('lib')
-subdir('output')
-subdir('formats')
-subdir('audit')
+subdir('base')
+subdir('engine')
+subdir('api')
 subdir('actions')
-subdir('mcp')
-subdir('cases')
-subdir('remote')
-subdir('clients')
-subdir('git')
-subdir('trees')
-subdir('landing')
-subdir('run')
-subdir('plan')
-subdir('cli')
-subdir('serve')
+subdir('runner')
+subdir('frontends')
 
 # --- the folders that span all of src/
 

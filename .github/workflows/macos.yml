@@ -21,5 +21,5 @@ jobs:
             echo "$(brew --prefix "$tool")/libexec/gnubin" >>"$GITHUB_PATH"
           done
           echo "PKG_CONFIG_PATH=$(brew --prefix sqlite)/lib/pkgconfig" >>"$GITHUB_ENV"
-          npm ci --prefix src/serve --ignore-scripts
+          npm ci --prefix src/frontends/serve --ignore-scripts
       - run: make check

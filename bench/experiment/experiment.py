@@ -24,7 +24,7 @@ def install_arms(program: Path) -> list[str]:
     packages = program.parent / "experiment"
     os.environ.update(STRATA=str(program), MEMORY_SERVER=f"{packages}/node_modules/{SERVER}/dist/index.js",
                       GIT_CONFIG_GLOBAL=os.devnull, GIT_CONFIG_NOSYSTEM="1")
-    status = subprocess.call([ROOT / "tests/mcp/judges.sh", packages, f"{SERVER}@{SERVER_VERSION}"])
+    status = subprocess.call([ROOT / "tests/frontends/mcp/judges.sh", packages, f"{SERVER}@{SERVER_VERSION}"])
     if status not in (0, SKIPPED):
         sys.exit(status)
     return [arm for arm in ARMS if status == 0 or arm != "memory server"]

@@ -8,7 +8,7 @@
 
 #include <assert.h>
 
-#include "core/base.h"
+#include "base/pure/buffer.h"
 
 uint64_t nondet_number(void);
 

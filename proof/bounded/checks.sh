@@ -4,12 +4,13 @@
 
 core_of() { # SUBJECT
     case $1 in
-    codec) names="base clock record record_encode record_unknown" ;;
-    merge) names="base clock record state state_read state_rows state_writers" ;;
+    codec) names="logical_clocks record record_encode record_unknown" ;;
+    merge) names="logical_clocks record state state_read state_rows state_writers" ;;
     esac
 
+    echo "$sources/base/pure/buffer.c"
     for name in $names; do
-        echo "$sources/core/$name.c"
+        echo "$sources/engine/core/$name.c"
     done
 }
 
@@ -58,7 +59,7 @@ merge() {
     for defect in COMPARE_CLOCKS REMOVE_NO_DOT ROW_ORDER; do
         echo "with the defect $defect:"
         mkdir -p "$scratch/$defect/src"
-        cp -R src/core "$scratch/$defect/src"
+        cp -R src/base src/engine "$scratch/$defect/src"
         tests/defects/check.py --apply $defect "$scratch/$defect"
         (
             sources=$scratch/$defect/src

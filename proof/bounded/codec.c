@@ -4,7 +4,7 @@
  */
 #include "any.h"
 
-#include "core/record_decode.c"
+#include "engine/core/record_decode.c"
 
 #define ROOM 64
 

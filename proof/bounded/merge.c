@@ -1,12 +1,12 @@
 /*
- * merge.c - CBMC checks fact_apply.c for any two records that set, unset, add or remove: any dots,
+ * merge.c - CBMC checks fact_crdt.c for any two records that set, unset, add or remove: any dots,
  * times, contexts and "at". Both concern one attribute, and at most one member.
  *
  * The rows are arrays here, not encoded bytes: CBMC cannot follow sizes that depend on values.
  */
 #include "any.h"
 
-#include "core/state_internal.h"
+#include "engine/core/state_internal.h"
 
 #define ITEMS_MAX 2
 
@@ -84,7 +84,7 @@ static void mark(bool present)
 #define st_unseen_key(...) assert(false) /* the writes are blind */
 #define st_unseen_encode(...)
 
-#include "core/fact_apply.c"
+#include "engine/eventual/fact_crdt.c"
 
 struct any_record {
     struct st_record r;

@@ -2,8 +2,8 @@
  * night.h - a simulator of one night of `strata run`. docs/internals/checkers.md says what it plays
  * and asserts.
  *
- * The decisions are the real ones: run/leader.h, run/verdict.h, landing/land_queue.h and
- * landing/land_steps.h. Tasks move by the real table in core/stage.h. All else is a model:
+ * The decisions are the real ones: runner/scheduler/leader.h, runner/scheduler/attempt_verdict.h, runner/merge_queue/land_queue.h and
+ * runner/merge_queue/land_steps.h. Tasks move by the real table in engine/causal/stage.h. All else is a model:
  *
  *   night_git.c        commits as sets of changes, the target, and the trees with their entries
  *   night_workspace.c  tasks, claims, the queue, cases, and the usage limit
@@ -25,11 +25,11 @@
 #ifndef ST_SIM_NIGHT_H
 #define ST_SIM_NIGHT_H
 
-#include "core/stage.h"
-#include "landing/land_ahead.h"
-#include "landing/land_queue.h"
-#include "landing/land_repeat.h"
-#include "run/leader.h"
+#include "engine/causal/stage.h"
+#include "runner/merge_queue/land_ahead.h"
+#include "runner/merge_queue/land_queue.h"
+#include "runner/merge_queue/land_retries.h"
+#include "runner/scheduler/leader.h"
 
 /* Tasks and the person's commits share the 64 bits of a set of changes. */
 #define NIGHT_TASKS_MAX          32

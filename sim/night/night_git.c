@@ -65,7 +65,7 @@ void night_person_commit(struct night *n, bool is_flawed)
     n->git.target = with_change(n->git.target, change, is_flawed);
 }
 
-/* --- trees, as in trees/task_tree.c ----------------------------------------------------------- */
+/* --- trees, as in runner/worktrees/task_worktree.c ----------------------------------------------------------- */
 
 static void remove_part(struct night_tree *tree, enum night_tree_part part)
 {

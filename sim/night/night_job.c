@@ -1,4 +1,4 @@
-/* night_job.c - a job in the model: it takes a task, lets an agent work, and obeys run/verdict.h. */
+/* night_job.c - a job in the model: it takes a task, lets an agent work, and obeys runner/scheduler/attempt_verdict.h. */
 #include "night.h"
 
 /* The end of a usage limit, if the client names it. A short one needs few moves to pass. */

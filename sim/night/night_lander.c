@@ -1,5 +1,5 @@
 /*
- * night_lander.c - carries out the orders of landing/land_queue.h and landing/land_steps.h in the model.
+ * night_lander.c - carries out the orders of runner/merge_queue/land_queue.h and runner/merge_queue/land_steps.h in the model.
  *
  * A look is one step, and so is each order of an attempt. There is one target, and one lander.
  */

@@ -1,5 +1,5 @@
 /*
- * night_leader.c - carries out the orders of run/leader.h in the model.
+ * night_leader.c - carries out the orders of runner/scheduler/leader.h in the model.
  *
  * One step answers the leader's open question, and carries out the orders that follow. Only the removal
  * of a tree takes steps of its own.

@@ -1,5 +1,5 @@
 /*
- * night_race.c - the model of landing/land_precedence.c. All *racers* of a plan change one file, so a
+ * night_race.c - the model of runner/merge_queue/land_precedence.c. All *racers* of a plan change one file, so a
  * racer conflicts with each one that has landed since its tree was last brought up to date.
  */
 #include "night.h"

@@ -3,13 +3,13 @@
  *
  *     requests MISHAPS
  *
- * The steps are the real ones (landing/land_steps.h), and the task moves by the real table (core/stage.h).
- * Git, the forge and the record of landing/land_request.c are a model. Each order of an attempt is one
+ * The steps are the real ones (runner/merge_queue/land_steps.h), and the task moves by the real table (engine/causal/stage.h).
+ * Git, the forge and the record of runner/merge_queue/land_pull_request.c are a model. Each order of an attempt is one
  * move, so a kill or a lapse of the turn can come between any two.
  */
-#include "core/base.h"
-#include "core/stage.h"
-#include "landing/land_steps.h"
+#include "base/pure/buffer.h"
+#include "engine/causal/stage.h"
+#include "runner/merge_queue/land_steps.h"
 #include "strata.h"
 
 #include <stdio.h>

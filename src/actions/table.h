@@ -2,7 +2,7 @@
 #ifndef ST_ACTIONS_TABLE_H
 #define ST_ACTIONS_TABLE_H
 
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 struct action_cursor {
     size_t table, row;

@@ -12,7 +12,7 @@ from front_ends import Json
 from served import Server
 from workspace import PATIENCE_S, STRATA
 
-# After a kill, these answer that the outcome is unknown; see tests/remote/test_request_ids.py.
+# After a kill, these answer that the outcome is unknown; see tests/actions/remote/test_request_ids.py.
 UNRESUMABLE = {"fact unset", "free", "unlock"}
 UNRESUMABLE_OPTIONS = {"start-now", "take-over"}
 # A request has a few writes. A refusal of the ledger or a renewal is written again at each arrival.

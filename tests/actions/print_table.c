@@ -2,7 +2,7 @@
  * print_table.c - prints each action as a line of JSON, and then each plain command, without
  * "params". The tests of this folder read that, so they know every new action and parameter.
  */
-#include "cli/commands.h"
+#include "frontends/cli/commands.h"
 
 static const char *const type_names[] = {
     [PARAM_FLAG] = "flag",       [PARAM_WORD] = "word",     [PARAM_NAME] = "name",

@@ -3,7 +3,7 @@
 # shellcheck disable=SC2016
 
 load ../support/helpers
-load ../plan/planner
+load ../runner/planner/planner
 
 setup() {
     with_planner

@@ -72,7 +72,7 @@ setup() {
 @test "a landing without that note is a case" {
     person 0 rules --confine
     add_tasks 1
-    echo '{"task":1,"state":"done","landed":"on main"}' | python3 -B "$BATS_TEST_DIRNAME/../audit/forge.py"
+    echo '{"task":1,"state":"done","landed":"on main"}' | python3 -B "$BATS_TEST_DIRNAME/../actions/audit/forge.py"
     has "$(strata pending)" "an older Strata finished task 1 without its confinement or its guards"
 
     person 0 landing waive 1

@@ -53,7 +53,7 @@ checksum() {
 
 @test "saves that are concurrent with those of 0.6.0 keep their meaning" {
     old a --version
-    STRATA_OLD_0_6=$OLD "$BATS_TEST_DIRNAME/../cli/files/concurrent_saves.py" -k test_old_replica
+    STRATA_OLD_0_6=$OLD "$BATS_TEST_DIRNAME/../frontends/cli/files/concurrent_saves.py" -k test_old_replica
 }
 
 @test "a pattern of 0.6.0 names received files, and gets them once it is repeated" {

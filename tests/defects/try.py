@@ -18,7 +18,7 @@ from relink import Build
 
 SECONDS_MAX = 600  # a test that does not end has noticed nothing
 PROGRAM = re.compile(r"(?<![\w/])build/([\w/.-]+)")
-SERVER = "src/serve/strata-serve"
+SERVER = "strata-serve"
 
 # A command also fails if it is misspelt. So a test must say that it failed, as bats, node, unittest, cmocka and the
 # explorers do, or be ended by a crash.

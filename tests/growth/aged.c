@@ -5,8 +5,8 @@
  *   landed    as many have landed
  *   hourly    an hourly task has run so many times, up to now
  */
-#include "lib/base/handle.h"
-#include "store/system/env.h"
+#include "api/handle/handle.h"
+#include "base/os/env.h"
 
 #include <stdio.h>
 #include <stdlib.h>

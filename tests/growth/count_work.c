@@ -2,8 +2,8 @@
  * count_work.c - linked into the program: counts its work, which no other load on the machine changes.
  * At the exit, the file $STRATA_COUNTS gets "<rows and reads> <processes> <opened files>".
  */
-#include "store/system/env.h"
-#include "store/system/process.h"
+#include "base/os/env.h"
+#include "base/os/process.h"
 
 #include <sqlite3.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
  * directory, for `merge-state` to take from there. Each copy has one record, which adds 1 to the counter
  * `jobs`. Their ids count from FIRST.
  */
-#include "store/log/log_internal.h"
+#include "engine/store/log/log_internal.h"
 
 #include <stdio.h>
 #include <stdlib.h>

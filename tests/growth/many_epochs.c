@@ -2,9 +2,9 @@
  * many_epochs.c - many_epochs COUNT DIRECTORY...: begins so many epochs in each log, as restarts of
  * the machine do. Each has the record with its context, which names all earlier ones.
  */
-#include "store/log/log.h"
-#include "store/system/alloc.h"
-#include "store/system/env.h"
+#include "base/os/env.h"
+#include "base/util/alloc.h"
+#include "engine/store/log/log.h"
 
 #include <stdio.h>
 #include <stdlib.h>

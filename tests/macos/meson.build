@@ -3,8 +3,8 @@
 bats = find_program('bats')
 env = environment({'STRATA': strata.full_path(), 'FLEET': fleet.full_path()})
 
-foreach name, path : {'newer': 'store/log/newer', 'queue': 'cli/files/queue', 'tasks': 'cli/tasks/tasks',
-    'release/names': 'release/names', 'release/late_writes': 'cli/files/late_writes', 'compat/v3-release': 'compat/v3-release'}
+foreach name, path : {'newer': 'engine/store/log/newer', 'queue': 'frontends/cli/files/queue', 'tasks': 'frontends/cli/tasks/tasks',
+    'release/names': 'release/names', 'release/late_writes': 'frontends/cli/files/late_writes', 'compat/v3-release': 'compat/v3-release'}
   test(name, bats, args: files(f'../@path@.bats'), env: env, depends: strata, timeout: 600)
 endforeach
 foreach name, path : {'fleet': 'fleet/fleet', 'man': 'manual/man'}

@@ -1,8 +1,8 @@
 # The simulator of a night (sim/night/night.h). It links only the core, so it also shows that these decisions are pure.
-night_decisions = files('../../src/landing/land_queue.c', '../../src/landing/land_steps.c', '../../src/run/leader.c',
-  '../../src/run/leader_brakes.c', '../../src/run/leader_precedence.c', '../../src/run/leader_reports.c', '../../src/run/leader_suspects.c',
-  '../../src/run/verdict.c')
-night_decisions += files('../../src/landing/land_ahead.c', '../../src/landing/land_repeat.c')
+night_decisions = files('../../src/runner/merge_queue/land_queue.c', '../../src/runner/merge_queue/land_steps.c', '../../src/runner/scheduler/leader.c',
+  '../../src/runner/scheduler/leader_limits.c', '../../src/runner/scheduler/leader_precedence.c', '../../src/runner/scheduler/leader_reports.c', '../../src/runner/scheduler/leader_suspects.c',
+  '../../src/runner/scheduler/attempt_verdict.c')
+night_decisions += files('../../src/runner/merge_queue/land_ahead.c', '../../src/runner/merge_queue/land_retries.c')
 night_sources = []
 foreach name : ['', '_checks', '_git', '_job', '_lander', '_leader', '_main', '_morning', '_person', '_race', '_search',
     '_seeds', '_workspace']
@@ -18,6 +18,6 @@ test('night-search', night, args: ['search', '3', '2', '1'], suite: 'long', time
 test('night-search-two-mishaps', night, args: ['search', '2', '2', '2'], suite: 'long', timeout: 600)
 test('night-search-ahead', night, args: ['ahead', '2', '2', '1'], suite: 'long', timeout: 600)
 
-requests = executable('requests', files('../../sim/night/requests.c', '../../src/landing/land_steps.c'), include_directories: inc,
+requests = executable('requests', files('../../sim/night/requests.c', '../../src/runner/merge_queue/land_steps.c'), include_directories: inc,
   dependencies: xxhash, link_with: core, override_options: ['optimization=2'])
 test('night-requests', requests, args: ['3'], timeout: 600)

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""own_names.py - only src/core/own_entities.h spells the names of Strata's own entities, counters and locks."""
+"""own_names.py - only src/engine/core/own_entities.h spells the names of Strata's own entities, counters and locks."""
 import re
 import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-HOME = "core/own_entities.h"
+HOME = "engine/core/own_entities.h"
 # A label in a file of beads has the same prefix, but is no entity.
 NOT_A_NAME = '#define BEADS_STATE_LABEL "strata:"'
 

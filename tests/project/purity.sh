@@ -1,5 +1,5 @@
 #!/bin/sh
-# purity.sh LIBCORE_A - src/core touches nothing but memory.
+# purity.sh LIBCORE_A - src/engine/core touches nothing but memory.
 set -eu
 
 fail() {

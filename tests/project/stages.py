@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""stages.py - only core/stage.c compares a task's state with a string.
+"""stages.py - only engine/causal/stage.c compares a task's state with a string.
 
 The word in `state` does not tell a task's stage: a person may hold a task with any word, even "deferred".
-So code asks strata_task_stage(), or core/stage.h if it has nothing but a word.
+So code asks strata_task_stage(), or engine/causal/stage.h if it has nothing but a word.
 
 A comparison counts if one side is a string and the other is called "state", or if one side is the word of a stage, as
 STRATA_STATE_ASKING is.
@@ -14,9 +14,9 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-HOME = "core/stage.c"
+HOME = "engine/causal/stage.c"
 # Only these append to the log themselves: st_lib_append() through the first, and what the ledger has decided.
-APPENDERS = ("lib/base/replica_versions.c", "lib/tasks/task_ledger_to_log.c")
+APPENDERS = ("api/handle/replica_versions.c", "api/tasks/task_ledger_to_log.c")
 
 Sources = dict[str, str]  # by the path below src/
 COMPARISON = re.compile(r"\b(?:strcmp|strncmp|strcasecmp|memcmp|st_str_equal|st_word_in)\(")
@@ -57,7 +57,7 @@ def compares_state(sides: list[str]) -> bool:
 def faults(sources: Sources) -> Iterator[str]:
     for path, text in sources.items():
         code = without_comments(text)
-        if path.startswith("lib/") and path not in APPENDERS and re.search(r"\bst_log_(append|write)\(", code):
+        if path.startswith("api/") and path not in APPENDERS and re.search(r"\bst_log_(append|write)\(", code):
             yield f"src/{path}: appends a record past the table of moves: use st_lib_append()"
         if path == HOME:
             continue
@@ -65,7 +65,7 @@ def faults(sources: Sources) -> Iterator[str]:
         for call in COMPARISON.finditer(code):
             if compares_state(arguments(code, call.end())[:2]):
                 line = code.count("\n", 0, call.start()) + 1
-                yield f"src/{path}:{line}: compares a state with a string: use strata_task_stage(), or core/stage.h"
+                yield f"src/{path}:{line}: compares a state with a string: use strata_task_stage(), or engine/causal/stage.h"
 
 
 def can_fail() -> bool:
@@ -86,8 +86,8 @@ def can_fail() -> bool:
         "strcmp(was->state, is->state)",
         'strcmp(state_dir, "/")',
     ]
-    finds_wrong = all(list(faults({"lib/a.c": text})) for text in wrong)
-    return finds_wrong and not any(list(faults({"lib/a.c": text})) for text in right)
+    finds_wrong = all(list(faults({"api/a.c": text})) for text in wrong)
+    return finds_wrong and not any(list(faults({"api/a.c": text})) for text in right)
 
 
 def main() -> None:

@@ -10,29 +10,39 @@ from pathlib import Path, PurePath
 
 import layout
 
-# A folder may use itself and those before it. So no cycle can span two folders.
-ORDER = """core core/ledger store/system store/log store/index store/archive ledger markdown git sync
-    lib/base lib/facts lib/ledger lib/tasks lib/landing lib/recurring lib/imports lib/files lib/storage lib/cluster lib
-    output formats audit cases output/summaries machine
-    actions/base actions/facts actions/agents actions/ledger actions/tasks actions/operator actions mcp
-    remote clients host trees landing run plan
-    serve/peers serve/exchange serve/cluster serve/agents serve
-    cli/base cli/facts cli/ledger cli/work cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli""".split()
+# The six parts of src/, and the folders of each; "." is the part's own. A folder may use itself and those before it.
+# So no cycle can span two folders.
+PARTS = {
+    "base": "pure util os git",
+    "engine": "core strong/rules store/log store/index store/archive strong/ledger merge markdown sync",
+    "api": "commits handle facts coordination tasks landing recurring imports files storage cluster .",
+    "actions": """output import_export audit pending output/summaries machine
+        dispatch facts agents coordination tasks operator . remote""",
+    "runner": "clients host worktrees merge_queue scheduler planner",
+    "frontends": """mcp serve/peers serve/exchange serve/cluster serve/agents serve cli/common cli/facts
+        cli/coordination cli/run cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli""",
+}
+ORDER = [str(PurePath(part, name)) for part, names in PARTS.items() for name in names.split()]
+# One record can carry operations of both layers, and one state machine applies it. So these count as engine/core.
+IN_CORE = ("engine/eventual", "engine/eventual/v0_1", "engine/causal")
+PURE = ("base/pure", "engine/core", "engine/strong/rules")
 # These reach a workspace through strata.h only, and through the headers for our own programs, which are not installed.
-FRONT = ("output", "formats", "audit", "machine", "cases", "actions", "mcp", "remote", "clients", "host", "trees",
-         "landing", "run", "plan", "cli", "serve")
-PRIVATE = ("store/log", "store/index", "store/archive", "ledger", "sync", "lib")
-SERVICE_HEADERS = ("lib/cluster/service_", "lib/files/front_")
+FRONT = ("actions", "runner", "frontends")
+PRIVATE = ("engine/store", "engine/strong/ledger", "engine/sync", "api")
+WITHOUT_WORKSPACE = "api/commits"
+SERVICE_HEADERS = ("api/cluster/service_", "api/files/front_")
 CORE_HEADERS = ("strata_limits.h", "stddef.h", "stdint.h", "stdbool.h", "limits.h", "string.h")
+
+SILENT = ("runner/worktrees", "runner/merge_queue", "runner/scheduler", "runner/planner")
 
 # A pattern, the folders in which it is wrong, and what to do instead.
 ONE_PLACE: list[tuple[str, Callable[[str], bool], str]] = [
-    (r'"(?:/[\w/]+/)?git"(?=\s*[,};:])', lambda here: here != "git", "only git/ starts Git: use st_git_run()"),
-    (r'"gitdir: ', lambda here: here != "git", "use git/git_layout.h"),
-    (r'"status",\s*"--\w', lambda here: here != "git", "use git/git_changes.h"),
-    (r'"refs/remotes/%s"', lambda here: here not in ("git", "sync"), "use git/git_target.h"),
-    (r"\b(?:printf|puts|putchar)\(|(?<!--)\bstd(?:out|err)\b", lambda here: here in ("trees", "landing", "run", "plan"),
-     "only cli/ prints: pass an event or use host/host.h"),
+    (r'"(?:/[\w/]+/)?git"(?=\s*[,};:])', lambda here: here != "base/git", "only base/git/ starts Git: use st_git_run()"),
+    (r'"gitdir: ', lambda here: here != "base/git", "use base/git/git_layout.h"),
+    (r'"status",\s*"--\w', lambda here: here != "base/git", "use base/git/git_changes.h"),
+    (r'"refs/remotes/%s"', lambda here: here not in ("api/commits", "engine/sync"), "use api/commits/git_target.h"),
+    (r"\b(?:printf|puts|putchar)\(|(?<!--)\bstd(?:out|err)\b", lambda here: here in SILENT,
+     "only frontends/ prints: pass an event or use runner/host/host.h"),
 ]
 
 Sources = dict[str, str]  # by the path below src/
@@ -43,8 +53,17 @@ PROSE = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])+'|"(?:\\.|[^"\\])*\"""", re.S)
 
 
 def folder(path: str) -> str:
-    """The reader for what version 0.1.0 stored is a part of core/, and is only kept apart."""
-    return str(PurePath(path).parent).removesuffix("/v0_1")
+    name = str(PurePath(path).parent)
+    return "engine/core" if name in IN_CORE else name
+
+
+def module(name: str) -> str:
+    """The folders of one module may share internal headers."""
+    if name.startswith("api"):
+        return "api"
+    if name in PURE:
+        return "engine/core"
+    return "/".join(name.split("/")[:2])
 
 
 def matches(pattern: str, path: str, text: str) -> Iterator[tuple[str, str]]:
@@ -56,13 +75,13 @@ def matches(pattern: str, path: str, text: str) -> Iterator[tuple[str, str]]:
 
 def wrong_use(path: str, name: str, other: str, for_service: set[str]) -> str | None:
     here, there = folder(path), folder(other)
-    declares = path.startswith(SERVICE_HEADERS) and path.endswith(".h") and there == "lib"  # as strata.h does
+    declares = path.startswith(SERVICE_HEADERS) and path.endswith(".h") and there == "api"  # as strata.h does
     if ORDER.index(there) > ORDER.index(here) and not declares:
         return f"{here}/ uses {name} of {there}/, which comes after it: move one of the two, or pass a function"
-    offered = name.startswith(("strata_", *SERVICE_HEADERS)) or name in for_service
+    offered = name.startswith(("strata_", *SERVICE_HEADERS)) or name in for_service or there == WITHOUT_WORKSPACE
     if here.startswith(FRONT) and there.startswith(PRIVATE) and not offered:
         return f"{name} is private to the library: use a function of strata.h"
-    if name.endswith("_internal.h") and here.split("/")[0] != there.split("/")[0]:
+    if name.endswith("_internal.h") and module(here) != module(there):
         return f"{name} is private to its folder: declare what you need in a public header there"
     return None
 
@@ -75,7 +94,7 @@ def misplaced(path: str, text: str) -> Iterator[str]:
 
 def faults(sources: Sources) -> Iterator[str]:
     if strangers := {folder(path) for path in sources} - set(ORDER):
-        yield from (f"src/{name}: add this folder to ORDER in tests/project/structure.py" for name in strangers)
+        yield from (f"src/{name}: add this folder to PARTS in tests/project/structure.py" for name in strangers)
         return
     code = {path: PROSE.sub(lambda m: "\n" * m[0].count("\n"), text) for path, text in sources.items()}
     home = {name: path for path, text in code.items() for name in DEFINITION.findall(text)}
@@ -93,8 +112,8 @@ def faults(sources: Sources) -> Iterator[str]:
         yield from (f"{at}: {why}" for at, name, other in uses if (why := wrong_use(path, name, other, for_service)))
         yield from misplaced(path, sources[path])
         for at, name in includes:
-            if path.startswith("core/") and name not in sources and name not in CORE_HEADERS:
-                yield f"{at}: core/ must not need {name}: let the caller pass in what you need"
+            if folder(path) in PURE and name not in sources and name not in CORE_HEADERS:
+                yield f"{at}: pure code must not need {name}: let the caller pass in what you need"
         for at, name in [(f"src/{path}", PurePath(path).name), *matches(r"\b(struct \w+) \{", path, text)]:
             if first.setdefault(name, at) != at:
                 yield f"{at}: {name} is also at {first[name]}: rename one of them"
@@ -103,17 +122,18 @@ def faults(sources: Sources) -> Iterator[str]:
 def can_fail() -> bool:
     function = "int st_up(void)\n{\n}\n"
     wrong: list[Sources] = [
-        {"core/a.c": "st_up();", "lib/b.c": function},
-        {"cli/a.c": "st_up();", "lib/b.c": function},
-        {"core/a.c": '#include "lib/b.h"', "lib/b.h": ""},
-        {"lib/a.c": '#include "store/log/b_internal.h"', "store/log/b_internal.h": ""},
-        {"core/a.c": "#include <stdio.h>"},
-        {"core/a.c": "", "lib/a.c": ""},
-        {"core/a.c": "struct x {", "lib/b.c": "struct x {"},
+        {"engine/core/a.c": "st_up();", "api/b.c": function},
+        {"frontends/cli/a.c": "st_up();", "api/b.c": function},
+        {"engine/core/a.c": '#include "api/b.h"', "api/b.h": ""},
+        {"api/a.c": '#include "engine/store/log/b_internal.h"', "engine/store/log/b_internal.h": ""},
+        {"engine/core/a.c": "#include <stdio.h>"},
+        {"engine/core/a.c": "", "api/a.c": ""},
+        {"engine/core/a.c": "struct x {", "api/b.c": "struct x {"},
+        {"engine/sync/a.c": "st_up();", "runner/scheduler/b.c": function},
         {"new/a.c": ""},
-        {"landing/a.c": 'const char *argv[] = {"git", "push"};'},
-        {"run/a.c": 'printf("done");'},
-        {"serve/a.c": '#include "cli/b.h"', "cli/b.h": ""},
+        {"runner/merge_queue/a.c": 'const char *argv[] = {"git", "push"};'},
+        {"runner/scheduler/a.c": 'printf("done");'},
+        {"frontends/serve/a.c": '#include "frontends/cli/b.h"', "frontends/cli/b.h": ""},
     ]
     return all(list(faults(sources)) for sources in wrong)
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""system_calls.py BUILD - only src/store/system calls the system, and only its env_linux*.c know Linux.
+"""system_calls.py BUILD - only src/base/os calls the system, and only its env_linux*.c know Linux.
 
 It reads the undefined symbols of the objects. Each fault names the file, the call and the fix.
 """
@@ -10,7 +10,7 @@ import sys
 from collections.abc import Iterable
 from pathlib import Path
 
-SYSTEM = "src/store/system/"
+SYSTEM = "src/base/os/"
 # What any file may use. No function here opens a file, so a stream is a standard one, memory, or one from SYSTEM.
 PURE = r"""mem(chr|rchr|cmp|cpy|mem|move|set) bcmp str(?!chrnul)\w+ stpcpy (m|c|re)alloc free qsort bsearch l*abs
     v?(f|s|sn|as)?printf sscanf f?puts f?putc putchar fwrite fgets fflush fclose ferror ftell fileno setvbuf std(in|out|err)
@@ -56,12 +56,12 @@ def symbols(files: Iterable[Path], which: str) -> dict[Path, set[str]]:
 
 
 def main() -> None:
-    assert all(fault("src/lib/a.c", call) for call in ("fopen64", "__read_chk", "memfd_create", "json_load_file"))
+    assert all(fault("src/api/a.c", call) for call in ("fopen64", "__read_chk", "memfd_create", "json_load_file"))
     assert fault(SYSTEM + "a.c", "prctl") and fault(SYSTEM + "a.c", '"/proc/')
     root, build = Path(__file__).resolve().parents[2], Path(sys.argv[1])
     objects = {(build / entry["file"]).resolve(): build / entry["output"]
                for entry in json.loads((build / "compile_commands.json").read_bytes())
-               if entry["output"].startswith(("src/", "strata.p/"))}
+               if entry["output"].startswith(("src/", "strata.p/", "strata-serve.p/"))}
     assert objects
     ours = {name for names in symbols(objects.values(), "--defined-only").values() for name in names}
     undefined = symbols(objects.values(), "--undefined-only")

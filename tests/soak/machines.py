@@ -237,9 +237,8 @@ class Site:
         # Copies of the programs, so that a build does not disturb the run.
         (self.home / "bin").mkdir()
         self.program = str(shutil.copy(strata, self.home / "bin/strata"))
-        for place in ("strata-serve", "src/serve/strata-serve"):
-            if (service := Path(strata).parent / place).exists():
-                shutil.copy(service, self.home / "bin")
+        if (service := Path(strata).with_name("strata-serve")).exists():
+            shutil.copy(service, self.home / "bin")
         self.env = process.environment(self.home)
         self.env["PATH"] = f"{self.home}/bin:{self.env['PATH']}"
         self.env["LD_PRELOAD"] = str(process.make_preload(self.home))

@@ -6,7 +6,7 @@
  *   STRATA_THERE=<command>        instead of dying: runs the command with sh and goes on
  *   STRATA_POINTS=<file>          appends every label that is passed to the file
  */
-#include "store/system/env.h"
+#include "base/os/env.h"
 
 #include <fcntl.h>
 #include <signal.h>

@@ -1,10 +1,10 @@
 /* lib_world.c - see lib_world.h. */
 #include "lib_world.h"
 
-#include "core/record.h"
-#include "lib/base/handle.h"
-#include "store/index/index.h"
-#include "store/log/log.h"
+#include "api/handle/handle.h"
+#include "engine/core/record.h"
+#include "engine/store/index/index.h"
+#include "engine/store/log/log.h"
 
 #include <dirent.h>
 #include <errno.h>

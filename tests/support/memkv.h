@@ -5,7 +5,7 @@
 #ifndef ST_CORE_MEMKV_H
 #define ST_CORE_MEMKV_H
 
-#include "core/state.h"
+#include "engine/core/state.h"
 
 struct st_memkv_row {
     char *bytes; /* key then value */

@@ -1,5 +1,5 @@
 /*
- * spec.c - the plain specification; see spec.h and the head of core/state.h.
+ * spec.c - the plain specification; see spec.h and the head of engine/core/state.h.
  */
 #include "spec.h"
 

@@ -1,14 +1,14 @@
 /*
  * spec.h - layer 1's meaning as a plain set comprehension, to hold the production code against.
  *
- * Nothing here is incremental and nothing is shared with src/core but its types: from the list
+ * Nothing here is incremental and nothing is shared with src/engine/core but its types: from the list
  * of applied records, "live" is computed as "not superseded by any", and everything else from
  * that. Quadratic and worse, for a handful of records.
  */
 #ifndef SPEC_H
 #define SPEC_H
 
-#include "core/state.h"
+#include "engine/core/state.h"
 
 #define SPEC_RECORDS_MAX 24
 #define SPEC_OPS_MAX     48

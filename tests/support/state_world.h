@@ -13,7 +13,7 @@
 
 #include <cmocka.h>
 
-#include "core/state_internal.h"
+#include "engine/core/state_internal.h"
 #include "memkv.h"
 
 /* How many more allocations succeed; -1: all. */

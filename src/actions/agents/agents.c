@@ -3,7 +3,7 @@
  *
  * The next heartbeat repairs one that is lost. So a heartbeat does not wait for the disk.
  */
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 #include <inttypes.h>
 

@@ -1,7 +1,7 @@
 /* await.c - the action `agent await`: the answer "keep waiting" for a silent agent. */
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
-#include "cases/cases.h"
+#include "actions/pending/cases.h"
 
 #define TERM_MS_DEFAULT (30ull * 60 * 1000)
 

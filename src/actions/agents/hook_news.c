@@ -1,5 +1,5 @@
 /* hook_news.c - what a hook tells its agent: the task that it still holds, and new messages. */
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 #include <stdlib.h>
 

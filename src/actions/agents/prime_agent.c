@@ -1,5 +1,5 @@
-/* prime_agent.c - the action `prime`; output/summaries/prime.c has its text. */
-#include "actions/base/action.h"
+/* prime_agent.c - the action `prime`; actions/output/summaries/prime.c has its text. */
+#include "actions/dispatch/action.h"
 
 #include <stdlib.h>
 
@@ -32,7 +32,7 @@ static int prime(struct action_call *call)
 }
 
 /* The command line first gives a caller without a name an unused one. So it has a plain command of
- * this name, which then runs the action: cli/cmd_prime.c. */
+ * this name, which then runs the action: frontends/cli/cmd_prime.c. */
 const struct action prime_actions[] = {
     {
         .name = "prime",

@@ -6,8 +6,8 @@
  */
 #include "actions/agents/tool_keys.h"
 #include "actions/agents/tool_notes.h"
-#include "core/once_tool_mark.h"
-#include "store/system/trace.h"
+#include "base/os/trace.h"
+#include "engine/core/once_tool_mark.h"
 
 #include <stdlib.h>
 

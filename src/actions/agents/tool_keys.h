@@ -2,7 +2,7 @@
 #ifndef ST_ACTIONS_TOOL_KEYS_H
 #define ST_ACTIONS_TOOL_KEYS_H
 
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 /* The evidence of an operation whose call certainly was not made begins with this. */
 #define TOOL_CALL_NOT_MADE "the call was not made"

@@ -2,7 +2,7 @@
 #include "actions/agents/tool_notes.h"
 
 #include "actions/agents/tool_keys.h"
-#include "store/system/file_io.h"
+#include "base/os/file_io.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

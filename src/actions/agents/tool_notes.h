@@ -8,7 +8,7 @@
 #ifndef ST_ACTIONS_TOOL_NOTES_H
 #define ST_ACTIONS_TOOL_NOTES_H
 
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 /* Any text that tells the session from others. */
 extern const struct param param_hook_session;

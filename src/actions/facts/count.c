@@ -1,5 +1,5 @@
 /* count.c - the action `count`. It does not wait for the disk. */
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 #include <ctype.h>
 #include <inttypes.h>

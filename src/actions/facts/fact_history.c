@@ -1,7 +1,7 @@
 /* fact_history.c - the action `history`. */
 #include "actions/facts/fact_params.h"
 
-#include "output/event_text.h"
+#include "actions/output/event_text.h"
 
 static int list_write(void *arg, const strata_event *event)
 {

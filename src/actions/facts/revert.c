@@ -1,5 +1,5 @@
 /* revert.c - the action `revert`. */
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 static const struct param param_file = {
     .name = "file",

@@ -1,8 +1,8 @@
 /* search_words.c - the action `search`. */
 #include "actions/facts/search_words.h"
 
-#include "actions/base/secret_scope.h"
-#include "output/search_output.h"
+#include "actions/dispatch/access_token_scope.h"
+#include "actions/output/search_output.h"
 
 /* Of all words together, with the spaces between them. */
 #define WORDS_SIZE_MAX 4094

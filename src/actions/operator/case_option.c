@@ -1,7 +1,7 @@
 /* case_option.c - see case_option.h. */
 #include "actions/operator/case_option.h"
 
-#include "cases/cases.h"
+#include "actions/pending/cases.h"
 
 const struct param param_case = {
     .name = "id",

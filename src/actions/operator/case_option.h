@@ -1,8 +1,8 @@
-/* case_option.h - how `pending`, `resolve` and the option --case name a case of cases/cases.h. */
+/* case_option.h - how `pending`, `resolve` and the option --case name a case of actions/pending/cases.h. */
 #ifndef ST_ACTIONS_CASE_OPTION_H
 #define ST_ACTIONS_CASE_OPTION_H
 
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 /* Lines of each text of a case in a list. `pending ID` shows all. */
 #define CASE_LINES_LISTED 8

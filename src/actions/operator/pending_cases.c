@@ -1,11 +1,11 @@
-/* pending_cases.c - the action `pending`, which shows the cases of cases/cases.h. */
+/* pending_cases.c - the action `pending`, which shows the cases of actions/pending/cases.h. */
 #include "actions/operator/case_option.h"
 
-#include "cases/cases.h"
-#include "core/document_presence.h"
-#include "markdown/text_scan.h"
-#include "output/evidence.h"
-#include "output/task_output.h"
+#include "actions/output/evidence.h"
+#include "actions/output/task_output.h"
+#include "actions/pending/cases.h"
+#include "base/util/text_scan.h"
+#include "engine/eventual/tracked_text_presence.h"
 
 static const struct param param_unseen = {
     .name = "unseen",

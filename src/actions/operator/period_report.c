@@ -1,6 +1,6 @@
 /* period_report.c - the action `report`. */
-#include "actions/base/action.h"
-#include "output/summaries/report.h"
+#include "actions/dispatch/action.h"
+#include "actions/output/summaries/report.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

@@ -6,9 +6,9 @@
  */
 #include "actions/operator/case_option.h"
 
-#include "actions/base/typed_times.h"
+#include "actions/dispatch/typed_times.h"
 #include "actions/facts/fact_params.h"
-#include "cases/cases.h"
+#include "actions/pending/cases.h"
 
 #include <ctype.h>
 #include <stdlib.h>

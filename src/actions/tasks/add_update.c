@@ -2,8 +2,8 @@
 #include "actions/tasks/field_params.h"
 #include "actions/tasks/task_answers.h"
 
-#include "core/task.h"
-#include "output/recurring_output.h"
+#include "actions/output/recurring_output.h"
+#include "engine/causal/task.h"
 
 static const struct param param_new_title = {
     .name = "title",

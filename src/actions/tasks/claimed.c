@@ -1,9 +1,9 @@
 /* claimed.c - the actions on a claimed task: release, handoff, free and checkpoint. */
 #include "actions/tasks/task_answers.h"
 
-#include "actions/base/secret_scope.h"
+#include "actions/dispatch/access_token_scope.h"
+#include "actions/output/job_instructions.h"
 #include "actions/tasks/job_limits.h"
-#include "output/job_voice.h"
 
 static const struct param param_any_claim = {
     .name = "force",

@@ -8,7 +8,7 @@
 #ifndef ST_ACTIONS_FIELD_PARAMS_H
 #define ST_ACTIONS_FIELD_PARAMS_H
 
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 /* For `more_params` of the actions add, update and rules. */
 const struct param *const *field_params_of_add(void);

@@ -4,11 +4,11 @@
  * A message must not be lost if its reader is killed, or if its output fails. So `inbox --ack` marks
  * a message as read only after it has reached the caller.
  */
-#include "actions/base/call_wire.h"
+#include "actions/dispatch/call_wire.h"
 
-#include "output/message_text.h"
-#include "output/task_output.h"
-#include "store/system/env.h"
+#include "actions/output/message_text.h"
+#include "actions/output/task_output.h"
+#include "base/os/env.h"
 
 /* Messages that are printed and acknowledged together. After a kill, at most this many are shown
  * again. */

@@ -1,8 +1,8 @@
 /* job_limits.c - see job_limits.h. */
 #include "actions/tasks/job_limits.h"
 
+#include "actions/output/job_instructions.h"
 #include "actions/tasks/task_params.h"
-#include "output/job_voice.h"
 
 bool job_is_caller(const struct action_call *call)
 {

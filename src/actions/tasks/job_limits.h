@@ -2,7 +2,7 @@
 #ifndef ST_ACTIONS_JOB_LIMITS_H
 #define ST_ACTIONS_JOB_LIMITS_H
 
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 bool job_is_caller(const struct action_call *call);
 

@@ -1,8 +1,8 @@
 /* landing_advice.c - see landing_advice.h. */
 #include "actions/tasks/landing_advice.h"
 
+#include "actions/output/landing_output.h"
 #include "actions/tasks/job_limits.h"
-#include "output/landing_output.h"
 
 const char *landing_uncommitted_note(struct action_call *call, const strata_task_end *end)
 {

@@ -2,7 +2,7 @@
 #ifndef ST_ACTIONS_LANDING_ADVICE_H
 #define ST_ACTIONS_LANDING_ADVICE_H
 
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 /* For `done`, before it ends the task: the files that its commit lacks, or NULL. The text lives as
  * long as the call. Ends what the library has lent. */

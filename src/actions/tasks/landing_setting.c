@@ -1,13 +1,13 @@
 /* landing_setting.c - see landing_setting.h. */
 #include "actions/tasks/landing_setting.h"
 
+#include "actions/output/commit_message.h"
 #include "actions/tasks/field_params.h"
-#include "actions/tasks/request_setting.h"
+#include "actions/tasks/pull_request_setting.h"
 #include "actions/tasks/task_answers.h"
-#include "git/git_target.h"
-#include "git/git_tree.h"
-#include "output/commit_message.h"
-#include "store/system/file_io.h"
+#include "api/commits/git_target.h"
+#include "api/commits/git_tree.h"
+#include "base/os/file_io.h"
 
 #include <stdlib.h>
 

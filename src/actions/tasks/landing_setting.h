@@ -2,7 +2,7 @@
 #ifndef ST_ACTIONS_LANDING_SETTING_H
 #define ST_ACTIONS_LANDING_SETTING_H
 
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 extern const struct param param_target, param_check, param_check_timeout, param_check_retries,
     param_check_jobs, param_method, param_setup, param_setup_when, param_folder,

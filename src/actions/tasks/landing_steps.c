@@ -1,7 +1,7 @@
 /* landing_steps.c - the actions that show the queue of landing, and answer its cases. */
+#include "actions/output/landing_output.h"
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
-#include "output/landing_output.h"
 
 static const struct param param_held_target = {
     .name = "target",

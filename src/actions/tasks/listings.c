@@ -1,8 +1,8 @@
 /* listings.c - the actions that list tasks: ready, list and blocked. */
+#include "actions/output/pause_output.h"
 #include "actions/tasks/landing_advice.h"
-#include "actions/tasks/pictures.h"
 #include "actions/tasks/task_answers.h"
-#include "output/pause_output.h"
+#include "actions/tasks/task_diagrams.h"
 
 /* A line names this many of the tasks that one task waits for. */
 #define WAITS_NAMED_MAX 5

@@ -2,7 +2,7 @@
 #include "actions/tasks/once_tool_setting.h"
 
 #include "actions/tasks/task_answers.h"
-#include "core/once_tool_mark.h"
+#include "engine/core/once_tool_mark.h"
 
 const struct param param_once_tool = {
     .name = "once_tool",

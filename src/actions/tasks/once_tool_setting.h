@@ -2,7 +2,7 @@
 #ifndef ST_ACTIONS_ONCE_TOOL_SETTING_H
 #define ST_ACTIONS_ONCE_TOOL_SETTING_H
 
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 extern const struct param param_once_tool, param_tool_key_from, param_tool_only_with_key,
     param_tool_approval, param_tool_window, param_tool_report, param_tool_lift;

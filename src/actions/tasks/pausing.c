@@ -1,8 +1,8 @@
 /* pausing.c - the actions `pause` and `resume`. */
 #include "actions/tasks/task_params.h"
 
-#include "output/pause_output.h"
-#include "output/run_waits.h"
+#include "actions/output/pause_output.h"
+#include "actions/output/run_waits.h"
 
 static const struct param param_paused_channel = {
     .name = "channel",

@@ -1,11 +1,11 @@
 /* rule_setting.c - the action `rules`: reviews, terms and limits, and the rules of landing. */
+#include "actions/output/commit_message.h"
+#include "actions/output/landing_output.h"
 #include "actions/tasks/field_params.h"
 #include "actions/tasks/landing_setting.h"
 #include "actions/tasks/once_tool_setting.h"
-#include "actions/tasks/request_setting.h"
+#include "actions/tasks/pull_request_setting.h"
 #include "actions/tasks/task_answers.h"
-#include "output/commit_message.h"
-#include "output/landing_output.h"
 
 static int check_call(struct action_call *call, size_t other_rules)
 {

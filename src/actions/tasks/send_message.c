@@ -2,7 +2,7 @@
 #include "actions/tasks/job_limits.h"
 #include "actions/tasks/task_params.h"
 
-#include "output/task_output.h"
+#include "actions/output/task_output.h"
 
 static const struct param param_recipient = {
     .name = "to",

@@ -5,14 +5,14 @@
  */
 #include "actions/tasks/task_answers.h"
 
+#include "actions/output/attempt_files.h"
+#include "actions/output/job_instructions.h"
+#include "actions/output/landing_output.h"
+#include "actions/output/range_output.h"
+#include "actions/output/recurring_output.h"
+#include "actions/output/task_story.h"
 #include "actions/tasks/job_limits.h"
-#include "core/occurrence.h"
-#include "output/attempt_files.h"
-#include "output/job_voice.h"
-#include "output/landing_output.h"
-#include "output/range_output.h"
-#include "output/recurring_output.h"
-#include "output/task_story.h"
+#include "engine/causal/occurrence.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,12 +1,12 @@
 /* taking.c - the actions that give an agent its work: next, wait and claim. */
 #include "actions/tasks/taking.h"
 
-#include "actions/base/call_wire.h"
-#include "actions/base/secret_scope.h"
+#include "actions/dispatch/access_token_scope.h"
+#include "actions/dispatch/call_wire.h"
+#include "actions/output/message_text.h"
+#include "actions/output/summaries/idle_advice.h"
 #include "actions/tasks/job_limits.h"
 #include "actions/tasks/landing_advice.h"
-#include "output/message_text.h"
-#include "output/summaries/idle_advice.h"
 
 /* Clients end an agent's shell command after about two minutes. */
 #define WAIT_MS_DEFAULT 90000

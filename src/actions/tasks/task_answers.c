@@ -1,13 +1,13 @@
 /* task_answers.c - see task_answers.h. */
 #include "actions/tasks/task_answers.h"
 
-#include "actions/base/secret_scope.h"
-#include "markdown/queue_names.h"
-#include "output/recurring_output.h"
+#include "actions/dispatch/access_token_scope.h"
+#include "actions/output/recurring_output.h"
+#include "engine/markdown/queue_names.h"
 
+#include "actions/output/job_instructions.h"
+#include "actions/output/summaries/idle_advice.h"
 #include "actions/tasks/landing_advice.h"
-#include "output/job_voice.h"
-#include "output/summaries/idle_advice.h"
 
 /* A line of a listing has room for this much of a title. Bytes. */
 #define LINE_TITLE_MAX 120

@@ -2,8 +2,8 @@
 #ifndef ST_ACTIONS_TASK_ANSWERS_H
 #define ST_ACTIONS_TASK_ANSWERS_H
 
+#include "actions/output/task_output.h"
 #include "actions/tasks/task_params.h"
-#include "output/task_output.h"
 
 /* What call->shown is after an action that changed or took a task. The strings of `details` are
  * lent until the next call of the library. */

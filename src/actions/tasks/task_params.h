@@ -2,7 +2,7 @@
 #ifndef ST_ACTIONS_TASK_PARAMS_H
 #define ST_ACTIONS_TASK_PARAMS_H
 
-#include "actions/base/action.h"
+#include "actions/dispatch/action.h"
 
 /* The argument N: the task that the action is about. */
 extern const struct param param_task;

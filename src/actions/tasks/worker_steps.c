@@ -1,14 +1,14 @@
 /*
  * worker_steps.c - what `strata work` on another machine needs beside `next` and `checkpoint`.
- * Only remote/reach_tasks.c calls these.
+ * Only actions/remote/reach_tasks.c calls these.
  */
-#include "actions/base/call_wire.h"
-#include "actions/base/secret_scope.h"
-#include "actions/ledger/once_steps.h"
+#include "actions/coordination/once_steps.h"
+#include "actions/dispatch/access_token_scope.h"
+#include "actions/dispatch/call_wire.h"
+#include "actions/output/prompt.h"
+#include "actions/output/task_output.h"
 #include "actions/tasks/task_params.h"
-#include "output/brief.h"
-#include "output/task_output.h"
-#include "store/system/alloc.h"
+#include "base/util/alloc.h"
 
 static const struct param param_worker_term = {
     .name = "term_ms", .placeholder = "--term", .type = PARAM_DURATION};

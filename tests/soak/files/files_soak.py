@@ -12,7 +12,7 @@ from json import JSONDecodeError
 from pathlib import Path
 
 TESTS = Path(__file__).resolve().parents[2]
-sys.path += [str(TESTS / "soak"), str(TESTS / "cli/cluster")]
+sys.path += [str(TESTS / "soak"), str(TESTS / "frontends/cli/cluster")]
 
 import files_checker
 import machines

@@ -19,9 +19,8 @@ AGENT = [sys.executable, "-B", str(Path(__file__).resolve().with_name("land_agen
 
 
 def server_of(program: Path) -> Path | None:
-    """It is installed beside the program. A build has it further down."""
-    places = (program.with_name("strata-serve"), program.parent / "src/serve/strata-serve")
-    return next((place for place in places if place.exists()), None)
+    server = program.with_name("strata-serve")
+    return server if server.exists() else None
 
 
 class Round:

@@ -1,0 +1,282 @@
+/* op_decisions.c - what only a person decides about a once-only operation. */
+#include "actions/coordination/ledger_actions.h"
+
+#include "actions/output/evidence.h"
+#include "actions/pending/cases.h"
+
+/* In the order of the outcomes of strata_op_settle(). */
+static const struct param param_outcome = {
+    .name = "outcome",
+    .option = "--outcome",
+    .placeholder = "committed|failed|retry",
+    .help = "committed: it happened; failed: it did not; retry: it did not, and should run again",
+    .type = PARAM_CHOICE,
+};
+static const struct param param_failed_key = {
+    .name = "key",
+    .placeholder = "KEY",
+    .type = PARAM_WORD,
+};
+static const struct param param_all_failures = {
+    .name = "all",
+    .option = "--all",
+    .help = "accept all failures",
+    .type = PARAM_FLAG,
+};
+static const struct param param_shown_case = {
+    .name = "case",
+    .option = "--case",
+    .placeholder = "ID",
+    .type = PARAM_WORD,
+    .traits = PARAM_GLOBAL,
+};
+
+/* --- settle, approve, reject, again ----------------------------------------------------------- */
+
+/* `code` is that of the decision. */
+static int answer_decided(struct action_call *call, int code)
+{
+    if (code != STRATA_OK)
+        return code;
+
+    strata_operation *operation = action_memory(call, sizeof *operation);
+    if (strata_op_get(call->s, action_text(call, &param_op_key), operation) != STRATA_OK)
+        return action_fail_after_write(call);
+
+    call->shown = operation;
+    return action_result(call, out_json_operation(operation));
+}
+
+static void decided_text(struct action_call *call, FILE *f)
+{
+    const strata_operation *operation = call->shown;
+    if (!call->caller.quiet)
+        ledger_put_operation(f, operation);
+    if (operation->state == STRATA_OP_PROPOSED)
+        action_note(call, "it has not run yet: the next caller of the key runs it");
+}
+
+static int op_settle(struct action_call *call)
+{
+    if (!action_given(call, &param_outcome))
+        return action_usage(call, "--outcome is committed (it happened), failed (it did not) or "
+                                  "retry (it did not, and should run again)");
+
+    const char *evidence = action_text(call, &param_ledger_evidence);
+    if (evidence == NULL)
+        return action_usage(call, LEDGER_EVIDENCE_MISSING);
+
+    int outcome = (int)action_number(call, &param_outcome, 0);
+    struct st_str result = ledger_op_result(call);
+    int code = strata_op_settle(call->s, action_text(call, &param_op_key), outcome,
+                                action_need_person(call), evidence, result.p, result.n);
+    return answer_decided(call, code);
+}
+
+static int op_approve(struct action_call *call)
+{
+    const char *reason = action_text(call, &param_ledger_reason);
+    int code = strata_op_decide(call->s, action_text(call, &param_op_key), true,
+                                action_need_person(call), reason != NULL ? reason : "");
+    return answer_decided(call, code);
+}
+
+static int op_reject(struct action_call *call)
+{
+    const char *reason = action_text(call, &param_ledger_reason);
+    if (reason == NULL)
+        return action_usage(call, "--reason TEXT is missing");
+
+    int code = strata_op_decide(call->s, action_text(call, &param_op_key), false,
+                                action_need_person(call), reason);
+    return answer_decided(call, code);
+}
+
+static int op_again(struct action_call *call)
+{
+    const char *reason = action_text(call, &param_ledger_reason);
+    if (reason == NULL)
+        return action_usage(call, "--reason TEXT is missing");
+
+    int code = strata_op_again(call->s, action_text(call, &param_op_key), action_need_person(call),
+                               reason);
+    return answer_decided(call, code);
+}
+
+/* --- accept ----------------------------------------------------------------------------------- */
+
+/* If the person answers a case, a failure that came after the case was shown is not part of it. */
+static uint64_t latest_seen_ms(const struct action_call *call)
+{
+    const char *id = action_text(call, &param_shown_case);
+    enum case_kind kind;
+    char subject[STRATA_NAME_SIZE_MAX + 1];
+    uint64_t since_ms;
+    if (id != NULL && case_id_split(id, &kind, subject, &since_ms))
+        return since_ms;
+    return UINT64_MAX;
+}
+
+/* There may be more failures than one record holds. So each gets its own, and one flush follows. */
+static int accept_failures(struct action_call *call, json_t *failures, size_t *count)
+{
+    const char *key = action_text(call, &param_failed_key);
+    const char *person = action_need_person(call);
+    uint64_t seen_ms = latest_seen_ms(call);
+
+    const char *id;
+    const json_t *failure;
+    json_object_foreach(failures, id, failure)
+    {
+        bool named = key == NULL || strcmp(key, out_json_get(failure, "key")) == 0;
+        bool seen = (uint64_t)json_integer_value(json_object_get(failure, "ended_ms")) <= seen_ms;
+        if (!named || !seen)
+            continue;
+
+        strata_op accepted = {STRATA_SET, ST_ACCEPTED_FAILURES_ENTITY, id, person,
+                              .value_size = STRATA_NUL};
+        int code = strata_write(call->s, &accepted, 1, STRATA_NO_FLUSH, NULL, NULL);
+        if (code != STRATA_OK)
+            return code;
+        ++*count;
+    }
+    return strata_flush(call->s);
+}
+
+/* The operation stays as it is. A fact keeps its failure out of `pending`. */
+static int op_accept(struct action_call *call)
+{
+    const char *key = action_text(call, &param_failed_key);
+    if ((key != NULL) == action_given(call, &param_all_failures))
+        return action_usage(call, "give either a key or --all");
+
+    json_auto_t *failures = NULL;
+    int code = cases_failed_commands(call->s, &failures);
+    if (code != STRATA_OK)
+        return code;
+
+    size_t count = 0;
+    code = accept_failures(call, failures, &count);
+    if (code != STRATA_OK)
+        return action_fail_midway(call, code, count);
+
+    if (key != NULL && count == 0) {
+        action_refuse(call, STRATA_NOT_FOUND, "see: strata pending", "no failure of %s is pending",
+                      say_shown(key).text);
+        return action_recommend(call, "pending");
+    }
+    return action_pack(call, "{s:I}", "count", (json_int_t)count);
+}
+
+static void op_accept_text(struct action_call *call, FILE *f)
+{
+    (void)f;
+    uint64_t count = (uint64_t)json_integer_value(json_object_get(call->result, "count"));
+    action_say_done(call, action_format(call, "%llu", (unsigned long long)count),
+                    "accepted %s; nothing runs again",
+                    say_count(count, "failure", "failures").text);
+}
+
+const struct action op_decision_actions[] = {
+    {
+        .name = "op settle",
+        .params = {&param_op_key, &param_outcome, &param_ledger_evidence, &param_op_result,
+                   &param_by},
+        .offered = TO_CLI | TO_PAGE,
+        .who = WHO_PEOPLE,
+        .run = op_settle,
+        .text = decided_text,
+        .summary = "record the outcome of an operation in doubt (people only)",
+        .details = "Strata refuses while a process of the operation still runs. It also refuses "
+                   "without a terminal, or if the environment shows that an agent is calling. This "
+                   "prevents mistakes; it is not a security barrier.",
+        .examples =
+            {{"strata op settle mail-7 --outcome committed --evidence \"it is in the outbox\"",
+              "it happened"},
+             {"strata op settle mail-7 --outcome retry --evidence \"the outbox is empty\"",
+              "it did not; the next caller runs it"}},
+    },
+    {
+        .name = "op approve",
+        .params = {&param_op_key, &param_ledger_reason, &param_by},
+        .offered = TO_CLI | TO_PAGE,
+        .who = WHO_PEOPLE,
+        .run = op_approve,
+        .text = decided_text,
+        .summary = "approve an operation (people only)",
+        .examples = {{"strata op approve pay-9", "the next caller runs it"}},
+    },
+    {
+        .name = "op reject",
+        .params = {&param_op_key, &param_ledger_reason, &param_by},
+        .offered = TO_CLI | TO_PAGE,
+        .who = WHO_PEOPLE,
+        .run = op_reject,
+        .text = decided_text,
+        .summary = "reject an operation (people only)",
+        .examples = {{"strata op reject pay-9 --reason \"wrong account\"", "it is never run"}},
+    },
+    {
+        .name = "op again",
+        .params = {&param_op_key, &param_ledger_reason, &param_by},
+        .offered = TO_CLI | TO_PAGE,
+        .who = WHO_PEOPLE,
+        .listed_by = "op list",
+        .run = op_again,
+        .text = decided_text,
+        .summary = "let an ended operation run once more (people only)",
+        .examples = {{"strata op again deploy-42 --reason \"rolled back by hand\"",
+                      "the next caller runs it"}},
+    },
+    {
+        .name = "op accept",
+        .params = {&param_failed_key, &param_all_failures, &param_by, &param_shown_case},
+        .offered = TO_CLI | TO_PAGE,
+        .who = WHO_PEOPLE,
+        .run = op_accept,
+        .text = op_accept_text,
+        .summary = "take a failed command off the pending list (people only)",
+        .details = "The operation stays as it is: its callers still get the failure, and `strata "
+                   "op again` can still let it run once more. If that run fails too, it is pending "
+                   "again.",
+        .examples = {{"strata op accept mail-7", "this failure"},
+                     {"strata op accept --all", "all of them"}},
+    },
+    {0},
+};
+
+/* --- machine-off ------------------------------------------------------------------------------ */
+
+static int op_machine_off(struct action_call *call)
+{
+    const char *evidence = action_text(call, &param_ledger_evidence);
+    if (evidence == NULL)
+        return action_usage(call, LEDGER_EVIDENCE_MISSING);
+
+    const char *key = action_text(call, &param_op_key);
+    int code = strata_op_machine_off(call->s, key, action_need_person(call), evidence);
+    if (code != STRATA_OK)
+        return code;
+
+    action_note(call, "%s can now be settled: strata op settle", key);
+    return action_pack(call, "{s:s}", "key", key);
+}
+
+/* The help lists this with the commands for several machines, so it has a table of its own. */
+const struct action op_machine_actions[] = {
+    {
+        .name = "op machine-off",
+        .params = {&param_op_key, &param_ledger_evidence, &param_by},
+        .offered = TO_CLI,
+        .who = WHO_PEOPLE,
+        .run = op_machine_off,
+        .summary = "state that an operation's machine is off (people only)",
+        .details = "If a cluster loses a machine, its operations are in doubt. They may still run "
+                   "there, so Strata refuses to settle them as failed or for a retry. This command "
+                   "ends that refusal. A machine that only sleeps is not off: its command goes on "
+                   "when it wakes.",
+        .examples = {{"strata op machine-off mail-7 --evidence \"its power supply is dead\"",
+                      "then settle it"}},
+    },
+    {0},
+};

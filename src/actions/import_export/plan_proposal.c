@@ -1,0 +1,138 @@
+/* plan_proposal.c - see plan_proposal.h. Texts stay texts: no mark or field in them has a meaning. */
+#include "actions/import_export/plan_proposal.h"
+
+#include "actions/output/json.h"
+
+bool import_is_proposal(struct st_str text)
+{
+    return st_text_starts(st_text_trim(text, " \t\r\n"), "{") &&
+           st_text_find(text, "\"" PROPOSAL_MARK "\":") != NULL;
+}
+
+const char *proposal_unknown_member(json_t *object, const char *allowed)
+{
+    const char *key;
+    json_t *value;
+    json_object_foreach(object, key, value)
+    {
+        bool is_known = false;
+        for (struct st_str rest = st_str_of(allowed); rest.n > 0;)
+            is_known |= st_str_equal(st_take_until(&rest, ' '), st_str_of(key));
+        if (!is_known)
+            return key;
+    }
+    return NULL;
+}
+
+static void check_members(struct import *im, json_t *object, const char *name, const char *allowed)
+{
+    const char *unknown = proposal_unknown_member(object, allowed);
+    if (unknown != NULL)
+        import_fail(im, STRATA_INVALID, "%.60s has the unknown member `%.40s`; it may have: %s",
+                    name, unknown, allowed);
+}
+
+/* The import owns the result. */
+static struct st_str read_text(struct import *im, const json_t *object, const char *name,
+                               const char *key)
+{
+    const json_t *value = json_object_get(object, key);
+    if (json_is_string(value))
+        return st_str_of(json_string_value(value));
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    bool is_sound = value == NULL || json_is_array(value);
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        const char *line = json_string_value(json_array_get(value, i));
+        is_sound &= line != NULL;
+        st_buf_add_text(&text, i > 0 ? "\n" : "");
+        st_buf_add_str(&text, st_str_of(line));
+    }
+
+    if (!is_sound)
+        import_fail(im, STRATA_INVALID, "`%s` of %.60s must be a list of texts", key, name);
+    (void)import_allocated(im, !text.failed);
+    return st_str_of(import_keep(im, st_buf_str(&text)));
+}
+
+static const char *read_person(const json_t *person)
+{
+    if (person == NULL || json_is_false(person) || json_is_null(person))
+        return NULL;
+    return json_string_length(person) > 0 ? json_string_value(person) : PROPOSAL_ANY_DECISION;
+}
+
+static void read_task(struct import *im, json_t *task, const struct st_map *ids)
+{
+    const char *id = out_json_get(task, "id");
+    const json_t *needs = json_object_get(task, "needs");
+    check_members(im, task, id, "id title needs person files lines headings text");
+    if (needs != NULL && !json_is_array(needs))
+        import_fail(im, STRATA_INVALID, "`needs` of %.60s must be a list of ids", id);
+
+    size_t count = json_array_size(needs);
+    const char **depends = st_arena_take(&im->texts, (count + 1) * sizeof *depends);
+    if (!import_allocated(im, depends != NULL) || depends == NULL)
+        return;
+
+    for (size_t i = 0; i < count; i++) {
+        const char *need = json_string_value(json_array_get(needs, i));
+        depends[i] = need != NULL ? need : "";
+        if (st_map_get(ids, 0, st_str_of(depends[i])) == 0)
+            import_fail(im, STRATA_INVALID, "%.60s needs `%.60s`, but no task has that id", id,
+                        depends[i]);
+    }
+
+    struct import_step step = {
+        .key = id,
+        .title = out_json_get(task, "title"),
+        .text = read_text(im, task, id, "text"),
+        .headings = read_text(im, task, id, "headings"),
+        .depends = depends,
+        .depends_count = count,
+        .person = read_person(json_object_get(task, "person")),
+    };
+    if (im->code == STRATA_OK)
+        (void)import_add_step(im, &step);
+}
+
+static void read_tasks(struct import *im, const json_t *tasks)
+{
+    struct st_map ids = {0};
+    for (size_t i = 0; i < json_array_size(tasks); i++) {
+        const json_t *task = json_array_get(tasks, i);
+        if (out_json_get(task, "id")[0] == '\0' || out_json_get(task, "title")[0] == '\0')
+            import_fail(im, STRATA_INVALID, "entry %zu of `tasks` needs an `id` and a `title`",
+                        i + 1);
+        *st_map_at(&ids, 0, st_str_of(out_json_get(task, "id"))) = 1;
+    }
+
+    for (size_t i = 0; i < json_array_size(tasks) && im->code == STRATA_OK; i++)
+        read_task(im, json_array_get(tasks, i), &ids);
+    (void)import_allocated(im, st_map_release(&ids));
+}
+
+int import_parse_proposal(struct import *im, const char *text, size_t n)
+{
+    json_error_t error;
+    json_auto_t *root = json_loadb(n > 0 ? text : "", n, JSON_REJECT_DUPLICATES, &error);
+    im->line = root == NULL && error.line > 0 ? (size_t)error.line : 0;
+    if (root == NULL)
+        return import_fail(im, STRATA_INVALID, "this is no JSON: %s", error.text);
+
+    const json_t *tasks = json_object_get(root, "tasks");
+    const char *plan = out_json_get(root, "plan");
+    if (json_integer_value(json_object_get(root, PROPOSAL_MARK)) != PROPOSAL_VERSION)
+        return import_fail(im, STRATA_INVALID, "this Strata reads only a proposal with \"%s\": %d",
+                           PROPOSAL_MARK, PROPOSAL_VERSION);
+    if (!json_is_array(tasks) || plan[0] == '\0')
+        return import_fail(im, STRATA_INVALID,
+                           "a proposal needs the name of its `plan`, and a list of `tasks`");
+
+    check_members(im, root, "the proposal", PROPOSAL_MARK " plan tasks common left_out replaces");
+    im->plan = import_keep(im, st_str_of(plan));
+    import_set_common(im, read_text(im, root, "the proposal", "common"));
+    im->replaces = read_text(im, root, "the proposal", "replaces");
+    read_tasks(im, tasks);
+    return im->code;
+}

@@ -1,0 +1,31 @@
+/* service_unit.h - the user units of systemd or launchd that keep a replica's services running. */
+#ifndef ST_MACHINE_SERVICE_UNIT_H
+#define ST_MACHINE_SERVICE_UNIT_H
+
+#include "base/os/file_io.h"
+
+/* A replica has at most one unit of each kind. */
+enum unit_kind {
+    UNIT_CLUSTER, /* `strata serve` */
+    UNIT_SYNC,    /* `strata sync --watch` */
+};
+
+/* "": this user has no home directory. */
+struct st_pathname service_unit_path(enum unit_kind kind, const char *state_dir);
+/* Writes the unit for this command, then enables and starts it. A running service stays as it is.
+ * ST_UNAVAILABLE: the unit is written, but its manager failed. */
+enum st_code service_unit_add(enum unit_kind kind, const char *state_dir, const char *const *argv,
+                              struct st_fault *fault);
+
+/* These three return false if there is no unit, or if its manager fails. */
+bool service_unit_start(enum unit_kind kind, const char *state_dir);
+bool service_unit_stop(enum unit_kind kind, const char *state_dir);
+bool service_unit_is_active(enum unit_kind kind, const char *state_dir);
+
+/* A user's units start with a login, and nobody logs in on a machine without a desktop. So there,
+ * this turns on systemd's lingering. Returns what the person has to know; static. */
+const char *service_unit_prepare_boot(enum unit_kind kind, const char *state_dir);
+/* Does not stop the service. */
+void service_unit_remove(enum unit_kind kind, const char *state_dir);
+
+#endif

@@ -1,0 +1,87 @@
+/* evidence.c - see evidence.h. */
+#include "actions/output/evidence.h"
+
+#include "actions/output/once_advice.h"
+#include "actions/output/text.h"
+#include "base/pure/base64.h"
+#include "base/util/alloc.h"
+
+#include <stdlib.h>
+
+json_t *out_json_base64(const void *bytes, size_t n)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
+    st_buf_add_base64(&text, (struct st_str){bytes, n});
+    return text.failed ? NULL : json_stringn(n > 0 ? text.p : "", text.n);
+}
+
+bool out_once_result(const strata_operation *o, struct st_once_result *out)
+{
+    return o->state == STRATA_OP_COMMITTED &&
+           st_once_result_parse((struct st_str){o->result, o->result_size}, out);
+}
+
+json_t *out_json_operation(const strata_operation *o)
+{
+    json_t *j =
+        json_pack("{s:s,s:s,s:s,s:I,s:i,s:i,s:s,s:b,s:b,s:b,s:o,s:o,s:o,s:s,s:s}", "key", o->key,
+                  "state", strata_op_state_name(o->state), "class", once_classes[o->op_class & 3],
+                  "token", (json_int_t)o->token, "attempts", (int)o->attempts, "runs", (int)o->runs,
+                  "holder", o->holder, "needs_approval", o->needs_approval, "approved", o->approved,
+                  "alive", (int)o->alive, "proposed_at", out_json_time(o->proposed_ms),
+                  "started_at", out_json_time(o->started_ms), "ended_at",
+                  out_json_time(o->ended_ms), "evidence", o->evidence, "person", o->person);
+
+    struct st_once_result ran;
+    j = out_json_set(j, "exit_status",
+                     out_once_result(o, &ran) ? json_integer(ran.exit) : json_null());
+
+    /* If the result is not UTF-8, the text is lossy, and Base64 has the bytes. */
+    json_t *text =
+        o->state == STRATA_OP_COMMITTED ? json_stringn(o->result, o->result_size) : json_null();
+    j = out_json_set(j, "result_base64",
+                     text == NULL ? out_json_base64(o->result, o->result_size) : json_null());
+    return out_json_set(j, "result",
+                        text != NULL ? text : out_json_text(o->result, o->result_size));
+}
+
+json_t *out_json_repaired(struct st_str bytes)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
+    while (bytes.n > 0) {
+        size_t size =
+            bytes.p[0] != '\0' ? out_utf8_size((const unsigned char *)bytes.p, bytes.n) : 0;
+        struct st_str character = st_take_front(&bytes, size > 0 ? size : 1);
+        st_buf_add_str(&text, size > 0 ? character : ST_STR("\xef\xbf\xbd"));
+    }
+    return text.failed ? NULL : json_stringn(text.n > 0 ? text.p : "", text.n);
+}
+
+/* Takes the members. */
+static int add_members(json_t *object, json_t *members)
+{
+    return json_object_update_new(object, members) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+int out_add_description(strata *s, json_t *operation)
+{
+    const strata_op_description *d;
+    const char *key = json_string_value(json_object_get(operation, "key"));
+    int code = key != NULL ? strata_op_describe(s, key, &d) : STRATA_NO_MEMORY;
+    if (code != STRATA_OK)
+        return code;
+    return add_members(operation, json_pack("{s:o,s:s,s:s,s:s}", "command",
+                                            out_json_repaired(st_str_of(d->command)), "directory",
+                                            d->directory, "task", d->task, "asked_by", d->agent));
+}
+
+int out_add_output(strata *s, int kind, const char *name, json_t *object)
+{
+    strata_output o;
+    int code = strata_output_read(s, kind, name, &o);
+    if (code != STRATA_OK)
+        return code;
+    return add_members(object, json_pack("{s:o,s:b}", "output",
+                                         out_json_repaired((struct st_str){o.text, o.size}),
+                                         "output_cut", o.total > o.size));
+}

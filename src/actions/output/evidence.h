@@ -1,0 +1,23 @@
+/* evidence.h - operations and kept output as JSON (docs/reference/json.md). */
+#ifndef ST_OUTPUT_EVIDENCE_H
+#define ST_OUTPUT_EVIDENCE_H
+
+#include "actions/output/json.h"
+#include "engine/strong/rules/once_result.h"
+
+json_t *out_json_base64(const void *bytes, size_t n); /* RFC 4648 */
+/* Does not call the handle, so it suits a visitor. NULL: out of memory. */
+/* Any bytes as a string; those that are not text become U+FFFD. */
+json_t *out_json_repaired(struct st_str bytes);
+/* False: the operation is not committed, or `strata once` did not run it. */
+bool out_once_result(const strata_operation *o, struct st_once_result *out);
+json_t *out_json_operation(const strata_operation *o);
+
+/* Both add members to an object, and return a code of strata.h. */
+
+/* To an operation: command, directory, task, asked_by. */
+int out_add_description(strata *s, json_t *operation);
+/* output, output_cut. A byte that is not text becomes U+FFFD. kind: STRATA_OUTPUT_... */
+int out_add_output(strata *s, int kind, const char *name, json_t *object);
+
+#endif

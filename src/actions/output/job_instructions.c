@@ -1,0 +1,202 @@
+/* job_instructions.c - see job_instructions.h. */
+#include "actions/output/job_instructions.h"
+
+#include "actions/output/terminal_text.h"
+#include "actions/output/text.h"
+#include "base/util/alloc.h"
+#include "base/util/text_scan.h"
+
+#include <stdlib.h>
+
+bool job_of_caller(strata *s, const char *agent, struct st_job_note *job)
+{
+    return s != NULL && st_job_note_of_caller(strata_state_dir(s), agent, job);
+}
+
+enum out_interface job_interface(const struct st_job_note *job)
+{
+    return job != NULL && job->commands == ST_JOB_NO_COMMAND ? OUT_TOOLS : OUT_COMMANDS;
+}
+
+static bool names_tools(const struct st_job_note *job, enum out_interface interface)
+{
+    return interface == OUT_TOOLS || job->commands == ST_JOB_NO_COMMAND;
+}
+
+/* --- the end ---------------------------------------------------------------------------------- */
+
+struct job_sentence job_how_to_end(const struct st_job_note *job, enum out_interface interface)
+{
+    struct job_sentence s;
+    if (!job->reviews)
+        (void)snprintf(s.text, sizeof s.text,
+                       "When you have finished, just end. Your last message becomes the task's "
+                       "result: say briefly what you did, and what later tasks must know.");
+    else if (names_tools(job, interface))
+        (void)snprintf(s.text, sizeof s.text,
+                       "End with the tool `plan` for task %s: accept, or reject with what to "
+                       "change as the text.",
+                       job->task);
+    else
+        (void)snprintf(s.text, sizeof s.text,
+                       "End with one of `strata accept %s` and `strata reject %s \"WHAT TO "
+                       "CHANGE\"`.",
+                       job->task, job->task);
+    return s;
+}
+
+/* --- the rules -------------------------------------------------------------------------------- */
+
+void job_add_guard(struct st_buf *out, const struct st_job_note *job, enum out_interface interface,
+                   const char *key)
+{
+    st_buf_add_text(out, "An attempt may be repeated. So guard each effect outside this directory, "
+                         "such as a mail or a deployment");
+
+    if (job->commands == ST_JOB_ANY_COMMAND && interface == OUT_COMMANDS) {
+        st_buf_add_text(out, ": `strata once --key ");
+        out_add_shell_word(out, key);
+        st_buf_add_text(out, " -- COMMAND`.");
+        return;
+    }
+
+    st_buf_add_text(out, ": call the tool `once_begin` with the key ");
+    out_add_shell_word(out, key);
+    st_buf_add_text(
+        out, ", act only on go, and then call `once_report`. If you lack these tools, "
+             "or a permission for them or for the effect, leave it undone, and ask a person.");
+}
+
+static void add_place(struct st_buf *out, const struct st_job_note *job, bool by_tools)
+{
+    if (!job->has_tree) {
+        st_buf_add_text(out, "- Other agents may work in this directory at the same time. Change "
+                             "only what this task needs.\n");
+        return;
+    }
+
+    st_buf_add_text(out,
+                    "- This directory is a Git work tree for this task alone. Stay in it and on "
+                    "its branch, and do not merge, rebase or push. Strata commits what you leave "
+                    "uncommitted, and lands the work.\n"
+                    "- If the task needs no change to any file, say so: ");
+    if (by_tools)
+        st_buf_add_text(out, "the tool `update`, with done, no_code and a text.\n");
+    else
+        st_buf_printf(out, "`strata done %s --no-code --result \"TEXT\"`.\n", job->task);
+}
+
+static void add_steps_by_commands(struct st_buf *out, const char *id)
+{
+    st_buf_printf(
+        out,
+        "- In long work, note how far you are: `strata checkpoint %s --data \"TEXT\"`.\n"
+        "- If only a person can decide something, ask and then end: "
+        "`strata release %s --ask \"QUESTION\"`. The next attempt gets the answer.\n"
+        "- If you find other work, add it instead of doing it: `strata add \"TITLE\"`. If this "
+        "task has to wait for it, also run `strata dep add %s NUMBER`, and end.\n"
+        "- If the task cannot be done, say why: `strata fail %s --reason \"TEXT\"`.\n",
+        id, id, id, id);
+}
+
+static void add_steps_by_tools(struct st_buf *out)
+{
+    st_buf_add_text(
+        out, "- In long work, note how far you are: the tool `update`, with checkpoint.\n"
+             "- If only a person can decide something, ask and then end: the tool `update`, with "
+             "release and ask. The next attempt gets the answer.\n"
+             "- If you find other work, add it instead of doing it: the tool `add`.\n"
+             "- If the task cannot be done, say why: the tool `update`, with fail.\n");
+}
+
+static void add_author_rules(struct st_buf *out, const struct st_job_note *job,
+                             enum out_interface interface)
+{
+    bool by_tools = names_tools(job, interface);
+    st_buf_printf(out, "- Work on task %s only. Other agents get the other tasks.\n", job->task);
+    add_place(out, job, by_tools);
+    st_buf_printf(out, "- %s\n", job_how_to_end(job, interface).text);
+
+    if (by_tools)
+        add_steps_by_tools(out);
+    else
+        add_steps_by_commands(out, job->task);
+    st_buf_add_text(out, "- If a test contradicts the task, ask. Do not weaken, skip or delete a "
+                         "test to make the check pass.\n");
+
+    if (job->commands == ST_JOB_NO_COMMAND)
+        st_buf_add_text(out, "- To add to shared notes or a changelog, edit the file.\n");
+    else
+        st_buf_add_text(out,
+                        "- To add to shared notes or a changelog: `strata append FILE TEXT`.\n");
+
+    char key[STRATA_TASK_SIZE + 16];
+    (void)snprintf(key, sizeof key, "task-%s-VERB", job->task);
+    st_buf_add_text(out, "- ");
+    job_add_guard(out, job, interface, key);
+    st_buf_add_char(out, '\n');
+}
+
+static void add_reviewer_rules(struct st_buf *out, const struct st_job_note *job,
+                               enum out_interface interface)
+{
+    st_buf_printf(
+        out,
+        "- You review another agent's work on task %s. Do not do the task, and change no "
+        "file.\n"
+        "- Judge whether it does what the task asks, and whether it has weakened a test.\n"
+        "- %s\n",
+        job->task, job_how_to_end(job, interface).text);
+}
+
+void job_add_rules(struct st_buf *out, const struct st_job_note *job, enum out_interface interface)
+{
+    if (job->reviews)
+        add_reviewer_rules(out, job, interface);
+    else
+        add_author_rules(out, job, interface);
+}
+
+/* --- advice for other agents ------------------------------------------------------------------ */
+
+/* The lander ends a reason with steps, which begin in one of these ways. */
+static const char *const beginnings_of_steps[] = {
+    "To go on:\n  strata claim ",
+    "\nCommit the work, and run `strata done ",
+    "\nRedo the work on a branch that starts there",
+    ", and run: strata done ",
+};
+
+/* A check's output comes before the steps, and may quote them. */
+static const char *find_last(struct st_str text, const char *wanted)
+{
+    size_t size = strlen(wanted);
+    for (size_t end = text.n; end >= size; end--)
+        if (memcmp(text.p + end - size, wanted, size) == 0)
+            return text.p + end - size;
+    return NULL;
+}
+
+struct st_str job_reason(struct st_str reason)
+{
+    for (size_t i = 0; i < sizeof beginnings_of_steps / sizeof *beginnings_of_steps; i++) {
+        const char *steps = find_last(reason, beginnings_of_steps[i]);
+        if (steps != NULL)
+            return (struct st_str){reason.p, (size_t)(steps - reason.p)};
+    }
+    return reason;
+}
+
+void job_trim_details(strata_task_details *d, char **reason)
+{
+    struct st_str kept = job_reason(st_str_of(d->task.reason));
+    *reason = strndup(d->task.reason, kept.n);
+    out_need_memory(*reason != NULL);
+    d->task.reason = *reason;
+
+    /* The job brings its tree up to date, and the brief says how to see the work in review. */
+    d->update_command = "";
+    d->bring_command = "";
+    d->diff_command = "";
+    d->missing_count = 0;
+}

@@ -1,0 +1,95 @@
+/* range_output.c - see range_output.h. */
+#include "actions/output/range_output.h"
+
+#include "actions/output/task_output.h"
+#include "actions/output/terminal_text.h"
+
+#include <string.h>
+
+static long long figure(const json_t *change, const char *name)
+{
+    return json_integer_value(json_object_get(change, name));
+}
+
+static void add_figure(json_t *change, const char *name, uint64_t more)
+{
+    uint64_t sum = (uint64_t)figure(change, name) + more;
+    out_need_memory(json_object_set_new(change, name, json_integer((json_int_t)sum)) == 0);
+}
+
+void out_change_add(json_t *change, const strata_span *spans, size_t count)
+{
+    if (json_object_get(change, "ranges") == NULL)
+        out_need_memory(json_object_set_new(change, "ranges", json_array()) == 0);
+
+    for (const strata_span *span = spans; span < spans + count; span++) {
+        json_t *range = json_pack("{s:s,s:s}", "from", span->from, "to", span->to);
+        out_need_memory(json_array_append_new(json_object_get(change, "ranges"), range) == 0);
+        if (span->files == 0)
+            continue;
+
+        add_figure(change, "files", span->files);
+        add_figure(change, "added", span->added);
+        add_figure(change, "removed", span->removed);
+    }
+}
+
+/* The code goes only when the task of the undo has landed. */
+static json_t *add_undo(strata *s, const char *undo, json_t *change)
+{
+    change = out_json_set(change, "undone_by", out_json_task_name(undo));
+
+    strata_task t;
+    if (strata_task_get(s, undo, &t) != STRATA_OK || strata_task_value(&t, "landed")[0] != '\0')
+        return change;
+    return out_json_set(change, "undo_state", json_string(t.state));
+}
+
+int out_change_set(strata *s, const char *id, unsigned flags, json_t *object)
+{
+    strata_range range = {.size = sizeof range};
+    int code = strata_task_range(s, id, flags, &range);
+    if (code != STRATA_OK || range.span_count == 0)
+        return code;
+
+    json_t *change = json_pack("{s:b}", "landed", range.has_landed);
+    if (range.undone_by[0] != '\0')
+        change = add_undo(s, range.undone_by, change);
+    out_need_memory(json_object_set_new(object, "change", change) == 0);
+    out_change_add(change, range.spans, range.span_count);
+    return STRATA_OK;
+}
+
+struct out_change_size out_change_size(const json_t *change)
+{
+    struct out_change_size size = {""};
+    long long files = figure(change, "files");
+    if (files > 0)
+        (void)snprintf(size.text, sizeof size.text, "%lld file%s, +%lld -%lld", files,
+                       files == 1 ? "" : "s", figure(change, "added"), figure(change, "removed"));
+    return size;
+}
+
+void out_put_change(FILE *f, const json_t *change, const char *id)
+{
+    if (change == NULL)
+        return;
+
+    struct out_change_size size = out_change_size(change);
+    say_put(f, "change     %s%s", size.text, size.text[0] != '\0' ? " in " : "");
+
+    const json_t *ranges = json_object_get(change, "ranges");
+    for (size_t i = 0; i < json_array_size(ranges); i++) {
+        const json_t *range = json_array_get(ranges, i);
+        say_put(f, "%.7s..%.7s ", out_json_get(range, "from"), out_json_get(range, "to"));
+    }
+
+    const char *undo_state = out_json_get(change, "undo_state");
+    if (undo_state[0] != '\0')
+        say_put(f, "(still on the target; the state of its undo: %s) ", undo_state);
+    else if (json_object_get(change, "undone_by") != NULL)
+        say_put(f, "(undone) ");
+    if (id != NULL)
+        say_put(f, "(strata diff %s)", id);
+    (void)fputc('\n', f);
+}

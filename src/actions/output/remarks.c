@@ -1,0 +1,55 @@
+/* remarks.c - see remarks.h. */
+#include "actions/output/remarks.h"
+
+#include "actions/output/task_output.h"
+#include "actions/output/terminal_text.h"
+#include "engine/core/own_entities.h"
+
+/* With the NUL. */
+#define REMARK_SIZE 1000
+
+void remark_write(strata *s, const char *task, const char *kind, const char *text)
+{
+    char attribute[STRATA_NAME_SIZE_MAX + 1];
+    char line[REMARK_SIZE];
+    (void)snprintf(attribute, sizeof attribute, "%s %s", kind, task);
+    (void)out_clean(text, line, sizeof line);
+
+    strata_op op = {.kind = STRATA_SET,
+                    .entity = ST_REMARKS_ENTITY,
+                    .attribute = attribute,
+                    .value = line,
+                    .value_size = strlen(line)};
+    (void)strata_write(s, &op, 1, STRATA_NO_FLUSH, NULL, NULL);
+}
+
+void remarks_note(json_t *remarks, const strata_event *e)
+{
+    if (e->kind != STRATA_SET || strcmp(e->entity, ST_REMARKS_ENTITY) != 0)
+        return;
+
+    char line[REMARK_SIZE];
+    struct st_str task = st_str_of(e->attribute);
+    struct st_str kind = st_take_until(&task, ' ');
+    if (task.n == 0)
+        return;
+
+    json_t *remark = json_pack("{s:o,s:s%,s:s}", "seq", out_json_task_name(task.p), "kind", kind.p,
+                               kind.n, "text", out_clean(e->value, line, sizeof line));
+    (void)json_object_set_new(remarks, e->attribute, remark);
+}
+
+void remarks_add(json_t *report, json_t *remarks, size_t limit)
+{
+    if (json_object_size(remarks) == 0)
+        return;
+
+    json_t *list = json_array();
+    for (void *at = json_object_iter(remarks); at != NULL; at = json_object_iter_next(remarks, at))
+        if (limit == 0 || json_array_size(list) < limit)
+            list = out_json_append(list, json_incref(json_object_iter_value(at)));
+
+    json_t *all =
+        json_pack("{s:I,s:o}", "count", (json_int_t)json_object_size(remarks), "tasks", list);
+    out_need_memory(json_object_set_new(report, "remarks", all) == 0);
+}

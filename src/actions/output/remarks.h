@@ -1,0 +1,19 @@
+/*
+ * remarks.h - what a person should know about a task, although it stops nothing. The report shows it.
+ *
+ * A remark is the attribute "KIND TASK" of ST_REMARKS_ENTITY. Its value is one line, which follows the
+ * task's name in a sentence. The report reads the writes of its period, so a removal hides nothing.
+ */
+#ifndef ST_OUTPUT_REMARKS_H
+#define ST_OUTPUT_REMARKS_H
+
+#include "actions/output/json.h"
+
+/* A remark is an extra, so a failure is ignored. `kind` is one word. */
+void remark_write(strata *s, const char *task, const char *kind, const char *text);
+/* If the event writes a remark, sets {"seq", "kind", "text"} in the object, in place of an earlier one. */
+void remarks_note(json_t *remarks, const strata_event *e);
+/* If that object has any, sets the report's member "remarks". `limit` 0: all. */
+void remarks_add(json_t *report, json_t *remarks, size_t limit);
+
+#endif

@@ -1,0 +1,72 @@
+/* task_story.c - see task_story.h. */
+#include "actions/output/task_story.h"
+
+#include "actions/output/attempt_files.h"
+#include "actions/output/task_output.h"
+#include "actions/output/terminal_text.h"
+#include "base/util/text_scan.h"
+
+/* A task that waits out a usage limit may have many. `output --attempts` has the earlier ones. */
+#define ATTEMPTS_SHOWN 10
+
+void task_story_put_outcome(FILE *f, const strata_task *t)
+{
+    ST_AUTO(st_buf_release) struct st_buf outcome = st_buf_new();
+    const char *landed = strata_task_value(t, "landed");
+    st_buf_add_text(&outcome, t->state);
+    if (st_text_starts(st_str_of(landed), "on "))
+        st_buf_printf(&outcome, "; its work has landed %s", landed);
+    else if (landed[0] != '\0')
+        st_buf_printf(&outcome, " without landing (%s)", landed);
+    if (t->reason[0] != '\0')
+        st_buf_printf(&outcome, ": %s", t->reason);
+    out_put_field(f, "outcome", outcome.p, outcome.n);
+}
+
+/* The result has its own line, so it is not said twice. */
+static bool is_result(const strata_task *t, const json_t *attempt)
+{
+    struct st_str words = st_text_trim(st_str_of(out_json_get(attempt, "last_words")), " \n");
+    return words.n > 0 && t->result_size > 0 &&
+           memmem(t->result, t->result_size, words.p, words.n) != NULL;
+}
+
+void task_story_put_attempts(FILE *f, const strata_task *t, const json_t *attempts)
+{
+    size_t count = json_array_size(attempts);
+    size_t first = count > ATTEMPTS_SHOWN ? count - ATTEMPTS_SHOWN : 0;
+    if (first > 0)
+        say_line(f, "attempts   for the earlier ones: strata output %s --attempts", t->id);
+
+    for (size_t i = first; i < count; i++) {
+        const json_t *attempt = json_array_get(attempts, i);
+        attempt_put(f, attempt);
+        if (!is_result(t, attempt))
+            attempt_put_words(f, attempt);
+    }
+}
+
+static const json_t *last_work(const json_t *attempts)
+{
+    for (size_t i = json_array_size(attempts); i-- > 0;)
+        if (!json_is_true(json_object_get(json_array_get(attempts, i), "review")))
+            return json_array_get(attempts, i);
+    return NULL;
+}
+
+void task_story_put_choices(FILE *f, const strata_task *t, const json_t *attempts)
+{
+    if (strata_task_stage(t) != STRATA_STAGE_FAILED || t->group)
+        return;
+
+    const json_t *attempt = last_work(attempts);
+    if (out_json_get(attempt, "tree")[0] != '\0')
+        say_line(f, "kept tree  %s", out_json_get(attempt, "tree"));
+    if (attempt != NULL)
+        say_line(f, "look       at what the agent did: strata output %s --attempt %lld", t->id,
+                 (long long)json_integer_value(json_object_get(attempt, "attempt")));
+
+    say_line(f, "choices    try again: strata reopen %s", t->id);
+    say_line(f, "           first give the next agent a hint: strata comment %s TEXT", t->id);
+    say_line(f, "           give it up: strata cancel %s", t->id);
+}

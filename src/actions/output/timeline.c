@@ -1,0 +1,378 @@
+/*
+ * timeline.c - merges the log and the ledger, from the newest entry back.
+ *
+ * Each source is read in windows, so a page costs the same however long the history is. Each keeps
+ * its own order, and the time decides between the two. A record of another copy stands where it
+ * arrived. A cursor is "EVENT_POSITION": one place in each source.
+ */
+#include "actions/output/timeline.h"
+
+#include "actions/output/text.h"
+#include "actions/output/timeline_entry.h"
+#include "base/util/alloc.h"
+#include "engine/strong/rules/glob.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+/* Places that one read covers: enough for a default page. */
+#define WINDOW 256
+
+enum { RECORDS, LEDGER, SOURCES };
+
+struct item {
+    json_t *entry; /* JSON null: nothing to tell */
+    uint64_t place, time_ms;
+    uint64_t arrival_ms; /* 0: a record of another copy, until set_arrivals() */
+};
+
+struct source {
+    uint64_t floor, unread; /* the places above `floor`, up to `unread`, are still to be read */
+    uint64_t later_ms;      /* arrival of the oldest item that was read */
+    struct item *items;     /* the newest last */
+    size_t count, cap;
+};
+
+struct timeline {
+    strata *s;
+    const struct out_timeline_query *q;
+    struct source sources[SOURCES];
+    struct task_events task;
+    char task_id[STRATA_TASK_SIZE]; /* of the query, in its usual spelling */
+    json_t *task_keys;              /* its operations, as the names of members */
+    char own[80];                   /* how the ids of this copy's records begin */
+};
+
+static bool has(const json_t *entry, const char *member, const char *wanted)
+{
+    return wanted == NULL || strcmp(out_json_get(entry, member), wanted) == 0;
+}
+
+/* --- reading a window ------------------------------------------------------------------------- */
+
+/* Takes the item's entry. */
+static int push(struct source *from, struct item item)
+{
+    if (item.entry == NULL || !st_grow(&from->items, &from->cap, from->count + 1, sizeof item)) {
+        json_decref(item.entry);
+        return STRATA_NO_MEMORY;
+    }
+    from->items[from->count++] = item;
+    return STRATA_OK;
+}
+
+static void pop(struct source *from)
+{
+    json_decref(from->items[--from->count].entry);
+}
+
+static void end_source(struct source *from)
+{
+    while (from->count > 0)
+        pop(from);
+    from->unread = from->floor;
+}
+
+static int push_event(struct timeline *t, const strata_event *e, json_t *entry)
+{
+    bool own = strncmp(e->id, t->own, strlen(t->own)) == 0;
+    return push(&t->sources[RECORDS],
+                (struct item){entry, e->cursor, e->time_ms, own ? e->time_ms : 0});
+}
+
+static int end_task(struct timeline *t)
+{
+    int code = t->task.record[0] != '\0' ? push_event(t, &t->task.last, out_entry_of_task(&t->task))
+                                         : STRATA_OK;
+    task_events_end(&t->task);
+    return code;
+}
+
+static int visit_event(void *arg, const strata_event *e)
+{
+    struct timeline *t = arg;
+    int code = task_events_same(&t->task, e) ? STRATA_OK : end_task(t);
+    if (code != STRATA_OK)
+        return code;
+    if (task_events_is(e))
+        return task_events_add(&t->task, e) ? STRATA_OK : STRATA_NO_MEMORY;
+    return push_event(t, e, out_entry_of_event(e));
+}
+
+/* The first item of a window may have begun before it, so it is left to the next window. */
+static int read_records(struct timeline *t, struct source *from)
+{
+    for (uint64_t window = WINDOW;; window *= 2) {
+        uint64_t size = MIN(window, from->unread - from->floor), start = from->unread - size, next;
+        int code = strata_events(t->s, start, (size_t)size, &next, visit_event, t);
+        if (code == STRATA_OK)
+            code = end_task(t);
+        if (code != STRATA_OK || start == from->floor || from->count == 0) {
+            from->unread = start;
+            return code;
+        }
+        struct item first = from->items[0];
+        json_decref(first.entry);
+        memmove(from->items, from->items + 1, --from->count * sizeof first);
+        from->unread = first.place;
+        if (from->count > 0)
+            return STRATA_OK;
+    }
+}
+
+/* Whether an entry was only a step towards this command of the same request. */
+static bool leads_to(const json_t *entry, const strata_command *k)
+{
+    if (strcmp(k->verdict, "done") != 0)
+        return false;
+    return (strcmp(k->command, "start") == 0 && has(entry, "action", "proposed")) ||
+           (strcmp(k->command, "claim-finish") == 0 && has(entry, "action", "claimed"));
+}
+
+static int visit_command(void *arg, const strata_command *k)
+{
+    struct source *from = arg;
+    while (from->count > 0 && from->items[from->count - 1].place == k->position) {
+        const json_t *last = from->items[from->count - 1].entry;
+        if (!json_is_null(last) && !leads_to(last, k))
+            break;
+        pop(from);
+    }
+    return push(from, (struct item){out_entry_of_command(k), k->position, k->time_ms, k->time_ms});
+}
+
+static int read_ledger(struct timeline *t, struct source *from)
+{
+    uint64_t size = MIN(WINDOW, from->unread - from->floor);
+    from->unread -= size;
+    return strata_commands(t->s, from->unread, size, visit_command, from);
+}
+
+/* One command with a wrong clock must not hold back its source. Received records arrived with the
+ * next record of this copy. */
+static void set_arrivals(struct source *from)
+{
+    uint64_t now_ms = out_now_ms(), earlier_ms = 0;
+    for (size_t i = 0; i < from->count; i++) {
+        uint64_t *ms = &from->items[i].arrival_ms;
+        if (*ms != 0 && *ms <= now_ms)
+            *ms = earlier_ms = MAX(*ms, earlier_ms);
+    }
+    for (size_t i = from->count; i-- > 0;) {
+        if (from->items[i].arrival_ms == 0)
+            from->items[i].arrival_ms = from->later_ms;
+        from->later_ms = from->items[i].arrival_ms;
+    }
+}
+
+static int refill(struct timeline *t, struct source *from)
+{
+    int code = STRATA_OK;
+    while (code == STRATA_OK && from->count == 0 && from->unread > from->floor) {
+        code = from == &t->sources[RECORDS] ? read_records(t, from) : read_ledger(t, from);
+        set_arrivals(from);
+        if (from->count > 0 && from->items[from->count - 1].arrival_ms < t->q->since_ms)
+            end_source(from);
+    }
+    return code;
+}
+
+/* --- merging ---------------------------------------------------------------------------------- */
+
+static bool is_within(const char *path, const char *directory)
+{
+    size_t n = strlen(directory);
+    return n == 0 || (strncmp(path, directory, n) == 0 && (path[n] == '\0' || path[n] == '/'));
+}
+
+static bool touches(const json_t *entry, const char *wanted)
+{
+    const char *file = out_json_get(entry, "file");
+    return file[0] != '\0' && (is_within(file, wanted) || is_within(wanted, file) ||
+                               st_glob_match(st_str_of(file), st_str_of(wanted)));
+}
+
+/* Under a budget, each attempt is an operation "work-TASK-RUN". It is "committed" also after a crash. */
+static bool is_bookkeeping(const struct timeline *t, const json_t *entry)
+{
+    struct st_str key = st_str_of(out_json_get(entry, "key"));
+    bool is_of_attempt = st_take_text(&key, "work-") && st_take_text(&key, t->task_id) &&
+                         st_take_text(&key, "-") && strspn(key.p, "0123456789abcdef") == key.n;
+    bool is_usual = has(entry, "action", "proposed") || has(entry, "action", "started") ||
+                    has(entry, "action", "committed");
+    return is_of_attempt && is_usual;
+}
+
+static bool is_of_task(const struct timeline *t, const json_t *entry)
+{
+    if (has(entry, "task", t->q->task))
+        return true;
+
+    bool asks_for_operations = t->q->kind != NULL || t->q->key != NULL;
+    return has(entry, "kind", "operation") &&
+           json_object_get(t->task_keys, out_json_get(entry, "key")) != NULL &&
+           (asks_for_operations || !is_bookkeeping(t, entry));
+}
+
+static bool fits(const struct timeline *t, const struct item *item)
+{
+    const struct out_timeline_query *q = t->q;
+    const json_t *e = item->entry;
+    return !json_is_null(e) && item->time_ms >= q->since_ms &&
+           (q->until_ms == 0 || item->time_ms <= q->until_ms) && has(e, "agent", q->by) &&
+           is_of_task(t, e) && has(e, "key", q->key) && has(e, "kind", q->kind) &&
+           (q->file == NULL || touches(e, q->file));
+}
+
+static uint64_t place_of(const struct source *from)
+{
+    return from->count > 0 ? from->items[from->count - 1].place : from->unread;
+}
+
+/* Sets *out to the source with the newest item; NULL: both have ended. */
+static int newest_source(struct timeline *t, struct source **out)
+{
+    *out = NULL;
+    for (struct source *from = t->sources; from < t->sources + SOURCES; from++) {
+        int code = refill(t, from);
+        if (code != STRATA_OK)
+            return code;
+        if (from->count > 0 && (*out == NULL || from->items[from->count - 1].arrival_ms >
+                                                    (*out)->items[(*out)->count - 1].arrival_ms))
+            *out = from;
+    }
+    return STRATA_OK;
+}
+
+/* Collects a page, the newest entry first. A cursor cannot point into a place, so the entries of
+ * one place stay on one page. */
+static int collect(struct timeline *t, json_t *page, bool *more)
+{
+    const struct out_timeline_query *q = t->q;
+    for (size_t passed = 0;; passed++) {
+        struct source *from;
+        int code = newest_source(t, &from);
+        if (code != STRATA_OK || from == NULL)
+            return code;
+        bool full = q->limit != 0 && json_array_size(page) >= q->limit, at_origin = false;
+        *more = full || (q->scan_max != 0 && passed >= q->scan_max);
+        if (*more)
+            return STRATA_OK;
+        for (uint64_t place = place_of(from); from->count > 0 && place_of(from) == place;
+             pop(from)) {
+            const struct item *item = &from->items[from->count - 1];
+            if (fits(t, item) && json_array_append(page, item->entry) != 0)
+                return STRATA_NO_MEMORY;
+            at_origin = q->task != NULL && has(item->entry, "task", q->task) &&
+                        has(item->entry, "action", "added");
+        }
+        if (at_origin)
+            return STRATA_OK;
+    }
+}
+
+/* --- a page ----------------------------------------------------------------------------------- */
+
+static bool parse_cursor(const char *text, uint64_t places[SOURCES])
+{
+    for (int i = 0; text != NULL && i < SOURCES; i++) {
+        size_t digits = strspn(text, "0123456789");
+        if (digits == 0 || text[digits] != (i == RECORDS ? '_' : '\0'))
+            return false;
+        places[i] = strtoull(text, NULL, 10);
+        text += digits + 1;
+    }
+    return true;
+}
+
+bool out_timeline_is_cursor(const char *text)
+{
+    uint64_t places[SOURCES];
+    return text != NULL && parse_cursor(text, places);
+}
+
+static json_t *cursor_of(const struct timeline *t)
+{
+    return json_sprintf("%" PRIu64 "_%" PRIu64, place_of(&t->sources[RECORDS]),
+                        place_of(&t->sources[LEDGER]));
+}
+
+/* The newest event is always this copy's: it records what it receives. */
+static int note_own(void *arg, const strata_event *e)
+{
+    struct timeline *t = arg;
+    (void)snprintf(t->own, sizeof t->own, "%.*s", (int)strcspn(e->id, "-"), e->id);
+    return 0;
+}
+
+static int begin(struct timeline *t)
+{
+    uint64_t before[SOURCES] = {UINT64_MAX, UINT64_MAX}, after[SOURCES] = {0}, end[SOURCES] = {0},
+             next;
+    strata_coordinator ledger = {0};
+    if (!parse_cursor(t->q->before, before) || !parse_cursor(t->q->after, after))
+        return STRATA_USAGE;
+    int code = strata_coordinator_get(t->s, &ledger);
+    uint64_t dropped = 0;
+    if (code == STRATA_OK)
+        code = strata_commands_dropped(t->s, &dropped);
+    after[LEDGER] = MAX(after[LEDGER], dropped);
+    if (code == STRATA_OK || code == STRATA_UNAVAILABLE) /* a copy without a ledger */
+        code = strata_events_end(t->s, &end[RECORDS]);
+    if (code == STRATA_OK && end[RECORDS] > 0)
+        code = strata_events(t->s, end[RECORDS] - 1, 1, &next, note_own, t);
+    end[LEDGER] = ledger.position;
+    for (int i = 0; i < SOURCES; i++)
+        t->sources[i] = (struct source){after[i], MIN(before[i], end[i]), .later_ms = UINT64_MAX};
+    return code;
+}
+
+static int note_key(void *keys, const strata_operation *o)
+{
+    return json_object_set_new(keys, o->key, json_true()) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+static int find_task(struct timeline *t, const char **id)
+{
+    strata_task task;
+    int code = strata_task_get(t->s, *id, &task);
+    if (code != STRATA_OK)
+        return code;
+    (void)snprintf(t->task_id, sizeof t->task_id, "%s", task.id);
+    *id = t->task_id;
+    t->task_keys = json_object();
+    code = strata_op_each_of_task(t->s, *id, note_key, t->task_keys);
+    return code == STRATA_UNAVAILABLE ? STRATA_OK : code;
+}
+
+static json_t *reversed(const json_t *list)
+{
+    json_t *out = json_array();
+    for (size_t i = json_array_size(list); i-- > 0;)
+        out = out_json_append(out, json_incref(json_array_get(list, i)));
+    return out;
+}
+
+int out_timeline(strata *s, const struct out_timeline_query *query, json_t **out)
+{
+    struct out_timeline_query q = *query;
+    struct timeline t = {.s = s, .q = &q};
+    bool more = false;
+    int code = q.task != NULL ? find_task(&t, &q.task) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = begin(&t);
+    json_auto_t *page = json_array(), *next = cursor_of(&t);
+    if (code == STRATA_OK)
+        code = collect(&t, page, &more);
+    *out = code != STRATA_OK ? NULL
+                             : json_pack("{s:o,s:b,s:o,s:O}", "entries", reversed(page), "more",
+                                         more, "older", cursor_of(&t), "next", next);
+    json_decref(t.task_keys);
+    task_events_end(&t.task);
+    for (int i = 0; i < SOURCES; i++) {
+        end_source(&t.sources[i]);
+        free(t.sources[i].items);
+    }
+    return code == STRATA_OK && *out == NULL ? STRATA_NO_MEMORY : code;
+}

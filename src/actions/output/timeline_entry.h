@@ -1,0 +1,17 @@
+/* timeline_entry.h - what a record or a command of the ledger means, as an entry of the timeline.
+ * Each entry is a new reference, or NULL if memory ran out. JSON null means "nothing to tell". */
+#ifndef ST_OUTPUT_TIMELINE_ENTRY_H
+#define ST_OUTPUT_TIMELINE_ENTRY_H
+
+#include "actions/output/json.h"
+#include "actions/output/task_events.h"
+
+json_t *out_entry_of_event(const strata_event *e);
+json_t *out_entry_of_task(const struct task_events *t);
+json_t *out_entry_of_command(const strata_command *k);
+
+/* Whether a STRATA_SEEN event is the first record of a later epoch. That one names what the copy
+ * had before, and does not mean that anything arrived. */
+bool out_event_begins_epoch(const strata_event *e);
+
+#endif

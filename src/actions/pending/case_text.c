@@ -1,0 +1,112 @@
+/* case_text.c - a case as lines for people. Each line of a user's text stands behind a label or
+ * a bar, so that it cannot pass for an answer. */
+#include "actions/output/text.h"
+#include "actions/pending/cases.h"
+
+/* Enough of a line to decide about it. Bytes. */
+#define LINE_SHOWN 500
+/* Blocked tasks that fit one line. */
+#define TASKS_SHOWN 3
+
+static void put_member(FILE *f, const json_t *object, const char *key, size_t max)
+{
+    const char *text = out_json_get(object, key);
+    out_put_text(f, text, strlen(text), max);
+}
+
+void case_put_candidate(FILE *f, const json_t *item, bool whole)
+{
+    if (json_is_null(json_object_get(item, "value")))
+        (void)fputs("no value (unset)", f);
+    if (json_is_true(json_object_get(item, "link")))
+        (void)fputs("-> ", f);
+    put_member(f, item, "value", whole ? 0 : LINE_SHOWN);
+    (void)fputs(" (", f);
+    out_put_origin(f, out_now_ms(), out_json_get(item, "agent"), out_json_get(item, "replica"),
+                   out_json_get_ms(item, "time"), true);
+    bool shown =
+        json_object_get(item, "number") != NULL && json_is_true(json_object_get(item, "shown"));
+    (void)fputs(shown ? ", shown meanwhile)\n" : ")\n", f);
+}
+
+static const char *next_line(const char *p)
+{
+    p += strcspn(p, "\n");
+    return p + (*p != '\0');
+}
+
+/* Of a long text it shows the end, where a program says what went wrong. */
+static void put_shown(FILE *f, const json_t *shown, size_t lines_max)
+{
+    const char *text = out_json_get(shown, "text");
+    size_t count = 0;
+    for (const char *p = text; *p != '\0'; p = next_line(p))
+        count++;
+
+    /* A person approves all of these. */
+    const char *label = out_json_get(shown, "label");
+    if (strcmp(label, "command") == 0 || strcmp(label, CASE_LABEL_GUARDED) == 0)
+        lines_max = 0;
+
+    size_t skip = lines_max != 0 && count > lines_max ? count - lines_max : 0;
+    (void)fputs("  ", f);
+    put_member(f, shown, "label", 0);
+    if (skip > 0)
+        (void)fprintf(f, " (the last %zu of %zu lines)", lines_max, count);
+    (void)fputc(':', f);
+    for (size_t i = 0; i < count; i++, text = next_line(text)) {
+        if (i < skip)
+            continue;
+        (void)fputs(count > 1 ? "\n    | " : " ", f);
+        out_put_text(f, text, strcspn(text, "\n"), lines_max != 0 ? LINE_SHOWN : 0);
+    }
+    (void)fputc('\n', f);
+}
+
+static void put_blocked(FILE *f, const json_t *holds_up)
+{
+    size_t count = (size_t)json_integer_value(json_object_get(holds_up, "count"));
+    for (size_t i = 0; i < count && i < TASKS_SHOWN; i++) {
+        const json_t *task = json_array_get(json_object_get(holds_up, "tasks"), i);
+        (void)fprintf(f, "%s%s (", i == 0 ? "  holds up: " : ", ", out_json_get(task, "id"));
+        put_member(f, task, "title", 0);
+        (void)fputc(')', f);
+    }
+    if (count > TASKS_SHOWN)
+        (void)fprintf(f, " and %zu more", count - TASKS_SHOWN);
+    if (count > 0)
+        (void)fputc('\n', f);
+}
+
+void case_put_evidence(FILE *f, const json_t *one, size_t lines_max)
+{
+    bool values = strcmp(out_json_get(one, "kind"), "conflict") == 0;
+    const json_t *list =
+        json_object_get(json_object_get(one, "evidence"), values ? "items" : "shown");
+    put_blocked(f, json_object_get(one, "holds_up"));
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (values) {
+            (void)fprintf(f, "  %zu) ", i + 1);
+            case_put_candidate(f, json_array_get(list, i), lines_max == 0);
+        } else {
+            put_shown(f, json_array_get(list, i), lines_max);
+        }
+    }
+    (void)fprintf(f, "  without an answer: %s\n", out_json_get(one, "meanwhile"));
+}
+
+void case_put(FILE *f, const json_t *one, size_t lines_max)
+{
+    const json_t *answers = json_object_get(one, "answers");
+    char age[OUT_AGE_SIZE];
+    out_age(out_now_ms(), out_json_get_ms(one, "since"), age);
+    (void)fprintf(f, "%s (%s)\n", out_json_get(one, "title"), age);
+    case_put_evidence(f, one, lines_max);
+    for (size_t i = 0; i < json_array_size(answers); i++) {
+        (void)fputs("  > ", f);
+        put_member(f, json_array_get(answers, i), "label", 0);
+        (void)fputs(": ", f);
+        put_member(f, json_array_get(answers, i), "command", 0);
+        (void)fputc('\n', f);
+    }
+}

@@ -1,0 +1,138 @@
+/* kind_conflict.c - the cases of writes that did not know of each other: values of a fact, edits of
+ * the same text, and lines that went missing from a view. */
+#include "actions/output/text.h"
+#include "actions/pending/cases_internal.h"
+#include "engine/core/own_entities.h"
+#include "engine/eventual/merge_items.h"
+#include "engine/eventual/missing_lines.h"
+
+json_t *case_pending_json(const strata_pending *p)
+{
+    json_t *items = json_array();
+    for (size_t i = 0; i < p->count; i++) {
+        json_t *item = out_json_item(&p->items[i]);
+        if (p->kind == STRATA_PENDING_CONFLICT)
+            item = out_json_set(item, "number", json_integer((json_int_t)i + 1));
+        items = out_json_append(items, item);
+    }
+    return json_pack("{s:s,s:s,s:s,s:s,s:o}", "id", p->id, "kind",
+                     p->kind == STRATA_PENDING_CONFLICT ? "conflict" : "unseen", "entity",
+                     p->entity, "attribute", p->attribute, "items", items);
+}
+
+static json_t *conflict_evidence(const strata_pending *p)
+{
+    char exact[sizeof p->id];
+    strata_pending_exact_id(p, exact);
+    return out_json_set(case_pending_json(p), "exact_id", json_string(exact));
+}
+
+static bool is_about_heading(const char *attribute)
+{
+    return strncmp(attribute, ST_ITEM_HEADING, strlen(ST_ITEM_HEADING)) == 0;
+}
+
+static json_t *overlap_title(const char *path, const strata_pending *p)
+{
+    if (is_about_heading(p->attribute))
+        return out_json_line("%s: a merge put lines under another heading", path);
+
+    struct st_str pointer = st_str_of(p->attribute);
+    const char *what = "the same text";
+    if (out_ends_with(p->attribute, STRATA_MERGE_MARK))
+        what = p->attribute;
+    else if (st_take_text(&pointer, ST_ITEM_JSON) && pointer.n > 0)
+        what = pointer.p;
+    return out_json_line("%s: %s was changed in %zu places at once", path, what, p->count);
+}
+
+static bool asks_about_heading(const struct found_case *c)
+{
+    return c->kind == CASE_OVERLAP && is_about_heading(out_json_get(c->evidence, "attribute"));
+}
+
+static int add_conflict(void *arg, const strata_pending *p)
+{
+    struct case_search *all = arg;
+    json_t *evidence = all->query->brief ? json_null() : conflict_evidence(p);
+    uint64_t since_ms = 0;
+    for (size_t i = 0; i < p->count; i++)
+        if (p->items[i].time_ms > since_ms)
+            since_ms = p->items[i].time_ms;
+    if (strata_entity_kind(p->entity) != STRATA_ENTITY_DOCUMENT)
+        return case_add(all, CASE_CONFLICT, p->id, p->entity, since_ms,
+                        out_json_line("%s %s was written in %zu places at once", p->entity,
+                                      p->attribute, p->count),
+                        evidence);
+    const char *path = strchr(p->entity, ':') + 1;
+    if (out_ends_with(p->attribute, STRATA_MISSING_MARK))
+        return case_add(all, CASE_REMOVAL, p->id, path, since_ms,
+                        out_json_line("%.*s went missing from %s: remove them, or keep them?",
+                                      (int)strcspn(p->attribute, ","), p->attribute, path),
+                        evidence);
+    return case_add(all, CASE_OVERLAP, p->id, path, since_ms, overlap_title(path, p), evidence);
+}
+
+int conflict_cases_find(struct case_search *all)
+{
+    return strata_pending_each(all->s, STRATA_PENDING_CONFLICT, 0, add_conflict, all);
+}
+
+static void offer_item(struct found_case *c, const json_t *item, size_t number)
+{
+    const char *value = out_json_get(item, "value");
+    char name[32], label[256];
+    (void)snprintf(label, sizeof label, "%zu) %s on %s", number,
+                   out_holder(out_json_get(item, "agent")), out_json_get(item, "replica"));
+    if (asks_about_heading(c)) {
+        bool is_shown = json_is_true(json_object_get(item, "shown"));
+        (void)snprintf(label, sizeof label, "%zu) as %s", number, is_shown ? "merged" : "written");
+    }
+
+    struct st_str lines = st_str_of(value);
+    bool removes = st_take_text(&lines, ST_MISSING_REMOVE);
+    if (c->kind != CASE_REMOVAL)
+        case_show(c, label, value[0] != '\0' ? value : "(nothing)");
+    else if (removes)
+        case_show(c, "missing", lines.p + strspn(lines.p, ": "));
+
+    (void)snprintf(name, sizeof name, "take-%zu", number);
+    (void)snprintf(label, sizeof label, "Take %zu", number);
+    const char *removal = removes ? "Remove them" : "Keep them";
+    case_offer(c, (struct case_answer[]){
+                      {name, c->kind == CASE_REMOVAL ? removal : label,
+                       .call = {{"resolve"}, .options = {"--take", name + strlen("take-")}}},
+                      {0}});
+}
+
+static const char *meanwhile_of(enum case_kind kind)
+{
+    if (kind == CASE_CONFLICT)
+        return "Agents read one of the values, with a warning.";
+    if (kind == CASE_OVERLAP)
+        return "The file stays as it is now.";
+    return "Strata keeps them.";
+}
+
+int conflict_case_describe(strata *s, struct found_case *c)
+{
+    (void)s;
+    static const struct case_answer another[] = {
+        {"value",
+         "Write another",
+         {{"resolve"}, .options = {"--value", "TEXT"}},
+         "What should it be?",
+         .reads_files = true},
+        {0},
+    };
+    const json_t *items = json_object_get(c->evidence, "items");
+    for (size_t i = 0; i < json_array_size(items); i++)
+        offer_item(c, json_array_get(items, i), i + 1);
+
+    const struct st_own_entity *own = st_own_entity(st_str_of(out_json_get(c->evidence, "entity")));
+    bool takes_any_value = own == NULL || own->writers != ST_WRITTEN_BY_ITS_COMMAND;
+    if (c->kind != CASE_REMOVAL && takes_any_value && !asks_about_heading(c))
+        case_offer(c, another);
+    case_say_meanwhile(c, meanwhile_of(c->kind));
+    return STRATA_OK;
+}

@@ -1,0 +1,161 @@
+/* kind_file.c - the pending items of tracked files that differ from the other replicas, or came back. */
+#include "actions/output/text.h"
+#include "actions/pending/cases_internal.h"
+#include "api/files/front_files.h"
+#include "base/os/file_io.h"
+#include "base/util/text_scan.h"
+
+/* An item about a directory names this many of its files, and counts all. */
+#define FILES_NAMED 100
+
+#define COVERS_BOTH                                                                                \
+    "An answer for a directory covers its missing files and those that Git has put back; name "    \
+    "files in its place to decide one by one."
+
+struct file_answer {
+    const char *name, *label, *command, *option;
+};
+
+static const struct file_wording {
+    const char *name, *title, *meanwhile;
+    bool by_directory; /* one event hits many files, and one answer settles them */
+    struct file_answer answers[2];
+} wordings[ST_PROBLEM_KINDS] = {
+    [ST_PROBLEM_UNSHARED] =
+        {"unshared",
+         "cannot be shared",
+         "It stays as it is, and its changes are neither sent nor received. Sharing resumes once "
+         "you "
+         "fix the cause; a file has to be UTF-8 text without control characters.",
+         false,
+         {{"untrack", "Stop sharing it", "untrack", NULL}}},
+    [ST_PROBLEM_RETURNED] =
+        {"returned",
+         "deleted on one replica and edited on another, so it is back",
+         "The file stays, with the edit. If it was renamed, move the new lines over. To remove it "
+         "everywhere, delete it again.",
+         false,
+         {{"keep", "Keep it", "track", NULL}}},
+    [ST_PROBLEM_VANISHED] = {"vanished",
+                             "missing here; delete on all replicas?",
+                             "The other replicas keep these files. " COVERS_BOTH,
+                             true,
+                             {{"restore", "Restore here", "track", NULL},
+                              {"delete", "Delete everywhere", "track", "--take"}}},
+    [ST_PROBLEM_HELD] =
+        {"held",
+         "Git has put a text there that is not the shared one",
+         "Such a file stays as Git has it, and receives nothing, until it is edited. " COVERS_BOTH,
+         true,
+         {{"restore", "Write the shared text", "track", NULL},
+          {"take", "Share Git's text", "track", "--take"}}},
+    [ST_PROBLEM_MISSING] = {"missing",
+                            "deleted here, but edited elsewhere since",
+                            "The new lines are in no file here.",
+                            false,
+                            {{"restore", "Write it again", "track", NULL},
+                             {"untrack", "Stop tracking it", "untrack", NULL}}},
+    [ST_PROBLEM_VIEW] =
+        {"view",
+         "a view on another replica, but a plain file here",
+         "That replica ignores what is written to it here. Add the view here too: for a queue, "
+         "`strata view add queue --adopt`.",
+         false,
+         {{"untrack", "Stop sharing it", "untrack", NULL}}},
+    [ST_PROBLEM_FOLDER] =
+        {.name = "folder",
+         .title = "has files that cannot be shared",
+         .meanwhile = "Those stay local until you fix the cause. The other files are shared."},
+};
+
+/* Collects the evidence of each item, under "<problem> <subject>". */
+static int collect(void *items, const struct st_problem_file *file)
+{
+    const struct file_wording *wording = &wordings[file->problem];
+    const char *subject =
+        wording->by_directory && file->directory != NULL ? file->directory : file->path;
+    char key[2 * STRATA_NAME_SIZE_MAX];
+    (void)snprintf(key, sizeof key, "%s %s", wording->name, subject);
+    if (json_object_get(items, key) == NULL) {
+        /* The time is a part of the id, and one update can find two problems of a directory. */
+        json_int_t since_ms = (json_int_t)file->since_ms - (file->problem == ST_PROBLEM_HELD);
+        struct st_pathname path =
+            st_path_in(file->root, "%s", strcmp(subject, "./") != 0 ? subject : "");
+        json_t *item = json_pack("{s:s,s:o,s:o,s:I,s:i,s:[]}", "problem", wording->name, "path",
+                                 out_json_text(path.text, strlen(path.text)), "reason",
+                                 out_json_text(file->reason, strlen(file->reason)), "since_ms",
+                                 since_ms, "count", 0, "files");
+        if (json_object_set_new(items, key, item) != 0)
+            return STRATA_NO_MEMORY;
+    }
+
+    json_t *item = json_object_get(items, key);
+    json_t *count = json_object_get(item, "count"), *files = json_object_get(item, "files");
+    (void)json_integer_set(count, json_integer_value(count) + 1);
+    if (json_array_size(files) == FILES_NAMED)
+        return STRATA_OK;
+    return json_array_append_new(files, json_string(file->path)) == 0 ? STRATA_OK
+                                                                      : STRATA_NO_MEMORY;
+}
+
+static const struct file_wording *wording_of(const json_t *evidence)
+{
+    const struct file_wording *wording = &wordings[ST_PROBLEM_NONE + 1];
+    while (strcmp(wording->name, out_json_get(evidence, "problem")) != 0)
+        wording++;
+    return wording;
+}
+
+static int add_item(struct case_search *all, const char *subject, json_t *evidence)
+{
+    json_int_t count = json_integer_value(json_object_get(evidence, "count"));
+    uint64_t since_ms = (uint64_t)json_integer_value(json_object_get(evidence, "since_ms"));
+    (void)json_object_del(evidence, "since_ms");
+
+    const char *first = json_string_value(json_array_get(json_object_get(evidence, "files"), 0));
+    const char *what = wording_of(evidence)->title;
+    json_t *title = count == 1 ? out_json_line("%s: %s", first, what)
+                               : out_json_line("%lld files of %s: %s", count, subject, what);
+    return case_add(all, CASE_FILE, NULL, subject, since_ms, title, json_incref(evidence));
+}
+
+int file_cases_find(struct case_search *all)
+{
+    json_auto_t *items = json_object();
+    int code = st_problem_file_each(all->s, collect, items);
+    for (void *at = json_object_iter(items); at != NULL && code == STRATA_OK;
+         at = json_object_iter_next(items, at))
+        code = add_item(all, strchr(json_object_iter_key(at), ' ') + 1, json_object_iter_value(at));
+    return code;
+}
+
+static void show_files(struct found_case *c)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    const json_t *files = json_object_get(c->evidence, "files");
+    for (size_t i = 0; i < json_array_size(files); i++)
+        st_buf_printf(&names, "%s\n", json_string_value(json_array_get(files, i)));
+    st_buf_add_char(&names, '\0');
+
+    c->failed |= names.failed;
+    if (!names.failed && json_array_size(files) > 1)
+        case_show(c, "files", names.p);
+}
+
+int file_case_describe(strata *s, struct found_case *c)
+{
+    (void)s;
+    const struct file_wording *wording = wording_of(c->evidence);
+    case_show(c, "reason", out_json_get(c->evidence, "reason"));
+    show_files(c);
+
+    /* With the whole path, an answer works from any directory of the worktree. */
+    for (size_t i = 0; i < 2 && wording->answers[i].name != NULL; i++) {
+        const struct file_answer *a = &wording->answers[i];
+        struct case_call call = {
+            {a->command}, {a->option}, out_json_get(c->evidence, "path"), .unguarded = true};
+        case_offer(c, (struct case_answer[]){{a->name, a->label, call, .terminal = true}, {0}});
+    }
+    case_say_meanwhile(c, wording->meanwhile);
+    return STRATA_OK;
+}

@@ -1,0 +1,297 @@
+/* kind_stop.c - the cases in which a whole copy refuses work: of its state on disk, of the role
+ * of the coordinator, and of its cluster. */
+#include "actions/pending/cases_internal.h"
+#include "base/os/file_replace.h"
+#include "engine/strong/rules/cluster_state.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define NO_LEDGER    "Claims, locks and once-only operations are refused on this copy."
+#define NO_WRITES    "Writes are refused on this copy."
+#define WRITES_GO_ON "Writes go on until the limit."
+
+/* The service runs, but reaches no majority. Only its status file knows that. */
+#define STOP_NO_MAJORITY STRATA_STOPS
+/* The library cannot look for the ledger's stops then, and fails. */
+#define STOP_LEDGER_DAMAGED (STRATA_STOPS + 1)
+/* It was given up, or deleted. */
+#define STOP_LEDGER_GONE (STRATA_STOPS + 2)
+/* Warnings: work still goes on. After `doctor --fold-epochs`, no command makes more room. */
+#define STOP_EPOCHS_LOW        (STRATA_STOPS + 3)
+#define STOP_FOLDED_EPOCHS_LOW (STRATA_STOPS + 4)
+
+#define FOLD_EPOCHS                                                                                \
+    {                                                                                              \
+        "fold", "Make room; all copies then need Strata 0.5.0", .terminal = true, .call = {        \
+            {"doctor"},                                                                            \
+            {"--fold-epochs"},                                                                     \
+            .subject = "",                                                                         \
+            .unguarded = true                                                                      \
+        }                                                                                          \
+    }
+
+#define ANOTHER_DECIDES                                                                            \
+    {                                                                                              \
+        "elsewhere", "Another copy decides", .call = { {"coordinator", "ack"}, .subject = "" }     \
+    }
+
+static const struct stop_text {
+    enum case_kind kind;
+    const char *name, *title, *advice, *meanwhile;
+    struct case_answer answers[3];
+} texts[] = {
+    [STRATA_STOP_DAMAGED] = {CASE_STORAGE,
+                             "damaged",
+                             "the log of this copy is damaged",
+                             "a repair moves damaged parts aside, and deletes nothing",
+                             NO_WRITES,
+                             {{"repair", "Repair it", .terminal = true,
+                               .call = {{"doctor"}, {"--fix"}, .subject = "", .unguarded = true}}}},
+    [STRATA_STOP_EPOCHS] = {CASE_STORAGE,
+                            "epochs",
+                            "this workspace has reached its limit of epochs",
+                            "",
+                            NO_WRITES,
+                            {FOLD_EPOCHS}},
+    [STOP_EPOCHS_LOW] = {CASE_STORAGE,
+                         "epochs-low",
+                         "this workspace is running out of epochs",
+                         "",
+                         WRITES_GO_ON,
+                         {FOLD_EPOCHS}},
+    [STOP_FOLDED_EPOCHS_LOW] = {CASE_STORAGE,
+                                "epochs-end",
+                                "this workspace has to move to a new one before its epochs end",
+                                "",
+                                WRITES_GO_ON,
+                                {{"export", "See how", .terminal = true,
+                                  .call = {{"help", "export"}, .subject = "", .unguarded = true}}}},
+    [STRATA_STOP_DISK_FULL] = {CASE_STORAGE,
+                               "disk-full",
+                               "the disk of this workspace is full",
+                               "free some space on it; Strata then goes on by itself",
+                               NO_WRITES,
+                               {{0}}},
+    [STRATA_STOP_NEW_KEYS] =
+        {CASE_COORDINATOR,
+         "new-keys",
+         "after a recovery, a forced move or a restore, every new once-only key starts in doubt",
+         "a key that only the lost part of the ledger knew would run a second time; so let the "
+         "agents repeat their unfinished work before you answer",
+         "No new operation or spend runs.",
+         {{"clear",
+           "Let new keys run",
+           {{"coordinator", "clear"}, {"--evidence", "TEXT"}, .subject = ""},
+           .input = "How do you know that no lost key comes again?"}}},
+    [STRATA_STOP_SEALED] =
+        {CASE_COORDINATOR,
+         "sealed",
+         "the ledger is sealed for another copy, which may not have accepted it",
+         "bring the ledger there with `strata sync --ledger` on both copies, or "
+         "with `strata merge-state`; then run `strata coordinator move --accept` "
+         "there",
+         "No copy decides about claims, locks and once-only operations.",
+         {ANOTHER_DECIDES}},
+    [STRATA_STOP_SEALED_FOR_HERE] =
+        {CASE_COORDINATOR,
+         "to-accept",
+         "the ledger is sealed for this copy, and waits to be accepted",
+         "",
+         "No copy decides about claims, locks and once-only operations.",
+         {{"accept", "Let this copy decide", .terminal = true,
+           .call = {{"coordinator", "move"}, {"--accept"}, .subject = ""}}}},
+    [STRATA_STOP_ROLE_LOST] =
+        {CASE_COORDINATOR,
+         "copied",
+         "this state was copied or restored, so it does not decide any more",
+         "if two copies decide, an operation can run twice; so take over only if the original is "
+         "gone",
+         NO_LEDGER,
+         {ANOTHER_DECIDES,
+          {"force",
+           "The original is gone; let this copy decide",
+           {{"coordinator", "move"}, {"--force", "--reason", "TEXT"}, .subject = ""},
+           .input = "What happened to it?",
+           .terminal = true}}},
+    [STRATA_STOP_SERVICE_DOWN] =
+        {CASE_CLUSTER,
+         "service",
+         "the cluster's service does not run on this machine",
+         "",
+         NO_LEDGER,
+         {{"start", "Start it", .terminal = true,
+           .call = {{"cluster", "start"}, .subject = "", .unguarded = true}}}},
+    [STOP_LEDGER_DAMAGED] =
+        {CASE_STORAGE,
+         "ledger-damaged",
+         "the ledger of this copy is damaged",
+         "",
+         NO_LEDGER,
+         {{"repair", "Repair it", .terminal = true,
+           .call = {{"doctor"}, {"--fix"}, .subject = "", .unguarded = true}},
+          {"give-up", "No repair helps; give the ledger up", .terminal = true,
+           .call = {{"doctor"}, {"--fix", "--give-up-ledger"}, .subject = "", .unguarded = true}}}},
+    [STOP_LEDGER_GONE] =
+        {CASE_STORAGE,
+         "ledger-gone",
+         "the ledger of this copy is gone",
+         "if another copy has it, `strata merge-state` of that copy brings it back",
+         NO_LEDGER,
+         {{"force",
+           "No copy has it; begin a new one",
+           {{"coordinator", "move"}, {"--force", "--reason", "TEXT"}, .subject = ""},
+           .input = "What happened to it?",
+           .terminal = true}}},
+    [STOP_NO_MAJORITY] = {CASE_CLUSTER,
+                          "unavailable",
+                          "the cluster is unavailable",
+                          "",
+                          NO_LEDGER,
+                          {{"look", "See its machines", .terminal = true,
+                            .call = {{"cluster", "status"}, .subject = "", .unguarded = true}}}},
+};
+
+/* --- finding ---------------------------------------------------------------------------------- */
+
+struct stops {
+    bool present[STRATA_STOPS];
+    uint64_t since_ms[STRATA_STOPS];
+};
+
+static int note_stop(void *arg, const strata_stop *stop)
+{
+    struct stops *stops = arg;
+    stops->present[stop->kind] = true;
+    stops->since_ms[stop->kind] = stop->since_ms;
+    return 0;
+}
+
+/* A later move has another generation, and another copy has another place. So each is a new case. */
+static json_t *id_of(strata *s, const struct stop_text *text)
+{
+    strata_coordinator ledger;
+    if (text->kind == CASE_COORDINATOR && strata_coordinator_get(s, &ledger) == STRATA_OK)
+        return json_sprintf("coordinator:%s/%s:%" PRIx64, text->name, ledger.place,
+                            ledger.generation);
+    return json_sprintf("%s:%s:0", case_kind_names[text->kind], text->name);
+}
+
+static int add_stop(struct case_search *all, int stop, uint64_t since_ms, const char *advice)
+{
+    const struct stop_text *text = &texts[stop];
+    json_auto_t *id = id_of(all->s, text);
+    if (id == NULL)
+        return STRATA_NO_MEMORY;
+
+    strata_attribute seen;
+    bool may_be_intended = stop == STRATA_STOP_SEALED || stop == STRATA_STOP_ROLE_LOST;
+    if (may_be_intended &&
+        strata_fact_get(all->s, ST_STOPS_SEEN_ENTITY, json_string_value(id), 0, &seen) ==
+            STRATA_OK &&
+        seen.shown != NULL)
+        return STRATA_OK;
+
+    return case_add(all, text->kind, json_string_value(id), text->name, since_ms,
+                    json_string(text->title), json_pack("{s:s}", "advice", advice));
+}
+
+static int add_outage(struct case_search *all)
+{
+    struct st_pathname path = st_path_in(strata_state_dir(all->s), ST_CLUSTER_DIR "/status.json");
+    char *text = st_file_read(path.text, ST_FILE_SIZE_MAX, NULL);
+    json_auto_t *status = text != NULL ? json_loads(text, 0, NULL) : NULL;
+    free(text);
+
+    const json_t *overview = json_object_get(status, "overview");
+    const char *advice = out_json_get(status, "failure");
+    if (json_is_false(json_object_get(overview, "available")))
+        advice = json_string_value(json_array_get(json_object_get(overview, "advice"), 0));
+    else if (advice[0] == '\0')
+        return STRATA_OK;
+
+    uint64_t since_ms = (uint64_t)st_file_mtime_ns(path.text) / 1000000;
+    return add_stop(all, STOP_NO_MAJORITY, since_ms, advice != NULL ? advice : "");
+}
+
+static int add_ledger_damage(struct case_search *all)
+{
+    strata_error why = *strata_last_error(all->s);
+    struct st_pathname logs = st_path_in(strata_state_dir(all->s), "strong/log");
+    uint64_t since_ms = (uint64_t)st_file_mtime_ns(logs.text) / 1000000;
+    all->ledger_damaged = true;
+    return add_stop(all, STOP_LEDGER_DAMAGED, since_ms, why.message);
+}
+
+static int add_ledger_loss(struct case_search *all)
+{
+    const char *state = strata_state_dir(all->s);
+    bool exists = st_exists(st_path_in(state, "strong").text);
+    if (exists || errno != ENOENT)
+        return STRATA_OK;
+
+    uint64_t since_ms = (uint64_t)st_file_mtime_ns(state) / 1000000;
+    return add_stop(all, STOP_LEDGER_GONE, since_ms, texts[STOP_LEDGER_GONE].advice);
+}
+
+/* The stop at the limit of epochs, or the warning before it. Both name the cause. */
+static int add_epochs(struct case_search *all, const struct stops *stops)
+{
+    /* `prime` and `doctor` ask for these kinds to learn what stops work. A warning does not. */
+    bool stopped = stops->present[STRATA_STOP_EPOCHS];
+    if (!stopped && all->query->kinds == CASE_STOP_KINDS)
+        return STRATA_OK;
+
+    /* If damage hides the count, its own case says so. */
+    strata_epochs epochs = {0};
+    bool low = false;
+    (void)strata_epochs_run_low(all->s, &low, &epochs);
+    if (!stopped && !low)
+        return STRATA_OK;
+
+    int stop = stopped ? STRATA_STOP_EPOCHS : STOP_EPOCHS_LOW;
+    if (epochs.folded)
+        stop = STOP_FOLDED_EPOCHS_LOW;
+    struct st_pathname logs = st_path_in(strata_state_dir(all->s), "log");
+    return add_stop(all, stop, (uint64_t)st_file_mtime_ns(logs.text) / 1000000, epochs.text);
+}
+
+int stop_cases_find(struct case_search *all)
+{
+    struct stops stops = {0};
+    int code = strata_stop_each(all->s, note_stop, &stops);
+    if (code == STRATA_DAMAGED)
+        code = add_ledger_damage(all);
+    else if (code == STRATA_OK)
+        code = add_ledger_loss(all);
+    for (int stop = 0; stop < STRATA_STOPS && code == STRATA_OK; stop++)
+        if (stops.present[stop] && stop != STRATA_STOP_EPOCHS)
+            code = add_stop(all, stop, stops.since_ms[stop], texts[stop].advice);
+    if (code == STRATA_OK)
+        code = add_epochs(all, &stops);
+
+    /* A service that is down has left an old status, and so may one whose cluster has ended. */
+    struct st_pathname machine = st_path_in(strata_state_dir(all->s), ST_CLUSTER_DIR "/machine");
+    bool has_service = st_exists(machine.text) && !stops.present[STRATA_STOP_SERVICE_DOWN];
+    if (code == STRATA_OK && has_service)
+        code = add_outage(all);
+    return code;
+}
+
+/* --- describing ------------------------------------------------------------------------------- */
+
+int stop_case_describe(strata *s, struct found_case *c)
+{
+    const struct stop_text *text = texts;
+    while (strcmp(text->name, c->subject) != 0)
+        text++;
+
+    strata_coordinator ledger;
+    if (text == &texts[STRATA_STOP_SEALED] && strata_coordinator_get(s, &ledger) == STRATA_OK)
+        case_show(c, "sealed for", ledger.successor);
+    case_show(c, "advice", out_json_get(c->evidence, "advice"));
+    case_offer(c, text->answers);
+    case_say_meanwhile(c, text->meanwhile);
+    return text == &texts[STRATA_STOP_NEW_KEYS] ? new_keys_case_describe(s, c) : STRATA_OK;
+}

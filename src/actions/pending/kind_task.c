@@ -1,0 +1,147 @@
+/* kind_task.c - the cases of tasks that have failed for good, or need a review. */
+#include "actions/output/job_instructions.h"
+#include "actions/output/task_output.h"
+#include "actions/output/text.h"
+#include "actions/pending/cases_internal.h"
+#include "base/os/job_note.h"
+
+#include <inttypes.h>
+
+static const struct case_answer failed_answers[] = {
+    {"retry",
+     "Try again",
+     {{"reopen"}, .options = {0}},
+     .undo = {{"fail"}, .options = {"--reason", "retry withdrawn"}}},
+    {"give",
+     "Give to another agent",
+     {{"reopen"}, .options = {"--for", "NAME"}},
+     .input = "Which agent?"},
+    {0},
+};
+static const struct case_answer cancel_answers[] = {
+    {"cancel", "Cancel", {{"cancel"}, .options = {0}}, .undo = {{"reopen"}, .options = {0}}},
+    {0},
+};
+/* An undo that was called off cannot be reopened. */
+static const struct case_answer call_off_answers[] = {
+    {"cancel", "Cancel, and keep the code", .call.command = {"cancel"}},
+    {0},
+};
+static const struct case_answer review_answers[] = {
+    {"accept", "Accept", {{"accept"}, .options = {0}}, .undo = {{"reopen"}, .options = {0}}},
+    {"reject",
+     "Send back",
+     {{"reject"}, .options = {"--reason", "TEXT"}},
+     .input = "What has to change?",
+     .reads_files = true},
+    {0},
+};
+
+/* If that agent ends without a decision, the review is a case again. */
+static bool is_reviewed_by_run(strata *s, const char *id)
+{
+    strata_task_details d = {.size = sizeof d};
+    if (strata_task_describe(s, id, 0, &d) != STRATA_OK)
+        return false;
+
+    char reviewer[STRATA_TASK_SIZE];
+    (void)snprintf(reviewer, sizeof reviewer, "%s", d.reviewer);
+
+    struct st_job_note job;
+    return st_job_note_of_agent(strata_state_dir(s), reviewer, &job) && job.reviews;
+}
+
+static int add_task(struct case_search *all, enum case_kind kind, const char *id, const char *title)
+{
+    if (kind == CASE_REVIEW && is_reviewed_by_run(all->s, id))
+        return STRATA_OK;
+
+    char entity[STRATA_TASK_SIZE + 1];
+    json_auto_t *event = NULL;
+    (void)snprintf(entity, sizeof entity, "#%s", id);
+    int code = case_last_write(all->s, entity, "state", &event);
+    if (code != STRATA_OK)
+        return code;
+    return case_add(all, kind, NULL, id, out_json_get_ms(event, "time"),
+                    out_json_line("task %s %s: %s", id,
+                                  kind == CASE_FAILED ? "failed" : "waits for a review", title),
+                    json_pack("{s:s}", "agent", out_json_get(event, "agent")));
+}
+
+static int find_tasks(struct case_search *all, enum case_kind kind, int view)
+{
+    json_auto_t *titles = json_object();
+    strata_task_query q = {.size = sizeof q, .view = view};
+    int code = strata_task_each(all->s, &q, case_note_title, titles);
+    for (void *at = json_object_iter(titles); at != NULL && code == STRATA_OK;
+         at = json_object_iter_next(titles, at))
+        code = add_task(all, kind, json_object_iter_key(at),
+                        json_string_value(json_object_iter_value(at)));
+    return code;
+}
+
+int task_cases_find(struct case_search *all)
+{
+    int code = STRATA_OK;
+    if (case_is_wanted(all, CASE_FAILED))
+        code = find_tasks(all, CASE_FAILED, STRATA_TASKS_FAILED);
+    if (code == STRATA_OK && case_is_wanted(all, CASE_REVIEW))
+        code = find_tasks(all, CASE_REVIEW, STRATA_TASKS_IN_REVIEW);
+    return code;
+}
+
+int task_case_weigh(strata *s, struct found_case *c)
+{
+    return case_blocks_dependents(s, c, c->subject);
+}
+
+/* A long text is shown by its last lines. But the lander names the cause in its first line, and ends with
+ * steps that are meant for an agent. */
+static void show_reason(struct found_case *c, const char *reason)
+{
+    struct st_str details = job_reason(st_str_of(reason));
+    if (details.n == strlen(reason)) {
+        case_show(c, "reason", reason);
+        return;
+    }
+
+    struct st_str cause = st_take_until(&details, '\n');
+    json_auto_t *cause_text = json_stringn(cause.p, cause.n);
+    json_auto_t *details_text = json_stringn(details.n > 0 ? details.p : "", details.n);
+    if (cause_text == NULL || details_text == NULL) {
+        c->failed = true;
+        return;
+    }
+
+    case_show(c, "reason", json_string_value(cause_text));
+    case_show(c, "details", json_string_value(details_text));
+}
+
+int task_case_describe(strata *s, struct found_case *c)
+{
+    strata_task_details d = {.size = sizeof d};
+    bool failed = c->kind == CASE_FAILED;
+    char attempts[24];
+    int code = strata_task_describe(s, c->subject, 0, &d);
+    if (code != STRATA_OK)
+        return code;
+    (void)snprintf(attempts, sizeof attempts, "%" PRIu64, d.task.retries + 1);
+    case_set(c, c->evidence, "task", out_json_task_details(&d));
+    case_show(c, "agent", out_json_get(c->evidence, "agent"));
+    if (failed)
+        show_reason(c, d.task.reason);
+    else
+        case_show(c, "result", d.task.result);
+    case_show(c, "attempts", d.task.retries > 0 ? attempts : "");
+    case_show(c, "checkpoint", failed ? d.task.checkpoint : "");
+    case_show(c, "commit", d.commit);
+    case_show(c, "branch", d.branch);
+    case_offer(c, failed ? failed_answers : review_answers);
+
+    bool is_undo = strata_task_value(&d.task, "undoes")[0] != '\0';
+    if (failed)
+        case_offer(c, is_undo ? call_off_answers : cancel_answers);
+
+    case_say_meanwhile(c, failed ? "No agent tries it again." : "It does not count as done.");
+    return case_show_output(s, c, STRATA_OUTPUT_TASK);
+}

@@ -1,0 +1,98 @@
+/* git_included.c - see git_included.h. */
+#include "api/commits/git_included.h"
+
+#include "api/commits/git_task_tree.h"
+#include "base/os/file_replace.h"
+#include "base/util/text_scan.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* The caller frees it. NULL: there is none. */
+static char *read_beside(const char *tree, const char *ending, size_t *size)
+{
+    struct st_pathname path;
+    (void)snprintf(path.text, sizeof path.text, "%.4000s%s", tree, ending);
+    *size = 0;
+    return st_file_read(path.text, ST_FILE_SIZE_MAX, size);
+}
+
+/* Appends the names, each with a NUL behind it. */
+static void list_included(const char *tree, struct st_buf *names)
+{
+    size_t size;
+    char *text = read_beside(tree, ST_TREE_READY, &size);
+    for (struct st_str rest = {text, size}; rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        if (st_take_text(&entry, "!"))
+            st_buf_add(names, entry.p, entry.n + 1);
+    }
+    free(text);
+}
+
+static bool is_listed(struct st_str names, struct st_str name)
+{
+    while (names.n > 0)
+        if (st_str_equal(st_take_until(&names, '\0'), name))
+            return true;
+    return false;
+}
+
+/* A base may have left the target since, but it is not the task's work either. */
+static void list_revisions(const char *tree, const char *commit, const char *target,
+                           struct st_buf *lines)
+{
+    st_buf_printf(lines, "%s\n^%s\n", commit, target);
+
+    size_t size;
+    char *text = read_beside(tree, ST_TREE_BASES, &size);
+    for (struct st_str rest = {text, size}; rest.n > 0;) {
+        struct st_str base = st_take_until(&rest, '\n');
+        st_buf_printf(lines, "^%.*s\n", (int)base.n, base.p);
+    }
+    free(text);
+}
+
+/* The log has "/HASH" for each commit, and then the names that it adds. No name begins with a slash. */
+static enum st_code refuse_first(struct st_git *g, struct st_str log, struct st_str included)
+{
+    struct st_str commit = ST_STR("");
+    while (log.n > 0) {
+        struct st_str entry = st_take_until(&log, '\0');
+        (void)st_take_text(&entry, "\n");
+        if (st_take_text(&entry, "/"))
+            commit = entry;
+        else if (is_listed(included, entry))
+            return st_fail(
+                g->fault, ST_CONFLICT,
+                "a commit adds %.80s, a private file from .worktreeinclude. Undo it with "
+                "`git reset %.*s~`, which keeps all files, and commit only the others",
+                entry.p, (int)commit.n, commit.p);
+    }
+    return ST_OK;
+}
+
+enum st_code st_git_refuse_included(struct st_git *g, const char *tree, const char *commit,
+                                    const char *target)
+{
+    ST_AUTO(st_buf_release) struct st_buf included = st_buf_new();
+    list_included(tree, &included);
+    if (included.n == 0 && !included.failed)
+        return ST_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf revisions = st_buf_new();
+    list_revisions(tree, commit, target, &revisions);
+    if (included.failed || revisions.failed)
+        return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
+
+    /* clang-format off */
+    static const char *const args[] = {
+        "log", "-z", "--reverse", "--topo-order", "--format=/%h", "--no-show-signature", "--root",
+        "--diff-merges=separate", "--name-only", "--no-renames", "--diff-filter=A",
+        "--ignore-missing", "--stdin", NULL};
+    /* clang-format on */
+    ST_AUTO(st_buf_release) struct st_buf log = st_buf_new();
+    struct st_git_call call = {.args = args, .input = st_buf_str(&revisions), .out = &log};
+    enum st_code code = st_git_must(g, &call);
+    return code == ST_OK ? refuse_first(g, st_buf_str(&log), st_buf_str(&included)) : code;
+}

@@ -1,0 +1,227 @@
+/* git_stale.c - see git_stale.h. */
+#include "api/commits/git_stale.h"
+
+#include "base/git/git_reflog.h"
+#include "base/util/hash_map.h"
+#include "base/util/text_scan.h"
+
+#include <stdio.h>
+
+/* Each costs several calls of Git, and a tree that lives long has seen many. */
+#define MOVES_SEARCHED     8
+#define WITHDRAWN_SEARCHED "--max-count=20"
+
+/* A reset, or a merge or rebase with a conflict. */
+struct tree_step {
+    char before[ST_OBJECT_ID_SIZE], after[ST_OBJECT_ID_SIZE];
+    char next[ST_OBJECT_ID_SIZE]; /* the first commit that was made since */
+};
+
+static void copy_id(char out[ST_OBJECT_ID_SIZE], struct st_str id)
+{
+    (void)snprintf(out, ST_OBJECT_ID_SIZE, "%.*s", (int)id.n, id.p);
+}
+
+/* --- comparing changes ------------------------------------------------------------------------ */
+
+static bool read_patch(struct st_git *g, const char *from, const char *to, struct st_buf *out)
+{
+    return st_git_ask(g, out, "diff-tree", "--patch", "--unified=0", "--no-renames", from, to,
+                      NULL) == 0;
+}
+
+struct patch_reader {
+    struct st_str rest;
+    struct st_str file; /* the first line of its header */
+};
+
+/* The next line that the patch adds or removes, or that stands for a binary file. Empty: there is none. */
+static struct st_str take_change(struct patch_reader *reader)
+{
+    while (reader->rest.n > 0) {
+        struct st_str line = st_take_until(&reader->rest, '\n');
+        if (st_text_starts(line, "diff --git "))
+            reader->file = line;
+
+        bool is_text = st_text_starts(line, "+") || st_text_starts(line, "-");
+        bool is_header = st_text_starts(line, "+++ ") || st_text_starts(line, "--- ");
+        bool is_whole_file =
+            st_text_starts(line, "new file ") || st_text_starts(line, "deleted file ");
+        if ((is_text && !is_header) || is_whole_file)
+            return line;
+
+        /* The line before has the objects of both sides. */
+        if (st_text_starts(line, "index ") && st_text_starts(reader->rest, "Binary files "))
+            return line;
+    }
+    return ST_STR("");
+}
+
+enum extent { OF_ALL_FILES, OF_ONE_FILE };
+
+/* Whether the patch `part` changes something, and `whole` has each of its changes. */
+static bool has_all_changes(struct st_str whole, struct st_str part, enum extent extent)
+{
+    struct st_map known = {0}; /* scope 0 numbers the files, and each has the scope of its number */
+    size_t file_count = 0;
+    struct patch_reader reader = {.rest = whole};
+    for (struct st_str line = take_change(&reader); line.n > 0; line = take_change(&reader)) {
+        if (st_map_get(&known, 0, reader.file) == 0)
+            *st_map_at(&known, 0, reader.file) = ++file_count;
+        *st_map_at(&known, file_count, line) = true;
+    }
+
+    reader = (struct patch_reader){.rest = part};
+    struct st_str judged = ST_STR("");
+    bool has_all = false;
+    for (struct st_str line = take_change(&reader); line.n > 0; line = take_change(&reader)) {
+        bool begins_file = reader.file.p != judged.p;
+        bool is_decided = judged.n > 0 && has_all == (extent == OF_ONE_FILE);
+        if (begins_file && is_decided)
+            break;
+
+        size_t file = st_map_get(&known, 0, reader.file);
+        bool is_known = file != 0 && st_map_get(&known, file, line) != 0;
+        has_all = is_known && (has_all || begins_file);
+        judged = reader.file;
+    }
+    return st_map_release(&known) && has_all;
+}
+
+/* --- judging a step --------------------------------------------------------------------------- */
+
+static bool find_start(struct st_git *g, const struct st_git_work_query *query, const char *commit,
+                       char start[ST_OBJECT_ID_SIZE])
+{
+    struct st_git_work_query of_commit = *query;
+    of_commit.commit = commit;
+    return st_git_work_start(g, &of_commit, start) == ST_OK;
+}
+
+static bool has_change(struct st_git *g, const struct st_git_work_query *query, const char *commit,
+                       const struct st_buf *change, enum extent extent)
+{
+    char start[ST_OBJECT_ID_SIZE];
+    ST_AUTO(st_buf_release) struct st_buf work = st_buf_new();
+    return find_start(g, query, commit, start) && read_patch(g, start, commit, &work) &&
+           has_all_changes(st_buf_str(&work), st_buf_str(change), extent);
+}
+
+static bool was_made_here(struct st_git *g, const char *commit)
+{
+    ST_AUTO(st_buf_release) struct st_buf made = st_buf_new();
+    return st_git_commits_made_here(g, &made) == ST_OK && made.n > 0 &&
+           strstr(made.p, commit) != NULL;
+}
+
+struct stale_search {
+    struct st_git *git;
+    const struct st_git_work_query *query;
+    bool may_redo;
+    struct tree_step step;
+    char from[ST_OBJECT_ID_SIZE], to[ST_OBJECT_ID_SIZE]; /* on which the work stood, and then */
+    struct st_git_stale *found;
+};
+
+static bool has_changed_start(struct stale_search *s)
+{
+    return find_start(s->git, s->query, s->step.before, s->from) &&
+           find_start(s->git, s->query, s->step.after, s->to) && strcmp(s->from, s->to) != 0 &&
+           !(s->may_redo && was_made_here(s->git, s->from));
+}
+
+/* Whether the work has the change between the two commits. Notes if only an earlier commit of it has. */
+static bool work_has(struct stale_search *s, const char *from, const char *to, enum extent extent)
+{
+    ST_AUTO(st_buf_release) struct st_buf change = st_buf_new();
+    if (!read_patch(s->git, from, to, &change))
+        return false;
+    if (has_change(s->git, s->query, s->query->commit, &change, extent))
+        return true;
+
+    if (strcmp(s->step.next, s->query->commit) != 0)
+        s->found->is_mended |= has_change(s->git, s->query, s->step.next, &change, extent);
+    return false;
+}
+
+static void judge_reset(struct stale_search *s)
+{
+    if (has_changed_start(s) && work_has(s, s->to, s->from, OF_ALL_FILES)) {
+        memcpy(s->found->from, s->from, sizeof s->from);
+        memcpy(s->found->to, s->to, sizeof s->to);
+    }
+}
+
+/* Each line is "COMMIT PARENT". */
+static void judge_withdrawn(struct stale_search *s, struct st_str lines, bool are_reverts)
+{
+    while (lines.n > 0) {
+        struct st_str line = st_take_until(&lines, '\n');
+        char commit[ST_OBJECT_ID_SIZE];
+        char parent[ST_OBJECT_ID_SIZE];
+        copy_id(commit, st_take_until(&line, ' '));
+        copy_id(parent, line);
+
+        bool is_back = are_reverts ? work_has(s, commit, parent, OF_ONE_FILE)
+                                   : work_has(s, parent, commit, OF_ONE_FILE);
+        if (is_back)
+            memcpy(s->found->withdrawn, commit, sizeof commit);
+    }
+}
+
+static void judge_resolution(struct stale_search *s)
+{
+    if (!has_changed_start(s))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf listed = st_buf_new();
+    if (st_git_ask(s->git, &listed, "rev-list", "--parents", "--no-merges", WITHDRAWN_SEARCHED,
+                   ST_GIT_REVERTS, s->to, "--not", s->from, "--", NULL) == 0)
+        judge_withdrawn(s, st_buf_str(&listed), true);
+    if (st_git_ask(s->git, &listed, "rev-list", "--parents", "--no-merges", WITHDRAWN_SEARCHED,
+                   s->from, "--not", s->query->tip, "--", NULL) == 0)
+        judge_withdrawn(s, st_buf_str(&listed), false);
+}
+
+void st_git_stale_find(struct st_git *g, const struct st_git_work_query *query, bool may_redo,
+                       struct st_git_stale *out)
+{
+    *out = (struct st_git_stale){0};
+    ST_AUTO(st_buf_release) struct st_buf log = st_buf_new();
+    if (st_git_reflog_read(g, &log) != ST_OK)
+        return;
+
+    struct stale_search s = {.git = g, .query = query, .may_redo = may_redo, .found = out};
+    struct tree_step *step = &s.step;
+    enum st_git_move later = ST_GIT_MOVE_OTHER;
+    bool ends_merge = false;
+    bool rebase_has_stopped = false;
+    size_t count = 0;
+
+    /* An entry tells where the next newer one began. */
+    for (struct st_str rest = st_buf_str(&log); rest.n > 0 && count < MOVES_SEARCHED;) {
+        struct st_str message = st_take_until(&rest, '\0');
+        copy_id(step->before, st_take_until(&message, ' '));
+
+        bool counts = strcmp(step->before, step->after) != 0 && step->next[0] != '\0';
+        bool resolves = ends_merge || (later == ST_GIT_MOVE_REBASES && rebase_has_stopped);
+        if (counts && later == ST_GIT_MOVE_RESETS) {
+            judge_reset(&s);
+            count++;
+        } else if (counts && resolves) {
+            judge_resolution(&s);
+            count++;
+        }
+
+        const char *text = message.n > 0 ? message.p : "";
+        if (later == ST_GIT_MOVE_REBASES)
+            rebase_has_stopped = false;
+        rebase_has_stopped |= strstr(text, "(continue): ") != NULL;
+        ends_merge = st_text_starts(message, "commit (merge)");
+        later = st_git_move_of(text);
+
+        memcpy(step->after, step->before, sizeof step->after);
+        if (st_git_move_makes_commit(later))
+            memcpy(step->next, step->before, sizeof step->next);
+    }
+}

@@ -1,0 +1,62 @@
+/* git_target.c - see git_target.h. */
+#include "api/commits/git_target.h"
+
+#include "base/util/text_scan.h"
+
+#include <stdio.h>
+
+enum st_code st_git_target_find(struct st_git *g, const char *name, struct st_git_target *out)
+{
+    *out = (struct st_git_target){.remote = ""};
+    (void)snprintf(out->branch, sizeof out->branch, "refs/heads/%s", name);
+    memcpy(out->ref, out->branch, sizeof out->ref);
+    if (strchr(name, '/') == NULL)
+        return ST_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf remotes = st_buf_new();
+    if (st_git_ask(g, &remotes, "remote", NULL) != 0)
+        return g->fault->code;
+
+    /* A remote's name may have a slash as well. Git sorts them, so the longest that fits comes last. */
+    for (struct st_str rest = st_buf_str(&remotes); rest.n > 0;) {
+        struct st_str remote = st_take_until(&rest, '\n');
+        if (remote.n == 0 || strncmp(name, remote.p, remote.n) != 0 || name[remote.n] != '/')
+            continue;
+
+        (void)snprintf(out->remote, sizeof out->remote, "%.*s", (int)remote.n, remote.p);
+        (void)snprintf(out->branch, sizeof out->branch, "refs/heads/%s", name + remote.n + 1);
+        (void)snprintf(out->ref, sizeof out->ref, "refs/remotes/%s", name);
+    }
+    return ST_OK;
+}
+
+enum st_code st_git_target_fetch(struct st_git *g, const struct st_git_target *target)
+{
+    if (target->remote[0] == '\0')
+        return ST_OK;
+
+    char refspec[2 * ST_GIT_REF_SIZE + 2];
+    (void)snprintf(refspec, sizeof refspec, "+%s:%s", target->branch, target->ref);
+    const char *const args[] = {"fetch",
+                                "--quiet",
+                                "--no-tags",
+                                "--no-write-fetch-head",
+                                "--no-recurse-submodules",
+                                "--",
+                                target->remote,
+                                refspec,
+                                NULL};
+    return st_git_must(g, &(struct st_git_call){.args = args, .network = true});
+}
+
+enum st_code st_git_push_large_files(struct st_git *g, const char *common_dir, const char *remote,
+                                     const char *commit)
+{
+    bool uses_lfs = st_is_directory(st_path_in(common_dir, "lfs/objects").text) &&
+                    st_git_ask(g, NULL, "config", "filter.lfs.clean", NULL) == 0;
+    if (!uses_lfs)
+        return ST_OK;
+
+    const char *const args[] = {"lfs", "push", remote, commit, NULL};
+    return st_git_must(g, &(struct st_git_call){.args = args, .network = true});
+}

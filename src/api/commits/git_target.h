@@ -1,0 +1,26 @@
+/* git_target.h - what a target means: a local branch such as "main", or a remote's such as "origin/main". */
+#ifndef ST_GIT_TARGET_H
+#define ST_GIT_TARGET_H
+
+#include "base/git/git.h"
+#include "strata_limits.h"
+
+#define ST_GIT_REF_SIZE (STRATA_NAME_SIZE_MAX + 16)
+
+struct st_git_target {
+    char remote[STRATA_NAME_SIZE_MAX + 1]; /* "": the branch is local */
+    char branch[ST_GIT_REF_SIZE];          /* "refs/heads/main", here or on the remote */
+    char ref[ST_GIT_REF_SIZE];             /* what shows it in this repository */
+};
+
+/* A local branch may have a slash too. So the name is a remote's if, and only if, that remote exists.
+ * The branch need not exist. After a failure, *out is the local branch. */
+enum st_code st_git_target_find(struct st_git *g, const char *name, struct st_git_target *out);
+/* Brings out->ref up to date with the remote, if there is one. */
+enum st_code st_git_target_fetch(struct st_git *g, const struct st_git_target *target);
+/* Git LFS uploads its objects in a hook. So a push without hooks needs this first. Does nothing in a
+ * repository without such objects. */
+enum st_code st_git_push_large_files(struct st_git *g, const char *common_dir, const char *remote,
+                                     const char *commit);
+
+#endif

@@ -1,0 +1,64 @@
+/*
+ * agent_registration.c - the registry of agents: a lease of the agent's name, whose token is its
+ * incarnation. It lasts an hour and is extended, like claims, by whatever the agent does
+ * (lease_renewal.c).
+ */
+#include "api/coordination/claims.h"
+
+static int read_lease(strata *s, struct st_lease *lease)
+{
+    if (s->agent[0] == '\0')
+        return st_lib_fail(s, ST_USAGE, "the handle has no agent to register");
+    int code = st_lib_ledger_open(s);
+    return code == STRATA_OK ? st_lib_lease_read(s, ST_LEASE_AGENT, s->agent, lease) : code;
+}
+
+int strata_agent_register(strata *s, bool takeover, uint64_t *incarnation)
+{
+    struct st_lease lease = {0};
+    struct st_request r = {.count = 0};
+    *incarnation = 0;
+    int code = read_lease(s, &lease);
+    if (code != STRATA_OK)
+        return code;
+    st_request_expire(s, &r, &lease);
+    r.commands[r.count++] = (struct st_command){
+        .kind = ST_CMD_LEASE_ACQUIRE,
+        .lease = ST_LEASE_AGENT,
+        .key = st_str_of(s->agent),
+        .token = s->incarnation,
+        .takeover = takeover,
+        .deadline = st_lib_deadline(s, ST_CLAIM_TERM_MS),
+    };
+    code = st_request_submit(s, &r);
+    if (code != STRATA_OK)
+        return code;
+    if (r.last.verdict != ST_VERDICT_DONE) {
+        st_lib_fail(s, ST_CONFLICT, "%s is registered already", s->agent);
+        st_lib_hint(s, "take another name; if the earlier agent is gone for good, take its name "
+                       "over (--force)");
+        return ST_CONFLICT;
+    }
+    s->incarnation = *incarnation = r.last.token;
+    st_leases_schedule(s, ST_CLAIM_TERM_MS);
+    return STRATA_OK;
+}
+
+int strata_agent_retire(strata *s)
+{
+    struct st_lease lease = {0};
+    struct st_ledger_result result;
+    int code = read_lease(s, &lease);
+    if (code != STRATA_OK)
+        return code;
+    if (!lease.held)
+        return st_lib_fail(s, ST_NOT_FOUND, "%s is not registered", s->agent);
+    struct st_command c = {.kind = ST_CMD_LEASE_RELEASE,
+                           .lease = ST_LEASE_AGENT,
+                           .key = st_str_of(s->agent),
+                           .token = s->incarnation != 0 ? s->incarnation : lease.token};
+    code = st_lib_submit(s, &c, 1, &result);
+    if (code == STRATA_OK && result.verdict == ST_VERDICT_STALE)
+        return st_lib_fail(s, ST_CONFLICT, "another %s has been registered since", s->agent);
+    return code;
+}

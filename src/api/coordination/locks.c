@@ -1,0 +1,156 @@
+/*
+ * locks.c - locks for the API. There is no daemon, so the first process that asks for a lapsed lock
+ * records the lapse.
+ */
+#include "api/coordination/ledger_access.h"
+
+/* Borrows the strings of the lease. */
+static strata_lock lock_of(strata *s, const struct st_lease *from)
+{
+    return (strata_lock){
+        .name = from->name.p,
+        .holder = from->holder.p,
+        .token = from->token,
+        .held = st_ledger_lease_holds(s->ledger, from),
+        .left_ms = st_ledger_term(s->ledger, &from->term).left_ms,
+        .since_ms = from->since_ms,
+    };
+}
+
+/* Asks for the lock, unless *lease shows that another agent holds it. If its term is over, the same
+ * entry records the lapse. Sets *got and *lease if the lock was granted. */
+static int lock_ask(strata *s, struct st_lease *lease, uint64_t ttl_ms, uint64_t run, bool *got)
+{
+    struct st_request r = {.count = 0};
+    struct st_command c = {.kind = ST_CMD_LEASE_ACQUIRE,
+                           .key = lease->name,
+                           .lease = ST_LEASE_LOCK,
+                           .run = run,
+                           .deadline = st_lib_deadline(s, ttl_ms)};
+    st_request_expire(s, &r, lease);
+    if (lease->held && r.count == 0)
+        return STRATA_OK;
+    st_request_add(&r, c);
+    int code = st_request_submit(s, &r);
+    if (code != STRATA_OK)
+        return code;
+    if (r.last.verdict == ST_VERDICT_STALE)
+        return st_lib_replaced(s);
+    *got = r.last.verdict == ST_VERDICT_DONE;
+    if (!*got)
+        return st_lib_lease_read(s, ST_LEASE_LOCK, c.key.p, lease);
+    *lease = (struct st_lease){.name = c.key,
+                               .holder = st_str_of(s->agent),
+                               .token = r.last.token,
+                               .held = true,
+                               .term = {{r.commands[r.count - 1].deadline}},
+                               .since_ms = s->log.env->wall_ms(s->log.env->ctx)};
+    return STRATA_OK;
+}
+
+static int check_term(strata *s, uint64_t ttl_ms)
+{
+    if (ttl_ms == 0 || ttl_ms > ST_TERM_MS_MAX)
+        return st_lib_fail(s, ST_LIMIT, "a lock is for 1 ms to 30 days, unless it is renewed");
+    return STRATA_OK;
+}
+
+static int timed_out(strata *s, const char *name, const strata_lock *l)
+{
+    st_lib_fail(s, ST_TIMEOUT, "%s is held by %s for another %llu s at most", name,
+                st_agent_shown(l->holder), (unsigned long long)((l->left_ms + 999) / 1000));
+    st_lib_hint(s, "go on with other work, or wait for it: --wait 60s");
+    return ST_TIMEOUT;
+}
+
+int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t wait_ms,
+                        uint64_t run, strata_lock *out)
+{
+    const struct st_env *env = s->log.env;
+    struct st_lease lease = {.name = st_str_of(name)}; /* usually it is free */
+    bool got = false;
+    memset(out, 0, sizeof *out);
+    int code = check_term(s, ttl_ms);
+    if (code == STRATA_OK)
+        code = st_lib_ledger_open_for(s, "lock's name", name);
+    uint64_t start = env->boot_ns(env->ctx);
+    if (code == STRATA_OK)
+        code = lock_ask(s, &lease, ttl_ms, run, &got);
+    while (code == STRATA_OK && !got) {
+        code = lock_ask(s, &lease, ttl_ms, run, &got);
+        if (code != STRATA_OK || got || env->boot_ns(env->ctx) - start >= wait_ms * ST_NS_PER_MS)
+            break;
+        st_ledger_pause(s->ledger);
+        strata_agent_sign(s, "lock");
+        st_arena_reset(&s->arena);
+        code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);
+    }
+    if (code != STRATA_OK)
+        return code;
+    if (!st_lib_keep(s, &lease.name))
+        return st_lib_no_memory(s);
+    *out = lock_of(s, &lease);
+    return got ? STRATA_OK : timed_out(s, name, out);
+}
+
+static int lock_command(strata *s, enum st_command_kind kind, const char *name, uint64_t token,
+                        uint64_t ttl_ms)
+{
+    struct st_ledger_result result;
+    int code = st_lib_ledger_open_for(s, "lock's name", name);
+    if (code != STRATA_OK)
+        return code;
+    struct st_command c = {
+        .kind = kind, .key = st_str_of(name), .lease = ST_LEASE_LOCK, .token = token};
+    if (kind == ST_CMD_LEASE_RENEW)
+        c.deadline = st_lib_deadline(s, ttl_ms);
+    code = st_lib_submit(s, &c, 1, &result);
+    if (code != STRATA_OK || result.verdict == ST_VERDICT_DONE || result.verdict == ST_VERDICT_SAME)
+        return code;
+    st_lib_fail(s, ST_CONFLICT, "%s is no longer yours: token %llu is not the current one", name,
+                (unsigned long long)token);
+    st_lib_hint(s, "stop what it protects; what you wrote since may be refused");
+    return ST_CONFLICT;
+}
+
+int strata_lock_renew(strata *s, const char *name, uint64_t token, uint64_t ttl_ms)
+{
+    /* Any term is accepted, because released programs may use any. */
+    return lock_command(s, ST_CMD_LEASE_RENEW, name, token, ttl_ms);
+}
+
+int strata_lock_release(strata *s, const char *name, uint64_t token)
+{
+    return lock_command(s, ST_CMD_LEASE_RELEASE, name, token, 0);
+}
+
+int strata_fence(strata *s, const char *name, uint64_t token)
+{
+    struct st_lease lease;
+    int code = st_lib_ledger_open_for(s, "lock's name", name);
+    if (code == STRATA_OK)
+        code = st_lib_confirm(s); /* another copy's view of the ledger may be stale */
+    if (code == STRATA_OK)
+        code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);
+    if (code != STRATA_OK)
+        return code;
+    strata_lock lock = lock_of(s, &lease);
+    if (lock.held && lock.token == token)
+        return STRATA_OK;
+    if (!lock.held)
+        return st_lib_fail(s, ST_CONFLICT, "%s is not held", name);
+    return st_lib_fail(s, ST_CONFLICT, "the current token of %s is %llu (%s)", name,
+                       (unsigned long long)lock.token, st_agent_shown(lock.holder));
+}
+
+int strata_lock_each(strata *s, int (*visit)(void *arg, const strata_lock *l), void *arg)
+{
+    struct st_leases *l;
+    int code = st_lib_leases(s, ST_LEASE_LOCK, NULL, &l);
+    for (; code == STRATA_OK && l != NULL; l = l->next) {
+        strata_lock lock = lock_of(s, &l->lease);
+        if (lock.held)
+            code = visit(arg, &lock);
+    }
+    return code < 0 ? code : STRATA_OK;
+}

@@ -1,0 +1,56 @@
+/* adopted_queue.h - a queue that is a whole file of its owner (engine/markdown/queue_file.h). All these
+ * functions need the lock of the work tree. */
+#ifndef ST_ADOPTED_QUEUE_H
+#define ST_ADOPTED_QUEUE_H
+
+#include "api/files/files.h"
+#include "engine/markdown/queue_file.h"
+
+/* --- adopted_queue.c -------------------------------------------------------------------------- */
+
+/* The next version of the file. The caller provides the memory. */
+struct st_adopted_next {
+    struct st_rendering *version; /* to keep */
+    struct st_buf *text;          /* plain text; empty if the file stays as it is */
+    char name[ST_BLOCK_HASH_SIZE];
+    strata_adoption *adoption; /* gets the counts while the file is being adopted; else NULL */
+    bool follows_restore;      /* the file is read for the first time since then */
+};
+
+/* Records the edits in a plain text of the file, and makes its next version. Unless `forced`, a
+ * committed file gets one only after an edit. */
+int st_adopted_update(strata *s, struct st_file_entry *e, struct st_str text, bool forced,
+                      struct st_adopted_next *next);
+
+/* --- adopted_tasks.c -------------------------------------------------------------------------- */
+
+/* Adds the new tasks, with the numbers that their lines ask for where those are free, and makes
+ * them known in the file. If it refuses them, it writes nothing. */
+int st_adopted_add_tasks(strata *s, const char *path, const struct st_new_tasks *new,
+                         struct st_arena *arena);
+
+/* --- adopted_merge.c -------------------------------------------------------------------------- */
+
+/* For the base, our and their text. If Strata has written both sides anew, it replaces all three by texts
+ * that differ only in what authors wrote. `s` may be NULL. ST_OK or ST_NO_MEMORY. */
+enum st_code st_adopted_align(strata *s, struct st_buf texts[3]);
+
+/* --- adopted_board.c -------------------------------------------------------------------------- */
+
+/* Records the `- NAME: STATUS` lines outside of *blocks. Appends the text without them to `rest`, and
+ * makes *blocks fit that. `adoption` gets the counts while the file is being adopted; else it is NULL.
+ * STRATA_INVALID: a file to adopt is no list of statuses, or has two for one agent. */
+int st_adopted_board_gather(strata *s, const char *path, struct st_str text,
+                            struct st_blocks *blocks, struct st_buf *rest,
+                            strata_adoption *adoption);
+
+/* --- view_adoption.c -------------------------------------------------------------------------- */
+
+/* Keeps a copy of the entry's file, takes in its tasks or statuses, and writes its first version. */
+int st_view_adopt(strata *s, struct st_file_entry *e, strata_adoption *out);
+/* Records any edit. Then removes the marker, or with `restore` writes the copy back. */
+int st_view_give_back(strata *s, struct st_file_entry *e, bool restore);
+/* For a queue that is a block: reports once that tasks stand outside of it. */
+void st_view_note_outside(strata *s, const struct st_file_entry *e, struct st_str text);
+
+#endif

@@ -1,0 +1,56 @@
+/*
+ * append_line.c - appends one line to a file. For a tracked file, see tracked_append.c.
+ */
+#include "api/files/appended_files.h"
+
+#include "engine/merge/line_merge.h"
+
+#include <errno.h>
+
+/* One write(2) at the end, flushed. Repeats it if another process replaced the file meanwhile. */
+static int append_plain(strata *s, const char *relative, const char *path, struct st_str text)
+{
+    struct st_appending file = {.replaced = true};
+    for (int i = 0; file.replaced && i < ST_FILES_TRIES; i++) {
+        ST_AUTO(st_buf_release) struct st_buf line = st_buf_new();
+        if (!st_appending_open(&file, path, true))
+            return st_lib_fail_system(s, -errno, "open", path);
+        st_line_append(&line, file.last, text);
+        st_point(&s->log, "append.opened");
+        int code = line.failed ? st_lib_no_memory(s) : STRATA_OK;
+        if (code == STRATA_OK && !st_appending_write(&file, path, st_buf_str(&line)))
+            code = st_lib_fail_system(s, -errno, "append to", path);
+        st_fd_close(&file.fd);
+        if (code != STRATA_OK)
+            return code;
+    }
+    s->files->recorded = true;
+    if (!file.replaced)
+        return STRATA_OK;
+    return st_lib_fail(s, ST_OUTCOME_UNKNOWN,
+                       "%s was replaced by another process each time: the line may not be in it",
+                       relative);
+}
+
+int strata_append(strata *s, const char *given, const char *text, size_t size)
+{
+    char relative[ST_PATH_SIZE], path[ST_PATH_SIZE];
+    struct st_str line = {text, size == STRATA_NUL ? strlen(text) : size};
+    if (line.n > ST_VALUE_SIZE_MAX)
+        return st_lib_fail(s, ST_LIMIT, "the text is %zu bytes long; the limit is %d", line.n,
+                           ST_VALUE_SIZE_MAX);
+    int code = st_files_begin_in_turn(s);
+    if (code != STRATA_OK)
+        return code;
+    code = st_files_relative(s, given, relative);
+    if (code == STRATA_OK)
+        code = st_files_path(s, relative, path);
+    struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, relative) : NULL;
+    if (code == STRATA_OK && e != NULL && e->kind == ST_ENTRY_FILE)
+        code = st_document_append(s, e, line);
+    else if (code == STRATA_OK)
+        code = append_plain(s, relative, path, line);
+    if (code == STRATA_OK)
+        st_appended_note(s, relative);
+    return st_files_end(s, code);
+}

@@ -1,0 +1,217 @@
+/*
+ * files_update.c - brings all views and tracked files of a worktree up to date.
+ *
+ * If nothing has changed, that takes one stat(2) for each file and folder, and no lock.
+ */
+#include "api/coordination/claims.h"
+#include "api/files/inherited_files.h"
+#include "api/files/tracked_merge.h"
+#include "api/files/tracked_rules.h"
+
+#include <stdio.h>
+
+/* Whether the log has changed since the views were last rendered. */
+static bool state_moved(strata *s, const struct st_file_list *r, struct st_tail *tail)
+{
+    memset(tail, 0, sizeof *tail);
+    if (st_log_tail(&s->log, tail) != ST_OK)
+        return false;
+    return r->epoch != st_log_writer(&s->log).epoch || r->counter != tail->counter;
+}
+
+bool st_files_show(const struct st_file_list *r, bool claims)
+{
+    for (size_t i = 0; i < r->count; i++) {
+        const struct st_view *v =
+            r->list[i].kind == ST_ENTRY_VIEW ? st_view_find(r->list[i].name) : NULL;
+        if (v != NULL && (claims ? v->shows_claims : v->shows_board))
+            return true;
+    }
+    return false;
+}
+
+/* A number that changes with the heartbeats and claims that views show. 0: no view shows any. */
+static uint64_t beside_of(strata *s, const struct st_file_list *r)
+{
+    char board[ST_PATH_SIZE + 8];
+    snprintf(board, sizeof board, "%s/board", s->log.dir);
+    return (st_files_show(r, false) ? (uint64_t)st_file_mtime_ns(board) : 0) +
+           (st_files_show(r, true) ? st_claims_moves(s) : 0);
+}
+
+static bool scans(unsigned flags)
+{
+    return (flags & STRATA_FILES_NO_SCAN) == 0;
+}
+
+static bool entry_dirty(strata *s, unsigned flags, const struct st_file_entry *e)
+{
+    struct st_file_stamp stamp;
+    if ((flags & STRATA_FILES_ALL) != 0)
+        return true;
+    if (e->kind != ST_ENTRY_VIEW && !scans(flags))
+        return false;
+    if (e->kind == ST_ENTRY_RULE || e->kind == ST_ENTRY_FOLDER)
+        return st_folder_changed(s, e);
+    if (st_files_stamp(s, e->path, &stamp) != ST_TYPE_FILE)
+        return e->kind == ST_ENTRY_VIEW || e->content != 0 || e->problem == ST_PROBLEM_UNSHARED;
+    return !st_entry_unchanged(e, &stamp);
+}
+
+struct work {
+    unsigned flags;
+    bool moved;    /* what the files show may have changed */
+    bool log_only; /* and only new records can be the cause */
+    struct st_tail tail;
+    uint64_t beside;
+    uint64_t now_ms;
+    bool later; /* the next command has to try again */
+};
+
+/* What there is to do. Without the lock this is a guess. */
+static struct work look(strata *s, unsigned flags)
+{
+    const struct st_file_list *r = &s->files->registry;
+    uint64_t now = s->log.env->wall_ms(s->log.env->ctx);
+    struct work w = {.flags = flags, .beside = beside_of(s, r), .now_ms = now};
+    bool aged = now < r->checked_ms || now - r->checked_ms > ST_FILES_BOARD_MS;
+    bool beside_moved = w.beside != 0 && (w.beside != r->beside || aged);
+    bool log_moved = state_moved(s, r, &w.tail);
+    w.log_only = !beside_moved && (flags & STRATA_FILES_RENDER) == 0;
+    w.moved = (log_moved || !w.log_only) && (flags & STRATA_FILES_EDITS) == 0;
+    return w;
+}
+
+static bool is_stale(strata *s, const struct work *w, const struct st_file_entry *e)
+{
+    if (e->kind == ST_ENTRY_FILE)
+        return e->has_news;
+    return w->moved && !e->committed && (!w->log_only || st_files_moved(s, e, &w->tail));
+}
+
+static unsigned why_of(strata *s, const struct work *w, const struct st_file_entry *e)
+{
+    unsigned why = 0;
+    if (entry_dirty(s, w->flags, e))
+        why |= ST_VIEW_DIRTY;
+    if (is_stale(s, w, e))
+        why |= ST_VIEW_STALE;
+    /* A file that is missing from a tracked directory is deleted, or the operator is asked. */
+    if ((w->flags & STRATA_FILES_RENDER) != 0)
+        why |= e->scope == ST_SCOPE_DIRECTORY ? ST_VIEW_STALE : ST_VIEW_STALE | ST_VIEW_FORCE;
+    return why;
+}
+
+static void report(strata *s, struct work *w, const char *subject, int code)
+{
+    if (code != STRATA_OK)
+        st_lib_notice(s, "%s: %s", subject, s->error.message);
+    w->later = w->later || st_files_is_temporary(code) || code == ST_OUTCOME_UNKNOWN;
+}
+
+/* If one file fails, reports that and continues with the others. */
+static void update_entries(strata *s, struct work *w, size_t first)
+{
+    struct st_file_list *r = &s->files->registry;
+    for (size_t i = first; i < r->count; i++) {
+        struct st_file_entry *e = &r->list[i];
+        bool is_view = e->kind == ST_ENTRY_VIEW;
+        bool is_file = e->kind == ST_ENTRY_FILE && !e->is_dropped;
+        unsigned why = is_view || is_file ? why_of(s, w, e) : 0;
+        e->has_news = false;
+        if (why != 0)
+            report(s, w, e->path,
+                   is_view ? st_view_update(s, e, why) : st_document_update(s, e, why));
+    }
+}
+
+void st_files_update_locked(strata *s, unsigned flags)
+{
+    struct st_files *f = s->files;
+    struct st_file_list *r = &f->registry;
+    ST_AUTO(st_file_news_release) struct st_file_news news = {0};
+    struct work w = look(s, flags);
+    uint64_t git_mark = st_git_head_mark(s);
+
+    if (scans(flags))
+        report(s, &w, "new files", st_folders_scan(s, (flags & STRATA_FILES_ALL) != 0));
+    if (w.moved && st_files_has_tracked(f))
+        report(s, &w, "received files", st_file_news_read(s, &news));
+    update_entries(s, &w, 0);
+    if (scans(flags))
+        report(s, &w, "missing files", st_vanished_settle(s));
+
+    /* A deleted file may be in the way of a received one, so these come last. */
+    size_t first_received = r->count;
+    report(s, &w, "received files", st_file_news_admit(s, &news));
+    update_entries(s, &w, first_received);
+    st_late_writes_record(s);
+    if (w.moved && st_files_has_tracked(f))
+        report(s, &w, "settled merges", st_tracked_close_settled(s));
+
+    if (scans(flags) && r->git_mark != git_mark)
+        st_git_settle_autostash(s);
+    if (scans(flags)) {
+        f->changed_tracked |= r->git_mark != git_mark;
+        r->git_mark = git_mark;
+        f->was_interrupted &= w.later;
+    }
+    if (w.moved && !w.later) {
+        r->epoch = st_log_writer(&s->log).epoch;
+        r->counter = w.tail.counter;
+        r->cursor = news.cursor;
+        r->beside = w.beside;
+        r->checked_ms = w.now_ms;
+        f->changed = true;
+    }
+}
+
+static int update_once(strata *s, unsigned flags, bool *again)
+{
+    const struct st_file_list *r = &s->files->registry;
+    bool received;
+    *again = false;
+    int code = st_files_list(s);
+    if (code == STRATA_OK && !s->files->loaded)
+        code = st_files_inherit(s);
+    if (code != STRATA_OK || !s->files->loaded)
+        return code;
+    bool dirty = scans(flags) && st_git_head_mark(s) != r->git_mark;
+    for (size_t i = 0; !dirty && i < r->count; i++)
+        dirty = entry_dirty(s, flags, &r->list[i]);
+    if (!dirty && !look(s, flags).moved && !st_late_writes_due(s))
+        return STRATA_OK;
+    /* Receive first, so that lines which Git has put into a tracked file are known. */
+    if (dirty && st_files_has_tracked(s->files) && s->take_fetched(s, &received) != STRATA_OK)
+        st_lib_notice(s, "cannot receive the records that `git fetch` brought: %s",
+                      s->error.message);
+    code = st_files_begin_update(s);
+    if (code != STRATA_OK)
+        return code == ST_TIMEOUT ? STRATA_OK : code;
+    if (s->files->loaded)
+        st_files_update_locked(s, flags);
+    code = st_files_end(s, code);
+    struct st_tail tail;
+    *again = code == STRATA_OK && (flags & STRATA_FILES_EDITS) == 0 && state_moved(s, r, &tail);
+    return code;
+}
+
+int strata_files_update(strata *s, unsigned flags, strata_files_result *result)
+{
+    if (result != NULL)
+        memset(result, 0, sizeof *result);
+    if (s->log.read_only || !st_files_find(s))
+        return STRATA_OK;
+    s->files->result = (strata_files_result){0};
+    st_fd_close(&s->files->root_fd); /* the directory may have been replaced since */
+    int code = STRATA_OK;
+    bool again = true;
+    for (int i = 0; code == STRATA_OK && again && i < 4; i++) {
+        code = update_once(s, flags, &again);
+        flags &= ~(unsigned)(STRATA_FILES_ALL | STRATA_FILES_RENDER);
+        flags |= STRATA_FILES_NO_SCAN;
+    }
+    if (result != NULL)
+        *result = s->files->result;
+    return code;
+}

@@ -1,0 +1,75 @@
+/*
+ * front_files.h - what Strata's own programs need of tracked files, beyond strata.h. It is not
+ * installed. An `int` is a code of strata.h, and a visitor borrows its arguments.
+ */
+#ifndef ST_FRONT_FILES_H
+#define ST_FRONT_FILES_H
+
+#include "base/pure/buffer.h"
+#include "strata.h"
+
+/* The extensions of the files that a tracked directory shares, with spaces between them. */
+#define ST_SHARED_EXTENSIONS "md markdown txt json jsonl ndjson yaml yml csv"
+
+/* Whether a tracked directory shares this path of the worktree. The file may be deleted. */
+bool st_directory_shares(strata *s, const char *path);
+/* Keeps tracked directories and patterns from taking this file or DIR/, also future ones. */
+int st_track_except(strata *s, const char *given);
+/* If records travel with commits, adds the files of tracked directories and patterns to Git's index. */
+int st_shared_files_stage(strata *s);
+
+/* --- hooks: for the handle's agent. STRATA_NOT_FOUND: the file is not tracked ------------------ */
+
+struct st_tool_write {
+    bool is_whole;      /* the agent gives the whole text; otherwise the tool patches the file */
+    struct st_str text; /* that text; p is NULL if the hook does not have it */
+};
+
+int st_hook_will_read(strata *s, const char *given);
+int st_hook_has_read(strata *s, const char *given);
+int st_hook_will_write(strata *s, const char *given, struct st_tool_write write);
+int st_hook_has_written(strata *s, const char *given, struct st_tool_write write);
+int st_hook_write_failed(strata *s, const char *given);
+
+/* --- files that need an operator -------------------------------------------------------------- */
+
+/* The list of tracked files stores these numbers. */
+enum st_file_problem {
+    ST_PROBLEM_NONE,
+    ST_PROBLEM_UNSHARED, /* it cannot be recorded or written */
+    ST_PROBLEM_RETURNED, /* it was deleted, and is back for an edit that the deletion had not seen */
+    ST_PROBLEM_VANISHED, /* it is missing from a tracked directory, perhaps by accident */
+    ST_PROBLEM_HELD,     /* Git has put another text there */
+    ST_PROBLEM_MISSING,  /* it is deleted only here, and has new edits */
+    ST_PROBLEM_VIEW,     /* it is a view on another replica, which ignores its lines */
+    ST_PROBLEM_FOLDER,   /* a directory cannot be read, or has a name that cannot be shared */
+    ST_PROBLEM_KINDS
+};
+
+struct st_problem_file {
+    enum st_file_problem problem;
+    const char *root;      /* of the worktree */
+    const char *path;      /* below the root */
+    const char *directory; /* the tracked directory that has it; NULL: none */
+    const char *reason;    /* may be "" */
+    uint64_t since_ms;
+};
+
+/* Visits what the last update of this worktree has found. */
+int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_problem_file *file),
+                         void *arg);
+
+/* --- what `track` points out ------------------------------------------------------------------ */
+
+enum st_track_remark {
+    ST_REMARK_SKIPPED,      /* `detail` says why */
+    ST_REMARK_INSTRUCTIONS, /* it is shared, and agents obey it */
+    ST_REMARK_NOT_RECEIVED, /* another replica has it; `detail` is an old pattern that matches it */
+};
+typedef void st_track_remark_visit(void *arg, enum st_track_remark remark, const char *path,
+                                   const char *detail);
+
+/* Reads all tracked directories, and changes nothing. */
+int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg);
+
+#endif

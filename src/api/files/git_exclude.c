@@ -1,0 +1,80 @@
+/*
+ * git_exclude.c - keeps a file that was created for a view out of `git add -A`, with a line in the
+ * clone's info/exclude.
+ *
+ * The lines stand between two comments, so that they can be removed:
+ *   # strata: files of views
+ *   /FACTS.md
+ *   # strata: end
+ */
+#include "api/files/files.h"
+
+static const char begin_line[] = "# strata: files of views";
+static const char end_line[] = "# strata: end";
+
+/* People write info/exclude by hand, so it stays far below this size. Bytes. */
+#define EXCLUDE_SIZE_MAX (1024u * 1024)
+
+/* gitignore(5): a leading slash ties it to the top; what could be a pattern is escaped. */
+static void add_pattern(struct st_buf *out, const char *path)
+{
+    st_buf_add_char(out, '/');
+    for (const char *p = path; *p != '\0'; p++) {
+        if (strchr("*?[\\", *p) != NULL)
+            st_buf_add_char(out, '\\');
+        st_buf_add_char(out, *p);
+    }
+}
+
+/* Writes the text to `out`, with the pattern only if `ignored`. False: nothing to change. */
+static bool rewrite(struct st_str text, struct st_str pattern, bool ignored, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf ours = st_buf_new();
+    struct st_str line;
+    bool inside = false, there = false;
+    while (st_line_next(&text, &line)) {
+        bool mark = st_str_equal(line, st_str_of(inside ? end_line : begin_line));
+        if (mark) {
+            inside = !inside;
+            continue;
+        }
+        bool same = st_str_equal(line, pattern);
+        there = there || same;
+        if (inside && same)
+            continue;
+        st_buf_add_str(inside ? &ours : out, line);
+        st_buf_add_char(inside ? &ours : out, '\n');
+    }
+    if (ignored)
+        st_buf_printf(&ours, "%.*s\n", (int)pattern.n, pattern.p);
+    if (ours.n > 0)
+        st_buf_printf(out, "%s\n%.*s%s\n", begin_line, (int)ours.n, ours.p, end_line);
+    return !ours.failed && !out->failed && there != ignored;
+}
+
+/* Needs the lock, because all work trees of the clone share the file. */
+static int change(strata *s, const char *file, const char *path, bool ignored)
+{
+    struct st_fault fault;
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf pattern = st_buf_new();
+    add_pattern(&pattern, path);
+    enum st_code code = st_file_get(file, EXCLUDE_SIZE_MAX, &text, NULL, &fault);
+    if ((code == ST_OK || code == ST_NOT_FOUND) && !pattern.failed &&
+        rewrite(st_buf_str(&text), st_buf_str(&pattern), ignored, &out))
+        code = st_file_put(s->log.env, file, st_buf_str(&out), true, &fault);
+    return code == ST_OK || code == ST_NOT_FOUND ? STRATA_OK : st_lib_fault(s, &fault);
+}
+
+void st_git_ignore(strata *s, const char *path, bool ignored)
+{
+    char file[ST_PATH_SIZE];
+    int fd = -1, code = STRATA_OK;
+    if (!st_find_exclude(s->files->root, file))
+        return;
+    code = st_files_lock(s, st_path_in(s->log.dir, "views/exclude.lock").text, &fd, s->log.wait_ms);
+    if (code != STRATA_OK || change(s, file, path, ignored) != STRATA_OK)
+        st_lib_notice(s, "Git does not ignore %s: %s", path, s->error.message);
+    st_fd_close(&fd);
+}

@@ -1,0 +1,250 @@
+/*
+ * inherited_files.c - a further work tree of a repository follows the files of the main one.
+ *
+ * A tree that has no list of its own takes the tracked files and adopted queues of the main tree,
+ * once. What Git has checked out there is no edit. So a text that Strata does not know is left alone.
+ *
+ * The commit of a task of `run` is checked, reviewed and landed by itself, so it must have only that
+ * task's lines. So its tree follows no tracked file that Git has. There the file is an ordinary one, and
+ * the main tree records its lines when they land. What the tree does follow stays out of its commits.
+ *
+ * A tracked directory may cover the whole project. So no further tree takes that rule, and of its files
+ * only those that Git does not have there.
+ */
+#include "api/files/inherited_files.h"
+
+#include "api/commits/git_task_tree.h"
+#include "api/files/adopted_queue.h"
+#include "api/files/tracked_rules.h"
+#include "base/os/trace.h"
+
+#include <stdio.h>
+
+static bool is_further_tree(const strata *s)
+{
+    const char *name = strrchr(s->files->home, '/');
+    return strcmp(name, "/strata-views") == 0;
+}
+
+static struct st_pathname own_edit_mark(const strata *s)
+{
+    return st_path_in(s->files->home, "edited");
+}
+
+void st_files_note_own_edit(const strata *s)
+{
+    if (st_files_only_mirror(s))
+        st_file_create(own_edit_mark(s).text);
+}
+
+bool st_files_only_mirror(const strata *s)
+{
+    return is_further_tree(s) && !st_exists(own_edit_mark(s).text);
+}
+
+/* A check has to see exactly the commit, so Strata writes nothing into the tree of a lander. */
+static bool is_tree_of_lander(const strata *s)
+{
+    return is_further_tree(s) && strstr(s->files->root, "/strata-landing/") != NULL;
+}
+
+static bool has_file_beside(const strata *s, const char *ending)
+{
+    struct st_pathname path;
+    snprintf(path.text, sizeof path.text, "%.4000s%s", s->files->root, ending);
+    return st_exists(path.text);
+}
+
+/* While a set-up is repeated, the tree is not ready, but it has its bases. */
+bool st_files_is_tree_of_task(const strata *s)
+{
+    return is_further_tree(s) &&
+           (has_file_beside(s, ST_TREE_READY) || has_file_beside(s, ST_TREE_BASES));
+}
+
+static void load_main_list(strata *s, const char *name, struct st_file_list *out)
+{
+    struct st_fault ignored; /* the main tree reports a damaged list itself */
+    struct st_pathname path = st_path_in(s->log.dir, "views/%s", name);
+    if (st_exists(path.text))
+        (void)st_file_list_load(out, path.text, &ignored);
+}
+
+/* ST_SCOPE_NONE: the main tree does not track the file. */
+static enum st_scope scope_in_main_tree(strata *s, const char *path)
+{
+    ST_AUTO(st_file_list_release) struct st_file_list main_list = {0};
+    load_main_list(s, "tracked", &main_list);
+
+    const struct st_file_entry *e = st_file_list_find(&main_list, s->files->root, path);
+    return e != NULL ? e->scope : ST_SCOPE_NONE;
+}
+
+bool st_files_tracked_for_lander(strata *s, const char *path)
+{
+    return is_tree_of_lander(s) && scope_in_main_tree(s, path) < ST_SCOPE_DIRECTORY;
+}
+
+bool st_files_is_lent_to_task(strata *s, const char *path)
+{
+    return st_files_is_tree_of_task(s) && scope_in_main_tree(s, path) != ST_SCOPE_NONE;
+}
+
+/* --- tracked files ---------------------------------------------------------------------------- */
+
+static bool is_shared_text(struct st_tracked *t)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    uint64_t edits = 0;
+    (void)st_form_take_off(st_buf_str(&t->file), &lines);
+    return !lines.failed && st_tracked_read(t) == STRATA_OK &&
+           st_tracked_find(t, st_buf_str(&lines), &edits) == STRATA_OK &&
+           (edits > 0 || t->now.edits == 0);
+}
+
+static int inherit_file(strata *s, const char *path)
+{
+    struct st_file_entry *e =
+        st_files_add(s, &(struct st_file_entry){.kind = ST_ENTRY_FILE, .path = path});
+    if (e == NULL)
+        return s->error.code;
+
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    int code = st_files_path(s, path, t.path);
+    if (code == STRATA_OK)
+        code = st_files_read(s, t.path, &t.file, &t.stamp);
+    if (code == STRATA_NOT_FOUND)
+        return st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
+    if (code != STRATA_OK)
+        return code;
+
+    if (is_shared_text(&t) || !st_git_has_unchanged(s, path))
+        return st_document_update(s, e, ST_VIEW_DIRTY);
+
+    e->held = true;
+    st_files_looked(s, e, &t.stamp, st_buf_str(&t.file));
+    return STRATA_OK;
+}
+
+/* --- adopted queues --------------------------------------------------------------------------- */
+
+static bool is_adopted_queue(const struct st_file_entry *e)
+{
+    return e->kind == ST_ENTRY_VIEW && strcmp(e->name, st_view_adopted_queue.name) == 0;
+}
+
+/* Without its marker, the text is from before the adoption, and would undo what happened since. */
+static int inherit_queue(strata *s, const struct st_file_entry *from)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    char path[ST_PATH_SIZE];
+    struct st_file_stamp stamp;
+    if (st_files_path(s, from->path, path) != STRATA_OK ||
+        st_files_read(s, path, &text, &stamp) != STRATA_OK)
+        return STRATA_OK;
+
+    ST_AUTO(st_queue_file_release) struct st_queue_file file = {0};
+    if (st_queue_file_read(st_buf_str(&text), &file) != ST_OK || file.marker_count != 1)
+        return STRATA_OK;
+
+    /* If Strata wrote the file after every change, each commit of each agent would have it. */
+    struct st_file_entry entry = {.kind = ST_ENTRY_VIEW,
+                                  .name = from->name,
+                                  .subject = from->subject,
+                                  .path = from->path,
+                                  .committed = true};
+    struct st_file_entry *e = st_files_add(s, &entry);
+    if (e == NULL)
+        return s->error.code;
+
+    /* An edit counts from the version that the marker names. */
+    snprintf(e->rendering, sizeof e->rendering, "%s", file.name);
+
+    if (st_git_has_unchanged(s, from->path))
+        st_files_looked(s, e, &stamp, st_buf_str(&text));
+    return STRATA_OK;
+}
+
+/* --- all of them ------------------------------------------------------------------------------ */
+
+static int inherit_entry(strata *s, const struct st_file_entry *from)
+{
+    if (from->kind == ST_ENTRY_FILE)
+        return inherit_file(s, from->path);
+    if (from->kind == ST_ENTRY_VIEW)
+        return inherit_queue(s, from);
+
+    struct st_file_entry pattern = {
+        .kind = ST_ENTRY_RULE, .scope = from->scope, .path = from->path};
+    return st_files_add(s, &pattern) != NULL ? STRATA_OK : s->error.code;
+}
+
+/* A new file of a pattern reaches the main tree only in a commit, unless Git ignores it. */
+static bool is_inherited(strata *s, const struct st_file_entry *e, bool is_task)
+{
+    if (e->kind == ST_ENTRY_VIEW)
+        return is_adopted_queue(e);
+    if (e->kind == ST_ENTRY_FILE)
+        return e->scope != ST_SCOPE_DIRECTORY || e->content != 0;
+    if (e->kind == ST_ENTRY_FOLDER || e->scope == ST_SCOPE_DIRECTORY)
+        return false;
+    return !is_task || e->scope == ST_SCOPE_NONE || st_git_ignores(s, e->path);
+}
+
+static bool must_be_uncommitted(const struct st_file_entry *e, bool is_task)
+{
+    return e->kind == ST_ENTRY_FILE && (is_task || e->scope == ST_SCOPE_DIRECTORY);
+}
+
+static void drop_committed(strata *s, struct st_file_list *list, bool is_task)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    bool is_known = st_git_index_paths(s, &paths);
+    for (size_t i = 0; !is_known && i < list->count; i++)
+        list->list[i].is_dropped |= must_be_uncommitted(&list->list[i], is_task);
+
+    for (struct st_str rest = st_buf_str(&paths); is_known && rest.n > 0;) {
+        const char *path = st_take_until(&rest, '\0').p;
+        struct st_file_entry *e = st_file_list_find(list, s->files->root, path);
+        if (e != NULL && must_be_uncommitted(e, is_task))
+            e->is_dropped = true;
+    }
+}
+
+void st_files_heritage(strata *s, struct st_file_list *out)
+{
+    if (!is_further_tree(s) || is_tree_of_lander(s))
+        return;
+
+    load_main_list(s, "files", out);
+    load_main_list(s, "tracked", out);
+    bool is_task = out->count > 0 && st_files_is_tree_of_task(s), needs_git = false;
+    for (size_t i = 0; i < out->count; i++) {
+        out->list[i].is_dropped = !is_inherited(s, &out->list[i], is_task);
+        needs_git = needs_git || must_be_uncommitted(&out->list[i], is_task);
+    }
+    if (needs_git)
+        drop_committed(s, out, is_task);
+    (void)st_file_list_compact(out);
+}
+
+int st_files_inherit(strata *s)
+{
+    ST_AUTO(st_file_list_release) struct st_file_list main_list = {0};
+    st_files_heritage(s, &main_list);
+    if (main_list.count == 0)
+        return STRATA_OK;
+
+    int code = st_files_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    /* Another process may have been faster. */
+    bool has_list = s->files->loaded;
+    for (size_t i = 0; !has_list && i < main_list.count; i++) {
+        ST_TRACE("files: a new work tree follows %s", main_list.list[i].path);
+        if (inherit_entry(s, &main_list.list[i]) != STRATA_OK)
+            st_lib_notice(s, "%s: %s", main_list.list[i].path, s->error.message);
+    }
+    return st_files_end(s, STRATA_OK);
+}

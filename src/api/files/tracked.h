@@ -1,0 +1,175 @@
+/*
+ * tracked.h - what the files tracked*.c share. tracked.c has the overview.
+ */
+#ifndef ST_TRACKED_H
+#define ST_TRACKED_H
+
+#include "api/files/files.h"
+#include "engine/eventual/tracked_text_presence.h"
+
+/* Which text a file shows, as the list of the work tree has it ("base"). */
+struct st_shown {
+    uint64_t edits; /* how many edits it has, as this copy counts them */
+    unsigned form;
+    struct st_dot at; /* our last record at that time; a later repair may change the count */
+    struct st_edit_origin latest; /* the latest edit; not saved */
+};
+
+bool st_shown_parse(const char *base, struct st_shown *out);
+
+/* The first save that an update records. */
+struct st_file_writer {
+    uint64_t content;                  /* the checksum of the saved text; 0: there was no save */
+    uint64_t replaced;                 /* the checksum of what the file had before */
+    char agent[ST_AGENT_SIZE_MAX + 1]; /* as a mark names it; "": not known */
+    bool is_announced;                 /* by a hook */
+    uint64_t first_edit, last_edit;    /* what the save became */
+};
+
+/* A tracked file during an update. */
+struct st_tracked {
+    strata *s;
+    struct st_file_entry *e;
+    char entity[ST_NAME_SIZE_MAX + 1];
+    char path[ST_PATH_SIZE]; /* of the file; set before the file is touched */
+    struct st_buf file;      /* its content, as last read or written */
+    struct st_file_stamp stamp;
+    struct st_file_ops ops; /* not written yet */
+    bool failed;            /* memory ran out while they were collected */
+    const char *author;
+    struct st_file_writer writer;
+    bool is_refused; /* the file is no text that can be recorded */
+    bool merged;     /* Git may have put lines of others into it */
+    bool found;      /* the file's text comes from a commit */
+    /* The text as it is now; read anew by st_tracked_read(). */
+    struct st_document text;
+    struct st_shown now;
+    struct st_file_presence presence;
+};
+
+/* The entry of a file that has to be tracked. Adds one if a rule takes a new or deleted file. */
+int st_tracked_entry(strata *s, const char *given, struct st_file_entry **e);
+
+/* Whether a directory has taken the name of a file in a tracked directory. That file is missing. */
+bool st_entry_is_directory_now(strata *s, const struct st_file_entry *e);
+
+/* Reads nothing yet. */
+struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e);
+void st_tracked_end(struct st_tracked *t);
+/* Sets t->now and t->presence, without reading lines. */
+int st_tracked_look(struct st_tracked *t);
+/* Whether the list says that the file shows t->now. */
+bool st_tracked_is_current(const struct st_tracked *t);
+/* Reads the file. True if it has the content that the list notes. */
+bool st_tracked_is_as_left(struct st_tracked *t);
+/* Reads the text. */
+int st_tracked_read(struct st_tracked *t);
+/* Records an edit, and writes the file. `restore`: also writes a missing or held file. `take`: even
+ * a text from Git is an edit. */
+int st_tracked_update(struct st_tracked *t, bool restore, bool take);
+/* The text after so many edits. Release it in any case. */
+int st_tracked_read_at(struct st_tracked *t, uint64_t edits, struct st_document *out);
+/* Appends the text after so many edits to `out`, in the given form. */
+int st_tracked_file_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out);
+/* The place behind the last line of the text. */
+struct st_line_place st_tracked_last(const struct st_tracked *t);
+/* Notes that the file shows this text. `last`: its last line, or NULL. */
+int st_tracked_shows(struct st_tracked *t, const struct st_shown *shown,
+                     const struct st_line_id *last);
+/* An agent of `run` may not run `strata track`, so no notice may advise that. */
+bool st_tracked_caller_may_track(const struct st_tracked *t);
+/* What the file shows. False: that is not known. */
+bool st_tracked_base(struct st_tracked *t, struct st_shown *out);
+
+/* --- tracked_edits.c -------------------------------------------------------------------------- */
+
+/* Refuses what a tracked file cannot have. The error calls the text `path`. */
+int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text);
+/* After a restore, the file may show records that only Git still has. Receives them. If that fails,
+ * the edit has to wait: it would add their lines a second time. */
+int st_tracked_receive_restored(struct st_tracked *t);
+/* Records `file` as the next text, without a merge or a guess. */
+int st_tracked_record_exactly(struct st_tracked *t, struct st_str file);
+/* Records the changes in `file` as an edit. */
+int st_tracked_record(struct st_tracked *t, struct st_str file);
+/* Collects an operation of the author on the file. `op` points into `text`. */
+void st_tracked_add(struct st_tracked *t, struct st_op op, const struct st_buf *text);
+/* Collects the operation that gives the file another form. */
+void st_tracked_reform(struct st_tracked *t, unsigned form);
+/* Writes the collected operations. The text has to be read anew then. */
+int st_tracked_write(struct st_tracked *t);
+/* Writes them, if there are any, and reads the text again. */
+int st_tracked_apply(struct st_tracked *t);
+
+/* --- tracked_presence.c ----------------------------------------------------------------------- */
+
+bool st_tracked_was_created(const struct st_tracked *t);
+/* Needs the text. */
+bool st_tracked_is_deleted(const struct st_tracked *t);
+/* What an operator has to know of a file that is not deleted. */
+enum st_file_problem st_tracked_presence_problem(const struct st_tracked *t);
+/* Collects the operation that creates the file, or restores it. */
+void st_tracked_create(struct st_tracked *t);
+/* The same for an edit of a file that was deleted elsewhere. Otherwise a later edit could return to
+ * the deleted lines, and the file would go. */
+void st_tracked_undo_deletions(struct st_tracked *t);
+/* Restores a deleted file, or confirms its return. */
+int st_document_keep(strata *s, struct st_file_entry *e, bool *changed);
+/* Records that the missing file was deleted, as it last showed. */
+int st_document_delete(strata *s, struct st_file_entry *e);
+/* Tells the replicas that share this path as a plain file. */
+int st_document_announce_view(strata *s, const char *path, bool is_view);
+
+/* --- tracked_problems.c ----------------------------------------------------------------------- */
+
+/* Copies the reason. */
+void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_problem problem,
+                          const char *reason);
+/* Keeps a saved text that the file will not have, and lists it in `pending --unseen`. */
+int st_tracked_list_saved(struct st_tracked *t, struct st_str saved, const char *reason);
+
+/* --- tracked_commit_lines.c ------------------------------------------------------------------- */
+
+/* Removes the lines that this copy found in commits, if their authors' records have arrived. */
+int st_tracked_drop_standins(struct st_tracked *t);
+
+/* --- tracked_earlier.c ------------------------------------------------------------------------ */
+
+/* The edit that removed a line; 0: none. */
+uint64_t st_run_line_end(const struct st_run *r, uint32_t line);
+/* Finds the latest edit after which the file had this text; 0: it never had. */
+int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits);
+
+/* --- tracked_conflicts.c: within a read ------------------------------------------------------- */
+
+/* Whether a 'p' row is a case: lines that two authors changed concurrently. */
+bool st_is_case(struct st_str entity, struct st_str attribute);
+/* Each author's text; lent. ST_NOT_FOUND: the case is settled. */
+enum st_code st_case_items(strata *s, struct st_str entity, struct st_str name,
+                           const strata_item **items, size_t *count);
+/* Makes the operation that keeps the chosen text; lent. If `chosen` is the number of texts, `text`
+ * replaces them all. */
+enum st_code st_case_settle(strata *s, struct st_str entity, struct st_str name, size_t chosen,
+                            struct st_str text, struct st_op *op);
+
+/* --- tracked_merge_driver.c ------------------------------------------------------------------- */
+
+/* Whether the file ever had all of these lines. */
+bool st_tracked_knows(const struct st_tracked *t, struct st_str text);
+
+/* --- tracked_git.c ---------------------------------------------------------------------------- */
+
+/* If Git has put t->file there and it is not an edit, holds the file. */
+int st_tracked_hold(struct st_tracked *t, bool *held);
+/* Whether t->file is an earlier text of a deleted file, and not a new file. That is so if it was there
+ * before `track`, or if Git has brought it. Holds it if that may be on purpose, as with a checkout. */
+int st_tracked_find_leftover(struct st_tracked *t, bool *is_leftover);
+
+/* Whether HEAD last moved by `git commit`, and the merge has no autostash. Otherwise lines that the
+ * file lacks may be in a stash: no author has removed them. */
+bool st_tracked_committed_here(const struct st_tracked *t);
+/* If a pulled commit has unknown lines, fetches records from the remotes. A person must have agreed
+ * that records travel with commits. */
+int st_tracked_ask(struct st_tracked *t, struct st_str text);
+
+#endif

@@ -1,0 +1,249 @@
+/* uncommitted.c - see uncommitted.h. */
+#include "api/files/uncommitted.h"
+
+#include "api/commits/git_task_tree.h"
+#include "api/commits/git_tree.h"
+#include "api/files/inherited_files.h"
+#include "base/git/git_changes.h"
+
+#include <stdio.h>
+
+/* An error has room for about this many names of files. */
+#define FILES_NAMED_MAX 8
+
+/* The scopes of `left`. */
+enum { LEFT_UNTIL_CHANGED, LEFT_FOR_GOOD };
+
+struct tree_survey {
+    strata *s;
+    struct st_git_tree tree;
+    struct st_git_changes changes;
+    struct st_buf list; /* the file ST_TREE_READY */
+    struct st_map left; /* its entries */
+    int64_t ready_ns;   /* when it was written */
+};
+
+static void survey_release(struct tree_survey *v)
+{
+    st_git_changes_release(&v->changes);
+    (void)st_map_release(&v->left);
+    st_buf_release(&v->list);
+}
+
+/* --- what the set-up left --------------------------------------------------------------------- */
+
+static int read_setup_list(struct tree_survey *v)
+{
+    char path[ST_PATH_SIZE];
+    snprintf(path, sizeof path, "%.4000s" ST_TREE_READY, v->tree.root);
+
+    struct st_file_stamp stamp;
+    if (!st_exists(path) || st_is_irregular(path))
+        return STRATA_OK;
+    int code = st_files_read(v->s, path, &v->list, &stamp);
+    if (code != STRATA_OK)
+        return code;
+
+    v->ready_ns = stamp.mtime_ns;
+    for (struct st_str rest = st_buf_str(&v->list); rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        bool is_included = st_take_text(&entry, "!");
+        bool is_folder = entry.n > 0 && entry.p[entry.n - 1] == '/';
+        *st_map_at(&v->left, is_included || is_folder ? LEFT_FOR_GOOD : LEFT_UNTIL_CHANGED, entry) =
+            true;
+    }
+    return v->left.failed ? st_lib_no_memory(v->s) : STRATA_OK;
+}
+
+/* A program can set the time of a file's content back, but not that of its inode. */
+static bool has_changed_since_setup(const struct tree_survey *v, const char *path)
+{
+    struct st_file_stamp stamp = {0};
+    struct st_fault ignored; /* a symbolic link is a fault, but gets its stamp */
+    (void)st_file_stamp_get(st_path_in(v->tree.root, "%s", path).text, &stamp, &ignored);
+    return stamp.ctime_ns == 0 || stamp.ctime_ns > v->ready_ns;
+}
+
+static bool is_of_setup(const struct tree_survey *v, const char *path)
+{
+    for (const char *slash = strchr(path, '/'); slash != NULL; slash = strchr(slash + 1, '/'))
+        if (st_map_get(&v->left, LEFT_FOR_GOOD, (struct st_str){path, (size_t)(slash - path) + 1}))
+            return true;
+
+    if (st_map_get(&v->left, LEFT_FOR_GOOD, st_str_of(path)))
+        return true;
+    return st_map_get(&v->left, LEFT_UNTIL_CHANGED, st_str_of(path)) &&
+           !has_changed_since_setup(v, path);
+}
+
+/* --- views and tracked files ------------------------------------------------------------------ */
+
+/* Git's paths begin at the top of the repository, and Strata's may begin below. NULL: it is outside. */
+static const char *path_for_strata(const struct tree_survey *v, const char *path)
+{
+    struct st_str folder = st_str_of(v->s->files->root);
+    if (!st_take_text(&folder, v->tree.root))
+        return NULL;
+    if (!st_take_text(&folder, "/"))
+        return folder.n == 0 ? path : NULL;
+
+    bool is_inside = strncmp(path, folder.p, folder.n) == 0 && path[folder.n] == '/';
+    return is_inside ? path + folder.n + 1 : NULL;
+}
+
+/* A file that HEAD lacks counts as an empty one. */
+static bool views_explain(struct tree_survey *v, const struct st_git_change *change,
+                          const char *path)
+{
+    ST_AUTO(st_buf_release) struct st_buf committed = st_buf_new();
+    char name[ST_PATH_SIZE];
+    snprintf(name, sizeof name, "HEAD:%s", change->path);
+
+    bool is_new = change->staged == '?' || change->staged == 'A';
+    if (!is_new && st_git_ask(&v->tree.git, &committed, "cat-file", "--filters", name, NULL) != 0)
+        return false;
+    return st_views_explain(v->s, path, st_buf_str(&committed));
+}
+
+enum verdict { IS_WORK, IS_RECORDED, IS_NO_WORK };
+
+static enum verdict judge_own_file(struct tree_survey *v, const struct st_git_change *change,
+                                   const char *path)
+{
+    if (st_files_begin_in_turn(v->s) != STRATA_OK)
+        return IS_WORK;
+
+    enum verdict verdict = IS_WORK;
+    struct st_file_entry *e = st_files_entry(v->s, path);
+    if (e != NULL && e->kind == ST_ENTRY_FILE && st_document_is_recorded(v->s, e)) {
+        bool is_of_others = st_files_only_mirror(v->s) || st_files_is_lent_to_task(v->s, path);
+        verdict = is_of_others ? IS_NO_WORK : IS_RECORDED;
+    } else if (e != NULL && e->kind == ST_ENTRY_VIEW && views_explain(v, change, path)) {
+        verdict = IS_NO_WORK;
+    }
+    return st_files_end(v->s, STRATA_OK) == STRATA_OK ? verdict : IS_WORK;
+}
+
+/* --- the survey ------------------------------------------------------------------------------- */
+
+/* In doubt, a change is work. */
+static enum verdict judge(struct tree_survey *v, const struct st_git_change *change)
+{
+    if (st_git_change_is_conflict(change))
+        return IS_WORK;
+    if (is_of_setup(v, change->path))
+        return IS_NO_WORK;
+
+    const char *path = v->s->files != NULL ? path_for_strata(v, change->path) : NULL;
+    if (path == NULL || st_files_entry(v->s, path) == NULL)
+        return IS_WORK;
+    return judge_own_file(v, change, path);
+}
+
+static int read_changes(struct tree_survey *v)
+{
+    st_git_changes_release(&v->changes);
+    if (st_git_changes_read(&v->tree.git, &(struct st_git_changes_query){0}, &v->changes) != ST_OK)
+        return st_lib_fault(v->s, &v->tree.fault);
+    return STRATA_OK;
+}
+
+static bool has_changed_heritage(const struct tree_survey *v)
+{
+    ST_AUTO(st_file_list_release) struct st_file_list heritage = {0};
+    st_files_heritage(v->s, &heritage);
+
+    struct st_git_changes unread = v->changes;
+    for (struct st_git_change change; st_git_changes_next(&unread, &change);) {
+        const char *path = path_for_strata(v, change.path);
+        for (size_t i = 0; path != NULL && i < heritage.count; i++)
+            if (strcmp(heritage.list[i].path, path) == 0)
+                return true;
+    }
+    return false;
+}
+
+/* A tree in which no command has run has no list yet. To give it one writes the lines of others into its
+ * tracked files, so we do that only if there is an edit to record. */
+static int record_edits_and_read_changes(struct tree_survey *v)
+{
+    strata *s = v->s;
+    if (!st_files_find(s))
+        return read_changes(v);
+
+    int code = st_files_list(s);
+    if (code == STRATA_OK && !s->files->loaded) {
+        code = read_changes(v);
+        if (code != STRATA_OK || !has_changed_heritage(v))
+            return code;
+    }
+
+    /* If this fails, the files count as work. */
+    (void)strata_files_update(s, STRATA_FILES_EDITS, NULL);
+    return read_changes(v);
+}
+
+int strata_uncommitted_each(strata *s, int (*visit)(void *arg, const strata_uncommitted *file),
+                            void *arg)
+{
+    ST_AUTO(survey_release) struct tree_survey v = {.s = s, .list = st_buf_new()};
+    if (s->dir == NULL || !st_git_tree_open(s->dir, &v.tree))
+        return STRATA_OK;
+
+    int code = record_edits_and_read_changes(&v);
+    if (code == STRATA_OK && v.changes.rest.n > 0)
+        code = read_setup_list(&v);
+
+    struct st_git_change change;
+    while (code == STRATA_OK && st_git_changes_next(&v.changes, &change)) {
+        enum verdict verdict = judge(&v, &change);
+        strata_uncommitted file = {.path = change.path,
+                                   .is_staged = change.unstaged == ' ',
+                                   .is_in_conflict = st_git_change_is_conflict(&change),
+                                   .is_recorded = verdict == IS_RECORDED};
+        if (verdict != IS_NO_WORK)
+            code = visit(arg, &file);
+    }
+    return code < 0 ? code : STRATA_OK;
+}
+
+/* --- naming ----------------------------------------------------------------------------------- */
+
+struct naming {
+    struct st_buf *names;
+    size_t named, unnamed;
+};
+
+static int name_file(void *arg, const strata_uncommitted *file)
+{
+    struct naming *n = arg;
+    if (file->is_recorded)
+        return 0;
+
+    if (n->named == FILES_NAMED_MAX || n->names->n >= ST_NAME_SIZE_MAX)
+        n->unnamed++;
+    else
+        st_buf_printf(n->names, "%s%s", n->named++ > 0 ? ", " : "", file->path);
+    return 0;
+}
+
+int st_uncommitted_names(strata *s, struct st_buf *names)
+{
+    struct naming naming = {.names = names};
+    int code = strata_uncommitted_each(s, name_file, &naming);
+    if (naming.unnamed > 0)
+        st_buf_printf(names, " and %zu more", naming.unnamed);
+    return names->failed ? st_lib_no_memory(s) : code;
+}
+
+int strata_uncommitted_files(strata *s, const char **names)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    *names = "";
+    int code = st_uncommitted_names(s, &text);
+    if (code != STRATA_OK || text.n == 0)
+        return code;
+
+    *names = st_arena_text(&s->arena, st_buf_str(&text));
+    return *names != NULL ? STRATA_OK : st_lib_no_memory(s);
+}

@@ -1,0 +1,364 @@
+/*
+ * view_task_edits.c - applies the changes in an edited view, as the commands would. Their author is
+ * the work tree's agent.
+ *
+ * A view is written only after its edit is recorded. So an error that would come again must not end
+ * the work, or the file would never be read or written again.
+ */
+#include "api/commits/git_tree.h"
+#include "api/files/files.h"
+#include "api/tasks/task_unclear.h"
+
+#include <stdio.h>
+
+struct task_edits {
+    strata *s;
+    const char *path;
+    const struct st_file_ops *ops;
+    size_t refused;
+    struct st_map refused_tasks; /* the entities of the lines that are left out */
+};
+
+bool st_files_is_refusal(int code)
+{
+    return code == STRATA_CONFLICT || code == STRATA_EXISTS || code == STRATA_NOT_FOUND ||
+           code == STRATA_INVALID || code == STRATA_LIMIT || code == STRATA_DENIED ||
+           code == STRATA_USAGE;
+}
+
+/* Reports a permanent refusal, so that the other changes can continue. */
+static int refusal(struct task_edits *w, int code, const char *id)
+{
+    if (!st_files_is_refusal(code))
+        return code;
+
+    w->refused++;
+    st_lib_notice(w->s, "%s: %.100s%s%s", w->path, id, id[0] != '\0' ? ": " : "",
+                  w->s->error.message);
+    return STRATA_OK;
+}
+
+/* --- plain operations ------------------------------------------------------------------------- */
+
+/* A task has one line. Any other entity has one for each attribute. */
+static bool is_same_line(const struct st_op *a, const struct st_op *b)
+{
+    return st_str_equal(a->entity, b->entity) &&
+           (st_text_starts(a->entity, "#") || st_str_equal(a->attribute, b->attribute));
+}
+
+/* The first operation of a line, near the middle of the list. 0: all are of one line. */
+static size_t middle_line(const struct st_file_op *list, size_t count)
+{
+    size_t at = count / 2;
+    while (at > 0 && is_same_line(&list[at - 1].op, &list[at].op))
+        at--;
+    if (at > 0)
+        return at;
+
+    while (at < count && is_same_line(&list[0].op, &list[at].op))
+        at++;
+    return at < count ? at : 0;
+}
+
+static void leave_out_line(struct task_edits *w, const struct st_op *first, size_t count)
+{
+    struct st_str name = first->entity;
+    (void)st_take_text(&name, "#");
+    st_lib_notice(w->s, "%s: the line of %.*s is restored: %s", w->path,
+                  (int)st_text_cut(name, 100).n, name.p, w->s->error.message);
+
+    w->refused += count;
+    *st_map_at(&w->refused_tasks, 0, first->entity) = true;
+}
+
+/* A refusal does not say which operation it means. So the halves of the rest are tried apart. */
+static int write_lines(struct task_edits *w, struct st_file_op *list, size_t count)
+{
+    size_t written;
+    int code = st_files_write_counting(w->s, &(struct st_file_ops){.list = list, .count = count},
+                                       &written);
+    if (!st_files_is_refusal(code) || written == count)
+        return code;
+
+    list += written;
+    count -= written;
+    size_t middle = middle_line(list, count);
+    if (middle == 0) {
+        leave_out_line(w, &list[0].op, count);
+        return STRATA_OK;
+    }
+
+    code = write_lines(w, list, middle);
+    return code == STRATA_OK ? write_lines(w, list + middle, count - middle) : code;
+}
+
+/* --- new tasks -------------------------------------------------------------------------------- */
+
+/* The key of the new line that a name refers to; NULL: none. */
+static const char *new_key(const struct task_edits *w, struct st_str name)
+{
+    for (size_t i = 0; i < w->ops->wish_count; i++) {
+        const struct st_wish *x = &w->ops->wishes[i];
+        if (x->kind == ST_WISH_ADD &&
+            (st_str_equal(x->line.seq, name) || st_str_equal(x->line.key, name)))
+            return x->line.key.p;
+    }
+    return NULL;
+}
+
+/* A name as the import wants it: a key, or an entity. Lent by the arena of the edit. */
+static const char *link_name(struct task_edits *w, struct st_arena *arena, struct st_str name)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    const char *key = new_key(w, name), *text = st_arena_text(arena, name);
+    if (key != NULL || text == NULL)
+        return key;
+    return st_task_find(w->s, text, entity) == STRATA_OK ? st_arena_text(arena, st_str_of(entity))
+                                                         : text;
+}
+
+/* Within a read. Its key is NULL if memory ran out. */
+static struct strata_task_link dependency_link(struct task_edits *w, struct st_arena *arena,
+                                               struct st_str name)
+{
+    const char *key = new_key(w, name);
+    if (key != NULL)
+        return (struct strata_task_link){"depends", key};
+
+    struct st_str fits;
+    if (st_task_fits(w->s, name, &fits) != ST_OK || !st_queue_is_single(fits))
+        return (struct strata_task_link){ST_LINK_UNCLEAR, st_arena_text(arena, name)};
+
+    char entity[ST_NUMBERED_SIZE + 1];
+    snprintf(entity, sizeof entity, "#%s", fits.p);
+    return (struct strata_task_link){"depends", st_arena_text(arena, st_str_of(entity))};
+}
+
+static bool fill_links(struct task_edits *w, struct st_arena *arena,
+                       const struct st_task_line *line, strata_task_item *item)
+{
+    struct st_str list = line->depends, name;
+    /* A name and its separator take two bytes at least. One more link is for the seq. */
+    struct strata_task_link *links = st_arena_take(arena, (list.n / 2 + 2) * sizeof *links);
+    bool good = links != NULL;
+    item->links = links;
+    while (good && st_task_line_next(&list, &name)) {
+        links[item->link_count] = dependency_link(w, arena, name);
+        good = links[item->link_count++].key != NULL;
+    }
+    if (good && line->seq.n > 0)
+        links[item->link_count++] = (struct strata_task_link){ST_LINK_WRITTEN_AS, line->seq.p};
+    if (good && line->parent.n > 0) {
+        item->parent = link_name(w, arena, line->parent);
+        good = item->parent != NULL;
+    }
+    return good;
+}
+
+static const char *text_or_null(struct st_str s)
+{
+    return s.n > 0 ? s.p : NULL;
+}
+
+static bool fill_item(struct task_edits *w, struct st_arena *arena, const struct st_wish *x,
+                      strata_task_item *item)
+{
+    const struct st_task_line *line = &x->line;
+    *item = (strata_task_item){
+        .key = line->key.p,
+        .title = line->title.p,
+        .state = st_str_equal(x->value, ST_STR("open")) ? NULL : x->value.p,
+        .agent = text_or_null(line->agent),
+        .channel = text_or_null(line->channel),
+        .priority = line->priority >= 0 ? line->priority : STRATA_PRIORITY_NONE,
+        .data = text_or_null(x->data),
+        .data_size = x->data.n,
+        .not_before = text_or_null(line->not_before),
+    };
+    return fill_links(w, arena, line, item);
+}
+
+static bool is_new(const struct st_wish *x)
+{
+    return x->kind == ST_WISH_ADD && x->entity.n == 0;
+}
+
+static int add_tasks(struct task_edits *w, size_t count)
+{
+    strata *s = w->s;
+    struct st_arena arena = {NULL};
+    strata_task_item *items = st_arena_take(&arena, count * sizeof *items);
+    strata_task_imported imported = {0};
+    size_t n = 0;
+    int code = items != NULL ? st_lib_begin(s) : st_lib_fail(s, ST_NO_MEMORY, "out of memory");
+    bool good = code == STRATA_OK;
+    for (size_t i = 0; good && i < w->ops->wish_count; i++)
+        if (is_new(&w->ops->wishes[i]))
+            good = fill_item(w, &arena, &w->ops->wishes[i], &items[n++]);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(s, good ? ST_OK : ST_NO_MEMORY);
+    if (code == STRATA_OK)
+        code = strata_task_import(s, items, count, false, &imported);
+    if (imported.unknown > 0) {
+        w->refused++;
+        st_lib_notice(s, "%s: new lines name %llu task%s that %s not known", w->path,
+                      (unsigned long long)imported.unknown, imported.unknown == 1 ? "" : "s",
+                      imported.unknown == 1 ? "is" : "are");
+    }
+    st_arena_reset(&arena);
+    return refusal(w, code, "");
+}
+
+/* --- tasks that are there --------------------------------------------------------------------- */
+
+static int depend(struct task_edits *w, const char *entity, struct st_str name)
+{
+    int code = st_lib_begin(w->s);
+    if (code != STRATA_OK)
+        return code;
+
+    const char *key = new_key(w, name);
+    struct st_str fits;
+    code = st_lib_end_with(w->s, st_task_fits(w->s, key != NULL ? st_str_of(key) : name, &fits));
+    if (code != STRATA_OK)
+        return code;
+    if (!st_queue_is_single(fits))
+        return st_unclear_add(w->s, entity, name);
+    return strata_task_depend(w->s, entity + 1, fits.p, false, NULL);
+}
+
+static int update_state(strata *s, const char *id, const char *word)
+{
+    strata_task_change change = {.size = sizeof change,
+                                 .state = word,
+                                 .priority = STRATA_PRIORITY_NONE,
+                                 .not_before_ms = UINT64_MAX};
+    return strata_task_update(s, id, &change, 0);
+}
+
+/* A missing line does not cancel a task that an agent has claimed. */
+static int cancel(struct task_edits *w, const char *entity)
+{
+    const struct st_held_one *held = st_task_holder(w->s, st_str_of(entity));
+    if (held == NULL || strcmp(held->holder, w->s->agent) == 0)
+        return update_state(w->s, entity + 1, "cancelled");
+    return st_lib_fail(w->s, ST_CONFLICT,
+                       "claimed by %s, so not cancelled; `strata cancel` does it", held->holder);
+}
+
+static bool file_is_as_committed(const struct task_edits *w)
+{
+    const char *root = w->s->files->root;
+    struct st_git_tree tree;
+    if (!st_git_tree_open(root, &tree) || !st_git_has(w->s, w->path))
+        return false;
+
+    struct st_pathname file = st_path_in(root, "%s", w->path);
+    const char *const args[] = {
+        "--literal-pathspecs", "diff", "--quiet", "HEAD", "--", file.text, NULL};
+    return st_git_must(&tree.git, &(struct st_git_call){.args = args}) == ST_OK;
+}
+
+/* Under a rule of landing, to finish a task hands in this tree's HEAD. But Git brings the ticks of others
+ * into any tree, whose HEAD is then not their work. So a tick counts only if the holder has made it here. */
+static int tick(struct task_edits *w, const strata_task_end *end)
+{
+    strata *s = w->s;
+    struct st_task_now now;
+    int code = st_task_now(s, end->id, &now);
+    if (code != STRATA_OK)
+        return code;
+    if (!now.may_land || now.t.group)
+        return strata_task_finish(s, end, NULL);
+    if (st_task_is_handed_in(&now.t) || st_task_is(&now.t, ST_TASK_DONE))
+        return STRATA_OK;
+
+    code = st_task_held(s);
+    if (code != STRATA_OK)
+        return code;
+
+    const struct st_held_one *held = st_task_holder(s, st_str_of(now.entity));
+    bool is_holder = held != NULL && strcmp(held->holder, s->agent) == 0;
+    if (is_holder && !file_is_as_committed(w))
+        return strata_task_finish(s, end, NULL);
+    return st_lib_fail(s, ST_DENIED,
+                       "this tick hands in no work; run `strata done %s` where the work is",
+                       end->id);
+}
+
+static int set_state(struct task_edits *w, const char *entity, const char *word)
+{
+    enum st_task_state state = st_task_state_of(st_str_of(word));
+    const char *id = entity + 1;
+    strata_task_end end = {.size = sizeof end, .id = id, .state = word};
+    if (state == ST_TASK_CANCELLED)
+        return cancel(w, entity);
+    if (state == ST_TASK_DONE)
+        return tick(w, &end);
+    if (st_task_finished(state))
+        return strata_task_finish(w->s, &end, NULL);
+    int code = strata_task_reopen(w->s, id, NULL);
+    return code == STRATA_OK && state == ST_TASK_HELD ? update_state(w->s, id, word) : code;
+}
+
+/* A line counts as a whole. So if its fields were refused, its wishes are too. */
+static bool is_left_out(struct task_edits *w, const struct st_wish *x)
+{
+    bool left_out = st_map_get(&w->refused_tasks, 0, x->entity) != 0;
+    w->refused += left_out;
+    return left_out;
+}
+
+static int carry_out(struct task_edits *w)
+{
+    size_t added = 0;
+    int code = STRATA_OK;
+    for (size_t i = 0; i < w->ops->wish_count; i++)
+        added += is_new(&w->ops->wishes[i]);
+    if (added > 0)
+        code = add_tasks(w, added);
+    for (size_t i = 0; code == STRATA_OK && i < w->ops->wish_count; i++) {
+        const struct st_wish *x = &w->ops->wishes[i];
+        if (x->kind == ST_WISH_DEPEND && !is_left_out(w, x))
+            code = refusal(w, depend(w, x->entity.p, x->value), x->entity.p + 1);
+    }
+    if (code == STRATA_OK)
+        code = st_task_held(w->s);
+    for (size_t i = 0; code == STRATA_OK && i < w->ops->wish_count; i++) {
+        const struct st_wish *x = &w->ops->wishes[i];
+        if (x->kind == ST_WISH_STATE && !is_left_out(w, x))
+            code = refusal(w, set_state(w, x->entity.p, x->value.p), x->entity.p + 1);
+    }
+    return code;
+}
+
+static int grant_wishes(struct task_edits *w)
+{
+    strata *s = w->s;
+    st_fd_close(&s->marks_fd); /* each agent has its own read marks */
+    struct st_acting acting = st_act_as(s, s->files->agent);
+    int code = carry_out(w);
+    st_fd_close(&s->marks_fd);
+    st_acting_end(&acting);
+    return code;
+}
+
+int st_files_wishes(strata *s, const char *path, const struct st_file_ops *ops, size_t *refused)
+{
+    struct task_edits w = {.s = s, .path = path, .ops = ops};
+    int code = grant_wishes(&w);
+    *refused = w.refused;
+    return code;
+}
+
+int st_files_record(strata *s, const char *path, const struct st_file_ops *ops, size_t *refused)
+{
+    struct task_edits w = {.s = s, .path = path, .ops = ops};
+    int code = ops->count > 0 ? write_lines(&w, ops->list, ops->count) : STRATA_OK;
+    if (code == STRATA_OK && ops->wish_count > 0)
+        code = grant_wishes(&w);
+
+    *refused = w.refused;
+    return st_map_release(&w.refused_tasks) ? code : st_lib_no_memory(s);
+}

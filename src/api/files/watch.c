@@ -1,0 +1,135 @@
+/*
+ * watch.c - waits for edits.
+ *
+ * Watches directories, not files, to see the renames and swap files of editors. Also watches their
+ * parents, which a branch switch may create, remove or move; the list of files; and the log, for
+ * the writes of other processes.
+ *
+ * After any event, all files are checked (one stat(2) each). The kind of event only shows whether
+ * the watches need renewing, and whether events were lost.
+ */
+#include "api/files/tracked_rules.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+
+/* An editor writes, renames and touches within this time: one look is enough. Milliseconds. */
+#define SETTLE_MS 50
+/* Without events for a directory (a limit of the system, a network file system) files are looked at
+ * this often. Milliseconds. */
+#define POLL_MS 2000
+
+/* False: there is no such directory. A symbolic link does not count: its target is not ours. */
+static bool add(strata *s, const char *dir, enum st_file_events events)
+{
+    struct st_watch *w = &s->files->watch;
+    if (st_file_watch_add(&w->events, dir, events))
+        return true;
+    if (errno != ENOENT && errno != ENOTDIR) {
+        if (!w->blind)
+            st_lib_notice(s,
+                          "not every directory can be watched (see fs.inotify.max_user_watches); "
+                          "files are looked at every %d s instead",
+                          POLL_MS / 1000);
+        w->blind = true;
+    }
+    return false;
+}
+
+/* Watches an entry's directory and its parents, from the top. So a directory that appears later
+ * raises an event in its parent. Adding a watch twice is harmless. */
+static void add_entry(strata *s, const char *relative)
+{
+    char path[ST_PATH_SIZE];
+    const char *root = s->files->root;
+    if (snprintf(path, sizeof path, "%s/%s", root, relative) >= (int)sizeof path)
+        return;
+    for (char *slash = path + strlen(root); slash != NULL;) {
+        char *next = strchr(slash + 1, '/');
+        *slash = '\0';
+        bool there = add(s, path, next == NULL ? ST_EVENTS_EDITS : ST_EVENTS_NAMES);
+        *slash = '/';
+        slash = there ? next : NULL;
+    }
+}
+
+static void arm(strata *s)
+{
+    struct st_watch *w = &s->files->watch;
+    char path[ST_PATH_SIZE + 64];
+    struct st_writer writer = st_log_writer(&s->log);
+    w->folder_count = 0;
+    for (size_t i = 0; i < s->files->registry.count; i++) {
+        const struct st_file_entry *e = &s->files->registry.list[i];
+        w->folder_count += e->kind == ST_ENTRY_FOLDER;
+        if (e->kind == ST_ENTRY_RULE && e->scope != ST_SCOPE_NONE)
+            add_entry(s, st_folder_of(e).text);
+        else if (e->scope == ST_SCOPE_LOCAL) /* the folders of the other files have entries */
+            add_entry(s, e->path);
+    }
+    add(s, s->files->home, ST_EVENTS_REPLACED);
+    snprintf(path, sizeof path, "%s/log/%016llx-%016llx", s->log.dir,
+             (unsigned long long)writer.replica, (unsigned long long)writer.epoch);
+    add(s, path, ST_EVENTS_GROWTH);
+    snprintf(path, sizeof path, "%s/strong", s->log.dir);
+    if (st_files_show(&s->files->registry, true))
+        add(s, path, ST_EVENTS_GROWTH);
+    memcpy(w->lists, s->files->stamps, sizeof w->lists);
+    w->writer_epoch = writer.epoch;
+}
+
+/* Renews all watches before the files are checked, so that each later change raises an event. Drops
+ * the old ones, because a watch follows a directory that moves. */
+static void rearm(strata *s)
+{
+    struct st_watch *w = &s->files->watch;
+    struct st_file_watch fresh;
+    if (st_file_watch_open(&fresh)) {
+        st_file_watch_close(&w->events);
+        w->events = fresh;
+    }
+    arm(s);
+}
+
+int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
+{
+    *all = false;
+    int code = st_files_list(s);
+    if (code != STRATA_OK)
+        return code;
+    struct st_files *f = s->files;
+    struct st_watch *w = &f->watch;
+    if (!w->events.open) {
+        if (!st_file_watch_open(&w->events))
+            return st_lib_fail(s, ST_UNAVAILABLE,
+                               "cannot watch files: the limit of the system is reached "
+                               "(fs.inotify.max_user_instances)");
+        arm(s);
+        *all = true; /* what happened before is not known */
+        return STRATA_OK;
+    }
+    size_t watched_folders = w->folder_count;
+    if (!st_file_stamp_equal(&w->lists[0], &f->stamps[0]) ||
+        !st_file_stamp_equal(&w->lists[1], &f->stamps[1]) ||
+        w->writer_epoch != st_log_writer(&s->log).epoch)
+        arm(s);
+    /* What happened in a new folder between its scan and its watch has raised no event. */
+    if (w->folder_count != watched_folders)
+        return STRATA_OK;
+
+    int timeout = wait_ms > INT_MAX ? INT_MAX : (int)wait_ms;
+    if (w->blind && timeout > POLL_MS)
+        timeout = POLL_MS;
+    int r = st_file_watch_wait(&w->events, timeout);
+    if (r < 0 && errno == EINTR)
+        return st_lib_fail(s, ST_INTERRUPTED, "interrupted");
+    if (r == 0)
+        return w->blind ? STRATA_OK : ST_TIMEOUT;
+    s->log.env->sleep_ns(s->log.env->ctx, SETTLE_MS * 1000000ull);
+    bool moved;
+    st_file_watch_drain(&w->events, all, &moved);
+    if (moved || *all)
+        rearm(s);
+    return STRATA_OK;
+}

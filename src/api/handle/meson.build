@@ -1,0 +1,15 @@
+library_sources += files(
+  'api_values.c',
+  'arguments.c',
+  'errors.c',
+  'find_workspace.c',
+  'output_as_text.c',
+  'own_entity_guard.c',
+  'reading.c',
+  'replica_names.c',
+  'replica_versions.c',
+  'request_tag.c',
+  'stage_moves.c',
+  'worktree_paths.c',
+  'writing.c',
+)

@@ -1,0 +1,208 @@
+/* init.c - making a workspace, or joining one. */
+#include "api/workspace.h"
+
+#include "api/cluster/service_joining.h"
+#include "base/os/mount_check.h"
+#include "base/os/this_process.h"
+#include "engine/strong/ledger/ledger.h"
+#include "engine/sync/sync.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+/* A replica's name for people: the host's, made to fit. */
+static void default_name(char out[ST_AGENT_SIZE_MAX + 1])
+{
+    char host[256];
+    st_host_name(host, sizeof host);
+    size_t n = 0;
+    for (const char *p = host; *p != '\0' && *p != '.' && n < ST_AGENT_SIZE_MAX; p++) {
+        char c = *p;
+        bool fits = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+                    c == '-' || c == '_';
+        out[n++] = fits ? c : '-';
+    }
+    out[n] = '\0';
+    if (st_agent_check(st_str_of(out)) != ST_OK)
+        strcpy(out, "replica");
+}
+
+/* Git must not track the state, even if `git init` comes later. */
+static void ignore_in_git(const char *state)
+{
+    const char *name = strrchr(state, '/');
+    if (name != NULL && strcmp(name, "/.strata") == 0)
+        (void)st_file_write(st_path_in(state, ".gitignore").text, ST_FILE_NEW, ST_STR("*\n"));
+}
+
+/* Longest wait for another process that makes the same workspace. Milliseconds. */
+#define INIT_WAIT_MS 10000
+
+/* One process makes a workspace; others that want the same wait, and find it. */
+static enum st_code init_lock(const char *state, int *fd, struct st_fault *fault)
+{
+    const struct st_env *env = st_env_posix();
+    char path[ST_PATH_SIZE + 16];
+    if (!st_directory_make(state, 0777))
+        return st_fail_system(fault, -errno, "cannot create %s", state);
+    st_group_begin(state, st_find_group(state));
+    snprintf(path, sizeof path, "%s/init.lock", state);
+    *fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (*fd < 0)
+        return st_fail_system(fault, *fd, "cannot create %s", path);
+    for (int waited_ms = 0; env->lock_try(env->ctx, *fd) < 0; waited_ms += 10) {
+        if (waited_ms >= INIT_WAIT_MS)
+            return st_fail(fault, ST_TIMEOUT, "another process has been making %s for %d s", state,
+                           INIT_WAIT_MS / 1000);
+        env->sleep_ns(env->ctx, 10000000);
+    }
+    return ST_OK;
+}
+
+/* Creates the index now, so that the first commands need not wait for it. */
+static void make_index(const char *state)
+{
+    struct st_log log;
+    struct st_index *index = NULL;
+    struct st_fault ignored;
+    if (st_log_open(&log, st_env_posix(), st_alloc_libc(), state, false, "strata init") == ST_OK &&
+        st_index_open(&index, &log, &ignored) == ST_OK)
+        st_index_close(index);
+    st_log_close(&log);
+}
+
+static enum st_code init_locked(uint64_t workspace, strata_init_result *result,
+                                struct st_fault *fault)
+{
+    const char *state = result->state_dir, *name = result->name;
+    struct st_identity id = {.workspace = workspace};
+    snprintf(id.name, sizeof id.name, "%s", name);
+    if (workspace != 0)
+        snprintf(id.reason, sizeof id.reason, "join");
+    if (workspace == 0 && st_env_posix()->random(NULL, &id.workspace, sizeof id.workspace) < 0)
+        return st_fail(fault, ST_IO, "no random numbers");
+    /* The ledger comes first, before the workspace can be copied: see st_ledger_found(). A copy
+     * that joins does not decide. */
+    enum st_code code = st_ledger_found(st_env_posix(), st_alloc_libc(), state, id.workspace, name,
+                                        workspace == 0, fault);
+    if (code == ST_OK)
+        code = st_log_create(st_env_posix(), st_alloc_libc(), state, &id, fault);
+    result->created = code == ST_OK;
+    result->joined = result->created && workspace != 0;
+    if (code == ST_OK) {
+        make_index(state);
+        ignore_in_git(state);
+    }
+    return code == ST_EXISTS ? ST_OK : code;
+}
+
+static enum st_code init_report(const char *state, strata_init_result *result,
+                                struct st_fault *fault)
+{
+    struct st_log log;
+    enum st_code code =
+        st_log_open(&log, st_env_posix(), st_alloc_libc(), state, true, "strata init");
+    if (code == ST_OK) {
+        snprintf(result->workspace, sizeof result->workspace, "%016" PRIx64,
+                 log.identity.workspace);
+        snprintf(result->replica, sizeof result->replica, "%016" PRIx64, log.identity.replica);
+        snprintf(result->name, sizeof result->name, "%s", log.identity.name);
+    } else {
+        *fault = log.fault;
+    }
+    st_log_close(&log);
+    return code;
+}
+
+/* The workspace that the clone around `dir` already belongs to; 0: none. */
+static enum st_code init_discover(const char *dir, const strata_init_options *options, bool dry,
+                                  strata_init_result *result, uint64_t *workspace,
+                                  struct st_fault *fault)
+{
+    char repository[ST_PATH_SIZE];
+    struct st_found found;
+    const char *join = ST_HAS(options, join) ? options->join : NULL;
+    uint64_t wait_ms = ST_HAS(options, network_ms) ? options->network_ms : 0;
+    struct st_progress progress = {0};
+    if (ST_HAS(options, arg))
+        progress = (struct st_progress){.show = options->progress, .arg = options->arg};
+    *workspace = 0;
+    if (ST_HAS(options, found) && options->found)
+        return ST_OK;
+    if (!st_find_repository(dir, repository))
+        return join == NULL ? ST_OK : st_fail(fault, ST_INVALID, "%s is in no Git repository", dir);
+    enum st_code code = st_sync_discover(st_env_posix(), st_alloc_libc(), repository, join, dry,
+                                         wait_ms, progress, &found, fault);
+    if (code != ST_OK)
+        return code;
+    if (found.workspace == 0 && join != NULL)
+        return st_fail(fault, ST_NOT_FOUND, "%.200s carries no workspace; nothing was made", join);
+    if (found.workspace == 0 && found.unreached[0] != '\0') {
+        st_fail(
+            fault, ST_UNAVAILABLE,
+            "%.200s could not be asked whether it carries a workspace to join; nothing was made",
+            found.unreached);
+        return st_hint(fault, "try again when it can be reached; if it certainly carries none, "
+                              "`strata init --new` makes a new workspace");
+    }
+    *workspace = found.workspace;
+    snprintf(result->remote, sizeof result->remote, "%s", found.remote);
+    return ST_OK;
+}
+
+static enum st_code init_state(const char *dir, const strata_init_options *options, bool dry,
+                               uint64_t workspace, strata_init_result *result,
+                               struct st_fault *fault)
+{
+    int fd = -1;
+    enum st_code code =
+        workspace != 0 ? ST_OK : init_discover(dir, options, dry, result, &workspace, fault);
+    if (code != ST_OK)
+        return code;
+    if (dry) { /* what a real run would do */
+        result->created = true;
+        result->joined = workspace != 0;
+        return ST_OK;
+    }
+    code = init_lock(result->state_dir, &fd, fault);
+    if (code == ST_OK && !st_is_state(result->state_dir))
+        code = init_locked(workspace, result, fault);
+    st_fd_close(&fd);
+    return code == ST_OK ? init_report(result->state_dir, result, fault) : code;
+}
+
+int strata_init(const char *dir, const strata_init_options *options, strata_init_result *result,
+                strata_error *error)
+{
+    return st_service_init_copy(dir, options, 0, result, error);
+}
+
+int st_service_init_copy(const char *dir, const strata_init_options *options, uint64_t workspace,
+                         strata_init_result *result, strata_error *error)
+{
+    struct st_fault fault = {0}, warning = {0};
+    enum st_code code = ST_OK;
+    dir = dir != NULL ? dir : ".";
+    memset(result, 0, sizeof *result);
+    if (!ST_HAS(options, name) || options->name == NULL)
+        default_name(result->name);
+    else if (st_agent_check(st_str_of(options->name)) == ST_OK)
+        strcpy(result->name, options->name);
+    else
+        code = st_fail(&fault, ST_INVALID, "'%.80s' cannot be a copy's name", options->name);
+    if (code == ST_OK && ST_HAS(options, state_dir) && options->state_dir != NULL)
+        code = st_lib_state_of(NULL, options->state_dir, result->state_dir, &fault);
+    else if (code == ST_OK)
+        code = st_find_state(dir, true, result->state_dir, &fault);
+    if (code != ST_OK)
+        return st_lib_error_of(error, &fault);
+    bool dry = ST_HAS(options, dry_run) && options->dry_run;
+    bool exists = st_is_state(result->state_dir);
+    if (st_mount_judge(result->state_dir, !dry, &warning) == ST_MOUNT_UNFIT && !exists)
+        return st_lib_error_of(error, &warning);
+    code = exists ? init_report(result->state_dir, result, &fault)
+                  : init_state(dir, options, dry, workspace, result, &fault);
+    warning.code = ST_OK;
+    return st_lib_error_of(error, code == ST_OK ? &warning : &fault);
+}

@@ -1,0 +1,83 @@
+/* landing_bases.c - on which commits of the target a task's work stands; see landing_hand_in.h. */
+#include "api/landing/landing_hand_in.h"
+
+#include "api/commits/git_stale.h"
+#include "api/commits/git_task_tree.h"
+#include "base/os/file_replace.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* The caller frees *known, which the query borrows. */
+static struct st_git_work_query query_of(const struct hand_in *h, char **known)
+{
+    *known = st_file_read(st_hand_in_beside_tree(&h->tree, ST_TREE_BASES).text,
+                          ST_TREE_BASES_SIZE_MAX, NULL);
+    return (struct st_git_work_query){.common_dir = h->tree.common,
+                                      .commit = h->tree.head,
+                                      .tip = h->place.ref,
+                                      .ref = h->place.ref,
+                                      .bases = *known};
+}
+
+/* An agent that names its commit means it. If it has mended the harm, only the sum of its commits may land. */
+int st_hand_in_refuse_stale_files(strata *s, struct hand_in *h, bool is_named)
+{
+    char *known;
+    struct st_git_work_query query = query_of(h, &known);
+    struct st_git_stale stale;
+    st_git_stale_find(&h->tree.git, &query, h->was_handed_in, &stale);
+    free(known);
+
+    h->as_one = stale.is_mended;
+    if (is_named || (stale.from[0] == '\0' && stale.withdrawn[0] == '\0'))
+        return STRATA_OK;
+
+    if (stale.from[0] == '\0')
+        st_lib_fail(
+            s, ST_CONFLICT,
+            "not accepted: a resolved conflict brings back lines that were reverted or taken "
+            "off %.60s; `git show %.12s` has them. Remove them, and commit",
+            h->target, stale.withdrawn);
+    else
+        st_lib_fail(s, ST_CONFLICT,
+                    "not accepted: after a `git reset`, this work undoes what has changed on %.60s "
+                    "meanwhile. Run `git diff --binary %.12s %.12s | git apply --3way`, and commit",
+                    h->target, stale.from, stale.to);
+    return st_lib_hint_format(s,
+                              "nothing was recorded. If the task is to undo that, run "
+                              "`strata done %s --commit %.12s`",
+                              h->entity + 1, h->tree.head);
+}
+
+/* The lander may be on another machine, which has not seen the target as this one has. And a person who
+ * removes a secret may also empty the reflog. So the task records where its own work begins. */
+void st_hand_in_find_bases(strata *s, struct hand_in *h)
+{
+    struct st_git_tree *t = &h->tree;
+    const char *const args[] = {"merge-base", t->head, h->place.ref, NULL};
+    char fork[ST_OBJECT_ID_SIZE];
+    if (st_git_line(&t->git, args, fork, sizeof fork) != ST_OK)
+        fork[0] = '\0';
+    memcpy(h->bases, fork, sizeof fork);
+
+    char *known;
+    struct st_git_work_query query = query_of(h, &known);
+    struct st_git_work work;
+    bool is_found = st_git_work_find(&t->git, &query, &work) == ST_OK;
+    bool stands_on_first_base = known != NULL && strncmp(known, fork, strlen(fork)) == 0;
+    free(known);
+
+    for (size_t i = 0; is_found && i < work.left_out_count; i++) {
+        size_t size = strlen(h->bases);
+        snprintf(h->bases + size, sizeof h->bases - size, "%s%s", size > 0 ? " " : "",
+                 work.left_out[i]);
+    }
+    h->as_one |=
+        is_found && work.count > 1 && st_exists(st_hand_in_beside_tree(t, ST_TREE_AS_ONE).text);
+
+    bool is_of_run = st_hand_in_is_own_tree_of_run(h);
+    bool may_have_parts = is_of_run ? !stands_on_first_base : strcmp(fork, t->head) == 0;
+    if (may_have_parts && fork[0] != '\0')
+        st_hand_in_note_parts_on_target(s, h, fork, is_of_run);
+}

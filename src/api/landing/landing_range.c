@@ -1,0 +1,344 @@
+/* landing_range.c - see landing_range.h. */
+#include "api/landing/landing_range.h"
+
+#include "api/commits/git_span.h"
+#include "base/util/text_scan.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+void st_range_take_id(struct st_str *text, char separator, char out[ST_OBJECT_ID_SIZE])
+{
+    struct st_str word = st_take_until(text, separator);
+    snprintf(out, ST_OBJECT_ID_SIZE, "%.*s", (int)word.n, word.n > 0 ? word.p : "");
+    if (!st_object_id_valid(out))
+        out[0] = '\0';
+}
+
+static bool has_span_to(const strata_range *range, const char *commit)
+{
+    for (size_t i = 0; i < range->span_count; i++)
+        if (strcmp(range->spans[i].to, commit) == 0)
+            return true;
+    return false;
+}
+
+static void add_span(strata_range *range, const strata_span *span)
+{
+    bool is_change =
+        span->from[0] != '\0' && span->to[0] != '\0' && strcmp(span->from, span->to) != 0;
+    if (is_change && !has_span_to(range, span->to) && range->span_count < STRATA_SPANS_MAX)
+        range->spans[range->span_count++] = *span;
+}
+
+/* --- what is recorded ------------------------------------------------------------------------- */
+
+enum st_code st_range_read_last(strata *s, const char *entity, struct st_last_work *out)
+{
+    struct st_attribute a;
+    struct st_str value = {0};
+    *out = (struct st_last_work){0};
+    enum st_code code = st_task_shown(s, entity, "commit", &value, &a);
+    st_range_take_id(&value, ' ', out->commit);
+
+    if (code == ST_OK)
+        code = st_task_shown(s, entity, STRATA_LANDING_BASES, &value, &a);
+    snprintf(out->bases, sizeof out->bases, "%.*s", (int)value.n, value.n > 0 ? value.p : "");
+
+    if (code == ST_OK)
+        code = st_task_shown(s, entity, "land_step", &value, &a);
+    st_range_take_id(&value, ' ', out->step.from);
+    st_range_take_id(&value, ' ', out->step.to);
+    st_range_take_id(&value, ' ', out->stepped);
+    return code;
+}
+
+/* A task that 0.5.0 has landed has only the move of the target. */
+static enum st_code add_older_landing(strata *s, const char *entity, strata_range *range)
+{
+    struct st_attribute a;
+    struct st_str landed;
+    enum st_code code = st_task_shown(s, entity, "landed", &landed, &a);
+    if (code != ST_OK || !st_text_starts(landed, "on "))
+        return code;
+
+    struct st_last_work last;
+    code = st_range_read_last(s, entity, &last);
+    if (strcmp(last.step.to, last.commit) == 0)
+        add_span(range, &last.step);
+    return code;
+}
+
+/* An undo writes `change` again, so it counts only until the next landing does. Nor does one that was
+ * cancelled before it had landed. */
+static enum st_code read_undo(strata *s, const char *entity, struct st_dot change,
+                              strata_range *out)
+{
+    struct st_attribute a;
+    struct st_str link = {0};
+    enum st_code code = st_task_shown(s, entity, "undone", &link, &a);
+    if (code != ST_OK || link.n < 2 || st_dot_compare(a.items[a.shown].dot, change) != 0)
+        return code;
+
+    char undo[ST_NUMBERED_SIZE + 1];
+    snprintf(undo, sizeof undo, "%.*s", (int)link.n, link.p);
+
+    struct st_task t;
+    struct st_str landed = {0};
+    code = st_task_summary(s, undo, &t);
+    if (code == ST_OK)
+        code = st_task_shown(s, undo, "landed", &landed, &a);
+    if (code == ST_OK && (t.state != ST_TASK_CANCELLED || landed.n > 0))
+        snprintf(out->undone_by, sizeof out->undone_by, "%s", undo + 1);
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+enum st_code st_range_read(strata *s, const char *entity, strata_range *out)
+{
+    *out = (strata_range){.size = sizeof *out};
+    struct st_attribute a;
+    struct st_str lines = {0};
+    enum st_code code = st_task_shown(s, entity, "change", &lines, &a);
+    struct st_dot written = lines.n > 0 ? a.items[a.shown].dot : (struct st_dot){0};
+    while (code == ST_OK && lines.n > 0) {
+        struct st_str line = st_take_until(&lines, '\n');
+        strata_span span;
+        st_range_take_id(&line, ' ', span.from);
+        st_range_take_id(&line, ' ', span.to);
+        span.files = st_task_number_in(st_take_until(&line, ' '));
+        span.added = st_task_number_in(st_take_until(&line, ' '));
+        span.removed = st_task_number_in(line);
+        add_span(out, &span);
+    }
+
+    if (code == ST_OK && out->span_count == 0)
+        code = add_older_landing(s, entity, out);
+    else if (code == ST_OK)
+        code = read_undo(s, entity, written, out);
+
+    out->has_landed = out->span_count > 0 && out->undone_by[0] == '\0';
+    return code;
+}
+
+void st_range_write(const strata_range *range, struct st_buf *out)
+{
+    for (size_t i = 0; i < range->span_count; i++) {
+        const strata_span *span = &range->spans[i];
+        st_buf_printf(out, "%s%s %s %" PRIu64 " %" PRIu64 " %" PRIu64, i > 0 ? "\n" : "",
+                      span->from, span->to, span->files, span->added, span->removed);
+    }
+}
+
+/* --- asking Git ------------------------------------------------------------------------------- */
+
+static void count_spans(struct st_git *g, strata_range *range)
+{
+    for (size_t i = 0; i < range->span_count; i++)
+        if (range->spans[i].files == 0)
+            st_git_span_count(g, &range->spans[i]);
+}
+
+/* The parts that the agent has put on the target by itself. The bases have the newest first. */
+static void add_parts(strata_range *range, struct st_str bases)
+{
+    if (bases.n == 0)
+        return;
+
+    struct st_str word = st_take_until(&bases, ' ');
+    add_parts(range, bases);
+
+    strata_span part = {0};
+    st_range_take_id(&word, '.', part.from);
+    if (st_take_text(&word, "."))
+        st_range_take_id(&word, ' ', part.to);
+    add_span(range, &part);
+}
+
+static bool is_below(struct st_git_tree *t, const char *commit, const char *tip)
+{
+    return commit[0] != '\0' && st_git_history_has(&t->git, tip, commit) == 1;
+}
+
+/* The task's commits, from where they leave the target. If they never do, only the last one is known. */
+static void add_own_commits(struct st_git_tree *t, const struct st_last_work *last,
+                            const char *target, strata_range *range)
+{
+    strata_span own = {0};
+    memcpy(own.to, last->commit, sizeof own.to);
+
+    const char *const fork[] = {"merge-base", own.to, target, NULL};
+    if (st_git_line(&t->git, fork, own.from, sizeof own.from) != ST_OK)
+        return;
+
+    /* If the target has the commit by now, only the hand-in tells where the work has left it. */
+    struct st_str bases = st_str_of(last->bases);
+    char base[ST_OBJECT_ID_SIZE];
+    st_range_take_id(&bases, ' ', base);
+    if (strcmp(own.from, own.to) == 0 && is_below(t, base, own.to))
+        memcpy(own.from, base, sizeof own.from);
+
+    /* Commits that have landed under another hash lie above the fork, and are not this task's. */
+    st_range_take_id(&bases, ' ', base);
+    if (is_below(t, base, own.to) && !is_below(t, base, own.from))
+        memcpy(own.from, base, sizeof own.from);
+
+    char parent[ST_OBJECT_ID_SIZE + 1];
+    snprintf(parent, sizeof parent, "%s^", own.to);
+    const char *const args[] = {"rev-parse", "--verify", "--quiet", parent, NULL};
+    bool was_handed_in = last->bases[0] != '\0' || strcmp(target, "HEAD") == 0;
+    if (strcmp(own.from, own.to) == 0 && was_handed_in)
+        (void)st_git_line(&t->git, args, own.from, sizeof own.from);
+    add_span(range, &own);
+}
+
+void st_range_note_landing(strata *s, const char *entity, const char *landed, struct st_buf *out)
+{
+    strata_range range;
+    struct st_last_work last;
+    if (st_lib_begin(s) != STRATA_OK)
+        return;
+
+    enum st_code code = st_range_read(s, entity, &range);
+    if (code == ST_OK)
+        code = st_range_read_last(s, entity, &last);
+    st_lib_end(s);
+    if (code != ST_OK)
+        return;
+
+    if (!range.has_landed)
+        range.span_count = 0;
+
+    add_parts(&range, st_str_of(last.bases));
+    bool has_moved = strcmp(last.step.to, landed) == 0 && strcmp(last.stepped, last.commit) == 0;
+    if (has_moved)
+        add_span(&range, &last.step);
+
+    struct st_git_tree tree;
+    if (st_git_tree_open(s->dir, &tree)) {
+        if (!has_moved && last.commit[0] != '\0')
+            add_own_commits(&tree, &last, landed, &range);
+        count_spans(&tree.git, &range);
+    }
+    st_range_write(&range, out);
+}
+
+int st_range_note_part(strata *s, const char *entity, const char *from, const char *to,
+                       struct st_buf *out)
+{
+    strata_range range;
+    int code = st_lib_begin(s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(s, st_range_read(s, entity, &range));
+    if (code != STRATA_OK)
+        return code;
+
+    if (!range.has_landed)
+        range.span_count = 0;
+
+    strata_span part = {0};
+    snprintf(part.from, sizeof part.from, "%s", from);
+    snprintf(part.to, sizeof part.to, "%s", to);
+    add_span(&range, &part);
+
+    struct st_git_tree tree;
+    if (st_git_tree_open(s->dir, &tree))
+        count_spans(&tree.git, &range);
+    st_range_write(&range, out);
+    return out->failed ? st_lib_no_memory(s) : STRATA_OK;
+}
+
+int strata_landing_note_move(strata *s, const char *id)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_last_work last;
+    strata_range range;
+    code = st_task_find(s, id, entity);
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_range_read(s, entity, &range));
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_range_read_last(s, entity, &last));
+    st_lib_end(s);
+    if (code != STRATA_OK)
+        return code;
+
+    bool has_step = last.stepped[0] != '\0' && strcmp(last.stepped, last.commit) == 0;
+    if (!has_step || has_span_to(&range, last.step.to))
+        return STRATA_OK;
+
+    struct hand_in h = {.entity = entity};
+    code = st_hand_in_read(s, &h);
+    if (code != STRATA_OK)
+        return code;
+
+    st_hand_in_open(s, &h);
+    if (!h.in_git || h.target[0] == '\0' || !is_below(&h.tree, last.step.to, h.place.ref))
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf change = st_buf_new();
+    code = st_range_note_part(s, entity, last.step.from, last.step.to, &change);
+    if (code != STRATA_OK || change.n == 0)
+        return code;
+
+    struct st_op op = st_task_op(ST_OP_SET, entity, "change", st_buf_str(&change));
+    struct st_record r = st_lib_record(s, &op, 1);
+    return st_lib_append(s, &r, NULL, NULL, 0);
+}
+
+/* For a task that is not done, the work that has not landed matters most. */
+static int ask_git(strata *s, const char *entity, const struct st_last_work *last,
+                   strata_range *range)
+{
+    struct hand_in h = {.entity = entity};
+    int code = st_hand_in_read(s, &h);
+    if (code != STRATA_OK)
+        return code;
+
+    st_hand_in_open(s, &h);
+    if (!h.in_git)
+        return STRATA_OK;
+
+    strata_range newer = {.size = sizeof newer};
+    if (last->commit[0] != '\0') {
+        add_parts(&newer, st_str_of(last->bases));
+        add_own_commits(&h.tree, last, h.target[0] != '\0' ? h.place.ref : "HEAD", &newer);
+    }
+    if (newer.span_count > 0)
+        *range = newer;
+
+    count_spans(&h.tree.git, range);
+    return STRATA_OK;
+}
+
+int strata_task_range(strata *s, const char *id, unsigned flags, strata_range *out)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_last_work last;
+    struct st_item landed = {0};
+    code = st_task_find(s, id, entity);
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_range_read(s, entity, out));
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_range_read_last(s, entity, &last));
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_task_beside_state(s, entity, "landed", &landed));
+    st_lib_end(s);
+    if (code != STRATA_OK || (flags & STRATA_RANGE_ASK_GIT) == 0)
+        return code;
+
+    const strata_span *newest = out->has_landed ? &out->spans[out->span_count - 1] : NULL;
+    bool is_all_there =
+        newest != NULL && (landed.value.n > 0 || strcmp(newest->to, last.commit) == 0);
+    if (is_all_there)
+        last.commit[0] = '\0';
+
+    bool is_counted = newest == NULL || newest->files > 0;
+    return last.commit[0] == '\0' && is_counted ? STRATA_OK : ask_git(s, entity, &last, out);
+}

@@ -1,0 +1,289 @@
+/* landing_rule_change.c - checks and stores a person's change to the rules of landing. */
+#include "api/landing/landing_rule_parts.h"
+
+#include "base/os/file_replace.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+/* The bounds of a check's time limit are those of the other rules. */
+#define TIMEOUT_FIELD (&st_task_fields[ST_TASK_FIELD_TIMEOUT_MS])
+
+/* See git-check-ref-format(1). A leading dash would make the name an option of git. */
+static bool is_branch_name(const char *name)
+{
+    static const char *const forbidden[] = {"..", "//", "/.", "@{", ".lock/"};
+    for (size_t i = 0; i < sizeof forbidden / sizeof *forbidden; i++)
+        if (strstr(name, forbidden[i]) != NULL)
+            return false;
+
+    size_t size = strlen(name);
+    bool bad_start = strchr("-/.", name[0]) != NULL || strcmp(name, "HEAD") == 0;
+    bool bad_end = strchr("/.", name[size - 1]) != NULL ||
+                   (size >= 5 && strcmp(name + size - 5, ".lock") == 0);
+    return !bad_start && !bad_end && strpbrk(name, " ~^:?*[\\") == NULL &&
+           st_name_check(st_str_of(name)) == ST_OK;
+}
+
+static bool is_given(const char *text)
+{
+    return text != NULL && text[0] != '\0';
+}
+
+static bool is_above(uint64_t number, uint64_t max)
+{
+    return number != STRATA_RULE_REMOVE && number > max;
+}
+
+static int check_counts(strata *s, const strata_landing_change *c)
+{
+    if (is_above(c->check_retries, STRATA_CHECK_RETRIES_MAX))
+        return st_lib_fail(s, ST_INVALID, "a check is repeated at most %d times",
+                           STRATA_CHECK_RETRIES_MAX);
+    if (is_above(c->check_jobs, STRATA_CHECK_JOBS_MAX))
+        return st_lib_fail(s, ST_INVALID, "at most %d checks run at once", STRATA_CHECK_JOBS_MAX);
+    if (is_above(c->open_requests, STRATA_OPEN_REQUESTS_MAX))
+        return st_lib_fail(s, ST_INVALID, "at most %d pull requests are open at once",
+                           STRATA_OPEN_REQUESTS_MAX);
+    return STRATA_OK;
+}
+
+static int check_change(strata *s, const strata_landing_change *c)
+{
+    if (c->channel != NULL && c->task != NULL)
+        return st_lib_fail(s, ST_USAGE, "a rule is for a channel or for a task, not for both");
+    if (is_given(c->target) && !is_branch_name(c->target))
+        return st_lib_fail(s, ST_INVALID, "'%.100s' is not the name of a branch", c->target);
+    if (is_given(c->check) && st_task_blank(c->check))
+        return st_lib_fail(s, ST_INVALID, "the check is empty");
+    if (is_given(c->method) && st_landing_method_named(c->method) == NULL)
+        return st_lib_fail(s, ST_INVALID, "the method is rebase, merge or squash, not '%.40s'",
+                           c->method);
+
+    uint64_t ms = c->check_timeout_ms;
+    bool sets_time = ms != 0 && ms != STRATA_RULE_REMOVE;
+    if (sets_time && (ms < TIMEOUT_FIELD->min || ms > TIMEOUT_FIELD->max))
+        return st_lib_fail(s, ST_INVALID, "the time limit of a check is 1 second to 30 days");
+    return is_given(c->check) ? st_lib_value(s, "check", st_str_of(c->check)) : STRATA_OK;
+}
+
+/* A tree's commands start there, so it must not lead out of the tree. */
+static bool is_folder_name(const char *folder)
+{
+    for (struct st_str rest = st_str_of(folder); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, '/');
+        if (name.n == 0 || st_str_equal(name, ST_STR("..")) || st_str_equal(name, ST_STR(".git")))
+            return false;
+    }
+    return true;
+}
+
+static int check_tree_parts(strata *s, const char *const texts[ST_LAND_PARTS])
+{
+    for (enum st_landing_part part = ST_LAND_SETUP; part < ST_LAND_PARTS; part++) {
+        if (!is_given(texts[part]))
+            continue;
+        if (st_task_blank(texts[part]))
+            return st_lib_fail(s, ST_INVALID, "the rule `%s` is empty",
+                               st_landing_part_names[part]);
+
+        int code = st_lib_value(s, st_landing_part_names[part], st_str_of(texts[part]));
+        if (code != STRATA_OK)
+            return code;
+    }
+
+    const char *from = texts[ST_LAND_FROM];
+    if (is_given(from) && !is_branch_name(from))
+        return st_lib_fail(s, ST_INVALID, "'%.100s' is not the name of a branch", from);
+
+    const char *folder = texts[ST_LAND_FOLDER];
+    if (is_given(folder) && !is_folder_name(folder))
+        return st_lib_fail(s, ST_INVALID, "'%.100s' is no folder below the top of the repository",
+                           folder);
+    return STRATA_OK;
+}
+
+static int check_paths(strata *s, const char *lines)
+{
+    if (!is_given(lines) || strcmp(lines, "none") == 0)
+        return STRATA_OK;
+
+    for (struct st_str rest = st_str_of(lines); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\n');
+        struct st_str below = path;
+        if (!st_take_text(&below, "/") && !st_take_text(&below, "~/"))
+            return st_lib_fail(s, ST_INVALID, "the path '%.*s' begins neither with / nor with ~/",
+                               (int)path.n, path.p);
+    }
+    return STRATA_OK;
+}
+
+static int find_scope(strata *s, const strata_landing_change *c, char scope[ST_SCOPE_SIZE],
+                      struct st_landing_rule *before)
+{
+    int code = c->channel != NULL ? st_lib_name(s, "channel", c->channel) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    if (c->channel != NULL)
+        snprintf(scope, ST_SCOPE_SIZE, ST_CHANNEL_SCOPE "%s", c->channel);
+    if (c->task != NULL)
+        code = st_task_find(s, c->task, scope);
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_landing_scope_read(s, scope, before));
+
+    st_lib_end(s);
+    return code;
+}
+
+/* The value in the log, for a part that the person gave as `text`. */
+static const char *value_in_log(enum st_landing_part part, const char *text)
+{
+    if (!st_landing_is_local(part) || text[0] == '\0')
+        return text;
+    return strcmp(text, "none") == 0 ? "no" : "yes";
+}
+
+static int keep_locally(strata *s, enum st_landing_part part, const char *scope, const char *text)
+{
+    struct st_pathname path;
+    if (!st_landing_local_path(s, part, scope, &path)) {
+        st_lib_fail(s, ST_INVALID, "there is no directory for your own settings");
+        return st_lib_hint(s, "set HOME or XDG_STATE_HOME to an absolute path");
+    }
+
+    /* A confined process cannot write there. Its note would make the person's text look outdated. */
+    struct st_fault fault;
+    if (st_exists(path.text) && !st_file_write(path.text, ST_FILE_APPEND, ST_STR("")) &&
+        errno == EROFS) {
+        st_fail_system(&fault, -errno, "cannot write %s", path.text);
+        return st_lib_fault(s, &fault);
+    }
+
+    bool has_text = strcmp(value_in_log(part, text), "yes") == 0;
+    int code = st_landing_text_note(s, path.text, has_text ? text : "");
+    if (code != STRATA_OK)
+        return code;
+
+    if (!has_text) {
+        if (part == ST_LAND_TARGET)
+            (void)st_file_remove(st_landing_hidden_path(&path).text);
+
+        /* Who cannot write there must not lift the rule in the log either. */
+        if (st_file_remove(path.text) || errno == ENOENT || errno == ENOTDIR)
+            return STRATA_OK;
+
+        st_fail_system(&fault, -errno, "cannot remove %s", path.text);
+        return st_lib_fault(s, &fault);
+    }
+
+    (void)st_directory_make_above(path.text, 0700); /* if it fails, the write says why */
+    if (st_file_put_shared(st_env_posix(), path.text, st_str_of(text), true, &fault) != ST_OK)
+        return st_lib_fault(s, &fault);
+    return STRATA_OK;
+}
+
+static void warn_of_old_copies(strata *s, const char *since, const char *what_they_do)
+{
+    if (st_lib_begin(s) != STRATA_OK)
+        return;
+
+    const char *names;
+    size_t count;
+    if (st_old_copies(s, since, &names, &count) == STRATA_OK && count > 0)
+        st_lib_notice(s,
+                      "update Strata on %s: an older version %s; "
+                      "each of those becomes a case in `strata pending`",
+                      names, what_they_do);
+    st_lib_end(s);
+}
+
+#define NUMBER_SIZE 24
+
+/* A number of a change, in the form of its texts: NULL keeps the part, and "" removes it. */
+static const char *number_as_text(uint64_t number, char text[NUMBER_SIZE])
+{
+    if (number == 0)
+        return NULL;
+    if (number == STRATA_RULE_REMOVE)
+        return "";
+
+    snprintf(text, NUMBER_SIZE, "%" PRIu64, number);
+    return text;
+}
+
+int strata_landing_rule_set(strata *s, const strata_landing_change *change)
+{
+    char timeout[NUMBER_SIZE], retries[NUMBER_SIZE], jobs[NUMBER_SIZE], requests[NUMBER_SIZE];
+    const char *texts[ST_LAND_PARTS] = {change->target, change->check, change->method,
+                                        number_as_text(change->check_timeout_ms, timeout)};
+    if (ST_HAS(change, open_requests)) {
+        texts[ST_LAND_SETUP] = change->setup;
+        texts[ST_LAND_SETUP_WHEN] = change->setup_when;
+        texts[ST_LAND_FOLDER] = change->folder;
+        texts[ST_LAND_MESSAGE] = change->message;
+        texts[ST_LAND_RETRIES] = number_as_text(change->check_retries, retries);
+        texts[ST_LAND_JOBS] = number_as_text(change->check_jobs, jobs);
+        texts[ST_LAND_CONFINE] = change->confine;
+        texts[ST_LAND_CONFINE_READ] = change->confine_read;
+        texts[ST_LAND_CONFINE_WRITE] = change->confine_write;
+        texts[ST_LAND_CONFINE_ENV] = change->confine_env;
+        texts[ST_LAND_GUARD] = change->guard;
+        texts[ST_LAND_GUARD_EXISTING] = change->guard_existing;
+        texts[ST_LAND_FROM] = change->from;
+        texts[ST_LAND_VIA] = change->via;
+        texts[ST_LAND_AUTO_MERGE] = change->auto_merge;
+        texts[ST_LAND_OPEN_REQUESTS] = number_as_text(change->open_requests, requests);
+    }
+
+    char scope[ST_SCOPE_SIZE] = "";
+    struct st_landing_rule before = {0};
+    int code = check_change(s, change);
+    if (code == STRATA_OK && ST_HAS(change, open_requests))
+        code = check_counts(s, change);
+    if (code == STRATA_OK)
+        code = check_tree_parts(s, texts);
+    if (code == STRATA_OK)
+        code = check_paths(s, texts[ST_LAND_CONFINE_READ]);
+    if (code == STRATA_OK)
+        code = check_paths(s, texts[ST_LAND_CONFINE_WRITE]);
+    if (code == STRATA_OK)
+        code = find_scope(s, change, scope, &before);
+
+    /* A value that stays is not written again, because its time tells since when the rule applies. */
+    char attributes[ST_LAND_PARTS][ST_LANDING_ATTRIBUTE_SIZE];
+    struct st_op ops[ST_LAND_PARTS];
+    struct st_record r = st_lib_record(s, ops, 0);
+    for (enum st_landing_part part = 0; part < ST_LAND_PARTS && code == STRATA_OK; part++) {
+        const char *value = texts[part] != NULL ? value_in_log(part, texts[part]) : NULL;
+        if (value == NULL || strcmp(value, before.parts[part].value) == 0)
+            continue;
+
+        st_landing_attribute(part, scope, attributes[part]);
+        code = st_lib_name(s, "rule with its channel", attributes[part]);
+        ops[r.op_count++] = st_task_op(value[0] != '\0' ? ST_OP_SET : ST_OP_UNSET,
+                                       ST_LANDING_ENTITY, attributes[part], st_str_of(value));
+    }
+
+    for (enum st_landing_part part = 0; part < ST_LAND_PARTS && code == STRATA_OK; part++)
+        if (texts[part] != NULL && st_landing_is_local(part))
+            code = keep_locally(s, part, scope, texts[part]);
+    if (code == STRATA_OK && r.op_count > 0)
+        code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
+    if (code == STRATA_OK)
+        code = st_landing_targets_place(s);
+
+    if (code == STRATA_OK && (is_given(change->target) || is_given(change->check)))
+        warn_of_old_copies(s, "0.5.0", "finishes tasks without landing them");
+
+    bool restrains = is_given(texts[ST_LAND_CONFINE]) || is_given(texts[ST_LAND_GUARD]) ||
+                     is_given(texts[ST_LAND_GUARD_EXISTING]);
+    if (code == STRATA_OK && restrains)
+        warn_of_old_copies(s, "0.6.0", "lands tasks without confinement or guards");
+    else if (code == STRATA_OK && is_given(texts[ST_LAND_VIA]))
+        warn_of_old_copies(s, "0.6.0", "that has a target pushes tasks without a pull request");
+    return code;
+}

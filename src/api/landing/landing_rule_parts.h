@@ -1,0 +1,48 @@
+/*
+ * landing_rule_parts.h - how the parts of a rule are stored; for the files that read and change them.
+ *
+ * An attribute of ST_LANDING_ENTITY is the name of a part, a space and a scope: "check channel docs".
+ * Except for the method and the numbers, its value is only "yes" or "no". An agent may be able to
+ * write to the state directory, so the texts are files in the user's own directory, one for each
+ * attribute.
+ */
+#ifndef ST_LANDING_RULE_PARTS_H
+#define ST_LANDING_RULE_PARTS_H
+
+#include "api/landing/landing_state.h"
+
+#define ST_CHANNEL_SCOPE          "channel "
+#define ST_LANDING_ATTRIBUTE_SIZE (ST_SCOPE_SIZE + 16)
+
+extern const char *const st_landing_part_names[ST_LAND_PARTS];
+
+void st_landing_attribute(enum st_landing_part part, const char *scope,
+                          char out[ST_LANDING_ATTRIBUTE_SIZE]);
+/* Static. NULL: there is no such method. */
+const char *st_landing_method_named(const char *name);
+/* Within a read: fills the parts that this scope sets, unless a nearer one has. */
+enum st_code st_landing_scope_read(strata *s, const char *scope, struct st_landing_rule *rule);
+/* Within a read: the parts that this scope sets itself. An exemption reads "none". */
+enum st_code st_landing_scope_lend(strata *s, const char *scope, strata_landing_settings *out);
+
+/* Whether the text of this part is a file of this machine. */
+bool st_landing_is_local(enum st_landing_part part);
+/* That file. False: the user has no directory. */
+bool st_landing_local_path(const strata *s, enum st_landing_part part, const char *scope,
+                           struct st_pathname *out);
+
+/* --- landing_rule_texts.c --------------------------------------------------------------------- */
+
+/* Call it before the text of a part is written. "": it is removed. */
+int st_landing_text_note(strata *s, const char *path, const char *text);
+/* Whether a person has since replaced this text, which is now in the file again. */
+bool st_landing_text_is_outdated(const strata *s, const char *path, const char *text);
+
+/* --- landing_rule_hiding.c -------------------------------------------------------------------- */
+
+/* Where the file of a target is while it is hidden from older programs. */
+struct st_pathname st_landing_hidden_path(const struct st_pathname *path);
+/* After a change of the rules: hides the targets, or shows them again. */
+int st_landing_targets_place(strata *s);
+
+#endif

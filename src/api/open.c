@@ -1,0 +1,161 @@
+/* open.c - opening and closing a workspace. */
+#include "api/workspace.h"
+
+#include "api/coordination/agent_heartbeats.h"
+#include "api/files/uncommitted.h"
+#include "api/landing/landing_state.h"
+#include "api/landing/task_git_advice.h"
+#include "api/recurring/recurring.h"
+#include "api/tasks/operator_guard.h"
+#include "engine/store/archive/archive.h"
+#include "engine/store/archive/past_events.h"
+#include "engine/strong/ledger/ledger.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+const char *strata_version(void)
+{
+    return STRATA_VERSION;
+}
+
+static const char *start_of(const char *dir)
+{
+    if (dir == NULL)
+        dir = getenv("STRATA_DIR");
+    return dir != NULL && dir[0] != '\0' ? dir : ".";
+}
+
+enum st_code st_lib_state_of(const char *dir, const char *state_dir, char out[ST_PATH_SIZE],
+                             struct st_fault *fault)
+{
+    if (state_dir != NULL) {
+        if (strlen(state_dir) >= ST_PATH_SIZE)
+            return st_fail(fault, ST_LIMIT, "the path of the state is over %d bytes",
+                           ST_PATH_SIZE - 1);
+        strcpy(out, state_dir);
+        return ST_OK;
+    }
+    return st_find_state(start_of(dir), false, out, fault);
+}
+
+static enum st_code open_state(strata *s, const char *dir, const strata_options *o,
+                               struct st_fault *fault)
+{
+    char state[ST_PATH_SIZE], what[128];
+    const char *program = ST_HAS(o, program) && o->program != NULL ? o->program : "strata";
+    if (ST_HAS(o, agent) && o->agent != NULL) {
+        if (st_agent_check(st_str_of(o->agent)) != ST_OK) {
+            st_fail(fault, ST_INVALID, "'%.80s' is not an agent's name", o->agent);
+            return st_hint(fault,
+                           "1 to %d of letters, digits, dot, dash and underscore, not "
+                           "starting with a dot or a dash",
+                           ST_AGENT_SIZE_MAX);
+        }
+        strcpy(s->agent, o->agent);
+    }
+    if (ST_HAS(o, incarnation))
+        s->incarnation = o->incarnation;
+    enum st_code code =
+        st_lib_state_of(dir, ST_HAS(o, state_dir) ? o->state_dir : NULL, state, fault);
+    if (code != ST_OK)
+        return code;
+    snprintf(what, sizeof what, "%s%s%s", program, s->agent[0] != '\0' ? ", " : "", s->agent);
+    code = st_log_open(&s->log, st_env_posix(), st_alloc_libc(), state,
+                       ST_HAS(o, read_only) && o->read_only, what);
+    if (code != ST_OK)
+        *fault = s->log.fault;
+    s->log.receive_snapshot = st_archive_receive;
+    if (ST_HAS(o, wait_ms) && o->wait_ms != 0)
+        s->log.wait_ms = o->wait_ms;
+    char real[ST_PATH_SIZE];
+    s->dir = st_real_path(start_of(dir), real) ? strdup(real) : NULL;
+    return code;
+}
+
+static const struct st_task_hooks task_hooks = {
+    .has_rules = st_landing_is_used,
+    .must_land = st_landing_is_required,
+    .hand_in = st_landing_hand_in,
+    .hand_in_again = st_landing_hand_in_again,
+    .instead_of_done = st_landing_instead_of_done,
+    .read_target = st_task_read_target,
+    .advise_git = st_task_advise_git,
+
+    .complete_draft = st_draft_schedule,
+    .complete_record = st_recurring_add_ops,
+    .read_recurrence = st_recurrence_read,
+    .schedules_stamp = st_recurring_stamp,
+    .make_due = st_recurring_settle,
+};
+
+int strata_open(const char *dir, const strata_options *options, strata **out, strata_error *error)
+{
+    struct st_fault fault = {0};
+    strata *s = calloc(1, sizeof *s);
+    if (s == NULL) {
+        st_fail(&fault, ST_NO_MEMORY, "out of memory");
+        return st_lib_error_of(error, &fault);
+    }
+    s->take_fetched = st_sync_take_fetched;
+    s->name_uncommitted = st_uncommitted_names;
+    s->task_hooks = &task_hooks;
+    st_landing_guard_install(s);
+    st_person_guard_install(s);
+    s->marks_fd = s->slot_fd = s->lander_fd = -1;
+    st_read_scratch_init(&s->read, st_alloc_libc());
+    enum st_code code = open_state(s, dir, options, &fault);
+    if (code != ST_OK) {
+        strata_close(s);
+        return st_lib_error_of(error, &fault);
+    }
+    st_lib_log_notices(s);
+    snprintf(s->workspace_id, sizeof s->workspace_id, "%016" PRIx64, s->log.identity.workspace);
+    snprintf(s->replica_id, sizeof s->replica_id, "%016" PRIx64, s->log.identity.replica);
+    st_presence_arrive(s, NULL);
+    *out = s;
+    return ST_OK;
+}
+
+int strata_repair(const char *dir, const strata_options *options, strata_error *error)
+{
+    struct st_fault fault = {0};
+    char state[ST_PATH_SIZE];
+    enum st_code code =
+        st_lib_state_of(dir, ST_HAS(options, state_dir) ? options->state_dir : NULL, state, &fault);
+    if (code == ST_OK)
+        code = st_log_repair(st_env_posix(), st_alloc_libc(), state, "strata repair", &fault);
+    return code == ST_OK ? STRATA_OK : st_lib_error_of(error, &fault);
+}
+
+void strata_close(strata *s)
+{
+    if (s == NULL)
+        return;
+    strata_lander_end(s);
+    st_presence_leave(s);
+    st_files_close(s);
+    st_ledger_close(s->ledger);
+    st_past_close(s->past);
+    st_index_close(s->index);
+    st_fd_close(&s->marks_fd);
+    st_fd_close(&s->slot_fd);
+    st_log_close(&s->log);
+    st_read_scratch_release(&s->read);
+    st_arena_reset(&s->arena);
+    free(s->names);
+    free(s->held.list);
+    free(s->dir);
+    free(s);
+}
+
+const char *strata_state_dir(const strata *s)
+{
+    return s->log.dir;
+}
+
+bool strata_is_read_only(const strata *s)
+{
+    return s->log.read_only;
+}

@@ -1,0 +1,456 @@
+/* pending.c - what waits for a decision: values that two copies wrote concurrently, and values that
+ * an agent overwrote after reading an older one. */
+#include "api/facts/facts.h"
+#include "api/files/tracked_items.h"
+#include "api/tasks/once_tool_list.h"
+#include "api/tasks/tasks.h"
+#include "engine/core/own_entities.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+/* A 'p' or 'u' row. Its id is short, for people: 32 bits of a hash of the key. */
+struct pending_row {
+    bool unseen;
+    const char *wanted; /* only the row with this id; NULL: any */
+    char id[ST_ID_SIZE];
+    char key[2 * ST_NAME_SIZE_MAX + 3];
+    size_t key_size; /* 0: before the first row, or after the last */
+};
+
+static struct st_str key_of(const struct pending_row *row)
+{
+    return (struct st_str){row->key, row->key_size};
+}
+
+static void id_of(char letter, struct st_str key, char id[ST_ID_SIZE])
+{
+    snprintf(id, ST_ID_SIZE, "%c%08" PRIx32, letter, (uint32_t)st_checksum(key.p, key.n));
+}
+
+static enum st_code take_row(void *arg, struct st_str key, struct st_str value)
+{
+    struct pending_row *row = arg;
+    (void)value;
+    id_of(row->unseen ? 'u' : 'c', key, row->id);
+    if (row->wanted != NULL &&
+        !st_str_equal(st_str_of(row->id), (struct st_str){row->wanted, strcspn(row->wanted, ".")}))
+        return ST_OK;
+    if (key.n > sizeof row->key)
+        return ST_DAMAGED;
+    memcpy(row->key, key.p, key.n);
+    row->key_size = key.n;
+    return ST_SCAN_STOP;
+}
+
+/* Each row gets its own scan, because nothing else can be read during one. */
+static enum st_code next_row(strata *s, struct pending_row *row)
+{
+    const struct st_kv *kv = st_index_kv(s->index);
+    const struct pending_row after = *row;
+    row->key_size = 0;
+    return kv->scan(kv->ctx, st_str_of(row->unseen ? "u" : "p"), key_of(&after), take_row, row);
+}
+
+/* --- reading one ------------------------------------------------------------------------------ */
+
+static enum st_code conflict_of(strata *s, struct st_str key, strata_pending *out)
+{
+    struct st_str entity, attribute;
+    struct st_attribute a;
+    strata_attribute converted;
+    if (!st_key_split(key, &entity, &attribute))
+        return ST_DAMAGED;
+    *out = (strata_pending){.kind = STRATA_PENDING_CONFLICT,
+                            .entity = st_arena_text(&s->arena, entity),
+                            .attribute = ST_DOCUMENT_TEXT};
+    if (out->entity == NULL)
+        return ST_NO_MEMORY;
+    if (st_is_case(entity, attribute))
+        return st_case_items(s, entity, attribute, &out->items, &out->count);
+    enum st_code code = st_attribute_read(st_index_kv(s->index), entity, attribute, &s->read, &a);
+    if (code != ST_OK)
+        return code;
+    if (!st_lib_attribute(s, &a, &converted))
+        return ST_NO_MEMORY;
+    out->attribute = converted.attribute;
+    out->items = converted.items;
+    out->count = converted.count;
+    return st_is_merge_item(entity, attribute) ? st_merge_item_present(s, out) : ST_OK;
+}
+
+static enum st_code unseen_row(strata *s, struct st_str key, struct st_unseen_row *row)
+{
+    const struct st_kv *kv = st_index_kv(s->index);
+    struct st_str value;
+    enum st_code code = kv->get(kv->ctx, key, &value);
+    return code == ST_OK ? st_unseen_decode(key, value, row) : code;
+}
+
+static enum st_code unseen_of(strata *s, struct st_str key, strata_pending *out)
+{
+    struct st_unseen_row row;
+    enum st_code code = unseen_row(s, key, &row);
+    if (code != ST_OK)
+        return code;
+    strata_item *items = st_arena_take(&s->arena, 2 * sizeof *items);
+    *out = (strata_pending){
+        .kind = STRATA_PENDING_UNSEEN,
+        .entity = st_arena_text(&s->arena, row.entity),
+        .attribute = st_arena_text(&s->arena, row.attribute),
+        .items = items,
+        .count = 2,
+    };
+    struct st_item lost = {.kind = row.lost_kind,
+                           .value_kind = row.lost_value_kind,
+                           .value = row.lost_value,
+                           .dot = row.lost,
+                           .time = row.lost_time,
+                           .agent = row.lost_agent};
+    if (items == NULL || out->entity == NULL || out->attribute == NULL ||
+        !st_lib_item(s, &lost, &items[0]))
+        return ST_NO_MEMORY;
+    return st_history_item(s, st_str_of(out->entity), st_str_of(out->attribute), row.dot, row.op,
+                           &items[1]);
+}
+
+int strata_pending_each(strata *s, int kind, size_t limit,
+                        int (*visit)(void *arg, const strata_pending *p), void *arg)
+{
+    struct pending_row row = {.unseen = kind == STRATA_PENDING_UNSEEN};
+    enum st_code got = ST_OK;
+    int code = st_lib_begin(s), result = 0;
+    if (code != STRATA_OK)
+        return code;
+    for (size_t n = 0; got == ST_OK && result == 0 && (limit == 0 || n < limit); n++) {
+        strata_pending p;
+        got = next_row(s, &row);
+        if (got != ST_OK || row.key_size == 0)
+            break;
+        st_arena_reset(&s->arena);
+        got = row.unseen ? unseen_of(s, key_of(&row), &p) : conflict_of(s, key_of(&row), &p);
+        strcpy(p.id, row.id);
+        if (got == ST_OK)
+            result = visit(arg, &p);
+    }
+    return st_lib_end_visit(s, got, result);
+}
+
+/* --- settling --------------------------------------------------------------------------------- */
+
+void strata_pending_exact_id(const strata_pending *p, char out[80])
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < p->count; i++) {
+        const strata_item *item = &p->items[i];
+        uint64_t parts[] = {sum, (uint64_t)item->kind, item->link,
+                            st_checksum(item->value, item->value_size)};
+        sum = st_checksum(parts, sizeof parts);
+    }
+    snprintf(out, sizeof p->id, "%.40s.%08" PRIx32, p->id, (uint32_t)sum);
+}
+
+static bool values_changed(const struct pending_row *row, strata_pending p)
+{
+    char exact[sizeof p.id];
+    strcpy(p.id, row->id);
+    strata_pending_exact_id(&p, exact);
+    return strchr(row->wanted, '.') != NULL && strcmp(row->wanted, exact) != 0;
+}
+
+/* Which candidate the resolution takes; p->count stands for a new value. */
+static int pick(strata *s, const strata_pending *p, const strata_resolution *r, size_t *chosen)
+{
+    switch (r->take) {
+    case STRATA_TAKE_NUMBER:
+        if (r->number < 1 || r->number > p->count)
+            return st_lib_fail(s, ST_INVALID, "%s %s has the candidates 1 to %zu, not %zu",
+                               p->entity, p->attribute, p->count, r->number);
+        *chosen = r->number - 1;
+        return STRATA_OK;
+    case STRATA_TAKE_LATEST:
+        if (p->count == 0)
+            return st_lib_fail(s, ST_NOT_FOUND, "%s %s has no candidates", p->entity, p->attribute);
+        *chosen = 0;
+        for (size_t i = 1; i < p->count; i++) {
+            const strata_item *a = &p->items[i], *b = &p->items[*chosen];
+            if (a->time_ms > b->time_ms || (a->time_ms == b->time_ms && a->shown && !b->shown))
+                *chosen = i;
+        }
+        return STRATA_OK;
+    case STRATA_TAKE_VALUE:
+        *chosen = p->count;
+        return STRATA_OK;
+    default:
+        return st_lib_fail(s, ST_USAGE, "no resolution has the kind %d", r->take);
+    }
+}
+
+/* One of the values may be "done" because a reviewer has accepted the work. A new one never is. */
+static int check_new_value(strata *s, const strata_pending *p, const strata_resolution *r)
+{
+    const struct st_own_entity *own = st_own_entity(st_str_of(p->entity));
+    if (own != NULL && own->writers == ST_WRITTEN_BY_ITS_COMMAND)
+        return st_lib_refuse_own_entity(s, own);
+
+    bool is_state = strata_entity_kind(p->entity) == STRATA_ENTITY_NUMBERED &&
+                    strcmp(p->attribute, "state") == 0;
+    bool finishes = is_state && st_str_equal(st_lib_text(r->value, r->value_size), ST_STR("done"));
+    if (!finishes || s->person_asks)
+        return STRATA_OK;
+
+    strata_rules rules;
+    int code = st_task_code(s, st_task_rules(s, p->entity, &rules));
+    if (code != STRATA_OK || rules.review != STRATA_YES)
+        return code;
+
+    st_lib_fail(s, ST_DENIED, "task %s needs a review before it is done", p->entity + 1);
+    return st_lib_hint(s, "nothing was recorded; choose another state, and then run `strata done`");
+}
+
+/* The operation that settles a conflict: an edit for lines of a tracked file, else one value. */
+static int settle_conflict(strata *s, const struct pending_row *row, const strata_resolution *r,
+                           struct st_op *op, struct st_merge_choice *choice)
+{
+    strata_pending p;
+    size_t chosen;
+    struct st_str key = key_of(row);
+    enum st_code code = conflict_of(s, key, &p);
+    if (code != ST_OK)
+        return st_lib_index_fault(s, code);
+    if (values_changed(row, p))
+        return st_lib_fail(s, ST_CONFLICT, "the values of %s have changed; choose again", row->id);
+    int result = pick(s, &p, r, &chosen);
+    if (result == STRATA_OK && chosen == p.count)
+        result = check_new_value(s, &p, r);
+    if (result != STRATA_OK)
+        return result;
+    ST_ASSERT(st_key_split(key, &op->entity, &op->attribute));
+    op->kind = ST_OP_SET;
+    if (chosen == p.count) {
+        op->value = st_lib_text(r->value, r->value_size);
+        op->value_kind = r->link ? ST_VALUE_LINK : ST_VALUE_TEXT;
+    } else if (p.items[chosen].kind == STRATA_ITEM_ABSENT) {
+        op->kind = ST_OP_UNSET;
+    } else {
+        op->value = (struct st_str){p.items[chosen].value, p.items[chosen].value_size};
+        op->value_kind = p.items[chosen].link ? ST_VALUE_LINK : ST_VALUE_TEXT;
+    }
+    if (st_is_case(op->entity, op->attribute))
+        code = st_case_settle(s, op->entity, op->attribute, chosen, op->value, op);
+    else if (st_is_merge_item(op->entity, op->attribute))
+        code = st_merge_item_settle(s, op, choice);
+    return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
+}
+
+struct settlement {
+    struct pending_row row;
+    const strata_resolution *resolution;
+    struct st_op op;
+    struct st_merge_choice *choice; /* gets the effect on a tracked file; may be NULL */
+};
+
+/* Fills the operation under the append lock. So if two processes settle the same conflict at once,
+ * the second gets an error. It never silently replaces the decision of the first. */
+static int settle(strata *s, void *arg)
+{
+    struct settlement *x = arg;
+    struct st_unseen_row unseen = {0};
+    enum st_code code = next_row(s, &x->row);
+    if (code != ST_OK)
+        return st_lib_index_fault(s, code);
+    if (x->row.key_size == 0) {
+        st_lib_fail(s, ST_NOT_FOUND, "nothing pending has the id '%.40s'", x->row.wanted);
+        st_lib_hint(s, "`strata pending` lists the ids; another agent may have settled this one");
+        return st_lib_recommend(s, "pending");
+    }
+    if (!x->row.unseen)
+        return settle_conflict(s, &x->row, x->resolution, &x->op, x->choice);
+    code = unseen_row(s, key_of(&x->row), &unseen);
+    x->op = (struct st_op){.kind = ST_OP_ACK, .dot = unseen.dot};
+    return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
+}
+
+/* Settling has an effect if lines are missing from a view, or if a tracked file was merged. That
+ * comes first, so the item stays open if it fails. */
+static int act_on(strata *s, struct settlement x, bool *is_of_rule)
+{
+    char entity[ST_NAME_SIZE_MAX + 1], attribute[ST_NAME_SIZE_MAX + 1], chosen[32];
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    /* The file has the latest value, or an even newer one. So that choice changes nothing. */
+    ST_AUTO(st_merge_choice_release) struct st_merge_choice choice = {0};
+    if (x.resolution != NULL && x.resolution->take != STRATA_TAKE_LATEST)
+        x.choice = &choice;
+    code = settle(s, &x);
+    *is_of_rule = st_str_equal(x.op.entity, ST_STR(ST_LANDING_ENTITY)) ||
+                  st_str_equal(x.op.entity, ST_STR(ST_ONCE_TOOLS_ENTITY));
+
+    bool sets = code == STRATA_OK && x.op.kind == ST_OP_SET;
+    if (sets) {
+        snprintf(entity, sizeof entity, "%.*s", (int)x.op.entity.n, x.op.entity.p);
+        snprintf(attribute, sizeof attribute, "%.*s", (int)x.op.attribute.n, x.op.attribute.p);
+        snprintf(chosen, sizeof chosen, "%.*s", (int)x.op.value.n, x.op.value.p);
+    }
+    st_lib_end(s);
+    if (sets && choice.edits)
+        return st_merge_choice_apply(s, entity, attribute, &choice);
+    return sets ? st_view_missing_settle(s, entity, attribute, st_str_of(chosen)) : code;
+}
+
+/* No caller may write these rules as facts. But a person may choose among those that people have set. */
+static int settle_rule(strata *s, struct st_record *r, struct settlement *x)
+{
+    st_once_list_unseal(s);
+    int code = st_lib_append(s, r, settle, x, ST_APPEND_UNGUARDED);
+    if (code == STRATA_OK)
+        (void)strata_once_tools_refresh(s); /* without a seal, hooks ask the rules */
+    return code;
+}
+
+int strata_resolve(strata *s, const char *id, const strata_resolution *resolution,
+                   strata_written *written)
+{
+    if (written != NULL)
+        memset(written, 0, sizeof *written);
+    if (id == NULL || id[0] == '\0')
+        return st_lib_fail(s, ST_USAGE, "which one? `strata pending` lists the ids");
+    struct settlement x = {.row = {.unseen = id[0] == 'u', .wanted = id}, .resolution = resolution};
+    if (!x.row.unseen && resolution == NULL)
+        return st_lib_fail(s, ST_USAGE,
+                           "a conflict is settled by a number, the latest, or a value");
+    struct st_record r = st_lib_record(s, &x.op, 1);
+    bool is_of_rule = false;
+    int code = act_on(s, x, &is_of_rule);
+    if (code == STRATA_OK && is_of_rule && s->person_asks)
+        code = settle_rule(s, &r, &x);
+    else if (code == STRATA_OK)
+        code = st_lib_append(s, &r, settle, &x, ST_APPEND_BY(ST_BY_DECREE));
+    if (code == STRATA_OK && written != NULL) {
+        st_id_format(r.dot, 0, written->id);
+        written->time_ms = r.time.ms;
+    }
+    return code;
+}
+
+int strata_resolve_all(strata *s, const char *entity, size_t *count)
+{
+    const strata_resolution latest = {.size = sizeof latest, .take = STRATA_TAKE_LATEST};
+    struct pending_row row = {.unseen = false};
+    struct st_str of, attribute;
+    *count = 0;
+    for (;;) {
+        int code = st_lib_begin(s);
+        if (code == STRATA_OK)
+            code = st_lib_end_with(s, next_row(s, &row));
+        if (code != STRATA_OK || row.key_size == 0)
+            return code;
+        if (entity != NULL &&
+            (!st_key_split(key_of(&row), &of, &attribute) || !st_str_equal(of, st_str_of(entity))))
+            continue;
+        code = strata_resolve(s, row.id, &latest, NULL);
+        if (code == STRATA_OK)
+            (*count)++;
+        else if (code != STRATA_NOT_FOUND) /* which means that another process was faster */
+            return code;
+    }
+}
+
+/* --- answers at the same time ----------------------------------------------------------------- */
+
+/* An id is a hash, so only a search finds its events. This many take well under a second. */
+#define SETTLED_EVENTS_MAX 50000
+/* An answer takes a few flushes. */
+#define TURN_POLL_MS 5
+
+/* Whether a conflict of this operation has the id. An overlap is named after one of its edits. */
+static bool has_id(const struct st_past_op *past, const char *wanted)
+{
+    ST_AUTO(st_buf_release) struct st_buf name = st_buf_new(), key = st_buf_new();
+    const struct st_op *op = &past->record.ops[past->entry.op];
+    char id[ST_ID_SIZE];
+    st_buf_add_text(&name, ST_DOCUMENT_CASE);
+    st_run_id_add(&name, (struct st_run_id){past->record.dot, past->entry.op});
+    st_key_pending(&key, op->entity, op->kind == ST_OP_EDIT ? st_buf_str(&name) : op->attribute);
+    id_of('c', st_buf_str(&key), id);
+    return strcmp(id, wanted) == 0;
+}
+
+static bool share_lines(struct st_str cuts, struct st_str other_cuts)
+{
+    struct st_lines_id a, b;
+    while (st_lines_take(&cuts, &a))
+        for (struct st_str rest = other_cuts; st_lines_take(&rest, &b);)
+            if (st_run_id_compare(a.run, b.run) == 0 && a.first <= b.last && b.first <= a.last)
+                return true;
+    return false;
+}
+
+/* Goes from one edit of an overlap to the newest edit that removed its old or its new lines. */
+static enum st_code find_settling_edit(strata *s, uint64_t newest, struct st_past_op *past)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    st_buf_add_str(&lines, past->record.ops[past->entry.op].cuts);
+    st_lines_add(&lines, (struct st_lines_id){{past->record.dot, past->entry.op}, 0, 0});
+    for (uint64_t rival = past->number; newest > rival; newest--) {
+        enum st_code code = st_history_read(s, newest, past);
+        if (code != ST_OK || share_lines(past->record.ops[past->entry.op].cuts, st_buf_str(&lines)))
+            return code;
+    }
+    return ST_NOT_FOUND;
+}
+
+static enum st_code find_settling(strata *s, const char *id, struct st_past_op *past)
+{
+    struct st_index_totals t;
+    st_index_totals(s->index, &t);
+    for (uint64_t n = 0; n < t.entries - t.base.entries && n < SETTLED_EVENTS_MAX; n++) {
+        enum st_code code = st_history_read(s, t.entries - n, past);
+        if (code != ST_OK)
+            return code;
+        if (has_id(past, id))
+            return past->record.ops[past->entry.op].kind == ST_OP_EDIT
+                       ? find_settling_edit(s, t.entries, past)
+                       : ST_OK;
+    }
+    return ST_NOT_FOUND;
+}
+
+int strata_pending_settled(strata *s, const char *id, uint64_t *cursor)
+{
+    struct st_past_op past = {0};
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = find_settling(s, id, &past);
+    *cursor = past.cursor;
+    if (got != ST_NOT_FOUND)
+        return st_lib_end_with(s, got);
+    st_lib_end(s);
+    return st_lib_fail(s, ST_NOT_FOUND, "no recent conflict had the id '%.40s'", id);
+}
+
+int strata_answer_turn(strata *s, uint32_t wait_ms, int *fd)
+{
+    const struct st_env *env = s->log.env;
+    struct st_pathname path = st_path_in(s->log.dir, "answer.lock");
+    *fd = -1;
+    int opened = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE), result;
+    if (opened < 0)
+        return st_lib_fail_system(s, opened, "open", path.text);
+    for (uint64_t ms = 0;
+         (result = env->lock_try(env->ctx, opened)) == -EWOULDBLOCK && ms < wait_ms;
+         ms += TURN_POLL_MS)
+        env->sleep_ns(env->ctx, TURN_POLL_MS * 1000000ull);
+    if (result == 0) {
+        *fd = opened;
+        return STRATA_OK;
+    }
+    env->close(env->ctx, opened);
+    return result == -EWOULDBLOCK
+               ? st_lib_fail(s, ST_TIMEOUT, "another process is still answering a case; try again")
+               : st_lib_fail_system(s, result, "lock", path.text);
+}

@@ -1,0 +1,169 @@
+/*
+ * archiving.c - archiving, the list of archives, and the automatic rule.
+ *
+ * <state>/archive-rule has three numbers: the age, 1 if it drops, and when it last became due.
+ */
+#include "engine/store/archive/archive.h"
+
+#include "api/handle/handle.h"
+#include "api/recurring/recurring.h"
+#include "api/storage/ledger_shrink.h"
+#include "api/storage/redact.h"
+#include "base/os/file_replace.h"
+#include "engine/store/archive/archive_files.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define RULE_FILE "archive-rule"
+/* A run writes the whole snapshot again, so the rule waits this long between two. */
+#define RULE_PAUSE_MS (24ull * 3600 * 1000)
+
+static uint64_t now_ms(const strata *s)
+{
+    return s->log.env->wall_ms(s->log.env->ctx);
+}
+
+static uint64_t state_size(const strata *s)
+{
+    return st_tree_measure(s->log.dir, 3).size;
+}
+
+static int check_other_copies(strata *s)
+{
+    const char *names;
+    size_t count = 0;
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    code = st_old_copies(s, "0.4.0", &names, &count);
+    st_lib_end(s);
+    if (code != STRATA_OK || count == 0)
+        return code;
+    st_lib_fail(s, ST_CONFLICT, "these copies run a Strata that cannot read a snapshot: %s", names);
+    return st_lib_hint(s, "nothing was changed; update them, write something there, and sync. With "
+                          "--force, they receive nothing from this copy until they are updated");
+}
+
+int strata_archive(strata *s, const strata_archive_options *o, strata_archived *out)
+{
+    struct st_archived done;
+    if (!ST_HAS(o, dry_run))
+        return st_lib_fail(s, ST_INVALID, "the options of an archive need their size");
+    struct st_archive_plan plan = {.drop = o->drop, .dry_run = o->dry_run};
+    if (o->older_than_ms == 0) /* also the records of a clock that is a little ahead */
+        plan.until_ms = UINT64_MAX;
+    else if (o->older_than_ms < now_ms(s))
+        plan.until_ms = now_ms(s) - o->older_than_ms;
+    int code = o->force ? STRATA_OK : check_other_copies(s);
+    if (code == STRATA_OK && !o->dry_run && !s->log.read_only)
+        code = st_recurring_archive(s, plan.until_ms);
+    if (code != STRATA_OK)
+        return code;
+    uint64_t before = state_size(s);
+    struct st_shrunk ledger = {0};
+    if (!o->dry_run)
+        st_lib_redact_due(s);
+    if (st_archive(&s->log, &plan, &done) != ST_OK)
+        return st_lib_fault(s, &s->log.fault);
+    if (done.postponed)
+        st_lib_notice(
+            s, "another process still reads the old files; the next `strata archive` removes them");
+    if (o->drop && plan.until_ms > 0)
+        code = st_lib_ledger_shrink(s, now_ms(s) - o->older_than_ms + 1, o->dry_run, &ledger);
+    *out = (strata_archived){done.records,  ledger.entries, done.segments,
+                             done.archives, before,         state_size(s)};
+    return code;
+}
+
+static strata_archive_part part_of(struct st_event_range r, const char *path)
+{
+    uint64_t size = path != NULL ? st_file_stamp_follow(path).size : 0;
+    return (strata_archive_part){path, size, r.first, r.last, r.first_ms, r.last_ms};
+}
+
+int strata_archive_each(strata *s, int (*visit)(void *arg, const strata_archive_part *part),
+                        void *arg)
+{
+    ST_AUTO(st_archives_release) struct st_archives all = {0};
+    struct st_index_totals totals;
+    int result = st_lib_totals(s, &totals);
+    if (result == STRATA_OK && st_archives_list(&s->log, totals.base.events, &all) != ST_OK)
+        return st_lib_fault(s, &s->log.fault);
+    for (size_t i = 0; result == 0 && i <= all.count; i++) {
+        struct st_event_range gap;
+        if (st_archives_gap(&all, i, totals.base, &gap)) {
+            strata_archive_part part = part_of(gap, NULL);
+            result = visit(arg, &part);
+        }
+        if (result == 0 && i < all.count) {
+            struct st_pathname path = st_archive_path(&s->log, all.list[i]);
+            strata_archive_part part = part_of(all.list[i], path.text);
+            result = visit(arg, &part);
+        }
+    }
+    return result < 0 ? result : STRATA_OK;
+}
+
+/* --- the rule --------------------------------------------------------------------------------- */
+
+static bool take_field(struct st_str *s, uint64_t max, uint64_t *out, const char *end)
+{
+    return st_take_decimal(s, max, out) && st_take_text(s, end);
+}
+
+int strata_archive_rule_get(strata *s, strata_archive_rule *out)
+{
+    char text[80] = "";
+    uint64_t drop = 0;
+    *out = (strata_archive_rule){0};
+    /* A rule raises the format, so other workspaces need not look for one. */
+    if (s->log.identity.raised_format)
+        (void)st_file_head(st_path_in(s->log.dir, RULE_FILE).text, text, sizeof text);
+    struct st_str rest = st_str_of(text);
+    out->on = take_field(&rest, STRATA_NUMBER_MAX, &out->older_than_ms, " ") &&
+              take_field(&rest, 1, &drop, " ") &&
+              take_field(&rest, STRATA_NUMBER_MAX, &out->last_ms, "\n");
+    out->drop = drop == 1;
+    return STRATA_OK;
+}
+
+/* The append lock is held. */
+static enum st_code rule_store(strata *s, const strata_archive_rule *rule)
+{
+    char text[80] = "off\n";
+    if (rule->on)
+        snprintf(text, sizeof text, "%" PRIu64 " %d %" PRIu64 "\n", rule->older_than_ms, rule->drop,
+                 now_ms(s));
+    return st_log_replace(&s->log, RULE_FILE, text, strlen(text));
+}
+
+int strata_archive_rule_set(strata *s, const strata_archive_rule *rule)
+{
+    enum st_code code = rule->on ? st_log_raise_format(&s->log) : ST_OK;
+    if (code == ST_OK && (code = st_log_lock(&s->log)) == ST_OK)
+        code = rule_store(s, rule);
+    st_log_unlock(&s->log);
+    return st_lib_log_code(s, code);
+}
+
+static bool is_due(strata *s, strata_archive_rule *rule)
+{
+    (void)strata_archive_rule_get(s, rule);
+    return rule->on && (now_ms(s) >= rule->last_ms + RULE_PAUSE_MS ||
+                        now_ms(s) + RULE_PAUSE_MS < rule->last_ms);
+}
+
+bool strata_archive_due(strata *s, strata_archive_options *out)
+{
+    strata_archive_rule rule;
+    if (!is_due(s, &rule) || st_log_take(&s->log, ST_LOCK_APPEND, 0) != ST_OK)
+        return false;
+    bool due = is_due(s, &rule) && rule_store(s, &rule) == ST_OK;
+    st_log_unlock(&s->log);
+    /* The age counts from the last run. So one command with a wrong clock drops nothing early. */
+    uint64_t latest_ms = rule.last_ms + 2 * RULE_PAUSE_MS, now = now_ms(s);
+    *out = (strata_archive_options){.size = sizeof *out, .drop = rule.drop, .force = true};
+    out->older_than_ms = rule.older_than_ms + (now > latest_ms ? now - latest_ms : 0);
+    return due;
+}

@@ -1,0 +1,17 @@
+library_sources += files(
+  'archiving.c',
+  'backup.c',
+  'backup_file.c',
+  'backup_tree.c',
+  'ledger_shrink.c',
+  'redact.c',
+  'redact_files.c',
+  'redact_leftovers.c',
+  'redact_logs.c',
+  'redact_places.c',
+  'redact_progress.c',
+  'redact_public_lines.c',
+  'redact_spellings.c',
+  'restore.c',
+  'retired_replicas.c',
+)

@@ -1,0 +1,428 @@
+/* redact.c - the orders to redact: making, reading and carrying them out. See redact_internal.h. */
+#include "api/storage/redact_internal.h"
+
+#include "api/storage/redact_secret.h"
+#include "base/pure/text_encoding.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Each line costs one pass over all texts. A private key of 8,192 bits has 100 lines. */
+#define LINES_MAX 256
+/* So does each spelling. A longer value gets no spellings inside of other spellings. */
+#define NESTED_LINES_MAX 8
+/* If agents keep writing the value, the next exchange goes on. */
+#define SWEEPS_MAX 3
+
+/* --- reading the orders ----------------------------------------------------------------------- */
+
+struct dated_order {
+    uint64_t time_ms;
+    size_t start, size; /* in `texts` */
+};
+
+struct orders {
+    struct st_sweep *w;
+    struct st_buf list, texts;
+};
+
+static int note_order(void *arg, const strata_attribute *a)
+{
+    struct orders *o = arg;
+    for (const strata_item *i = a->items; i < a->items + a->count; i++) {
+        struct dated_order order = {i->time_ms, o->texts.n, i->value_size + 1};
+        if (i->kind == STRATA_ITEM_MEMBER) {
+            st_buf_printf(&o->w->done, "%s\n", i->value);
+            if (strncmp(i->value, o->w->s->replica_id, 16) == 0 && i->time_ms > o->w->done_ms)
+                o->w->done_ms = i->time_ms;
+        } else if (i->kind == STRATA_ITEM_VALUE) {
+            st_buf_add(&o->list, &order, sizeof order);
+            st_buf_printf(&o->texts, "%s ", i->value);
+        }
+    }
+    return 0;
+}
+
+static int oldest_first(const void *a, const void *b)
+{
+    const struct dated_order *x = a, *y = b;
+    if (x->time_ms != y->time_ms)
+        return x->time_ms < y->time_ms ? -1 : 1;
+    return (x->start > y->start) - (x->start < y->start);
+}
+
+static void done_member(const struct st_sweep *w, const char *replica_id, char out[34])
+{
+    snprintf(out, 34, "%.16s:%016" PRIx64, replica_id, st_redactions_checksum(&w->set));
+}
+
+bool st_sweep_is_done_by(const struct st_sweep *w, const char *replica_id)
+{
+    char member[34];
+    done_member(w, replica_id, member);
+    return w->done.n > 0 && memmem(w->done.p, w->done.n, member, strlen(member)) != NULL;
+}
+
+static struct st_sweep sweep_new(strata *s)
+{
+    struct st_sweep w = {.s = s, .set = st_redactions_new(s->log.identity.workspace)};
+    w.patterns = w.done = w.work_files = st_buf_new();
+    return w;
+}
+
+static void sweep_release(struct st_sweep *w)
+{
+    st_redactions_release(&w->set);
+    st_buf_release(&w->patterns);
+    st_buf_release(&w->done);
+    st_buf_release(&w->work_files);
+}
+
+static int read_orders(struct st_sweep *w)
+{
+    struct orders o = {w, st_buf_new(), st_buf_new()};
+    strata_fact_query query = {.size = sizeof query, .entity = ST_REDACTIONS_ENTITY};
+    w->patterns.n = w->done.n = w->set.count = 0;
+    int code = strata_fact_each(w->s, &query, note_order, &o);
+    struct dated_order *list = (void *)o.list.p;
+    size_t count = o.texts.failed ? 0 : o.list.n / sizeof *list;
+    if (count > 1)
+        qsort(list, count, sizeof *list, oldest_first);
+    for (size_t i = 0; i < count; i++)
+        st_buf_add(&w->patterns, o.texts.p + list[i].start, list[i].size);
+    st_redactions_add(&w->set, st_buf_str(&w->patterns));
+    if (!st_sweep_is_done_by(w, w->s->replica_id))
+        w->done_ms = 0;
+    if (o.list.failed || o.texts.failed || w->patterns.failed || w->done.failed)
+        code = st_lib_no_memory(w->s);
+    st_buf_release(&o.list);
+    st_buf_release(&o.texts);
+    return code;
+}
+
+/* --- carrying them out ------------------------------------------------------------------------ */
+
+static int write_fact(strata *s, enum st_op_kind kind, const char *attribute, struct st_str value)
+{
+    struct st_op op = {.kind = kind,
+                       .entity = ST_STR(ST_REDACTIONS_ENTITY),
+                       .attribute = st_str_of(attribute),
+                       .value = value};
+    struct st_record r = st_lib_record(s, &op, 1);
+    return st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
+}
+
+static int replace_file(strata *s, const char *name, struct st_str text)
+{
+    return st_lib_log_code(s, st_log_replace(&s->log, name, text.p, text.n));
+}
+
+int st_lib_note_rewritten(strata *s)
+{
+    char text[32];
+    snprintf(text, sizeof text, "%" PRId64 "\n", st_clock_ns(ST_CLOCK_WALL));
+    return replace_file(s, ST_REWRITTEN_FILE, st_str_of(text));
+}
+
+/* The work trees come first too: later, an edit that is not recorded yet would bring the value back. */
+static int sweep(struct st_sweep *w)
+{
+    int code = w->write ? st_sweep_work_trees(w) : STRATA_OK;
+    w->set.needed = w->set.old_texts = w->work_files.n = 0;
+    if (code == STRATA_OK)
+        code = st_sweep_logs(w);
+    if (code == STRATA_OK)
+        code = st_sweep_work_trees(w);
+    if (code == STRATA_OK)
+        code = st_sweep_saved_files(w);
+    return code == STRATA_OK && w->set.failed ? st_lib_no_memory(w->s) : code;
+}
+
+static int sweep_and_note(struct st_sweep *w)
+{
+    strata *s = w->s;
+    /* An earlier release would show the value from its own index. */
+    if (st_log_raise_format(&s->log) != ST_OK)
+        return st_lib_fault(s, &s->log.fault);
+    st_redact_forget_progress(s->log.dir);
+    /* Its flush of the directory makes that removal durable too. */
+    int code = replace_file(s, ST_REDACTIONS_FILE, st_buf_str(&w->patterns));
+    st_point(&s->log, "redact.begun");
+    if (code == STRATA_OK)
+        code = sweep(w);
+    st_point(&s->log, "redact.swept");
+    return code == STRATA_OK ? st_lib_note_rewritten(s) : code;
+}
+
+/* Tells the other copies. */
+static int confirm(struct st_sweep *w)
+{
+    strata *s = w->s;
+    char member[34];
+    w->done_ms = s->log.env->wall_ms(s->log.env->ctx);
+    done_member(w, s->replica_id, member);
+    return write_fact(s, ST_OP_ADD, ST_REDACTIONS_DONE, st_str_of(member));
+}
+
+static int take_turn(strata *s, uint64_t wait_ms, int *fd)
+{
+    const struct st_env *env = s->log.env;
+    struct st_pathname path = st_path_in(s->log.dir, "redact.lock");
+    uint64_t until = env->boot_ns(env->ctx) + wait_ms * ST_NS_PER_MS;
+    int r = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (r < 0)
+        return st_lib_fail_system(s, r, "open", path.text);
+    *fd = r;
+    while ((r = env->lock_try(env->ctx, *fd)) == -EWOULDBLOCK && env->boot_ns(env->ctx) < until)
+        env->sleep_ns(env->ctx, ST_NS_PER_MS);
+    if (r == -EWOULDBLOCK)
+        return st_lib_fail(s, ST_TIMEOUT, "another process is redacting");
+    return r < 0 ? st_lib_fail_system(s, r, "lock", path.text) : STRATA_OK;
+}
+
+/* Imports and received records are checked against that file. So if it is lost or old, the secret could
+ * come back. */
+static bool has_patterns_file(const struct st_sweep *w)
+{
+    char *stored = st_file_read(st_path_in(w->s->log.dir, ST_REDACTIONS_FILE).text, SIZE_MAX, NULL);
+    bool is_current = st_str_equal(st_str_of(stored), st_buf_str(&w->patterns));
+    free(stored);
+    return is_current;
+}
+
+/* Sweeps if that is due, or with `force`. */
+static int carry_out(struct st_sweep *w, bool force)
+{
+    ST_AUTO(st_buf_release) struct st_buf progress = st_buf_new();
+    ST_AUTO(st_fd_close) int lock = -1;
+    bool due = true;
+    int code = take_turn(w->s, w->s->log.wait_ms, &lock);
+    w->write = true;
+    for (int i = 0; code == STRATA_OK && due && i < SWEEPS_MAX; i++) {
+        code = read_orders(w);
+        if (code == STRATA_OK)
+            code = st_sweep_look(w, &progress, &due);
+        due = due || (i == 0 && (force || !has_patterns_file(w)));
+        if (code == STRATA_OK && due)
+            code = sweep_and_note(w);
+        if (code == STRATA_OK)
+            code = st_sweep_save_progress(w, &progress);
+        if (code == STRATA_OK)
+            code = st_sweep_cluster(w);
+    }
+    return code == STRATA_OK && w->done_ms == 0 ? confirm(w) : code;
+}
+
+static uint64_t total_of(const strata_redacted *found)
+{
+    return found->records + found->ledger + found->files;
+}
+
+void st_lib_redact_due(strata *s)
+{
+    ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
+    strata_error error = s->error;
+    if (s->log.read_only || read_orders(&w) != STRATA_OK) {
+        /* The next read reports that. */
+    } else if (w.set.count == 0) {
+        (void)st_file_remove(st_path_in(s->log.dir, ST_REDACTIONS_FILE).text);
+    } else if (carry_out(&w, false) != STRATA_OK) {
+        st_lib_notice(s, "a redaction is not finished here; run `strata redact`: %s",
+                      s->error.message);
+    } else if (total_of(&w.found) > 0) {
+        st_lib_notice(s, "a secret was redacted in this copy, as ordered; `strata redact` names "
+                         "what may still have it");
+    }
+    s->error = error;
+}
+
+bool st_lib_redact_unfinished(strata *s)
+{
+    ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
+    return read_orders(&w) == STRATA_OK && w.set.count > 0 &&
+           (w.done_ms == 0 || !st_sweep_has_progress(&w) || !has_patterns_file(&w));
+}
+
+/* --- a new order ------------------------------------------------------------------------------ */
+
+/* Adds the patterns of one line to the order and to the set. If an earlier pattern has removed a part
+ * of the line, the new one is for what is left. */
+static void add_spellings(struct st_sweep *w, struct st_str line, bool nested, struct st_buf *order)
+{
+    ST_AUTO(st_buf_release) struct st_buf spellings = st_buf_new();
+    st_spellings_add(line, nested, &spellings);
+    order->failed |= spellings.failed;
+
+    for (struct st_str rest = st_buf_str(&spellings); !order->failed && rest.n > 0;) {
+        struct st_str text = st_take_until(&rest, '\0');
+        size_t start = order->n;
+        (void)st_redact_bytes(&w->set, (char *)text.p, text.n);
+        if (!st_is_marker(&w->set, text))
+            st_pattern_write(w->set.workspace, text, order);
+        if (order->n > start)
+            st_redactions_add(&w->set, (struct st_str){order->p + start, order->n - start});
+    }
+}
+
+struct secret_lines {
+    struct st_str list[LINES_MAX];
+    size_t count, short_count;
+    struct st_buf public_numbers; /* of the lines that are no secrets, as "1, 5" */
+};
+
+/* A line ends with LF, CR LF or CR. */
+static struct st_str take_line(struct st_str *text)
+{
+    struct st_str line = {text->p, 0};
+    while (line.n < text->n && text->p[line.n] != '\n' && text->p[line.n] != '\r')
+        line.n++;
+
+    st_take_front(text, line.n);
+    (void)st_take_text(text, "\r");
+    (void)st_take_text(text, "\n");
+    return line;
+}
+
+/* A value of one line is a secret, whatever it looks like: a person has chosen it. */
+static int find_secrets(strata *s, struct st_str value, struct secret_lines *out)
+{
+    value = st_text_trim(value, "\r\n");
+    struct st_key_reader reader = st_key_reader_begin(value);
+    bool has_several_lines = st_line_count(value) > 1 || st_text_find(value, "\r") != NULL;
+
+    for (size_t number = 1; value.n > 0; number++) {
+        struct st_str line = st_line_trimmed(take_line(&value));
+        bool is_public = has_several_lines && st_line_is_public(&reader, line);
+        struct st_buf *numbers = &out->public_numbers;
+
+        if (line.n < ST_REDACTED_SIZE_MIN)
+            out->short_count += line.n > 0;
+        else if (is_public)
+            st_buf_printf(numbers, "%s%zu", numbers->n > 0 ? ", " : "", number);
+        else if (out->count == LINES_MAX)
+            return st_lib_fail(s, ST_LIMIT, "the value has more than %d lines", LINES_MAX);
+        else if (memmem("[redacted]", 10, line.p, line.n) != NULL)
+            return st_lib_fail(s, ST_INVALID, "that text is a part of the marker itself");
+        else
+            out->list[out->count++] = line;
+    }
+    return STRATA_OK;
+}
+
+static int report_skipped(strata *s, const struct secret_lines *lines)
+{
+    struct st_str numbers = st_text_cut(st_buf_str(&lines->public_numbers), 200);
+    if (lines->count == 0 && numbers.n > 0) {
+        st_lib_fail(s, ST_INVALID, "no line of the value is a secret by itself");
+        return st_lib_hint(s, "nothing was changed; to redact one of its lines, give it alone");
+    }
+    if (lines->count == 0) {
+        st_lib_fail(s, ST_INVALID, "a value of less than %d bytes would match other texts too",
+                    ST_REDACTED_SIZE_MIN);
+        return st_lib_hint(s, "nothing was changed; include the text around it, as in pin=1234");
+    }
+
+    if (lines->short_count > 0)
+        st_lib_notice(s, "lines of less than %d bytes are not redacted; the value has %zu",
+                      ST_REDACTED_SIZE_MIN, lines->short_count);
+    if (numbers.n > 0)
+        st_lib_notice(s,
+                      "these lines of the value stay, as other files have them too: %.*s; to "
+                      "redact one of them, give it alone",
+                      (int)numbers.n, numbers.p);
+    return STRATA_OK;
+}
+
+/* The order stays empty if earlier ones cover the value. */
+static int make_order(struct st_sweep *w, struct st_str value, struct st_buf *order)
+{
+    struct secret_lines lines = {.public_numbers = st_buf_new()};
+    int code = st_lib_value(w->s, "value", value);
+    if (code == STRATA_OK)
+        code = find_secrets(w->s, value, &lines);
+    if (code == STRATA_OK)
+        code = report_skipped(w->s, &lines);
+    st_buf_release(&lines.public_numbers);
+
+    for (size_t i = 0; code == STRATA_OK && i < lines.count; i++)
+        add_spellings(w, lines.list[i], lines.count <= NESTED_LINES_MAX, order);
+    return order->failed ? st_lib_no_memory(w->s) : code;
+}
+
+/* Counts the places of the new patterns alone, and refuses an order that would do harm, or nothing. */
+static int try_order(strata *s, struct st_str order, strata_redacted *found)
+{
+    ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
+    bool in_git = false;
+    st_redactions_add(&w.set, order);
+    int code = sweep(&w);
+    *found = w.found;
+    snprintf(found->order, sizeof found->order, "%08" PRIx32, st_marker_id(&w.set, 0));
+    if (code == STRATA_OK && w.set.needed > 0) {
+        st_lib_fail(s, ST_CONFLICT,
+                    "Strata needs this text: it is in the name of an agent, a channel or a file, "
+                    "or in the structure of a task");
+        return st_lib_hint(s, "nothing was changed; include the text around the secret, as in "
+                              "password=VALUE");
+    }
+    if (code != STRATA_OK || total_of(found) + w.keys + w.set.old_texts > 0 ||
+        (st_sweep_search_git(&w, &in_git) == ST_OK && in_git))
+        return code;
+    st_lib_fail(s, ST_NOT_FOUND, "this copy does not have the value");
+    return st_lib_hint(s, "nothing was changed; check its spelling; if only another copy has it, "
+                          "redact it there");
+}
+
+static int give_order(struct st_sweep *w, const strata_redaction *how, struct st_str order,
+                      strata_redacted *found)
+{
+    int code = try_order(w->s, order, found);
+    if (code != STRATA_OK || how->dry_run)
+        return code;
+    if (how->ask != NULL && how->ask(how->arg, found) != 1) {
+        st_lib_fail(w->s, ST_DENIED, "a redaction changes every copy for good, and needs consent");
+        return st_lib_hint(w->s, "nothing was changed; to agree, a person runs the command in a "
+                                 "terminal, or with --yes");
+    }
+    order.n--; /* the last space */
+    return write_fact(w->s, ST_OP_SET, found->order, order);
+}
+
+int strata_redact(strata *s, const strata_redaction *how, strata_redacted *out)
+{
+    ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
+    ST_AUTO(st_buf_release) struct st_buf order = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf value = st_buf_new();
+    st_buf_add_str(&value,
+                   st_lib_text(how->value, how->value_size)); /* the handle may have lent it */
+    *out = (strata_redacted){0};
+    int code = value.failed ? st_lib_no_memory(s) : how->dry_run ? STRATA_OK : strata_check(s);
+    if (code == STRATA_OK)
+        code = read_orders(&w);
+    if (code == STRATA_OK && how->value != NULL)
+        code = make_order(&w, st_buf_str(&value), &order);
+    if (code != STRATA_OK || w.set.count == 0)
+        return code;
+    if (order.n > 0)
+        code = give_order(&w, how, st_buf_str(&order), out);
+    if (how->dry_run && ST_HAS(how, place) && how->place != NULL)
+        st_sweep_listen(&w, how);
+    if (code == STRATA_OK && (order.n == 0 || how->dry_run))
+        code = sweep(&w);
+    st_sweep_listen(&w, NULL);
+    if (code != STRATA_OK)
+        return code;
+    if (how->dry_run && order.n > 0) {
+        w.done.n = w.work_files.n = w.done_ms = 0;
+    } else if (!how->dry_run) {
+        bool found = total_of(&w.found) > 0;
+        w.found = (strata_redacted){0};
+        code = st_lib_after_write(s, carry_out(&w, found), "the order is recorded",
+                                  "`strata redact` without a value finishes it");
+    }
+    memcpy(w.found.order, out->order, sizeof out->order);
+    *out = w.found;
+    return code == STRATA_OK && how->leftover != NULL ? st_sweep_leftovers(&w, how) : code;
+}

@@ -1,0 +1,322 @@
+/* redact_files.c - a sweep over the work trees, and over the files that Strata keeps beside the logs. */
+#include "api/coordination/kept_output.h"
+#include "api/files/tracked.h"
+#include "api/storage/redact_internal.h"
+#include "engine/sync/sync.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+/* --- walking and reading ---------------------------------------------------------------------- */
+
+static int add_name(void *arg, const char *name)
+{
+    st_buf_add(arg, name, strlen(name) + 1);
+    return 0;
+}
+
+/* Lists the directory first, because the action may change it. */
+static int each_entry(struct st_sweep *w, const char *dir, st_sweep_action *act, void *arg)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    const struct st_env *env = w->s->log.env;
+    int r = env->list(env->ctx, dir, add_name, &names);
+    if (r < 0 && r != -ENOENT)
+        return st_lib_fail_system(w->s, r, "list", dir);
+    int code = names.failed ? st_lib_no_memory(w->s) : STRATA_OK;
+    for (struct st_str rest = st_buf_str(&names); code == STRATA_OK && rest.n > 0;)
+        code = act(w, st_path_in(dir, "%s", st_take_until(&rest, '\0').p).text, arg);
+    return code;
+}
+
+struct file_action {
+    st_sweep_action *act;
+    void *arg;
+};
+
+static int descend(struct st_sweep *w, const char *path, void *arg)
+{
+    const struct file_action *a = arg;
+    if (st_is_link(path))
+        return STRATA_OK;
+    if (st_is_file(path))
+        return a->act(w, path, a->arg);
+    return st_is_directory(path) ? each_entry(w, path, descend, arg) : STRATA_OK;
+}
+
+int st_sweep_each_file(struct st_sweep *w, const char *dir, st_sweep_action *act, void *arg)
+{
+    return each_entry(w, dir, descend, &(struct file_action){act, arg});
+}
+
+static int read_open(struct st_sweep *w, int fd, uint64_t offset, struct st_buf *out)
+{
+    const struct st_env *env = w->s->log.env;
+    ssize_t n = 0;
+    while (st_buf_reserve(out, BUFSIZ) &&
+           (n = env->pread(env->ctx, fd, out->p + out->n, out->cap - out->n, offset + out->n)) > 0)
+        out->n += (size_t)n;
+    return out->failed ? -ENOMEM : (int)n;
+}
+
+int st_sweep_read(struct st_sweep *w, const char *path, uint64_t offset, struct st_buf *out)
+{
+    const struct st_env *env = w->s->log.env;
+    st_buf_reset(out);
+    int fd = env->open(env->ctx, path, ST_OPEN_READ), r = fd;
+    if (fd >= 0) {
+        r = read_open(w, fd, offset, out);
+        env->close(env->ctx, fd);
+    }
+    return r < 0 && r != -ENOENT ? st_lib_fail_system(w->s, r, "read", path) : STRATA_OK;
+}
+
+/* A view may show a value with the backslashes of Markdown. */
+static size_t count_shown(struct st_sweep *w, const char *path)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    size_t size = 0;
+    (void)st_sweep_read(w, path, 0, &text);
+    size_t count = st_redact_bytes(&w->set, text.p, text.n);
+    for (size_t i = 0; i < text.n; i++) {
+        i += text.p[i] == '\\' && i + 1 < text.n;
+        text.p[size++] = text.p[i];
+    }
+    return count + (size < text.n ? st_redact_bytes(&w->set, text.p, size) : 0);
+}
+
+/* --- saved files ------------------------------------------------------------------------------ */
+
+struct file_kind {
+    const char *dir;
+    size_t (*redact)(struct st_redactions *set, char *p, size_t n);
+};
+
+/* Writes only from the first marker to the last, because a running command may write the file too. */
+static int write_changes(struct st_sweep *w, int fd, struct st_str old, const char *new)
+{
+    const struct st_env *env = w->s->log.env;
+    size_t first = 0, end = old.n;
+    while (first < end && old.p[first] == new[first])
+        first++;
+    while (end > first && old.p[end - 1] == new[end - 1])
+        end--;
+    int r = st_write_all(env, fd, new + first, end - first, first);
+    st_point(&w->s->log, "redact.file-written");
+    return r < 0 ? r : env->fdatasync(env->ctx, fd);
+}
+
+static int remove_file(struct st_sweep *w, const char *path)
+{
+    bool gone = !w->write || st_file_remove(path) || errno == ENOENT;
+    return gone ? STRATA_OK : st_lib_fail_system(w->s, -errno, "remove", path);
+}
+
+/* The index of a ledger that was set aside, or the compressed copy of such a snapshot. */
+static bool is_derived(const char *name)
+{
+    return strncmp(name, "index", strlen("index")) == 0 || strstr(name, ".jsonl.gz") != NULL;
+}
+
+static int sweep_in_place(struct st_sweep *w, const char *path, void *arg)
+{
+    ST_AUTO(st_buf_release) struct st_buf old = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf new = st_buf_new();
+    const struct file_kind *kind = arg;
+    const struct st_env *env = w->s->log.env;
+    if (strcmp(kind->dir, "quarantine") == 0 && is_derived(strrchr(path, '/') + 1))
+        return remove_file(w, path);
+    int fd = env->open(env->ctx, path, w->write ? ST_OPEN_WRITE : ST_OPEN_READ);
+    if (fd < 0)
+        return fd == -ENOENT ? STRATA_OK : st_lib_fail_system(w->s, fd, "open", path);
+    int r = read_open(w, fd, 0, &old);
+    st_buf_add_str(&new, st_buf_str(&old));
+    w->set.failed |= new.failed;
+    size_t count = kind->redact(&w->set, new.p, new.n);
+    st_sweep_count(w, &w->found.files, "file", path, count);
+    if (r == 0 && count > 0 && w->write)
+        r = write_changes(w, fd, st_buf_str(&old), new.p);
+    env->close(env->ctx, fd);
+    return r < 0 ? st_lib_fail_system(w->s, r, "redact", path) : STRATA_OK;
+}
+
+/* A rendering is named by its hash, so it cannot change. */
+static int sweep_rendering(struct st_sweep *w, const char *path, void *arg)
+{
+    size_t count = count_shown(w, path);
+    (void)arg;
+    st_sweep_count(w, &w->found.files, "file", path, count);
+    return count > 0 ? remove_file(w, path) : STRATA_OK;
+}
+
+/* A marker cannot replace a value that Markdown has escaped. A displaced view has been read, so it can go. */
+static int sweep_displaced(struct st_sweep *w, const char *path, void *kind)
+{
+    int code = sweep_in_place(w, path, kind);
+    return code == STRATA_OK && w->write ? sweep_rendering(w, path, NULL) : code;
+}
+
+static int remove_raw_part(struct st_sweep *w, const char *path, void *arg)
+{
+    (void)arg;
+    return remove_file(w, path);
+}
+
+/* A client may print a model's words in pieces, and only the steps (actions/output/attempt_files.h) have them in
+ * one. No marker can replace a value in such pieces. So the raw output goes, before the steps lose the sign. */
+static int drop_raw_output(struct st_sweep *w, const char *path, void *arg)
+{
+    struct st_pathname raw;
+    (void)snprintf(raw.text, sizeof raw.text, "%s", path);
+    char *steps = strstr(raw.text + strlen(w->s->log.dir), "/steps/");
+    if (steps == NULL || count_shown(w, path) == 0)
+        return STRATA_OK;
+
+    memcpy(steps, "/raw", sizeof "/raw");
+    return st_sweep_each_file(w, raw.text, remove_raw_part, arg);
+}
+
+static int report_if_shown(struct st_sweep *w, const char *path, void *arg)
+{
+    (void)arg;
+    if (count_shown(w, path) > 0)
+        st_buf_add(&w->work_files, path, strlen(path) + 1);
+    return STRATA_OK;
+}
+
+/* The end of a sync removes the records that a killed one has laid out. A running one does it itself. */
+static void end_killed_syncs(struct st_log *log)
+{
+    uint64_t wait_ms = log->wait_ms;
+    log->wait_ms = 0;
+    for (int fetched = 0; fetched < 2 && st_exists(st_path_in(log->dir, "sync").text); fetched++) {
+        struct st_sync sync;
+        struct st_fault ignored;
+        if (st_sync_begin(&sync, log, log->dir, fetched, &ignored) == ST_OK)
+            st_sync_end(&sync);
+    }
+    log->wait_ms = wait_ms;
+}
+
+int st_sweep_saved_files(struct st_sweep *w)
+{
+    struct file_kind kinds[] = {
+        {"quarantine", st_redact_lines},  {"strong/quarantine", st_redact_lines},
+        {"output", st_output_redact},     {"work", st_redact_bytes},
+        {"views/aside", st_redact_bytes}, {"views/missing", st_redact_bytes},
+        {"attempts", st_redact_bytes},
+    };
+    const char *state = w->s->log.dir;
+    if (w->write)
+        end_killed_syncs(&w->s->log);
+    int code = st_sweep_each_file(w, st_path_in(state, "views/kept").text, sweep_rendering, NULL);
+    if (code == STRATA_OK && w->write)
+        code = st_sweep_each_file(w, st_path_in(state, "attempts").text, drop_raw_output, NULL);
+    for (size_t i = 0; code == STRATA_OK && i < sizeof kinds / sizeof *kinds; i++)
+        code = st_sweep_each_file(w, st_path_in(state, "%s", kinds[i].dir).text, sweep_in_place,
+                                  &kinds[i]);
+    /* A text that was put aside may be the only one, so a person removes an escaped value. */
+    if (code == STRATA_OK && w->write)
+        code = st_sweep_each_file(w, st_path_in(state, "views/aside").text, report_if_shown, NULL);
+    return code;
+}
+
+/* --- work trees ------------------------------------------------------------------------------- */
+
+/* If that fails, the file keeps the value, and the report names it. */
+static void sweep_entry(struct st_sweep *w, struct st_file_entry *e)
+{
+    char path[ST_PATH_SIZE];
+    if (e->kind == ST_ENTRY_RULE || st_files_path(w->s, e->path, path) != STRATA_OK ||
+        !st_is_file(path))
+        return;
+    if (w->write && e->kind == ST_ENTRY_FILE && count_shown(w, path) > 0) {
+        ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(w->s, e);
+        (void)st_tracked_update(&t, false, false);
+    } else if (w->write && e->kind == ST_ENTRY_VIEW &&
+               (!e->committed || count_shown(w, path) > 0)) {
+        (void)st_view_update(w->s, e, ST_VIEW_DIRTY | ST_VIEW_STALE | ST_VIEW_FORCE);
+    }
+    (void)report_if_shown(w, path, NULL);
+}
+
+static int sweep_entries(struct st_sweep *w)
+{
+    strata *s = w->s;
+    struct file_kind displaced = {"displaced", st_redact_bytes};
+    /* In a new epoch, a tree compares its files with the records once. That must precede the markers. */
+    if (w->write)
+        (void)strata_files_update(s, 0, NULL);
+    int code = w->write ? st_files_begin_in_turn(s) : STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
+    for (size_t i = 0; i < s->files->registry.count; i++)
+        sweep_entry(w, &s->files->registry.list[i]);
+    code = st_sweep_each_file(w, st_path_in(s->files->home, "displaced").text, sweep_displaced,
+                              &displaced);
+    return w->write ? st_files_end(s, code) : code;
+}
+
+/* A sweep may be a part of receiving. */
+static int receive_nothing(strata *s, bool *took)
+{
+    (void)s;
+    *took = false;
+    return STRATA_OK;
+}
+
+/* Lends the handle to the work tree around `dir`. `seen` has the trees that are done. */
+static int sweep_tree(struct st_sweep *w, const char *dir, struct st_buf *seen)
+{
+    strata *s = w->s;
+    char real[ST_PATH_SIZE], *own_dir = s->dir;
+    struct st_files *own_files = s->files;
+    int (*take_fetched)(strata *, bool *) = s->take_fetched, code = STRATA_OK;
+    if (dir == NULL || !st_real_path(dir, real))
+        return STRATA_OK;
+    s->dir = real;
+    s->files = NULL;
+    s->take_fetched = receive_nothing;
+    if (st_files_find(s) && (code = st_files_list(s)) == STRATA_OK && s->files->loaded) {
+        size_t size = strlen(s->files->home) + 1;
+        if (seen->n == 0 || memmem(seen->p, seen->n, s->files->home, size) == NULL)
+            code = sweep_entries(w);
+        st_buf_add(seen, s->files->home, size);
+    }
+    st_files_close(s);
+    s->dir = own_dir;
+    s->files = own_files;
+    s->take_fetched = take_fetched;
+    if (code == STRATA_OK || code == STRATA_TIMEOUT)
+        return code;
+    /* One broken tree must not keep the value everywhere else. */
+    st_buf_add(&w->work_files, real, strlen(real) + 1);
+    return STRATA_OK;
+}
+
+/* Git's file `gitdir` has the path of the tree's `.git`. */
+static int sweep_linked_tree(struct st_sweep *w, const char *git_dir, void *seen)
+{
+    char path[ST_PATH_SIZE];
+    (void)st_file_head(st_path_in(git_dir, "gitdir").text, path, sizeof path);
+    char *slash = strrchr(path, '/');
+    if (slash == NULL)
+        return STRATA_OK;
+    *slash = '\0';
+    return sweep_tree(w, path[0] == '/' ? path : st_path_in(git_dir, "%s", path).text, seen);
+}
+
+int st_sweep_work_trees(struct st_sweep *w)
+{
+    ST_AUTO(st_buf_release) struct st_buf seen = st_buf_new();
+    const char *state = w->s->log.dir;
+    int code = sweep_tree(w, w->s->dir, &seen);
+    if (!st_exists(st_path_in(state, "../HEAD").text))
+        return code;
+    if (code == STRATA_OK &&
+        st_is_same_file(st_path_in(state, "..").text, st_path_in(state, "../../.git").text))
+        code = sweep_tree(w, st_path_in(state, "../..").text, &seen);
+    if (code == STRATA_OK)
+        code = each_entry(w, st_path_in(state, "../worktrees").text, sweep_linked_tree, &seen);
+    return code;
+}

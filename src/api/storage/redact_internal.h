@@ -1,0 +1,71 @@
+/*
+ * redact_internal.h - a *sweep* applies all orders to all that this copy stores.
+ *
+ * The orders are facts (engine/store/log/redaction.h), so they are durable before anything changes, and
+ * travel like any record. Each step of a sweep can be repeated. A sweep first removes the file
+ * <state>/redacted, and writes it last. So after a kill, the next one begins again.
+ */
+#ifndef ST_REDACT_INTERNAL_H
+#define ST_REDACT_INTERNAL_H
+
+#include "api/storage/redact.h"
+#include "engine/store/log/redaction.h"
+
+/* An attribute beside the orders. Its members are "<replica>:<checksum of the patterns>". */
+#define ST_REDACTIONS_DONE "done"
+
+struct st_sweep {
+    strata *s;
+    bool write;             /* false: only count */
+    struct st_buf patterns; /* of all orders, the oldest first */
+    struct st_redactions set;
+    struct st_buf done; /* the members of ST_REDACTIONS_DONE, a line each */
+    uint64_t done_ms;   /* when this copy had carried out all orders; 0: it has not */
+    strata_redacted found;
+    const strata_redaction *how; /* wants to hear of the places; NULL: no one does */
+    uint64_t told;               /* markers that it has heard of since the last st_sweep_count() */
+    size_t keys;                 /* of the ledger that keep a value */
+    struct st_buf work_files;    /* of work trees that keep a value; a NUL after each path */
+};
+
+/* redact.c */
+bool st_sweep_is_done_by(const struct st_sweep *w, const char *replica_id);
+
+/* redact_places.c */
+/* From now on, how->place hears of each place. NULL ends that. */
+void st_sweep_listen(struct st_sweep *w, const strata_redaction *how);
+/* Counts the markers of a file or log in *total. Tells of those that no record or entry has named. */
+void st_sweep_count(struct st_sweep *w, uint64_t *total, const char *kind, const char *name,
+                    size_t count);
+
+/* redact_logs.c: records, snapshots, archives, the ledger, and the indexes. */
+int st_sweep_logs(struct st_sweep *w);
+/* Whether a sweep would change the ledger. */
+int st_sweep_ledger_due(struct st_sweep *w, bool *due);
+/* Gives etcd the redacted ledger. It needs the network, so it comes after the sweep. */
+int st_sweep_cluster(struct st_sweep *w);
+
+/* redact_files.c */
+typedef int st_sweep_action(struct st_sweep *w, const char *path, void *arg);
+/* Acts on each regular file below a directory, which may be missing. */
+int st_sweep_each_file(struct st_sweep *w, const char *dir, st_sweep_action *act, void *arg);
+/* Reads a file from an offset on. A missing file is empty. */
+int st_sweep_read(struct st_sweep *w, const char *path, uint64_t offset, struct st_buf *out);
+/* Records the edits in all work trees, and writes their views and tracked files again. */
+int st_sweep_work_trees(struct st_sweep *w);
+/* Kept output, quarantine, and the saved texts of files. */
+int st_sweep_saved_files(struct st_sweep *w);
+
+/* redact_progress.c */
+/* Sets *progress to the present ends of the logs. *due: the last sweep had other orders or did not
+ * end, or a value has been written since. */
+int st_sweep_look(struct st_sweep *w, struct st_buf *progress, bool *due);
+bool st_sweep_has_progress(const struct st_sweep *w);
+int st_sweep_save_progress(struct st_sweep *w, const struct st_buf *progress);
+
+/* redact_leftovers.c */
+int st_sweep_leftovers(struct st_sweep *w, const strata_redaction *how);
+/* Whether an object in the Git repository has a value. ST_TIMEOUT, ...: that is not known. */
+enum st_code st_sweep_search_git(struct st_sweep *w, bool *found);
+
+#endif

@@ -1,0 +1,537 @@
+/* sync_remote.c - exchange through Git. A round that loses a race is repeated. */
+#include "api/coordination/ledger_access.h"
+
+#include "api/storage/redact.h"
+#include "api/storage/retired_replicas.h"
+#include "api/workspace.h"
+#include "base/os/trace.h"
+#include "engine/sync/unsent.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+struct round {
+    strata *s;
+    const strata_sync_options *o;
+    strata_sync_result *out;
+    struct st_sync y;
+    char url[ST_REMOTE_SIZE]; /* where records go */
+    enum st_sync_consent consent;
+    struct st_log ledger; /* open while y.ledger points here */
+    bool ledger_behind;   /* a published ledger is ahead of ours, and could not be received */
+    bool ledger_own;      /* and this copy published it, before a restore */
+};
+
+static int sync_fault(struct round *r)
+{
+    return st_lib_fault(r->s, &r->y.fault);
+}
+
+/* The repository of the state directory, when that is in its usual place; else the one around dir.
+ */
+static bool repository_of(const strata *s, const char *dir, char out[ST_PATH_SIZE])
+{
+    snprintf(out, ST_PATH_SIZE, "%s", s->log.dir);
+    char *slash = strrchr(out, '/');
+    if (slash != NULL && strcmp(slash, "/strata") == 0) {
+        *slash = '\0';
+        if (st_exists(st_path_in(out, "HEAD").text))
+            return true;
+    }
+    char tree[STRATA_PATH_SIZE]; /* never a nested repository, which has other remotes */
+    return strata_work_tree(dir != NULL && dir[0] != '\0' ? dir : ".", tree) &&
+           st_find_repository(tree, out);
+}
+
+/* --- the ledger ------------------------------------------------------------------------------- */
+
+static bool ledger_wanted(const struct round *r)
+{
+    return ST_HAS(r->o, ledger) && r->o->ledger;
+}
+
+/* The head of the ledger, as this copy knows it. Position 0: it has no entry. */
+static struct st_ledger_head ledger_head(strata *s)
+{
+    struct st_ledger_head head;
+    strata_error error = s->error;
+    bool known = st_ledger_exists(s->log.env, s->log.dir) && st_lib_ledger_open(s) == STRATA_OK &&
+                 st_ledger_head(s->ledger, &head) == ST_OK;
+    s->error = error;
+    return known ? head : (struct st_ledger_head){0};
+}
+
+static void ledger_close(struct round *r)
+{
+    if (r->y.ledger != NULL)
+        st_log_close(&r->ledger);
+    r->y.ledger = NULL;
+}
+
+static enum st_code ledger_open(struct round *r)
+{
+    struct st_log *log = &r->s->log;
+    char path[ST_PATH_SIZE];
+    if (snprintf(path, sizeof path, "%s/strong", log->dir) >= (int)sizeof path)
+        return st_fail(&r->y.fault, ST_LIMIT, "the path is too long");
+    enum st_code code = st_log_open(&r->ledger, log->env, log->alloc, path, false, log->what);
+    r->ledger.wait_ms = log->wait_ms;
+    r->y.ledger = &r->ledger;
+    if (code != ST_OK)
+        r->y.fault = r->ledger.fault;
+    return code;
+}
+
+/* A copy publishes the head only if it has ordered entries: it decides, or its successor waits for
+ * its seal. A copy that only reads has nothing to add. */
+static bool publishes_head(strata *s, const struct st_sync *y, const struct st_ledger_head *head)
+{
+    return st_catalog_has_ledger(&y->base) || head->sealed || st_ledger_here(s->ledger);
+}
+
+/* Chooses what to publish of the ledger: the head, and with `log` also the entries. */
+static enum st_code ledger_offer(struct round *r, bool log)
+{
+    ledger_close(r);
+    struct st_ledger_head head = ledger_head(r->s);
+    r->y.ledger_head = (struct st_published_head){0};
+    if (head.position == 0 || !publishes_head(r->s, &r->y, &head) || r->ledger_own)
+        return ST_OK;
+    r->y.ledger_head.generation = head.generation;
+    r->y.ledger_head.position = head.position;
+    memcpy(r->y.ledger_head.head, head.head, sizeof head.head);
+    return log ? ledger_open(r) : ST_OK;
+}
+
+/* Receives the ledger of a reference, for reading. A failure is only a notice, because the records
+ * have already been exchanged. */
+static void ledger_take(struct round *r, const struct st_remote_ref *ref, bool joined)
+{
+    char state_dir[ST_PATH_SIZE];
+    if (st_sync_stage_ledger(&r->y, ref, state_dir) != ST_OK) {
+        st_lib_notice(r->s, "the ledger of %s was not received: %s", ref->manifest.name,
+                      r->y.fault.message);
+        return;
+    }
+    strata_error error = r->s->error;
+    st_lib_ledger_take(r->s, state_dir, joined);
+    r->s->error = error;
+}
+
+static bool ledger_after(const struct st_published_head *l, uint64_t generation, uint64_t position)
+{
+    return l->generation > generation || (l->generation == generation && l->position > position);
+}
+
+/* `ref` if its ledger is ahead of both `known` and `best`; else `best`. */
+static struct st_remote_ref *ledger_further(struct st_remote_ref *ref, struct st_remote_ref *best,
+                                            const struct st_ledger_head *known)
+{
+    const struct st_published_head *l = &ref->manifest.ledger;
+    bool news = ref->ledger && !ref->refused &&
+                (l->generation > known->generation || l->position > known->position);
+    const struct st_published_head *b = best != NULL ? &best->manifest.ledger : NULL;
+    return news && (b == NULL || ledger_after(l, b->generation, b->position)) ? ref : best;
+}
+
+/* Receives the most advanced ledger first. The others then have nothing new, or have diverged. */
+static void ledgers_take(struct round *r, bool joined)
+{
+    for (;;) {
+        struct st_ledger_head before = ledger_head(r->s);
+        struct st_remote_ref *best = ledger_further(&r->y.mine, NULL, &before);
+        for (size_t i = 0; i < r->y.ref_count; i++)
+            best = ledger_further(&r->y.refs[i], best, &before);
+        if (best == NULL)
+            return;
+        ledger_take(r, best, joined);
+        best->ledger = joined = false; /* once is enough */
+        struct st_ledger_head after = ledger_head(r->s);
+        if (after.position > before.position)
+            r->out->ledger_taken += after.position - before.position;
+        bool behind = ledger_after(&best->manifest.ledger, after.generation, after.position);
+        r->ledger_behind = r->ledger_behind || behind;
+        r->ledger_own = r->ledger_own || (behind && best->own);
+    }
+}
+
+/* This copy must still have all that it published of its ledger. Every publication names the
+ * head. */
+static void ledger_hold_to(struct round *r, bool put_back)
+{
+    if (put_back)
+        st_lib_ledger_hold_to(r->s, 0, 0, "");
+    const struct st_published_head *l = &r->y.mine.manifest.ledger;
+    if (l->position > 0)
+        st_lib_ledger_hold_to(r->s, l->generation, l->position, l->head);
+    for (size_t i = 0; i < r->y.ref_count; i++) {
+        l = &r->y.refs[i].manifest.ledger;
+        if (r->y.refs[i].own && !r->y.refs[i].refused && l->position > 0)
+            st_lib_ledger_hold_to(r->s, l->generation, l->position, l->head);
+    }
+}
+
+/* --- agreement -------------------------------------------------------------------------------- */
+
+static int no_consent(struct round *r, const strata_sync_offer *offer)
+{
+    char ledger[80] = "";
+    if (offer->entries > 0)
+        snprintf(ledger, sizeof ledger, " and %llu %s of the ledger, with results,",
+                 (unsigned long long)offer->entries, offer->entries == 1 ? "entry" : "entries");
+    st_lib_fail(r->s, ST_DENIED,
+                "syncing with %.200s needs consent: %llu %s of this copy%s would become "
+                "readable at %.200s",
+                r->y.remote, (unsigned long long)offer->records,
+                offer->records == 1 ? "record" : "records", ledger, r->url);
+    return st_lib_hint(
+        r->s, "nothing was sent; to agree, a person runs `strata sync` with this remote in "
+              "a terminal, or with --yes");
+}
+
+static int agree(struct round *r)
+{
+    enum st_sync_consent wanted = ledger_wanted(r) ? ST_SYNC_LEDGER : ST_SYNC_RECORDS;
+    if (st_sync_agreed(&r->y, r->url, &r->consent) != ST_OK)
+        return sync_fault(r);
+    if (r->consent >= wanted || r->o->dry_run || r->o->take_only)
+        return STRATA_OK;
+    strata_sync_offer offer = {r->y.remote, r->url, 0, 0};
+    if (ledger_offer(r, wanted == ST_SYNC_LEDGER) != ST_OK ||
+        st_holding_lacks(&r->y, &(struct st_holding){0}, &offer.records, &offer.entries) != ST_OK)
+        return sync_fault(r);
+    if (!r->o->agreed && (r->o->ask == NULL || r->o->ask(r->o->arg, &offer) != 1))
+        return no_consent(r, &offer);
+    r->consent = wanted;
+    return st_sync_agree(&r->y, r->url, wanted) == ST_OK ? STRATA_OK : sync_fault(r);
+}
+
+/* --- receiving -------------------------------------------------------------------------------- */
+
+static void report_repair(strata *s, const struct st_fork_repaired *m)
+{
+    if (m->records == 0)
+        return;
+    st_lib_notice(s,
+                  "this state was put back to an earlier moment and written to since: %" PRIu64
+                  " records were written again in a new epoch, beside what was published (the "
+                  "originals are in `quarantine`); see `strata pending`",
+                  m->records);
+    if (m->number_high > m->number_low)
+        st_lib_notice(
+            s,
+            "other copies already use #%" PRIu64 " to #%" PRIu64
+            " for something else; what this copy made under these numbers is now called #N@%s",
+            m->number_low + 1, m->number_high, m->suffix);
+}
+
+static int receive(struct round *r)
+{
+    strata *s = r->s;
+    r->ledger_behind = r->ledger_own = false;
+    char stage[ST_PATH_SIZE];
+    struct st_received in = {0};
+    if (r->y.staged) {
+        if (st_sync_stage(&r->y, stage) != ST_OK)
+            return sync_fault(r);
+        st_sync_say(&r->y, "storing the records");
+        s->log.receive_op = st_version_due(s);
+        enum st_code code = st_receive_published(&s->log, stage, r->y.workspace, &in);
+        st_sync_say(&r->y, "indexing");
+        report_repair(s, &in.mended);
+        if (st_lib_received(s, code, &in) != STRATA_OK)
+            return s->error.code;
+        st_lib_take_names(s, stage);
+    }
+    for (size_t i = 0; i < r->y.ref_count; i++)
+        if (r->y.refs[i].manifest.name[0] != '\0' && !r->y.refs[i].refused)
+            st_lib_add_name(s, r->y.refs[i].replica, r->y.refs[i].manifest.name);
+    st_sync_take_board(&r->y);
+    r->out->taken += in.records;
+    r->out->waiting = in.waiting;
+    ledger_hold_to(r, in.own_found || in.mended.records > 0);
+    ledgers_take(r, in.joined);
+    st_lib_redact_due(s);
+    ST_TRACE("sync: received: records %" PRIu64 ", entries of the ledger %" PRIu64
+             ", records that wait for others %" PRIu64,
+             r->out->taken, r->out->ledger_taken, in.waiting);
+    /* If something still waits, the next sync looks at it again. */
+    if (in.waiting == 0 && !r->ledger_behind && st_sync_taken(&r->y) != ST_OK)
+        return sync_fault(r);
+    return STRATA_OK;
+}
+
+/* --- the round -------------------------------------------------------------------------------- */
+
+static int refused(struct round *r)
+{
+    const struct st_refusal *one = &r->y.refusals[0];
+    st_lib_fail(r->s, ST_DAMAGED, "%.40s of %.100s cannot be used: %.300s", one->ref, r->y.remote,
+                one->why);
+    return st_lib_hint(r->s, r->y.own_refused
+                                 ? "it differs from what this copy sent; while it is there, "
+                                   "this copy can send nothing; a person has to look at it"
+                                 : "this reference was skipped, and all others were "
+                                   "received; a person has to look at it");
+}
+
+static int dry_run(struct round *r)
+{
+    ST_AUTO(st_holding_release) struct st_holding there = {0};
+    bool ledger = ledger_wanted(r) || r->consent == ST_SYNC_LEDGER;
+    if (st_sync_look(&r->y) != ST_OK || st_sync_base(&r->y) != ST_OK ||
+        ledger_offer(r, ledger) != ST_OK || st_holding_of_remote(&r->y, &there) != ST_OK ||
+        st_holding_lacks(&r->y, &there, &r->out->sent, &r->out->ledger_sent) != ST_OK)
+        return sync_fault(r);
+    for (size_t i = 0; i < r->y.ref_count; i++)
+        r->out->changed += !r->y.refs[i].taken;
+    return STRATA_OK;
+}
+
+/* Merges the received records into the files of the work tree now, so that this round also sends
+ * the records that the merge makes. A failure with the files does not stop the sending. */
+static void files_update(struct round *r)
+{
+    if (r->out->taken == 0 || strata_files_update(r->s, 0, NULL) == STRATA_OK)
+        return;
+    st_lib_notice(r->s, "the files of the work tree were not updated: %s", r->s->error.message);
+}
+
+static void report_awaited(struct round *r, const struct st_retired *old)
+{
+    const char *name = st_lib_replica_name(r->s, old->awaited);
+    uint64_t now_ms = r->s->log.env->wall_ms(r->s->log.env->ctx);
+    uint64_t days =
+        old->awaited_ms > 0 && now_ms > old->awaited_ms ? (now_ms - old->awaited_ms) / 86400000 : 0;
+    st_lib_notice(r->s,
+                  "this copy has a new reference; the old one stays on %.90s until %s%s synced",
+                  r->y.remote, name, old->awaited_count > 1 ? " and the others have" : " has");
+    char silence[64] = "";
+    if (days > 1)
+        snprintf(silence, sizeof silence, " (silent for %" PRIu64 " days)", days);
+    st_lib_notice(r->s,
+                  "if %s%s is gone for good, a person runs `strata sync --retire %016" PRIx64 "`",
+                  name, silence, old->awaited);
+}
+
+/* A failure is only a notice, because the records have already been exchanged. */
+static void retire(struct round *r)
+{
+    struct st_retired old;
+    if (st_sync_retire(&r->y, &old) != ST_OK)
+        st_lib_notice(r->s, "an old reference stays for now: %s", r->y.fault.message);
+    if (old.deleted > 0)
+        st_lib_notice(
+            r->s,
+            "deleted %zu old reference%s of this copy from %s; `git gc` frees the space in time",
+            old.deleted, old.deleted > 1 ? "s" : "", r->y.remote);
+    if (old.awaited_count > 0)
+        report_awaited(r, &old);
+}
+
+/* Sets *again if a copy of this clone has pushed meanwhile. */
+static int send_news(struct round *r, bool *again)
+{
+    struct st_tail tail = {0};
+    struct st_sent sent = {0};
+    files_update(r);
+    (void)st_log_tail(&r->s->log, &tail);
+
+    bool with_ledger = r->consent == ST_SYNC_LEDGER;
+    if (ledger_offer(r, with_ledger) != ST_OK)
+        return sync_fault(r);
+
+    enum st_code code = st_sync_send(&r->y, with_ledger, &sent);
+    r->out->sent += sent.records;
+    r->out->ledger_sent += sent.entries;
+    *again = code == ST_CONFLICT;
+    if (code != ST_OK)
+        return sync_fault(r);
+
+    st_sync_keep_sent(&r->y, r->url, &tail);
+    retire(r);
+    return STRATA_OK;
+}
+
+/* Sets *again if another process changed the remote meanwhile. */
+static int exchange(struct round *r, bool *again)
+{
+    bool collected = st_sync_look(&r->y) == ST_OK && st_sync_collect(&r->y) == ST_OK;
+    *again = r->y.outdated;
+    if (!collected)
+        return sync_fault(r);
+    for (size_t i = 0; i < r->y.refusal_count; i++)
+        ST_TRACE("sync: skips %s, which cannot be used", r->y.refusals[i].ref);
+
+    int code = receive(r);
+    if (code == STRATA_OK && ST_HAS(r->o, retire) && r->o->retire != NULL)
+        code = st_lib_copy_retire(r->s, &r->y, r->o->retire);
+    if (code == STRATA_OK && !r->y.own_refused && !r->o->take_only)
+        code = send_news(r, again);
+    if (code != STRATA_OK)
+        return code;
+    return r->y.refusal_count > 0 ? refused(r) : STRATA_OK;
+}
+
+static int run(struct round *r)
+{
+    if (st_sync_remote(&r->y, r->o->remote, r->url) != ST_OK)
+        return sync_fault(r);
+    int code = agree(r);
+    if (code != STRATA_OK)
+        return code;
+    if (r->o->dry_run)
+        return dry_run(r);
+    if (ST_HAS(r->o, if_written) && r->o->if_written && st_sync_is_sent(&r->y, r->url))
+        return STRATA_OK;
+    st_sync_clear_locks(&r->y, r->url);
+    bool again = true;
+    for (int i = 0; again && i < ST_SYNC_ATTEMPTS; i++)
+        code = exchange(r, &again);
+    if (again) {
+        st_lib_fail(r->s, ST_UNAVAILABLE, "a copy of this clone was faster %d times",
+                    ST_SYNC_ATTEMPTS);
+        code = st_lib_hint(r->s, "nothing is lost; try again");
+    }
+
+    /* A wrong name for --retire says nothing about the remote. */
+    bool retires = ST_HAS(r->o, retire) && r->o->retire != NULL;
+    if (code != STRATA_OK && !retires)
+        st_sync_note_outcome(&r->y, r->s->error.message);
+    else if (code == STRATA_OK && !r->o->take_only)
+        st_sync_note_outcome(&r->y, NULL);
+    return code;
+}
+
+/* Copies what is lent to the caller. */
+static int describe(struct round *r)
+{
+    strata *s = r->s;
+    size_t count = r->y.refusal_count;
+    strata_sync_refusal *list = st_arena_take(&s->arena, (count + 1) * sizeof *list);
+    r->out->remote = st_arena_text(&s->arena, st_str_of(r->y.remote));
+    r->out->url = st_arena_text(&s->arena, st_str_of(r->url));
+    bool good = list != NULL && r->out->remote != NULL && r->out->url != NULL;
+    for (size_t i = 0; good && i < count; i++) {
+        list[i].ref = st_arena_text(&s->arena, st_str_of(r->y.refusals[i].ref));
+        list[i].why = st_arena_text(&s->arena, st_str_of(r->y.refusals[i].why));
+        good = list[i].ref != NULL && list[i].why != NULL;
+    }
+    r->out->refused = list;
+    r->out->refused_count = good ? count : 0;
+    return good ? STRATA_OK : st_lib_no_memory(s);
+}
+
+int strata_sync(strata *s, const strata_sync_options *options, strata_sync_result *out)
+{
+    char repository[ST_PATH_SIZE];
+    struct st_fault fault;
+    struct round r = {.s = s, .o = options, .out = out};
+    memset(out, 0, sizeof *out);
+    out->remote = out->url = "";
+    if (!ST_HAS(options, arg) || options->remote == NULL)
+        return st_lib_fail(s, ST_USAGE, "no remote is given");
+    int code = st_lib_pending(s, &out->pending_before);
+    if (code != STRATA_OK)
+        return code;
+    if (!repository_of(s, options->dir, repository)) {
+        st_lib_fail(s, ST_UNAVAILABLE, "this workspace is not in a Git repository");
+        return st_lib_hint(s, "`strata sync` exchanges records through Git; without Git, use "
+                              "`strata merge-state DIR`");
+    }
+    if (st_sync_begin(&r.y, &s->log, repository, false, &fault) != ST_OK)
+        return st_lib_fault(s, &fault);
+    r.y.git.network_ms = options->network_ms;
+    if (ST_HAS(options, total_ms) && options->total_ms != 0)
+        st_git_limit(&r.y.git, options->total_ms);
+    r.y.git.progress = (struct st_progress){.show = options->progress, .arg = options->arg};
+    r.y.is_retired = st_lib_copy_is_retired;
+    r.y.retired_arg = s;
+    code = run(&r);
+    strata_error error = s->error;
+    int after = st_lib_pending(s, &out->pending_after);
+    if (after == STRATA_OK)
+        after = describe(&r);
+    ledger_close(&r);
+    st_sync_end(&r.y);
+    if (code == STRATA_OK)
+        return after;
+    s->error = error;
+    return code;
+}
+
+/* --- what was fetched before ------------------------------------------------------------------ */
+
+/* Receives what was fetched from one remote. The next sync reports what cannot be used. */
+static int take_space(struct round *r, const char *space)
+{
+    if (st_sync_look_fetched(&r->y, space) != ST_OK)
+        return sync_fault(r);
+    /* After a restore, our own reference has records that the log lacks and that tracked files
+     * still show. */
+    bool news = r->y.local[0] != '\0';
+    for (size_t i = 0; i < r->y.ref_count; i++)
+        news = news || !r->y.refs[i].taken;
+    enum st_code code = news ? st_sync_collect(&r->y) : ST_OK;
+    if (code == ST_CONFLICT) /* of another workspace, or of a log that cannot be merged */
+        return STRATA_OK;
+    if (code != ST_OK)
+        return sync_fault(r);
+    return news ? receive(r) : STRATA_OK;
+}
+
+static int take_spaces(struct round *r)
+{
+    ST_AUTO(st_buf_release) struct st_buf spaces = st_buf_new();
+    uint64_t pending;
+    enum st_code code = st_sync_spaces(&r->y, &spaces);
+    st_buf_add_char(&spaces, '\0');
+    int result = code == ST_OK ? st_lib_pending(r->s, &pending) : sync_fault(r);
+    char *rest = spaces.p, *space;
+    while (result == STRATA_OK && (space = strsep(&rest, "\n")) != NULL)
+        if (space[0] != '\0')
+            result = take_space(r, space);
+    return result;
+}
+
+int st_sync_take_fetched(strata *s, bool *took)
+{
+    char repository[ST_PATH_SIZE];
+    struct st_fetched_mark mark;
+    struct st_fault fault;
+    strata_sync_result out = {0};
+    struct round r = {.s = s, .out = &out};
+    *took = false;
+    if (s->log.read_only || !repository_of(s, s->dir, repository))
+        return STRATA_OK;
+    st_fetched_mark(s->log.env, repository, &mark);
+    if (st_fetched_is_known(&s->log, &mark))
+        return STRATA_OK;
+    if (st_sync_begin(&r.y, &s->log, repository, true, &fault) != ST_OK)
+        return st_lib_fault(s, &fault);
+    /* Another process may have done it while this one waited. */
+    st_fetched_mark(s->log.env, repository, &mark);
+    int code = st_fetched_is_known(&s->log, &mark) ? STRATA_OK : take_spaces(&r);
+    if (code == STRATA_OK)
+        st_fetched_keep(&r.y, &mark);
+    ledger_close(&r);
+    st_sync_end(&r.y);
+    *took = out.taken > 0;
+    return code;
+}
+
+int strata_sync_remotes(strata *s, int (*visit)(void *arg, const char *remote), void *arg)
+{
+    ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
+    struct st_fault fault;
+    enum st_code code = st_sync_remotes(&s->log, &list, &fault);
+    st_buf_add_char(&list, '\0');
+    if (code == ST_OK && list.failed)
+        code = st_fail(&fault, ST_NO_MEMORY, "out of memory");
+    int result = 0;
+    char *rest = list.p, *line;
+    while (code == ST_OK && result == 0 && (line = strsep(&rest, "\n")) != NULL)
+        if (line[0] != '\0')
+            result = visit(arg, line);
+    return code == ST_OK ? (result < 0 ? result : STRATA_OK) : st_lib_fault(s, &fault);
+}

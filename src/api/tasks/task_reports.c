@@ -1,0 +1,255 @@
+/*
+ * task_reports.c - ends of tasks that are reported on a copy that does not decide.
+ *
+ * A report is the attribute `reported` of a task: "WORD TOKEN AGENT\nTEXT". WORD is done, failed or
+ * retry. AGENT is "-" if there is none. tasks.h describes the text of a retry. The report travels
+ * with the log. The copy that decides submits it to the ledger, and then removes it, whatever
+ * the ledger answers. In a cluster, a machine that is cut off reports, and decides once it is back.
+ */
+#include "api/tasks/tasks.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+static const char *const words[] = {
+    [ST_OUTCOME_COMMITTED] = "done", [ST_OUTCOME_FAILED] = "failed", [ST_OUTCOME_RETRY] = "retry"};
+
+/* Parses the first line of a report. False: it is malformed. */
+static bool report_head(const char *text, char word[16], uint64_t *token,
+                        char agent[ST_AGENT_SIZE_MAX + 1])
+{
+    word[0] = agent[0] = '\0';
+    return sscanf(text, "%15[a-z] %" SCNu64 " %64[A-Za-z0-9._-]", word, token, agent) >= 2;
+}
+
+/* The stored report of a task, lent; "" if there is none. Within a read. */
+static int reported(strata *s, const char *entity, struct st_str *out)
+{
+    struct st_attribute a;
+    enum st_code code = st_task_shown(s, entity, "reported", out, &a);
+    return st_task_code(s, code);
+}
+
+/* --- reporting -------------------------------------------------------------------------------- */
+
+struct report {
+    const char *entity;
+    uint64_t token; /* of the claim that it ends */
+    struct st_str text;
+};
+
+/* A stored report stands, unless it belongs to an earlier claim. A repeated one is stored once. */
+static int check_report(strata *s, void *arg)
+{
+    const struct report *r = arg;
+    struct st_str v;
+    int code = reported(s, r->entity, &v);
+    if (code != STRATA_OK)
+        return code;
+    char kept[ST_AGENT_SIZE_MAX + 48], word[16], agent[ST_AGENT_SIZE_MAX + 1];
+    uint64_t token;
+    if (st_str_equal(v, r->text))
+        return STRATA_EXISTS;
+    snprintf(kept, sizeof kept, "%.*s", (int)v.n, v.p);
+    if (!report_head(kept, word, &token, agent) || token < r->token)
+        return STRATA_OK;
+    bool named = agent[0] != '\0' && strcmp(agent, "-") != 0;
+    st_lib_fail(s, ST_CONFLICT, "not accepted: %s is reported as %s already%s%s", r->entity + 1,
+                word, named ? " by " : "", named ? agent : "");
+    st_lib_hint(s, "nothing was recorded; another copy decides on that report: run this there, or "
+                   "here after its decision has arrived");
+    return ST_CONFLICT;
+}
+
+static int spell_report(strata *s, const struct st_claim_end *end, struct st_buf *text)
+{
+    st_buf_add_text(text, words[end->outcome]);
+    st_buf_add_char(text, ' ');
+    st_buf_add_u64(text, end->token);
+    st_buf_add_char(text, ' ');
+    st_buf_add_str(text, st_task_submitter(s->agent));
+    st_buf_add_char(text, '\n');
+    return st_lib_fit(s, "report", (struct st_str){end->result, end->result_size},
+                      ST_VALUE_SIZE_MAX - text->n, text);
+}
+
+int st_task_may_report(strata *s, const struct st_claim_end *end)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    int code = spell_report(s, end, &text);
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    code = check_report(s, &(struct report){end->name, end->token, st_buf_str(&text)});
+    st_lib_end(s);
+    return code == STRATA_EXISTS ? STRATA_OK : code;
+}
+
+int st_task_report(strata *s, const struct st_claim_end *end)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    int code = spell_report(s, end, &text);
+    if (code != STRATA_OK)
+        return code;
+
+    struct report x = {end->name, end->token, st_buf_str(&text)};
+    struct st_op op = st_task_op(ST_OP_SET, end->name, "reported", x.text);
+    struct st_record r = st_task_record(s, &op, 1);
+    code = st_lib_append(s, &r, check_report, &x, 0);
+    return code == STRATA_EXISTS ? STRATA_OK : code;
+}
+
+/* --- deciding --------------------------------------------------------------------------------- */
+
+/* The most reports that one call decides. */
+#define REPORTS_MAX 64
+
+/* Checks that the decided report is still the stored one. A newer report must stay. */
+static int check_decided(strata *s, void *arg)
+{
+    const struct report *x = arg;
+    struct st_str v;
+    int code = reported(s, x->entity, &v);
+    return code != STRATA_OK || st_str_equal(v, x->text) ? code : STRATA_EXISTS;
+}
+
+static int report_end(strata *s, struct report *x, const char *refusal)
+{
+    struct st_op ops[] = {st_task_op(ST_OP_UNSET, x->entity, "reported", st_str_of(NULL)),
+                          st_task_op(ST_OP_SET, x->entity, "refused", st_str_of(refusal))};
+    struct st_record r = {
+        .agent = st_str_of(s->agent), .ops = ops, .op_count = refusal != NULL ? 2 : 1};
+    int code = st_lib_append(s, &r, check_decided, x, 0);
+    return code == STRATA_EXISTS ? STRATA_OK : code; /* another process has decided, too */
+}
+
+/* Whether the ledger already has this end: a process submitted it, and died before it removed the
+ * report. */
+static bool is_kept(strata *s, const struct st_claim_end *end)
+{
+    struct st_claim_kept kept;
+    strata_error error = s->error;
+    bool is = st_claims_kept(s, end->name, &kept) == STRATA_OK &&
+              kept.outcome == st_claim_outcome_of(end->outcome) &&
+              (end->token == 0 || end->token == kept.token) &&
+              st_str_equal(kept.result, (struct st_str){end->result, end->result_size});
+    s->error = error;
+    return is;
+}
+
+/* A report without a token is accepted only if no agent has claimed the task. */
+static int report_unclaimed(strata *s, const struct st_claim_end *end)
+{
+    struct st_claim claim;
+    int code = st_claims_look(s, end->name, &claim);
+    if (code != STRATA_OK)
+        return code;
+    return claim.token == 0
+               ? st_claims_finish(s, end)
+               : st_lib_fail(s, ST_CONFLICT, "%s was claimed meanwhile", end->name + 1);
+}
+
+/* *out borrows from `text`. */
+static bool report_parse(const char *text, bool last, struct st_claim_end *out,
+                         char agent[ST_AGENT_SIZE_MAX + 1])
+{
+    char word[16];
+    const char *rest = strchr(text, '\n');
+    size_t i = 0;
+    if (rest == NULL || !report_head(text, word, &out->token, agent))
+        return false;
+    while (i < sizeof words / sizeof *words && strcmp(word, words[i]) != 0)
+        i++;
+    out->outcome = (enum st_outcome)i;
+    struct st_str reason = st_str_of(rest + 1);
+    uint64_t unused;
+    if (out->outcome == ST_OUTCOME_RETRY && last) {
+        st_task_retry_parse(reason, &unused, &reason);
+        out->outcome = ST_OUTCOME_FAILED;
+    }
+    out->result = reason.p;
+    out->result_size = reason.n;
+    return i < sizeof words / sizeof *words;
+}
+
+static int decide(strata *s, const char *entity, const char *text, bool last)
+{
+    char agent[ST_AGENT_SIZE_MAX + 1] = "";
+    struct st_claim_end end = {.name = entity};
+    if (!report_parse(text, last, &end, agent))
+        return st_lib_fail(s, ST_CONFLICT, "the report cannot be read");
+    struct st_acting reporter = st_act_as(s, agent);
+    int code = end.token != 0 ? st_claims_finish(s, &end) : report_unclaimed(s, &end);
+    if (code == STRATA_CONFLICT && is_kept(s, &end))
+        code = STRATA_OK;
+    st_acting_end(&reporter);
+    return code;
+}
+
+/* In a cluster, a report is left to its machine for a while. Within a read. */
+static bool is_for_another(strata *s, const char *entity)
+{
+    struct st_str v;
+    struct st_attribute a;
+    if (!strata_ledger_is_shared(s) || st_task_shown(s, entity, "reported", &v, &a) != ST_OK ||
+        v.n == 0)
+        return false;
+    return a.items[a.shown].dot.writer.replica != s->log.identity.replica &&
+           s->log.env->wall_ms(s->log.env->ctx) < a.items[a.shown].time.ms + ST_RECORDS_OVERDUE_MS;
+}
+
+static int decide_one(strata *s, const char *entity)
+{
+    struct st_str v;
+    uint64_t retried;
+    strata_rules rules;
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    if (is_for_another(s, entity))
+        return st_lib_end_with(s, ST_OK);
+    code = st_task_code(s, st_task_shown_number(s, entity, "retries", &retried, NULL));
+    if (code == STRATA_OK)
+        code = st_task_code(s, st_task_rules(s, entity, &rules));
+    if (code == STRATA_OK)
+        code = reported(s, entity, &v);
+    char *text = code == STRATA_OK ? strndup(v.p, v.n) : NULL;
+    st_lib_end(s);
+    if (text == NULL)
+        return code != STRATA_OK ? code : st_lib_fail(s, ST_NO_MEMORY, "a report cannot be read");
+    struct report x = {.entity = entity, .text = st_str_of(text)};
+    if (text[0] != '\0') {
+        code = decide(s, entity, text, st_task_last_attempt(&rules, retried));
+        if (code == STRATA_OK || code == STRATA_CONFLICT) {
+            char refusal[sizeof s->error.message];
+            snprintf(refusal, sizeof refusal, "%s", s->error.message);
+            code = report_end(s, &x, code == STRATA_OK ? NULL : refusal);
+        }
+    }
+    free(text);
+    return code;
+}
+
+int st_task_reports_decide(strata *s)
+{
+    char entity[ST_NUMBERED_SIZE + 1] = "";
+    int code = STRATA_OK;
+    for (int i = 0; i < REPORTS_MAX && code == STRATA_OK; i++) {
+        code = st_lib_begin(s);
+        if (code != STRATA_OK)
+            return code;
+        enum st_code got = st_task_list_next(s, st_buf_add_str, "qw", entity);
+        st_lib_end(s);
+        if (got != ST_OK)
+            return got == ST_NOT_FOUND ? STRATA_OK : st_lib_index_fault(s, got);
+        if (i == 0)
+            code = st_task_mirror_all(s); /* brings the counts of retries up to date */
+        if (code != STRATA_OK || !st_ledger_here(s->ledger) || st_ledger_reach(s->ledger) != ST_OK)
+            return code;
+        code = decide_one(s, entity);
+    }
+    return code;
+}

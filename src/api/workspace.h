@@ -1,0 +1,24 @@
+/* workspace.h - shared by the files that span facts, tasks, files and the ledger. */
+#ifndef ST_WORKSPACE_H
+#define ST_WORKSPACE_H
+
+#include "api/handle/handle.h"
+#include "engine/store/log/log_receive.h"
+
+/* The state directory: `state_dir` if given, else the one of `dir`. */
+enum st_code st_lib_state_of(const char *dir, const char *state_dir, char out[ST_PATH_SIZE],
+                             struct st_fault *fault);
+
+/* Call it after receiving records with log.receive_op set; `code` is the result. Reports what
+ * happened, and remembers how many records of other copies wait. */
+int st_lib_received(strata *s, enum st_code code, const struct st_received *in);
+/* Counts the conflicts. Call it before receiving records: it also gives the log its context. */
+int st_lib_pending(strata *s, uint64_t *count);
+
+/* Receives the records that a `git fetch` has brought, and sets *took if there were any. Asks no
+ * remote. If Git's references are unchanged, it starts no process and costs about 10 us. Call it
+ * outside a read; it resets the arena. After a fault the caller may go on: the next call tries
+ * again. */
+int st_sync_take_fetched(strata *s, bool *took);
+
+#endif

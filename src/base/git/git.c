@@ -1,0 +1,275 @@
+/* git.c - the runner; see git.h. */
+#include "base/git/git_internal.h"
+
+#include "base/util/alloc.h"
+
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Of st_git_ask(): long lists go through standard input. */
+#define ARGS_MAX 32
+/* Between asking a process to end, so that it removes its locks, and ending it. Milliseconds. */
+#define GRACE_MS 2000
+/* How often a long call shows its progress. */
+#define PROGRESS_MS 1000
+
+bool st_object_id_valid(const char *text)
+{
+    size_t n = strspn(text, "0123456789abcdef");
+    return (n == 40 || n == 64) && text[n] == '\0';
+}
+
+enum st_code st_git_init(struct st_git *g, const struct st_alloc *alloc, const char *dir,
+                         struct st_fault *fault)
+{
+    *g = (struct st_git){.alloc = alloc, .fault = fault};
+    size_t n = strlen(dir);
+    if (n >= ST_PATH_SIZE)
+        return st_fail(fault, ST_LIMIT, "the path of the repository is too long");
+    memcpy(g->dir, dir, n + 1);
+    memcpy(g->cwd, dir, n + 1);
+    /* As git itself, which goes to the top of the work tree first. */
+    if (n > 5 && strcmp(dir + n - 5, "/.git") == 0)
+        g->cwd[n - 5] = '\0';
+    return ST_OK;
+}
+
+void st_git_init_at(struct st_git *g, enum st_git_manner manner, const char *cwd,
+                    struct st_fault *fault)
+{
+    *g = (struct st_git){.alloc = st_alloc_libc(), .manner = manner, .fault = fault};
+    (void)snprintf(g->cwd, sizeof g->cwd, "%s", cwd);
+}
+
+void st_git_limit(struct st_git *g, uint64_t total_ms)
+{
+    g->until_ms = st_clock_ms(ST_CLOCK_AWAKE) + total_ms;
+}
+
+static uint64_t wait_of(const struct st_git *g, const struct st_git_call *call)
+{
+    uint64_t wait_ms = g->network_ms != 0 ? g->network_ms : ST_GIT_NETWORK_WAIT_MS,
+             now = st_clock_ms(ST_CLOCK_AWAKE);
+    if (!call->network)
+        return g->local_ms != 0 ? g->local_ms : ST_GIT_WAIT_MS;
+    if (g->until_ms != 0 && now + wait_ms > g->until_ms)
+        wait_ms = g->until_ms > now ? g->until_ms - now : 0;
+    return wait_ms;
+}
+
+static enum st_code cannot_start(struct st_git *g, int error)
+{
+    st_fail(g->fault, ST_UNAVAILABLE, "cannot start git: %s", strerror(error));
+    return st_hint(g->fault, "nothing was recorded; `strata sync` needs the program git");
+}
+
+/* Git's command stands behind the options of this call. */
+static const char *name_of(const struct st_git_call *call)
+{
+    if (call->name != NULL)
+        return call->name;
+
+    const char *const *arg = call->args;
+    while ((*arg)[0] == '-' && arg[1] != NULL)
+        arg += strcmp(*arg, "-c") == 0 ? 2 : 1;
+    return *arg;
+}
+
+/* --- output ----------------------------------------------------------------------------------- */
+
+static enum st_code take_output(struct st_git_running *p, const char *bytes, size_t n)
+{
+    struct st_git_call *call = p->call;
+    if (call->out == NULL)
+        return ST_OK;
+
+    size_t size_max = p->git->output_max != 0 ? p->git->output_max : ST_GIT_OUTPUT_MAX;
+    if (call->out->n + n > size_max)
+        return st_fail(p->git->fault, ST_LIMIT, "git %s printed more than %zu MB", name_of(call),
+                       size_max >> 20);
+    st_buf_add(call->out, bytes, n);
+    return ST_OK;
+}
+
+static void take(void *arg, int stream, struct st_str bytes)
+{
+    struct st_git_running *p = arg;
+    if (p->err->n > ST_GIT_OUTPUT_MAX)
+        st_buf_reset(p->err); /* only the end matters */
+    if (p->code == ST_OK && stream == 1)
+        p->code = take_output(p, bytes.p, bytes.n);
+    else if (p->code == ST_OK)
+        st_buf_add_str(p->err, bytes);
+}
+
+enum st_code st_git_start(struct st_process *process, struct st_git_running *running)
+{
+    const struct st_git *g = running->git;
+    const struct st_git_call *call = running->call;
+    ST_AUTO(st_arena_reset) struct st_arena memory = {0};
+    const char **argv = st_git_arguments(g, call, &memory);
+    const char **variables = st_git_variables(g, call, &memory);
+    if (argv == NULL || variables == NULL)
+        return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
+
+    /* A call over the network may leave a helper behind, such as a shared connection of ssh. */
+    *process = (struct st_process){
+        .kind = ST_PROCESS_DETACHED,
+        .argv = argv,
+        .environment = {st_git_foreign_variables, variables},
+        .dir = call->dir != NULL ? call->dir : g->cwd,
+        .input = call->input,
+        .inherit_fd = call->network ? 0 : g->inherit_fd,
+        .take = take,
+        .arg = running,
+    };
+    bool started = st_process_start(process);
+    process->argv = process->environment[1] = NULL;
+    return started ? ST_OK : cannot_start(running->git, errno);
+}
+
+static bool goes_on(void *arg)
+{
+    struct st_git_running *running = arg;
+    struct st_git *g = running->git;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    if (now_ms - running->shown_ms >= PROGRESS_MS) {
+        running->shown_ms = now_ms;
+        st_progress_show(&g->progress);
+    }
+
+    if (running->code == ST_OK && g->goes_on != NULL && !g->goes_on(g->arg))
+        running->code = st_fail(g->fault, ST_INTERRUPTED, "git %s was stopped before its end",
+                                name_of(running->call));
+
+    bool has_enough = running->enough != 0 && running->call->out->n >= running->enough;
+    return running->code == ST_OK && !has_enough;
+}
+
+void st_git_serve(struct st_process *process, struct st_git_running *running, size_t enough)
+{
+    struct st_git *g = running->git;
+    uint64_t wait_ms = wait_of(g, running->call);
+    struct st_process_deadline deadline = {.clock = ST_CLOCK_AWAKE,
+                                           .limit_ms = wait_ms > 0 ? wait_ms : 1,
+                                           .goes_on = goes_on,
+                                           .arg = running,
+                                           .step_ms = g->goes_on != NULL ? 0 : PROGRESS_MS};
+    running->enough = enough;
+    running->shown_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    if (st_process_await(process, &deadline) != ST_PROCESS_LATE)
+        return;
+
+    st_fail(g->fault, ST_TIMEOUT, "git %s did not end within %llu s", name_of(running->call),
+            (unsigned long long)(wait_ms / 1000));
+    running->code = st_hint(g->fault, "it was ended; check whether the remote can be reached, or "
+                                      "allow more time with --wait");
+}
+
+void st_git_keep_message(struct st_git_running *p)
+{
+    size_t start = p->err->n > ST_GIT_MESSAGE_SIZE - 1 ? p->err->n - ST_GIT_MESSAGE_SIZE + 1 : 0;
+    size_t n = 0;
+    for (size_t i = start; i < p->err->n; i++) {
+        char c = p->err->p[i];
+        bool end = c == '\n' || c == '\r';
+        if (n + 2 >= ST_GIT_MESSAGE_SIZE)
+            break;
+        if (end && (n == 0 || p->call->message[n - 1] == ' '))
+            continue;
+        if (end)
+            p->call->message[n++] = ';';
+        p->call->message[n++] = (unsigned char)c < 0x20 ? ' ' : c;
+    }
+    while (n > 0 && (p->call->message[n - 1] == ';' || p->call->message[n - 1] == ' '))
+        n--;
+    p->call->message[n] = '\0';
+}
+
+bool st_git_end_text(struct st_buf *text)
+{
+    if (st_buf_reserve(text, 1))
+        text->p[text->n] = '\0';
+    return !text->failed;
+}
+
+enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
+{
+    struct st_process git;
+    struct st_buf err = {.alloc = g->alloc};
+    struct st_git_running p = {.git = g, .call = call, .err = call->err != NULL ? call->err : &err};
+    enum st_code code = st_git_start(&git, &p);
+    if (code != ST_OK)
+        return code;
+    st_git_serve(&git, &p, 0);
+    st_process_end(&git, GRACE_MS);
+    st_git_keep_message(&p);
+    if (!st_git_end_text(p.err) || (call->out != NULL && !st_git_end_text(call->out)))
+        p.code = st_fail(g->fault, ST_NO_MEMORY, "out of memory");
+    st_buf_release(&err);
+    call->status = git.status;
+    if (p.code == ST_OK && git.read_error != 0)
+        return st_fail_system(g->fault, -git.read_error, "cannot read the output of git");
+    if (p.code == ST_OK && call->status == 127 && call->message[0] == '\0')
+        return cannot_start(g, ENOENT);
+    return p.code;
+}
+
+enum st_code st_git_must(struct st_git *g, struct st_git_call *call)
+{
+    enum st_code code = st_git_run(g, call);
+    if (code != ST_OK || call->status == 0)
+        return code;
+    code = strstr(call->message, strerror(ENOSPC)) != NULL ? ST_NO_SPACE : ST_IO;
+    return st_fail(g->fault, call->network ? ST_UNAVAILABLE : code, "git %s failed: %s",
+                   name_of(call), call->message[0] != '\0' ? call->message : "it does not say why");
+}
+
+enum st_code st_git_make(struct st_git *g, struct st_git_call call, char id[ST_OBJECT_ID_SIZE])
+{
+    struct st_buf text = {.alloc = g->alloc};
+    call.out = &text;
+    enum st_code code = st_git_must(g, &call);
+    if (code == ST_OK && (sscanf(text.p, "%64s", id) != 1 || !st_object_id_valid(id)))
+        code = st_fail(g->fault, ST_IO, "git %s did not print what it should", call.args[0]);
+    st_buf_release(&text);
+    return code;
+}
+
+enum st_code st_git_line(struct st_git *g, const char *const *args, char *out, size_t size)
+{
+    struct st_buf text = {.alloc = g->alloc};
+    struct st_git_call call = {.args = args, .out = &text};
+    enum st_code code = st_git_run(g, &call);
+    size_t n = text.n;
+    while (n > 0 && text.p[n - 1] == '\n')
+        n--;
+    if (code == ST_OK && (call.status != 0 || n == 0 || n >= size))
+        code = ST_NOT_FOUND;
+    if (code == ST_OK)
+        snprintf(out, size, "%.*s", (int)n, text.p);
+    st_buf_release(&text);
+    return code;
+}
+
+int st_git_ask(struct st_git *g, struct st_buf *out, ...)
+{
+    const char *args[ARGS_MAX];
+    size_t count = 0;
+    va_list list;
+    va_start(list, out);
+    do {
+        ST_ASSERT(count < ARGS_MAX);
+        args[count] = va_arg(list, const char *);
+    } while (args[count++] != NULL);
+    va_end(list);
+
+    if (out != NULL)
+        st_buf_reset(out);
+    struct st_git_call call = {.args = args, .out = out, .status = -1};
+    enum st_code code = st_git_must(g, &call);
+    bool has_ended_itself = code == ST_OK || code == ST_IO || code == ST_NO_SPACE;
+    return has_ended_itself && (code == ST_OK || call.status > 0) ? call.status : -1;
+}

@@ -1,0 +1,155 @@
+/*
+ * git.h - the one module that speaks to Git, and its runner. No other code starts the program.
+ *
+ *   git.h             runs it, with or without hooks, and reads objects
+ *   git_layout.h      where a work tree's and a repository's own files are
+ *   git_tree.h        which commits a work tree has
+ *   git_changes.h     what is uncommitted
+ *   git_target.h      what a target such as "origin/main" means
+ *   git_run_branch.h       a target that reaches another branch by a pull request
+ *   git_work.h        which commits are a task's work
+ *   git_reflog.h      which commits were made in a work tree
+ *   git_included.h    which files a task must not commit
+ *   git_markers.h     whether a commit has the markers of a conflict
+ *
+ * Each call is one process. Only the processes that read objects stay, so that their number does not
+ * grow with the number of copies.
+ *
+ * Every call has a time-out, which ends the process and all that it started. Git gets its own session,
+ * and cannot ask questions on the terminal. If we die, Git gets a signal, and removes its locks. We may
+ * run inside a Git hook, so the variables that name a repository are removed from Git's environment.
+ */
+#ifndef ST_GIT_H
+#define ST_GIT_H
+
+#include "base/os/file_io.h"
+
+/* The first arguments of a fetch of records. It uses no filter: a partial clone would fetch each
+ * blob later, over its own connection. */
+#define ST_GIT_FETCH                                                                               \
+    "fetch", "--quiet", "--no-tags", "--no-write-fetch-head", "--no-recurse-submodules",           \
+        "--no-filter", "--refmap="
+
+/* A hash in hex: 40 digits with SHA-1, 64 with SHA-256. */
+#define ST_OBJECT_ID_SIZE 65
+
+/* A local call reads and writes some megabytes; far above that on a busy disk. Milliseconds. */
+#define ST_GIT_WAIT_MS 60000
+/* The default limit of a network call: enough for gigabytes over a slow line, yet it ends the wait
+ * for a dead one. Milliseconds. */
+#define ST_GIT_NETWORK_WAIT_MS 600000
+
+/* What a call may print: far more than any list of references or any tracked file. Bytes. */
+#define ST_GIT_OUTPUT_MAX (64u * 1024 * 1024)
+
+/* What is kept of standard error: the end, where git says what went wrong. Bytes. */
+#define ST_GIT_MESSAGE_SIZE 400
+
+struct st_progress {
+    void (*show)(void *arg, const char *step); /* may be NULL */
+    void *arg;
+    const char *step; /* the current one; NULL: none yet */
+};
+
+static inline void st_progress_show(const struct st_progress *p)
+{
+    if (p->show != NULL && p->step != NULL)
+        p->show(p->arg, p->step);
+}
+
+enum st_git_manner {
+    /* For Strata's own records and references. No hook runs, no window asks for a password, and Git
+     * flushes objects before their reference. */
+    ST_GIT_FOR_RECORDS,
+    /* For landing. The same, but the user's helper may supply a password, and no preference of the user
+     * changes the result. */
+    ST_GIT_FOR_LANDING,
+    /* As the person would run it: with their hooks, their settings and their language. */
+    ST_GIT_AS_PERSON,
+};
+
+/* All pointers are borrowed, and lists end with NULL. */
+struct st_git {
+    const struct st_alloc *alloc;
+    char dir[ST_PATH_SIZE]; /* Git's directory; "": Git finds it from the directory of the call */
+    char cwd[ST_PATH_SIZE]; /* where a call runs, unless it names a directory */
+    enum st_git_manner manner;
+    const char *const *settings;    /* further "KEY=VALUE" for each call; may be NULL */
+    const char *const *environment; /* to add for each call; may be NULL */
+    int inherit_fd;                 /* if above 0, a local call keeps it open until it has ended */
+
+    uint64_t local_ms;   /* for one call; 0: ST_GIT_WAIT_MS */
+    uint64_t network_ms; /* for one call; 0: ST_GIT_NETWORK_WAIT_MS */
+    uint64_t until_ms;   /* for all calls over the network, see st_git_limit(); 0: no limit */
+    size_t output_max;   /* 0: ST_GIT_OUTPUT_MAX */
+    /* Called often while a call lasts. False ends the call. May be NULL. */
+    bool (*goes_on)(void *arg);
+    void *arg;
+
+    struct st_fault *fault;                 /* where errors go */
+    struct st_git_reader *sizes, *contents; /* NULL: not running */
+    struct st_progress progress;            /* shown again while a call lasts */
+};
+
+struct st_git_call {
+    const char *const *args;        /* what follows `git`; ends with NULL */
+    const char *const *environment; /* NAME=VALUE to add; ends with NULL; NULL: nothing */
+    const char *dir;                /* NULL: g->cwd */
+    const char *script;  /* if set, sh runs this with `args`; its `git` has the same settings */
+    const char *name;    /* for messages; NULL: Git's command */
+    struct st_str input; /* standard input */
+    struct st_buf *out;  /* standard output is appended to it; NULL: thrown away */
+    struct st_buf *err;  /* the same of standard error, of which `message` has the end */
+    bool network;
+    /* out */
+    int status;                        /* of the exit; 128 + signal */
+    char message[ST_GIT_MESSAGE_SIZE]; /* of standard error, on one line */
+};
+
+/* Git has no exit status for a reference that the remote lacks. It says this, and then the name. */
+#define ST_GIT_NO_REMOTE_REF "couldn't find remote ref "
+
+/* The variables that would lead Git to another repository, as a list that removes them. */
+extern const char *const st_git_foreign_variables[];
+/* The variables for commits if Git knows no name. The first is the author's name. */
+extern const char *const st_git_fallback_identity[];
+
+/* For records. `dir` is the repository's common directory, or a work tree's own. */
+enum st_code st_git_init(struct st_git *g, const struct st_alloc *alloc, const char *dir,
+                         struct st_fault *fault);
+/* For the repository that Git finds from `cwd`. */
+void st_git_init_at(struct st_git *g, enum st_git_manner manner, const char *cwd,
+                    struct st_fault *fault);
+
+/* From now on, all calls over the network together have that long. */
+void st_git_limit(struct st_git *g, uint64_t total_ms);
+
+/* ST_OK when the process has ended by itself, with whatever status; `out` and `err` then have a NUL
+ * behind their bytes. ST_UNAVAILABLE: git could not be started; ST_TIMEOUT; ST_LIMIT: it printed
+ * too much; ST_INTERRUPTED: g->goes_on() has ended it. */
+enum st_code st_git_run(struct st_git *g, struct st_git_call *call);
+/* The same; a status other than 0 is ST_UNAVAILABLE for calls over the network, else ST_IO or
+ * ST_NO_SPACE, with what git said. */
+enum st_code st_git_must(struct st_git *g, struct st_git_call *call);
+/* The same for a call that makes an object, and prints its id. */
+enum st_code st_git_make(struct st_git *g, struct st_git_call call, char id[ST_OBJECT_ID_SIZE]);
+
+/* The one line (a hash, an address, ...) that a call prints. ST_NOT_FOUND: it failed, or printed
+ * nothing. */
+enum st_code st_git_line(struct st_git *g, const char *const *args, char *out, size_t size);
+
+/* Runs a call whose arguments end with NULL. Its output replaces `out`, which may be NULL. Returns the
+ * exit status, or -1; unless that is 0, g->fault says why. */
+int st_git_ask(struct st_git *g, struct st_buf *out, ...) __attribute__((sentinel));
+
+/* These two leave a process running until st_git_release(). `name` is an id, or an expression such as
+ * ID^{tree}. ST_NOT_FOUND: Git lacks the object, or cannot read it. */
+enum st_code st_git_object_size(struct st_git *g, const char *name, uint64_t *size);
+/* Lends the content, with a NUL behind it, until the next read. ST_LIMIT: it is larger than `max`. */
+enum st_code st_git_object_read(struct st_git *g, const char *name, size_t max, struct st_str *out);
+void st_git_release(struct st_git *g);
+
+/* Whether text is a hash in hex. */
+bool st_object_id_valid(const char *text);
+
+#endif

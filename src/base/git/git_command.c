@@ -1,0 +1,133 @@
+/* git_command.c - the arguments and the environment that each manner gives Git; see git.h. */
+#include "base/git/git_internal.h"
+
+#include "base/util/text_scan.h"
+
+const char *const st_git_foreign_variables[] = {"GIT_DIR",
+                                                "GIT_WORK_TREE",
+                                                "GIT_INDEX_FILE",
+                                                "GIT_OBJECT_DIRECTORY",
+                                                "GIT_COMMON_DIR",
+                                                "GIT_ALTERNATE_OBJECT_DIRECTORIES",
+                                                "GIT_NAMESPACE",
+                                                "GIT_QUARANTINE_PATH",
+                                                "GIT_PREFIX",
+                                                "GIT_SHALLOW_FILE",
+                                                "GIT_GRAFT_FILE",
+                                                "GIT_IMPLICIT_WORK_TREE",
+                                                "GIT_REPLACE_REF_BASE",
+                                                NULL};
+
+const char *const st_git_fallback_identity[] = {
+    "GIT_AUTHOR_NAME=Strata", "GIT_AUTHOR_EMAIL=strata@localhost", "GIT_COMMITTER_NAME=Strata",
+    "GIT_COMMITTER_EMAIL=strata@localhost", NULL};
+
+/* core.hooksPath does not reach the hooks that the configuration defines, since Git 2.54. So the events
+ * that plumbing raises are switched off too. The lander also names each such hook (land_git.c). */
+static const char *const without_hooks[] = {
+    "core.hooksPath=/dev/null",      "hook.reference-transaction.enabled=false",
+    "hook.pre-push.enabled=false",   "hook.post-index-change.enabled=false",
+    "credential.interactive=false",  "core.fsync=committed,reference",
+    "core.filesRefLockTimeout=1000", "core.fsmonitor=",
+    "core.quotePath=false",          NULL};
+/* Upkeep in the background would outlive us, and lock references that others need. */
+static const char *const without_upkeep[] = {"gc.auto=0", "maintenance.auto=false", NULL};
+/* An index is written as one plain file. */
+static const char *const for_records[] = {"core.splitIndex=false", "index.sparse=false", NULL};
+static const char *const for_landing[] = {"rerere.enabled=false", "rebase.updateRefs=false",
+                                          "submodule.recurse=false", "log.showSignature=false",
+                                          NULL};
+
+static const char *const unattended[] = {"GIT_TERMINAL_PROMPT=0", "GIT_OPTIONAL_LOCKS=0",
+                                         "SSH_ASKPASS_REQUIRE=never", "LC_ALL=C", NULL};
+static const char *const records_variables[] = {"GIT_ASKPASS=", NULL};
+static const char *const landing_variables[] = {"GIT_LITERAL_PATHSPECS=1", "GIT_EDITOR=:", NULL};
+
+#define LISTS_MAX 4
+
+static const struct {
+    const char *const *settings[LISTS_MAX - 1];
+    const char *const *variables[LISTS_MAX - 2];
+} manners[] = {
+    [ST_GIT_FOR_RECORDS] = {{without_hooks, for_records}, {unattended, records_variables}},
+    [ST_GIT_FOR_LANDING] = {{without_hooks, without_upkeep, for_landing},
+                            {unattended, landing_variables}},
+    [ST_GIT_AS_PERSON] = {{without_upkeep}, {NULL}},
+};
+
+static size_t count_words(const char *const *words)
+{
+    size_t count = 0;
+    while (words != NULL && words[count] != NULL)
+        count++;
+    return count;
+}
+
+/* One list of all words. `before` may be NULL; otherwise it comes before each word. */
+static const char **joined(const char *const *const lists[LISTS_MAX], const char *before,
+                           struct st_arena *memory)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < LISTS_MAX; i++)
+        count += count_words(lists[i]);
+    const char **all = st_arena_take(memory, (2 * count + 1) * sizeof *all);
+    if (all == NULL)
+        return NULL;
+
+    size_t n = 0;
+    for (size_t i = 0; i < LISTS_MAX; i++) {
+        for (const char *const *word = lists[i]; word != NULL && *word != NULL; word++) {
+            if (before != NULL)
+                all[n++] = before;
+            all[n++] = *word;
+        }
+    }
+    all[n] = NULL;
+    return all;
+}
+
+/* A script gets Git's options as its first arguments, so that the shell never reads them as code. */
+static const char *script_with_git(const char *script, size_t option_count, struct st_arena *memory)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    for (size_t i = 0; i < option_count; i++)
+        st_buf_printf(&text, "o%zu=$1; shift\n", i);
+
+    st_buf_add_text(&text, "git() { command git");
+    for (size_t i = 0; i < option_count; i++)
+        st_buf_printf(&text, " \"$o%zu\"", i);
+    st_buf_printf(&text, " \"$@\"; }\n%s", script);
+    return text.failed ? NULL : st_arena_text(memory, st_buf_str(&text));
+}
+
+const char **st_git_arguments(const struct st_git *g, const struct st_git_call *call,
+                              struct st_arena *memory)
+{
+    const char *const *const *of_manner = manners[g->manner].settings;
+    const char *const *const settings[] = {of_manner[0], of_manner[1], of_manner[2], g->settings};
+    const char **options = joined(settings, "-c", memory);
+    if (options == NULL)
+        return NULL;
+
+    const char *const place[] = {g->dir[0] != '\0' ? "--git-dir" : NULL, g->dir, NULL};
+    const char *program[] = {"git", NULL, NULL, NULL, NULL};
+    if (call->script != NULL) {
+        program[0] = "/bin/sh";
+        program[1] = "-c";
+        program[2] =
+            script_with_git(call->script, count_words(place) + count_words(options), memory);
+        program[3] = "sh";
+        if (program[2] == NULL)
+            return NULL;
+    }
+    return joined((const char *const *const[]){program, place, options, call->args}, NULL, memory);
+}
+
+const char **st_git_variables(const struct st_git *g, const struct st_git_call *call,
+                              struct st_arena *memory)
+{
+    const char *const *const *of_manner = manners[g->manner].variables;
+    const char *const *const lists[] = {of_manner[0], of_manner[1], g->environment,
+                                        call->environment};
+    return joined(lists, NULL, memory);
+}

@@ -1,0 +1,34 @@
+/* git_internal.h - the steps of one call, which the runner shares with the readers of objects. */
+#ifndef ST_GIT_INTERNAL_H
+#define ST_GIT_INTERNAL_H
+
+#include "base/git/git.h"
+#include "base/os/process.h"
+#include "base/util/arena.h"
+
+struct st_git_running {
+    struct st_git *git;
+    struct st_git_call *call;
+    enum st_code code; /* after a failure, further output is dropped */
+    struct st_buf *err;
+    size_t enough;     /* see st_git_serve() */
+    uint64_t shown_ms; /* when the progress was shown last, on ST_CLOCK_AWAKE */
+};
+
+enum st_code st_git_start(struct st_process *process, struct st_git_running *running);
+/* Runs until Git ends, its output is refused or has `enough` bytes (0: never), or the time is over. */
+void st_git_serve(struct st_process *process, struct st_git_running *running, size_t enough);
+/* Puts the last lines of standard error into the call's message, as one line. */
+void st_git_keep_message(struct st_git_running *running);
+/* Puts a NUL behind the bytes. False: out of memory. */
+bool st_git_end_text(struct st_buf *text);
+
+/* --- git_command.c ---------------------------------------------------------------------------- */
+
+/* The lists live in the arena. NULL: out of memory. */
+const char **st_git_arguments(const struct st_git *g, const struct st_git_call *call,
+                              struct st_arena *memory);
+const char **st_git_variables(const struct st_git *g, const struct st_git_call *call,
+                              struct st_arena *memory);
+
+#endif

@@ -1,0 +1,8 @@
+library_sources += files(
+  'git.c',
+  'git_changes.c',
+  'git_command.c',
+  'git_layout.c',
+  'git_objects.c',
+  'git_reflog.c',
+)

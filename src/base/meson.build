@@ -1,0 +1,4 @@
+subdir('pure')
+subdir('util')
+subdir('os')
+subdir('git')

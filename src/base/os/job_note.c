@@ -1,0 +1,124 @@
+/* job_note.c - see job_note.h. */
+#include "base/os/job_note.h"
+
+#include "base/os/file_io.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define NOTE_SIZE_MAX (STRATA_TASK_SIZE + 16)
+
+static const char *const letters_of_commands[] = {
+    [ST_JOB_ANY_COMMAND] = "",
+    [ST_JOB_EVERYDAY_COMMANDS] = "e",
+    [ST_JOB_NO_COMMAND] = "n",
+};
+
+static struct st_pathname path_of(const char *state_dir, struct st_str agent)
+{
+    return st_path_in(state_dir, "work/note-%.*s", (int)agent.n, agent.p);
+}
+
+int st_job_note_begin(const char *state_dir, const char *agent, const struct st_job_note *note)
+{
+    char line[NOTE_SIZE_MAX];
+    (void)snprintf(line, sizeof line, "%s%s%s %s\n", note->reviews ? "r" : "",
+                   note->has_tree ? "t" : "", letters_of_commands[note->commands], note->task);
+
+    struct st_pathname path = path_of(state_dir, st_str_of(agent));
+
+    /* The job of a run that was killed may still hold the old file. */
+    (void)st_file_remove(path.text);
+    if (!st_file_write(path.text, ST_FILE_OVERWRITE, st_str_of(line)))
+        return -1;
+    return st_file_lock(path.text);
+}
+
+static bool is_held(const char *path)
+{
+    const struct st_env *env = st_env_posix();
+    int fd = env->open(env->ctx, path, ST_OPEN_READ);
+    if (fd < 0)
+        return false;
+
+    bool is_locked = env->lock_try(env->ctx, fd) == -EWOULDBLOCK;
+    st_fd_close(&fd);
+    return is_locked;
+}
+
+static bool has_letter(struct st_str letters, char letter)
+{
+    return memchr(letters.p, letter, letters.n) != NULL;
+}
+
+static bool read_note(const char *path, struct st_job_note *out)
+{
+    char *text = is_held(path) ? st_file_read(path, NOTE_SIZE_MAX, NULL) : NULL;
+    if (text == NULL)
+        return false;
+
+    struct st_str rest = st_str_of(text);
+    struct st_str letters = st_take_until(&rest, ' ');
+    struct st_str task = st_take_until(&rest, '\n');
+    *out = (struct st_job_note){.reviews = has_letter(letters, 'r'),
+                                .has_tree = has_letter(letters, 't')};
+    if (has_letter(letters, 'e'))
+        out->commands = ST_JOB_EVERYDAY_COMMANDS;
+    if (has_letter(letters, 'n'))
+        out->commands = ST_JOB_NO_COMMAND;
+
+    (void)snprintf(out->task, sizeof out->task, "%.*s", (int)task.n, task.p);
+    free(text);
+    return out->task[0] != '\0';
+}
+
+/* A job is named NAME-job-N or NAME-reviewer-N, and a sub-agent adds .N to that. Hooks ask after each tool
+ * call, so other names cost no look at the disk. Empty: it is no such name. */
+static struct st_str job_name_in(const char *agent)
+{
+    const char *last_dash = strrchr(agent, '-');
+    bool may_be_job = strstr(agent, "-job-") != NULL || strstr(agent, "-reviewer-") != NULL;
+    if (!may_be_job || strchr(agent, '/') != NULL)
+        return (struct st_str){0};
+
+    size_t size = (size_t)(last_dash - agent) + strcspn(last_dash, ".");
+    return (struct st_str){agent, size};
+}
+
+bool st_job_note_of_agent(const char *state_dir, const char *agent, struct st_job_note *out)
+{
+    if (agent == NULL)
+        return false;
+
+    struct st_str job = job_name_in(agent);
+    return job.n > 0 && read_note(path_of(state_dir, job).text, out);
+}
+
+bool st_job_note_of_caller(const char *state_dir, const char *agent, struct st_job_note *out)
+{
+    return st_job_note_of_agent(state_dir, agent, out) ||
+           st_job_note_of_agent(state_dir, getenv("STRATA_AGENT"), out);
+}
+
+bool st_job_note_names_job(const char *state_dir, const char *agent)
+{
+    return job_name_in(agent).n > 0 && st_exists(st_path_in(state_dir, "work/name-%s", agent).text);
+}
+
+void st_job_note_set_end(const char *state_dir, const char *agent, uint64_t ended_ms)
+{
+    struct st_pathname path = st_path_in(state_dir, "work/name-%s", agent);
+    if (st_directory_make_above(path.text, 0777))
+        (void)st_file_print(path.text, ST_FILE_IN_PLACE, "%020" PRIu64, ended_ms);
+}
+
+uint64_t st_job_note_end(const char *state_dir, const char *agent)
+{
+    char digits[24] = "";
+    if (job_name_in(agent).n > 0 || strcmp(agent, ST_LANDER_NAME) == 0)
+        (void)st_file_head(st_path_in(state_dir, "work/name-%s", agent).text, digits,
+                           sizeof digits);
+    return strtoull(digits, NULL, 10);
+}

@@ -1,0 +1,48 @@
+/* other_process.c - the portable part of other_process.h. */
+#include "base/os/other_process.h"
+
+#include <errno.h>
+#include <signal.h>
+
+struct st_process_name st_process_name_of(uint32_t id)
+{
+    struct st_process_facts facts;
+    uint64_t place = id != 0 ? st_process_place() : 0;
+    if (place == 0 || !st_process_facts(id, &facts) || facts.zombie)
+        return (struct st_process_name){0};
+    return (struct st_process_name){place, id, facts.start};
+}
+
+enum st_process_fate st_process_fate(const struct st_process_name *name)
+{
+    struct st_process_facts facts;
+    if (name->id == 0)
+        return ST_FATE_UNKNOWN;
+    if (name->place != st_process_place())
+        return ST_FATE_UNKNOWN;
+    if (st_process_facts((uint32_t)name->id, &facts))
+        return facts.zombie || facts.start != name->start ? ST_FATE_ENDED : ST_FATE_RUNS;
+    return kill((pid_t)name->id, 0) < 0 && errno == ESRCH ? ST_FATE_ENDED : ST_FATE_UNKNOWN;
+}
+
+uint32_t st_process_parent(uint32_t id)
+{
+    struct st_process_facts facts;
+    return st_process_facts(id, &facts) ? facts.parent : 0;
+}
+
+static bool is_program(const char *path, const char *program)
+{
+    const char *slash = strrchr(path, '/'), *base = slash != NULL ? slash + 1 : path;
+    return st_str_equal((struct st_str){base, strcspn(base, ".")}, st_str_of(program));
+}
+
+bool st_process_runs_program(uint32_t id, const char *program)
+{
+    char words[ST_PATH_SIZE] = "";
+    size_t size = st_process_arguments(id, words, sizeof words - 1);
+    for (size_t at = 0; at < size; at += strlen(words + at) + 1)
+        if (at == 0 ? !is_program(words, "node") : words[at] != '-')
+            return is_program(words + at, program);
+    return false;
+}

@@ -1,0 +1,61 @@
+/* this_process.h - the names, standard streams and signals of this process. */
+#ifndef ST_THIS_PROCESS_H
+#define ST_THIS_PROCESS_H
+
+#include "base/os/file_io.h"
+
+#include <stdio.h>
+
+bool st_program_path(char out[ST_PATH_SIZE]); /* without symbolic links */
+/* For configuration files: prefers a link on PATH. Homebrew removes the file itself at an update. */
+bool st_program_lasting_path(char out[ST_PATH_SIZE]);
+const char *st_user_name(void); /* lent; NULL: unknown */
+/* $XDG_STATE_HOME/strata, or else ~/.local/state/strata. False: neither variable is an absolute path. */
+bool st_user_state_dir(struct st_pathname *out);
+void st_host_name(char *out, size_t size);
+
+/* Opens the standard streams that the caller left closed. */
+void st_streams_open(void);
+bool st_is_terminal(FILE *stream);
+/* Whether standard input is a terminal that we may read. A job in the background would be stopped. */
+bool st_is_in_foreground(void);
+/* A stream that stands for a terminal: it hands what is written to `take`, line by line or, without
+ * `buffered`, at once. `take` returns false with errno. Lives until the process ends. NULL: no
+ * memory, or a third call. */
+FILE *st_terminal_stream(bool (*take)(void *arg, struct st_str bytes), void *arg, bool buffered);
+/* One read of standard input, past stdio. -1 with errno. */
+ssize_t st_input_read(void *out, size_t size);
+/* From now on, standard input is this line. False with errno. */
+bool st_input_replace(const char *line);
+/* A copy of standard input, which st_input_restore() takes and puts back. -1 with errno. */
+int st_input_keep(void);
+void st_input_restore(int kept);
+/* Writes to standard output what fits without waiting. -1 with errno; EAGAIN: nothing fits. */
+ssize_t st_output_try(const char *p, size_t n);
+
+enum { ST_INPUT_READY = 1, ST_OUTPUT_GONE = 2 };
+/* Waits for input if `reads`, for room if `writes`, or `ms` (-1: no limit). Returns the flags
+ * above, or -1 after a signal. */
+int st_streams_wait(bool reads, bool writes, int ms);
+
+/* Sets the handler of SIGINT, SIGTERM and SIGHUP. NULL: they end the process. */
+void st_on_end_signals(void (*handler)(int number));
+/* The same, but if `nohup` has started this process, SIGHUP stays ignored. */
+void st_on_end_signals_but_nohup(void (*handler)(int number));
+/* From now on, these signals arrive only during st_streams_wait(). */
+void st_defer_end_signals(void);
+/* Whether a write to a closed pipe ends the process, or only fails. */
+void st_end_on_closed_pipe(bool ends);
+
+/* Ends the process at once, and drops what stdio still holds. */
+_Noreturn void st_exit_now(int status);
+
+/*
+ * The last resort against SIGBUS. The library asks for room before it stores into a mapped file,
+ * but the disk can fill up between the two. The process then waits for room, and at last exits with
+ * the status that `give_up` returns. To other processes it was stopped, then killed: the state
+ * survives both at any point.
+ */
+void st_on_map_fault(int (*give_up)(void *arg), void *arg);
+
+#endif

@@ -1,0 +1,141 @@
+/* watchdog.c - see watchdog.h. */
+#include "base/os/watchdog.h"
+
+#include "base/os/os_internal.h"
+#include "base/os/this_process.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+/* Sent instead of a time: the command has ended. */
+#define OVER 0
+
+/* How often to check whether a process group has ended. Milliseconds. */
+#define LOOK_MS 10
+
+/* The highest descriptor, if the system does not list them. Its limit may be a billion. */
+#define FD_GUESS 16384
+
+/* --- the watchdog's side: descriptor 0 comes from the wrapper --------------------------------- */
+
+enum told { TOLD_TIME, TOLD_OVER, TOLD_DEATH, TOLD_NOTHING };
+
+static enum told hear(uint64_t *until_ms)
+{
+    uint64_t value;
+    if (ST_RETRY(read(0, &value, sizeof value)) != sizeof value)
+        return TOLD_DEATH;
+    if (value == OVER)
+        return TOLD_OVER;
+    *until_ms = value;
+    return TOLD_TIME;
+}
+
+static bool lives(pid_t group)
+{
+    return kill(-group, 0) == 0 || errno == EPERM;
+}
+
+static void end_group(pid_t group, uint64_t kill_ms, bool orphan)
+{
+    uint64_t ignored;
+    kill(-group, SIGTERM);
+    kill(-group, SIGCONT); /* a stopped process handles no signal */
+    while (st_clock_ms(ST_CLOCK_BOOT) < kill_ms && lives(group)) {
+        struct pollfd p = {.fd = orphan ? -1 : 0, .events = POLLIN};
+        if (poll(&p, 1, LOOK_MS) <= 0)
+            continue;
+        enum told told = hear(&ignored); /* a longer term comes too late */
+        if (told == TOLD_OVER)
+            return;
+        orphan = told == TOLD_DEATH;
+    }
+    kill(-group, SIGKILL);
+}
+
+static void watch(pid_t group, uint64_t until_ms, uint64_t grace_ms)
+{
+    const enum st_clock_kind clock = ST_CLOCK_BOOT;
+    enum told told = TOLD_NOTHING;
+    while (told != TOLD_DEATH && st_clock_ms(ST_CLOCK_BOOT) < until_ms) {
+        told = st_os_wait_until(0, clock, until_ms) ? hear(&until_ms) : TOLD_NOTHING;
+        if (told == TOLD_OVER)
+            return;
+    }
+    uint64_t kill_ms = st_clock_ms(ST_CLOCK_BOOT) + ST_COMMAND_GRACE_MS;
+    end_group(group, kill_ms < until_ms + grace_ms ? kill_ms : until_ms + grace_ms,
+              told == TOLD_DEATH);
+}
+
+static int note_highest(void *arg, const char *name)
+{
+    long fd = strtol(name, NULL, 10), *highest = arg;
+    *highest = fd > *highest ? fd : *highest;
+    return 0;
+}
+
+/* macOS and Linux before 5.9 lack close_range(2). */
+static void close_others(void)
+{
+    long highest = 0;
+    if (st_env_posix()->list(NULL, "/dev/fd", note_highest, &highest) < 0)
+        highest = FD_GUESS;
+    for (int fd = STDERR_FILENO + 1; fd <= highest; fd++)
+        close(fd);
+}
+
+static void become(int from, pid_t group, uint64_t until_ms, uint64_t grace_ms)
+{
+    st_on_end_signals(NULL);
+    setsid();
+    st_os_process_name("strata-guardian");
+    /* Close all of the wrapper's files, including its output and run file. */
+    int null = open("/dev/null", O_RDWR);
+    if (dup2(from, 0) < 0 || dup2(null, 1) < 0 || dup2(null, 2) < 0)
+        _exit(1);
+    close_others();
+    watch(group, until_ms, grace_ms);
+    _exit(0);
+}
+
+/* --- the wrapper's side ----------------------------------------------------------------------- */
+
+bool st_watchdog_start(struct st_watchdog *g, pid_t group)
+{
+    int fds[2];
+    if (st_os_socket_pair(fds) < 0)
+        return false;
+    g->pid = fork();
+    if (g->pid == 0) {
+        close(fds[1]);
+        become(fds[0], group, g->until_ms, g->grace_ms);
+    }
+    close(fds[0]);
+    g->fd = fds[1];
+    if (g->pid < 0)
+        st_fd_close(&g->fd);
+    return g->pid > 0;
+}
+
+static void tell(struct st_watchdog *g, uint64_t value)
+{
+    /* If the watchdog was killed, the wrapper continues alone. */
+    ST_RETRY(send(g->fd, &value, sizeof value, MSG_NOSIGNAL));
+}
+
+void st_watchdog_extend(struct st_watchdog *g, uint64_t until_ms)
+{
+    if (until_ms != g->until_ms)
+        tell(g, until_ms);
+    g->until_ms = until_ms;
+}
+
+void st_watchdog_end(struct st_watchdog *g)
+{
+    tell(g, OVER);
+    close(g->fd);
+    ST_RETRY(waitpid(g->pid, NULL, 0));
+}

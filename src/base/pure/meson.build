@@ -1,0 +1,8 @@
+core_sources += files(
+  'base64.c',
+  'buffer.c',
+  'date.c',
+  'shell_quoting.c',
+  'text_encoding.c',
+  'time_zone.c',
+)

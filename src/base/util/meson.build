@@ -1,0 +1,6 @@
+library_sources += files(
+  'alloc.c',
+  'arena.c',
+  'hash_map.c',
+  'text_scan.c',
+)

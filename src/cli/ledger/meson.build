@@ -1,7 +1,0 @@
-program_sources += files(
-  'cmd_coordinator.c',
-  'cmd_lock.c',
-  'cmd_log_ops.c',
-  'cmd_once.c',
-  'person_check.c',
-)

@@ -1,0 +1,17 @@
+core_sources += files(
+  'agent_address.c',
+  'kv_work.c',
+  'logical_clocks.c',
+  'own_entities.c',
+  'record.c',
+  'record_decode.c',
+  'record_encode.c',
+  'record_unknown.c',
+  'snapshot_read.c',
+  'snapshot_write.c',
+  'state.c',
+  'state_read.c',
+  'state_rows.c',
+  'state_writers.c',
+  'version_rows.c',
+)

@@ -1,0 +1,13 @@
+subdir('v0_1')
+
+core_sources += files(
+  'fact_crdt.c',
+  'tracked_text.c',
+  'tracked_text_apply.c',
+  'tracked_text_conflicts.c',
+  'tracked_text_duplicates.c',
+  'tracked_text_form.c',
+  'tracked_text_presence.c',
+  'tracked_text_rows.c',
+  'tracked_text_side.c',
+)

@@ -1,0 +1,53 @@
+/* tracked_text_internal.h - what the files document*.c share. */
+#ifndef ST_CORE_DOCUMENT_INTERNAL_H
+#define ST_CORE_DOCUMENT_INTERNAL_H
+
+#include "engine/core/state_internal.h"
+#include "engine/eventual/tracked_text.h"
+
+/* Lines of a run that an operation took out. If an author who knew this removal takes a line out
+ * again, the line leaves this removal. */
+struct st_removal {
+    struct st_run_id by;
+    struct st_run_id run; /* the run that replaced the lines, if any */
+    uint32_t first, count;
+};
+
+void st_removal_add(struct st_buf *out, const struct st_removal *r);
+/* False at the end, or if the row is damaged. */
+bool st_removal_take(struct st_str *list, struct st_removal *out);
+void st_cut_add(struct st_buf *out, const struct st_cut *cut);
+
+/* Kinds of rows with the name of a run. */
+#define ST_ROW_RUN      'l'
+#define ST_ROW_OVERLAP  'o'
+#define ST_RUN_KEY_SIZE 32 /* of the name */
+void st_run_key(struct st_buf *out, char kind, struct st_str entity, struct st_run_id id);
+bool st_run_key_split(struct st_str key, struct st_run_id *out);
+
+void st_run_encode(struct st_buf *out, const struct st_run *r);
+/* Decodes everything except for the id. Strings are lent by the row. */
+bool st_run_decode(struct st_str row, struct st_run *out);
+/* Reads a run into `row`, and leaves its key in the work. False if there is no such run. */
+bool st_run_load(struct st_work *w, struct st_str entity, struct st_run_id id, struct st_buf *row,
+                 struct st_run *out);
+
+/* Compares two runs at one place: the older is less. */
+int st_run_compare_age(const struct st_run *a, const struct st_run *b);
+
+/* Finds the twins, and moves their children to the first twin. `list` has the runs in the order of
+ * their edits. `table` needs room for the least power of two above the number of runs. */
+void st_document_find_twins(struct st_document *d, const uint32_t *list, uint32_t *table);
+/* Returns the twin that shows a line, and sets the state of that line in each twin. Returns
+ * ST_NO_RUN if no twin shows it, or if `run` is not the first twin. */
+uint32_t st_twins_show(struct st_document *d, uint32_t run, uint32_t line);
+
+/* The two steps of an edit. The first numbers the edit and updates the latest edit in the register
+ * row. The second changes the runs. */
+uint64_t st_document_note(const struct st_change *c);
+void st_document_change(const struct st_change *c, uint64_t edit);
+
+/* Updates the 'p' rows of a document. */
+void st_document_follow_cases(const struct st_change *c);
+
+#endif

@@ -1,0 +1,56 @@
+/* tracked_text_presence.c - see tracked_text_presence.h. */
+#include "engine/eventual/tracked_text_presence.h"
+
+enum st_code st_file_presence_read(const struct st_kv *kv, struct st_str entity,
+                                   struct st_read_scratch *scratch, struct st_file_presence *out)
+{
+    struct st_attribute a;
+    enum st_code code = st_attribute_read(kv, entity, ST_STR(ST_DOCUMENT_PRESENCE), scratch, &a);
+    *out = (struct st_file_presence){.is_written = code == ST_OK && a.count > 0};
+    for (size_t i = 0; code == ST_OK && i < a.count; i++) {
+        struct st_str value = a.items[i].value;
+        out->has_returned |= st_str_equal(value, ST_STR(ST_PRESENCE_RETURNED));
+        out->is_view |= st_str_equal(value, ST_STR(ST_PRESENCE_VIEW));
+
+        uint64_t sum;
+        bool is_deletion = st_take_text(&value, ST_PRESENCE_DELETED) && value.n == 16 &&
+                           st_parse_hex64(value.p, &sum);
+        if (is_deletion && a.items[i].time.ms > out->deleted_ms)
+            out->deleted_ms = a.items[i].time.ms;
+        if (is_deletion && out->deletion_count < ST_DELETIONS_MAX)
+            out->deletions[out->deletion_count++] = sum;
+    }
+    return code;
+}
+
+/* One step of SplitMix64. The core links no hash library. */
+static uint64_t mix(uint64_t state, uint64_t number)
+{
+    uint64_t z = state + number + UINT64_C(0x9e3779b97f4a7c15);
+    z = (z ^ (z >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
+    z = (z ^ (z >> 27)) * UINT64_C(0x94d049bb133111eb);
+    return z ^ (z >> 31);
+}
+
+uint64_t st_document_line_sum(const struct st_document *d)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < d->span_count; i++) {
+        const struct st_span *span = &d->spans[i];
+        struct st_run_id id = d->runs[span->run].oldest->id; /* all replicas agree on that twin */
+        uint64_t writer = mix(mix(0, id.dot.writer.replica), id.dot.writer.epoch);
+        uint64_t run = mix(mix(writer, id.dot.counter), id.op);
+        for (uint32_t k = 0; k < span->count; k++)
+            sum += mix(run, span->first + k);
+    }
+    return sum;
+}
+
+bool st_document_is_deleted(const struct st_document *d, const struct st_file_presence *presence)
+{
+    uint64_t sum = presence->deletion_count > 0 ? st_document_line_sum(d) : 0;
+    for (size_t i = 0; i < presence->deletion_count; i++)
+        if (presence->deletions[i] == sum)
+            return true;
+    return false;
+}

@@ -1,0 +1,46 @@
+/*
+ * tracked_text_presence.h - whether a tracked file exists.
+ *
+ * The attribute ST_DOCUMENT_PRESENCE is an OR-set with these members:
+ *
+ *   deleted <sum>   an author deleted the file while it had the lines whose ids have this sum
+ *   returned        an edit undid a deletion, and no operator has confirmed that yet
+ *   view            the file is a view on some replica
+ *
+ * The file is deleted while its lines are those of a deletion. So any edit that the deleting side had
+ * not seen brings it back, on each replica and without a further record. A deletion removes no line:
+ * replicas that run an older version, or do not track the directory, keep the whole file.
+ *
+ * To unset the attribute restores the file. It also creates an empty one, which has no edit.
+ */
+#ifndef ST_CORE_DOCUMENT_PRESENCE_H
+#define ST_CORE_DOCUMENT_PRESENCE_H
+
+#include "engine/eventual/tracked_text.h"
+
+#define ST_DOCUMENT_PRESENCE "presence"
+#define ST_PRESENCE_DELETED  "deleted "
+#define ST_PRESENCE_RETURNED "returned"
+#define ST_PRESENCE_VIEW     "view"
+
+/* With a replica's id: the attribute whose history has the saves that were not taken as written. */
+#define ST_DOCUMENT_SAVED "saved on "
+
+/* Concurrent deletions of one file. Further ones do not count, so the file stays. */
+#define ST_DELETIONS_MAX 32
+
+struct st_file_presence {
+    bool is_written; /* the attribute has an item */
+    bool has_returned, is_view;
+    uint64_t deleted_ms; /* of the latest deletion */
+    size_t deletion_count;
+    uint64_t deletions[ST_DELETIONS_MAX]; /* their sums */
+};
+
+enum st_code st_file_presence_read(const struct st_kv *kv, struct st_str entity,
+                                   struct st_read_scratch *scratch, struct st_file_presence *out);
+/* The sum is of ids, not of text, so a redaction does not change it. Records store it. */
+uint64_t st_document_line_sum(const struct st_document *d);
+bool st_document_is_deleted(const struct st_document *d, const struct st_file_presence *presence);
+
+#endif

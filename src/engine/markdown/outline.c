@@ -1,0 +1,298 @@
+/* outline.c - see outline.h. */
+#include "engine/markdown/outline.h"
+
+#include "base/os/file_io.h"
+#include "base/util/hash_map.h"
+#include "engine/markdown/markdown.h"
+#include "engine/merge/code_fences.h"
+
+#include <stdlib.h>
+
+/* Ranks 1 to 6 are headings. Each column of indentation adds one to RANK_LINE. */
+enum { RANK_TITLE = 1, RANK_PARAGRAPH = 7, RANK_LINE };
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+static bool is_heading(const struct st_outline_piece *p)
+{
+    ST_ASSERT(p != NULL);
+    return p->rank < RANK_PARAGRAPH;
+}
+
+/* `md` is what the piece's first line is in Markdown, or NULL. */
+static size_t rank_of(struct st_str text, const struct st_md_line *md)
+{
+    size_t indentation = (size_t)(st_line_trim(text).p - text.p);
+    if (md != NULL && md->kind == ST_MD_HEADING && md->depth == 0)
+        return md->level;
+    if (md != NULL && md->kind == ST_MD_TEXT && indentation == 0)
+        return RANK_PARAGRAPH;
+    return RANK_LINE + indentation;
+}
+
+static bool can_be_head(const struct st_outline_piece *head, const struct st_outline_piece *p)
+{
+    bool follows_empty_line = p->source.p != p->text.p;
+    bool introduces = head->text.p[head->text.n - 1] == ':';
+    if (head->rank == RANK_PARAGRAPH && follows_empty_line && !introduces)
+        return false;
+    return head->rank < p->rank;
+}
+
+/* The head that counts for the id. */
+static const struct st_outline_piece *context_of(const struct st_outline_piece *p)
+{
+    bool is_below_title = p->head != NULL && p->head->rank == RANK_TITLE;
+    return is_heading(p) && is_below_title ? NULL : p->head;
+}
+
+static uint64_t id_of(const struct st_outline_piece *p)
+{
+    return p != NULL ? p->id : 0;
+}
+
+static void add_piece(struct st_outline *o, struct st_outline_piece p)
+{
+    ST_ASSERT(o->list != NULL);
+    p.head = o->count > 0 ? &o->list[o->count - 1] : NULL;
+    while (p.head != NULL && !can_be_head(p.head, &p))
+        p.head = p.head->head;
+    if (p.head != NULL)
+        p.heading = is_heading(p.head) ? p.head : p.head->heading;
+
+    const uint64_t both[] = {id_of(context_of(&p)), st_checksum(p.text.p, p.text.n)};
+    p.id = st_checksum(both, sizeof both);
+    o->list[o->count++] = p;
+}
+
+struct st_outline st_outline_of(struct st_str text, bool is_prose)
+{
+    ST_AUTO(st_md_release) struct st_md md = {0};
+    struct st_outline o = {.end = text};
+    if (is_prose && text.n > 0)
+        st_md_read(&md, text, false);
+    size_t cap = 0;
+    if (md.failed || !st_grow(&o.list, &cap, st_line_count(text) + 1, sizeof *o.list))
+        return (struct st_outline){0};
+
+    struct st_outline_piece p = {0};
+    size_t at = 0, count;
+    for (; (count = st_piece_next(&text, &p.text)) > 0; p.line += count) {
+        if (st_line_trim(p.text).n == 0)
+            continue;
+        while (at < md.count && md.lines[at].number <= p.line)
+            at++;
+        bool is_read = at < md.count && md.lines[at].number == p.line + 1;
+        p.rank = rank_of(p.text, is_read ? &md.lines[at] : NULL);
+        p.source = st_take_front(&o.end, o.end.n - text.n);
+        add_piece(&o, p);
+    }
+    return o;
+}
+
+/* `firsts` has the first lines of paragraphs, each with a bit for every text that has it so. */
+static void find_continued(const struct st_outline *o, size_t bit, const struct st_map *firsts,
+                           struct st_map *plain)
+{
+    for (size_t i = 0; i < o->count; i++) {
+        const struct st_outline_piece *p = &o->list[i];
+        if (p->head == NULL || p->head->rank != RANK_PARAGRAPH)
+            continue;
+        size_t section = (size_t)id_of(p->heading);
+        if ((st_map_get(firsts, section, p->text) & ~bit) == 0)
+            continue;
+        *st_map_at(plain, section, p->text) = 1;
+        *st_map_at(plain, section, p->head->text) = 1;
+    }
+}
+
+static void demote(struct st_outline *o, const struct st_map *plain)
+{
+    size_t count = o->count;
+    for (o->count = 0; o->count < count;) {
+        struct st_outline_piece p = o->list[o->count];
+        if (p.rank == RANK_PARAGRAPH && st_map_get(plain, (size_t)id_of(p.heading), p.text) > 0)
+            p.rank = RANK_LINE;
+        add_piece(o, p);
+    }
+}
+
+bool st_outline_align(struct st_outline *const *texts, size_t count)
+{
+    struct st_map firsts = {0}, plain = {0};
+    for (size_t k = 0; k < count; k++)
+        for (size_t i = 0; i < texts[k]->count; i++) {
+            const struct st_outline_piece *p = &texts[k]->list[i];
+            if (p->rank == RANK_PARAGRAPH)
+                *st_map_at(&firsts, (size_t)id_of(p->heading), p->text) |= (size_t)1 << k;
+        }
+    for (size_t k = 0; k < count; k++)
+        find_continued(texts[k], (size_t)1 << k, &firsts, &plain);
+    for (size_t k = 0; plain.count > 0 && k < count; k++)
+        demote(texts[k], &plain);
+
+    bool good = st_map_release(&firsts);
+    return st_map_release(&plain) && good;
+}
+
+void st_outline_release(struct st_outline *o)
+{
+    free(o->list);
+}
+
+/* --- lines under another heading -------------------------------------------------------------- */
+
+static size_t section_of(const struct st_outline_piece *p)
+{
+    return (size_t)id_of(p->heading);
+}
+
+static void add_line(struct st_buf *out, struct st_str line)
+{
+    st_buf_add_str(out, line);
+    st_buf_add_char(out, '\n');
+}
+
+static void add_headings(const struct st_outline_piece *heading, struct st_buf *out)
+{
+    if (heading == NULL)
+        return;
+    add_headings(context_of(heading), out);
+    add_line(out, heading->text);
+
+    bool is_underlined = !st_text_starts(st_line_trim(heading->text), "#");
+    if (is_underlined)
+        add_line(out, heading->rank == RANK_TITLE ? ST_STR("===") : ST_STR("---"));
+}
+
+/* Rules and the underlines of headings mean the same everywhere. */
+static bool is_content(const struct st_outline_piece *p)
+{
+    return !is_heading(p) && st_text_trim(p->text, "-=*_ ").n > 0;
+}
+
+/* Counts each line in its section. */
+static void count_content(const struct st_outline *o, struct st_map *counts)
+{
+    counts->failed = counts->failed || o->list == NULL;
+    for (size_t i = 0; i < o->count; i++)
+        if (is_content(&o->list[i]))
+            ++*st_map_at(counts, section_of(&o->list[i]), o->list[i].text);
+}
+
+struct range {
+    const struct st_outline_piece *next, *end;
+};
+
+struct strays {
+    const struct st_outline *merged;
+    struct st_map placed;  /* the lines of the merged text, by section */
+    struct st_map numbers; /* from a line that no side has in its section to its index, plus one */
+    st_misplaced_visit *visit;
+    void *arg;
+};
+
+/* Where the merged text has a piece of a side, if that is in another section. Else NULL. */
+static const struct st_outline_piece *stray_of(const struct strays *s,
+                                               const struct st_outline_piece *p)
+{
+    size_t number = st_map_get(&s->numbers, 0, p->text);
+    bool is_in_place = st_map_get(&s->placed, section_of(p), p->text) > 0;
+    return number > 0 && !is_in_place ? &s->merged->list[number - 1] : NULL;
+}
+
+/* Reports a piece, and the others that went from its section to the same one. */
+static bool report_strays(struct strays *s, struct range side,
+                          const struct st_outline_piece *heading)
+{
+    ST_AUTO(st_buf_release) struct st_buf written = st_buf_new(), merged = st_buf_new();
+    add_headings(side.next->heading, &written);
+    add_headings(heading, &merged);
+    for (const struct st_outline_piece *p = side.next; p < side.end && !is_heading(p); p++) {
+        const struct st_outline_piece *stray = stray_of(s, p);
+        if (stray == NULL || stray->heading != heading)
+            continue;
+        add_line(&written, p->text);
+        add_line(&merged, p->text);
+        *st_map_at(&s->numbers, 0, p->text) = 0;
+    }
+    if (written.failed || merged.failed)
+        return false;
+    s->visit(s->arg, side.next->id, st_buf_str(&written), st_buf_str(&merged));
+    return true;
+}
+
+bool st_outline_misplaced(const struct st_str *sides, size_t count, struct st_str merged,
+                          st_misplaced_visit *visit, void *arg)
+{
+    ST_AUTO(st_outline_release) struct st_outline result = st_outline_of(merged, true);
+    struct strays s = {.merged = &result, .visit = visit, .arg = arg};
+    struct st_map written = {0};
+    count_content(&result, &s.placed);
+    for (size_t k = 0; k < count; k++) {
+        ST_AUTO(st_outline_release) struct st_outline side = st_outline_of(sides[k], true);
+        count_content(&side, &written);
+    }
+    for (size_t i = 0; i < result.count; i++) {
+        const struct st_outline_piece *p = &result.list[i];
+        if (is_content(p) && st_map_get(&written, section_of(p), p->text) == 0)
+            *st_map_at(&s.numbers, 0, p->text) = i + 1;
+    }
+
+    bool good = st_map_release(&written);
+    for (size_t k = 0; good && s.numbers.count > 0 && k < count; k++) {
+        ST_AUTO(st_outline_release) struct st_outline side = st_outline_of(sides[k], true);
+        good = side.list != NULL;
+        for (size_t i = 0; good && i < side.count; i++) {
+            const struct st_outline_piece *stray = stray_of(&s, &side.list[i]);
+            struct range rest = {side.list + i, side.list + side.count};
+            if (stray != NULL && is_content(rest.next))
+                good = report_strays(&s, rest, stray->heading);
+        }
+    }
+    good = st_map_release(&s.placed) && good;
+    return st_map_release(&s.numbers) && good;
+}
+
+/* The heading under which a line after this piece stands. */
+static const struct st_outline_piece *heading_after(const struct st_outline_piece *p)
+{
+    return is_heading(p) ? p : p->heading;
+}
+
+void st_outline_move(struct st_str text, struct st_str from, struct st_str to, struct st_buf *out)
+{
+    ST_AUTO(st_outline_release) struct st_outline all = st_outline_of(text, true);
+    ST_AUTO(st_outline_release) struct st_outline source = st_outline_of(from, true);
+    ST_AUTO(st_outline_release) struct st_outline target = st_outline_of(to, true);
+    ST_AUTO(st_buf_release) struct st_buf kept = st_buf_new(), moved = st_buf_new();
+    const struct st_outline_piece *heading =
+        target.count > 0 ? heading_after(&target.list[target.count - 1]) : NULL;
+    struct st_map wanted = {0};
+    count_content(&source, &wanted);
+
+    size_t section_end = 0;
+    for (size_t i = 0; i < all.count; i++) {
+        const struct st_outline_piece *p = &all.list[i];
+        bool is_there = id_of(p->heading) == id_of(heading);
+        bool moves = !is_there && st_map_get(&wanted, section_of(p), p->text) > 0;
+        st_buf_add_str(moves ? &moved : &kept, p->source);
+        if (id_of(heading_after(p)) == id_of(heading))
+            section_end = kept.n;
+    }
+
+    bool lacks_section = heading != NULL && section_end == 0 && moved.n > 0;
+    if (lacks_section) {
+        st_buf_add_char(&kept, '\n');
+        add_headings(heading, &kept);
+        section_end = kept.n;
+    }
+    struct st_str rest = st_buf_str(&kept);
+    st_buf_add_str(out, st_take_front(&rest, section_end));
+    st_buf_add_str(out, st_buf_str(&moved));
+    st_buf_add_str(out, rest);
+    st_buf_add_str(out, all.end);
+
+    bool is_read = st_map_release(&wanted) && all.list != NULL && target.list != NULL;
+    out->failed = out->failed || !is_read || kept.failed || moved.failed;
+}

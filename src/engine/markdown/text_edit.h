@@ -1,0 +1,40 @@
+/*
+ * text_edit.h - turns an author's changes to a text into operations on its lines (engine/eventual/tracked_text.h).
+ *
+ * Lines that the text lost are taken out, new ones are added where they stand. Between two lines
+ * that are still there, new lines come in front of those that were taken out: a changed line stands
+ * where it stood.
+ */
+#ifndef ST_TEXT_EDIT_H
+#define ST_TEXT_EDIT_H
+
+#include "engine/eventual/tracked_text.h"
+#include "engine/markdown/view.h"
+
+/* A longer piece of new text is added as several runs: each edit of a line writes its run's row
+ * anew. Bytes. */
+#define ST_RUN_SIZE 8192
+
+/*
+ * Appends the operations that turn the document into `text`. `found`: the text comes from a file or
+ * a commit, and other copies may find it, too. ST_OK, ST_NO_MEMORY, ST_LIMIT: a line is too long.
+ */
+enum st_code st_edit_find(const struct st_document *base, struct st_str entity, struct st_str text,
+                          bool found, struct st_file_ops *out);
+/* The same for a text that the copy `finder` found in a commit. New runs have that copy in their
+ * names. */
+enum st_code st_edit_find_standins(const struct st_document *base, struct st_str entity,
+                                   struct st_str text, uint64_t finder, struct st_file_ops *out);
+
+/* Adds to the base, an earlier text, the later lines that `text` has too. So an author who got
+ * lines from elsewhere, mostly through Git, does not add them again. With `whole`, adds only runs
+ * that `text` has completely. */
+enum st_code st_edit_complete(struct st_document *base, const struct st_document *now,
+                              struct st_str text, bool whole);
+
+/* Removes from the text the lines that the document received after the base. A merge in Git may put
+ * such lines anywhere, and may keep some that are gone by now. Neither is an edit. But an equal
+ * line with another head (outline.h) is one. The base is as before when this returns. */
+enum st_code st_edit_leave_out(struct st_document *base, struct st_buf *text);
+
+#endif

@@ -1,0 +1,7 @@
+library_sources += files(
+  'code_fences.c',
+  'json_merge.c',
+  'json_parts.c',
+  'json_scan.c',
+  'line_merge.c',
+)

@@ -1,0 +1,8 @@
+subdir('core')
+subdir('eventual')
+subdir('causal')
+subdir('strong')
+subdir('store')
+subdir('merge')
+subdir('markdown')
+subdir('sync')

@@ -1,0 +1,277 @@
+#include "engine/store/index/full_text.h"
+
+#include "engine/eventual/tracked_text.h"
+#include "engine/store/index/index_internal.h"
+#include "engine/store/index/text_words.h"
+
+#include <string.h>
+
+static const char search_schema[] =
+    "CREATE VIRTUAL TABLE IF NOT EXISTS fts USING fts5(entity, attribute, value)";
+
+static const char by_rank[] = "SELECT entity,attribute FROM fts WHERE fts MATCH ?1"
+                              " AND length(value)>0 ORDER BY rank LIMIT ?2";
+static const char by_row[] = "SELECT entity,attribute FROM fts WHERE fts MATCH ?1"
+                             " AND length(value)>0 ORDER BY rowid DESC LIMIT ?2";
+
+/* FTS5 takes a run of Chinese or Japanese for one word, so such a text follows once more, split.
+ * The text itself stays, because earlier releases search this table too. */
+static void add_split_texts(struct st_index *x, const struct st_attribute *a)
+{
+    if (x->value.n == 0) /* an empty row is how a search knows an unset attribute */
+        return;
+
+    const struct st_str texts[] = {st_buf_str(&x->value), a->entity, a->attribute};
+    struct st_buf split;
+    st_buf_init(&split, x->alloc);
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        if (!st_words_need_split(texts[i]))
+            continue;
+        st_buf_add_char(&split, '\n');
+        st_words_split(&split, texts[i]);
+    }
+
+    st_buf_add_str(&x->value, st_buf_str(&split));
+    x->value.failed |= split.failed;
+    st_buf_release(&split);
+}
+
+static enum st_code insert_text(struct st_index *x, uint64_t number, const struct st_op *op,
+                                struct st_read_scratch *scratch)
+{
+    struct st_attribute a;
+    enum st_code code = st_attribute_read(&x->kv, op->entity, op->attribute, scratch, &a);
+    if (code != ST_OK)
+        return code;
+    st_buf_reset(&x->value);
+    for (size_t i = 0; i < a.count; i++) {
+        if (a.items[i].kind == ST_ITEM_ABSENT)
+            continue;
+        if (x->value.n > 0)
+            st_buf_add_char(&x->value, '\n');
+        st_buf_add_str(&x->value, a.items[i].value);
+    }
+    add_split_texts(x, &a);
+    if (x->value.failed)
+        return st_index_no_memory(x);
+    return st_sql_query(x, NULL, "INSERT INTO fts(rowid,entity,attribute,value) VALUES(?,?,?,?)",
+                        "ittt", number, a.entity, a.attribute, st_buf_str(&x->value));
+}
+
+/* Only the newest entry of an attribute has a row, which holds the current state. No entry
+ * after `indexed` has an outdated row. */
+static enum st_code take_entry(struct st_index *x, uint64_t number, uint64_t indexed,
+                               struct st_read_scratch *scratch)
+{
+    struct st_index_entry entry;
+    struct st_record r;
+    enum st_code code = st_index_entry(x, number, &entry);
+    if (code == ST_OK)
+        code = st_index_record(x, &entry, &r);
+    if (code != ST_OK)
+        return code;
+    struct st_op op = r.ops[entry.op];
+    if (op.kind == ST_OP_EDIT)
+        op.attribute = ST_STR(ST_DOCUMENT_TEXT);
+    else if (op.kind != ST_OP_SET && op.kind != ST_OP_UNSET && op.kind != ST_OP_ADD &&
+             op.kind != ST_OP_REMOVE)
+        return ST_OK;
+    uint64_t newest = 0;
+    st_buf_reset(&x->value);
+    st_key_register(&x->value, op.entity, op.attribute);
+    code =
+        x->value.failed ? st_index_no_memory(x) : st_index_head(x, st_buf_str(&x->value), &newest);
+    if (code == ST_OK && entry.previous > 0 && entry.previous <= indexed)
+        code = st_sql_query(x, NULL, "DELETE FROM fts WHERE rowid=?", "i", entry.previous);
+    return code == ST_OK && newest == number ? insert_text(x, number, &op, scratch) : code;
+}
+
+/* --- rows of earlier releases ----------------------------------------------------------------- */
+
+/* Releases before 0.5.0 write rows without split texts. They advance the position, but not this
+ * copy of it. So if the two differ, the rows between them are theirs. */
+#define PROGRESS_KEY ST_STR("~t")
+
+struct progress {
+    uint64_t searchable, gap_after, gap_last;
+};
+
+static struct progress progress_of(const struct st_position *p)
+{
+    return (struct progress){p->searchable, p->gap_after, p->gap_last};
+}
+
+static enum st_code progress_load(struct st_index *x, struct progress *own, bool *has_old_rows)
+{
+    sqlite3_stmt *s;
+    *own = (struct progress){0};
+    enum st_code code = st_sql_query(x, &s, "SELECT v FROM kv WHERE k=?", "b", PROGRESS_KEY);
+    if (code == ST_OK && st_sql_column(s, 0).n == sizeof *own)
+        memcpy(own, st_sql_column(s, 0).p, sizeof *own);
+    sqlite3_reset(s);
+
+    struct progress shared = progress_of(&x->position);
+    *has_old_rows = memcmp(own, &shared, sizeof shared) != 0;
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+static enum st_code progress_store(struct st_index *x)
+{
+    struct progress own = progress_of(&x->position);
+    return st_rows_store(x, PROGRESS_KEY, (struct st_str){(const char *)&own, sizeof own});
+}
+
+/* Removes the rows of earlier releases, and sets the position back to before them. */
+static enum st_code remove_old_rows(struct st_index *x)
+{
+    static const char between[] = "DELETE FROM fts WHERE rowid>? AND rowid<=?";
+    struct progress own;
+    bool has_old_rows;
+    enum st_code code = progress_load(x, &own, &has_old_rows);
+    if (code != ST_OK || !has_old_rows)
+        return code;
+
+    x->position.searchable = own.searchable;
+    x->position.gap_after = own.gap_after;
+    x->position.gap_last = own.gap_last;
+    if (own.searchable == 0)
+        return st_sql_run(x, "DROP TABLE IF EXISTS fts", "search");
+
+    code = st_sql_query(x, NULL, between, "ii", own.gap_after, own.gap_last);
+    if (code == ST_OK)
+        code = st_sql_query(x, NULL, between, "ii", own.searchable, (uint64_t)INT64_MAX);
+    return code;
+}
+
+/* --- updating --------------------------------------------------------------------------------- */
+
+/* So much text takes about as long to index as one more entry. Bytes. */
+#define ENTRY_TEXT_SIZE 200
+
+static uint64_t backlog(const struct st_position *p)
+{
+    return p->totals.entries - p->searchable + p->gap_last - p->gap_after;
+}
+
+/* The newest entries come first: if very many wait, the older ones become the gap. */
+static enum st_code update_batch(struct st_index *x)
+{
+    enum st_code code = remove_old_rows(x);
+    if (code != ST_OK)
+        return code;
+
+    struct st_position *p = &x->position;
+    struct st_read_scratch scratch;
+    st_read_scratch_init(&scratch, x->alloc);
+    if (p->gap_after == p->gap_last && backlog(p) > ST_SEARCH_BATCH) {
+        p->gap_after = p->searchable;
+        p->gap_last = p->searchable = p->totals.entries - ST_SEARCH_BATCH;
+    }
+    uint64_t indexed = p->searchable;
+    code = st_sql_run(x, search_schema, "search");
+    for (size_t n = 0; code == ST_OK && n < ST_SEARCH_BATCH && backlog(p) > 0; n++) {
+        st_buf_reset(&x->value);
+        code = take_entry(x, p->searchable < p->totals.entries ? ++p->searchable : ++p->gap_after,
+                          indexed, &scratch);
+        n += x->value.n / ENTRY_TEXT_SIZE;
+    }
+    x->changed = true;
+    st_read_scratch_release(&scratch);
+    return code == ST_OK ? progress_store(x) : code;
+}
+
+enum st_code st_search_update(struct st_index *x, bool all, unsigned *percent)
+{
+    struct progress own;
+    bool has_old_rows = false;
+    enum st_code code = st_index_begin(x);
+    if (code == ST_OK)
+        code = progress_load(x, &own, &has_old_rows);
+    st_index_end(x);
+
+    /* An index in memory would begin again with each command. */
+    size_t batches = all || x->sql.private ? SIZE_MAX : ST_SEARCH_BATCHES;
+    for (; code == ST_OK && (has_old_rows || backlog(&x->position) > 0) && batches > 0; batches--) {
+        has_old_rows = false;
+        code = st_index_write_begin(x, ST_INDEX_WAIT_MS);
+        if (code == ST_OK)
+            code = st_index_write_end(x, update_batch(x));
+    }
+    uint64_t count = x->position.totals.entries;
+    *percent = count > 0 ? (unsigned)((count - backlog(&x->position)) * 100 / count) : 100;
+    return code;
+}
+
+/* --- searching -------------------------------------------------------------------------------- */
+
+/* Whether so many match that they are not ranked. */
+static enum st_code is_common(struct st_index *x, struct st_str query, bool *common)
+{
+    sqlite3_stmt *s;
+    enum st_code code = st_sql_query(x, &s, "SELECT 1 FROM fts WHERE fts MATCH ? LIMIT 1 OFFSET ?",
+                                     "ti", query, (uint64_t)ST_SEARCH_RANKED);
+    sqlite3_reset(s);
+    *common = code == ST_OK;
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+/* Whether the pair of names at out->p + from also occurs earlier. */
+static bool is_repeated(const struct st_buf *out, size_t from)
+{
+    size_t n = out->n - from;
+    for (size_t at = 0; at < from;) {
+        size_t end = at + strlen(out->p + at) + 1;
+        end += strlen(out->p + end) + 1;
+        if (end - at == n && memcmp(out->p + at, out->p + from, n) == 0)
+            return true;
+        at = end;
+    }
+    return false;
+}
+
+/* Adds up to `limit` matches (0: all) that are not in *out yet; *found counts them up. */
+static enum st_code find(struct st_index *x, const char *sql, struct st_str query, size_t limit,
+                         size_t *found, struct st_buf *out)
+{
+    sqlite3_stmt *s;
+    size_t known = out->n;
+    uint64_t most = limit == 0 ? INT64_MAX : limit;
+    enum st_code code = st_sql_query(x, &s, sql, "ti", query, most);
+    for (; code == ST_OK && *found < most; code = st_sql_next(x, s)) {
+        size_t from = out->n;
+        for (int column = 0; column < 2; column++) {
+            st_buf_add_str(out, st_sql_column(s, column));
+            st_buf_add_char(out, '\0');
+        }
+        if (known > 0 && !out->failed && is_repeated(out, from))
+            out->n = from;
+        else
+            (*found)++;
+    }
+    sqlite3_reset(s);
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+enum st_code st_search(struct st_index *x, const char *words, size_t limit, struct st_buf *out,
+                       bool *more)
+{
+    /* With so high a limit, every match is read anyway. */
+    bool many = limit == 0 || limit > ST_SEARCH_RANKED, common = true;
+    struct st_buf *query = &x->value;
+    size_t found = 0;
+    *more = false;
+    st_buf_reset(query);
+    enum st_code code = st_search_whole(x, words, many, query);
+    if (code == ST_OK && !many)
+        code = is_common(x, st_buf_str(query), &common);
+    if (code == ST_OK)
+        code = find(x, common ? by_row : by_rank, st_buf_str(query), limit, &found, out);
+    if (code == ST_OK && !many && found < limit) {
+        st_buf_reset(query);
+        code = st_search_begun(x, words, query, more);
+        if (code == ST_OK)
+            code = find(x, by_row, st_buf_str(query), limit, &found, out);
+    }
+    /* Before the first update there is no table, and nothing to find. */
+    return code == ST_DAMAGED ? ST_NOT_FOUND : code;
+}

@@ -1,0 +1,24 @@
+/*
+ * index_notes.h - rows that a reader derives from the state, and keeps in the index for later readers.
+ *
+ * Older programs share the index. They apply records, but leave such rows alone. So notes must say
+ * up to which entry of the history they hold, and whoever reads them brings them up to date first.
+ * They are no part of the digest, and are gone when the index is rebuilt.
+ */
+#ifndef ST_INDEX_NOTES_H
+#define ST_INDEX_NOTES_H
+
+#include "engine/store/index/index.h"
+
+/* The keys of the notes about landing begin with this (api/landing/landing_lists.c). */
+#define ST_NOTES_OF_LANDING "~l"
+
+/* Within a read, which may see newer records afterwards: lets `update` change notes through
+ * st_index_kv(). They are stored if the index lock is free. Otherwise they last for this read. `update`
+ * may run twice, and must change nothing if its notes are up to date. */
+enum st_code st_index_notes_update(struct st_index *x, enum st_code (*update)(void *arg),
+                                   void *arg);
+/* Bounds the memory of a long update. Ends all loans of rows. */
+enum st_code st_index_notes_spill(struct st_index *x);
+
+#endif

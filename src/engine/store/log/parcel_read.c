@@ -1,0 +1,81 @@
+/* parcel_read.c - verifies a parcel, and compares it with the logs. See parcel.h. */
+#include "engine/store/log/parcel_internal.h"
+
+#include "engine/store/log/log_search.h"
+#include "engine/store/log/undo_replacements.h"
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+static bool follows(const struct st_walk *walk, uint64_t segment)
+{
+    const struct st_record *r = &walk->record;
+    const struct st_tail *before = &walk->tail;
+    int order = before->counter > 0 ? st_writer_compare(walk->reader.writer, r->dot.writer) : -1;
+    if (order != 0)
+        return order < 0 && segment > 0 && segment <= r->dot.counter;
+    return r->dot.counter == before->counter + 1 && r->previous == before->checksum &&
+           (segment == before->segment || segment == r->dot.counter);
+}
+
+bool st_parcel_next(struct st_walk *walk, struct st_str *rest, enum st_decode decode)
+{
+    struct st_record *r = &walk->record;
+    uint64_t segment = walk->tail.segment;
+    if (walk->code != ST_OK || rest->n == 0)
+        return false;
+    if (rest->p[0] != '{' && st_take_decimal(rest, ST_MARK_COUNTER, &segment))
+        (void)st_take_text(rest, "\n");
+    const char *newline = memchr(rest->p, '\n', rest->n);
+    walk->line = st_take_front(rest, newline != NULL ? (size_t)(newline + 1 - rest->p) : rest->n);
+    bool sealed = st_line_is_sealed(walk->line);
+    if (sealed)
+        walk->code = st_log_reader_decode(&walk->reader, walk->line,
+                                          decode == ST_DECODE_WHOLE ? &walk->scratch : NULL, r);
+    if (!sealed || (walk->code == ST_OK && !follows(walk, segment)))
+        walk->code = st_fail(&walk->reader.fault, ST_DAMAGED, "the records arrived damaged");
+    if (walk->code != ST_OK)
+        return false;
+    if (r->stands_for != 0)
+        r->checksum = r->stands_for;
+    walk->reader.writer = r->dot.writer;
+    walk->tail.segment = segment;
+    st_tail_after(&walk->tail, r, 0);
+    return true;
+}
+
+/* --- comparing -------------------------------------------------------------------------------- */
+
+/* The chain of checksums makes the last common record speak for all before it. */
+static enum st_code compare_common(struct st_log *log, struct st_log_end theirs)
+{
+    uint64_t ours = 0;
+    struct st_dot dot = {theirs.writer, theirs.counter};
+    enum st_code code = dot.counter > 0 ? st_log_checksum_at(log, dot, &ours) : ST_OK;
+    if (code != ST_OK || ours == 0 || ours == theirs.checksum)
+        return code;
+    return st_fail(&log->fault, ST_CONFLICT, "the records belong to another branch of a log");
+}
+
+enum st_code st_parcel_compare(struct st_log *log, struct st_str parcel,
+                               const struct st_vector *context, bool *own_found)
+{
+    struct st_log_end common = {0};
+    struct st_walk walk;
+    enum st_code code = ST_OK;
+    st_walk_open(&walk, log, log->dir, (struct st_dot){st_log_writer(log), 1});
+    while (code == ST_OK && st_parcel_next(&walk, &parcel, ST_DECODE_HEAD)) {
+        struct st_dot dot = walk.record.dot;
+        uint64_t named = st_vector_get(context, dot.writer);
+        if (st_writer_compare(dot.writer, common.writer) != 0) {
+            code = compare_common(log, common);
+            common = (struct st_log_end){.writer = dot.writer};
+        }
+        if (dot.counter <= named)
+            common = (struct st_log_end){dot.writer, dot.counter, walk.record.checksum};
+        if (dot.counter == named + 1) {
+            common = (struct st_log_end){dot.writer, named, walk.record.previous};
+            *own_found |= st_writer_compare(dot.writer, st_log_writer(log)) == 0;
+        }
+    }
+    return st_walk_close(&walk, code == ST_OK ? compare_common(log, common) : code);
+}

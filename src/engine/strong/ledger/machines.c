@@ -1,0 +1,141 @@
+/*
+ * machines.c - what a machine knows about the others that share its ledger.
+ *
+ * Reads use the rows at hand, which the service keeps current. So a command that only displays asks
+ * the cluster once, briefly, and goes on without an answer. An answer that a caller acts on comes
+ * from an entry, or follows st_ledger_confirm().
+ */
+#include "engine/strong/ledger/ledger_internal.h"
+
+/* A handle asks the cluster this often, however often it reads. */
+#define ASK_MS 250
+/* If it got no answer, it waits longer, so that one command does not wait many times. */
+#define ASK_CUT_OFF_MS 2000
+/* The shortest pause of a waiting process. */
+#define PAUSE_MS 10
+/* Two clocks within this distance of the median differ by a minute at most. */
+#define CLOCK_ERROR_MS_MAX 30000
+
+static const struct st_cluster_engine *cluster_of(const struct st_ledger *s)
+{
+    return s->order->engine->cluster;
+}
+
+bool st_ledger_is_shared(const struct st_ledger *s)
+{
+    return cluster_of(s) != NULL;
+}
+
+static uint64_t this_machine(struct st_ledger *s)
+{
+    return st_ledger_is_shared(s) ? cluster_of(s)->machine(s->order) : 0;
+}
+
+uint64_t st_ledger_machine_of(const struct st_ledger *s, uint64_t machine)
+{
+    return machine != 0 ? machine : s->founder;
+}
+
+bool st_ledger_is_own(struct st_ledger *s, uint64_t machine)
+{
+    machine = st_ledger_machine_of(s, machine);
+    return !st_ledger_is_shared(s) || machine == 0 || machine == this_machine(s);
+}
+
+bool st_ledger_is_gone(struct st_ledger *s, uint64_t machine)
+{
+    return !st_ledger_is_shared(s) ||
+           cluster_of(s)->gone(s->order, st_ledger_machine_of(s, machine));
+}
+
+uint64_t st_ledger_salt(struct st_ledger *s)
+{
+    return this_machine(s) ^ s->founder;
+}
+
+/* --- catching up ------------------------------------------------------------------------------ */
+
+void st_machine_answered(struct st_ledger *s, bool answered)
+{
+    s->cut_off = !answered;
+    s->ask_ns = st_ledger_deadline(s, (answered ? ASK_MS : ASK_CUT_OFF_MS) * ST_NS_PER_MS).ns;
+}
+
+static enum st_code catch_up(struct st_ledger *s, enum st_catch_up how)
+{
+    enum st_code code = cluster_of(s)->catch_up(s->order, how);
+    st_machine_answered(s, code == ST_OK);
+    return code;
+}
+
+enum st_code st_ledger_reach(struct st_ledger *s)
+{
+    if (!st_ledger_is_shared(s))
+        return ST_OK;
+    if (st_ledger_deadline(s, 0).ns >= s->ask_ns)
+        (void)catch_up(s, ST_CATCH_UP_BRIEFLY);
+    if (!s->cut_off)
+        return ST_OK;
+    st_fail(s->fault, ST_UNAVAILABLE, "the cluster does not answer this machine");
+    return st_hint(s->fault, "try again later; `strata cluster status` shows why");
+}
+
+enum st_code st_ledger_confirm(struct st_ledger *s)
+{
+    return st_ledger_is_shared(s) ? catch_up(s, ST_CATCH_UP_SURELY) : ST_OK;
+}
+
+void st_ledger_pause(struct st_ledger *s)
+{
+    s->env->sleep_ns(s->env->ctx, PAUSE_MS * ST_NS_PER_MS);
+    if (st_ledger_is_shared(s))
+        cluster_of(s)->moved(s->order, s->seen, ASK_MS);
+}
+
+/* --- the wall clock --------------------------------------------------------------------------- */
+
+struct st_command st_machine_origin(struct st_ledger *s)
+{
+    int64_t ms = 0;
+    bool known = cluster_of(s)->clock_error(s->order, &ms);
+    bool right = ms >= -CLOCK_ERROR_MS_MAX && ms <= CLOCK_ERROR_MS_MAX;
+    return (struct st_command){.kind = ST_CMD_ORIGIN,
+                               .machine = this_machine(s),
+                               .by_check = known && right,
+                               .wrong_clock = known && !right};
+}
+
+enum st_code st_ledger_check_clock(struct st_ledger *s)
+{
+    if (!st_ledger_is_shared(s) || !st_machine_origin(s).wrong_clock)
+        return ST_OK;
+    st_fail(s->fault, ST_UNAVAILABLE,
+            "the clock of this machine is more than %d s from those of the others",
+            CLOCK_ERROR_MS_MAX / 1000);
+    return st_hint(s->fault,
+                   "it did not run; a person sets the clock, or run it on another machine");
+}
+
+/* --- runs ------------------------------------------------------------------------------------- */
+
+enum st_run_state st_ledger_run_state(struct st_ledger *s, uint64_t machine, uint64_t run)
+{
+    /* The file counts first: after a cluster has ended, this machine no longer has a number. */
+    if (st_ledger_run_alive(s, run))
+        return ST_RUN_ALIVE;
+    if (st_ledger_machine_of(s, machine) != this_machine(s))
+        return st_ledger_is_gone(s, machine) ? ST_RUN_LOST : ST_RUN_ELSEWHERE;
+    return ST_RUN_ENDED;
+}
+
+enum st_code st_ledger_submit_if_gone(struct st_ledger *s, uint64_t machine, struct st_command *c,
+                                      struct st_ledger_result *result)
+{
+    struct st_entry e = {.agent = c->agent, .incarnation = c->incarnation};
+    e.if_gone = st_ledger_machine_of(s, machine);
+    *result = (struct st_ledger_result){.verdict = ST_VERDICT_REFUSED};
+    enum st_code code = st_ledger_decides(s);
+    if (code == ST_OK)
+        code = st_ledger_order(s, e, c, 1, result);
+    return code == ST_CONFLICT ? ST_OK : code;
+}

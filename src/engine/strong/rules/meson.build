@@ -1,0 +1,15 @@
+core_sources += files(
+  'amount.c',
+  'budget_rows.c',
+  'budget_rules.c',
+  'claim_rules.c',
+  'command.c',
+  'description.c',
+  'glob.c',
+  'lease_rules.c',
+  'once_result.c',
+  'operation_rules.c',
+  'rules.c',
+  'rules_rows.c',
+  'rules_scan.c',
+)

@@ -1,0 +1,231 @@
+/* refs.c - the references of the replicas: on a remote, fetched from it, and our own. */
+#include "engine/sync/sync_internal.h"
+
+#include "base/util/text_scan.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+struct st_ref_name st_ref_name(uint64_t replica, uint64_t generation)
+{
+    struct st_ref_name name;
+    snprintf(name.text, sizeof name.text, "%016" PRIx64 "-%08" PRIu64, replica, generation);
+    if (generation == 0)
+        name.text[16] = '\0';
+    return name;
+}
+
+bool st_ref_name_parse(const char *text, uint64_t *replica, uint64_t *generation)
+{
+    *generation = 0;
+    return sscanf(text, "%16" SCNx64 "-%8" SCNu64, replica, generation) >= 1 && *replica != 0 &&
+           strcmp(text, st_ref_name(*replica, *generation).text) == 0;
+}
+
+static bool ref_parse(const char *ref, const char *prefix, struct st_remote_ref *out)
+{
+    return strncmp(ref, prefix, strlen(prefix)) == 0 &&
+           st_ref_name_parse(ref + strlen(prefix), &out->replica, &out->generation);
+}
+
+void st_sync_turn_to(struct st_sync *y, uint64_t generation)
+{
+    y->generation = generation;
+    snprintf(y->own_ref, sizeof y->own_ref, ST_REF_PREFIX "%s",
+             st_ref_name(y->log->identity.replica, generation).text);
+    y->leftovers = y->leftovers || y->local_value[0] != '\0';
+    y->local[0] = y->local_value[0] = y->remote_own[0] = '\0';
+    y->remote_ahead = false;
+}
+
+static enum st_code add_ref(struct st_sync *y, const char *id, const char *ref, void *prefix)
+{
+    struct st_remote_ref r = {0};
+    if (!ref_parse(ref, prefix, &r))
+        return ST_OK;
+    if (r.replica >= ST_SIGNPOST_FIRST) {
+        y->signposts |= 1u << (r.replica - ST_SIGNPOST_FIRST);
+        return ST_OK;
+    }
+    if (y->ref_count == ST_SYNC_REFS_MAX)
+        return st_fail(&y->fault, ST_LIMIT, "%s has more than %d references of copies", y->remote,
+                       ST_SYNC_REFS_MAX);
+    if (!st_grow(&y->refs, &y->ref_cap, y->ref_count + 1, sizeof *y->refs))
+        return st_sync_no_memory(y);
+    snprintf(r.id, sizeof r.id, "%s", id);
+    y->refs[y->ref_count++] = r;
+    if (r.replica == y->log->identity.replica && r.generation > y->generation)
+        st_sync_turn_to(y, r.generation);
+    return ST_OK;
+}
+
+typedef enum st_code ref_visit(struct st_sync *y, const char *id, const char *ref, void *arg);
+
+/* The call prints lines of <id> <tab> <reference>. Visits each that is well-formed. */
+static enum st_code refs_read(struct st_sync *y, struct st_git_call call, ref_visit *visit,
+                              void *arg)
+{
+    struct st_buf text = {.alloc = y->log->alloc};
+    call.out = &text;
+    enum st_code code = st_git_must(&y->git, &call);
+    char *rest = text.p, *line;
+    while (code == ST_OK && (line = strsep(&rest, "\n")) != NULL) {
+        const char *id = strsep(&line, "\t");
+        if (line != NULL && st_object_id_valid(id))
+            code = visit(y, id, line, arg);
+    }
+    st_buf_release(&text);
+    return code;
+}
+
+/* Whether a reference of the clone is an earlier one of ours, or one that its replica has deleted. */
+static bool is_leftover(const struct st_sync *y, const char *ref)
+{
+    struct st_remote_ref r;
+    bool replaced = false;
+    if (ref_parse(ref, ST_REF_PREFIX, &r))
+        return r.replica == y->log->identity.replica && r.generation < y->generation;
+    if (!ref_parse(ref, y->space, &r))
+        return false;
+    for (size_t i = 0; i < y->ref_count; i++) {
+        if (y->refs[i].replica != r.replica)
+            continue;
+        if (y->refs[i].generation == r.generation)
+            return y->refs[i].id[0] == '\0';
+        replaced = true;
+    }
+    return replaced;
+}
+
+/* What was fetched may be newer than what was listed. */
+static enum st_code visit_local(struct st_sync *y, const char *id, const char *ref, void *unused)
+{
+    struct st_remote_ref r;
+    (void)unused;
+    if (ref_parse(ref, ST_REF_PREFIX, &r) && r.replica == y->log->identity.replica &&
+        r.generation > y->generation)
+        st_sync_turn_to(y, r.generation);
+    if (strcmp(ref, y->own_ref) == 0)
+        snprintf(y->local_value, sizeof y->local_value, "%s", id);
+    y->leftovers = y->leftovers || is_leftover(y, ref);
+    if (!ref_parse(ref, y->space, &r))
+        return ST_OK;
+    for (size_t i = 0; i < y->ref_count; i++)
+        if (y->refs[i].replica == r.replica && y->refs[i].generation == r.generation)
+            snprintf(y->refs[i].fetched, sizeof y->refs[i].fetched, "%s", id);
+    return ST_OK;
+}
+
+static enum st_code local_refs_read(struct st_sync *y, ref_visit *visit, void *arg)
+{
+    const char *const args[] = {"for-each-ref", "--format=%(objectname)\t%(refname)", ST_REF_PREFIX,
+                                y->space, NULL};
+    return refs_read(y, (struct st_git_call){.args = args}, visit, arg);
+}
+
+enum st_code st_sync_local_refs(struct st_sync *y)
+{
+    y->local_value[0] = '\0';
+    enum st_code code = local_refs_read(y, visit_local, NULL);
+    memcpy(y->local, y->local_value, sizeof y->local);
+    return code;
+}
+
+static enum st_code visit_leftover(struct st_sync *y, const char *id, const char *ref, void *orders)
+{
+    if (is_leftover(y, ref))
+        st_buf_printf(orders, "delete %s %s\n", ref, id);
+    return ST_OK;
+}
+
+enum st_code st_sync_drop_leftovers(struct st_sync *y)
+{
+    const char *const args[] = {"update-ref", "--no-deref", "--stdin", NULL};
+    ST_AUTO(st_buf_release) struct st_buf orders = {.alloc = y->log->alloc};
+    enum st_code code = local_refs_read(y, visit_leftover, &orders);
+    return code == ST_OK ? st_sync_feed(y, (struct st_git_call){.args = args}, &orders) : code;
+}
+
+/* Whether ours descends from theirs, so that nothing of theirs has to be looked at. */
+static bool descends(struct st_sync *y, const char *theirs, const char *ours)
+{
+    const char *const args[] = {"merge-base", "--is-ancestor", theirs, ours, NULL};
+    struct st_git_call call = {.args = args};
+    return strcmp(theirs, ours) == 0 || (st_git_run(&y->git, &call) == ST_OK && call.status == 0);
+}
+
+enum st_code st_sync_list(struct st_sync *y)
+{
+    static const char ours[] = ST_REF_PREFIX "*";
+    char prefix[] = ST_REF_PREFIX;
+    const char *const args[] = {"ls-remote", "--refs",  "--quiet", "--sort=refname",
+                                "--",        y->remote, ours,      NULL};
+    struct st_git_call call = {.args = args, .network = true};
+    st_sync_forget(y);
+    st_sync_say(y, "asking the remote");
+    enum st_code code = refs_read(y, call, add_ref, prefix);
+    if (code == ST_UNAVAILABLE)
+        st_hint(&y->fault, "nothing was exchanged; check whether `git ls-remote %.200s` works here",
+                y->remote);
+    return code == ST_OK ? st_sync_local_refs(y) : code;
+}
+
+/* Decides which of the listed references to receive. */
+static enum st_code compare(struct st_sync *y)
+{
+    for (size_t i = 0; i < y->ref_count; i++) {
+        struct st_remote_ref *r = &y->refs[i];
+        r->own = r->replica == y->log->identity.replica && r->generation == y->generation;
+        if (r->own)
+            memcpy(y->remote_own, r->id, sizeof r->id);
+    }
+    if (y->remote_own[0] != '\0')
+        y->remote_ahead = y->local[0] == '\0' || !descends(y, y->remote_own, y->local);
+    return st_sync_taken_read(y);
+}
+
+enum st_code st_sync_look(struct st_sync *y)
+{
+    enum st_code code = st_sync_list(y);
+    return code == ST_OK ? compare(y) : code;
+}
+
+/* --- what was fetched ------------------------------------------------------------------------- */
+
+enum st_code st_sync_look_fetched(struct st_sync *y, const char *space)
+{
+    st_sync_forget(y);
+    snprintf(y->space, sizeof y->space, "%s", space);
+    snprintf(y->remote, sizeof y->remote, "%.*s", (int)(strlen(space) - sizeof ST_REMOTE_PREFIX),
+             space + sizeof ST_REMOTE_PREFIX - 1);
+    enum st_code code = local_refs_read(y, add_ref, y->space);
+    if (code == ST_OK)
+        code = st_sync_local_refs(y);
+    return code == ST_OK ? compare(y) : code;
+}
+
+enum st_code st_sync_spaces(struct st_sync *y, struct st_buf *out)
+{
+    const char *const args[] = {"for-each-ref", "--format=%(refname)", ST_REMOTE_PREFIX, NULL};
+    struct st_buf text = {.alloc = y->log->alloc};
+    struct st_git_call call = {.args = args, .out = &text};
+    enum st_code code = st_git_must(&y->git, &call);
+    char *rest = text.p, *line;
+    size_t last = 0, last_size = 0; /* git sorts them: those of a remote are together */
+    while (code == ST_OK && !out->failed && (line = strsep(&rest, "\n")) != NULL) {
+        char *slash = strrchr(line, '/');
+        size_t n = slash != NULL ? (size_t)(slash - line) + 1 : 0;
+        if (n < sizeof ST_REMOTE_PREFIX || n >= ST_REMOTE_SIZE ||
+            (n == last_size && memcmp(out->p + last, line, n) == 0))
+            continue;
+        last = out->n;
+        last_size = n;
+        st_buf_add(out, line, n);
+        st_buf_add_char(out, '\n');
+    }
+    if (last_size == 0) /* an empty one, so that our own reference is looked at */
+        st_buf_add_str(out, ST_STR(ST_REMOTE_PREFIX "none/\n"));
+    st_buf_release(&text);
+    return code == ST_OK && out->failed ? st_fail(&y->fault, ST_NO_MEMORY, "out of memory") : code;
+}

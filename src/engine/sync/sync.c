@@ -1,0 +1,330 @@
+/* sync.c - one round of exchange: the lock, the remote, its references and ours. */
+#include "engine/sync/sync_internal.h"
+
+#include "base/os/file_replace.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* --- directories ------------------------------------------------------------------------------ */
+
+enum st_code st_sync_path(struct st_sync *y, const char *name, char out[ST_PATH_SIZE])
+{
+    return st_path(&y->fault, out, y->dir, name, NULL);
+}
+
+enum st_code st_sync_directory(struct st_sync *y, const char *name, char out[ST_PATH_SIZE])
+{
+    const struct st_env *env = y->log->env;
+    enum st_code code = st_sync_path(y, name, out);
+    if (code != ST_OK)
+        return code;
+    st_tree_remove(out);
+    int r = env->mkdir(env->ctx, out);
+    return r < 0 ? st_fail_system(&y->fault, r, "cannot create %s", out) : ST_OK;
+}
+
+enum st_code st_sync_feed(struct st_sync *y, struct st_git_call call, struct st_buf *input)
+{
+    call.input = st_buf_str(input);
+    enum st_code code = input->failed ? st_fail(&y->fault, ST_NO_MEMORY, "out of memory")
+                                      : st_git_must(&y->git, &call);
+    st_buf_release(input);
+    return code;
+}
+
+struct st_str st_sync_entry(struct st_sync *y, const char *commit, const char *name)
+{
+    char object[ST_OBJECT_ID_SIZE + ST_ENTRY_SIZE];
+    struct st_str text = ST_STR("");
+    snprintf(object, sizeof object, "%s:%s", commit, name);
+    if (commit[0] != '\0')
+        (void)st_git_object_read(&y->git, object, ST_MANIFEST_SIZE_MAX, &text);
+    return text;
+}
+
+void st_sync_say(struct st_sync *y, const char *step)
+{
+    y->git.progress.step = step;
+    st_progress_show(&y->git.progress);
+}
+
+/* --- beginning and ending --------------------------------------------------------------------- */
+
+static enum st_code lock_take(struct st_sync *y)
+{
+    const struct st_env *env = y->log->env;
+    char path[ST_PATH_SIZE];
+    const char *name = y->here ? "fetched.lock" : "sync.lock";
+    enum st_code code = st_path(&y->fault, path, y->log->dir, name, NULL);
+    if (code != ST_OK)
+        return code;
+    y->lock_fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (y->lock_fd < 0)
+        return st_fail_system(&y->fault, y->lock_fd, "cannot open %s", path);
+    uint64_t start = env->boot_ns(env->ctx);
+    int r;
+    while ((r = env->lock_try(env->ctx, y->lock_fd)) == -EWOULDBLOCK) {
+        if (env->boot_ns(env->ctx) - start >= y->log->wait_ms * ST_NS_PER_MS) {
+            st_fail(&y->fault, ST_UNAVAILABLE,
+                    "another %s is at work in this clone for longer than %" PRIu64 " s",
+                    y->here ? "process that receives records" : "`strata sync`",
+                    y->log->wait_ms / 1000);
+            return st_hint(&y->fault, "nothing was done; it does the same work, so there may be "
+                                      "nothing left to do");
+        }
+        env->sleep_ns(env->ctx, 5 * ST_NS_PER_MS);
+    }
+    return r < 0 ? st_fail_system(&y->fault, r, "cannot lock %s", path) : ST_OK;
+}
+
+enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *git_dir, bool here,
+                           struct st_fault *fault)
+{
+    char dir[ST_PATH_SIZE];
+    *y = (struct st_sync){.log = log, .lock_fd = -1, .here = here};
+    enum st_code code = ST_OK;
+    if (log->damaged) {
+        st_fail(&y->fault, ST_DAMAGED, "the log in %s is damaged", log->dir);
+        code = st_hint(&y->fault, "nothing was recorded; run `strata doctor`");
+    } else if (log->read_only) {
+        st_fail(&y->fault, ST_READ_ONLY, "the state in %s is read-only here", log->dir);
+        code = st_hint(&y->fault, "nothing was recorded; ask the operator to run `strata sync`");
+    }
+    if (code == ST_OK)
+        code = st_git_init(&y->git, log->alloc, git_dir, &y->fault);
+    if (code == ST_OK)
+        code = st_path(&y->fault, dir, log->dir, "sync", NULL);
+    if (code == ST_OK)
+        code = lock_take(y);
+    /* Git runs in another directory, so it needs the full path. y->dir stays empty without the
+     * lock: st_sync_end() must not remove the files of the holder. */
+    if (code == ST_OK && (!st_directory_make(dir, 0777) || !st_real_path(dir, y->dir))) {
+        y->dir[0] = '\0';
+        code = st_fail_system(&y->fault, -errno, "cannot create %s", dir);
+    }
+    st_point(log, "sync.locked");
+    if (code != ST_OK) {
+        *fault = y->fault;
+        st_sync_end(y);
+    }
+    return code;
+}
+
+void st_sync_forget(struct st_sync *y)
+{
+    for (size_t i = 0; i < y->ref_count; i++)
+        st_catalog_release(&y->refs[i].catalog);
+    free(y->refs);
+    free(y->refusals);
+    y->refs = NULL;
+    y->refusals = NULL;
+    y->ref_count = y->ref_cap = y->refusal_count = y->kept_from = y->signposts = 0;
+    st_sync_turn_to(y, 0);
+    y->leftovers = y->outdated = y->own_refused = y->staged = false;
+    y->mine = (struct st_remote_ref){0};
+    st_catalog_release(&y->base);
+    st_git_release(&y->git);
+}
+
+void st_sync_end(struct st_sync *y)
+{
+    char path[ST_PATH_SIZE];
+    if (y->lock_fd >= 0) {
+        if (y->dir[0] != '\0' && st_sync_path(y, st_sync_stage_name(y), path) == ST_OK)
+            st_tree_remove(path);
+        if (y->dir[0] != '\0' && !y->here && st_sync_path(y, "out", path) == ST_OK)
+            st_tree_remove(path);
+        y->log->env->close(y->log->env->ctx, y->lock_fd);
+    }
+    y->lock_fd = -1;
+    st_sync_forget(y);
+}
+
+/* --- the remote ------------------------------------------------------------------------------- */
+
+static enum st_code check_text(struct st_sync *y, const char *remote)
+{
+    if (remote[0] == '\0' || remote[0] == '-')
+        return st_fail(&y->fault, ST_INVALID, "`%.80s` cannot be a remote", remote);
+    if (strlen(remote) >= ST_REMOTE_SIZE)
+        return st_fail(&y->fault, ST_LIMIT, "the remote is longer than %d bytes",
+                       ST_REMOTE_SIZE - 1);
+    for (const char *p = remote; *p != '\0'; p++)
+        if ((unsigned char)*p < 0x20 || *p == 0x7f)
+            return st_fail(&y->fault, ST_INVALID, "the remote has control characters");
+    return ST_OK;
+}
+
+/* If the address is a local directory, uses its full path. */
+static enum st_code remote_address(struct st_sync *y, const char *remote, char url[ST_REMOTE_SIZE])
+{
+    char path[ST_PATH_SIZE];
+    bool directory = st_real_path(remote, path) && st_is_directory(path);
+    const char *address = directory ? path : remote;
+    enum st_code code = check_text(y, address);
+    if (code == ST_OK && !directory && strchr(address, ':') == NULL) {
+        st_fail(&y->fault, ST_NOT_FOUND,
+                "`%.200s` is neither a remote of this clone nor a repository", remote);
+        code = st_hint(&y->fault, "`git remote -v` lists the remotes of the clone");
+    }
+    if (code == ST_OK) {
+        snprintf(y->remote, sizeof y->remote, "%.*s", ST_REMOTE_SIZE - 1, address);
+        snprintf(url, ST_REMOTE_SIZE, "%.*s", ST_REMOTE_SIZE - 1, address);
+        snprintf(y->space, sizeof y->space, ST_REMOTE_PREFIX "url-%016" PRIx64 "/",
+                 st_checksum(address, strlen(address)));
+    }
+    return code;
+}
+
+enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_REMOTE_SIZE])
+{
+    enum st_code code = check_text(y, remote);
+    if (code != ST_OK)
+        return code;
+    const char *const args[] = {"remote", "get-url", "--push", "--", remote, NULL};
+    code = st_git_line(&y->git, args, url, ST_REMOTE_SIZE);
+    y->named = code == ST_OK;
+    if (code == ST_NOT_FOUND)
+        return remote_address(y, remote, url);
+    if (code != ST_OK)
+        return code;
+    int n = snprintf(y->space, sizeof y->space, ST_REMOTE_PREFIX "%s/", remote);
+    if (n >= (int)sizeof y->space)
+        return st_fail(&y->fault, ST_LIMIT, "the name of the remote is too long");
+    snprintf(y->remote, sizeof y->remote, "%s", remote);
+    return ST_OK;
+}
+
+/* --- agreement -------------------------------------------------------------------------------- */
+
+#define CONSENT_SIZE (2 * ST_REMOTE_SIZE + 16)
+
+static const char *consent_line(const struct st_sync *y, const char *url, enum st_sync_consent to,
+                                char out[CONSENT_SIZE])
+{
+    snprintf(out, CONSENT_SIZE, "%s\t%s%s", y->remote, url, to == ST_SYNC_LEDGER ? "\tledger" : "");
+    return out;
+}
+
+enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out)
+{
+    char path[ST_PATH_SIZE], line[CONSENT_SIZE];
+    enum st_code code = st_sync_path(y, "remotes", path);
+    *out = ST_SYNC_NOTHING;
+    for (enum st_sync_consent to = ST_SYNC_RECORDS; code == ST_OK && to <= ST_SYNC_LEDGER; to++)
+        if (st_file_has_line(path, consent_line(y, url, to, line)))
+            *out = to;
+    return code;
+}
+
+enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_consent to)
+{
+    char path[ST_PATH_SIZE], agreed[CONSENT_SIZE];
+    struct st_buf fresh = {.alloc = y->log->alloc};
+    enum st_code code = st_sync_path(y, "remotes", path);
+    if (code != ST_OK)
+        return code;
+    consent_line(y, url, to, agreed);
+    char *text = st_file_read(path, SIZE_MAX, NULL), *rest = text, *line;
+    while ((line = strsep(&rest, "\n")) != NULL) {
+        bool same_remote = strncmp(line, agreed, strlen(y->remote) + 1) == 0;
+        if (same_remote || strchr(line, '\t') == NULL)
+            continue;
+        st_buf_add_text(&fresh, line);
+        st_buf_add_char(&fresh, '\n');
+    }
+    st_buf_add_text(&fresh, agreed);
+    st_buf_add_char(&fresh, '\n');
+    code = fresh.failed ? st_fail(&y->fault, ST_NO_MEMORY, "out of memory")
+                        : st_file_put(y->log->env, path, st_buf_str(&fresh), false, &y->fault);
+    free(text);
+    st_buf_release(&fresh);
+    return code;
+}
+
+enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_fault *fault)
+{
+    char path[ST_PATH_SIZE];
+    enum st_code code = st_path(fault, path, log->dir, "sync", "remotes");
+    char *text = code == ST_OK ? st_file_read(path, SIZE_MAX, NULL) : NULL, *rest = text, *line;
+    while ((line = strsep(&rest, "\n")) != NULL) {
+        size_t n = strcspn(line, "\t");
+        if (line[n] != '\t')
+            continue;
+        st_buf_add(out, line, n);
+        st_buf_add_char(out, '\n');
+    }
+    free(text);
+    return out->failed ? st_fail(fault, ST_NO_MEMORY, "out of memory") : code;
+}
+
+/* --- what was received ------------------------------------------------------------------------ */
+
+/* <state>/sync/taken-<remote> lists the fully received commits, one per line. It only saves
+ * work. Its first line names the epoch that it holds for: a repair may lose what was received. */
+static enum st_code taken_path(struct st_sync *y, const char *end, char out[ST_PATH_SIZE])
+{
+    char name[64];
+    snprintf(name, sizeof name, "taken-%016" PRIx64 "%s", st_checksum(y->space, strlen(y->space)),
+             end);
+    return st_sync_path(y, name, out);
+}
+
+enum st_code st_sync_taken_read(struct st_sync *y)
+{
+    char path[ST_PATH_SIZE];
+    enum st_code code = taken_path(y, "", path);
+    char *text = code == ST_OK ? st_file_read(path, SIZE_MAX, NULL) : NULL;
+    bool holds = text != NULL && strtoull(text, NULL, 16) == y->log->identity.epoch;
+    for (size_t i = 0; i < y->ref_count; i++) {
+        struct st_remote_ref *r = &y->refs[i];
+        r->taken = r->own ? !y->remote_ahead : holds && strstr(text, r->id) != NULL;
+    }
+    free(text);
+    return code;
+}
+
+enum st_code st_sync_taken(struct st_sync *y)
+{
+    char path[ST_PATH_SIZE], fresh[ST_PATH_SIZE];
+    enum st_code code = taken_path(y, "", path);
+    if (code == ST_OK)
+        code = taken_path(y, y->here ? ".fetched" : ".new", fresh);
+    if (code != ST_OK)
+        return code;
+    struct st_buf ids = {.alloc = y->log->alloc};
+    st_buf_add_hex64(&ids, y->log->identity.epoch);
+    st_buf_add_char(&ids, '\n');
+    for (size_t i = 0; i < y->ref_count; i++)
+        if (!y->refs[i].own && !y->refs[i].refused) {
+            if (!y->refs[i].taken)
+                memcpy(y->refs[i].id, y->refs[i].fetched, ST_OBJECT_ID_SIZE);
+            y->refs[i].taken = true;
+            st_buf_add_text(&ids, y->refs[i].id);
+            st_buf_add_char(&ids, '\n');
+        }
+    bool written = !ids.failed && st_file_write(fresh, ST_FILE_OVERWRITE, st_buf_str(&ids));
+    int r = written ? y->log->env->rename(y->log->env->ctx, fresh, path) : -errno;
+    st_buf_release(&ids);
+    return r == 0 ? ST_OK : st_fail_system(&y->fault, r, "cannot write %s", path);
+}
+
+/* --- refusals --------------------------------------------------------------------------------- */
+
+enum st_code st_sync_refuse(struct st_sync *y, struct st_remote_ref *ref)
+{
+    struct st_refusal *list = realloc(y->refusals, (y->refusal_count + 1) * sizeof *y->refusals);
+    if (list == NULL)
+        return st_fail(&y->fault, ST_NO_MEMORY, "out of memory");
+    y->refusals = list;
+    struct st_refusal *r = &list[y->refusal_count++];
+    snprintf(r->ref, sizeof r->ref, ST_REF_PREFIX "%s",
+             st_ref_name(ref->replica, ref->generation).text);
+    snprintf(r->why, sizeof r->why, "%s", y->fault.message);
+    ref->refused = true;
+    y->own_refused = y->own_refused || ref->own;
+    return ST_OK;
+}

@@ -1,0 +1,234 @@
+/*
+ * sync.h - exchange with other copies of the workspace through a Git repository.
+ *
+ * Each replica publishes its own log as a commit on a reference of its own, refs/strata/<replica>
+ * (catalog.h has the layout). It never pushes to that of another replica, or by force; what
+ * others published is fetched to refs/strata-remote/<remote>/<replica>. Work tree, index and
+ * branches are not touched, and git's own keeping of references and objects is what makes clones,
+ * mirrors and `git gc` harmless. One round, in this order:
+ *
+ *   st_sync_begin     one at a time in a clone (sync.lock)
+ *   st_sync_look      what the remote has, what we have published
+ *   st_sync_collect   fetch what is new, check it, lay its logs out in <state>/sync/in like a state
+ *   (receive)         engine/store/log/log_receive.h receives from there
+ *   st_sync_taken     remember it
+ *   st_sync_send      blobs, trees, commit, our own reference here, push; a large backlog in steps
+ *                     ST_CONFLICT: another copy pushed meanwhile; begin again with st_sync_look
+ *   st_sync_retire    delete the references that are no longer needed
+ *   st_sync_end
+ *
+ * A person's `git fetch` may bring the same references. Then the round has no remote to ask:
+ * st_sync_look_fetched() takes the place of st_sync_look(), and nothing is published. It has a lock
+ * and a place of its own, so that it does not wait for a sync whose remote is slow.
+ *
+ * A process may die between any two steps and inside of each: what git has then is unreferenced, or
+ * is published again; what lies in <state>/sync is thrown away by the next sync.
+ *
+ * The log is the truth, the reference a publication of it. So our reference on a remote only ever
+ * grows. If the remote has one that ours does not descend from (a copy of this clone goes on
+ * elsewhere, or ours was lost or restored), the next commit is made on top of that. The records
+ * themselves show whether a publication is ahead of our log, or differs from it. Receiving them
+ * then begins a new epoch. Commits are no proof: two copies that know of each other push the same
+ * reference by turns, and need no new epoch each time.
+ *
+ * Generations. After an archive or a redaction, the replica *renews* its reference: it publishes its
+ * snapshot and the rest of its log in a commit without parents, on refs/strata/<replica>-<generation>.
+ * The newest generation is complete by itself. The earlier ones stay for a while, so that a copy that
+ * is behind gets the records with their history. "Our own reference" means the newest.
+ *
+ * Only durable records travel: up to the watermark, which is raised to the tail first.
+ */
+#ifndef ST_SYNC_SYNC_H
+#define ST_SYNC_SYNC_H
+
+#include "engine/sync/catalog.h"
+
+/* References that a remote may have. Each has a writer, or is an earlier generation. */
+#define ST_SYNC_REFS_MAX ST_WRITERS_MAX
+
+/* Addresses of remotes, and names of remotes. Bytes with the NUL. */
+#define ST_REMOTE_SIZE 2048
+
+/* How often one sync tries, if a copy of this clone keeps pushing our reference first. */
+#define ST_SYNC_ATTEMPTS 5
+
+/* Small pieces are put together when there are this many of them in a row: a listing of a segment
+ * stays within some hundred lines, however often it is synced. */
+#define ST_PIECES_RUN 16
+/* The limits of a small piece. With two, no byte is stored more than a few times. Bytes. */
+#define ST_PIECE_SMALL  (4u * 1024)
+#define ST_PIECE_MEDIUM (64u * 1024)
+
+/* Why a reference was refused. */
+struct st_refusal {
+    char ref[ST_REMOTE_SIZE];
+    char why[ST_FAULT_TEXT_SIZE];
+};
+
+/* A reference of the remote. */
+struct st_remote_ref {
+    uint64_t replica, generation;
+    char id[ST_OBJECT_ID_SIZE];      /* as the remote listed it; "": we have deleted it */
+    char fetched[ST_OBJECT_ID_SIZE]; /* as it is here; "": not here */
+    bool own;                        /* of our replica, and of its newest generation */
+    bool taken;                      /* all that it has was received before */
+    bool refused;
+    bool ledger; /* it has the ledger */
+    struct st_manifest manifest;
+    struct st_catalog catalog; /* empty if it was received before */
+};
+
+/* What the host's answer to a failed push suggests. */
+enum st_push_failure { ST_PUSH_OTHER, ST_PUSH_TOO_LARGE, ST_PUSH_CUT_OFF };
+
+struct st_sync {
+    struct st_log *log; /* borrowed */
+    /* The ledger; borrowed until st_sync_end(). NULL: the published ledger stays as it is. */
+    struct st_log *ledger;
+    struct st_published_head ledger_head; /* published even without the ledger */
+    struct st_git git;
+    struct st_fault fault;
+    char dir[ST_PATH_SIZE]; /* <state>/sync */
+    int lock_fd;
+    bool here;                   /* only what was fetched before; no remote is asked */
+    char remote[ST_REMOTE_SIZE]; /* as passed to Git */
+    bool named;                  /* a remote of the clone's configuration, else an address */
+    char space[ST_REMOTE_SIZE];  /* refs/strata-remote/<...>, with a slash at the end */
+    /* what st_sync_look() found */
+    struct st_remote_ref *refs; /* by replica, then by generation */
+    size_t ref_count, ref_cap;
+    unsigned signposts;  /* a bit for each that the remote has, see signposts.c */
+    bool leftovers;      /* the clone has references that later generations have replaced */
+    uint64_t generation; /* of our own reference */
+    char own_ref[64];
+    char local_value[ST_OBJECT_ID_SIZE]; /* our own reference here; "": none */
+    char local[ST_OBJECT_ID_SIZE];       /* the same; "" also when its commit is not readable */
+    char remote_own[ST_OBJECT_ID_SIZE];  /* our own reference on the remote */
+    bool remote_ahead;                   /* ours does not descend from theirs */
+    bool own_refused;                    /* theirs cannot be used, so ours cannot be sent */
+    struct st_catalog base;              /* of what the next commit adds to */
+    /* what st_sync_collect() found */
+    struct st_remote_ref mine; /* our local publication; completes a rolled-back ledger */
+    uint64_t kept_from;        /* as the last commit's manifest says */
+    bool outdated;             /* the fetch failed because a listed reference is gone: look again */
+    bool staged;
+    uint64_t workspace; /* of what is staged */
+    struct st_refusal *refusals;
+    size_t refusal_count;
+    /* how much st_sync_publish() may add */
+    uint64_t push_size_max; /* bytes */
+    bool small_pieces;      /* the host has a low limit, so pieces are not joined */
+    /* what it did */
+    uint64_t blobs_size; /* of the blobs that it made; bytes */
+    bool partial;        /* records are left for the next commit */
+    bool renewed;
+    char commit[ST_OBJECT_ID_SIZE];
+    enum st_push_failure push_failure; /* of the last push */
+    /* Whether a person has retired the copy whose last commit this is. Publishing needs it. */
+    bool (*is_retired)(void *arg, const char *commit);
+    void *retired_arg;
+};
+
+/* Takes the lock. `git_dir`: the clone's common directory. `here`: for st_sync_look_fetched(). On
+ * failure nothing has to be ended. */
+enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *git_dir, bool here,
+                           struct st_fault *fault);
+void st_sync_end(struct st_sync *y);
+/* Shows that a step begins. Borrows the text until the next step. */
+void st_sync_say(struct st_sync *y, const char *step);
+
+/* Selects the remote: a name in the clone, an address or a path. *url: where records would go.
+ * ST_NOT_FOUND, ST_INVALID. */
+enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_REMOTE_SIZE]);
+/* Removes the locks that a killed git left on our references: in the clone, and at `url` if that is
+ * the absolute path of a bare repository. */
+void st_sync_clear_locks(struct st_sync *y, const char *url);
+
+/*
+ * What a person has agreed to. <state>/sync/remotes has lines of <remote> <tab> <address>, followed
+ * by <tab> `ledger` if the ledger may go there too. If a remote's address changes, a person must
+ * agree again.
+ */
+enum st_sync_consent { ST_SYNC_NOTHING, ST_SYNC_RECORDS, ST_SYNC_LEDGER };
+enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out);
+enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_consent to);
+/* The remotes of the file, newline after each, appended to *out. */
+enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_fault *fault);
+
+enum st_code st_sync_look(struct st_sync *y);
+
+/*
+ * A mark stands for the state of the repository's references. It comes from the times of
+ * directories, without Git. If it equals the saved mark, nothing new was fetched.
+ */
+struct st_fetched_mark {
+    uint64_t value;
+    uint64_t changed_ns; /* when the last of the directories changed; ns since 1970 */
+};
+void st_fetched_mark(const struct st_env *env, const char *git_dir, struct st_fetched_mark *out);
+bool st_fetched_is_known(const struct st_log *log, const struct st_fetched_mark *mark);
+/* Call it with a mark that was read before the references were. */
+void st_fetched_keep(struct st_sync *y, const struct st_fetched_mark *mark);
+/* Appends to *out one line for each fetched remote: refs/strata-remote/<remote>/. If nothing was
+ * fetched, names one empty name space. */
+enum st_code st_sync_spaces(struct st_sync *y, struct st_buf *out);
+enum st_code st_sync_look_fetched(struct st_sync *y, const char *space);
+/* References that cannot be used are refused one by one (y->refusals); ST_CONFLICT: the remote
+ * carries another workspace and none of ours. */
+enum st_code st_sync_collect(struct st_sync *y);
+/* Where st_sync_collect() laid out what is new. */
+enum st_code st_sync_stage(struct st_sync *y, char out[ST_PATH_SIZE]);
+/* Lays out and verifies the whole ledger of a reference, as in a state directory. Replaces all that
+ * was laid out before. ST_DAMAGED. */
+enum st_code st_sync_stage_ledger(struct st_sync *y, const struct st_remote_ref *ref,
+                                  char state_dir[ST_PATH_SIZE]);
+/* Receives the heartbeats of all accepted references. Skips unreadable ones: the next heartbeat
+ * replaces them. */
+void st_sync_take_board(struct st_sync *y);
+enum st_code st_sync_taken(struct st_sync *y);
+/* Reads what was published so far, for the counts of unsent.h without st_sync_collect(). */
+enum st_code st_sync_base(struct st_sync *y);
+
+struct st_sent {
+    uint64_t records, entries;
+};
+/* Adds to *out what the remote has gained, also if a later push fails. Without `ledger_allowed`, no
+ * entry of the ledger goes there, not even one that was published for another remote. */
+enum st_code st_sync_send(struct st_sync *y, bool ledger_allowed, struct st_sent *out);
+
+struct st_retired {
+    size_t deleted;       /* of our earlier references on the remote */
+    size_t awaited_count; /* copies for which one of them stays */
+    uint64_t awaited;     /* the one of these that has been silent for longest */
+    uint64_t awaited_ms;  /* when it last published */
+};
+/* After a push. Deletes our earlier references from the remote, once all copies have received a later
+ * one. */
+enum st_code st_sync_retire(struct st_sync *y, struct st_retired *out);
+/* Whether y->refs[index] is the newest reference of another copy. */
+bool st_sync_is_newest_of_another(const struct st_sync *y, size_t index);
+
+/*
+ * Whether the remote has all that this replica wrote, according to <state>/sync/sent-<remote>. Does
+ * not ask the remote. The tail is that of the log before st_sync_send().
+ */
+bool st_sync_is_sent(struct st_sync *y, const char *url);
+void st_sync_keep_sent(struct st_sync *y, const char *url, const struct st_tail *tail);
+
+/* The workspace that a clone belongs to already. */
+struct st_found {
+    uint64_t workspace;           /* 0: none was found; with look_only: 1 when there is one */
+    char remote[ST_REMOTE_SIZE];  /* where */
+    char unreached[ST_PATH_SIZE]; /* a remote that could not be asked; "": all were */
+};
+
+/*
+ * Looks at the clone itself and then at its remotes (or only at `remote`, if that is not NULL).
+ * With look_only nothing is fetched. ST_CONFLICT: one of them carries several workspaces.
+ */
+enum st_code st_sync_discover(const struct st_env *env, const struct st_alloc *alloc,
+                              const char *git_dir, const char *remote, bool look_only,
+                              uint64_t network_ms, struct st_progress progress,
+                              struct st_found *out, struct st_fault *fault);
+
+#endif

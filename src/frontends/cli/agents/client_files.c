@@ -1,0 +1,151 @@
+/* client_files.c - Strata's files among a client's settings, and its entries in the client's files. */
+#include "frontends/cli/agents/client_setup.h"
+
+#include "frontends/cli/common/user_file.h"
+#include "runner/clients/hook_guard.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+static size_t index_in(const json_t *array, const json_t *value)
+{
+    size_t i = 0;
+    while (i < json_array_size(array) && !json_equal(json_array_get(array, i), value))
+        i++;
+    return i;
+}
+
+/* A person may have configured the server differently. That entry stays as it is. */
+static bool is_whole(const char *key)
+{
+    return strcmp(key, "strata") == 0;
+}
+
+/* False: the settings have another shape. */
+static bool add_entries(json_t *settings, json_t *ours)
+{
+    const char *key;
+    json_t *value;
+    bool good = json_typeof(settings) == json_typeof(ours);
+    for (size_t i = 0; good && (value = json_array_get(ours, i)) != NULL; i++)
+        if (index_in(settings, value) == json_array_size(settings))
+            good = json_array_append(settings, value) == 0;
+    json_object_foreach(ours, key, value)
+    {
+        json_t *there = json_object_get(settings, key);
+        good = good && (there == NULL ? json_object_set(settings, key, value) == 0
+                                      : is_whole(key) || add_entries(there, value));
+    }
+    return good;
+}
+
+static void remove_entries(json_t *settings, json_t *ours)
+{
+    const char *key;
+    json_t *value;
+    for (size_t i = 0; (value = json_array_get(ours, i)) != NULL; i++)
+        (void)json_array_remove(settings, index_in(settings, value));
+    json_object_foreach(ours, key, value)
+    {
+        json_t *there = json_object_get(settings, key);
+        if (json_equal(there, value))
+            (void)json_object_del(settings, key);
+        else if (!is_whole(key))
+            remove_entries(there, value);
+    }
+}
+
+static bool save(struct cli *c, const char *path, const char *text)
+{
+    bool good = text != NULL ? st_directory_make_above(path, 0777) && user_file_replace(path, text)
+                             : st_file_remove(path) || errno == ENOENT;
+    if (!good)
+        cli_warn(c, "cannot change %s: %s", path, strerror(errno));
+    return good;
+}
+
+/* Also guards the hooks that an earlier release wrote, so that they equal the entries. */
+static bool merge(struct cli *c, const char *path, const char *entries, bool add)
+{
+    char real[ST_PATH_SIZE];
+    bool linked = st_is_link(path) && st_real_path(path, real); /* into a person's dotfiles */
+    const char *file = linked ? real : path, *old = user_file_read(c, file);
+    json_t *ours = json_loads(entries, 0, NULL);
+    json_t *settings = json_loads(old != NULL && old[0] == '\0' ? "{}" : old, 0, NULL);
+    (void)hook_guard_add(settings);
+
+    bool good = ours != NULL && json_is_object(settings) && (!add || add_entries(settings, ours));
+    if (good && !add)
+        remove_entries(settings, ours);
+    char *text = good ? json_dumps(settings, JSON_INDENT(2) | JSON_REAL_PRECISION(15)) : NULL;
+    if (text == NULL)
+        cli_warn(c, "%s was not changed: Strata edits only readable JSON without comments", path);
+    bool keep = linked || json_object_size(settings) > 0;
+    good = text != NULL && save(c, file, keep ? cli_format(c, "%s\n", text) : NULL);
+    free(text);
+    json_decref(settings);
+    json_decref(ours);
+    return good;
+}
+
+bool client_hooks_are_bare(const char *path)
+{
+    char *text = st_file_read(path, USER_FILE_SIZE_MAX, NULL);
+    /* Not parsed, because a file with comments does the same harm. */
+    bool found = false;
+    for (char *rest = text; !found && rest != NULL;)
+        found = hook_guard_is_missing(strsep(&rest, "\""));
+    free(text);
+    return found;
+}
+
+bool client_files_change(struct cli *c, const struct client_place *at,
+                         const struct client_part *part, bool add)
+{
+    bool good = true;
+    for (const struct client_file *f = part->files; good && f->path != NULL; f++) {
+        const char *path = client_expand(at, f->path);
+        const char *text = hook_guard_text(at, f->text);
+        if (f->merged)
+            good = merge(c, path, text, add);
+        else
+            good = save(c, path, add ? text : NULL);
+    }
+    return good;
+}
+
+/* False also for a file that merge() would not change. */
+static bool lacks_entries(const char *path, const char *entries)
+{
+    json_auto_t *ours = json_loads(entries, 0, NULL);
+    char *text = st_file_read(path, USER_FILE_SIZE_MAX, NULL);
+    json_auto_t *settings = text != NULL ? json_loads(text, 0, NULL) : NULL;
+    free(text);
+
+    json_auto_t *completed = json_deep_copy(settings);
+    return settings != NULL && add_entries(completed, ours) && !json_equal(settings, completed);
+}
+
+void client_files_renew(struct cli *c, const struct client_place *at,
+                        const struct client_part *part)
+{
+    for (const struct client_file *f = part->files; f->path != NULL; f++) {
+        const char *path = client_expand(at, f->path);
+        if (f->renewed && !f->merged && st_exists(path))
+            (void)save(c, path, f->text);
+        else if (f->renewed && lacks_entries(path, f->text) && merge(c, path, f->text, true))
+            cli_note(c, "completed Strata's entries in %s", path);
+        else if (client_hooks_are_bare(path) && merge(c, path, "{}", true))
+            cli_note(c, "updated Strata's hooks in %s", path);
+    }
+}
+
+const char *client_files_unguarded(const struct client_place *at, const struct client_part *part)
+{
+    for (const struct client_file *f = part->files; f->path != NULL; f++) {
+        const char *path = client_expand(at, f->path);
+        if (client_hooks_are_bare(path))
+            return path;
+    }
+    return NULL;
+}

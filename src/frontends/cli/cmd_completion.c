@@ -1,0 +1,164 @@
+/*
+ * cmd_completion.c - completion for bash, zsh and fish. `strata completion SHELL` prints a stub,
+ * which calls `strata __complete -- WORD...` with the words up to the cursor. That never opens a
+ * workspace.
+ *
+ * The answer has a line "WORD<tab>DESCRIPTION" for each candidate, or the one line ":files" or
+ * ":dirs".
+ */
+#include "frontends/cli/commands.h"
+
+#include <ctype.h>
+#include <string.h>
+
+static const struct {
+    const char *shell, *stub;
+} stubs[] = {
+    {"bash",
+     "_strata()\n"
+     "{\n"
+     "    local IFS=$'\\n'\n"
+     "    COMPREPLY=($(strata __complete -- \"${COMP_WORDS[@]:1:COMP_CWORD}\" | cut -f 1))\n"
+     "    case ${COMPREPLY[0]-} in\n"
+     "    :files) COMPREPLY=() ;;\n"
+     "    :dirs) COMPREPLY=($(compgen -d -- \"${COMP_WORDS[COMP_CWORD]}\")) ;;\n"
+     "    esac\n"
+     "}\n"
+     "complete -o default -F _strata strata\n"},
+    {"zsh", "#compdef strata\n"
+            "_strata()\n"
+            "{\n"
+            "    local -a found=(${(f)\"$(strata __complete -- \"${(@)words[2,CURRENT]}\")\"})\n"
+            "    case $found[1] in\n"
+            "    :files) _files ;;\n"
+            "    :dirs) _files -/ ;;\n"
+            "    *) found=(${found/$'\\t'/:}); _describe strata found ;;\n"
+            "    esac\n"
+            "}\n"
+            "if [[ $funcstack[1] == _strata ]]; then _strata; else compdef _strata strata; fi\n"},
+    {"fish", "function __strata_complete\n"
+             "    set -l word (commandline -ct)\n"
+             "    set -l found (strata __complete -- (commandline -opc)[2..] \"$word\")\n"
+             "    switch \"$found[1]\"\n"
+             "    case :files; __fish_complete_path \"$word\"\n"
+             "    case :dirs; __fish_complete_directories \"$word\"\n"
+             "    case '*'; string join -- \\n $found\n"
+             "    end\n"
+             "end\n"
+             "complete -c strata -f -a '(__strata_complete)'\n"},
+};
+
+static int cmd_completion(struct cli *c)
+{
+    for (size_t i = 0; i < sizeof stubs / sizeof stubs[0]; i++)
+        if (strcmp(c->args[0], stubs[i].shell) == 0) {
+            (void)fputs(stubs[i].stub, stdout);
+            return 0;
+        }
+    return cli_usage(c, "completion knows bash, zsh and fish, not `%s`",
+                     say_shown(c->args[0]).text);
+}
+
+/* Prints the first n bytes of word, if they begin with what was typed. */
+static void offer(const char *typed, const char *word, size_t n, const char *about)
+{
+    if (strlen(typed) <= n && strncmp(word, typed, strlen(typed)) == 0)
+        (void)printf("%.*s%s%s\n", (int)n, word, about[0] != '\0' ? "\t" : "", about);
+}
+
+/* "jsonl|csv" lists choices; a word in capitals names a kind of argument. */
+static void offer_argument(const char *typed, const char *form)
+{
+    if (strchr(form, '|') == NULL || strstr(form, "DIR") != NULL) {
+        (void)puts(strstr(form, "DIR") != NULL ? ":dirs" : ":files");
+        return;
+    }
+    for (const char *p = form; *p != '\0'; p += *p == '|') {
+        size_t n = strcspn(p, "|");
+        if (islower((unsigned char)*p) || isdigit((unsigned char)*p))
+            offer(typed, p, n, "");
+        p += n;
+    }
+}
+
+/* The next word of all commands that begin with `prefix`: "" or "fact ". */
+static void offer_commands(const char *typed, const char *prefix)
+{
+    const char *last = "";
+    for (struct cli_command_cursor at = {0}; cli_command_next(&at);) {
+        const struct cli_command *command = at.command;
+        if (cli_has(command, CLI_HIDDEN) || strncmp(command->name, prefix, strlen(prefix)) != 0)
+            continue;
+        const char *word = command->name + strlen(prefix);
+        size_t n = strcspn(word, " ");
+        if (n != strcspn(last, " ") || strncmp(word, last, n) != 0)
+            offer(typed, word, n, word[n] == '\0' ? command->summary : "more commands");
+        last = word;
+    }
+}
+
+static void offer_options_of(const char *typed, const struct cli_command *command,
+                             const struct cli_option *const *list)
+{
+    for (; *list != NULL; list++) {
+        const struct cli_option *o = *list;
+        if (!(o->traits & CLI_OPTION_HIDDEN) && cli_option_find(command, o->name) == o)
+            offer(typed, o->name, strlen(o->name), o->help);
+    }
+}
+
+static void offer_options(const char *typed, const struct cli_command *command)
+{
+    offer_options_of(typed, command, cli_global_options);
+    if (command != NULL)
+        offer_options_of(typed, command, command->options);
+}
+
+static int cmd_complete(struct cli *c)
+{
+    const char *typed = c->args[c->arg_count - 1];
+    const struct cli_command *command = NULL;
+    const char *value = NULL; /* the form of the value that the last option still needs */
+    char prefix[64] = "", name[128];
+    bool named = false; /* no further word belongs to the command's name */
+
+    for (size_t i = 0; i + 1 < c->arg_count; i++) {
+        const char *word = c->args[i];
+        if (value != NULL) {
+            value = strcmp(word, "=") == 0 ? value : NULL; /* bash splits --name=value */
+        } else if (word[0] == '-') {
+            const struct cli_option *o = cli_option_find(command, word);
+            value = o != NULL && strchr(word, '=') == NULL ? o->arg : NULL;
+        } else if (!named) {
+            (void)snprintf(name, sizeof name, "%s%s", prefix, word);
+            if (cli_command_find(name) != NULL)
+                command = cli_command_find(name);
+            named = !cli_group_known(name);
+            (void)snprintf(prefix, sizeof prefix, "%s ", word);
+        }
+    }
+    if (value != NULL)
+        offer_argument(typed, value);
+    else if (typed[0] == '-')
+        offer_options(typed, command);
+    else if (!named)
+        offer_commands(typed, prefix);
+    else if (command != NULL)
+        offer_argument(typed, command->arguments);
+    return 0;
+}
+
+/* clang-format off */
+const struct cli_command cli_completion_commands[] = {
+    {"completion", "bash|zsh|fish", 1, 1, {NULL},
+     "print a completion script for a shell", NULL,
+     {{"source <(strata completion bash)", "in ~/.bashrc"},
+      {"strata completion fish > ~/.config/fish/completions/strata.fish", "for fish"}},
+     cmd_completion, CLI_READS},
+    {"__complete", "-- WORD ...", 1, 4096, {NULL},
+     "print the candidates for the last word", NULL,
+     {{"strata __complete -- fact s", "as the completion scripts call it"}},
+     cmd_complete, CLI_READS | CLI_HIDDEN},
+    {0},
+};
+/* clang-format on */

@@ -1,0 +1,273 @@
+/* cmd_doctor.c - `strata doctor`: check and repair. */
+#include "actions/machine/machine_files.h"
+#include "actions/machine/notify_stop.h"
+#include "actions/pending/cases.h"
+#include "frontends/cli/agents/client_setup.h"
+#include "frontends/cli/common/cli.h"
+#include "frontends/cli/common/unsent_records.h"
+#include "frontends/cli/coordination/cli_ledger.h"
+#include "frontends/cli/files/git_records_setup.h"
+#include "frontends/cli/storage/lost_guards.h"
+#include "frontends/cli/sync_unit.h"
+
+static const struct cli_option opt_replaced = {
+    "--replaced", 0, "OLD", "with --fix: a search and replace changed OLD in the logs", 0};
+static const struct cli_option opt_with = {"--with", 0, "NEW", "what it replaced OLD with", 0};
+static const struct cli_option opt_from_copy = {
+    "--from", 0, "DIR", "with --fix: restore changed lines from this backup or copy", 0};
+static const struct cli_option opt_give_up_ledger = {
+    "--give-up-ledger", 0, NULL, "with --fix: move a ledger that stays damaged to quarantine", 0};
+static const struct cli_option opt_fold_epochs = {
+    "--fold-epochs", 0, NULL, "make room for more restarts and clones, and check nothing", 0};
+
+struct examination {
+    struct cli *c;
+    unsigned bad, fixed, quarantined, stops;
+};
+
+static int visit_finding(void *arg, const strata_finding *f)
+{
+    static const char *const severities[] = {"ok", "note", "broken"};
+    struct examination *x = arg;
+    const char *severity = severities[f->severity < 2 ? f->severity : 2];
+    const char *path = f->path != NULL ? f->path : "";
+    x->bad += f->severity >= 2 && !f->fixed;
+    x->fixed += f->fixed;
+    if (x->c->json)
+        return cli_append(x->c->list, json_pack("{s:s,s:o,s:o,s:b}", "severity", severity, "what",
+                                                cli_string(f->what), "path", cli_string(path),
+                                                "fixed", f->fixed));
+    if (x->c->quiet && f->severity == 0)
+        return 0;
+    cli_put("%-7s%s", f->fixed ? "fixed" : severity, f->what);
+    if (path[0] != '\0')
+        cli_put(" (%s)", path);
+    (void)putchar('\n');
+    return 0;
+}
+
+static void visit_missing(void *arg, const char *what)
+{
+    const strata_finding f = {.severity = 1, .what = what};
+    (void)visit_finding(arg, &f);
+}
+
+static void visit_client(void *arg, const char *client, const char *lack)
+{
+    struct examination *x = arg;
+    const char *what = lack != NULL ? cli_format(x->c, "%s is not live: %s", client, lack)
+                                    : cli_format(x->c, "%s is live", client);
+    (void)visit_finding(x, &(strata_finding){.severity = lack != NULL, .what = what});
+}
+
+/* What a repair leaves, the checks after it report. */
+static int visit_repair(void *arg, const strata_finding *f)
+{
+    return f->fixed ? visit_finding(arg, f) : 0;
+}
+
+static int examine_quarantined(void *arg, const strata_quarantined *q)
+{
+    struct examination *x = arg;
+    x->quarantined++;
+    cli_quarantined_guards_each(x->c, q->name, visit_missing, x);
+    return 0;
+}
+
+/* Whether damage blocks writes. */
+static int check_writable(struct cli *c, strata_error *error)
+{
+    strata_options options = cli_open_options(c);
+    strata *s = NULL;
+    int code = strata_open(c->dir, &options, &s, error);
+    if (code == STRATA_OK) {
+        code = strata_check(s);
+        *error = *strata_last_error(s);
+        if (code != STRATA_DAMAGED && strata_is_read_only(s))
+            code = STRATA_OK;
+    }
+    strata_close(s);
+    return code;
+}
+
+/* Repairs the logs line by line. Only if writes still fail after that, cuts the log at the damage. */
+static int repair(struct examination *x)
+{
+    struct cli *c = x->c;
+    strata_options options = cli_open_options(c);
+    strata_error error = {0};
+    strata_line_repair how = {.size = sizeof how,
+                              .fix = true,
+                              .replaced = cli_value(c, &opt_replaced),
+                              .with = cli_value(c, &opt_with),
+                              .from = cli_value(c, &opt_from_copy),
+                              .give_up_ledger = cli_given(c, &opt_give_up_ledger),
+                              .visit = visit_repair,
+                              .arg = x};
+    int code = strata_repair_lines(c->dir, &options, &how, &error);
+    if (code == STRATA_OK || code == STRATA_DAMAGED)
+        code = check_writable(c, &error);
+    if (code == STRATA_DAMAGED && (code = strata_repair(c->dir, &options, &error)) == STRATA_OK)
+        cli_note(c, "the damaged end of the log was moved to quarantine; later records come back "
+                    "with `strata merge-state` from a copy that has them");
+    return code == STRATA_OK ? 0 : cli_fail_with(c, code, &error);
+}
+
+/* A tool that replaced every file has made this a copy, and no repair gives the role back. */
+static void tell_lost_role(struct examination *x)
+{
+    if (strata_coordinator_here(x->c->s) == STRATA_UNAVAILABLE)
+        visit_missing(x, "this copy does not decide about claims and once-only operations; if it "
+                         "did before, a person reads `strata help coordinator move`");
+}
+
+/* A copy that has only received the ledger looks the same. So this is no case, but only a note. */
+static bool may_have_lost_role_file(strata *s)
+{
+    strata_coordinator ledger;
+    if (strata_coordinator_get(s, &ledger) != STRATA_OK || strata_ledger_is_shared(s))
+        return false;
+    return ledger.position > 0 &&
+           !st_exists(st_path_in(strata_state_dir(s), "strong/coordinator").text);
+}
+
+/* Without its id, no service starts. But the ledger still belongs to the cluster. */
+static void tell_lost_machine_id(struct examination *x)
+{
+    const char *state_dir = strata_state_dir(x->c->s);
+    bool is_in_cluster = st_exists(cluster_file(state_dir, ST_CLUSTER_LEDGER_FILE).text);
+    if (!is_in_cluster || machine_is_named(state_dir))
+        return;
+
+    visit_missing(x, cli_format(x->c,
+                                "this machine has lost its id in the cluster, so claims, locks and "
+                                "once-only operations are refused here; the id is the name of its "
+                                "folder in ~/.local/state/strata/cluster, and a person writes it "
+                                "into %s",
+                                cluster_file(state_dir, "machine").text));
+}
+
+/* No repair helps against these, so they do not change the exit status. */
+static void tell_stops(struct examination *x)
+{
+    json_auto_t *page = NULL;
+    (void)cases_list(x->c->s, &(struct case_query){.kinds = CASE_STOP_KINDS}, &page);
+
+    const json_t *cases = json_object_get(page, "cases");
+    for (size_t i = 0; i < json_array_size(cases); i++) {
+        const json_t *one = json_array_get(cases, i);
+        const json_t *answers = json_object_get(one, "answers");
+        const json_t *first = json_array_get(answers, 0);
+        bool has_plain_way_out = json_array_size(answers) == 1 &&
+                                 strstr(out_json_get(first, "command"), "--case") == NULL;
+        const char *way_out = has_plain_way_out ? out_json_get(first, "command") : "strata pending";
+
+        visit_missing(x, cli_format(x->c, "%s. %s A person runs `%s`", out_json_get(one, "title"),
+                                    out_json_get(one, "meanwhile"), way_out));
+        x->stops++;
+    }
+}
+
+static int conclude(struct examination *x, int code)
+{
+    struct cli *c = x->c;
+    int printed = 0;
+    if (c->json)
+        printed = cli_pack(c, "{s:b,s:O,s:i}", "healthy", code == STRATA_OK, "findings", c->list,
+                           "quarantined", (int)x->quarantined);
+    else if (code != STRATA_OK)
+        (void)printf("%u %s to be repaired%s\n", x->bad, x->bad == 1 ? "thing has" : "things have",
+                     cli_given(c, &opt_fix) ? " by a person" : "; try: strata doctor --fix");
+    else if (x->stops > 0)
+        (void)puts("nothing is damaged, but work is stopped until a person acts: strata pending");
+    else if (x->quarantined > 0)
+        (void)puts("the workspace works, but text is in quarantine: read it, then run `strata "
+                   "quarantine restore` or `strata quarantine dismiss`");
+    else
+        (void)puts("the workspace is in order");
+    return printed != 0 ? printed : strata_code_exit(code);
+}
+
+static int fold_epochs(struct cli *c)
+{
+    int status = cli_open(c);
+    if (status != 0)
+        return status;
+    int code = strata_epochs_fold(c->s);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_pack(c, "{s:b}", "folded", true);
+    if (!c->quiet)
+        (void)puts("there is room for more epochs: this copy folds old ones by itself from now on\n"
+                   "other copies follow when they sync, and need Strata 0.5.0 or later\n"
+                   "if one of them already refuses writes, run this command there too");
+    return 0;
+}
+
+static int cmd_doctor(struct cli *c)
+{
+    bool fix = cli_given(c, &opt_fix);
+    struct examination x = {.c = c};
+    if (cli_given(c, &opt_replaced) != cli_given(c, &opt_with))
+        return cli_usage(c, "give both --replaced OLD and --with NEW");
+    if (!fix && (cli_given(c, &opt_replaced) || cli_given(c, &opt_from_copy) ||
+                 cli_given(c, &opt_give_up_ledger)))
+        return cli_usage(c, "--replaced, --from and --give-up-ledger need --fix");
+    if (cli_given(c, &opt_give_up_ledger) && !cli_is_person())
+        return cli_error(c, STRATA_DENIED, "nothing was changed",
+                         "--give-up-ledger is for a person at a terminal");
+    if (cli_given(c, &opt_fold_epochs))
+        return fix ? cli_usage(c, "run --fix and --fold-epochs one after the other")
+                   : fold_epochs(c);
+
+    int status = fix ? repair(&x) : 0;
+    if (status == 0)
+        status = cli_open(c);
+    if (status != 0)
+        return status;
+    int code = strata_doctor(c->s, fix, visit_finding, &x);
+    if (code != STRATA_OK && code != STRATA_DAMAGED)
+        return cli_fail(c, code);
+    if (code == STRATA_OK && (x.fixed > 0 || may_have_lost_role_file(c->s)))
+        tell_lost_role(&x);
+    tell_lost_machine_id(&x);
+    tell_stops(&x);
+    git_records_check(c, visit_missing, &x);
+    notify_stopped_each(strata_state_dir(c->s), visit_missing, &x);
+    notify_lost_each(strata_state_dir(c->s), visit_missing, &x);
+    unsent_records_each(c, visit_missing, &x);
+    sync_unit_check(c, visit_missing, &x);
+    client_home_each_warning(c, visit_missing, &x);
+    client_setup_check(c, strata_state_dir(c->s), visit_client, &x);
+    (void)strata_quarantine_each(c->s, examine_quarantined, &x);
+    return conclude(&x, code);
+}
+
+/* clang-format off */
+const struct cli_command cli_doctor_commands[] = {
+    {"doctor", "", 0, 0,
+     {&opt_fix, &opt_replaced, &opt_with, &opt_from_copy, &opt_give_up_ledger, &opt_fold_epochs},
+     "check the workspace, and repair it with --fix",
+     "Reads all logs and compares them with the index. If something needs repair, the exit status "
+     "is 1. --fix moves damaged parts aside, and never deletes them. Doctor also asks each "
+     "client that `init --agents` has set up whether Strata is live.\n\n"
+     "If another program changed lines of the logs, --fix restores them from the index, from Git, "
+     "or with the help of --replaced or --from. A checksum proves each restored line. If no "
+     "original is found, the line counts as it reads now; a later --fix can still restore it. "
+     "If the lines of a file cannot be read at all, --fix leaves them, and exits with 3. To give "
+     "them up, a person saves a copy of the file, empties it, and runs --fix again.\n\n"
+     "A changed line of the ledger never counts. If it cannot be restored, a person gives the "
+     "ledger up, and then runs `strata coordinator move --force`. After that, every unknown key "
+     "is in doubt.\n\n"
+     "Each restart of a machine and each new copy uses one of 4,096 epochs. --fold-epochs raises "
+     "that limit to 100,000, also if writes are already refused. It removes nothing. Afterwards, "
+     "each copy needs Strata 0.5.0 or later.",
+     {{"strata doctor", "check"}, {"strata doctor --fix", "check and repair"},
+      {"strata doctor --fix --replaced east --with west", "after sed s/east/west/ on all files"},
+      {"strata doctor --fix --from ../backup", "restore lines from another copy"},
+      {"strata doctor --fold-epochs", "make room when epochs run low"}},
+     cmd_doctor, 0},
+    {0},
+};
+/* clang-format on */

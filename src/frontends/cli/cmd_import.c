@@ -1,0 +1,372 @@
+/*
+ * cmd_import.c - `strata import FILE`.
+ *
+ * An import reads and checks its whole input, asks the workspace what of it is there already, and
+ * writes the rest (actions/import_export/import.h).
+ */
+#include "actions/import_export/import.h"
+#include "base/os/file_io.h"
+#include "frontends/cli/common/cli.h"
+#include "frontends/cli/coordination/cli_ledger.h"
+#include "frontends/cli/facts/import_items.h"
+#include "frontends/cli/import_proposal.h"
+#include "runner/planner/plan.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const struct cli_option opt_format_in = {
+    "--format", 0,
+    "jsonl|csv|memory|beads|queue|taskmaster|prd|backlog|github|table|tasks|proposal|items",
+    "format of FILE; default: guessed from its name and content", 0};
+static const struct cli_option opt_skip_broken = {
+    "--skip-broken", 0, NULL, "leave out the records that have an error, and list them", 0};
+
+static const struct cli_option opt_in_phases = {
+    "--in-phases", 0, NULL, "each phase of a plan in Markdown waits for the one before it", 0};
+
+/* Progress is shown for more operations than this, at a terminal. */
+#define PROGRESS_OPS 10000
+/* Replaced values that are named one by one; beyond it only their number is reported. */
+#define REPLACED_NAMED_MAX 20
+
+struct transfer {
+    struct cli *c;
+    const char *file;
+    enum import_format format;
+    struct import im;
+    struct import_plan plan;
+    struct import_writer writer;
+    size_t replaced, unseen;
+};
+
+/* --- reading the file ------------------------------------------------------------------------- */
+
+static const char *parse_hint(struct transfer *t, const char *bytes, size_t n)
+{
+    enum import_format fits = import_guess(t->file, bytes, n);
+    ST_AUTO(import_release) struct import trial = {.count = 0};
+    if (fits != IMPORT_UNKNOWN && fits != t->format &&
+        import_parse(&trial, fits, bytes, n) == STRATA_OK)
+        return cli_format(t->c, "nothing was written; this is %s: use --format %s",
+                          import_format_what(fits), import_format_name(fits));
+    bool guessed_json = t->format == IMPORT_JSONL && !cli_given(t->c, &opt_format_in);
+    if (guessed_json && t->im.count == 0 && memmem(bytes, n, "entity", strlen("entity")) == NULL)
+        return cli_format(t->c, "nothing was written; %s",
+                          import_nearest_advice(t->file, bytes, n));
+    if (t->im.record_failed && !t->im.skip_broken)
+        return "nothing was written; correct the line, or add --skip-broken to import the rest";
+    return "nothing was written; `strata help import` describes the formats";
+}
+
+/* Takes the format from the option, or else the guess. */
+static int choose_format(struct transfer *t, enum import_format guess)
+{
+    const char *name = cli_value(t->c, &opt_format_in);
+    t->format = name != NULL ? import_format_of(name) : guess;
+    if (name != NULL && (t->format == IMPORT_UNKNOWN || t->format == IMPORT_DOT))
+        return cli_usage(t->c, "--format is one of %s, not %s", opt_format_in.arg, name);
+    return 0;
+}
+
+static int refuse_input(struct transfer *t, const char *hint)
+{
+    const struct import *im = &t->im;
+    if (im->error_line == 0)
+        return cli_error(t->c, im->code, "nothing was written", "%s: %s",
+                         cli_import_place(t->c, t->file, im->file, 0), im->error);
+    return cli_error(t->c, im->code, hint, "%s (read as %s): %s",
+                     cli_import_place(t->c, t->file, im->file, im->error_line),
+                     import_format_name(im->format), im->error);
+}
+
+static int parse(struct transfer *t, const char *bytes, size_t n)
+{
+    const char *packed = import_packed_advice(bytes, n);
+    if (packed != NULL)
+        return cli_error(t->c, STRATA_INVALID, "nothing was written", "%s: %s", t->file, packed);
+
+    int status = choose_format(t, import_guess(t->file, bytes, n));
+    if (status != 0)
+        return status;
+    if (t->format == IMPORT_UNKNOWN)
+        return cli_error(t->c, STRATA_INVALID,
+                         "nothing was written; `strata help import` describes the formats, and "
+                         "`strata plan CLIENT FILE` reads a plan in prose",
+                         "%s: cannot tell its format; %s", t->file,
+                         import_nearest_advice(t->file, bytes, n));
+
+    if (import_parse(&t->im, t->format, bytes, n) != STRATA_OK)
+        return refuse_input(t, parse_hint(t, bytes, n));
+    return 0;
+}
+
+/* `path` NULL: standard input. */
+static int read_file(struct transfer *t, const char *path)
+{
+    char *bytes;
+    size_t n;
+    int code = import_read(&t->im, path, &bytes, &n);
+    int status = code == STRATA_OK ? parse(t, bytes, n) : refuse_input(t, NULL);
+    free(bytes);
+    return status;
+}
+
+static int read_directory(struct transfer *t)
+{
+    int status = choose_format(t, import_guess_directory(t->file));
+    if (status != 0)
+        return status;
+    if (t->format == IMPORT_UNKNOWN)
+        return cli_error(t->c, STRATA_IO, "name a file, or the folder `backlog` of Backlog.md",
+                         "%s is a directory, and has no format that Strata reads", t->file);
+
+    if (import_parse_directory(&t->im, t->format, t->file) != STRATA_OK)
+        return refuse_input(t, "nothing was written; correct the file, or add --skip-broken to "
+                               "import the rest");
+    return 0;
+}
+
+static void tell_notes(struct transfer *t)
+{
+    const struct import *im = &t->im;
+    for (const struct task_unread *u = im->notes; u < im->notes + im->note_count; u++)
+        cli_note(t->c, "%s: %s", cli_import_place(t->c, t->file, u->file, u->from), u->why);
+}
+
+static void tell_reading(struct transfer *t)
+{
+    const struct import *im = &t->im;
+    tell_notes(t);
+    cli_import_tell_unread(t->c, t->file, im, 0);
+    if (im->count + im->task_count == 0 && !t->c->json)
+        cli_note(t->c, "%s has nothing to import; `strata help import` describes the formats",
+                 t->file);
+    if (im->task_count == 0 && im->format == IMPORT_QUEUE)
+        cli_note(t->c, "if it is a plan in prose, `strata plan CLIENT FILE` turns it into tasks");
+    if (im->in_phases && im->format != IMPORT_QUEUE)
+        cli_note(t->c, "--in-phases orders only a plan in Markdown; see --in-order");
+}
+
+/* --- what is there already -------------------------------------------------------------------- */
+
+static int make_plan(struct transfer *t)
+{
+    t->im.note_count = 0; /* those of the reading are told */
+    int code = import_look(&t->plan, &t->im, t->c->s);
+    if (t->im.error[0] != '\0')
+        return cli_error(t->c, code, "nothing was written", "%s, line %zu: %s", t->file,
+                         t->im.error_line, t->im.error);
+    if (code != STRATA_OK)
+        return cli_fail(t->c, code);
+
+    tell_notes(t);
+    return 0;
+}
+
+/* --- writing ---------------------------------------------------------------------------------- */
+
+static void tell_replaced(void *arg, const strata_op *op, const strata_written *w)
+{
+    struct transfer *t = arg;
+    if (w->replaced_count == 0)
+        return;
+    t->unseen += w->unseen;
+    /* The attribute was unset, so no value was replaced. */
+    if (w->replaced_count == 1 && w->replaced.kind == STRATA_ITEM_ABSENT)
+        return;
+    if (t->replaced++ >= REPLACED_NAMED_MAX)
+        return;
+    char old[200], agent[80];
+    const char *by = w->replaced.agent != NULL ? w->replaced.agent : "";
+    cli_note(t->c, "%s %s: replaced \"%s\"%s%s", op->entity, op->attribute,
+             out_clean(w->replaced.value != NULL ? w->replaced.value : "", old, sizeof old),
+             by[0] != '\0' ? " of " : "", out_clean(by, agent, sizeof agent));
+}
+
+static void tell_progress(void *arg, size_t written)
+{
+    struct transfer *t = arg;
+    cli_draw(stderr, "\r%zu of %zu ", written, t->plan.write_count);
+}
+
+static int write_all(struct transfer *t)
+{
+    size_t total = t->plan.write_count;
+    bool progress = total > PROGRESS_OPS && !t->c->quiet && !t->c->json && st_is_terminal(stderr);
+    t->writer = (struct import_writer){
+        .plan = &t->plan,
+        .s = t->c->s,
+        .no_flush = t->c->no_flush,
+        .tell = tell_replaced,
+        .progress = progress ? tell_progress : NULL,
+        .arg = t,
+    };
+    int code = import_write(&t->writer);
+    if (progress)
+        cli_draw(stderr, "\r\033[K");
+    return code == STRATA_OK ? 0 : cli_fail_midway(t->c, code, t->writer.written);
+}
+
+/* --- telling ---------------------------------------------------------------------------------- */
+
+static void tell_dry_run(struct transfer *t)
+{
+    size_t named = 0;
+    t->replaced = t->plan.replace_count;
+    for (size_t i = 0; i < t->im.count && named < REPLACED_NAMED_MAX; i++) {
+        if (!t->plan.replaces[i] || t->plan.state[i] != IMPORT_WRITE)
+            continue;
+        cli_note(t->c, "%s %s: would be replaced (line %" PRIu32 ")", t->im.ops[i].entity,
+                 t->im.ops[i].attribute, t->im.lines[i]);
+        named++;
+    }
+}
+
+static int report_json(struct transfer *t, bool dry_run)
+{
+    return cli_pack(t->c, "{s:s, s:s, s:b, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:o}", "file",
+                    t->c->args[0], "format", import_format_name(t->format), "dry_run", dry_run,
+                    "operations", (json_int_t)t->im.count, "written",
+                    (json_int_t)(dry_run ? t->plan.write_count : t->writer.written),
+                    "already_there", (json_int_t)t->plan.there_count, "repeated",
+                    (json_int_t)t->plan.repeated_count, "replaced", (json_int_t)t->replaced,
+                    "overwritten_unseen", (json_int_t)t->unseen, "records",
+                    (json_int_t)t->writer.records, "unread", cli_import_unread(&t->im));
+}
+
+static int report(struct transfer *t, bool dry_run)
+{
+    const struct import_plan *p = &t->plan;
+    if (t->replaced > REPLACED_NAMED_MAX)
+        cli_note(t->c, "and %zu more replaced values; see `strata history`",
+                 t->replaced - REPLACED_NAMED_MAX);
+    if (t->unseen > 0)
+        cli_note(t->c, "%zu of them were newer than what you had read: `strata pending --unseen`",
+                 t->unseen);
+    if (t->c->json)
+        return report_json(t, dry_run);
+    if (t->c->quiet)
+        return 0;
+    printf("%s: %s%s", import_format_name(t->format),
+           say_count(p->write_count, "operation", "operations").text,
+           dry_run ? " would be written" : " written");
+    if (p->there_count > 0)
+        printf(", %zu skipped: there already", p->there_count);
+    if (p->repeated_count > 0)
+        printf(", %zu skipped: repeated later in the input", p->repeated_count);
+    if (t->replaced > 0)
+        printf(", %zu %s replaced", t->replaced, t->replaced == 1 ? "value" : "values");
+    putchar('\n');
+    return 0;
+}
+
+static int import_facts(struct transfer *t)
+{
+    bool dry_run = cli_given(t->c, &opt_dry_run);
+    bool asked_before = strata_person_asks(t->c->s, cli_is_person());
+    int status = make_plan(t);
+    if (status == 0 && dry_run)
+        tell_dry_run(t);
+    else if (status == 0)
+        status = write_all(t);
+
+    (void)strata_person_asks(t->c->s, asked_before);
+    return status != 0 ? status : report(t, dry_run);
+}
+
+/* The import would not know the tasks of `strata plan`, and add ready twins of held and finished work. */
+static int check_unplanned(struct transfer *t)
+{
+    struct cli *c = t->c;
+    bool is_used = false;
+    int status = st_is_file(c->args[0]) ? plan_is_used(cli_host(c), &is_used) : 0;
+    if (status != 0 || !is_used)
+        return status;
+
+    ST_AUTO(plan_release) struct plan plan = {.name = cli_import_path_name(c, c->args[0], &t->im)};
+    status = plan_find_earlier(cli_host(c), &plan);
+
+    for (size_t i = 0; i < plan.earlier_count && status == 0; i++) {
+        const struct plan_earlier *e = &plan.earlier[i];
+        if (e->is_planned && e->is_in_text && !e->is_cancelled)
+            status = cli_error(c, STRATA_CONFLICT,
+                               "nothing was written; update them with `strata plan CLIENT FILE`, "
+                               "or add all tasks a second time with --plan NAME",
+                               "%s has its tasks from `strata plan` already, such as #%s", t->file,
+                               e->id);
+    }
+    return status;
+}
+
+static int import_tasks(struct transfer *t)
+{
+    struct cli *c = t->c;
+    const struct cli_task_import request = {
+        .path = c->args[0],
+        .file = t->file,
+        .name = cli_value(c, &opt_import_plan),
+        .dry_run = cli_given(c, &opt_dry_run),
+        .in_order = cli_given(c, &opt_import_in_order),
+    };
+    if (t->im.format == IMPORT_PROPOSAL)
+        return cli_import_proposal(c, request, &t->im);
+
+    int status = request.name == NULL ? check_unplanned(t) : 0;
+    return status != 0 ? status : cli_import_tasks(c, &request, &t->im);
+}
+
+static int cmd_import(struct cli *c)
+{
+    if (cli_is_items_import(c, cli_value(c, &opt_format_in)))
+        return cli_import_items(c, cli_given(c, &opt_skip_broken));
+
+    bool standard = strcmp(c->args[0], "-") == 0;
+    struct transfer t = {.c = c, .file = standard ? "standard input" : c->args[0]};
+    cli_name_check(c, "plan", cli_value(c, &opt_import_plan));
+    t.im.skip_broken = cli_given(c, &opt_skip_broken);
+    t.im.in_phases = cli_given(c, &opt_in_phases);
+
+    bool directory = !standard && st_is_directory(t.file);
+    const char *path = standard ? NULL : t.file;
+    int status = directory ? read_directory(&t) : read_file(&t, path);
+    if (status == 0)
+        status = cli_open(c);
+    if (status == 0) {
+        tell_reading(&t);
+        status = import_is_of_tasks(t.im.format) ? import_tasks(&t) : import_facts(&t);
+    }
+    import_plan_release(&t.plan);
+    import_release(&t.im);
+    return status;
+}
+
+/* clang-format off */
+const struct cli_command cli_import_commands[] = {
+    {"import", "FILE", 1, 1, {&opt_dry_run, &opt_format_in, &opt_skip_broken, &opt_import_plan,
+                              &opt_import_in_order, &opt_in_phases, &opt_items_entity},
+     "import facts or tasks from a file",
+     "The whole file is checked before the first fact is written. Importing it again adds "
+     "nothing. `-` reads standard input. Strata recognises the encoding, and these formats:\n\n"
+     "csv: a table with the columns entity, attribute and value, separated by commas, semicolons "
+     "or tabs. jsonl: JSON objects with the same keys. memory: the entities and relations of an "
+     "MCP memory server. beads: issues with an id and a title. queue: tasks in Markdown. "
+     "items: a knowledge graph with an items.json for each entity.\n\n"
+     "taskmaster: the tasks.json of task-master. prd: the prd.json of a ralph loop. backlog: the "
+     "folder of Backlog.md, or one of its files. github: the JSON of `gh issue list` or of "
+     "GitHub's API. table: the CSV of Jira, Linear or a spreadsheet. tasks: other JSON objects "
+     "with a title. proposal: what `strata plan --save` wrote.\n\n"
+     "Of a plan in Markdown, no text is lost. A task's title is its first paragraph, which may be "
+     "wrapped. What follows is its data. The rest is kept once, and each brief has it.\n\n"
+     "If Strata does not understand a state or a dependency, it holds that task and says so. A "
+     "second import of a plan updates its tasks, but never those of another plan.",
+     {{"strata import facts.jsonl", "facts that `strata export` wrote"},
+      {"strata import memory.json", "the store of the MCP memory server"},
+      {"strata import issues.jsonl", "the issues of beads, with their dependencies"},
+      {"strata import QUEUE.md", "tasks: a list with boxes, or headings with a status"},
+      {"strata import tasks.json --dry-run", "show what would become of each task"}},
+     cmd_import, 0},
+    {0},
+};
+/* clang-format on */

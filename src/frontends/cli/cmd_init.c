@@ -1,0 +1,356 @@
+/* cmd_init.c - init, uninit. */
+#include "frontends/cli/agents/client_setup.h"
+#include "frontends/cli/common/cli.h"
+#include "frontends/cli/common/git_call.h"
+#include "frontends/cli/common/git_driver_setup.h"
+#include "frontends/cli/common/sync_progress.h"
+#include "frontends/cli/files/found_files.h"
+#include "frontends/cli/files/git_records_setup.h"
+#include "frontends/cli/sync_unit.h"
+#include "frontends/cli/uninit_leftovers.h"
+
+#include <string.h>
+
+static const struct cli_option opt_name = {"--name", 0, "NAME",
+                                           "the name of this copy; default: the host's name", 0};
+static const struct cli_option opt_agents = {
+    "--agents", 0, NULL, "also set up the agents' clients: tools, skill, hooks", 0};
+static const struct cli_option opt_join = {"--join", 0, "REMOTE",
+                                           "join the workspace on this remote", 0};
+static const struct cli_option opt_new = {
+    "--new", 0, NULL, "create a new workspace; do not look for one on the remotes", 0};
+static const struct cli_option opt_git_merge = {
+    "--git-merge", 0, "PATTERN", "have Git merge files like '*.jsonl' with strata; may be repeated",
+    CLI_OPTION_REPEATS};
+
+/* A joining copy receives the records at once. It sends none until a person agrees. */
+static void receive_first(struct cli *c, const strata_init_result *joined,
+                          struct sync_progress *progress)
+{
+    strata_options open = {
+        .size = sizeof open, .state_dir = joined->state_dir, .program = "strata init"};
+    strata_sync_options options = {.size = sizeof options,
+                                   .dir = c->dir,
+                                   .remote = joined->remote,
+                                   .take_only = true,
+                                   .progress = sync_progress_show,
+                                   .arg = progress,
+                                   .network_ms = c->wait_ms};
+    strata_sync_result result;
+    strata_error error = {0};
+    strata *s = NULL;
+    int code = strata_open(c->dir, &open, &s, &error);
+    if (code == STRATA_OK) {
+        code = strata_sync(s, &options, &result);
+        error = *strata_last_error(s);
+    }
+    if (code == STRATA_OK)
+        cli_note(c, "received %s of %s; `strata sync %s` sends what is written here",
+                 say_count(result.taken, "record", "records").text, joined->remote, joined->remote);
+    else
+        cli_warn(c, "its records are not here yet: %s; try `strata sync`", error.message);
+    strata_close(s);
+}
+
+static bool ask_git_records(const struct cli *c, const char *remote)
+{
+    if (c->json || c->quiet || cli_given(c, &opt_yes) || !st_is_terminal(stdin) ||
+        !st_is_terminal(stderr))
+        return false;
+    (void)fprintf(
+        stderr,
+        "Records can travel with commits. Then all readers of %s can read them, from now on.\n",
+        say_shown(remote).text);
+    return git_records_ask(remote);
+}
+
+/* The hook sends only to a remote that a sync has agreed to, so one sync comes first. */
+static int offer_git_records(struct cli *c, const strata_init_result *made)
+{
+    const char *remote = made->joined ? made->remote : "origin";
+    bool given = cli_given(c, &opt_git_records);
+    if (!given && !made->created)
+        return 0;
+    if (git_call(c, "remote", "get-url", "--", remote, NULL) == NULL)
+        return given ? cli_error(c, STRATA_INVALID, "name one: `strata sync REMOTE --git-records`",
+                                 "the workspace is set up, but %s is not a remote of this clone",
+                                 remote)
+                     : 0;
+    if (!given && !ask_git_records(c, remote))
+        return 0;
+    strata_sync_options options = {.size = sizeof options,
+                                   .dir = c->dir,
+                                   .remote = remote,
+                                   .agreed = true,
+                                   .network_ms = c->wait_ms};
+    strata_sync_result result;
+    int status = cli_open(c);
+    if (status != 0)
+        return status;
+    int code = strata_sync(c->s, &options, &result);
+    status = code == STRATA_OK ? git_records_add(c, remote) : cli_fail(c, code);
+    if (status == 0)
+        cli_note(c, "records travel with the commits of %s; `strata uninit` ends that", remote);
+    return status;
+}
+
+static int init_json(struct cli *c, const strata_init_result *made,
+                     const struct client_report *report)
+{
+    json_t *agents = NULL;
+    if (cli_given(c, &opt_agents))
+        agents = json_pack("{s:o,s:O,s:O,s:O,s:O,s:{s:O,s:O,s:O}}", "plugin",
+                           cli_string(cli_format(c, "%s/plugin", made->state_dir)), "wired",
+                           report->calls.changes, "left", report->calls.left, "missing",
+                           report->calls.missing, "checks", report->checks, "settings", "wired",
+                           report->settings.changes, "left", report->settings.left, "missing",
+                           report->settings.missing);
+    for (size_t i = 0; i < c->repeat_count; i++)
+        (void)cli_append(c->list, cli_string(c->repeated[i]));
+    return cli_pack(c, "{s:o,s:s,s:s,s:s,s:b,s:b,s:b,s:O,s:o?,s:O}", "state_dir",
+                    cli_string(made->state_dir), "workspace", made->workspace, "replica",
+                    made->replica, "name", made->name, "created", made->created, "joined",
+                    made->joined, "dry_run", cli_given(c, &opt_dry_run), "git_merge", c->list,
+                    "agents", agents, "found", found_files(c));
+}
+
+static void put_init(struct cli *c, const strata_init_result *made, bool dry_run,
+                     bool clients_set_up)
+{
+    if (!made->created)
+        cli_line("the workspace is there already: %s", made->state_dir);
+    else if (dry_run)
+        cli_line("would %s workspace, with its state in %s", made->joined ? "join the" : "make a",
+                 made->state_dir);
+    else
+        cli_line("%s workspace; its state is in %s", made->joined ? "joined the" : "made a",
+                 made->state_dir);
+    for (size_t i = 0; i < c->repeat_count; i++)
+        cli_line("Git %s merge %s with strata (configuration and info/attributes of the clone)",
+                 dry_run ? "would" : "will", c->repeated[i]);
+    if (dry_run)
+        cli_line("nothing was done (--dry-run)");
+    else if (cli_given(c, &opt_agents) && cli_given(c, &opt_agents_md))
+        cli_line("AGENTS.md has a block about it; no other tracked file was changed");
+    else if (!clients_set_up)
+        cli_line("no file of yours was changed");
+
+    size_t i;
+    const json_t *file, *found = found_files(c);
+    json_array_foreach(found, i, file)
+        cli_line("%s is %s; to take it in: %s", out_json_get(file, "path"),
+                 out_json_get(file, "what"), out_json_get(file, "command"));
+}
+
+static int cmd_init(struct cli *c)
+{
+    c->dir = c->arg_count > 0 ? c->args[0] : cli_dir(c);
+    struct sync_progress progress = sync_progress_begin(c);
+    strata_init_options options = {
+        .size = sizeof(options),
+        .state_dir = c->state_dir,
+        .name = cli_value(c, &opt_name),
+        .dry_run = cli_given(c, &opt_dry_run),
+        .join = cli_value(c, &opt_join),
+        .found = cli_given(c, &opt_new),
+        .network_ms = c->wait_ms,
+        .progress = sync_progress_show,
+        .arg = &progress,
+    };
+    strata_init_result result = {0};
+    strata_error error = {0};
+
+    const char *also = cli_value(c, &opt_dir);
+    if (c->arg_count > 0 && also != NULL && strcmp(also, c->dir) != 0)
+        return cli_usage(c, "give either DIR or --dir");
+    if (options.join != NULL && options.found)
+        return cli_usage(c, "give either --join or --new");
+    if (cli_given(c, &opt_wake) + cli_given(c, &opt_no_wake) > cli_given(c, &opt_agents))
+        return cli_usage(c, "give --agents, and either --wake or --no-wake");
+    if (cli_given(c, &opt_skip_heartbeats) &&
+        (!cli_given(c, &opt_agents) || cli_given(c, &opt_no_wake)))
+        return cli_usage(c, "--skip-heartbeats needs --agents, and does not go with --no-wake");
+    if (c->repeat_count > 0 && git_driver_check(c) != 0)
+        return c->status;
+    char before[STRATA_PATH_SIZE] = "", after[STRATA_PATH_SIZE];
+    (void)strata_work_tree(c->dir, before);
+    int code = strata_init(c->dir, &options, &result, &error);
+    if (code != STRATA_OK)
+        return cli_fail_with(c, code, &error);
+    if (error.message[0] != '\0')
+        cli_warn(c, "%s; %s", error.message, error.hint);
+    if (c->state_dir == NULL && strata_work_tree(c->dir, after) && strcmp(before, after) != 0)
+        cli_warn(c, "this repository now has its own workspace, and no longer uses that of %s",
+                 before);
+    if (result.joined && !options.dry_run)
+        receive_first(c, &result, &progress);
+    struct client_report report = {0};
+    int status = cli_given(c, &opt_agents) ? client_setup_add(c, &result, &report) : 0;
+    if (status != 0)
+        return status;
+    if (options.name != NULL && !result.created && strcmp(options.name, result.name) != 0)
+        cli_note(c, "it keeps its name %s", result.name);
+    if (c->repeat_count > 0 && !options.dry_run)
+        status = git_driver_add(c);
+    if (status == 0 && !options.dry_run)
+        status = offer_git_records(c, &result);
+    if (status != 0)
+        return status;
+    if (c->json)
+        return init_json(c, &result, &report);
+    if (c->quiet)
+        (void)puts(result.replica);
+    else
+        put_init(c, &result, options.dry_run, CLIENT_COUNT(&report, changes) > 0);
+    return 0;
+}
+
+/* The files of this work tree that Strata keeps updating after uninit. */
+struct kept_files {
+    size_t views, tracked;
+};
+
+static int count_view(void *arg, const strata_view *v)
+{
+    (void)v;
+    ((struct kept_files *)arg)->views++;
+    return 0;
+}
+
+static int count_tracked(void *arg, const strata_tracked *file)
+{
+    (void)file;
+    ((struct kept_files *)arg)->tracked++;
+    return 0;
+}
+
+static void put_kept_files(const struct kept_files *k)
+{
+    if (k->views > 0)
+        (void)printf("%zu %s of this work tree %s, and %s written as before: `strata view list`; "
+                     "`strata view remove` removes one\n",
+                     k->views, k->views == 1 ? "view" : "views", k->views == 1 ? "stays" : "stay",
+                     k->views == 1 ? "is" : "are");
+    if (k->tracked > 0)
+        (void)printf(
+            "%zu %s of this work tree %s tracked: `strata track`; `strata untrack` ends that\n",
+            k->tracked, k->tracked == 1 ? "file" : "files", k->tracked == 1 ? "stays" : "stay");
+}
+
+static void put_removed(const json_t *changes)
+{
+    for (size_t i = 0; i < json_array_size(changes); i++)
+        (void)printf("removed: %s\n", json_string_value(json_array_get(changes, i)));
+}
+
+static void put_undone(struct cli *c, const char *state_dir, const struct client_report *report,
+                       const struct kept_files *kept, const json_t *leftovers)
+{
+    put_removed(report->settings.changes);
+    put_removed(report->calls.changes);
+
+    size_t set_up =
+        CLIENT_COUNT(report, changes) + CLIENT_COUNT(report, left) + CLIENT_COUNT(report, shared);
+    if (set_up == 0 && uninit_leftovers_only_stay(leftovers))
+        (void)fputs("nothing was set up outside the state directory, so there is nothing to undo\n",
+                    stdout);
+
+    uninit_leftovers_offer(c, leftovers);
+    put_kept_files(kept);
+    cli_line("your data stays in %s; `strata init` continues with it", state_dir);
+}
+
+/* The answer has to tell where the data is, too, and that it stays. */
+static int cmd_uninit(struct cli *c)
+{
+    struct client_report report = {0};
+    struct kept_files kept = {0};
+    bool removed = false, records = false, unit = false;
+    const char *state_dir = cli_format(c, "%s", strata_state_dir(c->s));
+    int status = sync_unit_remove(c, &unit);
+    if (status == 0)
+        status = git_driver_remove(c, &removed);
+    if (status == 0)
+        status = git_records_remove(c, &records);
+    if (status == 0)
+        status = client_setup_remove(c, state_dir, &report);
+    if (status != 0)
+        return status;
+    if (removed)
+        (void)cli_append(report.calls.changes, json_string("git-merge"));
+    if (records)
+        (void)cli_append(report.calls.changes, json_string("git-records"));
+    if (unit)
+        (void)cli_append(report.calls.changes, json_string("sync-unit"));
+    if (strata_view_each(c->s, count_view, &kept) == STRATA_OK)
+        (void)strata_file_each(c->s, count_tracked, &kept);
+
+    json_t *leftovers = uninit_leftovers_read(c);
+    if (c->json)
+        return cli_pack(c, "{s:o,s:O,s:O,s:O,s:b,s:I,s:I,s:{s:O,s:O,s:O},s:O*}", "state_dir",
+                        cli_string(state_dir), "unwired", report.calls.changes, "left",
+                        report.calls.left, "shared", report.calls.shared, "data_kept", 1, "views",
+                        (json_int_t)kept.views, "tracked", (json_int_t)kept.tracked, "settings",
+                        "unwired", report.settings.changes, "left", report.settings.left, "shared",
+                        report.settings.shared, "leftovers",
+                        json_array_size(leftovers) > 0 ? leftovers : NULL);
+    put_undone(c, state_dir, &report, &kept, leftovers);
+    return 0;
+}
+
+/* clang-format off */
+const struct cli_command cli_init_commands[] = {
+    {"init", "[DIR]", 0, 1,
+     {&opt_name, &opt_dry_run, &opt_agents, &opt_agents_md, &opt_yes, &opt_join, &opt_new,
+      &opt_git_merge, &opt_git_records, &opt_wake, &opt_no_wake, &opt_skip_heartbeats},
+     "set up a workspace, or say where it is",
+     "Creates the state directory. In a Git repository it is inside .git, so all work trees share "
+     "it and Git never tracks it. Elsewhere it is DIR/.strata. Your files stay unchanged. It is "
+     "safe to run init again. It names the queues, plans and knowledge graphs that it finds, with "
+     "the command that takes each in.\n\n"
+     "If a remote of the clone already has a workspace (see `strata sync`), init joins it as "
+     "another copy and receives its records. If a remote cannot be reached, init creates "
+     "nothing.\n\n"
+     "--git-merge sets up `merge-driver` in the clone's configuration and in "
+     ".git/info/attributes. `strata uninit` undoes that.\n\n"
+     "--git-records sends the records to the joined remote, or to origin. All readers of that "
+     "remote can read them. From then on, records travel with commits, and Git's autostash is on "
+     "(see `strata help sync`). At a terminal, a new copy offers this.\n\n"
+     "--agents sets up each client that is installed: " CLIENT_TITLES ". "
+     "It asks before each change. Without a terminal, or with --dry-run, "
+     "it prints what is left to do. At the end, it asks each client whether Strata is live. --yes "
+     "agrees to all but waking, which needs --wake.\n\n"
+     "In OpenClaw's home (~/.openclaw, or a directory in it), --agents also gives all agents of the "
+     "Gateway this workspace, under their own ids. --skip-heartbeats saves the model call of a "
+     "heartbeat while nothing waits in Strata; --no-wake ends that too.\n\n"
+     "In an OpenClaw workspace, --agents offers to adopt the queue and to track the directory. --yes "
+     "does not agree to those, and prints their commands.",
+     {{"strata init", "in this directory"},
+      {"strata init --git-merge '*.jsonl'", "and merge trackers without loss"},
+      {"strata init --dry-run", "only say what would be made"},
+      {"strata init --name laptop ~/project", "in ~/project, with a name for this copy"},
+      {"strata init --agents", "also set up the agents' clients"}},
+     cmd_init, 0},
+    {"uninit", "", 0, 0, {&opt_yes, &opt_clean},
+     "undo the set-up of clients and Git; keep the data",
+     "Undoes what init changed outside the state directory, and removes the unit of `strata sync "
+     "--unit`. Facts, history and all other data "
+     "stay, and `strata init` continues with them. Views and tracked files stay too; to end them, "
+     "use `strata view remove` and `strata untrack`.\n\n"
+     "It asks before it runs a client's program. Without your consent, it prints the commands "
+     "instead. If several of your workspaces share a client's entry, the entry stays until you "
+     "run uninit in the last one.\n\n"
+     "It also names the work trees, branches and directories that Strata has left. At a terminal, "
+     "it offers to remove those that hold no work; --clean does so without a question, and --yes "
+     "does not. Work is uncommitted changes, or commits that are not on the target. Files that Git "
+     "ignores do not count, nor does anything in the tree of a check. While a run is at work, "
+     "everything stays.\n\n"
+     "The targets of `strata notify` are removed too. If nothing else stays, so is this machine's "
+     "part of the rules of landing.",
+     {{"strata uninit", "undo the set-up"},
+      {"strata uninit --yes", "do not ask about each client"},
+      {"strata uninit --clean", "also remove what holds no work"}},
+     cmd_uninit, CLI_OPENS},
+    {0},
+};
+/* clang-format on */

@@ -1,0 +1,424 @@
+/* cmd_plan.c - `strata plan`: reads the options, shows the proposal, and asks the person (runner/planner/plan.h). */
+#include "actions/import_export/plan_proposal.h"
+#include "engine/markdown/queue_file.h"
+#include "frontends/cli/common/remote_open.h"
+#include "frontends/cli/import_proposal.h"
+#include "frontends/cli/run/plan_screen.h"
+#include "frontends/cli/run/work_options.h"
+#include "runner/clients/client.h"
+#include "runner/host/child.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+/* A model takes a few minutes for a long plan. */
+#define TIMEOUT_MS_DEFAULT (20ull * 60 * 1000)
+/* Of an idea's words in the name of its plan. Bytes. */
+#define FILE_SLUG_SIZE_MAX 40
+
+static const struct cli_option opt_save = {
+    "--save", 0, "FILE", "write the proposal to FILE, to edit it and import it", 0};
+static const struct cli_option opt_order_files = {
+    "--order-same-files", 0, NULL, "let tasks that change the same file wait for each other", 0};
+static const struct cli_option opt_timeout = {
+    "--timeout", 0, "DURATION", "stop the client after this time; 0: never; default: 20m", 0};
+static const struct cli_option opt_budget = {"--budget", 0, "BUDGET",
+                                             "count the client's cost against this budget", 0};
+static const struct cli_option opt_up_to = {"--up-to", 0, "AMOUNT",
+                                            "set this much aside for each start of the client", 0};
+
+struct planning {
+    struct cli *c;
+    const char *idea; /* NULL: the person has named a file */
+    const char *path; /* of the plan; for an idea, NULL until that is written */
+    const char *saved;
+    bool can_ask;
+    struct plan_client client;
+    struct plan plan;
+};
+
+/* --- the arguments ---------------------------------------------------------------------------- */
+
+/* `plan claude PLAN.md ARGUMENT` names a client, and `plan PLAN.md -- COMMAND` names none. Returns the
+ * file or the idea. */
+static const char *read_command(struct planning *g)
+{
+    struct cli *c = g->c;
+    const struct client *named = client_named(c->args[0]);
+    if (named == NULL && c->args_before_dashes == 1 && c->arg_count > 1) {
+        g->client.arguments = c->args + 1;
+        return c->args[0];
+    }
+
+    if (named == NULL)
+        cli_usage(
+            c, "`%s` is no client; use `strata plan claude FILE`, or `strata plan FILE -- COMMAND`",
+            say_shown(c->args[0]).text);
+    else if (named->add_reading_options == NULL)
+        cli_refuse(
+            c, STRATA_USAGE,
+            "use claude, codex or copilot; or start it with options of your own: strata plan "
+            "FILE -- COMMAND",
+            "Strata cannot make sure that %s only reads", named->name);
+    else if (c->arg_count < 2 || c->args[1][0] == '-')
+        cli_usage(c, "name the plan's file, or an idea in quotes, directly behind `%s`",
+                  named->name);
+
+    g->client.client = named;
+    g->client.arguments = c->args + (c->arg_count < 2 ? 1 : 2);
+    return c->args[1];
+}
+
+/* A misspelt file must not cost a plan for an idea of one word. Some scripts have no spaces. */
+static bool looks_like_path(const char *text)
+{
+    bool is_ascii = true;
+    for (const char *at = text; *at != '\0'; at++)
+        is_ascii &= (unsigned char)*at < 0x80;
+
+    bool is_one_word = strpbrk(text, " \t\n") == NULL;
+    bool has_path_sign = strpbrk(text, "./") != NULL;
+    bool begins_as_path = text[0] == '/' || st_text_starts(st_str_of(text), "./");
+    bool ends_as_plan = out_ends_with(text, ".md") || out_ends_with(text, ".markdown") ||
+                        out_ends_with(text, ".txt");
+    return begins_as_path || ends_as_plan || (is_one_word && (is_ascii || has_path_sign));
+}
+
+static void read_plan(struct planning *g, const char *subject)
+{
+    struct cli *c = g->c;
+    bool is_blank = subject[strspn(subject, " \t\r\n")] == '\0';
+    if (!st_exists(subject) && !looks_like_path(subject) && !is_blank) {
+        g->idea = subject;
+        return;
+    }
+    if (!st_is_file(subject)) {
+        cli_refuse(c, STRATA_NOT_FOUND,
+                   "name the file that has the plan; or put an idea of several words in quotes, "
+                   "and if it ends with a file's name, add a full stop",
+                   "`%s` is no file", say_shown(subject).text);
+        return;
+    }
+
+    size_t size = 0;
+    char *bytes = st_file_read(subject, PLAN_SIZE_MAX + 1, &size);
+    struct st_str text = {bytes, size};
+    const char *why = bytes != NULL ? plan_read_text(&g->plan, text) : strerror(errno);
+    if (why != NULL)
+        cli_refuse(c, STRATA_INVALID, NULL, "cannot plan %s: %s", subject, why);
+    else if (import_is_proposal(text))
+        cli_refuse(c, STRATA_INVALID, "add its tasks with `strata import`",
+                   "%s is a proposal already", subject);
+    else if (st_queue_has_marker(g->plan.text))
+        cli_refuse(c, STRATA_INVALID, "edit the file to change them; `strata list` shows them",
+                   "%s is an adopted queue, whose lines are tasks already", subject);
+    free(bytes);
+    g->path = subject;
+}
+
+/* The answer costs money, so a wrong place shows before the question. */
+static void check_place_to_save(struct cli *c, const char *path)
+{
+    char start[128];
+    const char *slash = strrchr(path, '/');
+    (void)st_file_head(path, start, sizeof start);
+    bool is_taken =
+        start[0] != '\0' ? !import_is_proposal(st_str_of(start)) : st_is_directory(path);
+
+    if (slash != NULL && !st_is_directory(cli_format(c, "%.*s", (int)(slash - path + 1), path)))
+        cli_refuse(c, STRATA_NOT_FOUND, NULL, "cannot save %s: there is no such folder", path);
+    else if (is_taken)
+        cli_refuse(c, STRATA_CONFLICT, "give --save another name", "%s exists, and is no proposal",
+                   path);
+}
+
+static void read_options(struct planning *g)
+{
+    struct cli *c = g->c;
+    if (remote_is_used())
+        (void)cli_needs_state(c, "plan");
+
+    const char *subject = read_command(g);
+    if (c->status == 0)
+        read_plan(g, subject);
+    if (cli_given(c, &opt_save))
+        check_place_to_save(c, cli_value(c, &opt_save));
+
+    g->can_ask = cli_can_ask() && !c->json && !cli_given(c, &opt_yes) && !cli_given(c, &opt_save);
+    g->client.timeout_ms = cli_ms(c, &opt_timeout, TIMEOUT_MS_DEFAULT);
+    g->client.progress = plan_show_progress;
+    g->client.arg = c;
+}
+
+/* The name is that which `strata import` gives the plan: within the work tree, the path from its top. */
+static int name_plan(struct planning *g)
+{
+    char tree[STRATA_PATH_SIZE] = "";
+    char path[ST_PATH_SIZE];
+    (void)strata_work_tree(g->c->dir, tree);
+    if (!st_real_path(g->path, path))
+        return cli_error(g->c, STRATA_IO, NULL, "cannot find %s: %s", g->path, strerror(errno));
+
+    struct st_str inside = st_str_of(path);
+    bool in_tree = st_take_text(&inside, tree) && st_take_text(&inside, "/");
+    const char *name = in_tree ? inside.p : path;
+    if (strlen(name) > STRATA_NAME_SIZE_MAX)
+        return cli_error(g->c, STRATA_LIMIT, "move the plan",
+                         "the path of %s has more than %d bytes", g->path, STRATA_NAME_SIZE_MAX);
+
+    char clean[STRATA_NAME_SIZE_MAX + 1];
+    g->plan.name = cli_format(g->c, "%s", out_clean(name, clean, sizeof clean));
+    int status = plan_find_earlier(cli_host(g->c), &g->plan);
+    if (status == 0)
+        plan_mark_begun(&g->plan);
+    return status;
+}
+
+/* --- files ------------------------------------------------------------------------------------ */
+
+/* Replaces no file: "STEM-2.md" follows "STEM.md". NULL after an error. */
+static const char *write_new_file(struct cli *c, const char *stem, const char *ending,
+                                  struct st_str text)
+{
+    const char *path = cli_format(c, "%s%s", stem, ending);
+    for (unsigned n = 2; !st_file_write(path, ST_FILE_NEW, text); n++) {
+        if (errno != EEXIST) {
+            c->status = cli_cannot_write(c, path);
+            return NULL;
+        }
+        path = cli_format(c, "%s-%u%s", stem, n, ending);
+    }
+    return path;
+}
+
+static int write_plan_for_idea(struct planning *g)
+{
+    struct cli *c = g->c;
+    struct plan *p = &g->plan;
+    cli_note(c, "no file has this name, so %s first writes a plan for the idea",
+             g->client.budget.command);
+    int status =
+        plan_ask(cli_host(c), &g->client, p, plan_prompt_for_idea(p, g->idea), plan_read_written);
+    if (status != 0)
+        return status;
+
+    const char *stem = cli_format(c, "plan-%s", plan_slug(p, g->idea, FILE_SLUG_SIZE_MAX));
+    if (c->dir != NULL)
+        stem = cli_format(c, "%s/%s", c->dir, stem);
+
+    g->path = write_new_file(c, stem, ".md", p->text);
+    if (g->path == NULL)
+        return c->status;
+
+    cli_note(c, "the plan is saved as %s", g->path);
+    return 0;
+}
+
+/* `path` NULL: a new file beside the plan. */
+static int save_proposal(struct planning *g, const char *path, struct st_str text)
+{
+    struct cli *c = g->c;
+    if (path != NULL && !st_file_write(path, ST_FILE_OVERWRITE, text))
+        return cli_cannot_write(c, path);
+
+    g->saved = path != NULL ? path : write_new_file(c, g->path, ".proposal.json", text);
+    if (g->saved == NULL)
+        return c->status;
+
+    cli_note(c, "the proposal is saved; edit it as you like, and add its tasks with: %s",
+             cli_shell_line(c, (const char *const[]){"strata", "import", g->saved, NULL}));
+    return 0;
+}
+
+/* --- the proposal ----------------------------------------------------------------------------- */
+
+static bool agrees(struct planning *g, const char *question)
+{
+    if (!g->can_ask)
+        return false;
+
+    (void)cli_flush(g->c);
+    (void)fputs(question, stderr);
+    return cli_confirm();
+}
+
+static void show_and_order(struct planning *g)
+{
+    struct cli *c = g->c;
+    struct plan *p = &g->plan;
+    bool shows = !c->json && (!c->quiet || g->can_ask);
+    if (cli_given(c, &opt_order_files))
+        plan_order_clashes(p);
+    if (shows)
+        plan_show(p);
+
+    if (p->clash_count > 0 && agrees(g, "Put the tasks with the same files in order?")) {
+        plan_order_clashes(p);
+        putchar('\n');
+        plan_show(p);
+    }
+
+    const char *cost = plan_cost_text(c, &g->client);
+    if (shows)
+        printf("Cost: %s\n", cost[0] != '\0' ? cost : "not reported");
+    (void)cli_flush(c);
+    if (p->clash_count > 0 && !g->can_ask)
+        cli_note(c, "with --order-same-files, tasks with the same files wait for each other");
+}
+
+static int add_tasks(struct planning *g, struct st_str proposal, strata_task_imported *counts)
+{
+    ST_AUTO(import_release) struct import im = {0};
+    if (import_parse(&im, IMPORT_PROPOSAL, proposal.p, proposal.n) != STRATA_OK)
+        return cli_error(g->c, im.code, "nothing was added", "%s: %s", g->path, im.error);
+    return cli_import_proposal(g->c, (struct cli_task_import){.file = g->path, .counts = counts},
+                               &im);
+}
+
+static int report(struct planning *g, json_t *proposal, bool is_agreed, strata_task_imported counts)
+{
+    struct cli *c = g->c;
+    if (c->json) {
+        json_t *data = json_pack("{s:O,s:b,s:I,s:I,s:I,s:o}", "proposal", proposal, "agreed",
+                                 is_agreed, "added", (json_int_t)counts.added, "changed",
+                                 (json_int_t)counts.changed, "same", (json_int_t)counts.same,
+                                 "saved", g->saved != NULL ? cli_string(g->saved) : json_null());
+        out_need_memory(json_object_update_new(data, plan_overview_json(&g->plan, &g->client)) ==
+                        0);
+        return cli_json(c, data);
+    }
+
+    if (is_agreed)
+        return cli_done(c, NULL, "%s added, %zu changed, %zu as before",
+                        say_count(counts.added, "task", "tasks").text, (size_t)counts.changed,
+                        (size_t)counts.same);
+    if (g->can_ask || g->saved != NULL)
+        return cli_done(c, NULL, "nothing was added");
+    return cli_done(c, NULL,
+                    "nothing was added; pass --yes to add the tasks, or --save FILE to edit them");
+}
+
+static int decide(struct planning *g)
+{
+    struct cli *c = g->c;
+    plan_choose_keys(&g->plan);
+    show_and_order(g);
+
+    json_auto_t *proposal = plan_proposal(&g->plan);
+    char *dumped = json_dumps(proposal, JSON_INDENT(2) | JSON_PRESERVE_ORDER);
+    out_need_memory(dumped != NULL);
+    struct st_str text = st_str_of(cli_format(c, "%s\n", dumped));
+    free(dumped);
+
+    int status = 0;
+    bool is_agreed = cli_given(c, &opt_yes) || agrees(g, "Add these tasks?");
+    if (cli_given(c, &opt_save) || (!is_agreed && agrees(g, "Save the proposal, to edit it?")))
+        status = save_proposal(g, cli_value(c, &opt_save), text);
+
+    strata_task_imported counts = {0};
+    if (status == 0 && is_agreed)
+        status = add_tasks(g, text, &counts);
+    return status != 0 ? status : report(g, proposal, is_agreed, counts);
+}
+
+/* --- the command ------------------------------------------------------------------------------ */
+
+static int only_preview(struct planning *g)
+{
+    struct cli *c = g->c;
+    int status = g->idea != NULL ? 0 : name_plan(g);
+    if (status != 0)
+        return status;
+
+    const char *prompt =
+        g->idea != NULL ? plan_prompt_for_idea(&g->plan, g->idea) : plan_prompt_for_tasks(&g->plan);
+    struct headless_command command = plan_command(cli_host(c), &g->client);
+    json_t *words = cli_array(c);
+    for (char **word = command.argv; *word != NULL; word++)
+        (void)cli_append(words, cli_string(*word));
+
+    if (c->json)
+        status = cli_pack(c, "{s:O,s:o}", "command", words, "input", cli_string(prompt));
+    else
+        printf("Strata would run: %s\n\nWith this on standard input:\n\n%s\n",
+               cli_shell_line(c, (const char *const *)command.argv), prompt);
+    headless_command_release(&command);
+    return status;
+}
+
+static int ask_for_tasks(struct planning *g)
+{
+    struct cli *c = g->c;
+    struct plan *p = &g->plan;
+    int status = g->idea != NULL ? write_plan_for_idea(g) : 0;
+    if (status == 0)
+        status = name_plan(g);
+    if (status != 0)
+        return status;
+
+    cli_note(c, "asking `%s` to split %s (%s)", g->client.budget.command, g->path,
+             say_count(p->line_count, "line", "lines").text);
+    return plan_ask(cli_host(c), &g->client, p, plan_prompt_for_tasks(p), plan_read_answer);
+}
+
+static int run_planning(struct planning *g)
+{
+    struct cli *c = g->c;
+    read_options(g);
+    struct budget_settings budget = work_budget_settings_of(c, &opt_budget, &opt_up_to);
+    if (cli_open(c) != 0)
+        return c->status;
+    if (cli_given(c, &opt_dry_run))
+        return only_preview(g);
+
+    budget.command = g->client.client != NULL ? g->client.client->name : g->client.arguments[0];
+    if (cli_refuse_program(c, budget.command, child_check(cli_host(c), budget.command)) != 0)
+        return c->status;
+
+    g->client.budget = work_budget_of(cli_host(c), &budget);
+    int status = ask_for_tasks(g);
+    if (status == 0)
+        return decide(g);
+
+    const char *cost = plan_cost_text(c, &g->client);
+    if (cost[0] != '\0')
+        cli_note(c, "cost: %s", cost);
+    return status;
+}
+
+static int cmd_plan(struct cli *c)
+{
+    struct planning g = {.c = c};
+    int status = run_planning(&g);
+    plan_release(&g.plan);
+    return status;
+}
+
+/* clang-format off */
+const struct cli_command cli_plan_commands[] = {
+    {"plan", "CLIENT FILE|IDEA [ARGUMENT ...] | FILE|IDEA -- COMMAND [ARGUMENT ...]", 1, 4096,
+     {&opt_yes, &opt_save, &opt_order_files, &opt_dry_run, &opt_timeout, &opt_budget, &opt_up_to,
+      &opt_work_rate},
+     "turn any plan or idea into tasks, with your own model",
+     "CLIENT is claude, codex or copilot. It runs headless, and may only read the repository. "
+     "Further arguments reach the client; put -- before one that Strata has too. Any other command "
+     "follows --. It gets the question on standard input and prints the answer, and Strata does not "
+     "confine it. --dry-run prints the command and the question.\n\n"
+     "The model says which lines of FILE form each task, what the task needs, which files it will "
+     "probably change, and whether a person must decide first. Such a task is held. For an IDEA, "
+     "the model first writes a plan, which Strata saves as a new file.\n\n"
+     "Strata copies the text of the tasks from the plan. Each line must be in one task, common to "
+     "all, or listed as left out. If the answer has a gap, an overlap, a cycle or an unknown "
+     "reference, the client gets its errors once. No answer sets a rule or a command.\n\n"
+     "Strata shows the proposal and its cost, and adds nothing until you agree or pass --yes. "
+     "`strata import` reads what --save writes.\n\n"
+     "If you plan a file again, its finished and started tasks stay as they are. The others are "
+     "updated, or cancelled and replaced. Holds and dependencies follow their lines.",
+     {{"strata plan claude PLAN.md", "see the proposal, and agree"},
+      {"strata plan codex \"add CSV export to the reports page\"", "begin with an idea"},
+      {"strata plan claude PLAN.md --save tasks.json --model opus", "edit the proposal first"},
+      {"strata plan PLAN.md --yes -- ./ask-model.sh", "any other command"}},
+     cmd_plan, CLI_PASSES_ON},
+    {0},
+};
+/* clang-format on */

@@ -1,0 +1,354 @@
+/*
+ * cmd_sync.c - `strata sync`: exchange with other copies through a Git repository, once or again
+ * and again.
+ */
+#include "base/util/alloc.h"
+#include "frontends/cli/common/cli.h"
+#include "frontends/cli/common/sync_progress.h"
+#include "frontends/cli/files/git_records_setup.h"
+#include "frontends/cli/sync_unit.h"
+
+#include <string.h>
+
+static const struct cli_option opt_ledger = {
+    "--ledger", 0, NULL, "also send the ledger, which includes the results of operations", 0};
+static const struct cli_option opt_retire = {"--retire", 0, "COPY",
+                                             "COPY is gone: keep no old references for it", 0};
+static const struct cli_option opt_before_push = {
+    "--before-push", 0, NULL,
+    "for Git's pre-push hook: send new records within 20 s, and never fail", 0};
+static const struct cli_option opt_sync_unit = {
+    "--unit", 0, NULL, "keep syncing in the background, through a systemd or launchd unit", 0};
+static const struct cli_option opt_no_unit = {"--no-unit", 0, NULL, "stop and remove that unit", 0};
+
+/* Remotes that are synced when none is named: more than any clone has. */
+#define REMOTES_MAX 64
+/* The shortest pause between two syncs with a remote. */
+#define INTERVAL_MS_MIN 1000
+/* The longest time that `git push` waits for the records. */
+#define BEFORE_PUSH_MS 20000
+
+struct syncing {
+    struct cli *c;
+    char *remotes[REMOTES_MAX];
+    size_t count;
+    bool watching;
+    bool repeating;          /* a round of --watch has succeeded, with its set-up of Git */
+    bool agreed;             /* a person has said yes to the remote just now */
+    const char *unit_remote; /* REMOTE, in a form that holds in any directory; NULL: none */
+    struct sync_progress progress;
+};
+
+/* --- asking ----------------------------------------------------------------------------------- */
+
+static int ask(void *arg, const strata_sync_offer *offer)
+{
+    struct syncing *y = arg;
+    char url[512];
+    if (!st_is_terminal(stdin) || !st_is_terminal(stderr))
+        return 0;
+    (void)fprintf(stderr, "%s of this copy", say_count(offer->records, "record", "records").text);
+    if (cli_given(y->c, &opt_ledger))
+        (void)fprintf(stderr, ", and %s of the ledger with the results of operations,",
+                      say_count(offer->entries, "entry", "entries").text);
+    (void)fprintf(stderr, " would become readable at\n  %s\n",
+                  out_clean(offer->url, url, sizeof url));
+    (void)fprintf(stderr,
+                  "for all readers of that repository. So would all later records, and the "
+                  "snapshots of `strata archive`, which have those of all copies. Send them?");
+    y->agreed = cli_confirm();
+    y->progress = sync_progress_begin(y->c);
+    return y->agreed;
+}
+
+static void progress(void *arg, const char *step)
+{
+    struct syncing *y = arg;
+    sync_progress_show(&y->progress, step);
+}
+
+/* --- telling ---------------------------------------------------------------------------------- */
+
+static json_t *result_json(const strata_sync_result *r)
+{
+    json_t *refused = json_array();
+    for (size_t i = 0; i < r->refused_count; i++)
+        (void)cli_append(refused, json_pack("{s:o,s:o}", "ref", cli_string(r->refused[i].ref),
+                                            "why", cli_string(r->refused[i].why)));
+    return json_pack(
+        "{s:o,s:o,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o}", "remote", cli_string(r->remote), "url",
+        cli_string(r->url), "sent", (json_int_t)r->sent, "taken", (json_int_t)r->taken, "changed",
+        (json_int_t)r->changed, "waiting", (json_int_t)r->waiting, "ledger_sent",
+        (json_int_t)r->ledger_sent, "ledger_taken", (json_int_t)r->ledger_taken, "pending_before",
+        (json_int_t)r->pending_before, "pending", (json_int_t)r->pending_after, "refused", refused);
+}
+
+static bool something(const strata_sync_result *r)
+{
+    return r->sent > 0 || r->taken > 0 || r->ledger_sent > 0 || r->ledger_taken > 0;
+}
+
+static void put_result(struct syncing *y, const strata_sync_result *r)
+{
+    out_put_text(stdout, r->remote, strlen(r->remote), 0);
+    if (cli_given(y->c, &opt_dry_run))
+        (void)printf(": would send %s; %s published something new\n",
+                     say_count(r->sent, "record", "records").text,
+                     say_count(r->changed, "copy has", "copies have").text);
+    else if (!something(r) && r->waiting == 0 && r->refused_count == 0)
+        (void)puts(": nothing new here or there");
+    else
+        (void)printf(": sent %llu, received %llu; %llu pending%s\n", (unsigned long long)r->sent,
+                     (unsigned long long)r->taken, (unsigned long long)r->pending_after,
+                     r->pending_after > 0 ? " (strata pending)" : "");
+    if (r->ledger_sent > 0)
+        (void)printf("  the ledger: %s %s\n", cli_given(y->c, &opt_dry_run) ? "would send" : "sent",
+                     say_count(r->ledger_sent, "entry", "entries").text);
+    if (r->ledger_taken > 0)
+        (void)printf("  the ledger: received %s, to read\n",
+                     say_count(r->ledger_taken, "entry", "entries").text);
+    if (r->waiting > 0)
+        cli_note(y->c, "%s for earlier ones from a copy that still has to sync with this remote",
+                 say_count(r->waiting, "record waits", "records wait").text);
+}
+
+static void tell(struct syncing *y, const strata_sync_result *r)
+{
+    if (y->watching && !something(r))
+        return;
+    if (y->watching && y->c->json)
+        (void)cli_json_line(y->c, result_json(r));
+    else if (y->c->json)
+        (void)cli_append(y->c->list, result_json(r));
+    else if (!y->c->quiet)
+        put_result(y, r);
+    (void)fflush(stdout);
+}
+
+/* --- doing ------------------------------------------------------------------------------------ */
+
+static int git_records(struct syncing *y, const char *remote)
+{
+    bool named = strpbrk(remote, ":/") == NULL; /* an address has no configuration */
+    bool wanted =
+        cli_given(y->c, &opt_git_records) || (y->agreed && named && git_records_ask(remote));
+    y->agreed = false;
+    if (!wanted || y->repeating || cli_given(y->c, &opt_dry_run))
+        return 0;
+    return git_records_add(y->c, remote);
+}
+
+static void prepare_unit(struct syncing *y, const strata_sync_result *r)
+{
+    if (y->c->arg_count > 0)
+        y->unit_remote = cli_format(y->c, "%s", r->remote);
+    sync_unit_note_login(y->c, r->url);
+}
+
+static int sync_one(struct syncing *y, const char *remote)
+{
+    strata_sync_options options = {
+        .size = sizeof options,
+        .dir = y->c->dir,
+        .remote = remote,
+        .dry_run = cli_given(y->c, &opt_dry_run),
+        .agreed = cli_given(y->c, &opt_yes),
+        .network_ms = y->c->wait_ms,
+        .ask = ask,
+        .progress = progress,
+        .arg = y,
+        .ledger = cli_given(y->c, &opt_ledger),
+        .retire = cli_value(y->c, &opt_retire),
+    };
+    strata_sync_result result;
+    y->progress = sync_progress_begin(y->c);
+    int code = strata_sync(y->c->s, &options, &result);
+    if (code != STRATA_OK && code != STRATA_DAMAGED)
+        return cli_fail(y->c, code);
+    if (code == STRATA_OK || result.refused_count > 0)
+        tell(y, &result);
+    if (code == STRATA_OK && cli_given(y->c, &opt_sync_unit))
+        prepare_unit(y, &result);
+    for (size_t i = 1; i < result.refused_count; i++) /* the first is the error below */
+        cli_warn(y->c, "%s cannot be used: %s", result.refused[i].ref, result.refused[i].why);
+    return code == STRATA_OK ? git_records(y, remote) : cli_fail(y->c, code);
+}
+
+static int sync_all(struct syncing *y)
+{
+    int status = 0;
+    for (size_t i = 0; i < y->count; i++) {
+        int one = sync_one(y, y->remotes[i]);
+        status = status == 0 ? one : status;
+    }
+    return status;
+}
+
+static bool worth_trying_again(int status)
+{
+    return status == 0 || status == strata_code_exit(STRATA_TIMEOUT) ||
+           status == strata_code_exit(STRATA_UNAVAILABLE) ||
+           status == strata_code_exit(STRATA_DAMAGED);
+}
+
+/* Leaves out the notices that the round before had too. `last` keeps them. */
+static void put_new_notices(struct cli *c, struct st_buf *last)
+{
+    struct st_buf all = {.alloc = st_alloc_libc()};
+    bool quiet = c->quiet;
+    c->quiet = false; /* as in cli_notices() */
+    for (const char *notice; (notice = strata_next_notice(c->s)) != NULL;) {
+        size_t size = strlen(notice) + 1;
+        if (last->n == 0 || memmem(last->p, last->n, notice, size) == NULL)
+            cli_note(c, "%s", notice);
+        st_buf_add(&all, notice, size);
+    }
+    c->quiet = quiet;
+    st_buf_release(last);
+    *last = all;
+}
+
+static int watch(struct syncing *y, uint64_t interval_ms)
+{
+    ST_AUTO(st_buf_release) struct st_buf notices = {.alloc = st_alloc_libc()};
+    y->watching = true;
+    for (;;) {
+        int status = sync_all(y);
+        if (!worth_trying_again(status))
+            return status;
+        y->repeating |= status == 0;
+        put_new_notices(y->c, &notices);
+        st_sleep_ms(interval_ms);
+
+        /* No other command may have run since a file was saved, so each round records the edits. */
+        cli_update_files(y->c);
+    }
+}
+
+static int add_remote(void *arg, const char *remote)
+{
+    struct syncing *y = arg;
+    if (y->count == REMOTES_MAX)
+        return STRATA_LIMIT;
+    y->remotes[y->count++] = cli_format(y->c, "%s", remote);
+    return 0;
+}
+
+/* Git's hook calls this for every remote. The push continues even if the sync fails. */
+static int before_push(struct cli *c)
+{
+    strata_sync_options options = {.size = sizeof options,
+                                   .dir = c->dir,
+                                   .remote = c->arg_count > 0 ? c->args[0] : "",
+                                   .if_written = true,
+                                   .total_ms = BEFORE_PUSH_MS};
+    strata_sync_result result;
+    if (cli_open(c) != 0 || !git_records_wanted(c, options.remote))
+        return 0;
+    if (strata_sync(c->s, &options, &result) != STRATA_OK)
+        cli_warn(c, "the commits go without their records: %s; `strata sync %s` sends those",
+                 strata_last_error(c->s)->message, options.remote);
+    return 0;
+}
+
+/* The first sync asks for consent, and shows that the remote works. So a unit comes only after it. */
+static int sync_now(struct syncing *y)
+{
+    struct cli *c = y->c;
+    json_auto_t *unit = NULL;
+    int status = sync_all(y);
+    if (status == 0 && cli_given(c, &opt_sync_unit))
+        status = sync_unit_add(c, y->unit_remote, &unit);
+    else if (cli_given(c, &opt_sync_unit))
+        cli_note(c, "no unit was written; fix that, and run this command again");
+
+    int printed = 0;
+    if (json_array_size(c->list) > 0)
+        printed = cli_pack(c, "{s:b,s:O,s:O*}", "dry_run", cli_given(c, &opt_dry_run), "remotes",
+                           c->list, "unit", unit);
+    return status != 0 ? status : printed;
+}
+
+static int remove_unit(struct cli *c)
+{
+    bool removed = false;
+    int status = sync_unit_remove(c, &removed);
+    if (status != 0)
+        return status;
+    if (c->json)
+        return cli_pack(c, "{s:b}", "unit_removed", removed);
+    return cli_done(c, NULL, "%s",
+                    removed ? "removed the sync unit" : "this replica has no sync unit");
+}
+
+static int cmd_sync(struct cli *c)
+{
+    if (cli_given(c, &opt_before_push))
+        return before_push(c);
+    uint64_t interval_ms = cli_duration(c, "--watch", cli_value(c, &opt_watch));
+    if (cli_given(c, &opt_watch) && interval_ms < INTERVAL_MS_MIN)
+        cli_usage(c, "--watch: at least %d s", INTERVAL_MS_MIN / 1000);
+
+    bool adds_unit = cli_given(c, &opt_sync_unit);
+    bool repeats = adds_unit || cli_given(c, &opt_watch);
+    int mode_count = repeats + cli_given(c, &opt_no_unit) + cli_given(c, &opt_dry_run) +
+                     cli_given(c, &opt_retire);
+    if (mode_count > 1)
+        cli_usage(c, "give only one of --watch (or --unit), --no-unit, --dry-run and --retire");
+    if (cli_open(c) != 0)
+        return c->status;
+    if (cli_given(c, &opt_no_unit))
+        return remove_unit(c);
+
+    struct syncing y = {.c = c};
+    int code =
+        c->arg_count > 0 ? add_remote(&y, c->args[0]) : strata_sync_remotes(c->s, add_remote, &y);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (y.count == 0)
+        return cli_usage(c,
+                         "no remote has been agreed to yet: name one, as in `strata sync origin`");
+    if (repeats && !adds_unit)
+        return watch(&y, interval_ms);
+    return sync_now(&y);
+}
+
+/* clang-format off */
+const struct cli_command cli_sync_commands[] = {
+    {"sync", "[REMOTE]", 0, 1,
+     {&opt_dry_run, &opt_yes, &opt_watch, &opt_sync_unit, &opt_no_unit, &opt_ledger,
+      &opt_git_records, &opt_retire, &opt_before_push},
+     "exchange records with other copies through a Git repository",
+     "REMOTE is a remote of the clone, or the address or path of a repository. A plain bare "
+     "repository is enough. Without REMOTE, Strata syncs with every remote that you agreed to "
+     "before. You can interrupt a sync at any time and run it again.\n\n"
+     "Each copy sends its own records, on its own reference under refs/strata/. So all "
+     "copies must share at least one remote. Strata never pushes by force, and leaves Git's "
+     "branches and index alone. It updates tracked files with what it receives.\n\n"
+     "After `strata archive`, a copy sends its snapshot on a new reference. The snapshot has the "
+     "live data of all copies. Strata deletes the old reference once every copy has synced. "
+     "Until then, sync names the copy that it waits for. If that one is gone, give its name or id "
+     "to --retire, on any copy. If it returns, it loses none of its writes.\n\n"
+     "All readers of the remote can read the records. So the first sync with a remote asks for "
+     "your consent. Without a terminal, it needs --yes. The ledger holds claims and operations, "
+     "including their output. It is sent only after --ledger, which also asks once. Other copies "
+     "can then read the ledger, and continue it after `strata coordinator move`.\n\n"
+     "--git-records makes records travel with commits. `git fetch` then receives them from "
+     "REMOTE, and the clone's pre-push hook sends them before the commits. It also makes Git "
+     "merge tracked files with Strata, and turns on merge.autoStash and rebase.autoStash unless "
+     "you have set them. At a terminal, the first sync with a remote offers this. `strata uninit` "
+     "undoes it.\n\n"
+     "--unit syncs once, and then installs and starts a user unit that syncs every "
+     SYNC_UNIT_INTERVAL ", or as --watch says. Each round records the edits of tracked files. A "
+     "replica has one such unit: --unit replaces it, and --no-unit or `strata uninit` removes it.\n\n"
+     "If a push is too large or too slow for the host, Strata sends the records in several smaller "
+     "ones. --wait limits the time of each fetch and each push. The default is 10m.",
+     {{"strata sync origin", "asks only the first time"},
+      {"strata sync origin --git-records", "and from now on with each `git fetch` and `git push`"},
+      {"strata sync", "with all remotes that were agreed to"},
+      {"strata sync origin --unit", "and from now on in the background, also after a reboot"},
+      {"strata sync origin --dry-run", "show what would be sent, and whether there is news"}},
+     cmd_sync, 0},
+    {0},
+};
+/* clang-format on */

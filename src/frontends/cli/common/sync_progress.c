@@ -1,0 +1,27 @@
+/* sync_progress.c - see sync_progress.h. */
+#include "frontends/cli/common/sync_progress.h"
+
+#include <string.h>
+
+/* A shorter run shows nothing. */
+#define PATIENCE_MS 1000
+/* A step that lasts is shown again after this time. */
+#define REPEAT_MS 5000
+
+struct sync_progress sync_progress_begin(const struct cli *c)
+{
+    return (struct sync_progress){.wanted = !c->quiet && !c->json && st_is_terminal(stderr),
+                                  .start_ms = st_clock_ms(ST_CLOCK_AWAKE)};
+}
+
+void sync_progress_show(void *progress, const char *step)
+{
+    struct sync_progress *p = progress;
+    uint64_t now = st_clock_ms(ST_CLOCK_AWAKE), spent = now - p->start_ms;
+    if (!p->wanted || spent < PATIENCE_MS ||
+        (strcmp(step, p->shown) == 0 && now < p->shown_ms + REPEAT_MS))
+        return;
+    p->shown_ms = now;
+    snprintf(p->shown, sizeof p->shown, "%s", step);
+    (void)fprintf(stderr, "strata: %s (%llu s)\n", step, (unsigned long long)(spent / 1000));
+}

@@ -1,0 +1,17 @@
+/* sync_progress.h - shows at a terminal what a long sync or join is doing. */
+#ifndef CLI_SYNC_PROGRESS_H
+#define CLI_SYNC_PROGRESS_H
+
+#include "frontends/cli/common/cli.h"
+
+struct sync_progress {
+    bool wanted;
+    uint64_t start_ms, shown_ms;
+    char shown[64]; /* the last step */
+};
+
+struct sync_progress sync_progress_begin(const struct cli *c);
+/* Fits the `progress` of the library's options. */
+void sync_progress_show(void *progress, const char *step);
+
+#endif

@@ -1,0 +1,33 @@
+/* timed_question.c - a question that does not hold up a command whose person has left. */
+#include "frontends/cli/common/cli.h"
+
+#include "base/os/terminal.h"
+
+#define PATIENCE_MS 60000
+#define LOOK_MS     200
+
+bool cli_can_ask(void)
+{
+    return st_is_in_foreground() && st_is_terminal(stderr) && cli_agent_variable() == NULL;
+}
+
+enum cli_answer cli_confirm_in_time(void)
+{
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_BOOT);
+    (void)fputs(" [y/N] ", stderr);
+    (void)fflush(stderr);
+
+    int first = 0;
+    while (st_clock_ms(ST_CLOCK_BOOT) - since_ms < PATIENCE_MS) {
+        int byte = st_terminal_read(LOOK_MS);
+        if (byte == ST_TERMINAL_GONE)
+            break;
+        if (byte == '\n')
+            return first == 'y' || first == 'Y' ? CLI_ANSWER_YES : CLI_ANSWER_NO;
+        if (first == 0 && byte > ' ')
+            first = byte;
+    }
+
+    (void)fputc('\n', stderr);
+    return CLI_ANSWER_NONE;
+}

@@ -1,0 +1,87 @@
+/* cmd_lock.c - `lock NAME -- COMMAND`: the lock is held and renewed while the command lives. */
+#include "frontends/cli/common/cli.h"
+#include "runner/host/child.h"
+
+#include <inttypes.h>
+
+#define TTL_MS_DEFAULT 30000
+
+struct holding {
+    struct cli *c;
+    uint64_t token;
+    struct child_term term;
+};
+
+static void renew(void *arg)
+{
+    struct holding *h = arg;
+    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
+    int code = reach_lock_renew(h->c->s, h->c->args[0], h->token, h->term.ms);
+    child_term_renewed(&h->term, code, asked_ms);
+}
+
+/* `run_fd`: as long as a descendant has it, and the term lasts, no other process gets the lock. */
+static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, int run_fd)
+{
+    struct holding h = {c, lock->token, child_term_begin(ttl_ms, lock->left_ms)};
+    const char *const environment[] = {cli_format(c, "STRATA_FENCE=%" PRIu64, h.token), NULL};
+    struct child child = {
+        .process = {.argv = c->args + 1, .environment = {environment}, .inherit_fd = run_fd},
+        .term = &h.term,
+        .tick = renew,
+        .tick_arg = &h,
+        .tick_ms = ttl_ms / 4,
+    };
+    child_run(cli_host(c), &child);
+    if (!h.term.lost)
+        (void)reach_lock_release(c->s, c->args[0], h.token);
+    if (cli_refuse_program(c, c->args[1], child.process.error) != 0)
+        return c->status;
+    if (!h.term.lost)
+        return child.process.status;
+
+    const char *why = c->s != NULL ? "the process was delayed, and could not renew the lock in time"
+                                   : "the server has not renewed the lock in time";
+    return cli_error(c, STRATA_CONFLICT,
+                     cli_format(c, "%s; run it again if it is still wanted", why),
+                     "the lock %s was lost, the command was ended", c->args[0]);
+}
+
+static int cmd_lock(struct cli *c)
+{
+    uint64_t ttl_ms = cli_ms(c, &opt_ttl, TTL_MS_DEFAULT), run = 0;
+    if (ttl_ms < 100)
+        cli_usage(c, "--ttl is at least 100ms: a shorter term ends before its renewal");
+    if (c->arg_count < 2)
+        return cli_usage(
+            c, "which command? strata lock NAME -- COMMAND; or did you mean `strata lock list`?");
+    cli_refuse_program(c, c->args[1], child_check(cli_host(c), c->args[1]));
+    if (cli_open(c) != 0)
+        return c->status;
+    strata_lock lock;
+    int run_fd = -1;
+    int code = reach_run_begin(c->s, &run, &run_fd);
+    if (code == STRATA_OK)
+        code = reach_lock_acquire(c->s, c->args[0], ttl_ms, cli_ms(c, &opt_wait, 0), run, &lock);
+    int status = code == STRATA_OK ? run_locked(c, &lock, ttl_ms, run_fd) : cli_fail(c, code);
+    if (run_fd >= 0)
+        strata_run_end(c->s, run, run_fd);
+    return status;
+}
+
+/* clang-format off */
+const struct cli_command cli_lock_commands[] = {
+    {"lock", "NAME -- COMMAND [ARGUMENT ...]", 1, 4096, {&opt_ttl},
+     "run a command while holding a lock",
+     "Strata renews the lock while the command runs. The default term (--ttl) is 30s. If a "
+     "renewal comes too late, or Strata is killed, the command and its process group are asked to "
+     "stop. They are killed before the term ends.\n\n"
+     "A descendant that left the group keeps running. It can check STRATA_FENCE in its "
+     "environment, a token that only grows (see `strata help fence`).\n\n"
+     "Without --wait, Strata does not wait for the lock. The exit status is the command's own, "
+     "113 if the lock was lost, or 115 if waiting timed out.",
+     {{"strata lock deploy --wait 10s -- ./deploy.sh", "one at a time"}},
+     cmd_lock, CLI_WRAPS},
+    {0},
+};
+/* clang-format on */

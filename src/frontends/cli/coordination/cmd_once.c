@@ -1,0 +1,543 @@
+/*
+ * cmd_once.c - `strata once`: runs a command at most once across all agents and restarts, keeps
+ * what it printed, and gives that back to every later caller. `strata spend` adds an amount.
+ *
+ * engine/strong/rules/once_result.h says what is kept.
+ *
+ * A server cannot see this process. So through STRATA_URL, the run has a term. After the term, the
+ * operation is in doubt and may be run again, so the command must not outlive it.
+ *
+ * Exit: the command's own status, also for a repeat; Strata's are 110 plus the code.
+ */
+#include "actions/output/evidence.h"
+#include "actions/output/once_advice.h"
+#include "actions/remote/remote_settings.h"
+#include "base/util/alloc.h"
+#include "frontends/cli/common/typed_numbers.h"
+#include "runner/host/child.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+static const struct cli_option opt_private = {
+    "--private", 0, NULL, "record only a hash of the action, for example if it contains a secret",
+    0};
+static const struct cli_option opt_timeout = {
+    "--timeout", 0, "DURATION", "stop the command after this time; its outcome is then unknown", 0};
+static const struct cli_option opt_nothing_on = {"--nothing-happened-on", 0, "STATUS[,STATUS]",
+                                                 "exit statuses that mean that nothing happened",
+                                                 0};
+static const struct cli_option opt_check = {
+    "--check", 0, "COMMAND",
+    "with --class queryable: a shell command that exits with 0 if the action happened", 0};
+
+static const struct cli_option opt_retries = {
+    "--retry", 0, "N", "run it again if nothing happened, up to N more times in this call", 0};
+static const struct cli_option opt_retry_pause = {
+    "--retry-in", 0, "DURATION", "the pause before the first retry (default: 1s)", 0};
+/* In the order of STRATA_ONCE_PER_HOUR and the periods after it. */
+static const struct cli_option opt_once_per = {"--per", 0, "hour|day|week|month",
+                                               "run it once in each such period", 0};
+static const struct cli_option opt_period_zone = {
+    "--tz", 0, "ZONE", "with --per: the time zone; default: this machine's", 0};
+static const struct cli_option opt_up_to = {
+    "--up-to", 0, NULL, "the amount is the most that it can cost; settle the real cost afterwards",
+    0};
+
+static const struct cli_option opt_run_term = {
+    "--term", 0, "DURATION",
+    "with STRATA_URL: stop the command if the server is away for this long; default: 2m", 0};
+
+/* Long enough for a restart of the server. A job that vanishes is noticed after this time. */
+#define TERM_MS_DEFAULT  120000
+#define TERM_MS_MIN      1000
+#define RENEWALS_IN_TERM 8
+
+/* With the default pauses, this many retries take most of a day. */
+#define RETRIES_MAX      1000
+#define PAUSE_MS_DEFAULT 1000
+/* Pauses double until they reach this: a service that is back should not wait much longer. */
+#define PAUSE_MS_LONG 60000
+
+/* Interval between checks of another process's run. Milliseconds. */
+#define POLL_MS        50
+#define POLL_SERVER_MS 500
+
+/* Statuses of --nothing-happened-on; one program has no more ways to say no. */
+#define NOTHING_MAX 16
+
+/* Time limit of a check command. Milliseconds. */
+#define CHECK_MS_MAX 60000
+
+/* How long an executor that is cut off from its cluster keeps its result. Then a person is faster. */
+#define REPORT_PATIENCE_MS (10ull * 60 * 1000)
+#define REPORT_PAUSE_MS    500
+
+struct once {
+    struct cli *c;
+    const char *key;
+    strata_op_request request;
+    int class;               /* as the ledger has it: from the first caller */
+    bool means_nothing[256]; /* by exit status */
+    bool cost_unknown;       /* a spend has failed, and may or may not have paid */
+    bool refused;            /* our last run ended with such a status, and that is recorded */
+
+    /* Of our own run. */
+    uint64_t token;
+    struct child_term term; /* only with a server */
+    bool came_late;         /* the term was over when the grant arrived */
+};
+
+/* --- arguments -------------------------------------------------------------------------------- */
+
+static strata_op_request read_request(struct cli *c)
+{
+    char here[STRATA_PATH_SIZE];
+    strata_op_request request = {
+        .size = sizeof request,
+        .key = cli_value(c, &opt_key),
+        .op_class = cli_choice(c, &opt_class, STRATA_NAKED),
+        .valid_for_ms = cli_ms(c, &opt_valid_for, 0),
+        .needs_approval = cli_given(c, &opt_needs_approval),
+        .command = cli_given(c, &opt_private) ? "" : cli_shell_line(c, c->args),
+        .directory = st_real_path(".", here) ? cli_format(c, "%s", here) : NULL,
+        .task = getenv("STRATA_TASK"),
+        .term_ms = remote_is_used() ? cli_ms(c, &opt_run_term, TERM_MS_DEFAULT) : 0,
+    };
+
+    if (request.op_class < 0)
+        cli_usage(c, "--class is naked, keyed, queryable or idempotent, not `%s`",
+                  cli_value(c, &opt_class));
+    if (request.key == NULL)
+        cli_usage(c, "--key names what must not happen twice");
+    if (cli_given(c, &opt_valid_for) && request.op_class != STRATA_KEYED)
+        cli_usage(c, "--valid-for is for --class keyed");
+    if (cli_ms(c, &opt_run_term, TERM_MS_DEFAULT) < TERM_MS_MIN)
+        cli_usage(c, "--term is at least 1s: a shorter one ends before its renewal");
+    return request;
+}
+
+static void read_nothing(struct once *o, char *list)
+{
+    for (int count = 0; list != NULL && *list != '\0'; count++) {
+        if (count == NOTHING_MAX)
+            cli_usage(o->c,
+                      "--nothing-happened-on takes up to %d exit statuses, separated by commas",
+                      NOTHING_MAX);
+        o->means_nothing[cli_number(o->c, opt_nothing_on.name, strsep(&list, ","), 255)] = true;
+    }
+    if (o->means_nothing[0])
+        cli_usage(o->c, "exit status 0 means that it happened");
+}
+
+/* --- the kept result -------------------------------------------------------------------------- */
+
+static struct st_buf result_make(struct cli *c, const struct child *child)
+{
+    struct st_buf result = {.alloc = st_alloc_libc()};
+    st_buf_add_text(&result,
+                    cli_format(c, ST_ONCE_RESULT_OPENING "%d out=%zu err=%zu cut=%d\n",
+                               child->process.status, child->out.n, child->err.n, child->cut));
+    st_buf_add(&result, child->out.p, child->out.n);
+    st_buf_add(&result, child->err.p, child->err.n);
+    return result;
+}
+
+static int replay(struct once *o, const strata_operation *op)
+{
+    struct st_once_result k;
+    char stamp[OUT_STAMP_SIZE];
+    out_stamp(op->ended_ms, stamp);
+    const char *holder = out_holder(op->holder);
+    if (!out_once_result(op, &k)) {
+        cli_note(o->c, "not run again: %s was done %s (%s)%s%s; %s", o->key, stamp, holder,
+                 op->evidence[0] != '\0' ? ": " : "", op->evidence,
+                 op->result_size > 0 ? "this is its result" : "no output of it was kept");
+        fwrite(op->result, 1, op->result_size, stdout);
+        return 0;
+    }
+    /* Scripts take one line of standard error for the note, and the rest for the command's. */
+    const char *failed = k.exit != 0 ? cli_format(o->c, "; %s", once_again(o->key).text) : "";
+    cli_note(o->c, "not run again: %s ran %s (%s, exit %d); this is its output%s", o->key, stamp,
+             holder, k.exit, failed);
+    fwrite(k.out.p, 1, k.out.n, stdout);
+    (void)cli_flush(o->c);
+    fwrite(k.err.p, 1, k.err.n, stderr);
+    if (k.cut)
+        cli_note(o->c, "its output was longer than what is kept");
+    return k.exit;
+}
+
+/* --- running ---------------------------------------------------------------------------------- */
+
+/* Of our own run, which has ended. */
+static int in_doubt(struct once *o, const char *why)
+{
+    bool repeatable = o->class == STRATA_IDEMPOTENT || o->class == STRATA_KEYED;
+    const char *next = repeatable ? "do not use another key; the next call with this one runs it "
+                                    "again, as its class allows"
+                                  : ONCE_ADVICE_IN_DOUBT;
+    return cli_error(o->c, STRATA_OUTCOME_UNKNOWN, next, "%s: %s", o->key, why);
+}
+
+/* Reports a result or, with a proof, that nothing happened. Waits for a cluster that does not answer. */
+static int record_end(struct once *o, uint64_t token, int executor, const char *proof,
+                      struct st_str result)
+{
+    struct cli *c = o->c;
+    uint64_t start = st_clock_ms(ST_CLOCK_AWAKE);
+    for (bool first = true;; first = false) {
+        int code = o->cost_unknown ? reach_spend_make_unknown(c->s, o->key) : STRATA_OK;
+        if (code == STRATA_OK)
+            code = proof != NULL ? reach_op_refuse(c->s, o->key, token, proof, executor)
+                                 : reach_op_report(c->s, o->key, token, result, executor);
+        bool unanswered =
+            code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN || code == STRATA_TIMEOUT;
+        bool is_cluster = c->s != NULL && strata_ledger_is_shared(c->s);
+        if (!unanswered || !is_cluster ||
+            st_clock_ms(ST_CLOCK_AWAKE) - start >= cli_ms(c, &opt_wait, REPORT_PATIENCE_MS))
+            return code;
+        if (first)
+            cli_warn(
+                c,
+                "%s has ended, but the cluster does not answer; Strata keeps trying to record that",
+                o->key);
+        st_sleep_ms(REPORT_PAUSE_MS);
+    }
+}
+
+/* The command has ended, or never began. */
+static int finish(struct once *o, uint64_t token, int executor, const struct child *child)
+{
+    struct cli *c = o->c;
+    const struct st_process *p = &child->process;
+    int code;
+    if (p->error != 0) {
+        char *proof = cli_format(c, "the command could not be executed: %s", strerror(p->error));
+        code = record_end(o, token, executor, proof, ST_STR(""));
+        int status = cli_error(c, st_machine_failed(p->error) ? STRATA_IO : STRATA_USAGE,
+                               "nothing happened", "%s", proof);
+        return code == STRATA_OK ? status : cli_exit(c, code);
+    }
+    if (o->came_late) {
+        const char *proof = "its term ended before the command could start";
+        code = record_end(o, token, executor, proof, ST_STR(""));
+        if (code != STRATA_OK)
+            return in_doubt(o, "it did not run, but that could not be recorded");
+        return cli_error(c, STRATA_UNAVAILABLE, once_again(o->key).text, "%s: %s", o->key, proof);
+    }
+    if (o->term.lost) {
+        (void)reach_op_abandon(c->s, o->key, token, executor);
+        return in_doubt(o,
+                        "it was stopped, because the server has not renewed its term; what it did "
+                        "until then is unknown");
+    }
+    if (child->timed_out || p->signal != 0) {
+        const char *how = child->timed_out ? "ended after its time-out"
+                                           : cli_format(c, "killed (signal %d, %s)", p->signal,
+                                                        strsignal(p->signal));
+        (void)reach_op_abandon(c->s, o->key, token, executor);
+        return in_doubt(o, cli_format(c, "it was %s; what it did until then is unknown", how));
+    }
+    if (o->means_nothing[(uint8_t)p->status]) {
+        code =
+            record_end(o, token, executor, cli_format(c, "exit status %d", p->status), ST_STR(""));
+        o->refused = code == STRATA_OK && p->forwarded == 0;
+    } else {
+        struct st_buf result = result_make(c, child);
+        if (result.failed) {
+            st_buf_release(&result);
+            st_fd_close(&executor);
+            return in_doubt(o, "it ran, but there was no memory to keep its result");
+        }
+        o->cost_unknown = o->request.budget != NULL && p->status != 0;
+        code = record_end(o, token, executor, NULL, st_buf_str(&result));
+        st_buf_release(&result);
+    }
+    if (code == STRATA_OK)
+        return p->status;
+    (void)cli_fail(c, code);
+    return in_doubt(o, "it ran, but that could not be recorded");
+}
+
+static int ask_for_cost(void *c, const strata_spend *x)
+{
+    if (x->state == STRATA_SPEND_UNSETTLED)
+        cli_note(c,
+                 "%s %s stay set aside until the real cost is known: strata spend settle %s COST",
+                 strata_amount_text(x->set_aside).text, x->unit, say_name(x->key).text);
+    return 0;
+}
+
+static void renew(void *arg)
+{
+    struct once *o = arg;
+    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
+    int code = reach_op_renew(o->c->s, o->key, o->token, o->term.ms);
+    child_term_renewed(&o->term, code, asked_ms);
+}
+
+static void watch_term(struct once *o, uint64_t left_ms, struct child *child)
+{
+    o->term = child_term_begin(o->request.term_ms, left_ms);
+    o->came_late = st_clock_ms(ST_CLOCK_BOOT) >= o->term.until_ms;
+    child->term = &o->term;
+    child->tick = renew;
+    child->tick_arg = o;
+    child->tick_ms = o->term.ms / RENEWALS_IN_TERM;
+}
+
+static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
+{
+    struct reach_output output = reach_output_begin(o->c->s, STRATA_OUTPUT_OPERATION, o->key);
+    const char *const environment[] = {
+        cli_format(o->c, "STRATA_OP_KEY=%s", o->key),
+        cli_format(o->c, "STRATA_FENCE=%" PRIu64, token),
+        o->request.budget != NULL
+            ? cli_format(o->c, "STRATA_AMOUNT=%s", strata_amount_text(o->request.amount).text)
+            : NULL,
+        NULL};
+    struct child child = {
+        .process = {.argv = o->c->args, .environment = {environment}, .inherit_fd = executor},
+        .timeout_ms = cli_ms(o->c, &opt_timeout, 0),
+        .keep = CHILD_KEEP_ONCE,
+        .output = &output,
+    };
+    o->token = token;
+    if (o->request.term_ms != 0)
+        watch_term(o, left_ms, &child);
+
+    bool succeeded = child_run(cli_host(o->c), &child);
+    reach_output_end(&output, succeeded);
+    int status = finish(o, token, executor, &child);
+    if (o->request.budget != NULL)
+        (void)reach_spend_get(o->c->s, o->key, ask_for_cost, o->c);
+    child_release(&child);
+    return status;
+}
+
+/* --- the answers ------------------------------------------------------------------------------ */
+
+static int answered(struct once *o, const strata_op_answer *a)
+{
+    if (a->answer == STRATA_OP_REPLAY)
+        return replay(o, &a->operation);
+    struct once_advice advice = once_advice(o->key, a);
+    if (a->answer == STRATA_OP_ENDED && cli_given(o->c, &opt_nothing_on) &&
+        !cli_given(o->c, &opt_retries))
+        advice.next = cli_format(o->c, "if the command itself said so, --retry 3 runs it again; %s",
+                                 advice.next);
+    bool later = a->answer == STRATA_OP_BUSY || a->answer == STRATA_OP_APPROVAL;
+    int code = a->answer == STRATA_OP_DOUBT ? STRATA_OUTCOME_UNKNOWN
+               : later                      ? STRATA_TIMEOUT
+                                            : STRATA_CONFLICT;
+    return cli_error(o->c, code, advice.next, "%s%s", code == STRATA_CONFLICT ? "not run: " : "",
+                     advice.state);
+}
+
+/* Runs --check for an operation in doubt. True if the action happened, and that is recorded. */
+static bool checked(struct once *o)
+{
+    const char *const argv[] = {"/bin/sh", "-c", cli_value(o->c, &opt_check), NULL};
+    const char *const environment[] = {cli_format(o->c, "STRATA_OP_KEY=%s", o->key), NULL};
+    struct child child = {.process = {.argv = argv, .environment = {environment}},
+                          .timeout_ms = CHECK_MS_MAX,
+                          .keep = CHILD_KEEP_ONCE,
+                          .silent = true};
+    char evidence[400];
+    out_clean(cli_format(o->c, "the check command ended with 0: %.300s", argv[2]), evidence,
+              sizeof evidence);
+    bool happened =
+        child_run(cli_host(o->c), &child) &&
+        reach_op_checked(o->c->s, o->key, evidence, st_buf_str(&child.out)) == STRATA_OK;
+    child_release(&child);
+    return happened;
+}
+
+/* Waiting is a sign of life. */
+static void pause_for(const struct once *o, uint64_t ms)
+{
+    for (uint64_t waited = 0; waited < ms; waited += POLL_MS) {
+        strata_agent_sign(o->c->s, "once");
+        st_sleep_ms(POLL_MS);
+    }
+}
+
+static int once_run(struct once *o)
+{
+    uint64_t start = st_clock_ms(ST_CLOCK_BOOT), wait_ms = cli_ms(o->c, &opt_wait, UINT64_MAX);
+    bool asked = !cli_given(o->c, &opt_check), may_retry = cli_given(o->c, &opt_retries);
+    for (uint32_t retried_run = 0;;) {
+        strata_op_answer a;
+        uint64_t left_ms;
+        int code = reach_op_begin(o->c->s, &o->request, &a, &left_ms);
+        if (code != STRATA_OK)
+            return cli_fail(o->c, code);
+        o->class = a.operation.op_class;
+        if (a.answer == STRATA_OP_RUN)
+            return run(o, a.token, a.executor, left_ms);
+        if (a.answer == STRATA_OP_ENDED && may_retry && a.operation.runs != retried_run) {
+            retried_run = a.operation.runs;
+            code = reach_op_retry(o->c->s, o->key);
+            if (code != STRATA_OK && code != STRATA_CONFLICT)
+                return cli_fail(o->c, code);
+            continue;
+        }
+        if (a.answer == STRATA_OP_DOUBT && !asked) {
+            asked = true;
+            if (checked(o))
+                continue;
+        }
+        if (a.answer != STRATA_OP_BUSY || st_clock_ms(ST_CLOCK_BOOT) - start >= wait_ms)
+            return answered(o, &a);
+        /* Only looking, until something changes: the ledger need not be written for that. */
+        strata_operation op;
+        do {
+            pause_for(o, o->c->s != NULL ? POLL_MS : POLL_SERVER_MS);
+            code = reach_op_get(o->c->s, o->key, &op);
+        } while (code == STRATA_OK && st_clock_ms(ST_CLOCK_BOOT) - start < wait_ms &&
+                 (op.state == STRATA_OP_GRANTED || op.state == STRATA_OP_EXECUTING) && op.alive);
+    }
+}
+
+static int once_with_retries(struct once *o, uint64_t retries)
+{
+    uint64_t pause_ms = cli_ms(o->c, &opt_retry_pause, PAUSE_MS_DEFAULT);
+    for (uint64_t retry = 1;; retry++) {
+        o->refused = false;
+        int status = once_run(o);
+        if (!o->refused || retry > retries)
+            return status;
+        cli_note(o->c, "nothing happened (exit status %d); retry %" PRIu64 " of %" PRIu64 " in %s",
+                 status, retry, retries, say_span(pause_ms).text);
+        pause_for(o, pause_ms);
+        pause_ms *= pause_ms < PAUSE_MS_LONG ? 2 : 1;
+    }
+}
+
+/* -1: the key is for all time. */
+static int read_period(struct cli *c)
+{
+    int per = cli_choice(c, &opt_once_per, -1);
+    if (per < 0 && cli_given(c, &opt_once_per))
+        cli_usage(c, "--per is hour, day, week or month, not `%s`", cli_value(c, &opt_once_per));
+    if (per < 0 && cli_given(c, &opt_period_zone))
+        cli_usage(c, "--tz is for --per");
+    return per;
+}
+
+/* `budget` may be NULL. */
+static int once(struct cli *c, const char *budget, uint64_t amount)
+{
+    struct once o = {.c = c, .key = cli_value(c, &opt_key), .request = read_request(c)};
+    o.request.budget = budget;
+    o.request.amount = amount;
+    o.request.up_to = cli_given(c, &opt_up_to);
+    uint64_t retries = cli_number(c, "--retry", cli_value(c, &opt_retries), RETRIES_MAX);
+    if (cli_given(c, &opt_retries) && !cli_given(c, &opt_nothing_on))
+        cli_usage(c,
+                  "--retry needs --nothing-happened-on: which exit status makes a new run safe?");
+    if (cli_given(c, &opt_retry_pause) && !cli_given(c, &opt_retries))
+        cli_usage(c, "--retry-in is for --retry");
+    if (cli_given(c, &opt_nothing_on))
+        read_nothing(&o, cli_format(c, "%s", cli_value(c, &opt_nothing_on)));
+    if (cli_given(c, &opt_check) && o.request.op_class != STRATA_QUERYABLE)
+        cli_usage(c, "--check is for --class queryable");
+    int per = read_period(c);
+    int error = child_check(cli_host(c), c->args[0]);
+    if (error != 0)
+        cli_refuse(c, STRATA_USAGE, "nothing was recorded", "cannot run %s: %s", c->args[0],
+                   strerror(error));
+    if (cli_open(c) != 0)
+        return c->status;
+
+    /* The period is that of the call, however long it waits or retries. */
+    char period_key[STRATA_NAME_SIZE_MAX + 1];
+    if (per >= 0) {
+        int code =
+            reach_op_period_key(c->s, o.key, per, cli_value(c, &opt_period_zone), period_key);
+        if (code != STRATA_OK)
+            return cli_fail(c, code);
+        o.key = o.request.key = period_key;
+    }
+
+    /* The key is bound to the arguments, not to the directory. */
+    struct st_buf parameters = {.alloc = st_alloc_libc()};
+    for (size_t i = 0; i < c->arg_count; i++)
+        st_buf_add(&parameters, c->args[i], strlen(c->args[i]) + 1);
+    o.request.parameters = parameters.p;
+    o.request.parameters_size = parameters.n;
+    int status = parameters.failed ? cli_fail(c, STRATA_NO_MEMORY) : once_with_retries(&o, retries);
+    st_buf_release(&parameters);
+    return status;
+}
+
+static int cmd_once(struct cli *c)
+{
+    return once(c, NULL, 0);
+}
+
+static int cmd_spend(struct cli *c)
+{
+    const char *budget = c->args[0];
+    uint64_t amount = cli_amount(c, c->args[1]);
+    c->args += 2;
+    c->arg_count -= 2;
+    return once(c, budget, amount);
+}
+
+/* clang-format off */
+const struct cli_command cli_once_commands[] = {
+    {"once", "-- COMMAND [ARGUMENT ...]", 1, 4096,
+     {&opt_key, &opt_once_per, &opt_period_zone, &opt_class, &opt_valid_for, &opt_timeout,
+      &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause, &opt_check,
+      &opt_private, &opt_run_term},
+     "run a command at most once, across all agents and restarts",
+     "The first caller of a key runs the command. While it runs, other callers wait; --wait "
+     "limits that. As long as the result is kept, later callers get the same output and exit "
+     "status, byte for byte. Strata keeps up to 64,512 bytes each of standard output and standard "
+     "error. The command's environment has STRATA_OP_KEY and STRATA_FENCE.\n\n"
+     "With --per, the command runs once in each hour, day, week or month, on all machines of a "
+     "cluster together. Strata adds the period to the key, as in brief@2026-12-26. A week begins "
+     "on Monday.\n\n"
+     "A command that fails may have had its effect, so its failure is kept too. `strata pending` "
+     "lists it, and a person can let it run once more with `strata op again`.\n\n"
+     "`strata op show` has the command and its last output. The command goes into the ledger, and "
+     "with `sync --ledger` to other copies; --private leaves it out.\n\n"
+     "If a run exits with a status of --nothing-happened-on, --retry starts a new run under the "
+     "same key. The pauses double, up to about a minute. The earlier run may be that of an "
+     "earlier call: then --retry 0 runs it one more time. What a person rejected stays rejected, "
+     "and each run needs its own approval.\n\n"
+     "If the process dies while the command runs, the outcome is unknown, and the operation is in "
+     "doubt. It does not run again until a person finds out what happened and runs `strata op "
+     "settle`.\n\n"
+     "With --class idempotent, or keyed within --valid-for, an operation in doubt runs again "
+     "without a person. With --class queryable, Strata runs the --check command. If the check "
+     "exits with 0, the action happened, and the check's output is the result. Only a person can "
+     "declare that nothing happened, because the effect may still arrive.\n\n"
+     "The exit status is the command's own. Strata's own statuses are 110 higher than usual: 113 "
+     "the key stands for another action, 115 timed out, 116 unavailable, 117 in doubt.",
+     {{"strata once --key deploy-42 -- ./deploy.sh staging", "deploys once"},
+      {"strata once --key brief --per day -- ./send-brief", "in the crontab of each machine"},
+      {"strata once --key mail-7 --nothing-happened-on 75 --retry 3 -- ./send-mail 7",
+       "exit 75 means that nothing was sent: try again"},
+      {"strata once --key pay-9 --needs-approval -- ./pay 9", "a person approves first"}},
+     cmd_once, CLI_WRAPS},
+    {"spend", "BUDGET AMOUNT -- COMMAND [ARGUMENT ...]", 3, 4096,
+     {&opt_key, &opt_up_to, &opt_once_per, &opt_period_zone, &opt_class, &opt_valid_for,
+      &opt_timeout, &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause,
+      &opt_check, &opt_private, &opt_run_term},
+     "run a command at most once, if its amount fits a budget",
+     "This is `strata once` with an amount, which the command finds in STRATA_AMOUNT. Strata sets "
+     "the amount aside before the command runs. If the command exits with 0, it is spent. After a "
+     "status of --nothing-happened-on, it returns to the budget.\n\n"
+     "It stays set aside while the operation is in doubt. With --up-to, or after any other exit "
+     "status, it stays set aside until `strata spend settle` records the real cost.\n\n"
+     "If the amount does not fit, the command does not run, and the exit status is 114.",
+     {{"strata spend ads 12.50 --key invoice-77 -- ./pay.sh", "pays once"},
+      {"strata spend gpu --up-to 30 --key render-3 -- ./render.sh", "the cost is not known yet"}},
+     cmd_spend, CLI_WRAPS},
+    {0},
+};
+/* clang-format on */

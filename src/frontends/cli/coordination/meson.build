@@ -1,0 +1,7 @@
+program_sources += files(
+  'cmd_coordinator.c',
+  'cmd_lock.c',
+  'cmd_log_ops.c',
+  'cmd_once.c',
+  'operator_check.c',
+)

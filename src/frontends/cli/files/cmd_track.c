@@ -1,0 +1,178 @@
+/*
+ * cmd_track.c - tracked files: track, untrack, append.
+ */
+#include "api/files/front_files.h"
+#include "frontends/cli/common/cli.h"
+#include "frontends/cli/common/git_driver_setup.h"
+#include "frontends/cli/files/git_records_setup.h"
+#include "frontends/cli/files/track_remarks.h"
+
+static const struct cli_option opt_seen_file = {
+    "--seen", 0, NULL, "the agent has read FILE: merge its next edit against the current text", 0};
+static const struct cli_option opt_take_file = {
+    "--take", 0, NULL,
+    "record the text of FILE as the next version, without a merge; missing lines are removed; with "
+    "DIR/: also delete its missing files on all replicas",
+    0};
+static const struct cli_option opt_except = {
+    "--except", 0, "PATH", "never share this file or DIR/ of the directory; can be repeated",
+    CLI_OPTION_REPEATS};
+
+static int visit_file(void *arg, const strata_tracked *file)
+{
+    struct cli *c = arg;
+    c->listed++;
+    if (c->json) {
+        json_t *one = json_pack("{s:o,s:b,s:b}", "file", cli_string(file->path), "pattern",
+                                file->pattern, "held", file->held);
+        return cli_append(c->list,
+                          file->directory ? out_json_set(one, "directory", json_true()) : one);
+    }
+    const char *held = file->held ? " (as Git has put it there, until it is edited)" : "";
+    cli_line("%s%s", file->path, file->pattern ? " (and what matches later)" : held);
+    return 0;
+}
+
+/* Calls fn for every FILE; the first that fails ends it. */
+static int call_each(struct cli *c, int (*fn)(strata *s, const char *path), const char *did)
+{
+    for (size_t i = 0; i < c->arg_count; i++) {
+        int code = fn(c->s, c->args[i]);
+        if (code != STRATA_OK)
+            return cli_fail(c, code);
+        if (c->json)
+            (void)cli_append(c->list, cli_string(c->args[i]));
+        else if (!c->quiet)
+            cli_line("%s %s", c->args[i], did);
+    }
+    return 0;
+}
+
+static int each_file(struct cli *c, int (*fn)(strata *s, const char *path), const char *did)
+{
+    int status = call_each(c, fn, did);
+    return status == 0 && c->json ? cli_pack(c, "{s:O}", "files", c->list) : status;
+}
+
+static int list_tracked(struct cli *c)
+{
+    int code = strata_file_each(c->s, visit_file, c);
+    if (code != STRATA_OK || c->listed == 0)
+        return cli_listed(
+            c, code, "files",
+            "no file is tracked here; `strata track ./` tracks the notes of this directory");
+    return track_answer(c);
+}
+
+static int count_file(void *count, const strata_tracked *file)
+{
+    *(size_t *)count += !file->pattern;
+    return 0;
+}
+
+static int track_given(struct cli *c)
+{
+    for (size_t i = 0; i < c->repeat_count; i++) {
+        int code = st_track_except(c->s, c->repeated[i]);
+        if (code != STRATA_OK)
+            return cli_fail(c, code);
+    }
+
+    bool has_rule = false;
+    for (size_t i = 0; i < c->arg_count; i++)
+        has_rule = has_rule || out_ends_with(c->args[i], "/") || strpbrk(c->args[i], "*?[") != NULL;
+    if (!has_rule)
+        return each_file(c, strata_track, "is tracked");
+
+    int status = call_each(c, strata_track, "is tracked");
+    if (status != 0)
+        return status;
+
+    size_t count = 0;
+    if (!c->json && strata_file_each(c->s, count_file, &count) == STRATA_OK)
+        cli_note(c, "%zu %s tracked now; `strata track` lists them", count,
+                 count == 1 ? "file is" : "files are");
+    return track_answer(c);
+}
+
+static int cmd_track(struct cli *c)
+{
+    bool seen = cli_given(c, &opt_seen_file), take = cli_given(c, &opt_take_file);
+    if (seen && take)
+        return cli_usage(c, "--seen and --take do not go together");
+    if (c->arg_count == 0 && (seen || take))
+        return cli_usage(c, "%s needs a FILE", seen ? "--seen" : "--take");
+    if (c->repeat_count > 0 && (c->arg_count == 0 || seen || take))
+        return cli_usage(c, "--except goes with a directory or pattern to track");
+    int status = cli_open(c);
+    if (status != 0)
+        return status;
+    if (c->arg_count == 0)
+        return list_tracked(c);
+    if (seen)
+        return each_file(c, strata_file_seen, "is marked as read");
+    if (take)
+        return each_file(c, strata_file_take, "is now the current version");
+    status = track_given(c);
+    /* Where a person has agreed that records travel with commits, Git merges the file with us,
+     * too. */
+    if (status == 0 && git_records_wanted(c, NULL))
+        status = git_driver_tracked(c);
+    return status;
+}
+
+static int cmd_untrack(struct cli *c)
+{
+    return each_file(c, strata_untrack, "is no longer tracked; its text stays");
+}
+
+static int cmd_append(struct cli *c)
+{
+    struct st_str text = cli_text(c, "TEXT", c->args[1], STRATA_VALUE_SIZE_MAX);
+    if (cli_open(c) != 0)
+        return c->status;
+    c->files_scanned_ms = 0; /* the file may be new to a tracked directory */
+    int code = strata_append(c->s, c->args[0], text.p, text.n);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_pack(c, "{s:o,s:I}", "file", cli_string(c->args[0]), "bytes",
+                        (json_int_t)text.n);
+    return cli_done(c, NULL, "appended to %s", c->args[0]);
+}
+
+/* clang-format off */
+const struct cli_command cli_track_commands[] = {
+    {"track", "[FILE ...]", 0, 1024, {&opt_seen_file, &opt_take_file, &opt_except},
+     "share files or a directory, merged by lines; without FILE, list them",
+     "You can change a tracked file with any editor. The next strata command records the edit, "
+     "and merges it with the edits of other writers and replicas. If two edits change the same "
+     "lines, Strata keeps both versions; see `strata pending`.\n\n"
+     "DIR/, with its slash, tracks the Markdown, text, JSON, JSON Lines, YAML and CSV files at any "
+     "depth. Creating, deleting and renaming them reaches each replica that tracks the directory. "
+     "Strata skips dot files, dependencies, nested repositories, credentials, what Git ignores, and "
+     "files that make tools run commands. It lists what it skips.\n\n"
+     "A pattern in quotes tracks the matching files, also future and received ones; ** stands for "
+     "any directories. There a deletion stays local. `track FILE` restores a deleted file. A file "
+     "can hold 64 MB of UTF-8, and a line 240 KiB.\n\n"
+     "If Git restores an older text (checkout, stash, reset), Strata leaves the file alone until "
+     "it is edited. `track FILE` brings it up to date. `track --take FILE` makes the older text "
+     "current on all replicas. Both also take DIR/.",
+     {{"strata track ./", "the notes and state files here, now and later"},
+      {"strata track MEMORY.md", "one file"},
+      {"strata track 'memory/**/*.md'", "all that match, later ones too"},
+      {"strata track --seen MEMORY.md --agent ann", "for hooks: ann has read it now"}},
+     cmd_track, CLI_PAGE_LISTS},
+    {"untrack", "FILE ...", 1, 1024, {NULL}, "stop tracking a file, pattern or directory",
+     "The files stay as they are, and so does their history. A file or DIR/ within a tracked "
+     "directory is excluded on this replica, until you track it again.",
+     {{"strata untrack MEMORY.md", "make it an ordinary file again"}}, cmd_untrack, CLI_OPENS},
+    {"append", "FILE TEXT", 2, 2, {NULL}, "append a line to a file",
+     "Appends the text in one write. Once the command has answered, the text is on disk. Many "
+     "processes can append at once. The file need not be tracked.",
+     {{"strata append memory/today.md \"- the port is 9090\"", "one line"},
+      {"git log -1 | strata append log.md -", "a longer text"}},
+     cmd_append, 0},
+    {0},
+};
+/* clang-format on */

@@ -1,0 +1,269 @@
+/* git_records_setup.c - see git_records_setup.h. */
+#include "frontends/cli/files/git_records_setup.h"
+
+#include "frontends/cli/common/git_call.h"
+#include "frontends/cli/common/git_driver_setup.h"
+#include "frontends/cli/common/user_file.h"
+
+#include <errno.h>
+#include <string.h>
+
+/* Our lines in the hook. How they begin says whether the file was there before. */
+static const char begin_mark[] = "# strata: begin (sends the records before the commits)\n";
+static const char begin_mark_new[] =
+    "# strata: begin (sends the records before the commits; new file)\n";
+static const char end_mark[] = "# strata: end\n";
+static const char shell_line[] = "#!/bin/sh\n";
+/* What all forms of the call have. */
+static const char call_mark[] = "--before-push";
+
+/* --- the remotes ------------------------------------------------------------------------------ */
+
+static const char *remotes_path(struct cli *c)
+{
+    return cli_format(c, "%s/git-records", strata_state_dir(c->s));
+}
+
+bool git_records_wanted(struct cli *c, const char *remote)
+{
+    for (char *rest = user_file_read(c, remotes_path(c)), *line;
+         (line = strsep(&rest, "\n")) != NULL;)
+        if (line[0] != '\0' && (remote == NULL || strcmp(line, remote) == 0))
+            return true;
+    return false;
+}
+
+/* --- what git fetch gets ---------------------------------------------------------------------- */
+
+static const char *refspec_of(struct cli *c, const char *remote)
+{
+    return cli_format(c, "+refs/strata/*:refs/strata-remote/%s/*", remote);
+}
+
+static bool refspec_there(struct cli *c, const char *remote)
+{
+    return git_call(c, "config", "--local", "--fixed-value", "--get-all",
+                    cli_format(c, "remote.%s.fetch", remote), refspec_of(c, remote), NULL) != NULL;
+}
+
+/* If a remote has no refspec, adding only ours would stop Git from fetching its branches. */
+static int refspec_add(struct cli *c, const char *remote)
+{
+    const char *key = cli_format(c, "remote.%s.fetch", remote);
+    const char *filter = cli_format(c, "remote.%s.partialclonefilter", remote);
+    if (refspec_there(c, remote))
+        return 0;
+    if (git_call(c, "config", "--get", filter, NULL) != NULL)
+        cli_warn(
+            c,
+            "`git fetch` of a partial clone leaves the records out: they come with `strata sync`");
+    else if (git_call(c, "config", "--local", "--get-all", key, NULL) == NULL)
+        cli_warn(
+            c,
+            "`git fetch` has no list of what to get from %s: the records come with `strata sync`",
+            remote);
+    else if (git_call(c, "config", "--local", "--add", key, refspec_of(c, remote), NULL) == NULL)
+        return cli_error(c, STRATA_IO, NULL, "--git-records: cannot change Git's configuration");
+    return 0;
+}
+
+/* From whatever the remote is called now. */
+static bool refspec_remove(struct cli *c, const char *remote, bool *removed)
+{
+    const char *key, *value = refspec_of(c, remote);
+    while ((key = git_call(c, "config", "--local", "--fixed-value", "--name-only", "--get-regexp",
+                           "^remote\\..*\\.fetch$", value, NULL)) != NULL) {
+        if (git_call(c, "config", "--local", "--fixed-value", "--unset-all", key, value, NULL) ==
+            NULL)
+            return false;
+        *removed = true;
+    }
+    return true;
+}
+
+/* --- local changes ---------------------------------------------------------------------------- */
+
+/* To Git, the lines that Strata writes into a file are local changes, and those stop a pull. With
+ * these settings Git puts them aside, and merges them back. The spelling of the value shows that
+ * Strata set it. */
+static const char *const stash_keys[] = {"merge.autoStash", "rebase.autoStash"};
+#define STASH_VALUE "ON"
+
+static void stash_set(struct cli *c, bool on)
+{
+    for (size_t i = 0; i < sizeof stash_keys / sizeof *stash_keys; i++) {
+        const char *key = stash_keys[i];
+        if (!on)
+            git_call(c, "config", "--local", "--fixed-value", "--unset", key, STASH_VALUE, NULL);
+        else if (git_call(c, "config", "--get", key, NULL) == NULL) /* a person's setting stays */
+            git_call(c, "config", "--local", key, STASH_VALUE, NULL);
+    }
+}
+
+/* --- the hook --------------------------------------------------------------------------------- */
+
+static bool has_own_hooks(struct cli *c)
+{
+    return git_call(c, "config", "--get", "core.hooksPath", NULL) == NULL;
+}
+
+/* A path from the directory of hooks; NULL if Git fails. */
+static const char *hook_path(struct cli *c, const char *name)
+{
+    const char *hooks =
+        git_call(c, "rev-parse", "--path-format=absolute", "--git-path", "hooks", NULL);
+    return hooks != NULL ? cli_format(c, "%s/%s", hooks, name) : NULL;
+}
+
+/* Whether the first line hands the file to a shell that reads our lines. */
+static bool is_shell_script(const char *text)
+{
+    static const char *const shells[] = {"sh", "bash", "dash", "ksh", "zsh"};
+    char line[256], *rest = line, *word;
+    size_t n = strcspn(text, "\n");
+    if (strncmp(text, "#!", 2) != 0 || text[n] != '\n' || n - 2 >= sizeof line)
+        return false;
+    (void)snprintf(line, sizeof line, "%.*s", (int)(n - 2), text + 2);
+    while ((word = strsep(&rest, " \t")) != NULL) {
+        const char *slash = strrchr(word, '/'), *name = slash != NULL ? slash + 1 : word;
+        for (size_t i = 0; i < sizeof shells / sizeof shells[0]; i++)
+            if (strcmp(name, shells[i]) == 0)
+                return true;
+        if (name[0] != '\0' && name[0] != '-' && strcmp(name, "env") != 0)
+            return false;
+    }
+    return false;
+}
+
+/* Our lines stand first: a hook may end early, and it needs its standard input. */
+static bool hook_write(struct cli *c, const char *path, const char *text, const char *line)
+{
+    bool fresh = text[0] == '\0';
+    const char *head = fresh ? shell_line : text;
+    int first = (int)strcspn(head, "\n") + 1;
+    const char *all = cli_format(c, "%.*s%s%s\n%s%s", first, head,
+                                 fresh ? begin_mark_new : begin_mark, line, end_mark, head + first);
+    return user_file_replace(path, all) && (!fresh || st_file_set_mode(path, 0755));
+}
+
+static int hook_add(struct cli *c)
+{
+    const char *path = hook_path(c, "pre-push"), *program = git_program(c), *why;
+    if (path == NULL || program == NULL)
+        return cli_error(c, STRATA_INVALID, NULL, "--git-records: Git could not call this program");
+    const char *line = cli_format(c, "%s sync \"$1\" %s </dev/null || :", program, call_mark);
+    bool own = has_own_hooks(c);
+    if (own)
+        (void)st_directory_make_above(path, 0777);
+    const char *text = user_file_read(c, path);
+    if (text != NULL && strstr(text, call_mark) != NULL)
+        return 0;
+    if (!own)
+        why = "core.hooksPath names a directory that other programs manage";
+    else if (text == NULL)
+        why = strerror(errno);
+    else if (st_exists(path) && !is_shell_script(text))
+        why = text[0] == '\0' ? "it is empty" : "it is not a shell script";
+    else if (st_exists(path) && !st_is_executable(path))
+        why = "it cannot be executed";
+    else
+        return hook_write(c, path, text, line) ? 0 : cli_cannot_write(c, path);
+    cli_warn(c, "%s was not changed: %s. To send records before commits, add to that hook: %s",
+             path, why, line);
+    return 0;
+}
+
+/* Takes our lines out; a file that has nothing else goes, if it came with them. */
+static bool hook_remove(struct cli *c, bool *removed)
+{
+    const char *path = hook_path(c, "pre-push");
+    char *text = path != NULL ? user_file_read(c, path) : NULL;
+    if (text == NULL)
+        return true;
+    bool fresh = strstr(text, begin_mark) == NULL;
+    char *begin = strstr(text, fresh ? begin_mark_new : begin_mark);
+    char *end = begin != NULL ? strstr(begin, end_mark) : NULL;
+    if (end == NULL)
+        return true;
+    end += sizeof end_mark - 1;
+    memmove(begin, end, strlen(end) + 1);
+    *removed = true;
+    return fresh && strcmp(text, shell_line) == 0 ? st_file_remove(path)
+                                                  : user_file_replace(path, text);
+}
+
+/* Whether the hook calls Strata. */
+static bool hook_there(struct cli *c, const char *name)
+{
+    const char *path = hook_path(c, name);
+    if (path == NULL)
+        return true; /* unknown, so do not warn */
+    const char *text = user_file_read(c, path);
+    return text != NULL && strstr(text, call_mark) != NULL;
+}
+
+/* --- both ------------------------------------------------------------------------------------- */
+
+/* Records that travel with commits change the clone, so that is a question of its own. */
+bool git_records_ask(const char *remote)
+{
+    (void)fprintf(stderr,
+                  "Shall `git fetch` bring the records of %s, too, `git push` send yours before "
+                  "the commits, `git pull` carry local changes along (autostash), and Git merge "
+                  "tracked files with strata?\nThat changes the configuration of this clone and "
+                  "its pre-push hook; `strata uninit` undoes it.",
+                  say_shown(remote).text);
+    return cli_confirm();
+}
+
+int git_records_add(struct cli *c, const char *remote)
+{
+    if (git_call(c, "remote", "get-url", "--", remote, NULL) == NULL)
+        return cli_error(c, STRATA_INVALID, "`git remote add` gives an address a name",
+                         "--git-records: %s is not a remote of this clone", remote);
+    const char *path = remotes_path(c);
+    if (!git_records_wanted(c, remote) && !st_file_print(path, ST_FILE_APPEND, "%s\n", remote))
+        return cli_cannot_write(c, path);
+    int status = refspec_add(c, remote);
+    if (status == 0)
+        status = hook_add(c);
+    if (status == 0)
+        stash_set(c, true);
+    return status == 0 ? git_driver_tracked(c) : status;
+}
+
+int git_records_remove(struct cli *c, bool *removed)
+{
+    const char *path = remotes_path(c), *remote;
+    bool good = true;
+    *removed = false;
+    for (char *rest = user_file_read(c, path); good && (remote = strsep(&rest, "\n")) != NULL;)
+        good = remote[0] == '\0' || refspec_remove(c, remote, removed);
+    if (git_records_wanted(c, NULL)) {
+        stash_set(c, false);
+        good = hook_remove(c, removed) && good;
+    }
+    if (good && (st_file_remove(path) || errno == ENOENT))
+        return 0;
+    return cli_error(c, STRATA_IO, NULL, "cannot undo --git-records: %s", strerror(errno));
+}
+
+void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what), void *arg)
+{
+    const char *driver_advice = git_driver_advice(c);
+    if (driver_advice != NULL)
+        tell(arg, driver_advice);
+
+    char *rest = user_file_read(c, remotes_path(c)), *remote;
+    while ((remote = strsep(&rest, "\n")) != NULL)
+        if (remote[0] != '\0' && !refspec_there(c, remote))
+            tell(arg, cli_format(c,
+                                 "`git fetch` does not bring the records of %s any more: `strata "
+                                 "sync %s --git-records`",
+                                 remote, remote));
+    /* The hook that Git runs may hand on to another: husky keeps that one directory above. */
+    if (git_records_wanted(c, NULL) && !hook_there(c, "pre-push") &&
+        (has_own_hooks(c) || !hook_there(c, "../pre-push")))
+        tell(arg, "`git push` does not send the records first, as its pre-push hook does not call "
+                  "strata: `strata sync REMOTE --git-records`");
+}

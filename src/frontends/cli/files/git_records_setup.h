@@ -1,0 +1,26 @@
+/*
+ * git_records_setup.h - records travel with commits: `git fetch` brings them, and `git push` sends
+ * them first.
+ *
+ * With a person's consent, this adds the records' references to remote.<name>.fetch, and a few
+ * lines to the pre-push hook, which all work trees share. It also turns on Git's autostash.
+ * <state>/git-records has the names of the remotes, one to a line.
+ */
+#ifndef ST_GIT_RECORDS_SETUP_H
+#define ST_GIT_RECORDS_SETUP_H
+
+#include "frontends/cli/common/cli.h"
+
+/* Asks the person at the terminal. */
+bool git_records_ask(const char *remote);
+/* Git merges tracked files with strata then, too.
+ * An exit status. What a person has to do by hand is a warning. */
+int git_records_add(struct cli *c, const char *remote);
+/* Undoes the changes to the refspec, the hook and autostash. */
+int git_records_remove(struct cli *c, bool *removed);
+/* Whether a person has agreed to it for this remote; NULL: for any. */
+bool git_records_wanted(struct cli *c, const char *remote);
+/* Reports each missing part of the set-up. */
+void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what), void *arg);
+
+#endif

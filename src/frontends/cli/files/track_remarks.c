@@ -1,0 +1,91 @@
+/* track_remarks.c - see track_remarks.h. */
+#include "frontends/cli/files/track_remarks.h"
+
+#include "api/files/front_files.h"
+#include "base/util/text_scan.h"
+
+/* A note names this many paths. `track --json` has all. */
+#define PATHS_NAMED 12
+
+static const struct {
+    const char *key, *detail_key;
+} json_names[] = {
+    [ST_REMARK_SKIPPED] = {"skipped", "reason"},
+    [ST_REMARK_INSTRUCTIONS] = {"instructions", NULL},
+    [ST_REMARK_NOT_RECEIVED] = {"not_received", "pattern"},
+};
+#define REMARK_KINDS (sizeof json_names / sizeof *json_names)
+
+/* `groups` has an object for each kind of remark: by the detail, the set of its paths. */
+static void collect(void *groups, enum st_track_remark remark, const char *path, const char *detail)
+{
+    json_t *by_detail = json_array_get(groups, remark);
+    json_auto_t *name = cli_string(path);
+    if (json_object_get(by_detail, detail) == NULL)
+        (void)json_object_set_new(by_detail, detail, json_object());
+    (void)json_object_set(json_object_get(by_detail, detail), json_string_value(name), name);
+}
+
+static void add_to_answer(json_t *answer, enum st_track_remark remark, const char *detail,
+                          json_t *paths)
+{
+    const char *key = json_names[remark].key;
+    if (json_object_get(answer, key) == NULL)
+        (void)json_object_set_new(answer, key, json_array());
+
+    for (void *at = json_object_iter(paths); at != NULL; at = json_object_iter_next(paths, at)) {
+        json_t *one = json_pack("{s:O}", "file", json_object_iter_value(at));
+        if (json_names[remark].detail_key != NULL)
+            (void)json_object_set_new(one, json_names[remark].detail_key, json_string(detail));
+        (void)json_array_append_new(json_object_get(answer, key), one);
+    }
+}
+
+static const char *names_of(struct cli *c, json_t *paths)
+{
+    const char *names = "";
+    size_t count = 0;
+    for (void *at = json_object_iter(paths); at != NULL; at = json_object_iter_next(paths, at)) {
+        if (count == PATHS_NAMED)
+            return cli_format(c, "%s, and %zu more (strata track --json)", names,
+                              json_object_size(paths) - count);
+        names = cli_format(c, "%s%s%s", names, count++ > 0 ? ", " : "", json_object_iter_key(at));
+    }
+    return names;
+}
+
+static void say(struct cli *c, enum st_track_remark remark, const char *detail, json_t *paths)
+{
+    const char *const track_again[] = {"strata", "track", detail, NULL};
+    const char *names = names_of(c, paths);
+    if (remark == ST_REMARK_SKIPPED)
+        cli_note(c, "skipped (%s): %s", detail, names);
+    else if (remark == ST_REMARK_INSTRUCTIONS)
+        cli_note(c,
+                 "agents follow these instruction files, and any replica can change them "
+                 "(`strata untrack FILE` ends that): %s",
+                 names);
+    else
+        cli_note(c, "run `%s` to get these files of other replicas: %s",
+                 cli_shell_line(c, track_again), names);
+}
+
+int track_answer(struct cli *c)
+{
+    json_auto_t *groups = json_pack("[{},{},{}]");
+    json_auto_t *answer = json_pack("{s:O}", "files", c->list);
+    if (st_track_remark_each(c->s, collect, groups) != STRATA_OK)
+        cli_warn(c, "cannot tell which files are skipped: %s", strata_last_error(c->s)->message);
+
+    for (enum st_track_remark remark = 0; remark < REMARK_KINDS; remark++) {
+        json_t *group = json_array_get(groups, remark);
+        for (void *at = json_object_iter(group); at != NULL;
+             at = json_object_iter_next(group, at)) {
+            if (c->json)
+                add_to_answer(answer, remark, json_object_iter_key(at), json_object_iter_value(at));
+            else
+                say(c, remark, json_object_iter_key(at), json_object_iter_value(at));
+        }
+    }
+    return c->json ? cli_json(c, json_incref(answer)) : 0;
+}

@@ -1,0 +1,459 @@
+/* import_tasks.c - see import_tasks.h. */
+#include "frontends/cli/import_tasks.h"
+
+#include "base/os/file_io.h"
+#include "engine/causal/stage.h"
+#include "engine/markdown/task_planned.h"
+#include "engine/markdown/task_words.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+const struct cli_option opt_import_plan = {
+    "--plan", 0, "NAME", "the plan that the tasks belong to; default: the path of FILE", 0};
+const struct cli_option opt_import_in_order = {"--in-order", 0, NULL,
+                                               "each task waits for the one before it", 0};
+
+/* Widths in the table of a dry run. Bytes. */
+#define KEY_WIDTH_MAX   24
+#define TITLE_WIDTH_MAX 120
+/* Its rows name this many dependencies. */
+#define DEPENDENCIES_SHOWN_MAX 5
+
+struct task_transfer {
+    struct cli *c;
+    const struct cli_task_import *request;
+    const char *file;
+    struct import *im;
+    char tree[STRATA_PATH_SIZE];
+    bool dry_run;
+    int key_width;
+    json_t *outcomes; /* of a dry run with --json */
+    size_t held, apart;
+    const char *held_by, *first_apart;
+};
+
+/* --- the name of the plan --------------------------------------------------------------------- */
+
+static void drop_last_part(char *path)
+{
+    char *slash = strrchr(path, '/');
+    if (slash != NULL)
+        *slash = '\0';
+}
+
+/* A path within the work tree is relative, so that it is the same in every clone. */
+static const char *plan_path(struct task_transfer *t)
+{
+    const char *file = t->request->path;
+    char path[ST_PATH_SIZE];
+    bool is_file = st_is_file(file);
+
+    bool piped = strcmp(file, "-") == 0 || (!is_file && !st_is_directory(file));
+    if (piped || !st_real_path(file, path))
+        return "";
+
+    /* All files of a backlog are one plan. */
+    if (t->im->format == IMPORT_BACKLOG && is_file)
+        drop_last_part(path);
+    if (t->im->format == IMPORT_BACKLOG &&
+        (out_ends_with(path, "/tasks") || out_ends_with(path, "/completed") ||
+         out_ends_with(path, "/drafts")))
+        drop_last_part(path);
+
+    struct st_str inside = st_str_of(path);
+    bool in_tree = st_take_text(&inside, t->tree) && st_take_text(&inside, "/");
+    return cli_format(t->c, "%s", in_tree ? inside.p : path);
+}
+
+/* The path as briefs show it. */
+static const char *file_name(struct task_transfer *t)
+{
+    char clean[ST_PATH_SIZE];
+    return cli_format(t->c, "%s", out_clean(plan_path(t), clean, sizeof clean));
+}
+
+static const char *path_name(struct task_transfer *t)
+{
+    const char *name = plan_path(t);
+    size_t size = strlen(name);
+    if (size > STRATA_NAME_SIZE_MAX)
+        return cli_format(t->c, "path:%016" PRIx64, st_checksum(name, size));
+    return cli_format(
+        t->c, "%s", out_clean(name, (char[STRATA_NAME_SIZE_MAX + 1]){0}, STRATA_NAME_SIZE_MAX + 1));
+}
+
+const char *cli_import_path_name(struct cli *c, const char *path, struct import *im)
+{
+    struct task_transfer t = {.c = c, .request = &(struct cli_task_import){.path = path}, .im = im};
+    (void)strata_work_tree(c->dir, t.tree);
+    return path_name(&t);
+}
+
+static const char *plan_name(struct task_transfer *t)
+{
+    if (t->request->name != NULL)
+        return t->request->name;
+    if (t->im->global_keys || t->im->format == IMPORT_BEADS)
+        return NULL;
+    return t->im->plan != NULL ? t->im->plan : path_name(t);
+}
+
+/* A name such as "github:ann/shop" is no path, so that plan cannot have been moved. */
+static bool plan_exists(void *arg, const char *name)
+{
+    const struct task_transfer *t = arg;
+    if (strchr(name, ':') != NULL)
+        return true;
+    return st_exists(name[0] == '/' ? name : st_path_in(t->tree, "%s", name).text);
+}
+
+/* --- each task -------------------------------------------------------------------------------- */
+
+static bool has_link(const strata_task_item *item, const char *kind)
+{
+    for (size_t i = 0; i < item->link_count; i++)
+        if (strcmp(item->links[i].kind, kind) == 0)
+            return true;
+    return false;
+}
+
+static void put_cut(const char *text, size_t width)
+{
+    struct st_str shown = st_text_cut(st_str_of(text), width);
+    out_put_text(stdout, shown.p, shown.n, 0);
+    if (text[shown.n] != '\0')
+        fputs("...", stdout);
+}
+
+static void put_remark(const char *label, const char *text, bool *any)
+{
+    if (text == NULL || text[0] == '\0')
+        return;
+
+    printf("%s%s", *any ? ", " : "  (", label);
+    put_cut(text, KEY_WIDTH_MAX);
+    *any = true;
+}
+
+static void put_remarks(const strata_task_item *item)
+{
+    size_t count = 0;
+    bool any = false;
+
+    put_remark("", has_link(item, STRATA_LINK_GROUP) ? "group" : NULL, &any);
+    put_remark("part of ", item->parent, &any);
+    put_remark("for ", item->agent, &any);
+    put_remark("channel ", item->channel, &any);
+    put_remark("from ", item->not_before, &any);
+    for (size_t i = 0; i < item->link_count; i++)
+        if (strcmp(item->links[i].kind, "depends") == 0 && count++ < DEPENDENCIES_SHOWN_MAX)
+            put_remark(count == 1 ? "after " : "", item->links[i].key, &any);
+
+    if (count > DEPENDENCIES_SHOWN_MAX)
+        printf(" and %zu more", count - DEPENDENCIES_SHOWN_MAX);
+    puts(any ? ")" : "");
+}
+
+static const char *effect_word(enum strata_import_effect effect)
+{
+    static const char *const words[] = {[STRATA_IMPORT_ADDS] = "add",
+                                        [STRATA_IMPORT_CHANGES] = "change",
+                                        [STRATA_IMPORT_KEEPS] = "keep"};
+    return words[effect];
+}
+
+/* A key that only repeats the title would fill the table. */
+static const char *key_shown(const strata_task_item *item, const char *key)
+{
+    return st_text_starts(st_str_of(item->title), key) ? "-" : key;
+}
+
+static int key_width(const struct import *im)
+{
+    size_t width = strlen("KEY");
+    for (size_t i = 0; i < im->task_count; i++) {
+        size_t size = strlen(key_shown(&im->tasks[i], im->tasks[i].key));
+        if (size > width && size <= KEY_WIDTH_MAX)
+            width = size;
+    }
+    return (int)width;
+}
+
+static void put_row(const struct task_transfer *t, const strata_import_outcome *o)
+{
+    const strata_task_item *item = &t->im->tasks[o->index];
+    char key[STRATA_NAME_SIZE_MAX + 1], state[64];
+    char priority[4] = "-";
+
+    if (o->index == 0)
+        printf("%-6s  %-*s  %-15s  %-4s  %s\n", "WOULD", t->key_width, "KEY", "STATE", "PRIO",
+               "TITLE");
+    if (item->priority >= 0)
+        (void)snprintf(priority, sizeof priority, "P%c", '0' + item->priority);
+
+    printf("%-6s  %-*s  %-15s  %-4s  ", effect_word(o->effect), t->key_width,
+           out_clean(key_shown(item, o->key), key, sizeof key),
+           out_clean(o->state != NULL ? o->state : "open", state, sizeof state), priority);
+    put_cut(item->title, TITLE_WIDTH_MAX);
+    put_remarks(item);
+}
+
+static json_t *outcome_json(const struct task_transfer *t, const strata_import_outcome *o)
+{
+    const strata_task_item *item = &t->im->tasks[o->index];
+    json_t *depends = json_array();
+
+    for (size_t i = 0; i < item->link_count; i++)
+        if (strcmp(item->links[i].kind, "depends") == 0)
+            (void)cli_append(depends, cli_string(item->links[i].key));
+
+    return json_pack("{s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:b,s:I}", "effect", effect_word(o->effect),
+                     "key", cli_string(o->key), "title", cli_string(item->title), "state",
+                     cli_string(o->state != NULL ? o->state : "open"), "priority",
+                     item->priority >= 0 ? json_integer(item->priority) : json_null(), "depends",
+                     depends, "parent",
+                     item->parent != NULL ? cli_string(item->parent) : json_null(), "group",
+                     has_link(item, STRATA_LINK_GROUP), "line", (json_int_t)t->im->lines[o->index]);
+}
+
+static void see_outcome(void *arg, const strata_import_outcome *o)
+{
+    struct task_transfer *t = arg;
+    const strata_task_item *item = &t->im->tasks[o->index];
+
+    /* A word such as in_progress holds a task here as it did there; its agent is unknown. */
+    if (st_task_state_of(st_str_of(o->state)) == ST_TASK_HELD) {
+        t->held_by = o->state;
+        t->held++;
+    }
+
+    /* The reader of Markdown has listed such a line already. */
+    if (o->unknown != NULL && o->state != item->state && t->im->format != IMPORT_QUEUE) {
+        t->im->line = t->im->format == IMPORT_BACKLOG ? 0 : t->im->lines[o->index];
+        import_doubt(t->im, "`%.60s` is held, because it waits for `%.60s`, which is no task here",
+                     item->title, o->unknown);
+    }
+
+    bool apart = o->effect == STRATA_IMPORT_ADDS && strcmp(o->key, item->key) != 0;
+    if (apart && t->apart++ == 0)
+        t->first_apart = cli_format(t->c, "%s", out_excerpt(o->key).text);
+
+    if (t->outcomes != NULL)
+        (void)cli_append(t->outcomes, outcome_json(t, o));
+    else if (t->dry_run && !t->c->quiet && t->request->counts == NULL)
+        put_row(t, o);
+}
+
+/* --- all tasks -------------------------------------------------------------------------------- */
+
+const char *cli_import_place(struct cli *c, const char *file, const char *inner, size_t line)
+{
+    if (inner != NULL)
+        file = cli_format(c, "%s%s%s", file, out_ends_with(file, "/") ? "" : "/", inner);
+    return line > 0 ? cli_format(c, "%s, line %zu", file, line) : file;
+}
+
+void cli_import_tell_unread(struct cli *c, const char *file, const struct import *im, size_t first)
+{
+    size_t next = first;
+
+    for (; next < im->unread_count && next < TASK_UNREAD_MAX; next++) {
+        const struct task_unread *u = &im->unread[next];
+        if (u->as_text && u->from == u->to)
+            cli_note(c, "%s was not read as a task, only as text: %s",
+                     cli_import_place(c, file, u->file, u->from), u->why);
+        else if (u->as_text)
+            cli_note(c, "%s, lines %zu to %zu were not read as tasks, only as text: %s",
+                     cli_import_place(c, file, u->file, 0), u->from, u->to, u->why);
+        else if (u->from == u->to)
+            cli_note(c, "%s%s: %s", cli_import_place(c, file, u->file, u->from),
+                     u->doubtful ? "" : " was not read", u->why);
+        else
+            cli_note(c, "%s, lines %zu to %zu were not read: %s",
+                     cli_import_place(c, file, u->file, 0), u->from, u->to, u->why);
+    }
+    if (next < im->unread_count)
+        cli_note(c, "%zu more places were not read, or not understood", im->unread_count - next);
+}
+
+json_t *cli_import_unread(const struct import *im)
+{
+    json_t *list = json_array();
+
+    for (size_t i = 0; i < im->unread_count && i < TASK_UNREAD_MAX; i++) {
+        const struct task_unread *u = &im->unread[i];
+        json_t *place = json_pack("{s:I,s:I,s:s}", "from", (json_int_t)u->from, "to",
+                                  (json_int_t)u->to, "why", u->why);
+        if (u->file != NULL)
+            (void)json_object_set_new(place, "file", cli_string(u->file));
+        (void)cli_append(list, place);
+    }
+    return list;
+}
+
+static void tell_surprises(const struct task_transfer *t, const strata_task_imported *r)
+{
+    struct cli *c = t->c;
+
+    if (r->unknown > 0)
+        cli_note(c, "%s to unknown tasks %s left out", say_count(r->unknown, "link", "links").text,
+                 r->unknown == 1 ? "was" : "were");
+    if (t->apart > 0)
+        cli_note(c,
+                 "steps of another plan have the same keys, and stay as they are; new keys: %zu, "
+                 "first `%s`",
+                 t->apart, t->first_apart);
+    if (t->held == 0)
+        return;
+
+    bool is_plain = st_hold_named(st_str_of(t->held_by)) == ST_HOLD_PLAIN;
+    cli_note(c,
+             "%s held%s, so no agent gets %s; `strata list` shows them, `strata update N --state "
+             "open` frees one",
+             say_count(t->held, "task is", "tasks are").text,
+             is_plain ? "" : cli_format(c, " by a state such as `%s`", t->held_by),
+             t->held == 1 ? "it" : "them");
+}
+
+static int report(struct task_transfer *t, const strata_task_imported *r)
+{
+    struct cli *c = t->c;
+    const char *format = import_format_name(t->im->format);
+
+    tell_surprises(t, r);
+    if (t->request->counts != NULL) {
+        *t->request->counts = *r;
+        return 0;
+    }
+
+    if (c->json)
+        return cli_pack(c, "{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:O*}", "file",
+                        t->request->path, "format", format, "dry_run", t->dry_run, "added",
+                        (json_int_t)r->added, "changed", (json_int_t)r->changed, "same",
+                        (json_int_t)r->same, "held", (json_int_t)t->held, "unknown",
+                        (json_int_t)r->unknown, "records", (json_int_t)r->records, "unread",
+                        cli_import_unread(t->im), "tasks", t->outcomes);
+    return cli_done(c, NULL, "%s: %s %s, %" PRIu64 " changed, %" PRIu64 " as before (%zu read)",
+                    format, say_count(r->added, "task", "tasks").text,
+                    t->dry_run ? "would be added" : "added", r->changed, r->same,
+                    t->im->task_count);
+}
+
+/* The line of the first task in the library's message about a cycle; 0 for any other message. */
+static uint32_t cycle_line(const struct import *im, const char *message)
+{
+    for (size_t i = 0; i < im->task_count; i++) {
+        struct st_str rest = st_str_of(message);
+        if (st_take_text(&rest, "a cycle: ") && st_take_text(&rest, im->tasks[i].key) &&
+            (st_text_starts(rest, " -> ") || st_text_starts(rest, " waits for itself")))
+            return im->lines[i];
+    }
+    return 0;
+}
+
+static int refuse(const struct task_transfer *t, int code)
+{
+    const strata_error *e = strata_last_error(t->c->s);
+    uint32_t line = t->im->format != IMPORT_BACKLOG ? cycle_line(t->im, e->message) : 0;
+
+    if (line != 0)
+        return cli_error(t->c, code, e->hint, "%s, line %" PRIu32 ": %s", t->file, line,
+                         e->message);
+    if (code == STRATA_CONFLICT || code == STRATA_INVALID)
+        return cli_error(t->c, code, e->hint, "%s: %s", t->file, e->message);
+    return cli_fail(t->c, code);
+}
+
+static void add_link(struct import *im, strata_task_item *item, const char *kind, const char *key)
+{
+    size_t size = item->link_count * sizeof *item->links;
+    struct strata_task_link *links = st_arena_take(&im->texts, size + sizeof *links);
+    if (!import_allocated(im, links != NULL) || links == NULL)
+        return;
+
+    if (size > 0)
+        memcpy(links, item->links, size);
+    links[item->link_count++] = (struct strata_task_link){kind, key};
+    item->links = links;
+}
+
+/* Only unfinished work forms the chain: a group waits for its parts anyway. */
+static void chain_tasks(struct import *im)
+{
+    const char *previous = NULL;
+
+    for (strata_task_item *item = im->tasks; item < im->tasks + im->task_count; item++) {
+        bool finished = st_task_finished(st_task_state_of(st_str_of(item->state)));
+        if (finished || has_link(item, STRATA_LINK_GROUP))
+            continue;
+
+        if (previous != NULL)
+            add_link(im, item, "depends", previous);
+        previous = item->key;
+    }
+}
+
+static void mark_planned(struct import *im)
+{
+    for (size_t i = 0; i < im->task_count; i++)
+        add_link(im, &im->tasks[i], ST_LINK_PLANNED,
+                 im->decisions[i] != NULL ? im->decisions[i] : "");
+    if (im->former_plan != NULL)
+        add_link(im, &im->tasks[0], ST_LINK_FORMER_PLAN, im->former_plan);
+}
+
+static bool has_dependencies(const struct import *im)
+{
+    for (size_t i = 0; i < im->task_count; i++)
+        if (has_link(&im->tasks[i], "depends"))
+            return true;
+    return false;
+}
+
+int cli_import_tasks(struct cli *c, const struct cli_task_import *request, struct import *im)
+{
+    const char *file = request->file;
+    struct task_transfer t = {
+        .c = c, .request = request, .file = file, .im = im, .key_width = key_width(im)};
+    size_t told = im->unread_count;
+    strata_task_imported r;
+
+    t.dry_run = request->dry_run;
+    t.outcomes = t.dry_run && c->json ? cli_array(c) : NULL;
+    (void)strata_work_tree(c->dir, t.tree);
+
+    if (request->in_order && im->task_count > 0)
+        chain_tasks(im);
+    if (im->decisions != NULL)
+        mark_planned(im);
+    if (im->code != STRATA_OK)
+        return cli_error(c, im->code, "nothing was written", "%s: %s", file, im->error);
+    if (im->format == IMPORT_PRD && im->task_count > 1 && !has_dependencies(im))
+        cli_note(c, "several agents may work on these stories at once; with --in-order, each waits "
+                    "for the one before it, as in a ralph loop");
+
+    strata_import_plan plan = {.size = sizeof plan,
+                               .items = im->tasks,
+                               .count = im->task_count,
+                               .dry_run = t.dry_run,
+                               .hold_unknown = im->format != IMPORT_BEADS,
+                               .name = plan_name(&t),
+                               .name_given = request->name != NULL,
+                               .exists = plan_exists,
+                               .tell = see_outcome,
+                               .arg = &t,
+                               .file = im->has_places ? file_name(&t) : NULL,
+                               .text = im->common.p,
+                               .text_size = im->common.n,
+                               .headings = im->headings,
+                               .keep_started = request->keep_started};
+    int code = strata_task_import_plan(c->s, &plan, &r);
+    if (code != STRATA_OK)
+        return refuse(&t, code);
+
+    (void)cli_flush(c); /* the notes follow the table */
+    cli_import_tell_unread(c, file, im, told);
+    return report(&t, &r);
+}

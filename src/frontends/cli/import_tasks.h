@@ -1,0 +1,32 @@
+/* import_tasks.h - the half of `strata import` that writes tasks, and tells what became of them. */
+#ifndef ST_CLI_IMPORT_TASKS_H
+#define ST_CLI_IMPORT_TASKS_H
+
+#include "actions/import_export/import.h"
+#include "frontends/cli/common/cli.h"
+
+extern const struct cli_option opt_import_plan, opt_import_in_order;
+
+struct cli_task_import {
+    const char *path; /* of the plan, from the current directory; "-": it is in no file */
+    const char *file; /* its name in messages */
+    const char *name; /* the name that a person gave the plan; NULL: it is known by its path */
+    bool dry_run;
+    bool in_order;     /* each task waits for the one before it */
+    bool keep_started; /* see strata_import_plan */
+    /* NULL: the answer is printed. Otherwise the caller gets the counts, and only notes are printed. */
+    strata_task_imported *counts;
+};
+
+/* Imports the tasks into c->s. Returns the exit status. */
+int cli_import_tasks(struct cli *c, const struct cli_task_import *request, struct import *im);
+/* The name of the plan in this file: its path, within the work tree from the top. */
+const char *cli_import_path_name(struct cli *c, const char *path, struct import *im);
+/* "tasks.md, line 3". `inner` is a file within the directory, or NULL. `line` may be 0. */
+const char *cli_import_place(struct cli *c, const char *file, const char *inner, size_t line);
+/* Notes the unread lines, from this one in their list on. */
+void cli_import_tell_unread(struct cli *c, const char *file, const struct import *im, size_t first);
+/* The field `unread` of the answer. */
+json_t *cli_import_unread(const struct import *im);
+
+#endif

@@ -1,0 +1,430 @@
+/*
+ * cmd_diff.c - `diff`: the change of a task, or all that the last run has landed.
+ *
+ * Git takes the place of this process, so the person gets their own pager and colours, and no diff passes
+ * through our memory. But Git prints the bytes of a file as they are, and an agent wrote those. So at a
+ * terminal we read the diff once before. If it could steer the terminal, we print it ourselves, spelled out.
+ */
+#include "actions/output/range_output.h"
+#include "actions/output/summaries/report.h"
+#include "api/commits/git_span.h"
+#include "api/commits/git_task_tree.h"
+#include "base/util/alloc.h"
+#include "frontends/cli/common/cli.h"
+#include "runner/worktrees/task_worktree.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+/* The longest character of UTF-8. */
+#define CHARACTER_SIZE_MAX 4
+/* Of Git's command, beside the spans and the person's arguments. */
+#define OWN_WORDS_MAX 16
+/* JSON may need six bytes for one, and an answer of the page's server has at most 16 MiB. */
+#define TEXT_SIZE_MAX 2500000
+
+static const struct cli_option opt_stat = {"--stat", 0, NULL,
+                                           "only the files, and how much each has changed", 0};
+static const struct cli_option opt_with_text = {"--with-text", 0, NULL,
+                                                "with --json: add the first 2.5 MB of the diff", 0};
+
+struct shown_spans {
+    struct cli *c;
+    struct st_git git;
+    struct st_fault fault;
+    strata_span *list;
+    size_t count, capacity;
+};
+
+/* A span that begins where the last one ends only makes that longer. */
+static void add_spans(struct shown_spans *spans, const strata_range *range)
+{
+    for (const strata_span *span = range->spans; span < range->spans + range->span_count; span++) {
+        strata_span *last = spans->count > 0 ? &spans->list[spans->count - 1] : NULL;
+        if (last != NULL && strcmp(last->to, span->from) == 0) {
+            memcpy(last->to, span->to, sizeof last->to);
+            last->files = last->added = last->removed = 0;
+            continue;
+        }
+
+        out_need_memory(st_grow(&spans->list, &spans->capacity, spans->count + 1, sizeof *span));
+        spans->list[spans->count++] = *span;
+    }
+}
+
+/* --- which spans ------------------------------------------------------------------------------ */
+
+/* An agent that has failed, or still works, may have committed nothing. Its tree of `run` has the work. */
+static bool read_tree_of_run(struct cli *c, const char *id, strata_range *range)
+{
+    struct task_trees trees;
+    strata_landing_rule rule;
+    if (!task_trees_find(cli_host(c), &trees) ||
+        strata_landing_rule_get(c->s, id, &rule) != STRATA_OK)
+        return false;
+
+    struct own_tree tree = {.trees = &trees, .task = id, .target = rule.target};
+    if (rule.target[0] == '\0' || !task_tree_is_ready(&tree))
+        return false;
+
+    struct st_git git;
+    struct st_fault fault;
+    st_git_init_at(&git, ST_GIT_FOR_LANDING, task_tree_file(&tree, "").text, &fault);
+
+    /* In a merge, the files have the target's changes too. */
+    bool is_merging = st_exists(st_git_own_file(git.cwd, "MERGE_HEAD").text);
+    struct st_git_target target;
+    strata_span span = {0};
+    const char *const fork[] = {"merge-base", is_merging ? "MERGE_HEAD" : "HEAD", target.ref, NULL};
+    if (st_git_target_find(&git, rule.target, &target) != ST_OK ||
+        st_git_line(&git, fork, span.from, sizeof span.from) != ST_OK ||
+        st_git_snapshot(&git, span.to) != ST_OK)
+        return false;
+
+    /* A confined tree has objects of its own. If they cannot be copied, the caller says what it lacks. */
+    tree.path = task_tree_file(&tree, "");
+    (void)task_tree_fetch_commit(&tree, span.to, NULL);
+    task_tree_release(&tree);
+
+    st_git_span_count(&git, &span);
+    *range = (strata_range){.size = sizeof *range, .span_count = 1, .spans = {span}};
+    return span.files > 0;
+}
+
+static int find_of_task(struct shown_spans *spans, const char *name)
+{
+    struct cli *c = spans->c;
+    strata_task t;
+    int code = strata_task_get(c->s, name, &t);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+
+    const char *id = cli_format(c, "%s", t.id);
+    if (t.group)
+        return cli_error(c, STRATA_NOT_FOUND,
+                         cli_format(c, "`strata list --all --parent %s` has its parts", id),
+                         "%s is a group, so it has no change of its own", id);
+
+    bool is_handed_in =
+        t.in_review || strata_task_is_landing(&t) || strata_task_stage(&t) == STRATA_STAGE_DONE;
+    strata_range range = {.size = sizeof range};
+    if (is_handed_in || !read_tree_of_run(c, id, &range))
+        code = strata_task_range(c->s, id, STRATA_RANGE_ASK_GIT, &range);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+
+    add_spans(spans, &range);
+    if (spans->count > 0)
+        return 0;
+    return cli_error(c, STRATA_NOT_FOUND,
+                     cli_format(c,
+                                "`strata show %s` has its state; if another machine has its "
+                                "commit, run `git fetch` first",
+                                id),
+                     "this repository has no change of task %s", id);
+}
+
+static int find_of_last_run(struct shown_spans *spans)
+{
+    struct cli *c = spans->c;
+    struct report_period period;
+    if (!report_last_run(c->s, &period))
+        return cli_error(c, STRATA_NOT_FOUND, "name a task: strata diff N",
+                         "there has been no `strata run` here");
+    if (period.until_ms == 0)
+        period.until_ms = out_now_ms();
+
+    json_auto_t *report = NULL;
+    int code = report_make(c->s, period, 0, &report);
+    const json_t *tasks = json_object_get(json_object_get(report, "done"), "tasks");
+    for (size_t i = 0; i < json_array_size(tasks) && code == STRATA_OK; i++) {
+        const json_t *number = json_object_get(json_array_get(tasks, i), "seq");
+        const char *id = json_string_value(number);
+        if (id == NULL)
+            id = cli_format(c, "%lld", (long long)json_integer_value(number));
+
+        strata_range range = {.size = sizeof range};
+        code = strata_task_range(c->s, id, 0, &range);
+        if (code == STRATA_OK)
+            add_spans(spans, &range);
+    }
+    return code == STRATA_OK ? 0 : cli_fail(c, code);
+}
+
+/* --- Git's command ---------------------------------------------------------------------------- */
+
+/* The index of the argument that names the task; c->arg_count: none does. */
+static size_t task_argument(const struct cli *c)
+{
+    /* Programs put `--` before any argument. With --json there are no paths, so the task may follow it. */
+    size_t end = c->json ? c->arg_count : c->args_before_dashes;
+    for (size_t i = 0; i < end; i++)
+        if (c->args[i][0] != '-')
+            return i;
+    return c->arg_count;
+}
+
+/* `git diff` takes one span. For several, `git show` gets a commit for each. */
+static int add_revisions(struct shown_spans *spans, const char **words, size_t *count)
+{
+    struct cli *c = spans->c;
+    if (spans->count == 1) {
+        words[(*count)++] = "diff";
+        words[(*count)++] = spans->list[0].from;
+        words[(*count)++] = spans->list[0].to;
+        return 0;
+    }
+
+    words[(*count)++] = "show";
+    words[(*count)++] = "--format=%s";
+    for (const strata_span *span = spans->list; span < spans->list + spans->count; span++) {
+        char commit[ST_OBJECT_ID_SIZE];
+        const char *heading = cli_format(c, "Commits %.7s..%.7s", span->from, span->to);
+        if (st_git_span_as_commit(&spans->git, span, heading, commit) != ST_OK)
+            return cli_error(c, STRATA_IO,
+                             "if another machine has landed it, run `git fetch` first", "%s",
+                             spans->fault.message);
+        words[(*count)++] = cli_format(c, "%s", commit);
+    }
+    return 0;
+}
+
+/* Ends the command that has `count` words so far. */
+static void add_arguments(const struct cli *c, bool is_plain, const char **words, size_t count)
+{
+    size_t task = task_argument(c);
+    if (cli_given(c, &opt_stat))
+        words[count++] = opt_stat.name;
+    for (size_t i = 0; i < c->args_before_dashes; i++)
+        if (i != task)
+            words[count++] = c->args[i];
+
+    if (is_plain) {
+        words[count++] = "--no-color";
+        words[count++] = "--no-ext-diff";
+    }
+
+    words[count++] = "--";
+    for (size_t i = c->args_before_dashes; i < c->arg_count; i++)
+        words[count++] = c->args[i];
+    words[count] = NULL;
+}
+
+/* --- showing ---------------------------------------------------------------------------------- */
+
+struct diff_scan {
+    struct st_buf held; /* the end of the last piece, which may be half a character */
+    bool has_controls;
+};
+
+static void scan_held(struct diff_scan *scan, size_t kept)
+{
+    size_t at = 0;
+    while (at + kept < scan->held.n && !scan->has_controls) {
+        const char *p = scan->held.p + at;
+        size_t left = scan->held.n - at;
+        char spelled[OUT_SPELLED_SIZE];
+        size_t size;
+        size_t used = out_spell(p, left, spelled, &size);
+
+        bool is_space = p[0] == '\t' || p[0] == '\n' || (left > 1 && memcmp(p, "\r\n", 2) == 0);
+        scan->has_controls = !is_space && size != used;
+        at += used;
+    }
+
+    scan->held.n -= at;
+    if (at > 0)
+        memmove(scan->held.p, scan->held.p + at, scan->held.n);
+}
+
+static void scan_piece(void *arg, int stream, struct st_str bytes)
+{
+    struct diff_scan *scan = arg;
+    if (stream != 1 || scan->has_controls)
+        return;
+
+    st_buf_add_str(&scan->held, bytes);
+    out_need_memory(!scan->held.failed);
+    scan_held(scan, CHARACTER_SIZE_MAX);
+}
+
+static bool has_controls(struct cli *c, const char *const *words)
+{
+    struct diff_scan scan = {.held = {.alloc = st_alloc_libc()}};
+    (void)st_git_stream(cli_dir(c), words, scan_piece, &scan);
+    scan_held(&scan, 0);
+    st_buf_release(&scan.held);
+    return scan.has_controls;
+}
+
+/* At a terminal, both streams spell out what they get. */
+static void print_piece(void *arg, int stream, struct st_str bytes)
+{
+    (void)arg;
+    (void)fwrite(bytes.p, 1, bytes.n, stream == 1 ? stdout : stderr);
+}
+
+static int show_spans(struct shown_spans *spans, const char **words)
+{
+    struct cli *c = spans->c;
+    size_t count = 0;
+    int status = add_revisions(spans, words, &count);
+    if (status != 0)
+        return status;
+
+    add_arguments(c, true, words, count);
+    if (cli_stdout_is_terminal() && has_controls(c, words)) {
+        status = st_git_stream(cli_dir(c), words, print_piece, NULL);
+        (void)cli_flush(c);
+        cli_note(c, "this diff has control characters, so they are spelled out, without a pager");
+        return status >= 0 ? status : cli_exit(c, STRATA_IO);
+    }
+
+    cli_notices(c);
+    strata_close(c->s);
+    c->s = NULL;
+    st_end_on_closed_pipe(true);
+
+    add_arguments(c, false, words, count);
+    st_git_become(cli_dir(c), words);
+    return cli_error(c, STRATA_UNAVAILABLE, "`strata diff` needs the program git",
+                     "cannot start git: %s", strerror(errno));
+}
+
+/* --- for programs ----------------------------------------------------------------------------- */
+
+struct diff_text {
+    struct st_buf kept;
+    bool is_cut;
+};
+
+static void keep_piece(void *arg, int stream, struct st_str bytes)
+{
+    struct diff_text *text = arg;
+    if (stream != 1)
+        return;
+
+    size_t room = TEXT_SIZE_MAX - text->kept.n;
+    if (bytes.n > room) {
+        bytes.n = room;
+        text->is_cut = true;
+    }
+    st_buf_add_str(&text->kept, bytes);
+    out_need_memory(!text->kept.failed);
+}
+
+/* A program reads this text. So the person's settings must not change its form, nor start their programs. */
+static int add_text(struct shown_spans *spans, const char **words, json_t *change)
+{
+    static const char *const fixed_form[] = {"--no-color",
+                                             "--no-ext-diff",
+                                             "--no-textconv",
+                                             "--no-relative",
+                                             "--src-prefix=a/",
+                                             "--dst-prefix=b/",
+                                             "--submodule=short",
+                                             "--",
+                                             NULL};
+
+    size_t count = 0;
+    words[count++] = "-c";
+    words[count++] = "core.quotePath=false";
+    int status = spans->count > 0 ? add_revisions(spans, words, &count) : 0;
+    if (status != 0)
+        return status;
+    memcpy(words + count, fixed_form, sizeof fixed_form);
+
+    struct diff_text text = {.kept = {.alloc = st_alloc_libc()}};
+    if (spans->count > 0 && st_git_stream(cli_dir(spans->c), words, keep_piece, &text) != 0)
+        status = cli_error(spans->c, STRATA_IO, "`strata diff` without --json shows why",
+                           "Git could not make the diff");
+
+    json_auto_t *members = json_pack("{s:o,s:b}", "text",
+                                     out_json_text(text.kept.n > 0 ? text.kept.p : "", text.kept.n),
+                                     "cut", text.is_cut);
+    out_need_memory(json_object_update(change, members) == 0);
+    st_buf_release(&text.kept);
+    return status;
+}
+
+static int answer_in_json(struct shown_spans *spans, const char **words)
+{
+    struct cli *c = spans->c;
+    json_auto_t *change = json_object();
+    out_change_add(change, spans->list, spans->count);
+
+    int status = cli_given(c, &opt_with_text) ? add_text(spans, words, change) : 0;
+    return status == 0 ? cli_json(c, json_incref(change)) : status;
+}
+
+/* --- the command ------------------------------------------------------------------------------ */
+
+static int answer(struct shown_spans *spans)
+{
+    struct cli *c = spans->c;
+    for (size_t i = 0; i < spans->count; i++) {
+        strata_span *span = &spans->list[i];
+        if (st_git_ask(&spans->git, NULL, "rev-list", "--no-walk", span->from, span->to, NULL) != 0)
+            return cli_error(
+                c, STRATA_NOT_FOUND, "if another machine has them, run `git fetch` first",
+                "this repository lacks the commits %.12s..%.12s", span->from, span->to);
+        if (c->json && span->files == 0)
+            st_git_span_count(&spans->git, span);
+    }
+
+    size_t word_count = OWN_WORDS_MAX + spans->count + c->arg_count;
+    const char **words = st_arena_take(&c->texts, word_count * sizeof *words);
+    out_need_memory(words != NULL);
+    ST_ASSERT(words != NULL);
+
+    if (c->json)
+        return answer_in_json(spans, words);
+    if (spans->count == 0) {
+        cli_note(c, "the last run has landed nothing; `strata diff N` shows the work of a task");
+        return 0;
+    }
+    return show_spans(spans, words);
+}
+
+static int cmd_diff(struct cli *c)
+{
+    size_t task = task_argument(c);
+    bool has_task = task < c->arg_count;
+    if (c->json && c->arg_count > (size_t)has_task)
+        cli_usage(c, "with --json, it takes no options or paths for Git");
+    for (size_t i = task + 1; i < c->args_before_dashes; i++)
+        if (c->args[i][0] != '-')
+            cli_usage(c, "it takes one task; put `--` before paths, and write each option of Git "
+                         "as one word");
+    if (!c->json && cli_given(c, &opt_with_text))
+        cli_usage(c, "--with-text needs --json");
+    if (cli_open(c) != 0)
+        return c->status;
+
+    struct shown_spans spans = {.c = c};
+    st_git_init_at(&spans.git, ST_GIT_FOR_LANDING, cli_dir(c), &spans.fault);
+
+    int status = has_task ? find_of_task(&spans, c->args[task]) : find_of_last_run(&spans);
+    if (status == 0)
+        status = answer(&spans);
+    free(spans.list);
+    return status;
+}
+
+/* clang-format off */
+const struct cli_command cli_diff_commands[] = {
+    {"diff", "[TASK] [-- PATH...]", 0, CLI_REPEATS_MAX, {&opt_stat, &opt_with_text},
+     "show the change of a task, or all that the last run landed",
+     "The task may have landed, wait to land, be in review, or have failed. If its work is not handed "
+     "in, and `run` has a tree for it, you see that tree with its uncommitted files.\n\n"
+     "This is Git's diff, with your pager and settings. Options that Strata does not know go to Git; "
+     "write each as one word, such as -U10. If a diff has control characters, a terminal gets them "
+     "spelled out, without a pager.\n\n"
+     "With --json, it gives the ranges of commits, and the number of files and lines.",
+     {{"strata diff --stat", "the files that the last run has changed"},
+      {"strata diff 7", "the change of task 7"},
+      {"strata diff 7 -w -- src", "a part of it, with an option of Git"}},
+     cmd_diff, CLI_READS | CLI_PASSES_ALL | CLI_PAGE_READS},
+    {0},
+};
+/* clang-format on */

@@ -1,0 +1,42 @@
+subdir('common')
+subdir('facts')
+subdir('coordination')
+subdir('run')
+subdir('files')
+subdir('landing')
+subdir('agents')
+subdir('storage')
+subdir('cluster')
+subdir('operator')
+
+program_sources += files(
+  'action_commands.c',
+  'cmd_access.c',
+  'cmd_completion.c',
+  'cmd_doctor.c',
+  'cmd_export.c',
+  'cmd_help.c',
+  'cmd_import.c',
+  'cmd_init.c',
+  'cmd_notify.c',
+  'cmd_page_request.c',
+  'cmd_plan.c',
+  'cmd_prime.c',
+  'cmd_quarantine.c',
+  'cmd_serve.c',
+  'cmd_sync.c',
+  'command_line.c',
+  'command_tables.c',
+  'commands.c',
+  'help_groups.c',
+  'import_proposal.c',
+  'import_tasks.c',
+  'main.c',
+  'man.c',
+  'remote_commands.c',
+  'serve_listen.c',
+  'suggestions.c',
+  'sync_unit.c',
+  'uninit_leftovers.c',
+  'version.c',
+)

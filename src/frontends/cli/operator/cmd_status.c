@@ -1,0 +1,280 @@
+/* cmd_status.c - the workspace as a whole: status, merge-state. */
+#include "actions/output/landing_output.h"
+#include "actions/output/pause_output.h"
+#include "actions/output/run_waits.h"
+#include "actions/pending/cases.h"
+#include "frontends/cli/cluster/cli_cluster.h"
+#include "frontends/cli/common/unsent_records.h"
+#include "frontends/cli/operator/full_disk.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+static const struct cli_option opt_adopt = {
+    "--adopt", 0, NULL, "receive the records even if they belong to another workspace", 0};
+
+/* --- status ----------------------------------------------------------------------------------- */
+
+/* What keeps a run from getting on. */
+struct standstill {
+    json_t *pauses, *waits, *landing;
+    struct say_words disk;
+};
+
+static void standstill_release(struct standstill *still)
+{
+    json_decref(still->pauses);
+    json_decref(still->waits);
+    json_decref(still->landing);
+}
+
+static int standstill_read(struct cli *c, struct standstill *still)
+{
+    if (!c->json)
+        still->disk = full_disk_text(c);
+
+    int code = out_pauses(c->s, &still->pauses);
+    if (code == STRATA_OK)
+        code = run_waits_json(c->s, &still->waits);
+    if (code == STRATA_OK && !c->json)
+        code = out_landing_glance(c->s, NULL, &still->landing);
+    return code;
+}
+
+static void put_standstill(const struct standstill *still)
+{
+    for (size_t i = 0; i < json_array_size(still->pauses); i++)
+        cli_line("paused     %s", out_pause_text(json_array_get(still->pauses, i)).text);
+    for (size_t i = 0; i < json_array_size(still->waits); i++)
+        cli_line("run        %s", run_wait_text(json_array_get(still->waits, i)).text);
+    if (still->disk.text[0] != '\0')
+        cli_line("disk       %s", still->disk.text);
+    if (out_landing_current(still->landing) != NULL)
+        cli_line("landing    %s", out_landing_summary(still->landing).text);
+}
+
+static json_t *totals_json(const strata_task_totals *t)
+{
+    return json_pack("{s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I}", "total", (json_int_t)t->tasks,
+                     "ready", (json_int_t)t->available, "claimed", (json_int_t)t->claimed,
+                     "waiting", (json_int_t)t->waiting, "deferred", (json_int_t)t->deferred, "held",
+                     (json_int_t)t->held, "done", (json_int_t)t->done, "failed",
+                     (json_int_t)t->failed, "cancelled", (json_int_t)t->cancelled);
+}
+
+/* "tasks      3 ready, 1 claimed, 2 waiting, 40 done": what there is */
+static void put_totals(const strata_task_totals *t, const json_t *counts)
+{
+    uint64_t reviews = (uint64_t)json_integer_value(json_object_get(counts, "review"));
+    const struct {
+        const char *word;
+        uint64_t count;
+    } list[] = {{"ready", t->available},
+                {"claimed", t->claimed},
+                {"waiting", t->waiting},
+                {"deferred", t->deferred},
+                {"held", t->held > reviews ? t->held - reviews : 0},
+                {"in review", reviews},
+                {"done", t->done},
+                {"failed", t->failed},
+                {"cancelled", t->cancelled}};
+    const char *before = "tasks      ";
+    for (size_t i = 0; i < sizeof(list) / sizeof(list[0]); i++) {
+        if (list[i].count == 0)
+            continue;
+        (void)printf("%s%llu %s", before, (unsigned long long)list[i].count, list[i].word);
+        before = ", ";
+    }
+    if (t->tasks > 0)
+        (void)printf("%s\n",
+                     t->failed > 0 ? " (tasks that depend on a failed one keep waiting)" : "");
+}
+
+static int status_json(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
+                       json_t *waiting, const struct standstill *still)
+{
+    json_t *counts = json_object_get(waiting, "counts");
+    json_t *replicas = json_array();
+    for (size_t i = 0; i < st->replica_count; i++) {
+        const strata_replica_info *r = &st->replicas[i];
+        json_t *o = json_pack("{s:s,s:s,s:b,s:I,s:o,s:I,s:s}", "id", r->id, "name", r->name, "self",
+                              r->self, "records", (json_int_t)r->records, "last_at",
+                              out_json_time(r->last_ms), "ahead_ms", (json_int_t)r->ahead_ms,
+                              "version", r->version);
+        (void)cli_append(replicas, o);
+    }
+
+    json_t *waits = json_array_size(still->waits) > 0 ? still->waits : NULL;
+    return cli_pack(
+        c,
+        "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:O,s:O,s:s?,s:o,s:O,s:"
+        "O,s:o?,s:O,s:o,s:O*}",
+        "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
+        cli_string(st->state_dir), "epoch", (int)st->epoch, "digest", st->digest, "records",
+        (json_int_t)st->records, "attributes", (json_int_t)st->attributes, "pending",
+        (json_int_t)st->pending, "unseen", (json_int_t)st->unseen, "waiting",
+        (json_int_t)st->waiting, "quarantined_bytes", (json_int_t)st->quarantined, "log_bytes",
+        (json_int_t)st->log_size, "replicas", replicas, "read_only", st->read_only, "index_behind",
+        st->index_behind, "operations_in_doubt", json_object_get(counts, "doubt"),
+        "operations_to_approve", json_object_get(counts, "approval"), "agent", c->agent, "tasks",
+        totals_json(tasks), "needs_you", json_object_get(waiting, "total"), "counts", counts,
+        "cluster", cli_cluster_overview(c), "pauses", still->pauses, "unsent",
+        unsent_records_json(c), "run_waits", waits);
+}
+
+static const char *size_text(struct cli *c, uint64_t bytes)
+{
+    if (bytes < 10000)
+        return cli_format(c, "%" PRIu64 " bytes", bytes);
+    if (bytes < 10000000)
+        return cli_format(c, "%" PRIu64 " kB", bytes / 1000);
+    return cli_format(c, "%" PRIu64 " MB", bytes / 1000000);
+}
+
+static void put_replica(const strata_replica_info *r)
+{
+    cli_put("copy       %s (%s%s): %s", r->name[0] != '\0' ? r->name : r->id, r->id,
+            r->self ? ", this one" : "", say_count(r->records, "record", "records").text);
+    if (r->last_ms != 0)
+        cli_put(", last %s", say_age(r->last_ms).text);
+    if (strcmp(r->version, strata_version()) != 0)
+        cli_put("; it runs Strata %s, this one %s", r->version, strata_version());
+    if (r->ahead_ms > 0)
+        cli_put("; its clock is %s ahead of this one", say_span((uint64_t)r->ahead_ms).text);
+    (void)putchar('\n');
+}
+
+/* "pending    3 (strata pending): 1 in doubt, 2 failed" */
+static void put_waiting(const json_t *waiting)
+{
+    static const char *const words[CASE_KINDS] = {[CASE_CONFLICT] = "in conflict",
+                                                  [CASE_OVERLAP] = "overlapping",
+                                                  [CASE_DOUBT] = "in doubt",
+                                                  [CASE_APPROVAL] = "to approve",
+                                                  [CASE_FAILED] = "failed",
+                                                  [CASE_REVIEW] = "to review",
+                                                  [CASE_SILENT] = "silent",
+                                                  [CASE_REMOVAL] = "with missing lines",
+                                                  [CASE_COMMAND] = "about failed commands",
+                                                  [CASE_STORAGE] = "about the storage",
+                                                  [CASE_COORDINATOR] = "about the coordinator",
+                                                  [CASE_CLUSTER] = "about the cluster",
+                                                  [CASE_RECURRING] = "about a recurring task",
+                                                  [CASE_QUESTION] = "to answer",
+                                                  [CASE_STOPPED] = "about a stopped worker",
+                                                  [CASE_KEY] = "about a key",
+                                                  [CASE_FILE] = "about files",
+                                                  [CASE_DEPENDENCY] = "about a dependency",
+                                                  [CASE_QUARANTINE] =
+                                                      "about a ledger in quarantine",
+                                                  [CASE_CYCLE] = "about a cycle of tasks"};
+    const json_t *counts = json_object_get(waiting, "counts");
+    const char *before = " (strata pending): ";
+    cli_put("pending    %lld", json_integer_value(json_object_get(waiting, "total")));
+    for (int kind = 0; kind < CASE_KINDS; kind++) {
+        json_int_t count = json_integer_value(json_object_get(counts, case_kind_names[kind]));
+        if (count == 0)
+            continue;
+        cli_put("%s%lld %s", before, count,
+                words[kind] != NULL ? words[kind] : case_kind_names[kind]);
+        before = ", ";
+    }
+    (void)putchar('\n');
+}
+
+static void put_unsent(void *unused, const char *line)
+{
+    (void)unused;
+    cli_line("unsent     %s", line);
+}
+
+static void status_text(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
+                        const json_t *waiting, const struct standstill *still)
+{
+    cli_line("workspace  %s", st->workspace);
+    cli_line("state      %s%s", st->state_dir, st->read_only ? " (read-only here)" : "");
+    cli_line("agent      %s", c->agent != NULL ? c->agent : "none (--agent, STRATA_AGENT)");
+    (void)printf("attributes %llu\n", (unsigned long long)st->attributes);
+    put_waiting(waiting);
+    (void)printf("unseen     %llu%s\n", (unsigned long long)st->unseen,
+                 st->unseen > 0 ? " (strata pending --unseen)" : "");
+    put_totals(tasks, json_object_get(waiting, "counts"));
+    put_standstill(still);
+    cli_line("records    %" PRIu64 ", %s", st->records, size_text(c, st->log_size));
+    if (st->waiting > 0)
+        (void)printf("waiting    %s of other copies, for earlier ones that are missing\n",
+                     say_count(st->waiting, "record", "records").text);
+    unsent_records_each(c, put_unsent, NULL);
+    if (st->quarantined > 0)
+        cli_line("moved away %s of damaged log (strata doctor)", size_text(c, st->quarantined));
+    for (size_t i = 0; i < st->replica_count; i++)
+        put_replica(&st->replicas[i]);
+    (void)printf("checksum   %s (equal on copies that show the same)\n", st->digest);
+    json_auto_t *cluster = cli_cluster_overview(c);
+    if (cluster != NULL)
+        cli_put_cluster(cluster);
+    if (st->index_behind)
+        cli_note(c, "the index is in use; this answer came from the log");
+}
+
+static int cmd_status(struct cli *c)
+{
+    strata_status st = {0};
+    strata_task_totals tasks = {0};
+    json_auto_t *waiting = NULL;
+    int code = cases_list(c->s, &(struct case_query){.limit = 1, .brief = true}, &waiting);
+    ST_AUTO(standstill_release) struct standstill still = {0};
+    if (code == STRATA_OK)
+        code = standstill_read(c, &still);
+    if (code == STRATA_OK)
+        code = strata_task_totals_get(c->s, &tasks);
+    if (code == STRATA_OK)
+        code = strata_status_get(c->s, &st);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return status_json(c, &st, &tasks, waiting, &still);
+    status_text(c, &st, &tasks, waiting, &still);
+    return 0;
+}
+
+/* --- merge-state ------------------------------------------------------------------------------ */
+
+static int cmd_merge_state(struct cli *c)
+{
+    strata_merge_result r = {0};
+    int code = strata_merge_state(c->s, c->args[0], cli_given(c, &opt_adopt), &r);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_pack(c, "{s:I,s:I,s:I,s:I,s:I}", "records", (json_int_t)r.records, "writers",
+                        (json_int_t)r.writers, "waiting", (json_int_t)r.waiting, "pending_before",
+                        (json_int_t)r.pending_before, "pending", (json_int_t)r.pending_after);
+    if (r.records == 0)
+        (void)puts("nothing new there");
+    else
+        cli_line("received %s; %" PRIu64 " pending%s",
+                 say_count(r.records, "record", "records").text, r.pending_after,
+                 r.pending_after > 0 ? " (strata pending)" : "");
+    if (r.waiting > 0)
+        cli_note(c, "%s for earlier ones that the copy does not have",
+                 say_count(r.waiting, "record waits", "records wait").text);
+    return 0;
+}
+
+/* clang-format off */
+const struct cli_command cli_status_commands[] = {
+    {"status", "", 0, 0, {NULL},
+     "show an overview of the workspace", NULL,
+     {{"strata status", "for people"},
+      {"strata status --json", "for programs: .data.pending, .data.replica, ..."}},
+     cmd_status, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
+    {"merge-state", "DIR", 1, 1, {&opt_adopt},
+     "receive the records of another copy of this workspace",
+     "DIR is the other copy's state directory, or a directory that contains it. Strata only reads "
+     "DIR. It is safe to run this again.",
+     {{"strata merge-state /mnt/usb/project", "from a copy on a USB stick"}},
+     cmd_merge_state, CLI_OPENS},
+    {0},
+};
+/* clang-format on */

@@ -1,0 +1,131 @@
+/* log_timeline.c - `log --all` and its filters. */
+#include "actions/output/timeline.h"
+#include "base/os/terminal.h"
+#include "frontends/cli/operator/cli_operator.h"
+
+const struct cli_option opt_follow = {"--follow", 'f', NULL, "keep printing events as they arrive",
+                                      0};
+const struct cli_option opt_since_cursor = {"--since", 0, "T",
+                                            "only after this time (1h, 2026-11-23), or after this "
+                                            "number from the first column of `strata log`",
+                                            0};
+const struct cli_option opt_timeline = {"--all", 0, NULL, "show everything in one timeline", 0};
+const struct cli_option opt_log_by = {"--by", 0, "NAME", "only what this agent or person did", 0};
+const struct cli_option opt_log_task = {"--task", 0, "N", "only this task and its operations", 0};
+const struct cli_option opt_log_file = {"--file", 0, "FILE",
+                                        "only edits and reservations of this file or directory", 0};
+const struct cli_option opt_log_key = {"--key", 0, "KEY", "only this operation or lock", 0};
+const struct cli_option opt_log_kind = {"--kind", 0, OUT_TIMELINE_KINDS, "only this kind", 0};
+const struct cli_option opt_log_until = {"--until", 0, "T", "only up to this time", 0};
+const struct cli_option opt_log_before = {
+    "--before", 0, "CURSOR", "the page before an earlier one, which names the cursor", 0};
+
+/* The ledger wakes no reader, so --follow asks it this often. */
+#define FOLLOW_MS 250
+
+static bool is_number(const char *text)
+{
+    return text[strspn(text, "0123456789")] == '\0';
+}
+
+bool cli_wants_timeline(const struct cli *c)
+{
+    static const struct cli_option *const options[] = {
+        &opt_timeline, &opt_log_by,   &opt_log_task,  &opt_log_file,
+        &opt_log_key,  &opt_log_kind, &opt_log_until, &opt_log_before};
+    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++)
+        if (cli_given(c, options[i]))
+            return true;
+    return cli_given(c, &opt_since_cursor) && !is_number(cli_value(c, &opt_since_cursor));
+}
+
+/* The path from the top of the work tree. */
+static const char *file_filter(struct cli *c)
+{
+    char tree[STRATA_PATH_SIZE], path[STRATA_PATH_SIZE], real[ST_PATH_SIZE];
+    const char *file = cli_value(c, &opt_log_file);
+    if (file == NULL)
+        return NULL;
+    const char *whole = file[0] == '/' ? file : cli_format(c, "%s/%s", cli_dir(c), file);
+    if (st_is_directory(whole) && st_real_path(whole, real) && strata_work_tree(real, tree))
+        return cli_format(c, "%s", real + strlen(tree) + (real[strlen(tree)] == '/'));
+    return strata_work_tree_of(whole, tree, path) ? cli_format(c, "%s", path) : file;
+}
+
+static struct out_timeline_query read_query(struct cli *c)
+{
+    const char *since = cli_value(c, &opt_since_cursor);
+    struct out_timeline_query q = {
+        .by = cli_value(c, &opt_log_by),
+        .task = cli_value(c, &opt_log_task),
+        .key = cli_value(c, &opt_log_key),
+        .kind = cli_value(c, &opt_log_kind),
+        .file = file_filter(c),
+        .until_ms = cli_time(c, &opt_log_until, true),
+        .before = cli_value(c, &opt_log_before),
+        .limit = c->limit,
+    };
+    if (out_timeline_is_cursor(since))
+        q.after = since;
+    else if (since != NULL && is_number(since))
+        cli_usage(c, "in the timeline, --since takes a time such as 1h or 2026-11-23");
+    else
+        q.since_ms = cli_time(c, &opt_since_cursor, false);
+    if (q.before != NULL && !out_timeline_is_cursor(q.before))
+        cli_usage(c,
+                  "--before takes the cursor of a page, such as 120_34; for a time, use --until");
+    if (cli_choice(c, &opt_log_kind, 0) < 0)
+        cli_usage(c, "--kind is one of " OUT_TIMELINE_KINDS);
+    if (cli_given(c, &opt_follow) && (q.before != NULL || q.until_ms != 0))
+        cli_usage(c, "--follow goes with neither --before nor --until");
+    return q;
+}
+
+static void put_entries(struct cli *c, const json_t *page)
+{
+    const json_t *entries = json_object_get(page, "entries");
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        json_t *e = json_array_get(entries, i);
+        if (c->json)
+            (void)cli_json_line(c, json_incref(e));
+        else
+            cli_line("%s  %s", st_local_time(out_json_get_ms(e, "time")).text,
+                     out_json_get(e, "text"));
+    }
+}
+
+static int follow_timeline(struct cli *c, struct out_timeline_query q, json_t **page)
+{
+    int code = STRATA_OK;
+    while (code == STRATA_OK && cli_flush(c) == 0) {
+        json_auto_t *earlier = *page;
+        q.after = out_json_get(earlier, "next");
+        q.limit = 0;
+        (void)strata_events_wait(c->s, UINT64_MAX, FOLLOW_MS);
+        code = out_timeline(c->s, &q, page);
+        put_entries(c, *page);
+    }
+    return code == STRATA_OK ? 0 : cli_fail(c, code);
+}
+
+int cli_timeline(struct cli *c)
+{
+    struct out_timeline_query q = read_query(c);
+    json_auto_t *page = NULL;
+    if (cli_open(c) != 0)
+        return c->status;
+    int code = out_timeline(c->s, &q, &page);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json && !cli_given(c, &opt_follow))
+        return cli_json(c, json_incref(page));
+    put_entries(c, page);
+    if (cli_given(c, &opt_follow))
+        return follow_timeline(c, q, &page);
+    if (json_is_true(json_object_get(page, "more")))
+        cli_note(c, "to look further back, add --before %s, or --limit 0 for all",
+                 out_json_get(page, "older"));
+    else if (json_array_size(json_object_get(page, "entries")) == 0)
+        cli_note(c, "nothing like that has happened");
+    return 0;
+}

@@ -1,0 +1,256 @@
+/* cmd_work.c - `work` and `run`: a command for each task, by one worker or by the jobs of a leader. */
+#include "actions/output/task_output.h"
+#include "frontends/cli/common/remote_open.h"
+#include "frontends/cli/run/run_branch_start.h"
+#include "frontends/cli/run/run_proposal.h"
+#include "frontends/cli/run/run_screen.h"
+#include "frontends/cli/run/run_try.h"
+#include "frontends/cli/run/work_options.h"
+#include "runner/host/child.h"
+#include "runner/scheduler/preflight.h"
+
+/* These need a leader, work trees, or files in the state. */
+static void refuse_for_server(struct cli *c)
+{
+    static const struct cli_option *const options[] = {&opt_work_jobs,
+                                                       &opt_work_dry_run,
+                                                       &opt_work_setup,
+                                                       &opt_work_trees,
+                                                       &opt_work_not_now,
+                                                       &opt_work_land,
+                                                       &opt_work_reviews,
+                                                       &opt_work_budget,
+                                                       &opt_work_assigned,
+                                                       &opt_work_link,
+                                                       NULL};
+    for (const struct cli_option *const *option = options; *option != NULL; option++)
+        if (cli_given(c, *option))
+            (void)cli_needs_state(c, cli_format(c, "work %s", (*option)->name));
+}
+
+static int note_task(void *has_task, const strata_task *t)
+{
+    (void)t;
+    *(bool *)has_task = true;
+    return 0;
+}
+
+/* With a misspelt channel, the whole night would run on the dearer model. */
+static void warn_of_unused_models(struct cli *c, const struct work_settings *settings)
+{
+    for (size_t i = 0; i < settings->model_count; i++) {
+        const char *pair = settings->models[i];
+        const char *channel = cli_format(c, "%.*s", (int)strcspn(pair, "="), pair);
+        strata_task_query query = {
+            .size = sizeof query, .view = STRATA_TASKS_ALL, .channel = channel, .limit = 1};
+
+        bool has_task = false;
+        (void)strata_task_each(c->s, &query, note_task, &has_task);
+        if (!has_task)
+            cli_warn(c, "--model-for names the channel `%s`, but no task is in it",
+                     say_shown(channel).text);
+    }
+}
+
+static int only_try(struct cli *c, const struct work_settings *settings)
+{
+    if (cli_open(c) != 0)
+        return c->status;
+
+    warn_of_unused_models(c, settings);
+    int status = run_propose_rule(c, settings);
+    return status != 0 ? status : run_try(c, settings);
+}
+
+static json_t *json_list(char *const *words)
+{
+    json_t *list = json_array();
+    for (; *words != NULL; words++)
+        list = out_json_append(list, cli_string(*words));
+    return list;
+}
+
+static int print_preview(struct cli *c, const struct work_preview *preview)
+{
+    const struct headless_command *command = &preview->command;
+    if (c->json)
+        return cli_pack(c, "{s:o,s:o,s:o,s:o?}", "command", json_list(command->argv), "environment",
+                        json_list(command->environment), "task", out_json_task_name(preview->task),
+                        "input", preview->input != NULL ? cli_string(preview->input) : NULL);
+
+    if (command->environment[0] != NULL)
+        printf("env %s ", cli_shell_line(c, (const char *const *)command->environment));
+    printf("%s\n", cli_shell_line(c, (const char *const *)command->argv));
+
+    if (preview->input != NULL)
+        printf("\n%s\n", preview->input);
+    else
+        cli_note(c, "no task is ready");
+    return 0;
+}
+
+static int only_preview(struct cli *c, const struct work_settings *settings)
+{
+    int status = cli_open(c) != 0 ? c->status : run_preflight(cli_host(c), settings);
+    if (status != 0)
+        return status;
+
+    warn_of_unused_models(c, settings);
+
+    struct work_preview preview;
+    status = work_preview_make(cli_host(c), settings, &preview);
+    if (status != 0)
+        return status;
+
+    status = print_preview(c, &preview);
+    headless_command_release(&preview.command);
+    return status;
+}
+
+static bool may_start_agent(struct cli *c, const struct work_settings *settings)
+{
+    return settings->follows || run_may_get_work(cli_host(c), settings);
+}
+
+static int is_found(void *arg, const strata_budget *budget)
+{
+    (void)arg;
+    (void)budget;
+    return STRATA_OK;
+}
+
+/* People expect --budget to take an amount. So the hint shows how to give one a name. */
+static int check_budget_exists(struct cli *c, const char *name)
+{
+    if (name == NULL || strata_budget_each(c->s, name, is_found, NULL) != STRATA_NOT_FOUND)
+        return 0;
+
+    const char *hint = "`strata budget` lists them, and `strata budget set` makes one";
+    bool is_amount = name[strspn(name, "0123456789.")] == '\0';
+    if (is_amount)
+        hint = cli_format(c,
+                          "--budget takes a name. Run `strata budget set llm %s USD`, and "
+                          "pass: --budget llm",
+                          name);
+    return cli_refuse(c, STRATA_NOT_FOUND, hint, "there is no budget '%s'", say_shown(name).text);
+}
+
+static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
+{
+    if (cli_open_with_room(c) != 0)
+        return c->status;
+
+    int status = settings->has_trees ? cli_start_nights(c, settings->setup, true) : 0;
+    if (status != 0)
+        return status;
+    if (!settings->is_run || !may_start_agent(c, settings))
+        return run_preflight(cli_host(c), settings);
+
+    warn_of_unused_models(c, settings);
+    status = check_budget_exists(c, settings->budget.name);
+    if (status == 0)
+        status = run_propose_rule(c, settings);
+    if (status == 0)
+        status = run_preflight(cli_host(c), settings);
+    return status != 0 ? status : run_try_before_agents(c, settings);
+}
+
+static int cmd_work(struct cli *c)
+{
+    if (remote_is_used())
+        refuse_for_server(c);
+
+    struct work_settings settings = work_settings_of(c);
+    struct run_screen screen = {.c = c};
+    settings.display = run_display_on(&screen);
+    if (cli_given(c, &opt_work_try))
+        return only_try(c, &settings);
+    if (cli_given(c, &opt_work_dry_run))
+        return only_preview(c, &settings);
+
+    cli_refuse_program(c, settings.program, child_check(cli_host(c), settings.program));
+    bool leads = settings.has_leader && !cli_given(c, &opt_work_link);
+    if (!leads)
+        return cli_open_with_room(c) != 0 ? c->status : work_until_end(cli_host(c), &settings);
+
+    int status = prepare_to_lead(c, &settings);
+    return status != 0 ? status : run_lead(cli_host(c), &settings, work_leader_name(c, &settings));
+}
+
+#define SHARED_OPTIONS                                                                             \
+    &opt_work_jobs, &opt_work_channel, &opt_work_follow, &opt_work_dry_run, &opt_work_setup,       \
+        &opt_work_template, &opt_work_attempts, &opt_retry_in, &opt_work_silence, &opt_term,       \
+        &opt_work_limit, &opt_work_budget, &opt_work_up_to, &opt_work_rate, &opt_work_assigned,    \
+        &opt_work_link
+
+/* clang-format off */
+const struct cli_command cli_work_commands[] = {
+    {"work", "-- COMMAND [ARGUMENT ...]", 1, 4096,
+     {SHARED_OPTIONS, &opt_work_trees, &opt_work_brief, &opt_work_not_now, &opt_work_land,
+      &opt_work_reviews},
+     "take tasks, and run a command for each",
+     "The command gets the task as JSON on standard input. Its environment has STRATA_AGENT, "
+     "STRATA_TASK, STRATA_TASK_TITLE, STRATA_TASK_KEY, STRATA_FENCE (the claim's token) and, for a "
+     "recurring task, STRATA_LAST_RESULT. "
+     "STRATA_CHECKPOINT names a file with "
+     "the last checkpoint. What the command writes there becomes the new checkpoint.\n\n"
+     "If the command exits with 0, the task is done, and the output is its result. Any other "
+     "status fails the task or, with --retry-in or attempts left, gives it back. "
+     "`strata output TASK` shows what the command printed last.\n\n"
+     "A task that is put on hold or gets an open dependency during its run is not done.\n\n"
+     "If the task is cancelled, fails, times out or is taken over, the command's process group "
+     "gets SIGTERM, and SIGKILL after 5 seconds.\n\n"
+     "The worker renews the claim while the command runs, and the claim ends with the worker. If "
+     "a renewal comes too late, the command is stopped. On SIGTERM, the worker forwards the "
+     "signal and gives the task back.\n\n"
+     "With --budget, the worker reads each task's cost from the JSON that a headless agent prints: "
+     "USD, tokens or requests, by the budget's unit. Any command can print a line "
+     "{\"strata_cost\": \"1.25\"}. If the next task does not fit, the worker exits with 114. "
+     "Strata cannot stop a task at an amount: pass STRATA_AMOUNT, the value of --up-to, to the "
+     "agent's own limit.\n\n"
+     "With --wait, the worker exits when no task was ready for that long. Otherwise it keeps "
+     "running. If the disk is full, the worker waits until there is room.\n\n"
+     "On a copy that does not decide, the worker gets only tasks that are assigned to it there "
+     "(`add --for AGENT@COPY`). If there is none, it exits with 116, unless you pass --assigned. It "
+     "does not sync: new tasks arrive with `strata sync`.\n\n"
+     "`strata run` is this command with --trees, --brief, --not-now, --land, --reviews, "
+     "--attempts 3 and --silence 30m.",
+     {{"strata work --agent coder -- ./solve.sh", "keep running"},
+      {"strata work --wait 0s -- ./solve.sh", "exit when no task is ready"},
+      {"strata work --budget llm --up-to 2 -- claude -p --output-format json", "within a budget"}},
+     cmd_work, CLI_WRAPS | CLI_AGENT},
+    {"run", "CLIENT [ARGUMENT ...] | -- COMMAND [ARGUMENT ...]", 1, 4096,
+     {SHARED_OPTIONS, &opt_work_try, &opt_work_model_for},
+     "take a plan to its end, with agents that need no person",
+     "CLIENT is one of " HEADLESS_NAMES ". "
+     "It runs headless, once for each task, and may edit files, "
+     "commit, run the check and use Strata's everyday commands. Further arguments reach the "
+     "client; put -- before one that Strata has too. Any other command follows --. It gets a brief in Markdown on standard "
+     "input, and the environment that `strata help work` describes.\n\n"
+     "Under a rule for landing, each task gets its own work tree, made from the target. The "
+     "ignored files that .worktreeinclude lists are copied into it, and --setup prepares it. What "
+     "the agent leaves there is committed and landed. Without such a rule, all jobs share this "
+     "directory. Under a rule for reviews, another job reviews.\n\n"
+     "--try starts no agent. It says whether the client, the budget, the target, the set-up, the "
+     "check and the repository's hooks would work, and exits with 0 or 1. Each run tries that "
+     "before its first agent, but skips what has passed for the same files. At a terminal, in a "
+     "repository without a rule for landing, it first proposes one.\n\n"
+     "An attempt fails if the agent exits with an error, shows no sign for too long, or changes "
+     "nothing in its work tree. Exit status 75 or a usage limit uses no attempt: all jobs pause "
+     "until the time that the client names, or for a while that begins at --retry-in (1m) and "
+     "doubles. If three tasks fail quickly in a row, they get their attempts back, and the run "
+     "stops with a case in `strata pending`.\n\n"
+     "The first Ctrl-C lets the running jobs finish, and the second gives their tasks back. The "
+     "same command continues later, also after a crash.\n\n"
+     "The run ends when nothing can go on without a person, but waits through `strata pause`. It "
+     "exits with 0 if all tasks are done, with 4 at the limit of --budget, with 130 after a "
+     "signal, and otherwise with 1.",
+     {{"strata run claude --jobs 4 --budget llm", "four agents, within a budget"},
+      {"strata run codex --setup 'npm ci' --model gpt-5", "prepare each work tree; choose a model"},
+      {"strata run claude --try", "learn whether the run would work"},
+      {"strata run claude --dry-run", "see the command and the first brief"},
+      {"strata run -- ./solve.sh", "any other command"}},
+     cmd_work, CLI_PASSES_ON},
+    {0},
+};
+/* clang-format on */

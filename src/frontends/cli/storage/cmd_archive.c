@@ -1,0 +1,209 @@
+/* cmd_archive.c - `strata archive`: keeps the logs small. */
+#include "frontends/cli/common/cli.h"
+#include "frontends/cli/coordination/cli_ledger.h"
+#include "frontends/mcp/auto_archive.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* A copy that is away for less than this receives plain records. */
+#define AGE_MS_DEFAULT (30ull * 24 * 3600 * 1000)
+
+static const struct cli_option opt_older_than = {
+    "--older-than", 0, "DURATION", "archive from this age on, like 12h or 52w (default 30d)", 0};
+static const struct cli_option opt_drop = {
+    "--drop", 0, NULL, "keep no archives of that age, and no results of once-only operations", 0};
+static const struct cli_option opt_despite_old = {
+    "--force", 0, NULL, "even if other copies still run a Strata before 0.4.0", 0};
+static const struct cli_option opt_off = {"--off", 0, NULL, "end the rule", 0};
+
+static const char *size_text(struct cli *c, uint64_t bytes)
+{
+    return bytes < 10000000 ? cli_format(c, "%" PRIu64 " kB", (bytes + 999) / 1000)
+                            : cli_format(c, "%" PRIu64 " MB", bytes / 1000000);
+}
+
+static strata_archive_options options_of(const struct cli *c)
+{
+    return (strata_archive_options){
+        sizeof(strata_archive_options), cli_ms(c, &opt_older_than, AGE_MS_DEFAULT),
+        cli_given(c, &opt_drop), cli_given(c, &opt_despite_old), cli_given(c, &opt_dry_run)};
+}
+
+static bool may_drop(const struct cli *c, const strata_archive_options *o)
+{
+    if (!o->drop || o->dry_run || cli_given(c, &opt_yes))
+        return true;
+    if (!cli_is_person())
+        return false;
+    (void)fprintf(stderr, "Delete the history that is older than %s for good?",
+                  say_span(o->older_than_ms).text);
+    return cli_confirm();
+}
+
+/* Elsewhere, a plain number counts seconds. Here it may mean days, and the mistake would cost history. */
+static int check_options(struct cli *c, const strata_archive_options *o)
+{
+    const char *age = cli_value(c, &opt_older_than);
+    if (age != NULL && o->older_than_ms > 0 && age[strspn(age, "0123456789.")] == '\0')
+        return cli_usage(c, "--older-than needs a unit: %sd for days, %sw for weeks", age, age);
+    if (may_drop(c, o))
+        return 0;
+    return cli_error(
+        c, STRATA_DENIED, "nothing was changed; without --drop, archives keep the history",
+        "--drop deletes history for good, so a person has to agree (in a script: --yes)");
+}
+
+static int put_result(struct cli *c, const strata_archive_options *o, const strata_archived *r)
+{
+    struct say_words records = say_count(r->records, "record", "records");
+    if (o->dry_run && o->drop)
+        return cli_done(c, NULL,
+                        "%s would go into the snapshot; the archives and the results of operations "
+                        "that are older than %s would be deleted",
+                        records.text, say_span(o->older_than_ms).text);
+    if (r->records + r->ledger_entries + r->segments + r->archives == 0)
+        return cli_done(c, NULL, "nothing new is older than %s", say_span(o->older_than_ms).text);
+    if (o->dry_run)
+        return cli_done(c, NULL, "%s would go into the snapshot", records.text);
+    if (r->records > 0 && r->segments == 0)
+        cli_note(c, "a later run removes the log files, once all their records are that old");
+    return cli_done(c, NULL, "%s went into the snapshot%s; the state had %s, and has %s now",
+                    records.text, o->drop ? ", and the history of that age is dropped" : "",
+                    size_text(c, r->size_before), size_text(c, r->size_after));
+}
+
+static int cmd_archive(struct cli *c)
+{
+    strata_archive_options o = options_of(c);
+    strata_archived r;
+    int status = check_options(c, &o);
+    if (status != 0)
+        return status;
+    int code = strata_archive(c->s, &o, &r);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (!c->json)
+        return put_result(c, &o, &r);
+    return cli_pack(c, "{s:b,s:I,s:I,s:I,s:I,s:I,s:I}", "dry_run", o.dry_run, "records",
+                    (json_int_t)r.records, "ledger_entries", (json_int_t)r.ledger_entries,
+                    "segments_removed", (json_int_t)r.segments, "archives_removed",
+                    (json_int_t)r.archives, "bytes_before", (json_int_t)r.size_before,
+                    "bytes_after", (json_int_t)r.size_after);
+}
+
+/* --- the rule --------------------------------------------------------------------------------- */
+
+static json_t *rule_json(const strata_archive_rule *rule)
+{
+    return json_pack("{s:b,s:I,s:b}", "on", rule->on, "older_than_ms",
+                     (json_int_t)rule->older_than_ms, "drop", rule->drop);
+}
+
+static int put_rule(struct cli *c, const strata_archive_rule *rule)
+{
+    if (!rule->on)
+        return cli_done(
+            c, NULL, "the automatic rule is off; a person turns it on with `strata archive auto`");
+    return cli_done(c, NULL,
+                    "once a day, this copy archives what is older than %s, and %s that history",
+                    say_span(rule->older_than_ms).text, rule->drop ? "drops" : "keeps");
+}
+
+static int cmd_archive_auto(struct cli *c)
+{
+    strata_archive_options o = options_of(c);
+    strata_archive_rule rule = {.on = !cli_given(c, &opt_off)};
+    strata_archived r = {0};
+    int code = STRATA_OK;
+    if (rule.on && !cli_is_person())
+        return cli_error(c, STRATA_DENIED,
+                         "nothing was changed; `strata archive list` shows the rule",
+                         "only a person at a terminal can turn the automatic rule on");
+    if (rule.on) {
+        int status = check_options(c, &o);
+        if (status != 0)
+            return status;
+        rule = (strata_archive_rule){true, o.drop, o.older_than_ms, 0};
+        code = strata_archive(c->s, &o, &r);
+    }
+    if (code == STRATA_OK)
+        code = strata_archive_rule_set(c->s, &rule);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_json(c, rule_json(&rule));
+    if (r.records > 0)
+        (void)put_result(c, &o, &r);
+    return put_rule(c, &rule);
+}
+
+/* --- the list --------------------------------------------------------------------------------- */
+
+static int put_part(void *arg, const strata_archive_part *p)
+{
+    struct cli *c = arg;
+    if (!cli_list_next(c))
+        return 1;
+    if (c->json)
+        return cli_append(c->list,
+                          json_pack("{s:o,s:I,s:I,s:I,s:o,s:o}", "path",
+                                    p->path != NULL ? cli_string(p->path) : json_null(), "bytes",
+                                    (json_int_t)p->size, "first", (json_int_t)p->first, "last",
+                                    (json_int_t)p->last, "from", out_json_time(p->first_ms), "to",
+                                    out_json_time(p->last_ms)));
+    return cli_done(c, p->path, "%-10.10s to %.10s  %8s  %s",
+                    p->first_ms > 0 ? say_stamp(p->first_ms).text : "the start",
+                    say_stamp(p->last_ms).text, p->path != NULL ? size_text(c, p->size) : "gap",
+                    p->path != NULL ? p->path : "dropped, moved away, or received as a snapshot");
+}
+
+static int cmd_archive_list(struct cli *c)
+{
+    strata_archive_rule rule;
+    char said[SAY_CUT_MAX];
+    int code = strata_archive_rule_get(c->s, &rule);
+    if (code == STRATA_OK)
+        code = strata_archive_each(c->s, put_part, c);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_pack(c, "{s:O,s:o}", "parts", c->list, "rule", rule_json(&rule));
+    if (c->listed == 0)
+        (void)cli_done(c, NULL, "nothing is archived");
+    (void)put_rule(c, &rule);
+    if (rule.on && st_file_head(st_path_in(strata_state_dir(c->s), AUTO_ARCHIVE_OUTPUT).text, said,
+                                sizeof said) > 0)
+        (void)cli_done(c, NULL, "its last run said: %.*s", (int)strcspn(said, "\n"), said);
+    return 0;
+}
+
+/* clang-format off */
+const struct cli_command cli_archive_commands[] = {
+    {"archive", "", 0, 0, {&opt_older_than, &opt_drop, &opt_yes, &opt_despite_old, &opt_dry_run},
+     "replace old records by a snapshot, to keep the logs small",
+     "The snapshot has all that is shown or pending, so the state stays the same. Agents can go on "
+     "working, and a copy that was away still merges.\n\n"
+     "The records are compressed into the folder `archive` of the state directory. `history`, `log` "
+     "and --as-of read them there. You may move those files away, and put them back later. "
+     "Tracked files keep all their edits, even with --drop.\n\n"
+     "Afterwards, this copy and those that receive from it need Strata 0.4.0 or later.",
+     {{"strata archive", "what is older than 30 days"},
+      {"strata archive --older-than 7d --dry-run", "only count the records"},
+      {"strata archive --older-than 52w --drop", "give up the history before last year"}},
+     cmd_archive, CLI_OPENS},
+    {"archive auto", "", 0, 0, {&opt_older_than, &opt_drop, &opt_yes, &opt_despite_old, &opt_off},
+     "archive now, and from then on once a day",
+     "This is for a person, and applies to this copy. When a run is due, the next command or MCP tool "
+     "starts it in the background.",
+     {{"strata archive auto --older-than 14d", "keep two weeks in the logs"},
+      {"strata archive auto --off", "end it"}},
+     cmd_archive_auto, CLI_OPENS},
+    {"archive list", "", 0, 0, {NULL},
+     "list the archives, the gaps between them, and the automatic rule", NULL,
+     {{"strata archive list", "what the history still has"},
+      {"strata archive list --quiet", "only the paths, to move the files elsewhere"}},
+     cmd_archive_list, CLI_OPENS | CLI_READS},
+    {0},
+};
+/* clang-format on */

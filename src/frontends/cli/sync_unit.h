@@ -1,0 +1,20 @@
+/* sync_unit.h - the service unit that runs `strata sync --watch` for an open workspace. */
+#ifndef ST_CLI_SYNC_UNIT_H
+#define ST_CLI_SYNC_UNIT_H
+
+#include "frontends/cli/common/cli.h"
+
+/* Unless --watch says otherwise. An idle round costs the remote one listing of references. */
+#define SYNC_UNIT_INTERVAL "30s"
+
+/* Replaces an earlier unit. `remote`: NULL for all that were agreed to. The caller takes *report, which
+ * has `path` and `enabled`. Returns an exit code. */
+int sync_unit_add(struct cli *c, const char *remote, json_t **report);
+/* Stops the service, and removes the unit if there is one. Returns an exit code. */
+int sync_unit_remove(struct cli *c, bool *removed);
+/* Visits a line if there is a unit whose service does not run. */
+void sync_unit_check(struct cli *c, void (*visit)(void *arg, const char *line), void *arg);
+/* Says so if the unit may lack the login that this process has for `url`. */
+void sync_unit_note_login(struct cli *c, const char *url);
+
+#endif

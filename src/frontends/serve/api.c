@@ -1,0 +1,77 @@
+/*
+ * api.c - /api: turns a request into the words of commands. docs/reference/page.md describes the
+ * forms.
+ */
+#include "frontends/serve/serve.h"
+
+static enum MHD_Result reply_json(const struct serve_request *r, unsigned status,
+                                  const struct st_buf *body)
+{
+    return body->failed ? MHD_NO : serve_reply(r, status, "application/json", st_buf_str(body));
+}
+
+static enum MHD_Result run_one(const struct serve_request *r, json_t *words, bool acts)
+{
+    ST_AUTO(st_buf_release) struct st_buf body = st_buf_new();
+    return reply_json(r, serve_run(r->server, json_pack("[O]", words), acts, &body), &body);
+}
+
+/* A word that is not UTF-8 becomes null, which the command refuses. */
+static void add_word(json_t *words, json_t *word)
+{
+    (void)json_array_append_new(words, word != NULL ? word : json_null());
+}
+
+static enum MHD_Result add_option(void *words, enum MHD_ValueKind kind, const char *name,
+                                  const char *value)
+{
+    (void)kind;
+    if (strcmp(name, "arg") != 0)
+        add_word(words, value != NULL && value[0] != '\0' ? json_sprintf("--%s=%s", name, value)
+                                                          : json_sprintf("--%s", name));
+    return MHD_YES;
+}
+
+static enum MHD_Result add_argument(void *words, enum MHD_ValueKind kind, const char *name,
+                                    const char *value)
+{
+    (void)kind;
+    if (strcmp(name, "arg") == 0)
+        add_word(words, json_string(value));
+    return MHD_YES;
+}
+
+enum MHD_Result serve_api_get(const struct serve_request *r)
+{
+    json_auto_t *words = json_array();
+    for (struct st_str path = st_str_of(r->path + strlen("/api/")); path.n > 0;) {
+        struct st_str word = st_take_until(&path, '/');
+        add_word(words, json_stringn(word.p, word.n));
+    }
+    (void)MHD_get_connection_values(r->connection, MHD_GET_ARGUMENT_KIND, add_option, words);
+    add_word(words, json_string("--"));
+    (void)MHD_get_connection_values(r->connection, MHD_GET_ARGUMENT_KIND, add_argument, words);
+    return run_one(r, words, false);
+}
+
+enum MHD_Result serve_api_run(const struct serve_request *r)
+{
+    json_auto_t *words = json_loadb(r->body.p, r->body.n, 0, NULL);
+    if (json_array_size(words) == 0)
+        return serve_refuse(r, MHD_HTTP_BAD_REQUEST, STRATA_USAGE,
+                            "the body is a JSON array with the words of a command");
+    return run_one(r, words, true);
+}
+
+enum MHD_Result serve_api_read(const struct serve_request *r)
+{
+    ST_AUTO(st_buf_release) struct st_buf body = st_buf_new();
+    json_auto_t *commands = json_loadb(r->body.p, r->body.n, 0, NULL);
+    if (json_array_size(commands) == 0 || json_array_size(commands) > SERVE_COMMANDS_MAX)
+        return serve_refuse(r, MHD_HTTP_BAD_REQUEST, STRATA_USAGE,
+                            "the body is a short JSON array of commands, each an array of words");
+    st_buf_add_char(&body, '[');
+    (void)serve_run(r->server, json_incref(commands), false, &body);
+    st_buf_add_char(&body, ']');
+    return reply_json(r, MHD_HTTP_OK, &body);
+}

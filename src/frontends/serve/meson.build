@@ -1,0 +1,98 @@
+# strata-serve, with the page in it. docs/internals/parts.md says where to begin.
+fs = import('fs')
+
+page_files = files(
+  'dashboard/actions.js',
+  'dashboard/agents.js',
+  'dashboard/answers.js',
+  'dashboard/base.css',
+  'dashboard/budgets.js',
+  'dashboard/connection.js',
+  'dashboard/diff_view.js',
+  'dashboard/dom.js',
+  'dashboard/evidence.js',
+  'dashboard/facts.js',
+  'dashboard/fields.js',
+  'dashboard/files.js',
+  'dashboard/graph.js',
+  'dashboard/icon.svg',
+  'dashboard/icons.js',
+  'dashboard/index.html',
+  'dashboard/keys.js',
+  'dashboard/lanes.js',
+  'dashboard/machines.js',
+  'dashboard/main.js',
+  'dashboard/needs.js',
+  'dashboard/parts.css',
+  'dashboard/parts.js',
+  'dashboard/landing.js',
+  'dashboard/pauses.js',
+  'dashboard/report.js',
+  'dashboard/review.css',
+  'dashboard/review.js',
+  'dashboard/routes.js',
+  'dashboard/sections.css',
+  'dashboard/store.js',
+  'dashboard/task_forms.js',
+  'dashboard/task_sheet.js',
+  'dashboard/task_story.js',
+  'dashboard/task_undo.js',
+  'dashboard/tasks.js',
+  'dashboard/timeline.js',
+  'dashboard/transcript.js',
+  'dashboard/workspace.js',
+)
+
+# Each library comes from `npm ci` in this folder, or else from Debian's package.
+page_libraries = {
+  'dagre/dist/dagre.min.js': '/usr/lib/python3/dist-packages/xstatic/pkg/dagre/data/dagre.min.js',
+  'diff/dist/diff.js': '/usr/share/nodejs/diff/dist/diff.js',
+}
+foreach name, packaged : page_libraries
+  path = fs.exists('node_modules' / name) ? 'node_modules' / name : packaged
+  if not fs.exists(path)
+    advice = f'strata-serve needs @name@: run `scripts/deps.sh` or `npm ci --prefix src/frontends/serve`'
+    assert(not get_option('serve').enabled(), advice)
+    warning(advice)
+    subdir_done()
+  endif
+  page_files += files(path)
+endforeach
+
+embedded_page = custom_target(input: page_files, output: 'embedded_page.c',
+  command: [find_program('embed.py'), '@OUTPUT@', '@INPUT@'])
+
+serve_sources = files(
+  'api.c',
+  'carry_request.c',
+  'event_stream.c',
+  'http_access.c',
+  'http_replies.c',
+  'http_routes.c',
+  'metrics.c',
+  'notify_answer.c',
+  'notify_main.c',
+  'notify_webhook.c',
+  'notify_progress.c',
+  'notify_send.c',
+  'run_commands.c',
+  'serve_main.c',
+  'state_changes.c',
+)
+
+serve_dependencies = [jansson, microhttpd, curl]
+subdir('peers')
+if has_peers
+  subdir('exchange')
+  subdir('cluster')
+  serve_sources += peers_sources + exchange_sources + cluster_sources
+  serve_dependencies += declare_dependency(dependencies: peers_dependencies, compile_args: '-DHAVE_CLUSTER')
+endif
+if gnutls.found()
+  subdir('agents')
+  serve_sources += agents_sources
+  serve_dependencies += declare_dependency(dependencies: [gnutls, dependency('threads')], compile_args: '-DHAVE_AGENTS')
+endif
+
+# The archive has nothing of cli/, so a call of it does not link. The linker takes from it only what the server uses.
+strata_parts = static_library('strata_parts', objects: strata.extract_objects(sources_without_cli))

@@ -1,0 +1,160 @@
+/*
+ * notify_progress.c - what one target gets next, and when.
+ *
+ * There is no queue. An event is due if it is true now and was not sent, so a case that is settled
+ * in the meantime drops out. The target's file of progress has these members:
+ *   known                  the ids of sent events that are still true
+ *   recent                 the times of the events of the last hour
+ *   sent_ms, summary_ms    the times of the last success, and of the last summary
+ *   tries, tried_ms, error the failures since then
+ *   pause_ms               how long the server has asked to wait after the last try
+ * The sender stores a try before it makes it. So neither a crash nor a full disk causes a flood.
+ */
+#include "actions/machine/notify_stop.h"
+#include "actions/output/text.h"
+#include "frontends/serve/notify.h"
+
+#include <stdlib.h>
+
+#define HOUR_MS (3600LL * 1000)
+/* The pause after a failure doubles, up to about a quarter of an hour. */
+#define PAUSE_MS      2000LL
+#define DOUBLINGS_MAX 9
+
+/* Also counts a time ahead of the clock, but not for ever: the clock may have been set back. */
+static bool is_recent(json_int_t ms, json_int_t span_ms)
+{
+    return llabs((json_int_t)out_now_ms() - ms) < span_ms;
+}
+
+static void set_number(json_t *object, const char *key, json_int_t value)
+{
+    (void)json_object_set_new(object, key, json_integer(value));
+}
+
+/* The stored progress without what no longer counts. Adds the events that are due to `due`. */
+static json_t *progress_now(json_t *stored, json_t *events, json_t *due)
+{
+    const json_t *times = json_object_get(stored, "recent");
+    json_t *known = json_object(), *recent = json_array(), *event;
+    const char *id;
+    json_object_foreach(events, id, event)
+    {
+        if (json_object_get(json_object_get(stored, "known"), id) != NULL)
+            known = out_json_set(known, id, json_true());
+        else
+            (void)json_object_set(due, id, event);
+    }
+    for (size_t i = 0; i < json_array_size(times); i++)
+        if (is_recent(json_integer_value(json_array_get(times, i)), HOUR_MS))
+            recent = out_json_append(recent, json_incref(json_array_get(times, i)));
+    json_t *progress = json_pack("{s:o,s:o}", "known", known, "recent", recent);
+    (void)json_object_update_missing(progress, stored);
+    return progress;
+}
+
+static bool store(const char *path, const json_t *progress)
+{
+    static bool failed;
+    struct st_fault fault;
+    bool stored = notify_write(path, progress, &fault) == ST_OK;
+    if (!stored && !failed)
+        (void)fprintf(stderr, "strata: warning: events have to wait: %s\n", fault.message);
+    failed = !stored;
+    return stored;
+}
+
+static bool is_pausing(const json_t *progress)
+{
+    if (is_recent(notify_number(progress, "tried_ms"), notify_number(progress, "pause_ms")))
+        return true;
+
+    json_int_t doublings = notify_number(progress, "tries") - 1;
+    return doublings >= 0 &&
+           is_recent(notify_number(progress, "tried_ms"),
+                     PAUSE_MS << (doublings < DOUBLINGS_MAX ? doublings : DOUBLINGS_MAX));
+}
+
+/* Each try takes another event, so that one which the target refuses does not block the rest. */
+static const char *choose(json_t *due, const json_t *progress)
+{
+    void *at = json_object_iter(due);
+    for (size_t i = (size_t)notify_number(progress, "tries") % json_object_size(due); i > 0; i--)
+        at = json_object_iter_next(due, at);
+    return json_object_iter_key(at);
+}
+
+static json_t *summary_of(json_t *due)
+{
+    size_t count = json_object_size(due);
+    json_t *title = json_sprintf(
+        "%zu more %s, beyond the limit for this hour; see `strata pending`. The first: %s", count,
+        count == 1 ? "event" : "events",
+        out_json_get(json_object_iter_value(json_object_iter(due)), "title"));
+    return out_json_set(notify_event("summary", "", title), "count",
+                        json_integer((json_int_t)count));
+}
+
+/* `id` NULL: a summary has covered all that was due. */
+static void note_success(json_t *progress, json_t *due, const char *id)
+{
+    json_int_t now_ms = (json_int_t)out_now_ms();
+    for (void *at = json_object_iter(due); at != NULL; at = json_object_iter_next(due, at))
+        if (id == NULL || strcmp(id, json_object_iter_key(at)) == 0)
+            (void)json_object_set(json_object_get(progress, "known"), json_object_iter_key(at),
+                                  json_true());
+    if (id != NULL)
+        (void)json_array_append_new(json_object_get(progress, "recent"), json_integer(now_ms));
+    else
+        set_number(progress, "summary_ms", now_ms);
+    set_number(progress, "sent_ms", now_ms);
+    set_number(progress, "tries", 0);
+}
+
+static void note_failure(const struct notifier *n, json_int_t target, json_t *progress,
+                         const struct notify_error *error)
+{
+    if (error->is_gone)
+        st_file_create(notify_stop_file(&n->link, target).text);
+
+    bool stopped = notify_is_stopped(&n->link, target);
+    /* After a test has succeeded, there is no reason to pause. */
+    if (stopped)
+        set_number(progress, "tries", 0);
+
+    (void)fprintf(stderr, "strata: warning: target %lld %s; see `strata notify list`\n",
+                  (long long)target, stopped ? "is gone, and gets no more events" : "failed");
+}
+
+bool notify_advance(const struct notifier *n, const json_t *target, json_t *events)
+{
+    struct st_pathname file = notify_file(&n->link, notify_number(target, "id"), "progress");
+    json_auto_t *stored = notify_read(file.text), *due = json_object();
+    json_auto_t *progress = progress_now(stored, events, due);
+    bool full = json_array_size(json_object_get(progress, "recent")) >=
+                (size_t)notify_number(target, "per_hour");
+    bool stopped = notify_is_stopped(&n->link, notify_number(target, "id"));
+    if (json_object_size(due) == 0 || stopped || is_pausing(progress) ||
+        (full && is_recent(notify_number(progress, "summary_ms"), HOUR_MS))) {
+        if (!json_equal(stored, progress))
+            (void)store(file.text, progress);
+        return false;
+    }
+    const char *id = full ? NULL : choose(due, progress);
+    json_auto_t *event = full ? summary_of(due) : json_incref(json_object_get(due, id));
+    struct notify_error error = {0};
+    set_number(progress, "tries", notify_number(progress, "tries") + 1);
+    set_number(progress, "tried_ms", (json_int_t)out_now_ms());
+    if (!store(file.text, progress))
+        return false;
+    bool sent = notify_send(n, target, event, &error);
+    if (sent)
+        note_success(progress, due, id);
+    else
+        note_failure(n, notify_number(target, "id"), progress, &error);
+    set_number(progress, "pause_ms", error.pause_ms);
+    set_number(progress, "tried_ms", (json_int_t)out_now_ms());
+    (void)json_object_set_new(progress, "error", out_json_line("%s", sent ? "" : error.text));
+    (void)store(file.text, progress);
+    return sent;
+}

@@ -1,0 +1,135 @@
+/* notify_send.c - one event for one target: its format, and running a command. */
+#include "actions/output/text.h"
+#include "base/os/process.h"
+#include "base/os/utf8_snprintf.h"
+#include "base/util/alloc.h"
+#include "frontends/serve/notify.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+/* Discord takes 2,000 characters, and the others more. Bytes. */
+#define LINE_SIZE 1500
+
+json_t *notify_event(const char *kind, const char *subject, json_t *title)
+{
+    uint64_t now_ms = out_now_ms();
+    return json_pack("{s:o,s:s,s:s,s:o,s:o}", "id",
+                     json_sprintf("%s:%llx", kind, (unsigned long long)now_ms), "kind", kind,
+                     "subject", subject, "title", title, "since", out_json_time(now_ms));
+}
+
+/* --- commands --------------------------------------------------------------------------------- */
+
+void notify_output_add(struct notify_output *output, struct st_str bytes)
+{
+    size_t n = strlen(output->text);
+    (void)snprintf(output->text + n, sizeof output->text - n, "%.*s", (int)bytes.n, bytes.p);
+}
+
+struct streams {
+    struct notify_output *output, *complaint;
+};
+
+static void keep_streams(void *arg, int stream, struct st_str bytes)
+{
+    const struct streams *streams = arg;
+    struct notify_output *kept = stream == 2 ? streams->complaint : streams->output;
+    if (kept != NULL)
+        notify_output_add(kept, bytes);
+}
+
+/* Not in the work tree: many programs load code from their directory, and agents can write there. */
+bool notify_run(const char *const *argv, struct st_str input, struct notify_output *output,
+                struct notify_error *error)
+{
+    struct notify_output said = {""};
+    struct streams streams = {output, &said};
+    const char *home = getenv("HOME");
+    struct st_process p = {.kind = ST_PROCESS_DETACHED,
+                           .argv = argv,
+                           .dir = home != NULL && st_is_directory(home) ? home : "/",
+                           .input = input,
+                           .take = keep_streams,
+                           .arg = &streams};
+    if (!st_process_start(&p)) {
+        st_format_whole(error->text, sizeof error->text, "cannot start it: %s", strerror(errno));
+        return false;
+    }
+    struct st_process_deadline deadline = {.clock = ST_CLOCK_AWAKE,
+                                           .limit_ms = NOTIFY_SECONDS_MAX * 1000ULL};
+    bool late = st_process_finish_by(&p, &deadline) == ST_PROCESS_LATE;
+    said.text[strcspn(said.text, "\n")] = '\0';
+    if (late)
+        st_format_whole(error->text, sizeof error->text, "killed after %d s", NOTIFY_SECONDS_MAX);
+    else
+        st_format_whole(error->text, sizeof error->text, "exit status %d%s%.200s", p.status,
+                        said.text[0] != '\0' ? ": " : "", said.text);
+    return p.status == 0;
+}
+
+static bool run_command(const json_t *command, const char *event, struct notify_error *error)
+{
+    json_auto_t *line = json_sprintf("%s\n", event);
+    const char **argv = calloc(json_array_size(command) + 1, sizeof *argv);
+    for (size_t i = 0; argv != NULL && i < json_array_size(command); i++)
+        argv[i] = json_string_value(json_array_get(command, i));
+    bool sent = line != NULL && argv != NULL && argv[0] != NULL &&
+                notify_run(argv, st_str_of(json_string_value(line)), NULL, error);
+    free(argv);
+    return sent;
+}
+
+/* --- formats: an agent's text must not become a mention or a hidden link ------------------------ */
+
+static json_t *slack_message(const char *line)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
+    for (const char *p = line; *p != '\0'; p++)
+        st_buf_add_text(&text, *p == '&'   ? "&amp;"
+                               : *p == '<' ? "&lt;"
+                               : *p == '>' ? "&gt;"
+                                           : (char[]){*p, '\0'});
+    return json_pack("{s:s%,s:b,s:b}", "text", text.p, text.n, "mrkdwn", false, "unfurl_links",
+                     false);
+}
+
+static json_t *discord_message(char *line)
+{
+    for (char *p = line; (p = strchr(p, '`')) != NULL;)
+        *p = '\'';
+    return json_pack("{s:s++,s:{s:[]}}", "content", "`", line, "`", "allowed_mentions", "parse");
+}
+
+static json_t *json_message(const struct notifier *n, json_t *event)
+{
+    json_t *message = json_pack(
+        "{s:i,s:o,s:o}", "schema_version", 1, "workspace", out_json_text(n->tree, strlen(n->tree)),
+        "page",
+        n->link.port != 0 ? json_sprintf("http://127.0.0.1:%u/", n->link.port) : json_null());
+    (void)json_object_update(message, event);
+    return message;
+}
+
+bool notify_send(const struct notifier *n, const json_t *target, json_t *event,
+                 struct notify_error *error)
+{
+    const char *format = out_json_get(target, "format"), *url = out_json_get(target, "url");
+    const char *slash = strrchr(n->tree, '/');
+    char whole[2 * LINE_SIZE], line[LINE_SIZE];
+    (void)snprintf(whole, sizeof whole, "%s: %s", slash != NULL ? slash + 1 : n->tree,
+                   out_json_get(event, "title"));
+    out_clean(whole, line, sizeof line);
+    *error = (struct notify_error){.text = "cannot prepare the event"};
+    if (strcmp(format, "ntfy") == 0)
+        return notify_post(url, "Content-Type: text/plain; charset=utf-8", line, error);
+    json_auto_t *message = strcmp(format, "slack") == 0     ? slack_message(line)
+                           : strcmp(format, "discord") == 0 ? discord_message(line)
+                                                            : json_message(n, event);
+    char *body = json_dumps(message, JSON_COMPACT);
+    bool sent = body != NULL &&
+                (url[0] != '\0' ? notify_post(url, "Content-Type: application/json", body, error)
+                                : run_command(json_object_get(target, "command"), body, error));
+    free(body);
+    return sent;
+}

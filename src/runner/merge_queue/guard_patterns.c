@@ -1,0 +1,180 @@
+/* guard_patterns.c - see guard_patterns.h. */
+#include "runner/merge_queue/guard_patterns.h"
+
+#include <fnmatch.h>
+
+/* Of one name in a path, with the NUL. File systems allow 255 bytes. */
+#define NAME_SIZE 1024
+/* One bit stands for each name of a pattern, and one for its end. */
+#define NAMES_MAX 62
+
+static char small(char c)
+{
+    return c >= 'A' && c <= 'Z' ? (char)(c - 'A' + 'a') : c;
+}
+
+const char *guard_fold(struct st_buf *out, struct st_str text)
+{
+    for (size_t i = 0; i < text.n; i++)
+        st_buf_add_char(out, small(text.p[i]));
+    st_buf_add_char(out, '\0');
+    return out->p;
+}
+
+/* --- matching --------------------------------------------------------------------------------- */
+
+/* What is too long to compare counts as a match. So a limit lets nothing pass. */
+static bool name_matches(struct st_str pattern, struct st_str name)
+{
+    if (pattern.n >= NAME_SIZE || name.n >= NAME_SIZE)
+        return true;
+
+    char small_pattern[NAME_SIZE], small_name[NAME_SIZE];
+    for (size_t i = 0; i < pattern.n; i++)
+        small_pattern[i] = small(pattern.p[i]);
+    for (size_t i = 0; i < name.n; i++)
+        small_name[i] = small(name.p[i]);
+    small_pattern[pattern.n] = small_name[name.n] = '\0';
+    return fnmatch(small_pattern, small_name, 0) == 0;
+}
+
+struct pattern {
+    struct st_str names[NAMES_MAX];
+    size_t count;
+};
+
+/* Any further names are left out, which only widens the pattern. */
+static void split(struct st_str text, struct pattern *p)
+{
+    p->count = 0;
+    bool is_from_top = text.n > 1 && memchr(text.p, '/', text.n - 1) != NULL;
+    if (!is_from_top)
+        p->names[p->count++] = ST_STR("**");
+
+    while (text.n > 0 && p->count < NAMES_MAX) {
+        struct st_str name = st_take_until(&text, '/');
+        if (name.n > 0 && !st_str_equal(name, ST_STR(".")))
+            p->names[p->count++] = name;
+    }
+}
+
+static bool is_any_depth(const struct pattern *p, size_t index)
+{
+    return st_str_equal(p->names[index], ST_STR("**"));
+}
+
+/* Bit i of `places` says that the path so far fits the first i names. ** may stand for no name. */
+static uint64_t with_skips(const struct pattern *p, uint64_t places)
+{
+    for (size_t i = 0; i < p->count; i++)
+        if ((places >> i & 1) != 0 && is_any_depth(p, i))
+            places |= 2ull << i;
+    return places;
+}
+
+static uint64_t after_name(const struct pattern *p, uint64_t places, struct st_str name)
+{
+    uint64_t next = 0;
+    for (size_t i = 0; i < p->count; i++) {
+        if ((places >> i & 1) == 0)
+            continue;
+
+        if (is_any_depth(p, i))
+            next |= 1ull << i;
+        else if (name_matches(p->names[i], name))
+            next |= 2ull << i;
+    }
+    return with_skips(p, next);
+}
+
+static bool pattern_matches(const struct pattern *p, struct st_str path, bool leads_on)
+{
+    uint64_t start = with_skips(p, 1);
+    uint64_t places = start;
+    while (path.n > 0) {
+        places = after_name(p, places, st_take_until(&path, '/'));
+        if ((places >> p->count & 1) != 0)
+            return true;
+    }
+    return leads_on && (places & ~start) != 0;
+}
+
+bool guard_matches(struct st_str patterns, const char *path, bool leads_on)
+{
+    while (patterns.n > 0) {
+        struct pattern p;
+        struct st_str line = st_take_until(&patterns, '\n');
+        split(line, &p);
+        if (line.n > 0 && pattern_matches(&p, st_str_of(path), leads_on))
+            return true;
+    }
+    return false;
+}
+
+/* --- making patterns -------------------------------------------------------------------------- */
+
+/* Goes on from the folder that begins at `start`. False: the path leaves the top. */
+static bool walk(struct st_buf *out, size_t start, struct st_str path)
+{
+    while (path.n > 0) {
+        struct st_str name = st_take_until(&path, '/');
+        if (st_str_equal(name, ST_STR(".."))) {
+            if (out->n == start)
+                return false;
+            do
+                out->n--;
+            while (out->n > start && out->p[out->n] != '/');
+        } else if (name.n > 0 && !st_str_equal(name, ST_STR("."))) {
+            st_buf_add_char(out, '/');
+            for (size_t i = 0; i < name.n; i++)
+                st_buf_add_char(out, strchr("*[\\\n", name.p[i]) != NULL ? '?' : name.p[i]);
+        }
+    }
+    return true;
+}
+
+void guard_add_destination(struct st_buf *patterns, const char *path, const char *destination)
+{
+    st_buf_add_char(patterns, '\n');
+    size_t start = patterns->n;
+    bool is_inside = destination[0] != '/' && walk(patterns, start, st_str_of(path)) &&
+                     walk(patterns, start, ST_STR("..")) &&
+                     walk(patterns, start, st_str_of(destination));
+    if (!is_inside)
+        patterns->n = start;
+}
+
+/* A tool reads the first of several names that it finds. So a row has all, also those that are rare. */
+static const struct {
+    const char *tools, *files;
+} tool_files[] = {
+    {"make gmake", "Makefile\nGNUmakefile\n*.mk\n"},
+    {"npm pnpm yarn",
+     "package.json\npackage.yaml\npackage.json5\n.npmrc\n.yarnrc*\n.pnpmfile.*\n"
+     "pnpm-workspace.yaml\njest.config.*\nvite*.config.*\nvitest.workspace.*\n.mocharc*\n"},
+    {"pytest", "pyproject.toml\n*pytest.ini\n*pytest.toml\ntox.ini\nsetup.cfg\nsetup.py\nuv.toml\n"
+               "conftest.py\npytest.py\n/pytest\nsitecustomize.py\n"},
+    {"cargo", "Cargo.toml\nbuild.rs\n.cargo\nrust-toolchain*\n"},
+    {"go", "go.mod\ngo.work\n"},
+    {"cmake ctest", "CMakeLists.txt\n*.cmake\nCMake*Presets.json\n"},
+};
+
+static bool has_word(struct st_str words, struct st_str wanted)
+{
+    while (words.n > 0)
+        if (st_str_equal(st_take_until(&words, ' '), wanted))
+            return true;
+    return false;
+}
+
+void guard_add_tool_files(struct st_buf *patterns, const char *check)
+{
+    for (size_t i = 0; i < sizeof tool_files / sizeof *tool_files; i++) {
+        bool is_used = false;
+        for (struct st_str rest = st_str_of(tool_files[i].tools); rest.n > 0;)
+            is_used |= has_word(st_str_of(check), st_take_until(&rest, ' '));
+
+        if (is_used)
+            st_buf_add_text(patterns, tool_files[i].files);
+    }
+}

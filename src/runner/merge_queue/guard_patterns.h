@@ -1,0 +1,30 @@
+/*
+ * guard_patterns.h - the patterns of `--guard`, and those that fit a check. Pure.
+ *
+ * A pattern reads as in .gitignore. Without a slash inside, it matches at any depth, and otherwise from
+ * the top. It also matches all below a folder that it matches. Many file systems ignore the case of
+ * letters, so a pattern does too. A list has one pattern on each line.
+ */
+#ifndef ST_LANDING_GUARD_PATTERNS_H
+#define ST_LANDING_GUARD_PATTERNS_H
+
+#include "base/pure/buffer.h"
+
+/* `leads_on`: the path is a symbolic link or a submodule. It then also matches if the pattern names it as a
+ * folder on the way, since it decides what is found there. */
+bool guard_matches(struct st_str patterns, const char *path, bool leads_on);
+/* Appends a line that matches where the link at `path` points. Nothing, if that is outside the project. */
+void guard_add_destination(struct st_buf *patterns, const char *path, const char *destination);
+/* Appends the text in small letters, and a NUL. Returns out->p. */
+const char *guard_fold(struct st_buf *out, struct st_str text);
+
+/* Appends the lines for the files that tell the tools of this check what to run. */
+void guard_add_tool_files(struct st_buf *patterns, const char *check);
+
+#define GUARD_TESTS "test\ntests\n__tests__\ntest_*.py\n*_test.*\n*.test.*\n*.spec.*"
+/* What runs with a person's rights later: CI, hooks, and the project's settings for clients. */
+#define GUARD_AUTOMATION                                                                           \
+    ".github\n.gitlab-ci.yml\n.husky\n.githooks\n.pre-commit-config.yaml\n*lefthook*\n.claude\n"   \
+    ".mcp.json\n.codex\n.gemini\n.cursor\n.opencode\nopencode.json*"
+
+#endif

@@ -1,0 +1,141 @@
+/*
+ * land_confirm.c - finds the change of a pull request on the target; see land_pull_request.h.
+ *
+ * After a squash or a rebase, the target's history lacks the branch. But to merge the branch into the
+ * commit that the forge has made changes nothing. Later work may have changed the same lines, so we
+ * look for the first such commit, and not at the tip. A conflict proves nothing.
+ */
+#include "runner/merge_queue/lander.h"
+
+/* Each costs a merge. The branch is kept up to date, so the forge's commit is usually among the first. */
+#define COMMITS_TRIED_MAX 100
+
+static struct land_hash hash_of(struct st_str text)
+{
+    struct land_hash hash;
+    (void)snprintf(hash.text, sizeof hash.text, "%.*s", (int)text.n, text.n > 0 ? text.p : "");
+    return hash;
+}
+
+static bool read_tree(struct land_git *g, const char *commit, struct land_hash *tree)
+{
+    if (land_git(g, g->root, "rev-parse", land_format(g, "%s^{tree}", commit), NULL) != 0)
+        return false;
+
+    *tree = land_git_hash(g, 0);
+    return true;
+}
+
+/* 1: `commit` has all changes of `head`. 0: it has not. -1: Git has failed. */
+static int has_changes_of(struct land_request *r, const char *commit, const char *head)
+{
+    struct land_git *g = &r->lander->git;
+    const struct land_scratch *scratch = &r->lander->turn.scratch;
+    const char *dir = scratch->tree.text;
+    struct land_hash tree;
+    if (!read_tree(g, commit, &tree) || !land_scratch_show(g, scratch, commit))
+        return -1;
+
+    struct land_merge probe = {0};
+    if (land_git(g, dir, "merge", "--quiet", "--squash", "--ff", "--no-stat", "--no-autostash",
+                 head, NULL) != 0)
+        return land_merge_why_not(g, dir, &probe) == LAND_MERGE_CONFLICT ? 0 : -1;
+
+    if (land_git(g, dir, "write-tree", NULL) != 0)
+        return -1;
+    return strcmp(land_git_hash(g, 0).text, tree.text) == 0;
+}
+
+/* The first commit of the target that has all changes of `head`. Returns as has_changes_of(). */
+static int find_first(struct land_request *r, const char *head, struct land_hash *found)
+{
+    struct land_git *g = &r->lander->git;
+    if (land_git(g, g->root, "rev-list", "--first-parent", "--reverse", r->target->tip.text,
+                 "--not", r->record.base, "--", NULL) != 0)
+        return -1;
+
+    struct st_str rest = st_str_of(land_format(g, "%s", g->out.n > 0 ? g->out.p : ""));
+    for (size_t tried = 0; rest.n > 0; tried++) {
+        *found = hash_of(st_take_until(&rest, '\n'));
+        bool is_likely = rest.n == 0 || strcmp(found->text, r->hint.text) == 0;
+        int has_it =
+            tried < COMMITS_TRIED_MAX || is_likely ? has_changes_of(r, found->text, head) : 0;
+        if (has_it != 0)
+            return has_it;
+    }
+    return 0;
+}
+
+/* A rebase has put copies of the branch's commits below `last`. They keep their authors, times and subjects. */
+static bool find_start(struct land_request *r, const char *head, const char *last,
+                       struct land_hash *start)
+{
+    struct land_git *g = &r->lander->git;
+    *start = hash_of(st_str_of(r->record.base));
+    if (strcmp(head, last) == 0)
+        return true;
+
+    if (land_git(g, g->root, "log", "--no-show-signature", "--format=" ST_GIT_IDENTITY_FORMAT, head,
+                 "--not", r->target->tip.text, "--", NULL) != 0)
+        return false;
+    const char *originals = land_format(g, "\n%s", g->out.n > 0 ? g->out.p : "");
+
+    if (land_git(g, g->root, "log", "--no-show-signature", "--first-parent", "--skip=1",
+                 "--format=%H " ST_GIT_IDENTITY_FORMAT, last, "--not", r->record.base, "--",
+                 NULL) != 0)
+        return false;
+
+    for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        struct st_str commit = st_take_until(&line, ' ');
+        if (strstr(originals, land_format(g, "\n%.*s\n", (int)line.n, line.p)) == NULL) {
+            *start = hash_of(commit);
+            break;
+        }
+    }
+    return true;
+}
+
+/* A commit that a person has pushed to the branch may have taken the task's change back. */
+static int keeps_own_change(struct land_request *r, const char *landed)
+{
+    struct land_git *g = &r->lander->git;
+    struct land_hash tree;
+    if (!read_tree(g, landed, &tree))
+        return -1;
+
+    struct land_merge there = {.base = landed, .base_tree = tree.text};
+    enum land_merged found =
+        land_merge_confirm(g, &r->lander->turn.scratch, &there, r->record.base, r->record.own);
+    return found == LAND_MERGE_TROUBLE ? -1 : found == LAND_MERGE_NEEDLESS;
+}
+
+int land_confirm_request(struct land_request *r, struct land_hash *from, struct land_hash *to)
+{
+    struct land_git *g = &r->lander->git;
+    const strata_landing_request *record = &r->record;
+    struct land_hash last = land_branch_last_head(r);
+
+    /* Another machine may have pushed it, and the branch may be gone. */
+    bool has_commit = land_git(g, g->root, "cat-file", "-e", record->commit, NULL) == 0;
+    if (!has_commit || record->base[0] == '\0' || record->own[0] == '\0')
+        return 0;
+
+    const char *head = record->commit;
+    if (last.text[0] != '\0' && land_history_has(g, last.text, head) == 1)
+        head = last.text;
+
+    /* People may have pushed to the branch after the merge, too. */
+    int found = find_first(r, head, to);
+    if (found == 0 && strcmp(head, record->commit) != 0) {
+        head = record->commit;
+        found = find_first(r, head, to);
+    }
+    if (found > 0)
+        found = keeps_own_change(r, to->text);
+    if (found <= 0)
+        return found;
+
+    r->head_has_landed = r->head.text[0] == '\0' || strcmp(r->head.text, head) == 0;
+    return find_start(r, head, to->text, from) ? 1 : -1;
+}

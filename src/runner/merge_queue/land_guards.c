@@ -1,0 +1,300 @@
+/* land_guards.c - see land_guards.h. */
+#include "actions/output/json.h"
+#include "base/os/trace.h"
+#include "base/util/alloc.h"
+#include "base/util/text_scan.h"
+#include "runner/merge_queue/guard_patterns.h"
+#include "runner/merge_queue/lander.h"
+
+/* So many files get their diff into the case. It names the command that shows all. */
+#define DIFFS_MAX   50
+#define NAMES_MAX   10
+#define LINK_MODE   "120000"
+#define MODULE_MODE "160000"
+
+struct judging {
+    struct lander *lander;
+    struct land_git *git;
+    struct st_buf any, existing; /* the patterns, with the destinations of the links that match */
+    json_t *names;               /* of all that the range begins with, in small letters */
+
+    size_t count;          /* of the guarded files that the work touches */
+    struct st_buf changes; /* Git's raw lines for them */
+    struct st_buf files, diff;
+    struct land_hash content;
+};
+
+static void judging_release(struct judging *j)
+{
+    struct st_buf *texts[] = {&j->any, &j->existing, &j->changes, &j->files, &j->diff};
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
+        st_buf_release(texts[i]);
+    json_decref(j->names);
+}
+
+/* The next call of Git overwrites its output. So the caller takes it. */
+static struct st_buf take_output(struct land_git *g)
+{
+    struct st_buf out = g->out;
+    g->out = (struct st_buf){.alloc = out.alloc};
+    return out;
+}
+
+static json_t *entry_of(struct judging *j, const char *path, bool adds)
+{
+    ST_AUTO(st_buf_release) struct st_buf name = {.alloc = st_alloc_libc()};
+    const char *key = guard_fold(&name, st_str_of(path));
+    out_need_memory(!name.failed);
+    if (adds)
+        out_need_memory(json_object_set_new_nocheck(j->names, key, json_true()) == 0);
+    return json_object_get(j->names, key);
+}
+
+/* --- what is guarded -------------------------------------------------------------------------- */
+
+/* What a guarded link points to is read under the link's name. It may be a link again. */
+static bool follow_links(struct judging *j, struct st_buf *patterns, json_t *links)
+{
+    struct land_git *g = j->git;
+    json_auto_t *left = json_copy(links);
+    out_need_memory(left != NULL);
+
+    for (void *at = json_object_iter(left); at != NULL;) {
+        const char *path = json_object_iter_key(at);
+        if (!guard_matches(st_buf_str(patterns), path, true)) {
+            at = json_object_iter_next(left, at);
+            continue;
+        }
+
+        const char *object = json_string_value(json_object_iter_value(at));
+        if (land_git(g, g->root, "cat-file", "blob", object, NULL) != 0)
+            return false;
+        guard_add_destination(patterns, path, g->out.p);
+        (void)json_object_del(left, path);
+        at = json_object_iter(left);
+    }
+    out_need_memory(!patterns->failed);
+    return true;
+}
+
+static bool read_start(struct judging *j, const char *commit)
+{
+    struct land_git *g = j->git;
+    if (land_git(g, g->root, "ls-tree", "-r", "-t", "-z", "--full-tree", commit, NULL) != 0)
+        return false;
+
+    json_auto_t *links = json_object();
+    (void)json_object_clear(j->names);
+    for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        struct st_str head = st_take_until(&path, '\t');
+        (void)entry_of(j, path.p, true);
+        if (st_take_text(&head, LINK_MODE " blob "))
+            out_need_memory(
+                json_object_set_new_nocheck(links, path.p, json_stringn(head.p, head.n)) == 0);
+    }
+    return follow_links(j, &j->any, links) && follow_links(j, &j->existing, links);
+}
+
+static bool is_link_or_module(const char *mode)
+{
+    size_t size = strlen(LINK_MODE);
+    return strncmp(mode, LINK_MODE, size) == 0 || strncmp(mode, MODULE_MODE, size) == 0;
+}
+
+/* `head` is ":OLD_MODE NEW_MODE OLD_OBJECT NEW_OBJECT STATUS". */
+static bool is_guarded(struct judging *j, const char *head, const char *path)
+{
+    bool leads_on = is_link_or_module(head + strlen(":")) ||
+                    is_link_or_module(head + strlen(":" LINK_MODE " "));
+    if (guard_matches(st_buf_str(&j->any), path, leads_on))
+        return true;
+
+    /* Where the case of letters does not count, a new name may overwrite an old file. */
+    bool has_existed = entry_of(j, path, false) != NULL;
+    return has_existed && guard_matches(st_buf_str(&j->existing), path, leads_on);
+}
+
+/* --- what the work touches -------------------------------------------------------------------- */
+
+static void note_file(struct judging *j, struct land_range range, const char *head,
+                      const char *path)
+{
+    struct land_git *g = j->git;
+    st_buf_printf(&j->changes, "%s\t%s", head, path);
+    st_buf_add_char(&j->changes, '\0');
+
+    j->count++;
+    if (j->count <= NAMES_MAX)
+        st_buf_printf(&j->files, "%s%s", j->count > 1 ? ", " : "", out_excerpt(path).text);
+    if (j->count > DIFFS_MAX)
+        return;
+
+    /* The list of files is what counts, so a diff that fails is only left out. */
+    if (land_git(g, g->root, "diff-tree", "-p", "--no-renames", "--ignore-submodules=none",
+                 range.from, range.to, "--", path, NULL) == 0)
+        st_buf_add_text(&j->diff, g->out.p);
+}
+
+static bool judge_range(struct judging *j, struct land_range range)
+{
+    struct land_git *g = j->git;
+    if (range.from == NULL)
+        return true;
+    if (!read_start(j, range.from) ||
+        land_git(g, g->root, "diff-tree", "-r", "-z", "--no-renames", "--no-abbrev",
+                 "--ignore-submodules=none", range.from, range.to, "--", NULL) != 0)
+        return false;
+
+    size_t count_before = j->count;
+    ST_AUTO(st_buf_release) struct st_buf listed = take_output(g);
+    for (struct st_str rest = st_buf_str(&listed); rest.n > 0;) {
+        const char *head = st_take_until(&rest, '\0').p;
+        const char *path = st_take_until(&rest, '\0').p;
+        if (!is_guarded(j, head, path))
+            continue;
+
+        if (j->count == count_before)
+            st_buf_printf(&j->diff, "All changes: git diff %s %s\n", range.from, range.to);
+        note_file(j, range, head, path);
+    }
+    return true;
+}
+
+static bool judge_work(struct judging *j, const char *bases, struct land_range change)
+{
+    for (struct st_str rest = st_str_of(bases); rest.n > 0;) {
+        struct st_str word = st_take_until(&rest, ' ');
+        char *from = land_format(j->git, "%.*s", (int)word.n, word.p);
+        char *mark = strstr(from, ST_GIT_PART_MARK);
+        if (mark == NULL)
+            continue;
+
+        *mark = '\0';
+        struct land_range part = {from, mark + strlen(ST_GIT_PART_MARK)};
+        if (land_is_hash(part.from) && land_is_hash(part.to) && !judge_range(j, part))
+            return false;
+    }
+    return judge_range(j, change);
+}
+
+static bool hash_changes(struct judging *j)
+{
+    struct land_git *g = j->git;
+    if (j->count > NAMES_MAX)
+        st_buf_printf(&j->files, " and %zu more", j->count - NAMES_MAX);
+    st_buf_add_char(&j->files, '\0');
+    st_buf_add_char(&j->diff, '\0');
+    out_need_memory(!j->changes.failed && !j->files.failed && !j->diff.failed);
+
+    const char *const args[] = {"hash-object", "--stdin", NULL};
+    struct land_call call = {.dir = g->root, .args = args, .input = st_buf_str(&j->changes)};
+    if (land_git_call(g, &call) != 0)
+        return false;
+
+    j->content = land_git_hash(g, 0);
+    return true;
+}
+
+/* --- the verdict ------------------------------------------------------------------------------ */
+
+enum guard_verdict { GUARDS_PASS, GUARDS_NEED_PERSON, GUARDS_GIT_FAILED, GUARDS_CALL_FAILED };
+
+static enum guard_verdict judge(struct judging *j, struct lander *l, const strata_landing *task,
+                                const char *bases, struct land_range change)
+{
+    if (l->rules.guard[0] == '\0' && l->rules.guard_existing[0] == '\0')
+        return GUARDS_PASS;
+
+    struct st_buf empty = {.alloc = st_alloc_libc()};
+    *j = (struct judging){.lander = l, .git = &l->git, .names = json_object()};
+    j->any = j->existing = j->changes = j->files = j->diff = empty;
+    st_buf_add_text(&j->any, l->rules.guard);
+    st_buf_add_text(&j->existing, l->rules.guard_existing);
+    if (!judge_work(j, bases, change))
+        return GUARDS_GIT_FAILED;
+    if (j->count == 0)
+        return GUARDS_PASS;
+    if (!hash_changes(j))
+        return GUARDS_GIT_FAILED;
+
+    bool is_allowed;
+    if (strata_landing_guarded_is_allowed(l->host->s, task->id, j->content.text, &is_allowed) !=
+        STRATA_OK)
+        return GUARDS_CALL_FAILED;
+
+    ST_TRACE("land: task %s touches %zu guarded files, with%s a person's yes", task->id, j->count,
+             is_allowed ? "" : "out");
+    return is_allowed ? GUARDS_PASS : GUARDS_NEED_PERSON;
+}
+
+static enum land_outcome ask_person(struct judging *j, const strata_landing *task)
+{
+    struct lander *l = j->lander;
+    strata_landing_guarded work = {.size = sizeof work,
+                                   .task = task->id,
+                                   .token = task->token,
+                                   .content = j->content.text,
+                                   .files = j->files.p,
+                                   .diff = j->diff.p};
+
+    /* After a no, the pin stays for the next agent, as with any work that goes back. */
+    land_target_note_pin(j->git, &l->turn.scratch, task->id, task->commit);
+    int code = strata_landing_guarded_open(l->host->s, &work);
+    if (code != STRATA_OK)
+        return code == STRATA_CONFLICT ? LAND_AGAIN : land_failed(l);
+
+    land_precedence_end(l, task->id);
+    const char *why = land_format(j->git, "it touches guarded files: %s", j->files.p);
+    land_report(l, task,
+                (struct landing_event){
+                    .kind = LANDING_DELAYED, .reason = LANDING_GUARDED, .explanation = why});
+    return LAND_AGAIN;
+}
+
+bool land_guards_let_pass(struct lander *l, const strata_landing *task, const char *bases,
+                          struct land_range change)
+{
+    ST_AUTO(judging_release) struct judging j = {0};
+    return judge(&j, l, task, bases, change) == GUARDS_PASS;
+}
+
+bool land_guards_judge(struct lander *l, const strata_landing *task, const char *bases,
+                       struct land_range change, enum land_outcome *why)
+{
+    ST_AUTO(judging_release) struct judging j = {0};
+    enum guard_verdict verdict = judge(&j, l, task, bases, change);
+    *why = LAND_TROUBLE;
+    if (verdict == GUARDS_NEED_PERSON)
+        *why = ask_person(&j, task);
+    if (verdict == GUARDS_CALL_FAILED)
+        *why = land_failed(l);
+    return verdict == GUARDS_PASS;
+}
+
+/* --- work that the target has ----------------------------------------------------------------- */
+
+/* `from` is NULL if the repository lacks it. */
+static struct land_range range_between(struct land_git *g, const char *from, const char *to)
+{
+    bool has_both = land_git(g, g->root, "rev-list", "-1", from, to, "--", NULL) == 0;
+    return (struct land_range){has_both ? from : NULL, to};
+}
+
+struct land_range land_range_of_present(struct land_git *g, const strata_landing *task,
+                                        const char *bases, const char *landed)
+{
+    /* A lander was killed after the move. This is the change that it has judged. */
+    if (strcmp(landed, task->result) == 0 && land_is_hash(task->base))
+        return (struct land_range){task->base, landed};
+
+    const char *fork = land_format(g, "%.*s", (int)strcspn(bases, " "), bases);
+    bool was_made_on_target = strcmp(fork, task->commit) == 0;
+    if (was_made_on_target && strstr(bases, ST_GIT_PART_MARK) != NULL)
+        return (struct land_range){NULL, landed};
+
+    struct land_range own = {0};
+    if (land_is_hash(fork) && !was_made_on_target)
+        own = range_between(g, fork, task->commit);
+    return own.from != NULL ? own : range_between(g, land_format(g, "%s^", landed), landed);
+}

@@ -1,0 +1,156 @@
+/* land_later.c - see land_later.h. */
+#include "runner/merge_queue/land_later.h"
+
+#include "base/util/text_scan.h"
+
+/* Its value is "BASE RESULT COMMIT". */
+#define LAST_STEP "land_step"
+
+static const char *take_word(struct land_git *g, struct st_str *text, char end)
+{
+    struct st_str word = st_take_until(text, end);
+    return land_format(g, "%.*s", (int)word.n, word.n > 0 ? word.p : "");
+}
+
+static bool lists(const char *commits, const char *commit)
+{
+    return land_is_hash(commit) && strstr(commits, commit) != NULL;
+}
+
+struct value_search {
+    const char *own_task;
+    struct st_buf lines;
+};
+
+static int add_value(void *arg, const strata_attribute *a)
+{
+    struct value_search *search = arg;
+    if (a->shown != NULL && a->entity[0] == '#' && strcmp(a->entity + 1, search->own_task) != 0)
+        st_buf_printf(&search->lines, "%s\n", a->shown->value);
+    return 0;
+}
+
+/* A line for each other task that has the attribute. */
+static struct st_str values_of_others(struct land_git *g, const struct land_merge *m,
+                                      const char *attribute)
+{
+    struct value_search search = {m->task, {.alloc = g->out.alloc}};
+    strata_fact_query query = {.size = sizeof query, .attribute = attribute};
+    (void)strata_fact_each(m->s, &query, add_value, &search);
+    out_need_memory(!search.lines.failed);
+
+    const char *lines = land_format(g, "%s", search.lines.n > 0 ? search.lines.p : "");
+    st_buf_release(&search.lines);
+    return st_str_of(lines);
+}
+
+/* --- later changes ---------------------------------------------------------------------------- */
+
+struct later_search {
+    struct land_git *git;
+    const char *work;
+    const char *later; /* the commits of the base that the work lacks, the newest first */
+    struct st_buf of_tasks;
+};
+
+/* A person's revert may lie between the commits of a task, if both have used one work tree. */
+static void add_span(struct later_search *search, const char *from, const char *to)
+{
+    struct land_git *g = search->git;
+    if (land_is_hash(from) && lists(search->later, to) &&
+        land_git(g, g->root, "rev-list", "--no-merges", ST_GIT_NO_REVERTS, to, "--not", from,
+                 search->work, "--", NULL) == 0)
+        st_buf_add_str(&search->of_tasks, st_buf_str(&g->out));
+}
+
+static void add_landings(struct later_search *search, struct st_str steps)
+{
+    while (steps.n > 0) {
+        struct st_str step = st_take_until(&steps, '\n');
+        const char *base = take_word(search->git, &step, ' ');
+        add_span(search, base, take_word(search->git, &step, ' '));
+    }
+}
+
+static void add_parts(struct later_search *search, struct st_str lines)
+{
+    while (lines.n > 0) {
+        for (struct st_str bases = st_take_until(&lines, '\n'); bases.n > 0;) {
+            struct st_str part = st_take_until(&bases, ' ');
+            const char *from = take_word(search->git, &part, ST_GIT_PART_MARK[0]);
+            (void)st_take_until(&part, ST_GIT_PART_MARK[1]);
+            add_span(search, from, take_word(search->git, &part, ' '));
+        }
+    }
+}
+
+/* Leaves the base in the scratch tree's index, without the later commits of tasks. False: it has none, or
+ * they cannot be told from what people have changed. */
+static bool take_back_tasks(struct land_git *g, const struct land_scratch *scratch,
+                            const struct land_merge *m, const char *work)
+{
+    if (land_git(g, g->root, "rev-list", "--topo-order", m->base, "--not", work, "--", NULL) != 0)
+        return false;
+
+    struct later_search search = {g, work, land_format(g, "%s", g->out.p), {.alloc = g->out.alloc}};
+    add_landings(&search, values_of_others(g, m, LAST_STEP));
+    add_parts(&search, values_of_others(g, m, STRATA_LANDING_BASES));
+    out_need_memory(!search.of_tasks.failed);
+
+    bool is_taken_back = search.of_tasks.n > 0 && land_scratch_show(g, scratch, m->base);
+    for (struct st_str rest = st_str_of(search.later); rest.n > 0 && is_taken_back;) {
+        const char *commit = take_word(g, &rest, '\n');
+        if (memmem(search.of_tasks.p, search.of_tasks.n, commit, strlen(commit)) != NULL)
+            is_taken_back =
+                land_git(g, scratch->tree.text, "revert", "--no-commit", commit, NULL) == 0;
+    }
+    st_buf_release(&search.of_tasks);
+    return is_taken_back;
+}
+
+enum land_merged land_confirm_beneath_tasks(struct land_git *g, const struct land_scratch *scratch,
+                                            struct land_merge *m, const char *from, const char *to)
+{
+    enum land_merged found = land_merge_confirm(g, scratch, m, from, to);
+    if (found != LAND_MERGE_REMOVED || !take_back_tasks(g, scratch, m, to))
+        return found;
+
+    if (land_git(g, scratch->tree.text, "write-tree", NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+    struct land_hash tree = land_git_hash(g, 0);
+
+    if (land_git(g, g->root, "commit-tree", "--no-gpg-sign", "-m", "without later tasks", "-p",
+                 m->base, tree.text, NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+    struct land_hash commit = land_git_hash(g, 0);
+
+    m->whole = commit;
+    m->whole_tree = tree;
+    struct land_merge probe = {.base = commit.text, .base_tree = tree.text};
+    return land_merge_confirm(g, scratch, &probe, from, to);
+}
+
+/* --- work that another task has brought ------------------------------------------------------- */
+
+const char *land_find_carrier(struct land_git *g, const struct land_scratch *scratch,
+                              const struct land_merge *m)
+{
+    if (land_git(g, g->root, "rev-list", m->base, "--not", m->commit, "--", NULL) != 0)
+        return NULL;
+    const char *later = land_format(g, "%s", g->out.p);
+
+    for (struct st_str steps = values_of_others(g, m, LAST_STEP); steps.n > 0;) {
+        struct st_str step = st_take_until(&steps, '\n');
+        const char *base = take_word(g, &step, ' ');
+        const char *result = take_word(g, &step, ' ');
+        const char *commit = take_word(g, &step, ' ');
+
+        bool has_carried = land_is_hash(base) && land_is_hash(commit) && lists(later, result) &&
+                           land_history_has(g, commit, m->commit) == 1;
+        struct land_merge probe = *m;
+        if (has_carried &&
+            land_confirm_beneath_tasks(g, scratch, &probe, base, result) == LAND_MERGE_NEEDLESS)
+            return result;
+    }
+    return NULL;
+}

@@ -1,0 +1,466 @@
+/* land_merge.c - see land_merge.h. Only the task's own commits land; see api/commits/git_work.h. */
+#include "runner/merge_queue/land_merge.h"
+
+#include "actions/output/commit_message.h"
+#include "base/os/trace.h"
+#include "runner/merge_queue/land_later.h"
+#include "runner/merge_queue/land_notes.h"
+#include "runner/merge_queue/land_picks.h"
+#include "runner/merge_queue/land_run_branch.h"
+#include "runner/merge_queue/land_whole.h"
+
+/* How many commits of a task give their messages to a squash. */
+#define COMMITS_LISTED "--max-count=200"
+
+int land_history_has(struct land_git *g, const char *tip, const char *commit)
+{
+    struct st_git git = land_git_runner(g);
+    int has = st_git_history_has(&git, tip, commit);
+    if (has < 0)
+        land_git_failed(g);
+    return has;
+}
+
+void land_merge_note(const struct land_scratch *scratch, const char *commit, const char *result)
+{
+    land_note_add(st_path_in(scratch->home.text, ST_GIT_LANDED_NOTES).text, commit, result);
+}
+
+bool land_merge_is_noted(struct land_git *g, const struct land_scratch *scratch, const char *commit,
+                         const char *result)
+{
+    const char *notes =
+        land_notes_read(g, st_path_in(scratch->home.text, ST_GIT_LANDED_NOTES).text);
+    const char *noted = land_note_find(g, notes, commit);
+    return noted != NULL && strcmp(noted, result) == 0;
+}
+
+static struct st_git_work_query query_of(const struct land_git *g, const struct land_merge *m)
+{
+    return (struct st_git_work_query){.common_dir = g->common,
+                                      .commit = m->commit,
+                                      .tip = m->base,
+                                      .ref = m->ref,
+                                      .bases = m->bases};
+}
+
+int land_merge_find(struct land_git *g, struct land_merge *m)
+{
+    struct st_git git = land_git_runner(g);
+    struct st_git_work_query query = query_of(g, m);
+    enum st_code code = st_git_work_landed_as(&git, &query, m->result.text);
+    if (code == ST_OK || code == ST_NOT_FOUND)
+        return code == ST_OK;
+
+    land_git_failed(g);
+    return -1;
+}
+
+/* --- the three methods ------------------------------------------------------------------------ */
+
+/* Git fails with the same status for many reasons. Only unmerged paths prove a conflict. */
+enum land_merged land_merge_why_not(struct land_git *g, const char *tree, struct land_merge *m)
+{
+    const char *trouble = g->trouble;
+    int status = land_git(g, tree, "diff", "--name-only", "--diff-filter=U", NULL);
+    g->trouble = trouble;
+    if (status != 0 || g->out.n == 0)
+        return LAND_MERGE_TROUBLE;
+
+    m->conflicts = land_format(g, "%s", g->out.p);
+    return LAND_MERGE_CONFLICT;
+}
+
+static const char *subject_of(struct land_git *g, const struct land_merge *m)
+{
+    const char *title = land_format(g, "%.*s", (int)strcspn(m->title, "\r\n"), m->title);
+    if (m->template[0] == '\0')
+        return land_format(g, "%s (task %s)", title, m->task);
+
+    ST_AUTO(st_buf_release) struct st_buf message = {.alloc = g->out.alloc};
+    commit_message_write(m->template, m->task, title, &message);
+    out_need_memory(!message.failed);
+    return land_format(g, "%s", message.p);
+}
+
+static enum land_merged by_merge(struct land_git *g, const char *tree, struct land_merge *m,
+                                 const char *commit)
+{
+    const char *message =
+        land_format(g, "%s%s", m->template[0] != '\0' ? "" : "Merge: ", subject_of(g, m));
+    if (land_git(g, tree, "merge", "--quiet", "--no-ff", "--no-edit", "--no-stat", "--no-autostash",
+                 "-m", message, commit, NULL) != 0)
+        return land_merge_why_not(g, tree, m);
+    return LAND_MERGED;
+}
+
+static enum land_merged by_rebase(struct land_git *g, const char *tree, struct land_merge *m,
+                                  const char *picks)
+{
+    const char *since = m->work.left_out_count > 0 ? m->work.left_out[0] : m->base;
+    if (land_git(g, tree, "rebase", "--quiet", "--merge", "--empty=drop", "--no-autosquash",
+                 "--no-autostash", "--no-fork-point", picks, "--onto", m->base, since, m->commit,
+                 NULL) != 0)
+        return land_merge_why_not(g, tree, m);
+    return LAND_MERGED;
+}
+
+/* Moves to a commit with the files of the base, whose history has the commits that are left out. */
+static bool pretend_merged(struct land_git *g, const char *tree, const struct land_merge *m)
+{
+    for (size_t i = 0; i < m->work.left_out_count; i++)
+        if (land_git(g, tree, "merge", "--quiet", "--no-ff", "--no-edit", "--strategy=ours",
+                     "--allow-unrelated-histories", m->work.left_out[i], NULL) != 0)
+            return false;
+    return true;
+}
+
+/* The commit gets the author of the task's last commit, and the messages of all. */
+static bool commit_squash(struct land_git *g, const char *tree, const struct land_merge *m)
+{
+    if (land_git(g, tree, "log", "-1", "--format=--author=%an <%ae>", m->commit, "--", NULL) != 0)
+        return false;
+    const char *author = land_format(g, "%.*s", (int)strcspn(g->out.p, "\n"), g->out.p);
+
+    const char *log[ST_GIT_LEFT_OUT_MAX + 10] = {"log",          "--reverse",     "--no-merges",
+                                                 COMMITS_LISTED, "--format=* %B", m->commit,
+                                                 "--not",        m->base};
+    size_t count = 8;
+    for (size_t i = 0; i < m->work.left_out_count; i++)
+        log[count++] = m->work.left_out[i];
+    log[count] = "--";
+    if (land_git_call(g, &(struct land_call){.dir = tree, .args = log}) != 0)
+        return false;
+    const char *message = land_format(g, "%s\n\n%s", subject_of(g, m), g->out.p);
+
+    const char *const args[] = {
+        "commit", "--quiet", "--allow-empty", "--cleanup=whitespace", author, "--file=-", NULL};
+    struct land_call call = {.dir = tree, .args = args, .input = st_str_of(message)};
+    return land_git_call(g, &call) == 0;
+}
+
+static enum land_merged squash(struct land_git *g, const char *tree, struct land_merge *m,
+                               bool leaves_out)
+{
+    if (leaves_out && !pretend_merged(g, tree, m))
+        return LAND_MERGE_TROUBLE;
+
+    if (land_git(g, tree, "merge", "--quiet", "--squash", "--ff", "--no-stat", "--no-autostash",
+                 m->commit, NULL) != 0)
+        return land_merge_why_not(g, tree, m);
+
+    if (leaves_out && land_git(g, tree, "reset", "--quiet", "--soft", m->base, NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+    return commit_squash(g, tree, m) ? LAND_MERGED : LAND_MERGE_TROUBLE;
+}
+
+/* The bases of a hand-in name all that is left out, also what has landed. So only the reflog tells. */
+static bool stands_on_former(struct land_git *g, const struct land_merge *m)
+{
+    struct st_git git = land_git_runner(g);
+    struct st_git_work_query query = query_of(g, m);
+    query.bases = NULL;
+
+    struct st_git_work work;
+    return st_git_work_find(&git, &query, &work) != ST_OK || work.stands_on_former;
+}
+
+/* Whether the work has merged what has become of the commits that are left out, and the base still has
+ * their change. Then the agent has joined the two already. */
+static bool has_merged_its_landings(struct land_git *g, const struct land_scratch *scratch,
+                                    const struct land_merge *m)
+{
+    bool has_merged = m->work.has_merges && m->work.left_out_count > 0 && !stands_on_former(g, m);
+    for (size_t i = 0; i < m->work.left_out_count && has_merged; i++) {
+        struct land_merge earlier = *m;
+        earlier.commit = m->work.left_out[i];
+        if (land_merge_find(g, &earlier) != 1 ||
+            land_history_has(g, m->commit, earlier.result.text) != 1 ||
+            land_git(g, g->root, "merge-base", m->base, earlier.commit, NULL) != 0)
+            return false;
+
+        struct land_hash fork = land_git_hash(g, 0);
+        has_merged =
+            land_merge_confirm(g, scratch, m, fork.text, earlier.commit) == LAND_MERGE_NEEDLESS &&
+            land_merge_confirm(g, scratch, m, NULL, earlier.result.text) == LAND_MERGE_NEEDLESS;
+    }
+    return has_merged;
+}
+
+/* To leave commits out merges them with the target once more. That meets each conflict again that the
+ * agent has resolved between the two. */
+static enum land_merged by_squash(struct land_git *g, const struct land_scratch *scratch,
+                                  struct land_merge *m)
+{
+    const char *tree = scratch->tree.text;
+    enum land_merged merged = squash(g, tree, m, m->work.left_out_count > 0);
+    if (merged != LAND_MERGE_CONFLICT || !has_merged_its_landings(g, scratch, m))
+        return merged;
+
+    return land_scratch_show(g, scratch, m->base) ? squash(g, tree, m, false) : LAND_MERGE_TROUBLE;
+}
+
+/*
+ * A rebase drops a commit whose change the base has, and then applies the next one, which may take that
+ * change back. That is right if the base has a copy of the commit. Otherwise it removes the work of others.
+ * So if the rebase in the scratch tree ends in other files than a squash, this leaves the squash there.
+ */
+static enum land_merged keep_work_of_others(struct land_git *g, const struct land_scratch *scratch,
+                                            const struct land_merge *m)
+{
+    const char *tree = scratch->tree.text;
+    if (land_git(g, tree, "rev-parse", "HEAD", NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+
+    struct land_hash rebased = land_git_hash(g, 0);
+    if (strcmp(rebased.text, m->commit) == 0)
+        return LAND_MERGED;
+    if (!land_scratch_show(g, scratch, m->base))
+        return LAND_MERGE_TROUBLE;
+
+    struct land_merge probe = *m;
+    enum land_merged squashed = squash(g, tree, &probe, m->work.left_out_count > 0);
+    if (squashed == LAND_MERGE_TROUBLE)
+        return squashed;
+
+    bool differs = squashed == LAND_MERGED &&
+                   land_git(g, tree, "diff-tree", "--quiet", "HEAD", rebased.text, NULL) == 1;
+    if (differs && !land_picks_exist(g, m))
+        return LAND_MERGED;
+    return land_scratch_show(g, scratch, rebased.text) ? LAND_MERGED : LAND_MERGE_TROUBLE;
+}
+
+/* A merge would put all ancestors of the commit into the target's history. */
+static bool is_true_merge(const struct land_merge *m)
+{
+    return m->method == LAND_BY_MERGE && m->work.left_out_count == 0 && !m->as_one;
+}
+
+/*
+ * A rebase drops merges, and with them the conflicts that the agent has resolved there. It may also
+ * stumble over a change that a later commit takes back. A squash does neither, and keeps the history
+ * straight too. So it stands in for both cases.
+ */
+static enum land_merged in_straight_line(struct land_git *g, const struct land_scratch *scratch,
+                                         struct land_merge *m)
+{
+    const char *tree = scratch->tree.text;
+    if (m->method == LAND_BY_SQUASH || m->work.has_merges || m->as_one)
+        return by_squash(g, scratch, m);
+
+    /* Git would skip a commit that a person has picked, even if they have reverted it since. But if
+     * later work has built on the pick, it has to be skipped. */
+    enum land_merged merged = by_rebase(g, tree, m, ST_GIT_KEEP_ALIKE);
+    if (merged == LAND_MERGED && m->work.count > 1)
+        return keep_work_of_others(g, scratch, m);
+    if (merged != LAND_MERGE_CONFLICT)
+        return merged;
+
+    if (land_picks_are_proven(g, scratch, m)) {
+        if (!land_scratch_show(g, scratch, m->base))
+            return LAND_MERGE_TROUBLE;
+        merged = by_rebase(g, tree, m, "--no-reapply-cherry-picks");
+    }
+    if (merged != LAND_MERGE_CONFLICT)
+        return merged;
+
+    ST_TRACE("land: the rebase of task %s has a conflict; tries a squash", m->task);
+    return land_scratch_show(g, scratch, m->base) ? by_squash(g, scratch, m) : LAND_MERGE_TROUBLE;
+}
+
+/* If the task's commits must not enter the history as they are, the merge gets copies of them. */
+static enum land_merged by_method(struct land_git *g, const struct land_scratch *scratch,
+                                  struct land_merge *m)
+{
+    const char *tree = scratch->tree.text;
+    if (!land_scratch_show(g, scratch, m->base))
+        return LAND_MERGE_TROUBLE;
+    if (is_true_merge(m))
+        return by_merge(g, tree, m, m->commit);
+
+    enum land_merged merged = in_straight_line(g, scratch, m);
+    if (merged != LAND_MERGED || m->method != LAND_BY_MERGE)
+        return merged;
+
+    if (land_git(g, tree, "rev-parse", "HEAD", NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+    struct land_hash copy = land_git_hash(g, 0);
+    return land_scratch_show(g, scratch, m->base) ? by_merge(g, tree, m, copy.text)
+                                                  : LAND_MERGE_TROUBLE;
+}
+
+static bool read_result(struct land_git *g, const char *tree, struct land_merge *m)
+{
+    if (land_git(g, tree, "rev-parse", "HEAD", "HEAD^{tree}", NULL) != 0)
+        return false;
+
+    m->result = land_git_hash(g, 0);
+    m->tree = land_git_hash(g, 1);
+    return true;
+}
+
+static bool add_trailer(struct land_git *g, const char *tree, struct land_merge *m)
+{
+    const char *trailer = land_format(g, "--trailer=" ST_GIT_TRAILER ": %s", m->commit);
+    return land_git(g, tree, "commit", "--quiet", "--amend", "--no-edit", "--allow-empty",
+                    "--cleanup=whitespace", trailer, NULL) == 0 &&
+           read_result(g, tree, m);
+}
+
+static enum land_merged needless(struct land_merge *m, const char *result)
+{
+    (void)snprintf(m->result.text, sizeof m->result.text, "%s", result);
+    return LAND_MERGE_NEEDLESS;
+}
+
+/* --- work that changes nothing ---------------------------------------------------------------- */
+
+/* Either the base has the same change from elsewhere, or the task's commits have none. */
+static enum land_merged why_unchanged(struct land_git *g, struct land_merge *m)
+{
+    /* What a merge of the target has brought is no change of the task's. */
+    if (m->work.plain_count == 0 && m->work.left_out_count > 0)
+        return LAND_MERGE_EMPTY;
+
+    const char *start = m->work.left_out[0];
+    if (m->work.left_out_count == 0) {
+        if (land_git(g, g->root, "merge-base", m->base, m->commit, NULL) != 0)
+            return LAND_MERGE_TROUBLE;
+        start = land_format(g, "%s", land_git_hash(g, 0).text);
+    }
+
+    int status = land_git(g, g->root, "diff-tree", "--quiet", start, m->commit, NULL);
+    if (status == 1)
+        return needless(m, m->base);
+    return status == 0 ? LAND_MERGE_EMPTY : LAND_MERGE_TROUBLE;
+}
+
+/* Git's own message for a revert names the commit. */
+static bool is_named_as_reverted(struct land_git *g, const struct land_merge *m, const char *commit)
+{
+    const char *reverts = land_format(g, "--grep=This reverts commit %s", commit);
+    return land_git(g, g->root, "rev-list", "-1", "--fixed-strings", reverts, m->base, "--not",
+                    commit, "--", NULL) == 0 &&
+           g->out.n > 0;
+}
+
+/* To apply a change that the base has does nothing. If it applies, the base has lost it. If it conflicts,
+ * later work has built on it, or on its revert. */
+enum land_merged land_merge_confirm(struct land_git *g, const struct land_scratch *scratch,
+                                    const struct land_merge *m, const char *from, const char *to)
+{
+    const char *start = from != NULL ? from : land_format(g, "%s^", to);
+    if (land_git(g, g->root, "rev-parse", "--quiet", "--verify", start, NULL) != 0)
+        return LAND_MERGE_NEEDLESS; /* the work began the history, or the clone is shallow */
+
+    int differs = land_git(g, g->root, "diff-tree", "--quiet", start, to, NULL);
+    if (differs != 1)
+        return differs == 0 ? LAND_MERGE_EMPTY : LAND_MERGE_TROUBLE;
+    if (strcmp(to, m->base) == 0)
+        return LAND_MERGE_NEEDLESS;
+
+    const char *tree = scratch->tree.text;
+    if (land_git(g, g->root, "commit-tree", "--no-gpg-sign", "-m", "the work", "-p", start,
+                 land_format(g, "%s^{tree}", to), NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+    struct land_hash change = land_git_hash(g, 0);
+    if (!land_scratch_show(g, scratch, m->base))
+        return LAND_MERGE_TROUBLE;
+
+    if (land_git(g, tree, "cherry-pick", "--no-commit", change.text, NULL) != 0) {
+        struct land_merge probe = *m;
+        if (land_merge_why_not(g, tree, &probe) != LAND_MERGE_CONFLICT)
+            return LAND_MERGE_TROUBLE;
+
+        bool applies_in_part =
+            land_git(g, tree, "diff", "--cached", "--quiet", "--diff-filter=u", NULL) == 1;
+        return applies_in_part || is_named_as_reverted(g, m, to) ? LAND_MERGE_REMOVED
+                                                                 : LAND_MERGE_NEEDLESS;
+    }
+
+    if (land_git(g, tree, "write-tree", NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+    return strcmp(land_git_hash(g, 0).text, m->base_tree) == 0 ? LAND_MERGE_NEEDLESS
+                                                               : LAND_MERGE_REMOVED;
+}
+
+/* The commit has no own work beyond the base: it is there, or it has been taken off. */
+static enum land_merged without_new_commits(struct land_git *g, const struct land_scratch *scratch,
+                                            struct land_merge *m)
+{
+    if (m->work.left_out_count > 0)
+        return LAND_MERGE_REMOVED;
+    if (land_parts_change_nothing(g, m))
+        return LAND_MERGE_EMPTY;
+
+    /* The first of the bases is where the work left the target, unless it was made there. */
+    const char *fork = land_format(g, "%.*s", (int)strcspn(m->bases, " "), m->bases);
+    bool has_fork = land_is_hash(fork) && strcmp(fork, m->commit) != 0 &&
+                    land_history_has(g, m->commit, fork) == 1;
+    (void)needless(m, m->commit);
+    return land_confirm_beneath_tasks(g, scratch, m, has_fork ? fork : NULL, m->commit);
+}
+
+/* For work that the base seems to have. */
+static enum land_merged unless_incomplete(struct land_git *g, const struct land_scratch *scratch,
+                                          struct land_merge *m, enum land_merged found)
+{
+    if (found != LAND_MERGE_NEEDLESS)
+        return found;
+
+    enum land_merged whole = land_require_whole_work(g, scratch, m, m->base);
+    return whole == LAND_MERGED ? found : whole;
+}
+
+static enum land_merged judge_result(struct land_git *g, const struct land_scratch *scratch,
+                                     struct land_merge *m)
+{
+    enum land_merged merged = land_require_whole_work(g, scratch, m, m->result.text);
+
+    /* If the commit lands as it is, the base has nothing that it could have amended. */
+    if (merged == LAND_MERGED && strcmp(m->result.text, m->commit) != 0)
+        merged = land_refuse_reverted_work(g, scratch, m);
+    return merged;
+}
+
+enum land_merged land_merge(struct land_git *g, const struct land_scratch *scratch,
+                            struct land_merge *m)
+{
+    struct st_git git = land_git_runner(g);
+    struct st_git_work_query query = query_of(g, m);
+    if (st_git_work_find(&git, &query, &m->work) != ST_OK) {
+        land_git_failed(g);
+        return LAND_MERGE_TROUBLE;
+    }
+
+    if (m->source != NULL)
+        return land_night_merge_task(g, scratch, m);
+    if (m->work.count == 0)
+        return unless_incomplete(g, scratch, m, without_new_commits(g, scratch, m));
+    if (m->work.amends_former)
+        return LAND_MERGE_REMOVED;
+    if (m->work.has_root && land_git(g, g->root, "merge-base", m->base, m->commit, NULL) == 1)
+        return LAND_MERGE_UNRELATED;
+
+    enum land_merged merged = by_method(g, scratch, m);
+    const char *carrier = merged == LAND_MERGE_CONFLICT ? land_find_carrier(g, scratch, m) : NULL;
+    if (carrier != NULL)
+        return unless_incomplete(g, scratch, m, needless(m, carrier));
+    if (merged != LAND_MERGED)
+        return merged;
+
+    const char *tree = scratch->tree.text;
+    if (!read_result(g, tree, m))
+        return LAND_MERGE_TROUBLE;
+    if (strcmp(m->tree.text, m->base_tree) == 0)
+        return unless_incomplete(g, scratch, m, why_unchanged(g, m));
+
+    merged = judge_result(g, scratch, m);
+    if (merged != LAND_MERGED)
+        return merged;
+
+    /* After a merge, or if nothing had to change, the target has the commit itself. */
+    bool has_commit = is_true_merge(m) || strcmp(m->result.text, m->commit) == 0;
+    bool needs_trailer = m->is_shared && !has_commit;
+    return !needs_trailer || add_trailer(g, tree, m) ? LAND_MERGED : LAND_MERGE_TROUBLE;
+}

@@ -1,0 +1,62 @@
+/* land_merge.h - makes the commit that would land, in the scratch work tree. */
+#ifndef ST_LANDING_LAND_MERGE_H
+#define ST_LANDING_LAND_MERGE_H
+
+#include "api/commits/git_work.h"
+#include "runner/merge_queue/land_scratch.h"
+
+enum land_method { LAND_BY_REBASE, LAND_BY_MERGE, LAND_BY_SQUASH };
+
+enum land_merged {
+    LAND_MERGED,         /* the scratch tree shows the result */
+    LAND_MERGE_NEEDLESS, /* the base has the commit, or all its changes */
+    LAND_MERGE_EMPTY,    /* the task's own commits change nothing */
+    LAND_MERGE_REMOVED,  /* the work was on the target, and has been taken off or reverted */
+    LAND_MERGE_CONFLICT,
+    LAND_MERGE_UNRELATED, /* the two have no common history */
+    LAND_MERGE_TROUBLE,
+};
+
+struct land_merge {
+    /* in */
+    strata *s; /* to read what other tasks have landed */
+    enum land_method method;
+    const char *base, *base_tree, *commit;
+    const char *ref;                     /* of the target, in this repository */
+    const char *bases;                   /* see struct st_git_work_query */
+    bool as_one;                         /* the target must not get the task's commits one by one */
+    const char *task, *title, *template; /* for the message of a new commit */
+    const char *earlier_base, *earlier_result; /* the record of an earlier hand-in; "": none */
+    bool is_shared;                            /* other machines land on this target too */
+    const char
+        *source; /* of a merge task, which lands as it is; see land_run_branch.h. Else NULL */
+    /* out; see land_format() */
+    struct land_hash result,
+        tree;              /* if the merge is needless, the result is a commit of the base */
+    const char *conflicts; /* the paths, one on each line */
+    struct st_git_work work;
+    /* Only if later tasks have removed some of the work: the base without them, which has all of it. */
+    struct land_hash whole, whole_tree;
+    struct land_hash stand_in; /* for the source; see st_git_night_stand_in() */
+};
+
+/* Sets m->result and returns 1 if the base has a result that was made from the commit. The repository
+ * need not have the commit. 0: none is known. -1: Git has failed. It comes before land_merge(). */
+int land_merge_find(struct land_git *g, struct land_merge *m);
+enum land_merged land_merge(struct land_git *g, const struct land_scratch *scratch,
+                            struct land_merge *m);
+/* For work that has reached the base, and whose change is that from the commit `from` to `to`: whether the
+ * base still has it (LAND_MERGE_NEEDLESS). `from` NULL: the first parent. */
+enum land_merged land_merge_confirm(struct land_git *g, const struct land_scratch *scratch,
+                                    const struct land_merge *m, const char *from, const char *to);
+/* After Git has failed to merge in `tree`: LAND_MERGE_CONFLICT with m->conflicts, or LAND_MERGE_TROUBLE. */
+enum land_merged land_merge_why_not(struct land_git *g, const char *tree, struct land_merge *m);
+/* Notes that the result is about to land. */
+void land_merge_note(const struct land_scratch *scratch, const char *commit, const char *result);
+bool land_merge_is_noted(struct land_git *g, const struct land_scratch *scratch, const char *commit,
+                         const char *result);
+
+/* 1: the history of `tip` has the commit. 0: it has not. -1: Git has failed. */
+int land_history_has(struct land_git *g, const char *tip, const char *commit);
+
+#endif

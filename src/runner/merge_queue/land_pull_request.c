@@ -1,0 +1,308 @@
+/* land_pull_request.c - carries out the steps that concern a pull request; see land_pull_request.h. */
+#include "runner/merge_queue/lander.h"
+
+#include "actions/output/pull_request_output.h"
+#include "base/os/trace.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+
+#define SET_TEXT(field, text) ((void)snprintf(field, sizeof(field), "%s", text))
+
+static struct land_step_event answer(enum land_answer what)
+{
+    return (struct land_step_event){.answer = what};
+}
+
+static struct land_step_event hindered(enum land_outcome why)
+{
+    return (struct land_step_event){.answer = LAND_HINDERED, .hindrance = why};
+}
+
+/* If the task has left the queue meanwhile, the queue simply goes on. */
+static struct land_step_event after_call(struct land_request *r, int code, enum land_answer what)
+{
+    if (code == STRATA_OK)
+        return answer(what);
+    return hindered(code == STRATA_CONFLICT ? LAND_AGAIN : land_failed(r->lander));
+}
+
+/* --- the record ------------------------------------------------------------------------------- */
+
+static bool has_branch(const strata_landing_request *record)
+{
+    return record->state >= STRATA_REQUEST_PUSHED && record->state != STRATA_REQUEST_MERGED;
+}
+
+static int store(struct land_request *r, int state)
+{
+    r->record.state = state;
+    r->record.token = r->task->token;
+    return strata_landing_request_set(r->lander->host->s, &r->record);
+}
+
+static int store_and_tell(struct land_request *r, int state, enum landing_reason reason)
+{
+    struct lander *l = r->lander;
+    bool is_news = r->record.state != state || r->record.token != r->task->token;
+    int code = store(r, state);
+    if (code != STRATA_OK || !is_news)
+        return code;
+
+    json_auto_t *text = out_request_progress(&r->record);
+    out_need_memory(text != NULL);
+    land_report(l, r->task,
+                (struct landing_event){.kind = LANDING_DELAYED,
+                                       .reason = reason,
+                                       .commit = r->record.commit,
+                                       .explanation = json_string_value(text)});
+    return STRATA_OK;
+}
+
+/* Two workspaces may share a remote, and both have a task 1. */
+static int name_branch(struct land_request *r)
+{
+    struct land_git *g = &r->lander->git;
+    strata_status status;
+    int code = strata_status_get(r->lander->host->s, &status);
+    if (code != STRATA_OK)
+        return code;
+
+    char *task = land_format(g, "%s", r->record.task);
+    for (char *at = task; *at != '\0'; at++)
+        if (!isalnum((unsigned char)*at))
+            *at = '-';
+
+    const char *name = land_format(g, "strata/%.6s/task-%s", status.workspace, task);
+    if (r->record.retired > 0)
+        name = land_format(g, "%s_%" PRIu64, name, r->record.retired + 1);
+    SET_TEXT(r->record.branch, name);
+    return STRATA_OK;
+}
+
+/* No lander asks about it any more, and the report no longer lists it. */
+static void name_left_request(struct land_request *r, const strata_landing_request *left)
+{
+    if (left->address[0] != '\0' && left->state <= STRATA_REQUEST_CHANGES)
+        host_warn(r->lander->host, "task %s no longer uses %s; if that is still open, close it",
+                  r->task->id, left->address);
+}
+
+struct open_count {
+    const struct land_request *request;
+    unsigned count;
+};
+
+/* Nobody asks about the pull request of a task that has failed or is cancelled, so it would count for ever. */
+static int count_open(void *arg, const strata_landing_request *other)
+{
+    struct open_count *open = arg;
+    const struct land_request *r = open->request;
+    bool is_open = other->state >= STRATA_REQUEST_PUSHED && other->state <= STRATA_REQUEST_CHANGES;
+    if (!is_open || strcmp(other->target, r->task->rule.target) != 0)
+        return STRATA_OK;
+
+    strata_task task;
+    int code = strata_task_get(r->lander->host->s, other->task, &task);
+    open->count += code == STRATA_OK && !task.finished;
+    return code;
+}
+
+static struct land_step_event prepare_new(struct land_request *r)
+{
+    struct lander *l = r->lander;
+    strata_landing_request last = r->record;
+    if (has_branch(&last))
+        name_left_request(r, &last);
+
+    r->record =
+        (strata_landing_request){.size = sizeof r->record,
+                                 .state = has_branch(&last) ? STRATA_REQUEST_NONE : last.state,
+                                 .token = last.token,
+                                 .retired = last.retired + has_branch(&last)};
+    SET_TEXT(r->record.task, last.task);
+    SET_TEXT(r->record.target, r->task->rule.target);
+
+    struct open_count open = {.request = r};
+    int code = name_branch(r);
+    if (code == STRATA_OK)
+        code = strata_landing_request_each(l->host->s, count_open, &open);
+
+    bool is_merged = last.state == STRATA_REQUEST_MERGED && last.token == r->task->token &&
+                     strcmp(last.work, r->task->commit) == 0;
+    if (code != STRATA_OK || is_merged || open.count < l->rules.open_requests)
+        return after_call(r, code, LAND_ABSENT);
+
+    code = store_and_tell(r, STRATA_REQUEST_QUEUED, LANDING_REQUEST_LIMIT);
+    return code == STRATA_OK ? hindered(LAND_FULL) : after_call(r, code, LAND_OK);
+}
+
+static struct land_step_event read_request(struct land_request *r)
+{
+    strata_landing_request *record = &r->record;
+    int code = strata_landing_request_get(r->lander->host->s, r->task->id, record);
+    if (code != STRATA_OK)
+        return after_call(r, code, LAND_OK);
+    if (!has_branch(record) || strcmp(record->target, r->task->rule.target) != 0)
+        return prepare_new(r);
+
+    if (record->token != r->task->token) {
+        record->is_answered |= record->state == STRATA_REQUEST_CHANGES;
+        record->state = STRATA_REQUEST_PUSHED;
+    }
+
+    /* A record may come from anywhere, so it does not choose where we push. */
+    bool has_work = strcmp(record->work, r->task->commit) == 0;
+    return after_call(r, name_branch(r), has_work ? LAND_OK : LAND_OUTDATED);
+}
+
+void land_request_end(struct land_request *r)
+{
+    bool is_read =
+        strata_landing_request_get(r->lander->host->s, r->task->id, &r->record) == STRATA_OK;
+    if (!is_read || r->record.state == STRATA_REQUEST_NONE ||
+        r->record.state == STRATA_REQUEST_MERGED)
+        return;
+
+    name_left_request(r, &r->record);
+    r->record.retired += has_branch(&r->record);
+    (void)store(r, STRATA_REQUEST_NONE);
+}
+
+/* --- the forge -------------------------------------------------------------------------------- */
+
+static struct land_step_event ask(struct land_request *r)
+{
+    strata_landing_request *record = &r->record;
+    strata_lander_step(r->lander->host->s, r->task->id, "asking the forge");
+    struct land_forge_answer forge = land_forge_ask(r);
+    if (forge.said == LAND_HINDERED)
+        return hindered(forge.hindrance);
+    land_point("land:asked");
+
+    bool is_first = record->address[0] == '\0';
+    SET_TEXT(record->address, forge.address);
+    SET_TEXT(r->hint.text, forge.commit);
+    if (forge.said == LAND_SAID_CHANGES && record->is_answered)
+        forge.said = LAND_SAID_WAITING;
+
+    if (forge.said == LAND_SAID_CHANGES && strcmp(record->work, r->task->commit) == 0) {
+        r->complaint = land_changes_text(r->lander, r, forge.text);
+        return after_call(r, store(r, STRATA_REQUEST_CHANGES), forge.said);
+    }
+    return after_call(r, is_first ? store(r, record->state) : STRATA_OK, forge.said);
+}
+
+static struct land_step_event await(struct land_request *r, enum landing_reason reason)
+{
+    int state = STRATA_REQUEST_WAITING;
+    if (reason == LANDING_REQUEST_CLOSED)
+        state = STRATA_REQUEST_CLOSED;
+    if (reason == LANDING_REQUEST_UNCONFIRMED)
+        state = STRATA_REQUEST_UNCONFIRMED;
+    return after_call(r, store_and_tell(r, state, reason), LAND_OK);
+}
+
+/* --- the branch ------------------------------------------------------------------------------- */
+
+static struct land_step_event compare(struct land_request *r)
+{
+    if (!land_branch_read(r))
+        return hindered(LAND_TROUBLE);
+
+    bool is_ours = strcmp(r->head.text, r->record.commit) == 0;
+    bool is_up_to_date = is_ours && strcmp(r->record.base, r->target->tip.text) == 0;
+    return answer(is_up_to_date ? LAND_OK : LAND_OUTDATED);
+}
+
+static struct land_step_event push(struct land_request *r)
+{
+    int code = strata_landing_verify(r->lander->host->s, r->task->id, r->task->token);
+    if (code != STRATA_OK)
+        return after_call(r, code, LAND_OK);
+
+    enum land_moved moved = land_branch_push(r);
+    if (moved == LAND_MOVE_OVERTAKEN)
+        return hindered(LAND_AGAIN);
+    if (moved != LAND_MOVED)
+        return hindered(moved == LAND_MOVE_REFUSED ? LAND_REFUSED : LAND_TROUBLE);
+
+    land_point("land:pushed");
+    return answer(LAND_OK);
+}
+
+static struct land_step_event note_push(struct land_request *r)
+{
+    strata_landing_request *record = &r->record;
+    record->is_answered &= strcmp(record->commit, r->merge->result.text) == 0;
+    SET_TEXT(record->work, r->task->commit);
+    SET_TEXT(record->base, r->target->tip.text);
+    SET_TEXT(record->own, r->own.text);
+    SET_TEXT(record->commit, r->merge->result.text);
+
+    int code = store(r, STRATA_REQUEST_PUSHED);
+    land_point("land:noted");
+    return after_call(r, code, LAND_OK);
+}
+
+/* --- after a merge ---------------------------------------------------------------------------- */
+
+static struct land_step_event confirm(struct land_request *r)
+{
+    struct lander *l = r->lander;
+    const strata_landing *task = r->task;
+    struct land_hash from, to;
+    if (!land_target_read(&l->git, task->rule.target, r->target) || !land_branch_read(r))
+        return hindered(LAND_TROUBLE);
+
+    int has_landed = land_confirm_request(r, &from, &to);
+    if (has_landed <= 0)
+        return has_landed == 0 ? answer(LAND_ABSENT) : hindered(LAND_TROUBLE);
+
+    ST_TRACE("land: the pull request of task %s has landed as %.12s", task->id, to.text);
+    land_merge_note(&l->turn.scratch, r->record.work, to.text);
+
+    /* Work that was handed in later is still to land. */
+    int code;
+    if (strcmp(r->record.work, task->commit) == 0) {
+        code = strata_landing_record(l->host->s, task->id, task->token, from.text, to.text);
+    } else {
+        land_request_note_part(r, to.text);
+        code = strata_landing_record_part(l->host->s, task->id, task->token, from.text, to.text);
+    }
+    land_point("land:confirmed");
+    return after_call(r, code, LAND_PRESENT);
+}
+
+static struct land_step_event retire(struct land_request *r)
+{
+    r->record.retired++;
+    int code = store(r, STRATA_REQUEST_MERGED);
+    land_point("land:retired");
+    if (code == STRATA_OK && r->head_has_landed)
+        land_branch_remove(r);
+    return after_call(r, code, LAND_OK);
+}
+
+struct land_step_event land_request_obey(struct land_request *r, struct land_order order)
+{
+    switch (order.step) {
+    case LAND_READ_REQUEST:
+        return read_request(r);
+    case LAND_ASK:
+        return ask(r);
+    case LAND_COMPARE:
+        return compare(r);
+    case LAND_PUSH:
+        return push(r);
+    case LAND_NOTE_PUSH:
+        return note_push(r);
+    case LAND_CONFIRM:
+        return confirm(r);
+    case LAND_RETIRE:
+        return retire(r);
+    default:
+        ST_ASSERT(order.step == LAND_AWAIT);
+        return await(r, order.reason);
+    }
+}

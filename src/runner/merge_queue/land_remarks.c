@@ -1,0 +1,157 @@
+/* land_remarks.c - finds what the report points out about work that has landed; see actions/output/remarks.h. */
+#include "actions/output/remarks.h"
+#include "base/util/alloc.h"
+#include "base/util/text_scan.h"
+#include "runner/merge_queue/guard_patterns.h"
+#include "runner/merge_queue/lander.h"
+
+#include <stdlib.h>
+
+/* Sources are hardly ever this large, and every clone keeps the file for good. Bytes. */
+#define LARGE_SIZE (5ull * 1024 * 1024)
+#define NAMES_MAX  5
+
+/* These also list a project's packages. So they count only if a line about tests has changed. */
+#define MANIFESTS "package.json\npyproject.toml\nCargo.toml\ngo.mod\nCMakeLists.txt"
+#define KEY_LINE  "-G-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----"
+
+struct remarking {
+    struct lander *lander;
+    const strata_landing *task;
+    struct land_range work;
+    const char *names; /* for the next remark */
+    size_t count;
+};
+
+static void note_name(struct remarking *r, const char *path)
+{
+    struct land_git *g = &r->lander->git;
+    r->count++;
+    if (r->count == 1)
+        r->names = land_format(g, "%s", out_excerpt(path).text);
+    else if (r->count <= NAMES_MAX)
+        r->names = land_format(g, "%s, %s", r->names, out_excerpt(path).text);
+}
+
+static void remark(struct remarking *r, const char *kind, const char *deed)
+{
+    struct land_git *g = &r->lander->git;
+    if (r->count == 0)
+        return;
+
+    const char *more =
+        r->count > NAMES_MAX ? land_format(g, " and %zu more", r->count - NAMES_MAX) : "";
+    remark_write(r->lander->host->s, r->task->id, kind,
+                 land_format(g, "%s: %s%s", deed, r->names, more));
+    r->count = 0;
+}
+
+/* The paths, each with a NUL behind it, until the next call of Git. */
+static struct st_str changed_files(struct remarking *r, const char *option, const char *other)
+{
+    struct land_git *g = &r->lander->git;
+    int status = land_git(g, g->root, "diff-tree", "-r", "-z", "--name-only", option, other,
+                          r->work.from, r->work.to, "--", NULL);
+    return status == 0 ? st_buf_str(&g->out) : (struct st_str){0};
+}
+
+static void note_matches(struct remarking *r, struct st_str paths, struct st_str patterns)
+{
+    while (paths.n > 0) {
+        const char *path = st_take_until(&paths, '\0').p;
+        if (guard_matches(patterns, path, false))
+            note_name(r, path);
+    }
+}
+
+/* As "sh scripts/check.sh" does. The check starts in the rule's folder. */
+static bool check_names(const struct tree_rules *rules, const char *path)
+{
+    struct st_str name = st_str_of(path);
+    if (st_take_text(&name, rules->folder))
+        (void)st_take_text(&name, "/");
+
+    for (struct st_str rest = st_str_of(rules->rule.check); rest.n > 0;) {
+        struct st_str word = st_take_until(&rest, ' ');
+        (void)st_take_text(&word, "./");
+        if (st_str_equal(word, name))
+            return true;
+    }
+    return false;
+}
+
+static void look_at_check(struct remarking *r, struct st_str paths)
+{
+    const struct tree_rules *rules = &r->lander->rules;
+    ST_AUTO(st_buf_release) struct st_buf tools = {.alloc = st_alloc_libc()};
+    guard_add_tool_files(&tools, rules->rule.check);
+
+    bool has_manifest = false;
+    while (paths.n > 0) {
+        const char *path = st_take_until(&paths, '\0').p;
+        bool is_of_tool = guard_matches(st_buf_str(&tools), path, false);
+        if (is_of_tool && guard_matches(ST_STR(MANIFESTS), path, false))
+            has_manifest = true;
+        else if (is_of_tool || check_names(rules, path))
+            note_name(r, path);
+    }
+
+    if (has_manifest)
+        note_matches(r, changed_files(r, "--no-renames", "-G[Tt]est"), ST_STR(MANIFESTS));
+    remark(r, "check", "changed what the check runs");
+}
+
+/* `objects` has a line "HASH PATH" for each file. Git repeats the path behind the size. */
+static void look_at_sizes(struct remarking *r, struct st_str objects)
+{
+    struct land_git *g = &r->lander->git;
+    const char *const args[] = {"cat-file", "--batch-check=%(objectsize) %(rest)", NULL};
+    if (land_git_call(g, &(struct land_call){.dir = g->root, .args = args, .input = objects}) != 0)
+        return;
+
+    for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\n');
+        if (strtoull(st_take_until(&path, ' ').p, NULL, 10) >= LARGE_SIZE)
+            note_name(r, land_format(g, "%.*s", (int)path.n, path.p));
+    }
+    remark(r, "large", "added a very large file");
+}
+
+void land_remark(struct lander *l, const strata_landing *task, struct land_range work)
+{
+    struct land_git *g = &l->git;
+    if (work.from == NULL || land_git(g, g->root, "diff-tree", "-r", "-z", "--no-renames",
+                                      "--no-abbrev", work.from, work.to, "--", NULL) != 0)
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf paths = {.alloc = st_alloc_libc()};
+    ST_AUTO(st_buf_release) struct st_buf added = {.alloc = st_alloc_libc()};
+    bool has_removed = false;
+    for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
+        /* ":OLD_MODE NEW_MODE OLD_OBJECT NEW_OBJECT STATUS" */
+        struct st_str head = st_take_until(&rest, '\0');
+        struct st_str path = st_take_until(&rest, '\0');
+        for (int skipped = 0; skipped < 3; skipped++)
+            (void)st_take_until(&head, ' ');
+        struct st_str object = st_take_until(&head, ' ');
+
+        st_buf_add(&paths, path.p, path.n + 1);
+        has_removed |= st_str_equal(head, ST_STR("D"));
+        if (st_str_equal(head, ST_STR("A")))
+            st_buf_printf(&added, "%.*s %s\n", (int)object.n, object.p, out_excerpt(path.p).text);
+    }
+
+    struct remarking r = {.lander = l, .task = task, .work = work};
+    if (has_removed)
+        note_matches(&r, changed_files(&r, "--find-renames", "--diff-filter=D"),
+                     ST_STR(GUARD_TESTS));
+    remark(&r, "tests", "deleted tests");
+
+    look_at_check(&r, st_buf_str(&paths));
+    if (added.n == 0)
+        return;
+
+    look_at_sizes(&r, st_buf_str(&added));
+    note_matches(&r, changed_files(&r, "--diff-filter=A", KEY_LINE), ST_STR("*"));
+    remark(&r, "key", "added what looks like a private key");
+}

@@ -1,0 +1,192 @@
+/* land_scratch.c - see land_scratch.h. */
+#include "runner/merge_queue/land_scratch.h"
+
+#include "api/commits/git_work.h"
+#include "base/os/trace.h"
+#include "runner/merge_queue/land_notes.h"
+#include "runner/worktrees/worktree_setup.h"
+
+#include <errno.h>
+#include <inttypes.h>
+
+/* Of a target's name, in the name of its directory. Bytes. */
+#define NAME_SHOWN_MAX 40
+/* By this name in its path, the library knows a scratch tree, and writes no views into it. */
+#define HOMES ST_GIT_LANDERS_DIR
+
+/* A branch may have slashes, and may differ from another one only in case. So a hash follows. */
+static const char *directory_name(struct land_git *g, const char *target)
+{
+    if (target[0] == '\0')
+        return "check";
+
+    char *name = land_format(g, "%.*s", NAME_SHOWN_MAX, target);
+    for (char *p = name; *p != '\0'; p++)
+        if (strchr("abcdefghijklmnopqrstuvwxyz0123456789", *p) == NULL)
+            *p = '-';
+    return land_format(g, "%s-%08" PRIx32, name, (uint32_t)st_checksum(target, strlen(target)));
+}
+
+/* Returns the descriptor that holds the guard, or a negative errno value. */
+static int try_guard(const char *home, const char *name)
+{
+    const struct st_env *env = st_env_posix();
+    struct st_pathname guard = st_path_in(home, "%s", name);
+    (void)st_directory_make_above(guard.text, 0777);
+    int fd = env->open(env->ctx, guard.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    int error = fd < 0 ? fd : env->lock_try(env->ctx, fd);
+    if (error == 0)
+        return fd;
+
+    if (fd >= 0)
+        st_fd_close(&fd);
+    return error;
+}
+
+/* Landers before 0.6.0 keep their tree beside the guard, inside the project. */
+static int remove_inner_tree(void *git, const char *name)
+{
+    struct land_git *g = git;
+    const char *home = land_format(g, "%s/" HOMES "/%s", g->common, name);
+    const char *tree = land_format(g, "%s/tree", home);
+    int guard_fd = st_exists(tree) ? try_guard(home, "guard") : -1;
+    if (guard_fd < 0)
+        return 0;
+
+    /* Git refuses a tree that is broken, but forgets one that is gone. */
+    ST_TRACE("land: removes the old scratch tree of %s", name);
+    if (land_git_to_the_end(g, "worktree", "remove", "--force", "--force", tree, NULL) != 0) {
+        st_tree_remove(tree);
+        (void)land_git_to_the_end(g, "worktree", "remove", "--force", "--force", tree, NULL);
+    }
+    g->trouble = NULL;
+    st_fd_close(&guard_fd);
+    return 0;
+}
+
+/* `suffix` tells the trees of one target apart, and their guards. */
+static enum land_guard enter(struct land_git *g, const char *trees_dir, const char *target,
+                             const char *suffix, struct land_scratch *out)
+{
+    const char *guard = land_format(g, "guard%s", suffix);
+    out->home = st_path_in(g->common, HOMES "/%s", directory_name(g, target));
+    out->tree = st_path_in(trees_dir, HOMES "/%s%s", directory_name(g, target), suffix);
+    int fd = try_guard(out->home.text, guard);
+    if (fd >= 0) {
+        g->guard_fd = fd;
+        return LAND_GUARD_HELD;
+    }
+
+    if (fd == -EWOULDBLOCK)
+        return LAND_GUARD_BUSY;
+    land_trouble(g, "cannot lock %s/%s: %s", out->home.text, guard, strerror(-fd));
+    return LAND_GUARD_FAILED;
+}
+
+enum land_guard land_scratch_enter(struct land_git *g, const char *trees_dir, const char *target,
+                                   struct land_scratch *out)
+{
+    const struct st_env *env = st_env_posix();
+    (void)env->list(env->ctx, st_path_in(g->common, HOMES).text, remove_inner_tree, g);
+    return enter(g, trees_dir, target, "", out);
+}
+
+enum land_guard land_scratch_enter_ahead(struct land_git *g, const char *trees_dir,
+                                         const char *target, unsigned lane,
+                                         struct land_scratch *out)
+{
+    return enter(g, trees_dir, target, land_format(g, "-ahead-%u", lane), out);
+}
+
+void land_scratch_leave(struct land_git *g)
+{
+    if (g->guard_fd > 0)
+        st_fd_close(&g->guard_fd);
+}
+
+/* After a copy or a move of the repository, the tree still names the old place. It must not be used
+ * then, because Git would work on the other repository. */
+static const char *own_git_dir(struct land_git *g, const struct land_scratch *scratch)
+{
+    const char *git_dir = land_git_dir(g, scratch->tree.text);
+    const char *ours = land_format(g, "%s/worktrees/", g->common);
+    if (git_dir == NULL || strncmp(git_dir, ours, strlen(ours)) != 0)
+        return NULL;
+    return git_dir;
+}
+
+/* We hold the guard, so no Git is at work here, and all of these are left over. */
+static void clear_leftovers(struct land_git *g, const char *git_dir)
+{
+    static const char *const names[] = {
+        "index.lock",      "HEAD.lock",      "ORIG_HEAD.lock",   "REBASE_HEAD.lock",
+        "AUTO_MERGE.lock", "MERGE_MSG.lock", "CHERRY_PICK_HEAD", "CHERRY_PICK_HEAD.lock",
+        "rebase-merge",    "rebase-apply",   "sequencer"};
+
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
+        st_tree_remove(land_format(g, "%s/%s", git_dir, names[i]));
+}
+
+/* Git forgets a missing tree if it is told twice to force. The lock keeps `git worktree prune` away. */
+static bool make_anew(struct land_git *g, const struct land_scratch *scratch, const char *commit)
+{
+    const char *tree = scratch->tree.text;
+    ST_TRACE("land: makes the scratch work tree");
+    st_tree_remove(tree);
+    (void)st_directory_make_above(tree, 0700); /* if it fails, Git says why */
+
+    if (land_git_to_the_end(g, "worktree", "add", "--quiet", "--force", "--force", "--detach",
+                            "--no-checkout", "--lock", "--reason",
+                            "strata land merges and checks here", tree, commit, NULL) != 0)
+        return false;
+
+    if (own_git_dir(g, scratch) == NULL)
+        return land_trouble(g, "Git has not made the work tree %s", tree);
+
+    /* The check needs all files, also if the person has a sparse checkout. */
+    tree_before_checkout(tree, true);
+    return true;
+}
+
+/* A file that the last check has left could make the next one pass, so it has to go. */
+static bool check_out(struct land_git *g, const char *tree, const char *commit)
+{
+    return land_git(g, tree, "checkout", "--quiet", "--force", "--detach", commit, NULL) == 0 &&
+           land_git(g, tree, "clean", "--quiet", "-ffd", NULL) == 0;
+}
+
+bool land_scratch_show_fresh(struct land_git *g, const struct land_scratch *scratch,
+                             const char *commit)
+{
+    return make_anew(g, scratch, commit) && check_out(g, scratch->tree.text, commit);
+}
+
+bool land_scratch_show(struct land_git *g, const struct land_scratch *scratch, const char *commit)
+{
+    const char *git_dir = own_git_dir(g, scratch);
+    if (git_dir != NULL) {
+        clear_leftovers(g, git_dir);
+        if (check_out(g, scratch->tree.text, commit))
+            return true;
+    }
+    return land_scratch_show_fresh(g, scratch, commit);
+}
+
+static const char *pass_key(struct land_git *g, const char *tree, uint64_t rules_mark)
+{
+    return land_format(g, "%s-%016" PRIx64, tree, rules_mark);
+}
+
+bool land_scratch_has_passed(struct land_git *g, const struct land_scratch *scratch,
+                             const char *tree, uint64_t rules_mark)
+{
+    const char *notes = land_notes_read(g, st_path_in(scratch->home.text, "passed").text);
+    return land_note_find(g, notes, pass_key(g, tree, rules_mark)) != NULL;
+}
+
+void land_scratch_note_pass(struct land_git *g, const struct land_scratch *scratch,
+                            const char *tree, uint64_t rules_mark)
+{
+    land_note_add(st_path_in(scratch->home.text, "passed").text, pass_key(g, tree, rules_mark),
+                  "ok");
+}

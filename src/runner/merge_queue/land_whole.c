@@ -1,0 +1,299 @@
+/* land_whole.c - see land_whole.h. */
+#include "runner/merge_queue/land_whole.h"
+
+#include "base/util/text_scan.h"
+#include "runner/merge_queue/land_later.h"
+#include "runner/merge_queue/land_notes.h"
+
+/* An amend keeps the author and the time. With a new message it keeps the parents, and after a rebase the
+ * subject. */
+#define AMEND_FORMAT "--format=%H%x09%at %ae%x09%P%x09%s"
+
+/* The change from one commit to another. `from` NULL: the first parent. */
+struct work_span {
+    const char *from, *to;
+};
+
+static char *text_of(struct land_git *g, struct st_str text)
+{
+    return land_format(g, "%.*s", (int)text.n, text.n > 0 ? text.p : "");
+}
+
+static enum land_merged look_for(struct land_git *g, const struct land_scratch *scratch,
+                                 struct work_span change, const char *commit)
+{
+    if (land_git(g, g->root, "rev-parse", land_format(g, "%s^{tree}", commit), NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+
+    struct land_hash tree = land_git_hash(g, 0);
+    struct land_merge probe = {.base = commit, .base_tree = tree.text};
+    return land_merge_confirm(g, scratch, &probe, change.from, change.to);
+}
+
+/* LAND_MERGE_REMOVED if the first commit lacks the change, and the second has it. Each look changes the
+ * scratch tree, so that gets the result again. */
+static enum land_merged compare(struct land_git *g, const struct land_scratch *scratch,
+                                const struct land_merge *m, struct work_span change,
+                                const char *first, const char *second)
+{
+    enum land_merged in_first = look_for(g, scratch, change, first);
+    enum land_merged in_second = LAND_MERGE_REMOVED;
+    if (in_first == LAND_MERGE_REMOVED)
+        in_second = look_for(g, scratch, change, second);
+
+    if (in_first == LAND_MERGE_TROUBLE || in_second == LAND_MERGE_TROUBLE)
+        return LAND_MERGE_TROUBLE;
+    if (in_second == LAND_MERGE_NEEDLESS)
+        return LAND_MERGE_REMOVED;
+    return land_scratch_show(g, scratch, m->result.text) ? LAND_MERGED : LAND_MERGE_TROUBLE;
+}
+
+/* --- all of the work -------------------------------------------------------------------------- */
+
+/* If the task's commit lacks the part too, its agent has dropped or redone that. */
+static enum land_merged require_part(struct land_git *g, const struct land_scratch *scratch,
+                                     const struct land_merge *m, struct work_span part,
+                                     const char *result)
+{
+    bool is_known = land_is_hash(part.from) && land_is_hash(part.to) &&
+                    land_git(g, g->root, "cat-file", "-e", part.to, NULL) == 0;
+    return is_known ? compare(g, scratch, m, part, result, m->commit) : LAND_MERGED;
+}
+
+/* The next part that the bases of a hand-in name. False: there is none. */
+static bool take_part(struct land_git *g, struct st_str *bases, struct work_span *part)
+{
+    while (bases->n > 0) {
+        char *word = text_of(g, st_take_until(bases, ' '));
+        char *mark = strstr(word, ST_GIT_PART_MARK);
+        if (mark == NULL)
+            continue;
+
+        *mark = '\0';
+        *part = (struct work_span){word, mark + strlen(ST_GIT_PART_MARK)};
+        return true;
+    }
+    return false;
+}
+
+bool land_parts_change_nothing(struct land_git *g, const struct land_merge *m)
+{
+    bool has_parts = false;
+    struct work_span part;
+    for (struct st_str rest = st_str_of(m->bases); take_part(g, &rest, &part); has_parts = true) {
+        bool is_empty = land_is_hash(part.from) && land_is_hash(part.to) &&
+                        land_git(g, g->root, "diff-tree", "--quiet", part.from, part.to, NULL) == 0;
+        if (!is_empty)
+            return false;
+    }
+    return has_parts;
+}
+
+/* Only people can revert a part. What other tasks have changed since does not count. */
+static enum land_merged require_part_beneath_tasks(struct land_git *g,
+                                                   const struct land_scratch *scratch,
+                                                   struct land_merge *m, struct work_span part,
+                                                   const char *result)
+{
+    enum land_merged merged = require_part(g, scratch, m, part, result);
+    if (merged != LAND_MERGE_REMOVED || strcmp(result, m->base) != 0)
+        return merged;
+
+    merged = land_confirm_beneath_tasks(g, scratch, m, part.from, part.to);
+    return merged == LAND_MERGE_NEEDLESS ? LAND_MERGED : merged;
+}
+
+static bool names_commit_of(struct land_git *g, const char *messages, struct work_span span)
+{
+    if (land_git(g, g->root, "rev-list", span.to, "--not", span.from, "--", NULL) != 0)
+        return false;
+
+    for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;)
+        if (strstr(messages, text_of(g, st_take_until(&rest, '\n'))) != NULL)
+            return true;
+    return false;
+}
+
+/* Since the hand-in, a person may have merged the first commits of the work, and reverted one. The base still
+ * has them in its history. They may also be the person's own, which others have changed since, so only a
+ * revert that names one counts. And if a lander has brought them, they are another task's. */
+static bool find_reverted_part(struct land_git *g, const struct land_merge *m,
+                               struct work_span *part)
+{
+    const char *fork = land_format(g, "%.*s", (int)strcspn(m->bases, " "), m->bases);
+    bool has_base_moved = land_is_hash(fork) && strcmp(fork, m->base) != 0;
+    if (m->work.count == 0 || !has_base_moved)
+        return false;
+
+    int status = land_git(g, g->root, "log", "--no-show-signature", ST_GIT_REVERTS, "--format=%b",
+                          m->base, "--not", m->commit, "--", NULL);
+    const char *reverts = text_of(g, st_buf_str(&g->out));
+    if (status != 0 || reverts[0] == '\0' ||
+        land_git(g, g->root, "merge-base", m->base, m->commit, NULL) != 0)
+        return false;
+
+    struct land_merge merged = *m;
+    merged.commit = land_format(g, "%s", land_git_hash(g, 0).text);
+    *part = (struct work_span){fork, merged.commit};
+    return names_commit_of(g, reverts, *part) && land_merge_find(g, &merged) == 0;
+}
+
+enum land_merged land_require_whole_work(struct land_git *g, const struct land_scratch *scratch,
+                                         struct land_merge *m, const char *result)
+{
+    struct work_span earlier_landing = {m->earlier_base, m->earlier_result};
+    enum land_merged merged = require_part(g, scratch, m, earlier_landing, result);
+
+    struct work_span part;
+    if (merged == LAND_MERGED && find_reverted_part(g, m, &part))
+        merged = require_part_beneath_tasks(g, scratch, m, part, result);
+
+    struct st_str rest = st_str_of(m->bases);
+    while (merged == LAND_MERGED && take_part(g, &rest, &part))
+        merged = require_part_beneath_tasks(g, scratch, m, part, result);
+    return merged;
+}
+
+/* --- no reverted work ------------------------------------------------------------------------- */
+
+struct described {
+    struct st_str id, origin, parents, subject;
+};
+
+static struct described take_described(struct st_str *lines)
+{
+    struct described d = {.subject = st_take_until(lines, '\n')};
+    d.id = st_take_until(&d.subject, '\t');
+    d.origin = st_take_until(&d.subject, '\t');
+    d.parents = st_take_until(&d.subject, '\t');
+    return d;
+}
+
+static bool is_alike(const struct described *own, const struct described *other)
+{
+    return st_str_equal(own->origin, other->origin) &&
+           (st_str_equal(own->parents, other->parents) ||
+            st_str_equal(own->subject, other->subject));
+}
+
+static bool are_any_alike(struct st_str own_lines, struct st_str other_lines)
+{
+    while (other_lines.n > 0) {
+        struct described other = take_described(&other_lines);
+        for (struct st_str rest = own_lines; rest.n > 0;) {
+            struct described own = take_described(&rest);
+            if (is_alike(&own, &other))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* A mere copy is no amend: to pick a reverted commit is the usual way to bring it back on purpose. */
+static bool amends(struct land_git *g, const struct described *own, const struct described *other)
+{
+    if (!is_alike(own, other))
+        return false;
+
+    const char *id = text_of(g, own->id);
+    return land_git(g, g->root, "cherry", text_of(g, other->id), id, land_format(g, "%s^", id),
+                    NULL) == 0 &&
+           g->out.n > 0 && g->out.p[0] == '+';
+}
+
+/* The task's own earlier work may come back: a person has reopened the task for that. */
+static bool has_landed_for_other(struct land_git *g, const struct land_merge *m,
+                                 const char *original)
+{
+    struct land_merge earlier = *m;
+    earlier.commit = original;
+    if (land_merge_find(g, &earlier) == 1)
+        return strcmp(earlier.result.text, m->earlier_result) != 0;
+    return land_history_has(g, m->base, original) == 1;
+}
+
+/* The files of the task's commits, one on each line. "": Git has failed, or has had to quote a name. */
+static const char *own_files(struct land_git *g, const struct land_merge *m)
+{
+    if (land_git(g, g->root, "log", "--no-merges", "--format=", "--name-only", "--no-renames",
+                 m->commit, "--not", m->base, "--", NULL) != 0)
+        return "";
+
+    const char *files = text_of(g, st_buf_str(&g->out));
+    return strchr(files, '"') == NULL ? files : "";
+}
+
+/* The commits of the target that the work lacks, and those from which this lander has made some. With
+ * `files`, only those that change one of them. NULL: Git has failed. */
+static const char *describe_others(struct land_git *g, const struct land_scratch *scratch,
+                                   const struct land_merge *m, const char *files)
+{
+    ST_AUTO(st_buf_release) struct st_buf input = {.alloc = g->out.alloc};
+    st_buf_printf(&input, "%s\n^%s\n", m->base, m->commit);
+
+    const char *notes =
+        land_notes_read(g, st_path_in(scratch->home.text, ST_GIT_LANDED_NOTES).text);
+    for (struct st_str rest = st_str_of(notes); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        const char *commit = text_of(g, st_take_until(&line, ' '));
+        if (land_is_hash(commit))
+            st_buf_printf(&input, "%s\n", commit);
+    }
+    if (files[0] != '\0')
+        st_buf_printf(&input, "--\n%s", files);
+    out_need_memory(!input.failed);
+
+    const char *const args[] = {"--literal-pathspecs",
+                                "log",
+                                "--no-merges",
+                                "--full-history",
+                                "--no-follow",
+                                "--ignore-missing",
+                                AMEND_FORMAT,
+                                "--stdin",
+                                "--",
+                                NULL};
+    struct land_call call = {.dir = g->root, .args = args, .input = st_buf_str(&input)};
+    return land_git_call(g, &call) == 0 ? text_of(g, st_buf_str(&g->out)) : NULL;
+}
+
+static bool is_amended(struct land_git *g, const struct described *other, struct st_str own_lines)
+{
+    while (own_lines.n > 0) {
+        struct described own = take_described(&own_lines);
+        if (amends(g, &own, other))
+            return true;
+    }
+    return false;
+}
+
+enum land_merged land_refuse_reverted_work(struct land_git *g, const struct land_scratch *scratch,
+                                           const struct land_merge *m)
+{
+    const char *others = describe_others(g, scratch, m, "");
+    if (others == NULL || land_git(g, g->root, "log", "--no-merges", AMEND_FORMAT, m->commit,
+                                   "--not", m->base, "--", NULL) != 0)
+        return LAND_MERGE_TROUBLE;
+
+    struct st_str own_lines = st_str_of(text_of(g, st_buf_str(&g->out)));
+    if (!are_any_alike(own_lines, st_str_of(others)))
+        return LAND_MERGED;
+
+    /* Jobs often commit within one second, and each suspect costs a merge. But an amend that has the work
+     * of its original also changes its files. */
+    others = describe_others(g, scratch, m, own_files(g, m));
+    if (others == NULL)
+        return LAND_MERGE_TROUBLE;
+
+    enum land_merged merged = LAND_MERGED;
+    for (struct st_str rest = st_str_of(others); rest.n > 0 && merged == LAND_MERGED;) {
+        struct described other = take_described(&rest);
+        if (!is_amended(g, &other, own_lines))
+            continue;
+
+        struct work_span original = {NULL, text_of(g, other.id)};
+        if (has_landed_for_other(g, m, original.to))
+            merged = compare(g, scratch, m, original, m->base, m->result.text);
+    }
+    return merged;
+}

@@ -1,0 +1,6 @@
+subdir('clients')
+subdir('host')
+subdir('worktrees')
+subdir('merge_queue')
+subdir('scheduler')
+subdir('planner')

@@ -1,0 +1,126 @@
+/* plan_text.c - the memory of a plan, and its lines. */
+#include "runner/planner/plan.h"
+
+#include "base/pure/text_encoding.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+void plan_release(struct plan *p)
+{
+    free(p->earlier);
+    (void)st_map_release(&p->begun_lines);
+    st_arena_reset(&p->memory);
+    *p = (struct plan){0};
+}
+
+void *plan_take(struct plan *p, size_t count, size_t size)
+{
+    void *room = st_arena_take(&p->memory, count * size + 1);
+    out_need_memory(room != NULL);
+    ST_ASSERT(room != NULL);
+    return memset(room, 0, count * size + 1);
+}
+
+const char *plan_format(struct plan *p, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    const char *text = st_arena_format(&p->memory, format, args);
+    va_end(args);
+    out_need_memory(text != NULL);
+    return text;
+}
+
+/* A plan that was copied from a terminal has colour codes. A task cannot hold control characters. */
+static struct st_str without_controls(struct plan *p, struct st_str text)
+{
+    char *kept = plan_take(p, text.n, 1);
+    size_t size = 0;
+    while (text.n > 0) {
+        if (st_take_text(&text, "\033[")) {
+            while (text.n > 0 && text.p[0] >= '0' && text.p[0] <= '?')
+                st_take_front(&text, 1);
+            st_take_front(&text, text.n > 0 && text.p[0] >= '@' && text.p[0] <= '~');
+            continue;
+        }
+
+        /* The text is UTF-8, so a second byte follows. */
+        bool is_c1_control = (unsigned char)text.p[0] == 0xc2 && (unsigned char)text.p[1] < 0xa0;
+        if (is_c1_control) {
+            st_take_front(&text, 2);
+            continue;
+        }
+
+        unsigned char byte = (unsigned char)*st_take_front(&text, 1).p;
+        bool is_control = byte < ' ' || byte == 0x7f;
+        if (!is_control || byte == '\n' || byte == '\t')
+            kept[size++] = (char)byte;
+    }
+    return (struct st_str){kept, size};
+}
+
+const char *plan_read_text(struct plan *p, struct st_str bytes)
+{
+    if (bytes.n > PLAN_SIZE_MAX)
+        return plan_format(p, "it has more than %zu bytes; split it", PLAN_SIZE_MAX);
+
+    ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
+    struct st_text_form form;
+    struct st_str text = st_text_decode(bytes, &form, &store);
+    out_need_memory(!store.failed);
+    if (form.bad_line != 0)
+        return plan_format(p, "line %zu is not text; save the plan as Markdown or plain text",
+                           form.bad_line);
+
+    text = without_controls(p, text);
+    p->text = text;
+    p->line_count = st_line_count(text);
+    p->lines = plan_take(p, p->line_count + 2, sizeof *p->lines);
+    for (size_t n = 1; st_line_next(&text, &p->lines[n].text); n++)
+        if (p->lines[n].text.n >= STRATA_VALUE_SIZE_MAX)
+            return plan_format(p, "line %zu has more bytes than a task can hold; break it", n);
+
+    size_t filled = p->line_count + 1;
+    for (size_t n = p->line_count + 1; n > 0; n--) {
+        if (st_line_trim(p->lines[n].text).n > 0)
+            filled = n;
+        p->lines[n].next_filled = filled;
+    }
+    p->work += p->line_count;
+    return filled > p->line_count ? "it is empty" : NULL;
+}
+
+const char *plan_ranges(struct plan *p, const struct plan_part *part)
+{
+    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
+    for (size_t from = part->first; from != 0;) {
+        size_t to = from;
+        while (p->lines[to].next_of_part == p->lines[to + 1].next_filled)
+            to = p->lines[to].next_of_part;
+
+        st_buf_printf(&out, "%s%zu", out.n > 0 ? ", " : "", from);
+        if (to > from)
+            st_buf_printf(&out, "-%zu", to);
+        from = p->lines[to].next_of_part;
+    }
+    out_need_memory(!out.failed);
+    return out.n > 0 ? plan_format(p, "%.*s", (int)out.n, out.p) : "";
+}
+
+const char *plan_slug(struct plan *p, const char *text, size_t size_max)
+{
+    char *slug = plan_take(p, size_max, 1);
+    size_t size = 0;
+    for (; *text != '\0' && size < size_max; text++) {
+        unsigned char byte = (unsigned char)*text;
+        if (byte < 0x80 && isalnum(byte))
+            slug[size++] = (char)tolower(byte);
+        else if (size > 0 && slug[size - 1] != '-')
+            slug[size++] = '-';
+    }
+
+    if (size > 0 && slug[size - 1] == '-')
+        slug[--size] = '\0';
+    return size > 0 ? slug : "work";
+}

@@ -1,0 +1,70 @@
+/* leader_process.h - the process around the pure leader (leader.h): what its four files share. */
+#ifndef ST_RUN_LEADER_PROCESS_H
+#define ST_RUN_LEADER_PROCESS_H
+
+#include "runner/scheduler/job_process.h"
+#include "runner/scheduler/lander_process.h"
+#include "runner/scheduler/leader.h"
+#include "runner/scheduler/unused_worktrees.h"
+
+/* The words that belong to the last look. The pure leader has none, but its notices need them. */
+struct leader_words {
+    char pause[JOB_REASON_SIZE];
+    uint64_t pause_ends_ms;
+    char wait[JOB_REASON_SIZE]; /* the reason of the stored one */
+    char refused_target[STRATA_NAME_SIZE_MAX + 1];
+};
+
+struct leader_process {
+    struct host *h;
+    const struct work_settings *settings;
+    const char *name, *reviewer;
+    const char *limit_attribute; /* of ST_USAGE_LIMIT_ENTITY */
+
+    struct leader *leader;
+    struct leader_order next; /* LEADER_LIST_TREES, LEADER_WAIT or LEADER_EXIT */
+    /* The leader knows tasks by numbers from 1. */
+    json_t *task_names, *task_numbers;
+
+    struct run_job *jobs; /* as those of the leader */
+    struct run_lander lander;
+    bool lander_is_idle; /* that is what it has said last */
+    struct task_trees trees;
+    struct spare_trees spare;
+
+    struct job_report report; /* the last one */
+    struct leader_words words;
+    uint64_t outlook_cursor; /* where the events ended before the last outlook */
+    int status_of_deaths;
+};
+
+/* --- leader_process.c ------------------------------------------------------------------------- */
+
+/* Gives the event to the leader, and carries out its orders. */
+void leader_hear(struct leader_process *p, struct leader_event event);
+/* 0 for "". This may move p->leader. */
+uint32_t leader_task_number(struct leader_process *p, const char *name);
+/* "" for 0. */
+const char *leader_task_name(const struct leader_process *p, uint32_t number);
+
+/* --- leader_orders.c -------------------------------------------------------------------------- */
+
+void leader_obey(struct leader_process *p, const struct leader_order *order);
+void leader_show(struct leader_process *p, enum run_event_kind kind, const char *task,
+                 const char *text);
+
+/* --- leader_sight.c --------------------------------------------------------------------------- */
+
+/* Also sets p->words. */
+struct leader_sight leader_sight_read(struct leader_process *p);
+/* Its LEADER_LEADING_SEEN. A task that cannot be read counts as held. */
+struct leader_event leader_task_read(struct leader_process *p, uint32_t task);
+
+/* --- leader_outlook.c ------------------------------------------------------------------------- */
+
+struct leader_outlook leader_outlook_read(struct host *h, const struct work_settings *settings,
+                                          const char *taker, const char *reviewer);
+/* Whether each task of the chosen channels is done or cancelled. */
+bool run_all_is_done(struct host *h, const struct work_settings *settings);
+
+#endif

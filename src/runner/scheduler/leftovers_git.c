@@ -1,0 +1,267 @@
+/* leftovers_git.c - the work trees and references that Strata has left; see leftovers.h. */
+#include "runner/scheduler/leftovers.h"
+
+#include "api/commits/git_run_branch.h"
+#include "base/util/text_scan.h"
+#include "runner/scheduler/unused_worktrees.h"
+
+#define TASK_BRANCHES "refs/heads/strata/task-"
+#define LEFT_BRANCHES "refs/heads/strata/left-"
+
+static void keep(struct leftover_walk *w, const char *name, const char *what,
+                 enum leftover_state state, const char *why)
+{
+    w->has_kept = true;
+    leftover_tell(w, name, what, state, why);
+}
+
+static void tell_spare(struct leftover_walk *w, const char *name, const char *what, bool is_gone)
+{
+    if (w->removes && !is_gone)
+        w->has_kept = true;
+    leftover_tell_spare(w, name, what, is_gone);
+}
+
+/* Git refuses a tree that is broken or confined, but forgets one that is gone. */
+static void remove_scratch_tree(struct leftover_walk *w, const char *path)
+{
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
+    st_tree_remove(path);
+    (void)tree_git(&caller, w->trees.root, "worktree", "remove", "-ff", path, NULL);
+}
+
+/* Git runs in the caller's tree. If that went, nothing after it could be judged. */
+static bool keep_if_caller_is_in(struct leftover_walk *w, const char *tree, const char *what)
+{
+    char real[ST_PATH_SIZE];
+    bool is_in = st_real_path(tree, real) && strcmp(real, w->trees.root) == 0;
+    if (is_in)
+        keep(w, tree, what, LEFTOVER_IN_USE, "you are in it");
+    return is_in;
+}
+
+/* --- the trees of tasks ----------------------------------------------------------------------- */
+
+/* These are for a trial of the run or of the wrapper, and for a check of the target. No agent works there. */
+static bool is_scratch(const char *name)
+{
+    return strcmp(name, "trial") == 0 || strcmp(name, "wrapper") == 0 ||
+           st_text_starts(st_str_of(name), "target-");
+}
+
+static void judge_locked_tree(struct leftover_walk *w, struct own_tree *t, const char *what)
+{
+    if (keep_if_caller_is_in(w, t->path.text, what))
+        return;
+
+    if (is_scratch(t->task)) {
+        if (w->removes)
+            remove_scratch_tree(w, t->path.text);
+        tell_spare(w, t->path.text, what, !st_exists(t->path.text));
+        return;
+    }
+
+    const char *work = task_tree_why_needed(t);
+    if (work != NULL) {
+        keep(w, t->path.text, what, LEFTOVER_HOLDS_WORK, work);
+        return;
+    }
+
+    bool is_gone = w->removes && task_tree_remove_if_spare(t);
+    tell_spare(w, t->path.text, what, is_gone);
+}
+
+static void judge_tree(struct leftover_walk *w, const char *task)
+{
+    struct tree_rules rules = {0};
+    struct own_tree tree = {
+        .h = w->h, .s = w->h->s, .trees = &w->trees, .task = task, .target = "", .rules = &rules};
+    if (tree_rules_read(tree.s, task, NULL, &rules) == STRATA_OK)
+        tree.target = rules.rule.target;
+
+    const char *what = "the tree of a check";
+    if (!is_scratch(task))
+        what = host_format(w->h, "the tree of task %s, with the branch strata/task-%s", task, task);
+
+    if (!w->is_busy && task_tree_lock(&tree, false)) {
+        judge_locked_tree(w, &tree, what);
+    } else {
+        w->is_busy = true;
+        keep(w, task_tree_file(&tree, "").text, what, LEFTOVER_IN_USE, LEFTOVER_BUSY);
+    }
+    task_tree_release(&tree);
+    tree_rules_release(&rules);
+}
+
+void leftover_task_trees(struct leftover_walk *w)
+{
+    json_auto_t *names = leftover_names_in(w->trees.dir.text);
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        struct st_pathname path = st_path_in(w->trees.dir.text, "%s", name);
+        bool is_tree = st_is_directory(path.text);
+        if (is_tree && strcmp(name, ST_GIT_LANDERS_DIR) != 0)
+            judge_tree(w, name);
+
+        /* A person may have saved a tree's work beside it, as with `git diff >../2.patch`. */
+        if (!is_tree && !task_trees_own_file(name) && st_exists(path.text))
+            keep(w, path.text, "a file", LEFTOVER_HOLDS_WORK, "Strata has not written it");
+    }
+}
+
+/* --- the lander's trees ----------------------------------------------------------------------- */
+
+/* The lander empties these before each check. So they hold no work. */
+void leftover_check_trees(struct leftover_walk *w)
+{
+    const char *what = "the tree of a check";
+    struct st_pathname dir = st_path_in(w->trees.dir.text, ST_GIT_LANDERS_DIR);
+    json_auto_t *names = leftover_names_in(dir.text);
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        struct st_pathname tree =
+            st_path_in(dir.text, "%s", json_string_value(json_array_get(names, i)));
+        if (!st_is_directory(tree.text))
+            continue;
+
+        if (w->is_busy) {
+            keep(w, tree.text, what, LEFTOVER_IN_USE, LEFTOVER_BUSY);
+            continue;
+        }
+        if (keep_if_caller_is_in(w, tree.text, what))
+            continue;
+
+        if (w->removes)
+            remove_scratch_tree(w, tree.text);
+        tell_spare(w, tree.text, what, !st_exists(tree.text));
+    }
+}
+
+static void forget_tree(void *walk, const char *task, bool has_directory)
+{
+    const struct leftover_walk *w = walk;
+    if (!has_directory)
+        spare_tree_remove_remains(w->h->s, &w->trees, task);
+}
+
+/* Git still lists a tree that a person has deleted. And a lander's tree may lie beside its notes. */
+void leftover_forget_trees(struct leftover_walk *w)
+{
+    spare_trees_list(&w->trees, forget_tree, w);
+
+    json_auto_t *names = leftover_names_in(st_path_in(w->common, ST_GIT_LANDERS_DIR).text);
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        remove_scratch_tree(w, st_path_in(w->trees.dir.text, ST_GIT_LANDERS_DIR "/%s", name).text);
+        remove_scratch_tree(w, st_path_in(w->common, ST_GIT_LANDERS_DIR "/%s/tree", name).text);
+    }
+}
+
+/* --- references ------------------------------------------------------------------------------- */
+
+struct reference {
+    const char *name, *commit;
+    const char *tree; /* that has it checked out; "": none */
+};
+
+static int note_target(void *targets, const char *channel, const char *task,
+                       const strata_landing_rule *rule)
+{
+    (void)channel;
+    (void)task;
+    if (rule->target[0] != '\0')
+        tree_name_set_add(targets, rule->target);
+    return 0;
+}
+
+static bool is_on_a_target(struct leftover_walk *w, json_t *targets, const struct reference *ref)
+{
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
+    struct st_git git = tree_git_in(&caller, w->trees.root);
+    bool is_on_one = false;
+    for (void *at = json_object_iter(targets); at != NULL;
+         at = json_object_iter_next(targets, at)) {
+        struct st_git_target target;
+        if (st_git_target_find(&git, json_object_iter_key(at), &target) != ST_OK)
+            continue;
+
+        /* A branch that is a target has all its commits on a target, and is still their only place. */
+        if (strcmp(target.ref, ref->name) == 0)
+            return false;
+
+        if (tree_git(&caller, w->trees.root, "merge-base", "--is-ancestor", ref->commit, target.ref,
+                     NULL) == 0)
+            is_on_one = true;
+    }
+    return is_on_one;
+}
+
+static bool goes_with_its_tree(const struct leftover_walk *w, const char *name)
+{
+    struct st_str task = st_str_of(name);
+    return st_take_text(&task, TASK_BRANCHES) &&
+           st_is_directory(st_path_in(w->trees.dir.text, "%s", task.p).text);
+}
+
+static void judge_reference(struct leftover_walk *w, json_t *targets, const struct reference *ref)
+{
+    bool is_pin = st_text_starts(st_str_of(ref->name), STRATA_LANDING_PINS);
+    const char *what = is_pin ? "a commit that was handed in" : "a branch";
+    if (goes_with_its_tree(w, ref->name))
+        return;
+
+    if (w->is_busy) {
+        keep(w, ref->name, what, LEFTOVER_IN_USE, LEFTOVER_BUSY);
+    } else if (ref->tree[0] != '\0' && st_exists(ref->tree)) {
+        keep(w, ref->name, what, LEFTOVER_IN_USE,
+             host_format(w->h, "it is checked out in %s", ref->tree));
+    } else if (!is_on_a_target(w, targets, ref)) {
+        keep(w, ref->name, what, LEFTOVER_HOLDS_WORK, TREE_HAS_COMMITS);
+    } else {
+        ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
+        bool is_gone = w->removes && tree_git(&caller, w->trees.root, "update-ref", "-d", ref->name,
+                                              ref->commit, NULL) == 0;
+        tell_spare(w, ref->name, what, is_gone);
+    }
+}
+
+static const char *take_word(struct leftover_walk *w, struct st_str *rest, char end)
+{
+    struct st_str word = st_take_until(rest, end);
+    return host_format(w->h, "%.*s", (int)word.n, word.p);
+}
+
+static void name_data(struct leftover_walk *w, const char *prefix, const char *what)
+{
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
+    int status = tree_git(&caller, w->trees.root, "for-each-ref", "--count=1", prefix, NULL);
+    if (status == 0 && caller.out.n > 0)
+        leftover_tell(w, prefix, what, LEFTOVER_STAYS, "they are a part of your data");
+}
+
+void leftover_references(struct leftover_walk *w)
+{
+    json_auto_t *targets = json_object();
+    (void)strata_landing_rule_each(w->h->s, note_target, targets);
+
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
+    if (tree_git(&caller, w->trees.root, "for-each-ref",
+                 "--format=%(refname) %(objectname) %(worktreepath)", TASK_BRANCHES "*",
+                 LEFT_BRANCHES "*", STRATA_LANDING_PINS, NULL) != 0) {
+        keep(w, "refs/heads/strata/", "the branches of tasks", LEFTOVER_STAYS,
+             host_format(w->h, "%s", caller.error));
+        return;
+    }
+
+    for (struct st_str rest = st_buf_str(&caller.out); rest.n > 0;) {
+        struct reference ref;
+        ref.name = take_word(w, &rest, ' ');
+        ref.commit = take_word(w, &rest, ' ');
+        ref.tree = take_word(w, &rest, '\n');
+        judge_reference(w, targets, &ref);
+    }
+
+    /* They may have records that this copy has not taken in, and the next sync builds on them. */
+    name_data(w, "refs/strata/", "the references of `strata sync`");
+    name_data(w, "refs/strata-remote/", "the references of `strata sync`");
+    name_data(w, ST_GIT_NIGHTS, "the commits of earlier nights, here and on the remote");
+}

@@ -1,0 +1,109 @@
+/* preflight.c - see preflight.h. */
+#include "runner/scheduler/preflight.h"
+
+bool run_target_exists(struct own_tree *t)
+{
+    return task_tree_find_target(t, true) &&
+           tree_git(&t->caller, t->trees->root, "cat-file", "-e", t->start, NULL) == 0;
+}
+
+const char *run_current_folder(struct host *h, const char *root)
+{
+    char top[ST_PATH_SIZE], here[ST_PATH_SIZE];
+    if (!st_real_path(root, top) || !st_real_path(host_dir(h), here))
+        return "";
+
+    struct st_str folder = st_str_of(here);
+    bool is_below = st_take_text(&folder, top) && st_take_text(&folder, "/");
+    return is_below ? host_format(h, "%s", folder.p) : "";
+}
+
+/* The first is read from the person's tree, so it works without a commit. The second has a person's own
+ * settings for Claude Code, which `init --agents` writes. It is not meant for a commit. */
+static bool needs_no_commit(const char *path)
+{
+    static const char *const names[] = {"/" TREE_INCLUDE_FILE, "/.claude/settings.local.json"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (strcmp(path, names[i] + 1) == 0 || out_ends_with(path, names[i]))
+            return true;
+    return false;
+}
+
+/* `names` is "a, b and 3 more". */
+static const char *without_personal_files(struct host *h, const char *names)
+{
+    const char *kept = "";
+    for (struct st_str rest = st_str_of(names); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, ',');
+        const char *text = host_format(h, "%.*s", (int)name.n, name.p);
+        const char *bare = text + (text[0] == ' ');
+        if (needs_no_commit(bare))
+            continue;
+
+        kept = kept[0] != '\0' ? host_format(h, "%s,%s", kept, text) : bare;
+    }
+    return kept;
+}
+
+struct unseen_work run_unseen_work(struct host *h, struct own_tree *t)
+{
+    struct unseen_work unseen = {0};
+    const char *root = t->trees->root;
+    if (tree_git(&t->caller, root, "merge-base", "--is-ancestor", "HEAD", t->start, NULL) == 1)
+        unseen.commits =
+            host_format(h, "agents start from %s, which lacks commits of your branch", t->target);
+
+    const char *names;
+    if (strata_uncommitted_files(h->s, &names) != STRATA_OK)
+        return unseen;
+
+    names = without_personal_files(h, names);
+    if (names[0] != '\0')
+        unseen.files = host_format(h,
+                                   "agents do not see what you have not committed, and a task that "
+                                   "changes such a file cannot land: %s",
+                                   names);
+    return unseen;
+}
+
+static void name_unseen_work(struct host *h, struct own_tree *t)
+{
+    struct unseen_work unseen = run_unseen_work(h, t);
+    if (unseen.commits != NULL)
+        host_note(h, "%s", unseen.commits);
+    if (unseen.files != NULL)
+        host_note(h, "%s", unseen.files);
+}
+
+int run_preflight(struct host *h, const struct work_settings *settings)
+{
+    struct task_trees trees;
+    strata_landing_rule rule;
+    if (!settings->has_trees || !task_trees_find(h, &trees) ||
+        strata_landing_rule_get(h->s, NULL, &rule) != STRATA_OK || !rule.lands || !rule.known)
+        return 0;
+
+    /* The rule's texts are lent only until the next call of the library. */
+    const char *target = host_format(h, "%s", rule.target);
+
+    ST_AUTO(tree_rules_release) struct tree_rules rules = {0};
+    int code = tree_rules_read(h->s, NULL, settings->setup, &rules);
+    if (code != STRATA_OK)
+        return host_fail(h, code);
+
+    /* For `run`, its trial does this, and for each rule. */
+    if (!settings->is_run)
+        tree_warn_of_borrowing(h, &trees, &rules);
+
+    struct own_tree t = {.s = h->s, .trees = &trees, .target = target, .rules = &rules};
+
+    /* Without the target, each task would use up its attempts before any agent has started. */
+    int status = 0;
+    if (run_target_exists(&t))
+        name_unseen_work(h, &t);
+    else
+        status = host_error(h, STRATA_INVALID, RUN_NO_TARGET_HINT, RUN_NO_TARGET, target);
+
+    tree_caller_release(&t.caller);
+    return status;
+}

@@ -1,0 +1,31 @@
+/* preflight.h - what a person should hear about the repository before they leave a run alone. */
+#ifndef ST_RUN_PREFLIGHT_H
+#define ST_RUN_PREFLIGHT_H
+
+#include "runner/scheduler/run.h"
+#include "runner/worktrees/task_worktree.h"
+
+#define RUN_NO_TARGET "tasks are to land on %s, but there is no such branch"
+#define RUN_NO_TARGET_HINT                                                                         \
+    "`git branch --all` lists the branches; a new repository needs a first "                       \
+    "commit. To name another: strata rules --land BRANCH"
+
+/* Sets t->start, and fetches it if it is a remote's. */
+bool run_target_exists(struct own_tree *t);
+
+/* Where the person has called us, below the top `root`: "packages/web" or "". See host_format(). */
+const char *run_current_folder(struct host *h, const char *root);
+
+/* Sentences from host_format(); NULL: there is no such work. */
+struct unseen_work {
+    const char *commits, *files;
+};
+
+/* After run_target_exists(). */
+struct unseen_work run_unseen_work(struct host *h, struct own_tree *t);
+
+/* Refuses a target that does not exist, and names the person's work that no agent would see.
+ * Returns 0 or an exit status. */
+int run_preflight(struct host *h, const struct work_settings *settings);
+
+#endif

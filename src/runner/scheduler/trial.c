@@ -1,0 +1,218 @@
+/* trial.c - the order of a trial's points, and what follows from them; see trial.h. */
+#include "runner/scheduler/trial.h"
+
+/* Each rule costs a set-up and a check. A plan whose every task has its own would take a night. */
+#define RULES_MAX 16
+/* As a shell reports SIGINT. */
+#define STATUS_INTERRUPTED 130
+
+struct trial_rules {
+    struct trial_rule list[RULES_MAX];
+    size_t count;
+    bool has_unknown, has_bare_check, has_more;
+};
+
+void trial_tell(struct trial *t, struct trial_point point)
+{
+    /* A command that a signal has ended says nothing about the project. */
+    if (t->status != 0 || trial_is_interrupted())
+        return;
+
+    if (point.result >= TRIAL_FAILED)
+        t->failures++;
+    if (point.result == TRIAL_WARNING)
+        t->warnings++;
+    t->status = t->show(t, &point);
+}
+
+static int note_task(void *titles, const strata_task *task)
+{
+    enum strata_stage stage = strata_task_stage(task);
+    bool may_start = stage == STRATA_STAGE_READY || stage == STRATA_STAGE_WAITING ||
+                     stage == STRATA_STAGE_DEFERRED;
+    if (task->group || !may_start)
+        return STRATA_OK;
+    return json_object_set_new(titles, task->id, out_json_text(task->title, strlen(task->title))) ==
+                   0
+               ? STRATA_OK
+               : STRATA_NO_MEMORY;
+}
+
+static bool is_same_rule(const struct tree_rules *a, const struct tree_rules *b)
+{
+    return tree_rules_mark(a) == tree_rules_mark(b) && strcmp(a->message, b->message) == 0 &&
+           strcmp(a->rule.target, b->rule.target) == 0 &&
+           a->rule.check_timeout_ms == b->rule.check_timeout_ms;
+}
+
+/* Takes the rule if it returns true. */
+static bool keep_if_new(struct trial_rules *rules, const struct trial_rule *rule)
+{
+    for (size_t i = 0; i < rules->count; i++) {
+        struct trial_rule *known = &rules->list[i];
+        if (!is_same_rule(&known->parts, &rule->parts))
+            continue;
+
+        if (known->task == NULL) {
+            known->task = rule->task;
+            known->title = rule->title;
+        }
+        return false;
+    }
+
+    if (rules->count == RULES_MAX) {
+        rules->has_more = true;
+        return false;
+    }
+
+    rules->list[rules->count++] = *rule;
+    return true;
+}
+
+/* `task` NULL: the workspace's rule. Returns a code of strata.h. */
+static int add_rule(struct trial *t, struct trial_rules *rules, const char *task, const char *title)
+{
+    struct trial_rule found = {.task = task, .title = title};
+    int code = tree_rules_read(t->h->s, task, t->settings->setup, &found.parts);
+    if (code != STRATA_OK)
+        return code;
+
+    const strata_landing_rule *rule = &found.parts.rule;
+    rules->has_unknown |= !rule->known && (rule->lands || rule->checks);
+    rules->has_bare_check |= rule->checks && !rule->lands;
+
+    bool is_kept = rule->lands && rule->known && keep_if_new(rules, &found);
+    if (!is_kept)
+        tree_rules_release(&found.parts);
+    return STRATA_OK;
+}
+
+/* The rules borrow from `titles`, which gets those of the tasks that may start, by their ids. */
+static int find_rules(struct trial *t, json_t *titles, struct trial_rules *rules)
+{
+    strata_task_query query = work_query(t->settings, NULL);
+    query.view = STRATA_TASKS_UNFINISHED;
+    int code = strata_task_each(t->h->s, &query, note_task, titles);
+    if (code == STRATA_OK)
+        code = add_rule(t, rules, NULL, NULL);
+
+    void *at = json_object_iter(titles);
+    for (; at != NULL && code == STRATA_OK; at = json_object_iter_next(titles, at))
+        code = add_rule(t, rules, json_object_iter_key(at),
+                        json_string_value(json_object_iter_value(at)));
+    return code;
+}
+
+static void tell_of_rules(struct trial *t, enum trial_result result, const char *text,
+                          const char *remedy)
+{
+    struct trial_point point = {.name = "rules", .result = result, .text = text, .remedy = remedy};
+    trial_tell(t, point);
+}
+
+/* A run says these things when it gets to them. */
+static void name_untried(struct trial *t, const struct trial_rules *rules)
+{
+    const char *set_them = "a person sets them here: strata rules --land BRANCH --check COMMAND";
+    if (rules->has_unknown)
+        tell_of_rules(t, TRIAL_FAILED, "this machine lacks parts of a rule of landing",
+                      TREE_RULE_LACKING_HINT);
+    else if (rules->has_bare_check)
+        tell_of_rules(t, TRIAL_WARNING, "a check without a target is not tried",
+                      "to give each task a work tree: strata rules --land BRANCH");
+    else if (rules->count == 0)
+        tell_of_rules(t, TRIAL_WARNING,
+                      "without rules of landing, all jobs share this directory, and nothing is "
+                      "checked or committed",
+                      set_them);
+
+    if (rules->has_more)
+        tell_of_rules(t, TRIAL_WARNING,
+                      host_format(t->h, "only the first %d rules are tried", RULES_MAX),
+                      "choose fewer tasks with --channel");
+}
+
+static bool goes_on(void *arg)
+{
+    (void)arg;
+    return !trial_is_interrupted();
+}
+
+static struct own_tree tree_of(struct trial *t, const struct trial_rule *rule)
+{
+    return (struct own_tree){.s = t->h->s,
+                             .trees = &t->trees,
+                             .task = "trial",
+                             .rules = &rule->parts,
+                             .is_full = true,
+                             .target = rule->parts.rule.target,
+                             .caller = {.goes_on = goes_on}};
+}
+
+/* The index of the first rule with the same target. */
+static size_t first_with_target(const struct trial_rules *rules, size_t index)
+{
+    const char *target = rules->list[index].parts.rule.target;
+    size_t first = 0;
+    while (strcmp(rules->list[first].parts.rule.target, target) != 0)
+        first++;
+    return first;
+}
+
+/* The targets come first, because they are quick, and may show that the run cannot start. */
+static void try_rules(struct trial *t, const struct trial_rules *rules)
+{
+    bool is_usable[RULES_MAX] = {false};
+    for (size_t i = 0; i < rules->count && t->status == 0; i++) {
+        size_t first = first_with_target(rules, i);
+        struct own_tree tree = tree_of(t, &rules->list[i]);
+        t->rule = &rules->list[i];
+        is_usable[i] = first < i ? is_usable[first] : trial_of_target(t, &tree);
+        task_tree_release(&tree);
+    }
+
+    for (size_t i = 0; i < rules->count && t->status == 0 && !trial_is_interrupted(); i++) {
+        struct own_tree tree = tree_of(t, &rules->list[i]);
+        t->rule = &rules->list[i];
+        if (is_usable[i])
+            trial_in_tree(t, &tree);
+        task_tree_release(&tree);
+    }
+    t->rule = NULL;
+}
+
+static void try_repository(struct trial *t)
+{
+    json_t *titles = json_object();
+    out_need_memory(titles != NULL);
+
+    struct trial_rules rules = {0};
+    int code = find_rules(t, titles, &rules);
+    if (code != STRATA_OK)
+        t->status = host_fail(t->h, code);
+    if (t->is_asked_for)
+        name_untried(t, &rules);
+
+    if (task_trees_find(t->h, &t->trees))
+        try_rules(t, &rules);
+    else if (t->is_asked_for)
+        tell_of_rules(t, TRIAL_FAILED, "there is no place for work trees",
+                      "set HOME or XDG_STATE_HOME");
+
+    for (size_t i = 0; i < rules.count; i++)
+        tree_rules_release(&rules.list[i].parts);
+    json_decref(titles);
+}
+
+void trial_run(struct trial *t)
+{
+    trial_signals_catch();
+    trial_of_client(t);
+    trial_of_budget(t);
+    if (t->status == 0)
+        try_repository(t);
+    trial_signals_release();
+
+    if (trial_is_interrupted())
+        t->status = STATUS_INTERRUPTED;
+}

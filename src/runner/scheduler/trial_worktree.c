@@ -1,0 +1,531 @@
+/* trial_worktree.c - tries the set-up, the check and the hooks in a fresh work tree. */
+#include "runner/scheduler/trial.h"
+
+#include "actions/output/commit_message.h"
+#include "base/os/file_replace.h"
+#include "base/util/alloc.h"
+#include "base/util/text_scan.h"
+#include "runner/scheduler/preflight.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* As for the set-up of a task's tree. */
+#define SETUP_MS_MAX (30ull * 60 * 1000)
+/* Room for many more marks than a trial has rules. Beyond it, the file begins anew. Bytes. */
+#define PASSED_SIZE_MAX 4096
+/* A hook is a short script, or a program that its beginning tells apart. Bytes. */
+#define HOOK_SIZE_MAX 65536
+
+static const char *const commit_hook_names[] = {"pre-commit", "prepare-commit-msg", "commit-msg",
+                                                "post-commit", NULL};
+
+struct trial_tree {
+    struct trial *trial;
+    struct host *h;
+    struct own_tree *tree;
+    const struct tree_rules *rules;
+    struct tree_preparation preparation;
+    struct tree_environment environment;
+};
+
+/* The folder in which Git looks for hooks, from this work tree. */
+static const char *hooks_folder(struct trial_tree *t, const char *dir)
+{
+    struct tree_caller *caller = &t->tree->caller;
+    if (tree_git(caller, dir, "rev-parse", "--path-format=absolute", "--git-path", "hooks", NULL) !=
+        0)
+        return "/dev/null";
+    return host_format(t->h, "%.*s", (int)strcspn(caller->out.p, "\n"), caller->out.p);
+}
+
+/* --- what has passed -------------------------------------------------------------------------- */
+
+static void add_included(struct trial_tree *t, struct st_buf *inputs)
+{
+    for (struct st_str rest = t->preparation.included; rest.n > 0;) {
+        struct st_pathname file =
+            st_path_in(t->trial->trees.root, "%s", st_take_until(&rest, '\0').p);
+        struct st_file_stamp stamp = st_file_stamp_follow(file.text);
+        st_buf_printf(inputs, "%s %" PRIu64 " %" PRId64 "\n", file.text, stamp.size,
+                      stamp.mtime_ns);
+    }
+}
+
+/* A set-up may write the same hooks again, so their times tell nothing. */
+static void add_hooks(struct trial_tree *t, struct st_buf *inputs)
+{
+    const char *root = t->trial->trees.root;
+    const char *folder = hooks_folder(t, root);
+    for (const char *const *name = commit_hook_names; *name != NULL; name++) {
+        struct st_pathname hook = st_path_in(folder, "%s", *name);
+        size_t size = 0;
+        char *text =
+            st_is_executable(hook.text) ? st_file_read(hook.text, HOOK_SIZE_MAX, &size) : NULL;
+        if (text != NULL)
+            st_buf_printf(inputs, "%s %" PRIx64 "\n", hook.text, st_checksum(text, size));
+        free(text);
+    }
+
+    if (tree_git(&t->tree->caller, root, "config", "--get-regexp", "^hook\\.", NULL) == 0)
+        st_buf_add_str(inputs, st_buf_str(&t->tree->caller.out));
+}
+
+/* Of all that a fresh tree gets, and all that runs there. NULL: Git has failed. */
+static const char *mark_of(struct trial_tree *t)
+{
+    const char *files = host_format(t->h, "%s^{tree}", t->tree->start);
+    if (tree_git(&t->tree->caller, t->trial->trees.root, "rev-parse", files, NULL) != 0)
+        return NULL;
+
+    ST_AUTO(st_buf_release) struct st_buf inputs = st_buf_new();
+    st_buf_printf(&inputs, "%s%" PRIx64 " %" PRIu64 "\n%s\n", t->tree->caller.out.p,
+                  tree_rules_mark(t->rules), t->rules->rule.check_timeout_ms, t->rules->message);
+    add_included(t, &inputs);
+    add_hooks(t, &inputs);
+
+    out_need_memory(!inputs.failed);
+    return host_format(t->h, "%016" PRIx64, st_checksum(inputs.p, inputs.n));
+}
+
+/* The marks only save work. So a failure to write is harmless, and so is the loss of other marks. */
+static void note_result(const char *path, const char *mark, bool has_passed)
+{
+    char marks[PASSED_SIZE_MAX];
+    bool is_full = st_file_head(path, marks, sizeof marks) >= PASSED_SIZE_MAX - 1;
+    bool is_noted = st_file_has_line(path, mark);
+
+    if (has_passed && !is_noted)
+        (void)st_file_print(path, is_full ? ST_FILE_OVERWRITE : ST_FILE_APPEND, "%s\n", mark);
+    else if (!has_passed && is_noted)
+        (void)st_file_remove(path);
+}
+
+/* --- the tree --------------------------------------------------------------------------------- */
+
+static void remove_tree(struct own_tree *tree)
+{
+    /* It has to go also after a signal. */
+    bool (*goes_on)(void *arg) = tree->caller.goes_on;
+    tree->caller.goes_on = NULL;
+
+    char branch[sizeof tree->branch + 16];
+    (void)snprintf(branch, sizeof branch, "refs/heads/%s", tree->branch);
+    (void)tree_git(&tree->caller, tree->trees->root, "update-ref", "-d", branch, NULL);
+    st_tree_remove(tree->path.text);
+    task_tree_forget_if_gone(tree);
+    tree->caller.goes_on = goes_on;
+}
+
+static void tell_of_trouble(struct trial_tree *t)
+{
+    struct trial_point point = {
+        .name = "tree",
+        .result = TRIAL_FAILED,
+        .text = host_format(t->h, "a work tree of %s cannot be made", t->tree->target),
+        .output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error)),
+        .remedy = "remove the cause; each task needs such a tree"};
+    trial_tell(t->trial, point);
+}
+
+/* --- the set-up and the check ----------------------------------------------------------------- */
+
+static const char *with_wrapper_hint(struct trial_tree *t, const char *remedy)
+{
+    if (!t->rules->confines)
+        return remedy;
+
+    return host_format(
+        t->h,
+        "%s. It runs confined, so your home is hidden, also behind a link: name "
+        "what it needs with `strata rules --confine-read PATH` or `--confine-env NAME`",
+        remedy);
+}
+
+static const char *with_hints(struct trial_tree *t, const char *remedy)
+{
+    remedy = with_wrapper_hint(t, remedy);
+    const char *folder = run_current_folder(t->h, t->trial->trees.root);
+    if (folder[0] == '\0' || t->rules->folder[0] != '\0')
+        return remedy;
+
+    ST_AUTO(st_buf_release) struct st_buf word = {.alloc = st_alloc_libc()};
+    out_add_shell_word(&word, folder);
+    out_need_memory(!word.failed);
+    return host_format(t->h,
+                       "commands start at the top; if the project is in this folder: "
+                       "`strata rules --folder %.*s`. Otherwise: %s",
+                       (int)word.n, word.p, remedy);
+}
+
+/* NULL: nothing was taken out of the environment. */
+static const char *remedy_of_environment(struct trial_tree *t)
+{
+    const char *names = tree_own_variables(t->h, &t->trial->trees);
+    if (names == NULL || t->rules->setup[0] == '\0')
+        return NULL;
+
+    return host_format(
+        t->h,
+        "what points into your own tree was removed from %s. Let the set-up install "
+        "the tools, and call them by their path in the tree, such as .venv/bin/pytest",
+        names);
+}
+
+/* The set-up has one limit in a task's tree, and the check's before a check. */
+static uint64_t limit_of_setup(const strata_landing_rule *rule)
+{
+    bool is_check_shorter = rule->checks && rule->check_timeout_ms < SETUP_MS_MAX;
+    return is_check_shorter ? rule->check_timeout_ms : SETUP_MS_MAX;
+}
+
+static const char *remedy_of_setup(struct trial_tree *t, const struct trial_point *point)
+{
+    if (point->duration_ms >= SETUP_MS_MAX)
+        return "make it faster; a task's tree gives it no more time";
+    if (point->duration_ms >= limit_of_setup(&t->rules->rule))
+        return "it has the check's time limit, so raise that: strata rules --check-timeout "
+               "DURATION";
+
+    const char *remedy =
+        "mend the cause, or change the command: `strata rules --setup COMMAND`. If "
+        "it needs an ignored file of yours, name that in .worktreeinclude";
+    const char *removed = remedy_of_environment(t);
+    if (removed != NULL)
+        remedy = host_format(t->h, "%s. Also, %s", remedy, removed);
+    return with_hints(t, remedy);
+}
+
+static bool try_setup(void *arg, const char *dir)
+{
+    struct trial_tree *t = arg;
+    struct trial_command setup = {.name = "the set-up",
+                                  .line = t->rules->setup,
+                                  .dir = dir,
+                                  .environment = t->environment.list,
+                                  .timeout_ms = limit_of_setup(&t->rules->rule)};
+    struct trial_point point = trial_command_run(t->trial, &setup);
+
+    point.name = "setup";
+    if (point.result != TRIAL_OK)
+        point.remedy = remedy_of_setup(t, &point);
+    trial_tell(t->trial, point);
+    return point.result == TRIAL_OK;
+}
+
+static const char *remedy_of_check(struct trial_tree *t, const struct trial_point *point)
+{
+    if (point->duration_ms >= t->rules->rule.check_timeout_ms)
+        return "give it more time: strata rules --check-timeout DURATION";
+    if (t->rules->setup[0] == '\0')
+        return with_hints(t, "a fresh tree has only committed files. Install packages with "
+                             "`strata rules --setup COMMAND`, and name files such as .env in "
+                             ".worktreeinclude");
+
+    const char *remedy = "commit a fix. If the check passes in your own tree, add what it needs to "
+                         "the set-up, or to .worktreeinclude";
+    const char *removed = remedy_of_environment(t);
+    if (removed != NULL)
+        remedy = host_format(t->h, "%s. Otherwise, %s", removed, remedy);
+    return with_hints(t, remedy);
+}
+
+/* What the failed run has left must not make the next one pass. Ignored files stay, as for the lander. */
+static bool clean_tree(struct trial_tree *t)
+{
+    struct tree_caller *caller = &t->tree->caller;
+    const char *path = t->tree->path.text;
+    return tree_git(caller, path, "reset", "-q", "--hard", NULL) == 0 &&
+           tree_git(caller, path, "clean", "-qfd", NULL) == 0;
+}
+
+static struct trial_point check_with_repeats(struct trial_tree *t,
+                                             const struct trial_command *check)
+{
+    struct trial_point point = trial_command_run(t->trial, check);
+    for (unsigned left = t->rules->check_retries; left > 0 && point.result != TRIAL_OK; left--) {
+        if (trial_is_interrupted() || !clean_tree(t))
+            break;
+
+        struct trial_point repeat = trial_command_run(t->trial, check);
+        if (repeat.result == TRIAL_OK) {
+            point.result = TRIAL_WARNING;
+            point.text = "the check is flaky: it failed, and passed on a repeat";
+            point.remedy = "work still lands, but each repeat costs time";
+            break;
+        }
+        point = repeat;
+    }
+    return point;
+}
+
+static void try_check(struct trial_tree *t, const char *dir)
+{
+    struct trial_command check = {.name = "the check",
+                                  .line = t->rules->rule.check,
+                                  .dir = dir,
+                                  .environment = t->environment.list,
+                                  .timeout_ms = t->rules->rule.check_timeout_ms};
+    struct trial_point point = check_with_repeats(t, &check);
+
+    point.name = "check";
+    if (point.result != TRIAL_OK && point.remedy == NULL)
+        point.remedy = remedy_of_check(t, &point);
+    trial_tell(t->trial, point);
+}
+
+/* --- the hooks -------------------------------------------------------------------------------- */
+
+/* Lists of names, such as "pre-commit, commit-msg". */
+struct commit_hooks {
+    const char *running, *missing;
+};
+
+/* Since Git 2.54, the configuration can define hooks. An older Git lacks this command. */
+static bool has_hook(struct trial_tree *t, const char *dir, const char *folder, const char *name)
+{
+    if (st_is_executable(st_path_in(folder, "%s", name).text))
+        return true;
+
+    struct tree_caller *caller = &t->tree->caller;
+    return tree_git(caller, dir, "hook", "list", name, NULL) == 0 && caller->out.n > 0;
+}
+
+static struct commit_hooks find_hooks(struct trial_tree *t)
+{
+    const char *tree = t->tree->path.text;
+    const char *root = t->trial->trees.root;
+    const char *tree_folder = hooks_folder(t, tree);
+    const char *root_folder = hooks_folder(t, root);
+
+    struct commit_hooks hooks = {"", ""};
+    for (const char *const *name = commit_hook_names; *name != NULL; name++) {
+        bool runs = has_hook(t, tree, tree_folder, *name);
+        if (!runs && !has_hook(t, root, root_folder, *name))
+            continue;
+
+        const char **list = runs ? &hooks.running : &hooks.missing;
+        *list = host_format(t->h, "%s%s%s", *list, (*list)[0] != '\0' ? ", " : "", *name);
+    }
+    return hooks;
+}
+
+struct hook_search {
+    const char *folder;
+    const char *trees; /* the end of their directory's path, which no symbolic link changes */
+    struct st_pathname found;
+};
+
+static int names_trees(void *arg, const char *name)
+{
+    struct hook_search *search = arg;
+    search->found = st_path_in(search->folder, "%s", name);
+
+    char target[ST_PATH_SIZE];
+    if (st_link_read(search->found.text, target) && strstr(target, search->trees) != NULL)
+        return 1;
+    if (!st_is_file(search->found.text))
+        return 0;
+
+    char *text = st_file_read(search->found.text, HOOK_SIZE_MAX, NULL);
+    bool is_named = text != NULL && strstr(text, search->trees) != NULL;
+    free(text);
+    return is_named;
+}
+
+/* All work trees share their hooks. So one that a set-up installs with a full path, as `pre-commit
+ * install` does, makes the person's own commits depend on a tree of ours. */
+static void name_captured_hook(struct trial_tree *t)
+{
+    const struct st_env *env = st_env_posix();
+    const char *folder = hooks_folder(t, t->trial->trees.root);
+    struct hook_search search = {.folder = folder, .trees = strrchr(t->trial->trees.dir.text, '/')};
+
+    const char *captured = "core.hooksPath";
+    if (strstr(folder, search.trees) == NULL) {
+        if (env->list(env->ctx, folder, names_trees, &search) <= 0)
+            return;
+        captured = search.found.text;
+    }
+
+    struct trial_point point = {
+        .name = "hooks",
+        .result = TRIAL_WARNING,
+        .text = host_format(t->h,
+                            "%s points into a work tree of Strata, which will be removed; your own "
+                            "commits may then fail",
+                            captured),
+        .remedy = "let the set-up install no hooks, and install them again from your own tree"};
+    trial_tell(t->trial, point);
+}
+
+static const char *message_of(struct trial_tree *t)
+{
+    const struct trial_rule *rule = t->trial->rule;
+    ST_AUTO(st_buf_release) struct st_buf message = {.alloc = st_alloc_libc()};
+    if (rule->task != NULL)
+        commit_message_write(t->rules->message, rule->task, rule->title, &message);
+    else
+        commit_message_write(t->rules->message, "1", "Add the first feature", &message);
+
+    out_need_memory(!message.failed);
+    return host_format(t->h, "%s", message.p);
+}
+
+static bool commit(struct trial_tree *t, const char *message)
+{
+    struct tree_caller *caller = &t->tree->caller;
+    const char *path = t->tree->path.text;
+
+    /* If Git knows no name, a job has one of its own too. */
+    if (tree_git(caller, path, "var", "GIT_COMMITTER_IDENT", NULL) != 0)
+        tree_environment_add_identity(&t->environment, NULL);
+
+    caller->input = st_str_of(message);
+    return tree_git(caller, path, "commit", "--quiet", "--allow-empty", "--cleanup=whitespace",
+                    "--file=-", NULL) == 0;
+}
+
+static void try_hooks(struct trial_tree *t)
+{
+    struct host *h = t->h;
+    struct commit_hooks hooks = find_hooks(t);
+    if (hooks.missing[0] != '\0') {
+        struct trial_point lack = {
+            .name = "hooks",
+            .result = TRIAL_WARNING,
+            .text =
+                host_format(h, "hooks of your tree will not run in a task's: %s", hooks.missing),
+            .remedy = "commit them, or let the set-up install them"};
+        trial_tell(t->trial, lack);
+    }
+
+    const char *message = message_of(t);
+    struct say_words subject = say_cut(message, strcspn(message, "\n"), SAY_CUT_MAX);
+    struct trial_point point = {.name = "hooks"};
+    if (commit(t, message)) {
+        const char *running = hooks.running[0] != '\0' ? hooks.running : "no hook";
+        point.text =
+            host_format(h, "%s will run; Git accepts the message \"%s\"", running, subject.text);
+    } else {
+        point.result = TRIAL_FAILED;
+        point.text = host_format(h, "a commit with the message \"%s\" fails in a fresh work tree",
+                                 subject.text);
+        point.output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error));
+        point.remedy = with_wrapper_hint(
+            t, "if a hook refuses the message: `strata rules --message 'feat: {{subject}}'`. "
+               "If it lacks a tool: `strata rules --setup COMMAND`");
+    }
+    trial_tell(t->trial, point);
+}
+
+/* --- all of them ------------------------------------------------------------------------------ */
+
+static void try_in_fresh_tree(struct trial_tree *t)
+{
+    struct own_tree *tree = t->tree;
+    if (!task_tree_make(tree, "")) {
+        tell_of_trouble(t);
+        return;
+    }
+
+    struct st_pathname dir = tree_start_dir(tree->path.text, t->rules);
+    if (!st_is_directory(dir.text)) {
+        struct trial_point point = {
+            .name = "tree",
+            .result = TRIAL_FAILED,
+            .text = host_format(t->h, "%s has no folder %s", tree->target, t->rules->folder),
+            .remedy = "commit it, or name another: strata rules --folder DIR"};
+        trial_tell(t->trial, point);
+        return;
+    }
+
+    enum tree_prepared prepared = tree_prepare(&t->preparation);
+    name_captured_hook(t);
+    if (prepared == TREE_TROUBLE)
+        tell_of_trouble(t);
+    if (prepared != TREE_PREPARED)
+        return;
+
+    if (t->rules->rule.checks)
+        try_check(t, dir.text);
+    if (!trial_is_interrupted())
+        try_hooks(t);
+}
+
+static void name_borrowing(struct trial_tree *t)
+{
+    const char *how = tree_borrowing(t->h, &t->trial->trees, t->rules);
+    if (how == NULL || t->trial->has_named_borrowing)
+        return;
+
+    t->trial->has_named_borrowing = true;
+    trial_tell(t->trial,
+               (struct trial_point){.name = "setup", .result = TRIAL_WARNING, .text = how});
+}
+
+/* Without its wrapper, no task can run, and `run` never goes on without. */
+static bool try_wrapper(struct trial_tree *t)
+{
+    struct trial_point point = {
+        .name = "confine",
+        .text = host_format(t->h, "%s confines commands to their tree", t->rules->confine)};
+    if (!tree_confine_try(&t->tree->caller, &t->trial->trees, t->rules)) {
+        point.result = TRIAL_HOPELESS;
+        point.text = host_format(t->h, "%s cannot confine commands", t->rules->confine);
+        point.output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error));
+        point.remedy = TREE_CONFINE_HINT;
+    }
+    trial_tell(t->trial, point);
+    return point.result == TRIAL_OK;
+}
+
+void trial_in_tree(struct trial *trial, struct own_tree *tree)
+{
+    struct trial_tree t = {
+        .trial = trial, .h = trial->h, .tree = tree, .rules = &trial->rule->parts};
+    name_borrowing(&t);
+    if (t.rules->confines && !try_wrapper(&t))
+        return;
+    if (!task_tree_find_target(tree, false) || !task_tree_lock(tree, true)) {
+        tell_of_trouble(&t);
+        return;
+    }
+
+    /* A killed trial may have left its tree, or only its branch. */
+    remove_tree(tree);
+
+    t.preparation = (struct tree_preparation){.caller = &tree->caller,
+                                              .root = trial->trees.root,
+                                              .tree = tree->path.text,
+                                              .rules = t.rules,
+                                              .gets_hooks = true,
+                                              .run_setup = try_setup,
+                                              .arg = &t};
+    ST_AUTO(st_buf_release) struct st_buf included = st_buf_new();
+    if (!tree_list_included(&t.preparation, &included)) {
+        tell_of_trouble(&t);
+        return;
+    }
+    t.preparation.included = st_buf_str(&included);
+
+    const char *mark = mark_of(&t);
+    struct st_pathname passed = task_tree_file(tree, TREE_PASSED);
+    if (!trial->is_asked_for && mark != NULL && st_file_has_line(passed.text, mark))
+        return;
+
+    /* A check may rely on this variable, but must not act on a task that has not begun. */
+    tree_environment_make(t.h, &trial->trees, t.rules, &t.environment);
+    tree_environment_add(&t.environment, "STRATA_TASK=");
+    tree->caller.environment = t.environment.list;
+
+    size_t earlier_failures = trial->failures;
+    try_in_fresh_tree(&t);
+    if (mark != NULL && !trial_is_interrupted())
+        note_result(passed.text, mark, trial->failures == earlier_failures);
+
+    tree->caller.environment = NULL;
+    tree_environment_release(&t.environment);
+    tree_slot_release();
+    remove_tree(tree);
+}

@@ -1,0 +1,109 @@
+/* unused_worktrees.c - see unused_worktrees.h. */
+#include "runner/scheduler/unused_worktrees.h"
+
+struct spare_listing {
+    const struct task_trees *trees;
+    void (*found)(void *arg, const char *task, bool has_directory);
+    void *arg;
+};
+
+static int note_entry(void *arg, const char *name)
+{
+    const struct spare_listing *listing = arg;
+    const char *dir = listing->trees->dir.text;
+    if (name[0] == '.')
+        return 0;
+
+    if (st_is_directory(st_path_in(dir, "%s", name).text)) {
+        listing->found(listing->arg, name, true);
+        return 0;
+    }
+
+    const char *ending = strrchr(name, '.');
+    if (ending == NULL || strcmp(ending, ".lock") != 0)
+        return 0;
+
+    char task[STRATA_TASK_SIZE];
+    (void)snprintf(task, sizeof task, "%.*s", (int)(ending - name), name);
+    if (!st_exists(st_path_in(dir, "%s", task).text))
+        listing->found(listing->arg, task, false);
+    return 0;
+}
+
+void spare_trees_list(const struct task_trees *trees,
+                      void (*found)(void *arg, const char *task, bool has_directory), void *arg)
+{
+    const struct st_env *env = st_env_posix();
+    (void)env->list(env->ctx, trees->dir.text, note_entry,
+                    &(struct spare_listing){trees, found, arg});
+}
+
+static void name_kept(struct own_tree *tree)
+{
+    strata_task t;
+    if (!task_tree_is_ready(tree) || strata_task_get(tree->s, tree->task, &t) != STRATA_OK)
+        return;
+
+    enum strata_stage stage = strata_task_stage(&t);
+    const char *state = stage == STRATA_STAGE_DONE ? "is done" : "is cancelled";
+    if (stage == STRATA_STAGE_FAILED)
+        state = "has failed";
+
+    if (t.finished)
+        (void)task_tree_name_place(
+            tree,
+            host_format(tree->h, "task %s %s, but its work tree has more that has not landed: %s",
+                        tree->task, state, tree->path.text));
+    else
+        host_note(tree->h, "task %s is not finished, so its work tree stays: %s", tree->task,
+                  tree->path.text);
+    (void)task_tree_name_left_work(tree, "");
+}
+
+/* A job that was killed has not looked at the target. */
+static void tidy(const struct spare_trees *spare, const char *task, bool names_kept)
+{
+    struct tree_rules rules = {0};
+    struct own_tree tree = {
+        .h = spare->h, .s = spare->h->s, .trees = spare->trees, .task = task, .rules = &rules};
+    bool has_tree = st_exists(task_tree_file(&tree, "").text);
+    bool has_rules = has_tree && tree_rules_read(tree.s, task, spare->setup, &rules) == STRATA_OK;
+
+    if (has_rules && task_tree_lock(&tree, false)) {
+        tree.target = rules.rule.target;
+        tree.caller.goes_on = spare->goes_on;
+        task_tree_notice_bypass(&tree);
+        tree_slot_release();
+
+        tree.caller.goes_on = NULL;
+        if (!task_tree_remove_if_landed(&tree) && names_kept)
+            name_kept(&tree);
+    }
+    task_tree_release(&tree);
+    tree_rules_release(&rules);
+}
+
+void spare_tree_remove(const struct spare_trees *spare, const char *task)
+{
+    tidy(spare, task, false);
+}
+
+/* To release a tree that is gone removes its lock. */
+void spare_tree_remove_remains(strata *s, const struct task_trees *trees, const char *task)
+{
+    struct own_tree tree = {.s = s, .trees = trees, .task = task};
+    if (task_tree_lock(&tree, false))
+        task_tree_forget_if_gone(&tree);
+    task_tree_release(&tree);
+}
+
+static void tidy_at_end(void *spare, const char *task, bool has_directory)
+{
+    if (has_directory)
+        tidy(spare, task, true);
+}
+
+void spare_trees_name_kept(struct spare_trees *spare)
+{
+    spare_trees_list(spare->trees, tidy_at_end, spare);
+}

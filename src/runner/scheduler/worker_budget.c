@@ -1,0 +1,106 @@
+/* worker_budget.c - see worker_budget.h. */
+#include "runner/scheduler/worker_budget.h"
+
+#include "runner/scheduler/conversation_costs.h"
+
+#include <errno.h>
+#include <inttypes.h>
+
+struct work_budget work_budget_of(struct host *h, const struct budget_settings *settings)
+{
+    return (struct work_budget){.h = h,
+                                .name = settings->name,
+                                .command = settings->command,
+                                .amount = settings->up_to,
+                                .amount_is_fixed = settings->up_to != 0,
+                                .rate = settings->rate};
+}
+
+static int take_settings(void *arg, const strata_budget *budget)
+{
+    static const struct {
+        const char *unit;
+        enum cost_measure measure;
+    } units[] = {{"USD", COST_DOLLARS},
+                 {"$", COST_DOLLARS},
+                 {"dollars", COST_DOLLARS},
+                 {"tokens", COST_TOKENS},
+                 {"requests", COST_REQUESTS}};
+    struct work_budget *b = arg;
+    b->measure = b->rate != 0 ? COST_DOLLARS : COST_STATED;
+    for (size_t i = 0; i < sizeof units / sizeof *units && b->rate == 0; i++)
+        if (strcasecmp(budget->unit, units[i].unit) == 0)
+            b->measure = units[i].measure;
+    b->ask_above = budget->ask_above;
+    return 1;
+}
+
+int work_budget_check(struct work_budget *b, const char *task)
+{
+    if (b->name == NULL)
+        return STRATA_OK;
+    int code = strata_budget_each(b->h->s, b->name, take_settings, b);
+    return code == STRATA_OK ? strata_budget_check(b->h->s, b->name, b->amount, task) : code;
+}
+
+int work_budget_begin(struct work_budget *b, const char *task, uint64_t run)
+{
+    /* The arguments may have a secret, so the ledger gets only the program. */
+    strata_op_request r = {.size = sizeof r,
+                           .key = b->key,
+                           .command = b->command,
+                           .task = task,
+                           .budget = b->name,
+                           .amount = b->amount,
+                           .up_to = true};
+    b->costs.conversation_count = 0; /* a command that does not run has none */
+    b->grant = (strata_op_answer){.answer = STRATA_OP_RUN};
+    if (b->name == NULL)
+        return STRATA_OK;
+    (void)snprintf(b->key, sizeof b->key, "work-%s-%" PRIx64, task != NULL ? task : "plan", run);
+    return strata_op_begin(b->h->s, &r, &b->grant);
+}
+
+uint64_t work_budget_cost(struct work_budget *b)
+{
+    enum cost_measure m = b->costs.found[COST_STATED] ? COST_STATED : b->measure;
+    uint64_t product;
+    if (!b->costs.found[m])
+        return STRATA_AMOUNT_NONE;
+
+    conversation_costs_recall(strata_state_dir(b->h->s), &b->costs);
+    uint64_t sum = agent_costs_sum(&b->costs, m);
+    if (m != COST_DOLLARS || b->rate == 0)
+        return sum;
+    if (__builtin_mul_overflow(sum, b->rate, &product))
+        return STRATA_AMOUNT_NONE;
+    return product / STRATA_AMOUNT_ONE + (product % STRATA_AMOUNT_ONE != 0);
+}
+
+bool work_budget_is_estimate(const struct work_budget *b)
+{
+    return b->costs.is_estimate && b->measure == COST_TOKENS && !b->costs.found[COST_STATED];
+}
+
+int work_budget_end(struct work_budget *b, uint64_t cost)
+{
+    if (b->grant.token == 0)
+        return STRATA_OK;
+    if (cost != STRATA_AMOUNT_NONE && cost > b->amount && !b->amount_is_fixed)
+        b->amount = cost;
+
+    const char *result = work_budget_is_estimate(b) ? "its cost is an estimate" : NULL;
+    int code = strata_spend_settle(b->h->s, b->key, cost, NULL);
+    if (code == STRATA_OK || code == STRATA_DENIED) /* a person has stated the cost */
+        code = strata_op_report(b->h->s, b->key, b->grant.token, result, st_str_of(result).n,
+                                b->grant.executor);
+    if (code == STRATA_OK || code == STRATA_CONFLICT)
+        b->grant.token = 0;
+
+    /* The totals come last, so that a crash cannot hide a cost from the next run. */
+    bool is_booked = code == STRATA_OK && cost != STRATA_AMOUNT_NONE;
+    if (is_booked && !conversation_costs_store(strata_state_dir(b->h->s), &b->costs))
+        host_warn(b->h, "cannot note the conversation's cost, so a resumed run counts it again: %s",
+                  strerror(errno));
+    return code;
+}

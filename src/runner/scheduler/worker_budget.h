@@ -1,0 +1,37 @@
+/*
+ * worker_budget.h - `work --budget`: each run of the command is a spend, whose cost is in its output.
+ * Without that option, the functions do nothing. Each `int` is a code of strata.h.
+ */
+#ifndef ST_RUN_WORKER_BUDGET_H
+#define ST_RUN_WORKER_BUDGET_H
+
+#include "runner/clients/agent_costs.h"
+#include "runner/scheduler/run.h"
+
+struct work_budget {
+    struct host *h;
+    const char *name, *command;
+    uint64_t amount; /* to set aside: --up-to, or else the highest cost so far */
+    bool amount_is_fixed;
+    uint64_t rate, ask_above;
+    enum cost_measure measure;
+    /* Of the current run. */
+    char key[STRATA_NAME_SIZE_MAX + 1];
+    strata_op_answer grant;
+    struct agent_costs costs;
+};
+
+struct work_budget work_budget_of(struct host *h, const struct budget_settings *settings);
+/* Whether another run fits. `task` may be NULL. */
+int work_budget_check(struct work_budget *b, const char *task);
+/* After STRATA_OK, the command may run if b->grant says so. `task` NULL: it plans. */
+int work_budget_begin(struct work_budget *b, const char *task, uint64_t run);
+/* The cost in b->costs, in the budget's unit, without what earlier runs of its conversations have
+ * booked. STRATA_AMOUNT_NONE if there is none. */
+uint64_t work_budget_cost(struct work_budget *b);
+/* Whether that cost is in part a guess. */
+bool work_budget_is_estimate(const struct work_budget *b);
+/* Ends the spend. It can be repeated. */
+int work_budget_end(struct work_budget *b, uint64_t cost);
+
+#endif

@@ -1,0 +1,166 @@
+/* worker_spend.c - what a worker does when its budget grants a run, or refuses one. */
+#include "actions/output/budget_output.h"
+#include "actions/output/summaries/report.h"
+#include "runner/host/retrying.h"
+#include "runner/scheduler/worker.h"
+
+#include <sys/param.h>
+
+/* The ledger does not record a refusal. So this fact lets `pending` tell why the work has stopped. */
+static int stop_for_budget(struct worker *w, const strata_error *why)
+{
+    strata_decimal amount = strata_amount_text(w->budget.amount);
+    strata_op wanted = {STRATA_SET, ST_BUDGET_WANTED_ENTITY, w->budget.name, amount.text,
+                        .value_size = STRATA_NUL};
+    if (why->code == STRATA_DENIED && w->budget.amount > 0)
+        (void)strata_write(w->h->s, &wanted, 1, 0, NULL, NULL);
+    return host_fail_with(w->h, why->code, why);
+}
+
+int work_check_budget(struct worker *w)
+{
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    int code;
+    do
+        code = work_budget_check(&w->budget, NULL);
+    while (host_try_again(w->h, code, since_ms, w->settings->patience_ms));
+    strata_error why = *reach_last_error(w->h->s);
+    if (code != STRATA_OK)
+        return code == STRATA_DENIED ? stop_for_budget(w, &why) : host_fail(w->h, code);
+    if (w->budget.amount <= w->budget.ask_above)
+        return 0;
+    return host_error(w->h, STRATA_DENIED,
+                      "a worker cannot wait for approvals; use a lower --up-to, or another budget",
+                      "a task may cost %s, but a person approves above %s",
+                      strata_amount_text(w->budget.amount).text,
+                      strata_amount_text(w->budget.ask_above).text);
+}
+
+/* Each run has a new key. If such keys start in doubt, no answer to one of them helps the worker. */
+int work_check_new_keys(struct worker *w)
+{
+    strata_coordinator k;
+    if (w->budget.name == NULL || strata_coordinator_get(w->h->s, &k) != STRATA_OK || !k.doubt)
+        return 0;
+    return host_error(w->h, STRATA_DENIED,
+                      "a person ends that with `strata coordinator clear`; see: strata pending",
+                      "after a forced move or a restore, each new spend is in doubt");
+}
+
+/* Nothing was set aside for the task. If only its own limit is in the way, it fails. */
+static int pass_over(struct worker *w, int code)
+{
+    strata *s = w->h->s;
+    strata_error why = *strata_last_error(s);
+    strata_task_end end = {.size = sizeof end,
+                           .id = w->attempt.task.id,
+                           .token = w->attempt.task.token,
+                           .state = "failed",
+                           .text = why.message,
+                           .text_size = STRATA_NUL};
+    if (code == STRATA_DENIED && !w->attempt.is_review &&
+        work_budget_check(&w->budget, w->attempt.task.id) == STRATA_DENIED &&
+        work_budget_check(&w->budget, NULL) == STRATA_OK) {
+        work_count(w, WORK_FAILED);
+        work_show(w, RUN_FAILED, why.message);
+        do
+            code = strata_task_finish(s, &end, NULL);
+        while (host_try_again(w->h, code, 0, 0));
+        return code == STRATA_OK || code == STRATA_CONFLICT ? 0 : host_fail(w->h, code);
+    }
+    work_give_back(w, "its cost could not be set aside");
+    if (code == STRATA_DENIED && w->shares_budget) {
+        w->attempt.report.outcome.news = JOB_NOTHING;
+        return 0;
+    }
+    if (code == STRATA_OK)
+        return host_error(w->h, STRATA_DENIED, "see: strata pending",
+                          "the spend %s waits for a person", w->budget.key);
+    if (code == STRATA_DENIED)
+        return stop_for_budget(w, &why);
+    return code == STRATA_TIMEOUT ? 0 : host_fail_with(w->h, code, &why);
+}
+
+int work_spend_begin(struct worker *w, bool *granted)
+{
+    int code = work_budget_begin(&w->budget, w->attempt.task.id, w->run + w->spends++);
+    *granted = code == STRATA_OK && w->budget.grant.answer == STRATA_OP_RUN;
+    if (host_try_again(w->h, code, 0, 0)) {
+        work_give_back(w, "the disk was full");
+        return 0;
+    }
+    return *granted ? 0 : pass_over(w, code);
+}
+
+static void mark_estimate(struct worker *w, uint64_t cost)
+{
+    host_warn(w->h,
+              "the client of task %s was stopped, and printed no cost, so %s tokens are an "
+              "estimate; to correct it: strata spend settle %s COST",
+              w->attempt.task.id, strata_amount_text(cost).text, w->budget.key);
+
+    strata_op op = {.kind = STRATA_COUNT,
+                    .entity = REPORT_ESTIMATE_COUNTER,
+                    .delta = (int64_t)MIN(cost, STRATA_DELTA_MAX)};
+    if (strata_write(w->h->s, &op, 1, STRATA_NO_FLUSH, NULL, NULL) != STRATA_OK)
+        host_warn(w->h, "the report will not mark it: %s", strata_last_error(w->h->s)->message);
+}
+
+/* Without a cost and without --up-to, the worker would never reach the limit. So it stops. */
+int work_spend_end(struct worker *w, uint64_t cost, bool succeeded)
+{
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    int code;
+    do
+        code = work_budget_end(&w->budget, cost);
+    while (host_try_again(w->h, code, since_ms, HOST_PATIENCE_MS));
+    if (code != STRATA_OK)
+        return host_fail(w->h, code);
+    if (w->budget.name != NULL && work_budget_is_estimate(&w->budget))
+        mark_estimate(w, cost);
+    if (w->budget.name == NULL || cost != STRATA_AMOUNT_NONE)
+        return 0;
+    host_warn(
+        w->h,
+        "task %s printed no cost in the unit of the budget; to record it: strata spend settle "
+        "%s COST",
+        w->attempt.task.id, w->budget.key);
+
+    /* One crash must not end a night. If all runs fail, the leader stops them. */
+    bool may_have_crashed = !succeeded && (w->budget.amount > 0 || w->settings->knows_not_now);
+    if (w->settings->budget.up_to != 0 || may_have_crashed)
+        return 0;
+    return host_error(
+        w->h, STRATA_USAGE,
+        w->budget.costs.found[COST_DOLLARS]
+            ? "it printed US dollars: say with --rate what a dollar is in the budget's unit"
+            : "let the agent print JSON; see: strata help work",
+        "the worker stops, because it cannot count its costs");
+}
+
+void work_count_cost(struct worker *w)
+{
+    /* The most telling measure that the client has. */
+    static const struct {
+        enum cost_measure measure;
+        const char *counter;
+    } counters[] = {{COST_DOLLARS, ST_COST_COUNTER_PREFIX "USD"},
+                    {COST_TOKENS, ST_COST_COUNTER_PREFIX "tokens"},
+                    {COST_REQUESTS, ST_COST_COUNTER_PREFIX "requests"}};
+
+    for (size_t i = 0; i < sizeof counters / sizeof *counters; i++) {
+        uint64_t amount =
+            MIN(agent_costs_sum(&w->budget.costs, counters[i].measure), STRATA_DELTA_MAX);
+        if (amount == 0)
+            continue;
+
+        /* The screens show the end of a counter's name as the unit. So an estimate stays apart. */
+        bool is_estimate = counters[i].measure == COST_TOKENS && w->budget.costs.is_estimate;
+        const char *counter =
+            is_estimate ? ST_COST_COUNTER_PREFIX "estimated-tokens" : counters[i].counter;
+        strata_op op = {.kind = STRATA_COUNT, .entity = counter, .delta = (int64_t)amount};
+        if (strata_write(w->h->s, &op, 1, STRATA_NO_FLUSH, NULL, NULL) != STRATA_OK)
+            host_warn(w->h, "the report will lack a cost: %s", strata_last_error(w->h->s)->message);
+        return;
+    }
+}

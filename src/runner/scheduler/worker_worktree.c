@@ -1,0 +1,187 @@
+/* worker_worktree.c - where a worker's command runs: in the task's own work tree, or in the shared one. */
+#include "runner/clients/client.h"
+#include "runner/host/retrying.h"
+#include "runner/scheduler/worker.h"
+
+/* How often the claim is looked at while Git or the set-up runs: below a sixth of any term. */
+#define LOOK_MS 80
+/* A worker that has to end still looks at the target, but does not wait for a long check. */
+#define LAST_LOOK_MS 2000
+
+/* A wrapper that cannot start would use up the attempts of all tasks. */
+static int check_wrapper(struct worker *w)
+{
+    const struct work_attempt *a = &w->attempt;
+    struct task_trees trees;
+    if (!w->settings->has_trees || !a->rules.rule.lands || !task_trees_find(w->h, &trees))
+        return host_error(
+            w->h, STRATA_DENIED, "use `strata run`, with a target: strata rules --land BRANCH",
+            "task %s has to be confined, but gets no work tree of its own", a->task.id);
+
+    uint64_t mark = st_checksum(a->rules.confine, strlen(a->rules.confine));
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
+    if (mark != w->tried_wrapper && !tree_confine_try(&caller, &trees, &a->rules))
+        return host_error(w->h, STRATA_DENIED, TREE_CONFINE_HINT, "task %s cannot be confined: %s",
+                          a->task.id, caller.error);
+
+    w->tried_wrapper = mark;
+    return 0;
+}
+
+int work_read_landing(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    bool needs_rule = w->settings->has_trees || w->settings->gives_brief;
+    if (!needs_rule || w->h->s == NULL)
+        return 0;
+
+    int code = tree_rules_read(w->h->s, a->task.id, w->settings->setup, &a->rules);
+    if (code != STRATA_OK)
+        return host_fail(w->h, code);
+
+    const strata_landing_rule *rule = &a->rules.rule;
+    if (rule->lands && !rule->known && w->settings->has_trees)
+        return host_error(w->h, STRATA_DENIED, TREE_RULE_LACKING_HINT,
+                          "task %s has to land, but this machine lacks its target or its check, or "
+                          "another part of its rule",
+                          a->task.id);
+
+    (void)snprintf(a->target, sizeof a->target, "%s", rule->lands ? rule->target : "");
+    a->check = rule->checks && rule->known ? rule->check : NULL;
+    return a->rules.confines ? check_wrapper(w) : 0;
+}
+
+static bool keeps_claim(void *worker)
+{
+    struct worker *w = worker;
+    struct work_attempt *a = &w->attempt;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+    if (now_ms - a->looked_ms >= LOOK_MS && a->stop == WORK_NOT_STOPPED) {
+        a->looked_ms = now_ms;
+        a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
+        work_tick(w);
+    }
+    return a->stop == WORK_NOT_STOPPED && !a->term.lost;
+}
+
+static void make_environment(struct worker *w)
+{
+    struct tree_environment *environment = &w->attempt.environment;
+    tree_environment_make(w->h, &w->trees, &w->attempt.rules, environment);
+    if (w->author != NULL)
+        tree_environment_add_identity(environment, w->author);
+}
+
+static struct confined_command confined_command_of(const struct worker *w)
+{
+    const struct client *client = w->settings->client;
+    if (client == NULL)
+        return (struct confined_command){.program = w->program};
+    return (struct confined_command){w->program, client->confined.reads, client->confined.writes,
+                                     client->confined.variables};
+}
+
+bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice)
+{
+    struct work_attempt *a = &w->attempt;
+    if (!w->settings->has_trees || a->target[0] == '\0')
+        return true;
+
+    make_environment(w);
+    a->tree = (struct own_tree){
+        .h = w->h,
+        .s = w->h->s,
+        .trees = &w->trees,
+        .task = a->task.id,
+        .target = a->target,
+        .rules = &a->rules,
+        .command = confined_command_of(w),
+        .caller = {.goes_on = keeps_claim, .arg = w, .environment = a->environment.list}};
+    if (!task_tree_lock(&a->tree, true))
+        return false;
+
+    /* The last job in this tree may have been killed. */
+    task_tree_notice_bypass(&a->tree);
+    if (!task_tree_enter(&a->tree, commit, a->is_review, advice))
+        return false;
+
+    task_tree_watch_target(&a->tree, w->agent);
+    return true;
+}
+
+/* --- an agent that has moved the target ------------------------------------------------------- */
+
+/* Unlike keeps_claim(), this goes on after the command was stopped, and without a claim. */
+static bool goes_on_looking(void *worker)
+{
+    struct worker *w = worker;
+    struct work_attempt *a = &w->attempt;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+    work_keep_claim(w);
+
+    if (a->dismissed_ms == 0 && (host_end_asked != 0 || work_is_dismissed(w)))
+        a->dismissed_ms = now_ms;
+    return a->dismissed_ms == 0 || now_ms - a->dismissed_ms < LAST_LOOK_MS;
+}
+
+bool work_find_bypass(struct worker *w, struct tree_bypass *bypass)
+{
+    struct own_tree *tree = &w->attempt.tree;
+    tree->caller.goes_on = goes_on_looking;
+    bool is_found = task_tree_find_bypass(tree, bypass);
+    tree->caller.goes_on = keeps_claim;
+    return is_found;
+}
+
+void work_open_bypass(struct worker *w, const struct tree_bypass *bypass)
+{
+    struct own_tree *tree = &w->attempt.tree;
+    tree->caller.goes_on = goes_on_looking;
+    const char *text = task_tree_open_bypass(tree, bypass);
+    tree->caller.goes_on = keeps_claim;
+
+    if (!w->settings->is_run)
+        host_warn(w->h, "%s", text);
+    work_show(w, RUN_NOTE, text);
+}
+
+struct bypass_search {
+    const char *task;
+    char *commit;
+};
+
+static int note_bypassed_commit(void *arg, const strata_landing_bypass *bypass)
+{
+    const struct bypass_search *search = arg;
+    if (strcmp(bypass->task, search->task) == 0)
+        (void)snprintf(search->commit, ST_OBJECT_ID_SIZE, "%.*s",
+                       (int)strcspn(bypass->commits, " \n"), bypass->commits);
+    return 0;
+}
+
+bool work_bypassed_commit(struct worker *w, char commit[ST_OBJECT_ID_SIZE])
+{
+    commit[0] = '\0';
+    struct bypass_search search = {w->attempt.task.id, commit};
+    (void)strata_landing_bypass_each(w->h->s, note_bypassed_commit, &search);
+    return st_object_id_valid(commit);
+}
+
+/* --- leaving ---------------------------------------------------------------------------------- */
+
+void work_leave_tree(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+
+    /* If the task has landed while this job had the tree locked, the leader could not remove it. */
+    a->tree.caller.goes_on = NULL;
+    if (a->tree.is_locked) {
+        task_tree_pass_on(&a->tree);
+        (void)task_tree_remove_if_landed(&a->tree);
+    }
+
+    task_tree_release(&a->tree);
+    tree_environment_release(&a->environment);
+    tree_rules_release(&a->rules);
+    a->check = NULL;
+}

@@ -1,0 +1,77 @@
+/*
+ * sandbox.h - work trees whose processes write only to them.
+ *
+ * A confined tree is a repository of its own, which borrows the objects of the person's. So Git works
+ * there, and reaches no reference, hook or setting of the person's. A file beside the tree gives each
+ * process that starts there its wrapper; see base/os/process_sandbox.h. That also holds for
+ * Strata's own calls of Git, because the tree's hooks and settings are the agent's.
+ *
+ * A function that returns false leaves the reason in the caller's error.
+ */
+#ifndef ST_TREE_CONFINE_H
+#define ST_TREE_CONFINE_H
+
+#include "base/os/process_sandbox.h"
+#include "runner/worktrees/worktree_setup.h"
+
+/* What the agent's command needs. Any part may be NULL. The lists have the forms of struct client's. */
+struct confined_command {
+    const char *program;
+    const char *reads, *writes, *variables;
+};
+
+/* All is borrowed. */
+struct confinement {
+    struct tree_caller *caller;
+    const char *root, *tree;
+    const char *state_dir; /* NULL: the tree's processes need none */
+    const struct tree_rules *rules;
+    struct confined_command command;
+};
+
+/* --- sandbox.c --------------------------------------------------------------------------- */
+
+#define TREE_CONFINE_HINT                                                                          \
+    "install bubblewrap. Ubuntu also needs a profile of AppArmor that allows it user namespaces; " \
+    "see docs/guides/confinement.md. Or name another wrapper with `strata rules --confine-with "   \
+    "COMMAND`"
+
+/* Writes the file beside the tree. If the rules do not confine, its wrapper does nothing. */
+bool tree_confine(const struct confinement *c);
+/* Whether the rules' wrapper starts, lets a process write to its tree, and stops it beside that. */
+bool tree_confine_try(struct tree_caller *caller, const struct task_trees *trees,
+                      const struct tree_rules *rules);
+
+/* --- sandbox_view.c ---------------------------------------------------------------------- */
+
+enum view_access { VIEW_READS, VIEW_WRITES, VIEW_HIDES };
+
+/* What a confined process sees. It may read all that no place is above. */
+struct confined_view {
+    struct view_place {
+        const char *path;
+        enum view_access access;
+        bool is_link; /* its real path is another place */
+        bool is_of_project;
+        size_t order;
+    } * places; /* a directory comes before what is in it */
+    size_t count, capacity;
+    struct st_arena texts;
+};
+
+bool confined_view_make(const struct confinement *c, struct confined_view *view);
+void confined_view_release(struct confined_view *view);
+/* Whether a variable, given as NAME=VALUE, has a login, or leads to one. */
+bool confined_view_hides_variable(const struct confinement *c, struct st_str setting);
+
+/* --- sandbox_git.c ----------------------------------------------------------------------- */
+
+/* Makes the tree anew, with copies of the person's references and no files. HEAD is at `start`, on
+ * `branch` ("refs/heads/NAME") unless that is NULL. */
+bool tree_confined_make(const struct confinement *c, const char *branch, const char *start);
+/* Copies the commit from the tree to the person's repository, and lets `ref` name it there unless that
+ * is NULL. The repository has `known`, so its history need not be copied. */
+bool tree_confined_fetch(struct tree_caller *caller, const char *root, const char *tree,
+                         const char *commit, const char *known, const char *ref);
+
+#endif

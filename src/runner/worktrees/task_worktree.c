@@ -1,0 +1,359 @@
+/* task_worktree.c - making and removing the work tree of a task; see task_worktree.h. */
+#include "runner/worktrees/task_worktree.h"
+
+#include "base/util/text_scan.h"
+#include <errno.h>
+
+/* With SHA-256, and the NUL. */
+#define COMMIT_SIZE 65
+/* The reflog tells which commits were made in a tree. Once it exists, Git keeps it up. */
+#define WITH_REFLOG "-c", "core.logAllRefUpdates=true"
+
+/* The files that go when their tree has gone. The lock is last: while it is there, a later run finishes that. */
+static const char *const endings[] = {ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE, TREE_WATCH,
+                                      TREE_REVIEWED, ST_CONFINED,       ".lock"};
+
+bool task_trees_own_file(const char *name)
+{
+    const char *ending = strrchr(name, '.');
+    if (ending == NULL)
+        return strcmp(name, TREES_LIST_LOCK) == 0;
+
+    for (size_t i = 0; i < sizeof endings / sizeof *endings; i++)
+        if (strcmp(ending, endings[i]) == 0)
+            return true;
+    return strcmp(ending, ST_TREE_READY) == 0 || strcmp(ending, TREE_PASSED) == 0;
+}
+
+struct st_pathname task_tree_file(const struct own_tree *t, const char *ending)
+{
+    return st_path_in(t->trees->dir.text, "%s%s", t->task, ending);
+}
+
+/* The last holder may have removed the file with the tree. Then a lock on it excludes no process,
+ * even if another one has made a new file of that name. */
+static bool is_removed(int lock_fd, const char *path)
+{
+    const struct st_env *env = st_env_posix();
+    struct st_file_info info;
+    return !st_exists(path) || (env->fstat(env->ctx, lock_fd, &info) == 0 && info.unlinked);
+}
+
+bool task_tree_lock(struct own_tree *t, bool waits)
+{
+    t->path = task_tree_file(t, "");
+    (void)snprintf(t->branch, sizeof t->branch, "strata/task-%s", t->task);
+    if (!st_directory_make_above(t->path.text, 0700))
+        return tree_call_fail(&t->caller, "cannot make %s: %s", t->trees->dir.text,
+                              strerror(errno));
+
+    struct st_pathname lock = task_tree_file(t, ".lock");
+    do {
+        if (t->is_locked)
+            st_fd_close(&t->lock_fd);
+        t->lock_fd = tree_call_lock(&t->caller, lock.text, waits);
+        t->is_locked = t->lock_fd >= 0;
+    } while (t->is_locked && is_removed(t->lock_fd, lock.text));
+    return t->is_locked;
+}
+
+void task_tree_release(struct own_tree *t)
+{
+    /* A tree that kept the target checked out would look like the person's to the lander. */
+    bool was_used = t->is_locked && t->is_entered && task_tree_is_ready(t);
+    if (was_used && task_tree_leave_other_branch(t))
+        (void)task_tree_copy_target(t);
+
+    bool is_gone = t->is_locked && !st_exists(t->path.text);
+    for (size_t i = 0; is_gone && i < sizeof endings / sizeof *endings; i++)
+        (void)st_file_remove(task_tree_file(t, endings[i]).text);
+
+    if (t->is_locked)
+        st_fd_close(&t->lock_fd);
+    t->is_locked = false;
+    tree_caller_release(&t->caller);
+}
+
+bool task_tree_is_ready(const struct own_tree *t)
+{
+    return st_exists(task_tree_file(t, ST_TREE_READY).text) &&
+           st_exists(task_tree_file(t, "/.git").text);
+}
+
+static bool has_commit(struct own_tree *t, const char *name)
+{
+    return tree_git(&t->caller, t->trees->root, "cat-file", "-e", name, NULL) == 0;
+}
+
+bool task_tree_find_target(struct own_tree *t, bool fetches)
+{
+    struct st_git git = tree_git_in(&t->caller, t->trees->root);
+    if (st_git_target_find(&git, t->target, &t->place) != ST_OK)
+        return tree_git_failed(&t->caller);
+
+    t->start = t->place.ref;
+    if (t->place.remote[0] == '\0')
+        return true;
+
+    /* Without the network, an agent can still work on what this machine has. */
+    if (fetches)
+        (void)st_git_target_fetch(&git, &t->place);
+    return has_commit(t, t->start) || task_tree_start_at_source(t, fetches) ||
+           tree_call_fail(&t->caller, "there is no branch %s", t->target);
+}
+
+/* Git fails if it reads its list of work trees while another process changes that. */
+static int lock_list(struct own_tree *t)
+{
+    return tree_call_lock(&t->caller, st_path_in(t->trees->dir.text, TREES_LIST_LOCK).text, true);
+}
+
+/* Two --force take over the entry of a tree that a killed process left half made. */
+static bool add_empty(struct own_tree *t, bool has_branch, const char *start)
+{
+    ST_AUTO(st_fd_close) int list = lock_list(t);
+    if (list < 0)
+        return false;
+    if (has_branch)
+        return tree_git(&t->caller, t->trees->root, WITH_REFLOG, "worktree", "add", "-qff",
+                        "--no-checkout", t->path.text, t->branch, NULL) == 0;
+    return tree_git(&t->caller, t->trees->root, WITH_REFLOG, "worktree", "add", "-qff",
+                    "--no-checkout", "--no-track", "-b", t->branch, t->path.text, start, NULL) == 0;
+}
+
+static void clear_place(struct own_tree *t)
+{
+    st_tree_remove(t->path.text);
+    (void)st_file_remove(task_tree_file(t, ST_CONFINED).text);
+}
+
+bool task_tree_make(struct own_tree *t, const char *commit)
+{
+    /* The reflog goes with the old tree. */
+    if (task_tree_is_ready(t) && !task_tree_name_left_work(t, ""))
+        return false;
+
+    char branch[sizeof t->branch + 16];
+    (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
+    bool has_branch = has_commit(t, branch);
+    const char *start = commit[0] != '\0' && has_commit(t, commit) ? commit : t->start;
+    t->is_from_target = !has_branch && start == t->start;
+
+    (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
+    if (t->rules->confines)
+        return task_tree_make_confined(t, has_branch ? branch : start, false);
+
+    clear_place(t);
+    if (!add_empty(t, has_branch, start))
+        return false;
+
+    tree_before_checkout(t->path.text, t->is_full);
+    return tree_git(&t->caller, t->path.text, "checkout", "--quiet", "--force", NULL) == 0;
+}
+
+static bool add_empty_detached(struct own_tree *t, const char *commit)
+{
+    ST_AUTO(st_fd_close) int list = lock_list(t);
+    return list >= 0 && tree_git(&t->caller, t->trees->root, "worktree", "add", "-qff",
+                                 "--no-checkout", "--detach", t->path.text, commit, NULL) == 0;
+}
+
+bool task_tree_make_detached(struct own_tree *t, const char *commit)
+{
+    if (t->rules->confines)
+        return task_tree_make_confined(t, commit, true);
+
+    clear_place(t);
+    if (!add_empty_detached(t, commit))
+        return false;
+
+    tree_before_checkout(t->path.text, true);
+    return tree_git(&t->caller, t->path.text, "checkout", "--quiet", "--force", NULL) == 0;
+}
+
+static bool is_waived(struct own_tree *t)
+{
+    char entity[STRATA_TASK_SIZE + 1];
+    strata_attribute landed;
+    (void)snprintf(entity, sizeof entity, "#%s", t->task);
+    return strata_fact_get(t->s, entity, "landed", 0, &landed) == STRATA_OK &&
+           landed.shown != NULL && strcmp(landed.shown->value, "waived") == 0;
+}
+
+struct commit_history {
+    size_t count;
+    char *commit;
+};
+
+static int note_commit(void *arg, const strata_event *event)
+{
+    struct commit_history *history = arg;
+    history->count++;
+    if (history->count == 2 && event->value != NULL)
+        (void)snprintf(history->commit, COMMIT_SIZE, "%.*s", (int)strcspn(event->value, " "),
+                       event->value);
+    return 0;
+}
+
+/* A rebase or a squash lands another commit than the one that was handed in, and the target may have had the
+ * change from elsewhere. Either way, the lander's end has replaced the task's commit. */
+static void trace_back(struct own_tree *t, char commit[COMMIT_SIZE])
+{
+    char entity[STRATA_TASK_SIZE + 1];
+    strata_attribute landed;
+    (void)snprintf(entity, sizeof entity, "#%s", t->task);
+    bool is_on_target = strata_fact_get(t->s, entity, "landed", 0, &landed) == STRATA_OK &&
+                        landed.shown != NULL &&
+                        st_text_starts(st_str_of(landed.shown->value), "on ");
+    if (commit[0] == '\0' || !is_on_target)
+        return;
+
+    struct commit_history history = {.commit = commit};
+    (void)strata_history(t->s, entity, "commit", 2, note_commit, &history);
+}
+
+/* Whether nothing would be lost with this branch or commit. */
+static bool has_landed(struct own_tree *t, const char *name, const char *handed_in)
+{
+    const char *root = t->trees->root;
+    int status = tree_git(&t->caller, root, "rev-parse", "--quiet", "--verify", name, NULL);
+    if (status != 0)
+        return status == 1; /* there is no such branch */
+
+    struct st_str line = st_buf_str(&t->caller.out);
+    if (st_str_equal(st_take_until(&line, '\n'), st_str_of(handed_in)))
+        return true;
+
+    if (t->target[0] == '\0' || !task_tree_find_target(t, false))
+        return false;
+    return tree_git(&t->caller, root, "merge-base", "--is-ancestor", name, t->start, NULL) == 0;
+}
+
+/* Git does not see the edits of a file with assume-unchanged, whose letter is small, or with
+ * skip-worktree. A sparse checkout sets the latter too, but on files that are not there. */
+static bool hides_no_file(struct own_tree *t)
+{
+    if (tree_git(&t->caller, t->path.text, "ls-files", "-v", "-z", NULL) != 0)
+        return false;
+
+    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 2;) {
+        const char *entry = st_take_until(&rest, '\0').p;
+        bool is_hidden = entry[0] == 'S' || (entry[0] >= 'a' && entry[0] <= 'z');
+        if (is_hidden && st_exists(st_path_in(t->path.text, "%s", entry + 2).text))
+            return false;
+    }
+    return true;
+}
+
+static bool has_only_commits(struct own_tree *t)
+{
+    return task_tree_is_clean(t) && hides_no_file(t) && task_tree_holds_no_repository(t);
+}
+
+/* An agent may have made a branch of its own, and handed that in. */
+static bool head_has_landed(struct own_tree *t, const char *handed_in)
+{
+    if (tree_git(&t->caller, t->path.text, "rev-parse", "HEAD", NULL) != 0)
+        return false;
+
+    char head[COMMIT_SIZE];
+    (void)snprintf(head, sizeof head, "%.*s", (int)strcspn(t->caller.out.p, "\n"), t->caller.out.p);
+    return has_landed(t, head, handed_in);
+}
+
+static bool branch_has_landed(struct own_tree *t, const char *handed_in)
+{
+    return task_tree_fetch_branch(t) &&
+           has_landed(t, st_path_in("refs/heads", "%s", t->branch).text, handed_in);
+}
+
+/* The tree of a task that has failed or is cancelled or waived goes only if the target has all of it.
+ * So `handed_in` is "" for those. False: the task cannot be read. */
+static bool read_handed_in(struct own_tree *t, char handed_in[COMMIT_SIZE], bool *is_finished)
+{
+    strata_task_details d = {.size = sizeof d};
+    if (strata_task_describe(t->s, t->task, 0, &d) != STRATA_OK)
+        return false;
+
+    *is_finished = d.task.finished;
+    bool is_done = strata_task_stage(&d.task) == STRATA_STAGE_DONE;
+    (void)snprintf(handed_in, COMMIT_SIZE, "%s", is_done ? d.commit : "");
+    if (is_waived(t))
+        handed_in[0] = '\0';
+    trace_back(t, handed_in);
+    return true;
+}
+
+static bool remove_with_branch(struct own_tree *t, const char *handed_in)
+{
+    char branch[sizeof t->branch + 16];
+    (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
+    if (task_tree_is_ready(t) && !task_tree_name_left_work(t, handed_in))
+        return false;
+
+    /* The directory and then the lock go last. While one is there, a later run finishes this. */
+    (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
+    ST_AUTO(st_fd_close) __attribute__((unused)) int list = lock_list(t);
+    if (tree_git(&t->caller, t->trees->root, "update-ref", "-d", branch, NULL) != 0)
+        return false;
+    if (task_tree_is_confined(t)) {
+        st_tree_remove(t->path.text);
+        return !st_exists(t->path.text);
+    }
+    if (tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL) == 0)
+        return true;
+
+    /* Git refuses a tree that is half removed, but forgets one that is gone. */
+    st_tree_remove(t->path.text);
+    (void)tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL);
+    return !st_exists(t->path.text);
+}
+
+bool task_tree_remove_if_landed(struct own_tree *t)
+{
+    char handed_in[COMMIT_SIZE];
+    bool is_finished = false;
+    if (!read_handed_in(t, handed_in, &is_finished) || !is_finished || task_tree_is_watched(t) ||
+        !branch_has_landed(t, handed_in))
+        return false;
+
+    bool holds_work =
+        task_tree_is_ready(t) && !(has_only_commits(t) && head_has_landed(t, handed_in));
+    return !holds_work && remove_with_branch(t, handed_in);
+}
+
+/* No later run will make the tree again. So the files of one that is not ready count too. */
+static const char *why_needed(struct own_tree *t, char handed_in[COMMIT_SIZE])
+{
+    bool is_finished = false;
+    if (!read_handed_in(t, handed_in, &is_finished) || !st_exists(task_tree_file(t, "/.git").text))
+        return "Strata cannot tell what it holds";
+    if (!has_only_commits(t))
+        return "it has uncommitted changes";
+    if (!branch_has_landed(t, handed_in) || !head_has_landed(t, handed_in))
+        return TREE_HAS_COMMITS;
+    if (task_tree_is_watched(t))
+        return "its job was killed, and no run has looked at it since";
+    return NULL;
+}
+
+const char *task_tree_why_needed(struct own_tree *t)
+{
+    char handed_in[COMMIT_SIZE];
+    return why_needed(t, handed_in);
+}
+
+bool task_tree_remove_if_spare(struct own_tree *t)
+{
+    char handed_in[COMMIT_SIZE];
+    return why_needed(t, handed_in) == NULL && remove_with_branch(t, handed_in);
+}
+
+void task_tree_forget_if_gone(struct own_tree *t)
+{
+    if (st_exists(t->path.text))
+        return;
+
+    ST_AUTO(st_fd_close) __attribute__((unused)) int list = lock_list(t);
+    (void)tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL);
+}

@@ -1,0 +1,125 @@
+/* task_worktree_branch.c - the branch of a task's tree, and how it follows the target; see task_worktree.h. */
+#include "runner/worktrees/task_worktree.h"
+
+#include <stdlib.h>
+
+#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
+
+/* With these options, a rebase drops a commit only if that changes nothing. */
+#define SKIPPING_NOTHING "--merge", ST_GIT_KEEP_ALIKE, "--empty=drop"
+
+bool task_tree_is_ancestor(struct own_tree *t, const char *older, const char *newer)
+{
+    return GIT(t, "merge-base", "--is-ancestor", older, newer) == 0;
+}
+
+bool task_tree_is_on_own_branch(const struct own_tree *t)
+{
+    char line[sizeof t->branch + 24];
+    (void)snprintf(line, sizeof line, "ref: refs/heads/%s", t->branch);
+    return st_file_has_line(st_git_own_file(t->path.text, "HEAD").text, line);
+}
+
+bool task_tree_leave_other_branch(struct own_tree *t)
+{
+    char branch[sizeof t->branch + 16];
+    (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
+    if (task_tree_is_on_own_branch(t) || task_tree_is_rebasing(t))
+        return true;
+
+    /* The task's branch follows only if it has no work that this would drop. */
+    bool can_follow =
+        task_tree_is_ancestor(t, branch, "HEAD") || task_tree_is_ancestor(t, branch, t->start);
+    if (!can_follow)
+        return GIT(t, "update-ref", "--no-deref", "HEAD", "HEAD") == 0;
+    return GIT(t, "update-ref", branch, "HEAD") == 0 && GIT(t, "symbolic-ref", "HEAD", branch) == 0;
+}
+
+void task_tree_note_base(struct own_tree *t, const char *revision)
+{
+    char id[ST_OBJECT_ID_SIZE];
+    struct st_pathname bases = task_tree_file(t, ST_TREE_BASES);
+    if (st_git_ref_read(task_tree_common_dir(t).text, revision, id))
+        (void)st_file_print(bases.text, ST_FILE_APPEND, "%s\n", id);
+    else if (GIT(t, "rev-parse", "--verify", "--quiet", revision) == 0)
+        (void)st_file_write(bases.text, ST_FILE_APPEND, st_buf_str(&t->caller.out));
+}
+
+bool task_tree_find_work(struct own_tree *t, struct st_git_work *work)
+{
+    char own[ST_PATH_SIZE];
+    char common[ST_PATH_SIZE];
+    if (!st_git_own_dir(t->path.text, own) || !st_git_common_dir(own, common))
+        return tree_call_fail(&t->caller, "%s is no work tree of Git", t->path.text);
+
+    char *bases = st_file_read(task_tree_file(t, ST_TREE_BASES).text, ST_TREE_BASES_SIZE_MAX, NULL);
+    struct st_git git = tree_git_in(&t->caller, t->path.text);
+    struct st_git_work_query query = {
+        .common_dir = common, .commit = "HEAD", .tip = t->start, .ref = t->start, .bases = bases};
+    enum st_code code = st_git_work_find(&git, &query, work);
+    free(bases);
+    return code == ST_OK || tree_git_failed(&t->caller);
+}
+
+/* A merge of the target itself would keep what a person has taken off it. So this makes a commit with the
+ * target's files, whose history also has those commits. Its merge removes them from the tree. */
+static bool make_stand_in(struct own_tree *t, const struct st_git_work *work,
+                          char commit[ST_OBJECT_ID_SIZE])
+{
+    char files[ST_GIT_REF_SIZE + 8];
+    (void)snprintf(files, sizeof files, "%s^{tree}", t->start);
+    const char *args[2 * ST_GIT_LEFT_OUT_MAX + 8] = {
+        "commit-tree", "--no-gpg-sign", "-m", t->target, "-p", t->start};
+    size_t count = 6;
+    for (size_t i = 0; i < work->left_out_count; i++) {
+        args[count++] = "-p";
+        args[count++] = work->left_out[i];
+    }
+    args[count] = files;
+
+    struct st_git git = tree_git_in(&t->caller, t->path.text);
+    if (st_git_make(&git, (struct st_git_call){.args = args}, commit) != ST_OK)
+        return false;
+
+    task_tree_note_base(t, commit);
+    return true;
+}
+
+/* A rebase keeps the history linear. But it drops the edits in a merge, and an agent can resolve a merge just
+ * by editing files. */
+void task_tree_bring_in_target(struct own_tree *t)
+{
+    if (t->rules->merges_source) {
+        task_tree_merge_source(t);
+        return;
+    }
+
+    if (t->is_from_target)
+        return;
+
+    /* Git merges one thing at a time. The lander merges the target in any case. */
+    task_tree_merge_request(t);
+    struct st_git_work work = {0};
+    if (task_tree_is_merging(t) || !task_tree_find_work(t, &work))
+        return;
+
+    bool leaves_out = work.left_out_count > 0;
+    if (!leaves_out && task_tree_is_ancestor(t, t->start, "HEAD"))
+        return;
+
+    /* Only Strata's own files have changed. If the task has no commits, it simply starts anew. */
+    (void)GIT(t, "reset", "--quiet", "--hard", work.count == 0 ? t->start : "HEAD");
+    bool is_done = work.count == 0;
+
+    if (!is_done && !work.has_merges && !task_tree_has_commits_of_people(t)) {
+        const char *since = leaves_out ? work.left_out[0] : t->start;
+        is_done = GIT(t, "rebase", "--quiet", SKIPPING_NOTHING, "--onto", t->start, since) == 0;
+        if (!is_done)
+            (void)GIT(t, "rebase", "--abort");
+    }
+
+    char stand_in[ST_OBJECT_ID_SIZE];
+    if (!is_done && (!leaves_out || make_stand_in(t, &work, stand_in)))
+        (void)GIT(t, "merge", "--quiet", "--no-edit", "--ff", leaves_out ? stand_in : t->start);
+    task_tree_follow_submodules(t);
+}

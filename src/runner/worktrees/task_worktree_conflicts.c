@@ -1,0 +1,73 @@
+/*
+ * task_worktree_conflicts.c - whether an agent has decided each path of a conflict; see task_worktree.h.
+ *
+ * An agent may not be allowed to run `git add`, so we also look at the files. In a text, Git leaves
+ * markers. For a binary, deleted or renamed file, it leaves one side's version as it is. That counts as a
+ * decision only if the agent has written, removed or staged the file since.
+ */
+#include "runner/worktrees/task_worktree.h"
+
+#include "base/os/file_replace.h"
+#include "base/util/alloc.h"
+
+#include <stdlib.h>
+
+#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
+
+static bool has_markers(const struct own_tree *t, const char *path)
+{
+    char *text = st_file_read(st_path_in(t->path.text, "%s", path).text, ST_FILE_SIZE_MAX, NULL);
+    bool is_found =
+        text != NULL && (strncmp(text, "<<<<<<< ", 8) == 0 || strstr(text, "\n<<<<<<< ") != NULL);
+    free(text);
+    return is_found;
+}
+
+/* Git writes this file after the conflicts. Without it, no time tells what the agent has written. */
+static bool is_written_since_conflict(const struct own_tree *t, const char *file)
+{
+    int64_t conflict_ns = st_file_mtime_ns(st_git_own_file(t->path.text, "MERGE_MSG").text);
+    return conflict_ns != 0 && st_file_mtime_ns(file) > conflict_ns;
+}
+
+static bool is_as_git_left_it(struct own_tree *t, const char *path, struct st_str side)
+{
+    struct st_pathname file = st_path_in(t->path.text, "%s", path);
+    if (st_is_link(file.text) || st_is_directory(file.text))
+        return true;
+    if (!st_exists(file.text) || is_written_since_conflict(t, file.text))
+        return false;
+
+    return GIT(t, "hash-object", "--", path) != 0 || strncmp(t->caller.out.p, side.p, side.n) == 0;
+}
+
+/* Git lists the paths that are in conflict, and with the tag U those that were until the agent staged them. */
+bool task_tree_conflicts_are_decided(struct own_tree *t)
+{
+    if (GIT(t, "ls-files", "-z", "-t", "--unmerged", "--resolve-undo") != 0)
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf entries = {.alloc = st_alloc_libc()};
+    st_buf_add_str(&entries, st_buf_str(&t->caller.out));
+    out_need_memory(!entries.failed);
+
+    /* Each side has an entry: "TAG MODE OBJECT STAGE", a tab and the path. */
+    for (struct st_str rest = st_buf_str(&entries); rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        struct st_str head = st_take_until(&entry, '\t');
+        bool is_staged = st_str_equal(st_take_until(&head, ' '), ST_STR("U"));
+        (void)st_take_until(&head, ' ');
+        struct st_str side = st_take_until(&head, ' ');
+        const char *path = entry.p;
+
+        if (has_markers(t, path))
+            return tree_call_fail(&t->caller, "%s still has the markers of a conflict", path);
+        if (!is_staged && is_as_git_left_it(t, path, side))
+            return tree_call_fail(
+                &t->caller,
+                "the conflict in %s is not decided: write or remove that file, or "
+                "keep it as it is with `git add`",
+                path);
+    }
+    return true;
+}

@@ -1,0 +1,137 @@
+/* task_worktree_earlier.c - what earlier attempts have left in a task's tree; see task_worktree.h. */
+#include "runner/worktrees/task_worktree.h"
+
+#include "actions/output/commit_message.h"
+#include "base/git/git_changes.h"
+#include "base/util/text_scan.h"
+
+#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
+
+/* Of each list. Git shows the agent the rest. */
+#define FILES_NAMED_MAX 40
+
+/* --- tasks that were done meanwhile ----------------------------------------------------------- */
+
+/* A group, or a task without code, may stand for the code of others. So only a commit tells. */
+static bool has_code_of(struct own_tree *t, const char *task)
+{
+    strata_task_details d = {.size = sizeof d};
+    if (strata_task_describe(t->s, task, 0, &d) != STRATA_OK)
+        return true;
+
+    /* The claim is renewed while Git runs, and that ends the loan of `d`. */
+    const char *needed = host_format(t->h, "%s", d.commit[0] != '\0' ? d.commit : t->start);
+    if (GIT(t, "merge-base", "--is-ancestor", "--end-of-options", needed, "HEAD") == 0)
+        return true;
+
+    return task_tree_is_merging(t) &&
+           GIT(t, "merge-base", "--is-ancestor", "--end-of-options", needed, "MERGE_HEAD") == 0;
+}
+
+bool task_tree_lacks_dependency(struct own_tree *t, char task[STRATA_TASK_SIZE])
+{
+    /* Reading another task ends the loan of this one. */
+    strata_task own;
+    for (size_t i = 0; strata_task_get(t->s, t->task, &own) == STRATA_OK; i++) {
+        if (i >= own.depends_count)
+            break;
+
+        (void)snprintf(task, STRATA_TASK_SIZE, "%s", own.depends[i]);
+        if (!has_code_of(t, task))
+            return true;
+    }
+    return false;
+}
+
+enum tree_edits task_tree_commit_edits(struct own_tree *t)
+{
+    strata_task own;
+    if (strata_task_get(t->s, t->task, &own) != STRATA_OK)
+        return TREE_EDITS_STAY;
+
+    ST_AUTO(st_buf_release) struct st_buf message = st_buf_new();
+    commit_message_write(t->rules->message, t->task, own.title, &message);
+    out_need_memory(!message.failed);
+
+    /* The work is unfinished, so its commit must not land by itself. */
+    st_file_create(task_tree_file(t, ST_TREE_AS_ONE).text);
+    bool linear = strcmp(t->rules->rule.method, "rebase") == 0;
+    bool changed;
+    if (task_tree_commit(t, message.p, linear, &changed))
+        return TREE_EDITS_COMMITTED;
+
+    /* A hook may well refuse unfinished work. The files are staged by then. */
+    bool is_committed = !task_tree_is_merging(t) &&
+                        GIT(t, "commit", "--quiet", "--no-verify", "-m", message.p) == 0 &&
+                        task_tree_is_committed(t);
+    return is_committed ? TREE_EDITS_UNVERIFIED : TREE_EDITS_STAY;
+}
+
+bool task_tree_uncommit(struct own_tree *t)
+{
+    /* The hooks see all the work when the merge is committed as one. */
+    if (task_tree_is_merging(t))
+        return true;
+    if (GIT(t, "merge-base", "HEAD", t->start) != 0)
+        return false;
+
+    char base[ST_OBJECT_ID_SIZE];
+    (void)snprintf(base, sizeof base, "%.*s", (int)strcspn(t->caller.out.p, "\n"), t->caller.out.p);
+    return GIT(t, "reset", "--quiet", base) == 0;
+}
+
+/* --- naming the work -------------------------------------------------------------------------- */
+
+/* `count`: of the files before this one. */
+static void name_file(struct st_buf *out, size_t count, const char *heading, const char *path)
+{
+    if (count == 0)
+        st_buf_printf(out, "%s\n", heading);
+    if (count < FILES_NAMED_MAX)
+        st_buf_printf(out, "  %s\n", path);
+    if (count == FILES_NAMED_MAX)
+        st_buf_add_text(out, "  and more\n");
+}
+
+static void name_committed(struct own_tree *t, struct st_buf *out)
+{
+    struct st_git_work work;
+    if (!task_tree_find_work(t, &work))
+        return;
+
+    /* The commits that are left out are no work of the task. */
+    char range[ST_GIT_REF_SIZE + ST_OBJECT_ID_SIZE + 8];
+    (void)snprintf(range, sizeof range, "%s...HEAD",
+                   work.left_out_count > 0 ? work.left_out[0] : t->start);
+    if (GIT(t, "diff", "--name-only", "-z", "--no-renames", range, "--") != 0)
+        return;
+
+    struct st_str rest = st_buf_str(&t->caller.out);
+    for (size_t count = 0; rest.n > 0; count++)
+        name_file(out, count, "Changed, and committed:", st_take_until(&rest, '\0').p);
+}
+
+static void name_uncommitted(struct own_tree *t, struct st_buf *out)
+{
+    struct st_git git = tree_git_in(&t->caller, t->path.text);
+    struct st_git_changes_query query = {.whole_folders = true};
+    ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
+    if (st_git_changes_read(&git, &query, &changes) != ST_OK)
+        return;
+
+    struct st_git_change change;
+    for (size_t count = 0; st_git_changes_next(&changes, &change); count++)
+        name_file(out, count, "Changed, and not committed:", change.path);
+}
+
+void task_tree_name_earlier_work(struct own_tree *t, struct st_buf *out)
+{
+    if (t->is_from_target)
+        return;
+
+    name_committed(t, out);
+
+    /* In a merge, the changes are mostly the target's. */
+    if (!task_tree_is_merging(t))
+        name_uncommitted(t, out);
+}

@@ -1,0 +1,283 @@
+/* task_worktree_enter.c - gets a task's tree ready for an attempt; see task_worktree.h. */
+#include "runner/worktrees/task_worktree.h"
+
+#include "base/util/text_scan.h"
+
+#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
+
+/* Two hashes with SHA-256, each on its line. */
+#define VERSION_SIZE 140
+
+/* The processes of earlier attempts have ended, so nobody will finish what they have begun. */
+static void clear_traces(struct own_tree *t, struct st_buf *advice)
+{
+    (void)st_file_remove(st_git_own_file(t->path.text, "index.lock").text);
+    if (task_tree_is_rebasing(t))
+        task_tree_abort_rebase(t, advice);
+}
+
+/* --- preparing -------------------------------------------------------------------------------- */
+
+/* The last commit of the target that the tree has. The set-up runs again when that changes. */
+static void read_version(struct own_tree *t, char version[VERSION_SIZE])
+{
+    version[0] = '\0';
+    if (t->rules->setup[0] == '\0')
+        return;
+
+    const char *head = task_tree_is_merging(t) ? "MERGE_HEAD" : "HEAD";
+    if (GIT(t, "merge-base", head, t->start) == 0)
+        (void)snprintf(version, VERSION_SIZE, "%s", t->caller.out.p);
+}
+
+static struct tree_preparation preparation_of(struct own_tree *t, const char *version)
+{
+    return (struct tree_preparation){.caller = &t->caller,
+                                     .root = t->trees->root,
+                                     .tree = t->path.text,
+                                     .rules = t->rules,
+                                     .gets_hooks = true,
+                                     .version = version};
+}
+
+static bool setup_is_due(struct own_tree *t)
+{
+    char version[VERSION_SIZE];
+    read_version(t, version);
+    struct tree_preparation preparation = preparation_of(t, version);
+    return tree_setup_is_due(&preparation);
+}
+
+/* Keeps the caller's last output and error. */
+static bool has_own_commits(const struct own_tree *t)
+{
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {.environment = t->caller.environment};
+    return tree_git(&caller, t->path.text, "merge-base", "--is-ancestor", "HEAD", t->start, NULL) ==
+           1;
+}
+
+/* A file's name or a program's output must not pass for Strata's own words. */
+static void add_quote(struct st_buf *advice, const char *text)
+{
+    st_buf_add_text(advice, "\n\n");
+    for (struct st_str rest = st_str_of(text); rest.n > 0;) {
+        st_buf_add_text(advice, "> ");
+        st_buf_add_str(advice, st_take_until(&rest, '\n'));
+        st_buf_add_char(advice, '\n');
+    }
+    st_buf_add_char(advice, '\n');
+}
+
+/* TREE_PREPARED: an agent can start. With `may_fail`, it may have to mend the set-up. */
+static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files *earlier,
+                                  bool may_fail, struct st_buf *advice)
+{
+    char version[VERSION_SIZE];
+    read_version(t, version);
+    struct tree_preparation preparation = preparation_of(t, version);
+    ST_AUTO(st_buf_release) struct st_buf included = st_buf_new();
+    if (!tree_list_included(&preparation, &included))
+        return TREE_TROUBLE;
+
+    preparation.included = st_buf_str(&included);
+    enum tree_prepared prepared = tree_prepare(&preparation);
+    if (prepared == TREE_TROUBLE)
+        return prepared;
+
+    /* If the tree has earlier work, that may have broken the set-up, and only its agent can mend it. */
+    if (prepared == TREE_SETUP_FAILED && !(may_fail && has_own_commits(t)))
+        return prepared;
+    if (prepared == TREE_SETUP_FAILED) {
+        st_buf_add_text(advice,
+                        "This work tree may lack packages. Its set-up must pass with your work:");
+        add_quote(advice, t->rules->setup);
+        st_buf_add_text(advice, "Just now:");
+        add_quote(advice, t->caller.error);
+    }
+
+    return task_tree_write_ready(t, earlier, preparation.included) ? TREE_PREPARED : TREE_TROUBLE;
+}
+
+/* The tree is as sparse as the person's, but its commands start in the rule's folder. If Git fails, the
+ * first of them says that the folder is missing. */
+static void check_out_folder(struct own_tree *t)
+{
+    bool may_be_sparse = st_exists(st_git_own_file(t->path.text, "info/sparse-checkout").text);
+    if (may_be_sparse && t->rules->folder[0] != '\0')
+        (void)GIT(t, "sparse-checkout", "add", t->rules->folder);
+}
+
+static bool make_and_prepare(struct own_tree *t, const char *commit, bool is_review,
+                             struct st_buf *advice)
+{
+    if (!task_tree_make(t, commit))
+        return false;
+
+    check_out_folder(t);
+    if (t->is_from_target)
+        task_tree_note_base(t, st_path_in("refs/heads", "%s", t->branch).text);
+    if (!is_review)
+        task_tree_bring_in_target(t);
+    return prepare(t, &(struct earlier_files){0}, true, advice) == TREE_PREPARED;
+}
+
+bool task_tree_can_be_made_again(struct own_tree *t)
+{
+    if (GIT(t, "branch", "--show-current") != 0)
+        return false;
+
+    struct st_str line = st_buf_str(&t->caller.out);
+    return st_str_equal(st_take_until(&line, '\n'), st_str_of(t->branch)) &&
+           task_tree_holds_no_repository(t) && task_tree_submodules_are_unedited(t) &&
+           task_tree_fetch_branch(t);
+}
+
+static bool update_and_prepare(struct own_tree *t, struct st_buf *advice)
+{
+    task_tree_bring_in_target(t);
+    if (!setup_is_due(t))
+        return true;
+
+    bool is_replaceable = task_tree_can_be_made_again(t);
+    if (t->rules->setup_runs_once)
+        return !is_replaceable || make_and_prepare(t, "", false, advice);
+
+    ST_AUTO(earlier_files_release) struct earlier_files earlier = {0};
+    if (!task_tree_read_earlier(t, &earlier))
+        return false;
+
+    /* If we are killed during the set-up, its changes would look like the agent's. */
+    if (is_replaceable)
+        (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
+    enum tree_prepared prepared = prepare(t, &earlier, !is_replaceable, advice);
+
+    /* A set-up may fail only because it has run here before. */
+    if (prepared == TREE_SETUP_FAILED && is_replaceable)
+        return make_and_prepare(t, "", false, advice);
+    return prepared == TREE_PREPARED;
+}
+
+/* --- entering --------------------------------------------------------------------------------- */
+
+static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
+{
+    if (!task_tree_is_merging(t))
+        return true;
+
+    const char *merged = t->rules->merges_source ? t->rules->from : t->target;
+    if (task_tree_is_merging_request(t))
+        merged = "what people have pushed to the pull request";
+    if (GIT(t, "diff", "--name-only", "--diff-filter=U") != 0)
+        return false;
+
+    if (t->caller.out.n == 0)
+        return true;
+
+    st_buf_printf(advice,
+                  "The merge of %s into this work tree has begun, so do not merge or rebase "
+                  "yourself. Resolve the conflicts in these files, and remove their markers. "
+                  "Where a file has none, such as a binary or a deleted one, write it, remove "
+                  "it, or keep it with `git add`:",
+                  merged);
+    add_quote(advice, t->caller.out.p);
+    return true;
+}
+
+/* A stash or a picked commit leaves its conflicts without MERGE_HEAD. Keeps the caller's last error. */
+static bool has_unfinished_merge(const struct own_tree *t)
+{
+    if (task_tree_is_merging(t))
+        return true;
+
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {.environment = t->caller.environment};
+    return !task_tree_is_rebasing(t) &&
+           tree_git(&caller, t->path.text, "ls-files", "--unmerged", NULL) == 0 && caller.out.n > 0;
+}
+
+static enum tree_edits make_way_for_dependencies(struct own_tree *t, struct st_buf *advice)
+{
+    char lacked[STRATA_TASK_SIZE];
+    if (!task_tree_lacks_dependency(t, lacked))
+        return TREE_EDITS_STAY;
+
+    /* Git merges one thing at a time. So a merge that no commit can end has to make way. */
+    enum tree_edits edits = task_tree_commit_edits(t);
+    if (edits == TREE_EDITS_STAY && has_unfinished_merge(t) && task_tree_abort_merge(t, advice))
+        edits = task_tree_commit_edits(t);
+    if (edits != TREE_EDITS_STAY)
+        return edits;
+
+    st_buf_printf(advice,
+                  "This work tree may lack the code of task %s, because its own changes cannot "
+                  "be committed yet. Mend that first:",
+                  lacked);
+    add_quote(advice, t->caller.error);
+    return edits;
+}
+
+/* No commit may land that the hooks have not seen, so the work becomes edits again. The set-up cannot
+ * run then: its changes could not be told from the agent's. */
+static bool update_beneath_edits(struct own_tree *t, struct st_buf *advice)
+{
+    task_tree_bring_in_target(t);
+    if (!task_tree_uncommit(t))
+        return false;
+
+    if (setup_is_due(t)) {
+        st_buf_add_text(advice, "This work tree may lack new packages. Its set-up is:");
+        add_quote(advice, t->rules->setup);
+    }
+    task_tree_note_base(t, t->start);
+    task_tree_note_submodules(t);
+    return name_conflicts(t, advice);
+}
+
+static void note_sent_back(struct own_tree *t)
+{
+    if (st_exists(task_tree_file(t, ST_TREE_AS_ONE).text) && GIT(t, "rev-parse", "HEAD") == 0)
+        (void)snprintf(t->sent_back, sizeof t->sent_back, "%.*s",
+                       (int)strcspn(t->caller.out.p, "\n"), t->caller.out.p);
+}
+
+bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice)
+{
+    if (!task_tree_confine(t))
+        return false;
+
+    bool is_new = !task_tree_is_ready(t);
+    if (is_review && !is_new)
+        return task_tree_note_review(t);
+    if (!is_new)
+        clear_traces(t, advice);
+    if (!task_tree_find_target(t, true) || (!is_new && !task_tree_leave_other_branch(t)))
+        return false;
+    if (!is_new && !task_tree_copy_target(t))
+        return false;
+
+    if (!task_tree_undo_review(t, advice))
+        return false;
+
+    bool has_earlier_hand_in =
+        st_exists(task_tree_file(t, ST_TREE_COMMITTED).text) || (is_new && commit[0] != '\0');
+    if (has_earlier_hand_in && !is_review)
+        st_file_create(task_tree_file(t, ST_TREE_AS_ONE).text);
+    t->is_entered = true;
+
+    /* An agent that was interrupted goes on exactly where it was, unless it needs newer code. */
+    bool has_edits = !is_new && !task_tree_is_committed(t);
+    enum tree_edits edits = has_edits ? make_way_for_dependencies(t, advice) : TREE_EDITS_COMMITTED;
+    if (edits == TREE_EDITS_STAY)
+        return name_conflicts(t, advice);
+    if (edits == TREE_EDITS_UNVERIFIED)
+        return update_beneath_edits(t, advice);
+
+    bool is_prepared =
+        is_new ? make_and_prepare(t, commit, is_review, advice) : update_and_prepare(t, advice);
+    if (!is_prepared || (is_review && !task_tree_note_review(t)))
+        return false;
+
+    task_tree_note_base(t, t->start);
+    task_tree_note_submodules(t);
+    note_sent_back(t);
+    return name_conflicts(t, advice);
+}

@@ -1,0 +1,110 @@
+/*
+ * task_worktree_ready.c - lists what the preparation has put into a task's tree; see task_worktree.h.
+ *
+ * That is not the agent's work, also if Git ignores it now and no longer does after the task. But what
+ * an earlier agent has left in an ignored place is work: its successor may mend .gitignore to commit it.
+ */
+#include "runner/worktrees/task_worktree.h"
+
+#include "base/git/git_changes.h"
+#include "base/os/file_replace.h"
+#include "base/util/text_scan.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+#define INCLUDED_MARK "!"
+
+/* Appends what Git ignores in the tree, each entry with a NUL behind it. */
+static bool list_ignored(struct own_tree *t, struct st_buf *entries)
+{
+    struct st_git git = tree_git_in(&t->caller, t->path.text);
+    struct st_git_changes_query query = {.with_ignored = true};
+    ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
+    if (st_git_changes_read(&git, &query, &changes) != ST_OK)
+        return tree_git_failed(&t->caller);
+
+    for (struct st_git_change change; st_git_changes_next(&changes, &change);)
+        if (change.staged == '!')
+            st_buf_add(entries, change.path, strlen(change.path) + 1);
+    out_need_memory(!entries->failed);
+    return true;
+}
+
+bool task_tree_read_earlier(struct own_tree *t, struct earlier_files *earlier)
+{
+    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
+    if (!list_ignored(t, &ignored))
+        return false;
+
+    earlier->of_agents = tree_name_set(st_buf_str(&ignored));
+    earlier->included = tree_name_set(ST_STR(""));
+
+    size_t size = 0;
+    char *text = st_file_read(task_tree_file(t, ST_TREE_READY).text, ST_FILE_SIZE_MAX, &size);
+    for (struct st_str rest = {text, text != NULL ? size : 0}; rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        if (st_take_text(&entry, INCLUDED_MARK))
+            tree_name_set_add(earlier->included, entry.p);
+        (void)json_object_del(earlier->of_agents, entry.p);
+    }
+    free(text);
+    return true;
+}
+
+void earlier_files_release(struct earlier_files *earlier)
+{
+    json_decref(earlier->of_agents);
+    json_decref(earlier->included);
+}
+
+static bool add_ignored(struct own_tree *t, const struct earlier_files *earlier,
+                        struct st_buf *list)
+{
+    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
+    if (!list_ignored(t, &ignored))
+        return false;
+
+    for (struct st_str rest = st_buf_str(&ignored); rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        if (json_object_get(earlier->of_agents, entry.p) == NULL)
+            st_buf_add(list, entry.p, entry.n + 1);
+    }
+    return true;
+}
+
+/* The person's branch may ignore a file that the target has. Then the tree has the target's. */
+static bool add_included(struct own_tree *t, const struct earlier_files *earlier,
+                         struct st_str included, struct st_buf *list)
+{
+    json_auto_t *names = tree_name_set(included);
+    if (earlier->included != NULL)
+        out_need_memory(json_object_update(names, earlier->included) == 0);
+    if (json_object_size(names) == 0)
+        return true;
+
+    if (tree_git(&t->caller, t->path.text, "ls-tree", "-rz", "--name-only", t->start, NULL) != 0)
+        return false;
+    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;)
+        (void)json_object_del(names, st_take_until(&rest, '\0').p);
+
+    for (void *at = json_object_iter(names); at != NULL; at = json_object_iter_next(names, at)) {
+        st_buf_printf(list, INCLUDED_MARK "%s", json_object_iter_key(at));
+        st_buf_add_char(list, '\0');
+    }
+    return true;
+}
+
+bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earlier,
+                           struct st_str included)
+{
+    ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
+    st_buf_add_str(&list, st_buf_str(&t->caller.out));
+    if (!add_ignored(t, earlier, &list) || !add_included(t, earlier, included, &list))
+        return false;
+    out_need_memory(!list.failed);
+
+    struct st_pathname ready = task_tree_file(t, ST_TREE_READY);
+    return st_file_write(ready.text, ST_FILE_OVERWRITE | ST_FILE_FLUSH, st_buf_str(&list)) ||
+           tree_call_fail(&t->caller, "cannot write %s: %s", ready.text, strerror(errno));
+}

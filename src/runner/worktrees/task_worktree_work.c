@@ -1,0 +1,292 @@
+/* task_worktree_work.c - committing the work in a task's tree; see task_worktree.h. */
+#include "runner/worktrees/task_worktree.h"
+
+#include "api/commits/git_included.h"
+#include "api/commits/git_span.h"
+#include "base/os/file_replace.h"
+#include "base/util/alloc.h"
+#include "base/util/text_scan.h"
+
+#include <stdlib.h>
+
+#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
+
+/* A formatter needs two commits: one to change the files, and one to accept them. A second formatter
+ * may then change them again. */
+#define COMMIT_ROUNDS_MAX 4
+/* With SHA-256, a newline and the NUL. */
+#define HASH_LINE_SIZE 66
+
+/* Leaves the author of a commit to Git's settings. */
+#define USUAL_AUTHOR "--no-author"
+
+bool task_tree_is_rebasing(const struct own_tree *t)
+{
+    return st_exists(st_git_own_file(t->path.text, "rebase-merge").text) ||
+           st_exists(st_git_own_file(t->path.text, "rebase-apply").text);
+}
+
+bool task_tree_is_merging(const struct own_tree *t)
+{
+    return st_exists(st_git_own_file(t->path.text, "MERGE_HEAD").text);
+}
+
+/* What is uncommitted in a tree. */
+struct changes {
+    struct own_tree *tree;
+    bool skips_recorded;     /* tracked files whose text Strata has do not count */
+    struct st_buf *unstaged; /* gets what `git add` has yet to see, each with a NUL; may be NULL */
+    json_t *unmoved;         /* the submodules that the agent has not moved, as keys */
+    bool any, is_refused;
+};
+
+static int note_change(void *arg, const strata_uncommitted *file)
+{
+    struct changes *c = arg;
+    if (file->is_recorded && c->skips_recorded)
+        return 0;
+    if (!file->is_in_conflict && json_object_get(c->unmoved, file->path) != NULL)
+        return 0;
+
+    /* Git lists each file, but does not look into another repository. */
+    if (out_ends_with(file->path, "/")) {
+        c->is_refused = !task_tree_refuse_nested(c->tree, file->path);
+        return 1;
+    }
+
+    c->any = true;
+    if (!file->is_staged && c->unstaged != NULL)
+        st_buf_add(c->unstaged, file->path, strlen(file->path) + 1);
+    return 0;
+}
+
+/* Each work tree has its own views and tracked files, so only a handle in the tree can judge it. */
+static bool read_changes(struct changes *c)
+{
+    struct own_tree *t = c->tree;
+    strata_options options = {.size = sizeof options, .state_dir = strata_state_dir(t->s)};
+    strata_error error;
+    strata *s;
+    if (strata_open(t->path.text, &options, &s, &error) != STRATA_OK)
+        return tree_call_fail(&t->caller, "%s", error.message);
+
+    json_auto_t *unmoved = json_object();
+    task_tree_unmoved_submodules(t, unmoved);
+    c->unmoved = unmoved;
+    c->any = task_tree_is_merging(t);
+
+    int code = strata_uncommitted_each(s, note_change, c);
+    if (code != STRATA_OK)
+        tree_call_fail(&t->caller, "%s", strata_last_error(s)->message);
+    c->unmoved = NULL;
+    strata_close(s);
+    return code == STRATA_OK && !c->is_refused;
+}
+
+static bool is_unchanged(struct own_tree *t, bool skips_recorded)
+{
+    struct changes changes = {.tree = t, .skips_recorded = skips_recorded};
+    return read_changes(&changes) && !changes.any && !task_tree_is_rebasing(t);
+}
+
+/* No commit of this repository can hold the edits in a submodule. */
+bool task_tree_submodules_are_unedited(struct own_tree *t)
+{
+    if (!st_exists(task_tree_file(t, "/.gitmodules").text))
+        return true;
+
+    return GIT(t, "submodule", "--quiet", "foreach", "--recursive", "git diff --quiet HEAD") == 0 ||
+           tree_call_fail(&t->caller,
+                          "files in a submodule are edited, and such edits cannot land");
+}
+
+/* Strata keeps the text of a tracked file, and writes the lines of other agents into it. */
+bool task_tree_is_clean(struct own_tree *t)
+{
+    return is_unchanged(t, true) && task_tree_submodules_are_unedited(t);
+}
+
+bool task_tree_is_committed(struct own_tree *t)
+{
+    return is_unchanged(t, false);
+}
+
+/* *any: there is something to commit. */
+static bool stage_changes(struct own_tree *t, bool *any)
+{
+    ST_AUTO(st_buf_release) struct st_buf added = {.alloc = st_alloc_libc()};
+    struct changes changes = {.tree = t, .unstaged = &added};
+    if (!read_changes(&changes))
+        return false;
+
+    *any = changes.any;
+    out_need_memory(!added.failed);
+    if (added.n == 0)
+        return true;
+
+    /* Without --sparse, Git refuses a file outside a sparse checkout. */
+    t->caller.input = st_buf_str(&added);
+    return GIT(t, "--literal-pathspecs", "add", "--sparse", "--pathspec-from-file=-",
+               "--pathspec-file-nul") == 0;
+}
+
+static bool read_staged(struct own_tree *t, char hash[HASH_LINE_SIZE])
+{
+    if (GIT(t, "write-tree") != 0)
+        return false;
+
+    (void)snprintf(hash, HASH_LINE_SIZE, "%.*s", (int)strcspn(t->caller.out.p, "\n"),
+                   t->caller.out.p);
+    return true;
+}
+
+/* Staging decides a conflict, and we may be killed at any moment. So the tree's index stays as it is. */
+bool task_tree_snapshot(struct own_tree *t, const char *message, char commit[ST_OBJECT_ID_SIZE])
+{
+    ST_AUTO(st_buf_release) struct st_buf unstaged = {.alloc = st_alloc_libc()};
+    struct changes changes = {.tree = t, .unstaged = &unstaged};
+    if (!read_changes(&changes))
+        return false;
+
+    out_need_memory(!unstaged.failed);
+    struct st_git git = tree_git_in(&t->caller, t->path.text);
+    return st_git_snapshot_of(&git, st_buf_str(&unstaged), message, commit) == ST_OK ||
+           tree_git_failed(&t->caller);
+}
+
+/* A report shows only the first line of a reason, but a hook says its cause last. */
+static bool fail_by_refusal(struct own_tree *t, const char *words)
+{
+    const char *last_break = strrchr(words, '\n');
+    if (last_break == NULL)
+        return tree_call_fail(&t->caller, "Git or one of its hooks refused the commit: %s", words);
+
+    const char *last = last_break + 1;
+    return tree_call_fail(&t->caller, "Git or one of its hooks refused the commit: %s\n%s",
+                          say_cut(last, strlen(last), SAY_CUT_MAX).text, words);
+}
+
+/* A hook may format files. Some hooks then refuse the commit, and others let it pass without their
+ * changes. So we commit again for as long as a hook changes something. */
+static bool commit_changes(struct own_tree *t, const char *message, const char *author_option)
+{
+    char tried[HASH_LINE_SIZE] = "";
+    char refusal[TREE_ERROR_SIZE] = "";
+    bool has_committed = false;
+
+    for (int round = 0; round < COMMIT_ROUNDS_MAX; round++) {
+        char staged[HASH_LINE_SIZE];
+        bool any = false;
+        if (!stage_changes(t, &any))
+            return false;
+        if (!any && refusal[0] == '\0')
+            return true;
+        if (!read_staged(t, staged))
+            return false;
+        if (!any || strcmp(staged, tried) == 0)
+            break;
+
+        memcpy(tried, staged, sizeof tried);
+        t->caller.input = st_str_of(message);
+        int status = GIT(t, "commit", "--quiet", "--allow-empty", "--cleanup=whitespace",
+                         "--file=-", author_option, has_committed ? "--amend" : NULL);
+        if (status < 0)
+            return false;
+
+        has_committed |= status == 0;
+        if (has_committed)
+            st_file_create(task_tree_file(t, ST_TREE_COMMITTED).text);
+        (void)snprintf(refusal, sizeof refusal, "%s", status != 0 ? t->caller.error : "");
+    }
+    return refusal[0] == '\0' || fail_by_refusal(t, refusal);
+}
+
+/* The commit on which the task's own work stands. */
+static bool find_start(struct own_tree *t, const struct st_git_work *work,
+                       char start[HASH_LINE_SIZE])
+{
+    const char *line = work->left_out_count > 0 ? work->left_out[0] : work->tip_below;
+    if (line[0] == '\0') {
+        if (GIT(t, "merge-base", "HEAD", t->start) != 0)
+            return false;
+        line = t->caller.out.p;
+    }
+
+    (void)snprintf(start, HASH_LINE_SIZE, "%.*s", (int)strcspn(line, "\n"), line);
+    return true;
+}
+
+/* A rebase drops a merge, and would meet the conflict again that the merge has resolved. If the work has
+ * also merged commits that are left out, no single commit is its start; the lander squashes such work. */
+static bool needs_one_commit(struct own_tree *t, const struct st_git_work *work, bool linear)
+{
+    if (t->rules->merges_source || (work->has_merges && work->left_out_count > 0))
+        return false;
+
+    bool is_as_one = work->count > 1 && st_exists(task_tree_file(t, ST_TREE_AS_ONE).text);
+    return (is_as_one || (linear && work->has_merges)) && !task_tree_has_commits_of_people(t);
+}
+
+/* A commit that `run` has made begins with the task's own message, which is needed only once. */
+static void add_message(struct st_buf *all, const char *own, struct st_str message)
+{
+    struct st_str rest = message;
+    bool begins_with_own = st_take_text(&rest, own) && st_take_text(&rest, "\n");
+    if (!begins_with_own)
+        st_buf_add_text(all, "\n* ");
+    st_buf_add_str(all, begins_with_own ? rest : message);
+}
+
+/* As with a squash, the commit gets the author of the last commit, and the messages of all. */
+static bool make_one_commit(struct own_tree *t, const char *start, const char *message)
+{
+    if (GIT(t, "log", "-1", "--no-show-signature", "--format=--author=%an <%ae>") != 0)
+        return false;
+    const char *line = t->caller.out.p;
+    const char *author = host_format(t->h, "%.*s", (int)strcspn(line, "\n"), line);
+
+    if (GIT(t, "log", "-z", "--reverse", "--no-merges", "--no-show-signature", "--format=%B",
+            "HEAD", "--not", start, "--") != 0)
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf all = st_buf_new();
+    st_buf_printf(&all, "%s\n", message);
+    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;)
+        add_message(&all, message, st_take_until(&rest, '\0'));
+    st_buf_add_char(&all, '\0');
+    out_need_memory(!all.failed);
+
+    return GIT(t, "reset", "--quiet", "--soft", start) == 0 && commit_changes(t, all.p, author);
+}
+
+bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed)
+{
+    if (task_tree_is_rebasing(t))
+        return tree_call_fail(&t->caller, "a rebase was left unfinished");
+    if (!task_tree_leave_other_branch(t) || !task_tree_has_work_of_branch(t))
+        return false;
+    if (!task_tree_copy_target(t))
+        return false;
+    if (!task_tree_submodules_are_unedited(t) || !task_tree_conflicts_are_decided(t) ||
+        !commit_changes(t, message, USUAL_AUTHOR))
+        return false;
+
+    struct st_git_work work;
+    char start[HASH_LINE_SIZE];
+    if (!task_tree_find_work(t, &work) || !find_start(t, &work, start))
+        return false;
+    if (needs_one_commit(t, &work, linear) && !make_one_commit(t, start, message))
+        return false;
+
+    struct st_git git = tree_git_in(&t->caller, t->path.text);
+    if (st_git_refuse_included(&git, t->path.text, "HEAD", t->start) != ST_OK)
+        return tree_git_failed(&t->caller);
+
+    if (GIT(t, "diff", "--raw", "-z", "--no-renames", "--ignore-submodules=none", start, "HEAD",
+            "--") != 0)
+        return false;
+
+    /* The merge of a source counts even if each conflict was decided against it. */
+    *changed = t->caller.out.n > 0 || (t->rules->merges_source && work.count > 0);
+    return task_tree_check_links(t, st_buf_str(&t->caller.out)) && task_tree_fetch_branch(t);
+}

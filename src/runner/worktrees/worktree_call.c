@@ -1,0 +1,158 @@
+/* worktree_call.c - see worktree_call.h. */
+#include "runner/worktrees/worktree_call.h"
+
+#include "base/os/process.h"
+#include "base/os/utf8_snprintf.h"
+#include "base/util/alloc.h"
+
+#include <errno.h>
+#include <stdarg.h>
+
+#define LOCK_LOOK_MS 5
+/* Enough to install the packages of a large project. */
+#define CALL_MS_MAX (30ull * 60 * 1000)
+/* Of a failed program's words, the end has the reason. Bytes. */
+#define WORDS_KEPT   3500
+#define GIT_ARGS_MAX 24
+
+bool tree_call_fail(struct tree_caller *caller, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    st_vformat_whole(caller->error, sizeof caller->error, format, args);
+    va_end(args);
+    return false;
+}
+
+static bool goes_on(const struct tree_caller *caller)
+{
+    return caller->goes_on == NULL || caller->goes_on(caller->arg);
+}
+
+static void note_failure(struct tree_caller *caller, int status, struct st_str words)
+{
+    while (words.n > 0 && words.p[words.n - 1] == '\n')
+        words.n--;
+    if (words.n > WORDS_KEPT) {
+        st_take_front(&words, words.n - WORDS_KEPT);
+        if (memchr(words.p, '\n', words.n) != NULL)
+            (void)st_take_until(&words, '\n');
+    }
+
+    if (words.n > 0)
+        tree_call_fail(caller, "%.*s", (int)words.n, words.p);
+    else
+        tree_call_fail(caller, "exit status %d", status);
+}
+
+/* Takes both streams. Returns the status. */
+static int conclude(struct tree_caller *caller, int status, struct st_buf streams[2])
+{
+    if (status > 0)
+        note_failure(caller, status, st_buf_str(&streams[streams[1].n > 0]));
+
+    st_buf_add_char(&streams[0], '\0');
+    out_need_memory(!streams[0].failed);
+    streams[0].n--;
+    st_buf_release(&streams[1]);
+    tree_caller_release(caller);
+    caller->out = streams[0];
+    caller->input = (struct st_str){0};
+    return status;
+}
+
+int tree_call(struct tree_caller *caller, const char *dir, const char *const *argv)
+{
+    struct st_buf streams[2] = {{.alloc = st_alloc_libc()}, {.alloc = st_alloc_libc()}};
+    struct st_process p = {.kind = ST_PROCESS_DETACHED,
+                           .argv = argv,
+                           .environment = {st_git_foreign_variables, caller->environment},
+                           .dir = dir,
+                           .input = caller->input,
+                           .take = st_process_take_both,
+                           .arg = streams};
+    struct st_process_deadline deadline = {.clock = ST_CLOCK_AWAKE,
+                                           .limit_ms = CALL_MS_MAX,
+                                           .grace_ms = ST_COMMAND_GRACE_MS,
+                                           .goes_on = caller->goes_on,
+                                           .arg = caller->arg};
+    int status = -1;
+    if (!st_process_start(&p))
+        tree_call_fail(caller, "cannot run %s: %s", argv[0], strerror(errno));
+    else if (st_process_finish_by(&p, &deadline) != ST_PROCESS_ENDED)
+        tree_call_fail(caller, "%s was stopped before its end", argv[0]);
+    else
+        status = p.status;
+    return conclude(caller, status, streams);
+}
+
+struct st_git tree_git_in(struct tree_caller *caller, const char *dir)
+{
+    struct st_git git;
+    if (caller->git != NULL) {
+        git = *caller->git;
+        git.fault = &caller->fault;
+        (void)snprintf(git.cwd, sizeof git.cwd, "%s", dir);
+        return git;
+    }
+
+    st_git_init_at(&git, ST_GIT_AS_PERSON, dir, &caller->fault);
+    git.environment = caller->environment;
+    git.local_ms = git.network_ms = CALL_MS_MAX;
+    git.output_max = SIZE_MAX;
+    git.goes_on = caller->goes_on;
+    git.arg = caller->arg;
+    return git;
+}
+
+bool tree_git_failed(struct tree_caller *caller)
+{
+    return tree_call_fail(caller, "%s", caller->fault.message);
+}
+
+int tree_git(struct tree_caller *caller, const char *dir, ...)
+{
+    const char *args[GIT_ARGS_MAX];
+    va_list list;
+    va_start(list, dir);
+    for (size_t i = 0;; i++) {
+        ST_ASSERT(i < GIT_ARGS_MAX);
+        args[i] = va_arg(list, const char *);
+        if (args[i] == NULL)
+            break;
+    }
+    va_end(list);
+
+    struct st_buf streams[2] = {{.alloc = st_alloc_libc()}, {.alloc = st_alloc_libc()}};
+    struct st_git git = tree_git_in(caller, dir);
+    struct st_git_call call = {
+        .args = args, .input = caller->input, .out = &streams[0], .err = &streams[1]};
+    bool has_ended = st_git_run(&git, &call) == ST_OK || tree_git_failed(caller);
+    return conclude(caller, has_ended ? call.status : -1, streams);
+}
+
+int tree_call_lock(struct tree_caller *caller, const char *path, bool waits)
+{
+    const struct st_env *env = st_env_posix();
+    int fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (fd < 0) {
+        tree_call_fail(caller, "cannot write %s: %s", path, strerror(-fd));
+        return -1;
+    }
+
+    while (env->lock_try(env->ctx, fd) < 0) {
+        if (!waits || !goes_on(caller)) {
+            tree_call_fail(caller, "another process holds %s", path);
+            st_fd_close(&fd);
+            return -1;
+        }
+        st_sleep_ms(LOCK_LOOK_MS);
+    }
+    return fd;
+}
+
+void tree_caller_release(struct tree_caller *caller)
+{
+    if (caller->out.alloc != NULL)
+        st_buf_release(&caller->out);
+}

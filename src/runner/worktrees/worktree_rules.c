@@ -1,0 +1,101 @@
+/* worktree_rules.c - where the work trees are, and the rules by which they are prepared. */
+#include "runner/worktrees/worktree_setup.h"
+
+#include "engine/core/own_entities.h"
+
+#include <inttypes.h>
+
+bool task_trees_find(struct host *h, struct task_trees *trees)
+{
+    struct st_pathname home;
+    char state[ST_PATH_SIZE];
+    strata_status status;
+    if (!st_user_state_dir(&home) || !strata_work_tree(host_dir(h), trees->root) ||
+        !st_real_path(strata_state_dir(h->s), state) ||
+        strata_status_get(h->s, &status) != STRATA_OK)
+        return false;
+
+    /* A clone has the same workspace, and a new workspace may have the path of an earlier one. */
+    uint64_t mark =
+        st_checksum(state, strlen(state)) ^ st_checksum(status.workspace, strlen(status.workspace));
+    trees->dir = st_path_in(home.text, "trees/%012" PRIx64, mark >> 16);
+    return true;
+}
+
+int tree_rules_read(strata *s, const char *task, const char *run_setup, struct tree_rules *rules)
+{
+    strata_landing_settings settings = {.size = sizeof settings};
+    int code = strata_landing_settings_get(s, task, &settings);
+    if (code != STRATA_OK)
+        return code;
+
+    tree_rules_release(rules);
+    *rules = (struct tree_rules){.rule = settings.rule,
+                                 .setup = run_setup != NULL ? run_setup : settings.setup,
+                                 .setup_when = settings.setup_when,
+                                 .folder = settings.folder,
+                                 .message = settings.message,
+                                 .check_retries = (unsigned)settings.check_retries,
+                                 .check_jobs = (unsigned)settings.check_jobs,
+                                 .confines = settings.confines,
+                                 .confine = settings.confine,
+                                 .confine_read = settings.confine_read,
+                                 .confine_write = settings.confine_write,
+                                 .confine_env = settings.confine_env,
+                                 .guard = settings.guard,
+                                 .guard_existing = settings.guard_existing,
+                                 .from = settings.from,
+                                 .via = settings.via,
+                                 .auto_merge = strcmp(settings.auto_merge, "yes") == 0,
+                                 .open_requests = settings.open_requests != 0
+                                                      ? (unsigned)settings.open_requests
+                                                      : STRATA_OPEN_REQUESTS,
+                                 .setup_runs_once = run_setup != NULL};
+
+    const char **texts[] = {&rules->rule.target,    &rules->rule.check,  &rules->rule.method,
+                            &rules->setup,          &rules->setup_when,  &rules->folder,
+                            &rules->message,        &rules->confine,     &rules->confine_read,
+                            &rules->confine_write,  &rules->confine_env, &rules->guard,
+                            &rules->guard_existing, &rules->from,        &rules->via};
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        *texts[i] = st_arena_text(&rules->texts, st_str_of(*texts[i]));
+        out_need_memory(*texts[i] != NULL);
+    }
+    if (task == NULL || rules->from[0] == '\0')
+        return STRATA_OK;
+
+    strata_task t;
+    code = strata_task_get(s, task, &t);
+    rules->merges_source =
+        code == STRATA_OK && strncmp(t.key, ST_MERGE_KEY_PREFIX, strlen(ST_MERGE_KEY_PREFIX)) == 0;
+    return code;
+}
+
+void tree_rules_release(struct tree_rules *rules)
+{
+    st_arena_reset(&rules->texts);
+}
+
+uint64_t tree_rules_mark(const struct tree_rules *rules)
+{
+    const uint64_t sums[] = {st_checksum(rules->rule.check, strlen(rules->rule.check)),
+                             st_checksum(rules->setup, strlen(rules->setup)),
+                             st_checksum(rules->folder, strlen(rules->folder))};
+    uint64_t mark = st_checksum(sums, sizeof sums);
+    if (!rules->confines)
+        return mark;
+
+    const char *const limits[] = {rules->confine, rules->confine_read, rules->confine_write,
+                                  rules->confine_env};
+    for (size_t i = 0; i < sizeof limits / sizeof *limits; i++)
+        mark = 31 * mark + st_checksum(limits[i], strlen(limits[i]));
+    return mark;
+}
+
+struct st_pathname tree_start_dir(const char *tree, const struct tree_rules *rules)
+{
+    struct st_pathname dir = st_path_in(tree, "%s", rules->folder);
+    if (rules->folder[0] == '\0')
+        (void)snprintf(dir.text, sizeof dir.text, "%s", tree);
+    return dir;
+}

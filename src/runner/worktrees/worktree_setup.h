@@ -1,0 +1,153 @@
+/*
+ * worktree_setup.h - makes a work tree fit for work: that of a task, of a check, or of a trial.
+ *
+ * Git checks out only what is committed, but a project needs more: packages, a file such as .env, the
+ * folder of its hooks. All trees get that here, in one way. So a check that passes for the agent also
+ * passes for the lander.
+ *
+ * The trees lie outside the project. Tools look for packages in the directories above, so a tree inside
+ * it would borrow the person's, and a check would test the person's files instead of the result. For the
+ * same reason, the environment must not point into the person's tree.
+ */
+#ifndef ST_TREE_PREPARE_H
+#define ST_TREE_PREPARE_H
+
+#include "runner/worktrees/worktree_call.h"
+
+/* --- worktree_rules.c ----------------------------------------------------------------------------- */
+
+struct task_trees {
+    char root[STRATA_PATH_SIZE]; /* the person's work tree */
+    struct st_pathname dir;      /* has all of Strata's trees for this workspace */
+};
+
+/* False: the user has no home directory. */
+bool task_trees_find(struct host *h, struct task_trees *trees);
+
+/* A copy of a task's rule of landing. "" when there is nothing; see strata_landing_settings. */
+struct tree_rules {
+    strata_landing_rule rule;
+    const char *setup, *setup_when, *folder, *message;
+    unsigned check_retries, check_jobs;
+    bool confines;
+    const char *confine, *confine_read, *confine_write, *confine_env;
+    const char *guard, *guard_existing;
+    const char *from, *via;
+    bool auto_merge;
+    unsigned open_requests; /* with the default filled in */
+    bool merges_source;     /* the task merges `from` into the target */
+    bool setup_runs_once;   /* in a tree, so only a fresh tree can get it again */
+    struct st_arena texts;
+};
+
+#define TREE_RULE_LACKING_HINT                                                                     \
+    "`strata rules` shows what is missing. A person gives each part on this machine: strata "      \
+    "rules "                                                                                       \
+    "--land BRANCH --check COMMAND, with --setup, --setup-when, --folder, --message, --confine, "  \
+    "--guard, --from, --via and --auto-merge if the "                                              \
+    "rule has them"
+
+/* Replaces *rules, which is zeroed or was read before. `task` NULL: the workspace's. `run_setup` is the
+ * value of `run --setup`, or NULL; it takes the place of the rule's. Returns a code. */
+int tree_rules_read(strata *s, const char *task, const char *run_setup, struct tree_rules *rules);
+void tree_rules_release(struct tree_rules *rules);
+/* Differs for rules under which the same files may pass or fail differently. */
+uint64_t tree_rules_mark(const struct tree_rules *rules);
+/* Where the agent, the set-up and the check start. A task may have removed it. */
+struct st_pathname tree_start_dir(const char *tree, const struct tree_rules *rules);
+
+/* --- worktree_setup.c --------------------------------------------------------------------------- */
+
+/* Call it between `git worktree add --no-checkout` and the checkout. A new tree inherits a sparse
+ * checkout, unless it `is_full`. */
+void tree_before_checkout(const char *tree, bool is_full);
+
+/* All is borrowed. */
+struct tree_preparation {
+    struct tree_caller *caller;
+    const char *root, *tree;
+    const struct tree_rules *rules;
+    struct st_str included; /* from tree_list_included() */
+    bool gets_hooks;        /* commits will be made there */
+    /* Without rules->setup_when, the set-up runs again if this text differs. NULL: it always does. */
+    const char *version;
+    /* Runs rules->setup in `dir`, and returns whether it has passed. NULL: `caller` runs it. */
+    bool (*run_setup)(void *arg, const char *dir);
+    void *arg;
+};
+
+enum tree_prepared { TREE_PREPARED, TREE_SETUP_FAILED, TREE_TROUBLE };
+
+/* Whether tree_prepare() would run the set-up. */
+bool tree_setup_is_due(const struct tree_preparation *p);
+bool tree_has_had_setup(const char *tree);
+/* What the set-up has made is gone, so it is due again. */
+void tree_setup_forget(const char *tree);
+
+/* Copies the ignored files that the tree needs, and runs the set-up if it is due. The tree must have no
+ * uncommitted work, because changes to committed files are undone; an open merge stays as it is. Unless there is
+ * trouble, caller->out then lists the new files that Git does not ignore, each with a NUL behind it.
+ * caller->error has the reason of a failure. */
+enum tree_prepared tree_prepare(const struct tree_preparation *p);
+
+/* --- worktree_copy.c ------------------------------------------------------------------------------ */
+
+#define TREE_INCLUDE_FILE ".worktreeinclude"
+
+/* Appends the person's files that .worktreeinclude names, each with a NUL behind it. Needs no tree. */
+bool tree_list_included(const struct tree_preparation *p, struct st_buf *names);
+
+/* Such a list, as the keys of a new object. */
+json_t *tree_name_set(struct st_str names);
+void tree_name_set_add(json_t *set, const char *name);
+
+/* Both copy from the person's tree, and set *copied if they have copied a file. */
+bool tree_copy_included(const struct tree_preparation *p, bool *copied);
+bool tree_copy_hooks(const struct tree_preparation *p, bool *copied);
+
+/* --- worktree_conflicts.c ------------------------------------------------------------------------- */
+
+/* `names` is empty, and gets the files that are in conflict. */
+bool tree_conflicts_save(const struct tree_preparation *p, struct st_buf *names);
+bool tree_conflicts_restore(const struct tree_preparation *p, struct st_str names);
+
+/* --- worktree_environment.c ----------------------------------------------------------------------- */
+
+#define TREE_VARIABLES_MAX 80
+
+/* For all that runs in a tree; see st_process.environment. */
+struct tree_environment {
+    const char *list[TREE_VARIABLES_MAX + 1];
+    size_t count;
+    struct st_arena texts;
+};
+
+/* Replaces *environment, which is zeroed or was made before. With a set-up, it removes what points into
+ * the person's tree. */
+void tree_environment_make(struct host *h, const struct task_trees *trees,
+                           const struct tree_rules *rules, struct tree_environment *environment);
+/* The setting is borrowed. */
+void tree_environment_add(struct tree_environment *environment, const char *setting);
+/* For a Git that knows no name. `author` is "GIT_AUTHOR_NAME=...", and is borrowed; NULL: Strata. */
+void tree_environment_add_identity(struct tree_environment *environment, const char *author);
+void tree_environment_release(struct tree_environment *environment);
+
+/* The search paths from which a rule with a set-up removes entries: "PATH,
+ * VIRTUAL_ENV", or NULL. See host_format(). */
+const char *tree_own_variables(struct host *h, const struct task_trees *trees);
+/* Says how commands in a tree would reach the person's files, and what to do. NULL: they would not.
+ * See host_format(). */
+const char *tree_borrowing(struct host *h, const struct task_trees *trees,
+                           const struct tree_rules *rules);
+void tree_warn_of_borrowing(struct host *h, const struct task_trees *trees,
+                            const struct tree_rules *rules);
+
+/* --- worktree_slot.c ------------------------------------------------------------------------------ */
+
+/* "STRATA_SLOT=N", with the lowest number from 1 that no other process of this user has. This process
+ * keeps it until tree_slot_release(). If there is no place to agree on numbers, the text removes the
+ * variable. */
+const char *tree_slot_setting(void);
+void tree_slot_release(void);
+
+#endif

@@ -1,0 +1,219 @@
+/* test_lib_saves.c - saves without hooks, kills, and the names that a tracked directory skips. */
+#include "support/file_tools.h"
+
+#include "api/files/tracked_base.h"
+#include "api/files/tracked_names.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#define DAY_MS (INT64_C(24) * 3600 * 1000)
+
+/* Both directories have one name, as OpenClaw's have. So have their writers. */
+#define A "a/work"
+#define B "b/work"
+
+static void receive(const char *to, const char *from)
+{
+    files_update_by(from);
+    world_merge(to, from);
+    files_update_by(to);
+}
+
+static void share(const char *text)
+{
+    world_init("box");
+    world_init("pi");
+    world_run("rm -rf a b && mkdir a b && mv box " A " && mv pi " B);
+    file_put_text(world_path(A "/M.md"), text);
+    for (int i = 0; i < 2; i++) {
+        strata *s = world_open(i == 0 ? A : B, "ann");
+        ok(s, strata_track(s, "./"));
+        strata_close(s);
+    }
+    receive(B, A);
+}
+
+static size_t listed_count(void)
+{
+    strata *s = world_open(B, "ann");
+    size_t count = world_pending(s, STRATA_PENDING_UNSEEN, NULL);
+    strata_close(s);
+    return count;
+}
+
+static void save_gives(const char *saved, const char *result, size_t listed)
+{
+    file_put_text(world_path(B "/M.md"), saved);
+    files_update_by(B);
+    char *text = file_get(world_path(B "/M.md"));
+    assert_string_equal(text, result);
+    free(text);
+    assert_int_equal(listed_count(), listed);
+}
+
+static void test_guesses(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *arrives, *saved, *result; /* NULL: as saved */
+        size_t listed;
+    } rows[] = {
+        /* Additions stay. */
+        {"idle\npaid\n", "idle\ntea\n", "idle\npaid\ntea\n", 1},
+        {"idle\npaid\n", "busy\n", "busy\npaid\n", 1},
+        {"idle\n- 2026-01-05 10:01 ok\n", "idle\n- 2026-01-05 10:02 hi\n",
+         "idle\n- 2026-01-05 10:01 ok\n- 2026-01-05 10:02 hi\n", 1},
+        {"idle\n## Invoice 7\npaid\n", "idle\n## Invoice 8\npaid\n",
+         "idle\n## Invoice 7\npaid\n## Invoice 8\npaid\n", 1},
+        /* Replacements, corrections and plain removals win. */
+        {"running\n", "idle\n", NULL, 1},
+        {"running\n", "failed\ntea\n", NULL, 1},
+        {"idle\n- [ ] pay the invoice\n", "idle\n- [x] pay the invoice\n", NULL, 1},
+        {"idle\npaid\n", "idle\n", NULL, 1},
+        {"idle\ncall\npaid\n", "idle\ntea\npaid\n", NULL, 1},
+        {"idle\n{\npaid\n}\n", "idle\n{\ntea\n}\n", NULL, 1},
+        {"idle\n", "busy\n", NULL, 1},
+        /* The save shows that its writer has read the new lines. */
+        {"idle\npaid\n", "idle\npaid\ntea\n", NULL, 0},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        share("idle\n");
+        world_clock_ms += i == 1 ? DAY_MS : 0; /* so that changing "idle" is no second guess */
+        file_put_text(world_path(A "/M.md"), rows[i].arrives);
+        receive(B, A);
+        save_gives(rows[i].saved, rows[i].result != NULL ? rows[i].result : rows[i].saved,
+                   rows[i].listed);
+    }
+}
+
+static void test_recent_counts_from_the_arrival(void **state)
+{
+    (void)state;
+    share("idle\n");
+    file_put_text(world_path(A "/M.md"), "idle\npaid\n");
+    files_update_by(A);
+    world_clock_ms += DAY_MS;
+    receive(B, A);
+    save_gives("idle\ntea\n", "idle\npaid\ntea\n", 1);
+
+    world_clock_ms += 2 * (int64_t)ST_RECENT_MS;
+    save_gives("idle\ncoffee\n", "idle\ncoffee\n", 1);
+}
+
+static void update_b(void)
+{
+    files_update_by(B);
+}
+
+/* The update records an edit, deletes a file and creates one. Then the writer takes its edit back. */
+static void test_killed_at_each_step(void **state)
+{
+    (void)state;
+    bool died = true;
+    for (uint64_t strike = 1; died; strike++) {
+        share("idle\n");
+        file_put_text(world_path(A "/old.md"), "moved\n");
+        receive(B, A);
+        world_run("mv " A "/old.md " A "/new.md");
+        files_update_by(A);
+        world_merge(B, A);
+        file_put_text(world_path(B "/M.md"), "idle\nmistake\n");
+        died = world_killed(update_b, strike, 0);
+
+        file_put_text(world_path(B "/M.md"), "idle\n");
+        receive(A, B);
+        assert_true(!file_has(world_path(B "/M.md"), "mistake") || listed_count() > 0);
+        assert_int_equal(access(world_path(B "/old.md"), F_OK), -1);
+        file_must_have(world_path(B "/new.md"), "moved\n");
+        world_run("diff -r -x .strata " A " " B);
+    }
+}
+
+static void saves_at_the_last_moment(const char *from)
+{
+    if (strstr(from, "/M.md") != NULL)
+        file_put_text(from, "idle\nlate\n");
+}
+
+static void test_saved_while_it_is_deleted(void **state)
+{
+    (void)state;
+    share("idle\n");
+    world_run("rm " A "/M.md");
+    world_before_rename = saves_at_the_last_moment;
+    receive(B, A);
+    world_before_rename = NULL;
+    receive(A, B);
+    file_must_have(world_path(A "/M.md"), "idle\nlate\n");
+    world_run("diff -r -x .strata " A " " B);
+}
+
+static void test_names(void **state)
+{
+    (void)state;
+    static const char *const skipped[] = {
+        "../a.md",          "x/../../a.md",         "/etc/a.md",          "x//a.md",
+        ".git/a.md",        "x/.mcp.json",          "Node_Modules/",      "x/site-packages/a.txt",
+        "PACKAGE.JSON",     "requirements-dev.txt", "CMakeLists.txt",     "openclaw.json",
+        "hooks/x/HOOK.md",  "docker-compose.yml",   "credentials/x.json", "secrets.md",
+        "gmail_token.json", "client_secret_1.json", "auth-profiles.json", "api-key.txt"};
+    static const char *const shared[] = {
+        "MEMORY.md",   "memory/",          "memory/heartbeat-state.json",
+        "auth.md",     "token-usage.json", "monkey.txt",
+        "authors.csv", "requirements.md",  "life/areas/x/items.json"};
+    for (size_t i = 0; i < sizeof skipped / sizeof *skipped; i++)
+        if (st_name_skip_reason(skipped[i]) == NULL)
+            fail_msg("%s is shared", skipped[i]);
+    for (size_t i = 0; i < sizeof shared / sizeof *shared; i++)
+        if (st_name_skip_reason(shared[i]) != NULL)
+            fail_msg("%s is skipped", shared[i]);
+}
+
+/* Changes bytes of the list and of the marks at random. The update may fail, but must not crash. */
+static void test_damaged_lists_and_marks(void **state)
+{
+    (void)state;
+    share("idle\n");
+    strata *s = world_open(B, "ann");
+    ok(s, strata_file_seen(s, "M.md"));
+    strata_close(s);
+
+    char marks[64];
+    snprintf(marks, sizeof marks, "views/marks/%016llx",
+             (unsigned long long)st_checksum("M.md", 4));
+    const char *names[] = {"views/tracked", marks};
+    char *texts[] = {file_get(world_file(B, names[0])), file_get(world_file(B, names[1]))};
+    static const char bytes[] = "\t\n -@,:/909wpf\xff";
+    uint64_t seed = 7;
+    for (int round = 0; round < 400; round++) {
+        char *place = texts[round % 2] + world_random(&seed) % strlen(texts[round % 2]),
+             was = *place;
+        *place = bytes[world_random(&seed) % (sizeof bytes - 1)];
+        for (int i = 0; i < 2; i++)
+            file_put_text(world_file(B, names[i]), texts[i]);
+        *place = was;
+
+        file_put_text(world_path(B "/M.md"), "idle\ntea\n");
+        s = world_open(B, "ann");
+        (void)strata_files_update(s, 0, NULL);
+        strata_close(s);
+        file_must_have(world_path(B "/M.md"), "tea\n");
+    }
+    free(texts[0]);
+    free(texts[1]);
+}
+
+int main(void)
+{
+#define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
+    const struct CMUnitTest tests[] = {
+        TEST(test_guesses),
+        TEST(test_recent_counts_from_the_arrival),
+        TEST(test_killed_at_each_step),
+        TEST(test_saved_while_it_is_deleted),
+        TEST(test_names),
+        TEST(test_damaged_lists_and_marks),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

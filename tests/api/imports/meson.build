@@ -1,0 +1,2 @@
+# The tests of src/api/imports/.
+command_tests += {'import-plans': files('second_import.bats')}

@@ -1,0 +1,14 @@
+subdir('facts')
+subdir('coordination')
+subdir('tasks')
+subdir('imports')
+subdir('recurring')
+subdir('landing')
+subdir('files')
+subdir('storage')
+subdir('cluster')
+
+library_tests += {'lib-handles': files('test_lib_handles.c')}
+library_tests += {'lib-kill': files('test_lib_kill.c')}
+library_tests += {'lib-merge': files('test_lib_merge.c')}
+library_tests += {'lib-version': files('test_lib_version.c')}

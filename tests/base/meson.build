@@ -1,0 +1,3 @@
+subdir('pure')
+subdir('os')
+subdir('git')

@@ -1,0 +1,1 @@
+core_tests += {'test_base': files('test_base.c')}

@@ -1,0 +1,15 @@
+command_tests += {'markdown-plans': files('plans.bats')}
+command_tests += {'markdown-views': files('views.bats')}
+command_tests += {'task-lists-holds': files('holds.bats')}
+command_tests += {'task-lists-plain_lines': files('plain_lines.bats')}
+command_tests += {'task-lists-tools': files('tools.bats')}
+
+test('markdown-reformatted', executable('test_reformatted', 'test_reformatted.c', 'reformat.c', dependencies: library_test),
+  suite: 'long', timeout: 600)
+test('markdown-formatters', files('formatters.sh'), args: meson.project_build_root() / 'formatters',
+  env: cli_env, depends: strata, suite: 'long', timeout: 600)
+long_tests += ['markdown-views']
+
+command_tests += {'task-lists-structure': files('structure.bats')}
+command_tests += {'task-lists-texts': files('texts.bats')}
+command_tests += {'task-lists-random': files('random_plans.py')}

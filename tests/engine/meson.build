@@ -1,0 +1,8 @@
+subdir('core')
+subdir('eventual')
+subdir('causal')
+subdir('store')
+subdir('strong')
+subdir('merge')
+subdir('markdown')
+subdir('sync')

@@ -1,0 +1,2 @@
+subdir('rules')
+subdir('ledger')

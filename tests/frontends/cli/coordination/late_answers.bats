@@ -1,0 +1,23 @@
+#!/usr/bin/env bats
+# late_answers.bats - the ledger grants or renews a lease, but its answer comes too late.
+
+load ../../../support/helpers
+
+setup() {
+    program_alone
+    in_workspace
+    export STRATA_SLOW_DISK=$PWD/slow
+    STRATA=$STRATA_MORTAL
+}
+
+@test "a renewal that succeeds after the watchdog has struck does not hide the loss" {
+    try 113 lock db --ttl 3s -- sh -c 'trap "rm slow; exit 0" TERM; touch slow; sleep 60 & wait'
+}
+
+@test "a command does not start if its term was over before the grant arrived" {
+    strata lock acquire other
+    touch slow
+    (if eventually test -s slow; then sleep 0.3; fi; rm slow) 3>&- &
+    echo '#!/no/such/shell' >broken && chmod +x broken # any start would be reported
+    try 113 lock db --ttl 200ms -- ./broken
+}

@@ -1,0 +1,269 @@
+#!/usr/bin/env bats
+# saves.bats - what hooks and read marks make of a save. api/files/test_lib_saves.c has the guesses.
+
+load ../../../support/helpers
+load ../../../support/shared_directory
+
+setup_file() {
+    make_hub
+}
+
+setup() {
+    two_clones
+    put a/M.md idle 8080
+    share ./
+}
+
+# hook NAME TOOL [TEXT]: of one session on b, about $FILE or M.md
+hook() {
+    jq -n --arg cwd "$PWD/b" --arg path "${FILE:-M.md}" --arg tool "$2" --arg text "${3:-}" \
+        '{session_id: "s1", cwd: $cwd, tool_name: $tool, tool_input: {path: $path, content: $text}}' |
+        on b hook "$1" --client openclaw
+}
+
+# saves TOOL LINE...: a sync records it before the tool's second hook comes
+saves() {
+    local text
+    printf -v text '%s\n' "${@:2}"
+    hook pre-tool "$1" "$text"
+    put "b/${FILE:-M.md}" "${@:2}"
+    syncs b
+    hook post-tool "$1" "$text"
+}
+
+arrives() {
+    put a/M.md "$@"
+    syncs a b
+}
+
+@test "with hooks, lines that the agent never read outlast its writes" {
+    hook post-tool read
+    arrives idle 8080 paid
+    saves write idle 9090
+    text_is b/M.md 'idle|9090|paid'
+    saves edit 9090 paid
+    saves write idle 8080
+    text_is b/M.md 'idle|8080|paid'
+    same "$(listed b)" ""
+    same "$(on b pending)" "nothing is pending"
+    has "$(on b blame M.md)" openclaw-1
+}
+
+@test "with hooks, an agent's saves of JSON follow each other, beside a key that it never read" {
+    put a/state.json '{"busy": 0}'
+    syncs a b
+    FILE=state.json
+    hook post-tool read
+    put a/state.json '{"busy": 0, "mail": 7}'
+    syncs a b
+    for value in 1 2 0; do
+        saves write "{\"busy\": $value}"
+        text_is b/state.json "{\"busy\": $value, \"mail\": 7}"
+    done
+    same "$(on b pending)" "nothing is pending"
+}
+
+@test "with hooks, a removal is taken as written" {
+    arrives idle 8080 paid
+    hook post-tool read
+    saves write idle 8080 tea
+    text_is b/M.md 'idle|8080|tea'
+    same "$(listed b)" ""
+}
+
+@test "an old read does not undo a later patch, or a save without hooks" {
+    hook post-tool read
+    arrives running 9090
+    saves edit idle 9090
+    text_is b/M.md 'idle|9090'
+    same "$(listed b)" ""
+    put b/M.md idle 8080 tea
+    syncs b
+    text_is b/M.md 'idle|8080|tea'
+}
+
+@test "a saved line that another writer had changed is listed with the whole save" {
+    hook post-tool read
+    arrives running 8080
+    saves write idle 8080 tea
+    syncs b a
+    text_is a/M.md 'running|8080|tea'
+    same "$(listed a)" 'idle|8080|tea'
+    has "$(on a status)" "unseen     1"
+    on a resolve --all --seen
+    syncs a b
+    same "$(listed b)" ""
+}
+
+@test "a line that arrives between a read and its hook does not count as read" {
+    hook pre-tool read
+    arrives idle 8080 paid
+    hook post-tool read
+    saves write idle 9090
+    text_is b/M.md 'idle|9090|paid'
+}
+
+@test "after a failed edit, the next save is not taken for that agent's" {
+    arrives idle 8080 paid
+    hook pre-tool edit
+    echo '{"session_id": "s1", "tool_name": "edit", "tool_input": {"path": "M.md"}, "error": "no match"}' |
+        on b hook post-tool --client openclaw
+    put b/M.md idle 8080 tea
+    syncs b
+    text_is b/M.md 'idle|8080|paid|tea'
+}
+
+@test "a write without a read lists what it removes" {
+    saves write idle quiet
+    text_is b/M.md 'idle|quiet'
+    same "$(listed b)" 8080
+    has "$(on b pending --unseen)" "M.md: openclaw-1"
+}
+
+@test "a read mark counts whichever process records the save, and only once" {
+    on b track --seen M.md --agent bob
+    arrives running 8080 paid
+    put b/M.md idle 8080 tea
+    syncs b
+    text_is b/M.md 'running|8080|paid|tea'
+    has "$(on b blame M.md | grep tea)" bob
+
+    put b/M.md idle 8080 tea
+    syncs b
+    text_is b/M.md 'idle|8080|tea'
+}
+
+@test "a status that is set back and committed at once is an edit" {
+    put b/M.md new
+    commit_all b
+    syncs b a
+    arrives running 8080
+    put b/M.md idle 8080
+    commit_all b
+    syncs b a
+    text_is a/M.md 'idle|8080'
+}
+
+@test "a row that has just arrived is corrected under its id, and kept beside another id" {
+    touch a/log.jsonl
+    syncs a b
+    put a/log.jsonl '{"id": 1, "status": "open"}'
+    syncs a b
+    put b/log.jsonl '{"id": 1, "status": "done"}'
+    syncs b a
+    text_is a/log.jsonl '{"id": 1, "status": "done"}'
+
+    echo '{"id": 2, "status": "open"}' >>a/log.jsonl
+    syncs a b
+    sed -i s/2/21/ b/log.jsonl
+    syncs b
+    same "$(jq .id b/log.jsonl | xargs)" "1 2 21"
+}
+
+@test "two rewrites of one entry each stay whole" {
+    arrives '## old' '' text paid
+    put b/M.md '## b' '' 'of b'
+    arrives '## a' '' 'of a' paid
+    has "$(paste -sd'|' b/M.md)" '## a||of a|paid'
+    has "$(paste -sd'|' b/M.md)" '## b||of b'
+}
+
+# --- with commits -----------------------------------------------------------------------------------
+
+with_records() {
+    on a sync origin --git-records --yes
+    on b sync origin --git-records --yes
+}
+
+publish() {
+    on a status
+    commit_all a
+    git -C a push -q
+}
+
+@test "a pulled text whose records came along is no edit, also if it moves lines" {
+    with_records
+    arrives '## 1' one paid '## 2' two paid '## 3' three paid
+    publish
+    git -C b pull -q
+    syncs b
+    put a/M.md '## 3' three paid '## 2' two paid '## 1' one paid
+    publish
+    git -C b pull -q
+    syncs b a
+    cmp a/M.md b/M.md
+    hasnt "$(on b history file:M.md)" "on b"
+}
+
+@test "a rebase does not repeat a recorded removal" {
+    with_records
+    publish
+    git -C b pull -q
+    put b/M.md 8080
+    syncs b a
+    commit_all b
+    arrives idle 8080 paid
+    publish
+    git -C b pull -q --rebase
+    git -C b push -q
+    git -C a pull -q
+    syncs b a
+    text_is a/M.md 'idle|8080|paid'
+}
+
+@test "Git merges JSON Lines of a tracked directory by their records" {
+    with_records
+    put a/log.jsonl '{"e": "one"}' '{"e": "two"}'
+    syncs a b
+    publish
+    sed -i s/one/uno/ b/log.jsonl
+    syncs b
+    commit_all b
+    git -C b pull -q --no-rebase --no-edit
+    syncs b
+    same "$(jq -r .e b/log.jsonl | xargs)" "uno two"
+}
+
+@test "commits that lag behind a deletion neither undo it nor block the next pull" {
+    with_records
+    put a/other.md one
+    publish
+    git -C b pull -q
+    echo paid >>a/M.md
+    put a/new.md one
+    publish
+    rm a/M.md a/new.md
+    echo two >>a/other.md
+    syncs a b
+    git -C b pull -q
+    syncs b a
+    same "$(echo ?/*.md)" "a/other.md b/other.md"
+
+    rm a/other.md
+    publish
+    git -C b pull -q
+    syncs b a
+    git -C b pull -q
+    same "$(echo ?/*.md)$(problems b)" "?/*.md"
+}
+
+@test "an autostash does not bring back a file that was staged and then deleted" {
+    with_records
+    put b/brief.md one
+    on b status
+    rm b/brief.md
+    on b status
+    publish
+    git -C b pull -q
+    [ ! -e b/brief.md ]
+}
+
+@test "a read mark covers the lines that its own command writes into the file" {
+    git -C b worktree add -q ../second
+    on second append M.md paid
+    on b track --seen M.md --agent bob
+    text_is b/M.md 'idle|8080|paid'
+    put b/M.md idle 8080 tea
+    on b status --agent bob
+    text_is b/M.md 'idle|8080|tea'
+}

@@ -1,0 +1,101 @@
+#!/usr/bin/env bats
+# help.bats - the order of the help, and the hints after common mistakes. STRATA: the program.
+# shellcheck disable=SC2154
+
+load ../../support/helpers
+
+setup() {
+    program_alone
+    in_workspace git
+}
+
+# Prints the first command of a group in `help --all`.
+first_of() { # first_of TITLE
+    strata help --all | grep -A1 -x "$1:" | tail -n 1 | cut -c3-20 | sed 's/ *$//'
+}
+
+@test "plain help has the commands of a night and its morning, in the order of use" {
+    try 0 help
+    same "$(awk '/^  / { print $1 }' <<<"$output" | head -n 12 | xargs)" \
+        "init plan import rules run status serve pending report show diff undo"
+}
+
+@test "help --all has each command in exactly one group" {
+    # The references of the man page come from the tables of commands, and not from the groups.
+    strata help --man strata | sed -n 's/^\.Xr strata-\([a-z-]*\) 1.*/\1/p' | sort >known
+    strata help --all | sed -n '/^Set up:/,/^Options of all/p' | grep '^  ' | cut -c3-20 |
+        sed 's/ *$//; s/ /-/' | sort >listed
+    [ -s known ]
+    diff known listed
+}
+
+@test "help --all begins each group with its usual command, and ends with the steps for programs" {
+    same "$(first_of "Let agents work through a plan")" run
+    same "$(first_of "Plan tasks")" add
+    same "$(first_of "Do nothing twice")" once
+    same "$(strata help --all | grep '^[A-Z].*:$' | grep -B1 '^Options of all' | head -n 1)" "Steps for programs:"
+}
+
+@test "help run gives the number of attempts in one place" {
+    try 0 help run
+    has "$output" "default: 3 for run"
+    hasnt "$output" "five attempts"
+}
+
+@test "run --budget with an amount shows how to set a budget, and starts nothing" {
+    strata add one
+    try 1 run --budget 20 -- touch ran
+    has "$stderr" "strata budget set llm 20 USD"
+    same "$output" ""
+    [ ! -e ran ]
+
+    try 1 run --budget llm -- touch ran
+    has "$stderr" "there is no budget 'llm'"
+    has "$stderr" "\`strata budget set\` makes one"
+
+    person 0 budget set llm 20 USD
+    try 0 run --budget llm -- touch ran
+    [ -e ran ]
+}
+
+@test "rules --land warns of a branch that does not exist" {
+    git checkout -q -b trunk
+    git -c user.name=Ann -c user.email=ann@example.org commit -q --allow-empty -m start
+    git branch other
+    git remote add origin "$PWD/nowhere"
+
+    person 0 rules --land mian
+    has "$output$stderr" "there is no branch mian"
+
+    for target in trunk other origin/night 0; do
+        person 0 rules --land "$target"
+        hasnt "$output$stderr" "no branch"
+    done
+}
+
+@test "reply to a task that asks nothing names comment, and reopen if it has failed" {
+    strata add one
+    try 1 reply 1 "use port 80"
+    has "$stderr" "strata comment 1 TEXT"
+    hasnt "$stderr" reopen
+
+    strata claim 1
+    strata fail 1 --reason "no port"
+    try 1 reply 1 "use port 80"
+    has "$stderr" "strata reopen 1"
+
+    try 1 reply 6 "use port 80"
+    has "$stderr" "strata inbox"
+}
+
+@test "help --all marks the commands that refuse an agent" {
+    strata help --all >all
+    for command in undo "landing retry" "landing add" "landing waive" "access grant" "access revoke"; do
+        has "$(grep "^  $command  " all)" "(people only)"
+    done
+}
+
+@test "the help says what --up-to begins with, and what uninit takes for work" {
+    has "$(strata help run | tr -s ' \n' ' ')" "the highest cost that this run has seen, so 0 at first"
+    has "$(strata help uninit | tr -s ' \n' ' ')" "Files that Git ignores do not count"
+}

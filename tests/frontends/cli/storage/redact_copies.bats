@@ -1,0 +1,125 @@
+#!/usr/bin/env bats
+# redact_copies.bats - a redaction reaches every copy, and no exchange undoes it.
+load ../../../support/helpers
+load secrets
+
+@test "merge-state carries the order, and the copy confirms it" {
+    leak
+    copy other
+    strata --dir ../other fact set own note "also $SECRET"
+    strata merge-state ../other
+    redact --json
+    json '.data.leftovers | map([.kind, .name]) == [["copy", "other"]]'
+    try 0 --dir ../other merge-state "$PWD"
+    has "$stderr" "was redacted"
+    strata merge-state ../other
+    clean . ../other
+    same "$(digest ../other)" "$(digest)"
+    same "$(ledger_head ../other)" "$(ledger_head)"
+    try 0 redact --json
+    json '.data.leftovers == []'
+    healthy ../other
+}
+
+@test "the records of a copy that was away never reach the disk with the value" {
+    strata fact set db port 1
+    copy away
+    strata --dir ../away fact set own note "also $SECRET"
+    leak
+    redact
+    STRATA_DIE_AT=append.published run -137 "$STRATA_MORTAL" merge-state ../away
+    has "$(strata fact get own note)" "also [redacted-"
+    clean .
+    strata --dir ../away merge-state "$PWD"
+    clean ../away
+}
+
+@test "a snapshot or a ledger that arrives later does not bring it back" {
+    leak
+    copy other
+    redact --dir ../other
+    strata fact set db later "$SECRET"
+    strata archive --older-than 0s
+    strata --dir ../other merge-state "$PWD"
+    clean ../other
+    effect later "$SECRET"
+    strata --dir ../other merge-state "$PWD"
+    clean ../other
+    strata merge-state ../other
+    clean .
+    same "$(ledger_head ../other)" "$(ledger_head)"
+}
+
+@test "two copies give the same order, and agree" {
+    leak
+    copy other
+    redact
+    redact --dir ../other
+    strata merge-state ../other
+    strata --dir ../other merge-state "$PWD"
+    same "$(digest ../other)" "$(digest)"
+    try 0 status --json
+    json '.data.pending == 0'
+}
+
+@test "sync carries the order; the remote is named, and can then drop the value" {
+    clones
+    leak
+    strata sync
+    strata --dir ../two fact set own note "also $SECRET"
+    strata --dir ../two sync
+    redact --json
+    json '.data.leftovers | any(.kind == "remote" and .name == "origin") and any(.kind == "repository")'
+    for dir in . ../two . ../two .; do
+        strata --dir "$dir" sync
+        clean "$dir/.git/strata"
+    done
+    same "$(digest ../two)" "$(digest)"
+    same "$(ledger_head ../two)" "$(ledger_head)"
+    for dir in ../hub . ../two; do
+        git -C "$dir" gc -q --prune=now
+        git -C "$dir" cat-file --batch --batch-all-objects >../objects
+        clean ../objects
+    done
+    try 0 redact --json
+    json '.data.leftovers == []'
+    git clone -q ../hub ../three
+    strata --dir ../three init
+    strata --dir ../three sync origin --yes
+    has "$(strata --dir ../three fact get own note)" "also [redacted-"
+}
+
+@test "a remote that never got the value is not named" {
+    clones
+    leak
+    redact --json
+    json '.data.leftovers | all(.kind == "copy")'
+    strata sync
+    git -C ../hub cat-file --batch --batch-all-objects >../objects
+    clean ../objects
+}
+
+@test "an earlier backup is named until it is replaced" {
+    leak
+    strata backup ../monday
+    redact --json
+    json '.data.leftovers | length == 1 and .[0].kind == "backup" and (.[0].name | endswith("/monday"))'
+    rm ../monday
+    strata backup ../monday
+    clean ../monday
+    try 0 redact --json
+    json '.data.leftovers == []'
+}
+
+@test "an order that is imported into another workspace does nothing there" {
+    leak
+    redact
+    strata export >../facts.jsonl
+    mkdir ../foreign
+    cd ../foreign
+    strata init --new
+    strata import ../facts.jsonl
+    strata fact set db word "$SECRET"
+    strata redact
+    same "$(strata fact get db word)" "$SECRET"
+}

@@ -1,0 +1,3 @@
+subdir('mcp')
+subdir('cli')
+subdir('serve')

@@ -1,0 +1,17 @@
+subdir('cluster')
+subdir('agents')
+subdir('exchange')
+
+command_tests += {'overview': files('overview.bats')}
+
+test('notify-answer', executable('test_notify_answer', 'test_notify_answer.c', '../../../src/frontends/serve/notify_answer.c',
+    '../../../src/base/os/utf8_snprintf.c',
+    include_directories: inc, dependencies: jansson))
+
+if is_variable('strata_serve')
+  command_tests += {'notify': files('notify.bats')}
+  long_tests += 'notify'
+
+  test('serve', files('node.sh'), args: 'server', env: cli_env, depends: programs, timeout: 300)
+  test('page', files('node.sh'), args: 'page', env: cli_env, depends: programs, suite: 'long', timeout: 600, priority: 70)
+endif

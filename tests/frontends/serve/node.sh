@@ -1,0 +1,37 @@
+#!/bin/sh
+# node.sh lint | format | compile FILE DIR | NAME [ARGUMENT...] - checks or lays out the JavaScript, compiles a
+# file of TypeScript, or runs NAME.js of this folder with the program $STRATA. First installs the
+# pinned tools, unless they are there.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+page=$here/../../../src/frontends/serve/dashboard
+tools=$here/node_modules
+
+# Tests start at the same time.
+(
+    if command -v flock >/dev/null; then flock 9; fi
+    cmp -s "$here/package-lock.json" "$tools/installed.json" && exit
+    npm ci --prefix "$here" --ignore-scripts --no-audit --no-fund --loglevel error
+    cp "$here/package-lock.json" "$tools/installed.json"
+) 9<"$here/package.json"
+
+layout() {
+    "$tools/.bin/prettier" "$1" --log-level warn --print-width 120 --single-quote --arrow-parens avoid \
+        "$page"/*.js "$page"/*.ts "$page"/*.css "$page"/*.json "$here"/*.js "$here/tsconfig.json"
+}
+
+name=$1
+shift
+case $name in
+format) layout --write ;;
+lint)
+    layout --check
+    "$tools/.bin/tsc" -p "$page"
+    "$tools/.bin/tsc" -p "$here"
+    ;;
+compile)
+    cd "$here" # where the types of Node.js are
+    "$tools/.bin/tsc" --strict --skipLibCheck --module nodenext --target es2022 --lib es2022 --types node --outDir "$2" "$1"
+    ;;
+*) exec node "$here/$name.js" "$@" ;;
+esac

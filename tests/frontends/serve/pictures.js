@@ -1,0 +1,47 @@
+// pictures DIRECTORY - the pictures of the README and the manual. The program draws them in Chromium.
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { browser, faults, newPage, visit } from './browser.js';
+import { story } from './story.js';
+import { STRATA, World } from './world.js';
+
+const DEMO_NIGHT = fileURLToPath(new URL('../../../scripts/demo-night.sh', import.meta.url));
+const directory = process.argv[2];
+const page = await newPage();
+
+/** The report after the night of `make demo`. */
+async function morning() {
+  const w = new World();
+  execFileSync(DEMO_NIGHT, [STRATA, w.home]);
+  w.dir = join(w.home, 'shop');
+  await w.serve();
+
+  await page.setViewportSize({ width: 1280, height: 900 });
+  await visit(page, w);
+  await page.keyboard.press('r');
+  await page.locator('.lane a').first().waitFor();
+  await page.locator('dialog').screenshot({ path: join(directory, 'morning.png'), animations: 'disabled' });
+  await w.stop();
+}
+
+/** The first screen of a busy workspace. */
+async function overview() {
+  const w = story();
+  await w.serve();
+
+  await page.setViewportSize({ width: 1280, height: 800 });
+  await visit(page, w);
+  await page.locator('.blame li').first().waitFor();
+  await page.locator('article [aria-disabled]').first().waitFor({ state: 'detached' });
+  await page.screenshot({ path: join(directory, 'page.png'), animations: 'disabled' });
+  await w.stop();
+}
+
+await morning();
+await overview();
+await browser.close();
+assert.deepEqual(faults, []);
+console.log(`the pictures are in ${directory}`);

@@ -1,0 +1,5 @@
+subdir('clients')
+subdir('worktrees')
+subdir('merge_queue')
+subdir('scheduler')
+subdir('planner')

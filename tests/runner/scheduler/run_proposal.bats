@@ -1,0 +1,159 @@
+#!/usr/bin/env bats
+# run_proposal.bats - the rule of landing that `run` proposes from a project's files.
+# shellcheck disable=SC2016,SC2154
+
+load ../../support/helpers
+load ../../support/run
+load ../../support/confined
+load run_terminal
+
+setup() {
+    in_landing_repository
+    person 0 rules --land 0 --check 0
+    add_tasks 1
+    agent 'echo work >"task-$T"'
+}
+
+PACKAGE='{"name": "p", "version": "1.0.0", "scripts": {"test": "node -e 0"}}'
+MAKEFILE=$'test:\n\ttouch "$$TOP/checked"'
+
+project() { # project [FILE TEXT]...
+    while [ $# -gt 0 ]; do
+        mkdir -p "$(dirname "$1")"
+        echo "$2" >"$1"
+        shift 2
+    done
+    git add -A
+    git commit -qm project
+}
+
+proposes() { # proposes WORDS...
+    local words
+    answering n 0 run --try -- true
+    for words; do
+        [[ $output == *"$words"* ]] || { echo "no '$words' in: $output"; return 1; }
+    done
+}
+
+has_no_rule() {
+    try 0 run --try -- true
+    [[ $output == *"without rules of landing"* ]]
+}
+
+@test "after a yes, the rule is set, and the run lands by it" {
+    project Makefile "$MAKEFILE"
+    answering y 0 run -- "$TOP/agent"
+    [[ $output == *"--land    main"*"--check   make test"*"[y/N]"* ]]
+    [ -e "$TOP/checked" ]
+    git cat-file -e main:task-1
+
+    answering y 0 run --try -- true
+    [[ $output != *"[y/N]"* ]]
+}
+
+@test "a second question offers confinement" {
+    needs_bubblewrap
+    project Makefile "$MAKEFILE"
+    answering $'y\ny' 0 run --try -- true
+    [[ $output == *"Confine them? [y/N]"*"bubblewrap confines commands"* ]]
+    strata rules | grep -F 'confine: bubblewrap'
+}
+
+@test "a check comes with guards, also for the names that its tool would read first" {
+    project Makefile "$MAKEFILE"
+    proposes "--guard   Makefile GNUmakefile" " .husky " " .claude " "--guard-existing test tests"
+
+    agent 'printf "test:\n" >GNUmakefile'
+    answering y 1 run -- "$TOP/agent"
+    has "$output" "task 1 touches guarded files: GNUmakefile"
+}
+
+@test "a no and the end of input set nothing, and run nothing" {
+    project Makefile "$MAKEFILE"
+    proposes "make test" "If you say no, all jobs share this directory"
+    person 0 run -- "$TOP/agent"
+    [[ $output == *"[y/N]"*"all jobs share this directory"* ]]
+    has_no_rule
+    [ ! -e "$TOP/checked" ]
+}
+
+@test "a minute without an answer means no" {
+    project Makefile "$MAKEFILE"
+    not_answering 0 run -- "$TOP/agent"
+    states_are "done"
+    has_no_rule
+}
+
+@test "only a person is asked, and not with --dry-run, --json or --quiet, or beside a channel's rule" {
+    project Makefile "$MAKEFILE"
+    answering y 0 run --dry-run -- true
+    answering y 0 run --try --json -- true
+    answering y 0 run --try --quiet -- true
+    CLAUDECODE=1 answering y 0 run --try -- true
+    try 0 run --try -- true <<<y
+    has_no_rule
+
+    person 0 rules --channel docs --land main
+    answering y 0 run --try -- true
+    [[ $output != *"[y/N]"* ]]
+}
+
+@test "Node: a real test script, and the lock file's tool" {
+    project package.json '{"scripts": {"test": "echo \"Error: no test specified\" && exit 1"}}'
+    proposes "No tests were found"
+    project package.json "$PACKAGE"
+    touch package-lock.json # a fresh tree would lack it
+    proposes "npm install --no-package-lock" "npm test"
+    project package-lock.json '{}'
+    proposes "npm ci"
+    project yarn.lock ''
+    proposes "yarn install --frozen-lockfile" "yarn test"
+    project pnpm-lock.yaml ''
+    proposes "pnpm install --frozen-lockfile" "pnpm test"
+}
+
+@test "Node: a package of a workspace gets the workspace's tool, unless it has its own lock file" {
+    project packages/a/package.json "$PACKAGE" package.json '{"workspaces": ["packages/*"]}' package-lock.json '{}'
+    cd packages/a
+    proposes "--folder  packages/a" "npm ci --include-workspace-root"
+    project ../../pnpm-workspace.yaml 'packages: ["packages/*"]' ../../pnpm-lock.yaml ''
+    proposes "--folder  packages/a" "pnpm install --frozen-lockfile"
+    project yarn.lock ''
+    proposes "yarn install"
+}
+
+@test "Python: a venv of the tree's own, or uv" {
+    project tests/test_a.py 'def test_a(): pass' requirements.txt six
+    proposes "python3 -m venv .venv && .venv/bin/pip install pytest -r requirements.txt" ".venv/bin/python -m pytest"
+    project pyproject.toml $'[project]\n[project.optional-dependencies]\ntests = ["mock"]'
+    proposes "pytest -e '.[tests]' -r"
+    project uv.lock ''
+    proposes "uv sync" "uv run"
+}
+
+@test "Make only with a target for tests; CMake, Go and Cargo" {
+    project Makefile $'test := 1\nall:'
+    proposes "No tests were found"
+    project Makefile 'check: all'
+    proposes "make check"
+    project CMakeLists.txt ''
+    proposes "cmake -S . -B .build" "ctest --test-dir .build"
+    project go.mod ''
+    proposes "go test ./..."
+    project Cargo.toml ''
+    proposes "cargo test"
+}
+
+@test "a subfolder with a project, commitlint, and --setup" {
+    project web/Makefile "$MAKEFILE" docs/page text Makefile 'check:' commitlint.config.js 'export default {}'
+    cd docs
+    proposes "make check"
+    [[ $output != *--folder* ]]
+
+    cd ../web
+    answering y 0 run --try --setup 'touch prepared' -- true
+    [[ $output == *"--folder  web"*"--setup   touch prepared"*"--message feat: {{subject}}"* ]]
+    [ -e "$TOP/checked" ]
+    try 0 rules
+    [[ $output == *"touch prepared"* ]]
+}

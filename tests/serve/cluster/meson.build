@@ -1,2 +1,0 @@
-test('explore-members', executable('explore_members', 'explore_members.c', '../../../src/serve/cluster/member_choice.c',
-    include_directories: inc), timeout: 300)

@@ -1,3 +1,0 @@
-subdir('system')
-subdir('log')
-subdir('index')
