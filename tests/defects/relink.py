@@ -88,6 +88,11 @@ class Build:
         link = list(self.links[program])
         link[link.index("-o") + 1] = str(output)
 
+        # LLD links in less than half the time. It gives --wrap a wider meaning, so such programs keep their linker.
+        wraps = any("--wrap" in word for word in link)
+        if shutil.which("ld.lld") and not wraps:
+            link.append("-fuse-ld=lld")
+
         # An explorer goes through millions of states, so it gains more from optimising than that costs.
         optimised = output.name.startswith("explore")
 

@@ -17,8 +17,18 @@ choose_jq() {
 }
 [ -n "${STRATA_JQ_CHOSEN:-}" ] || choose_jq
 
+# Bats notes the call stack before every command, because bash 4 gives wrong lines afterwards. That costs more than
+# most commands of Strata. So with a newer bash, it notes the stack only when a command has failed.
+trace_only_failures() {
+    [ "${BASH_VERSINFO[0]}" -ge 5 ] && [ "${BATS_TRACE_LEVEL:-0}" -eq 0 ] || return 0
+    declare -F bats_debug_trap bats_error_trap >/dev/null || return 0
+    trap - DEBUG
+    trap 'bats_error_trap; bats_debug_trap "$BASH_SOURCE"' ERR
+}
+
 # the first lines of every setup: the program by its full path, and nothing of the caller's world
 program_alone() {
+    trace_only_failures
     case $STRATA in
     /*) ;;
     *) STRATA=$PWD/${STRATA:?path of the program} ;;
