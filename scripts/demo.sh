@@ -14,12 +14,9 @@ sample=$(find "${STRATA_SHARED:-../shared}/data/knowledge-graph" -name '*.jsonl'
     head -n 1)
 
 ./scripts/deps.sh build
-if ! { ./scripts/setup.sh "$build" && ninja -C "$build" strata fleet; } >"$build.log" 2>&1; then
-    cat "$build.log" >&2
-    echo "demo.sh: the build failed" >&2
-    exit 1
-fi
-rm -f "$build.log"
+[ -x "$build/strata" ] || echo "The first build takes a few minutes."
+./scripts/setup.sh "$build"
+ninja -C "$build" strata fleet
 
 rm -rf "$dir"
 mkdir -p "$dir/here"

@@ -29,6 +29,14 @@ if [ ! -f "$dir/build.ninja" ] && [ -n "$(missing)" ]; then
     fi
 fi
 
+# Ubuntu 22.04 has Meson 0.61.
+meson_version=$(meson --version)
+if [ "${meson_version%%.*}" = 0 ]; then
+    echo "setup.sh: the build needs Meson 1.0 or later, and this is $meson_version. Run this, and then make again:" >&2
+    echo "    sudo apt-get install pipx && pipx install meson && export PATH=\"\$HOME/.local/bin:\$PATH\"" >&2
+    exit 1
+fi
+
 lab=false
 if pkg-config --exists cmocka && command -v bats >/dev/null; then
     lab=true
@@ -38,4 +46,5 @@ if [ ! -f "$dir/build.ninja" ]; then
 elif [ $# -gt 0 ] || ! meson introspect "$dir" --buildoptions |
     tr '{' '\n' | grep '"name": "lab"' | grep -q "\"value\": $lab"; then
     meson configure "$dir" "-Dlab=$lab" "$@"
+    ninja -C "$dir" --quiet build.ninja
 fi

@@ -49,4 +49,16 @@ configure() {
     configure
     [ "$status" -eq 1 ]
     [[ $output == *"brew install meson"*"still lacks: meson ninja"* ]]
+    [[ $output == *"libmicrohttpd gnutls node && npm ci --prefix src/frontends/serve"* ]]
+}
+
+@test "with the Meson of Ubuntu 22.04, a user learns how to get a newer one" {
+    for name in cc ninja pkg-config; do
+        program $name 'exit 0'
+    done
+    program meson 'echo 0.61.2'
+
+    configure
+    [ "$status" -eq 1 ]
+    [[ $output == *"this is 0.61.2"*"pipx install meson"* ]]
 }
