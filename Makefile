@@ -3,18 +3,17 @@ BUILD ?= build
 MESON_ARGS ?=
 # With SMALL=1, judges, soak, fuzz, bench, experiment and coverage only show that they still build and start. CI runs that.
 SMALL ?=
-# Many tests wait, so several run on each processor.
-TESTS_PER_PROCESSOR = 3
-RUN_TESTS = meson test --print-errorlogs --timeout-multiplier 2 \
-    --num-processes $$(($(TESTS_PER_PROCESSOR) * $$(getconf _NPROCESSORS_ONLN)))
 # These tests compile programs with the flags of the usual build, so other builds leave them out.
 OWN_PROGRAMS_OUT = --no-suite defects --no-suite proof
 
-.PHONY: all demo check check-long check-all check-dist dist judges soak proof screenshots pictures bench asan tidy fuzz format \
+.PHONY: all test-programs demo check check-long check-all check-dist dist judges soak proof screenshots pictures bench asan tidy fuzz format \
     lint manual install coverage experiment uninstall clean
 
 all:
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
+	ninja -C $(BUILD) product
+
+test-programs: all
 	ninja -C $(BUILD)
 
 demo:
@@ -23,19 +22,18 @@ demo:
 check:
 	./scripts/deps.sh check
 	$(MAKE) all
-	$(RUN_TESTS) -C $(BUILD) --no-suite long --no-suite defects
+	./scripts/test.sh $(BUILD) quick
 
-# The tests that `check` leaves out. CI runs both. Their clusters time out on a crowded machine, so fewer run at once.
-check-long: TESTS_PER_PROCESSOR = 2
+# The tests that `check` leaves out. CI runs both.
 check-long:
-	./scripts/deps.sh check
-	$(MAKE) all
-	$(RUN_TESTS) -C $(BUILD) --suite long --suite defects --logbase testlog-long
+	./scripts/deps.sh check-long
+	$(MAKE) test-programs
+	./scripts/test.sh $(BUILD) long
 
 # Also on etcd, on the portable and the static build, and the files of a release. The soak cannot shift a static
 # program's clock, and four tests of the page are skipped for the same reason.
 check-all: check check-long check-dist
-	STRATA_BOTH_ENGINES=1 meson test -C $(BUILD) --print-errorlogs --suite on-etcd
+	meson test -C $(BUILD) --print-errorlogs --suite on-etcd
 	STRATA_ALL_FAULTS=1 meson test -C $(BUILD) --print-errorlogs faults
 	$(MAKE) all BUILD=$(BUILD)-portable MESON_ARGS=-Dportable=true
 	meson test -C $(BUILD)-portable --print-errorlogs $(OWN_PROGRAMS_OUT)
@@ -60,8 +58,8 @@ judges: all
 # It takes an hour, or SECONDS, after 10,000 seeds of the simulator.
 # `make check-long` runs a round of each soak, so the small version only starts them.
 soak:
-	./scripts/deps.sh check
-	$(MAKE) all
+	./scripts/deps.sh check-long
+	$(MAKE) test-programs
 	$(BUILD)/tests/engine/store/log/test_log_sim $(if $(SMALL),-c 0,-n 10000)
 	scripts/soak.sh $(BUILD)/strata $(or $(SECONDS),3600) $(SEED:%=--seed %) $(if $(SMALL),--help)
 
@@ -74,13 +72,13 @@ proof:
 	proof/bounded/check.sh
 
 screenshots:
-	./scripts/deps.sh check
+	./scripts/deps.sh check-long
 	$(MAKE) all
 	STRATA=$(BUILD)/strata tests/frontends/serve/node.sh screenshots $(BUILD)/screenshots
 
 # Writes the pictures of the README and the manual.
 pictures:
-	./scripts/deps.sh check
+	./scripts/deps.sh check-long
 	$(MAKE) all
 	STRATA=$(BUILD)/strata tests/frontends/serve/node.sh pictures docs
 
@@ -88,13 +86,11 @@ pictures:
 bench:
 	./scripts/bench.sh $(BUILD) $(if $(SMALL),--small) $(ONLY)
 
-# GCC's AddressSanitizer and UndefinedBehaviorSanitizer under everything that the tests start; TESTS: only these.
+# The tests of `check` under AddressSanitizer and UndefinedBehaviorSanitizer; TESTS: these instead.
 asan:
 	./scripts/deps.sh check
-	./scripts/setup.sh $(BUILD)-asan --buildtype=debugoptimized -Db_sanitize=address,undefined
-	ninja -C $(BUILD)-asan
-	ASAN_OPTIONS=abort_on_error=1 UBSAN_OPTIONS=halt_on_error=1:abort_on_error=1:print_stacktrace=1 \
-	    meson test -C $(BUILD)-asan --print-errorlogs --timeout-multiplier 4 $(OWN_PROGRAMS_OUT) $(TESTS)
+	./scripts/setup.sh $(BUILD)-asan -Doptimization=0 -Dc_args=-g1 -Db_sanitize=address,undefined -Db_lundef=false $(MESON_ARGS)
+	./scripts/sanitize.sh $(if $(TESTS),meson test -C $(BUILD)-asan --print-errorlogs -t 4 $(TESTS),./scripts/test.sh $(BUILD)-asan quick)
 
 # Any finding fails. It takes minutes, so it is not part of check.
 tidy: all
@@ -112,7 +108,7 @@ coverage:
 	scripts/coverage.sh $(BUILD)-coverage $(if $(SMALL),small)
 
 fuzz:
-	./scripts/deps.sh check
+	./scripts/deps.sh check-long
 	./scripts/fuzz.sh $(if $(SMALL),0 record)
 
 format:
@@ -130,7 +126,7 @@ manual: all
 	STRATA=$(BUILD)/strata tests/manual/guides.py --write README.md docs/guides/*.md
 
 install: all
-	meson install -C $(BUILD)
+	meson install -C $(BUILD) --no-rebuild
 	@[ -n "$$DESTDIR" ] || ldconfig 2>/dev/null || true
 	@[ -n "$$DESTDIR" ] || ./scripts/install-etcd.sh $(BUILD)
 

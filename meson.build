@@ -117,6 +117,7 @@ if microhttpd.found()
   endif
 endif
 alias_target('programs', programs)
+alias_target('product', programs + installed_libraries)
 
 fleet = executable('fleet', 'tests/fleet/fleet.c', 'tests/fleet/fleet_verify.c', 'tests/fleet/fleet_writer.c',
   include_directories: inc,

@@ -3,7 +3,7 @@
 # there.
 #
 #   scripts/deps.sh build    what the program and the demo need
-#   scripts/deps.sh check    the tests too
+#   scripts/deps.sh check    the quick tests too; check-long: all tests
 #   scripts/deps.sh proof    Coq and OCaml; coverage: llvm; experiment: gnuplot; bench: Taskwarrior, Valgrind and npm
 #   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes
 #   scripts/deps.sh dist     what `make dist` needs, except micromamba; check-dist: its tests too
@@ -12,9 +12,9 @@ set -eu
 build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev libxxhash-dev
        libmd4c-dev libutf8proc-dev libyaml-dev libmicrohttpd-dev libgnutls28-dev libcurl4-openssl-dev
        python3-xstatic-dagre node-diff"
-check="libcmocka-dev bats mandoc jq valgrind clang libclang-rt-dev
-       python3 spin bubblewrap socat ripgrep zsh fish mount
-       rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm curl git procps xxd
+check="libcmocka-dev bats jq python3 git curl procps"
+check_long="mandoc valgrind clang libclang-rt-dev lld spin bubblewrap socat ripgrep zsh fish mount
+       rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm xxd
        iproute2 nftables openssl strace gh
        git-lfs git-crypt cmake golang-go python3-venv python3-pip python3-pytest python3-setuptools python3-wheel"
 style="clang-format clang-tidy shellcheck mypy pyflakes3 jq nodejs npm"
@@ -24,15 +24,16 @@ check_dist="bats curl debootstrap lintian busybox-static qemu-user ruby"
 case ${1:-build} in
 build) wanted=$build ;;
 check) wanted="$build $check" ;;
+check-long) wanted="$build $check $check_long" ;;
 proof) wanted="$build libcmocka-dev coq ocaml-nox" ;;
-coverage) wanted="$build $check llvm" ;;
+coverage) wanted="$build $check $check_long llvm" ;;
 experiment) wanted="$build python3 git gnuplot-nox nodejs npm" ;;
 bench) wanted="$build libcmocka-dev bats python3 git taskwarrior nodejs npm valgrind bubblewrap openssl iproute2 nftables" ;;
 style) wanted=$style ;;
 dist) wanted="$build $dist" ;;
 check-dist) wanted=$check_dist ;;
 *)
-    echo "usage: scripts/deps.sh build|check|proof|coverage|experiment|bench|style|dist|check-dist" >&2
+    echo "usage: scripts/deps.sh build|check|check-long|proof|coverage|experiment|bench|style|dist|check-dist" >&2
     exit 2
     ;;
 esac
@@ -40,7 +41,8 @@ esac
 if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
     echo "deps.sh: this is not Debian; install the counterparts of these packages: $wanted"
     if command -v brew >/dev/null; then
-        echo "deps.sh: for the build, run: brew install meson pkgconf sqlite jansson xxhash md4c utf8proc libyaml"
+        echo "deps.sh: for the build, run: brew install meson pkgconf sqlite jansson xxhash md4c utf8proc libyaml" \
+            "libmicrohttpd gnutls node && npm ci --prefix src/frontends/serve --ignore-scripts"
     fi
     exit 0
 fi

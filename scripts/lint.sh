@@ -1,5 +1,5 @@
 #!/bin/sh
-# lint.sh - checks every C, shell, bats and Python file in Git. All checks run; any finding fails.
+# lint.sh - checks every C, shell, bats, Python and JavaScript file in Git. All checks run; any finding fails.
 set -u
 
 cd "$(dirname "$0")/.." || exit 1
@@ -21,5 +21,6 @@ git ls-files '*.bats' '*.bash' | xargs tests/project/bats_assertions.py || statu
 # A file is typed if a function in it names its result.
 git grep -lE '^ *def .*\) ->' -- '*.py' | xargs mypy --strict --cache-dir=/dev/null || status=1
 git ls-files '*.py' | xargs "$(command -v pyflakes3 || echo pyflakes)" || status=1
+git ls-files '*.mjs' | xargs -n 1 node --check || status=1
 tests/frontends/serve/node.sh lint || status=1
 exit "$status"

@@ -2,11 +2,15 @@
 # tidy.sh - clang-tidy, as .clang-tidy says, over every C file that is compiled in a build directory, each
 # once. Any finding fails.
 #
-#   scripts/tidy.sh BUILD_DIR [PATTERN]      only files whose path matches the extended regular expression
+#   scripts/tidy.sh BUILD_DIR [PATTERN]    only files whose path matches the extended regular expression
+#   scripts/tidy.sh BUILD_DIR changed      for CI: the sources and tests that have changed since the last release
 #
-# Paths are relative to the project. The most recently changed files come first. With TIDY_FILES, it checks
-# only so many.
+# The static analyzer takes many times as long as the other checks. So with `changed`, it sees only the files
+# that changed last.
 set -eu
+
+last_release=2788bb7721cdb37330264d8363102fe04335d273
+analyzed_max=30
 
 cd "$(dirname "$0")/.."
 build=${1:?build directory}
@@ -15,12 +19,34 @@ dir=$build/tidy
 mkdir -p "$dir"
 # Files of several targets are there several times, and would be looked at as often.
 jq 'unique_by(.file)' "$build/compile_commands.json" >"$dir/compile_commands.json"
-jq -r '.[] | .directory + "/" + .file' "$dir/compile_commands.json" | xargs realpath --relative-to=. |
-    grep -E "$pattern" >"$dir/files"
-git log --format= --name-only | cat - "$dir/files" | grep -Fxf "$dir/files" |
-    awk -v most="${TIDY_FILES:-0}" '!seen[$0]++ && (most == 0 || ++count <= most)' >"$dir/checked"
+jq -r '.[] | .directory + "/" + .file' "$dir/compile_commands.json" | xargs realpath --relative-to=. >"$dir/files"
+
+# The newest change first. A move, and new includes or comments, are no change of the code.
+changed_files() {
+    git diff -M -l0 -U0 -I '^#include' -I '^ */?[*] ' "$last_release" -- '*.c' >"$dir/diff"
+    sed -n 's|^+++ b/||p' "$dir/diff" | grep -Fxf "$dir/files" >"$dir/changed" || true
+    git log --format= --name-only "$last_release.." | cat - "$dir/changed" | grep -Fxf "$dir/changed" | awk '!seen[$0]++'
+}
+
 status=0
-xargs -r -P "$(nproc)" -n 1 clang-tidy --quiet -p "$dir" <"$dir/checked" >"$dir/findings" 2>"$dir/log" || status=$?
+tidy() { # LIST [OPTION]
+    list=$1
+    shift
+    xargs -r -P "$(nproc)" -n 1 clang-tidy --quiet -p "$dir" "$@" <"$list" >>"$dir/findings" 2>>"$dir/log" || status=$?
+}
+
+rm -f "$dir/findings" "$dir/log"
+if [ "$pattern" = changed ]; then
+    changed_files >"$dir/checked"
+    head -n $analyzed_max "$dir/checked" >"$dir/newest"
+    tail -n +$((analyzed_max + 1)) "$dir/checked" >"$dir/older"
+    tidy "$dir/newest"
+    tidy "$dir/older" '--checks=-clang-analyzer-*'
+else
+    grep -E "$pattern" "$dir/files" >"$dir/checked"
+    tidy "$dir/checked"
+fi
+
 cat "$dir/findings"
 if [ "$status" -ne 0 ] && [ ! -s "$dir/findings" ]; then
     cat "$dir/log" >&2

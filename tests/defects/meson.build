@@ -42,11 +42,14 @@ endif
 if is_variable('failing_malloc')
   defect_folders += {'faults': 1}
 endif
+if get_option('b_sanitize') != 'none'
+  defect_folders += {'sanitizer': 1}
+endif
 
 foreach folder, jobs : defect_folders
   test('defects-' + folder, files('try.py'),
     args: ['--build', meson.project_build_root(), '--jobs', jobs.to_string(), folder],
-    suite: 'defects', timeout: 900, priority: 100)
+    depends: programs, suite: 'defects', timeout: 900, priority: 100)
 endforeach
 
 # Some defects show only if a log has several segments. So these tests are built again with small ones, and

@@ -1,4 +1,4 @@
-# `make check` on macOS: the tests that need no /proc, no name spaces and no linker with --wrap.
+# On macOS: the tests that need no /proc, no name spaces and no linker with --wrap.
 # They need the GNU tools that .github/workflows/macos.yml installs.
 bats = find_program('bats')
 env = environment({'STRATA': strata.full_path(), 'FLEET': fleet.full_path()})

@@ -75,7 +75,7 @@ all_packages_work() {
     races_and_leaves 'dpkg --purge strata libstrata0 libstrata-dev'
     # The tools of the tests are a gigabyte, so apt only plans their installation.
     inside 'echo "APT::Get::Simulate true;" >/etc/apt/apt.conf.d/simulate'
-    inside 'for list in check style dist check-dist; do /deps.sh $list; done'
+    inside 'for list in check-long style dist check-dist; do /deps.sh $list; done'
 }
 
 @test "BusyBox alone, as in Alpine: the static program" {

@@ -44,8 +44,8 @@ endforeach
 on_etcd += {'work': files('../../../../runner/scheduler/work.bats')}
 
 foreach name, command : on_etcd
-  quick = name in ['lib-claims', 'lib-operations', 'retry']
-  test('etcd-' + name, files('on_etcd.py'), args: [quick ? '--always' : '--on-request', command],
+  always = name in ['lib-claims', 'lib-operations', 'retry'] # `make check-all` runs the suite
+  test('etcd-' + name, files('on_etcd.py'), args: command,
     env: {'STRATA': strata_in_cluster.full_path(), 'STRATA_MORTAL': strata_in_cluster.full_path(), 'STRATA_OLD_DIR': old_dir},
-    depends: strata_in_cluster, suite: 'on-etcd', timeout: 900)
+    depends: strata_in_cluster, suite: always ? '' : 'on-etcd', timeout: 900)
 endforeach

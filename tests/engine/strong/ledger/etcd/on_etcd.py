@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""on_etcd.py --always|--on-request TEST [ARGUMENT...] - runs a test program or a .bats file on the etcd engine.
+"""on_etcd.py TEST [ARGUMENT...] - runs a test program or a .bats file on the etcd engine.
 
-STRATA_BOTH_ENGINES=1 is the request. The tests in file_engine_only.txt are left out.
+The tests in file_engine_only.txt are left out.
 """
 import os
 import re
@@ -12,10 +12,7 @@ HERE = Path(__file__).resolve().parent
 LEFT_OUT = [line for line in (HERE / "file_engine_only.txt").read_text().splitlines() if line and line[0] != "#"]
 
 
-def main(when: str, test: str, *arguments: str) -> None:
-    if when == "--on-request" and not os.environ.get("STRATA_BOTH_ENGINES"):
-        print("STRATA_BOTH_ENGINES=1 runs this test")
-        sys.exit(77)
+def main(test: str, *arguments: str) -> None:
     command = [test, *arguments]
     if test.endswith(".bats"):
         names = re.findall(r'^@test "(.*)" {', Path(test).read_text(), re.M)

@@ -1,0 +1,25 @@
+# This workflow has not run on GitHub.
+name: Linux
+on: [push, pull_request, workflow_dispatch]
+permissions:
+  contents: read
+jobs:
+  ci:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    # The scripts take their packages from Debian. Some tests mount file systems, and make network namespaces.
+    container:
+      image: debian:12
+      options: --privileged --init --tmpfs /dev/shm:exec,size=4g
+    steps:
+      - run: apt-get update && apt-get install -y git make ca-certificates
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the compatibility tests build earlier releases
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: git config --system --add safe.directory '*' && .ci/run

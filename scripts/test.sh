@@ -1,0 +1,33 @@
+#!/bin/sh
+# test.sh - builds and runs the quick tests, which tests/quick.txt names, or all the others.
+#
+#   scripts/test.sh BUILD_DIR quick|long [ARGUMENT OF meson test...]
+set -eu
+
+cd "$(dirname "$0")/.."
+build=$(cd "${1:?build directory}" && pwd)
+suite=${2:?quick or long}
+shift 2
+
+meson introspect "$build" --tests |
+    jq -r '.[] | select(.suite | all(. != "strata:clients" and . != "strata:on-etcd")) | .name' >"$build/tests.txt"
+
+# Many tests wait, so several run on each processor. Clusters time out on a crowded machine, so the long tests get fewer.
+case $suite in
+quick) names=$(grep -Fxf tests/quick.txt "$build/tests.txt") per_processor=3 ;;
+long) names=$(grep -vFxf tests/quick.txt "$build/tests.txt") per_processor=2 ;;
+*) echo "test.sh: the suite is quick or long, not $suite" >&2 && exit 2 ;;
+esac
+
+# The tests start Python thousands of times, and a version manager's shim takes nine times as long as the system's.
+case $(command -v python3) in
+*/shims/*)
+    mkdir -p "$build/test-tools"
+    ln -sf /usr/bin/python3 "$build/test-tools"
+    export PATH="$build/test-tools:$PATH"
+    ;;
+esac
+
+# shellcheck disable=SC2086 # a list of words
+exec meson test -C "$build" --print-errorlogs --logbase "testlog-$suite" --timeout-multiplier 2 \
+    --num-processes $((per_processor * $(getconf _NPROCESSORS_ONLN))) "$@" $names
