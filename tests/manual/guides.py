@@ -10,6 +10,7 @@ A page is one session of `sh`, so `cd` and `export` last. It begins in the empty
                             are its output and its errors. Other kinds of blocks do not run.
     ...                     In the output, this stands for any text; on a line of its own, for any lines.
     <!-- run: COMMAND -->   Runs a command that the reader does not see. It must succeed.
+    <!-- script -->         Runs each line of the next block, which shows no output. Each must succeed.
     <!-- file: NAME -->     Saves the next block as an executable file.
     <!-- needs: COMMAND --> If that command fails, this machine lacks something, and the page is skipped.
     <!-- terminal -->       The commands of the next block have a terminal, so they count as a person's.
@@ -38,7 +39,7 @@ from pages import FENCED, ROOT
 GUIDES = ROOT / "docs" / "guides"
 SECONDS_MAX = 240
 PART = re.compile(r"^<!-- run: (?P<hidden>.*?) -->$"
-                  r"|^(?:<!-- (?:file: (?P<file>\S+)|(?P<terminal>terminal)) -->\n+)?"
+                  r"|^(?:<!-- (?:file: (?P<file>\S+)|(?P<terminal>terminal)|(?P<script>script)) -->\n+)?"
                   r"```(?P<kind>\w*)\n(?P<block>.*?)^```$", re.M | re.S)
 NEED = re.compile(r"^<!-- needs: (.*) -->$", re.M)
 COMMAND = re.compile(r"^\$ ((?:.*\\\n)*.*)\n((?:(?!\$ ).*\n)*)", re.M)
@@ -71,6 +72,8 @@ def steps_of(text: str) -> list[Step]:
         elif part["file"]:
             name = part["file"]
             steps.append(Step(f"printf %s {shlex.quote(part['block'])} >{name} && chmod +x {name}"))
+        elif part["script"]:
+            steps += [Step(line) for line in part["block"].splitlines()]
         elif part["kind"] == "console":
             for found in COMMAND.finditer(text, *part.span("block")):
                 steps.append(Step(found[1], found.span(2), bool(part["terminal"])))
@@ -82,8 +85,11 @@ def commands_not_run(page_name: str, text: str) -> list[str]:
     def reads_page(test: str) -> bool:
         return (ROOT / test).is_file() and page_name in (ROOT / test).read_text(encoding="utf-8")
 
+    def runs(part: re.Match[str]) -> bool:
+        return bool(part["hidden"] or part["file"] or part["script"] or part["kind"] == "console")
+
     text = TESTED_ELSEWHERE.sub(lambda block: "" if reads_page(block[1]) else block[0], text)
-    text = PART.sub(lambda part: "" if part["hidden"] or part["file"] or part["kind"] == "console" else part[0], text)
+    text = PART.sub(lambda part: "" if runs(part) else part[0], text)
 
     blocks = FENCED.findall(text) + INDENTED.findall(FENCED.sub("", text))
     return [line.strip() for block in blocks for line in block.splitlines() if CALL.search(line)]
@@ -197,6 +203,7 @@ def check_the_check() -> None:
     assert check("```console\n$ echo 1\n2\n```\n")[1:] == (["$ echo 1\n- 2\n+ 1"], "```console\n$ echo 1\n1\n```\n")
     assert check("```console\n$ false\n```\n")[0]
     assert check("```sh\ntrue\n```\n")[0]
+    assert check(right + "<!-- script -->\n```sh\nfalse\ntrue\n```\n")[0] == ["$ false\nexit status 1"]
     for commit in ("1234567", "abcdefa"):  # a short hash may lack letters, or digits
         assert matches("on main, bb984cf\n", f"on main, {commit}\n"), commit
 
