@@ -35,7 +35,7 @@ def row_of(name, row):
 def main():
     listed = {name: row for name, row in table.ALL_ACTIONS.items()
               if row["offered"]["http"] and (row["offered"]["cli"] or row["offered"]["mcp"])}
-    rows = "| Route | Parameters, the required ones in bold | Secret |\n|---|---|---|\n"
+    rows = "| Route | Parameters, the required ones in bold | Access token |\n|---|---|---|\n"
     rows += "".join(row_of(name, row) for name, row in listed.items())
 
     old = PAGE.read_text()
