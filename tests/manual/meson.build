@@ -1,6 +1,7 @@
 # The manual is true. After a change of the help or of what a command prints, `make manual` updates the pages.
 test('manual-links', files('page_links.py'))
 test('manual-environment-variables', files('environment_variables.py'))
+test('manual-retired-phrases', files('retired_phrases.py'))
 test('manual-bare-make', bats, args: files('bare_make.bats'))
 foreach name : ['guides', 'named_options']
   test('manual-' + name, files(name + '.py'), env: cli_env, depends: programs, timeout: 600)
