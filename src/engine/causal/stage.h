@@ -1,5 +1,5 @@
 /*
- * stage.h - the stages of a task, and the moves between them. See docs/reference/task-states.md.
+ * stage.h - the stages of a task, and the moves between them. See docs/concepts/tasks.md.
  *
  * The log stores a task's state as a free word. That word alone says little. An open task is ready,
  * waiting, deferred or claimed. And a person may hold a task with any word, even "deferred" or "landing".
