@@ -2,6 +2,7 @@
 # The brief that an agent of `strata run` reads.
 
 load ../../support/helpers
+load ../../support/clock
 
 setup() {
     program_alone
@@ -82,11 +83,14 @@ brief() {
 }
 
 @test "the brief of a recurring task has its key and the last result" {
-    strata add "the digest" --every 1s --key digest
+    use_fake_clock
+    strata add "the digest" --every 1h --key digest
+    pass_time 3600
     local first
     first=$(strata next --wait 10s --json | jq -r .data.seq)
     strata done "$first" --result "three mails"
 
+    pass_time 3600
     try 0 run --limit 1 --follow -- sh -c 'cat >brief'
     has "$(cat brief)" "strata once --key "
     has "$(cat brief)" "> three mails"

@@ -2,6 +2,7 @@
 # cases.bats - what waits for a person. Each answer is run as `pending` prints it.
 
 load ../../support/helpers
+load ../../support/clock
 
 setup() {
     program_alone
@@ -148,6 +149,7 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
 }
 
 @test "a silent holder: keep waiting, or release its work" {
+    use_fake_clock
     strata add build
     strata claim 1 --agent bob
     strata reserve src --agent bob
@@ -163,8 +165,9 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     has "$output" "agent bob awaited by eve"
     run strata claim 1
     [[ $output =~ bob.*1[5-8][0-9][0-9]\ s ]]
-    strata agent await bob --term 1s
-    eventually has_case
+    strata agent await bob --term 1m
+    pass_time 61
+    has_case
     late=$(command_of wait)
     give 0 "$(command_of release)"
     give 3 "$late"

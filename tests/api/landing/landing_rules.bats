@@ -4,6 +4,7 @@
 load ../../support/helpers
 load ../../support/plans
 load ../../support/landing_rules
+load ../../support/clock
 
 setup() {
     program_alone
@@ -272,8 +273,10 @@ queue_and_private_commit() {
 }
 
 @test "an occurrence follows the rule of the task that recurs" {
-    strata add nightly --every 1s
+    use_fake_clock
+    strata add nightly --every 1h
     person 0 rules --task 1 --check true
+    pass_time 3600
     local id
     id=$(strata next --wait 5s --json | jq -r .data.seq)
     strata 'done' "$id"

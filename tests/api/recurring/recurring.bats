@@ -3,6 +3,7 @@
 
 load ../../support/pending
 load ../../support/recurring
+load ../../support/clock
 
 setup() {
     program_alone
@@ -102,10 +103,12 @@ work_once() {
 }
 
 @test "a recurring task whose agents always die is one case, until an occurrence has run" {
+    use_fake_clock
     is_free() { strata list --json | jq -e 'all(.data[]; .holder == "")' >/dev/null; }
-    dies() { # a claim's term runs on a clock that the tests do not set
-        try 0 next --term 1s --agent mortal
-        eventually is_free
+    dies() {
+        try 0 next --term 1m --agent mortal
+        pass_time 61
+        is_free
     }
     daily
     for day in 06 07 08; do

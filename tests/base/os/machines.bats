@@ -3,6 +3,7 @@
 # mount name space of its own, and is skipped where that is not permitted.
 
 load ../../support/helpers
+load ../../support/clock
 
 setup() {
     program_alone
@@ -55,15 +56,16 @@ one_epoch() {
 }
 
 @test "a term ends on time across a sandbox that hides the boot's id, in both directions" {
+    use_fake_clock
     : >../hidden
     in_sandbox() {
         unshare -rm sh -c 'mount --bind ../hidden /proc/sys/kernel/random/boot_id && exec "$@"' - "$STRATA" "$@"
     }
-    in_sandbox lock acquire inside --ttl 1s --agent ann
-    sleep 1.1
+    in_sandbox lock acquire inside --ttl 1h --agent ann
+    pass_time 3601
     strata lock acquire inside --agent bob
-    strata lock acquire outside --ttl 1s --agent ann
-    sleep 1.1
+    strata lock acquire outside --ttl 1h --agent ann
+    pass_time 3601
     in_sandbox lock acquire outside --agent bob
     run -5 strata lock acquire outside --agent ann
     one_epoch

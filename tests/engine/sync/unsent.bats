@@ -2,6 +2,7 @@
 # Sync says what a remote lacks, and gets it there.
 load ../../support/helpers
 load ../../support/sync_helpers
+load ../../support/clock
 
 teardown() {
     [ -z "${host:-}" ] || kill "$host"
@@ -134,10 +135,11 @@ refuse_pushes() {
 }
 
 @test "a push that takes too long names its size and --wait" {
+    use_fake_clock
     clones a
     write a api
-    refuse_pushes "sleep 60"
-    run ! "$STRATA" -C a sync --wait 2s
+    refuse_pushes "$outlast_timeout"
+    run ! "$STRATA" -C a sync --wait 1m
     has "$output" "did not end"
     hasnt "$output" "git -c"
     has "$output" "with --wait"

@@ -2,6 +2,7 @@
 # commands.bats - what holds for every command of the table. STRATA: the program.
 
 load ../../support/helpers
+load ../../support/clock
 
 setup() {
     program_alone
@@ -166,12 +167,13 @@ answers() {
 }
 
 @test "commands for persons answer in JSON, too" {
+    use_fake_clock
     for key in doubt again; do
         token=$(strata op begin --key $key)
         strata op start $key --token "$token"
-        strata op renew $key --token "$token" --term 1s
+        strata op renew $key --token "$token" --term 1h
     done
-    sleep 1.1
+    pass_time 3601
     for key in doubt again; do
         person 0 op settle $key --outcome committed --evidence seen --json
         has "$output" '"data":{"key"'

@@ -2,6 +2,7 @@
 # trace.bats - with STRATA_TRACE, a command tells what it decided, and shows nothing that users wrote.
 
 load ../../support/helpers
+load ../../support/clock
 
 setup() {
     program_alone
@@ -46,15 +47,13 @@ ledger: lease-acquire claim #5: accepted; token 2"
     has "$trace" "claim: #3 does not fit into a limit on claims at once"
 }
 
-takes_task_1() {
-    traced 0 next --agent bob
-}
-
 @test "a claim that lapses says why, and the ledger says what it refuses" {
+    use_fake_clock
     strata add first
-    strata claim 1 --term 1s
+    strata claim 1 --term 1h
 
-    eventually takes_task_1
+    pass_time 3601
+    traced 0 next --agent bob
     has "$trace" "ledger: lease-lapse claim #1 (its term has passed): accepted"
     has "$trace" "claim: #1 had lapsed for ann: no sign of life for a whole term"
 
@@ -111,14 +110,12 @@ takes_task_1() {
     hasnt "$(<../all)" SECRET
 }
 
-lapses_the_reservation() {
-    traced 0 once --key "key-$RANDOM-$RANDOM" -- true
-    has "$trace" "ledger: lease-lapse path (its term has passed): accepted"
-}
-
 @test "what expires of another agent is not named" {
-    strata reserve SECRET.c --ttl 1s --agent bob
-    eventually lapses_the_reservation
+    use_fake_clock
+    strata reserve SECRET.c --ttl 1h --agent bob
+    pass_time 3601
+    traced 0 once --key key -- true
+    has "$trace" "ledger: lease-lapse path (its term has passed): accepted"
     hasnt "$(<../all)" SECRET
 }
 

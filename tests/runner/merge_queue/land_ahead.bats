@@ -4,6 +4,7 @@
 
 load ../../support/helpers
 load ../../support/lander
+load ../../support/clock
 
 # Each check notes the tasks' files that it sees, such as "a+b", and then waits until it may go on.
 setup() {
@@ -164,12 +165,11 @@ checks_were() {
 
 # The first check takes 12 seconds on the clocks of the tests' program.
 report_after_slow_check() {
-    [ "$(uname)" = Linux ] || skip "only there can the clocks of the tests' program be set"
-    export STRATA_PASSED=$TOP/passed
+    use_fake_clock
     echo '[ "$STRATA_TASK" != 1 ] || echo 12 >"$STRATA_PASSED"' >"$TOP/before"
     hand_in_files a b
-    "$STRATA_MORTAL" land
-    STRATA=$STRATA_MORTAL try 0 report --json
+    strata land
+    try 0 report --json
 }
 
 @test "the report says how long the queue has held the work up" {

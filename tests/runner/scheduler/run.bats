@@ -4,6 +4,7 @@
 
 load ../../support/helpers
 load ../../support/run
+load ../../support/clock
 
 setup() {
     in_directory
@@ -57,9 +58,15 @@ teardown() {
 }
 
 @test "a silent agent is ended, and one that prints is not" {
+    use_fake_clock
     add_tasks 1
-    agent '[ "$N" = 1 ] && exec sleep 300; for i in $(seq 16); do echo .; sleep 0.2; done'
-    night 0 --silence 2s
+    agent 'if [ "$N" = 1 ]; then '"$outlast_timeout"'; fi
+        for i in 1 2 3 4 5 6; do
+            echo "line $i"
+            until $S output 1 | grep -q "line $i"; do sleep 0.05; done
+            pass_time 20
+        done'
+    night 0 --silence 1m --term 10h
     has "$output" "no sign for"
     ran 2
 }

@@ -4,6 +4,7 @@
 
 load ../../support/helpers
 load ../../support/run
+load ../../support/clock
 
 setup() {
     in_landing_repository
@@ -143,12 +144,13 @@ has_no_case() {
 }
 
 @test "it is noticed after done, done --no-code, a question, silence and a usage limit" {
+    use_fake_clock
     leave_main
     local task=1 ending
-    for ending in '$S done $T' '$S done $T --no-code' '$S release $T --ask why' 'sleep 600' 'exit 75'; do
+    for ending in '$S done $T' '$S done $T --no-code' '$S release $T --ask why' "$outlast_timeout" 'exit 75'; do
         agent "echo \$T >work; git add -A; git commit -qm work; git branch -f main; $ending"
-        if [ "$ending" = 'sleep 600' ]; then
-            start_night --attempts 1 --silence 5s
+        if [ "$ending" = "$outlast_timeout" ]; then
+            start_night --attempts 1 --silence 1m --term 10h
         else
             start_night
         fi

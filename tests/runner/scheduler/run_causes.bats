@@ -4,6 +4,7 @@
 
 load ../../support/helpers
 load ../../support/run
+load ../../support/clock
 
 setup() {
     in_landing_repository
@@ -113,11 +114,9 @@ END
 }
 
 @test "a claim that lapses while the machine sleeps uses no attempt" {
-    export STRATA_SUSPENDED=$TOP/suspended
-    echo 0 >"$STRATA_SUSPENDED"
-    STRATA=$STRATA_MORTAL
+    use_fake_clock
     "$STRATA" add -q one --attempts 1
-    agent '[ "$N" -gt 1 ] || { echo 3600 >"$TOP/asleep"; mv "$TOP/asleep" "$TOP/suspended"; exec sleep 100; }
+    agent '[ "$N" -gt 1 ] || { pass_time 3600 "$STRATA_SUSPENDED"; exec sleep 100; }
            touch work'
     night 0 --jobs 1 --term 10s
     has "$output$stderr" "the machine has slept"

@@ -4,6 +4,7 @@
 
 load ../../support/helpers
 load ../../support/run
+load ../../support/clock
 
 setup() {
     in_landing_repository
@@ -47,13 +48,15 @@ teardown() {
 }
 
 @test "a client that is ended amid its own retries uses no attempt" {
+    use_fake_clock
     "$STRATA" add -q one --attempts 1
     agent 'while [ "$N" = 1 ]; do
             echo "{\"type\":\"error\",\"message\":\"Reconnecting... waiting for network\"}"
+            $S output 1 | grep -q Reconnecting && pass_time 20
             sleep 0.1
         done
         touch work'
-    night 0 --retry-in 10ms --silence 4s
+    night 0 --retry-in 10ms --silence 1m --term 10h
     has_run 2
 }
 

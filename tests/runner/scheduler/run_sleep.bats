@@ -4,11 +4,11 @@
 
 load ../../support/helpers
 load ../../support/run
+load ../../support/clock
 
 setup() {
     in_directory
-    export STRATA_SUSPENDED=$TOP/suspended STRATA_CLOCK_AHEAD=$TOP/ahead STRATA_PASSED=$TOP/passed
-    STRATA=$STRATA_MORTAL
+    use_fake_clock
     # The first agent names its job, and works until it is ended.
     agent '[ "$N" -gt 1 ] || { echo $PPID >"$TOP/new"; mv "$TOP/new" "$TOP/job"; exec sleep 100; }'
 }
@@ -16,11 +16,6 @@ setup() {
 teardown() {
     [ -z "${STOPPED:-}" ] || kill -CONT "$STOPPED"
     end_night
-}
-
-set_clock() { # set_clock FILE SECONDS
-    echo "$2" >"$1.new"
-    mv "$1.new" "$1"
 }
 
 start_and_stop_job() { # start_and_stop_job [OPTION...]
@@ -51,7 +46,7 @@ wake_job() {
     strata add other --channel other
     start_and_stop_job --channel default --term 16s
     strata checkpoint 1 --data "half of it" --agent agent-job-1
-    set_clock "$STRATA_SUSPENDED" 3600
+    pass_time 3600 "$STRATA_SUSPENDED"
     strata claim 2 --agent ann
     strata "done" 2 --agent ann
 
@@ -65,7 +60,7 @@ wake_job() {
 @test "a lapse that another agent has counted is refunded" {
     strata add one --attempts 2
     start_and_stop_job --term 16s
-    set_clock "$STRATA_SUSPENDED" 3600
+    pass_time 3600 "$STRATA_SUSPENDED"
     strata claim 1 --agent ann
     same "$(fields retries)" 1
 
@@ -79,7 +74,7 @@ wake_job() {
 @test "a task that has failed because its job stood still is taken again" {
     strata add one --attempts 1
     start_and_stop_job --term 16s
-    set_clock "$STRATA_PASSED" 3600
+    pass_time 3600
     run "$STRATA" claim 1 --agent ann
     states_are failed
 
@@ -92,7 +87,7 @@ wake_job() {
 @test "a task that another agent has given up meanwhile stays failed" {
     strata add one --attempts 2
     start_and_stop_job --term 16s
-    set_clock "$STRATA_SUSPENDED" 3600
+    pass_time 3600 "$STRATA_SUSPENDED"
     strata claim 1 --agent ann
     strata fail 1 --agent ann --reason "it cannot be done"
 
@@ -104,8 +99,8 @@ wake_job() {
 @test "a time limit that ends during a sleep uses no attempt" {
     strata add one --attempts 1 --timeout 10m
     start_and_stop_job --term 10h
-    set_clock "$STRATA_SUSPENDED" 3600
-    set_clock "$STRATA_CLOCK_AHEAD" 3600
+    pass_time 3600 "$STRATA_SUSPENDED"
+    pass_time 3600 "$STRATA_CLOCK_AHEAD"
     states_are failed
 
     wake_job

@@ -2,6 +2,7 @@
 # work.bats - how `work` stops its command, what it keeps, and what it survives.
 
 load ../../support/helpers
+load ../../support/clock
 
 setup() {
     program_alone
@@ -58,8 +59,10 @@ ended_as() {
 }
 
 @test "the time limit stops the command" {
-    strata add one --timeout 2s
-    start_worker "$descendant; wait"
+    use_fake_clock
+    strata add one --timeout 10m
+    start_worker "$descendant; wait" --term 10h
+    pass_time 601
     ended_as failed
 }
 
@@ -118,8 +121,10 @@ ended_as() {
 }
 
 @test "a timeout also stops the command of a task for agent@copy" {
-    strata add one --for ann@desk --timeout 2s
-    start_worker "$descendant; trap 'exit 0' TERM; wait"
+    use_fake_clock
+    strata add one --for ann@desk --timeout 10m
+    start_worker "$descendant; trap 'exit 0' TERM; wait" --term 10h
+    pass_time 601
     ended_as failed
     json '.data.reason == "timed out"'
 }

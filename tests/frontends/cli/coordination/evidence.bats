@@ -2,6 +2,7 @@
 # evidence.bats - an operation keeps its command, its task and its last output.
 
 load ../../../support/helpers
+load ../../../support/clock
 
 setup() {
     program_alone
@@ -67,7 +68,8 @@ prints() {
 }
 
 @test "the output stays after a timeout and after a refusal" {
-    try 117 once -k slow --timeout 1s -- sh -c 'echo waiting; exec sleep 60'
+    use_fake_clock
+    try 117 once -k slow --timeout 1m -- sh -c "echo waiting; $outlast_timeout"
     prints slow waiting
     try 75 once -k busy --nothing-happened-on 75 -- sh -c 'printf "busy\377\0!"; exit 75'
     try 0 op output busy --json

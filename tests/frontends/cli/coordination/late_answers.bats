@@ -2,12 +2,13 @@
 # late_answers.bats - the ledger grants or renews a lease, but its answer comes too late.
 
 load ../../../support/helpers
+load ../../../support/clock
 
 setup() {
     program_alone
     in_workspace
     export STRATA_SLOW_DISK=$PWD/slow
-    STRATA=$STRATA_MORTAL
+    use_fake_clock
 }
 
 @test "a renewal that succeeds after the watchdog has struck does not hide the loss" {
@@ -17,7 +18,7 @@ setup() {
 @test "a command does not start if its term was over before the grant arrived" {
     strata lock acquire other
     touch slow
-    (if eventually test -s slow; then sleep 0.3; fi; rm slow) 3>&- &
+    (if eventually test -s slow; then pass_time 61; fi; rm slow) 3>&- &
     echo '#!/no/such/shell' >broken && chmod +x broken # any start would be reported
-    try 113 lock db --ttl 200ms -- ./broken
+    try 113 lock db --ttl 1m -- ./broken
 }

@@ -7,6 +7,7 @@
 # never reads.
 
 load ../../../support/helpers
+load ../../../support/clock
 
 setup() {
     program_alone
@@ -288,12 +289,13 @@ EOF
 }
 
 @test "a term that ends: started is in doubt, not started is free" {
-    try 0 op begin --key s --term 3s
+    use_fake_clock
+    try 0 op begin --key s --term 1h
     try 0 op start s --token "$output"
     try 5 op begin --key s
-    try 0 op begin --key f --term 300ms
+    try 0 op begin --key f --term 1h
     first=$output
-    eventually_ends 5 op begin --key s
+    pass_time 3601
     try 7 op begin --key s
     has "$stderr" "do not retry and do not use another key"
     try 0 op begin --key f
@@ -327,12 +329,13 @@ EOF
 }
 
 @test "prune: results go, keys stay known, doubts stay" {
+    use_fake_clock
     for n in 1 2 3; do try 0 once --key k$n -- sh -c "$effect"; done
     make_doubt d
-    sleep 0.2
+    pass_time 61
     try 0 op prune --older-than 1h --json
     json '.data.pruned == 0'
-    try 0 op prune --older-than 100ms --json
+    try 0 op prune --older-than 1m --json
     json '.data.pruned == 3'
     try 113 once --key k1 -- sh -c "$effect"
     has "$stderr" "not run: k1 was known before; its result was pruned"
@@ -395,10 +398,11 @@ EOF
 }
 
 @test "a time-out ends the command and leaves it in doubt" {
-    try 117 once --key k --timeout 2s -- sh -c "$effect; sleep 20"
+    use_fake_clock
+    try 117 once --key k --timeout 1m -- sh -c "$effect; $outlast_timeout"
     has "$stderr" "time-out"
     has "$stderr" "do not retry"
-    try 117 once --key k --timeout 2s -- sh -c "$effect; sleep 20"
+    try 117 once --key k --timeout 1m -- sh -c "$effect; $outlast_timeout"
     state_is k in_doubt
     ran 1
     # What may be run again without a decision is not called a matter for a person.
@@ -423,13 +427,14 @@ EOF
 }
 
 @test "idempotent: not beside what is left of the last attempt" {
+    use_fake_clock
     cat >leaves.sh <<'END'
 [ -e pid ] && exit 0
 setsid sleep 60 >/dev/null 2>&1 &
 echo $! >pid
-wait
+eval "$1"
 END
-    again=(once --key k --class idempotent --timeout 2s -- sh leaves.sh)
+    again=(once --key k --class idempotent --timeout 1m -- sh leaves.sh "$outlast_timeout")
     try 117 "${again[@]}"
     try 117 "${again[@]}"
     try 117 "${again[@]}"
@@ -440,13 +445,14 @@ END
 }
 
 @test "keyed: run again only while the service knows the key" {
-    "$STRATA" once --key k --class keyed --valid-for 1s -- sh -c "$effect; exec sleep 60" 3>&- &
+    use_fake_clock
+    "$STRATA" once --key k --class keyed --valid-for 1h -- sh -c "$effect; exec sleep 60" 3>&- &
     wrapper=$!
     eventually test -s "$EFFECTS"
     child=$(pgrep -P $wrapper)
     kill -9 $wrapper "$child"
-    sleep 1.1
-    try 117 once --key k --class keyed --valid-for 1s -- sh -c "$effect; exec sleep 60"
+    pass_time 3601
+    try 117 once --key k --class keyed --valid-for 1h -- sh -c "$effect; exec sleep 60"
     ran 1
 }
 
@@ -651,7 +657,8 @@ commands() {
 }
 
 @test "acquire, renew, release: tokens only grow, a stale one does nothing" {
-    try 0 lock acquire db --ttl 20s --json
+    use_fake_clock
+    try 0 lock acquire db --ttl 1h --json
     json '(.data.token | type) == "number" and .data.until > "2020"'
     one=$(jq .data.token <<<"$output")
     STRATA_AGENT=bob try 5 lock acquire db
@@ -661,14 +668,14 @@ commands() {
     has "$output" "db: held by ann, token $one"
     try 2 lock release db
     has "$stderr" "lock list"
-    try 0 lock renew db --token "$one" --ttl 20s
+    try 0 lock renew db --token "$one" --ttl 1h
     try 0 lock release db --token "$one"
-    try 0 lock acquire db --ttl 300ms
+    try 0 lock acquire db --ttl 1h
     two=$output
     [ "$two" -gt "$one" ]
     try 3 lock renew db --token "$one"
     try 3 lock release db --token "$one"
-    sleep 0.4
+    pass_time 3601
     try 3 lock renew db --token "$two"
     STRATA_AGENT=bob try 0 lock acquire db
     [ "$output" -gt "$two" ]
@@ -680,9 +687,14 @@ commands() {
 }
 
 @test "a lock is renewed while its command lives" {
-    "$STRATA" lock db --ttl 2s -- sh -c 'echo $$ >pid; until [ -e end ]; do sleep 0.05; done' 3>&- &
+    use_fake_clock
+    "$STRATA" lock db --ttl 1h -- sh -c 'echo $$ >pid; until [ -e end ]; do sleep 0.05; done' 3>&- &
     eventually test -s pid
-    sleep 2.5
+    eventually grep -q 'State:.S' /proc/$!/status # once it sleeps, it has scheduled the first renewal
+    for renewals in 1 2 3 4; do
+        pass_time 1200
+        eventually was_renewed $renewals
+    done
     try 5 lock acquire db
     touch end
     wait $!
@@ -700,14 +712,32 @@ locked() {
 }
 gone() { [ ! -e "/proc/$1" ] || grep -q 'State:.*Z' "/proc/$1/status"; }
 
+has_started_or_ended() { [ -s pid ] || gone "$wrapper"; }
+
+# Starts SCRIPT under a lock and stops its wrapper; with `all`, also its guardian and the script.
+# The guardian waits on a kernel timer, so the TTL is real. On a slow machine it may be over before the stop,
+# or the wrapper may be stopped amid a renewal, and block the ledger. Then this fails, and can be retried.
+stop_a_holder() { # stop_a_holder TTL SCRIPT [all]
+    rm -f pid
+    "$STRATA" lock db --ttl "$1" --wait 10s -- sh -c "$2" 2>err 3>&- &
+    wrapper=$!
+    eventually has_started_or_ended
+    guardian=$(pgrep -P $wrapper strata-guardian)
+
+    local stopped=("$wrapper")
+    [ "${3:-}" != all ] || stopped+=("$guardian" "$(cat pid)")
+    if kill -STOP "${stopped[@]}" && [ -s pid ] && ! gone "$(cat pid)"; then
+        strata lock probe --wait 1s -- true && return 0
+    fi
+    kill -CONT "${stopped[@]}"
+    [ ! -s pid ] || kill -9 "$(cat pid)"
+    wait $wrapper
+    return 1
+}
+
 @test "a holder that was stopped: its command is ended before the term, then others have the lock" {
-    locked 1s sh -c 'echo $$ >pid; exec sleep 300'
-    kill -STOP $wrapper
-    for _ in {1..50}; do # only its guardian can do that
-        gone "$(cat pid)" && break
-        sleep 0.2
-    done
-    gone "$(cat pid)"
+    eventually stop_a_holder 1s 'echo $$ >pid; exec sleep 300'
+    eventually gone "$(cat pid)" # only its guardian can do that
     try 0 lock acquire db --wait 5s
     kill -CONT $wrapper
     status=0
@@ -717,9 +747,7 @@ gone() { [ ! -e "/proc/$1" ] || grep -q 'State:.*Z' "/proc/$1/status"; }
 }
 
 @test "all of it stopped beyond the term, as a paused machine is: ended as soon as it goes on" {
-    locked 1s sh -c 'echo $$ >pid; trap "" TERM; while :; do sleep 0.05; done'
-    guardian=$(pgrep -P $wrapper strata-guardian)
-    kill -STOP $wrapper "$guardian" "$(cat pid)"
+    eventually stop_a_holder 1s 'echo $$ >pid; trap "" TERM; while :; do sleep 0.05; done' all
     try 0 lock acquire db --wait 8s
     kill -CONT "$guardian" "$(cat pid)" # the wrapper sleeps on
     eventually gone "$(cat pid)"
@@ -729,11 +757,8 @@ gone() { [ ! -e "/proc/$1" ] || grep -q 'State:.*Z' "/proc/$1/status"; }
     [ "$status" -eq 113 ]
 }
 
-# The program of this case believes that the machine was suspended for the seconds that a file says.
 @test "a suspended machine: terms go on, on the clock that counts it" {
-    export STRATA_SUSPENDED=$BATS_TEST_TMPDIR/suspended
-    echo 0 >"$STRATA_SUSPENDED"
-    STRATA=$STRATA_MORTAL
+    use_fake_clock
     try 0 lock acquire token --ttl 1h
     token=$output
     try 0 op begin --key k --term 1h
@@ -742,11 +767,11 @@ gone() { [ ! -e "/proc/$1" ] || grep -q 'State:.*Z' "/proc/$1/status"; }
     # The guardian's timer is on CLOCK_BOOTTIME: nothing else wakes up in time.
     guardian=$(pgrep -P $wrapper strata-guardian)
     [[ $(strata --version --json) == *'"portable"'* ]] || has "$(cat /proc/"$guardian"/fdinfo/*)" "clockid: 7"
-    echo 3000 >"$STRATA_SUSPENDED"
+    pass_time 3000 "$STRATA_SUSPENDED"
     sleep 0.1
     STRATA_AGENT=bob try 5 lock acquire token
     try 5 op begin --key k
-    echo 7300 >"$STRATA_SUSPENDED" # the command under the lock was renewed in between
+    pass_time 4300 "$STRATA_SUSPENDED" # the command under the lock was renewed in between
     status=0
     wait $wrapper || status=$?
     [ "$status" -eq 113 ]
@@ -757,9 +782,8 @@ gone() { [ ! -e "/proc/$1" ] || grep -q 'State:.*Z' "/proc/$1/status"; }
 }
 
 @test "a command that does not listen is ended before the term, too" {
-    locked 2s sh -c 'trap "" TERM; echo $$ >pid; while :; do sleep 0.05; done'
+    eventually stop_a_holder 2s 'trap "" TERM; echo $$ >pid; while :; do sleep 0.05; done'
     SECONDS=0
-    kill -STOP $wrapper
     until gone "$(cat pid)" || [ "$SECONDS" -ge 4 ]; do sleep 0.05; done
     gone "$(cat pid)"
     try 0 lock acquire db --wait 5s
@@ -787,9 +811,11 @@ gone() { [ ! -e "/proc/$1" ] || grep -q 'State:.*Z' "/proc/$1/status"; }
 }
 
 @test "a descendant that left the group keeps the lock, but not beyond the term" {
-    locked 4s setsid -w sh -c 'echo $$ >pid; exec sleep 30'
+    use_fake_clock
+    locked 1h setsid -w sh -c 'echo $$ >pid; exec sleep 30'
     kill -9 $wrapper
     STRATA_AGENT=bob try 5 lock acquire db
+    pass_time 3601
     STRATA_AGENT=bob try 0 lock acquire db --wait 8s
     kill -9 "$(cat pid)"
 }
@@ -804,30 +830,40 @@ gone() { [ ! -e "/proc/$1" ] || grep -q 'State:.*Z' "/proc/$1/status"; }
     eventually gone "$guardian"
 }
 
+# Passes 55 minutes, with a pause in which a renewal is due. A holder that could renew then would go on.
+pass_most_of_an_hour() {
+    pass_time 1800
+    sleep 0.3
+    pass_time 1500
+}
+
 @test "a holder that cannot renew ends its command before the term ends" {
-    locked 1s sh -c 'echo $$ >pid; exec sleep 30'
+    use_fake_clock
+    locked 1h sh -c 'echo $$ >pid; exec sleep 30'
     rm .strata/strong/coordinator # it does not decide any more: every renewal is refused
-    SECONDS=0
+    pass_most_of_an_hour
+    eventually gone $wrapper
     status=0
     wait $wrapper || status=$?
     [ "$status" -eq 113 ]
-    [ "$SECONDS" -lt 4 ]
     gone "$(cat pid)"
 }
 
 # --- workers ------------------------------------------------------------------------------------------
 
 # a worker in the background; its command is `pid`
-worker() { # worker TERM
+worker() {
     "$STRATA" add "the task" >/dev/null
-    "$STRATA" work --term "$1" --wait 0s -- sh -c 'echo $$ >pid; exec sleep 30' 2>err 3>&- &
+    "$STRATA" work --term 1h --wait 0s -- sh -c 'echo $$ >pid; exec sleep 30' 2>err 3>&- &
     wrapper=$!
     eventually test -s pid
 }
 
 @test "a worker that was stopped beyond its term has lost its task; its command is ended" {
-    worker 2s
+    use_fake_clock
+    worker
     kill -STOP $wrapper
+    pass_time 3601
     STRATA_AGENT=bob try 0 next --wait 5s --json
     token=$(jq -r .data.token <<<"$output")
     [ -e "/proc/$(cat pid)" ]
@@ -841,12 +877,14 @@ worker() { # worker TERM
 }
 
 @test "the late end of a worker that was stopped beyond its term is refused" {
+    use_fake_clock
     "$STRATA" add "the task" >/dev/null
-    "$STRATA" work --term 2s --wait 0s -- sh -c 'echo $$ >pid; until [ -e end ]; do sleep 0.02; done; echo late' \
+    "$STRATA" work --term 1h --wait 0s -- sh -c 'echo $$ >pid; until [ -e end ]; do sleep 0.02; done; echo late' \
         2>err 3>&- &
     wrapper=$!
     eventually test -s pid
     kill -STOP $wrapper
+    pass_time 3601
     STRATA_AGENT=bob try 0 next --wait 5s --json
     token=$(jq -r .data.token <<<"$output")
     touch end # the command has done its work; only then its wrapper goes on
@@ -876,11 +914,12 @@ worker() { # worker TERM
 }
 
 @test "a worker that cannot renew ends its command before the term ends" {
-    worker 600ms
+    use_fake_clock
+    worker
     rm .strata/strong/coordinator # it does not decide any more: every renewal is refused
-    SECONDS=0
+    pass_most_of_an_hour
+    eventually gone $wrapper
     wait $wrapper || true
-    [ "$SECONDS" -lt 4 ]
     [ ! -e "/proc/$(cat pid)" ]
 }
 
@@ -928,9 +967,11 @@ worker() { # worker TERM
 }
 
 @test "a reservation ends with its term" {
-    try 0 reserve 'src/**' --ttl 3s
+    use_fake_clock
+    try 0 reserve 'src/**' --ttl 1h
     STRATA_AGENT=bob try 5 reserve src/main.c
-    eventually_ends 3 reserve check src/main.c --agent bob
+    pass_time 3601
+    try 0 reserve check src/main.c --agent bob
     try 0 reserve list
     same "$output" ""
     STRATA_AGENT=bob try 0 reserve src/main.c

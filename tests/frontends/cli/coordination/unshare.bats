@@ -5,6 +5,7 @@
 #   STRATA=build/strata bats tests/frontends/cli/coordination/unshare.bats
 
 load ../../../support/helpers
+load ../../../support/clock
 
 setup() {
     program_alone
@@ -17,19 +18,25 @@ other_time() {
 }
 
 @test "ten days ahead in another time name space: the lock is held there for one full term" {
+    use_fake_clock
     other_time
-    "$STRATA" lock acquire db --ttl 2s --agent ann
-    run unshare --time --boottime 864000 "$STRATA" lock acquire db --agent bob
-    [ "$status" -eq 5 ]
-    run unshare --time --boottime 864000 "$STRATA" lock acquire db --agent bob --wait 6s
+    "$STRATA" lock acquire db --ttl 1h --agent ann
+    # Each name space has a clock of its own, so both attempts are made in the same one.
+    run unshare --time --boottime 864000 sh -c '
+        "$STRATA" lock acquire db --agent bob
+        [ $? -eq 5 ] || exit 1
+        pass_time 3601
+        "$STRATA" lock acquire db --agent bob --wait 6s'
     [ "$status" -eq 0 ]
 }
 
 @test "a lock taken there does not look lapsed, or endless, here" {
+    use_fake_clock
     other_time
-    unshare --time --boottime 864000 "$STRATA" lock acquire db --ttl 1s --agent ann
+    unshare --time --boottime 864000 "$STRATA" lock acquire db --ttl 1h --agent ann
     run "$STRATA" lock acquire db --agent bob
     [ "$status" -eq 5 ]
+    pass_time 3601
     run "$STRATA" lock acquire db --agent bob --wait 5s
     [ "$status" -eq 0 ]
 }

@@ -4,6 +4,7 @@
 #   STRATA=build/strata bats tests/frontends/cli/files/files.bats
 
 load ../../../support/helpers
+load ../../../support/clock
 
 setup() {
     program_alone
@@ -991,20 +992,21 @@ shared() {
 }
 
 @test "append: a long queue is no reason to refuse, a process that does not go on is" {
+    use_fake_clock
     echo start >log.md
     strata track log.md >/dev/null
     local i pids=()
     # Together they hold the lock much longer than one of them waits.
     for i in $(seq 24); do
-        STRATA_DIE_AT=append.opened STRATA_THERE='sleep 0.2' "$STRATA_MORTAL" append plain.log "line $i" --wait 2s -q &
+        STRATA_DIE_AT=append.opened STRATA_THERE='pass_time 1; sleep 0.1' strata append plain.log "line $i" --wait 10s -q &
         pids+=($!)
-        strata append log.md "line $i" --wait 2s -q &
+        strata append log.md "line $i" --wait 10s -q &
         pids+=($!)
     done
     for i in "${pids[@]}"; do wait "$i"; done
     same "$(sed 1d log.md | sort)" "$(seq -f 'line %g' 24 | sort)"
     same "$(sort plain.log)" "$(seq -f 'line %g' 24 | sort)"
-    STRATA_DIE_AT=append.opened STRATA_THERE="'$STRATA' append log.md x --wait 50ms 2>said || :" "$STRATA_MORTAL" append plain.log y
+    STRATA_DIE_AT=append.opened STRATA_THERE="'$STRATA' append log.md x --wait 50ms 2>said || :" strata append plain.log y
     has "$(cat said)" "another process works on the files"
 }
 

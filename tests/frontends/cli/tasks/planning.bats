@@ -3,6 +3,7 @@
 
 load ../../../support/helpers
 load ../../../support/plans
+load ../../../support/clock
 
 setup() {
     program_alone
@@ -221,8 +222,10 @@ setup() {
 }
 
 @test "a timeout is the failure of the holder, not of the agent that notices it" {
-    strata add slow --timeout 1s; strata claim 1 --agent bob
-    eventually is_state 1 failed
+    use_fake_clock
+    strata add slow --timeout 1m; strata claim 1 --agent bob
+    pass_time 61
+    is_state 1 failed
     has "$(strata log --task 1)" "task 1 failed by bob: timed out"
     has "$(strata pending)" "agent: bob"
 }

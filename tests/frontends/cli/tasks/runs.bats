@@ -3,6 +3,7 @@
 
 load ../../../support/helpers
 load ../../../support/plans
+load ../../../support/clock
 
 setup() {
     program_alone
@@ -32,14 +33,19 @@ end_agents() {
 }
 
 @test "eleven tasks get done, although one agent is killed and one is stopped" {
+    use_fake_clock
     strata add interfaces; strata add storage --after 1
-    strata add "command line" --after 1 --term 2s
+    strata add "command line" --after 1 --term 2m
     for n in 4 5 6 7 8 9 10; do strata add "feature $n" --after 2; done
     strata add release --after 3,4,5,6,7,8,9,10
     for session in a b c; do
         "$BATS_TEST_DIRNAME/trial_agent.sh" $session 3>&- &
         agents+=($!)
     done
+    # A jump of the clock could time out a command of a busy agent, so the other tasks end first.
+    within_a_minute test -s "$NOTES/stopped/pid"
+    for n in 4 5 6 7 8 9 10; do within_a_minute grep -qsx $n "$NOTES/accepted"; done
+    pass_time 121
     within_a_minute is_state 3 done
     kill -CONT "$(cat "$NOTES/stopped/pid")"
     within_a_minute is_state 11 done

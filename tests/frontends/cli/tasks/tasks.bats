@@ -2,6 +2,7 @@
 # tasks.bats - tasks, hand-offs and messages from the outside. STRATA: the program.
 
 load ../../../support/helpers
+load ../../../support/clock
 
 setup() {
     program_alone
@@ -343,13 +344,16 @@ END
 }
 
 @test "work: a command that thinks longer than the term keeps its task" {
+    use_fake_clock
     add "think"
-    "$STRATA" work --wait 0s --term 3s -- sh -c \
-        "while [ ! -e enough ]; do sleep 0.05; done; echo thought" 2>/dev/null 3>&- &
+    "$STRATA" work --wait 0s --term 1h -- sh -c \
+        "touch thinks; while [ ! -e enough ]; do sleep 0.05; done; echo thought" 2>/dev/null 3>&- &
     worker=$!
-    eventually bash -c "[ \"\$('$STRATA' show 1 --json | jq -r .data.state)\" = claimed ]"
-    for i in 1 2 3; do
-        sleep 1.3
+    eventually test -e thinks
+    same "$(field 1 state)" '"claimed"'
+    for renewals in 1 2 3 4; do
+        pass_time 1200
+        eventually was_renewed $renewals
         try 5 claim 1 --agent bob
     done
     touch enough
