@@ -1,6 +1,23 @@
 /*
  * strata.h - the C API of Strata: coordination for fleets of agents that share a workspace.
  *
+ * Most programs need only these calls. Each is described in its header, in strata/.
+ *
+ *   base.h        strata_open()          open the workspace that `strata init` has created
+ *                 strata_last_error()    get the message and the hint of a call that failed
+ *                 strata_close()         close the handle
+ *   facts.h       strata_write()         write facts; with `expect`, a compare-and-set
+ *                 strata_fact_get()      read one attribute of an entity
+ *   tasks.h       strata_task_add()      add a task
+ *                 strata_task_next()     claim the best ready task, or wait for one
+ *                 strata_task_finish()   end it as done or failed, or ask for a retry
+ *   locks.h       strata_lock_acquire()  take a lock, with a TTL and a fencing token
+ *                 strata_lock_release()  release it
+ *   operations.h  strata_op_begin()      ask whether the effect with this idempotency key is to run
+ *                 strata_op_report()     record its result
+ *
+ * examples/hello.c is a whole program. Build it with `pkg-config --cflags --libs strata`.
+ *
  * One handle (strata *) is one open workspace; any number of processes may have the same one
  * open. A handle is used by one thread at a time. No daemon is needed.
  *
@@ -53,6 +70,7 @@ extern "C" {
 #include "strata/archive.h"
 #include "strata/backup.h"
 #include "strata/audit.h"
+#include "strata/compat.h" /* kept for compatibility; not for new programs */
 /* clang-format on */
 
 #ifdef __cplusplus

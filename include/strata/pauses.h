@@ -41,14 +41,6 @@ int strata_pause_each(strata *s, int (*visit)(void *arg, const strata_pause *pau
 /* As strata_task_release(), but never uses an attempt. The task keeps its checkpoint, and is ready at
  * once. The next holder reads `why`, one short line (may be NULL). */
 int strata_task_not_now(strata *s, const char *id, uint64_t token, const char *why);
-/* Gives back the last attempt of a task, whose failure was not its own. The task is ready at once,
- * even if it had failed for good. Call it once for each such attempt. Does nothing to a task that is
- * done, cancelled or in review. */
-int strata_task_refund(strata *s, const char *id, const char *reason);
-/* For a worker whose command has ended, before it ends the task. If the task was put on hold, deferred
- * or made to wait meanwhile, or asks a person, this gives the claim back without using an attempt.
- * Then *why says so ("is on hold"; static), and the worker must not end the task. Else it is NULL. */
-int strata_task_set_aside(strata *s, const char *id, uint64_t token, const char **why);
 
 /* --- questions to a person -------------------------------------------------------------------- */
 
