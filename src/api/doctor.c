@@ -1,8 +1,8 @@
 /* doctor.c - checks the logs, the index and the rest of the state. A repair moves aside and
  * rebuilds; it never deletes. */
-#include "api/cluster/service_request_seal.h"
 #include "api/files/file_list.h"
 #include "api/handle/handle.h"
+#include "api/internal/service_request_seal.h"
 #include "api/recurring/schedule_check.h"
 #include "api/storage/redact.h"
 #include "api/tasks/once_tool_list.h"

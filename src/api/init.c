@@ -1,7 +1,7 @@
 /* init.c - making a workspace, or joining one. */
 #include "api/workspace.h"
 
-#include "api/cluster/service_joining.h"
+#include "api/internal/service_joining.h"
 #include "base/os/mount_check.h"
 #include "base/os/this_process.h"
 #include "engine/strong/ledger/ledger.h"

@@ -15,7 +15,7 @@ import layout
 PARTS = {
     "base": "pure util os git",
     "engine": "core strong/rules store/log store/index store/archive strong/ledger merge markdown sync",
-    "api": "commits handle facts coordination tasks landing recurring imports files storage cluster .",
+    "api": "commits internal handle facts coordination tasks landing recurring imports files storage cluster .",
     "actions": """output import_export audit pending output/summaries machine
         dispatch facts agents coordination tasks operator . remote""",
     "runner": "clients host worktrees merge_queue scheduler planner",
@@ -30,7 +30,7 @@ PURE = ("base/pure", "engine/core", "engine/strong/rules")
 FRONT = ("actions", "runner", "frontends")
 PRIVATE = ("engine/store", "engine/strong/ledger", "engine/sync", "api")
 WITHOUT_WORKSPACE = "api/commits"
-SERVICE_HEADERS = ("api/cluster/service_", "api/files/front_")
+SERVICE_HEADERS = ("api/internal/", "api/files/front_")
 CORE_HEADERS = ("strata_limits.h", "stddef.h", "stdint.h", "stdbool.h", "limits.h", "string.h")
 
 SILENT = ("runner/worktrees", "runner/merge_queue", "runner/scheduler", "runner/planner")
@@ -75,12 +75,12 @@ def matches(pattern: str, path: str, text: str) -> Iterator[tuple[str, str]]:
 
 def wrong_use(path: str, name: str, other: str, for_service: set[str]) -> str | None:
     here, there = folder(path), folder(other)
-    declares = path.startswith(SERVICE_HEADERS) and path.endswith(".h") and there == "api"  # as strata.h does
+    declares = path.startswith(SERVICE_HEADERS) and path.endswith(".h") and module(there) == "api"  # as strata.h does
     if ORDER.index(there) > ORDER.index(here) and not declares:
         return f"{here}/ uses {name} of {there}/, which comes after it: move one of the two, or pass a function"
     offered = name.startswith(("strata_", *SERVICE_HEADERS)) or name in for_service or there == WITHOUT_WORKSPACE
     if here.startswith(FRONT) and there.startswith(PRIVATE) and not offered:
-        return f"{name} is private to the library: use a function of strata.h"
+        return f"{name} is private to the library: use strata.h, or declare it in src/api/internal/"
     if name.endswith("_internal.h") and module(here) != module(there):
         return f"{name} is private to its folder: declare what you need in a public header there"
     return None

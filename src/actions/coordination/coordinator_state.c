@@ -2,7 +2,7 @@
 #include "actions/coordination/ledger_actions.h"
 
 #include "actions/pending/cases.h"
-#include "api/cluster/service_recovery.h"
+#include "api/internal/service_recovery.h"
 
 #include <inttypes.h>
 

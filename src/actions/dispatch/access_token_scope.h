@@ -3,7 +3,7 @@
 #define ST_ACTIONS_SECRET_SCOPE_H
 
 #include "actions/dispatch/action.h"
-#include "api/cluster/service_access_tokens.h"
+#include "api/internal/service_access_tokens.h"
 
 /* Refuses what caller.secret does not allow. If the secret has channels and the call names none, it
  * gives those to the call. Then checks agent_scope.h, for any caller. Reads call->s. Returns a code. */

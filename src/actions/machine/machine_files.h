@@ -20,7 +20,7 @@
 #define ST_MACHINE_FILES_H
 
 #include "actions/machine/cluster_values.h"
-#include "api/cluster/service_ledger.h"
+#include "api/internal/service_ledger.h"
 #include "base/os/file_io.h"
 
 /* The first arguments of strata-serve. */

@@ -4,7 +4,7 @@
 
 #include "actions/output/terminal_text.h"
 #include "actions/output/text.h"
-#include "api/cluster/service_recovery.h"
+#include "api/internal/service_recovery.h"
 #include "base/os/file_replace.h"
 #include "engine/strong/rules/cluster_state.h"
 

@@ -4,8 +4,8 @@
 #define ST_EXCHANGE_INTERNAL_H
 
 #include "api/cluster/exchange_message.h"
-#include "api/cluster/service_exchange.h"
 #include "api/handle/handle.h"
+#include "api/internal/service_exchange.h"
 #include "engine/store/log/log_receive.h"
 
 struct st_notes {

@@ -4,7 +4,7 @@
  * This copy's ledger does not know that they ran, so it would let them run again. A restore records each
  * start there, with the name of the ledger in quarantine as its executor.
  */
-#include "api/cluster/service_recovery.h"
+#include "api/internal/service_recovery.h"
 
 #include "api/coordination/operations.h"
 #include "base/os/file_replace.h"

@@ -14,7 +14,7 @@
  * The attribute "HASH revoked_at" revokes it, and is never removed. So no merge brings a secret back.
  * A line of another kind may be a limit that a newer version knows. So such a secret opens nothing.
  */
-#include "api/cluster/service_access_tokens.h"
+#include "api/internal/service_access_tokens.h"
 
 #include "api/coordination/agent_heartbeats.h"
 #include "api/coordination/ledger_access.h"

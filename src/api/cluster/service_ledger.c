@@ -1,5 +1,5 @@
 /* service_ledger.c - see service_ledger.h. */
-#include "api/cluster/service_ledger.h"
+#include "api/internal/service_ledger.h"
 
 #include "api/coordination/ledger_access.h"
 #include "engine/strong/ledger/etcd_client.h"

@@ -1,5 +1,5 @@
 /* service_recovery.c - the doubt that a recovery leaves, and ending it. See service_recovery.h. */
-#include "api/cluster/service_recovery.h"
+#include "api/internal/service_recovery.h"
 
 #include "api/coordination/operations.h"
 #include "engine/strong/rules/cluster_state.h"

@@ -1,5 +1,5 @@
 /* service_request.c - see service_request.h. */
-#include "api/cluster/service_request.h"
+#include "api/internal/service_request.h"
 
 #include "api/coordination/earlier_entries.h"
 #include "api/coordination/ledger_access.h"

@@ -1,5 +1,5 @@
 /* service_request_seal.c - see service_request_seal.h. */
-#include "api/cluster/service_request_seal.h"
+#include "api/internal/service_request_seal.h"
 
 #include "base/os/env.h"
 #include "base/os/file_io.h"

@@ -5,7 +5,7 @@
  * service ends the leases of dead runs and ended clients, and extends claims during tool calls. Without
  * it, the others wait for the end of each term.
  */
-#include "api/cluster/service_tending.h"
+#include "api/internal/service_tending.h"
 
 #include "api/coordination/operations.h"
 #include "api/tasks/tasks.h"

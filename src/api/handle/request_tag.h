@@ -3,7 +3,7 @@
  *
  * While a handle works for a request, each record and each entry of the ledger carries the request's
  * tag. So the tag is stored if and only if the write is. To resume the request, the server collects
- * these *earlier* writes (api/cluster/service_request.h), and runs the action again. Where the action
+ * these *earlier* writes (api/internal/service_request.h), and runs the action again. Where the action
  * comes to one of them, it gets that write's outcome, and writes nothing.
  *
  * A record has the tag as its incarnation, which only a heartbeat needs for itself.

@@ -1,6 +1,6 @@
 /* cmd_access.c - `strata access`: a person grants, lists and revokes the secrets of remote agents. */
 #include "actions/machine/access_link.h"
-#include "api/cluster/service_access_tokens.h"
+#include "api/internal/service_access_tokens.h"
 #include "base/os/process.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/cluster/cli_cluster.h"

@@ -1,6 +1,6 @@
 /* cmd_quarantine.c - `strata quarantine`: what was set aside from the logs. */
 #include "actions/pending/cases.h"
-#include "api/cluster/service_recovery.h"
+#include "api/internal/service_recovery.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 

@@ -1,7 +1,7 @@
 /* remote_session.c - a session that lasts for one message; see remote_session.h. */
 #include "frontends/mcp/remote_session.h"
 
-#include "api/cluster/service_access_tokens.h"
+#include "api/internal/service_access_tokens.h"
 #include "frontends/mcp/session.h"
 
 static struct mcp_service agent_service;

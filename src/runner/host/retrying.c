@@ -3,7 +3,7 @@
 
 #include "actions/remote/reach.h"
 #include "actions/remote/remote_call.h"
-#include "api/cluster/service_recovery.h"
+#include "api/internal/service_recovery.h"
 #include "base/os/disk_space.h"
 
 #include <errno.h>

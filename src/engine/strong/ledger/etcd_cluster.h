@@ -1,6 +1,6 @@
 /*
  * etcd_cluster.h - moving a ledger into a cluster and out of it, and keeping it there. These functions
- * need a ledger from st_ledger_open(). api/cluster/service_ledger.h says what each one promises.
+ * need a ledger from st_ledger_open(). api/internal/service_ledger.h says what each one promises.
  */
 #ifndef ST_ETCD_CLUSTER_H
 #define ST_ETCD_CLUSTER_H

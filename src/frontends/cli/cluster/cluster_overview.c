@@ -1,7 +1,7 @@
 /* cluster_overview.c - shows what the service knows about the cluster. */
 #include "frontends/cli/cluster/cli_cluster.h"
 
-#include "api/cluster/service_recovery.h"
+#include "api/internal/service_recovery.h"
 
 #include <inttypes.h>
 

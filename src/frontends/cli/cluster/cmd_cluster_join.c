@@ -9,7 +9,7 @@
 
 #include "actions/machine/cluster_addresses.h"
 #include "actions/pending/cases.h"
-#include "api/cluster/service_joining.h"
+#include "api/internal/service_joining.h"
 #include "base/os/process.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/coordination/cli_ledger.h"

@@ -9,7 +9,7 @@
 #include "actions/output/attempt_files.h"
 #include "actions/output/run_waits.h"
 #include "actions/output/summaries/report.h"
-#include "api/cluster/service_recovery.h"
+#include "api/internal/service_recovery.h"
 #include "base/os/terminal.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/util/text_scan.h"

@@ -2,7 +2,7 @@
 #include "frontends/serve/agents/agents_headers.h"
 
 #include "actions/table.h"
-#include "api/cluster/service_access_tokens.h"
+#include "api/internal/service_access_tokens.h"
 #include "engine/core/record.h"
 #include "frontends/serve/agents/agents_limits.h"
 

@@ -2,7 +2,7 @@
  * request_ids.h - the server's memory of requests, so that a repeat gets the first answer.
  *
  * A request's row is on the disk before its action runs. It has the tag that each of the action's writes
- * carries (api/cluster/service_request.h). The answer follows from the writes, so it joins the row last.
+ * carries (api/internal/service_request.h). The answer follows from the writes, so it joins the row last.
  * The table is `requests.db` in the state directory.
  *
  * One server at a time uses it, and any of its threads may call these functions.
@@ -10,8 +10,8 @@
 #ifndef SERVE_REQUEST_IDS_H
 #define SERVE_REQUEST_IDS_H
 
-#include "api/cluster/service_request.h"
-#include "api/cluster/service_request_seal.h"
+#include "api/internal/service_request.h"
+#include "api/internal/service_request_seal.h"
 #include "base/os/threads.h"
 #include "base/pure/buffer.h"
 

@@ -2,7 +2,7 @@
 #ifndef SERVE_LINKS_INTERNAL_H
 #define SERVE_LINKS_INTERNAL_H
 
-#include "api/cluster/service_exchange.h"
+#include "api/internal/service_exchange.h"
 #include "base/os/env.h"
 #include "base/os/threads.h"
 #include "frontends/serve/exchange/exchange.h"

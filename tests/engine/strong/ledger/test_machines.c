@@ -2,8 +2,8 @@
  * test_machines.c - the library on two machines, "a" and "b", that share a ledger. Each has a real
  * state directory. Their records travel only when a test merges them.
  */
-#include "api/cluster/service_tending.h"
 #include "api/coordination/ledger_access.h"
+#include "api/internal/service_tending.h"
 #include "api/tasks/task_many_claims.h"
 #include "shared_engine.h"
 #include "support/lib_world.h"

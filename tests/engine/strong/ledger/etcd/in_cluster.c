@@ -1,6 +1,6 @@
 /* in_cluster.c - linked with --wrap=strata_init, it moves the ledger of each new workspace into the etcd
  * of with_etcd.sh. So the tests of the ledger run unchanged on the etcd engine. */
-#include "api/cluster/service_ledger.h"
+#include "api/internal/service_ledger.h"
 #include "base/os/file_io.h"
 
 #include <stdio.h>

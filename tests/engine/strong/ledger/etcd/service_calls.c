@@ -7,8 +7,8 @@
  */
 #include "support/lib_world.h"
 
-#include "api/cluster/service_ledger.h"
 #include "api/coordination/ledger_access.h"
+#include "api/internal/service_ledger.h"
 #include "engine/strong/ledger/etcd_cluster.h"
 
 #include <signal.h>
