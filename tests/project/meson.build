@@ -4,6 +4,9 @@ test('stages', files('stages.py'))
 test('own-names', files('own_names.py'))
 test('system-calls', files('system_calls.py'), args: meson.project_build_root(), depends: programs, timeout: 300)
 test('purity', files('purity.sh'), args: core, workdir: meson.project_source_root())
+if linking != 'static'
+  test('exports', files('exports.sh'), args: [installed_libraries[1], files('exports.txt')])
+endif
 
 # The tests that live beside their subject.
 proof_histories = executable('proof_histories', '../../proof/histories.c', include_directories: test_inc,
