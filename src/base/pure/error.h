@@ -11,14 +11,6 @@
 #ifndef ST_CORE_ERROR_H
 #define ST_CORE_ERROR_H
 
-enum st_error_class {
-    ST_CLASS_NONE,
-    ST_CLASS_CALLER,
-    ST_CLASS_RETRY,
-    ST_CLASS_UNKNOWN,
-    ST_CLASS_FATAL,
-};
-
 /* clang-format off */
 /*      name          value  json name              exit class    text */
 #define ST_ERRORS(X)                                                                               \

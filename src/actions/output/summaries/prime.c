@@ -96,11 +96,6 @@ static const char *company_rules(bool decides, enum out_interface interface)
                : COMPANY_RULES("`strata reserve FILE`", "`strata send AGENT TEXT`");
 }
 
-const char *out_company_rules(enum out_interface interface)
-{
-    return company_rules(true, interface);
-}
-
 const char *out_company_rules_here(strata *s, enum out_interface interface)
 {
     struct st_job_note job;

@@ -13,10 +13,8 @@
 
 /* A code of strata.h. The agent may be NULL. */
 int out_prime(FILE *f, strata *s, const char *agent, uint64_t now_ms, enum out_interface interface);
-/* The rules for a directory that several agents share. */
-const char *out_company_rules(enum out_interface interface);
-/* The same, without the commands that are refused if this copy does not decide. An agent of `run` has its
- * rules from the start, and gets "". */
+/* The rules for a directory that several agents share, without the commands that are refused if this
+ * replica is not the coordinator. An agent of `run` has its rules from the start, and gets "". */
 const char *out_company_rules_here(strata *s, enum out_interface interface);
 /* The messages that the handle's agent has not been told of, each after a newline. */
 void out_new_messages(FILE *f, strata *s, enum out_interface interface);
