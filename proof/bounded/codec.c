@@ -10,7 +10,8 @@
 
 /* A buffer that is large enough. It has no allocator, so CBMC reports an attempt to grow it. */
 #define BUFFER(name)                                                                               \
-    char name##_bytes[ROOM];                                                                       \
+    char name##_bytes[ROOM + 1];                                                                   \
+    name##_bytes[0] = '\0';                                                                        \
     struct st_buf name = {.p = name##_bytes, .cap = ROOM}
 
 static struct st_str taken(struct st_str all, struct st_str rest)

@@ -76,22 +76,62 @@ void st_buf_release(struct st_buf *b)
     st_buf_init(b, b->alloc);
 }
 
+static void set_size(struct st_buf *b, size_t size)
+{
+    b->n = size;
+    if (b->p != NULL)
+        b->p[size] = '\0';
+}
+
 void st_buf_reset(struct st_buf *b)
 {
-    b->n = 0;
+    set_size(b, 0);
     b->failed = false;
+}
+
+void st_buf_truncate(struct st_buf *b, size_t size)
+{
+    ST_ASSERT(size <= b->n);
+    set_size(b, size);
+}
+
+void st_buf_drop_front(struct st_buf *b, size_t size)
+{
+    ST_ASSERT(size <= b->n);
+    if (size > 0)
+        memmove(b->p, b->p + size, b->n - size);
+    set_size(b, b->n - size);
+}
+
+void st_buf_advance(struct st_buf *b, size_t size)
+{
+    ST_ASSERT(size <= b->cap - b->n);
+    set_size(b, b->n + size);
+}
+
+bool st_buf_allocate(struct st_buf *b)
+{
+    return st_buf_reserve(b, b->p == NULL ? 1 : 0);
 }
 
 bool st_buf_grow(struct st_buf *b, size_t more)
 {
-    char *p = NULL;
+    b->failed = b->failed || more > SIZE_MAX / 2 - b->n;
+    if (b->failed)
+        return false;
 
-    if (!b->failed && more <= SIZE_MAX / 2 - b->n)
-        p = st_alloc_grow(b->alloc, b->p, &b->cap, b->n + more, 1);
+    size_t cap = BUF_CAP_MIN;
+    while (cap < b->n + more)
+        cap *= 2;
+    char *p = b->alloc->resize(b->alloc->ctx, b->p, cap + 1);
     b->failed = p == NULL;
-    if (p != NULL)
-        b->p = p;
-    return !b->failed;
+    if (b->failed)
+        return false;
+
+    b->p = p;
+    b->cap = cap;
+    p[b->n] = '\0';
+    return true;
 }
 
 void st_buf_add_str(struct st_buf *b, struct st_str s)

@@ -101,11 +101,14 @@ void *st_alloc_grow(const struct st_alloc *alloc, void *p, size_t *cap, size_t c
 /*
  * A growing byte buffer. A failed allocation sets `failed` and turns every further
  * append into a no-op, so that a writer checks once, at the end.
+ *
+ * Invariant: p is NULL until the first allocation; from then on p[n] is NUL, also after a failure.
+ * So only the functions below may change n, and bytes that were cut off cannot be read any more.
  */
 struct st_buf {
     char *p;
     size_t n;                     /* bytes in use */
-    size_t cap;                   /* bytes allocated */
+    size_t cap;                   /* bytes that fit; one more is allocated, for the NUL */
     const struct st_alloc *alloc; /* borrowed for the life of the buffer */
     bool failed;
 };
@@ -114,6 +117,15 @@ void st_buf_init(struct st_buf *b, const struct st_alloc *alloc);
 void st_buf_release(struct st_buf *b);
 /* Forgets the content, keeps the memory, clears `failed`. */
 void st_buf_reset(struct st_buf *b);
+/* Keeps the first size <= n bytes, and `failed`. */
+void st_buf_truncate(struct st_buf *b, size_t size);
+/* Removes the first size <= n bytes. */
+void st_buf_drop_front(struct st_buf *b, size_t size);
+/* Appends the `size` bytes that the caller has written at p + n, after st_buf_reserve(). Writing
+ * there overwrites the NUL, so a caller that discards its bytes passes 0. */
+void st_buf_advance(struct st_buf *b, size_t size);
+/* Gives even an empty buffer memory, for a caller that hands p on. False if it has failed. */
+bool st_buf_allocate(struct st_buf *b);
 /* The part of st_buf_reserve() that runs when the buffer is full. */
 bool st_buf_grow(struct st_buf *b, size_t more);
 
@@ -127,14 +139,20 @@ static inline void st_buf_add(struct st_buf *b, const void *p, size_t n)
 {
     if (n == 0 || !st_buf_reserve(b, n))
         return;
-    memcpy(b->p + b->n, p, n);
+    char *end = b->p + b->n;
     b->n += n;
+    memcpy(end, p, n);
+    end[n] = '\0';
 }
 
 static inline void st_buf_add_char(struct st_buf *b, char c)
 {
-    if (st_buf_reserve(b, 1))
-        b->p[b->n++] = c;
+    if (!st_buf_reserve(b, 1))
+        return;
+    char *end = b->p + b->n;
+    b->n++;
+    end[0] = c;
+    end[1] = '\0';
 }
 
 void st_buf_add_str(struct st_buf *b, struct st_str s);
@@ -151,6 +169,12 @@ void st_buf_add_varint(struct st_buf *b, uint64_t value);
 static inline struct st_str st_buf_str(const struct st_buf *b)
 {
     return (struct st_str){b->p, b->n};
+}
+
+/* The content as a C string, never NULL. After a failure, it has what came before that. Lent. */
+static inline const char *st_buf_text(const struct st_buf *b)
+{
+    return b->p != NULL ? b->p : "";
 }
 
 /* Exactly 16 lower-case hex digits at p (16 readable bytes). False for anything else. */

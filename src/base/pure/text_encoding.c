@@ -158,7 +158,7 @@ static struct st_str transcode(struct st_str bytes, struct st_text_form *form, s
     if (is_utf8_text(bytes))
         return bytes;
     for (enum st_encoding e = ST_UTF16_LE; e <= ST_WINDOWS_1252; e++) {
-        store->n = 0;
+        st_buf_truncate(store, 0);
         if (e == ST_WINDOWS_1252 ? from_windows(bytes, store) : from_utf16(bytes, e, store)) {
             form->encoding = e;
             return st_buf_str(store);
@@ -204,16 +204,18 @@ static struct st_str end_with_lf(struct st_str text, const struct st_text_form *
 {
     if (!form->open_end && !has(text, '\r'))
         return text;
-    /* The text may lie in the store. It only shrinks in this loop, so the store does not move. */
-    store->n = 0;
+    /* The text may lie in the store, so the result replaces the store only at the end. */
+    struct st_buf lines = {.alloc = store->alloc, .failed = store->failed};
     for (size_t i = 0; i < text.n; i++) {
         if (text.p[i] == '\r' && form->ending == ST_ENDING_CR)
-            st_buf_add_char(store, '\n');
+            st_buf_add_char(&lines, '\n');
         else if (text.p[i] != '\r' || i + 1 == text.n || text.p[i + 1] != '\n')
-            st_buf_add_char(store, text.p[i]);
+            st_buf_add_char(&lines, text.p[i]);
     }
     if (form->open_end)
-        st_buf_add_char(store, '\n');
+        st_buf_add_char(&lines, '\n');
+    st_buf_release(store);
+    *store = lines;
     return st_buf_str(store);
 }
 
@@ -299,7 +301,7 @@ void st_text_encode(struct st_str text, const struct st_text_form *form, struct 
         if (form->encoding == ST_UTF8 || reads_back(out, from, form->encoding))
             return;
     }
-    out->n = from;
+    st_buf_truncate(out, from);
     add_lines(out, text, &(struct st_text_form){ST_UTF8, form->ending, true, form->open_end, 0});
 }
 

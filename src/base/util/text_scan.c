@@ -11,15 +11,17 @@ struct st_buf st_buf_new(void)
 
 void st_buf_printf(struct st_buf *b, const char *format, ...)
 {
-    for (size_t size = 0; st_buf_reserve(b, size + 1);) {
+    for (size_t size = 1; st_buf_reserve(b, size);) {
+        size_t room = b->cap - b->n;
         va_list args;
         va_start(args, format);
-        size = (unsigned)vsnprintf(b->p + b->n, b->cap - b->n, format, args);
+        size = (unsigned)vsnprintf(b->p + b->n, room + 1, format, args);
         va_end(args);
-        if (size < b->cap - b->n) {
-            b->n += size;
+
+        bool fits = size <= room;
+        st_buf_advance(b, fits ? size : 0);
+        if (fits)
             return;
-        }
     }
 }
 

@@ -95,7 +95,7 @@ static bool take_optional(struct st_str *s, const char *key, struct st_buf *text
 /* Aligns the end of the buffer, and returns it. */
 static void *begin_array(struct st_buf *text)
 {
-    text->n = (text->n + 7) & ~(size_t)7;
+    st_buf_advance(text, (8 - text->n % 8) % 8);
     return text->p + text->n;
 }
 

@@ -1,1 +1,2 @@
 core_tests += {'test_base': files('test_base.c')}
+library_tests += {'test_buffer': files('test_buffer.c')}

@@ -92,9 +92,11 @@ static enum st_code pack(struct archive_packing *k)
     struct st_str lines = st_buf_str(&k->lines);
     if (k->lines.failed)
         return st_fail(&k->log->fault, ST_NO_MEMORY, "out of memory");
+    if (lines.n == 0)
+        return ST_OK;
+    enum st_code code = st_gzip_text(k->log, lines, st_archive_path(k->log, k->range).text);
     st_buf_reset(&k->lines);
-    return lines.n > 0 ? st_gzip_text(k->log, lines, st_archive_path(k->log, k->range).text)
-                       : ST_OK;
+    return code;
 }
 
 static enum st_code add_line(void *arg, const struct st_record *r, struct st_str line)

@@ -61,8 +61,9 @@ static enum st_code copy_write(struct receiving *k)
 {
     struct st_str lines = st_buf_str(&k->gathered);
     (void)st_redact_lines(&k->redactions, k->gathered.p, k->gathered.n);
+    enum st_code code = st_segment_write(k->log, lines, k->offset - lines.n);
     st_buf_reset(&k->gathered);
-    return st_segment_write(k->log, lines, k->offset - lines.n);
+    return code;
 }
 
 /* Writes the rest, flushes, closes. */
