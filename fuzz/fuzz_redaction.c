@@ -32,7 +32,7 @@ static void try_record(struct st_redactions *set, struct st_str text)
     ST_ASSERT(st_record_decode(st_buf_str(&line), &scratch, &after) == ST_OK);
     ST_ASSERT(link_of(&after) == link_of(&before) && after.previous == before.previous &&
               st_dot_compare(after.dot, before.dot) == 0 && after.op_count == before.op_count);
-    again.n = 0;
+    st_buf_truncate(&again, 0);
     st_record_encode(&after, &again);
     st_record_seal(&again, after.checksum);
     ST_ASSERT(st_str_equal(st_buf_str(&again), st_buf_str(&line)));

@@ -42,7 +42,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
     st_buf_add_text(&quoted, "echo '");
     for (const char *p = command; *p != '\0'; p++)
         st_buf_add_str(&quoted, *p == '\'' ? ST_STR("'\\''") : (struct st_str){p, 1});
-    st_buf_add(&quoted, "'", sizeof "'");
+    st_buf_add_text(&quoted, "'");
     ST_ASSERT(check(quoted.p) == 0);
     free(command);
     return 0;

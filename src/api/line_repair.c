@@ -53,7 +53,6 @@ static void describe(const struct line_check *k, const struct st_changed_segment
         st_buf_add_text(text, ". " WAYS_TO_RESTORE);
     if (k->sources.ledger && !s->repairable)
         st_buf_add_text(text, ". " LAST_RESORT);
-    st_buf_add_char(text, '\0');
 }
 
 static void report(void *arg, const struct st_changed_segment *s)
@@ -72,7 +71,7 @@ static void report(void *arg, const struct st_changed_segment *s)
                           s->writer, s->first);
     if (!k->sources.ledger && !s->repairable && s->lost > 1 && st_line_count(s->lines) > 1)
         strcpy(k->unreadable, path);
-    tell(k, (strata_finding){s->damaged ? 2 : 1, text.failed ? "" : text.p, path, s->repaired});
+    tell(k, (strata_finding){s->damaged ? 2 : 1, st_buf_text(&text), path, s->repaired});
 }
 
 static enum st_code check_log(struct line_check *k, bool ledger, struct st_fault *fault)

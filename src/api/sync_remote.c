@@ -485,7 +485,6 @@ static int take_spaces(struct round *r)
     ST_AUTO(st_buf_release) struct st_buf spaces = st_buf_new();
     uint64_t pending;
     enum st_code code = st_sync_spaces(&r->y, &spaces);
-    st_buf_add_char(&spaces, '\0');
     int result = code == ST_OK ? st_lib_pending(r->s, &pending) : sync_fault(r);
     char *rest = spaces.p, *space;
     while (result == STRATA_OK && (space = strsep(&rest, "\n")) != NULL)
@@ -525,7 +524,6 @@ int strata_sync_remotes(strata *s, int (*visit)(void *arg, const char *remote), 
     ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
     struct st_fault fault;
     enum st_code code = st_sync_remotes(&s->log, &list, &fault);
-    st_buf_add_char(&list, '\0');
     if (code == ST_OK && list.failed)
         code = st_fail(&fault, ST_NO_MEMORY, "out of memory");
     int result = 0;

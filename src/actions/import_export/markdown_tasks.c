@@ -192,7 +192,7 @@ static void drop_controls(struct import *im, struct st_buf *text)
     }
     if (size < text->n)
         import_note(im, "its colour codes and control characters were left out");
-    text->n = size;
+    st_buf_truncate(text, size);
 }
 
 /* If the first line is indented, the whole plan is, and it is no code. */

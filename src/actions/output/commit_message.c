@@ -87,5 +87,5 @@ void commit_message_write(const char *template, const char *task, const char *ti
         else
             st_buf_add_str(out, st_take_front(&rest, 1));
     }
-    st_buf_add_char(out, '\0');
+    (void)st_buf_allocate(out);
 }

@@ -8,7 +8,7 @@
 
 /* The first {{...}} of the template that is no part; empty if there is none. */
 struct st_str commit_message_unknown_part(const char *template);
-/* Appends the message, and a NUL. The template "" gives the title. */
+/* Appends the message. The template "" gives the title. Unless it fails, out->p is not NULL. */
 void commit_message_write(const char *template, const char *task, const char *title,
                           struct st_buf *out);
 

@@ -54,7 +54,7 @@ json_t *out_json_repaired(struct st_str bytes)
         struct st_str character = st_take_front(&bytes, size > 0 ? size : 1);
         st_buf_add_str(&text, size > 0 ? character : ST_STR("\xef\xbf\xbd"));
     }
-    return text.failed ? NULL : json_stringn(text.n > 0 ? text.p : "", text.n);
+    return text.failed ? NULL : json_stringn(st_buf_text(&text), text.n);
 }
 
 /* Takes the members. */

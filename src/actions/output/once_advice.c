@@ -17,7 +17,7 @@ struct once_again once_again(const char *key)
                    key[0] == '-'
                        ? "a person can have it run again: strata op again --reason TEXT -- %.*s"
                        : "a person can have it run again: strata op again %.*s --reason TEXT",
-                   (int)word.n, word.n > 0 ? word.p : "");
+                   (int)word.n, st_buf_text(&word));
     return again;
 }
 

@@ -115,9 +115,8 @@ static void show_commits(struct found_case *c)
             st_buf_printf(&lines, " (made in a new work tree)");
     }
 
-    st_buf_add_char(&lines, '\0');
     c->failed |= lines.failed;
-    case_show(c, "commits", lines.failed ? "" : lines.p);
+    case_show(c, "commits", st_buf_text(&lines));
 }
 
 int bypass_case_describe(strata *s, struct found_case *c)

@@ -135,7 +135,6 @@ static void show_files(struct found_case *c)
     const json_t *files = json_object_get(c->evidence, "files");
     for (size_t i = 0; i < json_array_size(files); i++)
         st_buf_printf(&names, "%s\n", json_string_value(json_array_get(files, i)));
-    st_buf_add_char(&names, '\0');
 
     c->failed |= names.failed;
     if (!names.failed && json_array_size(files) > 1)

@@ -336,11 +336,8 @@ void reach_output_add(struct reach_output *output, struct st_str bytes)
         return;
 
     st_buf_add_str(tail, bytes);
-    if (tail->n > (size_t)2 * STRATA_OUTPUT_SIZE_MAX) {
-        struct st_str end = kept_end(tail);
-        memmove(tail->p, end.p, end.n);
-        tail->n = end.n;
-    }
+    if (tail->n > (size_t)2 * STRATA_OUTPUT_SIZE_MAX)
+        st_buf_drop_front(tail, tail->n - kept_end(tail).n);
 }
 
 void reach_output_end(struct reach_output *output, bool succeeded)

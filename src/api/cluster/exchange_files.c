@@ -23,6 +23,7 @@ static int part_read(struct st_office *o, const char *path, uint64_t next, struc
     struct st_transfer_mark *m = &l->mark.transfer;
     if (m->segment == 0)
         return STRATA_OK;
+    st_buf_truncate(bytes, 0);
     if (!st_buf_reserve(bytes, o->parcel_size))
         return st_lib_no_memory(o->s);
     int fd = env->open(env->ctx, path, ST_OPEN_READ);
@@ -31,7 +32,8 @@ static int part_read(struct st_office *o, const char *path, uint64_t next, struc
         env->close(env->ctx, fd);
     if (n < 0)
         return st_lib_fail_system(o->s, (int)n, "read", path);
-    l->file = (struct st_str){bytes->p, (size_t)n};
+    st_buf_advance(bytes, (size_t)n);
+    l->file = st_buf_str(bytes);
     l->file_name.counter = m->segment;
     l->more = true;
     m->size += l->file.n;

@@ -69,10 +69,9 @@ int strata_reserve_resolve(strata *s, const char *dir, const char *given, bool p
     st_buf_add_text(&path, rest);
     if (path.n == 0 || path.p[path.n - 1] == '/')
         st_buf_add_text(&path, pattern ? "**" : "");
-    st_buf_add_char(&path, '\0');
     if (path.failed)
         return st_lib_no_memory(s);
-    if (snprintf(out, STRATA_PATH_SIZE, "%s", path.p) >= STRATA_PATH_SIZE)
+    if (snprintf(out, STRATA_PATH_SIZE, "%s", st_buf_text(&path)) >= STRATA_PATH_SIZE)
         return st_lib_fail(s, ST_LIMIT, "the path '%.80s' is too long", given);
     return STRATA_OK;
 }

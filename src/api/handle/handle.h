@@ -192,8 +192,8 @@ struct st_str st_lib_text(const char *text, size_t size);
 /* Checks a name given by the caller. */
 int st_lib_name(strata *s, const char *what, const char *name);
 int st_lib_value(strata *s, const char *what, struct st_str value);
-/* Appends any bytes as a text of at most `max` bytes, followed by NUL. Bytes that are not text are
- * escaped, and a longer text is cut. A notice reports either. */
+/* Appends any bytes as a text of at most `max` bytes. Bytes that are not text are escaped, and a
+ * longer text is cut. A notice reports either. On success, out->p is not NULL. */
 int st_lib_fit(strata *s, const char *what, struct st_str text, size_t max, struct st_buf *out);
 
 /* --- writing.c -------------------------------------------------------------------------------- */

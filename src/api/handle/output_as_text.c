@@ -35,7 +35,7 @@ static bool spell(struct st_str text, size_t max, struct st_buf *out, size_t *sp
         if (out->n - start + sizeof cut_here - 1 <= max)
             whole = out->n;
         if (out->n - start > max) {
-            out->n = whole;
+            st_buf_truncate(out, whole);
             st_buf_add_text(out, cut_here);
             return false;
         }
@@ -51,10 +51,8 @@ int st_lib_fit(strata *s, const char *what, struct st_str text, size_t max, stru
         st_buf_add(out, text.p, text.n);
     else
         whole = spell(text, max, out, &spelled);
-    st_buf_add_char(out, '\0');
-    if (out->failed)
+    if (!st_buf_allocate(out))
         return st_lib_no_memory(s);
-    out->n--;
     if (spelled > 0)
         st_lib_notice(
             s, "the %s is not all text: its other bytes (%zu) are kept as \\x and two digits", what,

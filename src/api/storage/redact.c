@@ -84,7 +84,9 @@ static int read_orders(struct st_sweep *w)
 {
     struct orders o = {w, st_buf_new(), st_buf_new()};
     strata_fact_query query = {.size = sizeof query, .entity = ST_REDACTIONS_ENTITY};
-    w->patterns.n = w->done.n = w->set.count = 0;
+    st_buf_truncate(&w->patterns, 0);
+    st_buf_truncate(&w->done, 0);
+    w->set.count = 0;
     int code = strata_fact_each(w->s, &query, note_order, &o);
     struct dated_order *list = (void *)o.list.p;
     size_t count = o.texts.failed ? 0 : o.list.n / sizeof *list;
@@ -130,7 +132,8 @@ int st_lib_note_rewritten(strata *s)
 static int sweep(struct st_sweep *w)
 {
     int code = w->write ? st_sweep_work_trees(w) : STRATA_OK;
-    w->set.needed = w->set.old_texts = w->work_files.n = 0;
+    w->set.needed = w->set.old_texts = 0;
+    st_buf_truncate(&w->work_files, 0);
     if (code == STRATA_OK)
         code = st_sweep_logs(w);
     if (code == STRATA_OK)
@@ -415,7 +418,9 @@ int strata_redact(strata *s, const strata_redaction *how, strata_redacted *out)
     if (code != STRATA_OK)
         return code;
     if (how->dry_run && order.n > 0) {
-        w.done.n = w.work_files.n = w.done_ms = 0;
+        st_buf_truncate(&w.done, 0);
+        st_buf_truncate(&w.work_files, 0);
+        w.done_ms = 0;
     } else if (!how->dry_run) {
         bool found = total_of(&w.found) > 0;
         w.found = (strata_redacted){0};

@@ -55,7 +55,7 @@ static int read_open(struct st_sweep *w, int fd, uint64_t offset, struct st_buf 
     ssize_t n = 0;
     while (st_buf_reserve(out, BUFSIZ) &&
            (n = env->pread(env->ctx, fd, out->p + out->n, out->cap - out->n, offset + out->n)) > 0)
-        out->n += (size_t)n;
+        st_buf_advance(out, (size_t)n);
     return out->failed ? -ENOMEM : (int)n;
 }
 

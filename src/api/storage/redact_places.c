@@ -12,12 +12,11 @@ static void tell(void *arg, const char *kind, struct st_str name, struct st_str 
         st_buf_add_str(&text, detail);
     }
     (void)st_redact_bytes(&w->set, text.p, text.n);
-    st_buf_add_char(&text, '\0');
 
     w->told += count;
     w->set.failed |= text.failed;
     if (!text.failed)
-        w->how->place(w->how->arg, &(strata_redaction_place){kind, text.p, count});
+        w->how->place(w->how->arg, &(strata_redaction_place){kind, st_buf_text(&text), count});
 }
 
 void st_sweep_listen(struct st_sweep *w, const strata_redaction *how)

@@ -43,7 +43,7 @@ static int look_at_file(struct st_sweep *w, const char *path, void *arg)
     if (!l->due && from < mark.size) {
         code = st_sweep_read(w, path, from, &l->text);
         while (l->text.n > 0 && l->text.p[l->text.n - 1] != '\n') /* an append is under way */
-            l->text.n--;
+            st_buf_truncate(&l->text, l->text.n - 1);
         mark.size = from + l->text.n;
         l->due = st_redact_lines(&w->set, l->text.p, l->text.n) > 0;
     }

@@ -204,7 +204,7 @@ static void add_recipient(struct recipients *r, const char *name)
     size_t start = r->names.n - 1, size = strlen(address.text) + 1;
     st_buf_add(&r->names, address.text, size);
     if (!r->names.failed && memmem(r->names.p, start + 1, r->names.p + start, size + 1) != NULL)
-        r->names.n -= size;
+        st_buf_truncate(&r->names, r->names.n - size);
 }
 
 static int add_listed(void *r, const strata_agent *a)

@@ -40,7 +40,7 @@ static void fold_into(struct st_buf *out, struct st_str text)
     unsigned char bits = 0;
     uint8_t *folded = NULL;
     st_buf_reset(out);
-    if (!st_buf_reserve(out, text.n + 1))
+    if (!st_buf_reserve(out, text.n))
         return;
     char *to = out->p;
     for (size_t i = 0; i < text.n; i++) {
@@ -48,13 +48,12 @@ static void fold_into(struct st_buf *out, struct st_str text)
         to[i] = (char)(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
         bits |= c;
     }
+    st_buf_advance(out, text.n);
     if (bits >= 0x80 && utf8proc_map((const uint8_t *)text.p, (utf8proc_ssize_t)text.n, &folded,
-                                     UTF8PROC_COMPOSE | UTF8PROC_CASEFOLD) >= 0)
+                                     UTF8PROC_COMPOSE | UTF8PROC_CASEFOLD) >= 0) {
+        st_buf_reset(out);
         st_buf_add_text(out, (const char *)folded);
-    else
-        out->n = text.n;
-    if (st_buf_reserve(out, 1))
-        out->p[out->n] = '\0';
+    }
     free(folded);
 }
 
@@ -64,7 +63,7 @@ static bool has_text(struct task_board *b, struct st_str field)
         return false;
     fold_into(&b->field, field);
     /* For short texts, strstr() is faster than memmem(). */
-    return !b->field.failed && strstr(b->field.p, b->text.p) != NULL;
+    return !b->field.failed && strstr(st_buf_text(&b->field), st_buf_text(&b->text)) != NULL;
 }
 
 static bool summary_has_text(struct task_board *b, const struct st_task *t, const char *holder)

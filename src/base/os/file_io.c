@@ -136,7 +136,7 @@ bool st_fd_read(int fd, size_t max, struct st_buf *out)
         ssize_t n = max > 0 ? ST_RETRY(read(fd, out->p + out->n, room < max ? room : max)) : 0;
         if (n <= 0)
             return n == 0;
-        out->n += (size_t)n;
+        st_buf_advance(out, (size_t)n);
         max -= (size_t)n;
     }
     errno = ENOMEM;
@@ -173,9 +173,7 @@ char *st_file_read(const char *path, size_t max, size_t *size)
 {
     struct st_buf text = {.alloc = st_alloc_libc()};
     int fd = path != NULL ? open(path, O_RDONLY | O_CLOEXEC) : STDIN_FILENO;
-    if (fd >= 0 && st_fd_read(fd, max, &text))
-        text.p[text.n] = '\0';
-    else
+    if (fd < 0 || !st_fd_read(fd, max, &text))
         st_buf_release(&text);
     if (path != NULL)
         st_fd_close(&fd);

@@ -41,7 +41,7 @@ bool st_real_path(const char *path, char out[ST_PATH_SIZE]);
 bool st_link_read(const char *path, char out[ST_PATH_SIZE]);
 bool st_link_make(const char *path, const char *target);
 
-/* Appends to `out` until the file ends or `max` bytes have come. Leaves room for a NUL. */
+/* Appends to `out` until the file ends or `max` bytes have come. On success, out->p is not NULL. */
 bool st_fd_read(int fd, size_t max, struct st_buf *out);
 bool st_fd_write(int fd, struct st_str text);
 /* Waits for something to read. 1: it is there; 0: timed out; -1: failed. */

@@ -67,8 +67,5 @@ enum st_http_progress st_http_response(struct st_str received, uint64_t *status,
         progress = ST_HTTP_PART;
     else
         st_buf_add(body, received.p, size);
-    if (!st_buf_reserve(body, 1))
-        return ST_HTTP_BROKEN;
-    body->p[body->n] = '\0';
-    return progress;
+    return st_buf_allocate(body) ? progress : ST_HTTP_BROKEN;
 }

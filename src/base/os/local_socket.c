@@ -70,7 +70,7 @@ bool st_local_receive(int fd, struct st_buf *out)
         return false;
     ssize_t n = recv(fd, out->p + out->n, out->cap - out->n, 0);
     if (n > 0)
-        out->n += (size_t)n;
+        st_buf_advance(out, (size_t)n);
     return n > 0 || (n < 0 && is_early());
 }
 

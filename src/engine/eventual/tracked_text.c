@@ -219,8 +219,10 @@ static enum st_code put_in_order(struct st_document *d)
 {
     size_t n = d->run_count;
     size_t tree_size = n * sizeof(struct visit) + (2 * n + 1) * sizeof(uint32_t);
-    if (!st_buf_reserve(&d->order, d->line_count * sizeof *d->spans + tree_size))
+    size_t size = d->line_count * sizeof *d->spans + tree_size;
+    if (!st_buf_reserve(&d->order, size))
         return ST_NO_MEMORY;
+    st_buf_advance(&d->order, size);
     d->spans = (void *)d->order.p;
     struct order o = order_of(d);
     find_parents(d);
@@ -240,8 +242,10 @@ static enum st_code put_in_order(struct st_document *d)
 static enum st_code split_lines(struct st_document *d)
 {
     size_t lines = d->line_count;
-    if (!st_buf_reserve(&d->lines, (lines + d->run_count) * sizeof(uint32_t) + lines))
+    size_t size = (lines + d->run_count) * sizeof(uint32_t) + lines;
+    if (!st_buf_reserve(&d->lines, size))
         return ST_NO_MEMORY;
+    st_buf_advance(&d->lines, size);
     uint32_t *starts = (void *)d->lines.p;
     unsigned char *states = (void *)(starts + lines + d->run_count);
     enum st_code code = ST_OK;

@@ -62,5 +62,5 @@ void st_case_side(struct st_document *d, const struct st_case *c, size_t chosen,
     st_document_order(d);
     st_document_text(d, out);
     if (out->n > 0)
-        out->n--;
+        st_buf_truncate(out, out->n - 1);
 }

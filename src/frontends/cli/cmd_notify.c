@@ -273,7 +273,7 @@ static int test_target(struct cli *c, const char *server, const char *tree, json
     struct child sender = {.process = {.argv = argv}, .keep = SAY_CUT_MAX, .silent = true};
     if (!child_run(cli_host(c), &sender))
         return cli_error(c, STRATA_UNAVAILABLE, NULL, "target %s failed: %.*s", number,
-                         (int)sender.err.n, sender.err.n > 0 ? sender.err.p : "");
+                         (int)sender.err.n, st_buf_text(&sender.err));
     out_need_memory(cli_append(c->list, json_integer(id)) == 0);
     return c->json ? 0 : cli_done(c, NULL, "target %s accepted the test event", number);
 }

@@ -118,7 +118,6 @@ static const char *encode(struct fixture *f, const struct st_record *r)
     st_buf_reset(&f->line);
     st_record_encode(r, &f->line);
     st_record_seal(&f->line, 0xcc);
-    st_buf_add_char(&f->line, '\0');
     assert_false(f->line.failed);
     return f->line.p;
 }
@@ -468,9 +467,7 @@ static void test_escaped_strings_stay_in_place(void **state)
         ops[i].value = ST_STR("\n\n");
     }
     encode(f, &r);
-    assert_int_equal(
-        st_record_decode((struct st_str){f->line.p, f->line.n - 1}, &f->scratch, &f->record),
-        ST_OK);
+    assert_int_equal(st_record_decode(st_buf_str(&f->line), &f->scratch, &f->record), ST_OK);
     assert_int_equal(f->record.op_count, ST_RECORD_OPS_MAX);
     for (i = 0; i < r.op_count; i++) {
         assert_str(f->record.ops[i].entity, names[i]);
@@ -526,7 +523,7 @@ static enum st_code verdict(struct fixture *f, const struct st_record *r)
     enum st_code code = st_record_check(r, &what), decoded;
 
     encode(f, r);
-    decoded = st_record_decode((struct st_str){f->line.p, f->line.n - 1}, &f->scratch, &f->record);
+    decoded = st_record_decode(st_buf_str(&f->line), &f->scratch, &f->record);
     if (code == ST_OK || code == ST_LIMIT)
         assert_int_equal(decoded, code);
     else
@@ -638,8 +635,8 @@ static void test_limit_of_the_line(void **state)
     r.agent = ST_STR("coz");
     r.incarnation = 1;
     encode(f, &r);
-    assert_true(f->line.n - 1 > ST_LINE_SIZE_MAX);
-    over = f->line.n - 1 - ST_LINE_SIZE_MAX;
+    assert_true(f->line.n > ST_LINE_SIZE_MAX);
+    over = f->line.n - ST_LINE_SIZE_MAX;
     for (i = 0; i < 24 && over > 0; i++) {
         size_t spare = ops[i].value.n > 2000 ? ops[i].value.n - 2000 : 0;
         size_t cut = over < spare ? over : spare;
@@ -651,12 +648,10 @@ static void test_limit_of_the_line(void **state)
     }
     assert_int_equal(over, 0);
     assert_int_equal(verdict(f, &r), ST_OK);
-    assert_int_equal(f->line.n - 1, ST_LINE_SIZE_MAX);
+    assert_int_equal(f->line.n, ST_LINE_SIZE_MAX);
     ops[15].value = ST_STR("busy!");
     encode(f, &r);
-    assert_int_equal(
-        st_record_decode((struct st_str){f->line.p, f->line.n - 1}, &f->scratch, &f->record),
-        ST_LIMIT);
+    assert_int_equal(st_record_decode(st_buf_str(&f->line), &f->scratch, &f->record), ST_LIMIT);
 }
 
 static void test_limit_of_at(void **state)

@@ -61,8 +61,7 @@ static void expect_text_at(struct replica *p, uint64_t edits, const char *text)
     struct st_buf out;
     st_buf_init(&out, &alloc);
     assert_int_equal(st_document_file(&p->m.kv, ENTITY, edits, &alloc, &out), ST_OK);
-    st_buf_add_char(&out, '\0');
-    assert_string_equal(out.p, text);
+    assert_string_equal(st_buf_text(&out), text);
     st_buf_release(&out);
 }
 
@@ -338,13 +337,10 @@ static void long_text(bool found)
     edit_from(A, UINT64_MAX, "one\ntwo\n", found);
     add_long(&text, 'x', 20); /* at the left of a line */
     st_buf_add_text(&text, "one\ntwo\n");
-    st_buf_add_char(&text, '\0');
     edit_from(A, UINT64_MAX, text.p, found);
     assert_int_equal(made[made_count - 1].count, 3);
     expect_text(A, text.p);
-    text.n--;
     add_long(&text, 'y', 20); /* at the right */
-    st_buf_add_char(&text, '\0');
     edit_from(A, UINT64_MAX, text.p, found);
     assert_int_equal(made[made_count - 1].count, 3);
     expect_text(A, text.p);
@@ -373,7 +369,6 @@ static void test_equal_parts(void **state)
     st_buf_init(&text, &alloc);
     for (int i = 0; i < 4 * ST_RUN_SIZE / 2 - 2; i++)
         st_buf_add_text(&text, "z\n");
-    st_buf_add_char(&text, '\0');
     edit(A, text.p);
     assert_in_range(made[made_count - 1].count, 3, 4);
     edit(B, text.p);

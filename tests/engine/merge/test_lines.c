@@ -16,7 +16,7 @@ static char *merged(const char *base, const char *a, const char *b, enum st_line
     st_buf_init(&out, st_alloc_libc());
     assert_int_equal(
         st_lines_merge(st_str_of(base), st_str_of(a), st_str_of(b), prefer, &out, overlaps), ST_OK);
-    st_buf_add_char(&out, '\0');
+    assert_true(st_buf_allocate(&out));
     return out.p;
 }
 

@@ -23,7 +23,7 @@ static enum st_code write_lines(struct snapshot_draft *d)
 {
     int r = st_write_all(d->n->log->env, d->fd, d->lines.p, d->lines.n, d->size);
     d->size += d->lines.n;
-    d->lines.n = 0;
+    st_buf_truncate(&d->lines, 0);
     return st_io(d->n->log, r, "write", d->path.text);
 }
 

@@ -244,7 +244,7 @@ static enum st_code find(struct st_index *x, const char *sql, struct st_str quer
             st_buf_add_char(out, '\0');
         }
         if (known > 0 && !out->failed && is_repeated(out, from))
-            out->n = from;
+            st_buf_truncate(out, from);
         else
             (*found)++;
     }

@@ -72,7 +72,6 @@ static enum st_code make_query(struct st_index *x, const struct st_search_term *
     bool more;
     st_buf_reset(&x->value);
     st_buf_add_str(&x->value, tokens);
-    st_buf_add_char(&x->value, '\0');
     return x->value.failed ? st_index_no_memory(x) : st_search_begun(x, x->value.p, out, &more);
 }
 

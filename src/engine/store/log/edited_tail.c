@@ -20,6 +20,7 @@ static struct st_str next_line(struct st_log *log, const struct st_tail *tail)
         return ST_STR("");
     const char *text = log->line.p;
     ssize_t n = log->env->pread(log->env->ctx, log->fd, log->line.p, log->line.cap, tail->offset);
+    st_buf_advance(&log->line, n > 0 ? (size_t)n : 0);
     for (ssize_t i = 0; i < n && text[i] != '\0'; i++)
         if (text[i] == '\n')
             return (struct st_str){text, (size_t)i + 1};

@@ -88,11 +88,10 @@ static enum st_code file_read(const struct st_log *log, const char *name, struct
             n = 0;
         if (n < 0)
             return st_fail_system(fault, n, "cannot read %s/%s", log->dir, name);
-        if ((size_t)n < size) {
-            out->n = (size_t)n;
-            out->p[n] = '\0';
+        st_buf_advance(out, (size_t)n);
+        if (out->n < size)
             return ST_OK;
-        }
+        st_buf_reset(out);
     }
     return st_fail(fault, ST_NO_MEMORY, "out of memory");
 }

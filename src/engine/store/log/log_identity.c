@@ -133,7 +133,6 @@ enum st_code st_identity_undo(struct st_log *log, const struct st_replacements *
         return ST_OK;
     (void)st_read_start(log->env, st_path_in(log->dir, "identity").text, text, IDENTITY_SIZE_MAX);
     st_replacements_undo_all(replacements, st_str_of(text), &log->line);
-    st_buf_add_char(&log->line, '\0');
     bool undone = !log->line.failed && identity_parse(log->line.p, &id);
     return undone ? st_identity_store(log, &id) : ST_DAMAGED;
 }

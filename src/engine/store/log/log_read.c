@@ -25,12 +25,18 @@ enum st_code st_log_reader_open(struct st_log_reader *r, const struct st_env *en
     return st_writer_path(&r->fault, r->dir, state_dir, writer);
 }
 
+static void reader_discard(struct st_log_reader *r)
+{
+    st_buf_truncate(&r->buf, 0);
+    r->start = 0;
+}
+
 static void reader_file_close(struct st_log_reader *r)
 {
     if (r->fd >= 0)
         r->env->close(r->env->ctx, r->fd);
     r->fd = -1;
-    r->start = r->buf.n = 0;
+    reader_discard(r);
 }
 
 void st_log_reader_close(struct st_log_reader *r)
@@ -46,7 +52,7 @@ void st_log_reader_seek(struct st_log_reader *r, uint64_t segment, uint64_t offs
 {
     if (segment != r->segment)
         reader_file_close(r);
-    r->start = r->buf.n = 0;
+    reader_discard(r);
     r->step = READ_SIZE_MIN;
     r->segment = segment;
     r->offset = offset;
@@ -124,11 +130,8 @@ static enum st_code reader_damaged(struct st_log_reader *r, const char *why)
 /* Reads more of the segment behind what is in the buffer. ST_NOT_FOUND at its end. */
 static enum st_code reader_fill(struct st_log_reader *r)
 {
-    if (r->start > 0) {
-        memmove(r->buf.p, r->buf.p + r->start, r->buf.n - r->start);
-        r->buf.n -= r->start;
-        r->start = 0;
-    }
+    st_buf_drop_front(&r->buf, r->start);
+    r->start = 0;
     if (r->buf.n > ST_LINE_SIZE_MAX)
         return reader_damaged(r, "a line is longer than any record");
     size_t want = r->step;
@@ -139,7 +142,7 @@ static enum st_code reader_fill(struct st_log_reader *r)
     ssize_t n = r->env->pread(r->env->ctx, r->fd, r->buf.p + r->buf.n, want, r->offset + r->buf.n);
     if (n < 0)
         return st_fail_system(&r->fault, (int)n, "cannot read %s", r->dir);
-    r->buf.n += (size_t)n;
+    st_buf_advance(&r->buf, (size_t)n);
     return n == 0 ? ST_NOT_FOUND : ST_OK;
 }
 
@@ -148,7 +151,7 @@ static enum st_code reader_advance(struct st_log_reader *r)
 {
     bool partial = r->buf.n > r->start;
     /* An incomplete line may be cut and replaced before the next read. */
-    r->start = r->buf.n = 0;
+    reader_discard(r);
     if (partial || r->one_segment || r->counter + 1 == r->segment)
         return ST_NOT_FOUND;
     return reader_file_open(r, r->counter + 1, 0);
@@ -256,7 +259,7 @@ enum st_code st_log_reader_next(struct st_log_reader *r, struct st_str *line,
         if (code != ST_DAMAGED)
             return code;
         /* Read it a second time: what was room may be a record by now. */
-        r->start = r->buf.n = 0;
+        reader_discard(r);
         r->step = READ_SIZE_MIN;
         code = again ? reader_no_record(r, line->n) : ST_OK;
         again = !again;

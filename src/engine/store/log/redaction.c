@@ -104,8 +104,9 @@ struct st_redactions st_redactions_load(const struct st_log *log)
                 ? st_read_start(log->env, path.text, set.line.p, info.size)
                 : -1;
     set.failed = n < 0;
+    st_buf_advance(&set.line, n > 0 ? (size_t)n : 0);
     if (n > 0)
-        st_redactions_add(&set, (struct st_str){set.line.p, (size_t)n});
+        st_redactions_add(&set, st_buf_str(&set.line));
     return set;
 }
 
@@ -146,6 +147,7 @@ bool st_is_marker(struct st_redactions *set, struct st_str text)
         if (set->patterns[i].size != text.n || !st_buf_reserve(&set->probe, text.n))
             continue;
         put_marker(&set->patterns[i], set->probe.p);
+        st_buf_advance(&set->probe, text.n);
         if (memcmp(set->probe.p, text.p, text.n) == 0)
             return true;
     }

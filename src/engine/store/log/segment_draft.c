@@ -43,7 +43,7 @@ static struct st_str undone(struct st_segment_draft *d, struct st_str text)
 {
     if (!st_replacements_undo(d->replacements, st_line_trimmed(text), &d->line)) {
         st_replacements_guess(d->replacements, st_line_trimmed(text), &d->line);
-        d->line.n = 0;
+        st_buf_truncate(&d->line, 0);
         st_buf_add_str(&d->line, st_line_trimmed(text));
         st_buf_add_char(&d->line, '\n');
     }
@@ -146,7 +146,7 @@ static uint64_t checksum_of(const struct st_segment_draft *d, size_t i)
 static struct st_str changed_text(struct st_segment_draft *d, struct draft_line stand_in)
 {
     st_take_until(&stand_in.text, ',');
-    d->line.n = 0;
+    st_buf_truncate(&d->line, 0);
     st_buf_add_char(&d->line, '{');
     st_buf_add(&d->line, stand_in.text.p, stand_in.text.n - ST_SEAL_SIZE);
     st_record_seal(&d->line, stand_in.checksum);

@@ -66,7 +66,7 @@ static enum st_code line_at(struct st_snapshot_reader *r, uint64_t offset)
         ssize_t n = r->env->pread(r->env->ctx, r->fd, r->buf.p, size, offset);
         if (n < 0)
             return st_fail_system(r->fault, (int)n, "cannot read %s", r->path.text);
-        r->buf.n = (size_t)n;
+        st_buf_advance(&r->buf, (size_t)n);
         r->buf_offset = offset;
     }
     return judge(r, ST_DAMAGED);
@@ -240,6 +240,7 @@ static struct st_str last_line(struct st_log *log, int fd, uint64_t file_size, s
     char *text = log->line.p;
     ssize_t end =
         log->env->pread(log->env->ctx, fd, text, size, file_size > size ? file_size - size : 0);
+    st_buf_advance(&log->line, end > 0 ? (size_t)end : 0);
     while (end > 1 && (text[end - 1] != '\n' || text[end - 2] != '}'))
         end--;
     ssize_t start = end - 1;

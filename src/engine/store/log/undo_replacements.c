@@ -92,7 +92,7 @@ static size_t undo_places(const struct st_replacement *list, size_t count, struc
                           uint64_t kept, struct st_buf *out)
 {
     size_t places = 0;
-    out->n = 0;
+    st_buf_truncate(out, 0);
     while (line.n > 0) {
         const struct st_replacement *r = list;
         while (r < list + count && (line.p[0] != r->is[0] || !starts(line, st_str_of(r->is))))

@@ -63,11 +63,10 @@ static bool slot_text_add(struct st_etcd *e, const struct st_etcd_slot *slot)
     if (size == 0 || size > ST_SLOT_TEXT_SIZE || !st_buf_reserve(&e->value, size))
         return false;
     char *at = e->value.p + e->value.n;
-    if (env->pread(env->ctx, e->queue_fd, at, size, text_offset(slot->ticket)) != (ssize_t)size ||
-        st_checksum(at, size) != slot->checksum)
-        return false;
-    e->value.n += size;
-    return true;
+    ssize_t n = env->pread(env->ctx, e->queue_fd, at, size, text_offset(slot->ticket));
+    bool is_whole = n == (ssize_t)size && st_checksum(at, size) == slot->checksum;
+    st_buf_advance(&e->value, is_whole ? size : 0);
+    return is_whole;
 }
 
 void st_batch_gather(struct st_etcd *e, const struct st_etcd_request *r, struct st_etcd_batch *b)

@@ -42,10 +42,8 @@ enum st_code st_etcd_tickets_extend(struct st_etcd *e, uint64_t first, uint64_t 
                 return st_etcd_garbled(e);
     }
     size_t size_max = TICKETS_MAX * ST_ETCD_NUMBER_SIZE;
-    if (tickets->n > size_max) {
-        memmove(tickets->p, tickets->p + tickets->n - size_max, size_max);
-        tickets->n = size_max;
-    }
+    if (tickets->n > size_max)
+        st_buf_drop_front(tickets, tickets->n - size_max);
     return tickets->failed ? st_fail(e->fault, ST_NO_MEMORY, "out of memory") : ST_OK;
 }
 

@@ -35,7 +35,7 @@ enum st_code st_entry_rows_each(const struct st_entry *e, st_base_row_visit *vis
         if (!st_take_varint(&rest, &shared) || shared > key.n || !st_row_take_bytes(&rest, &end) ||
             !st_row_take_bytes(&rest, &value))
             return ST_DAMAGED;
-        key.n = (size_t)shared;
+        st_buf_truncate(&key, (size_t)shared);
         st_buf_add_str(&key, end);
         if (key.failed)
             return ST_NO_MEMORY;
@@ -52,7 +52,8 @@ static enum st_code add_packed(struct st_rows_packer *p)
     st_buf_add_text(&text, ROWS_OPENING);
     st_buf_add_base64(&text, st_buf_str(&p->rows));
     st_buf_add_text(&text, "\"}");
-    p->rows.n = p->key.n = 0;
+    st_buf_truncate(&p->rows, 0);
+    st_buf_truncate(&p->key, 0);
     struct st_str command = st_buf_str(&text);
     struct st_entry e = {.agent = ST_STR(""), .commands = &command, .count = 1};
     return text.failed ? ST_NO_MEMORY : p->add(p->arg, &e);
@@ -69,7 +70,7 @@ enum st_code st_rows_pack(void *packer, struct st_str key, struct st_str value)
     st_buf_add_varint(&p->rows, shared);
     st_row_add_bytes(&p->rows, key);
     st_row_add_bytes(&p->rows, value);
-    p->key.n = shared;
+    st_buf_truncate(&p->key, shared);
     st_buf_add_str(&p->key, key);
     if (p->rows.failed || p->key.failed)
         return ST_NO_MEMORY;

@@ -35,7 +35,7 @@ char *client_run(struct cli *c, const char *const *argv, const char *dir)
         cli_warn(c, "%s ended with status %d: %s", argv[0], child.process.status,
                  last_line(child.err.n > 0 ? &child.err : &child.out).text);
     st_buf_add_str(&child.out, st_buf_str(&child.err));
-    char *text = cli_format(c, "%.*s", (int)child.out.n, child.out.n > 0 ? child.out.p : "");
+    char *text = cli_format(c, "%s", st_buf_text(&child.out));
     child_release(&child);
     return good ? text : NULL;
 }

@@ -64,7 +64,7 @@ static const char *output_of(struct cli *c, struct st_process p, const char *hin
     p.arg = streams;
     bool good = st_process_run(&p) == 0;
     const struct st_buf *said = &streams[good ? 0 : 1];
-    char *text = cli_format(c, "%.*s", (int)said->n, said->n > 0 ? said->p : "");
+    char *text = cli_format(c, "%s", st_buf_text(said));
     st_buf_release(&streams[0]);
     st_buf_release(&streams[1]);
     for (char *end = text; (end = strpbrk(end, "\r\n")) != NULL;)

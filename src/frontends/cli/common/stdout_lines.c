@@ -56,7 +56,6 @@ const char *cli_shell_line(struct cli *c, const char *const *argv)
             st_buf_add_char(&text, ' ');
         out_add_shell_word(&text, argv[i]);
     }
-    st_buf_add_char(&text, '\0');
     out_need_memory(!text.failed);
-    return cli_format(c, "%s", text.p);
+    return cli_format(c, "%s", st_buf_text(&text));
 }

@@ -13,9 +13,8 @@ char *user_file_read(struct cli *c, const char *path)
     enum st_code code = st_file_get(path, USER_FILE_SIZE_MAX, &text, NULL, &fault);
     if (code == ST_NOT_FOUND)
         return errno == ENOENT ? cli_format(c, "%s", "") : NULL;
-    st_buf_add_char(&text, '\0');
-    bool good = code == ST_OK && !text.failed && strlen(text.p) == text.n - 1;
-    char *copy = good ? cli_format(c, "%s", text.p) : NULL;
+    bool good = code == ST_OK && !text.failed && strlen(st_buf_text(&text)) == text.n;
+    char *copy = good ? cli_format(c, "%s", st_buf_text(&text)) : NULL;
     int error = text.failed          ? ENOMEM
                 : code == ST_OK      ? EINVAL
                 : code == ST_LIMIT   ? EFBIG

@@ -36,7 +36,6 @@ static int cmd_top(struct cli *c)
     const char *terminal = getenv("TERM");
     if (c->json)
         return cli_usage(c, "top has no --json; `pending`, `agent list` and `list` have its data");
-    top_cut(&t.find, 0);
     int code = top_read(&t);
     if (code != STRATA_OK)
         return cli_fail(c, code);

@@ -26,8 +26,8 @@ struct top {
     size_t chosen;     /* its answer, from 1; 0: none */
     json_t *undo;      /* the arguments that undo the last answer */
     uint64_t answered_ms;
-    struct st_buf typed, find; /* each has a NUL behind it */
-    struct st_buf *typing;     /* the one that gets the keys; NULL: keys are commands */
+    struct st_buf typed, find;
+    struct st_buf *typing; /* the one that gets the keys; NULL: keys are commands */
     bool pasting, ends;
     char message[600];
 };
@@ -55,7 +55,6 @@ json_t *top_answer(const struct top *t);
 json_t *top_input(const struct top *t);
 /* The arguments of the chosen answer with what was typed, as a new array. */
 json_t *top_arguments(const struct top *t);
-void top_cut(struct st_buf *text, size_t size);
 
 /* --- top_keys.c, top_screen.c ----------------------------------------------------------------- */
 

@@ -63,9 +63,9 @@ static bool run_command(struct top *t, const json_t *arguments)
     struct st_process p = {ST_PROCESS_PLAIN, argv, .take = st_process_take_both, .arg = streams};
     int status = st_process_run(&p);
     struct st_buf *said = &streams[status != 0];
-    top_cut(said, said->n);
-    top_cut(said, strcspn(said->p, "\n"));
-    say(t, status < 0 ? "Not sent: cannot start strata." : said->p);
+    out_need_memory(!said->failed);
+    st_buf_truncate(said, strcspn(st_buf_text(said), "\n"));
+    say(t, status < 0 ? "Not sent: cannot start strata." : st_buf_text(said));
     st_buf_release(&streams[0]);
     st_buf_release(&streams[1]);
     return status == 0;
@@ -158,7 +158,7 @@ static void command_key(struct top *t, int key)
     } else if (key == 'c') {
         copy_command(t);
     } else if (key == '/' || key == ESCAPE) {
-        top_cut(&t->find, 0);
+        st_buf_reset(&t->find);
         t->typing = key == '/' ? &t->find : NULL;
         show(t, key == '/' ? TOP_TASKS : TOP_CASES);
     }
@@ -175,14 +175,16 @@ static void text_key(struct top *t, struct st_buf *text, int key)
     } else if (key == '\n' || key == ESCAPE) {
         t->typing = NULL;
     } else if (key == DELETE || key == '\b') {
-        while (text->n > 0 && (text->p[--text->n] & 0xc0) == 0x80)
+        size_t size = text->n;
+        while (size > 0 && (text->p[--size] & 0xc0) == 0x80)
             continue;
+        st_buf_truncate(text, size);
     } else if (key == CONTROL_U) {
-        text->n = 0;
+        st_buf_reset(text);
     } else if ((key >= ' ' || key == '\t') && key < KEY_NONE) {
         st_buf_add_char(text, (char)key);
     }
-    top_cut(text, text->n);
+    out_need_memory(!text->failed);
 }
 
 static int read_sequence(void)

@@ -266,7 +266,7 @@ static void add_heading(json_t *lines, const struct top *t, enum top_view view)
         ADD(lines, style,
             "Tasks%s%s: %" PRIu64 " stopped, %" PRIu64 " claimed, %" PRIu64 " ready, %" PRIu64
             " waiting, %" PRIu64 " closed",
-            t->find.n > 0 ? " with " : "", t->find.p, n[STRATA_COLUMN_STOPPED],
+            t->find.n > 0 ? " with " : "", st_buf_text(&t->find), n[STRATA_COLUMN_STOPPED],
             n[STRATA_COLUMN_CLAIMED], n[STRATA_COLUMN_READY], n[STRATA_COLUMN_WAITING],
             n[STRATA_COLUMN_CLOSED]);
     else
@@ -292,7 +292,7 @@ static json_t *footer_lines(const struct top *t, size_t width)
         ADD(lines, RED, "Not up to date: %s", t->trouble);
     add_wrapped(lines, BOLD, t->message, width);
     if (t->typing != NULL) {
-        const char *end = t->typing->p + t->typing->n - MIN(t->typing->n, width / 2);
+        const char *end = st_buf_text(t->typing) + t->typing->n - MIN(t->typing->n, width / 2);
         while ((*end & 0xc0) == 0x80)
             end++;
         ADD(lines, BOLD, "%s %s_",

@@ -11,13 +11,6 @@
 /* Rows of each list: more than a person scrolls through. `/` searches all tasks. */
 #define ROWS_MAX 200
 
-void top_cut(struct st_buf *text, size_t size)
-{
-    text->n = size;
-    out_need_memory(st_buf_reserve(text, 1));
-    text->p[size] = '\0';
-}
-
 void top_open_case(struct top *t, size_t index)
 {
     const json_t *cases = json_object_get(t->waiting, "cases");
@@ -26,7 +19,7 @@ void top_open_case(struct top *t, size_t index)
     top_replace(&t->open, json_incref(json_array_get(cases, t->open_index)));
     top_replace(&t->settled, NULL);
     t->chosen = 0;
-    top_cut(&t->typed, 0);
+    st_buf_reset(&t->typed);
 }
 
 json_t *top_answer(const struct top *t)
@@ -44,8 +37,9 @@ json_t *top_input(const struct top *t)
 json_t *top_arguments(const struct top *t)
 {
     json_t *argv = json_copy(json_object_get(top_answer(t), "argv")), *input = top_input(t);
-    bool names_file = json_is_true(json_object_get(input, "reads_files")) && t->typed.p[0] == '@';
-    json_auto_t *text = cli_string(t->typed.p);
+    bool names_file =
+        json_is_true(json_object_get(input, "reads_files")) && st_buf_text(&t->typed)[0] == '@';
+    json_auto_t *text = cli_string(st_buf_text(&t->typed));
     if (input != NULL && t->typed.n > 0)
         out_need_memory(text != NULL &&
                         json_array_set_new(

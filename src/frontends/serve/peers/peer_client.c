@@ -59,8 +59,7 @@ static bool follow_trust(struct peer_client *c)
     if (keys->authority != NULL && !knows_all)
         return require_of_server(c->easy, NULL, keys->authority);
 
-    st_buf_add_char(&pins, '\0');
-    return !pins.failed && pins.n > 1 && require_of_server(c->easy, pins.p, NULL);
+    return !pins.failed && pins.n > 0 && require_of_server(c->easy, pins.p, NULL);
 }
 
 struct peer_client *peer_client_new(const struct peer_keys *keys)
@@ -153,9 +152,7 @@ unsigned peer_post(struct peer_client *c, const char *address, const char *path,
     CURLcode code = added ? transfer(c, silence_ms) : CURLE_OUT_OF_MEMORY;
     curl_easy_getinfo(c->easy, CURLINFO_RESPONSE_CODE, &status);
     curl_multi_remove_handle(c->multi, c->easy);
-    if (st_buf_reserve(answer, 1))
-        answer->p[answer->n] = '\0';
-    else
+    if (!st_buf_allocate(answer))
         code = CURLE_OUT_OF_MEMORY;
     if (code == CURLE_OK)
         return (unsigned)status;

@@ -84,7 +84,6 @@ static enum MHD_Result answer(const struct peer_server *server, struct MHD_Conne
     ST_AUTO(st_buf_release) struct st_buf out = {.alloc = st_alloc_libc()};
     ST_AUTO(st_buf_release) struct st_buf body = c->body;
     st_buf_init(&c->body, st_alloc_libc());
-    st_buf_add_char(&body, '\0');
     if (body.failed)
         return MHD_NO;
 
@@ -92,7 +91,8 @@ static enum MHD_Result answer(const struct peer_server *server, struct MHD_Conne
     if (!was_known && !route->for_strangers)
         return refuse(http);
 
-    struct peer_request request = {c->caller.name, c->caller.pin.text, {body.p, body.n - 1}};
+    struct peer_request request = {
+        c->caller.name, c->caller.pin.text, {st_buf_text(&body), body.n}};
     unsigned status = route->answer(route->arg, &request, &out);
     if (was_known && !is_known(server, http, c))
         return refuse(http);

@@ -79,8 +79,7 @@ static void expect_text(struct replica *p, const char *text)
     struct st_buf out;
     st_buf_init(&out, &alloc);
     assert_int_equal(st_document_file(&p->m.kv, FILE_NAME, UINT64_MAX, &alloc, &out), ST_OK);
-    st_buf_add_char(&out, '\0');
-    assert_string_equal(out.p, text);
+    assert_string_equal(st_buf_text(&out), text);
     st_buf_release(&out);
 }
 
@@ -161,8 +160,7 @@ static void expect_runs(struct replica *p, const char *runs)
     assert_int_equal(st_document_read(&p->m.kv, FILE_NAME, UINT64_MAX, &alloc, &d), ST_OK);
     for (size_t i = 0; i < d.run_count; i++)
         add_run(&out, &d.runs[i]);
-    st_buf_add_char(&out, '\0');
-    assert_string_equal(out.p, runs);
+    assert_string_equal(st_buf_text(&out), runs);
     st_document_release(&d);
     st_buf_release(&out);
 }

@@ -102,7 +102,6 @@ static void expect_text(struct st_command c, const char *text)
     struct st_buf out;
     st_buf_init(&out, &heap);
     assert_int_equal(st_command_encode(&c, &out), ST_OK);
-    st_buf_add_char(&out, '\0');
     assert_string_equal(out.p, text);
     st_buf_release(&out);
 }
