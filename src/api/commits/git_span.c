@@ -1,7 +1,6 @@
 /* git_span.c - see git_span.h. */
 #include "api/commits/git_span.h"
 
-#include "base/git/git_internal.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 
@@ -261,38 +260,4 @@ bool st_git_spans_overlap(struct st_git *g, const strata_span *one, const strata
 
     (void)st_map_release(&lines);
     return is_shared;
-}
-
-/* --- for a person ----------------------------------------------------------------------------- */
-
-static const char **command_in(const char *dir, const char *const *args, struct st_arena *memory)
-{
-    size_t count = 0;
-    while (args[count] != NULL)
-        count++;
-
-    const char *const start[] = {"git", "-C", dir};
-    const char **argv = st_arena_take(memory, sizeof start + (count + 1) * sizeof *args);
-    if (argv == NULL)
-        return NULL;
-
-    memcpy(argv, start, sizeof start);
-    memcpy(argv + sizeof start / sizeof *start, args, (count + 1) * sizeof *args);
-    return argv;
-}
-
-void st_git_become(const char *dir, const char *const *args)
-{
-    ST_AUTO(st_arena_reset) struct st_arena memory = {0};
-    const char **argv = command_in(dir, args, &memory);
-    if (argv != NULL)
-        st_process_replace(argv);
-}
-
-int st_git_stream(const char *dir, const char *const *args,
-                  void (*take)(void *arg, int stream, struct st_str bytes), void *arg)
-{
-    ST_AUTO(st_arena_reset) struct st_arena memory = {0};
-    struct st_process git = {.argv = command_in(dir, args, &memory), .take = take, .arg = arg};
-    return git.argv != NULL ? st_process_run(&git) : -1;
 }

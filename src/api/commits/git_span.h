@@ -46,12 +46,4 @@ bool st_git_leaves_spans_alone(struct st_git *g, const char *work, const char *t
  * Git cannot tell. */
 bool st_git_spans_overlap(struct st_git *g, const strata_span *one, const strata_span *other);
 
-/* These two run Git in `dir` for a person: with their settings, and without a limit of time or size. */
-
-/* Git takes the place of this process, so it has the terminal. Returns only if that fails, with errno. */
-void st_git_become(const char *dir, const char *const *args);
-/* `take` gets the output as it comes; see struct st_process. Returns the exit status, or -1. */
-int st_git_stream(const char *dir, const char *const *args,
-                  void (*take)(void *arg, int stream, struct st_str bytes), void *arg);
-
 #endif

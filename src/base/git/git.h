@@ -149,6 +149,14 @@ enum st_code st_git_object_size(struct st_git *g, const char *name, uint64_t *si
 enum st_code st_git_object_read(struct st_git *g, const char *name, size_t max, struct st_str *out);
 void st_git_release(struct st_git *g);
 
+/* These two run Git in `dir` for a person: with their settings, and without a limit of time or size. */
+
+/* Git takes the place of this process, so it has the terminal. Returns only if that fails, with errno. */
+void st_git_become(const char *dir, const char *const *args);
+/* `take` gets the output as it comes; see struct st_process. Returns the exit status, or -1. */
+int st_git_stream(const char *dir, const char *const *args,
+                  void (*take)(void *arg, int stream, struct st_str bytes), void *arg);
+
 /* Whether text is a hash in hex. */
 bool st_object_id_valid(const char *text);
 

@@ -131,3 +131,37 @@ const char **st_git_variables(const struct st_git *g, const struct st_git_call *
                                         call->environment};
     return joined(lists, NULL, memory);
 }
+
+/* --- for a person ----------------------------------------------------------------------------- */
+
+static const char **command_in(const char *dir, const char *const *args, struct st_arena *memory)
+{
+    size_t count = 0;
+    while (args[count] != NULL)
+        count++;
+
+    const char *const start[] = {"git", "-C", dir};
+    const char **argv = st_arena_take(memory, sizeof start + (count + 1) * sizeof *args);
+    if (argv == NULL)
+        return NULL;
+
+    memcpy(argv, start, sizeof start);
+    memcpy(argv + sizeof start / sizeof *start, args, (count + 1) * sizeof *args);
+    return argv;
+}
+
+void st_git_become(const char *dir, const char *const *args)
+{
+    ST_AUTO(st_arena_reset) struct st_arena memory = {0};
+    const char **argv = command_in(dir, args, &memory);
+    if (argv != NULL)
+        st_process_replace(argv);
+}
+
+int st_git_stream(const char *dir, const char *const *args,
+                  void (*take)(void *arg, int stream, struct st_str bytes), void *arg)
+{
+    ST_AUTO(st_arena_reset) struct st_arena memory = {0};
+    struct st_process git = {.argv = command_in(dir, args, &memory), .take = take, .arg = arg};
+    return git.argv != NULL ? st_process_run(&git) : -1;
+}
