@@ -38,6 +38,7 @@ SILENT = ("runner/worktrees", "runner/merge_queue", "runner/scheduler", "runner/
 # A pattern, the folders in which it is wrong, and what to do instead.
 ONE_PLACE: list[tuple[str, Callable[[str], bool], str]] = [
     (r'"(?:/[\w/]+/)?git"(?=\s*[,};:])', lambda here: here != "base/git", "only base/git/ starts Git: use st_git_run()"),
+    (r"--is-ancestor", lambda here: here != "base/git", "use st_git_is_ancestor()"),
     (r'"gitdir: ', lambda here: here != "base/git", "use base/git/git_layout.h"),
     (r'"status",\s*"--\w', lambda here: here != "base/git", "use base/git/git_changes.h"),
     (r'"refs/remotes/%s"', lambda here: here not in ("api/commits", "engine/sync"), "use api/commits/git_target.h"),

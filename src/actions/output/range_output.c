@@ -49,6 +49,9 @@ int out_change_set(strata *s, const char *id, unsigned flags, json_t *object)
 {
     strata_range range = {.size = sizeof range};
     int code = strata_task_range(s, id, flags, &range);
+    /* A task must be readable without Git. The records still tell what has landed. */
+    if (code != STRATA_OK && flags != 0)
+        code = strata_task_range(s, id, 0, &range);
     if (code != STRATA_OK || range.span_count == 0)
         return code;
 

@@ -421,7 +421,8 @@ static void name_missing_target(struct action_call *call, const char *name)
     struct st_git_target target;
     bool is_local =
         st_git_target_find(&tree.git, name, &target) == ST_OK && target.remote[0] == '\0';
-    if (is_local && !st_git_tree_resolve(&tree, target.ref))
+    if (is_local && !st_git_has_commit(&tree.git, target.ref) &&
+        st_git_answered(&tree.git) == ST_OK)
         action_warn(
             call,
             "there is no branch %s, so nothing can land yet. `git branch --all` lists the branches",

@@ -14,8 +14,7 @@ enum st_code st_git_alike_commits(struct st_git *g, const char *upstream, const 
 
     /* Unlike `git cherry`, this makes no patch if one side has no commits of its own. */
     ST_AUTO(st_buf_release) struct st_buf marked = st_buf_new();
-    if (st_git_ask(g, &marked, "rev-list", "--cherry", "--topo-order", "--reverse", range, "--",
-                   NULL) != 0)
+    if (!st_git_read(g, &marked, "rev-list", "--cherry", "--topo-order", "--reverse", range, "--"))
         return g->fault->code;
 
     for (struct st_str rest = st_buf_str(&marked); rest.n > 0;) {

@@ -49,8 +49,10 @@ static void add_from_reflog(struct st_str reflog, struct st_buf *commits)
 static void add_from_git(struct st_git *g, const char *ref, struct st_buf *commits)
 {
     ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
-    if (st_git_ask(g, &out, "rev-list", "--walk-reflogs", ref, "--", NULL) != 0)
+    if (!st_git_read(g, &out, "rev-list", "--walk-reflogs", ref, "--")) {
+        st_git_no_answer(g, ref);
         return;
+    }
 
     size_t count = 0;
     for (struct st_str rest = st_buf_str(&out); rest.n > 0; count++)
@@ -58,8 +60,9 @@ static void add_from_git(struct st_git *g, const char *ref, struct st_buf *commi
 
     char oldest[ST_PATH_SIZE];
     (void)snprintf(oldest, sizeof oldest, "%s@{%zu}", ref, count);
-    if (st_git_ask(g, &out, "rev-parse", "--quiet", "--verify", oldest, NULL) == 0)
-        add_commit(commits, (struct st_str){out.p, strcspn(out.p, "\n")});
+    char id[ST_OBJECT_ID_SIZE];
+    if (st_git_resolve(g, oldest, id))
+        add_commit(commits, st_str_of(id));
 }
 
 static void add_earlier_tips(struct st_git *g, const struct st_git_work_query *query,
@@ -104,7 +107,7 @@ enum st_code st_git_former_commits(struct st_git *g, const struct st_git_work_qu
 
     st_buf_reset(out);
     if (!commits.failed && are_all_the_tip(query, st_buf_str(&commits)))
-        return ST_OK;
+        return st_git_answered(g);
 
     /* Git would list HEAD if it got no commit at all. */
     st_buf_printf(&commits, "%s\n^%s\n", query->tip, query->tip);

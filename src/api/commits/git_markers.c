@@ -9,8 +9,8 @@ static enum st_code refuse_in_file(struct st_git *g, const char *commit, const c
                                    const char *path)
 {
     ST_AUTO(st_buf_release) struct st_buf patch = st_buf_new();
-    if (st_git_ask(g, &patch, "--literal-pathspecs", "diff-tree", "--patch", "--unified=0", target,
-                   commit, "--", path, NULL) != 0)
+    if (!st_git_read(g, &patch, "--literal-pathspecs", "diff-tree", "--patch", "--unified=0",
+                     target, commit, "--", path))
         return ST_IO;
     if (patch.n == 0 || strstr(patch.p, "\n+<<<<<<< ") == NULL)
         return ST_OK;
@@ -24,7 +24,7 @@ enum st_code st_git_refuse_markers(struct st_git *g, const char *commit, const c
 {
     /* The index remembers the paths of a conflict, also after they were staged and committed. */
     ST_AUTO(st_buf_release) struct st_buf entries = st_buf_new();
-    if (st_git_ask(g, &entries, "ls-files", "-z", "--resolve-undo", NULL) != 0)
+    if (!st_git_read(g, &entries, "ls-files", "-z", "--resolve-undo"))
         return ST_IO;
 
     /* Each side has an entry: "MODE OBJECT STAGE", a tab and the path. */

@@ -52,12 +52,14 @@ bool st_git_night_taken_off(struct st_git *g, const struct st_git_night *night, 
     struct st_git_work_query query = {.common_dir = common, .tip = source, .ref = source};
     ST_AUTO(st_buf_release) struct st_buf former = st_buf_new();
     if (st_git_line(g, args, common, sizeof common) != ST_OK ||
-        st_git_former_commits(g, &query, &former) != ST_OK || former.n == 0)
+        st_git_former_commits(g, &query, &former) != ST_OK)
+        return st_git_no_answer(g, source);
+    if (former.n == 0)
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf own = st_buf_new();
-    if (st_git_ask(g, &own, "rev-list", tip, "--not", source, "--", NULL) != 0)
-        return false;
+    if (!st_git_read(g, &own, "rev-list", tip, "--not", source, "--"))
+        return st_git_no_answer(g, tip, source);
 
     for (struct st_str rest = st_buf_str(&former); rest.n > 0 && own.n > 0;) {
         struct st_str line = st_take_until(&rest, '\n');
@@ -95,8 +97,8 @@ enum st_code st_git_night_names(struct st_git *g, struct st_buf *out)
 {
     const char *last_part = "/" KEPT_TIP "1";
     ST_AUTO(st_buf_release) struct st_buf refs = st_buf_new();
-    if (st_git_ask(g, &refs, "for-each-ref", "--format=%(refname:lstrip=2)",
-                   ST_GIT_NIGHTS "**/" KEPT_TIP "1", NULL) != 0)
+    if (!st_git_read(g, &refs, "for-each-ref", "--format=%(refname:lstrip=2)",
+                     ST_GIT_NIGHTS "**/" KEPT_TIP "1"))
         return g->fault->code;
 
     for (struct st_str rest = st_buf_str(&refs); rest.n > 0;) {
@@ -144,8 +146,10 @@ static struct kept_tip read_kept_tip(struct st_git *g, const struct st_git_night
         pattern.text,   NULL};
     struct kept_tip kept = {0};
     char line[ST_OBJECT_ID_SIZE + sizeof pattern];
-    if (st_git_line(g, args, line, sizeof line) != ST_OK)
+    if (st_git_line(g, args, line, sizeof line) != ST_OK) {
+        st_git_no_answer(g, NULL);
         return kept;
+    }
 
     kept.number = strtoul(strrchr(line, '-') + 1, NULL, 10);
     (void)snprintf(kept.commit, sizeof kept.commit, "%.*s", (int)strcspn(line, " "), line);
@@ -155,8 +159,8 @@ static struct kept_tip read_kept_tip(struct st_git *g, const struct st_git_night
 static enum st_code keep_here(struct st_git *g, const struct st_git_night *night,
                               const char *last_part, const char *commit)
 {
-    int status = st_git_ask(g, NULL, "update-ref", kept_here(night, last_part).text, commit, NULL);
-    return status == 0 ? ST_OK : g->fault->code;
+    bool is_kept = st_git_read(g, NULL, "update-ref", kept_here(night, last_part).text, commit);
+    return is_kept ? ST_OK : g->fault->code;
 }
 
 /* The branch no longer has this commit. */
@@ -194,9 +198,7 @@ static enum st_code keep_tip(struct st_git *g, struct st_git_night *night, const
     if (strcmp(kept.commit, tip) == 0)
         return ST_OK;
 
-    int goes_on = kept.number > 0 ? st_git_history_has(g, tip, kept.commit) : 0;
-    if (goes_on < 0)
-        return g->fault->code;
+    bool goes_on = kept.number > 0 && st_git_is_ancestor(g, kept.commit, tip);
 
     bool has_ended = kept.number > 0 && !goes_on;
     enum st_code code = has_ended ? end_history(g, night, kept.commit) : ST_OK;
@@ -211,22 +213,17 @@ static enum st_code keep_tip(struct st_git *g, struct st_git_night *night, const
 
 /* --- a branch that is missing ----------------------------------------------------------------- */
 
-static bool resolve(struct st_git *g, const char *ref, char commit[ST_OBJECT_ID_SIZE])
-{
-    const char *const args[] = {"rev-parse", "--verify", "--quiet", ref, NULL};
-    return st_git_line(g, args, commit, ST_OBJECT_ID_SIZE) == ST_OK;
-}
-
 /* A person may have added commits, or taken some off, after the last landing. */
 static bool has_seen_later(struct st_git *g, const struct st_git_night *night, const char *kept)
 {
     const char *ref = night->target.ref;
-    if (st_git_history_has(g, ref, kept) == 1)
+    if (st_git_is_ancestor(g, kept, ref))
         return true;
 
     ST_AUTO(st_buf_release) struct st_buf tips = st_buf_new();
-    return st_git_ask(g, &tips, "rev-list", "--walk-reflogs", ref, "--", NULL) == 0 && tips.n > 0 &&
-           strstr(tips.p, kept) != NULL;
+    if (!st_git_read(g, &tips, "rev-list", "--walk-reflogs", ref, "--"))
+        return st_git_no_answer(g, ref);
+    return tips.n > 0 && strstr(tips.p, kept) != NULL;
 }
 
 /* "": the branch was never seen. */
@@ -234,7 +231,7 @@ static void find_last_tip(struct st_git *g, const struct st_git_night *night,
                           char last[ST_OBJECT_ID_SIZE])
 {
     struct kept_tip kept = read_kept_tip(g, night);
-    bool is_seen = resolve(g, night->target.ref, last);
+    bool is_seen = st_git_resolve(g, night->target.ref, last);
     if (!is_seen || (kept.number > 0 && !has_seen_later(g, night, kept.commit)))
         memcpy(last, kept.commit, ST_OBJECT_ID_SIZE);
 }
@@ -287,9 +284,10 @@ static bool find_merged_request(struct st_git *g, const struct st_git_night *nig
         (void)snprintf(head, sizeof head, "%.*s", (int)id.n, id.p);
 
         struct st_git_night_state state;
-        if (st_git_history_has(g, head, last) != 1 ||
-            st_git_night_compare(g, head, night->source.ref, &state) != ST_OK)
+        if (!st_git_is_ancestor(g, last, head))
             continue;
+        if (st_git_night_compare(g, head, night->source.ref, &state) != ST_OK)
+            return st_git_no_answer(g, NULL);
 
         if (strcmp(state.merged, head) == 0) {
             memcpy(last, head, sizeof head);
@@ -362,5 +360,5 @@ enum st_code st_git_night_ensure(struct st_git *g, struct st_git_night *night)
         return code;
 
     char tip[ST_OBJECT_ID_SIZE];
-    return resolve(g, night->target.ref, tip) ? keep_tip(g, night, tip) : ST_NOT_FOUND;
+    return st_git_resolve(g, night->target.ref, tip) ? keep_tip(g, night, tip) : g->fault->code;
 }

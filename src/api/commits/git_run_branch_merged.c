@@ -71,10 +71,8 @@ static enum st_code list_heads(struct merged_search *s, const char *tip)
     ST_AUTO(st_buf_release) struct st_buf line = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf later = st_buf_new();
     const char *base = s->base.text;
-    if (st_git_ask(s->git, &line, "rev-list", "--first-parent", tip, "--not", base, "--", NULL) !=
-            0 ||
-        st_git_ask(s->git, &later, "rev-list", "--ancestry-path", tip, "--not", base, "--", NULL) !=
-            0)
+    if (!st_git_read(s->git, &line, "rev-list", "--first-parent", tip, "--not", base, "--") ||
+        !st_git_read(s->git, &later, "rev-list", "--ancestry-path", tip, "--not", base, "--"))
         return s->git->fault->code;
 
     for (struct st_str rest = st_buf_str(&line); rest.n > 0 && later.n > 0;) {
@@ -91,10 +89,10 @@ static enum st_code list_heads(struct merged_search *s, const char *tip)
 /* The log has "/HASH" for each commit, and then its paths. No path begins with a slash. */
 static enum st_code list_arrivals(struct merged_search *s, const char *source)
 {
-    if (st_git_ask(s->git, &s->log, "log", "-z", "--reverse", "--first-parent", "--format=/%H",
-                   "--no-show-signature", "--diff-merges=first-parent", "--name-only",
-                   "--no-renames", "--no-relative", "--ignore-submodules=none", source, "--not",
-                   s->base.text, "--", NULL) != 0)
+    if (!st_git_read(s->git, &s->log, "log", "-z", "--reverse", "--first-parent", "--format=/%H",
+                     "--no-show-signature", "--diff-merges=first-parent", "--name-only",
+                     "--no-renames", "--no-relative", "--ignore-submodules=none", source, "--not",
+                     s->base.text, "--"))
         return s->git->fault->code;
 
     for (struct st_str rest = st_buf_str(&s->log); rest.n > 0;) {
@@ -180,8 +178,8 @@ static bool changes_any(const struct merged_search *s, size_t arrival, struct st
 static enum st_code try_head(struct merged_search *s, size_t index)
 {
     ST_AUTO(st_buf_release) struct st_buf listed = st_buf_new();
-    if (st_git_ask(s->git, &listed, "diff-tree", "-r", "-z", "--name-only", "--no-renames",
-                   s->base.text, s->heads.ids[index].text, NULL) != 0)
+    if (!st_git_read(s->git, &listed, "diff-tree", "-r", "-z", "--name-only", "--no-renames",
+                     s->base.text, s->heads.ids[index].text))
         return s->git->fault->code;
 
     struct st_str paths = st_buf_str(&listed);
@@ -219,8 +217,10 @@ enum st_code st_git_night_compare(struct st_git *g, const char *tip, const char 
     ST_AUTO(search_release) struct merged_search s = {.git = g, .log = st_buf_new()};
     *out = (struct st_git_night_state){0};
 
-    const char *const fork[] = {"merge-base", tip, source, NULL};
-    if (st_git_line(g, fork, s.base.text, sizeof s.base.text) != ST_OK)
+    bool are_related = st_git_merge_base(g, tip, source, s.base.text);
+    if (st_git_answered(g) != ST_OK)
+        return g->fault->code;
+    if (!are_related)
         return st_fail(g->fault, ST_CONFLICT, "%.100s and %.100s share no history", tip, source);
 
     enum st_code code = list_heads(&s, tip);
@@ -231,9 +231,8 @@ enum st_code st_git_night_compare(struct st_git *g, const char *tip, const char 
     if (code != ST_OK)
         return code;
 
-    int differs = st_git_ask(g, NULL, "diff-tree", "--quiet", s.base.text, tip, NULL);
-    out->has_news = differs == 1;
-    return differs == 0 || differs == 1 ? ST_OK : g->fault->code;
+    out->has_news = !st_git_ask(g, NULL, "diff-tree", "--quiet", s.base.text, tip);
+    return st_git_answered(g);
 }
 
 /* It gets the source, and the merged head or "". */

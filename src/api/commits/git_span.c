@@ -84,13 +84,17 @@ static enum st_code count_ancestors(struct st_git *g, const strata_span *span, u
 {
     const char *const args[] = {"rev-list", "--count", span->to, span->from, "--", NULL};
     char count[32];
-    enum st_code code = st_git_line(g, args, count, sizeof count);
-    if (code == ST_OK)
+    if (st_git_line(g, args, count, sizeof count) == ST_OK) {
         *out = strtoull(count, NULL, 10);
-    if (code != ST_NOT_FOUND)
-        return code;
+        return ST_OK;
+    }
 
-    st_fail(g->fault, code, "this repository lacks the commits %.12s..%.12s", span->from, span->to);
+    st_git_no_answer(g, span->from, span->to);
+    if (st_git_answered(g) != ST_OK)
+        return g->fault->code;
+
+    st_fail(g->fault, ST_NOT_FOUND, "this repository lacks the commits %.12s..%.12s", span->from,
+            span->to);
     return st_hint(g->fault, "nothing was recorded; try it on the machine that has landed them");
 }
 
@@ -159,7 +163,7 @@ enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert)
     if (lines.failed)
         return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
 
-    bool has_name = st_git_ask(g, NULL, "var", "GIT_COMMITTER_IDENT", NULL) == 0;
+    bool has_name = st_git_read(g, NULL, "var", "GIT_COMMITTER_IDENT");
     ST_AUTO(st_buf_release) struct st_buf out = {.alloc = g->alloc};
     struct st_git_call call = {.name = "revert",
                                .script = revert_script,
@@ -182,15 +186,18 @@ enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert)
 /* The exit status of the script below. */
 enum { NOTHING_IN_COMMON = 3 };
 
+/* It gets the start and the end of the work. Without a span's commits, it cannot tell, and exits with 0. */
 static const char overlap_script[] = WITH_OWN_INDEX
     "export LC_ALL=C\n"
     "changes() {\n"
     "  git diff-tree -p -U0 --no-renames \"$1\" \"$2\" >\"$dir/patch\" || exit 1\n"
     "  sed -n -e '/^--- /d' -e '/^+++ /d' -e '/^diff --git /p' -e '/^[-+]./p' \"$dir/patch\"\n"
     "}\n"
-    "fork=$(git merge-base \"$1\" \"$2\") && [ \"$fork\" != \"$1\" ] || exit 1\n"
-    "changes \"$fork\" \"$1\" >\"$dir/work\"\n"
-    "while read -r from to; do changes \"$to\" \"$from\"; done >\"$dir/revert\"\n"
+    "changes \"$1\" \"$2\" >\"$dir/work\"\n"
+    "has() { git cat-file -e \"$1\" || exit $(($? != 1)); }\n"
+    "while read -r from to; do\n"
+    "  has \"$from\"; has \"$to\"; changes \"$to\" \"$from\"\n"
+    "done >\"$dir/revert\"\n"
     "sort -u -o \"$dir/work\" \"$dir/work\" && sort -u -o \"$dir/revert\" \"$dir/revert\" &&\n"
     "comm -12 \"$dir/work\" \"$dir/revert\" >\"$dir/both\" || exit 1\n"
     "[ -s \"$dir/both\" ] || exit 3";
@@ -198,11 +205,17 @@ static const char overlap_script[] = WITH_OWN_INDEX
 bool st_git_leaves_spans_alone(struct st_git *g, const char *work, const char *target,
                                struct st_str spans)
 {
+    char fork[ST_OBJECT_ID_SIZE];
+    if (!st_git_merge_base(g, work, target, fork) || strcmp(fork, work) == 0)
+        return false;
+
     struct st_git_call call = {.name = "diff-tree",
                                .script = overlap_script,
-                               .args = (const char *const[]){work, target, NULL},
+                               .args = (const char *const[]){fork, work, NULL},
                                .input = spans};
-    return st_git_must(g, &call) == ST_IO && call.status == NOTHING_IN_COMMON;
+    if (st_git_must(g, &call) == ST_OK)
+        return false;
+    return call.status == NOTHING_IN_COMMON || st_git_no_answer(g, NULL);
 }
 
 /* --- comparing -------------------------------------------------------------------------------- */
@@ -236,8 +249,9 @@ static bool take_telling_line(struct telling_lines *reader, struct st_str *line)
 
 static bool read_patch(struct st_git *g, const strata_span *span, struct st_buf *out)
 {
-    return st_git_ask(g, out, "diff-tree", "-p", "-U0", "--full-index", "--no-renames", span->from,
-                      span->to, NULL) == 0;
+    return st_git_read(g, out, "diff-tree", "-p", "-U0", "--full-index", "--no-renames", span->from,
+                       span->to) ||
+           st_git_no_answer(g, span->from, span->to);
 }
 
 bool st_git_spans_overlap(struct st_git *g, const strata_span *one, const strata_span *other)

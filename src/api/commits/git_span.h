@@ -37,13 +37,13 @@ struct st_git_revert {
 enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert);
 
 /* Whether what `work` adds to `target` has nothing of a revert of the spans: no file of theirs, and no line,
- * which may have moved to another file. `spans` has a line "FROM TO" for each. False also if Git cannot tell,
+ * which may have moved to another file. `spans` has a line "FROM TO" for each. False also if a commit is missing,
  * or if the target has that work already. */
 bool st_git_leaves_spans_alone(struct st_git *g, const char *work, const char *target,
                                struct st_str spans);
 
 /* Whether both spans add or remove the same line of a file, or change a file in the same way. False also if
- * Git cannot tell. */
+ * a commit is missing. */
 bool st_git_spans_overlap(struct st_git *g, const strata_span *one, const strata_span *other);
 
 #endif

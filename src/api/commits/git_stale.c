@@ -26,8 +26,8 @@ static void copy_id(char out[ST_OBJECT_ID_SIZE], struct st_str id)
 
 static bool read_patch(struct st_git *g, const char *from, const char *to, struct st_buf *out)
 {
-    return st_git_ask(g, out, "diff-tree", "--patch", "--unified=0", "--no-renames", from, to,
-                      NULL) == 0;
+    return st_git_read(g, out, "diff-tree", "--patch", "--unified=0", "--no-renames", from, to) ||
+           st_git_no_answer(g, from, to);
 }
 
 struct patch_reader {
@@ -175,12 +175,16 @@ static void judge_resolution(struct stale_search *s)
         return;
 
     ST_AUTO(st_buf_release) struct st_buf listed = st_buf_new();
-    if (st_git_ask(s->git, &listed, "rev-list", "--parents", "--no-merges", WITHDRAWN_SEARCHED,
-                   ST_GIT_REVERTS, s->to, "--not", s->from, "--", NULL) == 0)
+    if (st_git_read(s->git, &listed, "rev-list", "--parents", "--no-merges", WITHDRAWN_SEARCHED,
+                    ST_GIT_REVERTS, s->to, "--not", s->from, "--"))
         judge_withdrawn(s, st_buf_str(&listed), true);
-    if (st_git_ask(s->git, &listed, "rev-list", "--parents", "--no-merges", WITHDRAWN_SEARCHED,
-                   s->from, "--not", s->query->tip, "--", NULL) == 0)
+    else
+        st_git_no_answer(s->git, NULL);
+    if (st_git_read(s->git, &listed, "rev-list", "--parents", "--no-merges", WITHDRAWN_SEARCHED,
+                    s->from, "--not", s->query->tip, "--"))
         judge_withdrawn(s, st_buf_str(&listed), false);
+    else
+        st_git_no_answer(s->git, NULL);
 }
 
 void st_git_stale_find(struct st_git *g, const struct st_git_work_query *query, bool may_redo,

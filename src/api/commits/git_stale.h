@@ -24,8 +24,8 @@ struct st_git_stale {
     bool is_mended; /* a commit below it did so, and a later one has put that right */
 };
 
-/* For the work tree of `g`. `may_redo`: work that was made there may come back. If Git fails, nothing is
- * found. */
+/* For the work tree of `g`. `may_redo`: work that was made there may come back. It asks questions, so
+ * *out counts only after st_git_answered(). */
 void st_git_stale_find(struct st_git *g, const struct st_git_work_query *query, bool may_redo,
                        struct st_git_stale *out);
 

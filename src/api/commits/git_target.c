@@ -14,8 +14,10 @@ enum st_code st_git_target_find(struct st_git *g, const char *name, struct st_gi
         return ST_OK;
 
     ST_AUTO(st_buf_release) struct st_buf remotes = st_buf_new();
-    if (st_git_ask(g, &remotes, "remote", NULL) != 0)
+    if (!st_git_read(g, &remotes, "remote")) {
+        st_git_no_answer(g, NULL);
         return g->fault->code;
+    }
 
     /* A remote's name may have a slash as well. Git sorts them, so the longest that fits comes last. */
     for (struct st_str rest = st_buf_str(&remotes); rest.n > 0;) {
@@ -53,9 +55,9 @@ enum st_code st_git_push_large_files(struct st_git *g, const char *common_dir, c
                                      const char *commit)
 {
     bool uses_lfs = st_is_directory(st_path_in(common_dir, "lfs/objects").text) &&
-                    st_git_ask(g, NULL, "config", "filter.lfs.clean", NULL) == 0;
+                    st_git_ask(g, NULL, "config", "filter.lfs.clean");
     if (!uses_lfs)
-        return ST_OK;
+        return st_git_answered(g);
 
     const char *const args[] = {"lfs", "push", remote, commit, NULL};
     return st_git_must(g, &(struct st_git_call){.args = args, .network = true});

@@ -42,11 +42,9 @@ static bool take_id(const char *text, char out[ST_OBJECT_ID_SIZE])
 
 bool st_git_tree_resolve(struct st_git_tree *t, const char *revision)
 {
-    char commit[ST_PATH_SIZE], line[ST_OBJECT_ID_SIZE + 2];
-    const char *const args[] = {"rev-parse", "--verify", "--quiet", commit, NULL};
+    char commit[ST_PATH_SIZE];
     snprintf(commit, sizeof commit, "%s^{commit}", revision);
-    return revision[0] != '-' && st_git_line(&t->git, args, line, sizeof line) == ST_OK &&
-           take_id(line, t->head);
+    return st_git_resolve(&t->git, commit, t->head);
 }
 
 /* See gitrepository-layout(5). With the reftable format, HEAD names the branch ".invalid". */
@@ -106,18 +104,12 @@ bool st_git_tree_was_reset(const struct st_git_tree *t, const struct st_env *env
     return reset;
 }
 
-bool st_git_tree_is_behind(struct st_git_tree *t, const char *id)
-{
-    const char *const args[] = {"merge-base", "--is-ancestor", t->head, id, NULL};
-    return st_git_must(&t->git, &(struct st_git_call){.args = args}) == ST_OK;
-}
-
 /* Appends the output to `out`. */
 static bool pipe_through(struct st_git_tree *t, const char *const *args, struct st_str input,
                          struct st_buf *out)
 {
-    return st_git_must(&t->git, &(struct st_git_call){.args = args, .input = input, .out = out}) ==
-           ST_OK;
+    struct st_git_call call = {.args = args, .input = input, .out = out};
+    return st_git_must(&t->git, &call) == ST_OK || st_git_no_answer(&t->git, NULL);
 }
 
 /* Whether one commit of HEAD changes the same as the whole branch up to `id`. A trial merge would
@@ -127,13 +119,16 @@ static bool has_squash(struct st_git_tree *t, const char *id)
     ST_AUTO(st_buf_release) struct st_buf commits = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf diffs = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf sums = st_buf_new();
-    const char *const base[] = {"merge-base", "HEAD", id, NULL};
     const char *const list[] = {"rev-list", SQUASH_SEARCHED, "HEAD", "--not", id, "--", NULL};
     const char *const diff[] = {"diff-tree", "--stdin", BARE_DIFF, NULL};
     const char *const sum[] = {"patch-id", "--stable", NULL};
-    st_buf_printf(&commits, "%s ", id); /* for diff-tree, the base follows as its parent */
-    if (!pipe_through(t, base, ST_STR(""), &commits) ||
-        !pipe_through(t, list, ST_STR(""), &commits) ||
+    char base[ST_OBJECT_ID_SIZE];
+    if (!st_git_merge_base(&t->git, "HEAD", id, base))
+        return false;
+
+    st_buf_printf(&commits, "%s %s\n", id,
+                  base); /* for diff-tree, the base follows as its parent */
+    if (!pipe_through(t, list, ST_STR(""), &commits) ||
         !pipe_through(t, diff, st_buf_str(&commits), &diffs) ||
         !pipe_through(t, sum, st_buf_str(&diffs), &sums))
         return false;
@@ -149,7 +144,7 @@ bool st_git_tree_has(struct st_git_tree *t, const char *id, bool *fetched)
     snprintf(range, sizeof range, "HEAD...%s", id);
     *fetched = st_git_line(&t->git, args, counts, sizeof counts) == ST_OK;
     if (!*fetched)
-        return false;
+        return st_git_no_answer(&t->git, id, "HEAD");
     uint64_t only_here = strtoull(counts, &rest, 10), only_there = strtoull(rest, NULL, 10);
     return only_there == 0 || (only_here > 0 && has_squash(t, id));
 }

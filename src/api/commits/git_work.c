@@ -25,19 +25,6 @@ static struct object_id id_of(struct st_str text)
     return id;
 }
 
-int st_git_history_has(struct st_git *g, const char *tip, const char *commit)
-{
-    int status = st_git_ask(g, NULL, "merge-base", "--is-ancestor", commit, tip, NULL);
-    if (status == 0 || status == 1)
-        return status == 0;
-
-    /* A history cannot have a commit that the repository lacks. */
-    struct st_fault fault = *g->fault;
-    bool is_missing = st_git_ask(g, NULL, "cat-file", "-e", commit, NULL) == 1;
-    *g->fault = fault;
-    return is_missing ? 0 : -1;
-}
-
 /* --- what commits have become ----------------------------------------------------------------- */
 
 struct notes_search {
@@ -90,16 +77,12 @@ enum st_code st_git_work_landed_as(struct st_git *g, const struct st_git_work_qu
             continue;
 
         struct object_id noted = id_of(line);
-        int is_there =
-            st_object_id_valid(noted.text) ? st_git_history_has(g, query->tip, noted.text) : 0;
-        if (is_there < 0)
-            return g->fault->code;
-        if (is_there > 0) {
+        if (st_object_id_valid(noted.text) && st_git_is_ancestor(g, noted.text, query->tip)) {
             memcpy(result, noted.text, ST_OBJECT_ID_SIZE);
             return ST_OK;
         }
     }
-    return ST_NOT_FOUND;
+    return st_git_answered(g) == ST_OK ? ST_NOT_FOUND : g->fault->code;
 }
 
 /* --- the commits that the target lacks -------------------------------------------------------- */
@@ -141,9 +124,9 @@ static struct new_commit *candidate_of(const struct work_survey *s, struct st_st
 
 static enum st_code list_candidates(struct work_survey *s)
 {
-    if (st_git_ask(s->git, &s->listed, "log", "--no-show-signature", "--topo-order",
-                   "--format=%H%x09%P%x09" ST_GIT_IDENTITY_FORMAT, s->query->commit, "--not",
-                   s->query->tip, "--", NULL) != 0)
+    if (!st_git_read(s->git, &s->listed, "log", "--no-show-signature", "--topo-order",
+                     "--format=%H%x09%P%x09" ST_GIT_IDENTITY_FORMAT, s->query->commit, "--not",
+                     s->query->tip, "--"))
         return s->git->fault->code;
 
     size_t line_count = 0;
@@ -193,11 +176,7 @@ static enum st_code leave_out_landed(struct work_survey *s)
             continue;
 
         bool was_there = st_map_get(&s->map, FORMER_BY_ID, result) != 0;
-        int is_there =
-            was_there ? 1 : st_git_history_has(s->git, s->query->tip, id_of(result).text);
-        if (is_there < 0)
-            return s->git->fault->code;
-        c->is_left_out = is_there > 0;
+        c->is_left_out = was_there || st_git_is_ancestor(s->git, id_of(result).text, s->query->tip);
         s->has_former |= was_there;
     }
     return code;
@@ -205,8 +184,9 @@ static enum st_code leave_out_landed(struct work_survey *s)
 
 static bool list_paths(struct work_survey *s, struct st_str commit, struct st_buf *out)
 {
-    return st_git_ask(s->git, out, "diff-tree", "-r", "-z", "--root", "--no-commit-id",
-                      "--name-only", "--no-renames", id_of(commit).text, NULL) == 0;
+    return st_git_read(s->git, out, "diff-tree", "-r", "-z", "--root", "--no-commit-id",
+                       "--name-only", "--no-renames", id_of(commit).text) ||
+           st_git_no_answer(s->git, NULL);
 }
 
 /* Git sorts both lists in the same way, by their bytes. */
@@ -228,13 +208,13 @@ static size_t count_shared_paths(struct st_str ours, struct st_str theirs)
 static bool is_amend_of(struct work_survey *s, const struct new_commit *c, const char *original)
 {
     ST_AUTO(st_buf_release) struct st_buf parents = st_buf_new();
-    if (st_git_ask(s->git, &parents, "log", "-1", "--no-show-signature", "--format=%P", original,
-                   "--", NULL) != 0)
-        return false;
+    if (!st_git_read(s->git, &parents, "log", "-1", "--no-show-signature", "--format=%P", original,
+                     "--"))
+        return st_git_no_answer(s->git, NULL);
 
     struct st_str lines = st_buf_str(&parents);
     return st_str_equal(st_take_until(&lines, '\n'), c->parents) &&
-           st_git_ask(s->git, NULL, "diff-tree", "--quiet", original, id_of(c->id).text, NULL) == 1;
+           !st_git_ask(s->git, NULL, "diff-tree", "--quiet", original, id_of(c->id).text);
 }
 
 enum likeness { IS_UNLIKE, IS_COPY, IS_AMENDED };
@@ -251,7 +231,7 @@ static enum likeness likeness_to_former(struct work_survey *s, const struct new_
     struct st_str former = {line, strcspn(line, " ")};
 
     /* A script makes several commits in a second, and none is a copy of its own ancestor. */
-    if (st_git_history_has(s->git, id_of(c->id).text, id_of(former).text) == 1)
+    if (st_git_is_ancestor(s->git, id_of(former).text, id_of(c->id).text))
         return IS_UNLIKE;
 
     ST_AUTO(st_buf_release) struct st_buf copied = st_buf_new();
@@ -370,6 +350,10 @@ enum st_code st_git_work_find(struct st_git *g, const struct st_git_work_query *
 
     enum st_code code = survey(&s, out);
     survey_release(&s);
+    if (code == ST_OK)
+        return st_git_answered(g);
+
+    st_git_no_answer(g, query->commit, query->tip);
     return code;
 }
 
@@ -381,11 +365,10 @@ enum st_code st_git_work_start(struct st_git *g, const struct st_git_work_query 
     if (code != ST_OK)
         return code;
 
-    const char *const args[] = {"merge-base", query->commit, query->tip, NULL};
     if (work.tip_below[0] != '\0')
         memcpy(start, work.tip_below, ST_OBJECT_ID_SIZE);
-    else
-        code = st_git_line(g, args, start, ST_OBJECT_ID_SIZE);
+    else if (!st_git_merge_base(g, query->commit, query->tip, start))
+        code = g->fault->code;
 
     /* Work that has merged the target stands on that, unless it still has what was taken off. */
     bool has_followed = work.has_merges && !work.stands_on_former;

@@ -67,9 +67,6 @@ enum st_code st_git_work_start(struct st_git *g, const struct st_git_work_query 
 enum st_code st_git_work_landed_as(struct st_git *g, const struct st_git_work_query *query,
                                    char result[ST_OBJECT_ID_SIZE]);
 
-/* 1: the history of `tip` has the commit. 0: it has not. -1: Git has failed. */
-int st_git_history_has(struct st_git *g, const char *tip, const char *commit);
-
 /* --- git_former.c ----------------------------------------------------------------------------- */
 
 /* A line of `git log` with this format tells a commit, and what a copy of it keeps. */

@@ -17,15 +17,12 @@ static struct st_file_stamp git_file_stamp(const strata *s, const char *name)
     return has_git ? st_file_stamp_follow(path) : (struct st_file_stamp){0};
 }
 
-/* Exit code 1 is an answer. Any other failure is an error. */
 static int run_git(strata *s, struct st_git_call *call)
 {
     struct st_git git;
     struct st_fault fault;
     st_git_init_at(&git, ST_GIT_FOR_RECORDS, s->files->root, &fault);
-    if (st_git_run(&git, call) != ST_OK)
-        return st_lib_fault(s, &fault);
-    return call->status <= 1 ? STRATA_OK : st_lib_fail(s, ST_IO, "Git failed: %s", call->message);
+    return st_git_must(&git, call) == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
 }
 
 /* --- HEAD ------------------------------------------------------------------------------------- */
@@ -131,7 +128,8 @@ static int check_ignore(strata *s, const char *top, const char *prefix, struct s
 
     const char *const args[] = {
         "--work-tree=.", "check-ignore", "--no-index", "-z", "--stdin", NULL};
-    struct st_git_call call = {args, .dir = top, .input = st_buf_str(&asked), .out = &ignored};
+    struct st_git_call call = {args, .dir = top, .input = st_buf_str(&asked), .out = &ignored,
+                               .may_say_no = true};
     int code = asked.failed ? st_lib_no_memory(s) : run_git(s, &call);
     for (struct st_str rest = st_buf_str(&ignored); code == STRATA_OK && rest.n > 0;) {
         struct st_str path = st_take_until(&rest, '\0');
@@ -166,7 +164,7 @@ bool st_git_index_paths(strata *s, struct st_buf *out)
 {
     const char *const args[] = {"ls-files", "-z", NULL};
     struct st_git_call call = {args, .out = out};
-    return run_git(s, &call) == STRATA_OK && call.status == 0;
+    return run_git(s, &call) == STRATA_OK;
 }
 
 static bool has_git_records(const strata *s)

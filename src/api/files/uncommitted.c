@@ -100,7 +100,7 @@ static bool views_explain(struct tree_survey *v, const struct st_git_change *cha
     snprintf(name, sizeof name, "HEAD:%s", change->path);
 
     bool is_new = change->staged == '?' || change->staged == 'A';
-    if (!is_new && st_git_ask(&v->tree.git, &committed, "cat-file", "--filters", name, NULL) != 0)
+    if (!is_new && !st_git_read(&v->tree.git, &committed, "cat-file", "--filters", name))
         return false;
     return st_views_explain(v->s, path, st_buf_str(&committed));
 }

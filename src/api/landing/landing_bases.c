@@ -55,9 +55,8 @@ int st_hand_in_refuse_stale_files(strata *s, struct hand_in *h, bool is_named)
 void st_hand_in_find_bases(strata *s, struct hand_in *h)
 {
     struct st_git_tree *t = &h->tree;
-    const char *const args[] = {"merge-base", t->head, h->place.ref, NULL};
     char fork[ST_OBJECT_ID_SIZE];
-    if (st_git_line(&t->git, args, fork, sizeof fork) != ST_OK)
+    if (!st_git_merge_base(&t->git, t->head, h->place.ref, fork))
         fork[0] = '\0';
     memcpy(h->bases, fork, sizeof fork);
 

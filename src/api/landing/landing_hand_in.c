@@ -65,9 +65,13 @@ static int refuse_without_commit(strata *s, const struct hand_in *h, const char 
                        "already, name the commit with --commit");
 }
 
-static bool succeeds(struct hand_in *h, const char *const *args)
+int st_hand_in_if_answered(strata *s, struct hand_in *h, int code)
 {
-    return st_git_must(&h->tree.git, &(struct st_git_call){.args = args}) == ST_OK;
+    if (st_git_answered(&h->tree.git) == ST_OK)
+        return code;
+
+    st_lib_fault(s, &h->tree.fault);
+    return st_lib_hint(s, "nothing was recorded; try again when Git works");
 }
 
 /* If Git fails, the next call says why. */
@@ -78,8 +82,7 @@ static void find_target(struct hand_in *h)
 
 static bool target_has_head(struct hand_in *h)
 {
-    return succeeds(
-        h, (const char *const[]){"merge-base", "--is-ancestor", h->tree.head, h->place.ref, NULL});
+    return st_git_is_ancestor(&h->tree.git, h->tree.head, h->place.ref);
 }
 
 /* Any branch may be the target, if this machine lacks its name. But the tree's own branch has the agent's
@@ -93,7 +96,9 @@ static bool other_branch_has_head(struct hand_in *h)
     const char *const args[] = {"rev-list",   "--count", h->tree.head, "--not", own,
                                 "--branches", pushed,    "--remotes",  "--",    NULL};
     char count[32];
-    return st_git_line(&h->tree.git, args, count, sizeof count) == ST_OK && strcmp(count, "0") == 0;
+    if (st_git_line(&h->tree.git, args, count, sizeof count) != ST_OK)
+        return st_git_no_answer(&h->tree.git, h->tree.head);
+    return strcmp(count, "0") == 0;
 }
 
 static bool records_commit(const struct st_op *op, const char *commit)
@@ -165,8 +170,10 @@ static bool has_nothing_new(strata *s, struct hand_in *h)
 
     const char *const args[] = {"reflog", "-1", "--format=%gs", "HEAD", NULL};
     char last_move[ST_PATH_SIZE];
-    if (st_git_line(&h->tree.git, args, last_move, sizeof last_move) != ST_OK)
+    if (st_git_line(&h->tree.git, args, last_move, sizeof last_move) != ST_OK) {
+        st_git_no_answer(&h->tree.git, "HEAD");
         return true;
+    }
 
     int64_t moved_ns = st_file_mtime_ns(st_path_in(h->tree.git.dir, "logs/HEAD").text);
     uint64_t moved_ms = (uint64_t)moved_ns / ST_NS_PER_MS;
@@ -190,7 +197,7 @@ bool st_hand_in_is_of_other_task(strata *s, struct hand_in *h)
                                 "--",  NULL};
     char made_s[32];
     if (st_git_line(&h->tree.git, args, made_s, sizeof made_s) != ST_OK)
-        return false;
+        return st_git_no_answer(&h->tree.git, h->tree.head);
 
     uint64_t made_ms = st_task_number_in(st_str_of(made_s)) * 1000;
     return st_hand_in_was_for_other(s, h, h->tree.head, made_ms);
@@ -208,7 +215,7 @@ static int pin(strata *s, struct hand_in *h)
 
     char name[sizeof STRATA_LANDING_PINS + ST_OBJECT_ID_SIZE];
     snprintf(name, sizeof name, STRATA_LANDING_PINS "%s", h->tree.head);
-    if (!succeeds(h, (const char *const[]){"update-ref", name, h->tree.head, NULL}))
+    if (!st_git_do(&h->tree.git, "update-ref", name, h->tree.head))
         return st_lib_fault(s, &h->tree.fault);
 
     /* Only a person's rule on this machine names the remote, and we push to no other. */
@@ -457,7 +464,7 @@ static int refuse_moved_copy(strata *s, const struct hand_in *h)
     return st_lib_hint(s, "nothing was recorded. To hand them in, just end");
 }
 
-int st_hand_in_take(strata *s, struct hand_in *h, const char *revision)
+static int take(strata *s, struct hand_in *h, const char *revision)
 {
     int code = find_commit(s, h, revision);
     if (code != STRATA_OK || h->tree.head[0] == '\0')
@@ -487,6 +494,11 @@ int st_hand_in_take(strata *s, struct hand_in *h, const char *revision)
     return refuse_moved_copy(s, h);
 }
 
+int st_hand_in_take(strata *s, struct hand_in *h, const char *revision)
+{
+    return st_hand_in_if_answered(s, h, take(s, h, revision));
+}
+
 int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_task_end *end)
 {
     const char *revision = ST_HAS(end, commit) ? end->commit : NULL;
@@ -509,7 +521,7 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
         return st_lib_hint(s, "nothing was recorded; fix that work, commit it, and try again");
     }
     if (h.no_code) {
-        code = refuse_code_in_own_tree(s, &h);
+        code = st_hand_in_if_answered(s, &h, refuse_code_in_own_tree(s, &h));
         if (code == STRATA_OK)
             code = st_undo_check_work(s, &h);
         return code == STRATA_OK ? record(s, &h) : code;

@@ -38,6 +38,8 @@ bool st_hand_in_was_for_other(strata *s, const struct hand_in *h, const char *co
                               uint64_t made_ms);
 /* Finds the commit, refuses it or pins it, and finds what it stands on. `revision` NULL: HEAD. */
 int st_hand_in_take(strata *s, struct hand_in *h, const char *revision);
+/* Returns `code`, unless Git has left a question about the work unanswered. */
+int st_hand_in_if_answered(strata *s, struct hand_in *h, int code);
 /* The operations that record the work; they borrow from `h`. Returns their number. */
 size_t st_hand_in_ops(const strata *s, struct hand_in *h, struct st_op *ops);
 

@@ -105,10 +105,12 @@ void st_hand_in_note_parts_on_target(strata *s, struct hand_in *h, const char *f
         .s = s, .work = h, .is_tree_of_run = is_tree_of_run, .made = st_buf_new()};
 
     if (st_git_commits_made_here(&h->tree.git, &search.made) == ST_OK &&
-        st_git_ask(&h->tree.git, &listed, "rev-list", "--topo-order", "--timestamp", "--parents",
-                   COMMITS_SEARCHED, fork, "--", NULL) == 0) {
+        st_git_read(&h->tree.git, &listed, "rev-list", "--topo-order", "--timestamp", "--parents",
+                    COMMITS_SEARCHED, fork, "--")) {
         search.rest = st_buf_str(&listed);
         add_parts(&search);
+    } else {
+        st_git_no_answer(&h->tree.git, "HEAD");
     }
     st_buf_release(&search.made);
 }
@@ -118,10 +120,11 @@ bool st_hand_in_adds_own_commit(strata *s, struct hand_in *h, const char *earlie
     ST_AUTO(st_buf_release) struct st_buf listed = st_buf_new();
     struct own_search search = {.s = s, .work = h, .made = st_buf_new()};
     if (st_git_commits_made_here(&h->tree.git, &search.made) == ST_OK &&
-        st_git_ask(&h->tree.git, &listed, "rev-list", "--timestamp", "--no-merges",
-                   ST_GIT_NO_REVERTS, COMMITS_SEARCHED, h->tree.head, "--not", earlier, "--",
-                   NULL) == 0)
+        st_git_read(&h->tree.git, &listed, "rev-list", "--timestamp", "--no-merges",
+                    ST_GIT_NO_REVERTS, COMMITS_SEARCHED, h->tree.head, "--not", earlier, "--"))
         search.rest = st_buf_str(&listed);
+    else
+        st_git_no_answer(&h->tree.git, earlier, "HEAD");
 
     bool has_own = false;
     while (search.rest.n > 0 && !has_own) {
@@ -138,8 +141,7 @@ bool st_hand_in_adds_own_commit(strata *s, struct hand_in *h, const char *earlie
 static bool is_unpushed_on_target(struct hand_in *h)
 {
     return h->place.remote[0] != '\0' &&
-           st_git_ask(&h->tree.git, NULL, "merge-base", "--is-ancestor", h->tree.head,
-                      h->place.branch, NULL) == 0;
+           st_git_is_ancestor(&h->tree.git, h->tree.head, h->place.branch);
 }
 
 static bool is_older_than_task(struct hand_in *h)
@@ -147,7 +149,7 @@ static bool is_older_than_task(struct hand_in *h)
     const char *const args[] = {"rev-list", "-1", "--timestamp", h->tree.head, "--", NULL};
     char line[2 * ST_OBJECT_ID_SIZE];
     if (st_git_line(&h->tree.git, args, line, sizeof line) != ST_OK)
-        return false;
+        return st_git_no_answer(&h->tree.git, NULL);
 
     struct own_search search = {.rest = st_str_of(line)};
     return take_commit(&search).made_ms + 1000 <= h->created_ms;
@@ -172,16 +174,16 @@ bool st_hand_in_is_borrowed(struct hand_in *h)
 /* A commit of which the work has a copy does not count, as after a rebase on another branch. */
 static bool branch_has_more(struct hand_in *h, const char *branch)
 {
-    char range[2 * ST_OBJECT_ID_SIZE + STRATA_NAME_SIZE_MAX];
-    snprintf(range, sizeof range, "%s...refs/heads/%.*s", h->tree.head, STRATA_TASK_SIZE + 16,
-             branch);
+    struct st_pathname ref = st_path_in("refs/heads", "%s", branch);
+    char range[ST_OBJECT_ID_SIZE + sizeof "..." + sizeof ref.text];
+    snprintf(range, sizeof range, "%s...%s", h->tree.head, ref.text);
 
     ST_AUTO(st_buf_release) struct st_buf left = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf made = st_buf_new();
-    if (st_git_ask(&h->tree.git, &left, "rev-list", "--right-only", "--cherry-pick", "--no-merges",
-                   range, "--not", h->place.ref, "--", NULL) != 0 ||
+    if (!st_git_read(&h->tree.git, &left, "rev-list", "--right-only", "--cherry-pick",
+                     "--no-merges", range, "--not", h->place.ref, "--") ||
         st_git_commits_made_here(&h->tree.git, &made) != ST_OK)
-        return false;
+        return st_git_no_answer(&h->tree.git, ref.text, h->place.ref, "HEAD");
 
     for (struct st_str rest = st_buf_str(&left); rest.n > 0;)
         if (has_id(&made, st_take_until(&rest, '\n')))

@@ -346,7 +346,9 @@ static int end_landed(strata *s, struct landing_step *step, const char *commit, 
 
     ST_AUTO(st_buf_release) struct st_buf change = st_buf_new();
     if (has_commit && step->target[0] != '\0')
-        st_range_note_landing(s, entity, commit, &change);
+        code = st_range_note_landing(s, entity, commit, &change);
+    if (code != STRATA_OK)
+        return code;
     if (change.n > 0 && !change.failed)
         ops[count++] = st_task_op(ST_OP_SET, entity, "change", st_buf_str(&change));
 

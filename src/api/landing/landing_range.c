@@ -156,7 +156,7 @@ static void add_parts(strata_range *range, struct st_str bases)
 
 static bool is_below(struct st_git_tree *t, const char *commit, const char *tip)
 {
-    return commit[0] != '\0' && st_git_history_has(&t->git, tip, commit) == 1;
+    return commit[0] != '\0' && st_git_is_ancestor(&t->git, commit, tip);
 }
 
 /* The task's commits, from where they leave the target. If they never do, only the last one is known. */
@@ -166,8 +166,7 @@ static void add_own_commits(struct st_git_tree *t, const struct st_last_work *la
     strata_span own = {0};
     memcpy(own.to, last->commit, sizeof own.to);
 
-    const char *const fork[] = {"merge-base", own.to, target, NULL};
-    if (st_git_line(&t->git, fork, own.from, sizeof own.from) != ST_OK)
+    if (!st_git_merge_base(&t->git, own.to, target, own.from))
         return;
 
     /* If the target has the commit by now, only the hand-in tells where the work has left it. */
@@ -184,26 +183,25 @@ static void add_own_commits(struct st_git_tree *t, const struct st_last_work *la
 
     char parent[ST_OBJECT_ID_SIZE + 1];
     snprintf(parent, sizeof parent, "%s^", own.to);
-    const char *const args[] = {"rev-parse", "--verify", "--quiet", parent, NULL};
     bool was_handed_in = last->bases[0] != '\0' || strcmp(target, "HEAD") == 0;
     if (strcmp(own.from, own.to) == 0 && was_handed_in)
-        (void)st_git_line(&t->git, args, own.from, sizeof own.from);
+        (void)st_git_resolve(&t->git, parent, own.from);
     add_span(range, &own);
 }
 
-void st_range_note_landing(strata *s, const char *entity, const char *landed, struct st_buf *out)
+int st_range_note_landing(strata *s, const char *entity, const char *landed, struct st_buf *out)
 {
     strata_range range;
     struct st_last_work last;
     if (st_lib_begin(s) != STRATA_OK)
-        return;
+        return STRATA_OK;
 
     enum st_code code = st_range_read(s, entity, &range);
     if (code == ST_OK)
         code = st_range_read_last(s, entity, &last);
     st_lib_end(s);
     if (code != ST_OK)
-        return;
+        return STRATA_OK;
 
     if (!range.has_landed)
         range.span_count = 0;
@@ -217,9 +215,12 @@ void st_range_note_landing(strata *s, const char *entity, const char *landed, st
     if (st_git_tree_open(s->dir, &tree)) {
         if (!has_moved && last.commit[0] != '\0')
             add_own_commits(&tree, &last, landed, &range);
+        if (st_git_answered(&tree.git) != ST_OK)
+            return st_lib_fault(s, &tree.fault);
         count_spans(&tree.git, &range);
     }
     st_range_write(&range, out);
+    return STRATA_OK;
 }
 
 int st_range_note_part(strata *s, const char *entity, const char *from, const char *to,
@@ -276,7 +277,7 @@ int strata_landing_note_move(strata *s, const char *id)
 
     st_hand_in_open(s, &h);
     if (!h.in_git || h.target[0] == '\0' || !is_below(&h.tree, last.step.to, h.place.ref))
-        return STRATA_OK;
+        return st_hand_in_if_answered(s, &h, STRATA_OK);
 
     ST_AUTO(st_buf_release) struct st_buf change = st_buf_new();
     code = st_range_note_part(s, entity, last.step.from, last.step.to, &change);
@@ -310,7 +311,7 @@ static int ask_git(strata *s, const char *entity, const struct st_last_work *las
         *range = newer;
 
     count_spans(&h.tree.git, range);
-    return STRATA_OK;
+    return st_hand_in_if_answered(s, &h, STRATA_OK);
 }
 
 int strata_task_range(strata *s, const char *id, unsigned flags, strata_range *out)

@@ -29,8 +29,8 @@ enum st_code st_range_read(strata *s, const char *entity, strata_range *out);
 /* Appends the value of `change`. */
 void st_range_write(const strata_range *range, struct st_buf *out);
 /* Outside a read, for a task that is about to be done: appends its new value of `change`. `landed` is
- * the commit of the target that has its work. Runs git. If that fails, the value says less. */
-void st_range_note_landing(strata *s, const char *entity, const char *landed, struct st_buf *out);
+ * the commit of the target that has its work. Runs git, and fails if that cannot tell which commits they are. */
+int st_range_note_landing(strata *s, const char *entity, const char *landed, struct st_buf *out);
 /* The same for a task that goes on landing, after the commits from `from` to `to` have landed. */
 int st_range_note_part(strata *s, const char *entity, const char *from, const char *to,
                        struct st_buf *out);

@@ -57,7 +57,7 @@ static enum st_code read_first(strata *s, struct second_done *d)
 
 static bool history_has_head(struct st_git_tree *tree, const char *tip)
 {
-    return tip[0] != '\0' && st_git_history_has(&tree->git, tip, tree->head) == 1;
+    return tip[0] != '\0' && st_git_is_ancestor(&tree->git, tree->head, tip);
 }
 
 /* Sets the head of the tree to the commit that the caller means. */
@@ -200,7 +200,7 @@ int st_landing_hand_in_again(strata *s, const struct st_task_now *now, const str
     st_hand_in_open(s, &d.work);
     bool means_head = d.work.lands && revision == NULL;
     if (!has_new_commit(&d, revision))
-        return means_head ? name_uncommitted(s) : STRATA_OK;
+        return st_hand_in_if_answered(s, &d.work, means_head ? name_uncommitted(s) : STRATA_OK);
 
     /* The agent has gone on in the same tree, so that commit is no fix. */
     if (means_head && st_hand_in_is_of_other_task(s, &d.work))
@@ -211,10 +211,10 @@ int st_landing_hand_in_again(strata *s, const struct st_task_now *now, const str
     bool is_on_target =
         d.work.target[0] != '\0' && history_has_head(&d.work.tree, d.work.place.ref);
     if (is_on_target && !may_take_fix_on_target(s, &d, end->token))
-        return means_head ? name_uncommitted(s) : STRATA_OK;
+        return st_hand_in_if_answered(s, &d.work, means_head ? name_uncommitted(s) : STRATA_OK);
 
     *is_repeat = false;
-    code = check_allowed(s, &d, end->token);
+    code = st_hand_in_if_answered(s, &d.work, check_allowed(s, &d, end->token));
     if (code == STRATA_OK)
         code = st_hand_in_take(s, &d.work, revision);
     return code == STRATA_OK ? replace(s, &d, needs_review, text) : code;

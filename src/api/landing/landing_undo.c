@@ -128,6 +128,10 @@ static int find_target(struct st_undoing *u)
                               "--land BRANCH`");
     }
 
+    code = st_hand_in_if_answered(s, work, STRATA_OK);
+    if (code != STRATA_OK)
+        return code;
+
     /* The lander's manner, because a fetch may need the person's password. */
     st_git_init_at(&work->tree.git, ST_GIT_FOR_LANDING, work->tree.root, &work->tree.fault);
     return fetch_target(u);
@@ -224,9 +228,9 @@ static enum st_code revert_somewhere(struct st_undoing *u, struct st_git_revert 
 
     u->order->outcome = STRATA_UNDO_CONFLICTS;
     revert->base = revert->spans[0].to;
-    return st_git_history_has(git, u->work.place.ref, revert->base) == 1
-               ? st_git_revert(git, revert)
-               : ST_CONFLICT;
+    if (st_git_is_ancestor(git, revert->base, u->work.place.ref))
+        return st_git_revert(git, revert);
+    return st_git_answered(git) == ST_OK ? ST_CONFLICT : git->fault->code;
 }
 
 static int make_revert(struct st_undoing *u)

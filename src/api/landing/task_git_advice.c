@@ -32,9 +32,7 @@ static const strata_commit *own_missing(const strata_task_details *d)
 static bool find_fork(struct st_git_tree *t, const char *commit, const char *revision,
                       char base[ST_OBJECT_ID_SIZE])
 {
-    const char *const args[] = {"merge-base", "--end-of-options", commit, revision, NULL};
-    return st_git_line(&t->git, args, base, ST_OBJECT_ID_SIZE) == ST_OK &&
-           strcmp(base, commit) != 0;
+    return st_git_merge_base(&t->git, commit, revision, base) && strcmp(base, commit) != 0;
 }
 
 /* Agents that share a branch leave no fork. Then the work began when the task was claimed. */
@@ -116,13 +114,6 @@ enum st_code st_task_read_target(strata *s, const char *entity, strata_landing_r
     return code == ST_OK && rule.lands ? st_landing_rule_lend(s, &rule, out) : code;
 }
 
-static bool is_ancestor(struct st_git_tree *t, const char *older, const char *newer)
-{
-    const char *const args[] = {"merge-base", "--is-ancestor", "--end-of-options",
-                                older,        newer,           NULL};
-    return st_git_must(&t->git, &(struct st_git_call){.args = args}) == ST_OK;
-}
-
 static const char *option_for_alike(struct st_git_tree *t, const char *target)
 {
     ST_AUTO(st_buf_release) struct st_buf alike = st_buf_new();
@@ -141,7 +132,7 @@ static const char *update_command(strata *s, struct st_git_tree *t, const strata
     (void)st_git_target_find(&t->git, target, &place);
     if (place.remote[0] != '\0') {
         st_buf_printf(&command, "git fetch %s && ", st_lib_shell_word(s, place.remote));
-    } else if (is_ancestor(t, target, "HEAD")) {
+    } else if (st_git_is_ancestor(&t->git, target, "HEAD")) {
         return "";
     }
 
@@ -172,7 +163,7 @@ static void drop_needless_merges(struct st_git_tree *t, const char *target, stra
     size_t kept = 0;
     for (size_t i = 0; i < d->missing_count && !needs_none; i++) {
         bool is_own = strcmp(list[i].id, d->commit) == 0;
-        if (list[i].fetched ? !is_ancestor(t, list[i].id, target) : is_own)
+        if (list[i].fetched ? !st_git_is_ancestor(&t->git, list[i].id, target) : is_own)
             list[kept++] = list[i];
     }
     d->missing_count = kept;

@@ -66,10 +66,10 @@ static int list_bringers(struct twin_search *search, const struct last_change *o
         return code;
 
     /* A person may have merged the task's own commit. And if this clone lacks one, nothing is known. */
-    bool is_off_target = st_git_history_has(search->git, last.commit, own->span.to) == 0;
-    if (is_off_target)
-        (void)st_git_ask(search->git, out, "rev-list", last.commit, "--not", own->span.to, "--",
-                         NULL);
+    bool is_off_target = st_git_is_unmerged(search->git, own->span.to, last.commit);
+    if (is_off_target &&
+        !st_git_read(search->git, out, "rev-list", last.commit, "--not", own->span.to, "--"))
+        st_git_no_answer(search->git, NULL);
     return STRATA_OK;
 }
 
@@ -88,7 +88,8 @@ static int pair_with_bringers(struct twin_search *search, const struct last_chan
             st_undo_survey_add_sharer(search->survey,
                                       own->is_taken_off ? other->entity : own->entity);
     }
-    return code;
+    return st_git_answered(search->git) == ST_OK ? code
+                                                 : st_lib_fault(search->s, search->git->fault);
 }
 
 int st_undo_find_twins(strata *s, struct st_git *git, struct st_undo_survey *survey)

@@ -77,6 +77,8 @@ int st_task_record_done(strata *s, const struct st_task_now *now, const char *re
     if (revision == NULL && t.head[0] == '\0')
         return STRATA_OK;
     if (revision != NULL && revision[0] != '\0' && !(in_git && st_git_tree_resolve(&t, revision))) {
+        if (in_git && st_git_answered(&t.git) != ST_OK)
+            return st_lib_fault(s, &t.fault);
         st_lib_fail(s, ST_INVALID, "'%.100s' is not a commit of this repository", revision);
         st_lib_hint(s, "nothing was recorded");
         return STRATA_INVALID;
@@ -97,8 +99,15 @@ int st_task_record_left(strata *s, const char *entity, const char *dir)
     if (code != STRATA_OK)
         return code;
     code = st_lib_end_with(s, commit_of(s, entity, &earlier, &ours));
-    if (code != STRATA_OK || (earlier.id[0] != '\0' && st_git_tree_is_behind(&t, earlier.id)))
+    if (code != STRATA_OK ||
+        (earlier.id[0] != '\0' && st_git_is_ancestor(&t.git, t.head, earlier.id)))
         return code;
+
+    /* The earlier commit may have more of the work, so it stays. The task can still be given back. */
+    if (st_git_answered(&t.git) != ST_OK) {
+        st_lib_notice(s, "this worktree's commit was not recorded: %.200s", t.fault.message);
+        return STRATA_OK;
+    }
     return record_head(s, entity, &t, true);
 }
 

@@ -4,12 +4,9 @@
 #include "base/util/alloc.h"
 
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Of st_git_ask(): long lists go through standard input. */
-#define ARGS_MAX 32
 /* Between asking a process to end, so that it removes its locks, and ending it. Milliseconds. */
 #define GRACE_MS 2000
 /* How often a long call shows its progress. */
@@ -195,7 +192,7 @@ bool st_git_end_text(struct st_buf *text)
     return !text->failed;
 }
 
-enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
+static enum st_code run(struct st_git *g, struct st_git_call *call)
 {
     struct st_process git;
     struct st_buf err = {.alloc = g->alloc};
@@ -217,10 +214,21 @@ enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
     return p.code;
 }
 
+enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
+{
+    enum st_code code = st_git_answered(g);
+    if (code == ST_OK)
+        code = run(g, call);
+    if (code != ST_OK)
+        call->status = -1;
+    g->status = call->status;
+    return code;
+}
+
 enum st_code st_git_must(struct st_git *g, struct st_git_call *call)
 {
     enum st_code code = st_git_run(g, call);
-    if (code != ST_OK || call->status == 0)
+    if (code != ST_OK || call->status == 0 || (call->may_say_no && call->status == 1))
         return code;
     code = strstr(call->message, strerror(ENOSPC)) != NULL ? ST_NO_SPACE : ST_IO;
     return st_fail(g->fault, call->network ? ST_UNAVAILABLE : code, "git %s failed: %s",
@@ -241,35 +249,15 @@ enum st_code st_git_make(struct st_git *g, struct st_git_call call, char id[ST_O
 enum st_code st_git_line(struct st_git *g, const char *const *args, char *out, size_t size)
 {
     struct st_buf text = {.alloc = g->alloc};
-    struct st_git_call call = {.args = args, .out = &text};
-    enum st_code code = st_git_run(g, &call);
+    struct st_git_call call = {.args = args, .out = &text, .may_say_no = true};
+    enum st_code code = st_git_must(g, &call);
     size_t n = text.n;
     while (n > 0 && text.p[n - 1] == '\n')
         n--;
     if (code == ST_OK && (call.status != 0 || n == 0 || n >= size))
-        code = ST_NOT_FOUND;
+        code = st_fail(g->fault, ST_NOT_FOUND, "git %s found nothing", name_of(&call));
     if (code == ST_OK)
         snprintf(out, size, "%.*s", (int)n, text.p);
     st_buf_release(&text);
     return code;
-}
-
-int st_git_ask(struct st_git *g, struct st_buf *out, ...)
-{
-    const char *args[ARGS_MAX];
-    size_t count = 0;
-    va_list list;
-    va_start(list, out);
-    do {
-        ST_ASSERT(count < ARGS_MAX);
-        args[count] = va_arg(list, const char *);
-    } while (args[count++] != NULL);
-    va_end(list);
-
-    if (out != NULL)
-        st_buf_reset(out);
-    struct st_git_call call = {.args = args, .out = out, .status = -1};
-    enum st_code code = st_git_must(g, &call);
-    bool has_ended_itself = code == ST_OK || code == ST_IO || code == ST_NO_SPACE;
-    return has_ended_itself && (code == ST_OK || call.status > 0) ? call.status : -1;
 }

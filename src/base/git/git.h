@@ -12,6 +12,10 @@
  *   git_included.h    which files a task must not commit
  *   git_markers.h     whether a commit has the markers of a conflict
  *
+ * A *command* succeeds or fails. A *question* returns yes or no. If Git fails to answer one, the runner
+ * keeps that failure, as a stream does for ferror(), and each later call fails with it. So Git changes
+ * nothing because of a false "no". Before it acts in another way, the owner calls st_git_answered().
+ *
  * Each call is one process. Only the processes that read objects stay, so that their number does not
  * grow with the number of copies.
  *
@@ -68,6 +72,8 @@ enum st_git_manner {
     ST_GIT_AS_PERSON,
 };
 
+struct st_git_call;
+
 /* All pointers are borrowed, and lists end with NULL. */
 struct st_git {
     const struct st_alloc *alloc;
@@ -86,7 +92,16 @@ struct st_git {
     bool (*goes_on)(void *arg);
     void *arg;
 
-    struct st_fault *fault;                 /* where errors go */
+    /* Only for st_git_do(). Each may be 0. */
+    struct st_str input;
+    struct st_buf *out; /* is replaced by the output */
+    bool outlives_us;   /* Git goes on to its end if we die */
+    void (*explain)(void *owner, const struct st_git_call *call); /* after a failure */
+    void *owner;
+
+    int status;                 /* the exit code of the last call; -1: it did not end by itself */
+    struct st_fault unanswered; /* the first question that has failed; ST_OK: none */
+    struct st_fault *fault;     /* where errors go */
     struct st_git_reader *sizes, *contents; /* NULL: not running */
     struct st_progress progress;            /* shown again while a call lasts */
 };
@@ -101,6 +116,7 @@ struct st_git_call {
     struct st_buf *out;  /* standard output is appended to it; NULL: thrown away */
     struct st_buf *err;  /* the same of standard error, of which `message` has the end */
     bool network;
+    bool may_say_no; /* exit code 1 is no failure */
     /* out */
     int status;                        /* of the exit; 128 + signal */
     char message[ST_GIT_MESSAGE_SIZE]; /* of standard error, on one line */
@@ -134,13 +150,45 @@ enum st_code st_git_must(struct st_git *g, struct st_git_call *call);
 /* The same for a call that makes an object, and prints its id. */
 enum st_code st_git_make(struct st_git *g, struct st_git_call call, char id[ST_OBJECT_ID_SIZE]);
 
-/* The one line (a hash, an address, ...) that a call prints. ST_NOT_FOUND: it failed, or printed
- * nothing. */
+/* The one line (a hash, an address, ...) that a call prints. ST_NOT_FOUND: it said no, or printed
+ * nothing that fits. Otherwise as st_git_must(). */
 enum st_code st_git_line(struct st_git *g, const char *const *args, char *out, size_t size);
 
-/* Runs a call whose arguments end with NULL. Its output replaces `out`, which may be NULL. Returns the
- * exit status, or -1; unless that is 0, g->fault says why. */
-int st_git_ask(struct st_git *g, struct st_buf *out, ...) __attribute__((sentinel));
+#define ST_GIT_ARGS(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+/* Commands. False: it has failed, and g->fault says why. The output of st_git_read() replaces `out`, which
+ * may be NULL. */
+#define st_git_do(g, ...)        st_git_do_call(g, (struct st_git_call){.args = ST_GIT_ARGS(__VA_ARGS__)})
+#define st_git_read(g, out, ...) st_git_read_args(g, out, ST_GIT_ARGS(__VA_ARGS__))
+bool st_git_do_call(struct st_git *g, struct st_git_call call);
+bool st_git_read_args(struct st_git *g, struct st_buf *out, const char *const *args);
+
+/* A question for which exit code 0 means yes, and 1 no. */
+#define st_git_ask(g, out, ...) st_git_ask_args(g, out, ST_GIT_ARGS(__VA_ARGS__))
+bool st_git_ask_args(struct st_git *g, struct st_buf *out, const char *const *args);
+
+/* Questions that say no if the repository lacks a revision. A full hash always resolves to itself. */
+bool st_git_resolve(struct st_git *g, const char *revision, char id[ST_OBJECT_ID_SIZE]);
+bool st_git_has_commit(struct st_git *g, const char *revision);
+bool st_git_is_ancestor(struct st_git *g, const char *commit, const char *tip);
+bool st_git_is_unmerged(struct st_git *g, const char *commit,
+                        const char *tip); /* it is no ancestor */
+bool st_git_merge_base(struct st_git *g, const char *one, const char *other,
+                       char id[ST_OBJECT_ID_SIZE]);
+
+/* Makes an unanswered question of the call that has just failed, and returns false. A working Git also
+ * fails if it lacks one of the given commits (NULL: none), or with ST_NOT_FOUND or ST_LIMIT. That is a no. */
+#define st_git_no_answer(g, ...) st_git_no_answer_about(g, ST_GIT_ARGS(__VA_ARGS__))
+bool st_git_no_answer_about(struct st_git *g, const char *const *commits);
+
+/* ST_OK: each "no" so far was Git's. Otherwise g->fault gets the first failure. */
+enum st_code st_git_answered(struct st_git *g) __attribute__((warn_unused_result));
+
+/* For an owner that has dropped all that it concluded from the answers. */
+static inline void st_git_start_over(struct st_git *g)
+{
+    g->unanswered.code = ST_OK;
+}
 
 /* These two leave a process running until st_git_release(). `name` is an id, or an expression such as
  * ID^{tree}. ST_NOT_FOUND: Git lacks the object, or cannot read it. */

@@ -50,9 +50,10 @@ bool st_git_move_makes_commit(enum st_git_move move)
 
 enum st_code st_git_reflog_read(struct st_git *g, struct st_buf *out)
 {
-    int status = st_git_ask(g, out, "log", "--walk-reflogs", "-z", "--no-show-signature",
-                            "--format=%H %gs", "HEAD", "--", NULL);
-    return status == 0 ? ST_OK : g->fault->code;
+    bool is_read = st_git_read(g, out, "log", "--walk-reflogs", "-z", "--no-show-signature",
+                               "--format=%H %gs", "HEAD", "--") ||
+                   st_git_no_answer(g, "HEAD");
+    return is_read ? ST_OK : g->fault->code;
 }
 
 enum st_code st_git_commits_made_here(struct st_git *g, struct st_buf *out)

@@ -150,9 +150,11 @@ enum st_code st_sync_drop_leftovers(struct st_sync *y)
 /* Whether ours descends from theirs, so that nothing of theirs has to be looked at. */
 static bool descends(struct st_sync *y, const char *theirs, const char *ours)
 {
-    const char *const args[] = {"merge-base", "--is-ancestor", theirs, ours, NULL};
-    struct st_git_call call = {.args = args};
-    return strcmp(theirs, ours) == 0 || (st_git_run(&y->git, &call) == ST_OK && call.status == 0);
+    bool is_known = strcmp(theirs, ours) == 0 || st_git_is_ancestor(&y->git, theirs, ours);
+
+    /* Only a yes saves work. So a damaged history need not stop the sync. */
+    st_git_start_over(&y->git);
+    return is_known;
 }
 
 enum st_code st_sync_list(struct st_sync *y)

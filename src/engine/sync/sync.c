@@ -187,7 +187,8 @@ enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_R
     const char *const args[] = {"remote", "get-url", "--push", "--", remote, NULL};
     code = st_git_line(&y->git, args, url, ST_REMOTE_SIZE);
     y->named = code == ST_OK;
-    if (code == ST_NOT_FOUND)
+    bool is_no_remote = code == ST_NOT_FOUND || y->git.status == 2; /* see git-remote(1) */
+    if (is_no_remote)
         return remote_address(y, remote, url);
     if (code != ST_OK)
         return code;

@@ -71,7 +71,7 @@ static int offer_git_records(struct cli *c, const strata_init_result *made)
     bool given = cli_given(c, &opt_git_records);
     if (!given && !made->created)
         return 0;
-    if (git_call(c, "remote", "get-url", "--", remote, NULL) == NULL)
+    if (!st_git_do(cli_git(c), "remote", "get-url", "--", remote))
         return given ? cli_error(c, STRATA_INVALID, "name one: `strata sync REMOTE --git-records`",
                                  "the workspace is set up, but %s is not a remote of this clone",
                                  remote)

@@ -64,16 +64,6 @@ static bool enter_tree(struct lander *l, const char *target, unsigned lane)
     return false;
 }
 
-static bool read_tree(struct land_git *g, const char *commit, struct land_hash *tree)
-{
-    if (!land_is_hash(commit) ||
-        land_git(g, g->root, "rev-parse", land_format(g, "%s^{tree}", commit), NULL) != 0)
-        return false;
-
-    *tree = land_git_hash(g, 0);
-    return true;
-}
-
 /* Sets merge->result and merge->tree. The base stands in for the tip of the target. */
 static bool make_result(struct lander *l, const strata_landing *task, const json_t *order,
                         struct land_target *base, struct land_merge *merge)
@@ -88,13 +78,13 @@ static bool make_result(struct lander *l, const strata_landing *task, const json
 
     if (!task->rule.lands) {
         (void)snprintf(merge->result.text, sizeof merge->result.text, "%s", task->commit);
-        return read_tree(g, task->commit, &merge->tree);
+        return land_tree_of(g, task->commit, &merge->tree);
     }
 
-    if (!read_tree(g, base->tip.text, &base->tree))
+    if (!land_is_hash(base->tip.text) || !land_tree_of(g, base->tip.text, &base->tree))
         return false;
     *merge = land_merge_of(l, task, base);
-    return land_merge(g, &l->turn.scratch, merge) == LAND_MERGED;
+    return land_merge(g, &l->turn.scratch, merge) == LAND_MERGED && land_git_answered(g);
 }
 
 static void merge_and_check(struct lander *l, const strata_landing *task, const json_t *order)

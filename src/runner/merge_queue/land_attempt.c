@@ -106,15 +106,10 @@ static bool resume_recorded(struct land_job *job)
     struct land_git *g = job->git;
     if (!has_record(task) || strcmp(task->base, job->target.tip.text) != 0 ||
         !land_merge_is_noted(g, job->scratch, task->commit, task->result) ||
-        land_history_has(g, task->result, task->base) != 1)
+        !st_git_is_ancestor(land_root(g), task->base, task->result))
         return false;
-    if (land_git(g, g->root, "rev-parse", task->result, land_format(g, "%s^{tree}", task->result),
-                 NULL) != 0)
-        return false;
-
-    job->merge.result = land_git_hash(g, 0);
-    job->merge.tree = land_git_hash(g, 1);
-    return true;
+    (void)snprintf(job->merge.result.text, sizeof job->merge.result.text, "%s", task->result);
+    return land_tree_of(g, task->result, &job->merge.tree);
 }
 
 /* "" if the task lacks it. */
@@ -178,16 +173,13 @@ static struct land_step_event find_work(struct land_job *job)
     job->landed = job->merge.result.text;
 
     const char *from = NULL;
-    int has_landed = has_record(task) ? land_history_has(g, job->merge.base, task->result) : 0;
-    if (has_landed > 0) {
+    bool has_landed =
+        has_record(task) && st_git_is_ancestor(land_root(g), task->result, job->merge.base);
+    if (has_landed) {
         job->landed = task->result;
         from = land_is_hash(task->base) ? task->base : NULL;
     }
-    if (has_landed == 0)
-        has_landed = land_merge_find(g, &job->merge);
-    if (has_landed < 0)
-        return hindered(LAND_TROUBLE);
-    if (has_landed > 0)
+    if (has_landed || land_merge_find(g, &job->merge))
         return event_of_merge(
             land_confirm_beneath_tasks(g, job->scratch, &job->merge, from, job->landed));
 
@@ -225,7 +217,7 @@ static struct land_step_event unless_guarded(struct land_job *job, struct land_s
     else
         return found;
 
-    if (!land_night_own_change(job->lander, &job->change))
+    if (!land_git_answered(job->git) || !land_night_own_change(job->lander, &job->change))
         return hindered(LAND_TROUBLE);
 
     enum land_outcome why;
@@ -249,9 +241,8 @@ static struct land_step_event fetch_work(struct land_job *job)
     }
 
     if (!land_target_fetch(g, &job->target, task->commit) ||
-        land_git(g, g->root, "rev-parse", land_format(g, "%s^{tree}", task->commit), NULL) != 0)
+        !land_tree_of(g, task->commit, &job->own_tree))
         return hindered(LAND_TROUBLE);
-    job->own_tree = land_git_hash(g, 0);
     return answer(LAND_OK);
 }
 
@@ -514,6 +505,9 @@ static struct land_step_event send_back(struct land_job *job, enum landing_reaso
 
     bool conflicts_with_target = reason == LANDING_CONFLICT && !job->request.has_others;
     bool has_lost_race = conflicts_with_target && land_note_lost_race(l, task, &job->merge);
+    if (!land_git_answered(job->git))
+        return hindered(LAND_TROUBLE);
+
     int outcome = has_lost_race ? STRATA_LANDING_OVERTAKEN : STRATA_LANDING_BACK;
     struct attempt_place attempt = attempt_handed_in(l->host->s, task->id);
     int code = strata_landing_end(l->host->s, task->id, task->token, outcome, NULL, text);
@@ -568,10 +562,20 @@ static struct land_step_event obey(struct land_job *job, struct land_order order
     }
 }
 
+/* An unanswered question reads as "no", so whatever the step has concluded is void. */
+static struct land_step_event unless_unanswered(struct land_job *job, struct land_step_event event)
+{
+    if (land_git_answered(job->git))
+        return event;
+
+    job->git->remote_is_away = false;
+    return hindered(LAND_TROUBLE);
+}
+
 /* Git without room fails in many ways, and a merge driver that cannot write even looks like a conflict. */
 static struct land_step_event obey_with_room(struct land_job *job, struct land_order order)
 {
-    struct land_step_event event = obey(job, order);
+    struct land_step_event event = unless_unanswered(job, obey(job, order));
     bool is_trouble = event.answer == LAND_HINDERED && event.hindrance == LAND_TROUBLE;
     bool may_lack_room = is_trouble || event.answer == LAND_CONFLICT;
     if (!may_lack_room || !land_lacks_room(job->lander))

@@ -10,9 +10,9 @@
 
 #include "api/commits/git_target.h"
 
-static int ask_remote(struct land_git *g, const char *const *args)
+static bool ask_remote(struct land_git *g, const char *const *args)
 {
-    return land_git_call(g, &(struct land_call){.dir = g->root, .args = args, .network = true});
+    return st_git_do_call(land_root(g), (struct st_git_call){.args = args, .network = true});
 }
 
 static const char *tracking_ref(struct land_request *r)
@@ -41,15 +41,12 @@ static bool fetch(struct land_request *r, const char *ref, struct land_hash *hea
                                 NULL};
 
     *head = (struct land_hash){""};
-    if (ask_remote(g, args) != 0) {
+    if (!ask_remote(g, args)) {
         g->remote_is_away = strstr(g->trouble, ST_GIT_NO_REMOTE_REF) == NULL;
         return !g->remote_is_away;
     }
 
-    if (land_git(g, g->root, "rev-parse", "--verify", tracking_ref(r), NULL) != 0)
-        return false;
-    *head = land_git_hash(g, 0);
-    return true;
+    return land_resolve(g, g->root, tracking_ref(r), head);
 }
 
 bool land_branch_read(struct land_request *r)
@@ -81,15 +78,14 @@ enum land_moved land_branch_push(struct land_request *r)
     if (strcmp(result, r->head.text) == 0)
         return LAND_MOVED;
 
-    struct st_git git = land_git_runner(g);
-    if (st_git_push_large_files(&git, g->common, remote, result) != ST_OK) {
+    if (st_git_push_large_files(land_root(g), g->common, remote, result) != ST_OK) {
         land_git_failed(g);
         return LAND_MOVE_TROUBLE;
     }
 
     const char *refspec = land_format(g, "%s:%s", result, remote_ref(r));
     const char *const args[] = {"push", "--quiet", "--no-follow-tags", "--", remote, refspec, NULL};
-    if (ask_remote(g, args) == 0)
+    if (ask_remote(g, args))
         return LAND_MOVED;
 
     /* A failure does not say why. A person may have pushed meanwhile. */
@@ -110,7 +106,7 @@ void land_branch_remove(struct land_request *r)
     const char *const args[] = {"push", "--quiet", lease, "--", r->target->remote, refspec, NULL};
     if (r->head.text[0] != '\0')
         (void)ask_remote(g, args);
-    (void)land_git_to_the_end(g, "update-ref", "-d", tracking_ref(r), NULL);
+    (void)st_git_do(land_git_to_the_end(g), "update-ref", "-d", tracking_ref(r));
 }
 
 /* --- a result on top of the branch ------------------------------------------------------------ */
@@ -122,13 +118,13 @@ struct made_commit {
 /* A commit that this repository lacks is in no history. */
 static bool is_below(struct land_git *g, const char *commit, const char *tip)
 {
-    return commit[0] != '\0' && land_history_has(g, tip, commit) == 1;
+    return commit[0] != '\0' && st_git_is_ancestor(land_root(g), commit, tip);
 }
 
 static bool read_commit(struct land_git *g, const char *dir, const char *name,
                         struct made_commit *out)
 {
-    if (land_git(g, dir, "rev-parse", name, land_format(g, "%s^{tree}", name), NULL) != 0)
+    if (!st_git_do(land_git_in(g, dir), "rev-parse", name, land_format(g, "%s^{tree}", name)))
         return false;
 
     *out = (struct made_commit){land_git_hash(g, 0), land_git_hash(g, 1)};
@@ -145,8 +141,8 @@ static enum land_merged merge_into(struct land_request *r, struct made_commit *l
     if (!land_scratch_show(g, scratch, line->commit.text))
         return LAND_MERGE_TROUBLE;
 
-    if (land_git(g, tree, "merge", "--quiet", "--ff", "--no-edit", "--no-stat", "--no-autostash",
-                 "-m", land_format(g, "Merge %s", name), other, NULL) != 0)
+    if (!st_git_do(land_git_in(g, tree), "merge", "--quiet", "--ff", "--no-edit", "--no-stat",
+                   "--no-autostash", "-m", land_format(g, "Merge %s", name), other))
         return land_merge_why_not(g, tree, r->merge);
     return read_commit(g, tree, "HEAD", line) ? LAND_MERGED : LAND_MERGE_TROUBLE;
 }
@@ -168,13 +164,13 @@ static bool commit_result(struct land_request *r, struct made_commit *line, cons
                                 second != NULL ? "-p" : NULL,
                                 second,
                                 NULL};
-    if (land_git_call(g, &(struct land_call){.dir = g->root, .args = args}) != 0)
+    if (!st_git_do_call(land_root(g), (struct st_git_call){.args = args}))
         return false;
 
     struct land_hash draft = land_git_hash(g, 0);
     return land_scratch_show(g, scratch, draft.text) &&
-           land_git(g, tree, "commit", "--quiet", "--amend", "--allow-empty", "--reuse-message",
-                    m->result.text, NULL) == 0 &&
+           st_git_do(land_git_in(g, tree), "commit", "--quiet", "--amend", "--allow-empty",
+                     "--reuse-message", m->result.text) &&
            read_commit(g, tree, "HEAD", line);
 }
 

@@ -46,7 +46,7 @@ enum land_moved land_checkout_find(struct land_git *g, const struct land_target 
                                    const char **tree)
 {
     *tree = NULL;
-    if (land_git(g, g->root, "worktree", "list", "--porcelain", NULL) != 0)
+    if (!st_git_do(land_root(g), "worktree", "list", "--porcelain"))
         return LAND_MOVE_TROUBLE;
 
     const char *has_target = land_format(g, "branch %s", target->branch);
@@ -123,20 +123,20 @@ enum land_moved land_checkout_move(struct land_git *g, const struct land_scratch
                                 result,
                                 stages.n > 0 ? "yes" : "",
                                 NULL};
-    struct land_call call = {.dir = tree,
-                             .script = move_script,
-                             .name = "update-ref or read-tree",
-                             .args = args,
-                             .input = st_buf_str(&stages)};
-    return land_git_call(g, &call) == 0 ? LAND_MOVED : LAND_MOVE_TROUBLE;
+    struct st_git_call call = {.dir = tree,
+                               .script = move_script,
+                               .name = "update-ref or read-tree",
+                               .args = args,
+                               .input = st_buf_str(&stages)};
+    return st_git_do_call(land_root(g), call) ? LAND_MOVED : LAND_MOVE_TROUBLE;
 }
 
 /* Git would write over a file that it ignores. */
 static bool lacks_new_files(struct land_git *g, const char *tree, const char *base,
                             const char *result)
 {
-    if (land_git(g, tree, "diff-tree", "-r", "-z", "--name-only", "--diff-filter=A", base, result,
-                 NULL) != 0)
+    if (!st_git_do(land_git_in(g, tree), "diff-tree", "-r", "-z", "--name-only", "--diff-filter=A",
+                   base, result))
         return false;
 
     for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
@@ -159,6 +159,6 @@ void land_checkout_catch_up(struct land_git *g, const struct land_target *target
 
     const char *base = target->tip.text;
     bool is_clear = lacks_new_files(g, tree, base, result);
-    if (!is_clear || land_git(g, tree, "read-tree", "-m", "-u", base, result, NULL) != 0)
+    if (!is_clear || !st_git_do(land_git_in(g, tree), "read-tree", "-m", "-u", base, result))
         ST_TRACE("land: %s has switched to the target during the move, and stays as it is", tree);
 }

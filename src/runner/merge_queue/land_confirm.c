@@ -17,15 +17,6 @@ static struct land_hash hash_of(struct st_str text)
     return hash;
 }
 
-static bool read_tree(struct land_git *g, const char *commit, struct land_hash *tree)
-{
-    if (land_git(g, g->root, "rev-parse", land_format(g, "%s^{tree}", commit), NULL) != 0)
-        return false;
-
-    *tree = land_git_hash(g, 0);
-    return true;
-}
-
 /* 1: `commit` has all changes of `head`. 0: it has not. -1: Git has failed. */
 static int has_changes_of(struct land_request *r, const char *commit, const char *head)
 {
@@ -33,15 +24,15 @@ static int has_changes_of(struct land_request *r, const char *commit, const char
     const struct land_scratch *scratch = &r->lander->turn.scratch;
     const char *dir = scratch->tree.text;
     struct land_hash tree;
-    if (!read_tree(g, commit, &tree) || !land_scratch_show(g, scratch, commit))
+    if (!land_tree_of(g, commit, &tree) || !land_scratch_show(g, scratch, commit))
         return -1;
 
     struct land_merge probe = {0};
-    if (land_git(g, dir, "merge", "--quiet", "--squash", "--ff", "--no-stat", "--no-autostash",
-                 head, NULL) != 0)
+    if (!st_git_do(land_git_in(g, dir), "merge", "--quiet", "--squash", "--ff", "--no-stat",
+                   "--no-autostash", head))
         return land_merge_why_not(g, dir, &probe) == LAND_MERGE_CONFLICT ? 0 : -1;
 
-    if (land_git(g, dir, "write-tree", NULL) != 0)
+    if (!st_git_do(land_git_in(g, dir), "write-tree"))
         return -1;
     return strcmp(land_git_hash(g, 0).text, tree.text) == 0;
 }
@@ -50,8 +41,8 @@ static int has_changes_of(struct land_request *r, const char *commit, const char
 static int find_first(struct land_request *r, const char *head, struct land_hash *found)
 {
     struct land_git *g = &r->lander->git;
-    if (land_git(g, g->root, "rev-list", "--first-parent", "--reverse", r->target->tip.text,
-                 "--not", r->record.base, "--", NULL) != 0)
+    if (!st_git_do(land_root(g), "rev-list", "--first-parent", "--reverse", r->target->tip.text,
+                   "--not", r->record.base, "--"))
         return -1;
 
     struct st_str rest = st_str_of(land_format(g, "%s", g->out.n > 0 ? g->out.p : ""));
@@ -75,14 +66,13 @@ static bool find_start(struct land_request *r, const char *head, const char *las
     if (strcmp(head, last) == 0)
         return true;
 
-    if (land_git(g, g->root, "log", "--no-show-signature", "--format=" ST_GIT_IDENTITY_FORMAT, head,
-                 "--not", r->target->tip.text, "--", NULL) != 0)
+    if (!st_git_do(land_root(g), "log", "--no-show-signature", "--format=" ST_GIT_IDENTITY_FORMAT,
+                   head, "--not", r->target->tip.text, "--"))
         return false;
     const char *originals = land_format(g, "\n%s", g->out.n > 0 ? g->out.p : "");
 
-    if (land_git(g, g->root, "log", "--no-show-signature", "--first-parent", "--skip=1",
-                 "--format=%H " ST_GIT_IDENTITY_FORMAT, last, "--not", r->record.base, "--",
-                 NULL) != 0)
+    if (!st_git_do(land_root(g), "log", "--no-show-signature", "--first-parent", "--skip=1",
+                   "--format=%H " ST_GIT_IDENTITY_FORMAT, last, "--not", r->record.base, "--"))
         return false;
 
     for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
@@ -101,13 +91,14 @@ static int keeps_own_change(struct land_request *r, const char *landed)
 {
     struct land_git *g = &r->lander->git;
     struct land_hash tree;
-    if (!read_tree(g, landed, &tree))
+    if (!land_tree_of(g, landed, &tree))
         return -1;
 
     struct land_merge there = {.base = landed, .base_tree = tree.text};
     enum land_merged found =
         land_merge_confirm(g, &r->lander->turn.scratch, &there, r->record.base, r->record.own);
-    return found == LAND_MERGE_TROUBLE ? -1 : found == LAND_MERGE_NEEDLESS;
+    bool is_present = land_is_present(g, found);
+    return land_git_answered(g) ? is_present : -1;
 }
 
 int land_confirm_request(struct land_request *r, struct land_hash *from, struct land_hash *to)
@@ -117,12 +108,14 @@ int land_confirm_request(struct land_request *r, struct land_hash *from, struct 
     struct land_hash last = land_branch_last_head(r);
 
     /* Another machine may have pushed it, and the branch may be gone. */
-    bool has_commit = land_git(g, g->root, "cat-file", "-e", record->commit, NULL) == 0;
+    bool has_commit = st_git_has_commit(land_root(g), record->commit);
+    if (!land_git_answered(g))
+        return -1;
     if (!has_commit || record->base[0] == '\0' || record->own[0] == '\0')
         return 0;
 
     const char *head = record->commit;
-    if (last.text[0] != '\0' && land_history_has(g, last.text, head) == 1)
+    if (last.text[0] != '\0' && st_git_is_ancestor(land_root(g), head, last.text))
         head = last.text;
 
     /* People may have pushed to the branch after the merge, too. */

@@ -79,8 +79,8 @@ static bool read_blob(struct edit_search *e, const char *path, const char *hash,
     *out = ST_STR("");
     if (hash == NULL)
         return true;
-    if (land_git(g, e->tree, "cat-file", "--filters", land_format(g, "--path=%s", path), hash,
-                 NULL) != 0)
+    if (!st_git_do(land_git_in(g, e->tree), "cat-file", "--filters",
+                   land_format(g, "--path=%s", path), hash))
         return false;
 
     *out = keep_output(g);
@@ -211,7 +211,7 @@ static bool merge_into_own_file(struct edit_search *e, const struct changed_file
 
 static bool has_text_of_commit(struct edit_search *e, const struct changed_file *file)
 {
-    return land_git(e->git, e->tree, "hash-object", "--", file->path, NULL) == 0 &&
+    return st_git_do(land_git_in(e->git, e->tree), "hash-object", "--", file->path) &&
            strcmp(land_git_hash(e->git, 0).text, file->after) == 0;
 }
 
@@ -248,10 +248,9 @@ static bool look_at_batch(struct edit_search *e, const struct changed_file *file
     for (size_t i = 0; i < count; i++)
         paths[i] = path_at_risk(e, files[i].path);
 
-    struct st_git git = land_git_runner(e->git);
     struct st_git_changes_query query = {.dir = e->tree, .paths = paths, .path_count = count};
     ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
-    if (st_git_changes_read(&git, &query, &changes) != ST_OK)
+    if (st_git_changes_read(land_root(e->git), &query, &changes) != ST_OK)
         return land_git_failed(e->git);
 
     for (struct st_git_change change; st_git_changes_next(&changes, &change);) {
@@ -270,7 +269,7 @@ static bool look_at_batch(struct edit_search *e, const struct changed_file *file
 enum land_moved land_edits_look(struct land_git *g, const char *tree, const char *base,
                                 const char *result, struct st_buf *stages)
 {
-    if (land_git(g, tree, "diff-tree", "-r", "-z", "--no-renames", base, result, NULL) != 0)
+    if (!st_git_do(land_git_in(g, tree), "diff-tree", "-r", "-z", "--no-renames", base, result))
         return LAND_MOVE_TROUBLE;
 
     struct edit_search e = {.git = g, .tree = tree, .stages = stages, .named = ""};

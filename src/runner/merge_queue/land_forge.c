@@ -122,7 +122,7 @@ static bool run_command(struct land_request *r, struct forge_call *call)
         return land_trouble(g, "--via needs a target on a remote, and %s is none", target->name);
 
     const char *setting = land_format(g, "remote.%s.url", target->remote);
-    if (!write_body(r, body.text) || land_git(g, g->root, "config", "--get", setting, NULL) != 0)
+    if (!write_body(r, body.text) || !st_git_do(land_root(g), "config", "--get", setting))
         return false;
 
     const char *const variables[] = {

@@ -12,7 +12,6 @@
 #define NETWORK_MS_MAX (5ull * 60 * 1000)
 /* Of Git's complaint, in a message. Bytes. */
 #define COMPLAINT_SIZE_MAX 600
-#define ARGS_MAX           24
 
 static char *format_list(struct land_git *g, const char *format, va_list args)
 {
@@ -44,9 +43,9 @@ void land_git_open(struct land_git *g, struct host *host)
     char root[STRATA_PATH_SIZE];
     const char *dir = host_dir(host);
     g->root = strata_work_tree(dir, root) ? host_format(host, "%s", root) : dir;
-    g->out = g->err = (struct st_buf){.alloc = st_alloc_libc()};
+    g->out = (struct st_buf){.alloc = st_alloc_libc()};
 
-    if (land_git(g, g->root, "rev-parse", "--path-format=absolute", "--git-common-dir", NULL) != 0)
+    if (!st_git_do(land_root(g), "rev-parse", "--path-format=absolute", "--git-common-dir"))
         return;
 
     char real[ST_PATH_SIZE];
@@ -54,16 +53,17 @@ void land_git_open(struct land_git *g, struct host *host)
         return;
 
     g->common = host_format(host, "%s", real);
-    g->nameless = land_git(g, g->root, "var", "GIT_COMMITTER_IDENT", NULL) != 0;
+    g->nameless = !st_git_do(land_root(g), "var", "GIT_COMMITTER_IDENT");
 }
 
 /* Since Git 2.54, the configuration can define hooks, and core.hooksPath does not reach those. */
 void land_git_begin(struct land_git *g)
 {
     g->settings = NULL;
+    st_git_start_over(&g->runner);
     bool has_hooks =
-        g->common != NULL && land_git(g, g->root, "config", "-z", "--name-only", "--get-regexp",
-                                      "^hook\\..*\\.command$", NULL) == 0;
+        g->common != NULL && st_git_ask(land_root(g), &g->out, "config", "-z", "--name-only",
+                                        "--get-regexp", "^hook\\..*\\.command$");
     g->trouble = NULL;
     if (!has_hooks)
         return;
@@ -86,7 +86,6 @@ void land_git_begin(struct land_git *g)
 void land_git_close(struct land_git *g)
 {
     st_buf_release(&g->out);
-    st_buf_release(&g->err);
     st_arena_reset(&g->texts);
 }
 
@@ -98,38 +97,15 @@ static bool tick(void *git)
     return true;
 }
 
-struct st_git land_git_runner(struct land_git *g)
-{
-    struct st_git git;
-    st_git_init_at(&git, ST_GIT_FOR_LANDING, g->root, &g->fault);
-    git.settings = g->settings;
-    git.environment = g->nameless ? st_git_fallback_identity : NULL;
-    git.inherit_fd = g->guard_fd;
-    git.local_ms = LOCAL_MS_MAX;
-    git.network_ms = NETWORK_MS_MAX;
-    git.output_max = SIZE_MAX;
-    git.goes_on = tick;
-    git.arg = g;
-    return git;
-}
-
 bool land_git_failed(struct land_git *g)
 {
     return land_trouble(g, "%s", g->fault.message);
 }
 
-static void end_text(struct st_buf *text)
-{
-    st_buf_add_char(text, '\0');
-    out_need_memory(!text->failed);
-    text->n--;
-}
-
 /* What Git said, on one line, and without its hints: they are for a person at its prompt. */
-static const char *complaint_of(struct land_git *g)
+static const char *complaint_of(struct land_git *g, struct st_str rest)
 {
     const char *complaint = "";
-    struct st_str rest = st_buf_str(&g->err);
     while (rest.n > 0 && strlen(complaint) < COMPLAINT_SIZE_MAX) {
         struct st_str line = st_take_until(&rest, '\n');
         if (line.n > 0 && !st_take_text(&line, "hint:"))
@@ -138,64 +114,67 @@ static const char *complaint_of(struct land_git *g)
     return land_format(g, "%.*s", COMPLAINT_SIZE_MAX, complaint);
 }
 
-int land_git_call(struct land_git *g, const struct land_call *call)
+static void explain(void *git, const struct st_git_call *call)
 {
-    struct st_git git = land_git_runner(g);
-    struct st_git_call made = {.args = call->args,
-                               .dir = call->dir,
-                               .script = call->script,
-                               .name = call->name != NULL ? call->name : call->args[0],
-                               .input = call->input,
-                               .out = &g->out,
-                               .err = &g->err,
-                               .network = call->network};
-    st_buf_reset(&g->out);
-    st_buf_reset(&g->err);
-    enum st_code code = st_git_run(&git, &made);
-    end_text(&g->out);
-    end_text(&g->err);
-
-    if (code != ST_OK) {
+    struct land_git *g = git;
+    out_need_memory(!call->out->failed);
+    const char *name = call->name != NULL ? call->name : call->args[0];
+    if (call->status < 0)
         land_git_failed(g);
-        return -1;
-    }
-    if (made.status != 0)
-        land_trouble(g, "git %s ended with status %d:%s", made.name, made.status, complaint_of(g));
-    return made.status;
+    else
+        land_trouble(g, "git %s ended with status %d:%s", name, call->status,
+                     complaint_of(g, st_buf_str(call->err)));
 }
 
-static void collect(const char *args[ARGS_MAX], va_list list)
+struct st_git *land_git_in(struct land_git *g, const char *dir)
 {
-    for (size_t i = 0;; i++) {
-        ST_ASSERT(i < ARGS_MAX);
-        args[i] = va_arg(list, const char *);
-        if (args[i] == NULL)
-            return;
-    }
+    struct st_git git;
+    st_git_init_at(&git, ST_GIT_FOR_LANDING, dir, &g->fault);
+    git.settings = g->settings;
+    git.environment = g->nameless ? st_git_fallback_identity : NULL;
+    git.inherit_fd = g->guard_fd;
+    git.local_ms = LOCAL_MS_MAX;
+    git.network_ms = NETWORK_MS_MAX;
+    git.output_max = SIZE_MAX;
+    git.goes_on = tick;
+    git.explain = explain;
+    git.arg = git.owner = g;
+    git.out = &g->out;
+    git.unanswered = g->runner.unanswered;
+    g->runner = git;
+    return &g->runner;
 }
 
-int land_git(struct land_git *g, const char *dir, ...)
+struct st_git *land_root(struct land_git *g)
 {
-    const char *args[ARGS_MAX];
-    va_list list;
-    va_start(list, dir);
-    collect(args, list);
-    va_end(list);
-
-    return land_git_call(g, &(struct land_call){.dir = dir, .args = args});
+    return land_git_in(g, g->root);
 }
 
-int land_git_to_the_end(struct land_git *g, ...)
+struct st_git *land_git_to_the_end(struct land_git *g)
 {
-    const char *args[ARGS_MAX];
-    va_list list;
-    va_start(list, g);
-    collect(args, list);
-    va_end(list);
+    land_root(g)->outlives_us = true;
+    return &g->runner;
+}
 
-    /* Only the shell gets the signal. The `exit` keeps it from replacing itself with Git. */
-    struct land_call call = {.dir = g->root, .args = args, .script = "git \"$@\"; exit"};
-    return land_git_call(g, &call);
+bool land_no_answer(struct land_git *g)
+{
+    st_fail(&g->fault, ST_IO, "%s", g->trouble);
+    return st_git_no_answer(&g->runner, NULL);
+}
+
+bool land_git_answered(struct land_git *g)
+{
+    return st_git_answered(&g->runner) == ST_OK || land_git_failed(g);
+}
+
+bool land_resolve(struct land_git *g, const char *dir, const char *revision, struct land_hash *out)
+{
+    return st_git_resolve(land_git_in(g, dir), revision, out->text) || land_git_failed(g);
+}
+
+bool land_tree_of(struct land_git *g, const char *commit, struct land_hash *out)
+{
+    return land_resolve(g, g->root, land_format(g, "%s^{tree}", commit), out);
 }
 
 bool land_is_hash(const char *text)

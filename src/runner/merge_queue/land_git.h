@@ -25,26 +25,19 @@ struct land_git {
     void *tick_arg;
 
     const char **settings; /* that switch configured hooks off; see land_git_begin() */
-    struct st_fault fault; /* see land_git_runner() */
+    struct st_git runner;  /* see land_git_in() */
+    struct st_fault fault;
 
-    struct st_buf out, err; /* of the last call, each with a NUL behind it */
-    const char *trouble;    /* why the last step has failed */
-    bool remote_is_away;    /* the last fetch has failed, and not for a missing ref */
-    struct st_arena texts;  /* see land_format() */
-};
-
-struct land_call {
-    const char *dir;
-    const char *const *args; /* end with NULL */
-    struct st_str input;
-    bool network;
-    const char *name;   /* for messages; NULL: the first argument */
-    const char *script; /* if set, sh runs this with `args`; its `git` has the same settings */
+    struct st_buf out;     /* of the last st_git_do(), with a NUL behind it */
+    const char *trouble;   /* why the last step has failed */
+    bool remote_is_away;   /* the last fetch has failed, and not for a missing ref */
+    struct st_arena texts; /* see land_format() */
 };
 
 void land_git_open(struct land_git *g, struct host *host);
 void land_git_close(struct land_git *g);
-/* Begins the work on a task: looks for hooks to switch off. It holds until g->texts is reset. */
+/* Begins the work on a task: starts the runner over, and looks for hooks to switch off.
+ * That holds until g->texts is reset. */
 void land_git_begin(struct land_git *g);
 
 /* The text lives until g->texts is reset, which is after each task. Never NULL. */
@@ -52,17 +45,21 @@ char *land_format(struct land_git *g, const char *format, ...) OUT_PRINTF(2);
 /* Sets g->trouble, and returns false. */
 bool land_trouble(struct land_git *g, const char *format, ...) OUT_PRINTF(2);
 
-/* Both return the exit status, or -1. Unless that is 0, they set g->trouble. */
-int land_git_call(struct land_git *g, const struct land_call *call);
-int land_git(struct land_git *g, const char *dir, ...) __attribute__((sentinel));
-/* As land_git(), in g->root, but Git goes on to its end if the lander dies. If Git is asked to end
+/* Each lends the runner, until the next call of one of them. If st_git_do() fails, it sets g->trouble. */
+struct st_git *land_git_in(struct land_git *g, const char *dir);
+struct st_git *land_root(struct land_git *g);
+/* As land_root(), but Git goes on to its end if the lander dies. If Git is asked to end
  * just as it takes a lock, it leaves the lock behind. In the shared repository, that needs a person. */
-int land_git_to_the_end(struct land_git *g, ...) __attribute__((sentinel));
+struct st_git *land_git_to_the_end(struct land_git *g);
 
-/* For the questions of git/, in g->root. After a failure, call land_git_failed(), which sets g->trouble
- * and returns false. */
-struct st_git land_git_runner(struct land_git *g);
+/* After any other function has failed with the runner: sets g->trouble, and returns false. */
 bool land_git_failed(struct land_git *g);
+/* st_git_no_answer() for the failure in g->trouble. */
+bool land_no_answer(struct land_git *g);
+/* st_git_answered() and st_git_resolve(). With false, they set g->trouble. */
+bool land_git_answered(struct land_git *g) __attribute__((warn_unused_result));
+bool land_resolve(struct land_git *g, const char *dir, const char *revision, struct land_hash *out);
+bool land_tree_of(struct land_git *g, const char *commit, struct land_hash *out);
 
 /* Whether the text is a whole hash. Only such a text from a record is given to Git. */
 bool land_is_hash(const char *text);

@@ -67,7 +67,7 @@ static bool follow_links(struct judging *j, struct st_buf *patterns, json_t *lin
         }
 
         const char *object = json_string_value(json_object_iter_value(at));
-        if (land_git(g, g->root, "cat-file", "blob", object, NULL) != 0)
+        if (!st_git_do(land_root(g), "cat-file", "blob", object))
             return false;
         guard_add_destination(patterns, path, g->out.p);
         (void)json_object_del(left, path);
@@ -80,7 +80,7 @@ static bool follow_links(struct judging *j, struct st_buf *patterns, json_t *lin
 static bool read_start(struct judging *j, const char *commit)
 {
     struct land_git *g = j->git;
-    if (land_git(g, g->root, "ls-tree", "-r", "-t", "-z", "--full-tree", commit, NULL) != 0)
+    if (!st_git_do(land_root(g), "ls-tree", "-r", "-t", "-z", "--full-tree", commit))
         return false;
 
     json_auto_t *links = json_object();
@@ -131,8 +131,8 @@ static void note_file(struct judging *j, struct land_range range, const char *he
         return;
 
     /* The list of files is what counts, so a diff that fails is only left out. */
-    if (land_git(g, g->root, "diff-tree", "-p", "--no-renames", "--ignore-submodules=none",
-                 range.from, range.to, "--", path, NULL) == 0)
+    if (st_git_do(land_root(g), "diff-tree", "-p", "--no-renames", "--ignore-submodules=none",
+                  range.from, range.to, "--", path))
         st_buf_add_text(&j->diff, g->out.p);
 }
 
@@ -142,8 +142,8 @@ static bool judge_range(struct judging *j, struct land_range range)
     if (range.from == NULL)
         return true;
     if (!read_start(j, range.from) ||
-        land_git(g, g->root, "diff-tree", "-r", "-z", "--no-renames", "--no-abbrev",
-                 "--ignore-submodules=none", range.from, range.to, "--", NULL) != 0)
+        !st_git_do(land_root(g), "diff-tree", "-r", "-z", "--no-renames", "--no-abbrev",
+                   "--ignore-submodules=none", range.from, range.to, "--"))
         return false;
 
     size_t count_before = j->count;
@@ -188,8 +188,8 @@ static bool hash_changes(struct judging *j)
     out_need_memory(!j->changes.failed && !j->files.failed && !j->diff.failed);
 
     const char *const args[] = {"hash-object", "--stdin", NULL};
-    struct land_call call = {.dir = g->root, .args = args, .input = st_buf_str(&j->changes)};
-    if (land_git_call(g, &call) != 0)
+    struct st_git_call call = {.args = args, .input = st_buf_str(&j->changes)};
+    if (!st_git_do_call(land_root(g), call))
         return false;
 
     j->content = land_git_hash(g, 0);
@@ -277,7 +277,8 @@ bool land_guards_judge(struct lander *l, const strata_landing *task, const char 
 /* `from` is NULL if the repository lacks it. */
 static struct land_range range_between(struct land_git *g, const char *from, const char *to)
 {
-    bool has_both = land_git(g, g->root, "rev-list", "-1", from, to, "--", NULL) == 0;
+    bool has_both = st_git_do(land_root(g), "rev-list", "-1", from, to, "--") ||
+                    st_git_no_answer(land_root(g), from, to);
     return (struct land_range){has_both ? from : NULL, to};
 }
 

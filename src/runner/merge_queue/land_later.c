@@ -57,10 +57,14 @@ struct later_search {
 static void add_span(struct later_search *search, const char *from, const char *to)
 {
     struct land_git *g = search->git;
-    if (land_is_hash(from) && lists(search->later, to) &&
-        land_git(g, g->root, "rev-list", "--no-merges", ST_GIT_NO_REVERTS, to, "--not", from,
-                 search->work, "--", NULL) == 0)
+    if (!land_is_hash(from) || !lists(search->later, to))
+        return;
+
+    if (st_git_do(land_root(g), "rev-list", "--no-merges", ST_GIT_NO_REVERTS, to, "--not", from,
+                  search->work, "--"))
         st_buf_add_str(&search->of_tasks, st_buf_str(&g->out));
+    else
+        st_git_no_answer(land_root(g), from);
 }
 
 static void add_landings(struct later_search *search, struct st_str steps)
@@ -89,20 +93,21 @@ static void add_parts(struct later_search *search, struct st_str lines)
 static bool take_back_tasks(struct land_git *g, const struct land_scratch *scratch,
                             const struct land_merge *m, const char *work)
 {
-    if (land_git(g, g->root, "rev-list", "--topo-order", m->base, "--not", work, "--", NULL) != 0)
-        return false;
+    if (!st_git_do(land_root(g), "rev-list", "--topo-order", m->base, "--not", work, "--"))
+        return land_no_answer(g);
 
     struct later_search search = {g, work, land_format(g, "%s", g->out.p), {.alloc = g->out.alloc}};
     add_landings(&search, values_of_others(g, m, LAST_STEP));
     add_parts(&search, values_of_others(g, m, STRATA_LANDING_BASES));
     out_need_memory(!search.of_tasks.failed);
 
-    bool is_taken_back = search.of_tasks.n > 0 && land_scratch_show(g, scratch, m->base);
+    bool is_taken_back =
+        search.of_tasks.n > 0 && (land_scratch_show(g, scratch, m->base) || land_no_answer(g));
     for (struct st_str rest = st_str_of(search.later); rest.n > 0 && is_taken_back;) {
         const char *commit = take_word(g, &rest, '\n');
         if (memmem(search.of_tasks.p, search.of_tasks.n, commit, strlen(commit)) != NULL)
-            is_taken_back =
-                land_git(g, scratch->tree.text, "revert", "--no-commit", commit, NULL) == 0;
+            is_taken_back = st_git_ask(land_git_in(g, scratch->tree.text), NULL, "revert",
+                                       "--no-commit", commit);
     }
     st_buf_release(&search.of_tasks);
     return is_taken_back;
@@ -115,12 +120,12 @@ enum land_merged land_confirm_beneath_tasks(struct land_git *g, const struct lan
     if (found != LAND_MERGE_REMOVED || !take_back_tasks(g, scratch, m, to))
         return found;
 
-    if (land_git(g, scratch->tree.text, "write-tree", NULL) != 0)
+    if (!st_git_do(land_git_in(g, scratch->tree.text), "write-tree"))
         return LAND_MERGE_TROUBLE;
     struct land_hash tree = land_git_hash(g, 0);
 
-    if (land_git(g, g->root, "commit-tree", "--no-gpg-sign", "-m", "without later tasks", "-p",
-                 m->base, tree.text, NULL) != 0)
+    if (!st_git_do(land_root(g), "commit-tree", "--no-gpg-sign", "-m", "without later tasks", "-p",
+                   m->base, tree.text))
         return LAND_MERGE_TROUBLE;
     struct land_hash commit = land_git_hash(g, 0);
 
@@ -135,8 +140,10 @@ enum land_merged land_confirm_beneath_tasks(struct land_git *g, const struct lan
 const char *land_find_carrier(struct land_git *g, const struct land_scratch *scratch,
                               const struct land_merge *m)
 {
-    if (land_git(g, g->root, "rev-list", m->base, "--not", m->commit, "--", NULL) != 0)
+    if (!st_git_do(land_root(g), "rev-list", m->base, "--not", m->commit, "--")) {
+        land_no_answer(g);
         return NULL;
+    }
     const char *later = land_format(g, "%s", g->out.p);
 
     for (struct st_str steps = values_of_others(g, m, LAST_STEP); steps.n > 0;) {
@@ -146,10 +153,11 @@ const char *land_find_carrier(struct land_git *g, const struct land_scratch *scr
         const char *commit = take_word(g, &step, ' ');
 
         bool has_carried = land_is_hash(base) && land_is_hash(commit) && lists(later, result) &&
-                           land_history_has(g, commit, m->commit) == 1;
+                           st_git_is_ancestor(land_root(g), m->commit, commit) &&
+                           st_git_has_commit(land_root(g), base);
         struct land_merge probe = *m;
         if (has_carried &&
-            land_confirm_beneath_tasks(g, scratch, &probe, base, result) == LAND_MERGE_NEEDLESS)
+            land_is_present(g, land_confirm_beneath_tasks(g, scratch, &probe, base, result)))
             return result;
     }
     return NULL;

@@ -12,13 +12,9 @@
 /* How many commits of a task give their messages to a squash. */
 #define COMMITS_LISTED "--max-count=200"
 
-int land_history_has(struct land_git *g, const char *tip, const char *commit)
+bool land_is_present(struct land_git *g, enum land_merged found)
 {
-    struct st_git git = land_git_runner(g);
-    int has = st_git_history_has(&git, tip, commit);
-    if (has < 0)
-        land_git_failed(g);
-    return has;
+    return found == LAND_MERGE_TROUBLE ? land_no_answer(g) : found == LAND_MERGE_NEEDLESS;
 }
 
 void land_merge_note(const struct land_scratch *scratch, const char *commit, const char *result)
@@ -44,16 +40,14 @@ static struct st_git_work_query query_of(const struct land_git *g, const struct 
                                       .bases = m->bases};
 }
 
-int land_merge_find(struct land_git *g, struct land_merge *m)
+bool land_merge_find(struct land_git *g, struct land_merge *m)
 {
-    struct st_git git = land_git_runner(g);
     struct st_git_work_query query = query_of(g, m);
-    enum st_code code = st_git_work_landed_as(&git, &query, m->result.text);
+    enum st_code code = st_git_work_landed_as(land_root(g), &query, m->result.text);
     if (code == ST_OK || code == ST_NOT_FOUND)
         return code == ST_OK;
 
-    land_git_failed(g);
-    return -1;
+    return st_git_no_answer(land_root(g), NULL);
 }
 
 /* --- the three methods ------------------------------------------------------------------------ */
@@ -62,9 +56,9 @@ int land_merge_find(struct land_git *g, struct land_merge *m)
 enum land_merged land_merge_why_not(struct land_git *g, const char *tree, struct land_merge *m)
 {
     const char *trouble = g->trouble;
-    int status = land_git(g, tree, "diff", "--name-only", "--diff-filter=U", NULL);
+    bool is_listed = st_git_do(land_git_in(g, tree), "diff", "--name-only", "--diff-filter=U");
     g->trouble = trouble;
-    if (status != 0 || g->out.n == 0)
+    if (!is_listed || g->out.n == 0)
         return LAND_MERGE_TROUBLE;
 
     m->conflicts = land_format(g, "%s", g->out.p);
@@ -88,8 +82,8 @@ static enum land_merged by_merge(struct land_git *g, const char *tree, struct la
 {
     const char *message =
         land_format(g, "%s%s", m->template[0] != '\0' ? "" : "Merge: ", subject_of(g, m));
-    if (land_git(g, tree, "merge", "--quiet", "--no-ff", "--no-edit", "--no-stat", "--no-autostash",
-                 "-m", message, commit, NULL) != 0)
+    if (!st_git_do(land_git_in(g, tree), "merge", "--quiet", "--no-ff", "--no-edit", "--no-stat",
+                   "--no-autostash", "-m", message, commit))
         return land_merge_why_not(g, tree, m);
     return LAND_MERGED;
 }
@@ -98,9 +92,9 @@ static enum land_merged by_rebase(struct land_git *g, const char *tree, struct l
                                   const char *picks)
 {
     const char *since = m->work.left_out_count > 0 ? m->work.left_out[0] : m->base;
-    if (land_git(g, tree, "rebase", "--quiet", "--merge", "--empty=drop", "--no-autosquash",
-                 "--no-autostash", "--no-fork-point", picks, "--onto", m->base, since, m->commit,
-                 NULL) != 0)
+    if (!st_git_do(land_git_in(g, tree), "rebase", "--quiet", "--merge", "--empty=drop",
+                   "--no-autosquash", "--no-autostash", "--no-fork-point", picks, "--onto", m->base,
+                   since, m->commit))
         return land_merge_why_not(g, tree, m);
     return LAND_MERGED;
 }
@@ -109,8 +103,8 @@ static enum land_merged by_rebase(struct land_git *g, const char *tree, struct l
 static bool pretend_merged(struct land_git *g, const char *tree, const struct land_merge *m)
 {
     for (size_t i = 0; i < m->work.left_out_count; i++)
-        if (land_git(g, tree, "merge", "--quiet", "--no-ff", "--no-edit", "--strategy=ours",
-                     "--allow-unrelated-histories", m->work.left_out[i], NULL) != 0)
+        if (!st_git_do(land_git_in(g, tree), "merge", "--quiet", "--no-ff", "--no-edit",
+                       "--strategy=ours", "--allow-unrelated-histories", m->work.left_out[i]))
             return false;
     return true;
 }
@@ -118,7 +112,8 @@ static bool pretend_merged(struct land_git *g, const char *tree, const struct la
 /* The commit gets the author of the task's last commit, and the messages of all. */
 static bool commit_squash(struct land_git *g, const char *tree, const struct land_merge *m)
 {
-    if (land_git(g, tree, "log", "-1", "--format=--author=%an <%ae>", m->commit, "--", NULL) != 0)
+    if (!st_git_do(land_git_in(g, tree), "log", "-1", "--format=--author=%an <%ae>", m->commit,
+                   "--"))
         return false;
     const char *author = land_format(g, "%.*s", (int)strcspn(g->out.p, "\n"), g->out.p);
 
@@ -129,14 +124,14 @@ static bool commit_squash(struct land_git *g, const char *tree, const struct lan
     for (size_t i = 0; i < m->work.left_out_count; i++)
         log[count++] = m->work.left_out[i];
     log[count] = "--";
-    if (land_git_call(g, &(struct land_call){.dir = tree, .args = log}) != 0)
+    if (!st_git_do_call(land_root(g), (struct st_git_call){.dir = tree, .args = log}))
         return false;
     const char *message = land_format(g, "%s\n\n%s", subject_of(g, m), g->out.p);
 
     const char *const args[] = {
         "commit", "--quiet", "--allow-empty", "--cleanup=whitespace", author, "--file=-", NULL};
-    struct land_call call = {.dir = tree, .args = args, .input = st_str_of(message)};
-    return land_git_call(g, &call) == 0;
+    struct st_git_call call = {.dir = tree, .args = args, .input = st_str_of(message)};
+    return st_git_do_call(land_root(g), call);
 }
 
 static enum land_merged squash(struct land_git *g, const char *tree, struct land_merge *m,
@@ -145,11 +140,11 @@ static enum land_merged squash(struct land_git *g, const char *tree, struct land
     if (leaves_out && !pretend_merged(g, tree, m))
         return LAND_MERGE_TROUBLE;
 
-    if (land_git(g, tree, "merge", "--quiet", "--squash", "--ff", "--no-stat", "--no-autostash",
-                 m->commit, NULL) != 0)
+    if (!st_git_do(land_git_in(g, tree), "merge", "--quiet", "--squash", "--ff", "--no-stat",
+                   "--no-autostash", m->commit))
         return land_merge_why_not(g, tree, m);
 
-    if (leaves_out && land_git(g, tree, "reset", "--quiet", "--soft", m->base, NULL) != 0)
+    if (leaves_out && !st_git_do(land_git_in(g, tree), "reset", "--quiet", "--soft", m->base))
         return LAND_MERGE_TROUBLE;
     return commit_squash(g, tree, m) ? LAND_MERGED : LAND_MERGE_TROUBLE;
 }
@@ -157,12 +152,11 @@ static enum land_merged squash(struct land_git *g, const char *tree, struct land
 /* The bases of a hand-in name all that is left out, also what has landed. So only the reflog tells. */
 static bool stands_on_former(struct land_git *g, const struct land_merge *m)
 {
-    struct st_git git = land_git_runner(g);
     struct st_git_work_query query = query_of(g, m);
     query.bases = NULL;
 
     struct st_git_work work;
-    return st_git_work_find(&git, &query, &work) != ST_OK || work.stands_on_former;
+    return st_git_work_find(land_root(g), &query, &work) != ST_OK || work.stands_on_former;
 }
 
 /* Whether the work has merged what has become of the commits that are left out, and the base still has
@@ -174,15 +168,13 @@ static bool has_merged_its_landings(struct land_git *g, const struct land_scratc
     for (size_t i = 0; i < m->work.left_out_count && has_merged; i++) {
         struct land_merge earlier = *m;
         earlier.commit = m->work.left_out[i];
-        if (land_merge_find(g, &earlier) != 1 ||
-            land_history_has(g, m->commit, earlier.result.text) != 1 ||
-            land_git(g, g->root, "merge-base", m->base, earlier.commit, NULL) != 0)
-            return false;
-
-        struct land_hash fork = land_git_hash(g, 0);
+        struct land_hash fork;
         has_merged =
-            land_merge_confirm(g, scratch, m, fork.text, earlier.commit) == LAND_MERGE_NEEDLESS &&
-            land_merge_confirm(g, scratch, m, NULL, earlier.result.text) == LAND_MERGE_NEEDLESS;
+            land_merge_find(g, &earlier) &&
+            st_git_is_ancestor(land_root(g), earlier.result.text, m->commit) &&
+            st_git_merge_base(land_root(g), m->base, earlier.commit, fork.text) &&
+            land_is_present(g, land_merge_confirm(g, scratch, m, fork.text, earlier.commit)) &&
+            land_is_present(g, land_merge_confirm(g, scratch, m, NULL, earlier.result.text));
     }
     return has_merged;
 }
@@ -209,10 +201,10 @@ static enum land_merged keep_work_of_others(struct land_git *g, const struct lan
                                             const struct land_merge *m)
 {
     const char *tree = scratch->tree.text;
-    if (land_git(g, tree, "rev-parse", "HEAD", NULL) != 0)
+    struct land_hash rebased;
+    if (!land_resolve(g, tree, "HEAD", &rebased))
         return LAND_MERGE_TROUBLE;
 
-    struct land_hash rebased = land_git_hash(g, 0);
     if (strcmp(rebased.text, m->commit) == 0)
         return LAND_MERGED;
     if (!land_scratch_show(g, scratch, m->base))
@@ -223,8 +215,8 @@ static enum land_merged keep_work_of_others(struct land_git *g, const struct lan
     if (squashed == LAND_MERGE_TROUBLE)
         return squashed;
 
-    bool differs = squashed == LAND_MERGED &&
-                   land_git(g, tree, "diff-tree", "--quiet", "HEAD", rebased.text, NULL) == 1;
+    bool differs = squashed == LAND_MERGED && !st_git_ask(land_git_in(g, tree), NULL, "diff-tree",
+                                                          "--quiet", "HEAD", rebased.text);
     if (differs && !land_picks_exist(g, m))
         return LAND_MERGED;
     return land_scratch_show(g, scratch, rebased.text) ? LAND_MERGED : LAND_MERGE_TROUBLE;
@@ -282,16 +274,16 @@ static enum land_merged by_method(struct land_git *g, const struct land_scratch 
     if (merged != LAND_MERGED || m->method != LAND_BY_MERGE)
         return merged;
 
-    if (land_git(g, tree, "rev-parse", "HEAD", NULL) != 0)
+    struct land_hash copy;
+    if (!land_resolve(g, tree, "HEAD", &copy))
         return LAND_MERGE_TROUBLE;
-    struct land_hash copy = land_git_hash(g, 0);
     return land_scratch_show(g, scratch, m->base) ? by_merge(g, tree, m, copy.text)
                                                   : LAND_MERGE_TROUBLE;
 }
 
 static bool read_result(struct land_git *g, const char *tree, struct land_merge *m)
 {
-    if (land_git(g, tree, "rev-parse", "HEAD", "HEAD^{tree}", NULL) != 0)
+    if (!st_git_do(land_git_in(g, tree), "rev-parse", "HEAD", "HEAD^{tree}"))
         return false;
 
     m->result = land_git_hash(g, 0);
@@ -302,8 +294,8 @@ static bool read_result(struct land_git *g, const char *tree, struct land_merge 
 static bool add_trailer(struct land_git *g, const char *tree, struct land_merge *m)
 {
     const char *trailer = land_format(g, "--trailer=" ST_GIT_TRAILER ": %s", m->commit);
-    return land_git(g, tree, "commit", "--quiet", "--amend", "--no-edit", "--allow-empty",
-                    "--cleanup=whitespace", trailer, NULL) == 0 &&
+    return st_git_do(land_git_in(g, tree), "commit", "--quiet", "--amend", "--no-edit",
+                     "--allow-empty", "--cleanup=whitespace", trailer) &&
            read_result(g, tree, m);
 }
 
@@ -324,24 +316,23 @@ static enum land_merged why_unchanged(struct land_git *g, struct land_merge *m)
 
     const char *start = m->work.left_out[0];
     if (m->work.left_out_count == 0) {
-        if (land_git(g, g->root, "merge-base", m->base, m->commit, NULL) != 0)
+        if (!st_git_do(land_root(g), "merge-base", m->base, m->commit))
             return LAND_MERGE_TROUBLE;
         start = land_format(g, "%s", land_git_hash(g, 0).text);
     }
 
-    int status = land_git(g, g->root, "diff-tree", "--quiet", start, m->commit, NULL);
-    if (status == 1)
-        return needless(m, m->base);
-    return status == 0 ? LAND_MERGE_EMPTY : LAND_MERGE_TROUBLE;
+    bool is_empty = st_git_ask(land_root(g), NULL, "diff-tree", "--quiet", start, m->commit);
+    return is_empty ? LAND_MERGE_EMPTY : needless(m, m->base);
 }
 
 /* Git's own message for a revert names the commit. */
 static bool is_named_as_reverted(struct land_git *g, const struct land_merge *m, const char *commit)
 {
     const char *reverts = land_format(g, "--grep=This reverts commit %s", commit);
-    return land_git(g, g->root, "rev-list", "-1", "--fixed-strings", reverts, m->base, "--not",
-                    commit, "--", NULL) == 0 &&
-           g->out.n > 0;
+    if (!st_git_do(land_root(g), "rev-list", "-1", "--fixed-strings", reverts, m->base, "--not",
+                   commit, "--"))
+        return land_no_answer(g);
+    return g->out.n > 0;
 }
 
 /* To apply a change that the base has does nothing. If it applies, the base has lost it. If it conflicts,
@@ -350,35 +341,37 @@ enum land_merged land_merge_confirm(struct land_git *g, const struct land_scratc
                                     const struct land_merge *m, const char *from, const char *to)
 {
     const char *start = from != NULL ? from : land_format(g, "%s^", to);
-    if (land_git(g, g->root, "rev-parse", "--quiet", "--verify", start, NULL) != 0)
+    struct land_hash start_id;
+    bool has_start = st_git_resolve(land_root(g), start, start_id.text);
+    if (has_start && st_git_ask(land_root(g), NULL, "diff-tree", "--quiet", start, to))
+        return LAND_MERGE_EMPTY;
+    if (!land_git_answered(g))
+        return LAND_MERGE_TROUBLE;
+    if (!has_start)
         return LAND_MERGE_NEEDLESS; /* the work began the history, or the clone is shallow */
-
-    int differs = land_git(g, g->root, "diff-tree", "--quiet", start, to, NULL);
-    if (differs != 1)
-        return differs == 0 ? LAND_MERGE_EMPTY : LAND_MERGE_TROUBLE;
     if (strcmp(to, m->base) == 0)
         return LAND_MERGE_NEEDLESS;
 
     const char *tree = scratch->tree.text;
-    if (land_git(g, g->root, "commit-tree", "--no-gpg-sign", "-m", "the work", "-p", start,
-                 land_format(g, "%s^{tree}", to), NULL) != 0)
+    if (!st_git_do(land_root(g), "commit-tree", "--no-gpg-sign", "-m", "the work", "-p", start,
+                   land_format(g, "%s^{tree}", to)))
         return LAND_MERGE_TROUBLE;
     struct land_hash change = land_git_hash(g, 0);
     if (!land_scratch_show(g, scratch, m->base))
         return LAND_MERGE_TROUBLE;
 
-    if (land_git(g, tree, "cherry-pick", "--no-commit", change.text, NULL) != 0) {
+    if (!st_git_do(land_git_in(g, tree), "cherry-pick", "--no-commit", change.text)) {
         struct land_merge probe = *m;
         if (land_merge_why_not(g, tree, &probe) != LAND_MERGE_CONFLICT)
             return LAND_MERGE_TROUBLE;
 
-        bool applies_in_part =
-            land_git(g, tree, "diff", "--cached", "--quiet", "--diff-filter=u", NULL) == 1;
+        bool applies_in_part = !st_git_ask(land_git_in(g, tree), NULL, "diff", "--cached",
+                                           "--quiet", "--diff-filter=u");
         return applies_in_part || is_named_as_reverted(g, m, to) ? LAND_MERGE_REMOVED
                                                                  : LAND_MERGE_NEEDLESS;
     }
 
-    if (land_git(g, tree, "write-tree", NULL) != 0)
+    if (!st_git_do(land_git_in(g, tree), "write-tree"))
         return LAND_MERGE_TROUBLE;
     return strcmp(land_git_hash(g, 0).text, m->base_tree) == 0 ? LAND_MERGE_NEEDLESS
                                                                : LAND_MERGE_REMOVED;
@@ -396,7 +389,7 @@ static enum land_merged without_new_commits(struct land_git *g, const struct lan
     /* The first of the bases is where the work left the target, unless it was made there. */
     const char *fork = land_format(g, "%.*s", (int)strcspn(m->bases, " "), m->bases);
     bool has_fork = land_is_hash(fork) && strcmp(fork, m->commit) != 0 &&
-                    land_history_has(g, m->commit, fork) == 1;
+                    st_git_is_ancestor(land_root(g), fork, m->commit);
     (void)needless(m, m->commit);
     return land_confirm_beneath_tasks(g, scratch, m, has_fork ? fork : NULL, m->commit);
 }
@@ -426,9 +419,8 @@ static enum land_merged judge_result(struct land_git *g, const struct land_scrat
 enum land_merged land_merge(struct land_git *g, const struct land_scratch *scratch,
                             struct land_merge *m)
 {
-    struct st_git git = land_git_runner(g);
     struct st_git_work_query query = query_of(g, m);
-    if (st_git_work_find(&git, &query, &m->work) != ST_OK) {
+    if (st_git_work_find(land_root(g), &query, &m->work) != ST_OK) {
         land_git_failed(g);
         return LAND_MERGE_TROUBLE;
     }
@@ -439,7 +431,7 @@ enum land_merged land_merge(struct land_git *g, const struct land_scratch *scrat
         return unless_incomplete(g, scratch, m, without_new_commits(g, scratch, m));
     if (m->work.amends_former)
         return LAND_MERGE_REMOVED;
-    if (m->work.has_root && land_git(g, g->root, "merge-base", m->base, m->commit, NULL) == 1)
+    if (m->work.has_root && !st_git_ask(land_root(g), NULL, "merge-base", m->base, m->commit))
         return LAND_MERGE_UNRELATED;
 
     enum land_merged merged = by_method(g, scratch, m);

@@ -40,23 +40,23 @@ struct land_merge {
     struct land_hash stand_in; /* for the source; see st_git_night_stand_in() */
 };
 
-/* Sets m->result and returns 1 if the base has a result that was made from the commit. The repository
- * need not have the commit. 0: none is known. -1: Git has failed. It comes before land_merge(). */
-int land_merge_find(struct land_git *g, struct land_merge *m);
+/* A question: whether the base has a result that was made from the commit. The repository
+ * need not have the commit. A yes sets m->result. It comes before land_merge(). */
+bool land_merge_find(struct land_git *g, struct land_merge *m);
 enum land_merged land_merge(struct land_git *g, const struct land_scratch *scratch,
                             struct land_merge *m);
 /* For work that has reached the base, and whose change is that from the commit `from` to `to`: whether the
  * base still has it (LAND_MERGE_NEEDLESS). `from` NULL: the first parent. */
 enum land_merged land_merge_confirm(struct land_git *g, const struct land_scratch *scratch,
                                     const struct land_merge *m, const char *from, const char *to);
+/* What it has found, as the answer to a question: trouble leaves that unanswered. */
+bool land_is_present(struct land_git *g, enum land_merged found);
+
 /* After Git has failed to merge in `tree`: LAND_MERGE_CONFLICT with m->conflicts, or LAND_MERGE_TROUBLE. */
 enum land_merged land_merge_why_not(struct land_git *g, const char *tree, struct land_merge *m);
 /* Notes that the result is about to land. */
 void land_merge_note(const struct land_scratch *scratch, const char *commit, const char *result);
 bool land_merge_is_noted(struct land_git *g, const struct land_scratch *scratch, const char *commit,
                          const char *result);
-
-/* 1: the history of `tip` has the commit. 0: it has not. -1: Git has failed. */
-int land_history_has(struct land_git *g, const char *tip, const char *commit);
 
 #endif

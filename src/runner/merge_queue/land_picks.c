@@ -11,20 +11,18 @@ static const char *take_commit(struct land_git *g, struct st_str *commits)
 
 enum change_fit { CHANGE_IS_THERE, CHANGE_IS_LACKING, CHANGE_CONFLICTS };
 
-/* A merge compares bytes. So a commit has the change of `own` if that applies to it, and does nothing. If Git
- * fails, the change counts as lacking. */
+/* A merge compares bytes. So a commit has the change of `own` if that applies to it, and does nothing. */
 static enum change_fit fit_on(struct land_git *g, const struct land_scratch *scratch,
                               const char *commit, const char *own)
 {
     const char *tree = scratch->tree.text;
-    if (!land_scratch_show(g, scratch, commit))
-        return CHANGE_IS_LACKING;
-
     struct land_merge probe = {0};
-    bool applies = land_git(g, tree, "cherry-pick", "--no-commit", own, NULL) == 0;
+    bool is_shown = land_scratch_show(g, scratch, commit) || land_no_answer(g);
+    bool applies = is_shown && st_git_do(land_git_in(g, tree), "cherry-pick", "--no-commit", own);
     if (!applies && land_merge_why_not(g, tree, &probe) != LAND_MERGE_CONFLICT)
-        return CHANGE_IS_LACKING;
-    if (land_git(g, tree, "diff", "--cached", "--quiet", "--diff-filter=u", NULL) != 0)
+        land_no_answer(g);
+
+    if (!st_git_ask(land_git_in(g, tree), NULL, "diff", "--cached", "--quiet", "--diff-filter=u"))
         return CHANGE_IS_LACKING;
     return applies ? CHANGE_IS_THERE : CHANGE_CONFLICTS;
 }
@@ -33,7 +31,7 @@ static enum change_fit fit_on(struct land_git *g, const struct land_scratch *scr
  * failed. */
 static const char *later_commits(struct land_git *g, const struct land_merge *m, const char *pick)
 {
-    if (land_git(g, g->root, "diff-tree", "-r", "--name-only", "--no-commit-id", pick, NULL) != 0)
+    if (!st_git_do(land_root(g), "diff-tree", "-r", "--name-only", "--no-commit-id", pick))
         return NULL;
 
     /* Git does not read the names that it has had to quote. Then all commits count. */
@@ -42,8 +40,9 @@ static const char *later_commits(struct land_git *g, const struct land_merge *m,
         land_format(g, "%s\n^%s\n--\n%s", m->base, pick, names_files ? g->out.p : "");
     const char *const args[] = {"--literal-pathspecs", "rev-list", "--first-parent", "--stdin",
                                 NULL};
-    struct land_call call = {.dir = g->root, .args = args, .input = st_str_of(input)};
-    return land_git_call(g, &call) == 0 ? land_format(g, "%s", g->out.n > 0 ? g->out.p : "") : NULL;
+    struct st_git_call call = {.args = args, .input = st_str_of(input)};
+    return st_git_do_call(land_root(g), call) ? land_format(g, "%s", g->out.n > 0 ? g->out.p : "")
+                                              : NULL;
 }
 
 /* A conflict does not tell whether later work stands on the pick, or on its revert. The last commit without
@@ -53,7 +52,7 @@ static bool was_there_until_conflict(struct land_git *g, const struct land_scrat
 {
     const char *later = later_commits(g, m, pick);
     if (later == NULL)
-        return false;
+        return land_no_answer(g);
 
     enum change_fit fit = CHANGE_CONFLICTS;
     for (struct st_str rest = st_str_of(later); rest.n > 0 && fit == CHANGE_CONFLICTS;)
@@ -67,7 +66,7 @@ static bool base_still_has(struct land_git *g, const struct land_scratch *scratc
     enum land_merged found = land_merge_confirm(g, scratch, m, NULL, pick);
     if (found == LAND_MERGE_EMPTY)
         return true;
-    return found == LAND_MERGE_NEEDLESS && was_there_until_conflict(g, scratch, m, pick);
+    return land_is_present(g, found) && was_there_until_conflict(g, scratch, m, pick);
 }
 
 /* Picks usually keep their order, so the next search begins at the pick that this one has found. If they
@@ -88,14 +87,15 @@ static bool find_pick(struct land_git *g, const struct land_scratch *scratch,
 bool land_picks_are_proven(struct land_git *g, const struct land_scratch *scratch,
                            const struct land_merge *m)
 {
-    struct st_git git = land_git_runner(g);
     ST_AUTO(st_buf_release) struct st_buf of_task = st_buf_new();
-    if (st_git_alike_commits(&git, m->base, m->commit, &of_task) != ST_OK || of_task.n == 0)
+    if (st_git_alike_commits(land_root(g), m->base, m->commit, &of_task) != ST_OK)
+        return st_git_no_answer(land_root(g), NULL);
+    if (of_task.n == 0)
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf of_base = st_buf_new();
-    if (st_git_alike_commits(&git, m->commit, m->base, &of_base) != ST_OK)
-        return false;
+    if (st_git_alike_commits(land_root(g), m->commit, m->base, &of_base) != ST_OK)
+        return st_git_no_answer(land_root(g), NULL);
 
     struct st_str candidates = st_buf_str(&of_base);
     for (struct st_str rest = st_buf_str(&of_task); rest.n > 0;)
@@ -108,11 +108,10 @@ bool land_picks_are_proven(struct land_git *g, const struct land_scratch *scratc
 static const char *identities_of(struct land_git *g, const char *tip, const char *below,
                                  const char *also_below)
 {
-    bool has_any =
-        land_git(g, g->root, "log", "--no-show-signature", "--format=" ST_GIT_IDENTITY_FORMAT, tip,
-                 "--not", below, also_below, "--", NULL) == 0 &&
-        g->out.n > 0;
-    return land_format(g, "\n%s", has_any ? g->out.p : "");
+    if (!st_git_do(land_root(g), "log", "--no-show-signature", "--format=" ST_GIT_IDENTITY_FORMAT,
+                   tip, "--not", below, also_below, "--"))
+        land_no_answer(g);
+    return land_format(g, "\n%s", g->out.p);
 }
 
 bool land_picks_exist(struct land_git *g, const struct land_merge *m)

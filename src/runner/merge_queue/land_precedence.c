@@ -43,13 +43,12 @@ static json_t *read_files(struct land_git *g, const strata_landing *task)
         !land_target_fetch(g, &target, task->commit))
         return files;
 
-    struct st_git git = land_git_runner(g);
     struct st_git_work_query query = {
         .common_dir = g->common, .commit = task->commit, .tip = target.tip.text, .ref = target.ref};
     char start[ST_OBJECT_ID_SIZE];
-    if (st_git_work_start(&git, &query, start) != ST_OK ||
-        land_git(g, g->root, "diff", "--name-only", "--no-renames", "--no-relative", "-z", start,
-                 task->commit, "--", NULL) != 0)
+    if (st_git_work_start(land_root(g), &query, start) != ST_OK ||
+        !st_git_do(land_root(g), "diff", "--name-only", "--no-renames", "--no-relative", "-z",
+                   start, task->commit, "--"))
         return files;
 
     for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;)
@@ -93,7 +92,7 @@ static const char *common_file(const json_t *a, const json_t *b)
 static bool is_from_task_tree(struct land_git *g, const strata_landing *task)
 {
     const char *branch = land_format(g, "refs/heads/strata/task-%s", task->id);
-    return land_git(g, g->root, "merge-base", "--is-ancestor", task->commit, branch, NULL) == 0;
+    return st_git_is_ancestor(land_root(g), task->commit, branch);
 }
 
 /* The target's commit on which the task's tree has last begun its work; "": none is known. */
@@ -113,7 +112,7 @@ static const char *last_base(struct land_git *g, const struct land_merge *merge)
 static bool was_overtaken(struct lander *l, const struct land_merge *merge, const char *seen)
 {
     bool has_moved = seen[0] != '\0' && strcmp(seen, merge->base) != 0;
-    return has_moved && land_history_has(&l->git, merge->commit, seen) == 1;
+    return has_moved && st_git_is_ancestor(land_root(&l->git), seen, merge->commit);
 }
 
 bool land_note_lost_race(struct lander *l, const strata_landing *task,

@@ -101,8 +101,8 @@ static bool may_have_orphans(struct lander *l, const char *tree, const char *com
         return false;
 
     return !land_is_hash(last.text) ||
-           land_git(&l->git, tree, "diff-tree", "-r", "--quiet", "--no-renames", "--diff-filter=D",
-                    "--ignore-submodules=none", last.text, commit, NULL) != 0;
+           !st_git_do(land_git_in(&l->git, tree), "diff-tree", "-r", "--quiet", "--no-renames",
+                      "--diff-filter=D", "--ignore-submodules=none", last.text, commit);
 }
 
 /* The same holds for an included file, which the set-up may also have built into something. */
@@ -163,7 +163,7 @@ static struct land_checked prepare_and_check(struct check_run *run,
 static bool is_used(struct lander *l, const char *tree)
 {
     return tree_has_had_setup(tree) ||
-           land_git(&l->git, tree, "ls-files", "--others", "--directory", NULL) != 0 ||
+           !st_git_do(land_git_in(&l->git, tree), "ls-files", "--others", "--directory") ||
            l->git.out.n > 0;
 }
 
@@ -224,8 +224,7 @@ struct land_checked land_check_scratch(struct lander *l, const strata_landing *t
     struct check_run run = {.lander = l, .task = task, .subject = subject->name};
     tree_environment_make(l->host, &l->trees, &l->rules, &run.environment);
     tree_environment_add(&run.environment, land_format(&l->git, "STRATA_TASK=%s", task->id));
-    struct st_git git = land_git_runner(&l->git);
-    struct tree_caller caller = {.goes_on = keep_turn, .arg = l, .git = &git};
+    struct tree_caller caller = {.goes_on = keep_turn, .arg = l, .git = land_root(&l->git)};
 
     land_announce_check(l, task, run.subject);
     struct land_checked checked =

@@ -34,9 +34,9 @@ static const char *replaced_work(struct land_request *r)
 
     const char *work = land_format(g, "%.*s", (int)(comma - note), note);
     const char *landed = comma + 1;
-    bool is_replaced = land_history_has(g, r->merge->base, landed) == 1 &&
-                       land_history_has(g, r->task->commit, work) == 0 &&
-                       land_history_has(g, r->task->commit, landed) == 0;
+    bool is_replaced = st_git_is_ancestor(land_root(g), landed, r->merge->base) &&
+                       !st_git_is_ancestor(land_root(g), work, r->task->commit) &&
+                       !st_git_is_ancestor(land_root(g), landed, r->task->commit);
     return is_replaced ? work : NULL;
 }
 
@@ -46,25 +46,22 @@ static bool make_stand_in(struct land_request *r, const char *work, struct land_
     struct land_git *g = &r->lander->git;
     const struct land_scratch *scratch = &r->lander->turn.scratch;
     const char *commit = r->task->commit;
-    if (land_git(g, g->root, "merge-base", r->merge->base, commit, NULL) != 0)
+    if (!st_git_do(land_root(g), "merge-base", r->merge->base, commit))
         return false;
 
     struct land_hash fork = land_git_hash(g, 0);
-    const char *second = land_history_has(g, work, fork.text) == 1 ? NULL : "-p";
-    if (land_git(g, g->root, "commit-tree", "--no-gpg-sign", "-m", "draft",
-                 land_format(g, "%s^{tree}", commit), "-p", work, second, fork.text, NULL) != 0)
+    const char *second = st_git_is_ancestor(land_root(g), fork.text, work) ? NULL : "-p";
+    if (!st_git_do(land_root(g), "commit-tree", "--no-gpg-sign", "-m", "draft",
+                   land_format(g, "%s^{tree}", commit), "-p", work, second, fork.text))
         return false;
 
     struct land_hash draft = land_git_hash(g, 0);
     const char *tree = scratch->tree.text;
     if (!land_scratch_show(g, scratch, draft.text) ||
-        land_git(g, tree, "commit", "--quiet", "--amend", "--allow-empty", "--reuse-message",
-                 commit, NULL) != 0 ||
-        land_git(g, tree, "rev-parse", "HEAD", NULL) != 0)
+        !st_git_do(land_git_in(g, tree), "commit", "--quiet", "--amend", "--allow-empty",
+                   "--reuse-message", commit))
         return false;
-
-    *out = land_git_hash(g, 0);
-    return true;
+    return land_resolve(g, tree, "HEAD", out);
 }
 
 static enum land_merged merge_work(struct land_request *r)

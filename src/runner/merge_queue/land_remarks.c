@@ -50,9 +50,9 @@ static void remark(struct remarking *r, const char *kind, const char *deed)
 static struct st_str changed_files(struct remarking *r, const char *option, const char *other)
 {
     struct land_git *g = &r->lander->git;
-    int status = land_git(g, g->root, "diff-tree", "-r", "-z", "--name-only", option, other,
-                          r->work.from, r->work.to, "--", NULL);
-    return status == 0 ? st_buf_str(&g->out) : (struct st_str){0};
+    bool is_listed = st_git_do(land_root(g), "diff-tree", "-r", "-z", "--name-only", option, other,
+                               r->work.from, r->work.to, "--");
+    return is_listed ? st_buf_str(&g->out) : (struct st_str){0};
 }
 
 static void note_matches(struct remarking *r, struct st_str paths, struct st_str patterns)
@@ -106,7 +106,7 @@ static void look_at_sizes(struct remarking *r, struct st_str objects)
 {
     struct land_git *g = &r->lander->git;
     const char *const args[] = {"cat-file", "--batch-check=%(objectsize) %(rest)", NULL};
-    if (land_git_call(g, &(struct land_call){.dir = g->root, .args = args, .input = objects}) != 0)
+    if (!st_git_do_call(land_root(g), (struct st_git_call){.args = args, .input = objects}))
         return;
 
     for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
@@ -120,8 +120,8 @@ static void look_at_sizes(struct remarking *r, struct st_str objects)
 void land_remark(struct lander *l, const strata_landing *task, struct land_range work)
 {
     struct land_git *g = &l->git;
-    if (work.from == NULL || land_git(g, g->root, "diff-tree", "-r", "-z", "--no-renames",
-                                      "--no-abbrev", work.from, work.to, "--", NULL) != 0)
+    if (work.from == NULL || !st_git_do(land_root(g), "diff-tree", "-r", "-z", "--no-renames",
+                                        "--no-abbrev", work.from, work.to, "--"))
         return;
 
     ST_AUTO(st_buf_release) struct st_buf paths = {.alloc = st_alloc_libc()};

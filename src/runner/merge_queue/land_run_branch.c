@@ -7,10 +7,10 @@
 
 bool land_night_ensure(struct lander *l, struct st_git_night *night)
 {
-    struct st_git git = land_git_runner(&l->git);
-    enum st_code code = st_git_night_find(&git, l->rules.rule.target, l->rules.from, night);
+    enum st_code code =
+        st_git_night_find(land_root(&l->git), l->rules.rule.target, l->rules.from, night);
     if (code == ST_OK)
-        code = st_git_night_ensure(&git, night);
+        code = st_git_night_ensure(land_root(&l->git), night);
 
     if (night->notice[0] != '\0')
         host_warn(l->host, "%s", night->notice);
@@ -41,10 +41,10 @@ void land_night_keep(struct lander *l)
 static enum land_merged merge_commit(struct land_git *g, const char *tree, struct land_merge *m,
                                      const char *commit)
 {
-    if (land_git(g, tree, "merge", "--quiet", "--ff", "--no-edit", "--no-stat", "--no-autostash",
-                 "-m", m->title, commit, NULL) != 0)
+    if (!st_git_do(land_git_in(g, tree), "merge", "--quiet", "--ff", "--no-edit", "--no-stat",
+                   "--no-autostash", "-m", m->title, commit))
         return land_merge_why_not(g, tree, m);
-    if (land_git(g, tree, "rev-parse", "HEAD", "HEAD^{tree}", NULL) != 0)
+    if (!st_git_do(land_git_in(g, tree), "rev-parse", "HEAD", "HEAD^{tree}"))
         return LAND_MERGE_TROUBLE;
 
     m->result = land_git_hash(g, 0);
@@ -55,8 +55,8 @@ static enum land_merged merge_commit(struct land_git *g, const char *tree, struc
 static bool make_stand_in(struct land_git *g, const char *tip, const char *source,
                           struct land_hash *out)
 {
-    struct st_git git = land_git_runner(g);
-    return st_git_night_stand_in(&git, tip, source, out->text) == ST_OK || land_git_failed(g);
+    return st_git_night_stand_in(land_root(g), tip, source, out->text) == ST_OK ||
+           land_git_failed(g);
 }
 
 enum land_merged land_night_merge_source(struct land_git *g, const struct land_scratch *scratch,
@@ -71,11 +71,10 @@ enum land_merged land_night_merge_source(struct land_git *g, const struct land_s
 static bool find_source_in(struct land_git *g, const char *from, const char *commit,
                            struct land_hash *out)
 {
-    struct st_git git = land_git_runner(g);
     struct st_git_target source;
-    if (st_git_target_find(&git, from, &source) != ST_OK)
+    if (st_git_target_find(land_root(g), from, &source) != ST_OK)
         return land_git_failed(g);
-    if (land_git(g, g->root, "merge-base", commit, source.ref, NULL) != 0)
+    if (!st_git_do(land_root(g), "merge-base", commit, source.ref))
         return false;
 
     *out = land_git_hash(g, 0);
@@ -97,8 +96,8 @@ enum land_merged land_night_merge_task(struct land_git *g, const struct land_scr
         return LAND_MERGE_REMOVED;
 
     enum land_merged outcome = merge_commit(g, scratch->tree.text, m, m->commit);
-    bool brings_source = land_history_has(g, m->base, merged.text) == 0;
-    bool lacks_source = land_history_has(g, m->base, source.tip.text) == 0;
+    bool brings_source = !st_git_is_ancestor(land_root(g), merged.text, m->base);
+    bool lacks_source = !st_git_is_ancestor(land_root(g), source.tip.text, m->base);
     if (outcome == LAND_MERGED && lacks_source && !brings_source)
         outcome = land_night_merge_source(g, scratch, m, source.tip.text);
 
@@ -113,16 +112,14 @@ enum land_merged land_night_merge_task(struct land_git *g, const struct land_scr
 static bool merge_blindly(struct land_git *g, const char *tree, const char *stand_in,
                           struct land_hash *out)
 {
-    int status = land_git(g, tree, "merge", "--quiet", "--no-ff", "--no-commit", "--no-autostash",
-                          "--strategy-option=theirs", stand_in, NULL);
-    if ((status != 0 && status != 1) || land_git(g, tree, "add", "--update", NULL) != 0 ||
-        land_git(g, tree, "commit", "--quiet", "--allow-empty", "--no-gpg-sign", "-m",
-                 "The merge alone", NULL) != 0 ||
-        land_git(g, tree, "rev-parse", "HEAD", NULL) != 0)
+    bool is_clean = st_git_do(land_git_in(g, tree), "merge", "--quiet", "--no-ff", "--no-commit",
+                              "--no-autostash", "--strategy-option=theirs", stand_in);
+    bool has_merged = is_clean || g->runner.status == 1;
+    if (!has_merged || !st_git_do(land_git_in(g, tree), "add", "--update") ||
+        !st_git_do(land_git_in(g, tree), "commit", "--quiet", "--allow-empty", "--no-gpg-sign",
+                   "-m", "The merge alone"))
         return false;
-
-    *out = land_git_hash(g, 0);
-    return true;
+    return land_resolve(g, tree, "HEAD", out);
 }
 
 bool land_night_own_change(struct lander *l, struct land_range *change)

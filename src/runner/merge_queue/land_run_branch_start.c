@@ -92,8 +92,8 @@ static const char *pin_stand_in(struct night_start *n)
     const char *pin = land_format(g, STRATA_LANDING_PINS "%s", commit);
     const char *const args[] = {"push", "--quiet", "--no-follow-tags", "--", n->target.remote,
                                 pin,    NULL};
-    (void)land_git_to_the_end(g, "update-ref", pin, commit, NULL);
-    (void)land_git_call(g, &(struct land_call){.dir = g->root, .args = args, .network = true});
+    (void)st_git_do(land_git_to_the_end(g), "update-ref", pin, commit);
+    (void)st_git_do_call(land_root(g), (struct st_git_call){.args = args, .network = true});
     return pin;
 }
 
@@ -138,7 +138,7 @@ static enum land_outcome add_merge_task(struct night_start *n, const char *why, 
         land_trouble(g, "%s; merge it by hand", why);
         return LAND_TROUBLE;
     }
-    if (land_git(g, g->root, "merge-base", n->merge.base, n->night.source.ref, NULL) != 0)
+    if (!st_git_do(land_root(g), "merge-base", n->merge.base, n->night.source.ref))
         return LAND_TROUBLE;
 
     const char *key = land_format(g, "%s%.12s", n->key_prefix, land_git_hash(g, 0).text);
@@ -287,9 +287,10 @@ static enum land_outcome try_once(struct night_start *n)
     if (is_under_way(n))
         return LAND_RETURNED;
 
-    int has_source = land_history_has(n->git, n->target.tip.text, n->night.source.ref);
-    if (has_source != 0)
-        return has_source > 0 ? cancel_merge_task(n) : LAND_TROUBLE;
+    if (st_git_is_ancestor(land_root(n->git), n->night.source.ref, n->target.tip.text))
+        return cancel_merge_task(n);
+    if (!land_git_answered(n->git))
+        return LAND_TROUBLE;
     if (l->turn.target != NULL && !l->turn.term.lost)
         return merge_and_check(n);
 
@@ -327,9 +328,8 @@ static enum land_outcome start_night(struct night_start *n)
     const struct tree_rules *rules = &l->rules;
     bool is_this_rule =
         strcmp(rules->rule.target, n->name) == 0 && strcmp(rules->from, n->from) == 0;
-    struct st_git git = land_git_runner(n->git);
     if (!rules->rule.known || !is_this_rule || n->git->common == NULL ||
-        st_git_night_find(&git, n->name, n->from, &n->night) == ST_NOT_FOUND)
+        st_git_night_find(land_root(n->git), n->name, n->from, &n->night) == ST_NOT_FOUND)
         return LAND_DONE;
 
     land_git_begin(n->git);
@@ -339,7 +339,7 @@ static enum land_outcome start_night(struct night_start *n)
     land_turn_end(l);
 
     char taken_off[ST_OBJECT_ID_SIZE];
-    if (st_git_night_taken_off(&git, &n->night, n->night.target.ref, taken_off))
+    if (st_git_night_taken_off(land_root(n->git), &n->night, n->night.target.ref, taken_off))
         host_warn(l->host,
                   "%s has commits that were taken off %s, such as %.12s. Its pull request would "
                   "bring them back. Rebuild the branch without them, or delete it",
@@ -347,7 +347,7 @@ static enum land_outcome start_night(struct night_start *n)
 
     if (outcome == LAND_AGAIN)
         land_trouble(n->git, "it keeps moving");
-    return outcome;
+    return outcome == LAND_FAILED || land_git_answered(n->git) ? outcome : LAND_TROUBLE;
 }
 
 int land_nights_start(struct lander *l, json_t *nights)

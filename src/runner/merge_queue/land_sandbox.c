@@ -11,8 +11,8 @@ const char *land_confined_tree(struct lander *l)
 
 static bool check_out(struct land_git *g, const char *tree, const char *commit)
 {
-    return land_git(g, tree, "checkout", "--quiet", "--force", "--detach", commit, NULL) == 0 &&
-           land_git(g, tree, "clean", "--quiet", "-ffd", NULL) == 0;
+    return st_git_do(land_git_in(g, tree), "checkout", "--quiet", "--force", "--detach", commit) &&
+           st_git_do(land_git_in(g, tree), "clean", "--quiet", "-ffd");
 }
 
 bool land_confined_show(struct lander *l, struct tree_caller *caller, const char *commit,
@@ -50,9 +50,8 @@ static int fetch_if_pinned(void *arg, const char *name)
         return 0;
 
     /* Unless the agent has handed the commit in by itself, its job has fetched it. */
-    struct st_git git = land_git_runner(g);
-    ST_AUTO(tree_caller_release) struct tree_caller caller = {.git = &git};
-    return tree_git(&caller, g->root, "update-ref", search->pin, search->commit, NULL) == 0 ||
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {.git = land_root(g)};
+    return st_git_do(tree_git_in(&caller, g->root), "update-ref", search->pin, search->commit) ||
            tree_confined_fetch(&caller, g->root, tree.text, search->commit, search->known,
                                search->pin);
 }

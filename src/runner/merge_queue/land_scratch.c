@@ -55,9 +55,9 @@ static int remove_inner_tree(void *git, const char *name)
 
     /* Git refuses a tree that is broken, but forgets one that is gone. */
     ST_TRACE("land: removes the old scratch tree of %s", name);
-    if (land_git_to_the_end(g, "worktree", "remove", "--force", "--force", tree, NULL) != 0) {
+    if (!st_git_do(land_git_to_the_end(g), "worktree", "remove", "--force", "--force", tree)) {
         st_tree_remove(tree);
-        (void)land_git_to_the_end(g, "worktree", "remove", "--force", "--force", tree, NULL);
+        (void)st_git_do(land_git_to_the_end(g), "worktree", "remove", "--force", "--force", tree);
     }
     g->trouble = NULL;
     st_fd_close(&guard_fd);
@@ -135,9 +135,9 @@ static bool make_anew(struct land_git *g, const struct land_scratch *scratch, co
     st_tree_remove(tree);
     (void)st_directory_make_above(tree, 0700); /* if it fails, Git says why */
 
-    if (land_git_to_the_end(g, "worktree", "add", "--quiet", "--force", "--force", "--detach",
-                            "--no-checkout", "--lock", "--reason",
-                            "strata land merges and checks here", tree, commit, NULL) != 0)
+    if (!st_git_do(land_git_to_the_end(g), "worktree", "add", "--quiet", "--force", "--force",
+                   "--detach", "--no-checkout", "--lock", "--reason",
+                   "strata land merges and checks here", tree, commit))
         return false;
 
     if (own_git_dir(g, scratch) == NULL)
@@ -151,8 +151,8 @@ static bool make_anew(struct land_git *g, const struct land_scratch *scratch, co
 /* A file that the last check has left could make the next one pass, so it has to go. */
 static bool check_out(struct land_git *g, const char *tree, const char *commit)
 {
-    return land_git(g, tree, "checkout", "--quiet", "--force", "--detach", commit, NULL) == 0 &&
-           land_git(g, tree, "clean", "--quiet", "-ffd", NULL) == 0;
+    return st_git_do(land_git_in(g, tree), "checkout", "--quiet", "--force", "--detach", commit) &&
+           st_git_do(land_git_in(g, tree), "clean", "--quiet", "-ffd");
 }
 
 bool land_scratch_show_fresh(struct land_git *g, const struct land_scratch *scratch,
@@ -169,7 +169,7 @@ bool land_scratch_show(struct land_git *g, const struct land_scratch *scratch, c
         if (check_out(g, scratch->tree.text, commit))
             return true;
     }
-    return land_scratch_show_fresh(g, scratch, commit);
+    return land_git_answered(g) && land_scratch_show_fresh(g, scratch, commit);
 }
 
 static const char *pass_key(struct land_git *g, const char *tree, uint64_t rules_mark)

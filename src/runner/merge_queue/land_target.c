@@ -7,9 +7,9 @@
 #include "runner/merge_queue/land_notes.h"
 #include "runner/merge_queue/land_sandbox.h"
 
-static int ask_remote(struct land_git *g, const char *const *args)
+static bool ask_remote(struct land_git *g, const char *const *args)
 {
-    return land_git_call(g, &(struct land_call){.dir = g->root, .args = args, .network = true});
+    return st_git_do_call(land_root(g), (struct st_git_call){.args = args, .network = true});
 }
 
 /* A remote that says that it lacks the ref is there. */
@@ -25,33 +25,31 @@ static bool fetch(struct land_git *g, const char *remote, const char *from, cons
     const char *const args[] = {
         "fetch", "--quiet", "--no-tags", "--no-write-fetch-head", "--no-recurse-submodules", "--",
         remote,  refspec,   NULL};
-    return after_fetch(g, ask_remote(g, args) == 0);
+    return after_fetch(g, ask_remote(g, args));
 }
 
 static bool push(struct land_git *g, const char *remote, const char *refspec)
 {
     const char *const args[] = {"push", "--quiet", "--no-follow-tags", "--", remote, refspec, NULL};
-    return ask_remote(g, args) == 0;
+    return ask_remote(g, args);
 }
 
 bool land_target_read(struct land_git *g, const char *name, struct land_target *out)
 {
-    struct st_git git = land_git_runner(g);
     struct st_git_target place;
     *out = (struct land_target){.name = name};
-    if (st_git_target_find(&git, name, &place) != ST_OK)
+    if (st_git_target_find(land_root(g), name, &place) != ST_OK)
         return land_git_failed(g);
 
     const char *ref = land_format(g, "%s", place.ref);
     out->ref = ref;
     out->branch = land_format(g, "%s", place.branch);
     out->remote = place.remote[0] != '\0' ? land_format(g, "%s", place.remote) : NULL;
-    if (!after_fetch(g, st_git_target_fetch(&git, &place) == ST_OK || land_git_failed(g)))
+    if (!after_fetch(g, st_git_target_fetch(land_root(g), &place) == ST_OK || land_git_failed(g)))
         return false;
 
     /* One look gives both hashes, so they belong together even if the branch is moving. */
-    if (land_git(g, g->root, "log", "-1", "--format=%H%n%T", "--ignore-missing", ref, "--", NULL) !=
-        0)
+    if (!st_git_do(land_root(g), "log", "-1", "--format=%H%n%T", "--ignore-missing", ref, "--"))
         return false;
     out->tip = land_git_hash(g, 0);
     out->tree = land_git_hash(g, 1);
@@ -63,9 +61,10 @@ bool land_target_read(struct land_git *g, const char *name, struct land_target *
 bool land_target_fetch(struct land_git *g, const struct land_target *target, const char *commit)
 {
     land_confined_fetch(g, target, commit);
-    int status = land_git(g, g->root, "cat-file", "-e", commit, NULL);
-    if (status != 1)
-        return status == 0;
+    if (st_git_has_commit(land_root(g), commit))
+        return true;
+    if (!land_git_answered(g))
+        return false;
     if (target->remote == NULL)
         return land_trouble(g,
                             "this repository lacks the commit %s; run `strata land` where it was "
@@ -93,8 +92,8 @@ static enum land_moved why_not_moved(struct land_git *g, const struct land_targe
 
 static bool push_large_files(struct land_git *g, const char *remote, const char *result)
 {
-    struct st_git git = land_git_runner(g);
-    return st_git_push_large_files(&git, g->common, remote, result) == ST_OK || land_git_failed(g);
+    return st_git_push_large_files(land_root(g), g->common, remote, result) == ST_OK ||
+           land_git_failed(g);
 }
 
 /* Without force, the remote refuses if its branch has a commit that the result lacks. But it would
@@ -124,9 +123,8 @@ static enum land_moved move_local(struct land_git *g, const struct land_scratch 
     if (tree != NULL)
         return land_checkout_move(g, scratch, target, tree, result);
 
-    int status = land_git_to_the_end(g, "update-ref", "-m", "strata land", target->branch, result,
-                                     target->tip.text, NULL);
-    if (status != 0)
+    if (!st_git_do(land_git_to_the_end(g), "update-ref", "-m", "strata land", target->branch,
+                   result, target->tip.text))
         return LAND_MOVE_TROUBLE;
 
     land_checkout_catch_up(g, target, result);
@@ -173,6 +171,6 @@ void land_target_unpin(struct land_git *g, const struct land_scratch *scratch,
         const char *pin = land_format(g, STRATA_LANDING_PINS "%s", pinned);
         if (target->remote != NULL && !push(g, target->remote, land_format(g, ":%s", pin)))
             ST_TRACE("land: the remote keeps the pin of %.12s", pinned);
-        (void)land_git_to_the_end(g, "update-ref", "-d", pin, NULL);
+        (void)st_git_do(land_git_to_the_end(g), "update-ref", "-d", pin);
     }
 }

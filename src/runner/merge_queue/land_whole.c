@@ -22,10 +22,9 @@ static char *text_of(struct land_git *g, struct st_str text)
 static enum land_merged look_for(struct land_git *g, const struct land_scratch *scratch,
                                  struct work_span change, const char *commit)
 {
-    if (land_git(g, g->root, "rev-parse", land_format(g, "%s^{tree}", commit), NULL) != 0)
+    struct land_hash tree;
+    if (!land_tree_of(g, commit, &tree))
         return LAND_MERGE_TROUBLE;
-
-    struct land_hash tree = land_git_hash(g, 0);
     struct land_merge probe = {.base = commit, .base_tree = tree.text};
     return land_merge_confirm(g, scratch, &probe, change.from, change.to);
 }
@@ -56,7 +55,7 @@ static enum land_merged require_part(struct land_git *g, const struct land_scrat
                                      const char *result)
 {
     bool is_known = land_is_hash(part.from) && land_is_hash(part.to) &&
-                    land_git(g, g->root, "cat-file", "-e", part.to, NULL) == 0;
+                    st_git_has_commit(land_root(g), part.to);
     return is_known ? compare(g, scratch, m, part, result, m->commit) : LAND_MERGED;
 }
 
@@ -81,9 +80,11 @@ bool land_parts_change_nothing(struct land_git *g, const struct land_merge *m)
     bool has_parts = false;
     struct work_span part;
     for (struct st_str rest = st_str_of(m->bases); take_part(g, &rest, &part); has_parts = true) {
-        bool is_empty = land_is_hash(part.from) && land_is_hash(part.to) &&
-                        land_git(g, g->root, "diff-tree", "--quiet", part.from, part.to, NULL) == 0;
-        if (!is_empty)
+        if (!land_is_hash(part.from) || !land_is_hash(part.to))
+            return false;
+        if (!st_git_do(land_root(g), "diff-tree", "--name-only", part.from, part.to))
+            return st_git_no_answer(land_root(g), part.from, part.to);
+        if (g->out.n > 0)
             return false;
     }
     return has_parts;
@@ -105,8 +106,8 @@ static enum land_merged require_part_beneath_tasks(struct land_git *g,
 
 static bool names_commit_of(struct land_git *g, const char *messages, struct work_span span)
 {
-    if (land_git(g, g->root, "rev-list", span.to, "--not", span.from, "--", NULL) != 0)
-        return false;
+    if (!st_git_do(land_root(g), "rev-list", span.to, "--not", span.from, "--"))
+        return st_git_no_answer(land_root(g), span.from);
 
     for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;)
         if (strstr(messages, text_of(g, st_take_until(&rest, '\n'))) != NULL)
@@ -125,17 +126,19 @@ static bool find_reverted_part(struct land_git *g, const struct land_merge *m,
     if (m->work.count == 0 || !has_base_moved)
         return false;
 
-    int status = land_git(g, g->root, "log", "--no-show-signature", ST_GIT_REVERTS, "--format=%b",
-                          m->base, "--not", m->commit, "--", NULL);
+    if (!st_git_do(land_root(g), "log", "--no-show-signature", ST_GIT_REVERTS, "--format=%b",
+                   m->base, "--not", m->commit, "--"))
+        return land_no_answer(g);
+
     const char *reverts = text_of(g, st_buf_str(&g->out));
-    if (status != 0 || reverts[0] == '\0' ||
-        land_git(g, g->root, "merge-base", m->base, m->commit, NULL) != 0)
+    struct land_hash shared;
+    if (reverts[0] == '\0' || !st_git_merge_base(land_root(g), m->base, m->commit, shared.text))
         return false;
 
     struct land_merge merged = *m;
-    merged.commit = land_format(g, "%s", land_git_hash(g, 0).text);
+    merged.commit = land_format(g, "%s", shared.text);
     *part = (struct work_span){fork, merged.commit};
-    return names_commit_of(g, reverts, *part) && land_merge_find(g, &merged) == 0;
+    return names_commit_of(g, reverts, *part) && !land_merge_find(g, &merged);
 }
 
 enum land_merged land_require_whole_work(struct land_git *g, const struct land_scratch *scratch,
@@ -196,9 +199,10 @@ static bool amends(struct land_git *g, const struct described *own, const struct
         return false;
 
     const char *id = text_of(g, own->id);
-    return land_git(g, g->root, "cherry", text_of(g, other->id), id, land_format(g, "%s^", id),
-                    NULL) == 0 &&
-           g->out.n > 0 && g->out.p[0] == '+';
+    const char *parent = land_format(g, "%s^", id);
+    if (!st_git_do(land_root(g), "cherry", text_of(g, other->id), id, parent))
+        return st_git_no_answer(land_root(g), parent);
+    return g->out.n > 0 && g->out.p[0] == '+';
 }
 
 /* The task's own earlier work may come back: a person has reopened the task for that. */
@@ -207,16 +211,16 @@ static bool has_landed_for_other(struct land_git *g, const struct land_merge *m,
 {
     struct land_merge earlier = *m;
     earlier.commit = original;
-    if (land_merge_find(g, &earlier) == 1)
+    if (land_merge_find(g, &earlier))
         return strcmp(earlier.result.text, m->earlier_result) != 0;
-    return land_history_has(g, m->base, original) == 1;
+    return st_git_is_ancestor(land_root(g), original, m->base);
 }
 
 /* The files of the task's commits, one on each line. "": Git has failed, or has had to quote a name. */
 static const char *own_files(struct land_git *g, const struct land_merge *m)
 {
-    if (land_git(g, g->root, "log", "--no-merges", "--format=", "--name-only", "--no-renames",
-                 m->commit, "--not", m->base, "--", NULL) != 0)
+    if (!st_git_do(land_root(g), "log", "--no-merges", "--format=", "--name-only", "--no-renames",
+                   m->commit, "--not", m->base, "--"))
         return "";
 
     const char *files = text_of(g, st_buf_str(&g->out));
@@ -253,8 +257,8 @@ static const char *describe_others(struct land_git *g, const struct land_scratch
                                 "--stdin",
                                 "--",
                                 NULL};
-    struct land_call call = {.dir = g->root, .args = args, .input = st_buf_str(&input)};
-    return land_git_call(g, &call) == 0 ? text_of(g, st_buf_str(&g->out)) : NULL;
+    struct st_git_call call = {.args = args, .input = st_buf_str(&input)};
+    return st_git_do_call(land_root(g), call) ? text_of(g, st_buf_str(&g->out)) : NULL;
 }
 
 static bool is_amended(struct land_git *g, const struct described *other, struct st_str own_lines)
@@ -271,8 +275,8 @@ enum land_merged land_refuse_reverted_work(struct land_git *g, const struct land
                                            const struct land_merge *m)
 {
     const char *others = describe_others(g, scratch, m, "");
-    if (others == NULL || land_git(g, g->root, "log", "--no-merges", AMEND_FORMAT, m->commit,
-                                   "--not", m->base, "--", NULL) != 0)
+    if (others == NULL || !st_git_do(land_root(g), "log", "--no-merges", AMEND_FORMAT, m->commit,
+                                     "--not", m->base, "--"))
         return LAND_MERGE_TROUBLE;
 
     struct st_str own_lines = st_str_of(text_of(g, st_buf_str(&g->out)));

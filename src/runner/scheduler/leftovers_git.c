@@ -27,7 +27,7 @@ static void remove_scratch_tree(struct leftover_walk *w, const char *path)
 {
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
     st_tree_remove(path);
-    (void)tree_git(&caller, w->trees.root, "worktree", "remove", "-ff", path, NULL);
+    (void)st_git_do(tree_git_in(&caller, w->trees.root), "worktree", "remove", "-ff", path);
 }
 
 /* Git runs in the caller's tree. If that went, nothing after it could be judged. */
@@ -176,20 +176,19 @@ static int note_target(void *targets, const char *channel, const char *task,
 static bool is_on_a_target(struct leftover_walk *w, json_t *targets, const struct reference *ref)
 {
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
-    struct st_git git = tree_git_in(&caller, w->trees.root);
+    struct st_git *git = tree_git_in(&caller, w->trees.root);
     bool is_on_one = false;
     for (void *at = json_object_iter(targets); at != NULL;
          at = json_object_iter_next(targets, at)) {
         struct st_git_target target;
-        if (st_git_target_find(&git, json_object_iter_key(at), &target) != ST_OK)
+        if (st_git_target_find(git, json_object_iter_key(at), &target) != ST_OK)
             continue;
 
         /* A branch that is a target has all its commits on a target, and is still their only place. */
         if (strcmp(target.ref, ref->name) == 0)
             return false;
 
-        if (tree_git(&caller, w->trees.root, "merge-base", "--is-ancestor", ref->commit, target.ref,
-                     NULL) == 0)
+        if (st_git_is_ancestor(tree_git_in(&caller, w->trees.root), ref->commit, target.ref))
             is_on_one = true;
     }
     return is_on_one;
@@ -218,8 +217,8 @@ static void judge_reference(struct leftover_walk *w, json_t *targets, const stru
         keep(w, ref->name, what, LEFTOVER_HOLDS_WORK, TREE_HAS_COMMITS);
     } else {
         ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
-        bool is_gone = w->removes && tree_git(&caller, w->trees.root, "update-ref", "-d", ref->name,
-                                              ref->commit, NULL) == 0;
+        bool is_gone = w->removes && st_git_do(tree_git_in(&caller, w->trees.root), "update-ref",
+                                               "-d", ref->name, ref->commit);
         tell_spare(w, ref->name, what, is_gone);
     }
 }
@@ -233,8 +232,9 @@ static const char *take_word(struct leftover_walk *w, struct st_str *rest, char 
 static void name_data(struct leftover_walk *w, const char *prefix, const char *what)
 {
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
-    int status = tree_git(&caller, w->trees.root, "for-each-ref", "--count=1", prefix, NULL);
-    if (status == 0 && caller.out.n > 0)
+    bool is_listed =
+        st_git_do(tree_git_in(&caller, w->trees.root), "for-each-ref", "--count=1", prefix);
+    if (is_listed && caller.out.n > 0)
         leftover_tell(w, prefix, what, LEFTOVER_STAYS, "they are a part of your data");
 }
 
@@ -244,9 +244,9 @@ void leftover_references(struct leftover_walk *w)
     (void)strata_landing_rule_each(w->h->s, note_target, targets);
 
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
-    if (tree_git(&caller, w->trees.root, "for-each-ref",
-                 "--format=%(refname) %(objectname) %(worktreepath)", TASK_BRANCHES "*",
-                 LEFT_BRANCHES "*", STRATA_LANDING_PINS, NULL) != 0) {
+    if (!st_git_do(tree_git_in(&caller, w->trees.root), "for-each-ref",
+                   "--format=%(refname) %(objectname) %(worktreepath)", TASK_BRANCHES "*",
+                   LEFT_BRANCHES "*", STRATA_LANDING_PINS)) {
         keep(w, "refs/heads/strata/", "the branches of tasks", LEFTOVER_STAYS,
              host_format(w->h, "%s", caller.error));
         return;

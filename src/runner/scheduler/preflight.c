@@ -4,7 +4,7 @@
 bool run_target_exists(struct own_tree *t)
 {
     return task_tree_find_target(t, true) &&
-           tree_git(&t->caller, t->trees->root, "cat-file", "-e", t->start, NULL) == 0;
+           st_git_do(task_root_git(t), "cat-file", "-e", t->start);
 }
 
 const char *run_current_folder(struct host *h, const char *root)
@@ -49,7 +49,7 @@ struct unseen_work run_unseen_work(struct host *h, struct own_tree *t)
 {
     struct unseen_work unseen = {0};
     const char *root = t->trees->root;
-    if (tree_git(&t->caller, root, "merge-base", "--is-ancestor", "HEAD", t->start, NULL) == 1)
+    if (st_git_is_unmerged(tree_git_in(&t->caller, root), "HEAD", t->start))
         unseen.commits =
             host_format(h, "agents start from %s, which lacks commits of your branch", t->target);
 

@@ -35,12 +35,12 @@ static bool is_in_time(void *until_ms)
 static bool takes_push(struct tree_caller *caller, const char *root, const char *remote,
                        const char *refspec)
 {
-    int status =
-        tree_git(caller, root, "push", "--dry-run", "--porcelain", "--no-verify",
-                 "--no-follow-tags", "--recurse-submodules=no", "--", remote, refspec, NULL);
+    bool is_taken =
+        st_git_do(tree_git_in(caller, root), "push", "--dry-run", "--porcelain", "--no-verify",
+                  "--no-follow-tags", "--recurse-submodules=no", "--", remote, refspec);
 
     /* If the branch has moved since our fetch, Git rejects the commit. But the remote has let us in. */
-    return status == 0 || strstr(caller->out.p, "\t[rejected]") != NULL;
+    return is_taken || strstr(caller->out.p, "\t[rejected]") != NULL;
 }
 
 /* `name` is "REMOTE/BRANCH". False also if the remote does not answer. */
@@ -55,8 +55,9 @@ static bool is_gone(struct trial *t, const struct own_tree *tree, const char *na
     uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + REMOTE_MS_MAX;
     ST_AUTO(tree_caller_release)
     struct tree_caller caller = {.goes_on = is_in_time, .arg = &until_ms};
-    int status = tree_git(&caller, t->trees.root, "ls-remote", "--", remote, branch, NULL);
-    return status == 0 && caller.out.n == 0;
+    bool is_listed =
+        st_git_do(tree_git_in(&caller, t->trees.root), "ls-remote", "--", remote, branch);
+    return is_listed && caller.out.n == 0;
 }
 
 /* A push would create a branch that is gone, and this clone still has its copy. So only the remote tells.
@@ -103,7 +104,7 @@ static struct trial_point try_remote(struct trial *t, const struct own_tree *tre
     struct tree_caller caller = {.goes_on = is_in_time, .arg = &until_ms};
     bool is_taken = takes_push(&caller, root, remote, refspec);
     bool is_reached =
-        is_taken || tree_git(&caller, root, "ls-remote", "--", remote, branch, NULL) == 0;
+        is_taken || st_git_do(tree_git_in(&caller, root), "ls-remote", "--", remote, branch);
 
     /* The network may have been away only for the first push. */
     if (is_reached && !is_taken)
@@ -166,11 +167,11 @@ static void name_if_unmerged(struct trial *t, struct own_tree *tree, const char 
 {
     const char *from = t->rule->parts.from;
     const char *source = from[0] != '\0' ? from : tree->target;
-    struct st_git git = tree_git_in(&tree->caller, t->trees.root);
+    struct st_git *git = tree_git_in(&tree->caller, t->trees.root);
     struct st_git_night night;
     struct st_git_night_state state;
-    if (st_git_night_find(&git, name, source, &night) != ST_OK ||
-        st_git_night_compare(&git, night.target.ref, night.source.ref, &state) != ST_OK ||
+    if (st_git_night_find(git, name, source, &night) != ST_OK ||
+        st_git_night_compare(git, night.target.ref, night.source.ref, &state) != ST_OK ||
         !state.has_news || is_gone(t, tree, name))
         return;
 
@@ -190,8 +191,8 @@ static void name_left_nights(struct trial *t, struct own_tree *tree)
 {
     json_auto_t *ruled = NULL;
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
-    struct st_git git = tree_git_in(&tree->caller, t->trees.root);
-    if (out_night_rules(t->h->s, &ruled) != STRATA_OK || st_git_night_names(&git, &names) != ST_OK)
+    struct st_git *git = tree_git_in(&tree->caller, t->trees.root);
+    if (out_night_rules(t->h->s, &ruled) != STRATA_OK || st_git_night_names(git, &names) != ST_OK)
         return;
 
     for (struct st_str rest = st_buf_str(&names); rest.n > 0;) {
@@ -208,9 +209,9 @@ static void name_left_nights(struct trial *t, struct own_tree *tree)
 static const char *git_path(struct trial *t, struct own_tree *tree, const char *dir,
                             const char *name)
 {
-    int status = tree_git(&tree->caller, dir, "rev-parse", "--path-format=absolute", "--git-path",
-                          name, NULL);
-    return status == 0 ? first_line(t, tree) : "";
+    bool is_found = st_git_do(tree_git_in(&tree->caller, dir), "rev-parse",
+                              "--path-format=absolute", "--git-path", name);
+    return is_found ? first_line(t, tree) : "";
 }
 
 static void fail_at_lock(struct trial *t, const char *lock, struct trial_point *point)
@@ -227,7 +228,7 @@ static void fail_at_lock(struct trial *t, const char *lock, struct trial_point *
 static void look_at_checkout(struct trial *t, struct own_tree *tree, const char *path,
                              bool has_branch, struct trial_point *point)
 {
-    if (tree_git(&tree->caller, path, "rev-parse", "--absolute-git-dir", NULL) != 0)
+    if (!st_git_do(tree_git_in(&tree->caller, path), "rev-parse", "--absolute-git-dir"))
         return;
 
     const char *git_dir = first_line(t, tree);
@@ -248,7 +249,7 @@ static struct trial_point try_local(struct trial *t, struct own_tree *tree)
                                 .text = host_format(h, "%s can be moved", tree->target)};
     fail_at_lock(t, git_path(t, tree, t->trees.root, host_format(h, "%s.lock", tree->start)),
                  &point);
-    if (tree_git(&tree->caller, t->trees.root, "worktree", "list", "--porcelain", NULL) != 0)
+    if (!st_git_do(tree_git_in(&tree->caller, t->trees.root), "worktree", "list", "--porcelain"))
         return point;
 
     const char *on_branch = host_format(h, "branch %s", tree->start);
@@ -288,9 +289,10 @@ static char *lines_with_filter(struct trial *t, struct own_tree *tree, const cha
 {
     const char *pattern =
         host_format(t->h, "^[[:space:]]*[^#[:space:]].*[[:space:]]filter=%s", name);
-    int status = tree_git(&tree->caller, t->trees.root, "grep", "-hE", "--no-color", pattern,
-                          tree->start, "--", ":(glob)**/.gitattributes", NULL);
-    return host_format(t->h, "%s", status == 0 ? tree->caller.out.p : "");
+    bool has_any =
+        st_git_ask(tree_git_in(&tree->caller, t->trees.root), &tree->caller.out, "grep", "-hE",
+                   "--no-color", pattern, tree->start, "--", ":(glob)**/.gitattributes");
+    return host_format(t->h, "%s", has_any ? tree->caller.out.p : "");
 }
 
 /* The filter git-crypt has the key `default`, and git-crypt-NAME has the key NAME. */
@@ -325,7 +327,7 @@ static bool try_filters(struct trial *t, struct own_tree *tree)
     }
 
     bool uses_lfs = lines_with_filter(t, tree, "lfs([[:space:]]|$)")[0] != '\0';
-    if (uses_lfs && tree_git(&tree->caller, t->trees.root, "lfs", "version", NULL) != 0) {
+    if (uses_lfs && !st_git_do(tree_git_in(&tree->caller, t->trees.root), "lfs", "version")) {
         point.result = TRIAL_WARNING;
         point.text =
             host_format(h, "%s has files of Git LFS, which is not installed", tree->target);

@@ -33,8 +33,8 @@ struct trial_tree {
 static const char *hooks_folder(struct trial_tree *t, const char *dir)
 {
     struct tree_caller *caller = &t->tree->caller;
-    if (tree_git(caller, dir, "rev-parse", "--path-format=absolute", "--git-path", "hooks", NULL) !=
-        0)
+    if (!st_git_do(tree_git_in(caller, dir), "rev-parse", "--path-format=absolute", "--git-path",
+                   "hooks"))
         return "/dev/null";
     return host_format(t->h, "%.*s", (int)strcspn(caller->out.p, "\n"), caller->out.p);
 }
@@ -67,7 +67,7 @@ static void add_hooks(struct trial_tree *t, struct st_buf *inputs)
         free(text);
     }
 
-    if (tree_git(&t->tree->caller, root, "config", "--get-regexp", "^hook\\.", NULL) == 0)
+    if (st_git_do(tree_git_in(&t->tree->caller, root), "config", "--get-regexp", "^hook\\."))
         st_buf_add_str(inputs, st_buf_str(&t->tree->caller.out));
 }
 
@@ -75,7 +75,7 @@ static void add_hooks(struct trial_tree *t, struct st_buf *inputs)
 static const char *mark_of(struct trial_tree *t)
 {
     const char *files = host_format(t->h, "%s^{tree}", t->tree->start);
-    if (tree_git(&t->tree->caller, t->trial->trees.root, "rev-parse", files, NULL) != 0)
+    if (!st_git_do(tree_git_in(&t->tree->caller, t->trial->trees.root), "rev-parse", files))
         return NULL;
 
     ST_AUTO(st_buf_release) struct st_buf inputs = st_buf_new();
@@ -108,10 +108,11 @@ static void remove_tree(struct own_tree *tree)
     /* It has to go also after a signal. */
     bool (*goes_on)(void *arg) = tree->caller.goes_on;
     tree->caller.goes_on = NULL;
+    st_git_start_over(&tree->caller.runner);
 
     char branch[sizeof tree->branch + 16];
     (void)snprintf(branch, sizeof branch, "refs/heads/%s", tree->branch);
-    (void)tree_git(&tree->caller, tree->trees->root, "update-ref", "-d", branch, NULL);
+    (void)st_git_do(tree_git_in(&tree->caller, tree->trees->root), "update-ref", "-d", branch);
     st_tree_remove(tree->path.text);
     task_tree_forget_if_gone(tree);
     tree->caller.goes_on = goes_on;
@@ -235,8 +236,8 @@ static bool clean_tree(struct trial_tree *t)
 {
     struct tree_caller *caller = &t->tree->caller;
     const char *path = t->tree->path.text;
-    return tree_git(caller, path, "reset", "-q", "--hard", NULL) == 0 &&
-           tree_git(caller, path, "clean", "-qfd", NULL) == 0;
+    return st_git_do(tree_git_in(caller, path), "reset", "-q", "--hard") &&
+           st_git_do(tree_git_in(caller, path), "clean", "-qfd");
 }
 
 static struct trial_point check_with_repeats(struct trial_tree *t,
@@ -288,7 +289,7 @@ static bool has_hook(struct trial_tree *t, const char *dir, const char *folder, 
         return true;
 
     struct tree_caller *caller = &t->tree->caller;
-    return tree_git(caller, dir, "hook", "list", name, NULL) == 0 && caller->out.n > 0;
+    return st_git_do(tree_git_in(caller, dir), "hook", "list", name) && caller->out.n > 0;
 }
 
 static struct commit_hooks find_hooks(struct trial_tree *t)
@@ -378,12 +379,12 @@ static bool commit(struct trial_tree *t, const char *message)
     const char *path = t->tree->path.text;
 
     /* If Git knows no name, a job has one of its own too. */
-    if (tree_git(caller, path, "var", "GIT_COMMITTER_IDENT", NULL) != 0)
+    if (!st_git_do(tree_git_in(caller, path), "var", "GIT_COMMITTER_IDENT"))
         tree_environment_add_identity(&t->environment, NULL);
 
     caller->input = st_str_of(message);
-    return tree_git(caller, path, "commit", "--quiet", "--allow-empty", "--cleanup=whitespace",
-                    "--file=-", NULL) == 0;
+    return st_git_do(tree_git_in(caller, path), "commit", "--quiet", "--allow-empty",
+                     "--cleanup=whitespace", "--file=-");
 }
 
 static void try_hooks(struct trial_tree *t)

@@ -235,7 +235,7 @@ static int work_for_leader(struct worker *w)
 static bool git_knows_committer(struct host *h)
 {
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
-    return tree_git(&caller, host_dir(h), "var", "GIT_COMMITTER_IDENT", NULL) == 0;
+    return st_git_do(tree_git_in(&caller, host_dir(h)), "var", "GIT_COMMITTER_IDENT");
 }
 
 static int find_trees(struct worker *w)

@@ -298,7 +298,8 @@ static bool commit_when_there_is_room(struct worker *w, const char *message, boo
     bool lands_by_rebase = strcmp(a->rules.rule.method, "rebase") == 0;
     bool was_full_before = a->saw_full_disk;
     a->saw_full_disk = false;
-    while (!task_tree_commit(&a->tree, message, lands_by_rebase, changed))
+    while (!tree_git_conclude(&a->tree.caller,
+                              task_tree_commit(&a->tree, message, lands_by_rebase, changed)))
         if (!work_should_repeat_step(w))
             return false;
 

@@ -102,7 +102,8 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
 
     /* The last job in this tree may have been killed. */
     task_tree_notice_bypass(&a->tree);
-    if (!task_tree_enter(&a->tree, commit, a->is_review, advice))
+    if (!tree_git_conclude(&a->tree.caller,
+                           task_tree_enter(&a->tree, commit, a->is_review, advice)))
         return false;
 
     task_tree_watch_target(&a->tree, w->agent);

@@ -125,14 +125,12 @@ bool tree_confined_make(const struct confinement *c, const char *branch, const c
 {
     struct tree_caller *caller = c->caller;
     char commit[ST_OBJECT_ID_SIZE];
-    if (!st_object_id_valid(start) &&
-        tree_git(caller, c->root, "rev-parse", "--verify", start, NULL) != 0)
-        return false;
-
-    const char *line = st_object_id_valid(start) ? start : caller->out.p;
-    (void)snprintf(commit, sizeof commit, "%.*s", (int)strcspn(line, "\n"), line);
-    if (tree_git(caller, c->root, "for-each-ref", "--format=%(objectname) %(refname)", "refs/heads",
-                 "refs/remotes", "refs/tags", NULL) != 0)
+    if (st_object_id_valid(start))
+        (void)snprintf(commit, sizeof commit, "%s", start);
+    else if (!st_git_resolve(tree_git_in(caller, c->root), start, commit))
+        return tree_git_failed(caller);
+    if (!st_git_do(tree_git_in(caller, c->root), "for-each-ref",
+                   "--format=%(objectname) %(refname)", "refs/heads", "refs/remotes", "refs/tags"))
         return false;
 
     /* The steps below run Git with a caller of their own, so caller->out keeps the references. */
@@ -162,11 +160,11 @@ bool tree_confined_fetch(struct tree_caller *caller, const char *root, const cha
     char wanted[2 * ST_PATH_SIZE];
     (void)snprintf(wanted, sizeof wanted, "%s\n^%s\n", commit, known);
     caller->input = st_str_of(wanted);
-    if (tree_git(caller, tree, "pack-objects", "--quiet", "--revs", "--local", "--stdout", NULL) !=
-        0)
+    if (!st_git_do(tree_git_in(caller, tree), "pack-objects", "--quiet", "--revs", "--local",
+                   "--stdout"))
         return false;
 
     caller->input = st_buf_str(&caller->out);
-    return tree_git(caller, root, "unpack-objects", "-q", "--strict", NULL) == 0 &&
-           (ref == NULL || tree_git(caller, root, "update-ref", ref, commit, NULL) == 0);
+    return st_git_do(tree_git_in(caller, root), "unpack-objects", "-q", "--strict") &&
+           (ref == NULL || st_git_do(tree_git_in(caller, root), "update-ref", ref, commit));
 }

@@ -11,11 +11,10 @@ static const char wanted_keys[] = "^((user|author|committer)\\.(name|email)$|"
 bool confined_settings_read(const struct confinement *c, struct st_buf *settings)
 {
     ST_AUTO(tree_caller_release) struct tree_caller person = {0};
-    int status = tree_git(&person, c->root, "config", "-z", "--get-regexp", wanted_keys, NULL);
-    if (status == 1)
-        return true; /* none is set */
-    if (status != 0)
-        return tree_call_fail(c->caller, "%s", person.error);
+    struct st_git *git = tree_git_in(&person, c->root);
+    if (!st_git_ask(git, &person.out, "config", "-z", "--get-regexp", wanted_keys))
+        return st_git_answered(git) == ST_OK ||
+               tree_call_fail(c->caller, "%s", person.fault.message);
 
     st_buf_add_str(settings, st_buf_str(&person.out));
     out_need_memory(!settings->failed);

@@ -80,15 +80,10 @@ bool task_tree_is_ready(const struct own_tree *t)
            st_exists(task_tree_file(t, "/.git").text);
 }
 
-static bool has_commit(struct own_tree *t, const char *name)
-{
-    return tree_git(&t->caller, t->trees->root, "cat-file", "-e", name, NULL) == 0;
-}
-
 bool task_tree_find_target(struct own_tree *t, bool fetches)
 {
-    struct st_git git = tree_git_in(&t->caller, t->trees->root);
-    if (st_git_target_find(&git, t->target, &t->place) != ST_OK)
+    struct st_git *git = task_root_git(t);
+    if (st_git_target_find(git, t->target, &t->place) != ST_OK)
         return tree_git_failed(&t->caller);
 
     t->start = t->place.ref;
@@ -97,9 +92,12 @@ bool task_tree_find_target(struct own_tree *t, bool fetches)
 
     /* Without the network, an agent can still work on what this machine has. */
     if (fetches)
-        (void)st_git_target_fetch(&git, &t->place);
-    return has_commit(t, t->start) || task_tree_start_at_source(t, fetches) ||
-           tree_call_fail(&t->caller, "there is no branch %s", t->target);
+        (void)st_git_target_fetch(git, &t->place);
+    if (st_git_has_commit(git, t->start) || task_tree_start_at_source(t, fetches))
+        return true;
+    if (st_git_answered(git) != ST_OK)
+        return tree_git_failed(&t->caller);
+    return tree_call_fail(&t->caller, "there is no branch %s", t->target);
 }
 
 /* Git fails if it reads its list of work trees while another process changes that. */
@@ -115,10 +113,10 @@ static bool add_empty(struct own_tree *t, bool has_branch, const char *start)
     if (list < 0)
         return false;
     if (has_branch)
-        return tree_git(&t->caller, t->trees->root, WITH_REFLOG, "worktree", "add", "-qff",
-                        "--no-checkout", t->path.text, t->branch, NULL) == 0;
-    return tree_git(&t->caller, t->trees->root, WITH_REFLOG, "worktree", "add", "-qff",
-                    "--no-checkout", "--no-track", "-b", t->branch, t->path.text, start, NULL) == 0;
+        return st_git_do(task_root_git(t), WITH_REFLOG, "worktree", "add", "-qff", "--no-checkout",
+                         t->path.text, t->branch);
+    return st_git_do(task_root_git(t), WITH_REFLOG, "worktree", "add", "-qff", "--no-checkout",
+                     "--no-track", "-b", t->branch, t->path.text, start);
 }
 
 static void clear_place(struct own_tree *t)
@@ -135,8 +133,12 @@ bool task_tree_make(struct own_tree *t, const char *commit)
 
     char branch[sizeof t->branch + 16];
     (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
-    bool has_branch = has_commit(t, branch);
-    const char *start = commit[0] != '\0' && has_commit(t, commit) ? commit : t->start;
+    bool has_branch = st_git_has_commit(task_root_git(t), branch);
+    bool has_commit = commit[0] != '\0' && st_git_has_commit(task_root_git(t), commit);
+    if (st_git_answered(task_root_git(t)) != ST_OK)
+        return tree_git_failed(&t->caller);
+
+    const char *start = has_commit ? commit : t->start;
     t->is_from_target = !has_branch && start == t->start;
 
     (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
@@ -148,14 +150,14 @@ bool task_tree_make(struct own_tree *t, const char *commit)
         return false;
 
     tree_before_checkout(t->path.text, t->is_full);
-    return tree_git(&t->caller, t->path.text, "checkout", "--quiet", "--force", NULL) == 0;
+    return st_git_do(task_git(t), "checkout", "--quiet", "--force");
 }
 
 static bool add_empty_detached(struct own_tree *t, const char *commit)
 {
     ST_AUTO(st_fd_close) int list = lock_list(t);
-    return list >= 0 && tree_git(&t->caller, t->trees->root, "worktree", "add", "-qff",
-                                 "--no-checkout", "--detach", t->path.text, commit, NULL) == 0;
+    return list >= 0 && st_git_do(task_root_git(t), "worktree", "add", "-qff", "--no-checkout",
+                                  "--detach", t->path.text, commit);
 }
 
 bool task_tree_make_detached(struct own_tree *t, const char *commit)
@@ -168,7 +170,7 @@ bool task_tree_make_detached(struct own_tree *t, const char *commit)
         return false;
 
     tree_before_checkout(t->path.text, true);
-    return tree_git(&t->caller, t->path.text, "checkout", "--quiet", "--force", NULL) == 0;
+    return st_git_do(task_git(t), "checkout", "--quiet", "--force");
 }
 
 static bool is_waived(struct own_tree *t)
@@ -215,25 +217,22 @@ static void trace_back(struct own_tree *t, char commit[COMMIT_SIZE])
 /* Whether nothing would be lost with this branch or commit. */
 static bool has_landed(struct own_tree *t, const char *name, const char *handed_in)
 {
-    const char *root = t->trees->root;
-    int status = tree_git(&t->caller, root, "rev-parse", "--quiet", "--verify", name, NULL);
-    if (status != 0)
-        return status == 1; /* there is no such branch */
-
-    struct st_str line = st_buf_str(&t->caller.out);
-    if (st_str_equal(st_take_until(&line, '\n'), st_str_of(handed_in)))
+    char id[ST_OBJECT_ID_SIZE];
+    if (!st_git_resolve(task_root_git(t), name, id))
+        return st_git_answered(task_root_git(t)) == ST_OK; /* there is no such branch */
+    if (strcmp(id, handed_in) == 0)
         return true;
 
     if (t->target[0] == '\0' || !task_tree_find_target(t, false))
         return false;
-    return tree_git(&t->caller, root, "merge-base", "--is-ancestor", name, t->start, NULL) == 0;
+    return st_git_is_ancestor(task_root_git(t), name, t->start);
 }
 
 /* Git does not see the edits of a file with assume-unchanged, whose letter is small, or with
  * skip-worktree. A sparse checkout sets the latter too, but on files that are not there. */
 static bool hides_no_file(struct own_tree *t)
 {
-    if (tree_git(&t->caller, t->path.text, "ls-files", "-v", "-z", NULL) != 0)
+    if (!st_git_do(task_git(t), "ls-files", "-v", "-z"))
         return false;
 
     for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 2;) {
@@ -253,12 +252,8 @@ static bool has_only_commits(struct own_tree *t)
 /* An agent may have made a branch of its own, and handed that in. */
 static bool head_has_landed(struct own_tree *t, const char *handed_in)
 {
-    if (tree_git(&t->caller, t->path.text, "rev-parse", "HEAD", NULL) != 0)
-        return false;
-
     char head[COMMIT_SIZE];
-    (void)snprintf(head, sizeof head, "%.*s", (int)strcspn(t->caller.out.p, "\n"), t->caller.out.p);
-    return has_landed(t, head, handed_in);
+    return st_git_resolve(task_git(t), "HEAD", head) && has_landed(t, head, handed_in);
 }
 
 static bool branch_has_landed(struct own_tree *t, const char *handed_in)
@@ -294,18 +289,18 @@ static bool remove_with_branch(struct own_tree *t, const char *handed_in)
     /* The directory and then the lock go last. While one is there, a later run finishes this. */
     (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
     ST_AUTO(st_fd_close) __attribute__((unused)) int list = lock_list(t);
-    if (tree_git(&t->caller, t->trees->root, "update-ref", "-d", branch, NULL) != 0)
+    if (!st_git_do(task_root_git(t), "update-ref", "-d", branch))
         return false;
     if (task_tree_is_confined(t)) {
         st_tree_remove(t->path.text);
         return !st_exists(t->path.text);
     }
-    if (tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL) == 0)
+    if (st_git_do(task_root_git(t), "worktree", "remove", "-ff", t->path.text))
         return true;
 
     /* Git refuses a tree that is half removed, but forgets one that is gone. */
     st_tree_remove(t->path.text);
-    (void)tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL);
+    (void)st_git_do(task_root_git(t), "worktree", "remove", "-ff", t->path.text);
     return !st_exists(t->path.text);
 }
 
@@ -331,7 +326,8 @@ static const char *why_needed(struct own_tree *t, char handed_in[COMMIT_SIZE])
     if (!has_only_commits(t))
         return "it has uncommitted changes";
     if (!branch_has_landed(t, handed_in) || !head_has_landed(t, handed_in))
-        return TREE_HAS_COMMITS;
+        return st_git_answered(task_git(t)) == ST_OK ? TREE_HAS_COMMITS
+                                                     : "Git cannot tell what it holds";
     if (task_tree_is_watched(t))
         return "its job was killed, and no run has looked at it since";
     return NULL;
@@ -355,5 +351,5 @@ void task_tree_forget_if_gone(struct own_tree *t)
         return;
 
     ST_AUTO(st_fd_close) __attribute__((unused)) int list = lock_list(t);
-    (void)tree_git(&t->caller, t->trees->root, "worktree", "remove", "-ff", t->path.text, NULL);
+    (void)st_git_do(task_root_git(t), "worktree", "remove", "-ff", t->path.text);
 }

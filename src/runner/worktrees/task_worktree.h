@@ -82,7 +82,7 @@ bool task_trees_own_file(const char *name);
 
 /* Gets the locked tree ready for an attempt: makes it, brings in what has landed meanwhile, and prepares
  * it. A reviewer sees the work as it was handed in. Appends to `advice` what the agent has to know, as
- * paragraphs. Each line that is not Strata's own begins with "> ". */
+ * paragraphs. Each line that is not Strata's own begins with "> ". Pass the result to tree_git_conclude(). */
 bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice);
 /* For a tree whose work is committed: whether its branch in the person's repository has all of it. */
 bool task_tree_can_be_made_again(struct own_tree *t);
@@ -151,8 +151,9 @@ bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earli
 bool task_tree_leave_other_branch(struct own_tree *t);
 /* Reads Git's file, and starts no process. With the reftable format, it is always false. */
 bool task_tree_is_on_own_branch(const struct own_tree *t);
-/* Asks Git in the tree. False also if that fails. */
-bool task_tree_is_ancestor(struct own_tree *t, const char *older, const char *newer);
+/* tree_git_in() for the task's worktree, and for the operator's. */
+struct st_git *task_git(struct own_tree *t);
+struct st_git *task_root_git(struct own_tree *t);
 /* Notes that the target has, or has had, this commit. */
 void task_tree_note_base(struct own_tree *t, const char *revision);
 /* The task's own commits in the tree. */
@@ -266,7 +267,7 @@ bool task_tree_is_rebasing(const struct own_tree *t);
 bool task_tree_is_committed(struct own_tree *t);
 bool task_tree_submodules_are_unedited(struct own_tree *t);
 /* Commits what the agent has left. `linear`: the commits must be fit for a rebase.
- * *changed: the tree differs from the target that it builds on. */
+ * *changed: the tree differs from the target that it builds on. Pass the result to tree_git_conclude(). */
 bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed);
 /* Makes a commit of HEAD and all uncommitted work. It moves no branch, and changes no file and no index. */
 bool task_tree_snapshot(struct own_tree *t, const char *message, char commit[ST_OBJECT_ID_SIZE]);

@@ -3,14 +3,17 @@
 
 #include <stdlib.h>
 
-#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
-
 /* With these options, a rebase drops a commit only if that changes nothing. */
 #define SKIPPING_NOTHING "--merge", ST_GIT_KEEP_ALIKE, "--empty=drop"
 
-bool task_tree_is_ancestor(struct own_tree *t, const char *older, const char *newer)
+struct st_git *task_git(struct own_tree *t)
 {
-    return GIT(t, "merge-base", "--is-ancestor", older, newer) == 0;
+    return tree_git_in(&t->caller, t->path.text);
+}
+
+struct st_git *task_root_git(struct own_tree *t)
+{
+    return tree_git_in(&t->caller, t->trees->root);
 }
 
 bool task_tree_is_on_own_branch(const struct own_tree *t)
@@ -28,21 +31,21 @@ bool task_tree_leave_other_branch(struct own_tree *t)
         return true;
 
     /* The task's branch follows only if it has no work that this would drop. */
-    bool can_follow =
-        task_tree_is_ancestor(t, branch, "HEAD") || task_tree_is_ancestor(t, branch, t->start);
+    bool can_follow = st_git_is_ancestor(task_git(t), branch, "HEAD") ||
+                      st_git_is_ancestor(task_git(t), branch, t->start);
     if (!can_follow)
-        return GIT(t, "update-ref", "--no-deref", "HEAD", "HEAD") == 0;
-    return GIT(t, "update-ref", branch, "HEAD") == 0 && GIT(t, "symbolic-ref", "HEAD", branch) == 0;
+        return st_git_do(task_git(t), "update-ref", "--no-deref", "HEAD", "HEAD");
+    return st_git_do(task_git(t), "update-ref", branch, "HEAD") &&
+           st_git_do(task_git(t), "symbolic-ref", "HEAD", branch);
 }
 
 void task_tree_note_base(struct own_tree *t, const char *revision)
 {
     char id[ST_OBJECT_ID_SIZE];
     struct st_pathname bases = task_tree_file(t, ST_TREE_BASES);
-    if (st_git_ref_read(task_tree_common_dir(t).text, revision, id))
+    if (st_git_ref_read(task_tree_common_dir(t).text, revision, id) ||
+        st_git_resolve(task_git(t), revision, id))
         (void)st_file_print(bases.text, ST_FILE_APPEND, "%s\n", id);
-    else if (GIT(t, "rev-parse", "--verify", "--quiet", revision) == 0)
-        (void)st_file_write(bases.text, ST_FILE_APPEND, st_buf_str(&t->caller.out));
 }
 
 bool task_tree_find_work(struct own_tree *t, struct st_git_work *work)
@@ -53,10 +56,10 @@ bool task_tree_find_work(struct own_tree *t, struct st_git_work *work)
         return tree_call_fail(&t->caller, "%s is no work tree of Git", t->path.text);
 
     char *bases = st_file_read(task_tree_file(t, ST_TREE_BASES).text, ST_TREE_BASES_SIZE_MAX, NULL);
-    struct st_git git = tree_git_in(&t->caller, t->path.text);
+    struct st_git *git = task_git(t);
     struct st_git_work_query query = {
         .common_dir = common, .commit = "HEAD", .tip = t->start, .ref = t->start, .bases = bases};
-    enum st_code code = st_git_work_find(&git, &query, work);
+    enum st_code code = st_git_work_find(git, &query, work);
     free(bases);
     return code == ST_OK || tree_git_failed(&t->caller);
 }
@@ -77,8 +80,8 @@ static bool make_stand_in(struct own_tree *t, const struct st_git_work *work,
     }
     args[count] = files;
 
-    struct st_git git = tree_git_in(&t->caller, t->path.text);
-    if (st_git_make(&git, (struct st_git_call){.args = args}, commit) != ST_OK)
+    struct st_git *git = task_git(t);
+    if (st_git_make(git, (struct st_git_call){.args = args}, commit) != ST_OK)
         return false;
 
     task_tree_note_base(t, commit);
@@ -104,22 +107,24 @@ void task_tree_bring_in_target(struct own_tree *t)
         return;
 
     bool leaves_out = work.left_out_count > 0;
-    if (!leaves_out && task_tree_is_ancestor(t, t->start, "HEAD"))
+    if (!leaves_out && st_git_is_ancestor(task_git(t), t->start, "HEAD"))
         return;
 
     /* Only Strata's own files have changed. If the task has no commits, it simply starts anew. */
-    (void)GIT(t, "reset", "--quiet", "--hard", work.count == 0 ? t->start : "HEAD");
+    (void)st_git_do(task_git(t), "reset", "--quiet", "--hard", work.count == 0 ? t->start : "HEAD");
     bool is_done = work.count == 0;
 
     if (!is_done && !work.has_merges && !task_tree_has_commits_of_people(t)) {
         const char *since = leaves_out ? work.left_out[0] : t->start;
-        is_done = GIT(t, "rebase", "--quiet", SKIPPING_NOTHING, "--onto", t->start, since) == 0;
+        is_done = st_git_do(task_git(t), "rebase", "--quiet", SKIPPING_NOTHING, "--onto", t->start,
+                            since);
         if (!is_done)
-            (void)GIT(t, "rebase", "--abort");
+            (void)st_git_do(task_git(t), "rebase", "--abort");
     }
 
     char stand_in[ST_OBJECT_ID_SIZE];
     if (!is_done && (!leaves_out || make_stand_in(t, &work, stand_in)))
-        (void)GIT(t, "merge", "--quiet", "--no-edit", "--ff", leaves_out ? stand_in : t->start);
+        (void)st_git_do(task_git(t), "merge", "--quiet", "--no-edit", "--ff",
+                        leaves_out ? stand_in : t->start);
     task_tree_follow_submodules(t);
 }

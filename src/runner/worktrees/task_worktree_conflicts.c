@@ -12,8 +12,6 @@
 
 #include <stdlib.h>
 
-#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
-
 static bool has_markers(const struct own_tree *t, const char *path)
 {
     char *text = st_file_read(st_path_in(t->path.text, "%s", path).text, ST_FILE_SIZE_MAX, NULL);
@@ -38,13 +36,14 @@ static bool is_as_git_left_it(struct own_tree *t, const char *path, struct st_st
     if (!st_exists(file.text) || is_written_since_conflict(t, file.text))
         return false;
 
-    return GIT(t, "hash-object", "--", path) != 0 || strncmp(t->caller.out.p, side.p, side.n) == 0;
+    return !st_git_do(task_git(t), "hash-object", "--", path) ||
+           strncmp(t->caller.out.p, side.p, side.n) == 0;
 }
 
 /* Git lists the paths that are in conflict, and with the tag U those that were until the agent staged them. */
 bool task_tree_conflicts_are_decided(struct own_tree *t)
 {
-    if (GIT(t, "ls-files", "-z", "-t", "--unmerged", "--resolve-undo") != 0)
+    if (!st_git_do(task_git(t), "ls-files", "-z", "-t", "--unmerged", "--resolve-undo"))
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf entries = {.alloc = st_alloc_libc()};

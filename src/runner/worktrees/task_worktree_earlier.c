@@ -5,8 +5,6 @@
 #include "base/git/git_changes.h"
 #include "base/util/text_scan.h"
 
-#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
-
 /* Of each list. Git shows the agent the rest. */
 #define FILES_NAMED_MAX 40
 
@@ -21,11 +19,10 @@ static bool has_code_of(struct own_tree *t, const char *task)
 
     /* The claim is renewed while Git runs, and that ends the loan of `d`. */
     const char *needed = host_format(t->h, "%s", d.commit[0] != '\0' ? d.commit : t->start);
-    if (GIT(t, "merge-base", "--is-ancestor", "--end-of-options", needed, "HEAD") == 0)
+    if (st_git_is_ancestor(task_git(t), needed, "HEAD"))
         return true;
 
-    return task_tree_is_merging(t) &&
-           GIT(t, "merge-base", "--is-ancestor", "--end-of-options", needed, "MERGE_HEAD") == 0;
+    return task_tree_is_merging(t) && st_git_is_ancestor(task_git(t), needed, "MERGE_HEAD");
 }
 
 bool task_tree_lacks_dependency(struct own_tree *t, char task[STRATA_TASK_SIZE])
@@ -61,9 +58,10 @@ enum tree_edits task_tree_commit_edits(struct own_tree *t)
         return TREE_EDITS_COMMITTED;
 
     /* A hook may well refuse unfinished work. The files are staged by then. */
-    bool is_committed = !task_tree_is_merging(t) &&
-                        GIT(t, "commit", "--quiet", "--no-verify", "-m", message.p) == 0 &&
-                        task_tree_is_committed(t);
+    bool is_committed =
+        !task_tree_is_merging(t) &&
+        st_git_do(task_git(t), "commit", "--quiet", "--no-verify", "-m", message.p) &&
+        task_tree_is_committed(t);
     return is_committed ? TREE_EDITS_UNVERIFIED : TREE_EDITS_STAY;
 }
 
@@ -72,12 +70,10 @@ bool task_tree_uncommit(struct own_tree *t)
     /* The hooks see all the work when the merge is committed as one. */
     if (task_tree_is_merging(t))
         return true;
-    if (GIT(t, "merge-base", "HEAD", t->start) != 0)
-        return false;
-
     char base[ST_OBJECT_ID_SIZE];
-    (void)snprintf(base, sizeof base, "%.*s", (int)strcspn(t->caller.out.p, "\n"), t->caller.out.p);
-    return GIT(t, "reset", "--quiet", base) == 0;
+    if (!st_git_merge_base(task_git(t), "HEAD", t->start, base))
+        return tree_git_failed(&t->caller);
+    return st_git_do(task_git(t), "reset", "--quiet", base);
 }
 
 /* --- naming the work -------------------------------------------------------------------------- */
@@ -103,7 +99,7 @@ static void name_committed(struct own_tree *t, struct st_buf *out)
     char range[ST_GIT_REF_SIZE + ST_OBJECT_ID_SIZE + 8];
     (void)snprintf(range, sizeof range, "%s...HEAD",
                    work.left_out_count > 0 ? work.left_out[0] : t->start);
-    if (GIT(t, "diff", "--name-only", "-z", "--no-renames", range, "--") != 0)
+    if (!st_git_do(task_git(t), "diff", "--name-only", "-z", "--no-renames", range, "--"))
         return;
 
     struct st_str rest = st_buf_str(&t->caller.out);
@@ -113,10 +109,10 @@ static void name_committed(struct own_tree *t, struct st_buf *out)
 
 static void name_uncommitted(struct own_tree *t, struct st_buf *out)
 {
-    struct st_git git = tree_git_in(&t->caller, t->path.text);
+    struct st_git *git = task_git(t);
     struct st_git_changes_query query = {.whole_folders = true};
     ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
-    if (st_git_changes_read(&git, &query, &changes) != ST_OK)
+    if (st_git_changes_read(git, &query, &changes) != ST_OK)
         return;
 
     struct st_git_change change;

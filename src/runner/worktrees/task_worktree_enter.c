@@ -3,8 +3,6 @@
 
 #include "base/util/text_scan.h"
 
-#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
-
 /* Two hashes with SHA-256, each on its line. */
 #define VERSION_SIZE 140
 
@@ -26,7 +24,7 @@ static void read_version(struct own_tree *t, char version[VERSION_SIZE])
         return;
 
     const char *head = task_tree_is_merging(t) ? "MERGE_HEAD" : "HEAD";
-    if (GIT(t, "merge-base", head, t->start) == 0)
+    if (st_git_do(task_git(t), "merge-base", head, t->start))
         (void)snprintf(version, VERSION_SIZE, "%s", t->caller.out.p);
 }
 
@@ -46,14 +44,6 @@ static bool setup_is_due(struct own_tree *t)
     read_version(t, version);
     struct tree_preparation preparation = preparation_of(t, version);
     return tree_setup_is_due(&preparation);
-}
-
-/* Keeps the caller's last output and error. */
-static bool has_own_commits(const struct own_tree *t)
-{
-    ST_AUTO(tree_caller_release) struct tree_caller caller = {.environment = t->caller.environment};
-    return tree_git(&caller, t->path.text, "merge-base", "--is-ancestor", "HEAD", t->start, NULL) ==
-           1;
 }
 
 /* A file's name or a program's output must not pass for Strata's own words. */
@@ -85,7 +75,8 @@ static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files
         return prepared;
 
     /* If the tree has earlier work, that may have broken the set-up, and only its agent can mend it. */
-    if (prepared == TREE_SETUP_FAILED && !(may_fail && has_own_commits(t)))
+    if (prepared == TREE_SETUP_FAILED &&
+        !(may_fail && st_git_is_unmerged(task_git(t), "HEAD", t->start)))
         return prepared;
     if (prepared == TREE_SETUP_FAILED) {
         st_buf_add_text(advice,
@@ -104,7 +95,7 @@ static void check_out_folder(struct own_tree *t)
 {
     bool may_be_sparse = st_exists(st_git_own_file(t->path.text, "info/sparse-checkout").text);
     if (may_be_sparse && t->rules->folder[0] != '\0')
-        (void)GIT(t, "sparse-checkout", "add", t->rules->folder);
+        (void)st_git_do(task_git(t), "sparse-checkout", "add", t->rules->folder);
 }
 
 static bool make_and_prepare(struct own_tree *t, const char *commit, bool is_review,
@@ -123,7 +114,7 @@ static bool make_and_prepare(struct own_tree *t, const char *commit, bool is_rev
 
 bool task_tree_can_be_made_again(struct own_tree *t)
 {
-    if (GIT(t, "branch", "--show-current") != 0)
+    if (!st_git_do(task_git(t), "branch", "--show-current"))
         return false;
 
     struct st_str line = st_buf_str(&t->caller.out);
@@ -135,6 +126,8 @@ bool task_tree_can_be_made_again(struct own_tree *t)
 static bool update_and_prepare(struct own_tree *t, struct st_buf *advice)
 {
     task_tree_bring_in_target(t);
+    if (st_git_answered(task_git(t)) != ST_OK)
+        return false;
     if (!setup_is_due(t))
         return true;
 
@@ -167,7 +160,7 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
     const char *merged = t->rules->merges_source ? t->rules->from : t->target;
     if (task_tree_is_merging_request(t))
         merged = "what people have pushed to the pull request";
-    if (GIT(t, "diff", "--name-only", "--diff-filter=U") != 0)
+    if (!st_git_do(task_git(t), "diff", "--name-only", "--diff-filter=U"))
         return false;
 
     if (t->caller.out.n == 0)
@@ -184,14 +177,14 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
 }
 
 /* A stash or a picked commit leaves its conflicts without MERGE_HEAD. Keeps the caller's last error. */
-static bool has_unfinished_merge(const struct own_tree *t)
+static bool has_unfinished_merge(struct own_tree *t)
 {
     if (task_tree_is_merging(t))
         return true;
 
-    ST_AUTO(tree_caller_release) struct tree_caller caller = {.environment = t->caller.environment};
+    ST_AUTO(st_buf_release) struct st_buf unmerged = st_buf_new();
     return !task_tree_is_rebasing(t) &&
-           tree_git(&caller, t->path.text, "ls-files", "--unmerged", NULL) == 0 && caller.out.n > 0;
+           st_git_ask(task_git(t), &unmerged, "ls-files", "--unmerged") && unmerged.n > 0;
 }
 
 static enum tree_edits make_way_for_dependencies(struct own_tree *t, struct st_buf *advice)
@@ -234,9 +227,8 @@ static bool update_beneath_edits(struct own_tree *t, struct st_buf *advice)
 
 static void note_sent_back(struct own_tree *t)
 {
-    if (st_exists(task_tree_file(t, ST_TREE_AS_ONE).text) && GIT(t, "rev-parse", "HEAD") == 0)
-        (void)snprintf(t->sent_back, sizeof t->sent_back, "%.*s",
-                       (int)strcspn(t->caller.out.p, "\n"), t->caller.out.p);
+    if (st_exists(task_tree_file(t, ST_TREE_AS_ONE).text))
+        (void)st_git_resolve(task_git(t), "HEAD", t->sent_back);
 }
 
 bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice)

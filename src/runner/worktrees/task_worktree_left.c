@@ -10,8 +10,6 @@
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 
-#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
-
 /* No line of a patch begins like this. */
 #define MERGE_MARK "merge "
 
@@ -46,10 +44,12 @@ static const char *make_branch(struct own_tree *t, const char *commit)
 {
     const char *branch = host_format(t->h, "strata/left-%s-%.12s", t->task, commit);
     if (!task_tree_is_confined(t))
-        return GIT(t, "branch", "--force", "--no-track", branch, commit) == 0 ? branch : NULL;
+        return st_git_do(task_git(t), "branch", "--force", "--no-track", branch, commit) ? branch
+                                                                                         : NULL;
 
     const char *ref = host_format(t->h, "refs/heads/%s", branch);
-    bool is_made = GIT(t, "update-ref", ref, commit) == 0 && task_tree_fetch_commit(t, commit, ref);
+    bool is_made =
+        st_git_do(task_git(t), "update-ref", ref, commit) && task_tree_fetch_commit(t, commit, ref);
     return is_made ? branch : NULL;
 }
 
@@ -86,7 +86,7 @@ static bool name_stashes(struct own_tree *t, const struct tree_moves *moves)
 {
     if (!may_have_stash(t))
         return true;
-    if (GIT(t, "stash", "list", "--no-show-signature", "--format=%H %P%n%s") != 0)
+    if (!st_git_do(task_git(t), "stash", "list", "--no-show-signature", "--format=%H %P%n%s"))
         return false;
 
     bool are_named = true;
@@ -179,15 +179,16 @@ static const char *list_left(struct own_tree *t, const struct tree_moves *moves,
     out_need_memory(!input.failed);
 
     t->caller.input = st_buf_str(&input);
-    return GIT(t, "rev-list", "--ignore-missing", "--stdin") == 0 ? kept_output(t) : NULL;
+    return st_git_do(task_git(t), "rev-list", "--ignore-missing", "--stdin") ? kept_output(t)
+                                                                             : NULL;
 }
 
 /* Git would delete a commit that no branch has. So it gets one, if the agent has only switched away from
  * it. "": it was thrown away. NULL: Git has failed. */
 static const char *branch_of(struct own_tree *t, const char *commit, const char *switched_from)
 {
-    if (GIT(t, "for-each-ref", "--format=%(refname:lstrip=2)", "--contains", commit,
-            "refs/heads") != 0)
+    if (!st_git_do(task_git(t), "for-each-ref", "--format=%(refname:lstrip=2)", "--contains",
+                   commit, "refs/heads"))
         return NULL;
     if (t->caller.out.n == 0 && strstr(switched_from, commit) == NULL)
         return "";
@@ -250,9 +251,10 @@ static const char *list_dropped_merges(struct own_tree *t, const struct tree_mov
     out_need_memory(!input.failed);
 
     t->caller.input = st_buf_str(&input);
-    int status = GIT(t, "log", "--merges", "--cc", "--no-show-signature", "--no-color",
-                     "--format=%n" MERGE_MARK "%H", "--ignore-missing", "--stdin");
-    return status == 0 ? kept_output(t) : NULL;
+    bool is_listed =
+        st_git_do(task_git(t), "log", "--merges", "--cc", "--no-show-signature", "--no-color",
+                  "--format=%n" MERGE_MARK "%H", "--ignore-missing", "--stdin");
+    return is_listed ? kept_output(t) : NULL;
 }
 
 /* An agent may commit its edits together with a merge. A rebase drops that commit without a word. */
@@ -294,7 +296,7 @@ bool task_tree_name_left_work(struct own_tree *t, const char *handed_in)
 bool task_tree_has_work_of_branch(struct own_tree *t)
 {
     const char *branch = host_format(t->h, "refs/heads/%s", t->branch);
-    if (task_tree_is_on_own_branch(t) || GIT(t, "merge-base", "--is-ancestor", branch, "HEAD") == 0)
+    if (task_tree_is_on_own_branch(t) || st_git_is_ancestor(task_git(t), branch, "HEAD"))
         return true;
 
     ST_AUTO(tree_moves_release) struct tree_moves moves = {0};
@@ -309,7 +311,7 @@ bool task_tree_has_work_of_branch(struct own_tree *t)
         const char *commit = moves.list[i].commit;
         bool is_left = tree_move_makes_commit(&moves.list[i]) && strstr(left, commit) != NULL;
         bool is_given_up = is_replaced(&moves, i) || way_out(&moves, i) == ST_GIT_MOVE_RESETS;
-        if (is_left && !is_given_up && GIT(t, "merge-base", "--is-ancestor", commit, branch) == 0)
+        if (is_left && !is_given_up && st_git_is_ancestor(task_git(t), commit, branch))
             return tree_call_fail(&t->caller,
                                   "the branch %s has commits that the work tree lacks: merge it, "
                                   "or discard them with `git branch -D %s`",
@@ -336,7 +338,7 @@ void task_tree_abort_rebase(struct own_tree *t, struct st_buf *advice)
 
     const char *text = host_format(
         t->h, "task %s has left work of an unfinished rebase on the branch %s", t->task, branch);
-    if (task_tree_name_place(t, text) && GIT(t, "rebase", "--abort") == 0)
+    if (task_tree_name_place(t, text) && st_git_do(task_git(t), "rebase", "--abort"))
         st_buf_printf(advice,
                       "An unfinished rebase in this work tree was aborted. The edits and commits "
                       "that were made during it are on the branch %s. Take from there what the "
@@ -348,7 +350,7 @@ void task_tree_abort_rebase(struct own_tree *t, struct st_buf *advice)
 static bool is_untouched_merge(struct own_tree *t, const char *snapshot)
 {
     return task_tree_is_merging(t) &&
-           GIT(t, "diff-tree", "--quiet", "-r", "AUTO_MERGE", snapshot, "--") == 0;
+           st_git_do(task_git(t), "diff-tree", "--quiet", "-r", "AUTO_MERGE", snapshot, "--");
 }
 
 static bool keep_work_of_merge(struct own_tree *t, const char *snapshot, struct st_buf *advice)
@@ -379,5 +381,5 @@ bool task_tree_abort_merge(struct own_tree *t, struct st_buf *advice)
     if (!is_untouched_merge(t, snapshot) && !keep_work_of_merge(t, snapshot, advice))
         return false;
 
-    return GIT(t, "reset", "--quiet", "--hard") == 0;
+    return st_git_do(task_git(t), "reset", "--quiet", "--hard");
 }

@@ -30,9 +30,9 @@ static const char *take_text(struct tree_moves *moves, struct st_str *rest, char
 
 bool tree_moves_add(struct own_tree *t, const char *head, struct tree_moves *moves)
 {
-    if (tree_git(&t->caller, t->path.text, "log", "--walk-reflogs", "--no-show-signature",
-                 MOVE_FORMAT, head, "--", NULL) != 0)
-        return false;
+    if (!st_git_do(task_git(t), "log", "--walk-reflogs", "--no-show-signature", MOVE_FORMAT, head,
+                   "--"))
+        return st_git_no_answer(task_git(t), head);
 
     for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
         out_need_memory(

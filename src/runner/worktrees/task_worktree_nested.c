@@ -12,8 +12,7 @@
 
 static bool is_submodule(struct own_tree *t, const char *path)
 {
-    return tree_git(&t->caller, t->path.text, "--literal-pathspecs", "submodule", "status", "--",
-                    path, NULL) == 0;
+    return st_git_do(task_git(t), "--literal-pathspecs", "submodule", "status", "--", path);
 }
 
 static bool has_unpushed_commit(struct own_tree *t, const char *path)
@@ -22,27 +21,26 @@ static bool has_unpushed_commit(struct own_tree *t, const char *path)
     if (!st_exists(st_path_in(dir.text, ".git").text))
         return false;
 
-    int status =
-        tree_git(&t->caller, dir.text, "rev-list", "-1", "HEAD", "--not", "--remotes", NULL);
-    return status != 0 || t->caller.out.n > 0;
+    bool is_listed = st_git_do(tree_git_in(&t->caller, dir.text), "rev-list", "-1", "HEAD", "--not",
+                               "--remotes");
+    return !is_listed || t->caller.out.n > 0;
 }
 
 /* Leaves a line "COMMIT PATH" in t->caller.out for each submodule that is checked out. */
 static bool list_submodules(struct own_tree *t)
 {
     return st_exists(task_tree_file(t, "/.gitmodules").text) &&
-           tree_git(&t->caller, t->path.text, "submodule", "--quiet", "foreach",
-                    "printf '%s %s\\n' \"$(git rev-parse HEAD)\" \"$sm_path\"", NULL) == 0;
+           st_git_do(task_git(t), "submodule", "--quiet", "foreach",
+                     "printf '%s %s\\n' \"$(git rev-parse HEAD)\" \"$sm_path\"");
 }
 
 void task_tree_follow_submodules(struct own_tree *t)
 {
     /* Without a path, Git would also clone those that only the person's tree has checked out. */
     if (st_exists(task_tree_file(t, "/.gitmodules").text))
-        (void)tree_git(&t->caller, t->path.text, "submodule", "--quiet", "foreach",
-                       "git -C \"$toplevel\" --literal-pathspecs submodule --quiet update "
-                       "--checkout --recursive -- \"$sm_path\" || :",
-                       NULL);
+        (void)st_git_do(task_git(t), "submodule", "--quiet", "foreach",
+                        "git -C \"$toplevel\" --literal-pathspecs submodule --quiet update "
+                        "--checkout --recursive -- \"$sm_path\" || :");
 }
 
 void task_tree_note_submodules(struct own_tree *t)
@@ -107,7 +105,7 @@ bool task_tree_check_links(struct own_tree *t, struct st_str raw_diff)
 
 bool task_tree_holds_no_repository(struct own_tree *t)
 {
-    if (tree_git(&t->caller, t->path.text, "ls-files", "--stage", "-z", NULL) != 0)
+    if (!st_git_do(task_git(t), "ls-files", "--stage", "-z"))
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf entries = {.alloc = st_alloc_libc()};

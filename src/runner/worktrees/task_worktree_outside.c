@@ -12,8 +12,6 @@
 
 #include <stdlib.h>
 
-#define GIT(t, ...) tree_git(&(t)->caller, (t)->trees->root, __VA_ARGS__, NULL)
-
 #define NS_PER_SECOND 1000000000
 
 static const char *text_of(struct own_tree *t, struct st_str text)
@@ -80,14 +78,14 @@ void task_tree_read_added_moves(struct own_tree *t, struct tree_moves *moves)
 
 static bool has_own_work(struct own_tree *t, const char *head, const char *path)
 {
-    if (GIT(t, "merge-base", "--is-ancestor", head, t->start) == 1)
+    if (st_git_is_unmerged(task_root_git(t), head, t->start))
         return true;
 
-    struct st_git git = tree_git_in(&t->caller, path);
+    struct st_git *git = tree_git_in(&t->caller, path);
     struct st_git_changes_query query = {.whole_folders = true};
     ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
     struct st_git_change first;
-    return st_git_changes_read(&git, &query, &changes) == ST_OK &&
+    return st_git_changes_read(git, &query, &changes) == ST_OK &&
            st_git_changes_next(&changes, &first);
 }
 
@@ -146,11 +144,6 @@ static bool is_reset_of_person(struct own_tree *t, const struct target_move *mov
     return is_found;
 }
 
-static bool is_ancestor(struct own_tree *t, const char *older, const char *newer)
-{
-    return GIT(t, "merge-base", "--is-ancestor", older, newer) == 0;
-}
-
 /* A fetch shows what another machine has done. A move that also brings commits is of their author. */
 static bool may_be_agents_reset(struct own_tree *t, const struct target_move *move,
                                 const json_t *own_commits)
@@ -160,18 +153,19 @@ static bool may_be_agents_reset(struct own_tree *t, const struct target_move *mo
         if (st_text_starts(st_str_of(move->message), harmless[i]))
             return false;
 
-    if (is_ancestor(t, move->from, move->to))
+    if (st_git_is_ancestor(task_root_git(t), move->from, move->to))
         return false;
     for (size_t i = 0; i < json_array_size(own_commits); i++)
         if (strstr(json_string_value(json_array_get(own_commits, i)), move->to) != NULL)
             return true;
-    return is_ancestor(t, move->to, move->from) && !is_reset_of_person(t, move);
+    return st_git_is_ancestor(task_root_git(t), move->to, move->from) &&
+           !is_reset_of_person(t, move);
 }
 
 static bool add_lost(struct own_tree *t, const struct target_move *move, struct tree_bypass *b)
 {
-    if (GIT(t, "log", "--no-show-signature", "--format=" STRATA_BYPASS_LOST "%H %s", move->from,
-            "--not", b->tip, "--") != 0)
+    if (!st_git_do(task_root_git(t), "log", "--no-show-signature",
+                   "--format=" STRATA_BYPASS_LOST "%H %s", move->from, "--not", b->tip, "--"))
         return false;
 
     for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
@@ -205,8 +199,8 @@ bool task_tree_find_lost(struct own_tree *t, struct tree_bypass *b)
     struct st_pathname reflog = st_path_in(task_tree_common_dir(t).text, "logs/%s", t->start);
     if (st_exists(reflog.text) && st_file_mtime_ns(reflog.text) < watch_began_ns(t))
         return true;
-    if (GIT(t, "log", "--walk-reflogs", "--no-show-signature", "--date=unix", "--max-count=1000",
-            "--format=%H %gd %gs", t->start, "--") != 0)
+    if (!st_git_do(task_root_git(t), "log", "--walk-reflogs", "--no-show-signature", "--date=unix",
+                   "--max-count=1000", "--format=%H %gd %gs", t->start, "--"))
         return false;
 
     struct st_str rest = st_str_of(text_of(t, st_buf_str(&t->caller.out)));

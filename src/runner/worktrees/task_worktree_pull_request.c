@@ -9,8 +9,6 @@
 
 #include <stdlib.h>
 
-#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
-
 #define BRANCH_PREFIX "strata/"
 
 struct request_branch {
@@ -33,25 +31,27 @@ static bool find_branch(struct own_tree *t, bool fetches, struct request_branch 
         strncmp(record->branch, BRANCH_PREFIX, strlen(BRANCH_PREFIX)) != 0)
         return false;
 
-    struct st_git git = tree_git_in(&t->caller, t->trees->root);
+    struct st_git *git = task_root_git(t);
     struct st_git_target place;
     (void)snprintf(b->name, sizeof b->name, "%s/%s", t->place.remote, record->branch);
-    if (st_git_target_find(&git, b->name, &place) != ST_OK)
+    if (st_git_target_find(git, b->name, &place) != ST_OK)
         return false;
 
     if (fetches)
-        (void)st_git_target_fetch(&git, &place);
-    const char *const args[] = {"rev-parse", "--verify", "--quiet", place.ref, NULL};
-    return st_git_line(&git, args, b->head, sizeof b->head) == ST_OK;
+        (void)st_git_target_fetch(git, &place);
+    return st_git_resolve(git, place.ref, b->head);
 }
 
-/* The commits of the branch that are neither the lander's nor in `other`. 0 also if Git fails. */
+/* The commits of the branch that are neither the lander's nor in `other`. 0 also if one is missing. */
 static unsigned long count_others(struct own_tree *t, const struct request_branch *b,
                                   const char *other)
 {
-    if (GIT(t, "rev-list", "--count", b->head, "--not", b->record.own, t->start, other, "--") != 0)
-        return 0;
-    return strtoul(t->caller.out.p, NULL, 10);
+    if (st_git_do(task_git(t), "rev-list", "--count", b->head, "--not", b->record.own, t->start,
+                  other, "--"))
+        return strtoul(t->caller.out.p, NULL, 10);
+
+    st_git_no_answer(task_git(t), b->head, b->record.own, t->start, other);
+    return 0;
 }
 
 bool task_tree_has_commits_of_people(struct own_tree *t)
@@ -72,9 +72,9 @@ bool task_tree_is_merging_request(struct own_tree *t)
 static bool make_merge(struct own_tree *t, const struct request_branch *b, const char *message,
                        char commit[ST_OBJECT_ID_SIZE])
 {
-    bool has_all_work = task_tree_is_ancestor(t, "HEAD", b->record.work) &&
-                        task_tree_is_ancestor(t, b->record.own, b->head) &&
-                        !task_tree_is_ancestor(t, "HEAD", b->head);
+    bool has_all_work = st_git_is_ancestor(task_git(t), "HEAD", b->record.work) &&
+                        st_git_is_ancestor(task_git(t), b->record.own, b->head) &&
+                        !st_git_is_ancestor(task_git(t), "HEAD", b->head);
     if (!has_all_work)
         return false;
 
@@ -82,8 +82,8 @@ static bool make_merge(struct own_tree *t, const struct request_branch *b, const
     (void)snprintf(files, sizeof files, "%s^{tree}", b->head);
     const char *const args[] = {"commit-tree", "--no-gpg-sign", "-m",  message, "-p", "HEAD",
                                 "-p",          b->head,         files, NULL};
-    struct st_git git = tree_git_in(&t->caller, t->path.text);
-    return st_git_make(&git, (struct st_git_call){.args = args}, commit) == ST_OK;
+    struct st_git *git = task_git(t);
+    return st_git_make(git, (struct st_git_call){.args = args}, commit) == ST_OK;
 }
 
 void task_tree_merge_request(struct own_tree *t)
@@ -98,7 +98,7 @@ void task_tree_merge_request(struct own_tree *t)
     const char *other = make_merge(t, &b, message, made) ? made : b.head;
 
     /* Only Strata's own files have changed. */
-    (void)GIT(t, "reset", "--quiet", "--hard");
-    (void)GIT(t, "merge", "--quiet", "--no-edit", "--ff", "-m", message, other);
+    (void)st_git_do(task_git(t), "reset", "--quiet", "--hard");
+    (void)st_git_do(task_git(t), "merge", "--quiet", "--no-edit", "--ff", "-m", message, other);
     task_tree_follow_submodules(t);
 }

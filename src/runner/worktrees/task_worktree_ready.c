@@ -18,10 +18,10 @@
 /* Appends what Git ignores in the tree, each entry with a NUL behind it. */
 static bool list_ignored(struct own_tree *t, struct st_buf *entries)
 {
-    struct st_git git = tree_git_in(&t->caller, t->path.text);
+    struct st_git *git = task_git(t);
     struct st_git_changes_query query = {.with_ignored = true};
     ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
-    if (st_git_changes_read(&git, &query, &changes) != ST_OK)
+    if (st_git_changes_read(git, &query, &changes) != ST_OK)
         return tree_git_failed(&t->caller);
 
     for (struct st_git_change change; st_git_changes_next(&changes, &change);)
@@ -83,7 +83,7 @@ static bool add_included(struct own_tree *t, const struct earlier_files *earlier
     if (json_object_size(names) == 0)
         return true;
 
-    if (tree_git(&t->caller, t->path.text, "ls-tree", "-rz", "--name-only", t->start, NULL) != 0)
+    if (!st_git_do(task_git(t), "ls-tree", "-rz", "--name-only", t->start))
         return false;
     for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;)
         (void)json_object_del(names, st_take_until(&rest, '\0').p);

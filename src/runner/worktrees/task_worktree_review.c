@@ -10,14 +10,12 @@
 
 #include <stdlib.h>
 
-#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
-
 bool task_tree_note_review(struct own_tree *t)
 {
     struct st_pathname note = task_tree_file(t, TREE_REVIEWED);
     if (st_exists(note.text))
         return true;
-    if (GIT(t, "rev-parse", "HEAD") != 0)
+    if (!st_git_do(task_git(t), "rev-parse", "HEAD"))
         return false;
 
     /* Without the note, as on a full disk, the review still works. */
@@ -27,8 +25,9 @@ bool task_tree_note_review(struct own_tree *t)
 
 static bool is_as_reviewed(struct own_tree *t, const char *reviewed)
 {
-    return task_tree_is_clean(t) && GIT(t, "rev-parse", "HEAD") == 0 &&
-           strncmp(t->caller.out.p, reviewed, strlen(reviewed)) == 0;
+    char head[ST_OBJECT_ID_SIZE];
+    return task_tree_is_clean(t) && st_git_resolve(task_git(t), "HEAD", head) &&
+           strcmp(head, reviewed) == 0;
 }
 
 static bool put_aside(struct own_tree *t, const char *reviewed, struct st_buf *advice)
@@ -49,8 +48,8 @@ static bool put_aside(struct own_tree *t, const char *reviewed, struct st_buf *a
                   branch);
 
     /* A reset removes only files that the index has. */
-    return GIT(t, "read-tree", "--reset", commit) == 0 &&
-           GIT(t, "reset", "--quiet", "--hard", reviewed) == 0;
+    return st_git_do(task_git(t), "read-tree", "--reset", commit) &&
+           st_git_do(task_git(t), "reset", "--quiet", "--hard", reviewed);
 }
 
 bool task_tree_undo_review(struct own_tree *t, struct st_buf *advice)

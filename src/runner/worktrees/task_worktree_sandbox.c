@@ -5,8 +5,6 @@
  */
 #include "runner/worktrees/task_worktree.h"
 
-#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
-
 bool task_tree_is_confined(const struct own_tree *t)
 {
     return st_tree_is_confined(t->path.text);
@@ -33,12 +31,7 @@ static bool read_ref(struct own_tree *t, const char *dir, const char *ref,
 {
     if (st_git_ref_read(st_path_in(dir, ".git").text, ref, id))
         return true;
-    if (tree_git(&t->caller, dir, "rev-parse", "--verify", "--quiet", ref, NULL) != 0)
-        return false;
-
-    const char *line = t->caller.out.p;
-    (void)snprintf(id, ST_OBJECT_ID_SIZE, "%.*s", (int)strcspn(line, "\n"), line);
-    return st_object_id_valid(id) || tree_call_fail(&t->caller, "%s is damaged in %s", ref, dir);
+    return st_git_resolve(tree_git_in(&t->caller, dir), ref, id) || tree_git_failed(&t->caller);
 }
 
 bool task_tree_make_confined(struct own_tree *t, const char *start, bool is_detached)
@@ -56,7 +49,7 @@ bool task_tree_make_confined(struct own_tree *t, const char *start, bool is_deta
     struct confinement c = confinement_of(t);
     struct st_pathname branch = branch_of(t);
     return tree_confined_make(&c, is_detached ? NULL : branch.text, id) &&
-           GIT(t, "checkout", "--quiet", "--force") == 0;
+           st_git_do(task_git(t), "checkout", "--quiet", "--force");
 }
 
 bool task_tree_confine(struct own_tree *t)
@@ -92,7 +85,7 @@ bool task_tree_copy_target(struct own_tree *t)
     char copy[ST_OBJECT_ID_SIZE];
     bool is_current =
         st_git_ref_read(task_tree_common_dir(t).text, t->start, copy) && strcmp(copy, tip) == 0;
-    return is_current || GIT(t, "update-ref", t->start, tip) == 0;
+    return is_current || st_git_do(task_git(t), "update-ref", t->start, tip);
 }
 
 bool task_tree_fetch_commit(struct own_tree *t, const char *commit, const char *ref)
@@ -110,7 +103,7 @@ bool task_tree_fetch_branch(struct own_tree *t)
     struct st_pathname branch = branch_of(t);
     if (!task_tree_is_confined(t) || !task_tree_is_ready(t) ||
         !read_ref(t, t->path.text, branch.text, commit))
-        return true;
+        return st_git_answered(task_git(t)) == ST_OK;
 
     bool is_current =
         st_file_has_line(st_path_in(t->trees->root, ".git/%s", branch.text).text, commit);

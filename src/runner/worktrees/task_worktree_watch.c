@@ -11,8 +11,6 @@
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 
-#define GIT(t, ...) tree_git(&(t)->caller, (t)->trees->root, __VA_ARGS__, NULL)
-
 #define ARRIVAL_FORMAT "--format=%H %P%n" ST_GIT_IDENTITY_FORMAT "%n%s"
 #define RAW_CHANGE     "--raw", "--no-abbrev", "--no-renames", "--no-color"
 
@@ -35,13 +33,8 @@ static void copy_id(char id[ST_OBJECT_ID_SIZE], struct st_str text)
 /* Git's files answer in the usual case, without a process. */
 static bool read_tip(struct own_tree *t, char tip[ST_OBJECT_ID_SIZE])
 {
-    if (st_git_ref_read(task_tree_common_dir(t).text, t->start, tip))
-        return true;
-
-    if (GIT(t, "rev-parse", "--verify", "--quiet", t->start) != 0)
-        return false;
-    copy_id(tip, (struct st_str){t->caller.out.p, strcspn(t->caller.out.p, "\n")});
-    return true;
+    return st_git_ref_read(task_tree_common_dir(t).text, t->start, tip) ||
+           st_git_resolve(task_root_git(t), t->start, tip);
 }
 
 bool task_tree_is_watched(const struct own_tree *t)
@@ -116,15 +109,17 @@ static bool find_squashes(struct own_tree *t, const struct tree_bypass *b,
     /* That fails if the two have no commit in common. Then the branch has no change to compare. */
     char range[2 * ST_OBJECT_ID_SIZE + 3];
     (void)snprintf(range, sizeof range, "%s...%s", b->tip, moves->list[0].commit);
-    int status = GIT(t, "diff", RAW_CHANGE, range, "--");
-    if (status != 0 || t->caller.out.n == 0)
-        return status >= 0;
+    char fork[ST_OBJECT_ID_SIZE];
+    if (!st_git_do(task_root_git(t), "diff", RAW_CHANGE, range, "--"))
+        return !st_git_merge_base(task_root_git(t), b->tip, moves->list[0].commit, fork);
+    if (t->caller.out.n == 0)
+        return true;
 
     ST_AUTO(st_buf_release) struct st_buf change = {.alloc = st_alloc_libc()};
     st_buf_printf(&change, "\n%s", t->caller.out.p);
     out_need_memory(!change.failed);
-    if (GIT(t, "log", "--no-show-signature", "--no-merges", "--format=%x00%H", RAW_CHANGE,
-            "--ignore-missing", b->tip, "--not", b->since, "--") != 0)
+    if (!st_git_do(task_root_git(t), "log", "--no-show-signature", "--no-merges", "--format=%x00%H",
+                   RAW_CHANGE, "--ignore-missing", b->tip, "--not", b->since, "--"))
         return false;
 
     /* Each commit has a NUL, a line with its hash, an empty line, and its change. */
@@ -161,10 +156,10 @@ static bool find_replaced(struct own_tree *t, const struct tree_bypass *b,
                           struct arrival_marks *marks)
 {
     struct st_pathname common = task_tree_common_dir(t);
-    struct st_git git = tree_git_in(&t->caller, t->trees->root);
+    struct st_git *git = task_root_git(t);
     struct st_git_work_query query = {.common_dir = common.text, .tip = b->tip, .ref = t->start};
     ST_AUTO(st_buf_release) struct st_buf former = {.alloc = st_alloc_libc()};
-    if (st_git_former_commits(&git, &query, &former) != ST_OK)
+    if (st_git_former_commits(git, &query, &former) != ST_OK)
         return false;
 
     for (struct st_str rest = st_buf_str(&former); rest.n > 0;) {
@@ -243,12 +238,12 @@ static void note_result_without_step(struct own_tree *t, const struct tree_bypas
     char result[ST_OBJECT_ID_SIZE];
     copy_id(commit, st_str_of(d.commit));
     struct st_pathname common = task_tree_common_dir(t);
-    struct st_git git = tree_git_in(&t->caller, t->trees->root);
+    struct st_git *git = task_root_git(t);
     struct st_git_work_query query = {
         .common_dir = common.text, .commit = commit, .tip = b->tip, .ref = t->start};
 
     bool is_rewritten =
-        st_git_work_landed_as(&git, &query, result) == ST_OK && strcmp(result, commit) != 0;
+        st_git_work_landed_as(git, &query, result) == ST_OK && strcmp(result, commit) != 0;
     if (is_rewritten && json_object_get(bases, result) == NULL)
         out_need_memory(json_object_set_new(bases, result, json_string(b->since)) == 0);
 }
@@ -275,8 +270,8 @@ static bool find_landed(struct own_tree *t, const struct tree_bypass *b, const c
 
     for (void *at = json_object_iter(bases); at != NULL; at = json_object_iter_next(bases, at)) {
         const char *base = json_string_value(json_object_iter_value(at));
-        if (GIT(t, "rev-list", "--ignore-missing", json_object_iter_key(at), "--not", base, "--") !=
-            0)
+        if (!st_git_do(task_root_git(t), "rev-list", "--ignore-missing", json_object_iter_key(at),
+                       "--not", base, "--"))
             return false;
 
         for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;)
@@ -303,8 +298,8 @@ static bool find_own(struct own_tree *t, struct tree_bypass *b)
     marks.has_request = has_request(t);
     task_tree_read_added_moves(t, &marks.added);
     if (!task_tree_read_moves(t, &marks.own) || !find_squashes(t, b, &marks.own, marks.squashes) ||
-        GIT(t, "log", "--no-show-signature", "--topo-order", "--reverse", "--ignore-missing",
-            ARRIVAL_FORMAT, b->tip, "--not", b->since, "--") != 0)
+        !st_git_do(task_root_git(t), "log", "--no-show-signature", "--topo-order", "--reverse",
+                   "--ignore-missing", ARRIVAL_FORMAT, b->tip, "--not", b->since, "--"))
         return false;
 
     /* Usually others have moved the target, and the landers' records need not be read. */
@@ -331,7 +326,7 @@ static bool read_watch(const struct own_tree *t, struct tree_bypass *b)
     return st_object_id_valid(b->since) && b->agent[0] != '\0';
 }
 
-bool task_tree_find_bypass(struct own_tree *t, struct tree_bypass *b)
+static bool find_bypass(struct own_tree *t, struct tree_bypass *b)
 {
     *b = (struct tree_bypass){0};
     if (!task_tree_is_watched(t))
@@ -356,9 +351,15 @@ bool task_tree_find_bypass(struct own_tree *t, struct tree_bypass *b)
 
     task_tree_name_added_trees(t);
     bool is_found = json_array_size(b->commits) > 0;
-    if (!is_found)
+    if (!is_found && st_git_answered(task_git(t)) == ST_OK)
         end_watch(t);
     return is_found;
+}
+
+/* If Git fails, the watch stays for the next look. */
+bool task_tree_find_bypass(struct own_tree *t, struct tree_bypass *b)
+{
+    return tree_git_conclude(&t->caller, find_bypass(t, b));
 }
 
 void tree_bypass_release(struct tree_bypass *b)

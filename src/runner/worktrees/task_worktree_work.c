@@ -9,8 +9,6 @@
 
 #include <stdlib.h>
 
-#define GIT(t, ...) tree_git(&(t)->caller, (t)->path.text, __VA_ARGS__, NULL)
-
 /* A formatter needs two commits: one to change the files, and one to accept them. A second formatter
  * may then change them again. */
 #define COMMIT_ROUNDS_MAX 4
@@ -95,7 +93,8 @@ bool task_tree_submodules_are_unedited(struct own_tree *t)
     if (!st_exists(task_tree_file(t, "/.gitmodules").text))
         return true;
 
-    return GIT(t, "submodule", "--quiet", "foreach", "--recursive", "git diff --quiet HEAD") == 0 ||
+    return st_git_do(task_git(t), "submodule", "--quiet", "foreach", "--recursive",
+                     "git diff --quiet HEAD") ||
            tree_call_fail(&t->caller,
                           "files in a submodule are edited, and such edits cannot land");
 }
@@ -126,13 +125,13 @@ static bool stage_changes(struct own_tree *t, bool *any)
 
     /* Without --sparse, Git refuses a file outside a sparse checkout. */
     t->caller.input = st_buf_str(&added);
-    return GIT(t, "--literal-pathspecs", "add", "--sparse", "--pathspec-from-file=-",
-               "--pathspec-file-nul") == 0;
+    return st_git_do(task_git(t), "--literal-pathspecs", "add", "--sparse",
+                     "--pathspec-from-file=-", "--pathspec-file-nul");
 }
 
 static bool read_staged(struct own_tree *t, char hash[HASH_LINE_SIZE])
 {
-    if (GIT(t, "write-tree") != 0)
+    if (!st_git_do(task_git(t), "write-tree"))
         return false;
 
     (void)snprintf(hash, HASH_LINE_SIZE, "%.*s", (int)strcspn(t->caller.out.p, "\n"),
@@ -149,8 +148,8 @@ bool task_tree_snapshot(struct own_tree *t, const char *message, char commit[ST_
         return false;
 
     out_need_memory(!unstaged.failed);
-    struct st_git git = tree_git_in(&t->caller, t->path.text);
-    return st_git_snapshot_of(&git, st_buf_str(&unstaged), message, commit) == ST_OK ||
+    struct st_git *git = task_git(t);
+    return st_git_snapshot_of(git, st_buf_str(&unstaged), message, commit) == ST_OK ||
            tree_git_failed(&t->caller);
 }
 
@@ -188,15 +187,16 @@ static bool commit_changes(struct own_tree *t, const char *message, const char *
 
         memcpy(tried, staged, sizeof tried);
         t->caller.input = st_str_of(message);
-        int status = GIT(t, "commit", "--quiet", "--allow-empty", "--cleanup=whitespace",
-                         "--file=-", author_option, has_committed ? "--amend" : NULL);
-        if (status < 0)
+        bool is_made =
+            st_git_do(task_git(t), "commit", "--quiet", "--allow-empty", "--cleanup=whitespace",
+                      "--file=-", author_option, has_committed ? "--amend" : NULL);
+        if (t->caller.runner.status < 0)
             return false;
 
-        has_committed |= status == 0;
+        has_committed |= is_made;
         if (has_committed)
             st_file_create(task_tree_file(t, ST_TREE_COMMITTED).text);
-        (void)snprintf(refusal, sizeof refusal, "%s", status != 0 ? t->caller.error : "");
+        (void)snprintf(refusal, sizeof refusal, "%s", is_made ? "" : t->caller.error);
     }
     return refusal[0] == '\0' || fail_by_refusal(t, refusal);
 }
@@ -206,13 +206,11 @@ static bool find_start(struct own_tree *t, const struct st_git_work *work,
                        char start[HASH_LINE_SIZE])
 {
     const char *line = work->left_out_count > 0 ? work->left_out[0] : work->tip_below;
-    if (line[0] == '\0') {
-        if (GIT(t, "merge-base", "HEAD", t->start) != 0)
-            return false;
-        line = t->caller.out.p;
-    }
+    if (line[0] == '\0')
+        return st_git_merge_base(task_git(t), "HEAD", t->start, start) ||
+               tree_git_failed(&t->caller);
 
-    (void)snprintf(start, HASH_LINE_SIZE, "%.*s", (int)strcspn(line, "\n"), line);
+    (void)snprintf(start, HASH_LINE_SIZE, "%s", line);
     return true;
 }
 
@@ -240,13 +238,13 @@ static void add_message(struct st_buf *all, const char *own, struct st_str messa
 /* As with a squash, the commit gets the author of the last commit, and the messages of all. */
 static bool make_one_commit(struct own_tree *t, const char *start, const char *message)
 {
-    if (GIT(t, "log", "-1", "--no-show-signature", "--format=--author=%an <%ae>") != 0)
+    if (!st_git_do(task_git(t), "log", "-1", "--no-show-signature", "--format=--author=%an <%ae>"))
         return false;
     const char *line = t->caller.out.p;
     const char *author = host_format(t->h, "%.*s", (int)strcspn(line, "\n"), line);
 
-    if (GIT(t, "log", "-z", "--reverse", "--no-merges", "--no-show-signature", "--format=%B",
-            "HEAD", "--not", start, "--") != 0)
+    if (!st_git_do(task_git(t), "log", "-z", "--reverse", "--no-merges", "--no-show-signature",
+                   "--format=%B", "HEAD", "--not", start, "--"))
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf all = st_buf_new();
@@ -256,7 +254,8 @@ static bool make_one_commit(struct own_tree *t, const char *start, const char *m
     st_buf_add_char(&all, '\0');
     out_need_memory(!all.failed);
 
-    return GIT(t, "reset", "--quiet", "--soft", start) == 0 && commit_changes(t, all.p, author);
+    return st_git_do(task_git(t), "reset", "--quiet", "--soft", start) &&
+           commit_changes(t, all.p, author);
 }
 
 bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed)
@@ -278,12 +277,12 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
     if (needs_one_commit(t, &work, linear) && !make_one_commit(t, start, message))
         return false;
 
-    struct st_git git = tree_git_in(&t->caller, t->path.text);
-    if (st_git_refuse_included(&git, t->path.text, "HEAD", t->start) != ST_OK)
+    struct st_git *git = task_git(t);
+    if (st_git_refuse_included(git, t->path.text, "HEAD", t->start) != ST_OK)
         return tree_git_failed(&t->caller);
 
-    if (GIT(t, "diff", "--raw", "-z", "--no-renames", "--ignore-submodules=none", start, "HEAD",
-            "--") != 0)
+    if (!st_git_do(task_git(t), "diff", "--raw", "-z", "--no-renames", "--ignore-submodules=none",
+                   start, "HEAD", "--"))
         return false;
 
     /* The merge of a source counts even if each conflict was decided against it. */

@@ -12,8 +12,7 @@
 /* Enough to install the packages of a large project. */
 #define CALL_MS_MAX (30ull * 60 * 1000)
 /* Of a failed program's words, the end has the reason. Bytes. */
-#define WORDS_KEPT   3500
-#define GIT_ARGS_MAX 24
+#define WORDS_KEPT 3500
 
 bool tree_call_fail(struct tree_caller *caller, const char *format, ...)
 {
@@ -86,23 +85,41 @@ int tree_call(struct tree_caller *caller, const char *dir, const char *const *ar
     return conclude(caller, status, streams);
 }
 
-struct st_git tree_git_in(struct tree_caller *caller, const char *dir)
+static void explain(void *caller, const struct st_git_call *call)
+{
+    out_need_memory(!call->out->failed);
+    if (call->status < 0)
+        tree_git_failed(caller);
+    else
+        note_failure(caller, call->status, st_buf_str(call->err->n > 0 ? call->err : call->out));
+}
+
+struct st_git *tree_git_in(struct tree_caller *caller, const char *dir)
 {
     struct st_git git;
     if (caller->git != NULL) {
         git = *caller->git;
         git.fault = &caller->fault;
+        git.outlives_us = false;
         (void)snprintf(git.cwd, sizeof git.cwd, "%s", dir);
-        return git;
+    } else {
+        st_git_init_at(&git, ST_GIT_AS_PERSON, dir, &caller->fault);
+        git.environment = caller->environment;
+        git.local_ms = git.network_ms = CALL_MS_MAX;
+        git.output_max = SIZE_MAX;
+        git.goes_on = caller->goes_on;
+        git.arg = caller->arg;
     }
 
-    st_git_init_at(&git, ST_GIT_AS_PERSON, dir, &caller->fault);
-    git.environment = caller->environment;
-    git.local_ms = git.network_ms = CALL_MS_MAX;
-    git.output_max = SIZE_MAX;
-    git.goes_on = caller->goes_on;
-    git.arg = caller->arg;
-    return git;
+    git.input = caller->input;
+    git.out = &caller->out;
+    git.explain = explain;
+    git.owner = caller;
+    git.unanswered = caller->runner.unanswered;
+    caller->input = (struct st_str){0};
+    caller->out.alloc = st_alloc_libc();
+    caller->runner = git;
+    return &caller->runner;
 }
 
 bool tree_git_failed(struct tree_caller *caller)
@@ -110,25 +127,11 @@ bool tree_git_failed(struct tree_caller *caller)
     return tree_call_fail(caller, "%s", caller->fault.message);
 }
 
-int tree_git(struct tree_caller *caller, const char *dir, ...)
+bool tree_git_conclude(struct tree_caller *caller, bool result)
 {
-    const char *args[GIT_ARGS_MAX];
-    va_list list;
-    va_start(list, dir);
-    for (size_t i = 0;; i++) {
-        ST_ASSERT(i < GIT_ARGS_MAX);
-        args[i] = va_arg(list, const char *);
-        if (args[i] == NULL)
-            break;
-    }
-    va_end(list);
-
-    struct st_buf streams[2] = {{.alloc = st_alloc_libc()}, {.alloc = st_alloc_libc()}};
-    struct st_git git = tree_git_in(caller, dir);
-    struct st_git_call call = {
-        .args = args, .input = caller->input, .out = &streams[0], .err = &streams[1]};
-    bool has_ended = st_git_run(&git, &call) == ST_OK || tree_git_failed(caller);
-    return conclude(caller, has_ended ? call.status : -1, streams);
+    bool is_answered = st_git_answered(&caller->runner) == ST_OK || tree_git_failed(caller);
+    st_git_start_over(&caller->runner);
+    return is_answered && result;
 }
 
 int tree_call_lock(struct tree_caller *caller, const char *path, bool waits)

@@ -16,19 +16,24 @@ struct tree_caller {
     const char *const *environment; /* to add; may be NULL */
     const struct st_git *git; /* how to run Git; NULL: as the person would, with the fields above */
     struct st_str input;      /* of the next call only */
+    struct st_git runner;     /* see tree_git_in() */
+
     /* Of the last call. */
     struct st_buf out;           /* with a NUL behind it */
     struct st_fault fault;       /* see tree_git_in() */
     char error[TREE_ERROR_SIZE]; /* after a failure: the program, and the end of what it said */
 };
 
-/* Each returns the exit status, or -1 if the program did not run to its end. Lists end with NULL. */
+/* Returns the exit status, or -1 if the program did not run to its end. The list ends with NULL. */
 int tree_call(struct tree_caller *caller, const char *dir, const char *const *argv);
-int tree_git(struct tree_caller *caller, const char *dir, ...) __attribute__((sentinel));
 
-/* For the questions of git/. After a failure, call tree_git_failed(), which returns false. */
-struct st_git tree_git_in(struct tree_caller *caller, const char *dir);
+/* Lends the runner, until the next call of this. If st_git_do() fails, it sets caller->error. After any
+ * other function has failed, call tree_git_failed(), which returns false. */
+struct st_git *tree_git_in(struct tree_caller *caller, const char *dir);
 bool tree_git_failed(struct tree_caller *caller);
+/* Ends a piece of work, and starts the runner over. Returns `result`; but if a question is unanswered, it
+ * returns false, and sets caller->error. */
+bool tree_git_conclude(struct tree_caller *caller, bool result) __attribute__((warn_unused_result));
 
 /* Sets caller->error, and returns false. */
 bool tree_call_fail(struct tree_caller *caller, const char *format, ...) OUT_PRINTF(2);

@@ -32,7 +32,7 @@ bool tree_conflicts_save(const struct tree_preparation *p, struct st_buf *names)
 {
     if (!st_exists(st_git_own_file(p->tree, "MERGE_HEAD").text))
         return true;
-    if (tree_git(p->caller, p->tree, "diff", "-z", "--name-only", "--diff-filter=U", NULL) != 0)
+    if (!st_git_do(tree_git_in(p->caller, p->tree), "diff", "-z", "--name-only", "--diff-filter=U"))
         return false;
 
     /* A submodule is a folder, and only a set-up can check it out. */

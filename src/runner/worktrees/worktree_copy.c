@@ -89,8 +89,8 @@ static bool list_included_of(const struct tree_preparation *p, const char *folde
 
     const char *patterns = folder[0] != '\0' ? "--exclude-per-directory=" TREE_INCLUDE_FILE
                                              : "--exclude-from=" TREE_INCLUDE_FILE;
-    if (tree_git(p->caller, dir.text, "ls-files", "-z", "--full-name", "--others", "--ignored",
-                 patterns, NULL) != 0)
+    if (!st_git_do(tree_git_in(p->caller, dir.text), "ls-files", "-z", "--full-name", "--others",
+                   "--ignored", patterns))
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf names = {.alloc = st_alloc_libc()};
@@ -98,10 +98,9 @@ static bool list_included_of(const struct tree_preparation *p, const char *folde
     out_need_memory(!names.failed);
 
     p->caller->input = st_buf_str(&names);
-    int status = tree_git(p->caller, p->root, "--no-literal-pathspecs", "check-ignore", "-z",
-                          "--stdin", NULL);
-    if (status != 0)
-        return status == 1; /* none is ignored */
+    if (!st_git_do(tree_git_in(p->caller, p->root), "--no-literal-pathspecs", "check-ignore", "-z",
+                   "--stdin"))
+        return p->caller->runner.status == 1; /* none is ignored */
 
     st_buf_add_str(included, st_buf_str(&p->caller->out));
     out_need_memory(!included->failed);
@@ -138,9 +137,8 @@ bool tree_copy_included(const struct tree_preparation *p, bool *copied)
  * new tree would run no hook, and Git would not say so. */
 bool tree_copy_hooks(const struct tree_preparation *p, bool *copied)
 {
-    int status = tree_git(p->caller, p->root, "config", "--type=path", "core.hooksPath", NULL);
-    if (status != 0)
-        return status == 1; /* it is not set */
+    if (!st_git_do(tree_git_in(p->caller, p->root), "config", "--type=path", "core.hooksPath"))
+        return p->caller->runner.status == 1; /* it is not set */
 
     char folder[ST_PATH_SIZE];
     const char *value = p->caller->out.p;
@@ -149,8 +147,8 @@ bool tree_copy_hooks(const struct tree_preparation *p, bool *copied)
     if (!is_in_tree || strcmp(folder, ".") == 0)
         return true;
 
-    if (tree_git(p->caller, p->root, "--literal-pathspecs", "ls-files", "-z", "--others", "--",
-                 folder, NULL) != 0)
+    if (!st_git_do(tree_git_in(p->caller, p->root), "--literal-pathspecs", "ls-files", "-z",
+                   "--others", "--", folder))
         return false;
 
     ST_AUTO(st_buf_release) struct st_buf names = {.alloc = st_alloc_libc()};

@@ -34,8 +34,8 @@ static bool add_listed_files(const struct tree_preparation *p, struct st_buf *in
         (void)snprintf(pattern, sizeof pattern, "%.*s", (int)line.n, line.p);
 
         /* A pattern that matches nothing is probably misspelt. To skip the set-up would be a guess. */
-        if (tree_git(p->caller, dir.text, "--no-literal-pathspecs", "ls-files", "-z", "--stage",
-                     "--", pattern, NULL) != 0 ||
+        if (!st_git_do(tree_git_in(p->caller, dir.text), "--no-literal-pathspecs", "ls-files", "-z",
+                       "--stage", "--", pattern) ||
             p->caller->out.n == 0)
             return false;
         st_buf_add_str(inputs, st_buf_str(&p->caller->out));
@@ -48,7 +48,7 @@ static bool add_submodules(const struct tree_preparation *p, struct st_buf *inpu
 {
     if (!st_exists(st_path_in(p->tree, ".gitmodules").text))
         return true;
-    if (tree_git(p->caller, p->tree, "ls-files", "-z", "--stage", NULL) != 0)
+    if (!st_git_do(tree_git_in(p->caller, p->tree), "ls-files", "-z", "--stage"))
         return false;
 
     for (struct st_str rest = st_buf_str(&p->caller->out); rest.n > 0;) {
@@ -130,8 +130,8 @@ static bool run_setup(const struct tree_preparation *p)
 static bool restore_committed_files(const struct tree_preparation *p)
 {
     if (st_exists(st_git_own_file(p->tree, "MERGE_HEAD").text))
-        return tree_git(p->caller, p->tree, "checkout-index", "--all", "--force", NULL) == 0;
-    return tree_git(p->caller, p->tree, "reset", "--quiet", "--hard", NULL) == 0;
+        return st_git_do(tree_git_in(p->caller, p->tree), "checkout-index", "--all", "--force");
+    return st_git_do(tree_git_in(p->caller, p->tree), "reset", "--quiet", "--hard");
 }
 
 enum tree_prepared tree_prepare(const struct tree_preparation *p)
@@ -156,7 +156,8 @@ enum tree_prepared tree_prepare(const struct tree_preparation *p)
         memcpy(failure, p->caller->error, sizeof failure);
 
     if (!restore_committed_files(p) || !tree_conflicts_restore(p, st_buf_str(&conflicts)) ||
-        tree_git(p->caller, p->tree, "ls-files", "-z", "--others", "--exclude-standard", NULL) != 0)
+        !st_git_do(tree_git_in(p->caller, p->tree), "ls-files", "-z", "--others",
+                   "--exclude-standard"))
         return TREE_TROUBLE;
 
     if (failure[0] != '\0') {

@@ -1,32 +1,25 @@
 /* git_call.c - see git_call.h. */
 #include "frontends/cli/common/git_call.h"
 
-#include "base/git/git.h"
 #include "base/util/alloc.h"
 
-#define ARGS_MAX 16
-
-const char *git_call(struct cli *c, ...)
+struct st_git *cli_git(struct cli *c)
 {
-    const char *args[ARGS_MAX];
-    size_t count = 0;
-    va_list list;
-    va_start(list, c);
-    do {
-        ST_ASSERT(count < ARGS_MAX);
-        args[count] = va_arg(list, const char *);
-    } while (args[count++] != NULL);
-    va_end(list);
+    struct st_git *git = st_arena_take(&c->texts, sizeof *git);
+    struct st_fault *fault = st_arena_take(&c->texts, sizeof *fault);
+    out_need_memory(git != NULL && fault != NULL);
 
     /* From a nested repository, that of the workspace around it. init makes a workspace right here. */
     char tree[STRATA_PATH_SIZE];
     bool outer = !cli_is(c, "init") && strata_work_tree(cli_dir(c), tree);
-    struct st_fault fault;
-    struct st_git git;
-    st_git_init_at(&git, ST_GIT_AS_PERSON, outer ? tree : cli_dir(c), &fault);
+    st_git_init_at(git, ST_GIT_AS_PERSON, outer ? tree : cli_dir(c), fault);
+    return git;
+}
 
+const char *cli_git_line(struct cli *c, const char *const *args)
+{
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
-    if (st_git_must(&git, &(struct st_git_call){.args = args, .out = &text}) != ST_OK)
+    if (!st_git_read_args(cli_git(c), &text, args))
         return NULL;
     return cli_format(c, "%.*s", (int)strcspn(text.p, "\n"), text.p);
 }

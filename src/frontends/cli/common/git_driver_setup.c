@@ -30,7 +30,7 @@ static const char end_mark[] = "# strata: end\n";
 static const char *attributes_path(struct cli *c)
 {
     const char *common =
-        git_call(c, "rev-parse", "--path-format=absolute", "--git-common-dir", NULL);
+        cli_git_line(c, ST_GIT_ARGS("rev-parse", "--path-format=absolute", "--git-common-dir"));
     return common != NULL ? cli_format(c, "%s/info/attributes", common) : NULL;
 }
 
@@ -146,8 +146,8 @@ static int add_patterns(struct cli *c, const char *const *patterns, size_t count
     if (check_all(c, patterns, count, &path, &text) != 0 || text == NULL)
         return c->status;
     const char *command = driver_command(c, "");
-    if (git_call(c, "config", "merge.strata.name", "strata: nothing is lost", NULL) == NULL ||
-        git_call(c, "config", "merge.strata.driver", command, NULL) == NULL)
+    if (!st_git_do(cli_git(c), "config", "merge.strata.name", "strata: nothing is lost") ||
+        !st_git_do(cli_git(c), "config", "merge.strata.driver", command))
         return cli_error(c, STRATA_IO, NULL, "--git-merge: cannot change Git's configuration");
     const char *wanted = with_patterns(c, text, "strata", patterns, count);
     return strcmp(text, wanted) == 0 || put_attributes(path, wanted) ? 0
@@ -180,7 +180,8 @@ static const char *first_pattern(struct cli *c)
 
 const char *git_driver_advice(struct cli *c)
 {
-    const char *command = git_call(c, "config", "--local", "--get", "merge.strata.driver", NULL);
+    const char *command =
+        cli_git_line(c, ST_GIT_ARGS("config", "--local", "--get", "merge.strata.driver"));
     const char *pattern = command != NULL ? first_pattern(c) : NULL;
     if (pattern == NULL)
         return NULL;
@@ -223,12 +224,13 @@ int git_driver_remove(struct cli *c, bool *removed)
         good = put_attributes(path, text);
         *removed = good;
     }
-    if (good && git_call(c, "config", "--local", "--get", "merge.strata.driver", NULL) != NULL)
+    struct st_git *git = cli_git(c);
+    if (good && st_git_ask(git, NULL, "config", "--local", "--get", "merge.strata.driver"))
+        *removed = good = st_git_do(git, "config", "--local", "--remove-section", "merge.strata");
+    if (good && st_git_ask(git, NULL, "config", "--local", "--get", ADDITIONS_KEY))
         *removed = good =
-            git_call(c, "config", "--local", "--remove-section", "merge.strata", NULL) != NULL;
-    if (good && git_call(c, "config", "--local", "--get", ADDITIONS_KEY, NULL) != NULL)
-        *removed = good =
-            git_call(c, "config", "--local", "--remove-section", "merge." ADDITIONS, NULL) != NULL;
+            st_git_do(git, "config", "--local", "--remove-section", "merge." ADDITIONS);
+    good = good && st_git_answered(git) == ST_OK;
     return good ? 0 : cli_error(c, STRATA_IO, NULL, "cannot remove the merge driver");
 }
 
@@ -301,7 +303,7 @@ struct shared_files {
 /* If a person has chosen a driver for the file, it stays. */
 static bool has_driver(struct cli *c, const char *top, const char *path)
 {
-    const char *answer = git_call(c, "-C", top, "check-attr", "merge", "--", path, NULL);
+    const char *answer = cli_git_line(c, ST_GIT_ARGS("-C", top, "check-attr", "merge", "--", path));
     return answer == NULL || !out_ends_with(answer, ": unspecified");
 }
 
@@ -349,8 +351,8 @@ bool git_driver_for_landing(struct cli *c, const char *common)
     /* The program may have moved since the last landing. */
     bool good = true;
     if (files.new.count > 0 || files.any_is_there)
-        good = git_program(c) != NULL && git_call(c, "config", ADDITIONS_KEY,
-                                                  driver_command(c, "--additions "), NULL) != NULL;
+        good = git_program(c) != NULL &&
+               st_git_do(cli_git(c), "config", ADDITIONS_KEY, driver_command(c, "--additions "));
     if (good && files.new.count > 0)
         good = put_attributes(path,
                               with_patterns(c, text, ADDITIONS, files.new.list, files.new.count));

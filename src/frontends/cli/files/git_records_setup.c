@@ -40,10 +40,10 @@ static const char *refspec_of(struct cli *c, const char *remote)
     return cli_format(c, "+refs/strata/*:refs/strata-remote/%s/*", remote);
 }
 
-static bool refspec_there(struct cli *c, const char *remote)
+static bool refspec_there(struct cli *c, struct st_git *git, const char *remote)
 {
-    return git_call(c, "config", "--local", "--fixed-value", "--get-all",
-                    cli_format(c, "remote.%s.fetch", remote), refspec_of(c, remote), NULL) != NULL;
+    return st_git_ask(git, NULL, "config", "--local", "--fixed-value", "--get-all",
+                      cli_format(c, "remote.%s.fetch", remote), refspec_of(c, remote));
 }
 
 /* If a remote has no refspec, adding only ours would stop Git from fetching its branches. */
@@ -51,18 +51,20 @@ static int refspec_add(struct cli *c, const char *remote)
 {
     const char *key = cli_format(c, "remote.%s.fetch", remote);
     const char *filter = cli_format(c, "remote.%s.partialclonefilter", remote);
-    if (refspec_there(c, remote))
+    struct st_git *git = cli_git(c);
+    if (refspec_there(c, git, remote))
         return 0;
-    if (git_call(c, "config", "--get", filter, NULL) != NULL)
+    if (st_git_ask(git, NULL, "config", "--get", filter))
         cli_warn(
             c,
             "`git fetch` of a partial clone leaves the records out: they come with `strata sync`");
-    else if (git_call(c, "config", "--local", "--get-all", key, NULL) == NULL)
+    else if (!st_git_ask(git, NULL, "config", "--local", "--get-all", key) &&
+             st_git_answered(git) == ST_OK)
         cli_warn(
             c,
             "`git fetch` has no list of what to get from %s: the records come with `strata sync`",
             remote);
-    else if (git_call(c, "config", "--local", "--add", key, refspec_of(c, remote), NULL) == NULL)
+    else if (!st_git_do(git, "config", "--local", "--add", key, refspec_of(c, remote)))
         return cli_error(c, STRATA_IO, NULL, "--git-records: cannot change Git's configuration");
     return 0;
 }
@@ -70,15 +72,16 @@ static int refspec_add(struct cli *c, const char *remote)
 /* From whatever the remote is called now. */
 static bool refspec_remove(struct cli *c, const char *remote, bool *removed)
 {
-    const char *key, *value = refspec_of(c, remote);
-    while ((key = git_call(c, "config", "--local", "--fixed-value", "--name-only", "--get-regexp",
-                           "^remote\\..*\\.fetch$", value, NULL)) != NULL) {
-        if (git_call(c, "config", "--local", "--fixed-value", "--unset-all", key, value, NULL) ==
-            NULL)
+    const char *value = refspec_of(c, remote);
+    struct st_git *git = cli_git(c);
+    ST_AUTO(st_buf_release) struct st_buf keys = {.alloc = git->alloc};
+    while (st_git_ask(git, &keys, "config", "-z", "--local", "--fixed-value", "--name-only",
+                      "--get-regexp", "^remote\\..*\\.fetch$", value)) {
+        if (!st_git_do(git, "config", "--local", "--fixed-value", "--unset-all", keys.p, value))
             return false;
         *removed = true;
     }
-    return true;
+    return st_git_answered(git) == ST_OK;
 }
 
 /* --- local changes ---------------------------------------------------------------------------- */
@@ -91,12 +94,13 @@ static const char *const stash_keys[] = {"merge.autoStash", "rebase.autoStash"};
 
 static void stash_set(struct cli *c, bool on)
 {
+    struct st_git *git = cli_git(c);
     for (size_t i = 0; i < sizeof stash_keys / sizeof *stash_keys; i++) {
         const char *key = stash_keys[i];
         if (!on)
-            git_call(c, "config", "--local", "--fixed-value", "--unset", key, STASH_VALUE, NULL);
-        else if (git_call(c, "config", "--get", key, NULL) == NULL) /* a person's setting stays */
-            git_call(c, "config", "--local", key, STASH_VALUE, NULL);
+            st_git_do(git, "config", "--local", "--fixed-value", "--unset", key, STASH_VALUE);
+        else if (!st_git_ask(git, NULL, "config", "--get", key)) /* a person's setting stays */
+            st_git_do(git, "config", "--local", key, STASH_VALUE);
     }
 }
 
@@ -104,14 +108,16 @@ static void stash_set(struct cli *c, bool on)
 
 static bool has_own_hooks(struct cli *c)
 {
-    return git_call(c, "config", "--get", "core.hooksPath", NULL) == NULL;
+    struct st_git *git = cli_git(c);
+    return !st_git_ask(git, NULL, "config", "--get", "core.hooksPath") &&
+           st_git_answered(git) == ST_OK;
 }
 
 /* A path from the directory of hooks; NULL if Git fails. */
 static const char *hook_path(struct cli *c, const char *name)
 {
     const char *hooks =
-        git_call(c, "rev-parse", "--path-format=absolute", "--git-path", "hooks", NULL);
+        cli_git_line(c, ST_GIT_ARGS("rev-parse", "--path-format=absolute", "--git-path", "hooks"));
     return hooks != NULL ? cli_format(c, "%s/%s", hooks, name) : NULL;
 }
 
@@ -218,7 +224,7 @@ bool git_records_ask(const char *remote)
 
 int git_records_add(struct cli *c, const char *remote)
 {
-    if (git_call(c, "remote", "get-url", "--", remote, NULL) == NULL)
+    if (!st_git_do(cli_git(c), "remote", "get-url", "--", remote))
         return cli_error(c, STRATA_INVALID, "`git remote add` gives an address a name",
                          "--git-records: %s is not a remote of this clone", remote);
     const char *path = remotes_path(c);
@@ -256,7 +262,7 @@ void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what),
 
     char *rest = user_file_read(c, remotes_path(c)), *remote;
     while ((remote = strsep(&rest, "\n")) != NULL)
-        if (remote[0] != '\0' && !refspec_there(c, remote))
+        if (remote[0] != '\0' && !refspec_there(c, cli_git(c), remote))
             tell(arg, cli_format(c,
                                  "`git fetch` does not bring the records of %s any more: `strata "
                                  "sync %s --git-records`",

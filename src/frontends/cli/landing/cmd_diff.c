@@ -75,9 +75,8 @@ static bool read_tree_of_run(struct cli *c, const char *id, strata_range *range)
     bool is_merging = st_exists(st_git_own_file(git.cwd, "MERGE_HEAD").text);
     struct st_git_target target;
     strata_span span = {0};
-    const char *const fork[] = {"merge-base", is_merging ? "MERGE_HEAD" : "HEAD", target.ref, NULL};
     if (st_git_target_find(&git, rule.target, &target) != ST_OK ||
-        st_git_line(&git, fork, span.from, sizeof span.from) != ST_OK ||
+        !st_git_merge_base(&git, is_merging ? "MERGE_HEAD" : "HEAD", target.ref, span.from) ||
         st_git_snapshot(&git, span.to) != ST_OK)
         return false;
 
@@ -364,7 +363,12 @@ static int answer(struct shown_spans *spans)
     struct cli *c = spans->c;
     for (size_t i = 0; i < spans->count; i++) {
         strata_span *span = &spans->list[i];
-        if (st_git_ask(&spans->git, NULL, "rev-list", "--no-walk", span->from, span->to, NULL) != 0)
+        bool has_both =
+            st_git_read(&spans->git, NULL, "rev-list", "--no-walk", span->from, span->to) ||
+            st_git_no_answer(&spans->git, span->from, span->to);
+        if (st_git_answered(&spans->git) != ST_OK)
+            return cli_error(c, STRATA_IO, NULL, "%s", spans->git.fault->message);
+        if (!has_both)
             return cli_error(
                 c, STRATA_NOT_FOUND, "if another machine has them, run `git fetch` first",
                 "this repository lacks the commits %.12s..%.12s", span->from, span->to);

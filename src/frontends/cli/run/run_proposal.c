@@ -24,8 +24,8 @@ static bool has_line(struct project *p, const char *glob, const char *expression
 {
     const char *dir = cli_format(p->c, "%s/%s", p->root, p->folder);
     const char *files = cli_format(p->c, ":(glob)%s", glob);
-    return tree_git(&p->caller, dir, "grep", "-qE", "-e", expression, "HEAD", "--", files, NULL) ==
-           0;
+    return st_git_do(tree_git_in(&p->caller, dir), "grep", "-qE", "-e", expression, "HEAD", "--",
+                     files);
 }
 
 /* Leaves its text in p->caller.out. */
@@ -33,7 +33,7 @@ static bool has_file_in(struct project *p, const char *folder, const char *name)
 {
     const char *slash = folder[0] != '\0' ? "/" : "";
     const char *object = cli_format(p->c, "HEAD:%s%s%s", folder, slash, name);
-    return tree_git(&p->caller, p->root, "cat-file", "blob", object, NULL) == 0;
+    return st_git_do(tree_git_in(&p->caller, p->root), "cat-file", "blob", object);
 }
 
 static bool has_file(struct project *p, const char *name)
@@ -309,7 +309,7 @@ int run_propose_rule(struct cli *c, const struct work_settings *settings)
         return 0;
 
     /* Outside Git, before the first commit and on a detached HEAD, there is no branch to propose. */
-    const char *head = git_call(c, "rev-parse", "--symbolic-full-name", "HEAD", NULL);
+    const char *head = cli_git_line(c, ST_GIT_ARGS("rev-parse", "--symbolic-full-name", "HEAD"));
     if (head == NULL || strncmp(head, "refs/heads/", strlen("refs/heads/")) != 0)
         return 0;
 
