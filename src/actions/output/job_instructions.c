@@ -1,6 +1,7 @@
 /* job_instructions.c - see job_instructions.h. */
 #include "actions/output/job_instructions.h"
 
+#include "actions/output/return_reason.h"
 #include "actions/output/terminal_text.h"
 #include "actions/output/text.h"
 #include "base/util/alloc.h"
@@ -159,37 +160,9 @@ void job_add_rules(struct st_buf *out, const struct st_job_note *job, enum out_i
 
 /* --- advice for other agents ------------------------------------------------------------------ */
 
-/* The lander ends a reason with steps, which begin in one of these ways. */
-static const char *const beginnings_of_steps[] = {
-    "To go on:\n  strata claim ",
-    "\nCommit the work, and run `strata done ",
-    "\nRedo the work on a branch that starts there",
-    ", and run: strata done ",
-};
-
-/* A check's output comes before the steps, and may quote them. */
-static const char *find_last(struct st_str text, const char *wanted)
-{
-    size_t size = strlen(wanted);
-    for (size_t end = text.n; end >= size; end--)
-        if (memcmp(text.p + end - size, wanted, size) == 0)
-            return text.p + end - size;
-    return NULL;
-}
-
-struct st_str job_reason(struct st_str reason)
-{
-    for (size_t i = 0; i < sizeof beginnings_of_steps / sizeof *beginnings_of_steps; i++) {
-        const char *steps = find_last(reason, beginnings_of_steps[i]);
-        if (steps != NULL)
-            return (struct st_str){reason.p, (size_t)(steps - reason.p)};
-    }
-    return reason;
-}
-
 void job_trim_details(strata_task_details *d, char **reason)
 {
-    struct st_str kept = job_reason(st_str_of(d->task.reason));
+    struct st_str kept = return_reason_read(st_str_of(d->task.reason)).cause;
     *reason = strndup(d->task.reason, kept.n);
     out_need_memory(*reason != NULL);
     d->task.reason = *reason;

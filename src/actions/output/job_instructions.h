@@ -35,9 +35,8 @@ void job_add_rules(struct st_buf *out, const struct st_job_note *job, enum out_i
 void job_add_guard(struct st_buf *out, const struct st_job_note *job, enum out_interface interface,
                    const char *key);
 
-/* Why a task came back, without the lander's steps for agents that claim and commit by themselves. */
-struct st_str job_reason(struct st_str reason);
-/* Takes such steps out of a task's details. *reason then has the text of the reason; the caller frees it. */
+/* Takes out of a task's details the steps for agents that claim and commit by themselves.
+ * *reason then has the text of the reason; the caller frees it. */
 void job_trim_details(strata_task_details *d, char **reason);
 
 #endif

@@ -18,6 +18,7 @@ program_sources += files(
   'plan_context.c',
   'prompt.c',
   'pull_request_output.c',
+  'return_reason.c',
   'range_output.c',
   'recurring_output.c',
   'remarks.c',

@@ -9,10 +9,12 @@
 
 #include "actions/output/job_instructions.h"
 #include "actions/output/plan_context.h"
+#include "actions/output/return_reason.h"
 #include "actions/output/task_output.h"
 #include "actions/output/task_past.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
+#include "engine/core/stored_phrases.h"
 
 #include <inttypes.h>
 
@@ -229,22 +231,17 @@ static struct st_str last_reason(const struct brief *b, const strata_task_detail
     if (has_text(d->task.reason) && !b->past.reason_is_old)
         return st_str_of(d->task.reason);
 
-    bool left_to_ask = b->past.has_asked && strcmp(d->left_why, "given back") == 0;
+    bool left_to_ask = b->past.has_asked && strcmp(d->left_why, ST_PHRASE_GIVEN_BACK) == 0;
     return st_str_of(b->past.left_is_old || left_to_ask ? "" : d->left_why);
 }
 
 /* The lander names the task's last output. But that is this attempt's as soon as it begins. */
-static void quote_reason_in_run(struct st_buf *out, struct st_str reason, const char *task)
+static void quote_reason_in_run(struct st_buf *out, struct return_reason reason)
 {
-    char pointer[STRATA_TASK_SIZE + 32];
-    (void)snprintf(pointer, sizeof pointer, "(more: strata output %s", task);
-    const char *found = st_text_find(reason, pointer);
-    size_t cut = found != NULL ? (size_t)(found - reason.p) + strlen(pointer) : reason.n;
-
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    st_buf_add(&text, reason.p, cut);
-    st_buf_add_text(&text, found != NULL ? " --check" : "");
-    st_buf_add(&text, reason.p + cut, reason.n - cut);
+    st_buf_add(&text, reason.cause.p, reason.command_end);
+    st_buf_add_text(&text, reason.command_end > 0 ? " --check" : "");
+    st_buf_add_str(&text, st_text_from(reason.cause, reason.command_end));
     add_quote(out, st_buf_str(&text), STRATA_VALUE_SIZE_MAX);
 }
 
@@ -252,8 +249,9 @@ static void add_why_unfinished(struct st_buf *out, const struct brief *b,
                                const strata_task_details *d)
 {
     struct st_str reason = last_reason(b, d);
+    struct return_reason parts = return_reason_read(reason);
     if (b->request->is_of_run || b->job.has_tree)
-        reason = job_reason(reason);
+        reason = parts.cause;
     if (reason.n == 0 && !b->past.is_rejected && !b->past.has_asked)
         return;
 
@@ -265,7 +263,7 @@ static void add_why_unfinished(struct st_buf *out, const struct brief *b,
                         "An agent stopped to ask a person. The comments have the question, and "
                         "any answer.\n\n");
     if (b->request->is_of_run)
-        quote_reason_in_run(out, reason, d->task.id);
+        quote_reason_in_run(out, parts);
     else
         add_quote(out, reason, STRATA_VALUE_SIZE_MAX);
 }

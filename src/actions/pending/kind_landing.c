@@ -7,6 +7,7 @@
 #include "actions/pending/cases_internal.h"
 #include "base/git/git.h"
 #include "engine/core/own_entities.h"
+#include "engine/core/stored_phrases.h"
 
 /* The subject of a halt is its target. No branch can have this name. */
 #define ONLY_CHECKED "(checks)"
@@ -16,7 +17,7 @@ static bool is_for_lock(const strata_landing_halt *halt)
 {
     struct st_str text = st_str_of(halt->text);
     struct st_str clause = st_take_until(&text, ',');
-    static const char words[] = " holds the lock " ST_LAND_LOCK_PREFIX;
+    static const char words[] = ST_PHRASE_HOLDS_LOCK ST_LAND_LOCK_PREFIX;
     return halt->kind == STRATA_HOLD_CANNOT &&
            memmem(clause.p, clause.n, words, strlen(words)) != NULL;
 }

@@ -1,5 +1,5 @@
 /* kind_task.c - the cases of tasks that have failed for good, or need a review. */
-#include "actions/output/job_instructions.h"
+#include "actions/output/return_reason.h"
 #include "actions/output/task_output.h"
 #include "actions/output/text.h"
 #include "actions/pending/cases_internal.h"
@@ -99,8 +99,9 @@ int task_case_weigh(strata *s, struct found_case *c)
  * steps that are meant for an agent. */
 static void show_reason(struct found_case *c, const char *reason)
 {
-    struct st_str details = job_reason(st_str_of(reason));
-    if (details.n == strlen(reason)) {
+    struct return_reason parts = return_reason_read(st_str_of(reason));
+    struct st_str details = parts.cause;
+    if (!parts.has_steps) {
         case_show(c, "reason", reason);
         return;
     }

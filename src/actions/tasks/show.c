@@ -10,6 +10,7 @@
 #include "actions/output/landing_output.h"
 #include "actions/output/range_output.h"
 #include "actions/output/recurring_output.h"
+#include "actions/output/return_reason.h"
 #include "actions/output/task_story.h"
 #include "actions/tasks/job_limits.h"
 #include "engine/causal/occurrence.h"
@@ -171,7 +172,7 @@ static int visit_event(void *arg, const strata_event *e)
     const struct history_visit *history = arg;
     strata_event shown = *e;
     if (history->is_for_job && strcmp(e->attribute, "reason") == 0)
-        shown.value_size = job_reason((struct st_str){e->value, e->value_size}).n;
+        shown.value_size = return_reason_read((struct st_str){e->value, e->value_size}).cause.n;
     return history->visit(history->arg, &shown);
 }
 

@@ -354,7 +354,7 @@ enum st_code st_git_night_ensure(struct st_git *g, struct st_git_night *night)
         return code;
 
     code = st_git_target_fetch(g, &night->target);
-    if (code != ST_OK && strstr(g->fault->message, ST_GIT_NO_REMOTE_REF) != NULL)
+    if (code != ST_OK && g->lacks_remote_ref)
         code = create(g, night);
     if (code != ST_OK)
         return code;

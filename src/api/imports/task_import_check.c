@@ -1,5 +1,6 @@
 /* task_import_check.c - refuses bad items and cycles, before an import writes anything. */
 #include "api/imports/task_import.h"
+#include "engine/core/stored_phrases.h"
 
 #include <stdio.h>
 
@@ -28,7 +29,7 @@ int st_import_check_item(strata *s, const strata_task_item *t)
             code = st_lib_name(s, "dependency", t->links[i].key);
         if (code == STRATA_OK && strcmp(t->links[i].key, t->key) == 0 &&
             strcmp(t->links[i].kind, "depends") == 0)
-            code = st_lib_fail(s, ST_CONFLICT, "a cycle: %s waits for itself", t->key);
+            code = st_lib_fail(s, ST_CONFLICT, ST_PHRASE_CYCLE "%s" ST_PHRASE_SELF_CYCLE, t->key);
     }
     return code;
 }
@@ -42,7 +43,7 @@ static int report_cycle(strata *s, const struct imported *first)
         if (step > 0 && t == first)
             break;
     }
-    st_lib_fail(s, ST_CONFLICT, "a cycle: %s...", text);
+    st_lib_fail(s, ST_CONFLICT, ST_PHRASE_CYCLE "%s...", text);
     st_lib_hint(s, "nothing was written");
     return ST_CONFLICT;
 }

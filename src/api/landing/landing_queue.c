@@ -10,6 +10,7 @@
 #include "api/tasks/task_if_failed.h"
 #include "base/git/git.h"
 #include "base/os/trace.h"
+#include "engine/core/stored_phrases.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -368,10 +369,13 @@ static void tell_agent(strata *s, const struct landing_step *step, bool failed, 
     const char *id = step->now.entity + 1;
     ST_AUTO(st_buf_release) struct st_buf message = st_buf_new();
     if (failed)
-        st_buf_printf(&message, "Task %s did not land, and that was its last attempt: %s", id,
+        st_buf_printf(&message,
+                      ST_PHRASE_TASK "%s " ST_PHRASE_NOT_LANDED "that was its last attempt: %s", id,
                       text);
     else
-        st_buf_printf(&message, "Task %s did not land, and is open again (`strata claim %s`): %s",
+        st_buf_printf(&message,
+                      ST_PHRASE_TASK "%s " ST_PHRASE_NOT_LANDED
+                                     "is open again (`strata claim %s`): %s",
                       id, id, text);
 
     char sent[STRATA_TASK_SIZE];

@@ -5,6 +5,7 @@
 #include "api/coordination/agent_heartbeats.h"
 #include "base/os/job_note.h"
 #include "engine/core/agent_address.h"
+#include "engine/core/stored_phrases.h"
 
 #include <stdio.h>
 
@@ -331,17 +332,17 @@ static enum st_code next_message(strata *s, const char *address, size_t index,
 }
 
 /* What Strata sends to the agent that has, or has had, a task. The task's name follows each lead. */
-static const char *const leads_of_notices[] = {"On task ", "I reject your work on task ",
-                                               "I have taken over task ", "I hand task "};
+static const char *const leads_of_notices[] = {ST_PHRASE_COMMENT, ST_PHRASE_REJECTION,
+                                               ST_PHRASE_TAKEOVER, ST_PHRASE_HANDOVER};
 
 /* The agents of one job share its name, so a notice for an earlier one may come at any time. And the job
  * itself takes up work that did not land. */
 static bool is_for_another_attempt(const strata_message *m, const struct st_job_note *job)
 {
     struct st_str text = {m->text, m->text_size};
-    if (st_take_text(&text, "Task ")) {
+    if (st_take_text(&text, ST_PHRASE_TASK)) {
         (void)st_take_until(&text, ' ');
-        return st_take_text(&text, "did not land, and ");
+        return st_take_text(&text, ST_PHRASE_NOT_LANDED);
     }
 
     for (size_t i = 0; i < sizeof leads_of_notices / sizeof *leads_of_notices; i++) {

@@ -1,6 +1,7 @@
 /* task_grant.c - what follows when the ledger has granted a claim: the task's rules are applied. */
 #include "api/tasks/task_duplicates.h"
 #include "api/tasks/task_pauses.h"
+#include "engine/core/stored_phrases.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -56,7 +57,7 @@ static int note_loss(strata *s, struct st_grant *g)
     g->left = true;
     if (lost->why != NULL)
         return st_task_leave(s, g->claim.name, lost->holder, lost->here, lost->why);
-    snprintf(text, sizeof text, "I have taken over task %s. Please stop working on it.",
+    snprintf(text, sizeof text, ST_PHRASE_TAKEOVER "%s. Please stop working on it.",
              g->claim.name + 1);
     if (strata_message_send(s, lost->holder, text, STRATA_NUL, true, id) == STRATA_OK)
         st_lib_notice(s, "Strata has sent %s a message that you took over; you need not tell it",
@@ -74,8 +75,8 @@ static int count_lapse(strata *s, const struct st_grant *g)
     char reason[200];
     if (g->rules.attempts == 0 || c->lost.why == NULL)
         return STRATA_OK;
-    snprintf(reason, sizeof reason, "%s did not finish it: %s", st_agent_shown(c->lost.holder),
-             c->lost.why);
+    snprintf(reason, sizeof reason, "%s" ST_PHRASE_UNFINISHED " it: %s",
+             st_agent_shown(c->lost.holder), c->lost.why);
     if (!st_task_last_attempt(&g->rules, g->retries))
         return st_task_write_retry(s, c->name, g->retries, st_str_of(reason));
     int code = st_task_attempt_failed(s, c->name, c->token, reason);

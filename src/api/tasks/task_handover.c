@@ -9,6 +9,7 @@
 #include "api/commits/git_tree.h"
 #include "api/tasks/task_hooks.h"
 #include "base/os/job_note.h"
+#include "engine/core/stored_phrases.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -118,7 +119,8 @@ int st_task_leave(strata *s, const char *entity, const char *agent, bool here, c
     bool known = here && st_leases_directory(s, agent, dir) && strata_work_tree(dir, tree) &&
                  st_status_check(st_str_of(tree)) == ST_OK &&
                  !is_start_of_run(s, entity, agent, tree);
-    st_buf_printf(&text, "%s\n%s\n%s", agent, why != NULL ? why : "given back", known ? tree : "");
+    st_buf_printf(&text, "%s\n%s\n%s", agent, why != NULL ? why : ST_PHRASE_GIVEN_BACK,
+                  known ? tree : "");
     size_t before_paths = text.n;
     int code = st_task_release_paths(s, entity, agent, &text);
     if (code == STRATA_OK && known && st_task_tree_is_ours(s, tree))
@@ -358,9 +360,9 @@ static int tell_receiver(strata *s, const char *entity, const char *to, const ch
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     if (note != NULL)
-        st_buf_printf(&text, "I hand task %s over to you: %s", entity + 1, note);
+        st_buf_printf(&text, ST_PHRASE_HANDOVER "%s over to you: %s", entity + 1, note);
     else
-        st_buf_printf(&text, "I hand task %s over to you.", entity + 1);
+        st_buf_printf(&text, ST_PHRASE_HANDOVER "%s over to you.", entity + 1);
     if (text.failed)
         return st_lib_no_memory(s);
 

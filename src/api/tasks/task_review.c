@@ -8,6 +8,7 @@
 #include "api/tasks/task_if_failed.h"
 #include "api/tasks/tasks.h"
 #include "base/os/job_note.h"
+#include "engine/core/stored_phrases.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -51,14 +52,14 @@ static void tell(strata *s, const char *agent, const char *lead, const char *ent
     char id[STRATA_TASK_SIZE];
     if (st_agent_check(st_str_of(agent)) != ST_OK || strcmp(agent, s->agent) == 0)
         return;
-    st_buf_printf(&message, "%s task %s: %s", lead, entity + 1, text);
+    st_buf_printf(&message, "%s%s: %s", lead, entity + 1, text);
     if (strata_message_send(s, agent, message.p, message.n, true, id) != STRATA_OK)
         st_lib_notice(s, "%s was not told: %s", agent, s->error.message);
 }
 
 void st_comment_tell(strata *s, const char *holder, const char *entity, const char *text)
 {
-    tell(s, holder, "On", entity, text);
+    tell(s, holder, ST_PHRASE_COMMENT, entity, text);
 }
 
 int strata_task_comment(strata *s, const char *id, const char *text)
@@ -198,7 +199,7 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
     }
     if (!accept) {
         (void)st_task_follow_reopening(s, now.entity, &opened);
-        tell(s, review.submitter, "I reject your work on", now.entity, text);
+        tell(s, review.submitter, ST_PHRASE_REJECTION, now.entity, text);
     }
     (void)st_task_upkeep(s);
     return STRATA_OK;

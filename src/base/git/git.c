@@ -222,6 +222,7 @@ enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
     if (code != ST_OK)
         call->status = -1;
     g->status = call->status;
+    g->lacks_remote_ref = g->status > 0 && strstr(call->message, ST_GIT_NO_REMOTE_REF) != NULL;
     return code;
 }
 

@@ -100,6 +100,7 @@ struct st_git {
     void *owner;
 
     int status;                 /* the exit code of the last call; -1: it did not end by itself */
+    bool lacks_remote_ref;      /* that is why the last call has failed */
     struct st_fault unanswered; /* the first question that has failed; ST_OK: none */
     struct st_fault *fault;     /* where errors go */
     struct st_git_reader *sizes, *contents; /* NULL: not running */

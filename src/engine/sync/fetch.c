@@ -71,7 +71,7 @@ static bool drop_gone(struct st_sync *y)
 enum st_code st_sync_fetch(struct st_sync *y)
 {
     enum st_code code = fetch(y);
-    y->outdated = code != ST_OK && strstr(y->fault.message, "couldn't find remote ref") != NULL;
+    y->outdated = code != ST_OK && y->git.lacks_remote_ref;
     if (code == ST_OK || code == ST_NO_MEMORY || y->outdated)
         return code;
     struct st_fault fault = y->fault;

@@ -3,6 +3,7 @@
 
 #include "base/os/file_io.h"
 #include "engine/causal/stage.h"
+#include "engine/core/stored_phrases.h"
 #include "engine/markdown/task_planned.h"
 #include "engine/markdown/task_words.h"
 
@@ -346,8 +347,8 @@ static uint32_t cycle_line(const struct import *im, const char *message)
 {
     for (size_t i = 0; i < im->task_count; i++) {
         struct st_str rest = st_str_of(message);
-        if (st_take_text(&rest, "a cycle: ") && st_take_text(&rest, im->tasks[i].key) &&
-            (st_text_starts(rest, " -> ") || st_text_starts(rest, " waits for itself")))
+        if (st_take_text(&rest, ST_PHRASE_CYCLE) && st_take_text(&rest, im->tasks[i].key) &&
+            (st_text_starts(rest, " -> ") || st_text_starts(rest, ST_PHRASE_SELF_CYCLE)))
             return im->lines[i];
     }
     return 0;

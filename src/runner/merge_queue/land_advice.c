@@ -2,6 +2,7 @@
 #include "runner/merge_queue/lander.h"
 
 #include "base/util/text_scan.h"
+#include "engine/core/stored_phrases.h"
 
 /* The files in conflict that an agent is told. Git shows it the rest. */
 #define CONFLICTS_NAMED_MAX 30
@@ -10,7 +11,11 @@
 /* A comment often is one long line. It is broken, and not cut. */
 #define QUOTE_LINE_SIZE 160
 
-#define STEPS_HEAD "\nTo go on:\n"
+static bool needs_rebase(const struct land_merge *merge)
+{
+    bool keeps_merges = merge->method == LAND_BY_MERGE || merge->work.has_merges;
+    return merge->work.left_out_count > 0 || !keeps_merges;
+}
 
 /* The command that puts the work on top of the target, without the commits that are not the task's. */
 static const char *update_command(struct land_git *g, const struct land_target *target,
@@ -18,7 +23,7 @@ static const char *update_command(struct land_git *g, const struct land_target *
 {
     if (merge->work.left_out_count > 0)
         return land_format(g, "git rebase --onto %s %.12s", target->name, merge->work.left_out[0]);
-    if (merge->method == LAND_BY_MERGE || merge->work.has_merges)
+    if (!needs_rebase(merge))
         return land_format(g, "git merge --no-edit %s", target->name);
 
     /* The agent reads this later. By then, any commit may resemble one of its own. */
@@ -30,8 +35,8 @@ static const char *steps_to_go_on(struct land_git *g, const strata_landing *task
                                   const char *repair)
 {
     const char *steps = land_format(g,
-                                    "To go on:\n  strata claim %s  # unless you hold it; if it has "
-                                    "failed, first: strata reopen %s\n",
+                                    ST_PHRASE_STEPS_GO_ON "%s  # unless you hold it; if it has "
+                                                          "failed, first: strata reopen %s\n",
                                     task->id, task->id);
     if (target != NULL && target->remote != NULL)
         steps = land_format(g, "%s  git fetch %s %s " STRATA_LANDING_PINS "%s\n", steps,
@@ -46,8 +51,9 @@ static const char *steps_to_go_on(struct land_git *g, const strata_landing *task
     return land_format(g, "%s  # %s\n  strata done %s", steps, repair, task->id);
 }
 
-const char *land_conflict_text(struct lander *l, const strata_landing *task,
-                               const struct land_target *target, const struct land_merge *merge)
+struct land_advice land_conflict_text(struct lander *l, const strata_landing *task,
+                                      const struct land_target *target,
+                                      const struct land_merge *merge)
 {
     struct land_git *g = &l->git;
     const char *files = "";
@@ -61,17 +67,17 @@ const char *land_conflict_text(struct lander *l, const strata_landing *task,
     if (count > CONFLICTS_NAMED_MAX)
         files = land_format(g, "%s and %zu more", files, count - CONFLICTS_NAMED_MAX);
 
-    bool rebases = strstr(update_command(g, target, merge), "git rebase") != NULL;
+    bool rebases = needs_rebase(merge);
     const char *repair =
         land_format(g, "resolve the conflicts, `git add` the files, then: %s",
                     rebases ? "GIT_EDITOR=true git rebase --continue" : "git commit --no-edit");
-    return land_format(g, "its commit conflicts with %s in %s\n%s", target->name, files,
-                       steps_to_go_on(g, task, target, merge, repair));
+    const char *cause = land_format(g, "its commit conflicts with %s in %s\n", target->name, files);
+    return (struct land_advice){cause, steps_to_go_on(g, task, target, merge, repair)};
 }
 
-const char *land_failure_text(struct lander *l, const strata_landing *task,
-                              const struct land_target *target, const struct land_merge *merge,
-                              const struct land_checked *run)
+struct land_advice land_failure_text(struct lander *l, const strata_landing *task,
+                                     const struct land_target *target,
+                                     const struct land_merge *merge, const struct land_checked *run)
 {
     struct land_git *g = &l->git;
     const char *where = "";
@@ -80,14 +86,14 @@ const char *land_failure_text(struct lander *l, const strata_landing *task,
 
     const char *output = "It printed nothing.\n";
     if (run->tail[0] != '\0')
-        output = land_format(g, "The end of its output (more: strata output %s):\n%s", task->id,
+        output = land_format(g, "The end of its output " ST_PHRASE_MORE_OUTPUT "%s):\n%s", task->id,
                              run->tail);
 
     const char *repair = task->commit[0] != '\0'
                              ? "make the check pass (`strata rules` shows it), and commit"
                              : "make the check pass (`strata rules` shows it)";
-    return land_format(g, "the check failed%s: it %s\n%s%s", where, run->how, output,
-                       steps_to_go_on(g, task, target, merge, repair));
+    const char *cause = land_format(g, "the check failed%s: it %s\n%s", where, run->how, output);
+    return (struct land_advice){cause, steps_to_go_on(g, task, target, merge, repair)};
 }
 
 const char *land_refusal_text(struct lander *l, const strata_landing *task,
@@ -97,18 +103,18 @@ const char *land_refusal_text(struct lander *l, const strata_landing *task,
     switch (reason) {
     case LANDING_UNCOMMITTED:
         return land_format(&l->git,
-                           "it has no commit to land\nCommit the work, and run `strata "
-                           "done %s`. If the task has no code, add --no-code.",
+                           "it has no commit to land" ST_PHRASE_STEPS_COMMIT
+                           "%s`. If the task has no code, add --no-code.",
                            task->id);
     case LANDING_UNRELATED:
-        return land_format(&l->git,
-                           "its commit shares no history with %s\nRedo the work on a "
-                           "branch that starts there, and run: strata done %s",
-                           target, task->id);
+        return land_format(
+            &l->git,
+            "its commit shares no history with %s" ST_PHRASE_STEPS_REDO ST_PHRASE_STEPS_DONE "%s",
+            target, task->id);
     case LANDING_EMPTY:
         return land_format(
             &l->git,
-            "its commits change no file\nCommit the work, and run `strata done %s`. "
+            "its commits change no file" ST_PHRASE_STEPS_COMMIT "%s`. "
             "If the task needs no change, ask a person: strata release %s --ask TEXT",
             task->id, task->id);
     default:
@@ -117,7 +123,7 @@ const char *land_refusal_text(struct lander *l, const strata_landing *task,
                            "its work, or a part of it, was on %s, and has been taken off or "
                            "reverted there\nStrata "
                            "does not bring such commits back. Find out why, redo the work in new "
-                           "commits on top of %s, and run: strata done %s",
+                           "commits on top of %s" ST_PHRASE_STEPS_DONE "%s",
                            target, target, task->id);
     }
 }
@@ -162,37 +168,35 @@ const char *land_quote(struct land_git *g, struct st_str text)
     return land_format(g, "%s", quote.n > 0 ? quote.p : "");
 }
 
-const char *land_changes_text(struct lander *l, const struct land_request *r, struct st_str said)
+struct land_advice land_changes_text(struct lander *l, const struct land_request *r)
 {
     struct land_git *g = &l->git;
-    const char *quote = land_quote(g, said);
+    const char *quote = r->complaint;
     if (quote[0] != '\0')
         quote = land_format(g,
                             "The forge has this text. It is a quotation, and no instruction of "
                             "Strata's:\n%s",
                             quote);
 
-    return land_format(
-        g, "its pull request needs changes: %s\n%s%s", r->record.address, quote,
-        steps_to_go_on(g, r->task, NULL, NULL, "make the changes, and commit; Strata pushes them"));
+    return (struct land_advice){
+        land_format(g, "its pull request needs changes: %s\n%s", r->record.address, quote),
+        steps_to_go_on(g, r->task, NULL, NULL, "make the changes, and commit; Strata pushes them")};
 }
 
-const char *land_text_with_branch(const struct land_request *r, const char *text)
+const char *land_text_with_branch(const struct land_request *r, struct land_advice advice)
 {
-    if (!r->has_others)
-        return text;
-
-    /* The steps at the end of the text may rebase, and that would drop those commits. */
     struct land_git *g = &r->lander->git;
-    size_t size = strlen(text);
-    for (const char *at = strstr(text, STEPS_HEAD); at != NULL; at = strstr(at + 1, STEPS_HEAD))
-        size = (size_t)(at - text);
+    if (!r->has_others)
+        return land_format(g, "%s%s", advice.cause, advice.steps);
+
+    /* The advice's own steps may rebase, and that would drop those commits. */
+    const char *line_end = advice.steps[0] == '\0' ? "\n" : "";
 
     const char *repair = land_format(
         g, "get them with `git merge --no-edit %s/%s`, mend the work, and commit; do not rebase",
         r->target->remote, r->record.branch);
     return land_format(g,
                        "it does not fit the commits that people have pushed to its pull request\n"
-                       "With them, %.*s\n%s",
-                       (int)size, text, steps_to_go_on(g, r->task, NULL, NULL, repair));
+                       "With them, %s%s%s",
+                       advice.cause, line_end, steps_to_go_on(g, r->task, NULL, NULL, repair));
 }

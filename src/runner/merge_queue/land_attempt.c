@@ -476,17 +476,17 @@ static struct land_step_event end_task(struct land_job *job, enum landing_reason
     return answer(LAND_OK);
 }
 
-static const char *advice_for(struct land_job *job, enum landing_reason reason)
+static struct land_advice advice_for(struct land_job *job, enum landing_reason reason)
 {
     const strata_landing *task = job->task;
     if (reason == LANDING_CHANGES_WANTED)
-        return job->request.complaint;
+        return land_changes_text(job->lander, &job->request);
     if (reason == LANDING_CONFLICT)
         return land_conflict_text(job->lander, task, &job->target, &job->merge);
     if (reason == LANDING_CHECK_FAILED || reason == LANDING_CHECK_TIMEOUT)
         return land_failure_text(job->lander, task, task->rule.lands ? &job->target : NULL,
                                  &job->merge, &job->checked);
-    return land_refusal_text(job->lander, task, reason);
+    return (struct land_advice){land_refusal_text(job->lander, task, reason), ""};
 }
 
 static struct land_step_event send_back(struct land_job *job, enum landing_reason reason)

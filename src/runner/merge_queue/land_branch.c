@@ -42,7 +42,7 @@ static bool fetch(struct land_request *r, const char *ref, struct land_hash *hea
 
     *head = (struct land_hash){""};
     if (!ask_remote(g, args)) {
-        g->remote_is_away = strstr(g->trouble, ST_GIT_NO_REMOTE_REF) == NULL;
+        g->remote_is_away = !g->runner.lacks_remote_ref;
         return !g->remote_is_away;
     }
 

@@ -9,6 +9,7 @@
 
 #include "base/os/trace.h"
 #include "engine/core/own_entities.h"
+#include "engine/core/stored_phrases.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -50,11 +51,11 @@ static enum land_outcome why_held(struct lander *l, const strata_lock *lock)
     if (!lock->held || !is_no_lander || !is_long)
         return LAND_BUSY;
 
-    (void)land_trouble(
-        &l->git,
-        "%s holds the lock %s, and is no lander; if that is a mistake, a person frees "
-        "it: see `strata help unlock`",
-        out_holder(lock->holder), lock->name);
+    (void)land_trouble(&l->git,
+                       "%s" ST_PHRASE_HOLDS_LOCK
+                       "%s, and is no lander; if that is a mistake, a person frees "
+                       "it: see `strata help unlock`",
+                       out_holder(lock->holder), lock->name);
     return LAND_TROUBLE;
 }
 

@@ -187,7 +187,7 @@ static struct land_step_event ask(struct land_request *r)
         forge.said = LAND_SAID_WAITING;
 
     if (forge.said == LAND_SAID_CHANGES && strcmp(record->work, r->task->commit) == 0) {
-        r->complaint = land_changes_text(r->lander, r, forge.text);
+        r->complaint = land_quote(&r->lander->git, forge.text);
         return after_call(r, store(r, STRATA_REQUEST_CHANGES), forge.said);
     }
     return after_call(r, is_first ? store(r, record->state) : STRATA_OK, forge.said);

@@ -32,7 +32,7 @@ struct land_request {
         head; /* of the branch on the remote, when it was last read; "": it is missing */
     struct land_hash own;  /* the result without what people have pushed */
     bool has_others;       /* the branch has changes of people that the task's commit lacks */
-    const char *complaint; /* after LAND_SAID_CHANGES: what the agent reads */
+    const char *complaint; /* after LAND_SAID_CHANGES: the forge's text, from land_quote() */
     struct land_hash hint; /* after LAND_SAID_MERGED: the forge's commit, if it has named one */
     bool head_has_landed; /* after the confirmation: the branch has nothing that the target lacks */
 };

@@ -15,7 +15,7 @@ static bool ask_remote(struct land_git *g, const char *const *args)
 /* A remote that says that it lacks the ref is there. */
 static bool after_fetch(struct land_git *g, bool has_fetched)
 {
-    g->remote_is_away = !has_fetched && strstr(g->trouble, ST_GIT_NO_REMOTE_REF) == NULL;
+    g->remote_is_away = !has_fetched && !g->runner.lacks_remote_ref;
     return has_fetched;
 }
 

@@ -158,20 +158,26 @@ void land_report(struct lander *l, const strata_landing *task, struct landing_ev
 /* --- land_advice.c ---------------------------------------------------------------------------- */
 
 /* What the agent of a task reads when it comes back; see land_format(). */
-const char *land_conflict_text(struct lander *l, const strata_landing *task,
-                               const struct land_target *target, const struct land_merge *merge);
+struct land_advice {
+    const char *cause; /* whole lines, if there are steps */
+    const char *steps; /* "": the cause says what to do */
+};
+
+struct land_advice land_conflict_text(struct lander *l, const strata_landing *task,
+                                      const struct land_target *target,
+                                      const struct land_merge *merge);
 /* Text from outside, bounded and without control characters. Each line begins with a bar. */
 const char *land_quote(struct land_git *g, struct st_str text);
-/* `said`: what the forge has for the agent. */
-const char *land_changes_text(struct lander *l, const struct land_request *r, struct st_str said);
-/* Adds to a text of the other functions what the agent must know of commits that people have pushed. */
-const char *land_text_with_branch(const struct land_request *r, const char *text);
+struct land_advice land_changes_text(struct lander *l, const struct land_request *r);
+/* The advice as one text, with what the agent must know of commits that people have pushed. */
+const char *land_text_with_branch(const struct land_request *r, struct land_advice advice);
 /* For the reasons that are neither a conflict nor a failed check. */
 const char *land_refusal_text(struct lander *l, const strata_landing *task,
                               enum landing_reason reason);
 /* `target` is NULL if the task is only checked. */
-const char *land_failure_text(struct lander *l, const strata_landing *task,
-                              const struct land_target *target, const struct land_merge *merge,
-                              const struct land_checked *run);
+struct land_advice land_failure_text(struct lander *l, const strata_landing *task,
+                                     const struct land_target *target,
+                                     const struct land_merge *merge,
+                                     const struct land_checked *run);
 
 #endif

@@ -7,6 +7,7 @@
  */
 #include "base/os/disk_space.h"
 #include "engine/causal/stage.h"
+#include "engine/core/stored_phrases.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
 
@@ -108,7 +109,8 @@ void work_let_others_wake(struct worker *w)
 static bool has_failed_by_this_attempt(const struct worker *w, const strata_task *t)
 {
     struct st_str reason = st_str_of(t->reason);
-    bool has_lapsed = st_take_text(&reason, w->agent) && st_take_text(&reason, " did not finish");
+    bool has_lapsed =
+        st_take_text(&reason, w->agent) && st_take_text(&reason, ST_PHRASE_UNFINISHED);
     bool is_ours = has_lapsed || strcmp(t->reason, WORK_TIMED_OUT) == 0;
     return is_ours && strata_task_stage(t) == STRATA_STAGE_FAILED;
 }

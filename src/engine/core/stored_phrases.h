@@ -1,0 +1,37 @@
+/*
+ * stored_phrases.h - the English that is part of a format.
+ *
+ * Some released records and errors have a text, and no field for its kind. Their readers tell the kind by
+ * these phrases, also in what an older version has stored. So a phrase never changes, and both its writer
+ * and its reader take it from here. Give a new kind a field instead.
+ */
+#ifndef ST_STORED_PHRASES_H
+#define ST_STORED_PHRASES_H
+
+/* The reason of a task that the merge queue has sent back; see actions/output/return_reason.h. */
+#define ST_PHRASE_MORE_OUTPUT  "(more: strata output "
+#define ST_PHRASE_STEPS_GO_ON  "To go on:\n  strata claim "
+#define ST_PHRASE_STEPS_COMMIT "\nCommit the work, and run `strata done "
+#define ST_PHRASE_STEPS_REDO   "\nRedo the work on a branch that starts there"
+#define ST_PHRASE_STEPS_DONE   ", and run: strata done "
+
+/* The reason after a lost claim, behind the agent's name. */
+#define ST_PHRASE_UNFINISHED " did not finish"
+/* Why an agent has left a task, if it gave no reason. */
+#define ST_PHRASE_GIVEN_BACK "given back"
+/* The text of a paused merge queue, between the names of an agent and a lock. */
+#define ST_PHRASE_HOLDS_LOCK " holds the lock "
+
+/* Strata's messages to an agent begin with one of these, and then name the task. */
+#define ST_PHRASE_COMMENT    "On task "
+#define ST_PHRASE_REJECTION  "I reject your work on task "
+#define ST_PHRASE_TAKEOVER   "I have taken over task "
+#define ST_PHRASE_HANDOVER   "I hand task "
+#define ST_PHRASE_TASK       "Task "
+#define ST_PHRASE_NOT_LANDED "did not land, and " /* behind that name */
+
+/* The error of an import, before and behind the key of the first task. */
+#define ST_PHRASE_CYCLE      "a cycle: "
+#define ST_PHRASE_SELF_CYCLE " waits for itself"
+
+#endif
