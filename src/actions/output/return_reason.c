@@ -20,12 +20,15 @@ struct return_reason return_reason_read(struct st_str text)
     const char *steps = NULL;
     for (size_t i = 0; steps == NULL && i < sizeof beginnings / sizeof *beginnings; i++)
         steps = find_last(text, beginnings[i]);
-    if (steps == NULL)
-        return (struct return_reason){.cause = text};
+    struct return_reason reason = {.cause = text, .has_steps = steps != NULL};
+    if (steps != NULL)
+        reason.cause.n = (size_t)(steps - text.p);
 
-    struct return_reason reason = {.cause = {text.p, (size_t)(steps - text.p)}, .has_steps = true};
     const char *command = st_text_find(reason.cause, ST_PHRASE_MORE_OUTPUT);
-    const char *end = command != NULL ? memchr(command, ')', (size_t)(steps - command)) : NULL;
+    if (command == NULL)
+        return reason;
+
+    const char *end = memchr(command, ')', reason.cause.n - (size_t)(command - text.p));
     if (end != NULL)
         reason.command_end = (size_t)(end - text.p);
     return reason;
