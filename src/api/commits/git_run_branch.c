@@ -98,7 +98,7 @@ enum st_code st_git_night_names(struct st_git *g, struct st_buf *out)
     const char *last_part = "/" KEPT_TIP "1";
     ST_AUTO(st_buf_release) struct st_buf refs = st_buf_new();
     if (!st_git_read(g, &refs, "for-each-ref", "--format=%(refname:lstrip=2)",
-                     ST_GIT_NIGHTS "**/" KEPT_TIP "1"))
+                     (ST_GIT_NIGHTS "**/" KEPT_TIP "1")))
         return g->fault->code;
 
     for (struct st_str rest = st_buf_str(&refs); rest.n > 0;) {

@@ -125,7 +125,7 @@ static struct new_commit *candidate_of(const struct work_survey *s, struct st_st
 static enum st_code list_candidates(struct work_survey *s)
 {
     if (!st_git_read(s->git, &s->listed, "log", "--no-show-signature", "--topo-order",
-                     "--format=%H%x09%P%x09" ST_GIT_IDENTITY_FORMAT, s->query->commit, "--not",
+                     ("--format=%H%x09%P%x09" ST_GIT_IDENTITY_FORMAT), s->query->commit, "--not",
                      s->query->tip, "--"))
         return s->git->fault->code;
 

@@ -42,7 +42,10 @@ static bool drop_if_gone(struct st_sync *y, const char *ref, char id[ST_OBJECT_I
     const char *const there[] = {"cat-file", "-e", tree, NULL};
     const char *const drop[] = {"update-ref", "--no-deref", "-d", ref, id, NULL};
     struct st_git_call look = {.args = there}, away = {.args = drop};
-    if (id[0] == '\0' || st_git_run(&y->git, &look) != ST_OK || look.status == 0)
+    if (id[0] == '\0' || st_git_run(&y->git, &look) != ST_OK)
+        return false;
+    bool was_killed = look.status > 128;
+    if (look.status == 0 || was_killed)
         return false;
     if (st_git_run(&y->git, &away) != ST_OK || away.status != 0)
         return false;

@@ -66,13 +66,13 @@ static bool find_start(struct land_request *r, const char *head, const char *las
     if (strcmp(head, last) == 0)
         return true;
 
-    if (!st_git_do(land_root(g), "log", "--no-show-signature", "--format=" ST_GIT_IDENTITY_FORMAT,
+    if (!st_git_do(land_root(g), "log", "--no-show-signature", ("--format=" ST_GIT_IDENTITY_FORMAT),
                    head, "--not", r->target->tip.text, "--"))
         return false;
     const char *originals = land_format(g, "\n%s", g->out.n > 0 ? g->out.p : "");
 
     if (!st_git_do(land_root(g), "log", "--no-show-signature", "--first-parent", "--skip=1",
-                   "--format=%H " ST_GIT_IDENTITY_FORMAT, last, "--not", r->record.base, "--"))
+                   ("--format=%H " ST_GIT_IDENTITY_FORMAT), last, "--not", r->record.base, "--"))
         return false;
 
     for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {

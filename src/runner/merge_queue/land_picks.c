@@ -108,7 +108,7 @@ bool land_picks_are_proven(struct land_git *g, const struct land_scratch *scratc
 static const char *identities_of(struct land_git *g, const char *tip, const char *below,
                                  const char *also_below)
 {
-    if (!st_git_do(land_root(g), "log", "--no-show-signature", "--format=" ST_GIT_IDENTITY_FORMAT,
+    if (!st_git_do(land_root(g), "log", "--no-show-signature", ("--format=" ST_GIT_IDENTITY_FORMAT),
                    tip, "--not", below, also_below, "--"))
         land_no_answer(g);
     return land_format(g, "\n%s", g->out.p);

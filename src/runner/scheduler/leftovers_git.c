@@ -245,8 +245,8 @@ void leftover_references(struct leftover_walk *w)
 
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
     if (!st_git_do(tree_git_in(&caller, w->trees.root), "for-each-ref",
-                   "--format=%(refname) %(objectname) %(worktreepath)", TASK_BRANCHES "*",
-                   LEFT_BRANCHES "*", STRATA_LANDING_PINS)) {
+                   "--format=%(refname) %(objectname) %(worktreepath)", (TASK_BRANCHES "*"),
+                   (LEFT_BRANCHES "*"), STRATA_LANDING_PINS)) {
         keep(w, "refs/heads/strata/", "the branches of tasks", LEFTOVER_STAYS,
              host_format(w->h, "%s", caller.error));
         return;

@@ -253,7 +253,7 @@ static const char *list_dropped_merges(struct own_tree *t, const struct tree_mov
     t->caller.input = st_buf_str(&input);
     bool is_listed =
         st_git_do(task_git(t), "log", "--merges", "--cc", "--no-show-signature", "--no-color",
-                  "--format=%n" MERGE_MARK "%H", "--ignore-missing", "--stdin");
+                  ("--format=%n" MERGE_MARK "%H"), "--ignore-missing", "--stdin");
     return is_listed ? kept_output(t) : NULL;
 }
 

@@ -30,7 +30,7 @@ static const char *take_text(struct tree_moves *moves, struct st_str *rest, char
 
 bool tree_moves_add(struct own_tree *t, const char *head, struct tree_moves *moves)
 {
-    if (!st_git_do(task_git(t), "log", "--walk-reflogs", "--no-show-signature", MOVE_FORMAT, head,
+    if (!st_git_do(task_git(t), "log", "--walk-reflogs", "--no-show-signature", (MOVE_FORMAT), head,
                    "--"))
         return st_git_no_answer(task_git(t), head);
 

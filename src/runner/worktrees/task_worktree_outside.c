@@ -165,7 +165,7 @@ static bool may_be_agents_reset(struct own_tree *t, const struct target_move *mo
 static bool add_lost(struct own_tree *t, const struct target_move *move, struct tree_bypass *b)
 {
     if (!st_git_do(task_root_git(t), "log", "--no-show-signature",
-                   "--format=" STRATA_BYPASS_LOST "%H %s", move->from, "--not", b->tip, "--"))
+                   ("--format=" STRATA_BYPASS_LOST "%H %s"), move->from, "--not", b->tip, "--"))
         return false;
 
     for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {

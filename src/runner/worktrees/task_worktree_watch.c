@@ -299,7 +299,7 @@ static bool find_own(struct own_tree *t, struct tree_bypass *b)
     task_tree_read_added_moves(t, &marks.added);
     if (!task_tree_read_moves(t, &marks.own) || !find_squashes(t, b, &marks.own, marks.squashes) ||
         !st_git_do(task_root_git(t), "log", "--no-show-signature", "--topo-order", "--reverse",
-                   "--ignore-missing", ARRIVAL_FORMAT, b->tip, "--not", b->since, "--"))
+                   "--ignore-missing", (ARRIVAL_FORMAT), b->tip, "--not", b->since, "--"))
         return false;
 
     /* Usually others have moved the target, and the landers' records need not be read. */

@@ -229,7 +229,7 @@ int git_driver_remove(struct cli *c, bool *removed)
         *removed = good = st_git_do(git, "config", "--local", "--remove-section", "merge.strata");
     if (good && st_git_ask(git, NULL, "config", "--local", "--get", ADDITIONS_KEY))
         *removed = good =
-            st_git_do(git, "config", "--local", "--remove-section", "merge." ADDITIONS);
+            st_git_do(git, "config", "--local", "--remove-section", ("merge." ADDITIONS));
     good = good && st_git_answered(git) == ST_OK;
     return good ? 0 : cli_error(c, STRATA_IO, NULL, "cannot remove the merge driver");
 }

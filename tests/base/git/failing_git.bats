@@ -1,0 +1,53 @@
+#!/usr/bin/env bats
+# failing_git.bats - if Git fails to answer one question, that is an error, and decides nothing.
+# shellcheck disable=SC2016,SC2154
+
+load ../../support/helpers
+load ../../support/lander
+
+setup() {
+    in_repository
+    land_on main
+    strata add one
+}
+
+# failing_at PATTERN ARGUMENT...: runs strata with a Git that dies if its arguments match
+failing_at() {
+    mkdir -p "$TOP/failing"
+    cat >"$TOP/failing/git" <<END
+#!/bin/sh
+case "\$*" in $1) echo "fatal: out of order" >&2; exit 128 ;; esac
+exec "$(command -v git)" "\$@"
+END
+    chmod +x "$TOP/failing/git"
+    run env PATH="$TOP/failing:$PATH" "$STRATA" "${@:2}"
+    [ "$status" -ne 0 ]
+    has "$output" "out of order"
+}
+
+@test "reverted work does not count as landed" {
+    hand_in two 'touch two'
+    start=$(git rev-parse HEAD)
+    git merge -q two && git revert --no-edit HEAD
+
+    failing_at "*rev-parse*--verify*$start" land
+    state_is 2 landing
+
+    try 0 land
+    state_is 2 ready
+}
+
+@test "work that undoes the target branch is not handed in" {
+    git worktree add -q -b one "$TOP/one"
+    echo later >later && git add later && git commit -qm later
+    cd "$TOP/one"
+    strata claim 1
+    git reset -q --soft main
+    touch mine && git add mine && git commit -qm mine
+
+    failing_at '*--walk-reflogs*' 'done' 1
+    same "$(pins)" ""
+
+    run strata 'done' 1
+    has "$output" "this work undoes what has changed on main"
+}
