@@ -173,7 +173,7 @@ void st_late_writes_record(strata *s);
 /* strata_files_update() for a caller that has the lock. May move the entries. */
 void st_files_update_locked(strata *s, unsigned flags);
 
-/* --- tracked.c -------------------------------------------------------------------------------- */
+/* --- tracked files ---------------------------------------------------------------------------- */
 
 /* Records an edit, then writes the file if the shared text differs. ST_VIEW_FORCE also writes a
  * missing file. */

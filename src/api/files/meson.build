@@ -40,6 +40,7 @@ library_sources += files(
   'tracked_saves.c',
   'tracked_scan.c',
   'tracked_sides.c',
+  'tracked_update.c',
   'tracked_vanished.c',
   'uncommitted.c',
   'view_adoption.c',

@@ -50,9 +50,6 @@ struct st_tracked {
 /* The entry of a file that has to be tracked. Adds one if a rule takes a new or deleted file. */
 int st_tracked_entry(strata *s, const char *given, struct st_file_entry **e);
 
-/* Whether a directory has taken the name of a file in a tracked directory. That file is missing. */
-bool st_entry_is_directory_now(strata *s, const struct st_file_entry *e);
-
 /* Reads nothing yet. */
 struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e);
 void st_tracked_end(struct st_tracked *t);
@@ -64,13 +61,12 @@ bool st_tracked_is_current(const struct st_tracked *t);
 bool st_tracked_is_as_left(struct st_tracked *t);
 /* Reads the text. */
 int st_tracked_read(struct st_tracked *t);
-/* Records an edit, and writes the file. `restore`: also writes a missing or held file. `take`: even
- * a text from Git is an edit. */
-int st_tracked_update(struct st_tracked *t, bool restore, bool take);
 /* The text after so many edits. Release it in any case. */
 int st_tracked_read_at(struct st_tracked *t, uint64_t edits, struct st_document *out);
 /* Appends the text after so many edits to `out`, in the given form. */
 int st_tracked_file_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out);
+/* The same for t->text, in its form. */
+int st_tracked_file_now(struct st_tracked *t, struct st_buf *out);
 /* The place behind the last line of the text. */
 struct st_line_place st_tracked_last(const struct st_tracked *t);
 /* Notes that the file shows this text. `last`: its last line, or NULL. */
@@ -80,6 +76,14 @@ int st_tracked_shows(struct st_tracked *t, const struct st_shown *shown,
 bool st_tracked_caller_may_track(const struct st_tracked *t);
 /* What the file shows. False: that is not known. */
 bool st_tracked_base(struct st_tracked *t, struct st_shown *out);
+
+/* --- tracked_update.c ------------------------------------------------------------------------- */
+
+/* Records an edit, and writes the file. `restore`: also writes a missing or held file. `take`: even
+ * a text from Git is an edit. */
+int st_tracked_update(struct st_tracked *t, bool restore, bool take);
+/* Whether a directory has taken the name of a file in a tracked directory. That file is missing. */
+bool st_entry_is_directory_now(strata *s, const struct st_file_entry *e);
 
 /* --- tracked_edits.c -------------------------------------------------------------------------- */
 
