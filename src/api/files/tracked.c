@@ -17,10 +17,17 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+struct st_tracked st_tracked_begin_unlisted(strata *s, const char *path)
+{
+    struct st_tracked t = {.s = s, .author = s->files->agent, .file = st_buf_new()};
+    snprintf(t.entity, sizeof t.entity, ST_DOCUMENT_PREFIX "%s", path);
+    return t;
+}
+
 struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e)
 {
-    struct st_tracked t = {.s = s, .e = e, .author = s->files->agent, .file = st_buf_new()};
-    snprintf(t.entity, sizeof t.entity, ST_DOCUMENT_PREFIX "%s", e->path);
+    struct st_tracked t = st_tracked_begin_unlisted(s, e->path);
+    t.e = e;
     return t;
 }
 

@@ -52,6 +52,8 @@ int st_tracked_entry(strata *s, const char *given, struct st_file_entry **e);
 
 /* Reads nothing yet. */
 struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e);
+/* The same without an entry, so `e` is NULL. Only for reading records and writing operations. */
+struct st_tracked st_tracked_begin_unlisted(strata *s, const char *path);
 void st_tracked_end(struct st_tracked *t);
 /* Sets t->now and t->presence, without reading lines. */
 int st_tracked_look(struct st_tracked *t);

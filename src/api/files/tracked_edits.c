@@ -73,7 +73,7 @@ static void name_old_copies(struct st_tracked *t)
         st_lib_notice(t->s, "%s %s %s an older Strata: update %s, until then %s see edits of %s",
                       count == 1 ? "copy" : "the copies", names, count == 1 ? "runs" : "run",
                       count == 1 ? "it" : "them", count == 1 ? "it does not" : "they do not",
-                      t->e->path);
+                      t->entity + strlen(ST_DOCUMENT_PREFIX));
     }
     st_lib_end(t->s);
 }

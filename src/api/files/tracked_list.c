@@ -105,8 +105,7 @@ static bool is_pattern(strata *s, const char *given)
     if (st_files_relative_any(s, given, path) != STRATA_OK)
         return true;
 
-    struct st_file_entry unlisted = {.kind = ST_ENTRY_FILE, .path = path};
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &unlisted);
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
     bool has_records = st_tracked_look(&t) == STRATA_OK && st_tracked_was_created(&t);
     bool is_file = has_records || st_files_entry(s, path) != NULL;
     return !is_file || find_rule(s, given, false) != NULL;

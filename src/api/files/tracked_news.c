@@ -92,8 +92,7 @@ int st_file_news_read(strata *s, struct st_file_news *news)
 /* Whether the file exists on the replicas that track its directory. */
 static bool is_present(strata *s, const char *path)
 {
-    struct st_file_entry unlisted = {.kind = ST_ENTRY_FILE, .path = path};
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &unlisted);
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
     return st_tracked_read(&t) == STRATA_OK && st_tracked_was_created(&t) &&
            !st_tracked_is_deleted(&t);
 }

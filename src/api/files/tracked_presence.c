@@ -64,8 +64,7 @@ int st_document_keep(strata *s, struct st_file_entry *e, bool *changed)
 
 int st_document_announce_view(strata *s, const char *path, bool is_view)
 {
-    struct st_file_entry unlisted = {.kind = ST_ENTRY_FILE, .path = path};
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &unlisted);
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
     int code = st_tracked_look(&t);
     if (code != STRATA_OK || t.presence.is_view == is_view)
         return code;
