@@ -44,6 +44,12 @@ static void end_call(struct marking *m)
     st_file_marks_drop(&m->marks, own_call(m));
 }
 
+/* The command ends with an update, and the read that follows would see its lines. So they come before the mark. */
+static int update_file(struct marking *m)
+{
+    return st_document_update(m->s, m->e, ST_VIEW_STALE);
+}
+
 static void note_seen(struct marking *m)
 {
     end_call(m);
@@ -77,7 +83,7 @@ static void begin_write(struct marking *m)
 }
 
 /* The hook before the write may be missing, or long ago. */
-static void renew_write(struct marking *m)
+static int renew_write(struct marking *m)
 {
     st_file_marks_load(m->s, m->e->path, &m->marks);
     struct st_file_mark *call = own_call(m);
@@ -86,6 +92,7 @@ static void renew_write(struct marking *m)
     else
         call->time_ms = m->s->log.env->wall_ms(m->s->log.env->ctx);
     (void)st_file_marks_save(m->s, m->e->path, &m->marks);
+    return STRATA_OK;
 }
 
 static void end_write(struct marking *m)
@@ -98,8 +105,13 @@ static void end_write(struct marking *m)
 
 /* --- the calls -------------------------------------------------------------------------------- */
 
+struct marking_steps {
+    int (*prepare)(struct marking *m); /* before a save is recorded; may be NULL */
+    void (*mark)(struct marking *m);   /* after that */
+};
+
 static int mark(strata *s, const char *given, struct st_tool_write write,
-                void (*step)(struct marking *m))
+                struct marking_steps steps)
 {
     if (s->agent[0] == '\0')
         return st_lib_fail(s, ST_USAGE, "a mark needs an agent's name");
@@ -109,17 +121,12 @@ static int mark(strata *s, const char *given, struct st_tool_write write,
 
     struct marking m = {s, .write = write};
     code = st_tracked_entry(s, given, &m.e);
-    if (code == STRATA_OK && step == end_write)
-        renew_write(&m);
-
-    /* The command ends with an update, and the read that follows would see its lines. */
-    bool precedes_read = step == note_seen || step == begin_read;
-    if (code == STRATA_OK && precedes_read)
-        code = st_document_update(s, m.e, ST_VIEW_STALE);
+    if (code == STRATA_OK && steps.prepare != NULL)
+        code = steps.prepare(&m);
     if (code == STRATA_OK)
         code = record_and_load(&m);
     if (code == STRATA_OK) {
-        step(&m);
+        steps.mark(&m);
         code = st_file_marks_save(s, m.e->path, &m.marks);
     }
     return st_files_end(s, code);
@@ -127,42 +134,42 @@ static int mark(strata *s, const char *given, struct st_tool_write write,
 
 /* Most worktrees track nothing, and then a hook needs no lock. */
 static int hook(strata *s, const char *given, struct st_tool_write write,
-                void (*step)(struct marking *m))
+                struct marking_steps steps)
 {
     int code = st_files_list(s);
     if (code != STRATA_OK)
         return code;
-    return st_files_has_tracked(s->files) ? mark(s, given, write, step) : STRATA_NOT_FOUND;
+    return st_files_has_tracked(s->files) ? mark(s, given, write, steps) : STRATA_NOT_FOUND;
 }
 
 static const struct st_tool_write no_write;
 
 int strata_file_seen(strata *s, const char *given)
 {
-    return mark(s, given, no_write, note_seen);
+    return mark(s, given, no_write, (struct marking_steps){update_file, note_seen});
 }
 
 int st_hook_will_read(strata *s, const char *given)
 {
-    return hook(s, given, no_write, begin_read);
+    return hook(s, given, no_write, (struct marking_steps){update_file, begin_read});
 }
 
 int st_hook_has_read(strata *s, const char *given)
 {
-    return hook(s, given, no_write, end_read);
+    return hook(s, given, no_write, (struct marking_steps){.mark = end_read});
 }
 
 int st_hook_will_write(strata *s, const char *given, struct st_tool_write write)
 {
-    return hook(s, given, write, begin_write);
+    return hook(s, given, write, (struct marking_steps){.mark = begin_write});
 }
 
 int st_hook_has_written(strata *s, const char *given, struct st_tool_write write)
 {
-    return hook(s, given, write, end_write);
+    return hook(s, given, write, (struct marking_steps){renew_write, end_write});
 }
 
 int st_hook_write_failed(strata *s, const char *given)
 {
-    return hook(s, given, no_write, end_call);
+    return hook(s, given, no_write, (struct marking_steps){.mark = end_call});
 }
