@@ -219,8 +219,8 @@ static int count_view(void *arg, const strata_view *v)
 
 static int count_tracked(void *arg, const strata_tracked *file)
 {
-    (void)file;
-    ((struct kept_files *)arg)->tracked++;
+    if (!file->directory)
+        ((struct kept_files *)arg)->tracked++;
     return 0;
 }
 

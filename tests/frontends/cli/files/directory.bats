@@ -340,3 +340,9 @@ twelve_notes() {
         same "$(grep -o 'notes/[0-9]*\.md' opened | sort -u)" notes/7.md
     done
 }
+
+@test "uninit counts the files of a directory, and not the directory" {
+    twelve_notes
+    try 0 -C a uninit --json
+    json '.data.tracked == 12'
+}
