@@ -231,7 +231,9 @@ static int find_changes(struct update *u, const struct st_edits *edits, struct s
     u->call.out = ops;
     st_view_check(&u->call, st_queue_apply(&source, edits, ops));
     st_queue_file_note_edits(&u->call, &u->file, u->base);
+    bool is_latest = u->base == &u->latest && is_known(u->base) && u->file.marker_count == 1;
     struct st_queue_origin origin = {.base_name = u->base_name,
+                                     .is_latest = is_latest,
                                      .is_adopted_now = u->next->adoption != NULL,
                                      .may_be_ahead = may_be_ahead(u)};
     st_queue_file_new_tasks(&u->call, &u->file, origin, new);

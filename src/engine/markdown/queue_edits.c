@@ -187,7 +187,7 @@ static bool is_listed(const struct st_queue_task *t)
     return t->summary.state != ST_TASK_CANCELLED && !(t->finished && t->unlisted);
 }
 
-/* A new line has the key of an existing task: puts that task back on the list. */
+/* A new line has the key or number of an existing task: puts that task back on the list. */
 static void apply_again(struct st_view_call *c, const struct st_task_line *after,
                         struct st_str entity)
 {
@@ -238,11 +238,26 @@ static bool line_key(struct st_view_call *c, const struct st_edits *edits, struc
     return true;
 }
 
+/* A line that was cut comes back with the number and the title of its cancelled task. */
+static bool is_pasted_back(struct st_view_call *c, const struct st_task_line *t)
+{
+    struct st_queue_task task;
+    if (t->seq.n == 0 || !st_queue_task_read(c, st_queue_entity(c, t->seq), NULL, &task))
+        return false;
+    return task.summary.state == ST_TASK_CANCELLED && st_str_equal(task.line.title, t->title);
+}
+
 /* Handles a line that belongs to no rendered line. `t` is what it says. */
 static void apply_added(struct st_view_call *c, const struct st_edits *edits,
                         const struct st_edit *e, size_t equal_count, const struct st_task_line *t,
                         struct st_map *wishes)
 {
+    if (edits->base_known && is_pasted_back(c, t)) {
+        apply_again(c, t, st_queue_entity(c, t->seq));
+        c->out->unknown += e->notes.n > 0;
+        return;
+    }
+
     char key[32];
     struct st_wish w = {
         .kind = ST_WISH_ADD, .value = st_queue_word_of(t, NULL), .line = *t, .data = e->notes};

@@ -165,6 +165,7 @@ struct st_new_tasks {
 struct st_queue_origin {
     const char *base_name; /* "": the version is unknown */
     bool is_adopted_now;
+    bool is_latest;    /* its marker names the version that Strata wrote last */
     bool may_be_ahead; /* another copy may have rendered it, from records that are yet to arrive */
 };
 

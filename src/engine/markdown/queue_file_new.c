@@ -129,6 +129,37 @@ static struct st_str find_existing(struct sorting *s, struct st_new_task *new)
     return take_listed(s, title);
 }
 
+/* `echo >>` puts a line below the last heading, which is often "Done". So once the file is adopted,
+ * a heading does not finish a line that has marks or an open box. */
+static bool is_finished_only_by_place(const struct sorting *s, const struct st_file_task *task)
+{
+    struct st_str state = st_str_of(task->planned->item.state);
+    struct st_str text = s->f->lines[task->line].read->text;
+    const char *box = st_queue_file_box(s->f, task);
+    bool looks_open = box != NULL ? strcmp(box, "open") == 0 : st_task_line_skip_mark(&text);
+
+    return looks_open && task->listed->fields[ST_FIELD_STATUS].n == 0 &&
+           st_task_finished(st_task_state_of(state)) &&
+           st_str_equal(state, st_str_of(s->f->sections[task->section].state));
+}
+
+/* If a line is moved in two saves, the first cancels its task. So the second reopens it. An older text may have the line only because its author missed the cancellation. */
+static bool reopen_if_pasted_back(struct sorting *s, const struct st_file_task *task,
+                                  struct st_str entity)
+{
+    struct st_str state = st_str_of(task->planned->item.state);
+    if (state.n == 0 || is_finished_only_by_place(s, task))
+        state = ST_STR("open");
+
+    bool is_back = s->origin.is_latest && task->fate == ST_FATE_KNOWN;
+    if (!is_back || st_task_finished(st_task_state_of(state)))
+        return false;
+
+    st_view_wish_add(s->call,
+                     (struct st_wish){.kind = ST_WISH_STATE, .entity = entity, .value = state});
+    return true;
+}
+
 /* Nobody knows which state the author was shown. A ticked box is news, though, because an open task
  * was never shown with one. */
 static void take_as_known(struct sorting *s, struct st_file_task *task, struct st_str entity)
@@ -142,6 +173,9 @@ static void take_as_known(struct sorting *s, struct st_file_task *task, struct s
     struct st_queue_task now;
     if (!st_queue_task_read(s->call, entity, NULL, &now))
         return;
+    if (now.summary.state == ST_TASK_CANCELLED && reopen_if_pasted_back(s, task, entity))
+        return;
+
     struct st_str said = st_str_of(task->planned->item.state);
     struct st_view_fact done = st_queue_fact(entity, "state", ST_STR("done"));
     bool ticked = st_task_state_of(said) == ST_TASK_DONE && !now.finished;
@@ -290,20 +324,6 @@ static void fill_links(struct sorting *s, const struct st_file_task *task, strat
     }
     if (item->parent != NULL)
         item->parent = link_target(s, item->parent);
-}
-
-/* `echo >>` puts a line below the last heading, which is often "Done". So once the file is adopted,
- * a heading does not finish a line that has marks or an open box. */
-static bool is_finished_only_by_place(const struct sorting *s, const struct st_file_task *task)
-{
-    struct st_str state = st_str_of(task->planned->item.state);
-    struct st_str text = s->f->lines[task->line].read->text;
-    const char *box = st_queue_file_box(s->f, task);
-    bool looks_open = box != NULL ? strcmp(box, "open") == 0 : st_task_line_skip_mark(&text);
-
-    return looks_open && task->listed->fields[ST_FIELD_STATUS].n == 0 &&
-           st_task_finished(st_task_state_of(state)) &&
-           st_str_equal(state, st_str_of(s->f->sections[task->section].state));
 }
 
 static void fill_item(struct sorting *s, const struct st_new_task *new, strata_task_item *item)

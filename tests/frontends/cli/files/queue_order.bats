@@ -255,3 +255,41 @@ pending_are() { same "$(on "$1" pending --json | jq -r '[.data.cases[].kind] | j
     done
     graph_is a "build deploy<build tell<deploy"
 }
+
+cut_and_paste() { # cut_and_paste TITLE: in two saves, to the place after `deploy`
+    local line
+    line=$(grep " $1$" a/QUEUE.md)
+    sed -i "/ $1$/d" a/QUEUE.md
+    has "$(on a list --all)" cancelled
+    sed -i "/ deploy$/a $line" a/QUEUE.md
+}
+
+@test "a line that is cut and pasted back is waited for again" {
+    one_replica
+    append a '[seq:142] build' '[seq:143] [depends:142] deploy'
+    for _ in 1 2; do
+        cut_and_paste build
+        ready_are a "build plan"
+    done
+    graph_is a "build deploy<build plan"
+    pending_are a ""
+}
+
+@test "a line that is cut and pasted back in a block is waited for again" {
+    clones a
+    on a add build
+    on a add deploy --after 1
+    on a view add queue
+    cut_and_paste build
+    ready_are a build
+    graph_is a "build deploy<build"
+}
+
+@test "an older text with the line of a cancelled task reopens nothing" {
+    one_replica
+    echo '[seq:142] build' >>a/QUEUE.md
+    cp a/QUEUE.md old
+    on a cancel 142
+    cp old a/QUEUE.md
+    ready_are a plan
+}
