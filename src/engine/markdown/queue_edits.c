@@ -289,21 +289,70 @@ static void apply_added(struct st_view_call *c, const struct st_edits *edits,
     *st_map_at(wishes, e->place, ST_STR("")) = c->out->wish_count;
 }
 
+/* Whether a new line has the number of other work. A line that is saved again has a task already. */
+static bool has_taken_number(struct st_view_call *c, const struct st_task_line *t)
+{
+    if (!exists(c, t->seq))
+        return false;
+
+    for (struct st_str fits = st_queue_fits(c, t->seq), id; st_task_line_next(&fits, &id);) {
+        struct st_queue_task task;
+        bool is_read = st_queue_task_read(c, st_queue_entity(c, id), NULL, &task);
+        if (is_read && st_str_equal(task.line.title, t->title))
+            return false;
+    }
+    return true;
+}
+
+/* The second line with one number is no edit, so this reads the whole block. */
+static void find_taken_numbers(struct st_view_call *c, const struct st_edits *edits,
+                               struct st_map *taken)
+{
+    struct st_map paired = {0};
+    for (size_t i = 0; i < edits->count; i++)
+        if (edits->list[i].kind == ST_EDIT_KEPT || edits->list[i].kind == ST_EDIT_CHANGED)
+            *st_map_at(&paired, 0, edits->list[i].after) = true;
+
+    for (struct st_str rest = st_buf_str(&edits->lines), line; st_line_next(&rest, &line);) {
+        struct st_task_line t;
+        bool is_new = !st_map_get(&paired, 0, line) && st_queue_line_parse(line, &c->after, &t);
+        if (is_new && has_taken_number(c, &t))
+            *st_map_at(taken, 0, st_view_keep(c, t.seq)) = true;
+    }
+    st_view_allocated(c, st_map_release(&paired));
+}
+
+/* A line with a taken number is refused. Its dependant would wait for the wrong task, so that is refused too. */
+static bool depends_on_taken(const struct st_task_line *t, const struct st_map *taken)
+{
+    for (struct st_str names = t->depends, name; st_task_line_next(&names, &name);)
+        if (st_map_get(taken, 0, name))
+            return true;
+    return false;
+}
+
 enum st_code st_queue_apply(const struct st_view_source *src, const struct st_edits *edits,
                             struct st_file_ops *out)
 {
     struct st_view_call c = st_view_call_begin(src, out);
     struct st_map counts = {0}, wishes = {0}; /* by the place of a new task: its wish, from 1 */
+    struct st_map taken = {0};
+    find_taken_numbers(&c, edits, &taken);
+
     struct st_task_line t;
     for (size_t i = 0; c.code == ST_OK && i < edits->count; i++) {
         const struct st_edit *e = &edits->list[i];
+        bool is_new = e->kind == ST_EDIT_ADDED && st_queue_line_parse(e->after, &c.after, &t);
         if (e->kind == ST_EDIT_REMOVED)
             apply_changed(&c, e, NULL);
         else if (e->kind == ST_EDIT_CHANGED && st_queue_line_parse(e->after, &c.after, &t))
             apply_changed(&c, e, &t);
-        else if (e->kind == ST_EDIT_ADDED && st_queue_line_parse(e->after, &c.after, &t))
+        else if (is_new && depends_on_taken(&t, &taken))
+            out->unknown++;
+        else if (is_new)
             apply_added(&c, edits, e, (*st_map_at(&counts, 0, e->after))++, &t, &wishes);
     }
+    st_view_allocated(&c, st_map_release(&taken));
     st_view_allocated(&c, st_map_release(&counts));
     st_view_allocated(&c, st_map_release(&wishes));
     return st_view_call_end(&c);

@@ -293,3 +293,14 @@ cut_and_paste() { # cut_and_paste TITLE: in two saves, to the place after `deplo
     cp old a/QUEUE.md
     ready_are a plan
 }
+
+@test "a block that refuses a line for its number starts no dependant of the same save" {
+    clones a
+    on a add typo
+    on a done 1
+    on a view add queue
+    sed -i '$ i [seq:1] build\n[seq:2] [depends:1] deploy\n[seq:3] [depends:2] tell' a/QUEUE.md
+    graph_is a "tell<missing:2 typo"
+    ready_are a ""
+    has "$(cat a/.git/strata/views/aside/*)" deploy
+}
