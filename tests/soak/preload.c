@@ -5,6 +5,7 @@
  *   SOAK_CLOCKS    a file with the `shifts` of a machine's clocks; they may change at any time
  *   SOAK_DISK      a directory: no file in it grows while the file <directory>.full exists
  *   SOAK_KILL_AT   a number n: the process gets SIGKILL before its n-th write; its children do not
+ *   SOAK_SEED      a number that decides what getentropy() gives, and so the id of a new replica
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -55,6 +56,20 @@ time_t time(time_t *out)
     if (out != NULL)
         *out = t.tv_sec;
     return t.tv_sec;
+}
+
+int getentropy(void *out, size_t size)
+{
+    const char *seed = getenv("SOAK_SEED");
+    if (seed == NULL)
+        return syscall(SYS_getrandom, out, size, 0) < 0 ? -1 : 0;
+
+    static unsigned state;
+    if (state == 0)
+        state = (unsigned)atol(seed);
+    for (size_t i = 0; i < size; i++)
+        ((unsigned char *)out)[i] = (unsigned char)rand_r(&state);
+    return 0;
 }
 
 /* Whether the file cannot have a size of `end`. Sets errno. */

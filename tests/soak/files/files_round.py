@@ -66,7 +66,7 @@ class Play:
         steps = self.chance.choices(list(self.weights), list(self.weights.values()), k=self.step_count)
         seeds = [self.chance.random() for _ in steps]
 
-        # Replica ids are random, and decide the order of merged lines. That must not shift all later choices.
+        # Timing, and a cluster's random replica ids, decide the order of merged lines. That must not shift all later choices.
         for step, seed in zip(steps, seeds):
             self.chance.seed(seed)
             replica = self.chance.choice(self.transport.replicas)

@@ -1,5 +1,6 @@
 """How records travel between the three replicas, and how that goes wrong."""
 
+import copy
 import random
 import re
 import signal
@@ -87,8 +88,9 @@ class GitSync(Transport):
     options: tuple[str, ...] = ()
 
     def connect(self) -> None:
+        ids = copy.copy(self.chance)  # so that a seed gives the same texts over each transport
         for replica in self.replicas:
-            replica.ask("init", "--name", replica.name)
+            replica.must("env", f"SOAK_SEED={ids.getrandbits(31)}", "strata", "init", "--name", replica.name)
             replica.ask("fact", "set", replica.name, "is", "here")
             replica.ask("sync", "origin", "--yes", *self.options)
 
