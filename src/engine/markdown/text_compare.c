@@ -241,6 +241,18 @@ static bool is_heading(const struct st_compared *s, size_t i)
     return s->within[i] == 0 && st_text_starts(s->lines[i], "#");
 }
 
+/* Empty lines that stay may stand in between. */
+static bool follows_removal(const struct st_compared *old, size_t i)
+{
+    while (i-- > 0) {
+        if (old->other[i] == ST_NO_LINE)
+            return true;
+        if (old->lines[i].n > 0)
+            break;
+    }
+    return false;
+}
+
 /* A section with a new heading and mostly new lines is a new entry. What it has in common with the
  * old one must not go if another author removes that, so all of it is written anew. */
 static void renew_sections(struct st_compared *old, struct st_compared *new)
@@ -253,7 +265,7 @@ static void renew_sections(struct st_compared *old, struct st_compared *new)
             if (new->lines[end].n == 0)
                 continue;
             if (i != ST_NO_LINE && kept == 0)
-                replaces = i > 0 && old->other[i - 1] == ST_NO_LINE;
+                replaces = follows_removal(old, i);
             kept += i != ST_NO_LINE;
             written += i == ST_NO_LINE;
         }

@@ -317,6 +317,11 @@ class Headings(Replicas):
         self.all[0].resolve("--take", "1")
         self.assert_clean(self.never + self.line + self.fine)
 
+    def test_entry_that_replaces_another_stays_whole(self) -> None:
+        entry = "## Invoice 8\n\n- late\n- paid\n"
+        self.merge("## Invoice 7\n\n- paid\n", "## Invoice 7\n\n- checked\n- paid\n", entry)
+        self.assertIn(entry, self.converge())
+
     def test_stays_settled(self) -> None:
         a, b = self.start(self.never)
         a.save(self.never + self.fine)
