@@ -377,7 +377,10 @@ int st_tracked_record(struct st_tracked *t, struct st_str file)
         st_tracked_undo_deletions(t);
 
     code = apply_save(t, is_first);
-    if (code == STRATA_OK && save.base.edits < edits_before)
+
+    /* A guess hides lines of the base, and leaves its count as it is. */
+    bool was_merged = save.base.edits < edits_before || save.reason != NULL;
+    if (code == STRATA_OK && was_merged)
         code = st_tracked_list_misplaced(t, edits_before, st_buf_str(&save.lines));
     if (code == STRATA_OK && t->e->held && !known)
         st_lib_notice(t->s,

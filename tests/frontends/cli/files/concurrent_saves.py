@@ -345,6 +345,13 @@ class Headings(Replicas):
         a.strata("status", "--agent", "slow")
         self.assertEqual(len(a.pending()), 1)
 
+    def test_line_that_a_guess_keeps(self) -> None:
+        a, b = self.start(self.never)
+        b.save(self.never + self.line)
+        a.take(b.path)
+        a.save("## Fine\n- push\n")
+        self.assertEqual(a.candidates(), [["## Never\n- delete", "## Fine\n- delete"]])
+
     def test_equal_line_of_another_entry(self) -> None:
         a, b = self.start("# Invoices\n")
         a.run("git", "init", "--bare", "../hub")
