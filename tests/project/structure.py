@@ -30,7 +30,7 @@ PURE = ("base/pure", "engine/core", "engine/strong/rules")
 FRONT = ("actions", "runner", "frontends")
 PRIVATE = ("engine/store", "engine/strong/ledger", "engine/sync", "api")
 WITHOUT_WORKSPACE = "api/commits"
-SERVICE_HEADERS = ("api/internal/", "api/files/front_")
+INTERNAL_HEADERS = "api/internal/"
 CORE_HEADERS = ("strata_limits.h", "stddef.h", "stdint.h", "stdbool.h", "limits.h", "string.h")
 
 SILENT = ("runner/worktrees", "runner/merge_queue", "runner/scheduler", "runner/planner")
@@ -76,10 +76,10 @@ def matches(pattern: str, path: str, text: str) -> Iterator[tuple[str, str]]:
 
 def wrong_use(path: str, name: str, other: str, for_service: set[str]) -> str | None:
     here, there = folder(path), folder(other)
-    declares = path.startswith(SERVICE_HEADERS) and path.endswith(".h") and module(there) == "api"  # as strata.h does
+    declares = path.startswith(INTERNAL_HEADERS) and path.endswith(".h") and module(there) == "api"  # as strata.h does
     if ORDER.index(there) > ORDER.index(here) and not declares:
         return f"{here}/ uses {name} of {there}/, which comes after it: move one of the two, or pass a function"
-    offered = name.startswith(("strata_", *SERVICE_HEADERS)) or name in for_service or there == WITHOUT_WORKSPACE
+    offered = name.startswith(("strata_", INTERNAL_HEADERS)) or name in for_service or there == WITHOUT_WORKSPACE
     if here.startswith(FRONT) and there.startswith(PRIVATE) and not offered:
         return f"{name} is private to the library: use strata.h, or declare it in src/api/internal/"
     if name.endswith("_internal.h") and module(here) != module(there):
@@ -101,7 +101,7 @@ def faults(sources: Sources) -> Iterator[str]:
     home = {name: path for path, text in code.items() for name in DEFINITION.findall(text)}
     # A weak function is at home where its default stands. A later folder only replaces it.
     home |= {name: path for path, text in code.items() for name in WEAK_DEFINITION.findall(text)}
-    for_service = {name for path, text in code.items() if path.startswith(SERVICE_HEADERS) and path.endswith(".h")
+    for_service = {name for path, text in code.items() if path.startswith(INTERNAL_HEADERS) and path.endswith(".h")
                    for name in re.findall(r"(\w+)\(", text)}
     first: dict[str, str] = {}
     for path, text in code.items():

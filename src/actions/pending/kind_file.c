@@ -1,7 +1,7 @@
 /* kind_file.c - the pending items of tracked files that differ from the other replicas, or came back. */
 #include "actions/output/text.h"
 #include "actions/pending/cases_internal.h"
-#include "api/files/front_files.h"
+#include "api/internal/front_files.h"
 #include "base/os/file_io.h"
 #include "base/util/text_scan.h"
 

@@ -273,7 +273,7 @@ enum st_code st_file_list_load(struct st_file_list *r, const char *path, struct 
 {
     struct st_buf text = st_buf_new();
     enum st_code code = st_file_get(path, REGISTRY_SIZE_MAX, &text, NULL, fault);
-    st_buf_add_char(&text, '\0');
+    (void)st_buf_allocate(&text);
     ST_ASSERT(r->texts[1] == NULL);
     r->texts[r->texts[0] != NULL] = text.p;
     if (code == ST_OK && text.failed)

@@ -40,7 +40,7 @@
 #ifndef ST_FILE_LIST_H
 #define ST_FILE_LIST_H
 
-#include "api/files/front_files.h"
+#include "api/internal/front_files.h"
 #include "base/os/file_replace.h"
 #include "base/util/arena.h"
 #include "engine/markdown/view_block.h"

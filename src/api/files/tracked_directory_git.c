@@ -194,8 +194,7 @@ static bool is_decided(strata *s, const char *path)
         return e->scope == ST_SCOPE_DIRECTORY && e->problem == ST_PROBLEM_NONE;
 
     struct st_file_stamp stamp;
-    struct st_file_entry unlisted = {.kind = ST_ENTRY_FILE, .path = path};
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &unlisted);
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
     return st_files_stamp(s, path, &stamp) == ST_TYPE_MISSING && st_tracked_read(&t) == STRATA_OK &&
            st_tracked_is_deleted(&t);
 }

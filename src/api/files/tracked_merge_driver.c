@@ -277,7 +277,7 @@ static int merge(struct st_tracked *t, struct st_str sides[3], bool is_landing, 
             return code;
     }
     st_form_put_on(st_buf_str(&lines), t->now.form, out);
-    st_buf_reserve(out, 1); /* the caller of the API gets memory even for an empty text */
+    st_buf_allocate(out); /* the caller of the API gets memory even for an empty text */
     good = good && !lines.failed && !out->failed;
     return good ? STRATA_OK : st_lib_no_memory(t->s);
 }

@@ -1,7 +1,7 @@
 /* tracked_names.c - see tracked_names.h. */
 #include "api/files/tracked_names.h"
 
-#include "api/files/front_files.h"
+#include "api/internal/front_files.h"
 #include "base/util/text_scan.h"
 
 #include <strings.h>

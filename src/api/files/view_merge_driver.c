@@ -497,8 +497,7 @@ static enum st_code merge_texts(struct view_merge *m, struct st_buf *out)
         block_release(&blocks[i]);
     }
     free(blocks);
-    st_buf_add_char(out, '\0');
-    return out->failed ? ST_NO_MEMORY : code;
+    return st_buf_allocate(out) ? code : ST_NO_MEMORY;
 }
 
 bool strata_has_view(const char *text, size_t size)
@@ -535,6 +534,6 @@ int strata_view_merge(strata *s, const char *const texts[3], const size_t sizes[
         return code;
     }
     *merged = out.p;
-    *size = out.n - 1;
+    *size = out.n;
     return STRATA_OK;
 }

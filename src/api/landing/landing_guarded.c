@@ -221,7 +221,6 @@ int strata_landing_guarded_answer(strata *s, const char *id, bool allows, const 
     else
         st_buf_printf(&answer, "%.100s has not allowed its change of guarded files: %s\n%s", person,
                       work.files, text);
-    st_buf_add_char(&answer, '\0');
     if (answer.failed)
         return st_lib_no_memory(s);
 

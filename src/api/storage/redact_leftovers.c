@@ -120,7 +120,7 @@ static enum st_code search_objects(struct st_redactions *set, struct st_git *git
             return found ? ST_EXISTS : code;
 
         size_t kept = set->needed + set->old_texts;
-        text.n = 0;
+        st_buf_truncate(&text, 0);
         st_buf_add_str(&text, object);
         if (st_redact_lines(set, text.p, text.n) == 0 && set->needed + set->old_texts == kept)
             continue;
@@ -280,7 +280,6 @@ static void tell_git(struct st_sweep *w, const strata_redaction *how)
     }
 
     (void)st_sync_remotes(&w->s->log, &remotes, &fault);
-    st_buf_add_char(&remotes, '\0');
     for (char *rest = remotes.failed ? NULL : remotes.p, *name;
          (name = strsep(&rest, "\n")) != NULL;)
         if (name[0] != '\0')

@@ -185,13 +185,6 @@ void st_git_keep_message(struct st_git_running *p)
     p->call->message[n] = '\0';
 }
 
-bool st_git_end_text(struct st_buf *text)
-{
-    if (st_buf_reserve(text, 1))
-        text->p[text->n] = '\0';
-    return !text->failed;
-}
-
 static enum st_code run(struct st_git *g, struct st_git_call *call)
 {
     struct st_process git;
@@ -203,7 +196,7 @@ static enum st_code run(struct st_git *g, struct st_git_call *call)
     st_git_serve(&git, &p, 0);
     st_process_end(&git, GRACE_MS);
     st_git_keep_message(&p);
-    if (!st_git_end_text(p.err) || (call->out != NULL && !st_git_end_text(call->out)))
+    if (!st_buf_allocate(p.err) || (call->out != NULL && !st_buf_allocate(call->out)))
         p.code = st_fail(g->fault, ST_NO_MEMORY, "out of memory");
     st_buf_release(&err);
     call->status = git.status;

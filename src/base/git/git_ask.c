@@ -30,7 +30,7 @@ bool st_git_do_call(struct st_git *g, struct st_git_call call)
 
     if (g->out != NULL) {
         struct st_buf last = *g->out;
-        st_buf_printf(&out, "%s", ""); /* a text also if Git has not started */
+        (void)st_buf_allocate(&out); /* a text also if Git has not started */
         *g->out = out;
         out = last;
     }

@@ -20,8 +20,6 @@ enum st_code st_git_start(struct st_process *process, struct st_git_running *run
 void st_git_serve(struct st_process *process, struct st_git_running *running, size_t enough);
 /* Puts the last lines of standard error into the call's message, as one line. */
 void st_git_keep_message(struct st_git_running *running);
-/* Puts a NUL behind the bytes. False: out of memory. */
-bool st_git_end_text(struct st_buf *text);
 
 /* --- git_command.c ---------------------------------------------------------------------------- */
 

@@ -67,7 +67,7 @@ static enum st_code reader_await(struct st_git_reader *r, size_t size)
 {
     struct st_fault *fault = r->output.git->fault;
     st_git_serve(&r->process, &r->output, size);
-    if (r->question.failed || !st_git_end_text(&r->answer))
+    if (r->question.failed || !st_buf_allocate(&r->answer))
         return st_fail(fault, ST_NO_MEMORY, "out of memory");
     if (r->output.code != ST_OK || r->answer.n >= size)
         return r->output.code;

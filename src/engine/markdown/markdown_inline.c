@@ -133,7 +133,6 @@ static struct st_str walk(struct st_md *md, struct st_str text, struct spans *s,
     ST_AUTO(st_buf_release) struct st_buf line = st_buf_new();
     st_buf_add_text(&line, LEAD);
     st_buf_add_str(&line, text);
-    st_buf_add_char(&line, '\0');
     for (size_t i = 0; i < line.n; i++)
         if (line.p[i] == '\n' || line.p[i] == '\r')
             line.p[i] = ' ';
@@ -141,7 +140,7 @@ static struct st_str walk(struct st_md *md, struct st_str text, struct spans *s,
     if (md->failed)
         return ST_STR("");
     s->out = st_buf_new();
-    s->left = (struct st_str){line.p, line.n - 1};
+    s->left = st_buf_str(&line);
     if (strpbrk(line.p, "\\&<`*_(") == NULL)
         visit(MD_TEXT_NORMAL, line.p, (MD_SIZE)s->left.n, s);
     else if (md_parse(line.p, (MD_SIZE)s->left.n, &parser, s) != 0)
@@ -266,7 +265,7 @@ static int add_typed(MD_TEXTTYPE type, const char *p, MD_SIZE size, void *arg)
     between.n -= between.n > 0 && p[-1] == '\\' && strchr("[]*_`<>#~&!@", *p) != NULL;
     st_buf_add_str(&s->out, between);
     if (is_comment(type, text))
-        s->out.n = st_line_trim(st_buf_str(&s->out)).n;
+        st_buf_truncate(&s->out, st_line_trim(st_buf_str(&s->out)).n);
     else
         st_buf_add_str(&s->out, text);
     return 0;

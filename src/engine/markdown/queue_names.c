@@ -73,7 +73,8 @@ static void add_numbered(struct st_view_call *c, struct st_str name, struct st_b
     if (!st_view_allocated(c, !c->text.failed))
         return;
 
-    c->text.n--; /* without its NUL, the key begins all ids that may be meant */
+    /* Without its NUL, the key begins all ids that may be meant. */
+    st_buf_truncate(&c->text, c->text.n - 1);
     struct id_scan scan = {strlen("qt"), out, .skips_occurrences = id.suffix.n == 0};
     st_view_check(c, st_kv_each(c->src->kv, &c->text, add_scanned, &scan));
 }

@@ -204,7 +204,7 @@ static bool take_marks(struct st_str rest, struct st_buf *title, struct st_task_
         else
             return false;
         /* Leave one space where the mark was. The title never starts with a space. */
-        title->n = st_line_trim(st_buf_str(title)).n;
+        st_buf_truncate(title, st_line_trim(st_buf_str(title)).n);
         rest = st_line_trim(rest);
         if (title->n > 0 && rest.n > 0)
             st_buf_add_char(title, ' ');

@@ -130,7 +130,7 @@ bool st_plan_try(struct st_plan *p, void (*link)(struct st_plan *p))
     bool holds = can_finish(p);
     for (size_t i = 0; !holds && i < count; i++) {
         struct st_buf links = p->tasks[i].links; /* it may have moved */
-        links.n = before[i].links.n;
+        st_buf_truncate(&links, before[i].links.n);
         p->tasks[i] = before[i];
         p->tasks[i].links = links;
     }

@@ -343,6 +343,7 @@ struct st_str st_word_names(struct st_md *md, struct st_str text)
         if (out.n == before)
             add_name(&out, st_text_trim(part, "\"."));
     }
-    out.n -= out.n > 0;
+    if (out.n > 0)
+        st_buf_truncate(&out, out.n - 1);
     return st_md_keep(md, &out);
 }

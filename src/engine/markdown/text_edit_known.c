@@ -159,13 +159,14 @@ enum st_code st_edit_leave_out(struct st_document *base, struct st_buf *text)
                             : st_compare_pieces(st_buf_str(&lines), st_buf_str(text), &old, &new);
     if (code == ST_OK && base->run_count > 0)
         code = leave_out_later(base, st_buf_str(text), &old, &new);
-    text->n = 0;
+    size_t kept = 0;
     for (size_t i = 0; code == ST_OK && i < new.count; i++)
         if (new.other[i] != LEFT_OUT) {
             size_t size = new.lines[i].n + 1;
-            memmove(text->p + text->n, new.lines[i].p, size);
-            text->n += size;
+            memmove(text->p + kept, new.lines[i].p, size);
+            kept += size;
         }
+    st_buf_truncate(text, kept);
     st_compared_release(&old);
     st_compared_release(&new);
     st_buf_release(&lines);

@@ -134,7 +134,8 @@ static void write_line(struct comparison *c, struct st_view_item *item)
     } else if (item->why == NULL) {
         struct st_buf line = st_buf_new();
         item->why = c->view->syntax->write(&c->r, item, &line);
-        line.n = item->why == NULL ? line.n : 0;
+        if (item->why != NULL)
+            st_buf_truncate(&line, 0);
         item->line = st_md_keep(c->r.md, &line);
         if (item->why == NULL)
             keep_comments(c->out, item);

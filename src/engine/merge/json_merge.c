@@ -231,7 +231,7 @@ static void extend_pointer(struct json_merge *m, struct st_str key)
     bool fits = m->pointer.n <= ST_JSON_POINTER_SIZE_MAX && st_name_check(key) == ST_OK;
     m->pointer_ended = m->pointer_ended || !fits;
     if (m->pointer_ended)
-        m->pointer.n = size;
+        st_buf_truncate(&m->pointer, size);
 }
 
 static void merge_part(struct json_merge *m, struct container *c, struct st_json_part part)
@@ -250,11 +250,11 @@ static void merge_part(struct json_merge *m, struct container *c, struct st_json
     size_t value_start = m->out->n;
     extend_pointer(m, part.key);
     merge_value(m, values, as_whole);
-    m->pointer.n = outer.pointer.n;
+    st_buf_truncate(&m->pointer, outer.pointer.n);
     m->pointer_ended = outer.pointer_ended;
 
     if (m->out->n == value_start)
-        m->out->n = part_start;
+        st_buf_truncate(m->out, part_start);
     else
         c->written++;
 }

@@ -70,14 +70,13 @@ static void add_said(struct st_buf *out, char *text)
         st_buf_add_text(out, out->n > 0 ? "; " : "");
         st_buf_add(out, line, n);
     }
-    st_buf_add_char(out, '\0');
 }
 
 static enum st_code not_accepted(struct st_sync *y, const char *ref, const char *line, char *errors)
 {
     struct st_buf said = {.alloc = y->log->alloc};
     add_said(&said, errors);
-    bool says = !said.failed && said.p[0] != '\0';
+    bool says = !said.failed && said.n > 0;
     const char *why = strchr(line, '['); /* behind the references */
     st_fail(&y->fault, ST_DENIED, "%s does not accept %s: %s%s%s", y->remote, ref,
             why != NULL ? why : line, says ? "; it says: " : "", says ? said.p : "");

@@ -158,5 +158,4 @@ void headless_denials_describe(const struct headless_denials *d, struct st_buf *
     }
 
     st_buf_add_text(out, " (or any command: strata rules --confine)");
-    st_buf_add_char(out, '\0');
 }

@@ -29,7 +29,7 @@ void headless_denials_add(struct headless_denials *d, const struct client *clien
 void headless_denials_note_call(struct headless_denials *d, const char *id, const char *command);
 void headless_denials_add_call(struct headless_denials *d, const struct client *client,
                                const char *id);
-/* Appends one line without its end, and a NUL: "was denied `COMMAND`; to allow that: ...". */
+/* Appends one line without its end: "was denied `COMMAND`; to allow that: ...". */
 void headless_denials_describe(const struct headless_denials *d, struct st_buf *out);
 
 #endif

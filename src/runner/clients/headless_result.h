@@ -11,7 +11,7 @@
 #define HEADLESS_BEGIN_MS_MAX 30000
 
 struct headless_result {
-    struct st_buf answer; /* the client's last words, without a NUL; may be empty */
+    struct st_buf answer; /* the client's last words; may be empty */
     bool has_answer;      /* false: it printed no event of a client, so its output is the answer */
     bool failed;          /* it reports an error, whatever its exit status is */
     char error[HEADLESS_ERROR_SIZE]; /* why, on one line; may be "" */

@@ -30,7 +30,7 @@ static void end_line(struct json_events *events, json_event_visit *visit, void *
 
     if (opens && alone) {
         text->p[0] = line[0];
-        text->n = 1;
+        st_buf_truncate(text, 1);
     } else if (!value_goes_on) {
         if (opens || events->line > 0)
             visit_value(text, opens ? events->line : 0, visit, arg);

@@ -29,10 +29,10 @@ static long ask_major_version(void)
     struct st_process_deadline deadline = {.clock = ST_CLOCK_AWAKE, .limit_ms = ANSWER_MS};
     (void)st_process_finish_by(&opencode, &deadline);
 
-    st_buf_add_char(&out, '\0');
     if (out.failed || opencode.status != 0)
         return 0;
-    return strtol(out.p + strcspn(out.p, "0123456789"), NULL, 10);
+    const char *version = st_buf_text(&out);
+    return strtol(version + strcspn(version, "0123456789"), NULL, 10);
 }
 
 /* False if the `opencode` on the PATH does not say. */

@@ -17,8 +17,7 @@ const char *guard_fold(struct st_buf *out, struct st_str text)
 {
     for (size_t i = 0; i < text.n; i++)
         st_buf_add_char(out, small(text.p[i]));
-    st_buf_add_char(out, '\0');
-    return out->p;
+    return st_buf_text(out);
 }
 
 /* --- matching --------------------------------------------------------------------------------- */
@@ -121,9 +120,10 @@ static bool walk(struct st_buf *out, size_t start, struct st_str path)
         if (st_str_equal(name, ST_STR(".."))) {
             if (out->n == start)
                 return false;
-            do
-                out->n--;
-            while (out->n > start && out->p[out->n] != '/');
+            size_t slash = out->n - 1;
+            while (slash > start && out->p[slash] != '/')
+                slash--;
+            st_buf_truncate(out, slash);
         } else if (name.n > 0 && !st_str_equal(name, ST_STR("."))) {
             st_buf_add_char(out, '/');
             for (size_t i = 0; i < name.n; i++)
@@ -141,7 +141,7 @@ void guard_add_destination(struct st_buf *patterns, const char *path, const char
                      walk(patterns, start, ST_STR("..")) &&
                      walk(patterns, start, st_str_of(destination));
     if (!is_inside)
-        patterns->n = start;
+        st_buf_truncate(patterns, start);
 }
 
 /* A tool reads the first of several names that it finds. So a row has all, also those that are rare. */

@@ -15,7 +15,7 @@
 bool guard_matches(struct st_str patterns, const char *path, bool leads_on);
 /* Appends a line that matches where the link at `path` points. Nothing, if that is outside the project. */
 void guard_add_destination(struct st_buf *patterns, const char *path, const char *destination);
-/* Appends the text in small letters, and a NUL. Returns out->p. */
+/* Appends the text in small letters. Returns the text of `out`. */
 const char *guard_fold(struct st_buf *out, struct st_str text);
 
 /* Appends the lines for the files that tell the tools of this check what to run. */

@@ -183,8 +183,6 @@ static bool hash_changes(struct judging *j)
     struct land_git *g = j->git;
     if (j->count > NAMES_MAX)
         st_buf_printf(&j->files, " and %zu more", j->count - NAMES_MAX);
-    st_buf_add_char(&j->files, '\0');
-    st_buf_add_char(&j->diff, '\0');
     out_need_memory(!j->changes.failed && !j->files.failed && !j->diff.failed);
 
     const char *const args[] = {"hash-object", "--stdin", NULL};
@@ -235,8 +233,8 @@ static enum land_outcome ask_person(struct judging *j, const strata_landing *tas
                                    .task = task->id,
                                    .token = task->token,
                                    .content = j->content.text,
-                                   .files = j->files.p,
-                                   .diff = j->diff.p};
+                                   .files = st_buf_text(&j->files),
+                                   .diff = st_buf_text(&j->diff)};
 
     /* After a no, the pin stays for the next agent, as with any work that goes back. */
     land_target_note_pin(j->git, &l->turn.scratch, task->id, task->commit);
@@ -245,7 +243,7 @@ static enum land_outcome ask_person(struct judging *j, const strata_landing *tas
         return code == STRATA_CONFLICT ? LAND_AGAIN : land_failed(l);
 
     land_precedence_end(l, task->id);
-    const char *why = land_format(j->git, "it touches guarded files: %s", j->files.p);
+    const char *why = land_format(j->git, "it touches guarded files: %s", st_buf_text(&j->files));
     land_report(l, task,
                 (struct landing_event){
                     .kind = LANDING_DELAYED, .reason = LANDING_GUARDED, .explanation = why});

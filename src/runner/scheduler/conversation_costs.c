@@ -64,7 +64,6 @@ static void add_lines(struct st_buf *out, const struct agent_costs *costs, char 
         st_buf_add_char(out, '\n');
         count++;
     }
-    st_buf_add_char(out, '\0');
 }
 
 bool conversation_costs_store(const char *state_dir, const struct agent_costs *costs)
@@ -87,5 +86,5 @@ bool conversation_costs_store(const char *state_dir, const struct agent_costs *c
 
     struct st_pathname path = st_path_in(state_dir, "cost-totals");
     struct st_draft draft;
-    return st_draft_write(&draft, path.text, st_str_of(text.p), true) && st_draft_commit(&draft);
+    return st_draft_write(&draft, path.text, st_buf_str(&text), true) && st_draft_commit(&draft);
 }

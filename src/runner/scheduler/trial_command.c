@@ -43,10 +43,8 @@ static void keep_end(void *arg, int stream, struct st_str bytes)
     (void)stream;
     struct st_buf *output = arg;
     st_buf_add_str(output, bytes);
-    if (output->n > 2 * OUTPUT_KEPT) {
-        memmove(output->p, output->p + output->n - OUTPUT_KEPT, OUTPUT_KEPT);
-        output->n = OUTPUT_KEPT;
-    }
+    if (output->n > 2 * OUTPUT_KEPT)
+        st_buf_drop_front(output, output->n - OUTPUT_KEPT);
 }
 
 const char *trial_last_lines(struct trial *t, struct st_str output)

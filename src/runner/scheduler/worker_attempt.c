@@ -47,7 +47,6 @@ static int write_brief(struct worker *w, const char *advice, struct st_buf *out)
     ST_AUTO(st_buf_release) struct st_buf earlier_work = {.alloc = st_alloc_libc()};
     if (w->settings->is_run && a->tree.is_locked && !a->is_review)
         task_tree_name_earlier_work(&a->tree, &earlier_work);
-    st_buf_add_char(&earlier_work, '\0');
     out_need_memory(!earlier_work.failed);
 
     struct headless_command command = make_command(w);
@@ -62,7 +61,7 @@ static int write_brief(struct worker *w, const char *advice, struct st_buf *out)
                                     .target = a->target,
                                     .tree_advice = advice,
                                     .last_answer = last_answer,
-                                    .earlier_work = earlier_work.p,
+                                    .earlier_work = st_buf_text(&earlier_work),
                                     .job = work_agent_note(w, &command),
                                     .is_of_run = w->settings->is_run,
                                     .has_list = work_agent_has_list(w, &command),
@@ -84,7 +83,6 @@ static int write_input(struct worker *w, const char *advice, struct st_buf *out)
         code = w->settings->gives_brief ? write_brief(w, advice, out) : write_json(w, out);
     } while (host_try_again(w->h, code, since_ms, HOST_PATIENCE_MS));
 
-    st_buf_add_char(out, '\0');
     out_need_memory(!out->failed);
     return code == STRATA_OK ? 0 : host_fail(w->h, code);
 }
@@ -92,7 +90,7 @@ static int write_input(struct worker *w, const char *advice, struct st_buf *out)
 static int give_input(struct worker *w, const char *advice, struct st_buf *text)
 {
     int status = write_input(w, advice, text);
-    while (status == 0 && !st_input_replace(text->p))
+    while (status == 0 && !st_input_replace(st_buf_text(text)))
         if (!host_wait_for_room(w->h))
             return host_error(w->h, STRATA_IO, NULL, "cannot give the task to the command: %s",
                               strerror(errno));
@@ -337,13 +335,12 @@ static int enter_and_run(struct worker *w, const char *commit)
     if (!work_enter_tree(w, commit, &advice))
         return work_conclude_unprepared(w);
 
-    st_buf_add_char(&advice, '\0');
     out_need_memory(!advice.failed);
     ST_AUTO(st_buf_release) struct st_buf input = {.alloc = st_alloc_libc()};
-    int status = give_input(w, advice.p, &input);
+    int status = give_input(w, st_buf_text(&advice), &input);
     if (status != 0)
         return status;
-    a->record.brief = st_str_of(input.p);
+    a->record.brief = st_str_of(st_buf_text(&input));
 
     if (work_has_lapsed(w)) {
         host_warn(w->h, "%s was lost: its term ended before the command could start", a->task.id);
@@ -393,7 +390,7 @@ static int preview_task(struct worker *w, struct work_preview *preview)
     ST_AUTO(st_buf_release) struct st_buf input = {.alloc = st_alloc_libc()};
     status = write_input(w, "", &input);
     memcpy(preview->task, a->task.id, sizeof preview->task);
-    preview->input = host_format(w->h, "%s", input.p);
+    preview->input = host_format(w->h, "%s", st_buf_text(&input));
     return status;
 }
 

@@ -251,7 +251,6 @@ static bool make_one_commit(struct own_tree *t, const char *start, const char *m
     st_buf_printf(&all, "%s\n", message);
     for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;)
         add_message(&all, message, st_take_until(&rest, '\0'));
-    st_buf_add_char(&all, '\0');
     out_need_memory(!all.failed);
 
     return st_git_do(task_git(t), "reset", "--quiet", "--soft", start) &&

@@ -50,9 +50,7 @@ static int conclude(struct tree_caller *caller, int status, struct st_buf stream
     if (status > 0)
         note_failure(caller, status, st_buf_str(&streams[streams[1].n > 0]));
 
-    st_buf_add_char(&streams[0], '\0');
-    out_need_memory(!streams[0].failed);
-    streams[0].n--;
+    out_need_memory(st_buf_allocate(&streams[0]));
     st_buf_release(&streams[1]);
     tree_caller_release(caller);
     caller->out = streams[0];

@@ -9,8 +9,7 @@
 
 static void must_be(struct st_buf *text, const char *wanted)
 {
-    st_buf_add_char(text, '\0');
-    assert_string_equal(text->p, wanted);
+    assert_string_equal(st_buf_text(text), wanted);
     st_buf_release(text);
 }
 

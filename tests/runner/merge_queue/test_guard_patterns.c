@@ -47,7 +47,6 @@ static void a_link_guards_its_destination_within_the_project(void **state)
     guard_add_destination(&patterns, "a/link", "../../outside");
     guard_add_destination(&patterns, "link", "/outside");
     guard_add_destination(&patterns, "link", "e");
-    st_buf_add_char(&patterns, '\0');
     assert_string_equal(patterns.p, "\n/a/c/d?\n\n\n/e");
     st_buf_release(&patterns);
 }

@@ -3,7 +3,7 @@
 
 #include "actions/output/job_instructions.h"
 #include "actions/output/summaries/prime.h"
-#include "api/files/front_files.h"
+#include "api/internal/front_files.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/agents/shell_naming.h"
 

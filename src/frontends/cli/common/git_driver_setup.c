@@ -5,7 +5,7 @@
  */
 #include "frontends/cli/common/git_driver_setup.h"
 
-#include "api/files/front_files.h"
+#include "api/internal/front_files.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/user_file.h"
@@ -112,7 +112,7 @@ static const char *with_patterns(struct cli *c, char *text, const char *driver,
         if (!there)
             st_buf_add_text(&lines, line + 1);
     }
-    st_buf_add(&lines, end_mark, sizeof end_mark);
+    st_buf_add_text(&lines, end_mark);
     out_need_memory(!lines.failed);
     char *end;
     bool cut;

@@ -11,7 +11,7 @@
  *
  * The result is written beside OURS and renamed: if the process is killed, OURS is unchanged.
  */
-#include "api/files/front_files.h"
+#include "api/internal/front_files.h"
 #include "base/git/git.h"
 #include "base/os/file_replace.h"
 #include "base/pure/text_encoding.h"

@@ -1,7 +1,7 @@
 /*
  * cmd_track.c - tracked files: track, untrack, append.
  */
-#include "api/files/front_files.h"
+#include "api/internal/front_files.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/git_driver_setup.h"
 #include "frontends/cli/files/git_records_setup.h"

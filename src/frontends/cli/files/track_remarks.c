@@ -1,7 +1,7 @@
 /* track_remarks.c - see track_remarks.h. */
 #include "frontends/cli/files/track_remarks.h"
 
-#include "api/files/front_files.h"
+#include "api/internal/front_files.h"
 #include "base/util/text_scan.h"
 
 /* A note names this many paths. `track --json` has all. */

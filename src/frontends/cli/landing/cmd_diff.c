@@ -231,9 +231,7 @@ static void scan_held(struct diff_scan *scan, size_t kept)
         at += used;
     }
 
-    scan->held.n -= at;
-    if (at > 0)
-        memmove(scan->held.p, scan->held.p + at, scan->held.n);
+    st_buf_drop_front(&scan->held, at);
 }
 
 static void scan_piece(void *arg, int stream, struct st_str bytes)
@@ -338,9 +336,9 @@ static int add_text(struct shown_spans *spans, const char **words, json_t *chang
         status = cli_error(spans->c, STRATA_IO, "`strata diff` without --json shows why",
                            "Git could not make the diff");
 
-    json_auto_t *members = json_pack("{s:o,s:b}", "text",
-                                     out_json_text(text.kept.n > 0 ? text.kept.p : "", text.kept.n),
-                                     "cut", text.is_cut);
+    json_auto_t *members =
+        json_pack("{s:o,s:b}", "text", out_json_text(st_buf_text(&text.kept), text.kept.n), "cut",
+                  text.is_cut);
     out_need_memory(json_object_update(change, members) == 0);
     st_buf_release(&text.kept);
     return status;
