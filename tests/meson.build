@@ -5,13 +5,11 @@
 #   core_tests    += {'NAME': files('FILE.c')}      cmocka, on the core and a store in memory
 #   library_tests += {'NAME': files('FILE.c')}      cmocka, on the library and support/lib_world.h
 #
-# Any other test calls test() itself. `make check` has five minutes on two cores, and leaves the suites `long` and
-# `defects` to `make check-long`. So a test that searches at length or runs a cluster belongs to the suite `long`.
+# Any other test calls test() itself. `make check` runs those that quick.txt names, and `make check-long` the others.
 command_tests = {}
 compat_tests = {}
 core_tests = {}
 library_tests = {}
-long_tests = [] # the names of command tests that belong to the suite `long`
 tests_in_memory = [] # the names of command tests that flush much, and need no real disk
 
 fs = import('fs')
@@ -109,7 +107,7 @@ foreach kind : [{'tests': command_tests, 'suite': ''}, {'tests': compat_tests, '
     is_bats = fs.name(command[0]).endswith('.bats')
     test(name, is_bats ? bats : command[0], args: is_bats ? command : [],
       env: name in tests_in_memory ? cli_env + in_memory : cli_env, depends: [programs, strata_mortal],
-      suite: name in long_tests ? 'long' : kind['suite'], timeout: 900, priority: name in longest ? 50 : 0)
+      suite: kind['suite'], timeout: 900, priority: name in longest ? 50 : 0)
   endforeach
 endforeach
 

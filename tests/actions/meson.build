@@ -11,10 +11,10 @@ print_table = executable('print_table', 'print_table.c', include_directories: in
 actions_env = cli_env + in_memory
 test('refusals', files('refusals.py'), env: actions_env, depends: [strata, print_table], timeout: 300)
 test('refusals-more', files('refusals.py'), args: ['--seed', '2', '--rounds', '3'], env: actions_env,
-  depends: [strata, print_table], suite: 'long', timeout: 900)
+  depends: [strata, print_table], timeout: 900)
 if has_agents
   test('same-stories', files('same_stories.py'), env: actions_env, depends: [programs, print_table], timeout: 600)
   test('interrupted-stories', files('same_stories.py'), args: '--interrupted',
     env: actions_env + {'STRATA_SERVE_MORTAL': serve_mortal.full_path()},
-    depends: [programs, print_table, serve_mortal], suite: 'long', timeout: 900)
+    depends: [programs, print_table, serve_mortal], timeout: 900)
 endif

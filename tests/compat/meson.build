@@ -23,11 +23,9 @@ compat_tests += {'compat-v6-audit': files('v6-audit.bats')}
 compat_tests += {'compat-v6-schedules': files('v6-schedules.bats')}
 compat_tests += {'compat-v5-adopt': files('v5-adopt.bats')}
 compat_tests += {'compat-v7-queue': files('v7-queue.bats')}
-long_tests += ['compat-v7-queue'] # it builds 0.6.0
 compat_tests += {'compat-v5-clients': files('v5-clients.bats')}
 compat_tests += {'compat-v5-epochs': files('v5-epochs.bats')}
 tests_in_memory += ['compat-v5-epochs']
-long_tests += ['compat-v5-epochs'] # it builds 0.4.0
 compat_tests += {'compat-v5-import': files('v5-import.bats')}
 compat_tests += {'compat-v5-landing-rules': files('v5-landing-rules.bats')}
 compat_tests += {'compat-v5-pauses': files('v5-pauses.bats')}
@@ -56,7 +54,6 @@ compat_tests += {'compat-v6-setup': files('v6-setup.bats')}
 compat_tests += {'compat-v7-setup': files('v7-setup.bats')}
 compat_tests += {'compat-v6-handing-in': files('v6-handing-in.bats')}
 compat_tests += {'compat-v7-directories': files('v7-directories.bats')}
-long_tests += ['compat-v7-directories'] # it builds 0.6.0
 
 if is_variable('strata_serve')
   compat_tests += {'compat-v3-notify': files('v3-notify.bats')}
@@ -65,7 +62,6 @@ endif
 if has_agents
   compat_tests += {'compat-v5-access': files('v5-access.bats')}
   compat_tests += {'compat-v5-remote': files('v5-remote.bats')}
-  long_tests += ['compat-v5-remote'] # it builds 0.4.0
 endif
 if has_cluster
   compat_tests += {'compat-v4-cluster': files('v4-cluster.bats')}
@@ -73,7 +69,7 @@ if has_cluster
 endif
 
 test('compat-state', files('state.py'), args: ['check', strata], suite: 'compat', timeout: 300)
-test('compat-beside', files('state.py'), args: ['beside', strata, old_dir], suite: ['compat', 'long'], timeout: 600,
+test('compat-beside', files('state.py'), args: ['beside', strata, old_dir], suite: 'compat', timeout: 600,
   priority: 75)
 test('compat-cli', files('cli.py'), args: strata, suite: 'compat', timeout: 300)
 test('compat-api', files('check-api.sh'), args: meson.project_build_root(), env: cli_env, depends: libstrata,

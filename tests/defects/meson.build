@@ -59,6 +59,5 @@ foreach name, folder : {'handles': 'api', 'merge': 'api', 'tasks': 'api/tasks', 
     'index': 'engine/store/index', 'identity': 'engine/store/log', 'mend': 'engine/store/log'}
   test(f'lib-@name@-small-segments', executable(f'test_lib_@name@_small', f'../@folder@/test_lib_@name@.c',
       objects: small_log.extract_all_objects(recursive: false),
-      dependencies: library_test, link_args: lib_wraps.get(name, [])),
-    suite: 'long', timeout: 600)
+      dependencies: library_test, link_args: lib_wraps.get(name, [])), timeout: 600)
 endforeach

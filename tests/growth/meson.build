@@ -4,10 +4,10 @@ strata_counted = executable('strata_counted', 'count_work.c',
   include_directories: inc, dependencies: [jansson, sqlite], link_with: libstrata,
   link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=sqlite3_step', '-Wl,--wrap=st_process_start'])
 test('growth-work', bats, args: files('work.bats'), env: in_memory + {'STRATA': strata_counted.full_path()},
-  depends: strata_counted, suite: 'long', timeout: 600)
+  depends: strata_counted, timeout: 600)
 many_epochs = executable('many_epochs', 'many_epochs.c', include_directories: inc, link_with: libstrata)
 test('growth-epochs', bats, args: files('epochs.bats'), depends: [strata, many_epochs],
-  env: cli_env + in_memory + {'MANY_EPOCHS': many_epochs.full_path()}, suite: 'long', timeout: 600)
+  env: cli_env + in_memory + {'MANY_EPOCHS': many_epochs.full_path()}, timeout: 600)
 many_copies = executable('many_copies', 'many_copies.c', include_directories: inc, dependencies: xxhash,
   link_with: libstrata)
 strata_few_epochs = executable('strata_few_epochs', '../../src/engine/store/log/log_folds.c',
@@ -16,14 +16,12 @@ strata_few_epochs = executable('strata_few_epochs', '../../src/engine/store/log/
 test('growth-folds', bats, args: files('folds.bats'),
   depends: [strata, strata_few_epochs, many_copies, get_variable('strata_serve', [])],
   env: cli_env + in_memory + {'STRATA_FEW_EPOCHS': strata_few_epochs.full_path(), 'MANY_COPIES': many_copies.full_path(),
-    'HAS_CLUSTER': has_cluster.to_string()},
-  suite: 'long', timeout: 600)
+    'HAS_CLUSTER': has_cluster.to_string()}, timeout: 600)
 test('growth-snapshots', bats, args: files('snapshots.bats'), depends: [strata, strata_mortal],
-  env: cli_env + in_memory, suite: 'long', timeout: 600)
+  env: cli_env + in_memory, timeout: 600)
 aged = executable('aged', 'aged.c', include_directories: inc, link_with: libstrata,
   link_args: '-Wl,--wrap=st_env_posix')
 test('growth-aging', bats, args: files('aging.bats'), depends: [strata, strata_counted, aged],
-  env: cli_env + in_memory + {'STRATA': strata_counted.full_path(), 'AGED': aged.full_path()},
-  suite: 'long', timeout: 600)
+  env: cli_env + in_memory + {'STRATA': strata_counted.full_path(), 'AGED': aged.full_path()}, timeout: 600)
 test('growth-plans', bats, args: files('plans.bats'), depends: strata_counted,
-  env: cli_env + in_memory + {'STRATA': strata_counted.full_path()}, suite: 'long', timeout: 600)
+  env: cli_env + in_memory + {'STRATA': strata_counted.full_path()}, timeout: 600)

@@ -1,5 +1,5 @@
 # Histories at the command boundary, and their checkers: docs/internals/checkers.md.
-test('histories', python, args: ['-B', files('record.py'), strata, '--seed', '1'], suite: 'long', timeout: 600)
+test('histories', python, args: ['-B', files('record.py'), strata, '--seed', '1'], timeout: 600)
 test('histories-findings', bats, args: files('findings.bats'), env: cli_env, depends: [strata, strata_mortal],
   timeout: 120)
 test('histories-answers', python, args: ['-B', files('known_answers.py')])

@@ -13,10 +13,10 @@ night = executable('night', night_sources, night_decisions, include_directories:
   link_with: core, override_options: ['optimization=2'])
 
 test('night-seeds', night, args: ['seeds', '1', '10000'], timeout: 600)
-test('night-race', night, args: ['race', '2', '2', '1'], suite: 'long', timeout: 600)
-test('night-search', night, args: ['search', '3', '2', '1'], suite: 'long', timeout: 600)
-test('night-search-two-mishaps', night, args: ['search', '2', '2', '2'], suite: 'long', timeout: 600)
-test('night-search-ahead', night, args: ['ahead', '2', '2', '1'], suite: 'long', timeout: 600)
+test('night-race', night, args: ['race', '2', '2', '1'], timeout: 600)
+test('night-search', night, args: ['search', '3', '2', '1'], timeout: 600)
+test('night-search-two-mishaps', night, args: ['search', '2', '2', '2'], timeout: 600)
+test('night-search-ahead', night, args: ['ahead', '2', '2', '1'], timeout: 600)
 
 requests = executable('requests', files('../../sim/night/requests.c', '../../src/runner/merge_queue/land_steps.c'), include_directories: inc,
   dependencies: xxhash, link_with: core, override_options: ['optimization=2'])

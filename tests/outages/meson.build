@@ -7,10 +7,10 @@ endif
 foreach name, args : {'cluster_soak': ['--seconds', '0', '--seed', '1'], 'suspended_laptop': [], 'long_cut': [],
     'old_version': [old_dir]}
   test(name.replace('_', '-'), python, args: ['-B', files(name + '.py'), strata, args], depends: programs,
-    suite: 'long', timeout: 900, priority: 70)
+    timeout: 900, priority: 70)
 endforeach
-test('cluster-histories', python, depends: programs, suite: 'long', timeout: 600,
+test('cluster-histories', python, depends: programs, timeout: 600,
   args: ['-B', files('../histories/record.py'), strata, '--seed', '1', '--cluster',
     '--kinds', 'lock', 'claim', 'operation'])
-test('recoveries', files('recoveries.py'), args: strata, env: cluster_env, depends: programs, suite: 'long', timeout: 900,
+test('recoveries', files('recoveries.py'), args: strata, env: cluster_env, depends: programs, timeout: 900,
   priority: 80)

@@ -1,10 +1,10 @@
 foreach name : ['jest', 'vitest', 'pytest', 'cmake', 'go']
   test('project-' + name, files('with_tools.sh'), args: [name, meson.project_build_root() / 'project-tools'],
-    env: cli_env + in_memory, depends: strata, suite: 'long', timeout: 1200)
+    env: cli_env + in_memory, depends: strata, timeout: 1200)
 endforeach
 
 # The others are slower. To run one: with_tools.sh NAME DIR confined
 foreach name : ['cmake', 'go']
   test('project-' + name + '-confined', files('with_tools.sh'), args: [name, meson.project_build_root() / 'project-tools', 'confined'],
-    env: cli_env + in_memory, depends: strata, suite: 'long', timeout: 1200)
+    env: cli_env + in_memory, depends: strata, timeout: 1200)
 endforeach

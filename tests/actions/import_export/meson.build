@@ -7,5 +7,4 @@ command_tests += {'transfer': files('transfer.bats')}
 test('text-cells', bats, args: files('cells.bats'), env: cli_env + in_memory, depends: strata, timeout: 120)
 test('import', executable('test_import', 'test_import.c', include_directories: test_inc,
     dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]), timeout: 120)
-long_tests += ['transfer']
 command_tests += {'own-export': files('own_export.bats')}

@@ -3,5 +3,3 @@ command_tests += {'operator-cases': files('cases.bats')}
 command_tests += {'pending-commands': files('failed_commands.bats')}
 command_tests += {'pending-stops': files('stops.bats')}
 command_tests += {'pending-answers': files('answers.bats')}
-
-long_tests += ['pending-answers']

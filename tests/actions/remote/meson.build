@@ -5,7 +5,6 @@ if has_agents
   command_tests += {'request-ids': files('test_request_ids.py')}
   command_tests += {'storm-of-jobs': files('test_storm_of_jobs.py')}
   tests_in_memory += ['request-ids', 'remote-commands', 'remote-hooks', 'remote-leases']
-  long_tests += ['remote-leases', 'storm-of-jobs']
 endif
 
 test('remote-stage', executable('test_remote_stage', 'test_remote_stage.c', dependencies: [library_test, jansson],

@@ -5,4 +5,4 @@ test('lib-budgets', executable('test_budgets', 'test_budgets.c', dependencies: l
 test('lib-ledger_timeouts', executable('test_lib_ledger_timeouts', 'test_lib_ledger_timeouts.c',
     dependencies: library_test, link_args: lib_wraps['ledger_timeouts']), timeout: 300)
 test('lib-million', executable('test_lib_million', 'test_lib_million.c', dependencies: library_test,
-    link_args: '-Wl,--wrap=sqlite3_step'), suite: 'long', timeout: 300)
+    link_args: '-Wl,--wrap=sqlite3_step'), timeout: 300)

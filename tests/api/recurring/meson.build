@@ -1,4 +1,3 @@
 # The tests of src/api/recurring/.
 command_tests += {'recurring': files('recurring.bats')}
 command_tests += {'recurring-copies': files('recurring_copies.bats')}
-long_tests += ['recurring-copies']

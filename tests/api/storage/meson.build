@@ -1,15 +1,14 @@
 # With STRATA_LONG=1, test_archive tries more. The argument of `year` is a number of days.
 test('lib-archive', executable('test_archive', 'test_archive.c', dependencies: [library_test, jansson],
-    link_with: program_archive), env: in_memory, suite: 'long', timeout: 600)
+    link_with: program_archive), env: in_memory, timeout: 600)
 test('year', executable('year', 'year.c', dependencies: [library_test, jansson], link_with: program_archive),
-  args: '10', env: in_memory, suite: 'long', timeout: 600)
+  args: '10', env: in_memory, timeout: 600)
 
 command_tests += {'state-files': files('state_files.py'), 'guards-that-hold': files('guards_that_hold.bats'),
   'sync-and-archive-files': files('sync_and_archive_files.py')}
 command_tests += {'restored-guards': files('restored_guards.bats')}
-long_tests += ['state-files', 'sync-and-archive-files']
 tests_in_memory += ['state-files', 'sync-and-archive-files', 'guards-that-hold']
 
 test('lib-backup', executable('test_backup', 'test_backup.c', dependencies: library_test), env: in_memory, timeout: 300)
 test('redact-mishaps', executable('test_redact_mishaps', 'test_redact_mishaps.c', dependencies: library_test),
-  env: secret_env, suite: 'long', timeout: 600)
+  env: secret_env, timeout: 600)

@@ -13,10 +13,9 @@ test('tasks-replay', executable('replay_tasks', 'replay_tasks.c',
     include_directories: test_inc, dependencies: [jansson, sqlite, xxhash], link_with: libstrata), timeout: 300)
 test('kill-tasks', executable('kill_tasks', 'kill_tasks.c',
     include_directories: test_inc, dependencies: [sqlite, xxhash], link_with: libstrata),
-  args: ['-t', '2000'], suite: 'long', timeout: 600, priority: 70)
+  args: ['-t', '2000'], timeout: 600, priority: 70)
 test('explore-tasks', executable('explore_tasks', 'explore_tasks.c', explorer, c_args: '-DEXPLORE_TASKS',
-    include_directories: test_inc, dependencies: xxhash, link_with: memory_core),
-  suite: 'long', timeout: 600, priority: 90)
+    include_directories: test_inc, dependencies: xxhash, link_with: memory_core), timeout: 600, priority: 90)
 test('three-copies', executable('test_three_copies', 'test_three_copies.c', '../../engine/strong/ledger/shared_engine.c',
     c_args: '-DSHARED_ENTRIES_MAX=65536', dependencies: library_test, link_with: memory_core),
-  env: in_memory, suite: 'long', timeout: 600)
+  env: in_memory, timeout: 600)

@@ -6,4 +6,3 @@ library_tests += {'process_groups': files('test_process_groups.c')}
 core_tests += {'sim': files('test_sim.c') + sim_sources}
 
 test('substitutes', executable('test_substitutes', 'test_substitutes.c', include_directories: inc, dependencies: cmocka))
-long_tests += ['disks']

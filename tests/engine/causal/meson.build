@@ -7,5 +7,5 @@ schedule_times = executable('schedule_times', 'schedule_times.c', include_direct
 node = find_program('node', required: false)
 if node.found()
   test('schedule-croner', node, args: [files('croner_times.mjs'), schedule_times, meson.project_build_root() / 'croner'],
-    suite: 'long', timeout: 300)
+    timeout: 300)
 endif

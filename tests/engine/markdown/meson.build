@@ -5,10 +5,9 @@ command_tests += {'task-lists-plain_lines': files('plain_lines.bats')}
 command_tests += {'task-lists-tools': files('tools.bats')}
 
 test('markdown-reformatted', executable('test_reformatted', 'test_reformatted.c', 'reformat.c', dependencies: library_test),
-  suite: 'long', timeout: 600)
+  timeout: 600)
 test('markdown-formatters', files('formatters.sh'), args: meson.project_build_root() / 'formatters',
-  env: cli_env, depends: strata, suite: 'long', timeout: 600)
-long_tests += ['markdown-views']
+  env: cli_env, depends: strata, timeout: 600)
 
 command_tests += {'task-lists-structure': files('structure.bats')}
 command_tests += {'task-lists-texts': files('texts.bats')}

@@ -4,5 +4,4 @@ command_tests += {'sync': files('sync.bats')}
 command_tests += {'sync-setup': files('setup.bats')}
 library_tests += {'lib-fetched': files('test_lib_fetched.c')}
 
-long_tests += ['git_records', 'safety-sync', 'sync']
 tests_in_memory += ['git_records', 'sync']

@@ -14,5 +14,4 @@ mcp_fixture = executable('mcp_fixture', 'fixture.c',
   include_directories: inc, dependencies: jansson, link_with: libstrata, c_args: '-DMCP_PROGRESS_MS=300')
 test('mcp-judges', files('judge.sh'), args: meson.project_build_root() / 'judges',
   env: {'STRATA': strata.full_path(), 'FIXTURE': mcp_fixture.full_path(), 'HAS_AGENTS': has_agents ? '1' : ''},
-  depends: [programs, mcp_fixture],
-  suite: 'long', timeout: 600, priority: 65)
+  depends: [programs, mcp_fixture], timeout: 600, priority: 65)

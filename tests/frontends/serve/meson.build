@@ -10,8 +10,7 @@ test('notify-answer', executable('test_notify_answer', 'test_notify_answer.c', '
 
 if is_variable('strata_serve')
   command_tests += {'notify': files('notify.bats')}
-  long_tests += 'notify'
 
   test('serve', files('node.sh'), args: 'server', env: cli_env, depends: programs, timeout: 300)
-  test('page', files('node.sh'), args: 'page', env: cli_env, depends: programs, suite: 'long', timeout: 600, priority: 70)
+  test('page', files('node.sh'), args: 'page', env: cli_env, depends: programs, timeout: 600, priority: 70)
 endif

@@ -17,11 +17,10 @@ command_tests += {'night-branch': files('night_branch.bats')}
 command_tests += {'night-merge': files('night_merge.bats')}
 command_tests += {'land-requests': files('land_requests.bats')}
 command_tests += {'land-request-kills': files('land_request_kills.bats')}
-long_tests += ['land-appends', 'land-kills', 'land-request-kills']
 
 foreach name : has_cluster ? ['on_one_machine', 'on_a_cluster'] : ['on_one_machine']
   test('land-' + name.replace('_', '-'), files('land_storm.py'), args: [strata, name], env: cluster_env,
-    depends: programs, suite: 'long', timeout: 900)
+    depends: programs, timeout: 900)
 endforeach
 
 foreach name : ['test_guard_patterns', 'test_land_ahead', 'test_land_queue', 'test_land_steps', 'test_landing_events']

@@ -27,8 +27,7 @@ command_tests += {'budgets-work': files('work_budget.bats')}
 command_tests += {'pending-work': files('work_summary.bats')}
 command_tests += {'work': files('work.bats')}
 
-test('run-night', files('night.py'), args: strata, suite: 'long', timeout: 900)
-long_tests += ['run-mishaps']
+test('run-night', files('night.py'), args: strata, timeout: 900)
 command_tests += {'run-uninit': files('uninit.bats')}
 command_tests += {'run-recipes': files('recipes.bats')}
 command_tests += {'run-requests': files('run_requests.bats')}

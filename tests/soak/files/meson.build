@@ -15,5 +15,5 @@ endif
 
 foreach name, args : file_soaks
   test('soak-files-' + name, python, args: ['-B', files('files_soak.py'), strata, args], env: in_memory,
-    depends: programs, suite: 'long', timeout: 900)
+    depends: programs, timeout: 900)
 endforeach

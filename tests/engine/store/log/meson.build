@@ -8,13 +8,12 @@ library_tests += {'lib-mend': files('test_lib_mend.c')}
 small_segments = declare_dependency(include_directories: test_inc, dependencies: xxhash, link_with: libstrata,
   compile_args: '-DST_SEGMENT_SIZE=4096')
 test('log-sim', executable('test_log_sim', 'test_log_sim.c', 'log_model.c', 'log_cases.c', sim_sources, log_sources,
-    dependencies: small_segments), suite: 'long', timeout: 600, priority: 90)
+    dependencies: small_segments), timeout: 600, priority: 90)
 test('kill-log', executable('kill_log', 'kill_log.c', log_sources, dependencies: small_segments),
-  suite: 'long', timeout: 300, priority: 80)
+  timeout: 300, priority: 80)
 
 # Few epochs are allowed.
 few_epochs = declare_dependency(sources: '../../../../src/engine/store/log/log_folds.c', dependencies: library_test,
   compile_args: ['-DST_EPOCHS_MAX=8', '-DST_RECENT_EPOCHS=2'])
 test('epochs', executable('test_epochs', 'test_epochs.c', dependencies: few_epochs), timeout: 120)
 test('folds', executable('test_folds', 'test_folds.c', dependencies: few_epochs), env: in_memory, timeout: 600)
-long_tests += ['changed-state', 'mishaps']

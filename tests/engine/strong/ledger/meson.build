@@ -12,4 +12,4 @@ test('lib-machines', executable('test_machines', 'test_machines.c', 'shared_engi
 
 secret_env = in_memory + {'STRATA_FIND_SECRET': meson.project_source_root() / 'tests/support/find_secret.py'}
 test('ledger-rewrite', executable('test_rewrite', 'test_rewrite.c', dependencies: library_test),
-  env: secret_env, suite: 'long', timeout: 600)
+  env: secret_env, timeout: 600)

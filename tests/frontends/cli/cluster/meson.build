@@ -7,13 +7,11 @@ endif
 foreach name, file : {'cluster-commands': 'test_commands.py', 'cluster-members': 'test_members.py', 'cut-off': 'test_cut_off.py',
     'cluster-access': 'test_access.py', 'cluster-seats': 'test_seats.py', 'cluster-addresses': 'test_addresses.py',
     'cluster-files': 'test_files.py', 'cluster-queue': 'test_queue.py'}
-  test(name, files(file), args: strata, env: cluster_env, depends: programs,
-    suite: 'long', timeout: 900, priority: 80)
+  test(name, files(file), args: strata, env: cluster_env, depends: programs, timeout: 900, priority: 80)
 endforeach
 
-test('cluster-setup', files('test_setup.py'), args: strata, env: cluster_env, depends: programs, suite: 'long', timeout: 900)
-test('cluster-keys', files('test_keys.py'), args: strata, env: cluster_env, depends: programs,
-  suite: 'long', timeout: 900, priority: 80)
+test('cluster-setup', files('test_setup.py'), args: strata, env: cluster_env, depends: programs, timeout: 900)
+test('cluster-keys', files('test_keys.py'), args: strata, env: cluster_env, depends: programs, timeout: 900, priority: 80)
 # The first run builds version 0.4.0.
 test('cluster-update', files('test_update.py'), args: strata, env: cluster_env, depends: programs,
-  suite: 'long', timeout: 1500, priority: 90)
+  timeout: 1500, priority: 90)

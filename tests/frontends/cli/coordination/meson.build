@@ -9,4 +9,4 @@ command_tests += {'retry': files('retry.bats')}
 command_tests += {'unshare': files('unshare.bats')}
 
 test('kill-once', executable('kill_once', 'kill_once.c', include_directories: test_inc, link_args: '-lutil'),
-  env: cli_env, depends: strata, suite: 'long', timeout: 300, priority: 60)
+  env: cli_env, depends: strata, timeout: 300, priority: 60)

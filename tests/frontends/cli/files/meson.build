@@ -9,15 +9,11 @@ command_tests += {'queue-order': files('queue_order.bats')}
 command_tests += {'refused-edits': files('refused_edits.bats')}
 command_tests += {'saves': files('saves.bats')}
 
-long_tests += ['files', 'merge']
-
-test('adopt-random-edits', files('random_edits.py'), env: cli_env + in_memory, depends: strata,
-  suite: 'long', timeout: 300)
-test('commits', files('commits.py'), env: cli_env, depends: strata, suite: 'long', timeout: 300)
+test('adopt-random-edits', files('random_edits.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
+test('commits', files('commits.py'), env: cli_env, depends: strata, timeout: 300)
 # The successive versions of a real QUEUE.md as direct edits: of the task view, of a generic list.
 foreach view : ['queue', 'facts']
-  test('versions-' + view, files('queue_versions.py'), args: view, env: cli_env, depends: strata,
-    suite: 'long', timeout: 300)
+  test('versions-' + view, files('queue_versions.py'), args: view, env: cli_env, depends: strata, timeout: 300)
 endforeach
 command_tests += {'adopt-restored': files('adopt_restored.bats')}
 test('concurrent-saves', files('concurrent_saves.py'), env: cli_env + in_memory, depends: strata, timeout: 300)

@@ -14,8 +14,6 @@ test('redact-etcd', files('../../../engine/strong/ledger/etcd/with_etcd.sh'), ar
 
 if has_cluster
   test('backup-in-cluster', files('backup_in_cluster.py'), args: strata, env: cluster_env, depends: programs,
-    suite: 'long', timeout: 900)
-  test('redact-cluster', files('redact_in_cluster.py'), args: strata, env: cluster_env, depends: programs,
-    suite: 'long', timeout: 900)
+    timeout: 900)
+  test('redact-cluster', files('redact_in_cluster.py'), args: strata, env: cluster_env, depends: programs, timeout: 900)
 endif
-long_tests += ['archive', 'redact', 'redact-copies']

@@ -9,4 +9,3 @@ command_tests += {'plans-waiting': files('waiting.bats')}
 command_tests += {'tasks': files('tasks.bats')}
 command_tests += {'tasks-data': files('tasks_data.sh')}
 command_tests += {'twins': files('twins.bats')}
-long_tests += ['twins']
