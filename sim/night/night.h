@@ -26,9 +26,9 @@
 #define ST_SIM_NIGHT_H
 
 #include "engine/causal/stage.h"
-#include "runner/merge_queue/land_ahead.h"
 #include "runner/merge_queue/land_queue.h"
 #include "runner/merge_queue/land_retries.h"
+#include "runner/merge_queue/land_speculative.h"
 #include "runner/scheduler/leader.h"
 
 /* Tasks and the person's commits share the 64 bits of a set of changes. */

@@ -1,5 +1,5 @@
 /*
- * night_checks.c - carries out the plans of runner/merge_queue/land_ahead.h and runner/merge_queue/land_retries.h in the model.
+ * night_checks.c - carries out the plans of runner/merge_queue/land_speculative.h and runner/merge_queue/land_retries.h in the model.
  *
  * A check ahead takes two steps: it merges, and it ends. A night has all this only if its plan has check
  * jobs, so that the other searches keep their size.

@@ -1,6 +1,6 @@
-/* epochs.c - warns before the epochs run out, and makes room (engine/store/log/log_folds.h). */
+/* epochs.c - warns before the epochs run out, and makes room (engine/store/log/log_epoch_folding.h). */
 #include "api/handle/handle.h"
-#include "engine/store/log/log_folds.h"
+#include "engine/store/log/log_epoch_folding.h"
 #include "engine/strong/ledger/ledger.h"
 
 #include <inttypes.h>

@@ -22,7 +22,7 @@ library_sources += files(
   'pending.c',
   'quarantine.c',
   'status.c',
-  'stops.c',
+  'replica_stops.c',
   'sync_backlog.c',
   'sync_remote.c',
 )

@@ -10,7 +10,7 @@ test('growth-epochs', bats, args: files('epochs.bats'), depends: [strata, many_e
   env: cli_env + in_memory + {'MANY_EPOCHS': many_epochs.full_path()}, timeout: 600)
 many_copies = executable('many_copies', 'many_copies.c', include_directories: inc, dependencies: xxhash,
   link_with: libstrata)
-strata_few_epochs = executable('strata_few_epochs', '../../src/engine/store/log/log_folds.c',
+strata_few_epochs = executable('strata_few_epochs', '../../src/engine/store/log/log_epoch_folding.c',
   objects: strata.extract_all_objects(recursive: false), c_args: ['-DST_EPOCHS_MAX=16', '-DST_RECENT_EPOCHS=4'],
   include_directories: inc, dependencies: [jansson, sqlite, xxhash], link_with: libstrata)
 test('growth-folds', bats, args: files('folds.bats'),

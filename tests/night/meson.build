@@ -1,8 +1,8 @@
 # The simulator of a night (sim/night/night.h). It links only the core, so it also shows that these decisions are pure.
 night_decisions = files('../../src/runner/merge_queue/land_queue.c', '../../src/runner/merge_queue/land_steps.c', '../../src/runner/scheduler/leader.c',
-  '../../src/runner/scheduler/leader_limits.c', '../../src/runner/scheduler/leader_precedence.c', '../../src/runner/scheduler/leader_reports.c', '../../src/runner/scheduler/leader_suspects.c',
+  '../../src/runner/scheduler/leader_limits.c', '../../src/runner/scheduler/leader_precedence.c', '../../src/runner/scheduler/leader_reports.c', '../../src/runner/scheduler/leader_suspect_tasks.c',
   '../../src/runner/scheduler/attempt_verdict.c')
-night_decisions += files('../../src/runner/merge_queue/land_ahead.c', '../../src/runner/merge_queue/land_retries.c')
+night_decisions += files('../../src/runner/merge_queue/land_speculative.c', '../../src/runner/merge_queue/land_retries.c')
 night_sources = []
 foreach name : ['', '_checks', '_git', '_job', '_lander', '_leader', '_main', '_morning', '_person', '_race', '_search',
     '_seeds', '_workspace']

@@ -1,6 +1,6 @@
 /* budget_limits.c - setting and listing budgets, and settling the cost of a spend. */
 #include "actions/coordination/ledger_actions.h"
-#include "actions/coordination/typed_amounts.h"
+#include "actions/coordination/parse_amounts.h"
 
 #include "actions/output/budget_output.h"
 #include "actions/pending/cases.h"

@@ -11,5 +11,5 @@ program_sources += files(
   'op_list.c',
   'op_steps.c',
   'reserve_paths.c',
-  'typed_amounts.c',
+  'parse_amounts.c',
 )

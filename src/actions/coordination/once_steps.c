@@ -2,7 +2,7 @@
  * once_steps.c - what `strata once` and `strata spend` on another machine need beside the steps of
  * op_steps.c. Their command runs there, and nothing here runs or reads what they name.
  *
- * Only actions/remote/reach_ledger.c calls these. So numbers are those of strata.h.
+ * Only actions/remote/local_or_remote_ledger.c calls these. So numbers are those of strata.h.
  */
 #include "actions/coordination/once_steps.h"
 

@@ -8,7 +8,7 @@
  * caller is on another machine, a descriptor here would prove nothing, so it gets -1 and a term.
  */
 #include "actions/coordination/ledger_actions.h"
-#include "actions/coordination/typed_amounts.h"
+#include "actions/coordination/parse_amounts.h"
 
 #include "actions/output/evidence.h"
 #include "actions/output/once_advice.h"

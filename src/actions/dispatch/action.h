@@ -21,10 +21,10 @@
 #define ST_ACTIONS_ACTION_H
 
 #include "actions/dispatch/param.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
+#include "actions/output/print_lines.h"
 #include "actions/output/summaries/prime.h"
-#include "actions/output/terminal_text.h"
-#include "actions/output/text.h"
 #include "base/util/arena.h"
 
 #include <stdio.h>

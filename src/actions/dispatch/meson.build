@@ -5,5 +5,5 @@ program_sources += files(
   'call_answer.c',
   'call_wire.c',
   'param.c',
-  'typed_times.c',
+  'parse_times.c',
 )

@@ -1,7 +1,7 @@
 /* param.c - reads the value of a parameter from typed text or from JSON, and checks its bounds. */
 #include "actions/dispatch/action.h"
 
-#include "actions/dispatch/typed_times.h"
+#include "actions/dispatch/parse_times.h"
 
 #include <ctype.h>
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* beads_export.c - all tasks of a workspace, as issues that the tracker beads accepts (beads.h). */
 #include "actions/import_export/beads.h"
 #include "actions/import_export/export.h"
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "engine/markdown/plan_text.h"
 
 #include <stdlib.h>

@@ -5,7 +5,7 @@
  * their meaning depends on the issue that they lead to.
  */
 #include "actions/import_export/beads.h"
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "engine/causal/task.h"
 #include "engine/core/own_entities.h"
 

@@ -8,8 +8,8 @@
 #include "actions/import_export/export.h"
 #include "actions/import_export/csv_formula.h"
 #include "actions/import_export/knowledge_graph.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
-#include "actions/output/text.h"
 #include "engine/core/own_entities.h"
 
 #include <inttypes.h>

@@ -5,7 +5,7 @@
  * not refuse it halfway through.
  */
 #include "actions/import_export/import.h"
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/os/utf8_snprintf.h"
 
 #include <errno.h>

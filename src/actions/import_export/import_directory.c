@@ -1,7 +1,7 @@
 /* import_directory.c - reads the files below a directory, for the formats that have many. */
 #include "actions/import_export/import.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/os/file_io.h"
 #include "base/pure/text_encoding.h"
 

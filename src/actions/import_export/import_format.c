@@ -2,7 +2,7 @@
 #include "actions/import_export/import.h"
 
 #include "actions/import_export/plan_proposal.h"
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/pure/text_encoding.h"
 #include "engine/markdown/task_line.h"
 #include "engine/markdown/task_words.h"

@@ -2,7 +2,7 @@
 #include "actions/import_export/task_records.h"
 
 #include "actions/import_export/beads.h"
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "engine/causal/task.h"
 #include "engine/markdown/task_words.h"
 

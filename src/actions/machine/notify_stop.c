@@ -1,7 +1,7 @@
 /* notify_stop.c - see notify_stop.h. */
 #include "actions/machine/notify_stop.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* notify_store.c - see notify_store.h. */
 #include "actions/machine/notify_store.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases.h"
 #include "base/os/file_replace.h"
 

@@ -6,7 +6,7 @@
  */
 #include "actions/operator/case_option.h"
 
-#include "actions/dispatch/typed_times.h"
+#include "actions/dispatch/parse_times.h"
 #include "actions/facts/fact_params.h"
 #include "actions/pending/cases.h"
 

@@ -1,7 +1,7 @@
 /* attempt_files.c - the places of attempts, and writing them; see attempt_files.h. */
 #include "actions/output/attempt_files.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
 

@@ -1,9 +1,9 @@
 /* attempt_reading.c - attempts and their transcripts as JSON; see attempt_files.h. */
 #include "actions/output/attempt_files.h"
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/evidence.h"
-#include "actions/output/terminal_text.h"
-#include "actions/output/text.h"
+#include "actions/output/print_lines.h"
 #include "base/util/text_scan.h"
 
 #include <errno.h>

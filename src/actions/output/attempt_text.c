@@ -1,8 +1,8 @@
 /* attempt_text.c - attempts and their transcripts for people; see attempt_files.h. */
 #include "actions/output/attempt_files.h"
 
-#include "actions/output/terminal_text.h"
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
+#include "actions/output/print_lines.h"
 #include "base/util/text_scan.h"
 
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* budget_output.c - see budget_output.h. */
 #include "actions/output/budget_output.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/util/text_scan.h"
 
 const char *const out_spend_states[] = {"set_aside", "unsettled", "spent", "returned"};

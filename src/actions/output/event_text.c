@@ -1,7 +1,7 @@
 /* event_text.c - see event_text.h. */
 #include "actions/output/event_text.h"
 
-#include "actions/output/terminal_text.h"
+#include "actions/output/print_lines.h"
 #include "actions/output/timeline_entry.h"
 
 #include <inttypes.h>

@@ -1,8 +1,8 @@
 /* evidence.c - see evidence.h. */
 #include "actions/output/evidence.h"
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/once_advice.h"
-#include "actions/output/text.h"
 #include "base/pure/base64.h"
 #include "base/util/alloc.h"
 

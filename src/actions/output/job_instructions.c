@@ -1,9 +1,9 @@
 /* job_instructions.c - see job_instructions.h. */
 #include "actions/output/job_instructions.h"
 
+#include "actions/output/escapes_and_times.h"
+#include "actions/output/print_lines.h"
 #include "actions/output/return_reason.h"
-#include "actions/output/terminal_text.h"
-#include "actions/output/text.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 

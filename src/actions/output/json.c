@@ -5,7 +5,7 @@
  */
 #include "actions/output/json.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/os/utf8_snprintf.h"
 #include "engine/causal/task.h"
 

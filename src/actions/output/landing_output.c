@@ -1,9 +1,9 @@
 /* landing_output.c - see landing_output.h. */
 #include "actions/output/landing_output.h"
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/pull_request_output.h"
 #include "actions/output/task_output.h"
-#include "actions/output/text.h"
 #include "base/os/utf8_snprintf.h"
 
 /* The lines at the end of a running check's output that an overview has, and their bytes at most. */

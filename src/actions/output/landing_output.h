@@ -5,7 +5,7 @@
 #define ST_OUTPUT_LANDING_OUTPUT_H
 
 #include "actions/output/json.h"
-#include "actions/output/terminal_text.h"
+#include "actions/output/print_lines.h"
 
 json_t *out_json_landing_rule(const strata_landing_rule *rule);
 /* Such an object as one line: "land: main, check: make test". */

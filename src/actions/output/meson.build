@@ -30,8 +30,8 @@ program_sources += files(
   'task_past.c',
   'task_story.c',
   'task_text.c',
-  'terminal_text.c',
-  'text.c',
+  'print_lines.c',
+  'escapes_and_times.c',
   'timeline.c',
   'timeline_entry.c',
 )

@@ -1,8 +1,8 @@
 /* message_text.c - see message_text.h. */
 #include "actions/output/message_text.h"
 
-#include "actions/output/terminal_text.h"
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
+#include "actions/output/print_lines.h"
 
 void out_put_message(FILE *f, const strata_message *message)
 {

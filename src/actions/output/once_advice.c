@@ -1,8 +1,8 @@
 /* once_advice.c - see once_advice.h. Agents obey these texts: none may suggest a second run. */
 #include "actions/output/once_advice.h"
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/evidence.h"
-#include "actions/output/text.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/util/alloc.h"
 

@@ -1,7 +1,7 @@
 /* pause_output.c - see pause_output.h. */
 #include "actions/output/pause_output.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/os/utf8_snprintf.h"
 
 static int append_pause(void *list, const strata_pause *p)

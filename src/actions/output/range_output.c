@@ -1,8 +1,8 @@
 /* range_output.c - see range_output.h. */
 #include "actions/output/range_output.h"
 
+#include "actions/output/print_lines.h"
 #include "actions/output/task_output.h"
-#include "actions/output/terminal_text.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* recurring_output.c - see recurring_output.h. */
 #include "actions/output/recurring_output.h"
 
-#include "actions/output/terminal_text.h"
+#include "actions/output/print_lines.h"
 #include "base/os/job_note.h"
 #include "base/os/zone_files.h"
 #include "base/util/alloc.h"

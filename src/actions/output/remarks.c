@@ -1,8 +1,8 @@
 /* remarks.c - see remarks.h. */
 #include "actions/output/remarks.h"
 
+#include "actions/output/print_lines.h"
 #include "actions/output/task_output.h"
-#include "actions/output/terminal_text.h"
 #include "engine/core/own_entities.h"
 
 /* With the NUL. */

@@ -1,7 +1,7 @@
 /* run_waits.c - see run_waits.h. */
 #include "actions/output/run_waits.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/os/utf8_snprintf.h"
 #include "engine/core/own_entities.h"
 

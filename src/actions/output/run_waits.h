@@ -11,7 +11,7 @@
 #define ST_OUTPUT_RUN_WAITS_H
 
 #include "actions/output/json.h"
-#include "actions/output/terminal_text.h"
+#include "actions/output/print_lines.h"
 
 /* A wait that names no end becomes a case after this time. */
 #define RUN_WAIT_LONG_MS (6ull * 3600 * 1000)

@@ -1,8 +1,8 @@
 /* search_output.c - shows a match so that the words which were found can be seen. */
 #include "actions/output/search_output.h"
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
-#include "actions/output/text.h"
 #include "base/util/text_scan.h"
 
 /* Of a longer line or value, only so much around the first word is shown. Bytes. */

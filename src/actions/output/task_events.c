@@ -1,8 +1,8 @@
 /* task_events.c - see task_events.h. */
 #include "actions/output/task_events.h"
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/recurring_output.h"
-#include "actions/output/text.h"
 #include "base/util/alloc.h"
 #include "engine/causal/occurrence.h"
 #include "engine/causal/stage.h"

@@ -2,8 +2,8 @@
 #ifndef ST_OUTPUT_TASK_OUTPUT_H
 #define ST_OUTPUT_TASK_OUTPUT_H
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
-#include "actions/output/text.h"
 
 /* 143 as a number, a name with a suffix as a text, and "" as null. */
 json_t *out_json_task_name(const char *id);

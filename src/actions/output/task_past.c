@@ -1,7 +1,7 @@
 /* task_past.c - see task_past.h. The history begins with the newest event, also within a record. */
 #include "actions/output/task_past.h"
 
-#include "actions/output/terminal_text.h"
+#include "actions/output/print_lines.h"
 #include "base/os/file_io.h"
 #include "base/pure/buffer.h"
 #include "base/util/text_scan.h"

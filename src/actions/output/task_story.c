@@ -2,8 +2,8 @@
 #include "actions/output/task_story.h"
 
 #include "actions/output/attempt_files.h"
+#include "actions/output/print_lines.h"
 #include "actions/output/task_output.h"
-#include "actions/output/terminal_text.h"
 #include "base/util/text_scan.h"
 
 /* A task that waits out a usage limit may have many. `output --attempts` has the earlier ones. */

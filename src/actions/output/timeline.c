@@ -7,7 +7,7 @@
  */
 #include "actions/output/timeline.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/timeline_entry.h"
 #include "base/util/alloc.h"
 #include "engine/strong/rules/glob.h"

@@ -1,7 +1,7 @@
 /* timeline_entry.c - see timeline_entry.h. Every text is "SUBJECT ACTION by AGENT: DETAIL". */
 #include "actions/output/timeline_entry.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "engine/causal/occurrence.h"
 #include "engine/core/own_entities.h"
 

@@ -2,8 +2,8 @@
 #include "actions/output/task_output.h"
 #include "actions/pending/cases_internal.h"
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/evidence.h"
-#include "actions/output/text.h"
 #include "base/util/alloc.h"
 
 #include <inttypes.h>

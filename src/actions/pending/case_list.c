@@ -1,5 +1,5 @@
 /* case_list.c - orders the cases, and finds out how one was settled. */
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/timeline.h"
 #include "actions/pending/cases_internal.h"
 

@@ -1,6 +1,6 @@
 /* case_text.c - a case as lines for people. Each line of a user's text stands behind a label or
  * a bar, so that it cannot pass for an answer. */
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases.h"
 
 /* Enough of a line to decide about it. Bytes. */

@@ -1,8 +1,8 @@
 /* kind_budget.c - the cases of budgets: one is low or refuses spends, or the cost of a spend is
  * unknown. */
 #include "actions/output/budget_output.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/evidence.h"
-#include "actions/output/text.h"
 #include "actions/pending/cases_internal.h"
 #include "engine/strong/rules/glob.h"
 

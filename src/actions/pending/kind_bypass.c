@@ -1,5 +1,5 @@
 /* kind_bypass.c - the case of a task whose agent has moved the target by itself. */
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"

@@ -1,6 +1,6 @@
 /* kind_command.c - the one case that lists the once-only operations whose command failed. */
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/evidence.h"
-#include "actions/output/text.h"
 #include "actions/pending/cases_internal.h"
 
 #include <inttypes.h>

@@ -1,6 +1,6 @@
 /* kind_conflict.c - the cases of writes that did not know of each other: values of a fact, edits of
  * the same text, and lines that went missing from a view. */
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
 #include "engine/core/own_entities.h"
 #include "engine/eventual/merge_items.h"

@@ -1,5 +1,5 @@
 /* kind_file.c - the pending items of tracked files that differ from the other replicas, or came back. */
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
 #include "api/internal/front_files.h"
 #include "base/os/file_io.h"

@@ -1,6 +1,6 @@
 /* kind_guarded.c - the case of a task whose work touches guarded files. */
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/task_output.h"
-#include "actions/output/text.h"
 #include "actions/pending/cases_internal.h"
 
 static int add_guarded(void *all, const strata_landing_guarded *work)

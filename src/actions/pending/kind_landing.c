@@ -1,9 +1,9 @@
 /* kind_landing.c - the cases of landing: a queue that is halted, and a task that an older program
  * finished without landing it. */
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/landing_output.h"
 #include "actions/output/pull_request_output.h"
 #include "actions/output/task_output.h"
-#include "actions/output/text.h"
 #include "actions/pending/cases_internal.h"
 #include "base/git/git.h"
 #include "engine/core/own_entities.h"

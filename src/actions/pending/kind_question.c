@@ -1,8 +1,8 @@
 /* kind_question.c - the cases that an agent opens itself: a question about a task, and a worker
  * that has stopped taking tasks, or has waited for hours. */
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/run_waits.h"
 #include "actions/output/task_output.h"
-#include "actions/output/text.h"
 #include "actions/pending/cases_internal.h"
 
 static int add_question(void *all, const strata_question *q)

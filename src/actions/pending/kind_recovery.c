@@ -2,8 +2,8 @@
  * "new-keys", and a case for each ledger that went to quarantine. */
 #include "actions/pending/cases_internal.h"
 
-#include "actions/output/terminal_text.h"
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
+#include "actions/output/print_lines.h"
 #include "api/internal/service_recovery.h"
 #include "base/os/file_replace.h"
 #include "engine/strong/rules/cluster_state.h"

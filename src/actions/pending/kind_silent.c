@@ -1,5 +1,5 @@
 /* kind_silent.c - the case of an agent that has claims, locks or reservations, and has gone silent. */
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
 
 static const struct case_answer silent_answers[] = {

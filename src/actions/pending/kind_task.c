@@ -1,7 +1,7 @@
 /* kind_task.c - the cases of tasks that have failed for good, or need a review. */
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/return_reason.h"
 #include "actions/output/task_output.h"
-#include "actions/output/text.h"
 #include "actions/pending/cases_internal.h"
 #include "base/os/job_note.h"
 

@@ -1,7 +1,7 @@
 /* refused_push.c - the advice of the case that a remote refuses the lander's push. */
+#include "actions/output/escapes_and_times.h"
+#include "actions/output/print_lines.h"
 #include "actions/output/run_branch_rules.h"
-#include "actions/output/terminal_text.h"
-#include "actions/output/text.h"
 #include "actions/pending/cases_internal.h"
 #include "base/util/text_scan.h"
 

@@ -1,6 +1,6 @@
 program_sources += files(
-  'reach_ledger.c',
-  'reach_tasks.c',
+  'local_or_remote_ledger.c',
+  'local_or_remote_tasks.c',
   'remote_call.c',
   'remote_post_carrier.c',
   'remote_post_direct.c',

@@ -1,7 +1,7 @@
 /* remote_post_carrier.c - a post that strata-serve or curl carries; see remote_post.h. */
 #include "actions/remote/remote_post.h"
 
-#include "actions/output/terminal_text.h"
+#include "actions/output/print_lines.h"
 #include "base/os/http_response.h"
 #include "base/os/process.h"
 #include "base/os/process_link.h"

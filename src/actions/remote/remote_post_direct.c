@@ -1,7 +1,7 @@
 /* remote_post_direct.c - a post over plain HTTP, on a connection of its own. */
 #include "actions/remote/remote_post.h"
 
-#include "actions/output/terminal_text.h"
+#include "actions/output/print_lines.h"
 #include "base/os/http_response.h"
 #include "base/os/local_socket.h"
 #include "base/os/service_calls.h"

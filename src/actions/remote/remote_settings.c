@@ -1,7 +1,7 @@
 /* remote_settings.c - see remote_settings.h. */
 #include "actions/remote/remote_settings.h"
 
-#include "actions/dispatch/typed_times.h"
+#include "actions/dispatch/parse_times.h"
 #include "base/os/service_calls.h"
 #include "base/os/this_process.h"
 

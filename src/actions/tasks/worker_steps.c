@@ -1,6 +1,6 @@
 /*
  * worker_steps.c - what `strata work` on another machine needs beside `next` and `checkpoint`.
- * Only actions/remote/reach_tasks.c calls these.
+ * Only actions/remote/local_or_remote_tasks.c calls these.
  */
 #include "actions/coordination/once_steps.h"
 #include "actions/dispatch/access_token_scope.h"

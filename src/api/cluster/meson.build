@@ -10,5 +10,5 @@ library_sources += files(
   'service_recovery.c',
   'service_request.c',
   'service_request_seal.c',
-  'service_tending.c',
+  'service_local_reports.c',
 )

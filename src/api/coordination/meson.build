@@ -10,7 +10,7 @@ library_sources += files(
   'coordinator.c',
   'earlier_entries.c',
   'failed_commands.c',
-  'holdings.c',
+  'agent_locks_held.c',
   'kept_output.c',
   'lease_renewal.c',
   'ledger_access.c',

@@ -8,7 +8,7 @@
 #ifndef ST_TRACKED_BASE_H
 #define ST_TRACKED_BASE_H
 
-#include "api/files/tracked_marks.h"
+#include "api/files/tracked_read_marks.h"
 
 /* A writer may have read the file so long before it saves. */
 #define ST_RECENT_MS (10u * 60 * 1000)

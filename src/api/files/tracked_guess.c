@@ -11,7 +11,7 @@
 #include "api/files/tracked_base.h"
 
 #include "api/files/tracked_merge.h"
-#include "api/files/tracked_names.h"
+#include "api/files/tracked_skipped_names.h"
 #include "engine/merge/line_merge.h"
 
 #include <ctype.h>

@@ -1,5 +1,5 @@
-/* tracked_hooks.c - makes the marks of tracked_marks.h, for the hooks and for `track --seen`. */
-#include "api/files/tracked_marks.h"
+/* tracked_hooks.c - makes the marks of tracked_read_marks.h, for the hooks and for `track --seen`. */
+#include "api/files/tracked_read_marks.h"
 
 /* One call, for the handle's agent. */
 struct marking {

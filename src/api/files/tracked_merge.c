@@ -1,9 +1,9 @@
 /* tracked_merge.c - see tracked_merge.h. */
 #include "api/files/tracked_merge.h"
 
-#include "api/files/tracked_names.h"
 #include "api/files/tracked_repair.h"
 #include "api/files/tracked_sides.h"
+#include "api/files/tracked_skipped_names.h"
 #include "base/os/trace.h"
 #include "engine/markdown/outline.h"
 #include "engine/merge/json_parts.h"

@@ -1,8 +1,8 @@
 /* tracked_problems.c - tells the operator about files, and about saves that were not taken as written. */
 #include "api/files/tracked_rules.h"
 
-#include "api/files/tracked_names.h"
 #include "api/files/tracked_saves.h"
+#include "api/files/tracked_skipped_names.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* tracked_rules.c - decides which rule of the worktree takes a name. */
 #include "api/files/tracked_rules.h"
 
-#include "api/files/tracked_names.h"
+#include "api/files/tracked_skipped_names.h"
 #include "base/util/hash_map.h"
 #include "engine/strong/rules/glob.h"
 

@@ -70,7 +70,7 @@ int st_file_news_admit(strata *s, struct st_file_news *news);
 /* Visits the files of other replicas that a rule covers, but does not receive. */
 int st_file_news_each_missed(strata *s, st_track_remark_visit *visit, void *arg);
 
-/* --- tracked_vanished.c ----------------------------------------------------------------------- */
+/* --- tracked_deletions.c ----------------------------------------------------------------------- */
 
 /* Records the deletion of the files with `has_vanished`, or asks the operator about them. */
 int st_vanished_settle(strata *s);

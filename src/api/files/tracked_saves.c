@@ -2,7 +2,7 @@
 #include "api/files/tracked_saves.h"
 
 #include "base/util/hash_map.h"
-#include "engine/store/log/log_folds.h"
+#include "engine/store/log/log_epoch_folding.h"
 
 #include <stdlib.h>
 

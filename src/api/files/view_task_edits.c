@@ -7,7 +7,7 @@
  */
 #include "api/commits/git_tree.h"
 #include "api/files/files.h"
-#include "api/tasks/task_unclear.h"
+#include "api/tasks/task_unclear_dependencies.h"
 
 #include <stdio.h>
 

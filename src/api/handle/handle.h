@@ -78,10 +78,11 @@ struct strata {
     uint64_t claims_copied;    /* the outbox is copied up to this position (claims.h) */
     size_t claims_unconfirmed; /* how many of these the ledger has not been informed of */
     struct st_dot claims_by;
-    uint64_t renewal_ns;        /* when the agent's claims may need an extension; 0: at once */
-    uint64_t unclear_followed;  /* the count of records that task_unclear.c has looked at */
-    struct st_held held;        /* as of the last st_task_held() */
-    char *names;                /* the file `names`, see replica_names.c; NULL: not read yet */
+    uint64_t renewal_ns; /* when the agent's claims may need an extension; 0: at once */
+    uint64_t
+        unclear_followed; /* the count of records that task_unclear_dependencies.c has looked at */
+    struct st_held held;  /* as of the last st_task_held() */
+    char *names;          /* the file `names`, see replica_names.c; NULL: not read yet */
     uint64_t version_announced; /* the epoch in which the version was announced; 0: unknown */
 };
 

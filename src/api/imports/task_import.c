@@ -7,7 +7,7 @@
  */
 #include "api/imports/task_import.h"
 
-#include "api/tasks/task_unclear.h"
+#include "api/tasks/task_unclear_dependencies.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
  * The queue is nothing but the tasks whose state says so. So no message can get lost on its way to a
  * lander, and a task that is cancelled or reopened has left the queue.
  */
-#include "api/landing/landing_lists.h"
+#include "api/landing/landing_queue_order.h"
 
 #include "api/landing/landing_range.h"
 #include "api/tasks/task_if_failed.h"

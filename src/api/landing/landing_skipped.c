@@ -2,7 +2,7 @@
  * landing_skipped.c - tasks that an older program finished without landing them, or has landed
  * without their confinement or their guards.
  */
-#include "api/landing/landing_lists.h"
+#include "api/landing/landing_queue_order.h"
 
 /* The shown value's record, and its time. Both stay 0 if there is no value. */
 static enum st_code read_written(strata *s, const char *entity, const char *attribute,

@@ -9,7 +9,7 @@
  *   task_git_advice.c      Git commands for an agent  landing_hand_in.c  `done` pins and records the work
  *   landing_queue.c        a lander takes the work, and ends the task or sends it back
  *   landing_presence.c     whether a lander runs      landing_cases.c    a halted queue
- *   landing_lists.c        lists in the index, so that no reader passes all tasks
+ *   landing_queue_order.c        lists in the index, so that no reader passes all tasks
  *   landing_skipped.c      tasks that an older program finished without landing them
  *   landing_bypass.c       the case of an agent that has moved the target
  *   landing_guarded.c      the case of work that touches guarded files, and a person's answer

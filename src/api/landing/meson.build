@@ -5,7 +5,7 @@ library_sources += files(
   'landing_guard.c',
   'landing_guarded.c',
   'landing_hand_in.c',
-  'landing_lists.c',
+  'landing_queue_order.c',
   'landing_own_commits.c',
   'landing_presence.c',
   'landing_pull_requests.c',

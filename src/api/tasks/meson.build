@@ -34,7 +34,7 @@ library_sources += files(
   'task_rules.c',
   'task_selection.c',
   'task_trace.c',
-  'task_unclear.c',
+  'task_unclear_dependencies.c',
   'task_update.c',
   'task_upkeep.c',
 )

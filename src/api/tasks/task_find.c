@@ -1,7 +1,7 @@
 /* task_find.c - finding a task or message by its number or key, and walking a list of them. */
 #include "api/tasks/tasks.h"
 
-#include "api/tasks/task_unclear.h"
+#include "api/tasks/task_unclear_dependencies.h"
 #include "engine/core/state_rows.h"
 #include "engine/markdown/queue_rows.h"
 #include "engine/store/log/redaction.h"

@@ -16,7 +16,7 @@
  */
 #include "api/tasks/task_duplicates.h"
 #include "api/tasks/task_if_failed.h"
-#include "api/tasks/task_unclear.h"
+#include "api/tasks/task_unclear_dependencies.h"
 #include "api/tasks/tasks.h"
 
 #include <inttypes.h>

@@ -9,7 +9,7 @@
 #include "api/tasks/task_draft.h"
 #include "api/tasks/task_duplicates.h"
 #include "api/tasks/task_if_failed.h"
-#include "api/tasks/task_unclear.h"
+#include "api/tasks/task_unclear_dependencies.h"
 
 #include <stdio.h>
 

@@ -6,7 +6,7 @@
  *
  * If exactly one task fits, the dependency is a plain link. Otherwise it is *unclear*, and begins as a
  * link to "#missing:NAME". No task has that id, so every version of Strata waits for it.
- * api/tasks/task_unclear.h later replaces that link by links to all tasks that fit.
+ * api/tasks/task_unclear_dependencies.h later replaces that link by links to all tasks that fit.
  *
  * ST_LINES_ENTITY has both indexes. They are sets, so replicas write them without a conflict:
  *

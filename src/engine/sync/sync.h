@@ -97,7 +97,7 @@ struct st_sync {
     /* what st_sync_look() found */
     struct st_remote_ref *refs; /* by replica, then by generation */
     size_t ref_count, ref_cap;
-    unsigned signposts;  /* a bit for each that the remote has, see signposts.c */
+    unsigned signposts;  /* a bit for each that the remote has, see old_release_refs.c */
     bool leftovers;      /* the clone has references that later generations have replaced */
     uint64_t generation; /* of our own reference */
     char own_ref[64];

@@ -142,7 +142,7 @@ bool st_sync_is_held_back(struct st_sync *y);
 
 /* Pushes one reference: "FROM:TO", or ":TO" to delete it. */
 enum st_code st_sync_push_spec(struct st_sync *y, const char *spec);
-/* No replica has these ids. See signposts.c. */
+/* No replica has these ids. See old_release_refs.c. */
 #define ST_SIGNPOSTS      2
 #define ST_SIGNPOST_FIRST (UINT64_MAX - (ST_SIGNPOSTS - 1))
 enum st_code st_signposts_push(struct st_sync *y);

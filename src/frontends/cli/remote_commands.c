@@ -5,7 +5,7 @@
 #include "frontends/cli/common/remote_open.h"
 #include "frontends/cli/operator/cli_operator.h"
 
-/* `wait` waits this long unless it is told otherwise; see actions/tasks/taking.c. */
+/* `wait` waits this long unless it is told otherwise; see actions/tasks/next_claim.c. */
 #define WAIT_MS_USUAL 90000
 
 /* Plain commands that reach the server themselves, or need no workspace. Git calls the last one. */

@@ -1,8 +1,8 @@
 /* schema.c - tables of fields: the JSON Schema of them, and the check of arguments. */
 #include "frontends/mcp/schema.h"
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
-#include "actions/output/text.h"
 
 #include <string.h>
 

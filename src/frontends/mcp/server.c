@@ -1,8 +1,8 @@
 /* server.c - the protocol: which revision a request speaks, and what its methods are. */
 #include "frontends/mcp/server_internal.h"
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
-#include "actions/output/text.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/util/alloc.h"
 #include "strata.h"

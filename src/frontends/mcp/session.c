@@ -1,8 +1,8 @@
 /* session.c - the open workspaces of the agents that a client speaks for. */
 #include "frontends/mcp/session.h"
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/summaries/prime.h"
-#include "actions/output/text.h"
 #include "base/os/file_io.h"
 #include "frontends/mcp/auto_archive.h"
 

@@ -2,7 +2,7 @@
 #include "frontends/mcp/tools.h"
 
 #include "actions/coordination/reserve_paths.h"
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "frontends/mcp/actions.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 /* notify_main.c - the sender's process: finds the events that each target wants. */
 #include "actions/machine/notify_stop.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/summaries/report.h"
-#include "actions/output/text.h"
 #include "actions/pending/cases.h"
 #include "base/os/process.h"
 #include "base/os/this_process.h"

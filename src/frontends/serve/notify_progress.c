@@ -11,7 +11,7 @@
  * The sender stores a try before it makes it. So neither a crash nor a full disk causes a flood.
  */
 #include "actions/machine/notify_stop.h"
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "frontends/serve/notify.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* notify_send.c - one event for one target: its format, and running a command. */
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/os/process.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/util/alloc.h"

@@ -3,7 +3,7 @@
  * neither the system's authorities nor its updates. So that build, like one without libcurl, runs the
  * program curl.
  */
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "frontends/serve/notify.h"
 
 #define USER_AGENT "strata/" STRATA_VERSION

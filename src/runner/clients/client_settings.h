@@ -12,8 +12,8 @@
 #ifndef ST_CLIENTS_CLIENT_SETTINGS_H
 #define ST_CLIENTS_CLIENT_SETTINGS_H
 
-#include "actions/output/terminal_text.h"
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
+#include "actions/output/print_lines.h"
 #include "base/util/arena.h"
 
 #include <jansson.h>

@@ -7,7 +7,7 @@
  */
 #include "runner/clients/headless_command.h"
 
-#include "actions/output/terminal_text.h"
+#include "actions/output/print_lines.h"
 #include "base/pure/buffer.h"
 #include "runner/clients/client.h"
 

@@ -1,7 +1,7 @@
 /* headless_denials.c - see headless_denials.h. */
 #include "runner/clients/headless_denials.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/os/file_io.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"

@@ -7,7 +7,7 @@
  */
 #include "runner/clients/headless_result.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/util/alloc.h"
 #include "runner/clients/client.h"
 

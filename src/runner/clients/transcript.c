@@ -1,7 +1,7 @@
 /* transcript.c - see transcript.h. */
 #include "runner/clients/transcript.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/util/text_scan.h"
 #include "runner/clients/client.h"
 

@@ -8,7 +8,7 @@
 #ifndef ST_HOST_CHILD_H
 #define ST_HOST_CHILD_H
 
-#include "actions/remote/reach.h"
+#include "actions/remote/local_or_remote.h"
 #include "base/os/process.h"
 #include "runner/clients/agent_costs.h"
 #include "runner/host/host.h"

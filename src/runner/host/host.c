@@ -1,7 +1,7 @@
 /* host.c - see host.h. */
 #include "runner/host/host.h"
 
-#include "actions/remote/reach.h"
+#include "actions/remote/local_or_remote.h"
 #include "base/os/utf8_snprintf.h"
 
 #include <stdarg.h>

@@ -8,16 +8,16 @@
 #ifndef ST_HOST_H
 #define ST_HOST_H
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
-#include "actions/output/terminal_text.h"
-#include "actions/output/text.h"
+#include "actions/output/print_lines.h"
 #include "base/os/this_process.h"
 #include "base/util/arena.h"
 #include "strata.h"
 
 /* All is borrowed, and lives until the program ends. */
 struct host {
-    strata *s;       /* NULL: the workspace is on a server; see actions/remote/reach.h */
+    strata *s;       /* NULL: the workspace is on a server; see actions/remote/local_or_remote.h */
     const char *dir; /* where the workspace was looked for; NULL: the current directory */
     strata_options
         open_options;       /* of `s`; has the agent, and the state directory if one was named */

@@ -1,7 +1,7 @@
 /* retrying.c - see retrying.h. */
 #include "runner/host/retrying.h"
 
-#include "actions/remote/reach.h"
+#include "actions/remote/local_or_remote.h"
 #include "actions/remote/remote_call.h"
 #include "api/internal/service_recovery.h"
 #include "base/os/disk_space.h"

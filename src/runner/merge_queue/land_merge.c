@@ -3,9 +3,9 @@
 
 #include "actions/output/commit_message.h"
 #include "base/os/trace.h"
+#include "runner/merge_queue/land_cherry_picks.h"
 #include "runner/merge_queue/land_later.h"
 #include "runner/merge_queue/land_notes.h"
-#include "runner/merge_queue/land_picks.h"
 #include "runner/merge_queue/land_run_branch.h"
 #include "runner/merge_queue/land_whole.h"
 

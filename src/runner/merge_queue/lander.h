@@ -4,13 +4,13 @@
 
 #include "runner/host/child.h"
 #include "runner/host/host.h"
-#include "runner/merge_queue/land_ahead_jobs.h"
 #include "runner/merge_queue/land_guards.h"
 #include "runner/merge_queue/land_merge.h"
 #include "runner/merge_queue/land_precedence.h"
 #include "runner/merge_queue/land_pull_request.h"
 #include "runner/merge_queue/land_queue.h"
 #include "runner/merge_queue/land_retries.h"
+#include "runner/merge_queue/land_speculative_jobs.h"
 #include "runner/merge_queue/land_target.h"
 #include "runner/merge_queue/landing.h"
 #include "runner/worktrees/worktree_setup.h"
@@ -124,7 +124,7 @@ struct land_checked land_check_scratch(struct lander *l, const strata_landing *t
 /* Runs the check in the directory where the task was handed in, as that is. */
 struct land_checked land_check_in_place(struct lander *l, const strata_landing *task);
 
-/* --- land_verdict.c --------------------------------------------------------------------------- */
+/* --- land_check_verdict.c --------------------------------------------------------------------------- */
 
 /* Meanwhile, it keeps the checks ahead going. `target` is zeroed if the task is only checked. */
 struct land_checked land_verdict_on(struct lander *l, const strata_landing *task,
@@ -138,7 +138,7 @@ bool land_lacks_room(const struct lander *l);
 /* False: see land_goes_on(). */
 bool land_wait_for_room(struct lander *l, const strata_landing *task);
 
-/* --- land_ahead_job.c ------------------------------------------------------------------------- */
+/* --- land_speculative_job.c ------------------------------------------------------------------------- */
 
 /* Does one check ahead, instead of working the queue. */
 void land_ahead_job_run(struct lander *l, const char *order);

@@ -18,8 +18,8 @@
  *   decides        what                                          carries out
  *   land_queue.h   the next task; pauses, cases, a red target    land_loop.c
  *   land_steps.h   the steps of one attempt, and who is at fault land_attempt.c
- *   land_retries.h  whether a check runs again                    land_verdict.c
- *   land_ahead.h   which results further trees check meanwhile   land_ahead_jobs.c
+ *   land_retries.h  whether a check runs again                    land_check_verdict.c
+ *   land_speculative.h   which results further trees check meanwhile   land_speculative_jobs.c
  *
  * land_lock.c takes the turn. land_merge.c makes the result in the scratch tree (land_scratch.c).
  * land_prepare.c and land_check.c run the check there. land_target.c moves the target, also if a person

@@ -205,7 +205,7 @@ enum leader_precedence {
 struct leader_task {
     uint32_t releases;
     uint32_t attempts; /* that it had used when it got precedence */
-    uint32_t not_nows; /* in a row; see leader_suspects.c */
+    uint32_t not_nows; /* in a row; see leader_suspect_tasks.c */
     bool was_cleared;
     uint8_t precedence; /* enum leader_precedence */
     uint8_t review_tries;
@@ -274,7 +274,7 @@ void leader_grow(struct leader *l, uint32_t task_count);
 void leader_decide(struct leader *l, const struct leader_event *event, struct leader_time now,
                    struct leader_orders *orders);
 bool leader_may_review(const struct leader *l, uint32_t task);
-/* 0: nothing speaks against the task. See leader_suspects.c. */
+/* 0: nothing speaks against the task. See leader_suspect_tasks.c. */
 uint32_t leader_suspicion(const struct leader *l, uint32_t task);
 bool leader_has_precedence(const struct leader *l, uint32_t task);
 

@@ -53,7 +53,7 @@ uint32_t precedence_find(const struct leader *l, enum leader_precedence kind);
 /* `task` may be 0, or have none. */
 void precedence_lapse(struct leader_turn *t, uint32_t task);
 
-/* --- leader_suspects.c ------------------------------------------------------------------------ */
+/* --- leader_suspect_tasks.c ------------------------------------------------------------------------ */
 
 bool suspects_exist(const struct leader *l);
 /* Of a job that works; a review makes no suspect. */

@@ -111,7 +111,7 @@ void work_open_bypass(struct worker *w, const struct tree_bypass *bypass);
 /* The newest commit that the task's open case of a bypass names. False: it has no such case. */
 bool work_bypassed_commit(struct worker *w, char commit[ST_OBJECT_ID_SIZE]);
 
-/* --- worker_claim.c --------------------------------------------------------------------------- */
+/* --- worker_lease_renewal.c --------------------------------------------------------------------------- */
 
 /* Stores what the command has written since the last look. False: the disk is full, so try again. */
 bool work_store_checkpoint(struct worker *w);

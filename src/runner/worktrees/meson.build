@@ -26,5 +26,5 @@ program_sources += files(
   'worktree_environment.c',
   'worktree_rules.c',
   'worktree_setup.c',
-  'worktree_slot.c',
+  'worktree_port_slot.c',
 )

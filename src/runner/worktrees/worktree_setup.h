@@ -142,7 +142,7 @@ const char *tree_borrowing(struct host *h, const struct task_trees *trees,
 void tree_warn_of_borrowing(struct host *h, const struct task_trees *trees,
                             const struct tree_rules *rules);
 
-/* --- worktree_slot.c ------------------------------------------------------------------------------ */
+/* --- worktree_port_slot.c ------------------------------------------------------------------------------ */
 
 /* "STRATA_SLOT=N", with the lowest number from 1 that no other process of this user has. This process
  * keeps it until tree_slot_release(). If there is no place to agree on numbers, the text removes the

@@ -2,7 +2,7 @@
  * action runs in this process. */
 #include "support/lib_world.h"
 
-#include "actions/remote/reach.h"
+#include "actions/remote/local_or_remote.h"
 #include "actions/remote/remote_step.h"
 
 static strata *ann;

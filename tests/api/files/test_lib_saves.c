@@ -2,7 +2,7 @@
 #include "support/file_tools.h"
 
 #include "api/files/tracked_base.h"
-#include "api/files/tracked_names.h"
+#include "api/files/tracked_skipped_names.h"
 
 #include <stdlib.h>
 #include <unistd.h>

@@ -10,7 +10,7 @@ mcp_fixture = executable('mcp_fixture', 'fixture.c',
   '../../../src/frontends/mcp/stdio.c',
   '../../../src/frontends/mcp/tool_calls.c',
   '../../../src/actions/output/json.c',
-  '../../../src/actions/output/text.c',
+  '../../../src/actions/output/escapes_and_times.c',
   include_directories: inc, dependencies: jansson, link_with: libstrata, c_args: '-DMCP_PROGRESS_MS=300')
 test('mcp-judges', files('judge.sh'), args: meson.project_build_root() / 'judges',
   env: {'STRATA': strata.full_path(), 'FIXTURE': mcp_fixture.full_path(), 'HAS_AGENTS': has_agents ? '1' : ''},

@@ -1,6 +1,6 @@
 /* test_land_ahead.c - which results are checked ahead, and which checks run again. */
-#include "runner/merge_queue/land_ahead.h"
 #include "runner/merge_queue/land_retries.h"
+#include "runner/merge_queue/land_speculative.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

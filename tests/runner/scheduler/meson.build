@@ -1,6 +1,6 @@
 # The tests of src/runner/scheduler/.
 core_tests += {'run-leader': files('test_leader.c', '../../../src/runner/scheduler/leader.c', '../../../src/runner/scheduler/leader_limits.c',
-  '../../../src/runner/scheduler/leader_precedence.c', '../../../src/runner/scheduler/leader_reports.c', '../../../src/runner/scheduler/leader_suspects.c')}
+  '../../../src/runner/scheduler/leader_precedence.c', '../../../src/runner/scheduler/leader_reports.c', '../../../src/runner/scheduler/leader_suspect_tasks.c')}
 core_tests += {'run-verdict': files('test_verdict.c', '../../../src/runner/scheduler/attempt_verdict.c')}
 
 command_tests += {'run': files('run.bats')}

@@ -1,9 +1,9 @@
 /* idle_advice.c - see idle_advice.h. */
 #include "actions/output/summaries/idle_advice.h"
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/job_instructions.h"
 #include "actions/output/landing_output.h"
-#include "actions/output/text.h"
 #include "base/os/utf8_snprintf.h"
 
 struct adviser {

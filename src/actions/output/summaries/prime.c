@@ -5,9 +5,9 @@
 #include "actions/output/summaries/prime.h"
 
 #include "actions/output/budget_output.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/job_instructions.h"
 #include "actions/output/summaries/idle_advice.h"
-#include "actions/output/text.h"
 #include "actions/pending/cases.h"
 #include "base/util/alloc.h"
 #include "engine/strong/rules/glob.h"

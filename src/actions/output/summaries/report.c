@@ -1,12 +1,12 @@
 /* report.c - the tasks, cases and costs of a report; see report.h. */
 #include "actions/output/summaries/report.h"
 
+#include "actions/output/print_lines.h"
 #include "actions/output/pull_request_output.h"
 #include "actions/output/range_output.h"
 #include "actions/output/remarks.h"
 #include "actions/output/task_events.h"
 #include "actions/output/task_output.h"
-#include "actions/output/terminal_text.h"
 #include "actions/pending/cases.h"
 #include "base/os/file_io.h"
 #include "engine/causal/task.h"

@@ -2,8 +2,8 @@
 #include "actions/output/summaries/report.h"
 
 #include "actions/output/attempt_files.h"
-#include "actions/output/terminal_text.h"
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
+#include "actions/output/print_lines.h"
 #include "base/util/text_scan.h"
 
 static json_t *task_attempts(strata *s, const json_t *task)

@@ -6,9 +6,9 @@
  */
 #include "actions/output/summaries/report.h"
 
+#include "actions/output/escapes_and_times.h"
+#include "actions/output/print_lines.h"
 #include "actions/output/range_output.h"
-#include "actions/output/terminal_text.h"
-#include "actions/output/text.h"
 #include "base/os/terminal.h"
 
 #include <ctype.h>

@@ -1,9 +1,9 @@
 /* report_run_branch.c - how a report ends if a night's branch needs a pull request; see report.h. */
 #include "actions/output/summaries/report.h"
 
+#include "actions/output/escapes_and_times.h"
+#include "actions/output/print_lines.h"
 #include "actions/output/run_branch_rules.h"
-#include "actions/output/terminal_text.h"
-#include "actions/output/text.h"
 #include "api/commits/git_run_branch.h"
 #include "base/util/text_scan.h"
 

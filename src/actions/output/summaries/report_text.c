@@ -1,8 +1,8 @@
 /* report_text.c - a report for people; see report.h. */
 #include "actions/output/summaries/report.h"
 
+#include "actions/output/print_lines.h"
 #include "actions/output/range_output.h"
-#include "actions/output/terminal_text.h"
 #include "base/os/terminal.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"

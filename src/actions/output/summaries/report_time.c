@@ -10,7 +10,7 @@
  */
 #include "actions/output/summaries/report.h"
 
-#include "actions/output/terminal_text.h"
+#include "actions/output/print_lines.h"
 #include "base/util/alloc.h"
 #include "engine/causal/task.h"
 

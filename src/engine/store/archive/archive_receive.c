@@ -1,7 +1,7 @@
 /* archive_receive.c - merges the snapshot of another copy into this one's. See archive.h. */
 #include "engine/store/archive/archive_internal.h"
 
-#include "engine/store/log/log_folds.h"
+#include "engine/store/log/log_epoch_folding.h"
 #include "engine/store/log/log_search.h"
 
 #include <inttypes.h>

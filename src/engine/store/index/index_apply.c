@@ -3,7 +3,7 @@
  * first applies the records of other writers that the operation names.
  */
 #include "engine/store/index/index_internal.h"
-#include "engine/store/log/log_folds.h"
+#include "engine/store/log/log_epoch_folding.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

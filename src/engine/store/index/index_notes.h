@@ -10,7 +10,7 @@
 
 #include "engine/store/index/index.h"
 
-/* The keys of the notes about landing begin with this (api/landing/landing_lists.c). */
+/* The keys of the notes about landing begin with this (api/landing/landing_queue_order.c). */
 #define ST_NOTES_OF_LANDING "~l"
 
 /* Within a read, which may see newer records afterwards: lets `update` change notes through

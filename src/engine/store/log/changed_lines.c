@@ -3,7 +3,7 @@
 
 #include "base/os/file_replace.h"
 #include "engine/store/log/fork_repair.h"
-#include "engine/store/log/log_folds.h"
+#include "engine/store/log/log_epoch_folding.h"
 #include "engine/store/log/log_internal.h"
 #include "engine/store/log/segment_draft.h"
 #include "engine/store/log/snapshot_file.h"

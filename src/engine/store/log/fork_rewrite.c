@@ -1,6 +1,6 @@
 /* fork_rewrite.c - writes the local branch of a fork again, as a new epoch. See fork_repair.h. */
 #include "engine/store/log/fork_internal.h"
-#include "engine/store/log/log_folds.h"
+#include "engine/store/log/log_epoch_folding.h"
 
 #include "engine/eventual/tracked_text.h"
 

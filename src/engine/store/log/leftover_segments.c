@@ -5,7 +5,7 @@
  * closed without a further record, the next one continues the log. But it may have seen records of
  * other copies, whose segments the restore has cut short.
  */
-#include "engine/store/log/log_folds.h"
+#include "engine/store/log/log_epoch_folding.h"
 #include "engine/store/log/log_internal.h"
 
 static enum st_code has_records(struct st_log *log, struct st_dot first, uint64_t last, bool *has)

@@ -123,7 +123,7 @@ struct st_identity {
     /* Format 2: releases before 0.4.0 ask for an update. Records may then be archived or redacted.
      * A ledger has it while it is in a cluster. */
     bool raised_format;
-    /* Formats 3 and 4 are 1 and 2 with this: contexts may name folds (log_folds.h). Releases before
+    /* Formats 3 and 4 are 1 and 2 with this: contexts may name folds (log_epoch_folding.h). Releases before
      * 0.5.0 ask for an update. */
     bool folds;
 };

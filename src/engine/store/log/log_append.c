@@ -1,5 +1,5 @@
 /* log_append.c - segments, and appending: take the next counter, write once. */
-#include "engine/store/log/log_folds.h"
+#include "engine/store/log/log_epoch_folding.h"
 #include "engine/store/log/log_internal.h"
 
 enum st_code st_log_vector_fail(struct st_log *log, size_t count)

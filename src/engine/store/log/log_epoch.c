@@ -8,7 +8,7 @@
  * match the identity, it repeats all steps. That may leave an unused directory with one record.
  */
 #include "base/os/trace.h"
-#include "engine/store/log/log_folds.h"
+#include "engine/store/log/log_epoch_folding.h"
 #include "engine/store/log/log_internal.h"
 #include "engine/store/log/snapshot_file.h"
 

@@ -2,7 +2,7 @@
 #include "engine/store/log/log_internal.h"
 
 #include "engine/store/log/changed_lines.h"
-#include "engine/store/log/log_folds.h"
+#include "engine/store/log/log_epoch_folding.h"
 
 #include <stdio.h>
 

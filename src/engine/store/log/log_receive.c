@@ -1,6 +1,6 @@
 #include "engine/store/log/log_receive.h"
 
-#include "engine/store/log/log_folds.h"
+#include "engine/store/log/log_epoch_folding.h"
 #include "engine/store/log/log_search.h"
 #include "engine/store/log/parcel_internal.h"
 #include "engine/store/log/redaction.h"

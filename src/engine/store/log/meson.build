@@ -11,7 +11,7 @@ log_sources += files(
   'log_epoch.c',
   'log_files.c',
   'log_flush.c',
-  'log_folds.c',
+  'log_epoch_folding.c',
   'log_identity.c',
   'log_open.c',
   'log_probe.c',

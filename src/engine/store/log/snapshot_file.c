@@ -1,7 +1,7 @@
 /* snapshot_file.c - finds and reads the snapshots of a state. */
 #include "engine/store/log/snapshot_file.h"
 
-#include "engine/store/log/log_folds.h"
+#include "engine/store/log/log_epoch_folding.h"
 #include "engine/store/log/log_internal.h"
 #include "engine/store/log/undo_replacements.h"
 

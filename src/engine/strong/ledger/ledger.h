@@ -155,7 +155,7 @@ typedef enum st_code st_tagged_visit(void *arg, const struct st_command *command
 enum st_code st_ledger_tagged_each(struct st_ledger *s, uint64_t after, st_tagged_visit *visit,
                                    void *arg);
 
-/* --- moving (handover.c) ---------------------------------------------------------------------- */
+/* --- moving (coordinator_handover.c) ---------------------------------------------------------------------- */
 
 enum st_lineage {
     ST_LINEAGE_SAME,
@@ -239,7 +239,7 @@ enum st_run_state st_ledger_run_state(struct st_ledger *s, uint64_t machine, uin
 enum st_code st_ledger_submit_if_gone(struct st_ledger *s, uint64_t machine, struct st_command *c,
                                       struct st_ledger_result *result);
 
-/* --- executors (run_files.c) ------------------------------------------------------------------ */
+/* --- executors (executor_locks.c) ------------------------------------------------------------------ */
 
 /* Creates and locks a run file, and returns its number. *fd is close-on-exec: a caller that starts
  * a child must pass it on. */

@@ -20,7 +20,7 @@ library_sources += files(
   'file_engine.c',
   'file_engine_replace.c',
   'file_engine_role.c',
-  'handover.c',
+  'coordinator_handover.c',
   'hash_chain.c',
   'lease_expiry.c',
   'ledger.c',
@@ -29,5 +29,5 @@ library_sources += files(
   'machines.c',
   'rewrite.c',
   'rewritten_entries.c',
-  'run_files.c',
+  'executor_locks.c',
 )

@@ -105,7 +105,7 @@
  * process that copies them records the last number (claim-copied). If it crashes before that, the
  * row stays, and the next process copies it. Copying twice is harmless, forgetting is not.
  *
- * Executors. `run` names a locked file (engine/strong/ledger/run_files.c) that is free when nothing of the
+ * Executors. `run` names a locked file (engine/strong/ledger/executor_locks.c) that is free when nothing of the
  * executor runs. An operation with a run is over when that file is free, whatever its deadline
  * says: no other process may run it while the executor lives. A lease with a run is over when the
  * file is free or its deadline has passed, whichever is first: a holder that was stopped, and so

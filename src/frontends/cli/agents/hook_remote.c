@@ -5,7 +5,7 @@
  */
 #include "frontends/cli/agents/hook.h"
 
-#include "actions/remote/reach.h"
+#include "actions/remote/local_or_remote.h"
 #include "frontends/cli/common/remote_open.h"
 
 #include <stdlib.h>

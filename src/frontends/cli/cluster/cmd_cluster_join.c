@@ -133,7 +133,7 @@ static json_t *ask_to_join(struct cli *c, const char *server, const json_t *invi
     return text != NULL ? json_loads(text, 0, NULL) : NULL;
 }
 
-/* Returns the welcome: see frontends/serve/cluster/admission.c. Sets c->status. The members restart after each
+/* Returns the welcome: see frontends/serve/cluster/invitations.c. Sets c->status. The members restart after each
  * change of the machines, so --wait also covers a cluster that does not answer for a while. */
 static json_t *redeem(struct cli *c, const char *server, const json_t *invitation)
 {

@@ -28,8 +28,8 @@
 #include <stdio.h>
 
 #include "actions/dispatch/action.h"
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
-#include "actions/output/text.h"
 #include "base/os/this_process.h"
 #include "base/util/arena.h"
 #include "frontends/cli/common/stdout_lines.h"

@@ -1,7 +1,7 @@
 /* option_values.c - reads the values of options and arguments: numbers, times and texts. */
 #include "frontends/cli/common/cli.h"
 
-#include "actions/dispatch/typed_times.h"
+#include "actions/dispatch/parse_times.h"
 
 #include <ctype.h>
 #include <errno.h>

@@ -1,12 +1,12 @@
 /*
  * output.c - errors, notes, listings and the JSON envelope. Values for people are put in
- * words in actions/output/text.c, as JSON in actions/output/json.c.
+ * words in actions/output/escapes_and_times.c, as JSON in actions/output/json.c.
  *
  * Data goes to standard output, the rest to standard error.
  */
 #include "frontends/cli/common/cli.h"
 
-#include "actions/remote/reach.h"
+#include "actions/remote/local_or_remote.h"
 #include "base/os/utf8_snprintf.h"
 
 #include <errno.h>

@@ -1,8 +1,8 @@
-/* stdout_lines.h - the lines of actions/output/terminal_text.h, on standard output. */
+/* stdout_lines.h - the lines of actions/output/print_lines.h, on standard output. */
 #ifndef ST_CLI_STDOUT_LINES_H
 #define ST_CLI_STDOUT_LINES_H
 
-#include "actions/output/terminal_text.h"
+#include "actions/output/print_lines.h"
 
 #define CLI_PRINTF(index) OUT_PRINTF(index)
 

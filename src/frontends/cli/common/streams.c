@@ -2,7 +2,7 @@
 #define CLI_PLAIN_STREAMS
 #include "frontends/cli/common/streams.h"
 
-#include "actions/output/text.h"
+#include "actions/output/escapes_and_times.h"
 #include "base/os/this_process.h"
 
 #include <stdarg.h>

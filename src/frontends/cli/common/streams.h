@@ -3,7 +3,7 @@
  *
  * If one of them is a terminal, all that a command prints there passes through out_spell(), except
  * for tabs and the ends of lines. So no stored text can steer the terminal, however a command prints
- * it. Into a pipe or a file, the bytes go unchanged: there, the functions of terminal_text.h do the spelling.
+ * it. Into a pipe or a file, the bytes go unchanged: there, the functions of print_lines.h do the spelling.
  *
  * musl lets no program replace `stdout`. So the macros below give the usual names of stdio that
  * meaning in every file that includes cli.h.

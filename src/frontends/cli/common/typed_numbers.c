@@ -1,7 +1,7 @@
 /* typed_numbers.c - see typed_numbers.h. */
 #include "frontends/cli/common/typed_numbers.h"
 
-#include "actions/coordination/typed_amounts.h"
+#include "actions/coordination/parse_amounts.h"
 
 uint64_t cli_amount(struct cli *c, const char *text)
 {

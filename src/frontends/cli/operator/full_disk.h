@@ -2,7 +2,7 @@
 #ifndef ST_CLI_FULL_DISK_H
 #define ST_CLI_FULL_DISK_H
 
-#include "actions/output/terminal_text.h"
+#include "actions/output/print_lines.h"
 #include "frontends/cli/common/cli.h"
 
 /* One line about the disks of the state, the repository and the trees. "": each has room. */

@@ -94,7 +94,7 @@ static inline uint64_t cluster_now_ms(void)
 void cluster_run(const char *tree, const char *state_dir); /* ends the process */
 strata *cluster_open_workspace(const struct cluster_service *v, struct st_fault *fault);
 
-/* --- admission.c ------------------------------------------------------------------------------ */
+/* --- invitations.c ------------------------------------------------------------------------------ */
 
 struct peer_route admission_route(struct cluster_service *v);
 int admission_ask(void); /* see CLUSTER_JOIN */

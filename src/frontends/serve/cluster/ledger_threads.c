@@ -1,7 +1,7 @@
 /* ledger_threads.c - the work on the ledger, which may wait for the majority. */
 #include "frontends/serve/cluster/cluster_service.h"
 
-#include "api/internal/service_tending.h"
+#include "api/internal/service_local_reports.h"
 
 #define FOLLOW_MS   2000
 #define RETRY_MS    100

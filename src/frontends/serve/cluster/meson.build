@@ -1,5 +1,5 @@
 cluster_sources = files(
-  'admission.c',
+  'invitations.c',
   'certificates.c',
   'cluster_advice.c',
   'cluster_supervisor.c',

@@ -13,7 +13,7 @@ test('kill-log', executable('kill_log', 'kill_log.c', log_sources, dependencies:
   timeout: 300, priority: 80)
 
 # Few epochs are allowed.
-few_epochs = declare_dependency(sources: '../../../../src/engine/store/log/log_folds.c', dependencies: library_test,
+few_epochs = declare_dependency(sources: '../../../../src/engine/store/log/log_epoch_folding.c', dependencies: library_test,
   compile_args: ['-DST_EPOCHS_MAX=8', '-DST_RECENT_EPOCHS=2'])
 test('epochs', executable('test_epochs', 'test_epochs.c', dependencies: few_epochs), timeout: 120)
 test('folds', executable('test_folds', 'test_folds.c', dependencies: few_epochs), env: in_memory, timeout: 600)

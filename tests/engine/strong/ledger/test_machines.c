@@ -3,7 +3,7 @@
  * state directory. Their records travel only when a test merges them.
  */
 #include "api/coordination/ledger_access.h"
-#include "api/internal/service_tending.h"
+#include "api/internal/service_local_reports.h"
 #include "api/tasks/task_many_claims.h"
 #include "shared_engine.h"
 #include "support/lib_world.h"

@@ -1,0 +1,228 @@
+/* done_fail_cancel.c - the actions that end a task: done, fail and cancel. */
+#include "actions/tasks/job_limits.h"
+#include "actions/tasks/landing_advice.h"
+#include "actions/tasks/next_claim.h"
+
+/* The library tells when it cuts a text. It can only do so if it gets one byte too many. */
+#define END_TEXT_SIZE_MAX (STRATA_VALUE_SIZE_MAX + 1)
+
+static const struct param param_task_result = {
+    .name = "result",
+    .option = "--result",
+    .placeholder = "TEXT",
+    .help = "the result; accepts `-` and @FILE",
+    .type = PARAM_OUTPUT,
+    .max = END_TEXT_SIZE_MAX,
+};
+static const struct param param_failure = {
+    .name = "reason",
+    .option = "--reason",
+    .placeholder = "TEXT",
+    .help = "the reason, for the record",
+    .type = PARAM_OUTPUT,
+    .max = END_TEXT_SIZE_MAX,
+};
+static const struct param param_next = {
+    .name = "next",
+    .option = "--next",
+    .help = "also take the next task, in the same step",
+    .type = PARAM_FLAG,
+};
+static const struct param param_commit = {
+    .name = "commit",
+    .option = "--commit",
+    .placeholder = "REVISION",
+    .help = "the commit with the work (\"\": none); default: HEAD",
+    .type = PARAM_WORD,
+};
+static const struct param param_no_code = {
+    .name = "no_code",
+    .option = "--no-code",
+    .help = "the task has no commit to land",
+    .type = PARAM_FLAG,
+};
+static const struct param param_retry_in = {
+    .name = "retry_in_ms",
+    .option = "--retry-in",
+    .placeholder = "DURATION",
+    .help = "allow another attempt after this time; after five attempts, or its --attempts, the "
+            "task has failed",
+    .type = PARAM_DURATION,
+};
+static const struct param param_any_holder = {
+    .name = "force",
+    .option = "--force",
+    .help = "even if another agent holds the task",
+    .type = PARAM_FLAG,
+    .traits = PARAM_OVERRULES,
+};
+
+static strata_task_end end_of(const struct action_call *call, const char *state,
+                              const struct param *text_param)
+{
+    struct st_str text = action_value(call, text_param)->text;
+    return (strata_task_end){
+        .size = sizeof(strata_task_end),
+        .id = action_text(call, &param_task),
+        .token = action_number(call, &param_task_token, 0),
+        .state = state,
+        .text = text.p,
+        .text_size = text.n,
+    };
+}
+
+static void note_not_accepted(struct action_call *call)
+{
+    if (strata_ledger_is_shared(call->s))
+        action_note(call, "the cluster does not answer: the report is kept, and accepted later "
+                          "unless another agent has taken the task");
+    else
+        action_note(call, "another copy decides: the report is kept, and accepted there if the "
+                          "claim still holds");
+}
+
+static int finish(struct action_call *call, const strata_task_end *end)
+{
+    bool accepted = false;
+    int code = strata_task_finish(call->s, end, &accepted);
+    code = task_answer_changed(call, code, NULL);
+    if (code != STRATA_OK)
+        return code;
+
+    task_answer_of(call)->reported = !accepted;
+    if (call->out == NULL) {
+        json_t *result = json_incref(call->result);
+        return action_result(call, out_json_set(result, "accepted", json_boolean(accepted)));
+    }
+
+    if (!accepted)
+        note_not_accepted(call);
+    action_show_notes(call);
+    return STRATA_OK;
+}
+
+static int hand_in(struct action_call *call)
+{
+    strata_task_end end = end_of(call, "done", &param_task_result);
+    end.commit = action_text(call, &param_commit);
+    end.no_code = action_given(call, &param_no_code);
+    if (end.no_code && end.commit != NULL && end.commit[0] != '\0')
+        return action_usage(call, "give either --commit or --no-code");
+
+    if (end.no_code)
+        end.commit = "";
+
+    /* The answer's strings are lent until the next call of the library, so this comes first. */
+    const char *uncommitted = landing_uncommitted_note(call, &end);
+
+    int code = action_given(call, &param_next) ? task_take_next(call, &end) : finish(call, &end);
+    if (code == STRATA_OK && uncommitted != NULL)
+        action_note(call, "%s", uncommitted);
+    return code;
+}
+
+static int done(struct action_call *call)
+{
+    return job_run_step(call, JOB_STEP_OF_AUTHOR, hand_in);
+}
+
+static void done_text(struct action_call *call, FILE *f)
+{
+    if (action_given(call, &param_next))
+        task_taken_text(call, f);
+    else
+        task_changed_text(call, f);
+}
+
+static int report_failure(struct action_call *call)
+{
+    const char *state = action_given(call, &param_retry_in) ? "retry" : "failed";
+    strata_task_end end = end_of(call, state, &param_failure);
+    end.retry_in_ms = action_number(call, &param_retry_in, 0);
+
+    strata_task t;
+    if (action_given(call, &param_any_holder) && strata_task_get(call->s, end.id, &t) == STRATA_OK)
+        end.token = t.token;
+    return finish(call, &end);
+}
+
+static int fail(struct action_call *call)
+{
+    return job_run_step(call, JOB_STEP_OF_AUTHOR, report_failure);
+}
+
+/* Anyone may cancel a task, so this is a change of its state and needs no claim. */
+static int cancel(struct action_call *call)
+{
+    strata_task_change change = strata_task_no_change();
+    change.state = "cancelled";
+    change.reason = action_text(call, &param_reason);
+
+    const char *id = action_text(call, &param_task);
+    const char *stays = landing_code_stays(call, id);
+    int code = strata_task_update(call->s, id, &change, action_write_flags(call));
+
+    /* A task that is done cannot be cancelled, and the caller may well have meant to undo it. */
+    if ((code == STRATA_OK || code == STRATA_CONFLICT) && stays != NULL)
+        action_note(call, "%s", stays);
+    if (code == STRATA_OK)
+        landing_note_left_request(call, id);
+    return task_answer_changed(call, code, NULL);
+}
+
+const struct action ending_actions[] = {
+    {
+        .name = "done",
+        .params = {&param_task, &param_task_result, &param_task_channels, &param_next,
+                   &param_task_token, &param_commit, &param_no_code, &param_wait},
+        .offered = TO_CLI | TO_MCP | TO_HTTP,
+        .run = done,
+        .text = done_text,
+        .summary = "finish a task",
+        .details =
+            "Tasks that waited only for this one become ready. Strata accepts one result, "
+            "and only from "
+            "the agent that holds the task. It refuses a second, different result with exit "
+            "status 3. If "
+            "another copy decides, Strata keeps the report, and that copy accepts it if the "
+            "claim still "
+            "holds.\n\n"
+            "Commit your work first: Strata records HEAD for the tasks that follow. It also "
+            "releases "
+            "your reservations, except those that another task of yours may need.\n\n"
+            "Under a rule of `strata rules --land`, Strata refuses work that is not committed. "
+            "The task is then landing, and it is done when `strata land` has brought its "
+            "commit to the target.",
+        .examples = {{"strata done 143", "done"},
+                     {"strata done 143 --result @report.md", "with a result"},
+                     {"strata done 143 --next --json", "also take the next task"}},
+    },
+    {
+        .name = "fail",
+        .params = {&param_task, &param_failure, &param_retry_in, &param_task_token,
+                   &param_any_holder},
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
+        .run = fail,
+        .text = task_changed_text,
+        .summary = "report that a task failed",
+        .details = "Tasks that depend on it keep waiting. To unblock them, reopen and finish it, "
+                   "or cancel it.",
+        .examples = {{"strata fail 143 --reason \"no credentials\"", "with the reason"},
+                     {"strata fail 143 --reason \"rate limit\" --retry-in 5m",
+                      "ready again in 5 minutes"}},
+    },
+    {
+        .name = "cancel",
+        .params = {&param_task, &param_reason},
+        .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
+        .needs = RIGHT_TASKS,
+        .run = cancel,
+        .text = task_changed_text,
+        .summary = "cancel a task that is no longer needed",
+        .details =
+            "Tasks that depend on it stop waiting for it. A group is cancelled with its "
+            "open parts. Code that has landed stays on the target; `strata undo` takes it off.",
+        .examples = {{"strata cancel 143 --reason \"done by hand\"", "with the reason"}},
+    },
+    {0},
+};

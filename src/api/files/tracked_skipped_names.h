@@ -1,0 +1,22 @@
+/*
+ * tracked_skipped_names.h - which names a tracked directory skips. Pure.
+ *
+ * Whoever can write to one replica can create files on the others. So no name is shared that makes
+ * a tool run commands, or that is likely to hold credentials. Letter case never counts.
+ */
+#ifndef ST_TRACKED_NAMES_H
+#define ST_TRACKED_NAMES_H
+
+#include "base/pure/buffer.h"
+
+/* Why a path below a tracked directory is skipped, as a static text; NULL: it is not. The path of a
+ * directory ends with a slash. */
+const char *st_name_skip_reason(const char *path);
+/* Whether the name has one of ST_SHARED_EXTENSIONS. */
+bool st_name_is_shared_type(const char *path);
+/* `extensions` has spaces between them, and no dots. */
+bool st_name_has_extension(const char *path, const char *extensions);
+/* Whether agents read a file of this name as their instructions. */
+bool st_name_is_instructions(const char *path);
+
+#endif

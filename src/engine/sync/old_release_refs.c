@@ -1,0 +1,56 @@
+/*
+ * old_release_refs.c - two references that speak to releases before 0.4.0, which do not see renewed ones.
+ *
+ * The first has a later format, so their `sync` asks for an update. The second is an empty replica, so
+ * their `init` does not found a second workspace. All copies make the same two commits.
+ */
+#include "engine/sync/sync_internal.h"
+
+#include <stdio.h>
+
+static enum st_code commit_make(struct st_sync *y, const char *manifest, char id[ST_OBJECT_ID_SIZE])
+{
+    static const char *const fixed[] = {"GIT_AUTHOR_NAME=strata",
+                                        "GIT_AUTHOR_EMAIL=signpost@strata",
+                                        "GIT_AUTHOR_DATE=@1 +0000",
+                                        "GIT_COMMITTER_NAME=strata",
+                                        "GIT_COMMITTER_EMAIL=signpost@strata",
+                                        "GIT_COMMITTER_DATE=@1 +0000",
+                                        NULL};
+    char entry[ST_OBJECT_ID_SIZE + 32], tree[ST_OBJECT_ID_SIZE];
+    const char *const make_tree[] = {"mktree", NULL};
+    const char *const commit[] = {"commit-tree", tree, "-m", "strata: needs 0.4.0 or later", NULL};
+    enum st_code code = st_sync_blob_make(y, st_str_of(manifest), id);
+    if (code != ST_OK)
+        return code;
+    snprintf(entry, sizeof entry, "100644 blob %s\tstrata\n", id);
+    code = st_git_make(&y->git, (struct st_git_call){.args = make_tree, .input = st_str_of(entry)},
+                       tree);
+    struct st_git_call call = {.args = commit, .environment = fixed};
+    return code == ST_OK ? st_git_make(&y->git, call, id) : code;
+}
+
+static enum st_code signpost_push(struct st_sync *y, uint64_t replica)
+{
+    char text[ST_MANIFEST_TEXT_SIZE] = "{\"format\":2}\n", id[ST_OBJECT_ID_SIZE], spec[160];
+    struct st_manifest empty = {
+        .workspace = y->log->identity.workspace, .replica = replica, .name = "signpost"};
+    if (replica != ST_SIGNPOST_FIRST)
+        st_manifest_format(&empty, text);
+    enum st_code code = commit_make(y, text, id);
+    if (code != ST_OK)
+        return code;
+    snprintf(spec, sizeof spec, "%s:" ST_REF_PREFIX "%s", id, st_ref_name(replica, 0).text);
+    return st_sync_push_spec(y, spec);
+}
+
+enum st_code st_signposts_push(struct st_sync *y)
+{
+    enum st_code code = ST_OK;
+    for (unsigned i = 0; code == ST_OK && i < ST_SIGNPOSTS; i++)
+        if ((y->signposts & 1u << i) == 0)
+            code = signpost_push(y, ST_SIGNPOST_FIRST + i);
+    if (code == ST_OK)
+        y->signposts = (1u << ST_SIGNPOSTS) - 1;
+    return code;
+}

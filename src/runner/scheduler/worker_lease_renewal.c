@@ -1,0 +1,223 @@
+/* worker_lease_renewal.c - keeps the claim and the checkpoint of a worker while its command runs. */
+#include "engine/causal/stage.h"
+#include "runner/host/retrying.h"
+#include "runner/scheduler/worker.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+/* To end a command and give its task back takes this part of a short time limit, and at most so long. */
+#define ENDING_PARTS_OF_TIMEOUT 3
+#define ENDING_MS_MAX           20000
+
+bool work_store_checkpoint(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    struct st_file_stamp now = st_file_stamp_follow(w->checkpoint);
+    bool is_same = now.size == w->stored.size && now.mtime_ns == w->stored.mtime_ns;
+    if (now.inode == 0 || is_same || a->is_review)
+        return true;
+
+    size_t n;
+    char *text = st_file_read(w->checkpoint, STRATA_VALUE_SIZE_MAX + 1, &n);
+    if (text == NULL)
+        return true;
+
+    a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
+    int code = reach_task_checkpoint(w->h->s, a->task.id, a->task.token, (struct st_str){text, n},
+                                     a->term.ms);
+    free(text);
+    if (code == STRATA_NO_SPACE)
+        return false;
+
+    if (a->task.token != 0)
+        child_term_renewed(&a->term, code, asked_ms);
+    if (code != STRATA_OK && code != STRATA_CONFLICT)
+        host_warn(w->h, "the checkpoint of %s was not kept: %s", a->task.id,
+                  reach_last_error(w->h->s)->message);
+
+    /* If the server was away, the next look sends it again. */
+    bool is_unanswered = code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN;
+    if (w->h->s != NULL || !is_unanswered)
+        w->stored = st_file_stamp_follow(w->checkpoint);
+    return true;
+}
+
+int work_give_back(struct worker *w, const char *why)
+{
+    const strata_task_taken *task = &w->attempt.task;
+    int code;
+    do
+        code = w->attempt.is_review ? strata_review_release(w->h->s, task->id)
+                                    : reach_task_not_now(w->h->s, task->id, task->token, why);
+    while (host_try_again(w->h, code, 0, 0));
+    return code;
+}
+
+/* A reviewer that has decided may say its last words. One whose task is cancelled has none to say. */
+static enum claim_standing standing_of_review(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    strata_task t;
+    if (reach_task_get(w->h->s, a->task.id, &t) != STRATA_OK || t.in_review)
+        return WORK_CLAIMED;
+    if (strata_task_stage(&t) != STRATA_STAGE_CANCELLED)
+        return WORK_HANDED_IN;
+
+    (void)snprintf(a->why.message, sizeof a->why.message, "%s is cancelled", a->task.id);
+    return WORK_TAKEN_AWAY;
+}
+
+enum claim_standing work_standing(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    strata_task t;
+    if (a->is_review)
+        return standing_of_review(w);
+
+    if (reach_task_check(w->h->s, a->task.id, a->task.token) != STRATA_CONFLICT)
+        return WORK_CLAIMED;
+
+    a->why = *reach_last_error(w->h->s);
+    if (reach_task_get(w->h->s, a->task.id, &t) != STRATA_OK)
+        return WORK_TAKEN_AWAY;
+
+    enum strata_stage stage = strata_task_stage(&t);
+    if (stage == STRATA_STAGE_DONE || stage == STRATA_STAGE_REVIEW || stage == STRATA_STAGE_LANDING)
+        return WORK_HANDED_IN;
+    return stage == STRATA_STAGE_ASKING ? WORK_ASKS : WORK_TAKEN_AWAY;
+}
+
+bool work_has_lapsed(const struct worker *w)
+{
+    const struct work_attempt *a = &w->attempt;
+    return a->task.token != 0 && st_clock_ms(ST_CLOCK_BOOT) >= a->term.until_ms;
+}
+
+bool work_has_timed_out(struct worker *w)
+{
+    strata_task t;
+    return reach_task_get(w->h->s, w->attempt.task.id, &t) == STRATA_OK &&
+           strcmp(t.reason, WORK_TIMED_OUT) == 0;
+}
+
+bool work_is_dismissed(const struct worker *w)
+{
+    return w->link >= 0 && st_fd_wait(w->link, 0) > 0;
+}
+
+/* A claim that has timed out has used its attempt. So "not now" has to come before that. */
+void work_note_timeout(struct worker *w, uint64_t timeout_ms)
+{
+    uint64_t ending_ms = MIN(timeout_ms / ENDING_PARTS_OF_TIMEOUT, ENDING_MS_MAX);
+    if (timeout_ms != 0 && w->attempt.retries_end_ms == 0)
+        w->attempt.retries_end_ms = st_clock_ms(ST_CLOCK_BOOT) + timeout_ms - ending_ms;
+}
+
+static bool retries_in_vain(const struct worker *w, uint64_t now_ms)
+{
+    const struct work_attempt *a = &w->attempt;
+    bool is_retrying = a->result.retrying != CAUSE_NONE && !a->result.has_ended;
+    if (!is_retrying || !w->settings->knows_not_now)
+        return false;
+
+    bool is_late = a->retries_end_ms != 0 && now_ms >= a->retries_end_ms;
+    return is_late || a->result.cannot_begin;
+}
+
+/* An agent of a run that gives its task up is told to end with its last message. */
+static bool has_given_up(struct worker *w)
+{
+    if (!w->settings->is_run)
+        return false;
+
+    char entity[STRATA_TASK_SIZE + 1];
+    (void)snprintf(entity, sizeof entity, "#%s", w->attempt.task.id);
+    strata_attribute state;
+    if (strata_fact_get(w->h->s, entity, "state", 0, &state) != STRATA_OK || state.shown == NULL)
+        return false;
+
+    bool has_failed = st_stage_named(st_str_of(state.shown->value)) == STRATA_STAGE_FAILED;
+    bool is_in_own_name = has_failed && strcmp(state.shown->agent, w->agent) == 0;
+
+    /* The workspace ends an attempt whose time is up in the name of its holder. */
+    return is_in_own_name && !work_has_timed_out(w);
+}
+
+static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
+{
+    struct work_attempt *a = &w->attempt;
+    if (work_is_dismissed(w))
+        return WORK_DISMISSED;
+
+    uint64_t silence_ms = w->settings->silence_ms;
+    if (silence_ms != 0 && st_clock_ms(ST_CLOCK_AWAKE) - a->sign_ms >= silence_ms)
+        return WORK_SILENT;
+    if (retries_in_vain(w, now_ms))
+        return WORK_SILENT;
+
+    enum claim_standing standing = work_has_lapsed(w) ? WORK_CLAIMED : work_standing(w);
+
+    /* The machine may have slept during that look. */
+    if (standing == WORK_TAKEN_AWAY && work_has_lapsed(w))
+        return WORK_NOT_STOPPED;
+    if (standing == WORK_TAKEN_AWAY && !has_given_up(w))
+        return WORK_CALLED_OFF;
+
+    if (standing != WORK_CLAIMED && a->let_go_ms == 0)
+        a->let_go_ms = now_ms;
+    return WORK_NOT_STOPPED;
+}
+
+static void renew(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    (void)work_store_checkpoint(w);
+    if (a->task.token == 0 || a->term.lost)
+        return;
+
+    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
+    int code = a->is_review ? strata_review_renew(w->h->s, a->task.id, a->task.token, a->term.ms)
+                            : reach_task_renew(w->h->s, a->task.id, a->task.token, a->term.ms);
+
+    /* The command may have handed in its task since the last look. */
+    bool may_go_on = code == STRATA_CONFLICT && w->settings->gives_brief && a->let_go_ms == 0;
+    if (!may_go_on || work_standing(w) == WORK_CLAIMED)
+        child_term_renewed(&a->term, code, asked_ms);
+}
+
+void work_keep_claim(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+    if (a->stop == WORK_CALLED_OFF || now_ms - a->renewed_ms < a->term.ms / 6)
+        return;
+
+    a->renewed_ms = now_ms;
+    if (work_standing(w) == WORK_CLAIMED)
+        renew(w);
+}
+
+void work_tick(void *worker)
+{
+    struct worker *w = worker;
+    struct work_attempt *a = &w->attempt;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
+
+    work_look_at_disk(w);
+    a->stop = reason_to_stop(w, now_ms);
+    a->child.stop = a->stop != WORK_NOT_STOPPED;
+    if (a->child.stop)
+        return;
+
+    /* Any other command that has let go of its task can go on until the next renewal. */
+    bool says_last_words =
+        w->settings->gives_brief && a->let_go_ms != 0 && now_ms - a->let_go_ms < WORK_LAST_WORDS_MS;
+    if (says_last_words) {
+        child_term_renewed(&a->term, STRATA_OK, now_ms);
+    } else if (now_ms - a->renewed_ms >= a->term.ms / 6) {
+        a->renewed_ms = now_ms;
+        renew(w);
+    }
+}
