@@ -118,8 +118,7 @@ static bool find_tip(struct audit_history *h, const char *prefix, const char *ta
                      char ref[REF_SIZE], char tip[ST_OBJECT_ID_SIZE])
 {
     (void)snprintf(ref, REF_SIZE, "%s%s", prefix, target);
-    const char *const args[] = {"show-ref", "--verify", "--hash", ref, NULL};
-    return st_git_line(h->git, args, tip, ST_OBJECT_ID_SIZE) == ST_OK;
+    return st_git_resolve(h->git, ref, tip);
 }
 
 /* A night's branch begins anew after its pull request. What was merged by then counts as on the target. */
@@ -146,7 +145,7 @@ enum st_code audit_history_read(struct audit_history *h, const char *target, str
     h->is_remote = strchr(target, '/') != NULL && find_tip(h, "refs/remotes/", target, ref, tip);
     h->exists = h->is_remote || find_tip(h, "refs/heads/", target, ref, tip);
     if (!h->exists)
-        return ST_OK;
+        return st_git_answered(h->git);
 
     const char *const reflog[] = {"rev-list", "--walk-reflogs", ref, "--", NULL};
     struct st_str earlier_tips;
