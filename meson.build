@@ -9,6 +9,13 @@ add_project_arguments('-D_GNU_SOURCE', '-fno-strict-aliasing',
   '-Wconversion', '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wvla',
   '-Wimplicit-fallthrough', '-Wundef', language: 'c')
 
+# Loops over an empty array add 0 to a null pointer. C2y defines that (N3322), and gcc's sanitizer accepts it.
+# An older clang reports it, and has no narrower switch.
+sanitized = get_option('b_sanitize') != 'none'
+if sanitized and cc.get_id() == 'clang' and cc.version().version_compare('<20')
+  add_project_arguments('-fno-sanitize=pointer-overflow', language: 'c')
+endif
+
 macos = host_machine.system() == 'darwin'
 portable = macos or get_option('portable')
 if portable
@@ -70,6 +77,9 @@ elif linking == 'static' and not macos
   endforeach
   program_dependencies += declare_dependency(link_with:
     static_library('musl_front', 'src/base/os/musl_front.c', c_args: ['-DST_MUSL_FRONT', '-O2']))
+endif
+if sanitized and not macos
+  program_link_args += '-no-pie' # otherwise each start relocates megabytes of the sanitizers' tables
 endif
 
 build_info = configuration_data()

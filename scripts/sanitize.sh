@@ -10,7 +10,7 @@ set -eu
 reports=$(mktemp -d)
 trap 'rm -rf "$reports"' EXIT
 chmod 1777 "$reports" # some tests run as other users
-export ASAN_OPTIONS="abort_on_error=1:log_path=$reports/report"
+export ASAN_OPTIONS="${ASAN_OPTIONS:-}:abort_on_error=1:log_path=$reports/report"
 export UBSAN_OPTIONS="halt_on_error=1:abort_on_error=1:print_stacktrace=1:log_path=$reports/report"
 
 status=0
