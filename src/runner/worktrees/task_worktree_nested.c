@@ -37,10 +37,10 @@ static bool list_submodules(struct own_tree *t)
 void task_tree_follow_submodules(struct own_tree *t)
 {
     /* Without a path, Git would also clone those that only the person's tree has checked out. */
+    const char *update = "git -C \"$toplevel\" --literal-pathspecs submodule --quiet update "
+                         "--checkout --recursive -- \"$sm_path\" || :";
     if (st_exists(task_tree_file(t, "/.gitmodules").text))
-        (void)st_git_do(task_git(t), "submodule", "--quiet", "foreach",
-                        "git -C \"$toplevel\" --literal-pathspecs submodule --quiet update "
-                        "--checkout --recursive -- \"$sm_path\" || :");
+        (void)st_git_do(task_git(t), "submodule", "--quiet", "foreach", update);
 }
 
 void task_tree_note_submodules(struct own_tree *t)
