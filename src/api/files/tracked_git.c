@@ -18,7 +18,8 @@
  *
  * - No commit has taken the text from the file since it was written. That would make it an edit.
  *
- * A file with an unresolved merge is held too.
+ * A file with an unresolved merge is held too. If Git cannot answer, the file waits, because
+ * recording it could remove lines on every replica.
  */
 #include "api/files/tracked_rules.h"
 
@@ -43,17 +44,30 @@ static bool begin(struct question *q, strata *s, const char *path)
     return st_git_init(&q->git, st_alloc_libc(), dir.text, &q->fault) == ST_OK;
 }
 
-static bool succeeds(struct question *q, const char *const *args)
+/* Before the first commit, a working Git fails at a question about HEAD. That counts as a no. */
+static bool prints_line(struct question *q, const char *const *args, char *out, size_t size)
 {
-    struct st_git_call call = {.args = args};
-    return st_git_run(&q->git, &call) == ST_OK && call.status == 0;
+    return st_git_line(&q->git, args, out, size) == ST_OK || st_git_no_answer(&q->git, "HEAD");
+}
+
+/* Outside a repository, Git has written no file, so its failure does not matter. */
+static int check_answered(const struct st_tracked *t, struct question *q)
+{
+    char index[ST_PATH_SIZE];
+    if (st_git_answered(&q->git) == ST_OK)
+        return STRATA_OK;
+    if (!st_find_git_file(t->s->files->root, "index", index) || !st_exists(index))
+        return STRATA_OK;
+
+    st_lib_fault(t->s, &q->fault);
+    return st_lib_hint(t->s, "fix Git, or save the file again if it is your edit");
 }
 
 bool st_git_has(strata *s, const char *path)
 {
     struct question q;
     const char *const args[] = {"ls-files", "--error-unmatch", "--", q.spec, NULL};
-    return begin(&q, s, path) && succeeds(&q, args);
+    return begin(&q, s, path) && st_git_ask_args(&q.git, NULL, args);
 }
 
 bool st_git_ignores(strata *s, const char *path)
@@ -64,7 +78,7 @@ bool st_git_ignores(strata *s, const char *path)
 
     snprintf(q.git.cwd, sizeof q.git.cwd, "%s", s->files->root);
     const char *const args[] = {"check-ignore", "--quiet", "--no-index", "--", path, NULL};
-    return succeeds(&q, args);
+    return st_git_ask_args(&q.git, NULL, args);
 }
 
 /* If the index is older than the file, Git has not seen the file, and need not be asked. */
@@ -81,7 +95,7 @@ static bool is_as_committed(struct question *q)
     snprintf(name, sizeof name, "HEAD:%s", q->path);
     const char *const same[] = {"diff-index", "--quiet", "HEAD", "--", q->spec, NULL};
     const char *const there[] = {"rev-parse", "--verify", "--quiet", name, NULL};
-    return succeeds(q, same) && st_git_line(&q->git, there, id, sizeof id) == ST_OK;
+    return prints_line(q, there, id, sizeof id) && st_git_ask_args(&q->git, NULL, same);
 }
 
 bool st_git_has_unchanged(strata *s, const char *path)
@@ -93,7 +107,7 @@ bool st_git_has_unchanged(strata *s, const char *path)
         return false;
 
     snprintf(q.git.cwd, sizeof q.git.cwd, "%s", s->files->root);
-    return succeeds(&q, same);
+    return st_git_ask_args(&q.git, NULL, same);
 }
 
 static bool has_marker(struct st_str text)
@@ -109,22 +123,17 @@ static bool is_unmerged(struct question *q)
 {
     char stages[4 * ST_PATH_SIZE]; /* up to three lines, each with the quoted path */
     const char *const args[] = {"ls-files", "--unmerged", "--", q->spec, NULL};
-    return st_git_line(&q->git, args, stages, sizeof stages) == ST_OK;
+    return prints_line(q, args, stages, sizeof stages);
 }
 
 /* The object that a text of this file is, or would be, in Git. */
 static bool object_of(struct question *q, struct st_str text, char id[ST_OBJECT_ID_SIZE])
 {
     char path[ST_PATH_SIZE + 16];
-    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
     snprintf(path, sizeof path, "--path=%s", q->path);
     const char *const args[] = {"hash-object", "--stdin", path, NULL};
-    struct st_git_call call = {.args = args, .input = text, .out = &out};
-    bool good = st_git_run(&q->git, &call) == ST_OK && call.status == 0 && out.n > 0 &&
-                out.n <= ST_OBJECT_ID_SIZE;
-    if (good)
-        snprintf(id, ST_OBJECT_ID_SIZE, "%.*s", (int)out.n - 1, out.p);
-    return good && st_object_id_valid(id);
+    struct st_git_call call = {.args = args, .input = text};
+    return st_git_make(&q->git, call, id) == ST_OK || st_git_no_answer(&q->git, NULL);
 }
 
 static bool is_in_history(struct question *q, const char *id)
@@ -133,13 +142,13 @@ static bool is_in_history(struct question *q, const char *id)
     snprintf(find, sizeof find, "--find-object=%s", id);
     const char *const args[] = {"log", "-1",   "--format=%H", "--full-history", "-m", "-s",
                                 find,  "HEAD", "--",          q->spec,          NULL};
-    return st_git_line(&q->git, args, commit, sizeof commit) == ST_OK;
+    return prints_line(q, args, commit, sizeof commit);
 }
 
 static bool is_known_to_git(struct question *q, const char *id)
 {
     const char *const args[] = {"cat-file", "-e", id, NULL};
-    return succeeds(q, args);
+    return st_git_ask_args(&q->git, NULL, args);
 }
 
 /* Whether the file was last committed before this moment. */
@@ -147,7 +156,7 @@ static bool is_older(struct question *q, uint64_t time_ms)
 {
     char seconds[32];
     const char *const args[] = {"log", "-1", "--format=%ct", "HEAD", "--", q->spec, NULL};
-    return st_git_line(&q->git, args, seconds, sizeof seconds) == ST_OK &&
+    return prints_line(q, args, seconds, sizeof seconds) &&
            strtoull(seconds, NULL, 10) < time_ms / 1000;
 }
 
@@ -194,7 +203,7 @@ static bool last_moved_by(struct question *q, const char *command)
     char action[32];
     const char *const args[] = {
         "log", "--walk-reflogs", "-1", "--format=%<(8,trunc)%gs", "HEAD", "--", NULL};
-    return st_git_line(&q->git, args, action, sizeof action) == ST_OK &&
+    return prints_line(q, args, action, sizeof action) &&
            st_text_starts(st_str_of(action), command);
 }
 
@@ -206,7 +215,7 @@ static bool was_just_committed(const struct st_tracked *t, struct question *q)
         "diff-tree", "--root", "-r", "--no-commit-id", "--name-only", "HEAD", "--", q->spec, NULL};
     return st_find_git_file(t->s->files->root, "logs/HEAD", reflog) &&
            st_file_mtime_ns(reflog) >= t->stamp.mtime_ns && st_tracked_committed_here(t) &&
-           st_git_line(&q->git, args, name, sizeof name) == ST_OK;
+           prints_line(q, args, name, sizeof name);
 }
 
 static bool has_git_brought(const struct st_tracked *t, struct question *q)
@@ -230,12 +239,18 @@ int st_tracked_find_leftover(struct st_tracked *t, bool *is_leftover)
         known != 0 || t->file.n == 0 || st_tracked_was_saved(t, st_buf_str(&lines), 0);
     struct question q;
     *is_leftover = is_recorded && t->s->files->is_adopting;
-    if (*is_leftover || !begin(&q, t->s, t->e->path) || !has_git_brought(t, &q))
+    if (*is_leftover || !begin(&q, t->s, t->e->path))
         return STRATA_OK;
+    if (!has_git_brought(t, &q))
+        return check_answered(t, &q);
 
     /* Commits often lag behind the records. Git counts whole seconds. */
     bool precedes_deletion = is_older(&q, t->presence.deleted_ms + 1000);
     bool is_pulled = last_moved_by(&q, "pull") && !st_git_is_merging(t->s);
+    code = check_answered(t, &q);
+    if (code != STRATA_OK)
+        return code;
+
     bool can_go = is_recorded && precedes_deletion && is_pulled;
     *is_leftover = is_recorded || precedes_deletion;
     return *is_leftover && !can_go ? hold(t, known) : STRATA_OK;
@@ -258,7 +273,7 @@ int st_tracked_hold(struct st_tracked *t, bool *held)
         return STRATA_OK;
     }
     if (!index_is_newer(t) || !is_as_committed(&q))
-        return STRATA_OK;
+        return check_answered(t, &q);
     t->found = true;
     (void)st_form_take_off(file, &lines);
     int code = read_shown(t, &was, &time_ms);
@@ -267,14 +282,17 @@ int st_tracked_hold(struct st_tracked *t, bool *held)
         *held = code == STRATA_OK && is_no_edit(&q, st_buf_str(&was), time_ms, known != 0) &&
                 !was_just_committed(t, &q);
     }
-    return *held ? hold(t, known) : code;
+    if (code == STRATA_OK)
+        code = check_answered(t, &q);
+    return code == STRATA_OK && *held ? hold(t, known) : code;
 }
 
 bool st_tracked_committed_here(const struct st_tracked *t)
 {
     struct question q;
     const char *const stashed[] = {"rev-parse", "--verify", "--quiet", "MERGE_AUTOSTASH", NULL};
-    return begin(&q, t->s, t->e->path) && !succeeds(&q, stashed) && last_moved_by(&q, "commit");
+    return begin(&q, t->s, t->e->path) && !st_git_ask_args(&q.git, NULL, stashed) &&
+           last_moved_by(&q, "commit");
 }
 
 /* --- records that did not come along ---------------------------------------------------------- */

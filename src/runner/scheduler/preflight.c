@@ -3,8 +3,15 @@
 
 bool run_target_exists(struct own_tree *t)
 {
-    return task_tree_find_target(t, true) &&
-           st_git_do(task_root_git(t), "cat-file", "-e", t->start);
+    return task_tree_find_target(t, true) && st_git_has_commit(task_root_git(t), t->start);
+}
+
+const char *run_why_no_target(struct host *h, struct own_tree *t)
+{
+    struct st_git *git = task_root_git(t);
+    if (st_git_answered(git) != ST_OK)
+        return host_format(h, "%s cannot be read: %s", t->target, git->fault->message);
+    return host_format(h, "tasks are to land on %s, but there is no such branch", t->target);
 }
 
 const char *run_current_folder(struct host *h, const char *root)
@@ -102,7 +109,7 @@ int run_preflight(struct host *h, const struct work_settings *settings)
     if (run_target_exists(&t))
         name_unseen_work(h, &t);
     else
-        status = host_error(h, STRATA_INVALID, RUN_NO_TARGET_HINT, RUN_NO_TARGET, target);
+        status = host_error(h, STRATA_INVALID, RUN_NO_TARGET_HINT, "%s", run_why_no_target(h, &t));
 
     tree_caller_release(&t.caller);
     return status;

@@ -5,13 +5,14 @@
 #include "runner/scheduler/run.h"
 #include "runner/worktrees/task_worktree.h"
 
-#define RUN_NO_TARGET "tasks are to land on %s, but there is no such branch"
 #define RUN_NO_TARGET_HINT                                                                         \
     "`git branch --all` lists the branches; a new repository needs a first "                       \
     "commit. To name another: strata rules --land BRANCH"
 
 /* Sets t->start, and fetches it if it is a remote's. */
 bool run_target_exists(struct own_tree *t);
+/* After that has said no. See host_format(). */
+const char *run_why_no_target(struct host *h, struct own_tree *t);
 
 /* Where the person has called us, below the top `root`: "packages/web" or "". See host_format(). */
 const char *run_current_folder(struct host *h, const char *root);

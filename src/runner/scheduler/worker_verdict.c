@@ -7,6 +7,8 @@
 #include "runner/scheduler/worker.h"
 
 #define REASON_SIZE (TREE_ERROR_SIZE + 64)
+/* A failure to end a task stops the run. One failed call of Git is no reason for that. */
+#define IO_RETRIES_MAX 2
 
 struct concluding {
     struct worker *w;
@@ -21,6 +23,7 @@ struct concluding {
     /* Of the last call that was to end the task. */
     int code;
     strata_error error;
+    unsigned io_retries;
 };
 
 void work_show(struct worker *w, enum run_event_kind kind, const char *text)
@@ -246,6 +249,10 @@ static bool should_finish_again(struct concluding *c, uint64_t since_ms)
     w->attempt.saw_full_disk = c->code == STRATA_NO_SPACE;
     if (may_be_of_disk && w->h->s != NULL && work_lacked_room(w, c->error.message))
         return work_wait_for_room(w);
+    if (c->code == STRATA_IO && c->io_retries < IO_RETRIES_MAX) {
+        c->io_retries++;
+        return true;
+    }
     return host_try_again(w->h, c->code, since_ms, HOST_PATIENCE_MS);
 }
 

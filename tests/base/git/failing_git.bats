@@ -51,3 +51,38 @@ END
     run strata 'done' 1
     has "$output" "this work undoes what has changed on main"
 }
+
+@test "a target branch that cannot be read is not called missing" {
+    failing_at '*rev-parse*main^*' run -- true
+    hasnt "$output" "no such branch"
+}
+
+@test "one failure at a hand-in does not end the run" {
+    mkdir "$TOP/failing"
+    cat >"$TOP/failing/git" <<END
+#!/bin/sh
+case "\$*" in *worktrees/1*is-ancestor*) mkdir "$TOP/failed" 2>/dev/null && exit 128 ;; esac
+exec "$(command -v git)" "\$@"
+END
+    chmod +x "$TOP/failing/git"
+
+    PATH=$TOP/failing:$PATH try 0 run -- touch mine
+    [ -d "$TOP/failed" ]
+    state_is 1 'done'
+}
+
+@test "a tracked file that Git may have written waits until Git works" {
+    strata track file
+    git branch older
+    echo later >>file && strata status && git commit -qam later
+    git switch -q older
+
+    echo '[typo' >"$TOP/broken"
+    GIT_CONFIG_GLOBAL=$TOP/broken try 0 pending
+    has "$output" "bad config"
+
+    try 0 pending
+    has "$stderr" "file has an older text"
+    strata track file
+    same "$(tail -n 1 file)" later
+}
