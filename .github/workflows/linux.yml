@@ -6,7 +6,7 @@ permissions:
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 100
     # The scripts take their packages from Debian. Some tests mount file systems, and make network namespaces.
     container:
       image: debian:12

@@ -4,7 +4,7 @@
 load ../support/helpers
 
 setup() {
-    STRATA_ETCD=${STRATA_ETCD:-$("$BATS_TEST_DIRNAME/../../scripts/debian-tool.sh" etcd)}
+    STRATA_ETCD=${STRATA_ETCD:-$("$BATS_TEST_DIRNAME/../../scripts/debian-tool.sh" etcd)} || skip "needs etcd"
     export STRATA_ETCD XDG_STATE_HOME=$BATS_TEST_TMPDIR/state
     program_alone
     in_workspace

@@ -331,6 +331,7 @@ twelve_notes() {
 
 @test "syncing one edit opens no other file" {
     strace true 2>/dev/null || skip "needs strace"
+    export ASAN_OPTIONS=${ASAN_OPTIONS:-}:detect_leaks=0 # that search fails under strace
     twelve_notes
     sleep 0.05 # only an older file's times prove that it is unchanged
     syncs a b
