@@ -63,8 +63,10 @@ static enum st_code take_numbers(struct st_log *log, struct st_record *r, uint64
     if (before > ST_NUMBER_MAX - r->new_count)
         return st_fail(&log->fault, ST_LIMIT, "there are no numbers left for new tasks");
     r->number = before + r->new_count;
-    /* The names point into the buffer, so it must not grow. */
-    st_buf_reset(&log->names);
+    /* The names point into the buffer, so it must not grow. Their caller may read them after a
+     * failed flush has begun an epoch, so that epoch's first record must leave them alone. */
+    if (r->new_count > 0)
+        st_buf_reset(&log->names);
     if (r->new_count > 0 && !st_buf_reserve(&log->names, 2 * r->op_count * ST_NUMBERED_SIZE))
         return no_memory(log);
     for (size_t i = 0; i < r->op_count; i++) {
