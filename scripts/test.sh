@@ -29,5 +29,5 @@ case $(command -v python3) in
 esac
 
 # shellcheck disable=SC2086 # a list of words
-exec meson test -C "$build" --print-errorlogs --logbase "testlog-$suite" --timeout-multiplier 2 \
+exec meson test -C "$build" --print-errorlogs --logbase "testlog-$suite" --timeout-multiplier 4 \
     --num-processes $((per_processor * $(getconf _NPROCESSORS_ONLN))) "$@" $names

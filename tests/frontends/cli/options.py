@@ -4,6 +4,7 @@
 The table of commands says which options a command takes; an option that no function looks at would be accepted
 and dropped. Functions are found by their layout (clang-format): a body ends with a brace in the first column.
 """
+import functools
 import pathlib
 import re
 import sys
@@ -13,8 +14,14 @@ FUNCTION = re.compile(r"^[a-z][^\n;={]*?\b(\w+)\([^;{]*?\)\n\{\n(.*?)^\}", re.M 
 TABLE = re.compile(r"_commands\[\] = \{\n(.*?)^\};", re.M | re.S)
 COMMAND = re.compile(r'^    \{"([a-z -]+)", ".*?\b(cmd_\w+), [A-Z0_| ]+\}', re.M | re.S)
 ACTION = re.compile(r'^        \.name = "([a-z -]+)",\n(.*?)^    \},', re.M | re.S)
+ACTION_FOLDERS = ("dispatch", "facts", "agents", "coordination", "tasks", "operator")
 # The dispatcher and the listings look at these for all actions.
 FOR_ALL_ACTIONS = {"param_by", "param_limit"}
+
+
+@functools.cache
+def words_of(body):
+    return set(re.findall(r"\w+", body))
 
 
 def reached(bodies, start):
@@ -24,7 +31,7 @@ def reached(bodies, start):
         name = rest.pop()
         if name not in seen and name in bodies:
             seen.add(name)
-            rest += re.findall(r"\b\w+\b", bodies[name])
+            rest += words_of(bodies[name])
     return "\n".join(bodies[name] for name in seen)
 
 
@@ -47,7 +54,7 @@ def field_params(source):
 
 
 def dropped_parameters():
-    source = source_of("actions")
+    source = "".join(source_of(f"actions/{name}") for name in ACTION_FOLDERS)
     bodies = bodies_of(source)
     actions = ACTION.findall(source)
     if len(actions) < 70:
