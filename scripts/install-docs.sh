@@ -25,7 +25,7 @@ write() { # FILE ARGUMENT...
 }
 
 mkdir -p "$data/strata/forges"
-install -m 755 "$(dirname "$0")"/../src/landing/forges/*.sh "$data/strata/forges"
+install -m 755 "$(dirname "$0")"/../src/runner/merge_queue/forges/*.sh "$data/strata/forges"
 
 write "$data/bash-completion/completions/strata" completion bash
 write "$data/zsh/site-functions/_strata" completion zsh
