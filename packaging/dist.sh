@@ -3,15 +3,15 @@
 #
 #   packaging/dist.sh WORK OUT [quick]     WORK holds the build directories
 #
-# `quick` is for CI: it does not optimize for macOS, and leaves out Linux on arm64 and Debian.
+# `quick` is for CI: it builds only for Linux on x86-64, and no Debian package.
 # RELEASE_URL is where the files will be published. Without it, install.sh and the formula look beside themselves.
 set -eu
 # shellcheck source=packaging/common.sh
 . "$(dirname "$0")/common.sh"
 
 work=$(realpath -m "${1:?directory for the builds}") out=$(realpath -m "${2:?directory for the release}") quick=${3:-}
-platforms="linux-x86_64 macos-arm64 macos-x86_64"
-[ -n "$quick" ] || platforms="$platforms linux-arm64"
+platforms=linux-x86_64
+[ -n "$quick" ] || platforms="$platforms macos-arm64 macos-x86_64 linux-arm64"
 
 licences() {
     cat <<END
@@ -59,11 +59,8 @@ fill() { # TEMPLATE URL
 
 for platform in $platforms; do
     echo "building for $platform"
-    case $quick:$platform in
-    quick:macos-*) level=0 dir=$work/$platform-quick ;;
-    *) level=2 dir=$work/$platform ;;
-    esac
-    OPTIMIZATION=$level "$packaging/build.sh" "$platform" "$dir"
+    dir=$work/$platform
+    "$packaging/build.sh" "$platform" "$dir"
     [ "$platform" != linux-x86_64 ] || rm -rf "$work/trees"
     install -D -t "$work/trees/$platform/bin" "$dir/strata" "$dir/strata-serve"
     case $platform in

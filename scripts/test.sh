@@ -1,22 +1,26 @@
 #!/bin/sh
 # test.sh - builds and runs the quick tests, which tests/quick.txt names, or all the others.
 #
-#   scripts/test.sh BUILD_DIR quick|long [ARGUMENT OF meson test...]
+#   scripts/test.sh BUILD_DIR quick|commands|long [ARGUMENT OF meson test...]
+#
+# `commands` selects the quick tests that bats runs, which need almost no test programs.
 set -eu
 
 cd "$(dirname "$0")/.."
 build=$(cd "${1:?build directory}" && pwd)
-suite=${2:?quick or long}
+suite=${2:?quick, commands or long}
 shift 2
 
-meson introspect "$build" --tests |
-    jq -r '.[] | select(.suite | all(. != "strata:clients" and . != "strata:on-etcd")) | .name' >"$build/tests.txt"
+meson introspect "$build" --tests | jq -r --arg suite "$suite" '.[]
+    | select(.suite | all(IN("strata:clients", "strata:on-etcd", "strata:simulations") | not))
+    | select($suite != "commands" or (.cmd | any(endswith(".bats"))))
+    | .name' >"$build/tests.txt"
 
 # Many tests wait, so several run on each processor. Clusters time out on a crowded machine, so the long tests get fewer.
 case $suite in
-quick) names=$(grep -Fxf tests/quick.txt "$build/tests.txt") per_processor=3 ;;
+quick | commands) names=$(grep -Fxf tests/quick.txt "$build/tests.txt") per_processor=3 ;;
 long) names=$(grep -vFxf tests/quick.txt "$build/tests.txt") per_processor=2 ;;
-*) echo "test.sh: the suite is quick or long, not $suite" >&2 && exit 2 ;;
+*) echo "test.sh: the suite is quick, commands or long, not $suite" >&2 && exit 2 ;;
 esac
 
 # The tests start Python thousands of times, and a version manager's shim takes nine times as long as the system's.

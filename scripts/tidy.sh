@@ -10,7 +10,7 @@
 set -eu
 
 last_release=2788bb7721cdb37330264d8363102fe04335d273
-analyzed_max=30
+analyzed_max=15
 
 cd "$(dirname "$0")/.."
 build=${1:?build directory}

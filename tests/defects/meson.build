@@ -49,7 +49,7 @@ endif
 foreach folder, jobs : defect_folders
   test('defects-' + folder, files('try.py'),
     args: ['--build', meson.project_build_root(), '--jobs', jobs.to_string(), folder],
-    depends: programs, suite: 'defects', timeout: 900, priority: 100)
+    depends: programs, suite: folder == 'directories' ? ['defects', 'simulations'] : 'defects', timeout: 900, priority: 100)
 endforeach
 
 # Some defects show only if a log has several segments. So these tests are built again with small ones, and

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# dist.bats - the archives, install.sh and the npm packages. `packaging/dist.sh WORK OUT quick` is enough for these.
+# dist.bats - the archives, install.sh and the npm packages. `packaging/dist.sh WORK OUT quick` is enough, except for macOS.
 load release
 
 teardown() {
@@ -51,6 +51,7 @@ start_registry() {
 }
 
 @test "the programs for macOS are signed, and need only what macOS 12 has" {
+    [ -z "${DIST_QUICK:-}" ] || skip "make check-dist builds them"
     symbols=$("$packaging/fetch.sh" macos12)/lib/zig/libc/darwin/libSystem.12.tbd
     for processor in x86_64 arm64; do
         unpack macos-$processor

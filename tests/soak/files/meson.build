@@ -13,7 +13,8 @@ if has_cluster
   file_soaks += {'cluster': ['--over', 'cluster', '--seed', '8', '--rounds', '2']}
 endif
 
+# A seed cannot repeat the timing of a cluster, so each such run is a new search. `make check-all` has that suite.
 foreach name, args : file_soaks
   test('soak-files-' + name, python, args: ['-B', files('files_soak.py'), strata, args], env: in_memory,
-    depends: programs, timeout: 900)
+    depends: programs, suite: name == 'cluster' ? 'simulations' : '', timeout: 900)
 endforeach
