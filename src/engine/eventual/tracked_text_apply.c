@@ -161,7 +161,7 @@ static void add_lost_lines(struct st_buf *out, struct st_str text, const struct 
 }
 
 /* Lists lines of other agents that the operation took out, and that its author may not have seen.
- * Agents on two replicas can have one name, so the record that the operation names always counts. */
+ * Agents on two replicas can have one name, so a writer is a name on a replica. */
 static void note_unseen(const struct st_change *c)
 {
     struct st_work *w = c->w;
@@ -175,9 +175,13 @@ static void note_unseen(const struct st_change *c)
     struct st_lines_id lines;
     while (st_lines_take(&cuts, &lines)) {
         struct st_run r;
+        if (!st_run_load(w, c->op->entity, lines.run, &w->row, &r))
+            continue;
+
         bool is_named = st_dot_compare(lines.run.dot, c->op->dot) == 0;
-        if (!st_run_load(w, c->op->entity, lines.run, &w->row, &r) ||
-            (!is_named && st_str_equal(r.agent, c->r->agent)))
+        bool is_own = lines.run.dot.writer.replica == c->r->dot.writer.replica &&
+                      st_str_equal(r.agent, c->r->agent);
+        if (is_own && !is_named)
             continue;
         row.lost_count += lines.last - lines.first + 1;
         row.lost = lines.run.dot;

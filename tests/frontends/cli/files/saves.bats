@@ -267,3 +267,18 @@ publish() {
     on b status --agent bob
     text_is b/M.md 'idle|8080|tea'
 }
+
+@test "all removed lines of a namesake on another replica are listed" {
+    join_hub pi/a
+    put a/N.md start
+    on a track ./
+    syncs a pi/a
+    on pi/a track ./
+    for line in first second; do
+        echo $line >>pi/a/N.md
+        syncs pi/a a
+    done
+
+    put a/N.md start
+    same "$(listed a)" "first|second"
+}
