@@ -118,7 +118,8 @@ static bool find_tip(struct audit_history *h, const char *prefix, const char *ta
                      char ref[REF_SIZE], char tip[ST_OBJECT_ID_SIZE])
 {
     (void)snprintf(ref, REF_SIZE, "%s%s", prefix, target);
-    return st_git_resolve(h->git, ref, tip);
+    bool is_reference = st_git_ask(h->git, NULL, "show-ref", "--verify", "--quiet", ref);
+    return is_reference && st_git_resolve(h->git, ref, tip);
 }
 
 /* A night's branch begins anew after its pull request. What was merged by then counts as on the target. */
