@@ -227,9 +227,10 @@ int git_driver_remove(struct cli *c, bool *removed)
     struct st_git *git = cli_git(c);
     if (good && st_git_ask(git, NULL, "config", "--local", "--get", "merge.strata.driver"))
         *removed = good = st_git_do(git, "config", "--local", "--remove-section", "merge.strata");
-    const char *additions = "merge." ADDITIONS;
-    if (good && st_git_ask(git, NULL, "config", "--local", "--get", ADDITIONS_KEY))
-        *removed = good = st_git_do(git, "config", "--local", "--remove-section", additions);
+    const char *additions_key = ADDITIONS_KEY;
+    if (good && st_git_ask(git, NULL, "config", "--local", "--get", additions_key))
+        *removed = good =
+            st_git_do(git, "config", "--local", "--remove-section", ("merge." ADDITIONS));
     good = good && st_git_answered(git) == ST_OK;
     return good ? 0 : cli_error(c, STRATA_IO, NULL, "cannot remove the merge driver");
 }
