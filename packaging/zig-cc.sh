@@ -22,8 +22,7 @@ is_cold() {
     for argument; do
         case $argument in
         */src/actions/*.c | */src/runner/*.c | */src/frontends/*.c | */src/base/git/*.c) return 0 ;;
-        */src/api/cluster/*.c | */src/api/commits/*.c | */src/api/files/*.c | */src/api/imports/*.c) return 0 ;;
-        */src/api/landing/*.c | */src/api/recurring/*.c | */src/api/storage/*.c) return 0 ;;
+        */src/api/*.c | */src/engine/store/log/fork_*.c | */src/engine/strong/ledger/rewrit*.c) return 0 ;;
         */src/engine/sync/*.c | */src/engine/strong/ledger/etcd_*.c | */src/engine/store/archive/*.c) return 0 ;;
         */src/engine/markdown/*.c | */src/engine/merge/json_*.c | */src/engine/eventual/v0_1/*.c) return 0 ;;
         esac
