@@ -21,6 +21,7 @@ static bool split(struct st_str text, struct st_compared *out)
         for (size_t k = 0; k < count; k++)
             out->within[i++] = k;
     /* Where line endings are mixed, \r belongs to the line. */
+    out->count = 0;
     for (const char *p = text.p; out->count < n && st_line_next(&text, &piece); p = text.p)
         out->lines[out->count++] = (struct st_str){p, (size_t)(text.p - p) - 1};
     for (size_t i = 0; i <= n; i++)
@@ -44,7 +45,9 @@ static int start_score(const struct st_compared *s, size_t i)
 {
     if (s->within[i] > 0)
         return -1;
-    return s->lines[i].n == 0 ? 1 : s->lines[i].p[0] == '#' ? 2 : 0;
+    if (s->lines[i].n == 0)
+        return 1;
+    return s->lines[i].p[0] == '#' ? 2 : 0;
 }
 
 static void swap(struct st_compared *s, size_t i, size_t j)

@@ -108,7 +108,8 @@ static enum st_code add_lines(struct finding *f, const struct st_str *lines, siz
     for (size_t i = 0; code == ST_OK && i < count; ends[runs++] = i)
         i += run_length(lines + i, count - i);
     for (size_t k = 0; code == ST_OK && k < runs; k++) {
-        size_t number = back ? runs - 1 - k : k, from = number > 0 ? ends[number - 1] : 0;
+        size_t number = back ? runs - 1 - k : k;
+        size_t from = number > 0 ? ends[number - 1] : 0;
         code = add_run(f, lines + from, ends[number] - from, &place, from == 0);
     }
     free(ends);

@@ -41,8 +41,9 @@ static const char *later_commits(struct land_git *g, const struct land_merge *m,
     const char *const args[] = {"--literal-pathspecs", "rev-list", "--first-parent", "--stdin",
                                 NULL};
     struct st_git_call call = {.args = args, .input = st_str_of(input)};
-    return st_git_do_call(land_root(g), call) ? land_format(g, "%s", g->out.n > 0 ? g->out.p : "")
-                                              : NULL;
+    if (!st_git_do_call(land_root(g), call))
+        return NULL;
+    return land_format(g, "%s", st_buf_text(&g->out));
 }
 
 /* A conflict does not tell whether later work stands on the pick, or on its revert. The last commit without
