@@ -100,9 +100,11 @@ static bool channels_open(const struct st_process *p, int ends[CHANNELS][2])
         return false;
     if (p->watchdog != NULL && st_os_socket_pair(ends[GO]) < 0)
         return false;
-    if (p->kind == ST_PROCESS_DETACHED)
-        return st_os_socket_pair(ends[IN]) == 0 && fcntl(ends[IN][OURS], F_SETFL, O_NONBLOCK) == 0;
-    return st_os_pipe(ends[REPORT]) == 0;
+    if (st_os_pipe(ends[REPORT]) < 0)
+        return false;
+    if (p->kind != ST_PROCESS_DETACHED)
+        return true;
+    return st_os_socket_pair(ends[IN]) == 0 && fcntl(ends[IN][OURS], F_SETFL, O_NONBLOCK) == 0;
 }
 
 /* A script without `#!` is for the shell. Unlike other C libraries, musl leaves that to the caller. */
@@ -150,7 +152,7 @@ static void become(const struct st_process *p, const char *const *argv, const ch
     environ = (char **)(uintptr_t)env;
     if (ready)
         st_process_replace(argv);
-    if (ends[REPORT][THEIRS] >= 0)
+    if (p->kind != ST_PROCESS_DETACHED)
         (void)!write(ends[REPORT][THEIRS], &errno, sizeof errno);
     _exit(127);
 }
@@ -197,7 +199,9 @@ bool st_process_start(struct st_process *p)
         st_fd_close(&ends[i][THEIRS]);
     bool good = p->id > 0 && (p->kind != ST_PROCESS_COMMAND || command_begin(p, &ends[GO][OURS]));
     st_fd_close(&ends[GO][OURS]);
-    if (good && ends[REPORT][OURS] >= 0)
+    /* Until its program runs, the child has our signal handlers and may lack its own group, so it would
+     * miss a request to end. The pipe closes when the program starts. */
+    if (good)
         ST_RETRY(read(ends[REPORT][OURS], &p->error, sizeof p->error));
     st_fd_close(&ends[REPORT][OURS]);
     for (int i = IN; i <= ERR; i++) {

@@ -1,4 +1,4 @@
-/* test_process_groups.c - a process that has ended keeps no group alive, although nobody has reaped it. */
+/* test_process_groups.c - a group can be stopped from its start, and its zombies do not keep it alive. */
 #include "base/os/other_process.h"
 #include "base/os/process.h"
 #include "support/lib_world.h"
@@ -50,10 +50,31 @@ static void test_a_group_ends_with_its_last_living_member(void **state)
     assert_int_equal(waitpid(member, NULL, 0), member);
 }
 
+static void swallow(int number)
+{
+    (void)number;
+}
+
+static void test_a_stop_right_after_the_start_arrives(void **state)
+{
+    (void)state;
+    (void)signal(SIGTERM, swallow);
+    for (int i = 0; i < 50; i++) {
+        struct st_process p = {.kind = ST_PROCESS_DETACHED,
+                               .argv = (const char *[]){"sleep", "20", NULL}};
+        assert_true(st_process_start(&p));
+        st_process_stop(&p, false);
+        st_process_finish(&p);
+        assert_int_equal(p.signal, SIGTERM);
+    }
+    (void)signal(SIGTERM, SIG_DFL);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_group_ends_with_its_last_living_member),
+        cmocka_unit_test(test_a_stop_right_after_the_start_arrives),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
