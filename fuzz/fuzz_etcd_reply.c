@@ -8,10 +8,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n);
 
 static void read_batch(struct st_str lines)
 {
-    for (struct st_etcd_line line, again; lines.n > 0 && st_etcd_entry_take(&lines, &line);) {
+    for (struct st_entry_line line, again; lines.n > 0 && st_entry_line_take(&lines, &line);) {
         ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-        st_etcd_entry_add(&text, line.ticket, &line.entry);
-        ST_ASSERT(st_etcd_entry_take(&(struct st_str){text.p, text.n}, &again));
+        st_entry_line_add(&text, line.ticket, &line.entry);
+        ST_ASSERT(st_entry_line_take(&(struct st_str){text.p, text.n}, &again));
         ST_ASSERT(again.ticket == line.ticket && again.entry.count == line.entry.count);
         for (size_t i = 0; i < line.entry.count; i++)
             ST_ASSERT(st_str_equal(again.commands[i], line.commands[i]));

@@ -21,6 +21,8 @@ library_sources += files(
   'open.c',
   'pending.c',
   'quarantine.c',
+  'remote_ledger_background.c',
+  'remote_ledger_host.c',
   'status.c',
   'replica_stops.c',
   'sync_backlog.c',

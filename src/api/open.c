@@ -101,6 +101,7 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
     s->take_fetched = st_sync_take_fetched;
     s->name_uncommitted = st_uncommitted_names;
     s->task_hooks = &task_hooks;
+    s->git_host = &st_lib_git_host;
     st_landing_guard_install(s);
     st_person_guard_install(s);
     s->marks_fd = s->slot_fd = s->lander_fd = -1;

@@ -1,6 +1,7 @@
 /* sync_backlog.c - what the agreed remotes lack, without asking them. */
-#include "api/handle/handle.h"
+#include "api/workspace.h"
 
+#include "engine/strong/ledger/git_ledger.h"
 #include "engine/sync/unsent.h"
 
 struct backlog_visit {
@@ -15,6 +16,8 @@ static int visit_remote(void *arg, const char *remote)
     struct st_unsent unsent;
     if (st_unsent_read(&v->s->log, remote, &unsent) != ST_OK)
         return st_lib_fault(v->s, &v->s->log.fault);
+    if (st_lib_ledger_is_on(v->s, remote) && !st_git_ledger_has_unsent(v->s->ledger))
+        unsent = (struct st_unsent){.known = true};
 
     strata_sync_backlog backlog = {.remote = remote,
                                    .records = unsent.records,

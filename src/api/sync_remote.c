@@ -20,6 +20,7 @@ struct round {
     struct st_log ledger; /* open while y.ledger points here */
     bool ledger_behind;   /* a published ledger is ahead of ours, and could not be received */
     bool ledger_own;      /* and this copy published it, before a restore */
+    bool has_collected;
 };
 
 static int sync_fault(struct round *r)
@@ -27,9 +28,7 @@ static int sync_fault(struct round *r)
     return st_lib_fault(r->s, &r->y.fault);
 }
 
-/* The repository of the state directory, when that is in its usual place; else the one around dir.
- */
-static bool repository_of(const strata *s, const char *dir, char out[ST_PATH_SIZE])
+bool st_lib_repository(const strata *s, const char *dir, char out[ST_PATH_SIZE])
 {
     snprintf(out, ST_PATH_SIZE, "%s", s->log.dir);
     char *slash = strrchr(out, '/');
@@ -86,6 +85,8 @@ static enum st_code ledger_open(struct round *r)
  * its seal. A copy that only reads has nothing to add. */
 static bool publishes_head(strata *s, const struct st_sync *y, const struct st_ledger_head *head)
 {
+    if (st_ledger_remote(s->ledger) != NULL) /* it has its own ref */
+        return false;
     return st_catalog_has_ledger(&y->base) || head->sealed || st_ledger_here(s->ledger);
 }
 
@@ -249,9 +250,11 @@ static int receive(struct round *r)
     st_sync_take_board(&r->y);
     r->out->taken += in.records;
     r->out->waiting = in.waiting;
-    ledger_hold_to(r, in.own_found || in.mended.records > 0);
-    ledgers_take(r, in.joined);
-    st_lib_redact_due(s);
+    if (!s->is_nested) {
+        ledger_hold_to(r, in.own_found || in.mended.records > 0);
+        ledgers_take(r, in.joined);
+        st_lib_redact_due(s);
+    }
     ST_TRACE("sync: received: records %" PRIu64 ", entries of the ledger %" PRIu64
              ", records that wait for others %" PRIu64,
              r->out->taken, r->out->ledger_taken, in.waiting);
@@ -292,7 +295,7 @@ static int dry_run(struct round *r)
  * the records that the merge makes. A failure with the files does not stop the sending. */
 static void files_update(struct round *r)
 {
-    if (r->out->taken == 0 || strata_files_update(r->s, 0, NULL) == STRATA_OK)
+    if (r->out->taken == 0 || r->s->is_nested || strata_files_update(r->s, 0, NULL) == STRATA_OK)
         return;
     st_lib_notice(r->s, "the files of the work tree were not updated: %s", r->s->error.message);
 }
@@ -341,6 +344,11 @@ static int send_news(struct round *r, bool *again)
     if (ledger_offer(r, with_ledger) != ST_OK)
         return sync_fault(r);
 
+    ST_AUTO(st_vector_release) struct st_vector records = {.alloc = r->s->log.alloc};
+    bool has_ledger = st_lib_ledger_is_on(r->s, r->y.remote);
+    if (has_ledger && st_log_context(&r->s->log, &records) != ST_OK)
+        return st_lib_fault(r->s, &r->s->log.fault);
+
     enum st_code code = st_sync_send(&r->y, with_ledger, &sent);
     r->out->sent += sent.records;
     r->out->ledger_sent += sent.entries;
@@ -349,6 +357,8 @@ static int send_news(struct round *r, bool *again)
         return sync_fault(r);
 
     st_sync_keep_sent(&r->y, r->url, &tail);
+    if (has_ledger)
+        st_git_ledger_note_synced(r->s->ledger, &records);
     retire(r);
     return STRATA_OK;
 }
@@ -358,6 +368,7 @@ static int exchange(struct round *r, bool *again)
 {
     bool collected = st_sync_look(&r->y) == ST_OK && st_sync_collect(&r->y) == ST_OK;
     *again = r->y.outdated;
+    r->has_collected = collected;
     if (!collected)
         return sync_fault(r);
     for (size_t i = 0; i < r->y.refusal_count; i++)
@@ -434,7 +445,7 @@ int strata_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     int code = st_lib_pending(s, &out->pending_before);
     if (code != STRATA_OK)
         return code;
-    if (!repository_of(s, options->dir, repository)) {
+    if (!st_lib_repository(s, options->dir, repository)) {
         st_lib_fail(s, ST_UNAVAILABLE, "this workspace is not in a Git repository");
         return st_lib_hint(s, "`strata sync` exchanges records through Git; without Git, use "
                               "`strata merge-state DIR`");
@@ -447,12 +458,20 @@ int strata_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     r.y.git.progress = (struct st_progress){.show = options->progress, .arg = options->arg};
     r.y.is_retired = st_lib_copy_is_retired;
     r.y.retired_arg = s;
+    s->is_syncing = true;
     code = run(&r);
+    s->is_syncing = false;
     strata_error error = s->error;
+
+    /* The ledger may need a sync of its own, so the lock goes first. */
+    ledger_close(&r);
+    st_sync_unlock(&r.y);
+    if (r.has_collected && r.y.named && !s->is_nested)
+        st_lib_ledger_follow_remote(s, options, r.y.ledger_tip, &out->ledger_taken);
+
     int after = st_lib_pending(s, &out->pending_after);
     if (after == STRATA_OK)
         after = describe(&r);
-    ledger_close(&r);
     st_sync_end(&r.y);
     if (code == STRATA_OK)
         return after;
@@ -501,7 +520,7 @@ int st_sync_take_fetched(strata *s, bool *took)
     strata_sync_result out = {0};
     struct round r = {.s = s, .out = &out};
     *took = false;
-    if (s->log.read_only || !repository_of(s, s->dir, repository))
+    if (s->log.read_only || !st_lib_repository(s, s->dir, repository))
         return STRATA_OK;
     st_fetched_mark(s->log.env, repository, &mark);
     if (st_fetched_is_known(&s->log, &mark))

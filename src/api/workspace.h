@@ -20,5 +20,16 @@ int st_lib_pending(strata *s, uint64_t *count);
  * outside a read; it resets the arena. After a fault the caller may go on: the next call tries
  * again. */
 int st_sync_take_fetched(strata *s, bool *took);
+/* The repository of the state directory, when that is in its usual place; else the one around dir. */
+bool st_lib_repository(const strata *s, const char *dir, char out[ST_PATH_SIZE]);
+
+/* --- remote_ledger_host.c --------------------------------------------------------------------- */
+
+extern const struct st_git_host st_lib_git_host;
+bool st_lib_ledger_is_on(strata *s, const char *remote);
+/* After a sync that has listed `tip` ("": no ledger): attaches this replica, and receives the new entries.
+ * Adds them to *count. A failure is only a notice, because the records have been exchanged. */
+void st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options, const char *tip,
+                                 uint64_t *count);
 
 #endif

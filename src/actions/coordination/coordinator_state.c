@@ -2,6 +2,7 @@
 #include "actions/coordination/ledger_actions.h"
 
 #include "actions/pending/cases.h"
+#include "api/internal/remote_ledger.h"
 #include "api/internal/service_recovery.h"
 
 #include <inttypes.h>
@@ -18,20 +19,28 @@ static const struct param param_unstarted_keys = {
 static int coordinator_show(struct action_call *call)
 {
     strata_coordinator *state = action_memory(call, sizeof *state);
+    if (st_remote_ledger_refresh(call->s) != STRATA_OK)
+        action_note(call, "%s", strata_last_error(call->s)->message);
     int code = strata_coordinator_get(call->s, state);
     if (code != STRATA_OK)
         return code;
 
     call->shown = state;
-    return action_pack(call, "{s:b,s:I,s:I,s:s,s:b,s:b,s:s,s:s}", "here", state->here, "generation",
-                       (json_int_t)state->generation, "position", (json_int_t)state->position,
-                       "head", state->head, "doubt", state->doubt, "sealed", state->sealed,
-                       "successor", state->successor, "place", state->place);
+    return action_pack(call, "{s:b,s:I,s:I,s:s,s:b,s:b,s:s,s:s,s:s*}", "here", state->here,
+                       "generation", (json_int_t)state->generation, "position",
+                       (json_int_t)state->position, "head", state->head, "doubt", state->doubt,
+                       "sealed", state->sealed, "successor", state->successor, "place",
+                       state->place, "remote", st_remote_ledger_name(call->s));
 }
 
 static void put_who_decides(struct action_call *call, FILE *f, const strata_coordinator *state)
 {
-    if (state->sealed) {
+    const char *remote = st_remote_ledger_name(call->s);
+    if (remote != NULL && !state->sealed) {
+        say_line(f, "the ledger is on the Git remote %s, %s", remote,
+                 st_remote_ledger_is_stopped(call->s) ? "and is stopped: see `strata pending`"
+                                                      : "and every clone can use it");
+    } else if (state->sealed) {
         bool for_this_copy = strcmp(state->successor, state->place) == 0;
         say_line(f, "no copy is known to decide: the ledger was sealed for %s",
                  for_this_copy ? "this copy; accept it" : state->successor);

@@ -2,6 +2,7 @@
 #include "actions/coordination/ledger_actions.h"
 
 #include "actions/output/evidence.h"
+#include "api/internal/remote_ledger.h"
 
 #include <inttypes.h>
 
@@ -102,6 +103,7 @@ static int op_show(struct action_call *call)
 {
     const char *key = action_text(call, &param_op_key);
     json_auto_t *details = json_pack("{s:o}", "key", out_json_text(key, strlen(key)));
+    (void)st_remote_ledger_refresh(call->s); /* ledger_accept_known() reports a failure */
     int code = out_add_description(call->s, details);
     if (code == STRATA_OK)
         code = out_add_output(call->s, STRATA_OUTPUT_OPERATION, key, details);

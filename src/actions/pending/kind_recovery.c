@@ -4,6 +4,7 @@
 
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/print_lines.h"
+#include "api/internal/remote_ledger.h"
 #include "api/internal/service_recovery.h"
 #include "base/os/file_replace.h"
 #include "engine/strong/rules/cluster_state.h"
@@ -173,7 +174,9 @@ static int add_if_ledger(void *arg, const strata_quarantined *q)
 
 int quarantine_cases_find(struct case_search *all)
 {
-    if (!st_exists(st_path_in(strata_state_dir(all->s), ST_CLUSTER_DIR "/machine").text))
+    bool is_in_cluster =
+        st_exists(st_path_in(strata_state_dir(all->s), ST_CLUSTER_DIR "/machine").text);
+    if (!is_in_cluster && st_remote_ledger_name(all->s) == NULL)
         return STRATA_OK;
     return strata_quarantine_each(all->s, add_if_ledger, all);
 }

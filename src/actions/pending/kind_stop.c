@@ -1,6 +1,7 @@
 /* kind_stop.c - the cases in which a whole copy refuses work: of its state on disk, of the role
  * of the coordinator, and of its cluster. */
 #include "actions/pending/cases_internal.h"
+#include "api/internal/remote_ledger.h"
 #include "base/os/file_replace.h"
 #include "engine/strong/rules/cluster_state.h"
 
@@ -21,6 +22,9 @@
 /* Warnings: work still goes on. After `doctor --fold-epochs`, no command makes more room. */
 #define STOP_EPOCHS_LOW        (STRATA_STOPS + 3)
 #define STOP_FOLDED_EPOCHS_LOW (STRATA_STOPS + 4)
+/* The ledger is on a Git remote. Their answers name it, so offer_remote_move() adds them. */
+#define STOP_REMOTE_STOPPED (STRATA_STOPS + 5)
+#define STOP_REMOTE_MOVING  (STRATA_STOPS + 6)
 
 #define FOLD_EPOCHS                                                                                \
     {                                                                                              \
@@ -144,6 +148,20 @@ static const struct stop_text {
            {{"coordinator", "move"}, {"--force", "--reason", "TEXT"}, .subject = ""},
            .input = "What happened to it?",
            .terminal = true}}},
+    [STOP_REMOTE_STOPPED] =
+        {CASE_COORDINATOR,
+         "remote-stopped",
+         "the ledger on the Git remote is stopped: its ref was deleted or rewound, or a replica "
+         "took over by force",
+         "recover it on the replica where `strata coordinator show` counts the most entries",
+         NO_LEDGER,
+         {{0}}},
+    [STOP_REMOTE_MOVING] = {CASE_COORDINATOR,
+                            "remote-moving",
+                            "the ledger's move to the Git remote is not finished",
+                            "",
+                            NO_LEDGER,
+                            {{0}}},
     [STOP_NO_MAJORITY] = {CASE_CLUSTER,
                           "unavailable",
                           "the cluster is unavailable",
@@ -257,6 +275,21 @@ static int add_epochs(struct case_search *all, const struct stops *stops)
     return add_stop(all, stop, (uint64_t)st_file_mtime_ns(logs.text) / 1000000, epochs.text);
 }
 
+/* A ledger that is sealed for the remote needs no `--accept`. */
+static int add_remote_stop(struct case_search *all, struct stops *stops)
+{
+    bool is_moving = stops->present[STRATA_STOP_SEALED_FOR_HERE];
+    if (st_remote_ledger_name(all->s) == NULL ||
+        !(is_moving || st_remote_ledger_is_stopped(all->s)))
+        return STRATA_OK;
+
+    int stop = is_moving ? STOP_REMOTE_MOVING : STOP_REMOTE_STOPPED;
+    struct st_pathname page = st_path_in(strata_state_dir(all->s), "strong/page");
+    stops->present[STRATA_STOP_SEALED_FOR_HERE] = false;
+    return add_stop(all, stop, (uint64_t)st_file_mtime_ns(page.text) / ST_NS_PER_MS,
+                    texts[stop].advice);
+}
+
 int stop_cases_find(struct case_search *all)
 {
     struct stops stops = {0};
@@ -265,6 +298,8 @@ int stop_cases_find(struct case_search *all)
         code = add_ledger_damage(all);
     else if (code == STRATA_OK)
         code = add_ledger_loss(all);
+    if (code == STRATA_OK)
+        code = add_remote_stop(all, &stops);
     for (int stop = 0; stop < STRATA_STOPS && code == STRATA_OK; stop++)
         if (stops.present[stop] && stop != STRATA_STOP_EPOCHS)
             code = add_stop(all, stop, stops.since_ms[stop], texts[stop].advice);
@@ -281,6 +316,25 @@ int stop_cases_find(struct case_search *all)
 
 /* --- describing ------------------------------------------------------------------------------- */
 
+static void offer_remote_move(strata *s, struct found_case *c, bool recovers)
+{
+    char option[300];
+    (void)snprintf(option, sizeof option, "--to-remote=%s", st_remote_ledger_name(s));
+    const struct case_answer finish[] = {{"finish",
+                                          "Finish the move",
+                                          {{"coordinator", "move"}, {option}, .subject = ""},
+                                          .terminal = true},
+                                         {0}};
+    const struct case_answer recover[] = {
+        {"recover",
+         "Recover it from this replica",
+         {{"coordinator", "move"}, {option, "--force", "--reason", "TEXT"}, .subject = ""},
+         .input = "What happened to the remote?",
+         .terminal = true},
+        {0}};
+    case_offer(c, recovers ? recover : finish);
+}
+
 int stop_case_describe(strata *s, struct found_case *c)
 {
     const struct stop_text *text = texts;
@@ -292,6 +346,8 @@ int stop_case_describe(strata *s, struct found_case *c)
         case_show(c, "sealed for", ledger.successor);
     case_show(c, "advice", out_json_get(c->evidence, "advice"));
     case_offer(c, text->answers);
+    if (text == &texts[STOP_REMOTE_STOPPED] || text == &texts[STOP_REMOTE_MOVING])
+        offer_remote_move(s, c, text == &texts[STOP_REMOTE_STOPPED]);
     case_say_meanwhile(c, text->meanwhile);
     return text == &texts[STRATA_STOP_NEW_KEYS] ? new_keys_case_describe(s, c) : STRATA_OK;
 }

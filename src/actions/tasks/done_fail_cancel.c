@@ -74,8 +74,9 @@ static strata_task_end end_of(const struct action_call *call, const char *state,
 static void note_not_accepted(struct action_call *call)
 {
     if (strata_ledger_is_shared(call->s))
-        action_note(call, "the cluster does not answer: the report is kept, and accepted later "
-                          "unless another agent has taken the task");
+        action_note(call,
+                    "the shared ledger does not answer: the report is kept, and accepted later "
+                    "unless another agent has taken the task");
     else
         action_note(call, "another copy decides: the report is kept, and accepted there if the "
                           "claim still holds");

@@ -10,7 +10,21 @@
 #include "api/coordination/operations.h"
 #include "api/tasks/tasks.h"
 
-static void tend_lease(strata *s, const struct st_lease *lease, struct st_request *r)
+static bool is_kept_by_holder(strata *s, const struct st_lease *lease)
+{
+    if (lease->kind == ST_LEASE_CLAIM)
+        return st_leases_kept_by_call(s, lease) || st_leases_kept_by_sign(s, lease);
+    return lease->kind == ST_LEASE_AGENT && st_leases_kept_by_sign(s, lease);
+}
+
+static bool is_active(strata *s, const struct st_lease *lease)
+{
+    return st_ledger_remote(s->ledger) != NULL &&
+           strata_agent_presence(s, lease->holder.p).state == STRATA_PRESENCE_ACTIVE;
+}
+
+static void tend_lease(strata *s, const struct st_lease *lease, struct st_tending *progress,
+                       struct st_request *r)
 {
     struct st_term_now term = st_ledger_term(s->ledger, &lease->term);
     struct st_command c = {.kind = ST_CMD_LEASE_LAPSE,
@@ -18,11 +32,15 @@ static void tend_lease(strata *s, const struct st_lease *lease, struct st_reques
                            .key = lease->name,
                            .token = lease->token,
                            .deadline = term.deadline};
-    if (lease->kind != ST_LEASE_LOCK && st_lib_client_ended(s, lease)) {
+    bool is_kept = is_kept_by_holder(s, lease);
+    bool is_half_over = term.left_ms * ST_NS_PER_MS < term.deadline.term_ns / 2;
+    bool ends_with_client = lease->kind == ST_LEASE_CLAIM || lease->kind == ST_LEASE_PATH;
+    progress->has_commands |= lease->run != 0;
+    progress->has_agents |= is_kept || (ends_with_client && is_active(s, lease));
+
+    if (ends_with_client && st_lib_client_ended(s, lease)) {
         st_request_add(r, c);
-    } else if (lease->kind == ST_LEASE_CLAIM &&
-               term.left_ms * ST_NS_PER_MS < term.deadline.term_ns / 2 &&
-               st_leases_kept_by_call(s, lease)) {
+    } else if (is_kept && (is_half_over || progress->renews_all)) {
         c.kind = ST_CMD_LEASE_RENEW;
         c.deadline = st_ledger_deadline(s->ledger, term.deadline.term_ns);
         st_request_add(r, c);
@@ -31,14 +49,14 @@ static void tend_lease(strata *s, const struct st_lease *lease, struct st_reques
     }
 }
 
-static void tend_leases(strata *s, enum st_lease_kind kind)
+static void tend_leases(strata *s, enum st_lease_kind kind, struct st_tending *progress)
 {
     struct st_request r = {.count = 0};
     struct st_leases *l;
     for ((void)st_lib_leases(s, kind, NULL, &l); l != NULL && r.count < ST_REQUEST_COMMANDS_MAX;
          l = l->next)
         if (st_ledger_is_own(s->ledger, l->lease.machine))
-            tend_lease(s, &l->lease, &r);
+            tend_lease(s, &l->lease, progress, &r);
     if (r.count > 0)
         (void)st_request_submit(s, &r);
 }
@@ -93,7 +111,7 @@ static void tend_claims(strata *s, struct st_tending *progress)
     struct st_request r = {.count = 0};
     for (size_t i = 0; i < turn.count; i++) {
         if (st_ledger_is_own(s->ledger, leases[i].machine))
-            tend_lease(s, &leases[i], &r);
+            tend_lease(s, &leases[i], progress, &r);
 
         bool is_due = r.count == ST_REQUEST_COMMANDS_MAX || (r.count > 0 && i + 1 == turn.count);
         if (!is_due)
@@ -106,6 +124,7 @@ static void tend_claims(strata *s, struct st_tending *progress)
 
 struct ended_runs {
     strata *s;
+    struct st_tending *progress;
     struct st_request request;
 };
 
@@ -116,7 +135,9 @@ static enum st_code add_ended_run(void *arg, const struct st_operation *o)
     struct st_command c = {.kind = ST_CMD_LAPSE, .key = o->key, .token = o->token};
     if (e->request.count + 2 > ST_REQUEST_COMMANDS_MAX)
         return ST_SCAN_STOP;
-    if (o->run == 0 || st_operation_run(e->s, o) != ST_RUN_ENDED)
+    enum st_run_state run = st_operation_run(e->s, o);
+    e->progress->has_commands |= run == ST_RUN_ALIVE;
+    if (o->run == 0 || run != ST_RUN_ENDED)
         return ST_OK;
     if (!st_lib_keep(e->s, &c.key))
         return ST_NO_MEMORY;
@@ -127,9 +148,9 @@ static enum st_code add_ended_run(void *arg, const struct st_operation *o)
     return ST_OK;
 }
 
-static void tend_operations(strata *s, enum st_operation_state state)
+static void tend_operations(strata *s, enum st_operation_state state, struct st_tending *progress)
 {
-    struct ended_runs e = {.s = s};
+    struct ended_runs e = {.s = s, .progress = progress};
     if (st_lib_ledger_read(s) != STRATA_OK)
         return;
     enum st_code got =
@@ -138,15 +159,25 @@ static void tend_operations(strata *s, enum st_operation_state state)
         (void)st_request_submit(s, &e.request);
 }
 
+void st_tend_holdings(strata *s, struct st_tending *progress)
+{
+    progress->has_commands = progress->has_agents = false;
+    tend_leases(s, ST_LEASE_LOCK, progress);
+    if (st_ledger_remote(s->ledger) == NULL) {
+        tend_claims(s, progress);
+    } else { /* the background process exits if it finds nothing, so it has to see all */
+        tend_leases(s, ST_LEASE_CLAIM, progress);
+        tend_leases(s, ST_LEASE_AGENT, progress);
+    }
+    tend_leases(s, ST_LEASE_PATH, progress);
+    tend_operations(s, ST_OPERATION_GRANTED, progress);
+    tend_operations(s, ST_OPERATION_EXECUTING, progress);
+    tend_operations(s, ST_OPERATION_IN_DOUBT, progress);
+}
+
 void st_service_tend(strata *s, struct st_tending *progress)
 {
     (void)st_task_settle(s);
-    if (!strata_ledger_is_shared(s) || st_lib_reaches(s) != STRATA_OK)
-        return;
-    tend_leases(s, ST_LEASE_LOCK);
-    tend_claims(s, progress);
-    tend_leases(s, ST_LEASE_PATH);
-    tend_operations(s, ST_OPERATION_GRANTED);
-    tend_operations(s, ST_OPERATION_EXECUTING);
-    tend_operations(s, ST_OPERATION_IN_DOUBT);
+    if (strata_ledger_is_shared(s) && st_lib_reaches(s) == STRATA_OK)
+        st_tend_holdings(s, progress);
 }

@@ -159,7 +159,7 @@ int strata_audit_ledger(strata *s, strata_audit_visit *visit, void *arg)
     snprintf(text, sizeof text, "The entries of the ledger up to %" PRIu64 " were dropped.", base);
     if (base > 0)
         tell(&w, STRATA_AUDIT_GAP, text);
-    code = st_lib_reaches(s);
+    code = strata_ledger_catch_up(s, false);
     if (code == STRATA_IO || code == STRATA_NO_MEMORY)
         return code;
     if (code != STRATA_OK)

@@ -125,6 +125,8 @@ void st_claims_copied(strata *s, uint64_t position, size_t count, struct st_dot 
 void st_leases_renew(strata *s);
 /* Whether the holder is in a tool call, at whose end it will extend this claim. */
 bool st_leases_kept_by_call(strata *s, const struct st_lease *lease);
+/* On a Git remote: whether its holder has worked since the last renewal, and so is owed another. */
+bool st_leases_kept_by_sign(strata *s, const struct st_lease *lease);
 
 /* Schedules that renewal, after the agent took a claim with this term (0: it needs no renewal). */
 void st_leases_schedule(strata *s, uint64_t term_ms);

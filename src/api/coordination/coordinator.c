@@ -5,6 +5,7 @@
 #include "api/coordination/ledger_access.h"
 
 #include "base/os/file_replace.h"
+#include "engine/strong/ledger/etcd_cluster.h"
 #include "engine/strong/rules/cluster_state.h"
 #include "engine/strong/rules/command.h"
 
@@ -124,7 +125,7 @@ static int check_person(strata *s, const char *person, const char *reason)
     return code == STRATA_OK ? st_lib_text_check(s, "reason", reason, true) : code;
 }
 
-static int found_here(strata *s)
+int st_lib_ledger_found(strata *s)
 {
     struct st_fault fault = {0};
     if (st_ledger_found(s->log.env, s->log.alloc, s->log.dir, s->log.identity.workspace,
@@ -137,7 +138,12 @@ int strata_coordinator_force(strata *s, const char *person, const char *reason)
 {
     int code = check_person(s, person, reason);
     if (code == STRATA_OK)
-        code = s->log.read_only ? st_lib_ledger_open(s) : found_here(s);
+        code = s->log.read_only ? st_lib_ledger_open(s) : st_lib_ledger_found(s);
+    /* The remote may be lost for good. If it is not, the other replicas must stop using it. */
+    if (code == STRATA_OK && st_ledger_remote(s->ledger) != NULL) {
+        (void)st_ledger_stop(s->ledger);
+        code = st_lib_ledger_code(s, st_ledger_detach(s->ledger));
+    }
     if (code == STRATA_OK)
         code = st_lib_ledger_code(s, st_ledger_force(s->ledger, person, reason));
     return code;
@@ -169,7 +175,8 @@ int strata_restored(strata *s, const char *by, const char *reason)
     code = st_lib_ledger_open(s);
     if (code == STRATA_OK)
         code = st_lib_ledger_code(s, st_ledger_restored(s->ledger, by, reason));
-    return code == STRATA_OK && strata_ledger_is_shared(s) ? distrust_member(s) : code;
+    bool has_member = strata_ledger_is_shared(s) && st_remote_ledger_name(s) == NULL;
+    return code == STRATA_OK && has_member ? distrust_member(s) : code;
 }
 
 int strata_coordinator_clear(strata *s, const char *person, const char *evidence)
@@ -235,7 +242,7 @@ static int set_aside(strata *s)
                   "the ledgers here and there have grown apart; the other one has a later "
                   "generation and replaces this one, which is now in %s",
                   to);
-    return found_here(s);
+    return st_lib_ledger_found(s);
 }
 
 static int follow_forked(strata *s, struct st_ledger *other, bool joined)
@@ -279,6 +286,7 @@ static int open_joined(strata *s, bool *joined)
     struct st_fault fault = {0};
     if (s->ledger == NULL && other_open(s, s->log.dir, false, &s->ledger, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
+    st_ledger_set_host(s->ledger, s->git_host, s, &s->log);
     if (st_ledger_workspace(s->ledger) == s->log.identity.workspace)
         return STRATA_OK;
     *joined = true;
@@ -317,7 +325,7 @@ void st_lib_ledger_take(strata *s, const char *state_dir, bool joined)
     if (!joined && nothing_to_take(s, state_dir))
         return;
     if (!st_ledger_exists(s->log.env, s->log.dir))
-        code = found_here(s);
+        code = st_lib_ledger_found(s);
     if (code == STRATA_OK)
         code = open_joined(s, &joined);
     if (code == STRATA_OK && other_open(s, state_dir, true, &other, &fault) != ST_OK)

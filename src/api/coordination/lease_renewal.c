@@ -11,6 +11,7 @@
 #include "api/coordination/claims.h"
 
 #include "api/coordination/agent_heartbeats.h"
+#include "api/handle/background_wake.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -109,6 +110,20 @@ bool st_leases_kept_by_call(strata *s, const struct st_lease *lease)
     return extension_ns(s, lease, note.short_terms) != 0;
 }
 
+bool st_leases_kept_by_sign(strata *s, const struct st_lease *lease)
+{
+    struct renewal_note note;
+    if (!lease->held || st_ledger_remote(s->ledger) == NULL)
+        return false;
+
+    note_read(s, lease->holder.p, &note);
+    uint64_t term_ms = extension_ns(s, lease, note.short_terms) / ST_NS_PER_MS;
+    uint64_t left_ms = st_ledger_term(s->ledger, &lease->term).left_ms;
+    uint64_t renewed_ms = s->log.env->wall_ms(s->log.env->ctx) - (term_ms - left_ms);
+    strata_presence holder = strata_agent_presence(s, lease->holder.p);
+    return term_ms != 0 && holder.state != STRATA_PRESENCE_ENDED && holder.since_ms > renewed_ms;
+}
+
 /* Adds the renewal of a lease, and keeps the shortest term in *term_ns_min. */
 static void add_renewal(strata *s, struct st_request *r, const struct st_lease *lease,
                         bool short_terms, uint64_t *term_ns_min)
@@ -125,6 +140,16 @@ static void add_renewal(strata *s, struct st_request *r, const struct st_lease *
         *term_ns_min = term_ns;
 }
 
+/* No command may wait for a Git remote just because an agent has called it. So the background process
+ * renews these leases: see st_leases_kept_by_sign(). */
+static int submit_renewals(strata *s, struct st_request *r)
+{
+    if (st_ledger_remote(s->ledger) == NULL)
+        return st_request_submit(s, r);
+    st_background_wake(s);
+    return STRATA_OK;
+}
+
 static void extend(strata *s, bool short_terms)
 {
     struct st_request r = {.count = 0};
@@ -132,7 +157,7 @@ static void extend(strata *s, bool short_terms)
     struct st_lease registration;
     uint64_t term_ns_min = UINT64_MAX;
     if (st_lib_leases(s, ST_LEASE_CLAIM, s->agent, &claims) != STRATA_OK ||
-        st_ledger_reach(s->ledger) != ST_OK ||
+        (st_ledger_remote(s->ledger) == NULL && st_ledger_reach(s->ledger) != ST_OK) ||
         st_lib_lease_read(s, ST_LEASE_AGENT, s->agent, &registration) != STRATA_OK)
         return;
     if (registration.held && (s->incarnation == 0 || s->incarnation == registration.token))
@@ -142,13 +167,13 @@ static void extend(strata *s, bool short_terms)
             add_renewal(s, &r, &claims->lease, short_terms, &term_ns_min);
         if (r.count < ST_CLAIMS_MAX)
             continue;
-        if (st_request_submit(s, &r) != STRATA_OK)
+        if (submit_renewals(s, &r) != STRATA_OK)
             return;
         r.count = 0;
     }
     if (term_ns_min == UINT64_MAX) {
         note_write(s, NEVER, false);
-    } else if (r.count == 0 || st_request_submit(s, &r) == STRATA_OK) {
+    } else if (r.count == 0 || submit_renewals(s, &r) == STRATA_OK) {
         s->renewal_ns = s->log.env->boot_ns(s->log.env->ctx) + term_ns_min / PARTS;
         note_write(s, s->renewal_ns, term_ns_min < ST_TERM_SHORT_MS * ST_NS_PER_MS);
     }

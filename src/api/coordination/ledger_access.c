@@ -2,6 +2,7 @@
 #include "api/coordination/ledger_access.h"
 
 #include "api/coordination/earlier_entries.h"
+#include "api/handle/background_wake.h"
 
 int st_lib_ledger_code(strata *s, enum st_code code)
 {
@@ -32,6 +33,7 @@ int st_lib_ledger_open(strata *s)
     if (code != ST_OK)
         return st_lib_fault(s, &fault);
     st_ledger_set_tag(s->ledger, s->request.tag);
+    st_ledger_set_host(s->ledger, s->git_host, s, &s->log);
     if (opened_joined(s))
         return STRATA_OK;
     st_ledger_close(s->ledger);
@@ -83,6 +85,8 @@ int st_lib_submit(strata *s, struct st_command *commands, size_t count,
 
     enum st_code code =
         st_ledger_submit(s->ledger, st_str_of(s->agent), s->incarnation, commands, count, results);
+    if (st_ledger_remote(s->ledger) != NULL)
+        st_background_wake(s);
     return st_lib_ledger_code(s, code);
 }
 
@@ -108,6 +112,10 @@ int strata_ledger_catch_up(strata *s, bool surely)
     int code = st_lib_ledger_open(s);
     if (code != STRATA_OK)
         return code;
+    if (!surely && st_ledger_remote(s->ledger) != NULL) {
+        code = st_remote_ledger_refresh(s);
+        return code == STRATA_OK ? st_lib_decides(s) : code;
+    }
     return surely ? st_lib_confirm(s) : st_lib_reaches(s);
 }
 

@@ -3,6 +3,8 @@
 #define ST_LEDGER_ACCESS_H
 
 #include "api/handle/handle.h"
+#include "api/internal/remote_ledger.h"
+#include "engine/strong/ledger/git_ledger.h"
 #include "engine/strong/ledger/ledger.h"
 
 /* Leases and operations with a longer term would outlive any program. Milliseconds: 30 days. */
@@ -10,6 +12,8 @@
 
 /* Opens the handle's ledger if needed; resets the arena. */
 int st_lib_ledger_open(strata *s);
+/* The same, but creates an empty ledger that does not decide if there is none. */
+int st_lib_ledger_found(strata *s);
 /* The same, but checks a name first. Errors call the name `what`. */
 int st_lib_ledger_open_for(strata *s, const char *what, const char *name);
 /* The same, but STRATA_READ_ONLY if the handle cannot write. */
@@ -30,6 +34,8 @@ int st_lib_decides(strata *s);
 int st_lib_reaches(strata *s);
 /* The same, but waits: the next read has all that was ordered before. */
 int st_lib_confirm(strata *s);
+/* If the ledger is on a Git remote, st_git_ledger_refresh(). No other engine needs it. */
+int st_lib_refresh(strata *s, uint64_t age_ms);
 /* Whether the client of the lease's agent is known to have ended. The holder must end with a NUL. */
 bool st_lib_client_ended(strata *s, const struct st_lease *lease);
 /* Sets the error for an agent whose name a later registration has taken over. */

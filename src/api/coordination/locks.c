@@ -74,6 +74,13 @@ int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t w
     if (code == STRATA_OK)
         code = st_lib_ledger_open_for(s, "lock's name", name);
     uint64_t start = env->boot_ns(env->ctx);
+
+    /* Asking a Git remote for a lock that is held would cost a push. */
+    if (code == STRATA_OK && st_ledger_remote(s->ledger) != NULL) {
+        code = st_lib_confirm(s);
+        if (code == STRATA_OK)
+            code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);
+    }
     if (code == STRATA_OK)
         code = lock_ask(s, &lease, ttl_ms, run, &got);
     while (code == STRATA_OK && !got) {

@@ -20,6 +20,7 @@ library_sources += files(
   'operations_describe.c',
   'operations_read.c',
   'period_keys.c',
+  'remote_ledger_use.c',
   'reservation_paths.c',
   'reservations.c',
   'spending.c',

@@ -70,6 +70,25 @@ static struct st_command propose_of(const struct begin *b)
     };
 }
 
+/* Whether an accepted start repeats a keyed call too late. On a Git remote, no other machine vouches for
+ * the time, and the push may have taken long. So this machine looks at its own clock again. */
+static bool start_is_late(strata *s, struct st_str key, const struct st_ledger_result *start)
+{
+    if (start->count == ST_START_LATE)
+        return true;
+    if (start->verdict != ST_VERDICT_DONE || st_ledger_remote(s->ledger) == NULL)
+        return false;
+    if (st_ledger_peek(s->ledger) != ST_OK)
+        return true;
+
+    struct st_operation o;
+    struct st_head now = {.latest_ms = s->log.env->wall_ms(s->log.env->ctx)};
+    bool is_late = st_operation_read(st_ledger_rules(s->ledger), key, &o) != ST_OK ||
+                   (o.open > 1 && st_operation_outdated(&now, &o));
+    st_ledger_end(s->ledger);
+    return is_late;
+}
+
 /* Puts the operation back in doubt after a start with ST_START_LATE. */
 static int take_back_start(strata *s, struct st_str key, uint64_t token)
 {
@@ -119,7 +138,7 @@ static int try_begin(strata *s, struct begin *b)
                  b->results[0].verdict != ST_VERDICT_MISMATCH &&
                  b->results[1].verdict == ST_VERDICT_DONE &&
                  (b->only_grant || b->results[2].verdict == ST_VERDICT_DONE);
-    if (!b->granted || b->only_grant || b->results[2].count != ST_START_LATE)
+    if (!b->granted || b->only_grant || !start_is_late(s, entry[0].key, &b->results[2]))
         return code;
     b->granted = false;
     return take_back_start(s, entry[0].key, b->results[1].token);
@@ -362,6 +381,8 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
     bool spends = ST_HAS(request, up_to) && request->budget != NULL;
     if (code == STRATA_OK && spends)
         code = st_lib_confirm(s); /* a read may refuse it */
+    else if (code == STRATA_OK && request->op_class == STRATA_KEYED)
+        code = st_lib_refresh(s, 0); /* for the clocks of the other machines */
     if (code != STRATA_OK)
         return code;
     struct begin b = {
@@ -434,7 +455,7 @@ static int end_with(strata *s, struct st_command *c, int executor)
     int code = st_lib_ledger_open_for(s, "key", c->key.p);
     if (code == STRATA_OK)
         code = st_lib_submit(s, c, 1, &result);
-    if (code == STRATA_OK && c->kind == ST_CMD_START && result.count == ST_START_LATE) {
+    if (code == STRATA_OK && c->kind == ST_CMD_START && start_is_late(s, c->key, &result)) {
         code = take_back_start(s, c->key, c->token);
         result = (struct st_ledger_result){.verdict = ST_VERDICT_REFUSED,
                                            .state = ST_OPERATION_IN_DOUBT};

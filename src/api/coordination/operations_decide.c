@@ -81,6 +81,8 @@ static int settle_prepare(strata *s, const char *key, bool happened, size_t resu
     if (code == STRATA_OK)
         code = st_lib_ledger_open(s);
     if (code == STRATA_OK)
+        code = st_lib_refresh(s, 0);
+    if (code == STRATA_OK)
         code = st_operation_update(s, key, &o, known, &lapsed);
     if (code != STRATA_OK)
         return code;

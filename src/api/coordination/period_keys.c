@@ -149,6 +149,8 @@ int strata_op_period_key(strata *s, const char *key, int per, const char *zone,
     ST_AUTO(st_zone_file_release) struct st_zone_file file = {.bytes = NULL};
     code = load_zone(s, zone, &file);
     if (code == STRATA_OK)
+        code = st_lib_refresh(s, 0);
+    if (code == STRATA_OK)
         code = st_lib_ledger_code(s, st_ledger_check_clock(s->ledger));
     if (code != STRATA_OK)
         return code;

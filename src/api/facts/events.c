@@ -1,6 +1,8 @@
 /* events.c - all operations, in the order in which this copy applied them. */
 #include "api/facts/archived_history.h"
 
+#include "api/internal/remote_ledger.h"
+
 /* A record that copies an outcome from the ledger also repeats the last checkpoint and state. */
 static enum st_code note_repeat(strata *s, const struct st_index_entry *entry, strata_event *e)
 {
@@ -70,6 +72,7 @@ int strata_events_wait(strata *s, uint64_t after, uint32_t wait_ms)
     uint64_t start = env->boot_ns(env->ctx);
     uint64_t cursor;
     struct st_tail first, now;
+    st_remote_ledger_keep_current(s);
     /* The tail is read first: a record that the cursor misses then changes it. */
     enum st_code got = st_log_tail(&s->log, &first);
     int code = strata_events_end(s, &cursor);

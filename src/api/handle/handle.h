@@ -84,6 +84,10 @@ struct strata {
     struct st_held held;  /* as of the last st_task_held() */
     char *names;          /* the file `names`, see replica_names.c; NULL: not read yet */
     uint64_t version_announced; /* the epoch in which the version was announced; 0: unknown */
+    /* For a ledger on a Git remote; see remote_ledger_host.c and background_wake.h. */
+    const struct st_git_host *git_host;
+    bool is_nested, is_syncing;
+    uint64_t woken_ms;
 };
 
 /* --- errors: each returns the negative code --------------------------------------------------- */

@@ -1,5 +1,6 @@
 library_sources += files(
   'api_values.c',
+  'background_wake.c',
   'arguments.c',
   'errors.c',
   'find_workspace.c',

@@ -1,6 +1,8 @@
 /* writing.c - appending a record, with or without a condition, and waiting for the disk. */
 #include "api/handle/handle.h"
 
+#include "api/handle/background_wake.h"
+
 static bool needs_own_guard(const struct st_record *r, unsigned flags)
 {
     return (flags & ST_APPEND_UNGUARDED) == 0 && st_lib_guarded_entity(r) != NULL;
@@ -83,6 +85,8 @@ int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg
         code = st_lib_fault(s, &s->log.fault);
     }
     st_lib_log_notices(s);
+    if (code == STRATA_OK)
+        st_background_wake(s);
     return code == STRATA_OK && flushes ? st_lib_wait(s, r) : code;
 }
 

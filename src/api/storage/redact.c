@@ -213,7 +213,7 @@ static int carry_out(struct st_sweep *w, bool force)
         if (code == STRATA_OK)
             code = st_sweep_save_progress(w, &progress);
         if (code == STRATA_OK)
-            code = st_sweep_cluster(w);
+            code = st_lib_republish_due(w->s);
     }
     return code == STRATA_OK && w->done_ms == 0 ? confirm(w) : code;
 }

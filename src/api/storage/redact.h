@@ -9,6 +9,8 @@
 void st_lib_redact_due(strata *s);
 /* Whether an order has not been carried out here. */
 bool st_lib_redact_unfinished(strata *s);
+/* Replaces a shared ledger by this replica's copy, if a redaction has left that to do. */
+int st_lib_republish_due(strata *s);
 /* Old lines may have come back, so the next st_lib_redact_due() looks at everything. */
 void st_redact_forget_progress(const char *state_dir);
 /* Changes <state>/rewritten, so that the next sync publishes everything anew. */

@@ -42,8 +42,6 @@ void st_sweep_count(struct st_sweep *w, uint64_t *total, const char *kind, const
 int st_sweep_logs(struct st_sweep *w);
 /* Whether a sweep would change the ledger. */
 int st_sweep_ledger_due(struct st_sweep *w, bool *due);
-/* Gives etcd the redacted ledger. It needs the network, so it comes after the sweep. */
-int st_sweep_cluster(struct st_sweep *w);
 
 /* redact_files.c */
 typedef int st_sweep_action(struct st_sweep *w, const char *path, void *arg);

@@ -1,5 +1,6 @@
 /* redact_logs.c - a sweep over the records, the ledger and their indexes. */
 #include "api/coordination/ledger_access.h"
+#include "api/storage/redact.h"
 #include "api/storage/redact_internal.h"
 #include "base/os/file_replace.h"
 #include "engine/store/archive/archive.h"
@@ -140,11 +141,11 @@ int st_sweep_logs(struct st_sweep *w)
     return code == STRATA_OK ? sweep_ledger(w) : code;
 }
 
-int st_sweep_cluster(struct st_sweep *w)
+int st_lib_republish_due(strata *s)
 {
-    strata *s = w->s;
     struct st_pathname due = st_path_in(s->log.dir, CLUSTER_DUE_FILE);
-    if (!st_exists(due.text))
+    bool follows_sync = s->is_syncing && st_remote_ledger_name(s) != NULL;
+    if (!st_exists(due.text) || follows_sync)
         return STRATA_OK;
     int code = st_lib_ledger_open(s);
     if (code == STRATA_OK && strata_ledger_is_shared(s)) /* fails soon if the machine is cut off */

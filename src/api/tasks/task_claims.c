@@ -26,7 +26,8 @@ static int find_entity(strata *s, const char *id, char entity[ST_NUMBERED_SIZE +
 static int await_records(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
 {
     int code = find_entity(s, id, entity);
-    for (int ms = 0; code == STRATA_NOT_FOUND && ms < ST_RECORDS_DUE_MS; ms += ST_RECORDS_LOOK_MS) {
+    int patience_ms = st_ledger_remote(s->ledger) == NULL ? ST_RECORDS_DUE_MS : 0;
+    for (int ms = 0; code == STRATA_NOT_FOUND && ms < patience_ms; ms += ST_RECORDS_LOOK_MS) {
         s->log.env->sleep_ns(s->log.env->ctx, ST_RECORDS_LOOK_MS * ST_NS_PER_MS);
         code = find_entity(s, id, entity);
     }
@@ -340,6 +341,7 @@ int strata_task_claim_as(strata *s, const char *id, unsigned flags, uint64_t ter
     struct st_grant g = {.asked_ms = term_ms};
     struct st_task_now now;
     *out = (strata_task_taken){.token = 0};
+    (void)st_lib_refresh(s, 0); /* a task that is assigned here needs no ledger */
     int code = read_open(s, id, flags, &now);
     if (code != STRATA_OK)
         return code;

@@ -14,6 +14,7 @@
  *
  * Reports from copies that do not decide go the other way (task_reports.c).
  */
+#include "api/handle/background_wake.h"
 #include "api/tasks/task_duplicates.h"
 #include "api/tasks/task_if_failed.h"
 #include "api/tasks/task_unclear_dependencies.h"
@@ -88,7 +89,7 @@ static bool is_awaited(strata *s, const struct st_claim_kept *kept, uint64_t pat
         return false;
     struct st_deadline now = st_ledger_deadline(s->ledger, 0);
     uint64_t since_ns = kept->learnt.clock == now.clock ? kept->learnt.ns : 0;
-    return now.ns - since_ns < patience_ms * ST_NS_PER_MS;
+    return st_ledger_heard_ns(s->ledger) < since_ns + patience_ms * ST_NS_PER_MS;
 }
 
 /* Whether a record other than `mirror` finished the task, without the ledger. For example, an
@@ -251,6 +252,10 @@ static int mirror_list(strata *s, struct claim_changes *c)
     code = mirror_locked(s, c);
     st_log_unlock(&s->log);
     st_lib_log_notices(s);
+    if (st_ledger_remote(s->ledger) != NULL) {
+        st_background_note(s, ST_NOTE_URGENT);
+        st_background_wake(s);
+    }
     /* Update the index while the rows that were read are still in memory. */
     if (code == STRATA_OK)
         (void)st_index_catch_up(s->index, 0);
@@ -319,9 +324,19 @@ int st_task_mirror_one(strata *s, const char *entity, bool needed)
     }
     if (visit_unmirrored(&c, st_str_of(entity), &kept) != ST_OK || c.count == 0)
         return st_lib_no_memory(s);
-    int code;
-    while ((code = mirror_list(s, &c)) == STRATA_OK && needed && c.list[0].awaited)
+    /* A command that has not asked the remote for anything else does not wait for it here. */
+    if (needed && st_ledger_remote(s->ledger) != NULL) {
+        c.patience_ms = ST_RECORDS_PUSHED_MS;
+        needed = st_git_ledger_was_asked(s->ledger);
+    }
+
+    int code = mirror_list(s, &c);
+    while (code == STRATA_OK && needed && c.list[0].awaited) {
         s->log.env->sleep_ns(s->log.env->ctx, ST_RECORDS_LOOK_MS * ST_NS_PER_MS);
+        code = st_lib_refresh(s, ST_RECORDS_DUE_MS);
+        if (code == STRATA_OK)
+            code = mirror_list(s, &c);
+    }
     return code == STRATA_OK ? follow_ends(s, &c) : code;
 }
 

@@ -148,9 +148,10 @@ struct taking {
     const strata_task_query *q;
     uint64_t term_ms, run;
     strata_task_taken *out;
-    size_t window;    /* how many of the best tasks it looks at */
-    bool elsewhere;   /* another copy decides */
-    bool looked;      /* an earlier try found no free task */
+    size_t window;  /* how many of the best tasks it looks at */
+    bool elsewhere; /* another copy decides */
+    bool looked;    /* an earlier try found no free task */
+    bool has_waited;
     bool whole_crowd; /* no task was free beside those that earlier tries passed over */
     char limit[160];  /* the limit or the rule that was in the way; "": none */
     int *news;        /* only for strata_wait() */
@@ -386,6 +387,20 @@ static int take_blocking_review(struct taking *t)
     return code == STRATA_CONFLICT ? NONE_FREE : as_review_news(t, code);
 }
 
+/* A Git remote may have tasks that this replica lacks. So "nothing is ready" needs its answer too. */
+static int begin_tries(struct taking *t)
+{
+    if (st_remote_ledger_name(t->s) == NULL)
+        return TRY_AGAIN;
+
+    int code = st_lib_refresh(t->s, t->has_waited ? ST_GIT_POLL_MS : ST_RECORDS_DUE_MS);
+    if (code == STRATA_UNAVAILABLE)
+        return take_assigned(t);
+    if (code == STRATA_OK)
+        code = st_task_settle(t->s);
+    return code == STRATA_OK ? TRY_AGAIN : code;
+}
+
 static int look_once(struct taking *t, struct own_tasks *own)
 {
     bool one = (t->q->flags & STRATA_QUERY_ONE) != 0 && t->s->agent[0] != '\0';
@@ -402,7 +417,7 @@ static int look_once(struct taking *t, struct own_tasks *own)
         return reviews ? take_blocking_review(t) : NONE_FREE;
 
     own->any[0] = '\0';
-    code = TRY_AGAIN;
+    code = begin_tries(t);
     for (int tries = 0; code == TRY_AGAIN && tries < TRIES_MAX; tries++)
         code = try_next(t);
     /* Messages arrive even if another copy decides. */
@@ -418,6 +433,7 @@ static int look_once(struct taking *t, struct own_tasks *own)
 /* Until something happens after the cursor. Waiting counts as work, and keeps the agent's claims. */
 static int wait_for_more(struct taking *t, uint64_t cursor, uint64_t left_ms)
 {
+    t->has_waited = true;
     strata_agent_sign(t->s, t->news != NULL ? "wait" : "next");
     int code = strata_events_wait(t->s, cursor,
                                   (uint32_t)(left_ms < LOOK_AGAIN_MS ? left_ms : LOOK_AGAIN_MS));
@@ -537,7 +553,7 @@ int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, ui
     bool ended = end != NULL && code == STRATA_OK;
     if (ended && !accepted)
         st_lib_notice(s, "%s: the end of %s is kept as reported",
-                      strata_ledger_is_shared(s) ? "the cluster does not answer"
+                      strata_ledger_is_shared(s) ? "the shared ledger does not answer"
                                                  : "another copy decides",
                       end->id);
     *out = (strata_task_taken){.ended = ended}; /* not earlier: `end` may point into it */

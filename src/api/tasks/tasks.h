@@ -81,6 +81,8 @@ int st_task_begin(strata *s);
 #define ST_RECORDS_DUE_MS     1000
 #define ST_RECORDS_OVERDUE_MS 60000
 #define ST_RECORDS_LOOK_MS    10
+/* Through a Git remote, such a record needs a push of its own. */
+#define ST_RECORDS_PUSHED_MS 15000
 
 /* Whether a code says that another copy decides, or that the cluster has not answered. */
 static inline bool st_task_undecided(const strata *s, int code)

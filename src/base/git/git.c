@@ -76,6 +76,22 @@ static const char *name_of(const struct st_git_call *call)
 
 /* --- output ----------------------------------------------------------------------------------- */
 
+bool st_git_mentions(const char *output, const char *const *signs)
+{
+    for (; *signs != NULL; signs++)
+        if (strstr(output, *signs) != NULL)
+            return true;
+    return false;
+}
+
+bool st_git_push_lost_race(const char *report)
+{
+    static const char *const signs[] = {
+        "[rejected]",           "fetch first",    "non-fast-forward",    "cannot lock ref",
+        "failed to update ref", "already exists", "incorrect old value", NULL};
+    return st_git_mentions(report, signs);
+}
+
 static enum st_code take_output(struct st_git_running *p, const char *bytes, size_t n)
 {
     struct st_git_call *call = p->call;

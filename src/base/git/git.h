@@ -34,6 +34,11 @@
     "fetch", "--quiet", "--no-tags", "--no-write-fetch-head", "--no-recurse-submodules",           \
         "--no-filter", "--refmap="
 
+/* The same for a push. */
+#define ST_GIT_PUSH                                                                                \
+    "push", "--porcelain", "--no-verify", "--no-follow-tags", "--no-signed",                       \
+        "--recurse-submodules=no"
+
 /* A hash in hex: 40 digits with SHA-1, 64 with SHA-256. */
 #define ST_OBJECT_ID_SIZE 65
 
@@ -125,6 +130,11 @@ struct st_git_call {
 
 /* Git has no exit status for a reference that the remote lacks. It says this, and then the name. */
 #define ST_GIT_NO_REMOTE_REF "couldn't find remote ref "
+
+/* Whether Git's output has one of the phrases. The list ends with NULL. */
+bool st_git_mentions(const char *output, const char *const *signs);
+/* Whether the report of a push says that another one has moved the reference first. */
+bool st_git_push_lost_race(const char *report);
 
 /* The variables that would lead Git to another repository, as a list that removes them. */
 extern const char *const st_git_foreign_variables[];

@@ -232,6 +232,15 @@ void st_defer_end_signals(void)
     sigprocmask(SIG_BLOCK, &blocked, NULL);
 }
 
+bool st_defer_ctrl_z(bool defers)
+{
+    sigset_t stop, before;
+    sigemptyset(&stop);
+    sigaddset(&stop, SIGTSTP);
+    sigprocmask(defers ? SIG_BLOCK : SIG_UNBLOCK, &stop, &before);
+    return sigismember(&before, SIGTSTP) == 1;
+}
+
 void st_end_on_closed_pipe(bool ends)
 {
     (void)signal(SIGPIPE, ends ? SIG_DFL : SIG_IGN);

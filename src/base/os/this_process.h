@@ -16,6 +16,8 @@ void st_host_name(char *out, size_t size);
 
 /* Opens the standard streams that the caller left closed. */
 void st_streams_open(void);
+/* Closes all descriptors but the standard streams. */
+void st_close_other_files(void);
 bool st_is_terminal(FILE *stream);
 /* Whether standard input is a terminal that we may read. A job in the background would be stopped. */
 bool st_is_in_foreground(void);
@@ -44,6 +46,8 @@ void st_on_end_signals(void (*handler)(int number));
 void st_on_end_signals_but_nohup(void (*handler)(int number));
 /* From now on, these signals arrive only during st_streams_wait(). */
 void st_defer_end_signals(void);
+/* Whether Ctrl-Z has to wait. Returns the earlier setting. */
+bool st_defer_ctrl_z(bool defers);
 /* Whether a write to a closed pipe ends the process, or only fails. */
 void st_end_on_closed_pipe(bool ends);
 

@@ -78,7 +78,7 @@ static int note_highest(void *arg, const char *name)
 }
 
 /* macOS and Linux before 5.9 lack close_range(2). */
-static void close_others(void)
+void st_close_other_files(void)
 {
     long highest = 0;
     if (st_env_posix()->list(NULL, "/dev/fd", note_highest, &highest) < 0)
@@ -96,7 +96,7 @@ static void become(int from, pid_t group, uint64_t until_ms, uint64_t grace_ms)
     int null = open("/dev/null", O_RDWR);
     if (dup2(from, 0) < 0 || dup2(null, 1) < 0 || dup2(null, 2) < 0)
         _exit(1);
-    close_others();
+    st_close_other_files();
     watch(group, until_ms, grace_ms);
     _exit(0);
 }

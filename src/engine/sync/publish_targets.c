@@ -6,6 +6,8 @@
  */
 #include "engine/sync/sync_internal.h"
 
+#include "engine/strong/ledger/git_ledger.h"
+
 /* Sets *end to the durable end of one of our logs, in the epoch that *context names. */
 static enum st_code durable_end(struct st_sync *y, struct st_log *log, struct st_vector *context,
                                 uint64_t *end)
@@ -58,6 +60,13 @@ static enum st_code relayed_add(struct st_sync *y, const struct st_vector *conte
     return code;
 }
 
+/* Records that came with the ledger's entries outlast its time on the remote. */
+static bool relays(const struct st_log *log)
+{
+    return st_exists(st_path_in(log->dir, "cluster/machine").text) ||
+           st_exists(st_path_in(log->dir, ST_GIT_LEDGER_DIR).text);
+}
+
 /* Adds one of our logs, including its earlier epochs. */
 static enum st_code log_add(struct st_sync *y, enum st_log_kind kind, struct st_log *log,
                             struct st_targets *out)
@@ -72,8 +81,7 @@ static enum st_code log_add(struct st_sync *y, enum st_log_kind kind, struct st_
             code = target_add(y, out,
                               (struct st_target){kind, log, e.writer, current ? end : e.counter});
     }
-    if (code == ST_OK && kind == ST_LOG_MAIN &&
-        st_exists(st_path_in(log->dir, "cluster/machine").text))
+    if (code == ST_OK && kind == ST_LOG_MAIN && relays(log))
         code = relayed_add(y, &context, out);
     return code;
 }

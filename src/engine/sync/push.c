@@ -10,24 +10,6 @@
  * and memory of a first sync. */
 #define NO_DELTAS "core.bigFileThreshold=1m"
 
-/* `signs` ends with NULL. */
-static bool mentions(const char *text, const char *const *signs)
-{
-    for (; *signs != NULL; signs++)
-        if (strstr(text, *signs) != NULL)
-            return true;
-    return false;
-}
-
-/* Whether a copy of this clone has moved the reference since we listed it. */
-static bool lost_a_race(const char *report)
-{
-    static const char *const signs[] = {
-        "[rejected]",           "fetch first",    "non-fast-forward",    "cannot lock ref",
-        "failed to update ref", "already exists", "incorrect old value", NULL};
-    return mentions(report, signs);
-}
-
 /* `errors` is what Git has printed on standard error. */
 static enum st_push_failure failure_of(const char *errors)
 {
@@ -36,16 +18,16 @@ static enum st_push_failure failure_of(const char *errors)
         "Too Large", NULL};
     static const char *const cut_off[] = {"HTTP 408", "HTTP 502", "HTTP 504", "RPC failed; curl",
                                           NULL};
-    if (mentions(errors, large))
+    if (st_git_mentions(errors, large))
         return ST_PUSH_TOO_LARGE;
-    return mentions(errors, cut_off) ? ST_PUSH_CUT_OFF : ST_PUSH_OTHER;
+    return st_git_mentions(errors, cut_off) ? ST_PUSH_CUT_OFF : ST_PUSH_OTHER;
 }
 
 /* The proxy of a cloud sandbox refuses all but the working branch, with a bare 403. */
 static bool may_allow_only_branches(const char *text)
 {
     static const char *const signs[] = {"HTTP 403", "error: 403", "funny ref", "hidden ref", NULL};
-    return mentions(text, signs);
+    return st_git_mentions(text, signs);
 }
 
 #define ONLY_BRANCHES_HINT                                                                         \
@@ -101,7 +83,7 @@ static enum st_code push_refused(struct st_sync *y, const char *ref, const struc
                                   "`git push` to that remote works");
     }
     line[strcspn(line, "\n")] = '\0';
-    if (y->push_failure == ST_PUSH_OTHER && lost_a_race(line))
+    if (y->push_failure == ST_PUSH_OTHER && st_git_push_lost_race(line))
         return st_fail(&y->fault, ST_CONFLICT, "%s changed meanwhile: %s", y->remote, line + 2);
     return not_accepted(y, ref, line + 2, call->err->p);
 }
@@ -111,13 +93,8 @@ enum st_code st_sync_push_spec(struct st_sync *y, const char *spec)
     char mirror[ST_REMOTE_SIZE + 32];
     /* A remote that is set up as a mirror would be sent everything. */
     snprintf(mirror, sizeof mirror, "remote.%s.mirror=false", y->named ? y->remote : "strata");
-    const char *const args[] = {"-c",          NO_DELTAS,
-                                "-c",          mirror,
-                                "push",        "--porcelain",
-                                "--no-verify", "--no-follow-tags",
-                                "--no-signed", "--recurse-submodules=no",
-                                "--",          y->remote,
-                                spec,          NULL};
+    const char *const args[] = {"-c", NO_DELTAS, "-c", mirror, ST_GIT_PUSH,
+                                "--", y->remote, spec, NULL};
     struct st_buf report = {.alloc = y->log->alloc}, errors = {.alloc = y->log->alloc};
     struct st_git_call call = {.args = args, .out = &report, .err = &errors, .network = true};
     st_sync_say(y, "sending");

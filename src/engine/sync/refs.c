@@ -2,6 +2,7 @@
 #include "engine/sync/sync_internal.h"
 
 #include "base/util/text_scan.h"
+#include "engine/strong/ledger/git_ledger.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -42,6 +43,8 @@ void st_sync_turn_to(struct st_sync *y, uint64_t generation)
 static enum st_code add_ref(struct st_sync *y, const char *id, const char *ref, void *prefix)
 {
     struct st_remote_ref r = {0};
+    if (strcmp(ref, ST_GIT_LEDGER_REF) == 0)
+        snprintf(y->ledger_tip, sizeof y->ledger_tip, "%s", id);
     if (!ref_parse(ref, prefix, &r))
         return ST_OK;
     if (r.replica >= ST_SIGNPOST_FIRST) {

@@ -129,7 +129,7 @@ void st_sync_forget(struct st_sync *y)
     st_git_release(&y->git);
 }
 
-void st_sync_end(struct st_sync *y)
+void st_sync_unlock(struct st_sync *y)
 {
     char path[ST_PATH_SIZE];
     if (y->lock_fd >= 0) {
@@ -140,6 +140,11 @@ void st_sync_end(struct st_sync *y)
         y->log->env->close(y->log->env->ctx, y->lock_fd);
     }
     y->lock_fd = -1;
+}
+
+void st_sync_end(struct st_sync *y)
+{
+    st_sync_unlock(y);
     st_sync_forget(y);
 }
 
@@ -203,10 +208,10 @@ enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_R
 
 #define CONSENT_SIZE (2 * ST_REMOTE_SIZE + 16)
 
-static const char *consent_line(const struct st_sync *y, const char *url, enum st_sync_consent to,
+static const char *consent_line(const char *remote, const char *url, enum st_sync_consent to,
                                 char out[CONSENT_SIZE])
 {
-    snprintf(out, CONSENT_SIZE, "%s\t%s%s", y->remote, url, to == ST_SYNC_LEDGER ? "\tledger" : "");
+    snprintf(out, CONSENT_SIZE, "%s\t%s%s", remote, url, to == ST_SYNC_LEDGER ? "\tledger" : "");
     return out;
 }
 
@@ -216,8 +221,23 @@ enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_con
     enum st_code code = st_sync_path(y, "remotes", path);
     *out = ST_SYNC_NOTHING;
     for (enum st_sync_consent to = ST_SYNC_RECORDS; code == ST_OK && to <= ST_SYNC_LEDGER; to++)
-        if (st_file_has_line(path, consent_line(y, url, to, line)))
+        if (st_file_has_line(path, consent_line(y->remote, url, to, line)))
             *out = to;
+    return code;
+}
+
+enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, const char *remote,
+                                     bool *out)
+{
+    char urls[ST_REMOTE_SIZE], line[CONSENT_SIZE];
+    enum st_code code = st_git_line(
+        git, ST_GIT_ARGS("remote", "get-url", "--push", "--all", "--", remote), urls, sizeof urls);
+    if (code == ST_OK && strchr(urls, '\n') != NULL)
+        code = st_fail(git->fault, ST_INVALID,
+                       "%s has several push URLs, and only one repository can order the ledger",
+                       remote);
+    *out = code == ST_OK && st_file_has_line(st_path_in(state_dir, "sync/remotes").text,
+                                             consent_line(remote, urls, ST_SYNC_LEDGER, line));
     return code;
 }
 
@@ -228,7 +248,7 @@ enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_cons
     enum st_code code = st_sync_path(y, "remotes", path);
     if (code != ST_OK)
         return code;
-    consent_line(y, url, to, agreed);
+    consent_line(y->remote, url, to, agreed);
     char *text = st_file_read(path, SIZE_MAX, NULL), *rest = text, *line;
     while ((line = strsep(&rest, "\n")) != NULL) {
         bool same_remote = strncmp(line, agreed, strlen(y->remote) + 1) == 0;

@@ -100,6 +100,7 @@ struct st_sync {
     unsigned signposts;  /* a bit for each that the remote has, see old_release_refs.c */
     bool leftovers;      /* the clone has references that later generations have replaced */
     uint64_t generation; /* of our own reference */
+    char ledger_tip[ST_OBJECT_ID_SIZE]; /* of a ledger that the remote orders; "": none */
     char own_ref[64];
     char local_value[ST_OBJECT_ID_SIZE]; /* our own reference here; "": none */
     char local[ST_OBJECT_ID_SIZE];       /* the same; "" also when its commit is not readable */
@@ -133,6 +134,8 @@ struct st_sync {
  * failure nothing has to be ended. */
 enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *git_dir, bool here,
                            struct st_fault *fault);
+/* The first part of st_sync_end(). What the round has found stays readable. */
+void st_sync_unlock(struct st_sync *y);
 void st_sync_end(struct st_sync *y);
 /* Shows that a step begins. Borrows the text until the next step. */
 void st_sync_say(struct st_sync *y, const char *step);
@@ -152,6 +155,9 @@ void st_sync_clear_locks(struct st_sync *y, const char *url);
 enum st_sync_consent { ST_SYNC_NOTHING, ST_SYNC_RECORDS, ST_SYNC_LEDGER };
 enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out);
 enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_consent to);
+/* Whether a push to the remote would reach only an address that may have the ledger. Needs no lock. */
+enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, const char *remote,
+                                     bool *out);
 /* The remotes of the file, newline after each, appended to *out. */
 enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_fault *fault);
 

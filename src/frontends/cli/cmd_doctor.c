@@ -2,6 +2,7 @@
 #include "actions/machine/machine_files.h"
 #include "actions/machine/notify_stop.h"
 #include "actions/pending/cases.h"
+#include "api/internal/remote_ledger.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/unsent_records.h"
@@ -136,7 +137,7 @@ static void tell_lost_machine_id(struct examination *x)
 {
     const char *state_dir = strata_state_dir(x->c->s);
     bool is_in_cluster = st_exists(cluster_file(state_dir, ST_CLUSTER_LEDGER_FILE).text);
-    if (!is_in_cluster || machine_is_named(state_dir))
+    if (!is_in_cluster || machine_is_named(state_dir) || st_remote_ledger_name(x->c->s) != NULL)
         return;
 
     visit_missing(x, cli_format(x->c,

@@ -1,4 +1,5 @@
 /* cmd_init.c - init, uninit. */
+#include "api/internal/remote_ledger.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/git_call.h"
@@ -23,7 +24,8 @@ static const struct cli_option opt_git_merge = {
     "--git-merge", 0, "PATTERN", "have Git merge files like '*.jsonl' with strata; may be repeated",
     CLI_OPTION_REPEATS};
 
-/* A joining copy receives the records at once. It sends none until a person agrees. */
+/* A joining copy receives the records at once. It sends none until a person agrees, unless the
+ * workspace has its ledger on that remote: no replica could claim without sending. */
 static void receive_first(struct cli *c, const strata_init_result *joined,
                           struct sync_progress *progress)
 {
@@ -42,9 +44,16 @@ static void receive_first(struct cli *c, const strata_init_result *joined,
     int code = strata_open(c->dir, &open, &s, &error);
     if (code == STRATA_OK) {
         code = strata_sync(s, &options, &result);
+        if (code == STRATA_OK)
+            code = st_remote_ledger_consent(s);
         error = *strata_last_error(s);
     }
-    if (code == STRATA_OK)
+    if (code == STRATA_OK && st_remote_ledger_name(s) != NULL)
+        cli_note(c,
+                 "this workspace has its ledger on %s, so this replica can claim, lock and run "
+                 "once; all that it records is pushed there, for every reader of that repository",
+                 joined->remote);
+    else if (code == STRATA_OK)
         cli_note(c, "received %s of %s; `strata sync %s` sends what is written here",
                  say_count(result.taken, "record", "records").text, joined->remote, joined->remote);
     else

@@ -44,19 +44,7 @@ struct syncing {
 static int ask(void *arg, const strata_sync_offer *offer)
 {
     struct syncing *y = arg;
-    char url[512];
-    if (!st_is_terminal(stdin) || !st_is_terminal(stderr))
-        return 0;
-    (void)fprintf(stderr, "%s of this copy", say_count(offer->records, "record", "records").text);
-    if (cli_given(y->c, &opt_ledger))
-        (void)fprintf(stderr, ", and %s of the ledger with the results of operations,",
-                      say_count(offer->entries, "entry", "entries").text);
-    (void)fprintf(stderr, " would become readable at\n  %s\n",
-                  out_clean(offer->url, url, sizeof url));
-    (void)fprintf(stderr,
-                  "for all readers of that repository. So would all later records, and the "
-                  "snapshots of `strata archive`, which have those of all copies. Send them?");
-    y->agreed = cli_confirm();
+    y->agreed = sync_consent_ask(offer, cli_given(y->c, &opt_ledger));
     y->progress = sync_progress_begin(y->c);
     return y->agreed;
 }

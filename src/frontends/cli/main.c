@@ -6,6 +6,7 @@
  * expects it (130 for SIGINT): what was acknowledged is on disk, what was not was never promised.
  */
 #include "actions/machine/notify_stop.h"
+#include "api/internal/remote_ledger.h"
 #include "frontends/cli/commands.h"
 #include "frontends/cli/operator/cli_operator.h"
 #include "frontends/cli/version.h"
@@ -104,6 +105,7 @@ int main(int argc, char **argv)
 
     st_streams_open();
     cli_streams_guard();
+    st_background_set_program(st_program_path);
     cli_on_no_memory(&c, STRATA_NO_MEMORY);
     int status = cli_parse(&c, argc, argv);
     bool endless = cli_has(c.command, CLI_ENDLESS) || cli_given(&c, &opt_watch);

@@ -4,6 +4,7 @@
  */
 #include "frontends/serve/serve.h"
 
+#include "api/internal/remote_ledger.h"
 #include "base/os/listener.h"
 #include "base/os/process.h"
 #include "base/os/service_calls.h"
@@ -52,10 +53,21 @@ static int serve_with_cluster(struct serve *server, char **argv, int listener)
 }
 #endif
 
+/* `strata` is installed beside this program. */
+static bool find_strata(char *path)
+{
+    char *suffix = st_program_path(path) ? strrchr(path, '-') : NULL;
+    if (suffix == NULL || strcmp(suffix, "-serve") != 0)
+        return false;
+    *suffix = '\0';
+    return st_is_executable(path);
+}
+
 int main(int argc, char **argv)
 {
     static struct serve server;
     int status;
+    st_background_set_program(find_strata);
     if (carry_main(argc, argv, &status) || notify_main(argc, argv, &status))
         return status;
 #ifdef HAVE_AGENTS

@@ -7,6 +7,7 @@
  */
 #include "runner/merge_queue/lander.h"
 
+#include "api/internal/remote_ledger.h"
 #include "base/os/trace.h"
 #include "engine/core/own_entities.h"
 #include "engine/core/stored_phrases.h"
@@ -23,6 +24,11 @@ enum land_outcome land_failed(struct lander *l)
 {
     l->error = *strata_last_error(l->host->s);
     return LAND_FAILED;
+}
+
+static uint64_t term_ms(const struct lander *l)
+{
+    return st_lease_default_ms(l->host->s, TERM_MS);
 }
 
 static const char *lock_name(struct lander *l, const char *target)
@@ -46,7 +52,7 @@ static bool take_guard(struct lander *l, const char *target, enum land_outcome *
 static enum land_outcome why_held(struct lander *l, const strata_lock *lock)
 {
     bool rules_out_landers = l->git.common != NULL && !strata_ledger_is_shared(l->host->s);
-    bool is_no_lander = lock->left_ms > TERM_MS || rules_out_landers;
+    bool is_no_lander = lock->left_ms > term_ms(l) || rules_out_landers;
     bool is_long = st_clock_ms(ST_CLOCK_WALL) > lock->since_ms + OTHER_HOLD_MS_MAX;
     if (!lock->held || !is_no_lander || !is_long)
         return LAND_BUSY;
@@ -71,7 +77,7 @@ bool land_turn_take(struct lander *l, const char *target, enum land_outcome *why
         return false;
 
     strata_lock lock = {0};
-    int code = strata_lock_acquire(l->host->s, lock_name(l, target), TERM_MS, 0, l->run, &lock);
+    int code = strata_lock_acquire(l->host->s, lock_name(l, target), term_ms(l), 0, l->run, &lock);
     if (code != STRATA_OK) {
         *why = code == STRATA_TIMEOUT ? why_held(l, &lock) : land_failed(l);
         land_scratch_leave(&l->git);
@@ -81,7 +87,7 @@ bool land_turn_take(struct lander *l, const char *target, enum land_outcome *why
     turn->target = strdup(target);
     out_need_memory(turn->target != NULL);
     turn->token = lock.token;
-    turn->term = child_term_begin(TERM_MS, lock.left_ms);
+    turn->term = child_term_begin(term_ms(l), lock.left_ms);
     turn->renewed_ms = st_clock_ms(ST_CLOCK_BOOT);
     ST_TRACE("land: has the lock, with token %" PRIu64, lock.token);
     land_point("land:locked");
@@ -93,11 +99,13 @@ void land_turn_keep(void *lander)
     struct lander *l = lander;
     struct land_turn *turn = &l->turn;
     uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
-    if (turn->target == NULL || turn->term.lost || now_ms - turn->renewed_ms < TERM_MS / 6)
+    if (turn->target == NULL || turn->term.lost ||
+        now_ms < st_lease_renewal_ms(l->host->s, turn->term.ms, turn->renewed_ms))
         return;
 
     turn->renewed_ms = now_ms;
-    int code = strata_lock_renew(l->host->s, lock_name(l, turn->target), turn->token, TERM_MS);
+    int code =
+        strata_lock_renew(l->host->s, lock_name(l, turn->target), turn->token, turn->term.ms);
     child_term_renewed(&turn->term, code, now_ms);
 }
 

@@ -2,6 +2,7 @@
 #include "runner/scheduler/leader_process.h"
 
 #include "actions/output/run_waits.h"
+#include "api/internal/remote_ledger.h"
 #include "base/os/process_link.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/unused_worktrees.h"
@@ -256,6 +257,7 @@ static void fail_task(struct leader_process *p, const struct leader_order *order
 
 static void look(struct leader_process *p)
 {
+    st_remote_ledger_keep_current(p->h->s);
     for (uint32_t task = 1; task <= p->leader->task_count; task++)
         if (leader_has_precedence(p->leader, task))
             leader_hear(p, leader_task_read(p, task));

@@ -1,4 +1,5 @@
 /* worker_lease_renewal.c - keeps the claim and the checkpoint of a worker while its command runs. */
+#include "api/internal/remote_ledger.h"
 #include "engine/causal/stage.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
@@ -187,11 +188,16 @@ static void renew(struct worker *w)
         child_term_renewed(&a->term, code, asked_ms);
 }
 
+static bool renewal_is_due(const struct worker *w, uint64_t now_ms)
+{
+    return now_ms >= st_lease_renewal_ms(w->h->s, w->attempt.term.ms, w->attempt.renewed_ms);
+}
+
 void work_keep_claim(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
     uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
-    if (a->stop == WORK_CALLED_OFF || now_ms - a->renewed_ms < a->term.ms / 6)
+    if (a->stop == WORK_CALLED_OFF || !renewal_is_due(w, now_ms))
         return;
 
     a->renewed_ms = now_ms;
@@ -216,7 +222,7 @@ void work_tick(void *worker)
         w->settings->gives_brief && a->let_go_ms != 0 && now_ms - a->let_go_ms < WORK_LAST_WORDS_MS;
     if (says_last_words) {
         child_term_renewed(&a->term, STRATA_OK, now_ms);
-    } else if (now_ms - a->renewed_ms >= a->term.ms / 6) {
+    } else if (renewal_is_due(w, now_ms)) {
         a->renewed_ms = now_ms;
         renew(w);
     }

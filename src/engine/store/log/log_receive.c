@@ -508,6 +508,8 @@ enum st_code st_receive_parcel(struct st_log *log, struct st_str parcel, struct 
         code = parcel_check(&k, parcel);
     if (code == ST_OK)
         code = parcel_copy(&k, parcel);
+    if (code == ST_OK)
+        code = find_needed_here(&k);
     if (code != ST_OK)
         return code;
     close_causally(&k);

@@ -46,5 +46,7 @@ struct st_packed {
 enum st_code st_parcel_pack(struct st_log *log, const struct st_log_ends *ours,
                             const struct st_log_ends *theirs, size_t size, struct st_buf *out,
                             struct st_packed *packed);
+/* Raises *ends to the last records of the parcel. */
+enum st_code st_parcel_reach(struct st_log *log, struct st_str parcel, struct st_vector *ends);
 
 #endif

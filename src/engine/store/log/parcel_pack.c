@@ -3,6 +3,7 @@
 
 #include "engine/store/log/log_internal.h"
 #include "engine/store/log/log_search.h"
+#include "engine/store/log/parcel_internal.h"
 
 #include <stdlib.h>
 
@@ -203,4 +204,15 @@ enum st_code st_parcel_pack(struct st_log *log, const struct st_log_ends *ours,
     packed->full = k.size >= size;
     free(k.parts);
     return code;
+}
+
+enum st_code st_parcel_reach(struct st_log *log, struct st_str parcel, struct st_vector *ends)
+{
+    struct st_walk walk;
+    enum st_code code = ST_OK;
+    st_walk_open(&walk, log, log->dir, (struct st_dot){st_log_writer(log), 1});
+    while (code == ST_OK && st_parcel_next(&walk, &parcel, ST_DECODE_HEAD))
+        if (!st_vector_raise(ends, walk.reader.writer, walk.tail.counter))
+            code = st_log_vector_fail(log, ends->count + 1);
+    return st_walk_close(&walk, code);
 }

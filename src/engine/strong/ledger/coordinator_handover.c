@@ -12,6 +12,7 @@
 #include "engine/strong/ledger/ledger_internal.h"
 
 #include "engine/strong/ledger/etcd_cluster.h"
+#include "engine/strong/ledger/git_ledger.h"
 #include "engine/strong/ledger/rewrite.h"
 
 #include <stdio.h>
@@ -30,15 +31,26 @@ static bool in_cluster(struct st_ledger *s)
     return s->order->engine->cluster != NULL;
 }
 
+enum st_code st_ledger_refuse_move(struct st_ledger *s)
+{
+    if (st_ledger_remote(s) != NULL) {
+        st_fail(s->fault, ST_CONFLICT, "the ledger is on %s; nothing was changed",
+                st_ledger_remote(s));
+        return st_hint(s->fault,
+                       "first bring it to this replica: strata coordinator move --from-remote");
+    }
+    st_fail(s->fault, ST_CONFLICT, "the ledger is in a cluster; nothing was changed");
+    return st_hint(s->fault, "`strata cluster end` lets one copy decide again; if the "
+                             "majority is lost for ever, use `strata cluster recover`");
+}
+
 /* Takes the engine's lock for a move of the role. */
 static enum st_code hold_role(struct st_ledger *s)
 {
     enum st_code code = s->order->engine->hold(s->order);
     if (code != ST_OK || !in_cluster(s))
         return code;
-    st_fail(s->fault, ST_CONFLICT, "the ledger is in a cluster; nothing was changed");
-    return release(s, st_hint(s->fault, "`strata cluster end` lets one copy decide again; if the "
-                                        "majority is lost for ever, use `strata cluster recover`"));
+    return release(s, st_ledger_refuse_move(s));
 }
 
 /* --- comparing -------------------------------------------------------------------------------- */
@@ -159,12 +171,42 @@ static enum st_code follow_cluster(struct st_ledger *s, struct st_ledger *other)
     return code == ST_OK && lineage == ST_LINEAGE_FORKED ? grown_apart(s) : code;
 }
 
+/* A later generation that is not on the remote means that one replica decides again. If that move was
+ * planned, this replica detaches when it reads the seal. Otherwise it stops the ledger for the others. */
+static enum st_code leave_remote_for(struct st_ledger *s, struct st_ledger *other)
+{
+    struct st_ledger_head mine, theirs;
+    if (st_ledger_head(other, &theirs) != ST_OK) {
+        *s->fault = *other->fault;
+        return s->fault->code;
+    }
+    enum st_code code = st_ledger_head(s, &mine);
+    if (code != ST_OK || theirs.generation <= mine.generation)
+        return code;
+
+    code = st_ledger_confirm(s);
+    if (!in_cluster(s))
+        return ST_OK;
+    if (code == ST_OK || st_git_ledger_contact(s).is_stopped)
+        code = st_ledger_head(s, &mine);
+    if (code != ST_OK || theirs.generation <= mine.generation)
+        return code;
+
+    (void)st_ledger_stop(s);
+    return st_ledger_detach(s);
+}
+
 enum st_code st_ledger_follow(struct st_ledger *s, struct st_ledger *other, uint64_t *count)
 {
     enum st_lineage lineage;
     *count = 0;
-    if (in_cluster(s))
+    if (in_cluster(s) && st_ledger_remote(s) == NULL)
         return follow_cluster(s, other);
+    if (in_cluster(s)) {
+        enum st_code left = leave_remote_for(s, other);
+        if (left != ST_OK || in_cluster(s))
+            return left;
+    }
     enum st_code code = s->order->engine->hold(s->order);
     if (code != ST_OK)
         return code;

@@ -36,7 +36,7 @@
  * off. `append` brings the rows up to date, also with ST_CONFLICT. An entry is applied only after it
  * was ordered for good, because other machines count a term from then on (lease_expiry.c).
  *
- * No function may be NULL. Codes other than ST_OK leave their text in order->fault. A
+ * Only `heard_ns` may be NULL. Codes other than ST_OK leave their text in order->fault. A
  * handle is for one thread; many handles, in many processes, may share one log.
  */
 #ifndef ST_ENGINE_H
@@ -72,6 +72,7 @@ struct st_entry {
     const struct st_mark *after; /* for append(): the required tail; NULL: any */
     uint64_t
         if_gone; /* for append() in a cluster: ST_CONFLICT if this machine is present; 0: none */
+    uint64_t renews_ms; /* for append(): it renews a lease of this duration, so it is in no hurry */
 };
 
 struct st_order_machine {
@@ -110,6 +111,8 @@ struct st_cluster_engine {
     enum st_code (*catch_up)(struct st_order *o, enum st_catch_up how);
     /* Sleeps until an entry after `seen` is at hand, for `ms` at most. It may return early. */
     void (*moved)(struct st_order *o, struct st_mark seen, uint64_t ms);
+    /* Up to when on the boot clock the last read has all entries. NULL: a service keeps the rows current. */
+    uint64_t (*heard_ns)(struct st_order *o);
 };
 
 struct st_order_engine {

@@ -1,11 +1,12 @@
 /*
- * engine_choice.c - which engine keeps the ledger in <state>/strong: the etcd engine if the file
- * cluster/ledger exists, else the file engine. Each move begins an epoch of the log, so an open handle
+ * engine_choice.c - which engine keeps the ledger in <state>/strong: the one that the file
+ * cluster/ledger names, or else the file engine. Each move begins an epoch of the log, so an open handle
  * reads that file again only when the epoch changes.
  */
 #include "engine/strong/ledger/ledger.h"
 
 #include "engine/strong/ledger/etcd_engine.h"
+#include "engine/strong/ledger/git_engine.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -63,9 +64,9 @@ uint64_t st_ledger_moves(const struct st_env *env, const char *state_dir)
 static bool found_again(const struct st_env *env, const struct st_alloc *alloc,
                         const char *state_dir, struct st_fault *fault)
 {
-    struct st_etcd_settings settings;
+    struct st_shared_settings settings;
     struct st_log records;
-    if (st_etcd_settings_read(env, state_dir, &settings, fault) != ST_OK || settings.cluster == 0)
+    if (st_shared_settings_read(env, state_dir, &settings, fault) != ST_OK || settings.cluster == 0)
         return false;
     bool found = st_log_open(&records, env, alloc, state_dir, true, "ledger") == ST_OK &&
                  st_ledger_found(env, alloc, state_dir, records.identity.workspace,
@@ -77,9 +78,10 @@ static bool found_again(const struct st_env *env, const struct st_alloc *alloc,
 /* In a cluster, the log has the raised format, which releases before 0.4.0 refuse. */
 static enum st_code fence_locked(struct st_file *f)
 {
-    struct st_etcd_settings settings;
+    struct st_shared_settings settings;
     struct st_identity id = f->log.identity;
-    enum st_code code = st_etcd_settings_read(f->log.env, f->state_dir, &settings, &f->order.fault);
+    enum st_code code =
+        st_shared_settings_read(f->log.env, f->state_dir, &settings, &f->order.fault);
     id.raised_format = settings.cluster != 0;
     if (code == ST_OK && settings.cluster != 0)
         code = st_role_give_up(&f->order);
@@ -90,29 +92,45 @@ static enum st_code fence_locked(struct st_file *f)
     return code;
 }
 
-enum st_code st_engine_fence(struct st_file *f, const struct st_etcd_settings *settings)
+enum st_code st_engine_fence(struct st_file *f, const struct st_shared_settings *settings)
 {
     if (st_log_lock(&f->log) != ST_OK)
         return st_file_log_fault(f);
-    enum st_code code = settings != NULL ? st_etcd_settings_write(f, *settings) : ST_OK;
+    enum st_code code = settings != NULL ? st_shared_settings_write(f, *settings) : ST_OK;
     if (code == ST_OK)
         code = fence_locked(f);
     st_log_unlock(&f->log);
     return code != ST_OK || st_log_renew(&f->log, "upgrade") == ST_OK ? code : st_file_log_fault(f);
 }
 
+static enum st_code choose_git(struct st_file *f, const struct st_shared_settings *settings)
+{
+    enum st_code code = st_git_engine_open(f, settings);
+    if (code != ST_OK)
+        return code;
+
+    f->chosen_epoch = f->log.identity.epoch;
+    f->order.engine = &f->git->engine;
+    if (f->etcd != NULL)
+        f->etcd->settings.cluster = 0;
+    return ST_OK;
+}
+
 static enum st_code choose(struct st_file *f)
 {
-    struct st_etcd_settings settings;
+    struct st_shared_settings settings;
     struct st_tail tail;
     if (f->chosen_epoch != 0 && st_log_tail(&f->log, &tail) != ST_OK) /* learns the new epoch */
         return st_file_log_fault(f);
-    enum st_code code = st_etcd_settings_read(f->log.env, f->state_dir, &settings, &f->order.fault);
+    enum st_code code =
+        st_shared_settings_read(f->log.env, f->state_dir, &settings, &f->order.fault);
     bool cluster = settings.cluster != 0;
     if (code == ST_OK && cluster != f->log.identity.raised_format && !f->log.read_only) {
         code = st_engine_fence(f, NULL);
         return code == ST_OK ? choose(f) : code;
     }
+    if (code == ST_OK && settings.remote[0] != '\0')
+        return choose_git(f, &settings);
     if (code == ST_OK && cluster)
         code = st_etcd_open(f);
     if (code != ST_OK)
@@ -121,8 +139,8 @@ static enum st_code choose(struct st_file *f)
     f->order.engine = cluster ? &f->etcd->engine : &st_file_engine;
     if (f->etcd != NULL) {
         f->etcd->settings = settings;
-        f->etcd->machine = st_etcd_machine_number(f, &settings);
-        f->etcd->copied = cluster && st_etcd_settings_copied(f, &settings);
+        f->etcd->machine = st_shared_machine_number(f, &settings);
+        f->etcd->copied = cluster && st_shared_settings_copied(f, &settings);
     }
     return ST_OK;
 }
@@ -142,7 +160,7 @@ enum st_code st_engine_follow(struct st_file *f)
                (page != NULL && st_shared_load(&page->epoch) != f->chosen_epoch) ||
                (e != NULL && e->settings.cluster != 0 && e->settings.phase != ST_PHASE_IN);
     enum st_code code = due ? choose(f) : ST_OK;
-    if (code == ST_OK && f->order.engine->cluster != NULL)
+    if (code == ST_OK && f->etcd != NULL && f->order.engine == &f->etcd->engine)
         st_etcd_queue_map(f->etcd);
     return code;
 }

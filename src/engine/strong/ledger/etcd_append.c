@@ -153,7 +153,7 @@ static enum st_code finish(struct st_etcd *e, const struct st_etcd_request *r, e
 static enum st_code entry_check(struct st_etcd *e, const struct st_entry *entry)
 {
     st_buf_reset(&e->line);
-    st_etcd_entry_add(&e->line, 0, entry);
+    st_entry_line_add(&e->line, 0, entry);
     if (e->line.failed)
         return st_fail(e->fault, ST_NO_MEMORY, "out of memory; nothing was recorded");
     if (e->line.n > ST_LINE_SIZE_MAX - RECORD_OVERHEAD)

@@ -66,7 +66,7 @@ static enum st_code archive_put(struct archiving *a, uint64_t number)
 static enum st_code put_rows(void *arg, const struct st_entry *rows)
 {
     struct archiving *a = arg;
-    st_etcd_entry_add(&a->e->value, 0, rows);
+    st_entry_line_add(&a->e->value, 0, rows);
     return archive_put(a, a->base_number++);
 }
 
@@ -95,7 +95,7 @@ static enum st_code edition_choose(struct archiving *a, uint64_t new_edition, bo
 static enum st_code add_entry(void *arg, uint64_t position, const struct st_entry *entry)
 {
     struct archiving *a = arg;
-    st_etcd_entry_add(&a->e->value, 0, entry);
+    st_entry_line_add(&a->e->value, 0, entry);
     st_chain_step(&a->done, entry);
     bool enough = position == a->floor.at.chain.position || a->e->value.n >= ST_ETCD_VALUE_SIZE;
     return enough ? ST_SCAN_STOP : ST_OK;
@@ -107,7 +107,7 @@ static enum st_code entries_put(struct archiving *a)
     struct st_ledger *ledger = st_etcd_ledger(e);
     uint64_t after = a->done.position;
     st_buf_reset(&e->value);
-    st_etcd_numbers_add(&e->value, &a->done, sizeof a->done);
+    st_hex_numbers_add(&e->value, &a->done, sizeof a->done);
     enum st_code code = st_ledger_peek(ledger);
     if (code == ST_OK)
         code = st_ledger_end_with(ledger, st_chain_each(ledger, after, add_entry, a));
@@ -131,7 +131,7 @@ static enum st_code floor_put(struct archiving *a, bool opens)
 {
     struct st_etcd *e = a->e;
     st_buf_reset(&e->value);
-    st_etcd_numbers_add(&e->value, &a->floor, sizeof a->floor);
+    st_hex_numbers_add(&e->value, &a->floor, sizeof a->floor);
     if (!opens)
         st_buf_add_str(&e->value, st_buf_str(&e->tickets));
     struct st_buf *b = put_begin(a, st_etcd_key(e->settings.cluster, "floor").text, &e->value);
@@ -214,11 +214,11 @@ static enum st_code base_pass(void *arg, st_entry_visit *add, void *add_arg)
         return ST_EXISTS;
     for (uint64_t number = BASE_NUMBER; code == ST_OK && !s->passed; number++) {
         struct st_str text = {0};
-        struct st_etcd_line rows;
+        struct st_entry_line rows;
         code = archive_get(s->e, s->floor->edition, number, s->revision, &text);
         s->passed = text.n == 0;
         if (code == ST_OK && !s->passed)
-            code = st_etcd_entry_take(&text, &rows) ? add(add_arg, &rows.entry)
+            code = st_entry_line_take(&text, &rows) ? add(add_arg, &rows.entry)
                                                     : st_etcd_garbled(s->e);
     }
     return code;
@@ -250,7 +250,7 @@ enum st_code st_etcd_archives_receive(struct st_etcd *e, const struct st_etcd_fl
         struct st_str lines = {0};
         code = archive_get(e, floor->edition, before + 1, revision, &lines);
         if (code == ST_OK &&
-            (!st_etcd_numbers_take(&lines, chain, sizeof *chain) || chain->position > before))
+            (!st_hex_numbers_take(&lines, chain, sizeof *chain) || chain->position > before))
             code = st_etcd_garbled(e);
         if (code == ST_OK)
             code = st_etcd_arrival_begin(e, in);

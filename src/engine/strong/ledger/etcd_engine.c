@@ -48,7 +48,7 @@ static enum st_code etcd_decides(struct st_order *o)
 {
     struct st_etcd *e = etcd_of(o);
     enum st_code code = st_etcd_usable(e);
-    if (o->engine->cluster == NULL)
+    if (o->engine != &e->engine)
         return o->engine->decides(o);
     /* A stopped ledger may have been recovered: only a request can tell. */
     struct st_etcd_guard guard = st_etcd_cursor(e).guard;
@@ -71,22 +71,6 @@ static enum st_code etcd_wait(struct st_order *o, struct st_mark mark)
     return etcd_of(o)->moves ? st_file_engine.wait(o, mark) : ST_OK;
 }
 
-struct answer {
-    struct st_ledger_result *results;
-    size_t count;
-    uint64_t position;
-};
-
-static enum st_code copy_results(void *arg, uint64_t position, const struct st_entry *entry)
-{
-    struct answer *a = arg;
-    if (position == a->position && entry->results != NULL && entry->count == a->count) {
-        memcpy(a->results, entry->results, a->count * sizeof *a->results);
-        a->count = 0;
-    }
-    return ST_SCAN_STOP;
-}
-
 static enum st_code etcd_answer(struct st_order *o, struct st_mark mark,
                                 struct st_ledger_result *results, size_t count)
 {
@@ -99,13 +83,7 @@ static enum st_code etcd_answer(struct st_order *o, struct st_mark mark,
     if (mark.epoch != 0)
         return st_file_engine.answer(o, mark, results, count);
     /* The entry came in an archive, or its receiver died before it could pass on the mark. */
-    struct st_ledger *ledger = st_etcd_ledger(etcd_of(o));
-    struct answer a = {results, count, mark.number};
-    enum st_code code = st_ledger_peek(ledger);
-    if (code != ST_OK)
-        return code;
-    code = st_chain_each(ledger, mark.number - 1, copy_results, &a);
-    return st_ledger_end_with(ledger, code == ST_OK && a.count != 0 ? ST_DAMAGED : code);
+    return st_chain_results(st_etcd_ledger(etcd_of(o)), mark.number, results, count);
 }
 
 /* --- struct st_cluster_engine ----------------------------------------------------------------- */

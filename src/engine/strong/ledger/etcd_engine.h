@@ -15,6 +15,7 @@
 #include "engine/strong/ledger/file_engine.h"
 #include "engine/strong/ledger/ledger_internal.h"
 #include "engine/strong/ledger/rewrite.h"
+#include "engine/strong/ledger/shared_settings.h"
 
 /* etcd reads the whole segment for each request, so a segment ends at either limit. */
 #define ST_ETCD_SEGMENT_BATCHES 64
@@ -119,15 +120,6 @@ struct st_etcd_queue {
     uint64_t ripening_ms;
 };
 
-/* The file cluster/ledger. */
-enum { ST_PHASE_MOVING, ST_PHASE_JOINING, ST_PHASE_IN };
-struct st_etcd_settings {
-    uint64_t cluster; /* 0: none */
-    uint64_t replica, phase;
-    uint64_t salt;        /* random; tells apart machines that were made from one disk image */
-    uint64_t path, inode; /* of the directory; a copy differs in both */
-};
-
 enum st_etcd_wait {
     ST_ETCD_WAIT_BRIEF,
     ST_ETCD_WAIT_USUAL,   /* brief if the machine is cut off */
@@ -138,7 +130,7 @@ struct st_etcd {
     struct st_order_engine engine; /* the file engine's, with some functions replaced */
     struct st_file *file;
     struct st_fault *fault;
-    struct st_etcd_settings settings;
+    struct st_shared_settings settings;
     uint64_t machine;
     bool copied;    /* this directory is a copy of a machine's */
     bool moves;     /* this handle moves the ledger, and appends to the copy alone */
@@ -168,17 +160,6 @@ static inline struct st_ledger *st_etcd_ledger(const struct st_etcd *e)
 {
     return e->file->order.machine.ctx;
 }
-
-/* --- etcd_settings.c -------------------------------------------------------------------------- */
-
-/* Without the file, out->cluster is 0. */
-enum st_code st_etcd_settings_read(const struct st_env *env, const char *state_dir,
-                                   struct st_etcd_settings *out, struct st_fault *fault);
-/* Needs the append lock. Cluster 0 removes the file. */
-enum st_code st_etcd_settings_write(struct st_file *f, struct st_etcd_settings settings);
-/* Its high half is that of the replica id, so that messages can name the machine. */
-uint64_t st_etcd_machine_number(const struct st_file *f, const struct st_etcd_settings *settings);
-bool st_etcd_settings_copied(const struct st_file *f, const struct st_etcd_settings *settings);
 
 /* --- etcd_queue.c ----------------------------------------------------------------------------- */
 

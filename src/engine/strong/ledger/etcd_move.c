@@ -10,8 +10,9 @@
 
 #include "engine/store/archive/gzip.h"
 #include "engine/strong/ledger/etcd_engine.h"
+#include "engine/strong/ledger/git_engine.h"
 
-static enum st_code settle(struct st_file *f, struct st_etcd_settings settings, uint64_t phase)
+static enum st_code settle(struct st_file *f, struct st_shared_settings settings, uint64_t phase)
 {
     settings.phase = phase;
     enum st_code code = st_engine_fence(f, &settings);
@@ -55,7 +56,7 @@ static enum st_code publish(struct st_etcd *e, const char *person, const char *r
     return code == ST_OK ? st_etcd_archive(e, start, false) : code;
 }
 
-static enum st_code enter(struct st_etcd *e, struct st_etcd_settings settings, const char *person,
+static enum st_code enter(struct st_etcd *e, struct st_shared_settings settings, const char *person,
                           const char *reason, uint64_t generation)
 {
     struct st_order *o = &e->file->order;
@@ -81,7 +82,7 @@ enum st_code st_ledger_move_in(struct st_ledger *s, uint64_t cluster, uint64_t r
     uint64_t revision;
     enum st_code code = st_engine_follow(f);
     if (code == ST_OK)
-        code = st_etcd_open(f);
+        code = st_ledger_remote(s) != NULL ? st_ledger_refuse_move(s) : st_etcd_open(f);
     if (code != ST_OK)
         return code;
     struct st_etcd *e = f->etcd;
@@ -96,13 +97,13 @@ enum st_code st_ledger_move_in(struct st_ledger *s, uint64_t cluster, uint64_t r
     code = st_gzip_check(&f->log) == ST_OK ? st_etcd_barrier(e, &revision) : st_file_log_fault(f);
     if (code == ST_OK && e->settings.cluster == 0)
         code = st_ledger_seal(s, place, person, "a cluster begins");
-    struct st_etcd_settings settings = {.cluster = cluster, .replica = replica};
+    struct st_shared_settings settings = {.cluster = cluster, .replica = replica};
     return code == ST_OK ? enter(e, settings, person, NULL, 0) : code;
 }
 
 enum st_code st_ledger_attach(struct st_ledger *s, uint64_t cluster, uint64_t replica)
 {
-    struct st_etcd_settings settings = {.cluster = cluster, .replica = replica};
+    struct st_shared_settings settings = {.cluster = cluster, .replica = replica};
     s->env->random(s->env->ctx, &settings.salt, sizeof settings.salt);
     return settle(st_file_of(s->order), settings, ST_PHASE_JOINING);
 }
@@ -113,7 +114,7 @@ enum st_code st_ledger_detach(struct st_ledger *s)
     enum st_code code = st_engine_follow(f);
     if (code != ST_OK || s->order->engine->cluster == NULL)
         return code;
-    return settle(f, (struct st_etcd_settings){0}, ST_PHASE_IN);
+    return settle(f, (struct st_shared_settings){0}, ST_PHASE_IN);
 }
 
 static enum st_code seal_for_here(struct st_ledger *s, const char *person)
@@ -121,8 +122,10 @@ static enum st_code seal_for_here(struct st_ledger *s, const char *person)
     struct st_ledger_head head;
     char place[ST_PLACE_SIZE];
     st_role_place(s->order, place);
+    const char *reason =
+        st_ledger_remote(s) != NULL ? "the ledger leaves the Git remote" : "the cluster ends";
     enum st_code code =
-        order_move(s, (struct st_command){.kind = ST_CMD_SEAL}, place, person, "the cluster ends");
+        order_move(s, (struct st_command){.kind = ST_CMD_SEAL}, place, person, reason);
     struct st_fault why = *s->fault;
     /* An earlier call may have ordered the seal. */
     if (st_ledger_head(s, &head) == ST_OK && head.sealed && strcmp(head.successor, place) == 0)
@@ -147,6 +150,9 @@ enum st_code st_ledger_move_out(struct st_ledger *s, const char *person)
 
 enum st_code st_ledger_stop(struct st_ledger *s)
 {
+    if (st_ledger_remote(s) != NULL)
+        return st_git_stop(st_file_of(s->order)->git);
+
     struct st_etcd *e = NULL;
     enum st_code code = st_etcd_serve(s, &e);
     return code == ST_OK ? st_etcd_turn(e, (struct st_etcd_guard){.state = ST_GUARD_STOPPED})

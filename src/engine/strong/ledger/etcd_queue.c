@@ -88,9 +88,9 @@ bool st_etcd_queue_writable(const struct st_etcd *e)
 static bool has_moved(struct st_etcd *e)
 {
     struct st_file *f = e->file;
-    struct st_etcd_settings now;
+    struct st_shared_settings now;
     return f->log.identity.epoch != f->chosen_epoch &&
-           (st_etcd_settings_read(f->log.env, f->state_dir, &now, e->fault) != ST_OK ||
+           (st_shared_settings_read(f->log.env, f->state_dir, &now, e->fault) != ST_OK ||
             now.cluster != e->settings.cluster || now.phase == ST_PHASE_MOVING);
 }
 

@@ -32,11 +32,6 @@ enum st_code st_etcd_guard_check(struct st_etcd *e, struct st_etcd_guard guard)
 
 /* --- arrival ---------------------------------------------------------------------------------- */
 
-static bool chain_equal(const struct st_chain *a, const struct st_chain *b)
-{
-    return memcmp(a, b, sizeof *a) == 0;
-}
-
 static uint64_t tail_checksum(struct st_etcd *e)
 {
     struct st_tail tail;
@@ -84,12 +79,12 @@ static bool is_at_end(struct st_etcd_arrival *in)
 {
     if (in->cursor.chain.position < in->copy.position)
         return false;
-    in->forked = in->forked || !chain_equal(&in->cursor.chain, &in->copy);
+    in->forked = in->forked || !st_chain_equal(&in->cursor.chain, &in->copy);
     return !in->forked;
 }
 
 static enum st_code take_entry(struct st_etcd *e, struct st_etcd_arrival *in,
-                               const struct st_etcd_line *line)
+                               const struct st_entry_line *line)
 {
     bool is_new = is_at_end(in);
     st_chain_step(&in->cursor.chain, &line->entry);
@@ -110,8 +105,8 @@ enum st_code st_etcd_arrival_lines(struct st_etcd *e, struct st_etcd_arrival *in
 {
     enum st_code code = ST_OK;
     while (code == ST_OK && lines.n > 0 && in->cursor.chain.position < last_position) {
-        struct st_etcd_line line;
-        code = st_etcd_entry_take(&lines, &line) ? take_entry(e, in, &line) : st_etcd_garbled(e);
+        struct st_entry_line line;
+        code = st_entry_line_take(&lines, &line) ? take_entry(e, in, &line) : st_etcd_garbled(e);
     }
     (void)is_at_end(in);
     return code;
@@ -132,7 +127,7 @@ static enum st_code take_pair(struct st_etcd *e, struct st_etcd_arrival *in, str
     if (name == 0) {
         c->start = (struct st_etcd_boundary){segment, c->chain};
         c->batches = c->size = 0;
-        bool valid = st_etcd_numbers_take(&p.value, &c->guard, sizeof c->guard);
+        bool valid = st_hex_numbers_take(&p.value, &c->guard, sizeof c->guard);
         return valid ? ST_OK : st_etcd_garbled(e);
     }
     c->batches++;

@@ -131,7 +131,7 @@ enum st_code st_etcd_floor_read(struct st_etcd *e, struct st_etcd_floor *out, ui
     if (code != ST_OK || reply->count == 0)
         return code;
     *changed = reply->pairs[0].revision;
-    if (!st_etcd_numbers_take(&reply->pairs[0].value, out, sizeof *out))
+    if (!st_hex_numbers_take(&reply->pairs[0].value, out, sizeof *out))
         return st_etcd_garbled(e);
     st_buf_add_str(&e->tickets, reply->pairs[0].value);
     if (e->tickets.failed)
@@ -152,7 +152,7 @@ void st_etcd_add_fence(struct st_etcd *e, const struct st_etcd_cursor *c)
 void st_etcd_add_guard(struct st_etcd *e, uint64_t segment, struct st_etcd_guard guard)
 {
     ST_AUTO(st_buf_release) struct st_buf value = {.alloc = e->file->log.alloc};
-    st_etcd_numbers_add(&value, &guard, sizeof guard);
+    st_hex_numbers_add(&value, &guard, sizeof guard);
     st_http_add(&e->client.body, "{'request_put':{'key':%k,'value':%v}}",
                 st_etcd_key_of(e->settings.cluster, 'e', segment, 0).text, st_buf_str(&value));
     e->client.body.failed |= value.failed;

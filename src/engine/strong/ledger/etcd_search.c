@@ -60,11 +60,11 @@ static enum st_code found(struct st_etcd *e, struct search *s)
     enum st_code code = st_etcd_lock(e);
     if (code != ST_OK)
         return code;
-    struct st_etcd_settings settings;
-    code = st_etcd_settings_read(e->file->log.env, e->file->state_dir, &settings, e->fault);
+    struct st_shared_settings settings;
+    code = st_shared_settings_read(e->file->log.env, e->file->state_dir, &settings, e->fault);
     if (code == ST_OK && settings.phase == ST_PHASE_JOINING) {
         e->settings.phase = settings.phase = ST_PHASE_IN;
-        code = st_etcd_settings_write(e->file, settings);
+        code = st_shared_settings_write(e->file, settings);
     }
     /* Another process may have found the place meanwhile, and lost it again. */
     if (code == ST_OK && st_etcd_cursor(e).search == 0 && e->queue->changes == s->changes) {

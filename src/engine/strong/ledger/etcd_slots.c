@@ -43,7 +43,7 @@ void st_slot_take(struct st_etcd *e, struct st_etcd_request *r)
         .clock = env->clock_id(env->ctx), .until_ms = e->until_ms, .count = r->entry->count};
     st_shared_store(&slot->ticket, r->ticket);
     st_buf_reset(&e->line);
-    st_etcd_entry_add(&e->line, r->ticket, r->entry);
+    st_entry_line_add(&e->line, r->ticket, r->entry);
 }
 
 void st_slot_offer(struct st_etcd *e, struct st_etcd_request *r, struct st_etcd_slot *slot)

@@ -15,10 +15,10 @@ static bool batch_tickets_add(struct st_etcd_pair pair, uint64_t end, struct st_
     if (!st_etcd_key_numbers(pair.key, &segment, &name))
         return false;
     while (name != 0 && segment < end && pair.value.n > 0) {
-        struct st_etcd_line line;
-        if (!st_etcd_entry_take(&pair.value, &line))
+        struct st_entry_line line;
+        if (!st_entry_line_take(&pair.value, &line))
             return false;
-        st_etcd_numbers_add(tickets, &line.ticket, sizeof line.ticket);
+        st_hex_numbers_add(tickets, &line.ticket, sizeof line.ticket);
     }
     return true;
 }
@@ -61,7 +61,7 @@ void st_etcd_tickets_settle(struct st_etcd *e, const struct st_etcd_floor *floor
     struct st_str tickets = st_buf_str(&e->tickets);
     uint64_t before = floor->at.chain.position - tickets.n / ST_ETCD_NUMBER_SIZE, ticket;
     struct st_mark mark = {0, before};
-    while (st_etcd_numbers_take(&tickets, &ticket, sizeof ticket)) {
+    while (st_hex_numbers_take(&tickets, &ticket, sizeof ticket)) {
         mark.number++;
         st_etcd_slot_ordered(e, ticket, mark);
     }

@@ -2,6 +2,7 @@
 #include "engine/strong/ledger/etcd_cluster.h"
 
 #include "engine/strong/ledger/etcd_engine.h"
+#include "engine/strong/ledger/git_engine.h"
 
 #include <stdlib.h>
 
@@ -29,7 +30,7 @@ enum st_code st_etcd_serve(struct st_ledger *s, struct st_etcd **out)
     enum st_code code = st_engine_follow(st_file_of(s->order));
     if (code != ST_OK)
         return code;
-    if (s->order->engine->cluster == NULL)
+    if (s->order->engine->cluster == NULL || st_ledger_remote(s) != NULL)
         return st_fail(s->fault, ST_NOT_FOUND, "this copy of the workspace is in no cluster");
     *out = st_file_of(s->order)->etcd;
     st_etcd_allow(*out, ST_ETCD_WAIT_PATIENT);
@@ -136,7 +137,7 @@ static enum st_code machines_each(struct st_etcd *e, machine_visit *visit, void 
     for (size_t i = 0; code == ST_OK && i < e->client.reply.count; i++) {
         struct st_str value = e->client.reply.pairs[i].value;
         struct machine_report m;
-        code = st_etcd_numbers_take(&value, &m, sizeof m) ? visit(arg, &m) : st_etcd_garbled(e);
+        code = st_hex_numbers_take(&value, &m, sizeof m) ? visit(arg, &m) : st_etcd_garbled(e);
     }
     return code;
 }
@@ -234,7 +235,7 @@ static enum st_code report_put(struct st_etcd *e, const struct machine_report *s
         st_etcd_post(c, "/v3/lease/grant", ST_ETCD_LEADER, e->until_ms);
     }
     st_buf_reset(&e->value);
-    st_etcd_numbers_add(&e->value, self, sizeof *self);
+    st_hex_numbers_add(&e->value, self, sizeof *self);
     st_buf_add_text(&e->value, note);
     st_http_add(st_etcd_body(c), "{'key':%k,'value':%v,'lease':%u}",
                 st_etcd_machine_key(e->settings.cluster, self->machine).text, st_buf_str(&e->value),
@@ -366,6 +367,8 @@ enum st_code st_ledger_republish(struct st_ledger *s)
     struct st_etcd *e = NULL;
     if (s->order->engine->cluster == NULL)
         return ST_OK;
+    if (st_ledger_remote(s) != NULL)
+        return st_git_republish(st_file_of(s->order)->git);
     enum st_code code = st_etcd_serve(s, &e);
     if (code != ST_OK)
         return code;

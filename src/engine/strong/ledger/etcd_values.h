@@ -10,14 +10,13 @@
  *                                 to <position>
  *   m/<machine>                   machine, level, generation, position, head, wall clock, a note
  *
- * Each number has 16 hex digits; in a value, a space follows it. An entry is its ticket, its
- * incarnation, its agent, and a tab before each command. The high half of a segment's number is the
+ * entry_lines.h has the format of numbers and entries. The high half of a segment's number is the
  * generation, so no generation uses the keys of another.
  */
 #ifndef ST_ETCD_VALUES_H
 #define ST_ETCD_VALUES_H
 
-#include "engine/strong/ledger/engine.h"
+#include "engine/strong/ledger/entry_lines.h"
 
 #define ST_SEGMENT_GENERATION_SHIFT 32
 #define ST_ETCD_NUMBER_SIZE         17 /* in a value */
@@ -36,18 +35,5 @@ struct st_etcd_key st_etcd_key_of(uint64_t cluster, char kind, uint64_t first, u
 struct st_etcd_key st_etcd_machine_key(uint64_t cluster, uint64_t machine);
 /* The number that ends a key, and unless `first` is NULL the one before it. */
 bool st_etcd_key_numbers(struct st_str key, uint64_t *first, uint64_t *second);
-
-/* `numbers` is a struct of `size` bytes that has only uint64_t in it. */
-void st_etcd_numbers_add(struct st_buf *out, const void *numbers, size_t size);
-bool st_etcd_numbers_take(struct st_str *s, void *numbers, size_t size);
-
-void st_etcd_entry_add(struct st_buf *out, uint64_t ticket, const struct st_entry *e);
-
-struct st_etcd_line {
-    uint64_t ticket; /* tells the sender's machine which process waits for it; 0 in archives */
-    struct st_entry entry;
-    struct st_str commands[ST_ENTRY_COMMANDS_MAX];
-};
-bool st_etcd_entry_take(struct st_str *lines, struct st_etcd_line *out);
 
 #endif

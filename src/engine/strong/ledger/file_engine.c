@@ -3,6 +3,7 @@
 
 #include "engine/strong/ledger/etcd_engine.h"
 #include "engine/strong/ledger/file_engine_replace.h"
+#include "engine/strong/ledger/git_engine.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -352,6 +353,7 @@ static void file_close(struct st_order *o)
 {
     struct st_file *f = st_file_of(o);
     st_etcd_close(f->etcd);
+    st_git_engine_close(f->git);
     st_index_close(f->index);
     st_log_close(&f->log);
     free(f);

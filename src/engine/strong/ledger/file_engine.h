@@ -20,9 +20,14 @@ struct st_file {
     struct st_log log;
     struct st_index *index;
     char state_dir[ST_PATH_SIZE];
-    struct st_etcd *etcd;    /* NULL until the ledger is in a cluster (etcd_engine.h) */
-    uint64_t chosen_epoch;   /* the epoch of the log in which order.engine was chosen */
-    struct st_mark answered; /* the last entry that answer() found on disk */
+    struct st_etcd *etcd;      /* NULL until the ledger is in a cluster (etcd_engine.h) */
+    struct st_git_engine *git; /* NULL until it is on a Git remote (git_engine.h) */
+    uint64_t chosen_epoch;     /* the epoch of the log in which order.engine was chosen */
+    struct st_mark answered;   /* the last entry that answer() found on disk */
+    /* From st_ledger_set_host(). */
+    const struct st_git_host *host;
+    void *host_arg;
+    struct st_log *records;
 };
 
 extern const struct st_order_engine st_file_engine;
@@ -71,10 +76,10 @@ enum st_code st_file_moved(struct st_file *f);
 
 /* Changes the handle's engine if the ledger has moved into a cluster or out of it. Not in a read. */
 enum st_code st_engine_follow(struct st_file *f);
-struct st_etcd_settings;
+struct st_shared_settings;
 /* Stores the settings, unless they are NULL, and makes all handles choose again. In a cluster, it also
  * shuts out the file engine of any release. */
-enum st_code st_engine_fence(struct st_file *f, const struct st_etcd_settings *settings);
+enum st_code st_engine_fence(struct st_file *f, const struct st_shared_settings *settings);
 
 /* --- file_engine_role.c ----------------------------------------------------------------------- */
 

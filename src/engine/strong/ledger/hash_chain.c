@@ -169,7 +169,7 @@ void st_chain_step(struct st_chain *c, const struct st_entry *e)
     c->position++;
 }
 
-static bool has_command(const struct st_entry *e, const char *opening)
+bool st_entry_has_command(const struct st_entry *e, const char *opening)
 {
     for (size_t i = 0; i < e->count; i++) {
         struct st_str command = st_entry_command(e, i);
@@ -191,7 +191,7 @@ enum st_code st_chain_add(struct st_ledger *s, struct st_chain *c, const struct 
     enum st_code code = st_chain_base(s, &base);
     if (code == ST_OK)
         code = kv->put(kv->ctx, HEAD_KEY, chain_encode(*c, v));
-    if (code == ST_OK && (c->position == 1 || has_command(e, "{\"op\":\"generation\"")))
+    if (code == ST_OK && (c->position == 1 || st_entry_has_command(e, "{\"op\":\"generation\"")))
         code = kv->put(kv->ctx, (struct st_str){milestone, sizeof milestone}, chain_encode(*c, v));
     if (code == ST_OK &&
         (seals || goes_on || c->position % ST_CHAIN_STEP == 1 || c->position == base.position + 1))
@@ -222,7 +222,7 @@ static enum st_code walk_entry(void *arg, const struct st_entry *e)
     enum st_code code = ST_OK;
     if (w->at.position > w->after && w->visit != NULL)
         code = w->visit(w->arg, w->at.position, e);
-    if (code == ST_OK && has_command(e, "{\"op\":\"seal\"") &&
+    if (code == ST_OK && st_entry_has_command(e, "{\"op\":\"seal\"") &&
         step_get(w->s, w->at.position, &step) == ST_OK)
         w->sealed = step.seals;
     if (code == ST_SCAN_STOP)
@@ -284,4 +284,31 @@ enum st_code st_chain_each(struct st_ledger *s, uint64_t after,
         return code;
     struct walk w = {.s = s, .after = after, .end = last.position, .visit = visit, .arg = arg};
     return walk(&w);
+}
+
+struct answer {
+    struct st_ledger_result *results;
+    size_t count;
+    uint64_t position;
+};
+
+static enum st_code copy_results(void *arg, uint64_t position, const struct st_entry *entry)
+{
+    struct answer *a = arg;
+    if (position == a->position && entry->results != NULL && entry->count == a->count) {
+        memcpy(a->results, entry->results, a->count * sizeof *a->results);
+        a->count = 0;
+    }
+    return ST_SCAN_STOP;
+}
+
+enum st_code st_chain_results(struct st_ledger *s, uint64_t position,
+                              struct st_ledger_result *results, size_t count)
+{
+    struct answer a = {results, count, position};
+    enum st_code code = st_ledger_peek(s);
+    if (code != ST_OK)
+        return code;
+    code = st_chain_each(s, position - 1, copy_results, &a);
+    return st_ledger_end_with(s, code == ST_OK && a.count != 0 ? ST_DAMAGED : code);
 }

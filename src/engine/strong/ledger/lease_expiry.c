@@ -270,6 +270,10 @@ struct st_term_now st_ledger_term(struct st_ledger *s, const struct st_term *ter
         return (struct st_term_now){d, ST_TERM_NONE, 0};
     if (end.clock != now.clock)
         return (struct st_term_now){d, ST_TERM_OTHER_CLOCK, d.term_ns / ST_NS_PER_MS};
+    /* Another machine may have renewed its lease since this one last heard of it. */
+    bool is_foreign = term->on[0].clock != now.clock;
+    if (now.ns >= end.ns && is_foreign && st_ledger_heard_ns(s) < end.ns)
+        return (struct st_term_now){d, ST_TERM_AHEAD, 0};
     if (now.ns >= end.ns)
         return (struct st_term_now){d, ST_TERM_PASSED, 0};
     return (struct st_term_now){d, ST_TERM_AHEAD, (end.ns - now.ns) / ST_NS_PER_MS};

@@ -238,8 +238,8 @@ enum st_code st_ledger_decides(struct st_ledger *s)
     return s->fault->code;
 }
 
-static enum st_code encode(struct st_ledger *s, struct st_command *commands, size_t count,
-                           struct st_str raw[ST_ENTRY_COMMANDS_MAX])
+enum st_code st_ledger_encode(struct st_ledger *s, struct st_command *commands, size_t count,
+                              struct st_str raw[ST_ENTRY_COMMANDS_MAX])
 {
     /* Stamp the time where the command enters the ledger: this time decides validity. */
     uint64_t now = s->order->engine->wall_ms(s->order);
@@ -264,7 +264,7 @@ static enum st_code order(struct st_ledger *s, struct st_entry e, struct st_comm
     struct st_str raw[ST_ENTRY_COMMANDS_MAX];
     struct st_mark mark;
     ST_ASSERT(count > 0 && count <= ST_ENTRY_COMMANDS_MAX);
-    enum st_code code = encode(s, commands, count, raw);
+    enum st_code code = st_ledger_encode(s, commands, count, raw);
     if (code != ST_OK)
         return code;
     e.commands = raw;
@@ -359,6 +359,8 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
         return code;
     memcpy(all + due, commands, count * sizeof *commands);
     struct st_entry e = {.agent = agent, .incarnation = incarnation};
+    if (commands[count - 1].kind == ST_CMD_LEASE_RENEW)
+        e.renews_ms = commands[count - 1].deadline.term_ns / ST_NS_PER_MS;
     code = st_ledger_order(s, e, all, due + count, verdicts);
     if (code != ST_OK)
         return code;

@@ -217,6 +217,8 @@ bool st_ledger_is_gone(struct st_ledger *s, uint64_t machine);
 uint64_t st_ledger_machine_of(const struct st_ledger *s, uint64_t machine);
 /* Keeps equal paths of different machines apart. It is 0 for the founder, whose names stay. */
 uint64_t st_ledger_salt(struct st_ledger *s);
+/* Up to when on the boot clock the last read has the entries of other machines. */
+uint64_t st_ledger_heard_ns(struct st_ledger *s);
 /* Briefly tries to catch up with a cluster, unless the handle has just tried. ST_UNAVAILABLE: this
  * machine is cut off. Not within a read. */
 enum st_code st_ledger_reach(struct st_ledger *s);
@@ -224,6 +226,8 @@ enum st_code st_ledger_reach(struct st_ledger *s);
 enum st_code st_ledger_confirm(struct st_ledger *s);
 /* Sleeps until another read is worth while. */
 void st_ledger_pause(struct st_ledger *s);
+/* Two clocks within this distance of the median differ by a minute at most. */
+#define ST_CLOCK_ERROR_MS_MAX 30000
 /* ST_UNAVAILABLE if the wall clock is known to be far from those of the other machines. */
 enum st_code st_ledger_check_clock(struct st_ledger *s);
 

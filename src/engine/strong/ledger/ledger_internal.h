@@ -38,6 +38,9 @@ struct st_ledger {
 
 /* Ends a read. If it failed without a fault, sets one. */
 enum st_code st_ledger_end_with(struct st_ledger *s, enum st_code code);
+/* Stamps the commands with the time. Their texts are lent until the next call. */
+enum st_code st_ledger_encode(struct st_ledger *s, struct st_command *commands, size_t count,
+                              struct st_str raw[ST_ENTRY_COMMANDS_MAX]);
 /* Encodes and orders the commands as the entry `e`, and waits.
  * Does not check the role, and adds no expiries. */
 enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_command *commands,
@@ -45,6 +48,8 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_c
 /* If the ledger names another place, returns ST_UNAVAILABLE with a fault that names it. Else
  * ST_OK. */
 enum st_code st_ledger_elsewhere(struct st_ledger *s);
+/* For a shared ledger: returns ST_CONFLICT, and says how to move it out first. */
+enum st_code st_ledger_refuse_move(struct st_ledger *s);
 
 /* --- entry_tags.c ----------------------------------------------------------------------------- */
 
@@ -64,6 +69,10 @@ struct st_chain {
     uint64_t position;
     uint64_t head[2];
 };
+static inline bool st_chain_equal(const struct st_chain *a, const struct st_chain *b)
+{
+    return memcmp(a, b, sizeof *a) == 0;
+}
 void st_chain_text(const struct st_chain *c, char out[ST_HEAD_SIZE]); /* of its head */
 /* The last entry applied. */
 enum st_code st_chain_read(struct st_ledger *s, struct st_chain *out);
@@ -78,6 +87,10 @@ enum st_code st_chain_each(struct st_ledger *s, uint64_t after,
                            enum st_code (*visit)(void *arg, uint64_t position,
                                                  const struct st_entry *e),
                            void *arg);
+/* The results of the entry at a position. Not within a read. */
+enum st_code st_chain_results(struct st_ledger *s, uint64_t position,
+                              struct st_ledger_result *results, size_t count);
+bool st_entry_has_command(const struct st_entry *e, const char *opening);
 
 /* --- lease_expiry.c ------------------------------------------------------------------------------ */
 

@@ -13,8 +13,6 @@
 #define ASK_CUT_OFF_MS 2000
 /* The shortest pause of a waiting process. */
 #define PAUSE_MS 10
-/* Two clocks within this distance of the median differ by a minute at most. */
-#define CLOCK_ERROR_MS_MAX 30000
 
 static const struct st_cluster_engine *cluster_of(const struct st_ledger *s)
 {
@@ -55,6 +53,12 @@ uint64_t st_ledger_salt(struct st_ledger *s)
 
 /* --- catching up ------------------------------------------------------------------------------ */
 
+uint64_t st_ledger_heard_ns(struct st_ledger *s)
+{
+    bool may_lag = st_ledger_is_shared(s) && cluster_of(s)->heard_ns != NULL;
+    return may_lag ? cluster_of(s)->heard_ns(s->order) : st_ledger_deadline(s, 0).ns;
+}
+
 void st_machine_answered(struct st_ledger *s, bool answered)
 {
     s->cut_off = !answered;
@@ -76,6 +80,10 @@ enum st_code st_ledger_reach(struct st_ledger *s)
         (void)catch_up(s, ST_CATCH_UP_BRIEFLY);
     if (!s->cut_off)
         return ST_OK;
+    if (cluster_of(s)->heard_ns != NULL) {
+        st_fail(s->fault, ST_UNAVAILABLE, "the remote may have newer entries of the ledger");
+        return st_hint(s->fault, "`strata sync` fetches them");
+    }
     st_fail(s->fault, ST_UNAVAILABLE, "the cluster does not answer this machine");
     return st_hint(s->fault, "try again later; `strata cluster status` shows why");
 }
@@ -98,7 +106,7 @@ struct st_command st_machine_origin(struct st_ledger *s)
 {
     int64_t ms = 0;
     bool known = cluster_of(s)->clock_error(s->order, &ms);
-    bool right = ms >= -CLOCK_ERROR_MS_MAX && ms <= CLOCK_ERROR_MS_MAX;
+    bool right = ms >= -ST_CLOCK_ERROR_MS_MAX && ms <= ST_CLOCK_ERROR_MS_MAX;
     return (struct st_command){.kind = ST_CMD_ORIGIN,
                                .machine = this_machine(s),
                                .by_check = known && right,
@@ -111,7 +119,7 @@ enum st_code st_ledger_check_clock(struct st_ledger *s)
         return ST_OK;
     st_fail(s->fault, ST_UNAVAILABLE,
             "the clock of this machine is more than %d s from those of the others",
-            CLOCK_ERROR_MS_MAX / 1000);
+            ST_CLOCK_ERROR_MS_MAX / 1000);
     return st_hint(s->fault,
                    "it did not run; a person sets the clock, or run it on another machine");
 }

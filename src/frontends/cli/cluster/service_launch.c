@@ -3,6 +3,7 @@
 
 #include "actions/machine/service_unit.h"
 #include "actions/remote/remote_post.h"
+#include "api/internal/remote_ledger.h"
 #include "base/os/listener.h"
 #include "base/os/process.h"
 #include "frontends/cli/coordination/cli_ledger.h"
@@ -56,6 +57,10 @@ int cli_begin_cluster_change(struct cli *c)
     cli_refuse_agents(c);
     if (cli_open(c) != 0)
         return c->status;
+    if (st_remote_ledger_name(c->s) != NULL)
+        return cli_refuse(c, STRATA_CONFLICT,
+                          "first bring it to this replica: strata coordinator move --from-remote",
+                          "the ledger is on %s, not in a cluster", st_remote_ledger_name(c->s));
     struct st_pathname lock = st_path_in(strata_state_dir(c->s), "cluster.lock");
     if (st_file_lock(lock.text) < 0)
         c->status = cli_cannot_write(c, lock.text);

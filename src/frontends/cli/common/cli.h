@@ -192,6 +192,8 @@ void cli_name_check(struct cli *c, const char *what, const char *name);
 /* Opens the workspace into c->s, with the agent that --agent, STRATA_AGENT, the session or the
  * work tree's name gives, and records the edits in the files of the work tree. Keeps an open c->s. */
 int cli_open(struct cli *c);
+/* If the ledger is on a Git remote, fetches it. A failure is only a warning. */
+void cli_refresh_ledger(struct cli *c);
 /* Sets c->named_by. Sets c->agent too, unless the session gives the name. */
 int cli_find_agent(struct cli *c);
 /* strata_open() after cli_find_agent(). Joins the session. Returns a code, and reports no error. */

@@ -1,4 +1,4 @@
-/* sync_progress.h - shows at a terminal what a long sync or join is doing. */
+/* sync_progress.h - shows at a terminal what a long sync or join is doing, and asks before it. */
 #ifndef CLI_SYNC_PROGRESS_H
 #define CLI_SYNC_PROGRESS_H
 
@@ -13,5 +13,7 @@ struct sync_progress {
 struct sync_progress sync_progress_begin(const struct cli *c);
 /* Fits the `progress` of the library's options. */
 void sync_progress_show(void *progress, const char *step);
+/* False without a terminal. */
+bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger);
 
 #endif

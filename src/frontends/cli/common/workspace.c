@@ -1,6 +1,7 @@
 /* workspace.c - opening the workspace: the agent's name and the options. */
 #include "frontends/cli/common/remote_open.h"
 
+#include "api/internal/remote_ledger.h"
 #include "base/os/job_note.h"
 #include "runner/clients/client.h"
 
@@ -153,6 +154,12 @@ int cli_open(struct cli *c)
     update_files(c, STRATA_FILES_EDITS);
     c->files_scanned_ms = st_clock_ms(ST_CLOCK_AWAKE);
     return cli_has(c->command, CLI_AGENT) ? cli_need_agent(c) : 0;
+}
+
+void cli_refresh_ledger(struct cli *c)
+{
+    if (st_remote_ledger_refresh(c->s) != STRATA_OK)
+        cli_warn(c, "%s", strata_last_error(c->s)->message);
 }
 
 /* A scan costs a system call for each tracked file. A command that is over within this time, and has

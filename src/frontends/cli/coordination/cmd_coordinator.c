@@ -2,9 +2,18 @@
  * about the directories and the disk of this machine, so they are no actions. */
 #include "frontends/cli/coordination/cli_ledger.h"
 
+#include "api/internal/remote_ledger.h"
+#include "api/internal/service_ledger.h"
+#include "frontends/cli/common/sync_progress.h"
+
 static const struct cli_option opt_to = {"--to", 0, "DIR|PLACE", "the copy that will decide", 0};
 static const struct cli_option opt_accept = {
     "--accept", 0, NULL, "take over the ledger that was sealed for this copy", 0};
+static const struct cli_option opt_to_remote = {
+    "--to-remote", 0, "REMOTE", "keep the ledger on this Git remote, so that any clone can use it",
+    0};
+static const struct cli_option opt_from_remote = {
+    "--from-remote", 0, NULL, "bring the ledger back from the Git remote to this replica", 0};
 
 static int moved(struct cli *c, int code, const char *note)
 {
@@ -14,17 +23,75 @@ static int moved(struct cli *c, int code, const char *note)
     return 0;
 }
 
+static int ask_consent(void *progress, const strata_sync_offer *offer)
+{
+    (void)progress;
+    return sync_consent_ask(offer, true);
+}
+
+static int move_to_remote(struct cli *c, const char *person)
+{
+    bool is_forced = cli_given(c, &opt_force);
+    struct sync_progress progress = sync_progress_begin(c);
+    strata_sync_options sync = {.size = sizeof sync,
+                                .dir = c->dir,
+                                .remote = cli_value(c, &opt_to_remote),
+                                .agreed = cli_given(c, &opt_yes),
+                                .network_ms = c->wait_ms,
+                                .ask = ask_consent,
+                                .progress = sync_progress_show,
+                                .arg = &progress};
+    int code =
+        st_remote_ledger_move_in(c->s, sync, person, is_forced ? cli_value(c, &opt_reason) : NULL);
+    if (is_forced)
+        return moved(c, code,
+                     cli_format(c,
+                                "%s has this replica's ledger; unfinished operations and unknown "
+                                "keys are in doubt: see `strata pending`",
+                                sync.remote));
+    return moved(c, code,
+                 cli_format(c,
+                            "the ledger is on %s; a new clone joins with `strata init`, and an "
+                            "existing replica with `strata sync %s --ledger`",
+                            sync.remote, sync.remote));
+}
+
+/* An interrupted move may have left the remote already, and only has to accept. */
+static int move_from_remote(struct cli *c, const char *person)
+{
+    strata_coordinator ledger;
+    int code = strata_coordinator_get(c->s, &ledger);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+
+    bool has_left = !strata_ledger_is_shared(c->s) && strcmp(ledger.successor, ledger.place) == 0;
+    if (st_remote_ledger_name(c->s) == NULL && !has_left)
+        return cli_error(c, STRATA_CONFLICT, "`strata coordinator show` says where it is",
+                         "the ledger is not on a Git remote; nothing was changed");
+    return moved(c, st_cluster_move_out(c->s, person),
+                 "this replica is the coordinator now, and no other can claim; records travel with "
+                 "`strata sync` again");
+}
+
 static int cmd_coordinator_move(struct cli *c)
 {
     const char *person = cli_need_person(c, "coordinator show");
     const char *to = cli_value(c, &opt_to), *reason = cli_value(c, &opt_reason);
-    if (cli_given(c, &opt_to) + cli_given(c, &opt_accept) + cli_given(c, &opt_force) != 1)
+    bool forces_here = cli_given(c, &opt_force) && !cli_given(c, &opt_to_remote);
+    int ways = cli_given(c, &opt_to_remote) + cli_given(c, &opt_from_remote) +
+               cli_given(c, &opt_to) + cli_given(c, &opt_accept) + forces_here;
+    if (ways != 1)
         cli_usage(c, "give one of --to DIR (a reachable copy), --to PLACE (an unreachable copy), "
-                     "--accept (on that copy), --force (the deciding copy is lost for good)");
-    if (!cli_given(c, &opt_accept))
+                     "--accept (on that copy), --force (the deciding copy is lost for good), "
+                     "--to-remote REMOTE (all clones), --from-remote (back to this one)");
+    if (cli_given(c, &opt_to) || cli_given(c, &opt_force))
         cli_need_option(c, &opt_reason, "--reason TEXT");
     if (cli_open(c) != 0)
         return c->status;
+    if (cli_given(c, &opt_to_remote))
+        return move_to_remote(c, person);
+    if (cli_given(c, &opt_from_remote))
+        return move_from_remote(c, person);
     if (cli_given(c, &opt_force))
         return moved(
             c, strata_coordinator_force(c->s, person, reason),
@@ -55,6 +122,10 @@ static int cmd_restored(struct cli *c)
         return cli_pack(c, "{s:b}", "here", (int)here);
     if (c->quiet)
         return 0;
+    if (st_remote_ledger_name(c->s) != NULL)
+        return cli_done(c, NULL,
+                        "this replica counts as restored; `strata sync` brings back the ledger and "
+                        "the records");
     if (strata_ledger_is_shared(c->s))
         return cli_done(c, NULL,
                         "this machine counts as restored, and its old data does not vote; `strata "
@@ -69,25 +140,46 @@ static int cmd_restored(struct cli *c)
     return 0;
 }
 
+/* An inherited descriptor may be a run file, whose command would then seem to live on. */
+static int cmd_background(struct cli *c)
+{
+    strata_options options = {
+        .size = sizeof options, .state_dir = c->state_dir, .program = ST_BACKGROUND_COMMAND};
+    strata_error error;
+    strata *s = NULL;
+    st_close_other_files();
+    int code = strata_open(c->dir, &options, &s, &error);
+    if (code != STRATA_OK)
+        return cli_fail_with(c, code, &error);
+
+    st_background_run(s);
+    strata_close(s);
+    return 0;
+}
+
 /* clang-format off */
 const struct cli_command cli_coordinator_commands[] = {
-    {"coordinator move", "", 0, 0, {&opt_reason, &opt_by, &opt_force, &opt_to, &opt_accept},
-     "let another copy decide (people only)",
-     "--to DIR hands over at once to the copy of this workspace in DIR.\n\n"
-     "If this machine cannot reach the other copy, take three steps. First, seal the ledger here "
-     "with --to PLACE; `strata coordinator show` on the other copy prints its place. Second, "
-     "transfer the ledger with `strata merge-state`, or with `strata sync REMOTE --ledger` on "
-     "both copies. Third, use --accept on the other copy. Until then, no copy decides.\n\n"
-     "Use --force only if the deciding copy is lost for good. This copy cannot know what ran "
-     "there last. So every unfinished operation and every unknown key is in doubt from then on, "
-     "and does not run. Locks and claims that only the lost copy knew may still be held: wait "
-     "until their terms end.",
-     {{"strata coordinator move --to ~/box/project --reason \"the laptop travels\"", "hand over"},
-      {"strata coordinator move --to box:5f3a9e10c2b84d67 --reason \"the laptop travels\"",
-       "seal, for a copy that is not reachable"},
-      {"strata coordinator move --accept", "on the other copy, once it has the ledger"},
+    {"coordinator move", "", 0, 0,
+     {&opt_reason, &opt_by, &opt_force, &opt_to, &opt_accept, &opt_to_remote, &opt_from_remote, &opt_yes},
+     "move the ledger to a Git remote or another replica (people only)",
+     "With --to-remote, every clone can claim, lock and run once, and any machine may be off. Run it "
+     "on the coordinator. Anyone who can read the remote can then read the records and the ledger, so "
+     "it asks first, unless you pass --yes. --from-remote makes this replica the only coordinator "
+     "again. If either is interrupted, repeat it.\n\n"
+     "--to DIR hands over at once to the replica in DIR. If this machine cannot reach the other "
+     "replica, first seal the ledger here with --to PLACE; `strata coordinator show` there prints its "
+     "place. Then transfer the ledger with `strata merge-state`, or with `strata sync REMOTE --ledger` "
+     "on both, and use --accept there. Until then, there is no coordinator.\n\n"
+     "Use --force only if the coordinator or the remote is lost for good. With --to-remote, it "
+     "recovers a ledger whose ref was deleted or rewound. This replica cannot know what ran "
+     "last, so every unfinished operation and every unknown key is in doubt from then on, "
+     "and does not run. Locks and claims that it does not know may still be held: wait "
+     "until their leases expire.",
+     {{"strata coordinator move --to-remote origin", "let every clone claim"},
+      {"strata coordinator move --to ~/box/project --reason \"the laptop travels\"", "hand over"},
+      {"strata coordinator move --accept", "on the other replica, once it has the sealed ledger"},
       {"strata coordinator move --force --reason \"the laptop was stolen\"",
-       "this copy decides from now on"}},
+       "this replica is the coordinator from now on"}},
      cmd_coordinator_move, 0},
     {"restored", "", 0, 0, {&opt_reason, &opt_by},
      "declare that this machine was rolled back",
@@ -101,6 +193,8 @@ const struct cli_command cli_coordinator_commands[] = {
      "`strata cluster recover`.",
      {{"strata restored --reason \"snapshot of Monday\"", "after a rollback"}},
      cmd_restored, CLI_OPENS},
+    {ST_BACKGROUND_COMMAND, "", 0, 0, {NULL}, "renew leases and send records to the ledger's Git remote", NULL,
+     {{NULL, NULL}}, cmd_background, CLI_HIDDEN},
     {0},
 };
 /* clang-format on */

@@ -1,21 +1,31 @@
 /* cmd_lock.c - `lock NAME -- COMMAND`: the lock is held and renewed while the command lives. */
+#include "api/internal/remote_ledger.h"
 #include "frontends/cli/common/cli.h"
 #include "runner/host/child.h"
 
 #include <inttypes.h>
 
 #define TTL_MS_DEFAULT 30000
+/* On a Git remote, the holders of a machine renew at the same moment. */
+#define REMOTE_TICK_MS 500
 
 struct holding {
     struct cli *c;
     uint64_t token;
     struct child_term term;
+    uint64_t renewed_ms; /* 0: each tick renews */
 };
 
 static void renew(void *arg)
 {
     struct holding *h = arg;
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
+    if (h->renewed_ms != 0) {
+        if (asked_ms < st_lease_renewal_ms(h->c->s, h->term.ms, h->renewed_ms))
+            return;
+        h->renewed_ms = asked_ms;
+    }
+
     int code = reach_lock_renew(h->c->s, h->c->args[0], h->token, h->term.ms);
     child_term_renewed(&h->term, code, asked_ms);
 }
@@ -23,7 +33,7 @@ static void renew(void *arg)
 /* `run_fd`: as long as a descendant has it, and the term lasts, no other process gets the lock. */
 static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, int run_fd)
 {
-    struct holding h = {c, lock->token, child_term_begin(ttl_ms, lock->left_ms)};
+    struct holding h = {c, lock->token, child_term_begin(ttl_ms, lock->left_ms), 0};
     const char *const environment[] = {cli_format(c, "STRATA_FENCE=%" PRIu64, h.token), NULL};
     struct child child = {
         .process = {.argv = c->args + 1, .environment = {environment}, .inherit_fd = run_fd},
@@ -32,6 +42,10 @@ static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, i
         .tick_arg = &h,
         .tick_ms = ttl_ms / 4,
     };
+    if (st_remote_ledger_name(c->s) != NULL && child.tick_ms > REMOTE_TICK_MS) {
+        child.tick_ms = REMOTE_TICK_MS;
+        h.renewed_ms = st_clock_ms(ST_CLOCK_BOOT);
+    }
     child_run(cli_host(c), &child);
     if (!h.term.lost)
         (void)reach_lock_release(c->s, c->args[0], h.token);
@@ -58,6 +72,7 @@ static int cmd_lock(struct cli *c)
     cli_refuse_program(c, c->args[1], child_check(cli_host(c), c->args[1]));
     if (cli_open(c) != 0)
         return c->status;
+    ttl_ms = cli_ms(c, &opt_ttl, st_lease_default_ms(c->s, TTL_MS_DEFAULT));
     strata_lock lock;
     int run_fd = -1;
     int code = reach_run_begin(c->s, &run, &run_fd);

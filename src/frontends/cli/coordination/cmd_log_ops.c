@@ -159,6 +159,7 @@ int cli_log_ops(struct cli *c, size_t limit, bool since, uint64_t after)
     struct ops o = {.c = c};
     strata_coordinator k;
     uint64_t dropped = 0;
+    cli_refresh_ledger(c);
     int code = strata_coordinator_get(c->s, &k);
     if (code == STRATA_OK)
         code = strata_commands_dropped(c->s, &dropped);

@@ -199,10 +199,10 @@ static int record_end(struct once *o, uint64_t token, int executor, const char *
             st_clock_ms(ST_CLOCK_AWAKE) - start >= cli_ms(c, &opt_wait, REPORT_PATIENCE_MS))
             return code;
         if (first)
-            cli_warn(
-                c,
-                "%s has ended, but the cluster does not answer; Strata keeps trying to record that",
-                o->key);
+            cli_warn(c,
+                     "%s has ended, but the shared ledger does not answer; Strata keeps trying to "
+                     "record that",
+                     o->key);
         st_sleep_ms(REPORT_PAUSE_MS);
     }
 }

@@ -183,6 +183,7 @@ static int cmd_land(struct cli *c)
 {
     if (cli_open_with_room(c) != 0)
         return c->status;
+    cli_refresh_ledger(c);
 
     bool is_on_its_own = !cli_given(c, &opt_of_run) && !cli_given(c, &opt_ahead);
     int status = is_on_its_own ? cli_start_nights(c, NULL, false) : 0;

@@ -150,6 +150,7 @@ static int read_workspace(struct cli *c, strata_audit_visit *visit, void *arg)
 {
     if (cli_open(c) != 0)
         return c->status;
+    cli_refresh_ledger(c);
     int code = strata_audit_log(c->s, visit, arg);
     if (code == STRATA_OK && c->status == 0)
         code = strata_audit_ledger(c->s, visit, arg);

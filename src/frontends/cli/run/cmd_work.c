@@ -1,5 +1,6 @@
 /* cmd_work.c - `work` and `run`: a command for each task, by one worker or by the jobs of a leader. */
 #include "actions/output/task_output.h"
+#include "api/internal/remote_ledger.h"
 #include "frontends/cli/common/remote_open.h"
 #include "frontends/cli/run/run_branch_start.h"
 #include "frontends/cli/run/run_proposal.h"
@@ -140,6 +141,7 @@ static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
     if (cli_open_with_room(c) != 0)
         return c->status;
 
+    cli_refresh_ledger(c);
     int status = settings->has_trees ? cli_start_nights(c, settings->setup, true) : 0;
     if (status != 0)
         return status;
@@ -153,6 +155,15 @@ static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
     if (status == 0)
         status = run_preflight(cli_host(c), settings);
     return status != 0 ? status : run_try_before_agents(c, settings);
+}
+
+static int work_alone(struct cli *c, struct work_settings *settings)
+{
+    if (cli_open_with_room(c) != 0)
+        return c->status;
+    if (!cli_given(c, &opt_term))
+        settings->term_ms = st_lease_default_ms(c->s, settings->term_ms);
+    return work_until_end(cli_host(c), settings);
 }
 
 static int cmd_work(struct cli *c)
@@ -171,7 +182,7 @@ static int cmd_work(struct cli *c)
     cli_refuse_program(c, settings.program, child_check(cli_host(c), settings.program));
     bool leads = settings.has_leader && !cli_given(c, &opt_work_link);
     if (!leads)
-        return cli_open_with_room(c) != 0 ? c->status : work_until_end(cli_host(c), &settings);
+        return work_alone(c, &settings);
 
     int status = prepare_to_lead(c, &settings);
     return status != 0 ? status : run_lead(cli_host(c), &settings, work_leader_name(c, &settings));

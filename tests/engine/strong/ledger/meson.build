@@ -1,4 +1,5 @@
 subdir('etcd')
+subdir('git')
 
 test('engines', executable('test_engines', 'test_engines.c', 'order_memory.c', '../../../support/memkv.c',
     include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash, dependency('threads')],

@@ -1,0 +1,51 @@
+/* remote_ledger_use.c - what callers of the ledger do differently if it is on a Git remote. */
+#include "api/coordination/ledger_access.h"
+
+#include <sys/param.h>
+
+/* A lease is renewed this many times in its duration, so that some attempts may fail. */
+#define RENEWALS_IN_TERM 6
+
+const char *st_remote_ledger_name(strata *s)
+{
+    if (s == NULL)
+        return NULL;
+    if (s->ledger == NULL && st_git_ledger_is_used(s->log.dir)) {
+        strata_error kept = s->error;
+        (void)st_lib_ledger_open(s);
+        s->error = kept;
+    }
+    return s->ledger != NULL ? st_ledger_remote(s->ledger) : NULL;
+}
+
+int st_lib_refresh(strata *s, uint64_t age_ms)
+{
+    if (st_remote_ledger_name(s) == NULL)
+        return STRATA_OK;
+
+    /* If the ledger has left the remote meanwhile, the caller learns that from its next step. */
+    enum st_code code = st_git_ledger_refresh(s->ledger, age_ms);
+    return st_ledger_remote(s->ledger) != NULL ? st_lib_ledger_code(s, code) : STRATA_OK;
+}
+
+int st_remote_ledger_refresh(strata *s)
+{
+    return st_lib_refresh(s, ST_GIT_POLL_MS);
+}
+
+bool st_remote_ledger_is_stopped(strata *s)
+{
+    return st_remote_ledger_name(s) != NULL && st_git_ledger_contact(s->ledger).is_stopped;
+}
+
+uint64_t st_lease_default_ms(strata *s, uint64_t usual_ms)
+{
+    return st_remote_ledger_name(s) != NULL ? MAX(usual_ms, ST_GIT_PRESENCE_MS) : usual_ms;
+}
+
+uint64_t st_lease_renewal_ms(strata *s, uint64_t term_ms, uint64_t renewed_ms)
+{
+    if (term_ms >= ST_GIT_PRESENCE_MS && st_remote_ledger_name(s) != NULL)
+        return (renewed_ms / ST_GIT_ROUND_MS + 1) * ST_GIT_ROUND_MS;
+    return renewed_ms + term_ms / RENEWALS_IN_TERM;
+}

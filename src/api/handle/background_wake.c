@@ -1,0 +1,95 @@
+/* background_wake.c - see background_wake.h. */
+#include "api/handle/background_wake.h"
+
+#include "api/internal/remote_ledger.h"
+#include "base/os/process.h"
+#include "engine/strong/ledger/git_ledger.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+static bool (*find_program)(char *path);
+
+void st_background_set_program(bool (*find)(char *path))
+{
+    find_program = find;
+}
+
+static struct st_pathname path_of(const strata *s, const char *name)
+{
+    return st_path_in(s->log.dir, ST_GIT_LEDGER_DIR "/%s", name);
+}
+
+static bool is_needed(const strata *s)
+{
+    return !s->log.read_only && st_git_ledger_is_used(s->log.dir);
+}
+
+int st_background_lock(strata *s)
+{
+    const struct st_env *env = s->log.env;
+    int fd =
+        env->open(env->ctx, path_of(s, "background.lock").text, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (fd < 0)
+        return -1;
+    if (env->lock_try(env->ctx, fd) < 0)
+        st_fd_close(&fd);
+    return fd;
+}
+
+static void start(const strata *s)
+{
+    static const char script[] = "\"$0\" " ST_BACKGROUND_COMMAND
+                                 " --state-dir \"$1\" --dir \"$2\" </dev/null >/dev/null 2>&1 &";
+    char program[ST_PATH_SIZE], state[ST_PATH_SIZE];
+    if (find_program == NULL || !find_program(program))
+        strcpy(program, "strata");
+    if (!st_real_path(s->log.dir, state))
+        return;
+
+    const char *dir = s->dir != NULL ? s->dir : state;
+    const char *const argv[] = {"/bin/sh", "-c", script, program, state, dir, NULL};
+    (void)st_process_run(
+        &(struct st_process){.kind = ST_PROCESS_DETACHED, .argv = argv, .dir = "/"});
+}
+
+static bool has_just_woken(const strata *s)
+{
+    return s->woken_ms != 0 && st_clock_ms(ST_CLOCK_BOOT) - s->woken_ms < ST_BACKGROUND_WAKE_MS;
+}
+
+void st_background_wake(strata *s)
+{
+    if (has_just_woken(s))
+        return;
+    s->woken_ms = st_clock_ms(ST_CLOCK_BOOT);
+
+    int lock = is_needed(s) ? st_background_lock(s) : -1;
+    if (lock < 0)
+        return;
+    st_fd_close(&lock);
+    start(s);
+}
+
+void st_background_note(strata *s, const char *note)
+{
+    if (is_needed(s))
+        (void)st_file_print(path_of(s, note).text, ST_FILE_IN_PLACE, "%020" PRIu64 "\n",
+                            st_clock_ms(ST_CLOCK_BOOT));
+}
+
+uint64_t st_background_noted_ms(strata *s, const char *note)
+{
+    char text[24];
+    (void)st_file_head(path_of(s, note).text, text, sizeof text);
+    uint64_t noted_ms = strtoull(text, NULL, 10);
+    return noted_ms <= st_clock_ms(ST_CLOCK_BOOT) ? noted_ms : 0;
+}
+
+void st_remote_ledger_keep_current(strata *s)
+{
+    if (s == NULL || has_just_woken(s))
+        return;
+    st_background_note(s, ST_NOTE_AWAITED);
+    st_background_wake(s);
+}

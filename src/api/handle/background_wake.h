@@ -1,0 +1,24 @@
+/* background_wake.h - starting the process that tends a ledger on a Git remote, and leaving it notes.
+ * With another engine, none of this has an effect. */
+#ifndef ST_BACKGROUND_WAKE_H
+#define ST_BACKGROUND_WAKE_H
+
+#include "api/handle/handle.h"
+
+/* A handle wakes it at most this often, so it must stay for longer. */
+#define ST_BACKGROUND_WAKE_MS 1000
+
+/* Starts the process unless it runs. No lock of a log may be held. */
+void st_background_wake(strata *s);
+/* The descriptor that holds its lock, or -1. */
+int st_background_lock(strata *s);
+
+/* Each note is a time on the boot clock. */
+#define ST_NOTE_AWAITED "awaited" /* a command waits for news */
+#define ST_NOTE_URGENT  "urgent"  /* other machines may wait for the records up to now */
+#define ST_NOTE_SENT    "sent"    /* a push carried only records */
+void st_background_note(strata *s, const char *note);
+/* 0: never. */
+uint64_t st_background_noted_ms(strata *s, const char *note);
+
+#endif

@@ -1,0 +1,167 @@
+/*
+ * remote_ledger_background.c - the process that uses the network for the commands that must not wait for it.
+ *
+ * It does for a ledger on a Git remote what the service does in a cluster, but only while there is
+ * something to do. If it dies, leases only lapse, and records travel with the next entry.
+ */
+#include "api/coordination/ledger_access.h"
+
+#include "api/handle/background_wake.h"
+#include "api/internal/service_local_reports.h"
+#include "api/storage/redact.h"
+#include "api/tasks/tasks.h"
+
+/* Below the time for which a command that cannot reach the remote keeps trying (git_turn.c). */
+#define STEP_MS 200
+#define LOOK_MS 1000
+/* A renewal at the start of a round is a heartbeat too, and carries the records. So it goes first. */
+#define RENEWALS_MS 3000
+/* Between two pushes that carry only records, and after a failure. */
+#define PAUSE_MS 20000
+
+struct background {
+    strata *s;
+    struct st_tending tending;
+    uint64_t now_ms, looked_ms;
+    uint64_t tried_ms;   /* the end of its last request */
+    uint64_t unsent_ms;  /* since when it has seen unsent records; 0: there are none */
+    uint64_t failing_ms; /* since when its requests fail; 0: they do not */
+    uint64_t busy_ms;    /* when it last had a reason to stay */
+    uint64_t changes;    /* of the logs, at its last look */
+};
+
+static void exchange(struct background *b, bool always_pushes)
+{
+    strata *s = b->s;
+    enum st_code code = st_git_ledger_exchange(s->ledger, always_pushes, 0);
+    b->tried_ms = st_clock_ms(ST_CLOCK_BOOT);
+    if (code != ST_OK) {
+        b->failing_ms = b->failing_ms != 0 ? b->failing_ms : b->tried_ms;
+        return;
+    }
+
+    b->failing_ms = 0;
+    (void)st_task_settle(s);
+    if (st_lib_redact_unfinished(s))
+        st_lib_redact_due(s);
+}
+
+static bool is_awaited(const struct background *b)
+{
+    return b->now_ms < st_background_noted_ms(b->s, ST_NOTE_AWAITED) + ST_GIT_POLL_MS;
+}
+
+/* An entry often follows a record at once, and then carries it. While commands run, one surely does. */
+static bool records_are_due(const struct background *b, uint64_t pushed_ms)
+{
+    if (b->unsent_ms == 0 || b->now_ms < b->unsent_ms + LOOK_MS || pushed_ms > b->unsent_ms)
+        return false;
+    if (st_background_noted_ms(b->s, ST_NOTE_URGENT) >= pushed_ms)
+        return true;
+    return !b->tending.has_commands &&
+           b->now_ms >= st_background_noted_ms(b->s, ST_NOTE_SENT) + PAUSE_MS;
+}
+
+static bool heartbeat_is_due(const struct background *b, uint64_t pushed_ms)
+{
+    uint64_t round_ms = b->now_ms - b->now_ms % ST_GIT_ROUND_MS;
+    return b->tending.has_commands && pushed_ms < round_ms && b->now_ms >= round_ms + RENEWALS_MS;
+}
+
+static void use_remote(struct background *b)
+{
+    strata *s = b->s;
+    b->tending.renews_all = b->now_ms / ST_GIT_ROUND_MS != b->looked_ms / ST_GIT_ROUND_MS;
+    st_tend_holdings(s, &b->tending);
+    (void)st_task_settle(s);
+    if (st_ledger_remote(s->ledger) == NULL)
+        return;
+
+    struct st_git_contact contact = st_git_ledger_contact(s->ledger);
+    uint64_t pushed_ms = contact.pushed_ns / ST_NS_PER_MS;
+    if (!st_git_ledger_has_unsent(s->ledger))
+        b->unsent_ms = 0;
+    else if (b->unsent_ms == 0 || pushed_ms > b->unsent_ms)
+        b->unsent_ms = b->now_ms;
+
+    bool wants_news = b->tending.has_commands || is_awaited(b);
+    if (records_are_due(b, pushed_ms)) {
+        st_background_note(s, ST_NOTE_SENT);
+        exchange(b, true);
+    } else if (heartbeat_is_due(b, pushed_ms)) {
+        exchange(b, true);
+    } else if (wants_news && b->now_ms >= contact.heard_ns / ST_NS_PER_MS + ST_GIT_POLL_MS) {
+        exchange(b, false);
+    }
+}
+
+static uint64_t count_changes(const strata *s)
+{
+    return st_log_moves(s->log.env, s->log.dir) + st_ledger_moves(s->log.env, s->log.dir);
+}
+
+static void look(struct background *b)
+{
+    bool pauses = b->failing_ms != 0 && b->now_ms < b->tried_ms + PAUSE_MS;
+    b->changes = count_changes(b->s);
+    if (!pauses)
+        use_remote(b);
+    b->looked_ms = b->now_ms;
+
+    /* Unsent records keep the process only through a short outage. The next command starts it again. */
+    bool has_given_up = b->failing_ms != 0 && b->now_ms > b->failing_ms + ST_GIT_PRESENCE_MS;
+    bool holds = b->tending.has_commands || b->tending.has_agents;
+    if (holds || is_awaited(b) || (b->unsent_ms != 0 && !has_given_up))
+        b->busy_ms = b->now_ms;
+}
+
+/* A command that has just failed may be in a sandbox, and this process may not be. */
+static bool another_has_failed(const struct background *b)
+{
+    return st_git_ledger_contact(b->s->ledger).failed_ns / ST_NS_PER_MS > b->tried_ms;
+}
+
+static bool still_applies(strata *s, int lock)
+{
+    struct st_file_info info;
+    bool state_exists = s->log.env->fstat(s->log.env->ctx, lock, &info) >= 0 && !info.unlinked;
+    return state_exists && st_remote_ledger_name(s) != NULL && st_ledger_here(s->ledger) &&
+           st_ledger_remote(s->ledger) != NULL;
+}
+
+/* False: the workspace or its ledger has gone. */
+static bool work(struct background *b, int lock)
+{
+    b->busy_ms = b->looked_ms = b->tried_ms = st_clock_ms(ST_CLOCK_BOOT);
+    if (st_lib_redact_unfinished(b->s))
+        st_lib_redact_due(b->s);
+
+    for (bool is_first = true; still_applies(b->s, lock); is_first = false) {
+        b->now_ms = st_clock_ms(ST_CLOCK_BOOT);
+        if (is_first || b->now_ms >= b->looked_ms + LOOK_MS)
+            look(b);
+        else if (another_has_failed(b))
+            exchange(b, false);
+        if (b->looked_ms > b->busy_ms + LOOK_MS)
+            return true;
+        st_sleep_ms(STEP_MS);
+    }
+    return false;
+}
+
+/* A command that has found the lock taken relies on this process, until it may wake another one. So the
+ * process watches for that long after it has let go. */
+void st_background_run(strata *s)
+{
+    struct background b = {.s = s};
+    for (int lock = st_background_lock(s); lock >= 0; lock = st_background_lock(s)) {
+        bool is_idle = work(&b, lock);
+        st_fd_close(&lock);
+        if (!is_idle)
+            return;
+
+        st_sleep_ms(ST_BACKGROUND_WAKE_MS);
+        if (count_changes(s) == b.changes)
+            return;
+    }
+}

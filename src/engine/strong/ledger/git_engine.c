@@ -1,0 +1,292 @@
+/* git_engine.c - where the Git engine differs from the file engine. See git_engine.h. */
+#include "engine/strong/ledger/git_engine.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* For so long after an answer, a handle takes the remote for reachable, and the tip for current. */
+#define REACHED_MS 1000
+/* The jobs of a run look at the clock twice a second. So their renewals meet within this time. */
+#define GATHER_MS 1000
+
+static struct st_git_engine *git_of(struct st_order *o)
+{
+    return st_file_of(o)->git;
+}
+
+static bool is_recent(const struct st_git_engine *g, uint64_t then_ns, uint64_t age_ms)
+{
+    return then_ns != 0 && st_git_now_ns(g) - then_ns < age_ms * ST_NS_PER_MS;
+}
+
+static bool is_open(const struct st_git_cursor *c)
+{
+    return c->tip[0] != '\0' && !c->contact.is_stopped && c->header.state == ST_BATCH_OPEN;
+}
+
+/* --- appending -------------------------------------------------------------------------------- */
+
+/* A push on an old tip only fails. So a handle that has just fetched does not fetch again. */
+static enum st_code append_turn(struct st_git_engine *g, void *waiter)
+{
+    (void)waiter;
+    bool is_current = is_recent(g, g->reached_ns, REACHED_MS) && is_open(&g->cursor) &&
+                      st_git_copy_read(g) == ST_OK &&
+                      st_chain_equal(&g->end, &g->cursor.header.after);
+    enum st_code code = is_current ? ST_OK : st_git_turn_begin(g);
+    return code == ST_OK ? st_git_send_waiting(g, false) : code;
+}
+
+static bool has_final_fate(struct st_git_engine *g, void *waiter)
+{
+    return st_git_queue_look(g, waiter).fate >= ST_GIT_ORDERED;
+}
+
+static void wait_for_company(struct st_git_engine *g, struct st_git_waiter *waiter)
+{
+    const uint64_t step_ms = 20;
+    for (uint64_t ms = 0; ms < GATHER_MS && !has_final_fate(g, waiter); ms += step_ms)
+        st_sleep_ms(step_ms);
+}
+
+static enum st_code git_append(struct st_order *o, const struct st_entry *entry,
+                               struct st_mark *mark)
+{
+    struct st_git_engine *g = git_of(o);
+    struct st_git_waiter waiter;
+    enum st_code code = st_git_queue_enter(g, entry, &waiter);
+    if (code != ST_OK)
+        return code;
+
+    if (entry->renews_ms >= ST_GIT_PRESENCE_MS)
+        wait_for_company(g, &waiter);
+    code = st_git_pursue(g, (struct st_git_goal){.is_reached = has_final_fate,
+                                                 .turn = append_turn,
+                                                 .arg = &waiter,
+                                                 .waiter = &waiter});
+
+    struct st_git_ticket ticket = st_git_queue_leave(g, &waiter);
+    *mark = (struct st_mark){.number = ticket.chain.position};
+    if (ticket.fate == ST_GIT_ORDERED)
+        return ST_OK;
+    if (ticket.fate == ST_GIT_OVERTAKEN)
+        return st_fail(g->fault, ST_CONFLICT, "another entry came first");
+    if (code != ST_OK && (ticket.fate == ST_GIT_WAITING || ticket.fate == ST_GIT_BOUNCED))
+        return code;
+
+    st_fail(g->fault, ST_OUTCOME_UNKNOWN, "an entry was pushed to %s, which has not confirmed it",
+            g->settings.remote);
+    return st_hint(g->fault, "it may have taken effect: when the remote is back, look at `strata "
+                             "log --ops` before you repeat it");
+}
+
+/* The copy has only what the remote has confirmed. */
+static enum st_code git_wait(struct st_order *o, struct st_mark mark)
+{
+    (void)o, (void)mark;
+    return ST_OK;
+}
+
+static enum st_code git_answer(struct st_order *o, struct st_mark mark,
+                               struct st_ledger_result *results, size_t count)
+{
+    return st_chain_results(st_git_ledger(git_of(o)), mark.number, results, count);
+}
+
+static enum st_code git_decides(struct st_order *o)
+{
+    enum st_code code = st_engine_follow(st_file_of(o));
+    return code == ST_OK && o->engine != &git_of(o)->engine ? o->engine->decides(o) : code;
+}
+
+static void git_place(struct st_order *o, char out[ST_PLACE_SIZE])
+{
+    (void)snprintf(out, ST_PLACE_SIZE, "git:%016" PRIx64, git_of(o)->settings.cluster);
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+/* The cursor says up to when the rows are complete, so it is read before them. */
+static enum st_code git_begin(struct st_order *o, struct st_mark *at)
+{
+    if (!git_of(o)->has_turn)
+        st_git_cursor_load(git_of(o));
+    return st_file_engine.begin(o, at);
+}
+
+static bool was_heard_since(struct st_git_engine *g, void *since_ns)
+{
+    st_git_cursor_load(g);
+    return g->cursor.contact.heard_ns >= *(const uint64_t *)since_ns && is_open(&g->cursor);
+}
+
+static enum st_code fetch_turn(struct st_git_engine *g, void *unused)
+{
+    (void)unused;
+    return st_git_turn_begin(g);
+}
+
+/* The request of any process will do, if it begins after this call. */
+static enum st_code fetch(struct st_git_engine *g)
+{
+    uint64_t since_ns = st_git_now_ns(g);
+    return st_git_pursue(
+        g,
+        (struct st_git_goal){.is_reached = was_heard_since, .turn = fetch_turn, .arg = &since_ns});
+}
+
+static enum st_code refresh(struct st_git_engine *g, uint64_t age_ms)
+{
+    st_git_cursor_load(g);
+    bool is_fresh = g->reached_ns != 0 && is_open(&g->cursor) &&
+                    is_recent(g, g->cursor.contact.heard_ns, age_ms);
+    return is_fresh ? ST_OK : fetch(g);
+}
+
+/* --- struct st_cluster_engine ----------------------------------------------------------------- */
+
+static uint64_t git_machine(struct st_order *o)
+{
+    return git_of(o)->machine;
+}
+
+static uint64_t git_heard_ns(struct st_order *o)
+{
+    return git_of(o)->cursor.contact.heard_ns;
+}
+
+static bool git_gone(struct st_order *o, uint64_t machine)
+{
+    const struct st_git_engine *g = git_of(o);
+    return machine != g->machine &&
+           st_git_peers_is_gone(&g->cursor.peers, machine, git_heard_ns(o) / ST_NS_PER_MS);
+}
+
+/* Batches can show that a clock is wrong, but never that it is right. */
+static bool git_clock_error(struct st_order *o, int64_t *ms)
+{
+    const struct st_git_engine *g = git_of(o);
+    *ms =
+        st_git_peers_skew(&g->cursor.peers, st_git_now_ns(g) / ST_NS_PER_MS, o->engine->wall_ms(o));
+    return *ms != 0;
+}
+
+/* No request is brief. So a handle that has not just reached the remote acts as if it were cut off. */
+static enum st_code git_catch_up(struct st_order *o, enum st_catch_up how)
+{
+    struct st_git_engine *g = git_of(o);
+    if (how == ST_CATCH_UP_SURELY)
+        return fetch(g);
+    return is_recent(g, g->reached_ns, REACHED_MS) ? ST_OK : ST_UNAVAILABLE;
+}
+
+static void git_moved(struct st_order *o, struct st_mark seen, uint64_t ms)
+{
+    if (st_file_check_tail(st_file_of(o), seen) == ST_CONFLICT)
+        return;
+    st_sleep_ms(ms);
+    (void)refresh(git_of(o), ST_GIT_POLL_MS);
+}
+
+/* --- git_ledger.h ----------------------------------------------------------------------------- */
+
+void st_ledger_set_host(struct st_ledger *s, const struct st_git_host *host, void *arg,
+                        struct st_log *records)
+{
+    struct st_file *f = st_file_of(s->order);
+    f->host = host;
+    f->host_arg = arg;
+    f->records = records;
+}
+
+const char *st_ledger_remote(const struct st_ledger *s)
+{
+    return s->order->engine->append == git_append ? git_of(s->order)->settings.remote : NULL;
+}
+
+enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms)
+{
+    s->ask_ns = 0;
+    return refresh(git_of(s->order), age_ms);
+}
+
+bool st_git_ledger_was_asked(struct st_ledger *s)
+{
+    return git_of(s->order)->reached_ns != 0;
+}
+
+static enum st_code exchange_turn(struct st_git_engine *g, void *always_pushes)
+{
+    enum st_code code = st_git_turn_begin(g);
+    return code == ST_OK ? st_git_send_waiting(g, *(const bool *)always_pushes) : code;
+}
+
+enum st_code st_git_ledger_exchange(struct st_ledger *s, bool always_pushes, uint64_t wait_ms)
+{
+    s->ask_ns = 0;
+    return st_git_pursue(
+        git_of(s->order),
+        (struct st_git_goal){.turn = exchange_turn, .arg = &always_pushes, .wait_ms = wait_ms});
+}
+
+struct st_git_contact st_git_ledger_contact(struct st_ledger *s)
+{
+    st_git_cursor_load(git_of(s->order));
+    return git_of(s->order)->cursor.contact;
+}
+
+/* --- opening ---------------------------------------------------------------------------------- */
+
+static struct st_git_engine *engine_new(struct st_file *f)
+{
+    static const struct st_cluster_engine cluster = {
+        .machine = git_machine,
+        .gone = git_gone,
+        .clock_error = git_clock_error,
+        .catch_up = git_catch_up,
+        .moved = git_moved,
+        .heard_ns = git_heard_ns,
+    };
+    struct st_git_engine *g = calloc(1, sizeof *g);
+    if (g == NULL)
+        return NULL;
+
+    g->file = f;
+    g->fault = &f->order.fault;
+    g->ends = st_buf_new();
+    g->engine = st_file_engine;
+    g->engine.name = "remote";
+    g->engine.cluster = &cluster;
+    g->engine.decides = git_decides;
+    g->engine.append = git_append;
+    g->engine.wait = git_wait;
+    g->engine.answer = git_answer;
+    g->engine.begin = git_begin;
+    g->engine.place = git_place;
+    return g;
+}
+
+enum st_code st_git_engine_open(struct st_file *f, const struct st_shared_settings *settings)
+{
+    if (f->git == NULL)
+        f->git = engine_new(f);
+    if (f->git == NULL)
+        return st_fail(&f->order.fault, ST_NO_MEMORY, "out of memory");
+
+    struct st_git_engine *g = f->git;
+    g->settings = *settings;
+    g->machine = st_shared_machine_number(f, settings);
+    if (!f->log.read_only) { /* after a failure, the first turn says why */
+        (void)st_directory_make(st_git_path(g, "").text, 0777);
+        (void)st_directory_make(st_git_path(g, "queue").text, 0777);
+    }
+    return ST_OK;
+}
+
+void st_git_engine_close(struct st_git_engine *g)
+{
+    if (g != NULL)
+        st_buf_release(&g->ends);
+    free(g);
+}

@@ -1,0 +1,218 @@
+/*
+ * git_engine.h - the Git engine (engine.h): a ref on a remote orders the entries, and the log of the file
+ * engine is this replica's copy of them. docs/internals/git-ledger-design.md explains it.
+ *
+ * The processes of a machine take turns under one lock (git_turn.c). Only a turn speaks to the remote,
+ * appends to the copy, or stores the cursor. Within a turn, ST_CONFLICT means: take another one.
+ */
+#ifndef ST_GIT_ENGINE_H
+#define ST_GIT_ENGINE_H
+
+#include "base/git/git.h"
+#include "base/util/text_scan.h"
+#include "engine/strong/ledger/file_engine.h"
+#include "engine/strong/ledger/git_batch.h"
+#include "engine/strong/ledger/git_ledger.h"
+#include "engine/strong/ledger/git_peers.h"
+#include "engine/strong/ledger/shared_settings.h"
+
+/* No entry is added to a batch of this size. Bytes. */
+#define ST_GIT_BATCH_SIZE ((size_t)4 * 1024 * 1024)
+
+/* The ends of what this replica's last sync has left on the remote. */
+#define ST_GIT_SYNCED_FILE "synced"
+
+/* What the machine has read. It is only a cache: without it, a turn reads the whole ref again. */
+struct st_git_cursor {
+    char tip[ST_OBJECT_ID_SIZE]; /* "": the remote has no such ref */
+    struct st_git_header header; /* of the tip */
+    bool has_forked;             /* the copy is no prefix of the tip's ledger */
+    uint64_t generation_min;     /* the earlier ones were stopped, whatever the ref says later */
+    uint64_t clock;              /* of the times below */
+    struct st_git_contact contact;
+    struct st_git_peers peers;
+};
+
+enum st_git_sync_need { ST_GIT_NEEDS_NO_SYNC, ST_GIT_NEEDS_TO_RECEIVE, ST_GIT_NEEDS_TO_SEND };
+
+struct st_git_engine {
+    struct st_order_engine engine;
+    struct st_file *file;
+    struct st_fault *fault;
+    struct st_shared_settings settings;
+    uint64_t machine;
+    struct st_git git;
+    struct st_git_cursor cursor;
+    struct st_buf ends; /* of the tip; stored with the cursor */
+
+    /* The copy, as of st_git_copy_read(). */
+    struct st_chain end;
+    struct st_head head;
+    struct st_mark tail;
+
+    /* Of this handle. */
+    bool has_turn;
+    uint64_t reached_ns; /* when the remote last answered it */
+    uint64_t gave_up_ns; /* when it last gave up on the remote, and why: */
+    struct st_fault outage;
+
+    /* What a turn leaves for the time after it. */
+    bool request_failed, got_records;
+    enum st_git_sync_need needs, synced;
+};
+
+static inline struct st_ledger *st_git_ledger(const struct st_git_engine *g)
+{
+    return g->file->order.machine.ctx;
+}
+
+static inline uint64_t st_git_now_ns(const struct st_git_engine *g)
+{
+    return g->file->log.env->boot_ns(g->file->log.env->ctx);
+}
+
+/* A forced generation starts the outbox's numbers anew, so they tell which one that was. */
+static inline uint64_t st_git_last_recovery(const struct st_git_engine *g)
+{
+    return g->head.copies >> ST_TOKEN_NUMBER_BITS;
+}
+
+static inline struct st_pathname st_git_path(const struct st_git_engine *g, const char *name)
+{
+    return st_path_in(g->file->state_dir, ST_GIT_LEDGER_DIR "/%s", name);
+}
+
+/* --- git_engine.c ------------------------------------------------------------------------------ */
+
+/* Sets f->git, but not the handle's engine. */
+enum st_code st_git_engine_open(struct st_file *f, const struct st_shared_settings *settings);
+void st_git_engine_close(struct st_git_engine *g);
+
+/* --- git_cursor.c ------------------------------------------------------------------------------ */
+
+void st_git_cursor_load(struct st_git_engine *g);
+enum st_code st_git_cursor_store(struct st_git_engine *g);
+
+/* --- git_ref.c: all calls of Git --------------------------------------------------------------- */
+
+enum st_code st_ledger_ref_fetch(struct st_git_engine *g, char tip[ST_OBJECT_ID_SIZE]);
+/* The commits after `known` ("": all) up to the tip, oldest first, one on each line. */
+enum st_code st_ledger_ref_list(struct st_git_engine *g, const char *known, const char *tip,
+                                struct st_buf *out);
+/* Lends the batch until the next call. */
+enum st_code st_ledger_ref_read(struct st_git_engine *g, struct st_str commit,
+                                struct st_git_batch *out);
+/* Whether the tip's snapshot has replaced that commit, or too many commits to tell. */
+enum st_code st_ledger_ref_has_replaced(struct st_git_engine *g, const char *tip,
+                                        const char *commit, bool *out);
+
+struct st_git_push {
+    bool is_snapshot;     /* its first commit has no parent */
+    struct st_buf script; /* for `git fast-import` */
+    char commit[ST_OBJECT_ID_SIZE];
+    bool may_have_arrived;
+};
+void st_git_push_release(struct st_git_push *push);
+void st_git_push_add(struct st_git_engine *g, struct st_git_push *push,
+                     const struct st_git_batch *batch);
+/* Replaces the cursor's tip, and no other. */
+enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *push);
+
+/* --- git_receive.c ----------------------------------------------------------------------------- */
+
+enum st_code st_git_copy_read(struct st_git_engine *g);
+/* Fetches, and brings the copy, the records and the cursor up to the tip. A fork is no error here. */
+enum st_code st_git_receive(struct st_git_engine *g);
+/* The same for the batch that this turn has just pushed. */
+enum st_code st_git_receive_own(struct st_git_engine *g, const struct st_git_push *push,
+                                const struct st_git_batch *batch, uint64_t asked_ns);
+
+/* --- git_send.c -------------------------------------------------------------------------------- */
+
+/* Pushes the waiting entries. If there are none, it pushes only with `always`. */
+enum st_code st_git_send_waiting(struct st_git_engine *g, bool always);
+enum st_code st_git_send_stop(struct st_git_engine *g);
+/* Replaces the ref by the copy. `generation` is NULL, or the command of one more entry. */
+enum st_code st_git_send_snapshot(struct st_git_engine *g, const struct st_command *generation);
+
+/* --- git_records.c ----------------------------------------------------------------------------- */
+
+struct st_git_records {
+    struct st_buf ends, parcel;
+};
+void st_git_records_release(struct st_git_records *records);
+/* Packs what follows `ends`. If it asks for a sync instead, *out has those ends, and no parcel. */
+enum st_code st_git_records_pack(struct st_git_engine *g, struct st_str ends,
+                                 struct st_git_records *out);
+enum st_code st_git_records_unpack(struct st_git_engine *g, const struct st_git_batch *batch);
+/* Asks for a sync if `ends` names new records that no parcel has brought. */
+enum st_code st_git_records_check(struct st_git_engine *g, struct st_str ends);
+
+/* --- git_queue.c ------------------------------------------------------------------------------- */
+
+enum st_git_fate {
+    ST_GIT_WAITING,
+    ST_GIT_SENT,    /* in a push that is not settled */
+    ST_GIT_BOUNCED, /* the same, but Git says that the remote has not taken it */
+    /* The others are final. */
+    ST_GIT_ORDERED,
+    ST_GIT_OVERTAKEN,   /* its condition does not hold */
+    ST_GIT_UNTRACEABLE, /* it was sent, and its position was archived before a turn looked */
+};
+
+/* The start of a file in the queue. The entry's line follows. */
+struct st_git_ticket {
+    uint8_t fate; /* one byte, so that no read sees half a change */
+    bool seals, renews, has_after;
+    struct st_mark after;
+    uint64_t if_gone;
+    char tip[ST_OBJECT_ID_SIZE]; /* that its push expects */
+    struct st_chain chain;       /* after the entry, if that push succeeds */
+};
+
+struct st_git_waiter {
+    struct st_pathname path;
+    int fd;
+};
+enum st_code st_git_queue_enter(struct st_git_engine *g, const struct st_entry *entry,
+                                struct st_git_waiter *out);
+struct st_git_ticket st_git_queue_look(struct st_git_engine *g, const struct st_git_waiter *waiter);
+/* No later push has the entry. Returns its last state. */
+struct st_git_ticket st_git_queue_leave(struct st_git_engine *g, struct st_git_waiter *waiter);
+
+struct st_git_backlog {
+    bool has_waiting;
+    bool has_open_push; /* it has failed, but it expects the current tip */
+};
+/* Settles the entries of pushes that can no longer succeed. */
+enum st_code st_git_queue_settle(struct st_git_engine *g, struct st_git_backlog *out);
+/* Marks the waiting entries as sent, and adds them to `lines` and to the header. */
+enum st_code st_git_queue_gather(struct st_git_engine *g, struct st_git_header *header,
+                                 bool only_renewals, struct st_buf *lines);
+void st_git_queue_bounce(struct st_git_engine *g);
+
+/* --- git_turn.c -------------------------------------------------------------------------------- */
+
+struct st_git_goal {
+    /* Whether the turn of any process has reached the goal. NULL: a turn with ST_OK has. */
+    bool (*is_reached)(struct st_git_engine *g, void *arg);
+    enum st_code (*turn)(struct st_git_engine *g, void *arg);
+    void *arg;
+    uint64_t wait_ms;                   /* 0: as long as an entry may take */
+    const struct st_git_waiter *waiter; /* the caller's entry, or NULL */
+};
+/* Takes turns until the goal is reached, or the time is up. */
+enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal);
+
+/* The usual start of a turn: receives, and fails unless entries can be ordered. */
+enum st_code st_git_turn_begin(struct st_git_engine *g);
+/* Whether the copy is sealed for the remote, which does not have it yet. */
+bool st_git_is_moving(struct st_git_engine *g);
+enum st_code st_git_stopped(struct st_git_engine *g);
+
+/* --- git_move.c: see st_ledger_stop() and st_ledger_republish() -------------------------------- */
+
+enum st_code st_git_stop(struct st_git_engine *g);
+enum st_code st_git_republish(struct st_git_engine *g);
+
+#endif

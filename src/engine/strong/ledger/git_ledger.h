@@ -1,0 +1,75 @@
+/*
+ * git_ledger.h - what the library can do with a ledger on a Git remote, beside ledger.h. These functions
+ * need a ledger from st_ledger_open(), and no open read. docs/internals/git-ledger-design.md explains the engine.
+ */
+#ifndef ST_GIT_LEDGER_H
+#define ST_GIT_LEDGER_H
+
+#include "engine/store/log/log.h"
+#include "engine/strong/ledger/ledger.h"
+
+#define ST_GIT_LEDGER_REF "refs/strata/ledger"
+/* In the state directory: the queue, the locks and the cursor. All of it may be lost. */
+#define ST_GIT_LEDGER_DIR "strong/git"
+
+/* A machine that has pushed nothing for this long is gone. No default lease is shorter. */
+#define ST_GIT_PRESENCE_MS (5ull * 60 * 1000)
+/* Leases and presence are renewed at each multiple of this on the boot clock, so one push has them all. */
+#define ST_GIT_ROUND_MS (ST_GIT_PRESENCE_MS / 4)
+/* How often a machine fetches while one of its commands waits. */
+#define ST_GIT_POLL_MS 5000
+
+/* What the engine needs from the workspace. Only `sync` and `records_arrived` may take long: the others
+ * run within a turn. */
+struct st_git_host {
+    bool (*repository)(void *arg, char git_dir[ST_PATH_SIZE]);
+    enum st_code (*check_consent)(void *arg, const char *remote, struct st_fault *fault);
+    void (*met)(void *arg, uint64_t replica, struct st_str name);
+    /* A normal sync of the records. Without `sends`, it only receives. */
+    enum st_code (*sync)(void *arg, const char *remote, bool sends, uint64_t wait_ms,
+                         struct st_fault *fault);
+    void (*records_arrived)(void *arg);
+};
+
+/* Borrows all three. A ledger without a host only reads its copy. */
+void st_ledger_set_host(struct st_ledger *s, const struct st_git_host *host, void *arg,
+                        struct st_log *records);
+
+/* Does not open the ledger. */
+bool st_git_ledger_is_used(const char *state_dir);
+/* Lends the name of the remote. NULL: another engine has the ledger. Also within a read. */
+const char *st_ledger_remote(const struct st_ledger *s);
+
+/* --- moving: if one of these is interrupted, the same call completes it -------------------------- */
+
+/* With a `reason`, this is a recovery: the remote gets this replica's copy, in a forced generation. */
+enum st_code st_git_ledger_move_in(struct st_ledger *s, const char *remote, const char *person,
+                                   const char *reason);
+/* Attaches this replica if the remote has the current ledger of its workspace. `tip` is what the remote
+ * has listed. */
+enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const char *tip);
+
+/* --- only if st_ledger_remote() is set --------------------------------------------------------- */
+
+/* Fetches, unless the machine has done so within `age_ms`. A handle's first call always does. */
+enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms);
+/* Whether this handle has asked the remote, and got an answer the last time. */
+bool st_git_ledger_was_asked(struct st_ledger *s);
+/* Fetches, and pushes the entries that wait. A push without any still carries the new records, and shows
+ * that this machine is present. With `wait_ms` 0, it waits as long as an entry does. */
+enum st_code st_git_ledger_exchange(struct st_ledger *s, bool always_pushes, uint64_t wait_ms);
+
+/* A sync has left all these records on the remote. */
+void st_git_ledger_note_synced(struct st_ledger *s, const struct st_vector *records);
+bool st_git_ledger_has_unsent(struct st_ledger *s);
+
+/* What this machine knows without asking. Times are on the boot clock; 0: not since the boot. */
+struct st_git_contact {
+    uint64_t heard_ns;  /* the start of the last request that showed the tip */
+    uint64_t failed_ns; /* the end of the last one that failed */
+    uint64_t pushed_ns;
+    bool is_stopped;
+};
+struct st_git_contact st_git_ledger_contact(struct st_ledger *s);
+
+#endif

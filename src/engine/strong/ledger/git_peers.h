@@ -1,0 +1,30 @@
+/* git_peers.h - what the batches of other machines say about their presence and their wall clocks. Pure.
+ * All times but `wall_ms` are on this machine's boot clock. */
+#ifndef ST_GIT_PEERS_H
+#define ST_GIT_PEERS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* With more machines, a silent one only counts as gone later. */
+#define ST_GIT_PEERS_MAX 64
+
+/* The last batch of a machine. */
+struct st_git_peer {
+    uint64_t machine, wall_ms;
+    uint64_t absent_ms; /* the remote did not have it yet; 0: unknown */
+    uint64_t seen_ms;
+};
+
+struct st_git_peers {
+    uint64_t complete_ms; /* the list reflects each batch that was seen after this */
+    struct st_git_peer list[ST_GIT_PEERS_MAX];
+};
+
+void st_git_peers_note(struct st_git_peers *peers, struct st_git_peer peer);
+/* `heard_ms`: all batches up to that time are known. */
+bool st_git_peers_is_gone(const struct st_git_peers *peers, uint64_t machine, uint64_t heard_ms);
+/* How far `wall_ms` is ahead of most other machines at least. 0: no skew is evident. */
+int64_t st_git_peers_skew(const struct st_git_peers *peers, uint64_t now_ms, uint64_t wall_ms);
+
+#endif

@@ -1,0 +1,302 @@
+/*
+ * git_receive.c - from the ledger's ref into this replica's copy.
+ *
+ * An entry goes into the copy only if the copy ends right before it, with the same hash. So a batch may
+ * be read any number of times, and the cursor is stored last.
+ */
+#include "engine/strong/ledger/git_engine.h"
+
+#include "base/os/trace.h"
+#include "engine/strong/ledger/file_engine_replace.h"
+#include "engine/strong/ledger/rewrite.h"
+
+#include <inttypes.h>
+
+/* The commits that are being read. */
+struct git_arrival {
+    struct st_git_engine *g;
+    char tip[ST_OBJECT_ID_SIZE];
+    struct st_buf commits;
+    struct st_chain start; /* before the first one */
+    bool is_passed_on;     /* to st_file_replace() */
+};
+
+enum st_code st_git_copy_read(struct st_git_engine *g)
+{
+    struct st_ledger *ledger = st_git_ledger(g);
+    enum st_code code = st_file_engine.tail(&g->file->order, &g->tail);
+    if (code == ST_OK)
+        code = st_ledger_peek(ledger);
+    if (code != ST_OK)
+        return code;
+
+    code = st_chain_read(ledger, &g->end);
+    if (code == ST_OK)
+        code = st_head_read(st_ledger_rules(ledger), &g->head);
+    return st_ledger_end_with(ledger, code);
+}
+
+/* --- appending -------------------------------------------------------------------------------- */
+
+static enum st_code append_locked(struct st_git_engine *g, const struct st_git_batch *batch)
+{
+    struct st_chain chain = batch->header.before;
+    struct st_str lines = batch->entries;
+    struct st_entry_line line;
+    enum st_code code = st_file_check_tail(g->file, g->tail);
+    while (code == ST_OK && st_entry_line_take(&lines, &line)) {
+        bool is_next = st_chain_equal(&chain, &g->end) && !st_entry_is_rows(&line.entry);
+        st_git_batch_step(&chain, &line.entry);
+        if (!is_next)
+            continue;
+
+        code = st_file_write_entry(g->file, &line.entry, &g->tail);
+        g->end = chain;
+    }
+    return code;
+}
+
+static enum st_code append_entries(struct st_git_engine *g, const struct st_git_batch *batch)
+{
+    if (batch->header.after.position <= g->end.position)
+        return ST_OK;
+    if (st_log_lock(&g->file->log) != ST_OK)
+        return st_file_log_fault(g->file);
+
+    enum st_code code = append_locked(g, batch);
+    st_log_unlock(&g->file->log);
+    return code;
+}
+
+static void note_sender(struct st_git_engine *g, const struct st_git_batch *batch)
+{
+    const struct st_git_header *h = &batch->header;
+    if (h->machine == g->machine)
+        return;
+
+    g->file->host->met(g->file->host_arg, h->replica, batch->name);
+    st_git_peers_note(&g->cursor.peers,
+                      (struct st_git_peer){.machine = h->machine,
+                                           .wall_ms = h->wall_ms,
+                                           .absent_ms = g->cursor.contact.heard_ns / ST_NS_PER_MS,
+                                           .seen_ms = st_git_now_ns(g) / ST_NS_PER_MS});
+}
+
+/* The records come first, so that no reader sees a claim of a task that it does not know. */
+static enum st_code take_batches(struct git_arrival *in)
+{
+    struct st_git_engine *g = in->g;
+    enum st_code code = ST_OK;
+    for (struct st_str rest = st_buf_str(&in->commits); code == ST_OK && rest.n > 0;) {
+        struct st_git_batch batch;
+        code = st_ledger_ref_read(g, st_take_until(&rest, '\n'), &batch);
+        if (code == ST_OK)
+            code = st_git_records_unpack(g, &batch);
+        if (code == ST_OK)
+            code = append_entries(g, &batch);
+        if (code == ST_OK)
+            note_sender(g, &batch);
+    }
+    return code;
+}
+
+/* --- replacing -------------------------------------------------------------------------------- */
+
+static enum st_code pass_on_entries(void *arg, st_entry_visit *add, void *add_arg)
+{
+    struct git_arrival *in = arg;
+    if (in->is_passed_on)
+        return st_file_check_tail(in->g->file, in->g->tail);
+
+    in->is_passed_on = true;
+    enum st_code code = ST_OK;
+    for (struct st_str rest = st_buf_str(&in->commits); code == ST_OK && rest.n > 0;) {
+        struct st_git_batch batch;
+        struct st_entry_line line;
+        code = st_ledger_ref_read(in->g, st_take_until(&rest, '\n'), &batch);
+        while (code == ST_OK && st_entry_line_take(&batch.entries, &line))
+            code = add(add_arg, &line.entry);
+    }
+    return code;
+}
+
+/* The list has all commits. */
+static enum st_code replace_copy(struct git_arrival *in)
+{
+    struct st_order *o = &in->g->file->order;
+    enum st_code code = o->engine->hold(o);
+    if (code != ST_OK)
+        return code;
+
+    in->is_passed_on = false;
+    code = st_file_replace(o, pass_on_entries, in);
+    o->engine->release(o);
+    return code == ST_OK ? st_git_copy_read(in->g) : code;
+}
+
+/* The name depends on the copy's hash, so a repeat after a crash uses the same directory. */
+static enum st_code keep_in_quarantine(struct st_git_engine *g)
+{
+    const struct st_log *log = &g->file->log;
+    struct st_pathname dir =
+        st_path_in(g->file->state_dir, "quarantine/strong-%08" PRIx32, (uint32_t)g->end.head[0]);
+    struct st_order *order = NULL;
+    struct st_ledger *aside = NULL;
+    (void)st_directory_make(dir.text, 0777);
+    enum st_code code = st_file_found(log->env, log->alloc, dir.text, log->identity.workspace,
+                                      log->identity.name, false, g->fault);
+    if (code == ST_OK)
+        code = st_file_open(&order, log->env, log->alloc, dir.text, false, log->what, 0, g->fault);
+    if (code == ST_OK)
+        code = st_ledger_stand(&aside, order, log->env, log->alloc, NULL, g->fault);
+    if (code != ST_OK)
+        return code;
+
+    code = order->engine->hold(order);
+    if (code == ST_OK)
+        code = st_ledger_replace(aside, st_git_ledger(g));
+    if (code != ST_OK)
+        *g->fault = order->fault;
+    st_ledger_close(aside);
+    return code;
+}
+
+/* --- the whole -------------------------------------------------------------------------------- */
+
+static enum st_code list_after(struct git_arrival *in, const char *known)
+{
+    enum st_code code = st_ledger_ref_list(in->g, known, in->tip, &in->commits);
+    struct st_str commits = st_buf_str(&in->commits);
+    if (code != ST_OK || commits.n == 0)
+        return code;
+
+    struct st_git_batch first;
+    code = st_ledger_ref_read(in->g, st_take_until(&commits, '\n'), &first);
+    if (code == ST_OK)
+        in->start = first.header.before;
+    return code;
+}
+
+static enum st_code list_needed(struct git_arrival *in)
+{
+    struct st_git_engine *g = in->g;
+    enum st_code code = list_after(in, g->cursor.tip);
+    bool continues_copy = in->commits.n > 0 && in->start.position <= g->end.position &&
+                          st_chain_equal(&in->start, &g->cursor.header.after);
+    if (code != ST_OK || continues_copy)
+        return code;
+
+    /* A snapshot drops heartbeats, and batches that are read again are not new. So neither the silence
+     * of a machine nor the age of a batch is known. */
+    g->cursor.peers.complete_ms = st_git_now_ns(g) / ST_NS_PER_MS;
+    g->cursor.contact.heard_ns = 0;
+    return list_after(in, "");
+}
+
+/* The hashes that would show a fork are archived. So the snapshot must name the last commit that was read. */
+static enum st_code skip_archived(struct git_arrival *in)
+{
+    const struct st_git_cursor *c = &in->g->cursor;
+    bool can_tell = c->tip[0] != '\0' && c->header.after.position < in->start.position;
+    bool continues = !c->has_forked;
+    enum st_code code = ST_OK;
+    if (continues && can_tell)
+        code = st_ledger_ref_has_replaced(in->g, in->tip, c->tip, &continues);
+    return code == ST_OK && continues ? replace_copy(in) : code;
+}
+
+static enum st_code take_commits(struct git_arrival *in, const struct st_git_header *tip)
+{
+    struct st_git_engine *g = in->g;
+    enum st_code code = list_needed(in);
+    if (code == ST_OK && in->start.position > g->end.position)
+        code = skip_archived(in);
+    if (code == ST_OK)
+        code = take_batches(in);
+
+    bool was_recovered = tip->recovery > st_git_last_recovery(g) && tip->state != ST_BATCH_STOPPED;
+    if (code != ST_OK || st_chain_equal(&g->end, &tip->after) || !was_recovered)
+        return code;
+    code = keep_in_quarantine(g);
+    if (code == ST_OK)
+        code = list_after(in, "");
+    return code == ST_OK ? replace_copy(in) : code;
+}
+
+/* Only a durable copy can show later that the ref was rewound. Reading it applies the new entries, and
+ * their leases count from then. */
+static enum st_code move_cursor(struct st_git_engine *g, const char tip[ST_OBJECT_ID_SIZE],
+                                const struct st_git_batch *batch)
+{
+    enum st_code code = st_file_flush(g->file);
+    if (code == ST_OK)
+        code = st_git_copy_read(g);
+    if (code != ST_OK)
+        return code;
+
+    st_point(&g->file->log, "git.received");
+    struct st_git_cursor *c = &g->cursor;
+    memcpy(c->tip, tip, sizeof c->tip);
+    c->header = batch->header;
+    c->has_forked = tip[0] == '\0' || !st_chain_equal(&g->end, &c->header.after);
+    if (c->header.state == ST_BATCH_STOPPED && c->generation_min <= c->header.generation)
+        c->generation_min = c->header.generation + 1;
+    c->contact.is_stopped = c->has_forked || c->header.generation < c->generation_min;
+    st_buf_reset(&g->ends);
+    st_buf_add_str(&g->ends, batch->ends);
+    ST_TRACE("ledger: %s has %" PRIu64 " entries, and this replica %" PRIu64, g->settings.remote,
+             c->header.after.position, g->end.position);
+    return ST_OK;
+}
+
+static enum st_code take_news(struct git_arrival *in)
+{
+    struct st_git_engine *g = in->g;
+    struct st_git_batch last = {0};
+    if (in->tip[0] == '\0')
+        return move_cursor(g, in->tip, &last);
+
+    enum st_code code = st_ledger_ref_read(g, st_str_of(in->tip), &last);
+    if (code == ST_OK)
+        code = take_commits(in, &last.header);
+    if (code == ST_OK) /* its texts were only lent */
+        code = st_ledger_ref_read(g, st_str_of(in->tip), &last);
+    if (code == ST_OK)
+        code = st_git_records_check(g, last.ends);
+    return code == ST_OK ? move_cursor(g, in->tip, &last) : code;
+}
+
+enum st_code st_git_receive(struct st_git_engine *g)
+{
+    struct git_arrival in = {.g = g, .commits = st_buf_new()};
+    struct st_git_cursor *c = &g->cursor;
+    uint64_t asked_ns = st_git_now_ns(g);
+    enum st_code code = st_ledger_ref_fetch(g, in.tip);
+    if (code == ST_OK)
+        code = st_git_copy_read(g);
+
+    bool is_current = in.tip[0] != '\0' && strcmp(in.tip, c->tip) == 0 &&
+                      st_chain_equal(&g->end, &c->header.after);
+    if (code == ST_OK && !is_current)
+        code = take_news(&in);
+    st_buf_release(&in.commits);
+    if (code != ST_OK)
+        return code;
+
+    c->contact.heard_ns = asked_ns;
+    return st_git_cursor_store(g);
+}
+
+enum st_code st_git_receive_own(struct st_git_engine *g, const struct st_git_push *push,
+                                const struct st_git_batch *batch, uint64_t asked_ns)
+{
+    enum st_code code = append_entries(g, batch);
+    if (code == ST_OK)
+        code = move_cursor(g, push->commit, batch);
+    if (code != ST_OK)
+        return code;
+
+    g->cursor.contact.heard_ns = asked_ns;
+    g->cursor.contact.pushed_ns = asked_ns;
+    return st_git_cursor_store(g);
+}

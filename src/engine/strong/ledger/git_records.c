@@ -1,0 +1,207 @@
+/*
+ * git_records.c - the records that travel with the entries.
+ *
+ * The ends of a batch never name more than its sender has. So if a replica could not store a parcel, its
+ * next batch makes the others send those records again.
+ */
+#include "engine/strong/ledger/git_engine.h"
+
+#include "base/os/file_replace.h"
+#include "engine/store/log/log_receive.h"
+#include "engine/store/log/log_search.h"
+#include "engine/store/log/parcel.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+struct record_ends {
+    struct st_vector all, archived;
+};
+
+static struct record_ends ends_new(void)
+{
+    return (struct record_ends){{.alloc = st_alloc_libc()}, {.alloc = st_alloc_libc()}};
+}
+
+static void ends_release(struct record_ends *ends)
+{
+    st_vector_release(&ends->all);
+    st_vector_release(&ends->archived);
+}
+
+/* An end that is lost here only makes records travel again. */
+static void ends_join(struct record_ends *ends, struct st_str text)
+{
+    struct st_git_end end;
+    while (st_hex_numbers_take(&text, &end, sizeof end) && end.counter > 0) {
+        (void)st_vector_raise(&ends->all, end.writer, end.counter);
+        if (end.is_archived)
+            (void)st_vector_raise(&ends->archived, end.writer, end.counter);
+    }
+}
+
+static enum st_code of_records(struct st_git_engine *g, enum st_code code)
+{
+    if (code != ST_OK)
+        *g->fault = g->file->records->fault;
+    return code;
+}
+
+static enum st_code ask_for_sync(struct st_git_engine *g, enum st_git_sync_need need)
+{
+    g->needs = need;
+    return st_fail(g->fault, ST_CONFLICT, "the records need a `strata sync` first");
+}
+
+/* --- packing ---------------------------------------------------------------------------------- */
+
+void st_git_records_release(struct st_git_records *records)
+{
+    st_buf_release(&records->ends);
+    st_buf_release(&records->parcel);
+}
+
+/* ST_NOT_FOUND: a parcel cannot carry what follows `sent`, because that is archived or exceeds `size`. */
+static enum st_code pack_after(struct st_log *log, const struct st_vector *context,
+                               const struct record_ends *sent, size_t size, struct st_buf *parcel)
+{
+    size_t count = context->count;
+    struct st_log_end *lists = calloc(2 * count + 1, sizeof *lists);
+    if (lists == NULL)
+        return st_fail(&log->fault, ST_NO_MEMORY, "out of memory");
+
+    struct st_log_ends ours = {.list = lists, .count = count};
+    struct st_log_ends theirs = {.list = lists + count, .count = count};
+    for (size_t i = 0; i < count; i++) {
+        struct st_writer writer = context->entries[i].writer;
+        uint64_t counter = st_vector_get(&sent->all, writer);
+        bool is_in_their_logs = counter > st_vector_get(&sent->archived, writer);
+        ours.list[i] =
+            (struct st_log_end){.writer = writer, .counter = context->entries[i].counter};
+        theirs.list[i] = (struct st_log_end){writer, counter, .checksum = is_in_their_logs};
+    }
+
+    struct st_packed packed;
+    st_buf_reset(parcel);
+    enum st_code code = st_parcel_pack(log, &ours, &theirs, size, parcel, &packed);
+    free(lists);
+    return code == ST_OK && packed.full ? ST_NOT_FOUND : code;
+}
+
+static bool is_archived_here(struct st_log *log, struct st_dot dot)
+{
+    uint64_t checksum = 0;
+    return log->identity.raised_format && st_log_checksum_at(log, dot, &checksum) == ST_OK &&
+           checksum == 0;
+}
+
+static void format_ends(struct st_log *log, const struct st_vector *context,
+                        const struct record_ends *sent, struct st_buf *out)
+{
+    for (size_t i = 0; i < context->count; i++) {
+        struct st_dot last = {context->entries[i].writer, context->entries[i].counter};
+        last.counter = MIN(last.counter, st_vector_get(&sent->all, last.writer));
+        if (last.counter == 0)
+            continue;
+
+        bool is_archived = st_vector_has(&sent->archived, last) || is_archived_here(log, last);
+        struct st_git_end end = {last.writer, last.counter, is_archived};
+        st_hex_numbers_add(out, &end, sizeof end);
+    }
+}
+
+/* Only durable records may travel. */
+static enum st_code read_durable(struct st_log *log, struct st_vector *context)
+{
+    enum st_code code = st_log_context(log, context);
+    struct st_writer own = st_log_writer(log);
+    uint64_t last = st_vector_get(context, own);
+    return code == ST_OK && last > 0 ? st_log_wait_durable(log, own.epoch, last) : code;
+}
+
+enum st_code st_git_records_pack(struct st_git_engine *g, struct st_str ends,
+                                 struct st_git_records *out)
+{
+    struct st_log *log = g->file->records;
+    ST_AUTO(st_vector_release) struct st_vector context = {.alloc = log->alloc};
+    ST_AUTO(ends_release) struct record_ends sent = ends_new();
+    *out = (struct st_git_records){st_buf_new(), st_buf_new()};
+    ends_join(&sent, ends);
+
+    enum st_code code = read_durable(log, &context);
+    if (code == ST_OK)
+        code = pack_after(log, &context, &sent, ST_PARCEL_SIZE, &out->parcel);
+    if (code == ST_NOT_FOUND) {
+        char *synced = st_file_read(st_git_path(g, ST_GIT_SYNCED_FILE).text, SIZE_MAX, NULL);
+        ends_join(&sent, st_str_of(synced));
+        free(synced);
+        code = pack_after(log, &context, &sent, ST_PARCEL_SIZE, &out->parcel);
+    }
+    if (code == ST_NOT_FOUND) {
+        st_buf_reset(&out->parcel);
+        st_buf_add_str(&out->ends, ends);
+        return ask_for_sync(g, ST_GIT_NEEDS_TO_SEND);
+    }
+
+    if (code == ST_OK)
+        code = st_parcel_reach(log, st_buf_str(&out->parcel), &sent.all);
+    if (code == ST_OK)
+        format_ends(log, &context, &sent, &out->ends);
+    if (out->ends.failed || out->parcel.failed)
+        return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
+    return of_records(g, code);
+}
+
+void st_git_ledger_note_synced(struct st_ledger *s, const struct st_vector *records)
+{
+    struct st_git_engine *g = st_file_of(s->order)->git;
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_fault ignored;
+    format_ends(g->file->records, records, &(struct record_ends){.all = *records}, &text);
+    (void)st_file_put(s->env, st_git_path(g, ST_GIT_SYNCED_FILE).text, st_buf_str(&text), false,
+                      &ignored);
+}
+
+bool st_git_ledger_has_unsent(struct st_ledger *s)
+{
+    struct st_git_engine *g = st_file_of(s->order)->git;
+    struct st_log *log = g->file->records;
+    ST_AUTO(st_vector_release) struct st_vector context = {.alloc = log->alloc};
+    ST_AUTO(ends_release) struct record_ends sent = ends_new();
+    ST_AUTO(st_buf_release) struct st_buf parcel = st_buf_new();
+    st_git_cursor_load(g);
+    ends_join(&sent, st_buf_str(&g->ends));
+    return st_log_context(log, &context) == ST_OK &&
+           pack_after(log, &context, &sent, 1, &parcel) == ST_NOT_FOUND;
+}
+
+/* --- unpacking -------------------------------------------------------------------------------- */
+
+enum st_code st_git_records_unpack(struct st_git_engine *g, const struct st_git_batch *batch)
+{
+    struct st_received received;
+    if (batch->parcel.n == 0)
+        return ST_OK;
+
+    enum st_code code = st_receive_parcel(g->file->records, batch->parcel, &received);
+    g->got_records |= received.records > 0;
+
+    /* A sync repairs or reports a fork, and st_git_records_check() asks for one. */
+    bool is_unusable = code == ST_CONFLICT || code == ST_DAMAGED;
+    return is_unusable ? ST_OK : of_records(g, code);
+}
+
+enum st_code st_git_records_check(struct st_git_engine *g, struct st_str ends)
+{
+    ST_AUTO(ends_release) struct record_ends named = ends_new(), expected = ends_new();
+    if (g->synced != ST_GIT_NEEDS_NO_SYNC)
+        return ST_OK;
+
+    /* What the cursor's ends name has had its sync already. */
+    ends_join(&named, ends);
+    ends_join(&expected, st_buf_str(&g->ends));
+    enum st_code code = of_records(g, st_log_context(g->file->records, &expected.all));
+    if (code != ST_OK || st_vector_within(&named.all, &expected.all))
+        return code;
+    return ask_for_sync(g, ST_GIT_NEEDS_TO_RECEIVE);
+}

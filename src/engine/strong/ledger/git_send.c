@@ -1,0 +1,192 @@
+/* git_send.c - the three kinds of push: waiting entries, a stop, and a snapshot. */
+#include "engine/strong/ledger/git_engine.h"
+
+#include "base/os/trace.h"
+#include "engine/strong/ledger/rewrite.h"
+
+#include <inttypes.h>
+
+static struct st_git_batch empty_batch(struct st_git_engine *g, struct st_chain at)
+{
+    const struct st_identity *id = &g->file->records->identity;
+    return (struct st_git_batch){.header = {.format = ST_GIT_BATCH_FORMAT,
+                                            .level = ST_LEDGER_LEVEL,
+                                            .workspace = g->settings.cluster,
+                                            .generation = g->head.generation,
+                                            .recovery = st_git_last_recovery(g),
+                                            .replica = id->replica,
+                                            .machine = g->machine,
+                                            .wall_ms = g->engine.wall_ms(&g->file->order),
+                                            .before = at,
+                                            .after = at},
+                                 .name = st_str_of(id->name)};
+}
+
+/* The remote's address may change at any time, so each push checks it. */
+static enum st_code check_consent(struct st_git_engine *g)
+{
+    return g->file->host->check_consent(g->file->host_arg, g->settings.remote, g->fault);
+}
+
+/* --- entries ---------------------------------------------------------------------------------- */
+
+static enum st_code push_batch(struct st_git_engine *g, const struct st_git_batch *batch,
+                               uint64_t began_ns)
+{
+    ST_AUTO(st_git_push_release) struct st_git_push push = {.script = st_buf_new()};
+    st_git_push_add(g, &push, batch);
+    enum st_code code = st_ledger_ref_swap(g, &push);
+    ST_TRACE("ledger: push of %" PRIu64 " entries and %zu bytes of records: %s",
+             batch->header.after.position - batch->header.before.position, batch->parcel.n,
+             st_code_name(code));
+    if (code == ST_OK)
+        return st_git_receive_own(g, &push, batch, began_ns);
+
+    if (batch->entries.n > 0 && !push.may_have_arrived)
+        st_git_queue_bounce(g);
+    return code;
+}
+
+enum st_code st_git_send_waiting(struct st_git_engine *g, bool always)
+{
+    struct st_git_backlog backlog;
+    enum st_code code = st_git_queue_settle(g, &backlog);
+    if (code != ST_OK || !(always || backlog.has_waiting || backlog.has_open_push))
+        return code;
+
+    ST_AUTO(st_git_records_release) struct st_git_records records = {0};
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    struct st_git_batch batch = empty_batch(g, g->end);
+    uint64_t began_ns = st_git_now_ns(g);
+    code = check_consent(g);
+    if (code == ST_OK)
+        code = st_git_records_pack(g, st_buf_str(&g->ends), &records);
+
+    /* A sync may take longer than a lease lasts. So renewals and heartbeats go ahead, without records. */
+    bool awaits_sync = g->needs == ST_GIT_NEEDS_TO_SEND;
+    if (code != ST_OK && !awaits_sync)
+        return code;
+
+    /* An earlier push on this tip may still arrive. So this one only moves the ref, which settles that. */
+    code =
+        backlog.has_open_push ? ST_OK : st_git_queue_gather(g, &batch.header, awaits_sync, &lines);
+    if (code != ST_OK || !(always || lines.n > 0 || backlog.has_open_push))
+        return code;
+
+    batch.entries = st_buf_str(&lines);
+    batch.ends = st_buf_str(&records.ends);
+    batch.parcel = st_buf_str(&records.parcel);
+    code = push_batch(g, &batch, began_ns);
+    return code == ST_OK ? st_git_queue_settle(g, &backlog) : code;
+}
+
+enum st_code st_git_send_stop(struct st_git_engine *g)
+{
+    if (g->cursor.header.state != ST_BATCH_OPEN)
+        return ST_OK;
+
+    struct st_git_batch batch = empty_batch(g, g->cursor.header.after);
+    batch.header.state = ST_BATCH_STOPPED;
+    if (g->cursor.tip[0] != '\0')
+        batch.header.generation = g->cursor.header.generation;
+
+    ST_AUTO(st_git_push_release) struct st_git_push push = {.script = st_buf_new()};
+    st_git_push_add(g, &push, &batch);
+    enum st_code code = check_consent(g);
+    return code == ST_OK ? st_ledger_ref_swap(g, &push) : code;
+}
+
+/* --- snapshots -------------------------------------------------------------------------------- */
+
+struct git_snapshot {
+    struct st_git_engine *g;
+    struct st_git_push push;
+    struct st_git_batch batch;
+    struct st_buf lines;
+};
+
+static void snapshot_release(struct git_snapshot *s)
+{
+    st_git_push_release(&s->push);
+    st_buf_release(&s->lines);
+}
+
+static void end_batch(struct git_snapshot *s)
+{
+    s->batch.entries = st_buf_str(&s->lines);
+    st_git_push_add(s->g, &s->push, &s->batch);
+    s->push.script.failed |= s->lines.failed;
+    s->batch.header.before = s->batch.header.after;
+    st_buf_reset(&s->lines);
+}
+
+static enum st_code add_entry(void *arg, const struct st_entry *entry)
+{
+    struct git_snapshot *s = arg;
+    if (s->lines.n >= ST_GIT_BATCH_SIZE)
+        end_batch(s);
+    st_entry_line_add(&s->lines, 0, entry);
+    st_git_batch_step(&s->batch.header.after, entry);
+    return ST_OK;
+}
+
+static enum st_code add_positioned(void *arg, uint64_t position, const struct st_entry *entry)
+{
+    (void)position;
+    return add_entry(arg, entry);
+}
+
+static enum st_code add_copy(struct git_snapshot *s)
+{
+    struct st_ledger *ledger = st_git_ledger(s->g);
+    struct st_chain base;
+    enum st_code code = st_ledger_peek(ledger);
+    if (code != ST_OK)
+        return code;
+
+    code = st_chain_base(ledger, &base);
+    s->batch = empty_batch(s->g, base);
+    if (code == ST_OK && base.position > 0)
+        code = st_base_each(ledger, add_entry, s);
+    if (code == ST_OK)
+        code = st_chain_each(ledger, base.position, add_positioned, s);
+    if (code == ST_OK && !st_chain_equal(&s->batch.header.after, &s->g->end))
+        code = ST_DAMAGED;
+    return st_ledger_end_with(ledger, code);
+}
+
+static enum st_code add_generation(struct git_snapshot *s, const struct st_command *generation)
+{
+    struct st_ledger *ledger = st_git_ledger(s->g);
+    struct st_command commands[] = {st_machine_origin(ledger), *generation};
+    struct st_str raw[ST_ENTRY_COMMANDS_MAX];
+    struct st_entry entry = {.commands = raw, .count = sizeof commands / sizeof *commands};
+    s->batch.header.generation = generation->generation;
+    if (generation->forced)
+        s->batch.header.recovery = generation->generation;
+    enum st_code code = st_ledger_encode(ledger, commands, entry.count, raw);
+    return code == ST_OK ? add_entry(s, &entry) : code;
+}
+
+enum st_code st_git_send_snapshot(struct st_git_engine *g, const struct st_command *generation)
+{
+    ST_AUTO(st_git_records_release) struct st_git_records records = {0};
+    ST_AUTO(snapshot_release)
+    struct git_snapshot s = {
+        .g = g, .push = {.is_snapshot = true, .script = st_buf_new()}, .lines = st_buf_new()};
+    enum st_code code = check_consent(g);
+    if (code == ST_OK) /* the earlier parcels go with the earlier commits */
+        code = st_git_records_pack(g, ST_STR(""), &records);
+    if (code == ST_OK)
+        code = add_copy(&s);
+    if (code == ST_OK && generation != NULL)
+        code = add_generation(&s, generation);
+    if (code != ST_OK)
+        return code;
+
+    s.batch.ends = st_buf_str(&records.ends);
+    s.batch.parcel = st_buf_str(&records.parcel);
+    end_batch(&s);
+    code = st_ledger_ref_swap(g, &s.push);
+    return code == ST_OK ? st_git_receive(g) : code;
+}

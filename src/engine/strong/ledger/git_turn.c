@@ -1,0 +1,248 @@
+/* git_turn.c - taking turns at the remote: the lock, the deadline, and when to try again. */
+#include "engine/strong/ledger/git_engine.h"
+
+#include "base/os/this_process.h"
+#include "engine/strong/ledger/etcd_cluster.h"
+
+#include <sys/param.h>
+
+/* A request takes about a second, and a goal may need several. So it gets twice the handle's time. */
+#define WAIT_FACTOR 2
+#define WAIT_MS_MIN 5000
+#define LOOK_MS     5
+
+/* A sandbox may keep this process from the remote. These pauses let the background process take over. */
+#define FAILURES_MAX     3
+#define FAILURE_PAUSE_MS 300
+/* One command may ask several times. After an outage, it waits only once. */
+#define OUTAGE_NS      (2000 * ST_NS_PER_MS)
+#define BACKOFF_MS_MAX 2000
+
+/* --- whether entries can be ordered ----------------------------------------------------------- */
+
+bool st_git_is_moving(struct st_git_engine *g)
+{
+    char place[ST_PLACE_SIZE];
+    g->engine.place(&g->file->order, place);
+    return g->head.sealed && strcmp(g->head.successor, place) == 0;
+}
+
+enum st_code st_git_stopped(struct st_git_engine *g)
+{
+    st_fail(
+        g->fault, ST_UNAVAILABLE,
+        "the ledger on %s is stopped: its ref was deleted or rewound, or a replica took over by "
+        "force, so an operation could run twice",
+        g->settings.remote);
+    return st_hint(g->fault,
+                   "an operator recovers it on the replica where `strata coordinator show` counts "
+                   "the most entries: strata coordinator move --to-remote %s --force --reason TEXT",
+                   g->settings.remote);
+}
+
+enum st_code st_git_turn_begin(struct st_git_engine *g)
+{
+    const char *remote = g->settings.remote;
+    enum st_code code = st_git_receive(g);
+    if (code != ST_OK)
+        return code;
+    if (st_git_is_moving(g)) {
+        st_fail(g->fault, ST_UNAVAILABLE, "the ledger is moving to %s", remote);
+        return st_hint(g->fault,
+                       "try again; if the move was interrupted, an operator repeats `strata "
+                       "coordinator move --to-remote %s`",
+                       remote);
+    }
+
+    struct st_git_backlog ignored;
+    if (!g->cursor.has_forked && st_git_queue_settle(g, &ignored) != ST_OK)
+        return g->fault->code;
+    if (g->cursor.contact.is_stopped)
+        return st_git_send_stop(g) == ST_CONFLICT ? ST_CONFLICT : st_git_stopped(g);
+    if (!g->head.sealed)
+        return ST_OK;
+
+    code = st_ledger_detach(st_git_ledger(g));
+    if (code == ST_OK)
+        code = st_ledger_elsewhere(st_git_ledger(g));
+    return code == ST_OK ? st_file_moved(g->file) : code;
+}
+
+/* --- turns ------------------------------------------------------------------------------------ */
+
+struct pursuit {
+    struct st_git_engine *g;
+    struct st_git_goal goal;
+    int lock_fd;
+    bool is_attached; /* at its start */
+    unsigned races, failures;
+};
+
+static uint64_t left_ms(const struct st_git_engine *g)
+{
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    return g->git.until_ms > now_ms ? g->git.until_ms - now_ms : 0;
+}
+
+static bool is_reached(const struct pursuit *p)
+{
+    return p->goal.is_reached != NULL && p->goal.is_reached(p->g, p->goal.arg);
+}
+
+static enum st_code turn_locked(struct pursuit *p)
+{
+    struct st_git_engine *g = p->g;
+    enum st_code code = st_engine_follow(g->file);
+    if (code != ST_OK || is_reached(p))
+        return code;
+    if (p->is_attached != (g->file->order.engine == &g->engine))
+        return st_file_moved(g->file);
+
+    st_git_cursor_load(g);
+    g->has_turn = true;
+    code = p->goal.turn(g, p->goal.arg);
+    g->has_turn = false;
+    st_git_release(&g->git);
+    g->reached_ns = code == ST_OK ? st_git_now_ns(g) : 0;
+    if (g->request_failed) {
+        g->cursor.contact.failed_ns = st_git_now_ns(g);
+        (void)st_git_cursor_store(g);
+    }
+    return code;
+}
+
+static enum st_code sync_records(struct st_git_engine *g)
+{
+    g->synced = g->needs;
+    return g->file->host->sync(g->file->host_arg, g->settings.remote,
+                               g->needs == ST_GIT_NEEDS_TO_SEND, MAX(left_ms(g), 1), g->fault);
+}
+
+/* Two machines collide if their turns overlap. So the pause is measured in turns. */
+static void back_off(struct pursuit *p, uint64_t turn_ms)
+{
+    const struct st_env *env = p->g->file->log.env;
+    uint64_t random = 0;
+    uint64_t window_ms = MIN(turn_ms * ++p->races, BACKOFF_MS_MAX);
+    (void)env->random(env->ctx, &random, sizeof random);
+    st_sleep_ms(random % (window_ms + 1));
+}
+
+/* An entry that may have arrived is worth asking about until the deadline. */
+static bool may_ask_again(struct pursuit *p)
+{
+    const struct st_git_waiter *waiter = p->goal.waiter;
+    bool is_unsettled = waiter != NULL && st_git_queue_look(p->g, waiter).fate == ST_GIT_SENT;
+    return ++p->failures < FAILURES_MAX || is_unsettled;
+}
+
+/* The lock is held, and is released here. ST_CONFLICT: take another turn. */
+static enum st_code take_turn(struct pursuit *p)
+{
+    struct st_git_engine *g = p->g;
+    const struct st_env *env = g->file->log.env;
+    uint64_t left_before_ms = left_ms(g);
+    g->request_failed = false;
+    g->needs = ST_GIT_NEEDS_NO_SYNC;
+    bool was_deferred =
+        st_defer_ctrl_z(true); /* the whole machine would wait for a suspended turn */
+    enum st_code code = turn_locked(p);
+    env->unlock(env->ctx, p->lock_fd);
+    (void)st_defer_ctrl_z(was_deferred);
+
+    if (is_reached(p))
+        return ST_OK;
+    if (g->needs != ST_GIT_NEEDS_NO_SYNC)
+        return sync_records(g) == ST_OK ? ST_CONFLICT : g->fault->code;
+    if (code == ST_CONFLICT)
+        back_off(p, left_before_ms - left_ms(g));
+    if (g->request_failed && may_ask_again(p)) {
+        st_sleep_ms(MIN((uint64_t)FAILURE_PAUSE_MS * p->failures, left_ms(g)));
+        return ST_CONFLICT;
+    }
+    return code == ST_OK && p->goal.is_reached != NULL ? ST_CONFLICT : code;
+}
+
+static enum st_code time_is_up(const struct pursuit *p)
+{
+    struct st_git_engine *g = p->g;
+    struct st_fault last = *g->fault;
+    if (g->request_failed)
+        return last.code;
+
+    g->request_failed = true;
+    st_fail(g->fault, ST_UNAVAILABLE, "the ledger on %.100s did not answer in time: %.300s",
+            g->settings.remote,
+            last.code == ST_CONFLICT ? last.message
+                                     : "another process of this machine is waiting for it");
+    return st_hint(g->fault, "try again, or allow more time with --wait");
+}
+
+static enum st_code take_turns(struct pursuit *p)
+{
+    const struct st_env *env = p->g->file->log.env;
+    enum st_code code = ST_CONFLICT;
+    while (!is_reached(p)) {
+        if (code != ST_CONFLICT)
+            return code;
+        if (left_ms(p->g) == 0)
+            return time_is_up(p);
+
+        if (env->lock_try(env->ctx, p->lock_fd) >= 0)
+            code = take_turn(p);
+        else
+            st_sleep_ms(LOOK_MS);
+    }
+    return ST_OK;
+}
+
+static enum st_code prepare(struct st_git_engine *g, uint64_t wait_ms)
+{
+    struct st_file *f = g->file;
+    char git_dir[ST_PATH_SIZE];
+    if (f->host == NULL || f->log.read_only || !f->host->repository(f->host_arg, git_dir))
+        return st_fail(g->fault, ST_UNAVAILABLE,
+                       "the ledger is on %s, and reaching it needs a writable clone",
+                       g->settings.remote);
+
+    bool has_just_given_up = g->gave_up_ns != 0 && st_git_now_ns(g) - g->gave_up_ns < OUTAGE_NS;
+    if (has_just_given_up) {
+        *g->fault = g->outage;
+        return g->fault->code;
+    }
+
+    if (wait_ms == 0)
+        wait_ms = MAX(WAIT_FACTOR * f->log.wait_ms, WAIT_MS_MIN);
+    enum st_code code = st_git_init(&g->git, f->log.alloc, git_dir, g->fault);
+    st_git_limit(&g->git, wait_ms);
+    g->synced = ST_GIT_NEEDS_NO_SYNC;
+    g->request_failed = g->got_records = false;
+    return code;
+}
+
+enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal)
+{
+    const struct st_env *env = g->file->log.env;
+    enum st_code code = prepare(g, goal.wait_ms);
+    if (code != ST_OK)
+        return code;
+
+    struct st_pathname lock = st_git_path(g, "send.lock");
+    struct pursuit p = {.g = g, .goal = goal, .is_attached = g->file->order.engine == &g->engine};
+    p.lock_fd = env->open(env->ctx, lock.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (p.lock_fd < 0)
+        return st_fail_system(g->fault, p.lock_fd, "cannot open %s", lock.text);
+
+    code = take_turns(&p);
+    st_fd_close(&p.lock_fd);
+    if (code == ST_OK) {
+        g->reached_ns = st_git_now_ns(g);
+    } else if (g->request_failed) {
+        g->gave_up_ns = st_git_now_ns(g);
+        g->outage = *g->fault;
+    }
+
+    if (g->got_records)
+        g->file->host->records_arrived(g->file->host_arg);
+    return code;
+}

@@ -1,0 +1,6 @@
+command_tests += {
+  'git-ledger-order': files('order.bats'),
+  'git-ledger-moves': files('moves.bats'),
+  'git-ledger-time': files('time.bats'),
+}
+library_tests += {'git_peers': files('test_git_peers.c')}

@@ -1,0 +1,49 @@
+/* test_git_peers.c - what batches prove about the presence and the clocks of other machines. */
+#include "engine/strong/ledger/git_ledger.h"
+#include "engine/strong/ledger/git_peers.h"
+#include "support/lib_world.h"
+
+#define MINUTE 60000ull
+#define NOON   (30000000 * MINUTE)
+
+static void test_a_machine_is_gone_only_after_a_whole_silence(void **state)
+{
+    (void)state;
+    struct st_git_peers peers = {.complete_ms = MINUTE};
+    st_git_peers_note(&peers, (struct st_git_peer){.machine = 1, .seen_ms = 3 * MINUTE});
+    assert_false(st_git_peers_is_gone(&peers, 1, 8 * MINUTE - 1));
+    assert_true(st_git_peers_is_gone(&peers, 1, 8 * MINUTE));
+    assert_false(st_git_peers_is_gone(&peers, 999, 6 * MINUTE - 1));
+    assert_true(st_git_peers_is_gone(&peers, 999, 6 * MINUTE));
+
+    for (uint64_t machine = 2; machine < 2 + ST_GIT_PEERS_MAX; machine++)
+        st_git_peers_note(&peers, (struct st_git_peer){.machine = machine, .seen_ms = 4 * MINUTE});
+    assert_false(st_git_peers_is_gone(&peers, 1, 8 * MINUTE - 1));
+}
+
+static void test_skew_needs_evidence_from_most_machines(void **state)
+{
+    (void)state;
+    const uint64_t now = 100 * MINUTE;
+    struct st_git_peers peers = {0};
+    st_git_peers_note(&peers, (struct st_git_peer){1, NOON, .seen_ms = now});
+    assert_int_equal(st_git_peers_skew(&peers, now, NOON + 999 * MINUTE), 0);
+    assert_true(st_git_peers_skew(&peers, now, NOON - MINUTE) < 0);
+
+    st_git_peers_note(&peers, (struct st_git_peer){2, NOON, now - 10 * MINUTE, now});
+    assert_int_equal(st_git_peers_skew(&peers, now, NOON + 11 * MINUTE), 0);
+    assert_true(st_git_peers_skew(&peers, now, NOON + 12 * MINUTE) > 0);
+    assert_int_equal(st_git_peers_skew(&peers, now + 61 * MINUTE, NOON + 999 * MINUTE), 0);
+
+    st_git_peers_note(&peers, (struct st_git_peer){3, NOON + 12 * MINUTE, now - MINUTE, now});
+    assert_int_equal(st_git_peers_skew(&peers, now, NOON + 12 * MINUTE), 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_machine_is_gone_only_after_a_whole_silence),
+        cmocka_unit_test(test_skew_needs_evidence_from_most_machines),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,88 @@
+# shellcheck shell=bash
+# remote_ledger.bash - clones whose ledger is on the bare repository `hub`. Load helpers.bash first, call make_hub
+# in setup_file, and end_clones in teardown. No background process runs unless a test allows it.
+
+LEDGER_REF=refs/strata/ledger
+
+begin_clones() {
+    program_alone
+    git_alone "$BATS_TEST_TMPDIR"
+    export TOP=$BATS_TEST_TMPDIR EFFECTS=$BATS_TEST_TMPDIR/effects STRATA STRATA_AGENT=ann
+    unset XDG_STATE_HOME XDG_CONFIG_HOME
+    touch "$EFFECTS"
+    cp -r "$BATS_FILE_TMPDIR/hub" hub
+    clone a
+}
+
+# `a` has moved the ledger, and `b` has joined. The test goes on in `a`.
+two_clones() {
+    begin_clones
+    person 0 coordinator move --to-remote origin --yes
+    clone b
+    on a
+}
+
+on() { # on CLONE
+    cd "$TOP/$1" || return
+}
+
+# A lock that cannot be opened keeps the background process from starting.
+clone() { # clone NAME
+    git clone -q "$TOP/hub" "$TOP/$1"
+    on "$1"
+    strata init --name "$1" >/dev/null 2>&1
+    mkdir -p .git/strata/strong/git/background.lock
+}
+
+allow_background() {
+    rmdir .git/strata/strong/git/background.lock
+}
+
+background_has_ended() {
+    ! pgrep -f "ledger-background --state-dir $(realpath "$TOP")/" >/dev/null
+}
+
+# A background process ends when its lock is gone.
+end_clones() {
+    rm -rf "$TOP"/*/.git/strata/strong/git/background.lock
+    patiently background_has_ended
+}
+
+patiently() { # patiently COMMAND...: a minute at least
+    eventually "$@" || eventually "$@" || eventually "$@" || eventually "$@" || eventually "$@" || eventually "$@"
+}
+
+tip() {
+    git -C "$TOP/hub" rev-parse "$LEDGER_REF"
+}
+
+pushes() {
+    git -C "$TOP/hub" rev-list --count "$LEDGER_REF"
+}
+
+effect() { # effect STATUS KEY [OPTION...]
+    try "$1" once --key "$2" "${@:3}" -- sh -c "echo $2 >>'$EFFECTS'; echo result of $2"
+}
+
+# The scripts take the place of the next pushes, one each. In them, `push` is the real one, and `keep` saves it as $TOP/late.
+on_next_pushes() { # on_next_pushes SCRIPT...
+    local real script number=0
+    real=$(command -v git)
+    mkdir -p "$TOP/shim/scripts"
+    for script in "$@"; do
+        echo "$script" >"$TOP/shim/scripts/$((++number))"
+    done
+    cat >"$TOP/shim/git" <<END
+#!$BASH
+words=("$real" "\$@")
+push() { "\${words[@]}"; }
+keep() { printf '%q ' "\${words[@]}" >"$TOP/late"; }
+set -- "$TOP"/shim/scripts/*
+[[ \${words[*]} == *" push "* && -e \$1 ]] || exec "\${words[@]}"
+script=\$(<"\$1")
+rm "\$1"
+eval "\$script"
+END
+    chmod +x "$TOP/shim/git"
+    PATH=$TOP/shim:$PATH
+}
