@@ -3,6 +3,7 @@
  * texts, earlier texts, the form of a file. All small histories are the work of explore_document.c.
  */
 #include "base/util/alloc.h"
+#include "engine/eventual/tracked_text_presence.h"
 #include "engine/markdown/text_edit.h"
 #include "support/state_world.h"
 
@@ -202,6 +203,35 @@ static void test_the_same_change(void **state)
 }
 
 /* If an author knows both changes and takes the old line out again, both stay. */
+static void test_a_removal_spares_an_unseen_twin(void **state)
+{
+    (void)state;
+    begin("a\n");
+    edit(A, "a\nx\n");
+    edit(B, "a\nx\n");
+    edit(A, "a\n");
+    exchange();
+    expect_text(A, "a\nx\n");
+}
+
+static uint64_t line_sum(struct replica *p)
+{
+    struct st_document d = read_document(p, UINT64_MAX);
+    uint64_t sum = st_document_line_sum(&d);
+    st_document_release(&d);
+    return sum;
+}
+
+static void test_twins_have_one_sum(void **state)
+{
+    (void)state;
+    begin("a\n");
+    edit(A, "a\nx\n");
+    edit(B, "a\nx\n");
+    exchange();
+    assert_int_equal(line_sum(A), line_sum(B));
+}
+
 static void test_settled_by_the_old_line(void **state)
 {
     (void)state;
@@ -596,6 +626,8 @@ int main(void)
         TEST(test_two_remove_a_line),
         TEST(test_three_change_a_line),
         TEST(test_the_same_change),
+        TEST(test_a_removal_spares_an_unseen_twin),
+        TEST(test_twins_have_one_sum),
         TEST(test_settled_by_the_old_line),
         TEST(test_a_change_of_an_older_text),
         TEST(test_a_change_that_was_found),
