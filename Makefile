@@ -67,7 +67,7 @@ soak:
 proof:
 	./scripts/deps.sh proof
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
-	ninja -C $(BUILD) tests/project/proof_histories
+	ninja -C $(BUILD) tests/project/proof_histories tests/project/proof_file_histories
 	BUILD=$(BUILD) HISTORIES=100000 proof/check.sh
 	proof/bounded/check.sh
 

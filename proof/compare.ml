@@ -1,10 +1,6 @@
 (* compare.ml - reads the output of histories.c, and repeats it with the functions that Coq extracted. *)
 open Model
-
-let word () = Scanf.scanf " %s" Fun.id
-let int () = Scanf.scanf " %d" Fun.id
-let pair () = Scanf.scanf " %d %d" (fun a b -> (a, b))
-let list element = List.init (int ()) (fun _ -> element ())
+open Trace
 
 let action () =
   match Scanf.scanf " %s %d" (fun name n -> (name, n)) with
@@ -29,12 +25,6 @@ let item () =
 
 let copies = Array.make 4 empty
 let log = Hashtbl.create 64
-let history = ref 0
-
-let expect what equal =
-  if not equal then (
-    Printf.printf "history %d: the core and the model differ in %s\n" !history what;
-    exit 1)
 
 let expect_items what writes =
   let model = List.map (fun x -> (x.origin, x.index, x.op.act)) writes in

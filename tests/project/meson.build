@@ -11,7 +11,9 @@ endif
 # The tests that live beside their subject.
 proof_histories = executable('proof_histories', '../../proof/histories.c', include_directories: test_inc,
   dependencies: xxhash, link_with: memory_core)
-test('proof', files('../../proof/check.sh'), env: {'BUILD': meson.project_build_root()}, depends: proof_histories,
-  suite: 'proof', timeout: 300)
+proof_file_histories = executable('proof_file_histories', '../../proof/file_histories.c', include_directories: test_inc,
+  dependencies: [sqlite, xxhash], link_with: [memory_core, libstrata])
+test('proof', files('../../proof/check.sh'), env: {'BUILD': meson.project_build_root()},
+  depends: [proof_histories, proof_file_histories], suite: 'proof', timeout: 900)
 test('experiment', python, args: ['-B', files('../../bench/experiment/test_tally.py')], env: cli_env, depends: strata,
   timeout: 120)

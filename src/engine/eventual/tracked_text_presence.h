@@ -7,7 +7,7 @@
  *   returned        an edit undid a deletion, and no operator has confirmed that yet
  *   view            the file is a view on some replica
  *
- * The file is deleted while its lines are those of a deletion. So any edit that the deleting side had
+ * The file is deleted while its lines are those of a deletion. So a line that the deleting side had
  * not seen brings it back, on each replica and without a further record. A deletion removes no line:
  * replicas that run an older version, or do not track the directory, keep the whole file.
  *
