@@ -41,7 +41,7 @@ typedef struct strata_operation {
     bool alive; /* granted or executing: its process still runs */
     uint64_t proposed_ms, started_ms, ended_ms;
     const void *result;
-    size_t result_size;
+    size_t result_size; /* STRATA_RESULT_SIZE_MAX: a command may have cut a longer result */
     const char *evidence, *person;
 } strata_operation;
 

@@ -50,7 +50,7 @@ MAP = {
     "op start": row(None, "key", "token"),  # once_begin has started it already
     "op report": row("once_report", "key", "result token", outcome="done"),
     "op refuse": row("once_report", "key", "evidence:result token", outcome="nothing_happened"),
-    "op abandon": row("once_report", "key", outcome="unknown"),
+    "op abandon": row("once_report", "key", "token", outcome="unknown"),
     "spend settle": row("once_report", "key cost", outcome="done"),  # see Mcp.do()
     "reserve": row("reserve", "path", "shared"),
     "reserve release": row("reserve", "path", action="release"),

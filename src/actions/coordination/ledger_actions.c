@@ -19,7 +19,7 @@ const struct param param_op_result = {
     .placeholder = "TEXT",
     .help = "the result; accepts `-` and @FILE",
     .type = PARAM_OUTPUT,
-    .max = STRATA_RESULT_SIZE_MAX + 1, /* the last byte shows that the result is too long */
+    .max = STRATA_RESULT_SIZE_MAX,
 };
 const struct param param_grant_token = {
     .name = "token",
@@ -42,6 +42,26 @@ const struct param param_ledger_reason = {
     .help = "the reason, for the record",
     .type = PARAM_WORD,
 };
+const struct param param_renewing = {
+    .name = "renewing",
+    .option = "--renewing",
+    .help = "your program keeps renewing the lease: the default duration is 2m, and --json has it "
+            "as lease_ms",
+    .type = PARAM_FLAG,
+};
+
+uint64_t ledger_term_ms(const struct action_call *call, const struct param *term, uint64_t usual_ms)
+{
+    uint64_t default_ms = action_given(call, &param_renewing) ? LEDGER_TERM_MS_RENEWING : usual_ms;
+    return action_number(call, term, default_ms);
+}
+
+json_t *ledger_with_term(const struct action_call *call, json_t *answer, uint64_t term_ms)
+{
+    if (!action_given(call, &param_renewing))
+        return answer;
+    return out_json_set(answer, "lease_ms", json_integer((json_int_t)term_ms));
+}
 
 int ledger_need_token(struct action_call *call, const char *listing)
 {
@@ -58,11 +78,9 @@ int ledger_need_token(struct action_call *call, const char *listing)
 struct st_str ledger_op_result(struct action_call *call)
 {
     struct st_str result = action_value(call, &param_op_result)->text;
-    if (result.n > STRATA_RESULT_SIZE_MAX) {
-        result.n = STRATA_RESULT_SIZE_MAX;
+    if (result.n >= STRATA_RESULT_SIZE_MAX)
         action_warn(call, "the result is too long: its first %d bytes are kept",
                     STRATA_RESULT_SIZE_MAX);
-    }
     return result;
 }
 

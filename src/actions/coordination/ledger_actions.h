@@ -6,6 +6,16 @@
 
 /* The term of what a script holds without a process that renews it. Milliseconds. */
 #define LEDGER_TERM_MS_DEFAULT (3600ull * 1000)
+/* The default with `param_renewing`. It outlasts a restart of a server. An agent's other commands do not
+ * extend so short a claim, so a restarted program does not keep the task of its dead predecessor. */
+#define LEDGER_TERM_MS_RENEWING (120ull * 1000)
+
+extern const struct param param_renewing;
+/* The lease duration for a grant: that of `term`, or else the default. */
+uint64_t ledger_term_ms(const struct action_call *call, const struct param *term,
+                        uint64_t usual_ms);
+/* With `param_renewing`, adds the duration to the answer of a grant. Takes and returns the answer. */
+json_t *ledger_with_term(const struct action_call *call, json_t *answer, uint64_t term_ms);
 
 extern const struct param param_op_key, param_op_result, param_grant_token;
 /* The ledger keeps only a short text of these two, so they are never read from a file. */

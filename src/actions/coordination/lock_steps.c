@@ -15,7 +15,7 @@ static const struct param param_lock_ttl = {
     .name = "ttl_ms",
     .option = "--ttl",
     .placeholder = "DURATION",
-    .help = "how long it lasts unless it is renewed: 100ms to 30d",
+    .help = "how long it lasts unless it is renewed: 100ms to 30d; default: 1h",
     .type = PARAM_DURATION,
     .min = 100, /* a shorter term ends before its renewal */
 };
@@ -43,7 +43,7 @@ static json_t *lock_json(const strata_lock *lock)
 
 static int lock_acquire(struct action_call *call)
 {
-    uint64_t ttl_ms = action_number(call, &param_lock_ttl, LEDGER_TERM_MS_DEFAULT);
+    uint64_t ttl_ms = ledger_term_ms(call, &param_lock_ttl, LEDGER_TERM_MS_DEFAULT);
     uint64_t wait_ms = action_number(call, &param_wait, 0);
 
     const char **names = action_memory(call, 2 * sizeof *names);
@@ -57,7 +57,7 @@ static int lock_acquire(struct action_call *call)
     int code = strata_lock_acquire(call->s, names[0], ttl_ms, sleep_ms, call->caller.run, &lock);
     if (code != STRATA_OK)
         return code;
-    return action_result(call, lock_json(&lock));
+    return action_result(call, ledger_with_term(call, lock_json(&lock), ttl_ms));
 }
 
 static void lock_acquire_text(struct action_call *call, FILE *f)
@@ -256,12 +256,12 @@ static int fence(struct action_call *call)
 const struct action lock_actions[] = {
     {
         .name = "lock acquire",
-        .params = {&param_lock, &param_lock_ttl, &param_wait},
+        .params = {&param_lock, &param_lock_ttl, &param_renewing, &param_wait},
         .offered = TO_CLI | TO_HTTP,
         .run = lock_acquire,
         .text = lock_acquire_text,
         .summary = "take a lock; prints its token",
-        .details = "The default term (--ttl) is an hour. If the lock is not free within --wait, "
+        .details = "If the lock is not free within --wait, "
                    "the exit status is 5.",
         .examples = {{"token=$(strata lock acquire deploy --ttl 10m --wait 5s)", "for programs"}},
     },
@@ -270,9 +270,9 @@ const struct action lock_actions[] = {
         .params = {&param_lock, &param_lock_ttl, &param_grant_token},
         .offered = TO_CLI | TO_HTTP,
         .run = lock_renew,
-        .summary = "restart the term of a lock",
-        .details =
-            "If the token is not the current one, the lock is lost, and the exit status is 3.",
+        .summary = "renew the lease of a lock",
+        .details = "Without --ttl, the new lease lasts an hour, whatever the old one did. If the "
+                   "token is not the current one, the lock is lost, and the exit status is 3.",
         .examples = {{"strata lock renew deploy --token $token --ttl 10m", "still needed"}},
     },
     {

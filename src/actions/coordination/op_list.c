@@ -165,6 +165,8 @@ static void op_show_text(struct action_call *call, FILE *f)
         say_line(f, "%s%s%s", operation->person, colon, operation->evidence);
     }
 
+    if (out_result_is_cut(operation))
+        say_line(f, OUT_RESULT_CUT ":");
     if (operation->result_size > 0)
         ledger_put_output(f, (struct st_str){operation->result, operation->result_size});
     else

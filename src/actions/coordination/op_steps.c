@@ -87,6 +87,12 @@ static const struct param param_private = {
     .help = "record only a hash of the action, for example if it contains a secret",
     .type = PARAM_FLAG,
 };
+static const struct param param_op_retry = {
+    .name = "retry",
+    .option = "--retry",
+    .help = "begin a new run if the last one ended with `op refuse`",
+    .type = PARAM_FLAG,
+};
 /* With these three, the operation is a spend. On the command line, `strata spend` does that. */
 static const struct param param_spend_budget = {
     .name = "budget",
@@ -175,7 +181,7 @@ static int read_request(struct action_call *call, strata_op_request *request)
 
     request->only_grant = call->caller.executor == NULL;
     if (request->only_grant || call->caller.secret != NULL)
-        request->term_ms = action_number(call, &param_op_term, LEDGER_TERM_MS_DEFAULT);
+        request->term_ms = ledger_term_ms(call, &param_op_term, LEDGER_TERM_MS_DEFAULT);
 
     if (request->key == NULL)
         return action_usage(call, "--key names what must not happen twice");
@@ -202,6 +208,23 @@ struct begun_operation {
     const char *key;         /* with its period */
 };
 
+static int begin_or_retry(struct action_call *call, const strata_op_request *request,
+                          strata_op_answer *answer)
+{
+    int code = strata_op_begin(call->s, request, answer);
+    bool has_ended = code == STRATA_OK && answer->answer == STRATA_OP_ENDED;
+    if (!has_ended || !action_given(call, &param_op_retry))
+        return code;
+
+    /* After a conflict, either no retry is allowed or another caller was faster. The second answer tells which. */
+    code = strata_op_retry(call->s, request->key);
+    if (code != STRATA_OK && code != STRATA_CONFLICT)
+        return code;
+
+    call->wrote = code == STRATA_OK;
+    return strata_op_begin(call->s, request, answer);
+}
+
 /* `shown` is a struct begun_operation. */
 static int op_begin(struct action_call *call)
 {
@@ -215,7 +238,7 @@ static int op_begin(struct action_call *call)
     struct begun_operation *begun = action_memory(call, sizeof *begun);
     strata_op_answer *answer = &begun->answer;
     begun->key = request.key;
-    code = strata_op_begin(call->s, &request, answer);
+    code = begin_or_retry(call, &request, answer);
     if (code != STRATA_OK)
         return code;
 
@@ -226,8 +249,11 @@ static int op_begin(struct action_call *call)
 
     bool is_known = answer->operation.state != STRATA_OP_UNKNOWN;
     json_t *operation = is_known ? out_json_operation(&answer->operation) : json_null();
-    return action_pack(call, "{s:s,s:I,s:o}", "answer", answers[answer->answer].name, "token",
-                       (json_int_t)answer->token, "operation", operation);
+    json_t *result = json_pack("{s:s,s:I,s:o}", "answer", answers[answer->answer].name, "token",
+                               (json_int_t)answer->token, "operation", operation);
+    if (answer->answer == STRATA_OP_RUN)
+        result = ledger_with_term(call, result, request.term_ms);
+    return action_result(call, result);
 }
 
 static void op_begin_text(struct action_call *call, FILE *f)
@@ -383,7 +409,8 @@ const struct action op_step_actions[] = {
         .name = "op begin",
         .params = {&param_new_key, &param_once_per, &param_period_zone, &param_class,
                    &param_valid_for, &param_needs_approval, &param_parameters, &param_op_term,
-                   &param_private, &param_spend_budget, &param_spend_amount, &param_spend_up_to},
+                   &param_renewing, &param_op_retry, &param_private, &param_spend_budget,
+                   &param_spend_amount, &param_spend_up_to},
         .offered = TO_CLI | TO_MCP | TO_HTTP,
         .run = op_begin,
         .text = op_begin_text,
@@ -391,7 +418,7 @@ const struct action op_step_actions[] = {
         .details =
             "For programs that make the call themselves. `op begin` prints a token. Run `op start` "
             "just before the call. Then run `op report` with the result, or `op refuse` if you are "
-            "certain that nothing happened.\n\n"
+            "certain that nothing happened, or `op abandon` if you cannot tell.\n\n"
             "With --per, Strata adds the period to the key, and prints that key after the token. "
             "The other steps need it, because the period may end meanwhile.\n\n"
             "Report within the term; `op renew` restarts it. If the term ends first, a started "
@@ -420,7 +447,9 @@ const struct action op_step_actions[] = {
         .params = {&param_op_key, &param_grant_token, &param_op_term},
         .offered = TO_CLI | TO_HTTP,
         .run = op_renew,
-        .summary = "restart the term of an operation",
+        .summary = "renew the lease of an operation",
+        .details = "Without --term, the new lease lasts an hour, whatever the old one did. If the "
+                   "operation is no longer yours, the exit code is 3.",
         .examples = {{"strata op renew mail-7 --token $token --term 10m", "ten more minutes"}},
     },
     {
@@ -429,7 +458,8 @@ const struct action op_step_actions[] = {
         .offered = TO_CLI | TO_MCP | TO_HTTP,
         .run = op_report,
         .summary = "record that the call happened, with its result",
-        .details = "Every later caller of the key gets this result.",
+        .details = "Every later caller of the key gets this result. Keep it below 131,072 bytes: "
+                   "Strata cuts it there, and each replay then says so (result_cut in --json).",
         .examples = {{"strata op report mail-7 --token $token --result @answer.txt",
                       "it happened"}},
     },
@@ -439,15 +469,19 @@ const struct action op_step_actions[] = {
         .offered = TO_CLI | TO_MCP | TO_HTTP,
         .run = op_refuse,
         .summary = "record that nothing happened: the call was refused, or never made",
+        .details = "After this, `op begin --retry` can begin a new run with the same key.",
         .examples = {{"strata op refuse mail-7 --token $token --evidence \"550 no such user\"",
                       "with the proof"}},
     },
     {
         .name = "op abandon",
         .params = {&param_op_key, &param_grant_token},
-        .offered = TO_MCP | TO_HTTP,
+        .offered = TO_CLI | TO_MCP | TO_HTTP,
         .run = op_abandon,
-        .summary = "record that the outcome of the call is unknown: the operation is in doubt",
+        .summary = "record that the outcome of the call is unknown",
+        .details = "Ends the lease now. A started operation is then in doubt, and appears in "
+                   "`strata pending`. An unstarted one is free again.",
+        .examples = {{"strata op abandon mail-7 --token $token", "the call timed out"}},
     },
     {
         .name = "op prune",

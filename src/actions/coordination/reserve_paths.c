@@ -30,7 +30,7 @@ static const struct param param_reserve_ttl = {
     .name = "ttl_ms",
     .option = "--ttl",
     .placeholder = "DURATION",
-    .help = "how long it lasts unless it is renewed: 100ms to 30d",
+    .help = "how long it lasts unless it is renewed: 100ms to 30d; default: 1h",
     .type = PARAM_DURATION,
 };
 static const struct param param_shared = {

@@ -21,6 +21,15 @@ bool out_once_result(const strata_operation *o, struct st_once_result *out)
            st_once_result_parse((struct st_str){o->result, o->result_size}, out);
 }
 
+/* The ledger has no mark for a reported result that was cut. So each one that fills the limit counts. */
+bool out_result_is_cut(const strata_operation *o)
+{
+    struct st_once_result ran;
+    if (out_once_result(o, &ran))
+        return ran.cut;
+    return o->state == STRATA_OP_COMMITTED && o->result_size >= STRATA_RESULT_SIZE_MAX;
+}
+
 json_t *out_json_operation(const strata_operation *o)
 {
     json_t *j =
@@ -35,6 +44,8 @@ json_t *out_json_operation(const strata_operation *o)
     struct st_once_result ran;
     j = out_json_set(j, "exit_status",
                      out_once_result(o, &ran) ? json_integer(ran.exit) : json_null());
+    if (out_result_is_cut(o))
+        j = out_json_set(j, "result_cut", json_true());
 
     /* If the result is not UTF-8, the text is lossy, and Base64 has the bytes. */
     json_t *text =

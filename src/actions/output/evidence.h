@@ -11,6 +11,9 @@ json_t *out_json_base64(const void *bytes, size_t n); /* RFC 4648 */
 json_t *out_json_repaired(struct st_str bytes);
 /* False: the operation is not committed, or `strata once` did not run it. */
 bool out_once_result(const strata_operation *o, struct st_once_result *out);
+/* Whether the end of the result may be missing. Whatever shows such a result must say so. */
+bool out_result_is_cut(const strata_operation *o);
+#define OUT_RESULT_CUT "its result was too long, and this is only the beginning"
 json_t *out_json_operation(const strata_operation *o);
 
 /* Both add members to an object, and return a code of strata.h. */

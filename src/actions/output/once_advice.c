@@ -33,12 +33,14 @@ struct once_advice once_advice(const char *key, const strata_op_answer *answer)
         if (out_once_result(o, &ran) && ran.exit != 0) {
             st_format_whole(a.state, sizeof a.state, "%s failed %s with exit status %d (%s); %s",
                             key, stamp, ran.exit, out_holder(o->holder), once_again(key).text);
-            a.next = "do not run it yourself; this is its result";
+            a.next = out_result_is_cut(o) ? "do not run it yourself; " OUT_RESULT_CUT
+                                          : "do not run it yourself; this is its result";
             break;
         }
         st_format_whole(a.state, sizeof a.state, "%s was done %s (%s)", key, stamp,
                         out_holder(o->holder));
-        a.next = "do not run it again; this is its result";
+        a.next = out_result_is_cut(o) ? "do not run it again; " OUT_RESULT_CUT
+                                      : "do not run it again; this is its result";
         break;
     case STRATA_OP_DOUBT:
         out_stamp(o->started_ms, stamp);

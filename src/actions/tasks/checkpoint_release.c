@@ -1,4 +1,4 @@
-/* checkpoint_release.c - the actions on a claimed task: release, handoff, free and checkpoint. */
+/* checkpoint_release.c - actions on a claimed task: release, handoff, free, renew and checkpoint. */
 #include "actions/tasks/task_answers.h"
 
 #include "actions/dispatch/access_token_scope.h"
@@ -52,8 +52,16 @@ static const struct param param_progress = {
     .help = "the progress so far, for the agent that continues; accepts `-` and @FILE",
     .type = PARAM_TEXT,
 };
+static const struct param param_new_term = {
+    .name = "term_ms",
+    .option = "--term",
+    .placeholder = "DURATION",
+    .help = "the lease duration from now on; default: the one that the claim has",
+    .type = PARAM_DURATION,
+    .min = CLAIM_TERM_MS_MIN,
+};
 
-/* --- release and checkpoint ------------------------------------------------------------------- */
+/* --- release, checkpoint and renew ------------------------------------------------------------ */
 
 static int answer_briefly(struct action_call *call, int code, const char *said)
 {
@@ -140,6 +148,28 @@ static int save_progress(struct action_call *call)
 static int checkpoint(struct action_call *call)
 {
     return job_run_step(call, JOB_STEP_OF_AUTHOR, save_progress);
+}
+
+static int renew_claim(struct action_call *call)
+{
+    const char *id = action_text(call, &param_task);
+    uint64_t token = action_number(call, &param_task_token, 0);
+    uint64_t term_ms = action_number(call, &param_new_term, 0);
+
+    /* A renewal asks only the ledger, which may not know yet that the task was cancelled or timed out. */
+    int code = strata_task_check(call->s, id, 0);
+    if (code == STRATA_OK)
+        code = strata_task_renew(call->s, id, token, term_ms);
+    if (code == STRATA_CONFLICT)
+        return action_refuse(call, code,
+                             "the task is not yours: stop working on it, and undo nothing", "%s",
+                             strata_last_error(call->s)->message);
+    return answer_briefly(call, code, "renewed");
+}
+
+static int renew(struct action_call *call)
+{
+    return job_run_step(call, JOB_STEP_OF_AUTHOR, renew_claim);
 }
 
 /* --- handoff ---------------------------------------------------------------------------------- */
@@ -270,6 +300,17 @@ const struct action claimed_actions[] = {
                    "is no longer "
                    "yours, the exit status is 3.",
         .examples = {{"strata checkpoint 143 --data @progress.md", "from a file"}},
+    },
+    {
+        .name = "renew",
+        .params = {&param_task, &param_task_token, &param_new_term},
+        .offered = TO_CLI | TO_HTTP,
+        .run = renew,
+        .text = brief_text,
+        .summary = "renew the lease of a claimed task",
+        .details = "Call it a few times in each lease. Exit code 3 means that the claim is lost: "
+                   "another agent has the task, or it was released, cancelled or timed out.",
+        .examples = {{"strata renew 143 --token $token", "still working on it"}},
     },
     {0},
 };

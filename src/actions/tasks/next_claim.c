@@ -1,6 +1,7 @@
 /* next_claim.c - the actions that give an agent its work: next, wait and claim. */
 #include "actions/tasks/next_claim.h"
 
+#include "actions/coordination/ledger_actions.h"
 #include "actions/dispatch/access_token_scope.h"
 #include "actions/dispatch/call_wire.h"
 #include "actions/output/message_text.h"
@@ -10,8 +11,6 @@
 
 /* Clients end an agent's shell command after about two minutes. */
 #define WAIT_MS_DEFAULT 90000
-/* A shorter term would end between two commands of an agent. */
-#define TERM_MS_MIN 1000
 
 static const struct param param_claim_term = {
     .name = "term_ms",
@@ -20,7 +19,7 @@ static const struct param param_claim_term = {
     .help = "how long a claim lasts without a sign of life; default: 10m or as the rules say, for "
             "`work` 30s",
     .type = PARAM_DURATION,
-    .min = TERM_MS_MIN,
+    .min = CLAIM_TERM_MS_MIN,
 };
 static const struct param param_more = {
     .name = "more",
@@ -73,10 +72,11 @@ static strata_task_query query_of(const struct action_call *call, bool one_at_a_
     if (!action_given(call, &param_no_reviews))
         query.flags |= STRATA_QUERY_REVIEWS;
 
-    /* If several workers share a name, a command of one says nothing about the others. And a
-     * process with a run renews its claims itself. In all other cases, commands extend the claim. */
+    /* If several workers share a name, a command of one says nothing about the others. And some
+     * processes renew their claims themselves. In all other cases, commands extend the claim. */
     bool works_alone = one_at_a_time || !call->caller.is_script;
-    if (works_alone && call->caller.run == 0)
+    bool renews_itself = call->caller.run != 0 || action_given(call, &param_renewing);
+    if (works_alone && !renews_itself)
         query.flags |= STRATA_QUERY_EXTENDED;
     return query;
 }
@@ -93,6 +93,7 @@ static json_t *taken_json(const struct action_call *call, const struct task_answ
     if (taken->token != 0) {
         o = out_json_set(o, "token", json_integer((json_int_t)taken->token));
         o = out_json_set(o, "lease_until", out_json_time(out_now_ms() + taken->left_ms));
+        o = ledger_with_term(call, o, ledger_term_ms(call, &param_claim_term, 0));
     } else {
         o = out_json_set(o, "token", json_null());
         o = out_json_set(o, "lease_until", out_json_time(0));
@@ -118,7 +119,7 @@ static int answer_taken(struct action_call *call, int news)
     return action_result(call, taken_json(call, answer));
 }
 
-static void put_next_step(FILE *f, const struct task_answer *answer)
+static void put_next_step(const struct action_call *call, FILE *f, const struct task_answer *answer)
 {
     const strata_task *t = &answer->details.task;
     /* A part of the term has passed already, so the rest is rounded up. */
@@ -132,6 +133,8 @@ static void put_next_step(FILE *f, const struct task_answer *answer)
                  "review this work: `strata accept %s`, or `strata reject %s \"why\"`; to leave it "
                  "to others: `strata wait --no-reviews`",
                  t->id, t->id);
+    else if (answer->taken.token != 0 && action_given(call, &param_renewing))
+        say_line(f, "yours for %s; `strata renew %s` extends that", say_span(term_ms).text, t->id);
     else if (answer->taken.token != 0)
         say_line(f, "yours for %s; any command of yours extends that", say_span(term_ms).text);
 
@@ -147,7 +150,7 @@ void task_taken_text(struct action_call *call, FILE *f)
     if (call->caller.quiet)
         return;
 
-    put_next_step(f, answer);
+    put_next_step(call, f, answer);
     out_put_field(f, "data", t->data, t->data_size);
     out_put_progress(f, &answer->details);
     out_put_briefing(f, &answer->details, false, NULL);
@@ -248,7 +251,7 @@ int task_take_next(struct action_call *call, const strata_task_end *end)
     bool one_at_a_time = action_given(call, &param_one) || (!is_script && end == NULL);
     strata_task_query query = query_of(call, one_at_a_time);
     uint64_t wait_ms = action_number(call, &param_wait, 0);
-    uint64_t term_ms = action_number(call, &param_claim_term, 0);
+    uint64_t term_ms = ledger_term_ms(call, &param_claim_term, 0);
 
     strata_task_taken *taken = &task_answer_of(call)->taken;
     uint64_t sleep_ms = action_sleep_ms(call, wait_ms, AWAITS_TASK, query.channels);
@@ -412,7 +415,8 @@ static int claim(struct action_call *call)
 const struct action taking_actions[] = {
     {
         .name = "next",
-        .params = {&param_task_channels, &param_claim_term, &param_more, &param_one, &param_wait},
+        .params = {&param_task_channels, &param_claim_term, &param_more, &param_one,
+                   &param_renewing, &param_wait},
         .offered = TO_CLI | TO_MCP | TO_HTTP,
         .who = WHO_NAMED_AGENT,
         .run = next,
@@ -425,6 +429,9 @@ const struct action taking_actions[] = {
                    "checkpoint, its reserved files and its uncommitted changes. It also names the "
                    "commits of "
                    "earlier tasks that your work tree lacks.\n\n"
+                   "With --renewing, or with --json or --quiet and no --one, other commands do not "
+                   "extend a lease "
+                   "below 10 minutes: use `strata renew`.\n\n"
                    "If you get no task within --wait, the exit status is 5, and the error names "
                    "the task that "
                    "blocks the most.",

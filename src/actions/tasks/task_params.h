@@ -4,6 +4,9 @@
 
 #include "actions/dispatch/action.h"
 
+/* A shorter term would end between two commands of an agent. */
+#define CLAIM_TERM_MS_MIN 1000
+
 /* The argument N: the task that the action is about. */
 extern const struct param param_task;
 /* The argument AGENT: whom the task is for from now on. */

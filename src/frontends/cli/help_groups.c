@@ -58,9 +58,9 @@ const struct cli_help_group cli_all_groups[] = {
               "archive auto", "archive list", "redact", "log verify", "quarantine list",
               "quarantine show", "quarantine restore", "quarantine dismiss")},
     {"Steps for programs",
-     COMMANDS("mcp", "hook", "prime", "beat", "agent register", "agent retire", "op begin",
-              "op start", "op renew", "op report", "op refuse", "lock acquire", "lock renew",
-              "lock release", "fence", "merge-driver")},
+     COMMANDS("mcp", "hook", "prime", "beat", "agent register", "agent retire", "renew",
+              "op begin", "op start", "op renew", "op report", "op refuse", "op abandon",
+              "lock acquire", "lock renew", "lock release", "fence", "merge-driver")},
     {NULL, NULL},
 };
 /* clang-format on */

@@ -254,7 +254,7 @@ int tool_once_report(struct mcp_call *call)
         return MCP_REFUSED;
 
     (void)fprintf(mcp_say(call), "%s%s", key, ending->words);
-    if (strcmp(outcome, "done") == 0 && result_size > STRATA_RESULT_SIZE_MAX)
+    if (strcmp(outcome, "done") == 0 && result_size >= STRATA_RESULT_SIZE_MAX)
         (void)fprintf(mcp_say(call), " Only the first %d bytes of it are kept.",
                       STRATA_RESULT_SIZE_MAX);
     return MCP_DONE;

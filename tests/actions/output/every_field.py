@@ -58,6 +58,7 @@ move 5 --before 1
 comment 1 T
 claim 1
 checkpoint 1 --data T
+renew 1
 release 1
 next
 release 5
@@ -184,6 +185,7 @@ archive list
 ! op renew N --token 999
 ! op report N --token 999
 ! op refuse N --token 999
+! op abandon N --token 999
 ! op settle N --outcome failed --evidence T
 ? op again N --reason T
 op prune --older-than 1d

@@ -62,6 +62,7 @@ answers() {
     answers release release 1
     answers claim claim 1
     answers "agent await" agent await ann
+    answers renew renew 1
     answers checkpoint checkpoint 1 --data half
     answers "done" "done" 1
     answers fail fail 2
@@ -90,6 +91,7 @@ answers() {
     token=$(strata op begin --key refused)
     strata op start refused --token "$token"
     answers "op refuse" op refuse refused --token "$token" --evidence "the service said no"
+    answers "op abandon" op abandon unstarted --token "$(strata op begin --key unstarted)"
     answers "op list" op list
     answers "op show" op show k
     answers "op output" op output k

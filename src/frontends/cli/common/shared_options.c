@@ -51,8 +51,9 @@ const struct cli_option opt_needs_approval = {"--needs-approval", 0, NULL,
 const struct cli_option opt_reason = {"--reason", 0, "TEXT", "the reason, for the record", 0};
 const struct cli_option opt_by = {"--by", 0, "NAME",
                                   "the person that decides; default: your user name", 0};
-const struct cli_option opt_ttl = {"--ttl", 0, "DURATION",
-                                   "how long it lasts unless it is renewed: 100ms to 30d", 0};
+const struct cli_option opt_ttl = {
+    "--ttl", 0, "DURATION", "how long it lasts unless it is renewed: 100ms to 30d; default: 30s",
+    0};
 const struct cli_option opt_force = {"--force", 0, NULL,
                                      "take over without the consent of the current holder", 0};
 const struct cli_option opt_agents_md = {"--agents-md", 0, NULL,

@@ -155,6 +155,8 @@ static int replay(struct once *o, const strata_operation *op)
                  op->evidence[0] != '\0' ? ": " : "", op->evidence,
                  op->result_size > 0 ? "this is its result" : "no output of it was kept");
         fwrite(op->result, 1, op->result_size, stdout);
+        if (out_result_is_cut(op))
+            cli_warn(o->c, OUT_RESULT_CUT);
         return 0;
     }
     /* Scripts take one line of standard error for the note, and the rest for the command's. */
@@ -165,7 +167,7 @@ static int replay(struct once *o, const strata_operation *op)
     (void)cli_flush(o->c);
     fwrite(k.err.p, 1, k.err.n, stderr);
     if (k.cut)
-        cli_note(o->c, "its output was longer than what is kept");
+        cli_warn(o->c, "its output was longer than what is kept");
     return k.exit;
 }
 
@@ -336,6 +338,18 @@ static int answered(struct once *o, const strata_op_answer *a)
                      advice.state);
 }
 
+/* The output of the check is the result. Only the form of result_make() can say that it was cut. */
+static bool record_check(struct once *o, const char *evidence, const struct child *check)
+{
+    if (!check->cut)
+        return reach_op_checked(o->c->s, o->key, evidence, st_buf_str(&check->out)) == STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf result = result_make(o->c, check);
+    if (result.failed)
+        return false;
+    return reach_op_checked(o->c->s, o->key, evidence, st_buf_str(&result)) == STRATA_OK;
+}
+
 /* Runs --check for an operation in doubt. True if the action happened, and that is recorded. */
 static bool checked(struct once *o)
 {
@@ -348,9 +362,7 @@ static bool checked(struct once *o)
     char evidence[400];
     out_clean(cli_format(o->c, "the check command ended with 0: %.300s", argv[2]), evidence,
               sizeof evidence);
-    bool happened =
-        child_run(cli_host(o->c), &child) &&
-        reach_op_checked(o->c->s, o->key, evidence, st_buf_str(&child.out)) == STRATA_OK;
+    bool happened = child_run(cli_host(o->c), &child) && record_check(o, evidence, &child);
     child_release(&child);
     return happened;
 }
