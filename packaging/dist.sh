@@ -78,6 +78,7 @@ done
 fill install.sh "${RELEASE_URL:-}"
 fill strata.rb "${RELEASE_URL:-"file://#{__dir__}"}"
 "$packaging/npm.sh" "$work/trees" "$out" "$work/registry"
+"$packaging/modules.sh" "$out"
 [ -n "$quick" ] || "$packaging/debian.sh" "$work/debian" "$out"
 cd "$out"
 sha256sum install.sh -- *strata* | tee SHA256SUMS

@@ -18,7 +18,7 @@ start_registry() {
 @test "each file has its checksum, and each archive has man pages and completions" {
     cd "$DIST"
     same "$(sha256sum -c SHA256SUMS | grep -c OK)" "$(find . -type f ! -name SHA256SUMS | wc -l)"
-    for archive in *gz "$DIST_BUILD"/registry/*; do
+    for archive in *.tar.gz strata-coord-*64-*.tgz "$DIST_BUILD"/registry/*; do
         list=$(tar -tf "$archive")
         for name in bin/strata man1/strata-add.1 completions/strata /_strata strata.fish THIRD-PARTY; do
             has "$list" $name
@@ -26,6 +26,14 @@ start_registry() {
     done
     for archive in *.tar.gz; do
         has "$(grep -A 1 "/$archive" strata.rb)" "$(sha256sum <"$archive" | cut -c 1-64)"
+    done
+}
+
+# tests/modules/ installs and uses what modules.sh packs.
+@test "the modules for Python and TypeScript are there, with the same bytes each time" {
+    "$packaging/modules.sh" again
+    for name in "strata_coord_client-$version-py3-none-any.whl" "strata-coord-client-$version.tgz"; do
+        cmp "again/$name" "$DIST/$name"
     done
 }
 

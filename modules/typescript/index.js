@@ -1,0 +1,307 @@
+// Implements types.d.ts. It is JavaScript that tsc checks, so that it installs from a checkout without a compiler.
+// Each step runs `strata --json`, which finds the workspace or STRATA_URL, and makes every decision.
+/** @import * as api from './types.js' */
+import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const RENEWALS_IN_LEASE = 4; // so that two may fail
+const POLL_MS = 500;
+const EVIDENCE_LENGTH_MAX = 1000; // it must fit on a command line
+const TIMER_MS_MAX = 2 ** 31 - 1; // a longer timer fires immediately
+
+export class StrataError extends Error {
+  name = this.constructor.name;
+
+  /** @param {string} code @param {string} message @param {ErrorOptions} [options] */
+  constructor(code, message, options) {
+    super(message, options);
+    this.code = code;
+  }
+}
+export class InDoubt extends StrataError {}
+export class ResultLost extends StrataError {}
+export class LeaseLost extends StrataError {}
+export class NothingHappened extends Error {
+  name = 'NothingHappened';
+  key = ''; // of the innermost once(); it proves nothing about an enclosing one
+}
+
+/** @type {(error: unknown, code: string) => error is StrataError} */
+const hasCode = (error, code) => error instanceof StrataError && error.code === code;
+/** @type {(name: string, value?: string | number | null) => string[]} */
+const option = (name, value) => (value === undefined || value === null ? [] : [`${name}=${value}`]);
+/** @type {(name: string, ms?: number) => string[]} */
+const duration = (name, ms) => (ms === undefined ? [] : [`${name}=${Math.round(ms)}ms`]);
+
+/**
+ * If this process died while it filled a pipe, the command would save half a text. So it reads a file.
+ * @param {string} text
+ */
+function openInput(text) {
+  const path = join(tmpdir(), `strata-${randomUUID()}`);
+  try {
+    writeFileSync(path, `${text}\n`, { flag: 'wx', mode: 0o600 });
+    return openSync(path, 'r');
+  } finally {
+    rmSync(path, { force: true });
+  }
+}
+
+/** @type {typeof api.call} */
+export async function call(words, stdin = '') {
+  const input = openInput(stdin);
+  let stdout = '';
+  let stderr = '';
+  const ending = await new Promise((resolve, reject) => {
+    const child = spawn('strata', ['--json', ...words], { stdio: [input, 'pipe', 'pipe'] });
+    child.stdout?.setEncoding('utf8').on('data', text => (stdout += text));
+    child.stderr?.setEncoding('utf8').on('data', text => (stderr += text));
+    child.on('error', error => reject(new StrataError('io', `cannot run strata, which must be on the PATH: ${error}`)));
+    child.on('close', (code, signal) => resolve(signal ?? code));
+  }).finally(() => closeSync(input));
+
+  const remarks = stderr.split('\n').filter(line => line.startsWith('{"schema_version"'));
+  for (const remark of remarks) {
+    const { warning, error } = JSON.parse(remark);
+    if (warning) process.emitWarning(warning, 'StrataWarning');
+    if (error) throw new StrataError(error.code, `${error.message}\n${error.hint}`.trim());
+  }
+  if (!stdout.endsWith('\n'))
+    throw new StrataError('outcome_unknown', `strata ended with ${ending}, and gave no answer`);
+  return JSON.parse(stdout).data;
+}
+
+class Lease {
+  #loss = new AbortController();
+  signal = this.#loss.signal;
+
+  /** @param {string} name @param {{token: number | null, lease_ms: number}} grant @param {number} askedAt */
+  constructor(name, grant, askedAt) {
+    this.name = name;
+    this.token = grant.token;
+    this.ms = grant.lease_ms;
+    this.renewedAt = askedAt;
+  }
+
+  /** @param {string[]} words */
+  async step(words, stdin = '') {
+    try {
+      await call([...words, ...option('--token', this.token), '--', this.name], stdin);
+    } catch (error) {
+      if (!hasCode(error, 'conflict')) throw error;
+      this.#loss.abort(new LeaseLost('lease_lost', error.message));
+      throw this.signal.reason;
+    }
+  }
+
+  /**
+   * The lease expires without this step, so its failure need not hide the caller's own error.
+   * @param {string[]} words
+   */
+  async tryStep(words, stdin = '') {
+    await this.step(words, stdin).catch(() => {});
+  }
+
+  /** @template T @param {string[]} renewal @param {() => Promise<T>} work */
+  async renewDuring(renewal, work) {
+    if (this.token === null) return work();
+
+    const pauseMs = this.ms / RENEWALS_IN_LEASE;
+    const ended = new AbortController();
+    const ageMs = () => performance.now() - this.renewedAt;
+    const renew = async () => {
+      const askedAt = performance.now();
+      await this.step(renewal);
+      this.renewedAt = askedAt;
+    };
+    const keepRenewing = async () => {
+      while (!this.signal.aborted) {
+        await sleep(pauseMs, null, { signal: ended.signal });
+        await renew().catch(() => {});
+      }
+    };
+    const watchExpiry = async () => {
+      while (ageMs() < this.ms) await sleep(Math.min(this.ms - ageMs(), TIMER_MS_MAX), null, { signal: ended.signal });
+      this.#loss.abort(new LeaseLost('lease_lost', `the lease on ${this.name} was not renewed in time`));
+    };
+
+    // After a long wait, the age of the grant is unknown.
+    if (ageMs() > pauseMs) await renew();
+    void Promise.allSettled([keepRenewing(), watchExpiry()]);
+    return work().finally(() => ended.abort());
+  }
+}
+
+/** @type {typeof api.once} */
+export async function once(key, effect, { params = '', waitMs = Infinity, leaseMs, flags = [] } = {}) {
+  const words = ['op', 'begin', `--key=${key}`, '--params=-', '--retry', '--renewing', ...duration('--term', leaseMs)];
+  const deadline = performance.now() + waitMs;
+  let askedAt, begun;
+  for (;;) {
+    askedAt = performance.now();
+    begun = await call([...words, ...flags], params);
+    if (begun.answer !== 'in_progress' || performance.now() >= deadline) break;
+    await awaitEnd(begun.operation.key, deadline);
+  }
+
+  const { answer, operation } = begun;
+  if (answer === 'run') {
+    const lease = new Lease(operation.key, begun, askedAt);
+    const text = await lease.renewDuring(['op', 'renew', ...duration('--term', lease.ms)], () => run(lease, effect));
+    return decode(key, text);
+  }
+  if (answer === 'in_doubt')
+    throw new InDoubt(answer, `${key} may have happened: do not use another key; see \`strata pending\``);
+  if (answer !== 'replay')
+    throw new StrataError(answer, `${key} was not run (${answer}): do not use another key; see \`strata op show\``);
+  if (operation.result_cut)
+    throw new ResultLost('result_lost', `${key} has happened, but its result was too long to save`);
+  return decode(key, operation.result);
+}
+
+/** @param {string} key @param {number} deadline */
+async function awaitEnd(key, deadline) {
+  while (performance.now() < deadline) {
+    await sleep(POLL_MS);
+    const { alive } = await call(['op', 'show', '--', key]);
+    if (!alive) return;
+  }
+}
+
+/** @param {Lease} lease @param {() => unknown} effect */
+async function run(lease, effect) {
+  await lease.step(['op', 'start']);
+  let result;
+  try {
+    result = await effect();
+  } catch (error) {
+    if (error instanceof NothingHappened && ['', lease.name].includes(error.key)) {
+      error.key = lease.name;
+      await lease.step(['op', 'refuse', `--evidence=${String(error).slice(0, EVIDENCE_LENGTH_MAX)}`]);
+    } else {
+      await lease.tryStep(['op', 'abandon']);
+    }
+    throw error;
+  }
+
+  const text = encode(result);
+  try {
+    await lease.step(['op', 'report', '--result=-'], text);
+  } catch (cause) {
+    throw new InDoubt('in_doubt', `${lease.name} has run, but that could not be recorded: ${cause}`, { cause });
+  }
+  return text;
+}
+
+/**
+ * The effect has happened, so even a result without a JSON form gets a text to report.
+ * @param {unknown} result
+ */
+function encode(result) {
+  try {
+    return JSON.stringify(result) ?? '';
+  } catch (error) {
+    return `not saved: ${error}`;
+  }
+}
+
+/** @param {string} key @param {string} text */
+function decode(key, text) {
+  try {
+    return text === '' ? undefined : JSON.parse(text);
+  } catch {
+    throw new ResultLost('result_lost', `${key} has happened, but its result is not JSON: ${text.slice(0, 200)}`);
+  }
+}
+
+/** @param {Lease} lease @param {{title: string, data: string | null, checkpoint: string | null}} grant */
+function taskOf(lease, grant) {
+  const task = {
+    id: lease.name,
+    token: lease.token,
+    signal: lease.signal,
+    title: grant.title,
+    data: grant.data,
+    lastCheckpoint: grant.checkpoint,
+    /** @param {string} text */
+    async checkpoint(text) {
+      await lease.step(['checkpoint', '--data=-'], text);
+      task.lastCheckpoint = text;
+    },
+  };
+  return task;
+}
+
+/** @type {typeof api.nextTask} */
+export async function nextTask(work, { channel, waitMs, leaseMs, retryInMs } = {}) {
+  const options = [...option('--channel', channel), ...duration('--wait', waitMs), ...duration('--term', leaseMs)];
+  const askedAt = performance.now();
+  let grant;
+  try {
+    grant = await call(['next', '--renewing', ...options]);
+  } catch (error) {
+    if (hasCode(error, 'timeout')) return false;
+    throw error;
+  }
+
+  const lease = new Lease(String(grant.seq), grant, askedAt);
+  let result;
+  await lease.renewDuring(['renew', ...duration('--term', lease.ms)], async () => {
+    try {
+      result = await work(taskOf(lease, grant));
+      lease.signal.throwIfAborted();
+    } catch (error) {
+      if (lease.signal.aborted) await lease.tryStep(['release']);
+      else await lease.tryStep(['fail', '--reason=-', ...duration('--retry-in', retryInMs)], String(error));
+      throw error;
+    }
+  });
+  await lease.step(['done', '--result=-'], typeof result === 'string' ? result : '');
+  return true;
+}
+
+/** @type {typeof api.addTask} */
+export async function addTask(title, { data, key, channel, after = [], flags = [] } = {}) {
+  const options = [...option('--key', key), ...option('--channel', channel), ...after.map(id => `--after=${id}`)];
+  if (data !== undefined) options.push('--data=-');
+  const literal = title.replace(/^@/, '@@'); // a single @ would name a file
+  const { seq } = await call(['add', ...options, ...flags, '--', literal], data);
+  return String(seq);
+}
+
+/** @type {typeof api.lock} */
+export async function lock(name, work, { waitMs, leaseMs } = {}) {
+  const options = [...duration('--wait', waitMs), ...duration('--ttl', leaseMs)];
+  const askedAt = performance.now();
+  const grant = await call(['lock', 'acquire', '--renewing', ...options, '--', name]);
+  const lease = new Lease(name, grant, askedAt);
+  let result;
+  try {
+    result = await lease.renewDuring(['lock', 'renew', ...duration('--ttl', lease.ms)], async () => work(lease));
+  } catch (error) {
+    await lease.tryStep(['lock', 'release']);
+    throw error;
+  }
+  await lease.step(['lock', 'release']);
+  return result;
+}
+
+/** @type {typeof api.setFact} */
+export async function setFact(entity, attribute, value) {
+  await call(['fact', 'set', '--', entity, attribute, '-'], value);
+}
+
+/** @type {typeof api.getFact} */
+export async function getFact(entity, attribute) {
+  try {
+    const { value } = await call(['fact', 'get', '--', entity, attribute]);
+    return value;
+  } catch (error) {
+    if (hasCode(error, 'not_found')) return null;
+    throw error;
+  }
+}
