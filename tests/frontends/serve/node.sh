@@ -1,10 +1,11 @@
 #!/bin/sh
-# node.sh lint | format | compile FILE DIR | NAME [ARGUMENT...] - checks or lays out the JavaScript, compiles a
-# file of TypeScript, or runs NAME.js of this folder with the program $STRATA. First installs the
+# node.sh lint | format | NAME [ARGUMENT...] - checks or lays out the JavaScript of the dashboard and the
+# TypeScript module, or runs NAME.js of this folder with the program $STRATA. First installs the
 # pinned tools, unless they are there.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 page=$here/../../../src/frontends/serve/dashboard
+module=$here/../../../modules/typescript
 tools=$here/node_modules
 
 # Tests start at the same time.
@@ -17,7 +18,8 @@ tools=$here/node_modules
 
 layout() {
     "$tools/.bin/prettier" "$1" --log-level warn --print-width 120 --single-quote --arrow-parens avoid \
-        "$page"/*.js "$page"/*.ts "$page"/*.css "$page"/*.json "$here"/*.js "$here/tsconfig.json"
+        "$page"/*.js "$page"/*.ts "$page"/*.css "$page"/*.json "$here"/*.js "$here/tsconfig.json" \
+        "$module"/*.js "$module"/*.ts "$module"/*.json "$here"/../../modules/*.mts
 }
 
 name=$1
@@ -28,10 +30,7 @@ lint)
     layout --check
     "$tools/.bin/tsc" -p "$page"
     "$tools/.bin/tsc" -p "$here"
-    ;;
-compile)
-    cd "$here" # where the types of Node.js are
-    "$tools/.bin/tsc" --strict --skipLibCheck --module nodenext --target es2022 --lib es2022 --types node --outDir "$2" "$1"
+    "$tools/.bin/tsc" -p "$module"
     ;;
 *) exec node "$here/$name.js" "$@" ;;
 esac

@@ -3,5 +3,4 @@ if has_agents
       'agents-own-entities': 'test_own_entities.py', 'agents-rights': 'test_rights.py', 'agents-waiting': 'test_waiting.py'}
     test(name, files(file), env: actions_env, depends: [programs, print_table], timeout: 600)
   endforeach
-  test('agents-examples', files('test_examples.py'), env: actions_env, depends: programs, timeout: 600)
 endif

@@ -1,0 +1,3 @@
+if has_cluster
+  command_tests += {'modules': files('test_modules.py')}
+endif
