@@ -1,6 +1,7 @@
 library_sources += files(
   'alloc.c',
   'arena.c',
+  'edit_distance.c',
   'hash_map.c',
   'text_scan.c',
 )

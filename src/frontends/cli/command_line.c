@@ -5,8 +5,8 @@
  * argument that starts with a dash and a digit or a space is no option, so that `count builds -3`
  * and `append MEMORY.md "- learned this"` work. As for make, `-j4` is `-j 4`.
  */
+#include "base/util/edit_distance.h"
 #include "frontends/cli/commands.h"
-#include "frontends/cli/common/edit_distance.h"
 #include "frontends/cli/common/typed_numbers.h"
 #include "frontends/cli/operator/cli_operator.h"
 
@@ -65,7 +65,7 @@ static void find_nearer(const struct cli_option *const *list, const char *name,
         const struct cli_option *o = *list;
         if ((o->traits & CLI_OPTION_HIDDEN) || o->name[1] != '-')
             continue;
-        unsigned distance = cli_edit_distance(name, o->name);
+        unsigned distance = st_edit_distance(name, o->name);
         /* Less than half of the letters. */
         if (distance < *best && distance * 2 < strlen(o->name) - 2) {
             *best = distance;

@@ -1,7 +1,7 @@
 /* suggestions.c - what a person probably meant by a wrong command. A suggestion is never run. */
 #include "frontends/cli/commands.h"
 
-#include "frontends/cli/common/edit_distance.h"
+#include "base/util/edit_distance.h"
 
 #include <string.h>
 
@@ -107,7 +107,7 @@ static void compare(struct nearest *n, const char *spelling, const char *command
 {
     size_t size = strlen(n->typed);
     bool begins = size >= 3 && size < strlen(spelling) && strncmp(n->typed, spelling, size) == 0;
-    unsigned distance = begins ? 1 : cli_edit_distance(n->typed, spelling);
+    unsigned distance = begins ? 1 : st_edit_distance(n->typed, spelling);
     unsigned cost = 3 * distance + (spelling != command ? 2u : !begins);
     if (cost < n->cost && distance * 3 <= strlen(spelling) + 1)
         *n = (struct nearest){n->typed, command, cost};

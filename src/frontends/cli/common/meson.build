@@ -1,6 +1,5 @@
 program_sources += files(
   'cli_host.c',
-  'edit_distance.c',
   'git_call.c',
   'git_driver_setup.c',
   'option_values.c',

@@ -3,7 +3,7 @@
 
 #include "actions/output/prompt.h"
 #include "base/os/process_link.h"
-#include "frontends/cli/common/edit_distance.h"
+#include "base/util/edit_distance.h"
 #include "frontends/cli/common/typed_numbers.h"
 #include "runner/clients/client.h"
 
@@ -80,7 +80,7 @@ static const char *meant_by(struct cli *c, const char *word)
 {
     for (const struct client *const *client = clients; *client != NULL; client++) {
         const char *name = (*client)->name;
-        if (headless_client_named(name) != NULL && cli_edit_distance(word, name) <= 1)
+        if (headless_client_named(name) != NULL && st_edit_distance(word, name) <= 1)
             return cli_format(c, "run %s", name);
     }
 

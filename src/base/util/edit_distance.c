@@ -1,11 +1,11 @@
 /* edit_distance.c - see edit_distance.h. */
-#include "frontends/cli/common/edit_distance.h"
+#include "base/util/edit_distance.h"
 
 #include <stdbool.h>
 #include <string.h>
 #include <sys/param.h>
 
-unsigned cli_edit_distance(const char *a, const char *b)
+unsigned st_edit_distance(const char *a, const char *b)
 {
     size_t n = strnlen(a, EDIT_DISTANCE_SIZE_MAX), m = strnlen(b, EDIT_DISTANCE_SIZE_MAX);
     unsigned d[EDIT_DISTANCE_SIZE_MAX + 1]
