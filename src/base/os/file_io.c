@@ -337,3 +337,15 @@ struct st_tree_sum st_tree_measure(const char *dir, int depth)
     closedir(d);
     return sum;
 }
+
+bool st_file_is_locked(const char *path)
+{
+    const struct st_env *env = st_env_posix();
+    int fd = env->open(env->ctx, path, ST_OPEN_READ);
+    if (fd < 0)
+        return false;
+
+    bool is_locked = env->lock_try(env->ctx, fd) == -EWOULDBLOCK;
+    st_fd_close(&fd);
+    return is_locked;
+}

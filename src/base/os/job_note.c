@@ -36,18 +36,6 @@ int st_job_note_begin(const char *state_dir, const char *agent, const struct st_
     return st_file_lock(path.text);
 }
 
-static bool is_held(const char *path)
-{
-    const struct st_env *env = st_env_posix();
-    int fd = env->open(env->ctx, path, ST_OPEN_READ);
-    if (fd < 0)
-        return false;
-
-    bool is_locked = env->lock_try(env->ctx, fd) == -EWOULDBLOCK;
-    st_fd_close(&fd);
-    return is_locked;
-}
-
 static bool has_letter(struct st_str letters, char letter)
 {
     return memchr(letters.p, letter, letters.n) != NULL;
@@ -55,7 +43,7 @@ static bool has_letter(struct st_str letters, char letter)
 
 static bool read_note(const char *path, struct st_job_note *out)
 {
-    char *text = is_held(path) ? st_file_read(path, NOTE_SIZE_MAX, NULL) : NULL;
+    char *text = st_file_is_locked(path) ? st_file_read(path, NOTE_SIZE_MAX, NULL) : NULL;
     if (text == NULL)
         return false;
 
@@ -107,6 +95,17 @@ bool st_job_note_names_job(const char *state_dir, const char *agent)
     return job_name_in(agent).n > 0 && st_exists(st_path_in(state_dir, "work/name-%s", agent).text);
 }
 
+bool st_job_note_names_lander(const char *agent)
+{
+    struct st_str rest = st_str_of(agent);
+    if (!st_take_text(&rest, ST_LANDER_NAME))
+        return false;
+    if (rest.n == 0)
+        return true;
+    return st_take_text(&rest, "-") && rest.n == ST_REPLICA_TAG_SIZE &&
+           strspn(rest.p, "0123456789abcdef") == rest.n;
+}
+
 void st_job_note_set_end(const char *state_dir, const char *agent, uint64_t ended_ms)
 {
     struct st_pathname path = st_path_in(state_dir, "work/name-%s", agent);
@@ -117,7 +116,7 @@ void st_job_note_set_end(const char *state_dir, const char *agent, uint64_t ende
 uint64_t st_job_note_end(const char *state_dir, const char *agent)
 {
     char digits[24] = "";
-    if (job_name_in(agent).n > 0 || strcmp(agent, ST_LANDER_NAME) == 0)
+    if (job_name_in(agent).n > 0 || st_job_note_names_lander(agent))
         (void)st_file_head(st_path_in(state_dir, "work/name-%s", agent).text, digits,
                            sizeof digits);
     return strtoull(digits, NULL, 10);

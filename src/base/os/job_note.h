@@ -40,6 +40,10 @@ bool st_job_note_names_job(const char *state_dir, const char *agent);
 
 /* The name of a lander, unless a person gives it another. */
 #define ST_LANDER_NAME "lander"
+/* If machines share the ledger, the names of jobs and landers have so many digits of the replica's id. */
+#define ST_REPLICA_TAG_SIZE 6
+/* Whether it is that name, with or without those digits. `agent` may be NULL. */
+bool st_job_note_names_lander(const char *agent);
 
 /* A job or a lander writes its end into <state>/work/name-<agent>, so that no screen calls it silent.
  * Times are on the wall clock; 0: it has not ended. */

@@ -67,3 +67,19 @@ int host_fail(struct host *h, int code)
     const strata_error *last = reach_last_error(h->s);
     return host_fail_with(h, code, last->code == code ? last : &none);
 }
+
+bool host_shares_ledger(struct host *h)
+{
+    (void)strata_coordinator_here(h->s);
+    return strata_ledger_is_shared(h->s);
+}
+
+/* Two clones on one host have the same replica name, so the id is used. */
+struct host_name_tag host_name_tag(struct host *h)
+{
+    struct host_name_tag tag = {""};
+    strata_status status;
+    if (host_shares_ledger(h) && strata_status_get(h->s, &status) == STRATA_OK)
+        st_format_whole(tag.text, sizeof tag.text, "-%.*s", ST_REPLICA_TAG_SIZE, status.replica);
+    return tag;
+}

@@ -11,6 +11,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
 #include "actions/output/print_lines.h"
+#include "base/os/job_note.h"
 #include "base/os/this_process.h"
 #include "base/util/arena.h"
 #include "strata.h"
@@ -45,5 +46,14 @@ int host_error(struct host *h, int code, const char *hint, const char *format, .
 /* The error of the last call on h->s. */
 int host_fail(struct host *h, int code);
 int host_fail_with(struct host *h, int code, const strata_error *error);
+
+/* Whether several machines can claim tasks in this workspace. Opens the ledger. */
+bool host_shares_ledger(struct host *h);
+/* What tells the names of this replica's jobs and landers from those of another: "-3fa9c1". "" if the ledger
+ * is not shared. */
+struct host_name_tag {
+    char text[sizeof "-" + ST_REPLICA_TAG_SIZE];
+};
+struct host_name_tag host_name_tag(struct host *h);
 
 #endif

@@ -45,8 +45,9 @@ void land_report(struct lander *l, const strata_landing *task, struct landing_ev
 
 static void note_end(const struct lander *l, uint64_t ended_ms)
 {
-    if (st_str_equal(st_str_of(strata_agent_name(l->host->s)), ST_STR(ST_LANDER_NAME)))
-        st_job_note_set_end(strata_state_dir(l->host->s), ST_LANDER_NAME, ended_ms);
+    const char *name = strata_agent_name(l->host->s);
+    if (st_job_note_names_lander(name))
+        st_job_note_set_end(strata_state_dir(l->host->s), name, ended_ms);
 }
 
 static int work(struct lander *l, struct landing_summary *summary)

@@ -2,6 +2,7 @@
 #include "runner/scheduler/job_process.h"
 
 #include "base/os/process_link.h"
+#include "base/os/utf8_snprintf.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -32,9 +33,11 @@ size_t run_own_command(struct host *h, const char *command, const char **argv)
 static bool take_name(struct host *h, struct run_job *job, const char *name)
 {
     const struct st_env *env = st_env_posix();
+    struct host_name_tag tag = host_name_tag(h);
+    int kept = NAME_KEPT - (int)strlen(tag.text);
     for (unsigned number = 1;; number++) {
-        (void)snprintf(job->name, sizeof job->name, "%.*s-%s-%u", NAME_KEPT, name,
-                       job->reviews ? "reviewer" : "job", (uint16_t)number);
+        st_format_whole(job->name, sizeof job->name, "%.*s%s-%s-%u", kept, name, tag.text,
+                        job->reviews ? "reviewer" : "job", (uint16_t)number);
         struct st_pathname path = st_path_in(strata_state_dir(h->s), "work/name-%s", job->name);
         (void)st_directory_make_above(path.text, 0777);
         job->name_fd = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE);

@@ -18,6 +18,7 @@ struct run_job {
 };
 
 /* Names it NAME-job-N or NAME-reviewer-N, with the lowest N that no leader on this copy uses.
+ * NAME ends with host_name_tag().
  * False with errno. */
 bool run_job_start(struct host *h, const struct work_settings *settings, struct run_job *job,
                    const char *name);

@@ -31,3 +31,6 @@ test('run-night', files('night.py'), args: strata, timeout: 900)
 command_tests += {'run-uninit': files('uninit.bats')}
 command_tests += {'run-recipes': files('recipes.bats')}
 command_tests += {'run-requests': files('run_requests.bats')}
+if has_cluster
+  command_tests += {'run-names': files('run_names.bats')}
+endif

@@ -179,9 +179,29 @@ static uint64_t read_ask_pause_ms(void)
     return st_take_digits(&text, UINT32_MAX, &ms) ? ms : 0;
 }
 
+/* Only an open workspace tells whether the usual name needs a tag, and a handle keeps its name. */
+static int open_as_lander(struct cli *c)
+{
+    if (cli_open_with_room(c) != 0 || !st_str_equal(st_str_of(c->agent), ST_STR(ST_LANDER_NAME)))
+        return c->status;
+
+    struct host_name_tag tag = host_name_tag(cli_host(c));
+    if (tag.text[0] == '\0')
+        return 0;
+
+    strata_close(c->s);
+    c->s = NULL;
+    c->agent = cli_format(c, ST_LANDER_NAME "%s", tag.text);
+
+    strata_options options = cli_open_options(c);
+    strata_error error = {0};
+    int code = strata_open(c->dir, &options, &c->s, &error);
+    return code == STRATA_OK ? 0 : cli_refuse(c, code, error.hint, "%s", error.message);
+}
+
 static int cmd_land(struct cli *c)
 {
-    if (cli_open_with_room(c) != 0)
+    if (open_as_lander(c) != 0)
         return c->status;
     cli_refresh_ledger(c);
 
