@@ -85,6 +85,9 @@ typedef struct strata_landing_settings {
     const char *via;  /* "github", "gitea" or a command for the shell: it opens pull requests */
     const char *auto_merge; /* "yes": that command may ask the forge for auto-merge */
     uint64_t open_requests; /* how many may be open at once; 0: not set, so STRATA_OPEN_REQUESTS */
+    /* Since 0.7.0. Names of members, such as "guard", one on each line. */
+    const char *missing;   /* the parts that this machine lacks */
+    const char *from_file; /* those that it has from the approved rules file */
 } strata_landing_settings;
 
 /* As strata_landing_rule_get() and strata_landing_rule_each(). Since 0.6.0. */

@@ -71,6 +71,15 @@ static void use_settings(strata *s)
     SAME(settings.folder, "web");
     SAME(settings.message, "feat: {title}");
 
+    /* A program that was compiled for 0.6.0 has its own data behind `open_requests`. */
+    strata_landing_settings room[2] = {
+        {.size = offsetof(strata_landing_settings, open_requests) + sizeof(uint64_t)}};
+    char *behind = (char *)room + room->size;
+    strcpy(behind, "untouched");
+    OK(strata_landing_settings_get(s, NULL, room));
+    SAME(room->folder, "web");
+    SAME(behind, "untouched");
+
     int count = 0;
     OK(strata_landing_settings_each(s, count_setup, &count));
     assert(count == 1);

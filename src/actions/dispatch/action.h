@@ -30,7 +30,7 @@
 #include <stdio.h>
 
 /* `rules` has the most, about forty. */
-#define ACTION_PARAMS_MAX   64
+#define ACTION_PARAMS_MAX   72
 #define ACTION_MESSAGE_SIZE 1024
 /* Entries of a listing unless the caller says otherwise: about as many as an agent can use. */
 #define ACTION_LIMIT_DEFAULT 50
@@ -150,6 +150,8 @@ struct action_call {
     /* Shows the notes so far, and removes them. NULL: all notes wait for the end of the call. */
     void (*show_notes)(struct action_call *call);
     void *front_end; /* for show_notes */
+    /* Shows a text that ends with a question, and is true after a yes. NULL: no operator can answer. */
+    bool (*confirm)(const char *text);
 
     const struct param *params[ACTION_PARAMS_MAX];
     struct param_value values[ACTION_PARAMS_MAX];

@@ -4,6 +4,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/pull_request_output.h"
 #include "actions/output/task_output.h"
+#include "api/internal/front_rules.h"
 #include "base/os/utf8_snprintf.h"
 
 /* The lines at the end of a running check's output that an overview has, and their bytes at most. */
@@ -70,7 +71,9 @@ json_t *out_json_landing_settings(const strata_landing_settings *settings)
     rule = with_lines(rule, "confine_write", settings->confine_write);
     rule = with_lines(rule, "confine_env", settings->confine_env);
     rule = with_lines(rule, "guard", settings->guard);
-    return with_lines(rule, "guard_existing", settings->guard_existing);
+    rule = with_lines(rule, "guard_existing", settings->guard_existing);
+    rule = with_lines(rule, "missing", settings->missing);
+    return with_lines(rule, "from_file", settings->from_file);
 }
 
 static bool is_true(const json_t *object, const char *key)
@@ -111,12 +114,65 @@ static const char *put_lists(FILE *f, const char *before, const json_t *rule)
     return before;
 }
 
-/* The listing says so itself if the target or the check is missing. */
-static bool lacks_other_part(const json_t *rule)
+/* Appends the option of `strata rules` that sets this part. */
+static void add_option(struct say_words *options, struct st_str part)
 {
-    bool lacks_target = is_true(rule, "lands") && out_json_get(rule, "target")[0] == '\0';
-    bool lacks_check = is_true(rule, "checks") && out_json_get(rule, "check")[0] == '\0';
-    return !is_true(rule, "known") && !lacks_target && !lacks_check;
+    if (st_str_equal(part, ST_STR("target")))
+        part = ST_STR("land");
+
+    size_t used = strlen(options->text);
+    char *end = options->text + used;
+    st_format_whole(end, sizeof options->text - used, "%s--%.*s", used > 0 ? ", " : "", (int)part.n,
+                    part.p);
+    for (char *c = strchr(end, '_'); c != NULL; c = strchr(c, '_'))
+        *c = '-';
+}
+
+struct say_words out_landing_options(const char *parts)
+{
+    struct say_words options = {""};
+    for (struct st_str rest = st_str_of(parts); rest.n > 0;)
+        add_option(&options, st_take_until(&rest, '\n'));
+    return options;
+}
+
+static struct say_words options_in(const json_t *parts)
+{
+    struct say_words options = {""};
+    for (size_t i = 0; i < json_array_size(parts); i++)
+        add_option(&options, st_str_of(json_string_value(json_array_get(parts, i))));
+    return options;
+}
+
+static bool has_word(const json_t *words, const char *word)
+{
+    for (size_t i = 0; i < json_array_size(words); i++)
+        if (strcmp(json_string_value(json_array_get(words, i)), word) == 0)
+            return true;
+    return false;
+}
+
+void out_put_landing_sources(FILE *f, json_t *rule)
+{
+    const json_t *from_file = json_object_get(rule, "from_file");
+    if (from_file == NULL)
+        return;
+
+    struct say_words others = {""};
+    for (void *at = json_object_iter(rule); at != NULL; at = json_object_iter_next(rule, at)) {
+        const char *key = json_object_iter_key(at);
+        const json_t *value = json_object_iter_value(at);
+        bool is_text =
+            json_is_string(value) || json_is_array(value) || strcmp(key, "auto_merge") == 0;
+        bool is_synced = strcmp(key, "method") == 0;
+        bool lists_parts = value == from_file || strcmp(key, "missing") == 0;
+        if (is_text && !is_synced && !lists_parts && !has_word(from_file, key))
+            add_option(&others, st_str_of(key));
+    }
+
+    say_line(f, "  from " ST_RULES_FILE ": %s", options_in(from_file).text);
+    if (others.text[0] != '\0')
+        say_line(f, "  set with `strata rules`, which overrides the file: %s", others.text);
 }
 
 /* "" if the rule lacks it. */
@@ -171,11 +227,10 @@ void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
     }
 
     before = put_lists(f, before, rule);
-    if (lacks_other_part(rule))
-        say_put(f,
-                "%s(its set-up, folder, message, confinement or guard is not set on this machine, "
-                "or its way to pull requests)",
-                before);
+    const json_t *missing = json_object_get(rule, "missing");
+    if (missing != NULL)
+        say_put(f, "%s(%s %s not set on this machine)", before, options_in(missing).text,
+                json_array_size(missing) == 1 ? "is" : "are");
     (void)fputc('\n', f);
 }
 

@@ -12,6 +12,10 @@ json_t *out_json_landing_rule(const strata_landing_rule *rule);
 /* The same, with each further part that is set. */
 json_t *out_json_landing_settings(const strata_landing_settings *settings);
 void out_put_landing_rule(FILE *f, const char *before, const json_t *rule);
+/* Which of its parts come from the rules file, and which do not. Prints nothing if none does. */
+void out_put_landing_sources(FILE *f, json_t *rule);
+/* "--land, --guard" for the lines of strata_landing_settings.missing. */
+struct say_words out_landing_options(const char *parts);
 
 /* The step of a lander that rests while work waits for another task's turn. That task follows. */
 #define OUT_LANDING_BEHIND "behind the conflict of "

@@ -7,6 +7,7 @@
 #include "actions/tasks/task_answers.h"
 #include "api/commits/git_target.h"
 #include "api/commits/git_tree.h"
+#include "api/internal/front_rules.h"
 #include "base/os/file_io.h"
 
 #include <stdlib.h>
@@ -216,7 +217,8 @@ static int find_wrapper(struct action_call *call, const char **wrapper)
     if (*wrapper != NULL)
         return action_refuse(call, STRATA_USAGE, "nothing was changed",
                              "--no-confine contradicts --confine and --confine-with");
-    *wrapper = inherits(call) ? "none" : "";
+    bool is_inherited = inherits(call) || st_rules_file_sets(call->s, "confine");
+    *wrapper = is_inherited ? "none" : "";
     return STRATA_OK;
 }
 
@@ -437,6 +439,22 @@ static int check_message(struct action_call *call, const char *template)
     return action_refuse(call, STRATA_INVALID,
                          "nothing was changed; the parts are " COMMIT_MESSAGE_PARTS,
                          "the message has the unknown part %.*s", (int)unknown.n, unknown.p);
+}
+
+const char *landing_fault_of_value(struct action_call *call, const strata_landing_change *one)
+{
+    const char *pattern = one->guard != NULL ? one->guard : one->guard_existing;
+    const char *fault = pattern != NULL ? fault_of_pattern(call, pattern) : NULL;
+    if (fault != NULL)
+        return action_format(call, "`%s` would guard nothing: %s", say_shown(pattern).text, fault);
+
+    const char *path = one->confine_read != NULL ? one->confine_read : one->confine_write;
+    if (path != NULL && is_home(path))
+        return "your home always stays hidden from sandboxed agents; name a file or a folder in it";
+
+    if (one->message != NULL && commit_message_unknown_part(one->message).n > 0)
+        return "the parts of a message are " COMMIT_MESSAGE_PARTS;
+    return st_rules_check(call->s, one) == STRATA_OK ? NULL : strata_last_error(call->s)->message;
 }
 
 int landing_change(struct action_call *call)

@@ -13,4 +13,7 @@ bool landing_is_changed(const struct action_call *call);
 /* The caller has made sure that a person asks. Returns a code. */
 int landing_change(struct action_call *call);
 
+/* Why the only value of this change would be refused; lent. NULL: it is fine. */
+const char *landing_fault_of_value(struct action_call *call, const strata_landing_change *one);
+
 #endif

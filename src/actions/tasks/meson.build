@@ -17,6 +17,8 @@ program_sources += files(
   'pull_request_setting.c',
   'reopen_assign.c',
   'rule_setting.c',
+  'rules_file.c',
+  'rules_yaml.c',
   'send_message.c',
   'show.c',
   'next_claim.c',

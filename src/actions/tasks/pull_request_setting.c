@@ -2,6 +2,7 @@
 #include "actions/tasks/pull_request_setting.h"
 
 #include "api/commits/git_run_branch.h"
+#include "api/internal/front_rules.h"
 
 const struct param param_from_branch = {
     .name = "from",
@@ -153,7 +154,8 @@ int request_rules_complete(struct action_call *call, strata_landing_change *chan
         return action_refuse(call, STRATA_USAGE, "nothing was changed",
                              "--no-auto-merge contradicts --auto-merge");
 
-    bool inherits = change->channel != NULL || change->task != NULL;
+    bool inherits = change->channel != NULL || change->task != NULL ||
+                    st_rules_file_sets(call->s, "auto_merge");
     if (allows)
         change->auto_merge = "yes";
     if (forbids)
@@ -167,6 +169,17 @@ int request_rules_complete(struct action_call *call, strata_landing_change *chan
     struct route route;
     int code = find_route(call, change, &route);
     return code == STRATA_OK ? check_route(call, &route) : code;
+}
+
+int request_rules_check_file(struct action_call *call, const strata_landing_change *rules)
+{
+    struct route route = {"", "", ""};
+    set_parts(call, &route, (struct route){rules->target, rules->from, rules->via});
+    int code = check_route(call, &route);
+    if (code != STRATA_OK)
+        (void)snprintf(call->error.hint, sizeof call->error.hint,
+                       "fix " ST_RULES_FILE ", or add the remote that it names");
+    return code;
 }
 
 void request_rules_make_branch(struct action_call *call, const strata_landing_change *change)

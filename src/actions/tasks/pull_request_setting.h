@@ -12,4 +12,7 @@ int request_rules_complete(struct action_call *call, strata_landing_change *chan
 /* After the change: under --from, creates the target if it is missing. A failure is only a warning. */
 void request_rules_make_branch(struct action_call *call, const strata_landing_change *change);
 
+/* Refuses a rules file whose target branch, `from` and `via` do not fit together. Returns a code. */
+int request_rules_check_file(struct action_call *call, const strata_landing_change *rules);
+
 #endif

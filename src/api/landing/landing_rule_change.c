@@ -1,6 +1,7 @@
 /* landing_rule_change.c - checks and stores a person's change to the rules of landing. */
 #include "api/landing/landing_rule_parts.h"
 
+#include "api/internal/front_rules.h"
 #include "base/os/file_replace.h"
 
 #include <errno.h>
@@ -140,20 +141,25 @@ static int find_scope(strata *s, const strata_landing_change *c, char scope[ST_S
 }
 
 /* The value in the log, for a part that the person gave as `text`. */
-static const char *value_in_log(enum st_landing_part part, const char *text)
+static const char *value_in_log(const char *text)
 {
-    if (!st_landing_is_local(part) || text[0] == '\0')
+    if (text[0] == '\0')
         return text;
     return strcmp(text, "none") == 0 ? "no" : "yes";
 }
 
+int st_landing_fail_without_dir(strata *s)
+{
+    st_lib_fail(s, ST_INVALID, "there is no directory for your own settings");
+    return st_lib_hint(s, "set HOME or XDG_STATE_HOME to an absolute path");
+}
+
+/* "" removes the text. */
 static int keep_locally(strata *s, enum st_landing_part part, const char *scope, const char *text)
 {
     struct st_pathname path;
-    if (!st_landing_local_path(s, part, scope, &path)) {
-        st_lib_fail(s, ST_INVALID, "there is no directory for your own settings");
-        return st_lib_hint(s, "set HOME or XDG_STATE_HOME to an absolute path");
-    }
+    if (!st_landing_local_path(s, part, scope, &path))
+        return st_landing_fail_without_dir(s);
 
     /* A confined process cannot write there. Its note would make the person's text look outdated. */
     struct st_fault fault;
@@ -163,8 +169,8 @@ static int keep_locally(strata *s, enum st_landing_part part, const char *scope,
         return st_lib_fault(s, &fault);
     }
 
-    bool has_text = strcmp(value_in_log(part, text), "yes") == 0;
-    int code = st_landing_text_note(s, path.text, has_text ? text : "");
+    bool has_text = text[0] != '\0';
+    int code = st_landing_text_note(s, path.text, text);
     if (code != STRATA_OK)
         return code;
 
@@ -201,32 +207,28 @@ static void warn_of_old_copies(strata *s, const char *since, const char *what_th
     st_lib_end(s);
 }
 
-#define NUMBER_SIZE 24
-
-/* A number of a change, in the form of its texts: NULL keeps the part, and "" removes it. */
-static const char *number_as_text(uint64_t number, char text[NUMBER_SIZE])
+static void set_number(struct st_landing_texts *texts, enum st_landing_part part, uint64_t number)
 {
     if (number == 0)
-        return NULL;
-    if (number == STRATA_RULE_REMOVE)
-        return "";
+        return;
 
-    snprintf(text, NUMBER_SIZE, "%" PRIu64, number);
-    return text;
+    snprintf(texts->numbers[part], ST_LANDING_NUMBER_SIZE, "%" PRIu64, number);
+    texts->parts[part] = number == STRATA_RULE_REMOVE ? "" : texts->numbers[part];
 }
 
-int strata_landing_rule_set(strata *s, const strata_landing_change *change)
+void st_landing_texts_of(const strata_landing_change *change, struct st_landing_texts *out)
 {
-    char timeout[NUMBER_SIZE], retries[NUMBER_SIZE], jobs[NUMBER_SIZE], requests[NUMBER_SIZE];
-    const char *texts[ST_LAND_PARTS] = {change->target, change->check, change->method,
-                                        number_as_text(change->check_timeout_ms, timeout)};
+    *out = (struct st_landing_texts){.parts = {change->target, change->check, change->method}};
+    set_number(out, ST_LAND_TIMEOUT, change->check_timeout_ms);
+
+    const char **texts = out->parts;
     if (ST_HAS(change, open_requests)) {
         texts[ST_LAND_SETUP] = change->setup;
         texts[ST_LAND_SETUP_WHEN] = change->setup_when;
         texts[ST_LAND_FOLDER] = change->folder;
         texts[ST_LAND_MESSAGE] = change->message;
-        texts[ST_LAND_RETRIES] = number_as_text(change->check_retries, retries);
-        texts[ST_LAND_JOBS] = number_as_text(change->check_jobs, jobs);
+        set_number(out, ST_LAND_RETRIES, change->check_retries);
+        set_number(out, ST_LAND_JOBS, change->check_jobs);
         texts[ST_LAND_CONFINE] = change->confine;
         texts[ST_LAND_CONFINE_READ] = change->confine_read;
         texts[ST_LAND_CONFINE_WRITE] = change->confine_write;
@@ -236,11 +238,16 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
         texts[ST_LAND_FROM] = change->from;
         texts[ST_LAND_VIA] = change->via;
         texts[ST_LAND_AUTO_MERGE] = change->auto_merge;
-        texts[ST_LAND_OPEN_REQUESTS] = number_as_text(change->open_requests, requests);
+        set_number(out, ST_LAND_OPEN_REQUESTS, change->open_requests);
     }
+}
 
-    char scope[ST_SCOPE_SIZE] = "";
-    struct st_landing_rule before = {0};
+int st_rules_check(strata *s, const strata_landing_change *change)
+{
+    struct st_landing_texts given;
+    st_landing_texts_of(change, &given);
+
+    const char **texts = given.parts;
     int code = check_change(s, change);
     if (code == STRATA_OK && ST_HAS(change, open_requests))
         code = check_counts(s, change);
@@ -250,15 +257,74 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
         code = check_paths(s, texts[ST_LAND_CONFINE_READ]);
     if (code == STRATA_OK)
         code = check_paths(s, texts[ST_LAND_CONFINE_WRITE]);
+    return code;
+}
+
+int st_rules_drop_local(strata *s)
+{
+    strata_landing_change removal = {.size = sizeof removal,
+                                     .target = "",
+                                     .check = "",
+                                     .setup = "",
+                                     .setup_when = "",
+                                     .folder = "",
+                                     .message = "",
+                                     .confine = "",
+                                     .confine_read = "",
+                                     .confine_write = "",
+                                     .confine_env = "",
+                                     .guard = "",
+                                     .guard_existing = "",
+                                     .from = "",
+                                     .via = "",
+                                     .auto_merge = ""};
+    return strata_landing_rule_set(s, &removal);
+}
+
+/* Where a part is stored. NULL keeps what is there, and "" removes it. */
+struct stored_part {
+    const char *in_log, *on_machine;
+};
+
+/* Other machines rely on a part of the rules file. So a change of it stays on this machine, and its removal
+ * goes back to the file. */
+static struct stored_part stored_as(enum st_landing_part part, const char *text, bool is_in_file)
+{
+    if (text == NULL || !st_landing_is_local(part))
+        return (struct stored_part){text, NULL};
+
+    bool exempts = strcmp(text, "none") == 0;
+    if (!is_in_file || (exempts && st_landing_is_route(part)))
+        return (struct stored_part){value_in_log(text), exempts ? "" : text};
+    return (struct stored_part){"yes", text};
+}
+
+int strata_landing_rule_set(strata *s, const strata_landing_change *change)
+{
+    struct st_landing_texts given;
+    st_landing_texts_of(change, &given);
+    const char **texts = given.parts;
+
+    char scope[ST_SCOPE_SIZE] = "";
+    struct st_landing_rule before = {0};
+    int code = st_rules_check(s, change);
     if (code == STRATA_OK)
         code = find_scope(s, change, scope, &before);
+
+    ST_AUTO(st_landing_approval_release) struct st_landing_approval file = {0};
+    if (scope[0] == '\0')
+        st_landing_approval_read(s, &file);
+
+    struct stored_part stored[ST_LAND_PARTS];
+    for (enum st_landing_part part = 0; part < ST_LAND_PARTS; part++)
+        stored[part] = stored_as(part, texts[part], file.parts[part].n > 0);
 
     /* A value that stays is not written again, because its time tells since when the rule applies. */
     char attributes[ST_LAND_PARTS][ST_LANDING_ATTRIBUTE_SIZE];
     struct st_op ops[ST_LAND_PARTS];
     struct st_record r = st_lib_record(s, ops, 0);
     for (enum st_landing_part part = 0; part < ST_LAND_PARTS && code == STRATA_OK; part++) {
-        const char *value = texts[part] != NULL ? value_in_log(part, texts[part]) : NULL;
+        const char *value = stored[part].in_log;
         if (value == NULL || strcmp(value, before.parts[part].value) == 0)
             continue;
 
@@ -269,8 +335,8 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
     }
 
     for (enum st_landing_part part = 0; part < ST_LAND_PARTS && code == STRATA_OK; part++)
-        if (texts[part] != NULL && st_landing_is_local(part))
-            code = keep_locally(s, part, scope, texts[part]);
+        if (stored[part].on_machine != NULL)
+            code = keep_locally(s, part, scope, stored[part].on_machine);
     if (code == STRATA_OK && r.op_count > 0)
         code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
     if (code == STRATA_OK)

@@ -22,6 +22,10 @@ void st_landing_attribute(enum st_landing_part part, const char *scope,
 const char *st_landing_method_named(const char *name);
 /* Within a read: fills the parts that this scope sets, unless a nearer one has. */
 enum st_code st_landing_scope_read(strata *s, const char *scope, struct st_landing_rule *rule);
+/* Whether the log says that the rule has this part. */
+bool st_landing_is_on(const struct st_landing_rule *rule, enum st_landing_part part);
+/* Sets `lands` and `checks`, once all scopes are read. */
+void st_landing_conclude(struct st_landing_rule *rule);
 /* Within a read: the parts that this scope sets itself. An exemption reads "none". */
 enum st_code st_landing_scope_lend(strata *s, const char *scope, strata_landing_settings *out);
 
@@ -30,6 +34,43 @@ bool st_landing_is_local(enum st_landing_part part);
 /* That file. False: the user has no directory. */
 bool st_landing_local_path(const strata *s, enum st_landing_part part, const char *scope,
                            struct st_pathname *out);
+
+/* The directory of those files. */
+bool st_landing_local_dir(const strata *s, struct st_pathname *out);
+/* Whether work could reach the target branch more easily without this part. */
+bool st_landing_protects(enum st_landing_part part);
+
+/* The library decides by the log alone whether a task lands, and whether by a pull request. So no machine
+ * can have or lift these parts by itself. */
+static inline bool st_landing_is_route(enum st_landing_part part)
+{
+    return part == ST_LAND_TARGET || part == ST_LAND_VIA;
+}
+
+/* --- landing_rule_change.c -------------------------------------------------------------------- */
+
+#define ST_LANDING_NUMBER_SIZE 24
+
+/* A change by its parts, which point into it or into `numbers`. NULL keeps a part, and "" removes it. */
+struct st_landing_texts {
+    const char *parts[ST_LAND_PARTS];
+    char numbers[ST_LAND_PARTS][ST_LANDING_NUMBER_SIZE];
+};
+
+void st_landing_texts_of(const strata_landing_change *change, struct st_landing_texts *out);
+int st_landing_fail_without_dir(strata *s);
+
+/* --- landing_rule_approval.c ------------------------------------------------------------------ */
+
+/* The approved rules file. It begins zeroed, and stays so if there is none. */
+struct st_landing_approval {
+    char *bytes;
+    struct st_str text, parts[ST_LAND_PARTS]; /* in `bytes` */
+    bool is_unusable;                         /* unreadable, damaged or outdated */
+};
+
+void st_landing_approval_read(const strata *s, struct st_landing_approval *out);
+void st_landing_approval_release(struct st_landing_approval *approval);
 
 /* --- landing_rule_texts.c --------------------------------------------------------------------- */
 

@@ -1,14 +1,10 @@
-/* landing_rules.c - reading the rules of landing: which part comes from where, and what this machine knows. */
+/* landing_rules.c - reading the rules of landing: which part comes from where. */
 #include "api/landing/landing_rule_parts.h"
 
 #include "api/tasks/task_duplicates.h"
-#include "base/os/file_replace.h"
-#include "base/os/this_process.h"
 #include "engine/causal/occurrence.h"
 
-#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 const char *const st_landing_part_names[ST_LAND_PARTS] = {
     "target",        "check",       "method",        "timeout_ms",     "setup",
@@ -66,10 +62,15 @@ static bool is_restraint(enum st_landing_part part)
            part == ST_LAND_VIA;
 }
 
+bool st_landing_protects(enum st_landing_part part)
+{
+    return part == ST_LAND_TARGET || part == ST_LAND_CHECK || is_restraint(part);
+}
+
 /* If one copy has set a part that protects while another lifted it, it holds until a person decides. */
 static const struct st_item *deciding_item(const struct st_attribute *a, enum st_landing_part part)
 {
-    bool protects = part == ST_LAND_TARGET || part == ST_LAND_CHECK || is_restraint(part);
+    bool protects = st_landing_protects(part);
     for (size_t i = 0; i < a->count && a->pending && protects; i++)
         if (a->items[i].kind == ST_ITEM_VALUE && st_str_equal(a->items[i].value, ST_STR("yes")))
             return &a->items[i];
@@ -112,27 +113,27 @@ enum st_code st_landing_scope_read(strata *s, const char *scope, struct st_landi
     return ST_OK;
 }
 
-static bool is_on(const struct st_landing_rule *rule, enum st_landing_part part)
-{
-    const char *value = rule->parts[part].value;
-    return value[0] != '\0' && strcmp(value, "no") != 0;
-}
-
 uint64_t st_landing_restrains_since_ms(const struct st_landing_rule *rule)
 {
     uint64_t since_ms = 0;
     for (enum st_landing_part part = 0; part < ST_LAND_PARTS; part++) {
         bool is_earlier = since_ms == 0 || rule->parts[part].since_ms < since_ms;
-        if (is_restraint(part) && is_on(rule, part) && is_earlier)
+        if (is_restraint(part) && st_landing_is_on(rule, part) && is_earlier)
             since_ms = rule->parts[part].since_ms;
     }
     return since_ms;
 }
 
-static void conclude(struct st_landing_rule *rule)
+bool st_landing_is_on(const struct st_landing_rule *rule, enum st_landing_part part)
 {
-    rule->lands = is_on(rule, ST_LAND_TARGET);
-    rule->checks = is_on(rule, ST_LAND_CHECK);
+    const char *value = rule->parts[part].value;
+    return value[0] != '\0' && strcmp(value, "no") != 0;
+}
+
+void st_landing_conclude(struct st_landing_rule *rule)
+{
+    rule->lands = st_landing_is_on(rule, ST_LAND_TARGET);
+    rule->checks = st_landing_is_on(rule, ST_LAND_CHECK);
 }
 
 const struct st_op *st_landing_written(const struct st_record *r, struct st_str entity,
@@ -272,7 +273,7 @@ static enum st_code read_own_rule(strata *s, const struct st_record *r, const ch
     if (code == ST_OK)
         code = read_inherited(s, r, standing, out);
 
-    conclude(out);
+    st_landing_conclude(out);
     return code;
 }
 
@@ -319,7 +320,7 @@ enum st_code st_landing_rule_of_new(strata *s, const struct st_record *r, struct
 
     *out = (struct st_landing_rule){0};
     enum st_code code = read_inherited(s, r, &standing, out);
-    conclude(out);
+    st_landing_conclude(out);
     return code;
 }
 
@@ -342,7 +343,7 @@ enum st_code st_landing_rule_read(strata *s, const char *entity, struct st_landi
         return st_landing_rule_after(s, NULL, entity, out);
 
     enum st_code code = st_landing_scope_read(s, "", out);
-    conclude(out);
+    st_landing_conclude(out);
     return code;
 }
 
@@ -351,166 +352,5 @@ enum st_code st_landing_is_required(strata *s, const char *entity, bool *out)
     struct st_landing_rule rule;
     enum st_code code = st_landing_rule_read(s, entity, &rule);
     *out = code == ST_OK && st_landing_applies(&rule);
-    return code;
-}
-
-/* --- what this machine knows ------------------------------------------------------------------ */
-
-/* The path of the state tells two copies apart. The id tells a workspace from an earlier one at the
- * same path. */
-bool st_landing_local_path(const strata *s, enum st_landing_part part, const char *scope,
-                           struct st_pathname *out)
-{
-    char state[ST_PATH_SIZE];
-    struct st_pathname base;
-    if (!st_user_state_dir(&base) || !st_real_path(s->log.dir, state))
-        return false;
-
-    *out = st_path_in(base.text, "landing/%016" PRIx64 "-%s/%016" PRIx64 ".%s",
-                      st_checksum(state, strlen(state)), s->workspace_id,
-                      st_checksum(scope, strlen(scope)), st_landing_part_names[part]);
-    return true;
-}
-
-/* "": this machine lacks it, or has only an older one. NULL: out of memory. */
-static const char *local_text(strata *s, const struct st_landing_rule *rule,
-                              enum st_landing_part part)
-{
-    struct st_pathname path;
-    if (!is_on(rule, part) || !st_landing_local_path(s, part, rule->parts[part].scope, &path))
-        return "";
-
-    char *text = st_file_read(path.text, ST_VALUE_SIZE_MAX, NULL);
-    if (text == NULL && part == ST_LAND_TARGET)
-        text = st_file_read(st_landing_hidden_path(&path).text, ST_VALUE_SIZE_MAX, NULL);
-
-    bool is_usable = text != NULL && !st_landing_text_is_outdated(s, path.text, text);
-    const char *kept = st_arena_text(&s->arena, st_str_of(is_usable ? text : ""));
-    free(text);
-    return kept;
-}
-
-/* The log may come from anywhere, so the bound applies here too. */
-static uint64_t count_in(const struct st_landing_rule *rule, enum st_landing_part part,
-                         uint64_t max)
-{
-    uint64_t count = st_task_number_in(st_str_of(rule->parts[part].value));
-    return count < max ? count : max;
-}
-
-/* Without the defaults. `exempt` stands for a part that the rule exempts from. */
-static enum st_code lend_as_set(strata *s, const struct st_landing_rule *rule, const char *exempt,
-                                strata_landing_settings *out)
-{
-    const char *texts[ST_LAND_PARTS] = {NULL};
-    bool is_known = true;
-    for (enum st_landing_part part = 0; part < ST_LAND_PARTS; part++) {
-        if (!st_landing_is_local(part))
-            continue;
-
-        bool is_exempt = strcmp(rule->parts[part].value, "no") == 0;
-        texts[part] = is_exempt ? exempt : local_text(s, rule, part);
-        if (texts[part] == NULL)
-            return ST_NO_MEMORY;
-        if (is_on(rule, part) && texts[part][0] == '\0')
-            is_known = false;
-    }
-
-    const char *method = st_landing_method_named(rule->parts[ST_LAND_METHOD].value);
-    uint64_t timeout_ms = st_task_number_in(st_str_of(rule->parts[ST_LAND_TIMEOUT].value));
-    *out = (strata_landing_settings){
-        .size = sizeof *out,
-        .rule = {.lands = rule->lands,
-                 .checks = rule->checks,
-                 .known = is_known,
-                 .target = texts[ST_LAND_TARGET],
-                 .check = texts[ST_LAND_CHECK],
-                 .method = method != NULL ? method : "",
-                 .check_timeout_ms = timeout_ms},
-        .setup = texts[ST_LAND_SETUP],
-        .setup_when = texts[ST_LAND_SETUP_WHEN],
-        .folder = texts[ST_LAND_FOLDER],
-        .message = texts[ST_LAND_MESSAGE],
-        .check_retries = count_in(rule, ST_LAND_RETRIES, STRATA_CHECK_RETRIES_MAX),
-        .check_jobs = count_in(rule, ST_LAND_JOBS, STRATA_CHECK_JOBS_MAX),
-        .confines = is_on(rule, ST_LAND_CONFINE),
-        .confine = texts[ST_LAND_CONFINE],
-        .confine_read = texts[ST_LAND_CONFINE_READ],
-        .confine_write = texts[ST_LAND_CONFINE_WRITE],
-        .confine_env = texts[ST_LAND_CONFINE_ENV],
-        .guard = texts[ST_LAND_GUARD],
-        .guard_existing = texts[ST_LAND_GUARD_EXISTING],
-        .from = texts[ST_LAND_FROM],
-        .via = texts[ST_LAND_VIA],
-        .auto_merge = texts[ST_LAND_AUTO_MERGE],
-        .open_requests = count_in(rule, ST_LAND_OPEN_REQUESTS, STRATA_OPEN_REQUESTS_MAX),
-    };
-    return ST_OK;
-}
-
-enum st_code st_landing_scope_lend(strata *s, const char *scope, strata_landing_settings *out)
-{
-    struct st_landing_rule rule = {0};
-    enum st_code code = st_landing_scope_read(s, scope, &rule);
-    conclude(&rule);
-    return code == ST_OK ? lend_as_set(s, &rule, "none", out) : code;
-}
-
-static enum st_code lend_with_defaults(strata *s, const struct st_landing_rule *rule,
-                                       strata_landing_settings *out)
-{
-    enum st_code code = lend_as_set(s, rule, "", out);
-    if (code != ST_OK)
-        return code;
-
-    if (out->rule.method[0] == '\0')
-        out->rule.method = methods[0];
-    if (out->rule.check_timeout_ms == 0)
-        out->rule.check_timeout_ms = STRATA_CHECK_TIMEOUT_MS;
-
-    /* Without a target and a check, the other parts have no use, so none is missed. */
-    if (!st_landing_applies(rule))
-        out->rule.known = true;
-    return ST_OK;
-}
-
-enum st_code st_landing_rule_lend(strata *s, const struct st_landing_rule *rule,
-                                  strata_landing_rule *out)
-{
-    strata_landing_settings settings;
-    enum st_code code = lend_with_defaults(s, rule, &settings);
-    if (code == ST_OK)
-        *out = settings.rule;
-    return code;
-}
-
-int strata_landing_settings_get(strata *s, const char *id, strata_landing_settings *out)
-{
-    if (!ST_HAS(out, open_requests))
-        return st_lib_fail(s, ST_USAGE, "the size of strata_landing_settings is not set");
-
-    char entity[ST_NUMBERED_SIZE + 1];
-    struct st_landing_rule rule;
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-
-    if (id != NULL)
-        code = st_task_find(s, id, entity);
-    if (code == STRATA_OK)
-        code = st_task_code(s, st_landing_rule_read(s, id != NULL ? entity : NULL, &rule));
-    if (code == STRATA_OK)
-        code = st_task_code(s, lend_with_defaults(s, &rule, out));
-
-    st_lib_end(s);
-    return code;
-}
-
-int strata_landing_rule_get(strata *s, const char *id, strata_landing_rule *out)
-{
-    strata_landing_settings settings = {.size = sizeof settings};
-    int code = strata_landing_settings_get(s, id, &settings);
-    if (code == STRATA_OK)
-        *out = settings.rule;
     return code;
 }

@@ -45,6 +45,11 @@ const char *st_user_name(void)
     return user != NULL ? user->pw_name : getenv("LOGNAME");
 }
 
+bool st_environment_set(const char *name, const char *value)
+{
+    return setenv(name, value, 1) == 0;
+}
+
 bool st_user_state_dir(struct st_pathname *out)
 {
     const char *state = getenv("XDG_STATE_HOME");

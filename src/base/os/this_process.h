@@ -13,6 +13,8 @@ const char *st_user_name(void); /* lent; NULL: unknown */
 /* $XDG_STATE_HOME/strata, or else ~/.local/state/strata. False: neither variable is an absolute path. */
 bool st_user_state_dir(struct st_pathname *out);
 void st_host_name(char *out, size_t size);
+/* Also for the processes that this one starts. False with errno. */
+bool st_environment_set(const char *name, const char *value);
 
 /* Opens the standard streams that the caller left closed. */
 void st_streams_open(void);

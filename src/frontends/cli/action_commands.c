@@ -276,6 +276,8 @@ int cli_run_action(struct cli *c, const struct action *action)
     call.out = c->json ? NULL : stdout;
     call.show_notes = put_notes;
     call.front_end = c;
+    if (caller.person != NULL && cli_can_ask())
+        call.confirm = cli_confirm_text;
     return answer(c, &call);
 }
 

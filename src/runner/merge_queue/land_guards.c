@@ -1,5 +1,6 @@
 /* land_guards.c - see land_guards.h. */
 #include "actions/output/json.h"
+#include "api/internal/front_rules.h"
 #include "base/os/trace.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
@@ -15,6 +16,7 @@
 struct judging {
     struct lander *lander;
     struct land_git *git;
+    bool has_guards;             /* beside the rules file */
     struct st_buf any, existing; /* the patterns, with the destinations of the links that match */
     json_t *names;               /* of all that the range begins with, in small letters */
 
@@ -141,8 +143,11 @@ static bool judge_range(struct judging *j, struct land_range range)
     struct land_git *g = j->git;
     if (range.from == NULL)
         return true;
-    if (!read_start(j, range.from) ||
-        !st_git_do(land_root(g), "diff-tree", "-r", "-z", "--no-renames", "--no-abbrev",
+
+    /* The rules file is never read through a link, so it needs no list of all files. */
+    if (j->has_guards && !read_start(j, range.from))
+        return false;
+    if (!st_git_do(land_root(g), "diff-tree", "-r", "-z", "--no-renames", "--no-abbrev",
                    "--ignore-submodules=none", range.from, range.to, "--"))
         return false;
 
@@ -161,6 +166,14 @@ static bool judge_range(struct judging *j, struct land_range range)
     return true;
 }
 
+/* `from` is NULL if the repository lacks it. */
+static struct land_range range_between(struct land_git *g, const char *from, const char *to)
+{
+    bool has_both = st_git_do(land_root(g), "rev-list", "-1", from, to, "--") ||
+                    st_git_no_answer(land_root(g), from, to);
+    return (struct land_range){has_both ? from : NULL, to};
+}
+
 static bool judge_work(struct judging *j, const char *bases, struct land_range change)
 {
     for (struct st_str rest = st_str_of(bases); rest.n > 0;) {
@@ -172,7 +185,13 @@ static bool judge_work(struct judging *j, const char *bases, struct land_range c
 
         *mark = '\0';
         struct land_range part = {from, mark + strlen(ST_GIT_PART_MARK)};
-        if (land_is_hash(part.from) && land_is_hash(part.to) && !judge_range(j, part))
+        if (!land_is_hash(part.from) || !land_is_hash(part.to))
+            continue;
+
+        /* A part that this repository lacks cannot change its rules file. */
+        if (!j->has_guards)
+            part = range_between(j->git, part.from, part.to);
+        if (!judge_range(j, part))
             return false;
     }
     return judge_range(j, change);
@@ -201,12 +220,11 @@ enum guard_verdict { GUARDS_PASS, GUARDS_NEED_PERSON, GUARDS_GIT_FAILED, GUARDS_
 static enum guard_verdict judge(struct judging *j, struct lander *l, const strata_landing *task,
                                 const char *bases, struct land_range change)
 {
-    if (l->rules.guard[0] == '\0' && l->rules.guard_existing[0] == '\0')
-        return GUARDS_PASS;
-
     struct st_buf empty = {.alloc = st_alloc_libc()};
     *j = (struct judging){.lander = l, .git = &l->git, .names = json_object()};
     j->any = j->existing = j->changes = j->files = j->diff = empty;
+    j->has_guards = l->rules.guard[0] != '\0' || l->rules.guard_existing[0] != '\0';
+    st_buf_add_text(&j->any, "/" ST_RULES_FILE "\n");
     st_buf_add_text(&j->any, l->rules.guard);
     st_buf_add_text(&j->existing, l->rules.guard_existing);
     if (!judge_work(j, bases, change))
@@ -271,14 +289,6 @@ bool land_guards_judge(struct lander *l, const strata_landing *task, const char 
 }
 
 /* --- work that the target has ----------------------------------------------------------------- */
-
-/* `from` is NULL if the repository lacks it. */
-static struct land_range range_between(struct land_git *g, const char *from, const char *to)
-{
-    bool has_both = st_git_do(land_root(g), "rev-list", "-1", from, to, "--") ||
-                    st_git_no_answer(land_root(g), from, to);
-    return (struct land_range){has_both ? from : NULL, to};
-}
 
 struct land_range land_range_of_present(struct land_git *g, const strata_landing *task,
                                         const char *bases, const char *landed)

@@ -9,7 +9,8 @@
 struct trial_rules {
     struct trial_rule list[RULES_MAX];
     size_t count;
-    bool has_unknown, has_bare_check, has_more;
+    const char *lack; /* of the first rule that is incomplete here; NULL: none is */
+    bool has_bare_check, has_more;
 };
 
 void trial_tell(struct trial *t, struct trial_point point)
@@ -78,7 +79,8 @@ static int add_rule(struct trial *t, struct trial_rules *rules, const char *task
         return code;
 
     const strata_landing_rule *rule = &found.parts.rule;
-    rules->has_unknown |= !rule->known && (rule->lands || rule->checks);
+    if (!rule->known && rules->lack == NULL)
+        rules->lack = tree_rules_lack(t->h, &found.parts);
     rules->has_bare_check |= rule->checks && !rule->lands;
 
     bool is_kept = rule->lands && rule->known && keep_if_new(rules, &found);
@@ -113,10 +115,14 @@ static void tell_of_rules(struct trial *t, enum trial_result result, const char 
 /* A run says these things when it gets to them. */
 static void name_untried(struct trial *t, const struct trial_rules *rules)
 {
+    if (t->of_rules_file.text != NULL)
+        trial_tell(t, t->of_rules_file);
+    if (t->of_rules_file.result == TRIAL_HOPELESS)
+        return;
+
     const char *set_them = "a person sets them here: strata rules --land BRANCH --check COMMAND";
-    if (rules->has_unknown)
-        tell_of_rules(t, TRIAL_FAILED, "this machine lacks parts of a rule of landing",
-                      TREE_RULE_LACKING_HINT);
+    if (rules->lack != NULL)
+        tell_of_rules(t, TRIAL_FAILED, rules->lack, TREE_RULE_LACKING_HINT);
     else if (rules->has_bare_check)
         tell_of_rules(t, TRIAL_WARNING, "a check without a target is not tried",
                       "to give each task a work tree: strata rules --land BRANCH");
@@ -204,10 +210,28 @@ static void try_repository(struct trial *t)
     json_decref(titles);
 }
 
+/* In a run, the first job says this, and ends with the exit code that belongs to it. */
+static void try_ledger(struct trial *t)
+{
+    if (strata_ledger_catch_up(t->h->s, true) == STRATA_OK)
+        return;
+
+    const strata_error *why = strata_last_error(t->h->s);
+    struct trial_point point = {
+        .name = "claims",
+        .result = t->settings->awaits_assigned ? TRIAL_WARNING : TRIAL_FAILED,
+        .text = host_format(t->h, "tasks cannot be claimed here: %s", why->message)};
+    if (why->hint[0] != '\0')
+        point.remedy = host_format(t->h, "%s", why->hint);
+    trial_tell(t, point);
+}
+
 void trial_run(struct trial *t)
 {
     trial_signals_catch();
     trial_of_client(t);
+    if (t->is_asked_for)
+        try_ledger(t);
     trial_of_budget(t);
     if (t->status == 0)
         try_repository(t);

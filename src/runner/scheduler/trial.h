@@ -41,8 +41,9 @@ struct trial_rule {
 struct trial {
     struct host *h;
     const struct work_settings *settings;
-    bool is_asked_for;   /* by --try */
-    bool names_commands; /* in a note, while they run */
+    bool is_asked_for;                /* by --try */
+    bool names_commands;              /* in a note, while they run */
+    struct trial_point of_rules_file; /* with --try; it has no text if there is nothing to say */
     /* Returns 0, or an exit status that ends the trial. */
     int (*show)(struct trial *t, const struct trial_point *point);
     void *arg;

@@ -42,9 +42,8 @@ int work_read_landing(struct worker *w)
     const strata_landing_rule *rule = &a->rules.rule;
     if (rule->lands && !rule->known && w->settings->has_trees)
         return host_error(w->h, STRATA_DENIED, TREE_RULE_LACKING_HINT,
-                          "task %s has to land, but this machine lacks its target or its check, or "
-                          "another part of its rule",
-                          a->task.id);
+                          "task %s has to land, but %s", a->task.id,
+                          tree_rules_lack(w->h, &a->rules));
 
     (void)snprintf(a->target, sizeof a->target, "%s", rule->lands ? rule->target : "");
     a->check = rule->checks && rule->known ? rule->check : NULL;

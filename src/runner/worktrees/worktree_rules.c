@@ -1,6 +1,7 @@
 /* worktree_rules.c - where the work trees are, and the rules by which they are prepared. */
 #include "runner/worktrees/worktree_setup.h"
 
+#include "actions/output/landing_output.h"
 #include "engine/core/own_entities.h"
 
 #include <inttypes.h>
@@ -46,17 +47,18 @@ int tree_rules_read(strata *s, const char *task, const char *run_setup, struct t
                                  .guard_existing = settings.guard_existing,
                                  .from = settings.from,
                                  .via = settings.via,
+                                 .missing = settings.missing,
                                  .auto_merge = strcmp(settings.auto_merge, "yes") == 0,
                                  .open_requests = settings.open_requests != 0
                                                       ? (unsigned)settings.open_requests
                                                       : STRATA_OPEN_REQUESTS,
                                  .setup_runs_once = run_setup != NULL};
 
-    const char **texts[] = {&rules->rule.target,    &rules->rule.check,  &rules->rule.method,
-                            &rules->setup,          &rules->setup_when,  &rules->folder,
-                            &rules->message,        &rules->confine,     &rules->confine_read,
-                            &rules->confine_write,  &rules->confine_env, &rules->guard,
-                            &rules->guard_existing, &rules->from,        &rules->via};
+    const char **texts[] = {
+        &rules->rule.target,    &rules->rule.check,    &rules->rule.method, &rules->setup,
+        &rules->setup_when,     &rules->folder,        &rules->message,     &rules->confine,
+        &rules->confine_read,   &rules->confine_write, &rules->confine_env, &rules->guard,
+        &rules->guard_existing, &rules->from,          &rules->via,         &rules->missing};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         *texts[i] = st_arena_text(&rules->texts, st_str_of(*texts[i]));
         out_need_memory(*texts[i] != NULL);
@@ -69,6 +71,14 @@ int tree_rules_read(strata *s, const char *task, const char *run_setup, struct t
     rules->merges_source =
         code == STRATA_OK && strncmp(t.key, ST_MERGE_KEY_PREFIX, strlen(ST_MERGE_KEY_PREFIX)) == 0;
     return code;
+}
+
+const char *tree_rules_lack(struct host *h, const struct tree_rules *rules)
+{
+    if (rules->missing[0] == '\0')
+        return "this machine's approval of the rules file is unreadable or outdated";
+    return host_format(h, "this machine lacks %s of the landing rules",
+                       out_landing_options(rules->missing).text);
 }
 
 void tree_rules_release(struct tree_rules *rules)

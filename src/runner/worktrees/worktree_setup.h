@@ -33,6 +33,7 @@ struct tree_rules {
     const char *confine, *confine_read, *confine_write, *confine_env;
     const char *guard, *guard_existing;
     const char *from, *via;
+    const char *missing;
     bool auto_merge;
     unsigned open_requests; /* with the default filled in */
     bool merges_source;     /* the task merges `from` into the target */
@@ -40,12 +41,11 @@ struct tree_rules {
     struct st_arena texts;
 };
 
+/* "this machine lacks --guard of the landing rules", for a rule that is not known; see host_format(). */
+const char *tree_rules_lack(struct host *h, const struct tree_rules *rules);
 #define TREE_RULE_LACKING_HINT                                                                     \
-    "`strata rules` shows what is missing. A person gives each part on this machine: strata "      \
-    "rules "                                                                                       \
-    "--land BRANCH --check COMMAND, with --setup, --setup-when, --folder, --message, --confine, "  \
-    "--guard, --from, --via and --auto-merge if the "                                              \
-    "rule has them"
+    "`strata rules` shows what is missing. An operator sets it here, or approves the rules file "  \
+    "with `strata rules --approve`"
 
 /* Replaces *rules, which is zeroed or was read before. `task` NULL: the workspace's. `run_setup` is the
  * value of `run --setup`, or NULL; it takes the place of the rule's. Returns a code. */

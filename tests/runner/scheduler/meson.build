@@ -31,6 +31,7 @@ test('run-night', files('night.py'), args: strata, timeout: 900)
 command_tests += {'run-uninit': files('uninit.bats')}
 command_tests += {'run-recipes': files('recipes.bats')}
 command_tests += {'run-requests': files('run_requests.bats')}
+command_tests += {'run-rules-file': files('run_rules_file.bats')}
 if has_cluster
   command_tests += {'run-names': files('run_names.bats')}
 endif

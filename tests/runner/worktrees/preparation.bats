@@ -172,8 +172,8 @@ hand_in() { # hand_in SCRIPT: a new task, from a tree of the agent's own
     same "$(git log -1 --format=%s)" "feat: überprüfe die Größe"
 }
 
-@test "the remedy for a rule that this machine lacks names all its parts" {
-    local parts="--setup, --setup-when, --folder, --message, --confine, --guard, --from, --via and --auto-merge"
+@test "the remedy for a rule that this machine lacks names the missing part" {
+    local parts="lacks --setup of"
     person 0 rules --setup true
     rm "$TOP"/.local/state/strata/landing/*/*.setup
     add_tasks 1
@@ -183,5 +183,6 @@ hand_in() { # hand_in SCRIPT: a new task, from a tree of the agent's own
     night 4
     has "$stderr" "$parts"
     hand_in 'touch a' && try 4 land
-    has "$stderr" "$parts"
+    has "$stderr" "shows what is missing"
+    has "$(strata rules)" "(--setup is not set on this machine)"
 }

@@ -281,3 +281,9 @@ bool cli_confirm(void)
     (void)fflush(stderr);
     return fgets(answer, sizeof answer, stdin) != NULL && (answer[0] == 'y' || answer[0] == 'Y');
 }
+
+bool cli_confirm_text(const char *text)
+{
+    (void)fputs(text, stderr);
+    return cli_confirm();
+}

@@ -31,3 +31,9 @@ enum cli_answer cli_confirm_in_time(void)
     (void)fputc('\n', stderr);
     return CLI_ANSWER_NONE;
 }
+
+bool cli_confirm_text_in_time(const char *text)
+{
+    (void)fputs(text, stderr);
+    return cli_confirm_in_time() == CLI_ANSWER_YES;
+}

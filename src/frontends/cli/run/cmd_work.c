@@ -2,8 +2,10 @@
 #include "actions/output/task_output.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/common/remote_open.h"
+#include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/run/run_branch_start.h"
 #include "frontends/cli/run/run_proposal.h"
+#include "frontends/cli/run/run_rules_file.h"
 #include "frontends/cli/run/run_screen.h"
 #include "frontends/cli/run/run_try.h"
 #include "frontends/cli/run/work_options.h"
@@ -59,8 +61,13 @@ static int only_try(struct cli *c, const struct work_settings *settings)
         return c->status;
 
     warn_of_unused_models(c, settings);
-    int status = run_propose_rule(c, settings);
-    return status != 0 ? status : run_try(c, settings);
+
+    ST_AUTO(st_run_approval_end) struct st_run_approval approval = {0};
+    struct trial_point of_file;
+    int status = run_settle_rules_file(c, &approval, &of_file);
+    if (status == 0 && of_file.text == NULL)
+        status = run_propose_rule(c, settings);
+    return status != 0 ? status : run_try(c, settings, &of_file);
 }
 
 static json_t *json_list(char *const *words)
@@ -136,12 +143,22 @@ static int check_budget_exists(struct cli *c, const char *name)
     return cli_refuse(c, STRATA_NOT_FOUND, hint, "there is no budget '%s'", say_shown(name).text);
 }
 
+static int check_rules_file(struct cli *c, struct st_run_approval *approval)
+{
+    struct trial_point point;
+    int status = run_settle_rules_file(c, approval, &point);
+    if (status != 0 || point.text == NULL)
+        return status;
+    if (point.result == TRIAL_HOPELESS)
+        return cli_error(c, STRATA_DENIED, point.remedy, "%s", point.text);
+
+    cli_warn(c, "%s", point.text);
+    cli_note(c, "%s", point.remedy);
+    return 0;
+}
+
 static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
 {
-    if (cli_open_with_room(c) != 0)
-        return c->status;
-
-    cli_refresh_ledger(c);
     int status = settings->has_trees ? cli_start_nights(c, settings->setup, true) : 0;
     if (status != 0)
         return status;
@@ -157,19 +174,12 @@ static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
     return status != 0 ? status : run_try_before_agents(c, settings);
 }
 
-static int work_alone(struct cli *c, struct work_settings *settings)
-{
-    if (cli_open_with_room(c) != 0)
-        return c->status;
-    if (!cli_given(c, &opt_term))
-        settings->term_ms = st_lease_default_ms(c->s, settings->term_ms);
-    return work_until_end(cli_host(c), settings);
-}
-
 static int cmd_work(struct cli *c)
 {
     if (remote_is_used())
         refuse_for_server(c);
+    if (cli_given(c, &opt_work_rules_hash))
+        cli_refuse_agents(c);
 
     struct work_settings settings = work_settings_of(c);
     struct run_screen screen = {.c = c};
@@ -180,11 +190,24 @@ static int cmd_work(struct cli *c)
         return only_preview(c, &settings);
 
     cli_refuse_program(c, settings.program, child_check(cli_host(c), settings.program));
+    if (cli_open_with_room(c) != 0)
+        return c->status;
+
+    ST_AUTO(st_run_approval_end) struct st_run_approval approval = {0};
+    if (cli_given(c, &opt_work_link))
+        st_run_approval_share(c->s, &approval);
+
+    if (!cli_given(c, &opt_term))
+        settings.term_ms = st_lease_default_ms(c->s, settings.term_ms);
+
     bool leads = settings.has_leader && !cli_given(c, &opt_work_link);
     if (!leads)
-        return work_alone(c, &settings);
+        return work_until_end(cli_host(c), &settings);
 
-    int status = prepare_to_lead(c, &settings);
+    cli_refresh_ledger(c);
+    int status = settings.is_run ? check_rules_file(c, &approval) : 0;
+    if (status == 0)
+        status = prepare_to_lead(c, &settings);
     return status != 0 ? status : run_lead(cli_host(c), &settings, work_leader_name(c, &settings));
 }
 
@@ -231,7 +254,7 @@ const struct cli_command cli_work_commands[] = {
       {"strata work --budget llm --up-to 2 -- claude -p --output-format json", "within a budget"}},
      cmd_work, CLI_WRAPS | CLI_AGENT},
     {"run", "CLIENT [ARGUMENT ...] | -- COMMAND [ARGUMENT ...]", 1, 4096,
-     {SHARED_OPTIONS, &opt_work_try, &opt_work_model_for},
+     {SHARED_OPTIONS, &opt_work_try, &opt_work_model_for, &opt_work_rules_hash},
      "take a plan to its end, with agents that need no person",
      "CLIENT is one of " HEADLESS_NAMES ". "
      "It runs headless, once for each task, and may edit files, "
@@ -245,7 +268,8 @@ const struct cli_command cli_work_commands[] = {
      "--try starts no agent. It says whether the client, the budget, the target, the set-up, the "
      "check and the repository's hooks would work, and exits with 0 or 1. Each run tries that "
      "before its first agent, but skips what has passed for the same files. At a terminal, in a "
-     "repository without a rule for landing, it first proposes one.\n\n"
+     "repository without a rule for landing, it first proposes one. If the project has a new or "
+     "changed .strata.yaml, it shows that, and asks for approval.\n\n"
      "An attempt fails if the agent exits with an error, shows no sign for too long, or changes "
      "nothing in its work tree. Exit status 75 or a usage limit uses no attempt: all jobs pause "
      "until the time that the client names, or for a while that begins at --retry-in (1m) and "

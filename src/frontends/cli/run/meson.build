@@ -4,6 +4,7 @@ program_sources += files(
   'run_branch_start.c',
   'run_live.c',
   'run_proposal.c',
+  'run_rules_file.c',
   'run_screen.c',
   'run_try.c',
   'work_options.c',

@@ -104,12 +104,14 @@ static void print_conclusion(const struct trial *t)
         say_line(stdout, "The run would work.");
 }
 
-int run_try(struct cli *c, const struct work_settings *settings)
+int run_try(struct cli *c, const struct work_settings *settings,
+            const struct trial_point *of_rules_file)
 {
     json_t *points = cli_array(c);
     struct trial t = {.h = cli_host(c),
                       .settings = settings,
                       .is_asked_for = true,
+                      .of_rules_file = *of_rules_file,
                       .names_commands = !c->json,
                       .show = show_each,
                       .arg = points};

@@ -32,6 +32,10 @@ const struct cli_option opt_work_dry_run = {
     "--dry-run", 0, NULL, "print the command and its first input, and do nothing", 0};
 const struct cli_option opt_work_try = {
     "--try", 0, NULL, "say whether the run would work, and start no agent", CLI_OPTION_EXACT};
+const struct cli_option opt_work_rules_hash = {
+    "--rules-hash", 0, "HASH",
+    "for this run only, approve the .strata.yaml with this hash; `strata rules` prints it",
+    CLI_OPTION_EXACT};
 const struct cli_option opt_work_trees = {
     "--trees", 0, NULL, "give each task that lands a work tree, and commit what is left in it", 0};
 const struct cli_option opt_work_setup = {"--setup", 0, "COMMAND",
@@ -183,7 +187,8 @@ static const char *const *options_for_jobs(struct cli *c)
         const struct cli_option *o = given->option;
         bool is_given_anew =
             o == &opt_agent || o == &opt_sub_agent || o == &opt_dir || o == &opt_state_dir;
-        if (is_given_anew || (o->traits & CLI_OPTION_REPEATS) != 0)
+        bool is_for_leader = o == &opt_work_rules_hash;
+        if (is_given_anew || is_for_leader || (o->traits & CLI_OPTION_REPEATS) != 0)
             continue;
 
         words[count++] = o->name;
@@ -287,6 +292,8 @@ struct work_settings work_settings_of(struct cli *c)
     read_models(c, &settings);
     if (cli_given(c, &opt_work_try) && cli_given(c, &opt_work_dry_run))
         cli_usage(c, "pass either --try or --dry-run");
+    if (cli_given(c, &opt_work_rules_hash) && cli_given(c, &opt_work_dry_run))
+        cli_usage(c, "--dry-run approves nothing; use --rules-hash with --try");
 
     /* Only the brief tells a command that it is to review. */
     settings.gives_brief =

@@ -6,10 +6,10 @@
 #include "runner/scheduler/run.h"
 
 extern const struct cli_option opt_work_channel, opt_work_limit, opt_work_assigned, opt_work_jobs,
-    opt_work_follow, opt_work_dry_run, opt_work_model_for, opt_work_try, opt_work_trees,
-    opt_work_setup, opt_work_brief, opt_work_template, opt_work_attempts, opt_work_silence,
-    opt_work_not_now, opt_work_land, opt_work_reviews, opt_work_link, opt_work_budget,
-    opt_work_up_to, opt_work_rate;
+    opt_work_follow, opt_work_dry_run, opt_work_model_for, opt_work_rules_hash, opt_work_try,
+    opt_work_trees, opt_work_setup, opt_work_brief, opt_work_template, opt_work_attempts,
+    opt_work_silence, opt_work_not_now, opt_work_land, opt_work_reviews, opt_work_link,
+    opt_work_budget, opt_work_up_to, opt_work_rate;
 
 /* All but the display. A wrong option sets c->status. */
 struct work_settings work_settings_of(struct cli *c);

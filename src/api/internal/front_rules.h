@@ -1,0 +1,45 @@
+/*
+ * front_rules.h - the approval of a committed rules file.
+ *
+ * The library never reads that file. The program parses it, shows it to an operator, and passes on what
+ * was shown. The approved rules then stand in for each text of the workspace's rule that this machine lacks.
+ */
+#ifndef ST_FRONT_RULES_H
+#define ST_FRONT_RULES_H
+
+#include "strata.h"
+
+/* At the top of a worktree. */
+#define ST_RULES_FILE ".strata.yaml"
+/* An operator has to read all of it. Bytes. */
+#define ST_RULES_FILE_SIZE_MAX 16384
+
+/* Refuses the values that strata_landing_rule_set() would refuse, and changes nothing. */
+int st_rules_check(strata *s, const strata_landing_change *rules);
+
+/* Lends the text of the approved file. NULL: there is none. */
+int st_rules_approved_text(strata *s, const char **text);
+/* Whether the approved file sets the member of strata_landing_change with this name. */
+bool st_rules_file_sets(const strata *s, const char *name);
+/* Replaces the approval. `rules` has the texts that `text` sets, and NULL for the others. `text` NULL: the
+ * file is gone. The caller has made sure that an operator asks. */
+int st_rules_approve(strata *s, const char *text, const strata_landing_change *rules);
+/* Removes this machine's own texts of the workspace's rule, which would hide later changes of the file. */
+int st_rules_drop_local(strata *s);
+
+/* An approval that ends with this process. It begins zeroed. */
+struct st_run_approval {
+    char path[STRATA_PATH_SIZE + 1];
+    bool is_owner;
+    int fd;
+};
+
+/* From now on, this process and those that it starts use these rules in place of the approved ones. */
+int st_run_approval_begin(strata *s, const strata_landing_change *rules,
+                          struct st_run_approval *out);
+/* For a job. Some clients hide the environment from their tools, so this lets those find the run's approval,
+ * if there is one, by the agent's name. */
+void st_run_approval_share(strata *s, struct st_run_approval *out);
+void st_run_approval_end(struct st_run_approval *approval);
+
+#endif
