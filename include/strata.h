@@ -19,7 +19,16 @@
  * examples/hello.c is a whole program. Build it with `pkg-config --cflags --libs strata`.
  *
  * One handle (strata *) is one open workspace; any number of processes may have the same one
- * open. A handle is used by one thread at a time. No daemon is needed.
+ * open. No daemon is needed.
+ *
+ * Threads and fork()
+ *   - A handle belongs to the process that opened it, and to one thread at a time. Threads may take
+ *     turns; a turn includes reading the error and whatever was lent.
+ *   - A call from a child of fork(), or during another thread's call, does nothing. It returns
+ *     STRATA_USAGE, or false or NULL, and strata_last_error() tells that thread why.
+ *   - In a child that does not exec, close the inherited handle and open a new one. That does not
+ *     affect the parent. If you leave it open, the locks of a parent that is killed may stay taken.
+ *   - A child that was forked in a callback must exec or _exit, and not return from it.
  *
  * Conventions
  *   - Functions return STRATA_OK (0) or a negative code; strata_last_error() then has a message

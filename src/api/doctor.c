@@ -320,6 +320,7 @@ static void check_group(struct doctor *d, bool fix)
 
 int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_finding *f), void *arg)
 {
+    ST_ENTER(s);
     struct doctor d = {.s = s, .fix = fix && !s->log.read_only, .visit = visit, .arg = arg};
     check_mount(&d);
     check_group(&d, fix); /* also where another user's files make the state read-only */

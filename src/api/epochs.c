@@ -58,6 +58,7 @@ static void describe(strata_epochs *e, const char *owner)
 
 int strata_epochs_run_low(strata *s, bool *low, strata_epochs *out)
 {
+    ST_ENTER(s);
     *low = false;
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -91,6 +92,7 @@ int strata_epochs_run_low(strata *s, bool *low, strata_epochs *out)
 /* The records come first. Their format keeps older releases away from the ledger too. */
 int strata_epochs_fold(strata *s)
 {
+    ST_ENTER(s);
     struct st_log *log = &s->log;
     if (log->read_only && !log->epochs_used_up)
         return strata_check(s);

@@ -79,6 +79,7 @@ static int check_numbers(strata *s, const char *other)
 
 int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_result *out)
 {
+    ST_ENTER(s);
     char other[ST_PATH_SIZE];
     struct st_fault fault;
     struct st_received in;

@@ -7,6 +7,7 @@
 #include "api/landing/task_git_advice.h"
 #include "api/recurring/recurring.h"
 #include "api/tasks/operator_guard.h"
+#include "base/os/caller.h"
 #include "engine/store/archive/archive.h"
 #include "engine/store/archive/past_events.h"
 #include "engine/strong/ledger/ledger.h"
@@ -40,6 +41,59 @@ enum st_code st_lib_state_of(const char *dir, const char *state_dir, char out[ST
     return st_find_state(start_of(dir), false, out, fault);
 }
 
+/* --- the handles of this process -------------------------------------------------------------- */
+
+static strata *open_handles; /* under st_forks_lock() */
+
+static void list_handle(strata *s)
+{
+    st_forks_lock();
+    s->next_open = open_handles;
+    open_handles = s;
+    st_forks_unlock();
+}
+
+static void unlist_handle(const strata *s)
+{
+    st_forks_lock();
+    strata **link = &open_handles;
+    while (*link != NULL && *link != s)
+        link = &(*link)->next_open;
+    if (*link != NULL)
+        *link = s->next_open;
+    st_forks_unlock();
+}
+
+/* Between two calls, a handle has no lock of a log and no transaction. So a child can release its
+ * copy without an effect on the parent. */
+static bool was_idle_at_fork(const strata *s)
+{
+    return st_handle_is_inherited(s) && s->caller == NULL;
+}
+
+static void close_databases(strata *s)
+{
+    st_ledger_close(s->ledger);
+    st_past_close(s->past);
+    st_index_close(s->index);
+    s->ledger = NULL;
+    s->past = NULL;
+    s->index = NULL;
+}
+
+/* SQLite takes a file's fcntl() locks once for all connections of a process, and fork() does not pass
+ * them on. So beside an inherited connection, a new one would work without them. */
+static void close_inherited_databases(const char *state)
+{
+    st_forks_lock();
+    for (strata *s = open_handles; s != NULL; s = s->next_open)
+        if (was_idle_at_fork(s) && st_is_same_file(s->log.dir, state))
+            close_databases(s);
+    st_forks_unlock();
+}
+
+/* --- opening and closing ---------------------------------------------------------------------- */
+
 static enum st_code open_state(strata *s, const char *dir, const strata_options *o,
                                struct st_fault *fault)
 {
@@ -61,6 +115,7 @@ static enum st_code open_state(strata *s, const char *dir, const strata_options 
         st_lib_state_of(dir, ST_HAS(o, state_dir) ? o->state_dir : NULL, state, fault);
     if (code != ST_OK)
         return code;
+    close_inherited_databases(state);
     snprintf(what, sizeof what, "%s%s%s", program, s->agent[0] != '\0' ? ", " : "", s->agent);
     code = st_log_open(&s->log, st_env_posix(), st_alloc_libc(), state,
                        ST_HAS(o, read_only) && o->read_only, what);
@@ -93,11 +148,12 @@ static const struct st_task_hooks task_hooks = {
 int strata_open(const char *dir, const strata_options *options, strata **out, strata_error *error)
 {
     struct st_fault fault = {0};
-    strata *s = calloc(1, sizeof *s);
+    strata *s = st_forks_watch() ? calloc(1, sizeof *s) : NULL;
     if (s == NULL) {
         st_fail(&fault, ST_NO_MEMORY, "out of memory");
         return st_lib_error_of(error, &fault);
     }
+    s->fork_depth = st_fork_depth();
     s->take_fetched = st_sync_take_fetched;
     s->name_uncommitted = st_uncommitted_names;
     s->task_hooks = &task_hooks;
@@ -115,6 +171,7 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
     snprintf(s->workspace_id, sizeof s->workspace_id, "%016" PRIx64, s->log.identity.workspace);
     snprintf(s->replica_id, sizeof s->replica_id, "%016" PRIx64, s->log.identity.replica);
     st_presence_arrive(s, NULL);
+    list_handle(s);
     *out = s;
     return ST_OK;
 }
@@ -134,12 +191,19 @@ void strata_close(strata *s)
 {
     if (s == NULL)
         return;
-    strata_lander_end(s);
-    st_presence_leave(s);
+
+    /* The lander's file and the agent's heartbeat stay the parent's. */
+    if (!was_idle_at_fork(s)) {
+        if (st_handle_enter(s).is_refused)
+            return;
+        strata_lander_end(s);
+        st_presence_leave(s);
+    }
+
+    unlist_handle(s);
     st_files_close(s);
-    st_ledger_close(s->ledger);
-    st_past_close(s->past);
-    st_index_close(s->index);
+    close_databases(s);
+    st_fd_close(&s->lander_fd);
     st_fd_close(&s->marks_fd);
     st_fd_close(&s->slot_fd);
     st_log_close(&s->log);

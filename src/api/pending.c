@@ -118,6 +118,7 @@ static enum st_code unseen_of(strata *s, struct st_str key, strata_pending *out)
 int strata_pending_each(strata *s, int kind, size_t limit,
                         int (*visit)(void *arg, const strata_pending *p), void *arg)
 {
+    ST_ENTER(s);
     struct pending_row row = {.unseen = kind == STRATA_PENDING_UNSEEN};
     enum st_code got = ST_OK;
     int code = st_lib_begin(s), result = 0;
@@ -314,6 +315,7 @@ static int settle_rule(strata *s, struct st_record *r, struct settlement *x)
 int strata_resolve(strata *s, const char *id, const strata_resolution *resolution,
                    strata_written *written)
 {
+    ST_ENTER(s);
     if (written != NULL)
         memset(written, 0, sizeof *written);
     if (id == NULL || id[0] == '\0')
@@ -338,6 +340,7 @@ int strata_resolve(strata *s, const char *id, const strata_resolution *resolutio
 
 int strata_resolve_all(strata *s, const char *entity, size_t *count)
 {
+    ST_ENTER(s);
     const strata_resolution latest = {.size = sizeof latest, .take = STRATA_TAKE_LATEST};
     struct pending_row row = {.unseen = false};
     struct st_str of, attribute;
@@ -421,6 +424,7 @@ static enum st_code find_settling(strata *s, const char *id, struct st_past_op *
 
 int strata_pending_settled(strata *s, const char *id, uint64_t *cursor)
 {
+    ST_ENTER(s);
     struct st_past_op past = {0};
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -435,6 +439,7 @@ int strata_pending_settled(strata *s, const char *id, uint64_t *cursor)
 
 int strata_answer_turn(strata *s, uint32_t wait_ms, int *fd)
 {
+    ST_ENTER(s);
     const struct st_env *env = s->log.env;
     struct st_pathname path = st_path_in(s->log.dir, "answer.lock");
     *fd = -1;

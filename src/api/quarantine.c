@@ -65,6 +65,7 @@ static int visit_entry(void *arg, const char *file)
 int strata_quarantine_each(strata *s, int (*visit)(void *arg, const strata_quarantined *q),
                            void *arg)
 {
+    ST_ENTER(s);
     struct quarantine_listing l = {.s = s, .visit = visit, .arg = arg};
     for (int i = 0; i < 2 && l.result == 0; i++) {
         l.ledger = i == 1;
@@ -92,6 +93,7 @@ static int read_entry(strata *s, const char *name, struct st_buf *out)
 
 int strata_quarantine_read(strata *s, const char *name, const char **text, size_t *size)
 {
+    ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf bytes = st_buf_new();
     int code = read_entry(s, name, &bytes);
     st_arena_reset(&s->arena);
@@ -102,6 +104,7 @@ int strata_quarantine_read(strata *s, const char *name, const char **text, size_
 
 int strata_quarantine_dismiss(strata *s, const char *name)
 {
+    ST_ENTER(s);
     const struct st_env *env = s->log.env;
     struct st_pathname folder;
     int code = find(s, &name, &folder);
@@ -210,6 +213,7 @@ static int collect(struct restoring *r, struct st_str lines)
 int strata_quarantine_restore(strata *s, const char *name, bool dry_run,
                               strata_quarantine_restored *out)
 {
+    ST_ENTER(s);
     struct restoring r = {.s = s, .out = out};
     ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
     *out = (strata_quarantine_restored){.written = 0};

@@ -116,6 +116,7 @@ static int check_ledger(struct stop_search *x)
 
 int strata_stop_each(strata *s, int (*visit)(void *arg, const strata_stop *stop), void *arg)
 {
+    ST_ENTER(s);
     struct stop_search x = {.s = s, .visit = visit, .arg = arg};
     check_log(&x);
     if (service_is_down(s))

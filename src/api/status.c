@@ -44,6 +44,7 @@ static int measure(strata *s, const struct st_index_totals *totals, strata_statu
 
 int strata_status_get(strata *s, strata_status *out)
 {
+    ST_ENTER(s);
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;

@@ -30,5 +30,6 @@ static int visit_remote(void *arg, const char *remote)
 int strata_sync_backlog_each(strata *s, int (*visit)(void *arg, const strata_sync_backlog *backlog),
                              void *arg)
 {
+    ST_ENTER(s);
     return strata_sync_remotes(s, visit_remote, &(struct backlog_visit){s, visit, arg});
 }

@@ -435,6 +435,7 @@ static int describe(struct round *r)
 
 int strata_sync(strata *s, const strata_sync_options *options, strata_sync_result *out)
 {
+    ST_ENTER(s);
     char repository[ST_PATH_SIZE];
     struct st_fault fault;
     struct round r = {.s = s, .o = options, .out = out};
@@ -540,6 +541,7 @@ int st_sync_take_fetched(strata *s, bool *took)
 
 int strata_sync_remotes(strata *s, int (*visit)(void *arg, const char *remote), void *arg)
 {
+    ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
     struct st_fault fault;
     enum st_code code = st_sync_remotes(&s->log, &list, &fault);

@@ -1,5 +1,6 @@
 # Rules for the source as a whole.
 test('structure', files('structure.py'))
+test('handle-guard', files('handle_guard.py'))
 test('stages', files('stages.py'))
 test('own-names', files('own_names.py'))
 test('system-calls', files('system_calls.py'), args: meson.project_build_root(), depends: programs, timeout: 300)

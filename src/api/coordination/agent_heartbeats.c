@@ -131,6 +131,7 @@ static void write_sign(strata *s, const char *waits_in)
 
 void strata_agent_sign(strata *s, const char *waits_in)
 {
+    ST_ENTER_VOID(s);
     if (s == NULL)
         return;
     if (s->waits != (waits_in != NULL) || now_of(s) - s->signed_ms >= SIGN_MS)
@@ -140,6 +141,7 @@ void strata_agent_sign(strata *s, const char *waits_in)
 
 void strata_agent_tool_call(strata *s, const char *id, bool runs)
 {
+    ST_ENTER_VOID(s);
     uint64_t began_ms[TOOL_CALL_SLOTS] = {runs ? now_of(s) : 0};
     size_t slot = id != NULL ? st_checksum(id, strlen(id)) % TOOL_CALL_SLOTS : 0;
     file_write(s, s->agent, began_ms, id != NULL ? sizeof *began_ms : sizeof began_ms,
@@ -205,6 +207,7 @@ uint64_t st_presence_waited_ms(strata *s, const char *agent)
 
 strata_presence strata_agent_presence(strata *s, const char *agent)
 {
+    ST_ENTER_OR(s, (strata_presence){0});
     struct presence_file file = file_read(s, agent);
     uint64_t now = now_of(s);
 
@@ -248,6 +251,7 @@ static int is_company(void *arg, const char *agent)
 
 bool strata_agent_has_company(strata *s)
 {
+    ST_ENTER_OR(s, false);
     char tree[STRATA_PATH_SIZE];
     const char *slash = strata_work_tree(s->dir, tree) ? strrchr(tree, '/') : NULL;
     struct company c = {s, slash != NULL ? slash + 1 : ""};

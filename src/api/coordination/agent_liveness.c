@@ -202,6 +202,7 @@ static void judge(strata *s, strata_agent *one, uint64_t now)
 
 int strata_agent_each(strata *s, int (*visit)(void *arg, const strata_agent *a), void *arg)
 {
+    ST_ENTER(s);
     (void)st_lib_ledger_open(s);
     int code = st_lib_begin(s), result = 0;
     if (code != STRATA_OK)

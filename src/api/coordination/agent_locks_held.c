@@ -31,6 +31,7 @@ static int each_of_kind(strata *s, enum st_lease_kind kind, const char *agent,
 int strata_holding_each(strata *s, const char *agent, unsigned kinds,
                         int (*visit)(void *arg, const strata_holding *h), void *arg)
 {
+    ST_ENTER(s);
     int code = STRATA_OK;
     if (kinds & STRATA_HOLDS_PATHS)
         code = each_of_kind(s, ST_LEASE_PATH, agent, visit, arg);
@@ -81,6 +82,7 @@ static enum st_code add_releases(strata *s, struct st_request *request, const ch
 
 int strata_holdings_release(strata *s, const char *agent, unsigned kinds, size_t *count)
 {
+    ST_ENTER(s);
     struct st_request r;
     int code;
     *count = 0;

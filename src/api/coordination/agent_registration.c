@@ -15,6 +15,7 @@ static int read_lease(strata *s, struct st_lease *lease)
 
 int strata_agent_register(strata *s, bool takeover, uint64_t *incarnation)
 {
+    ST_ENTER(s);
     struct st_lease lease = {0};
     struct st_request r = {.count = 0};
     *incarnation = 0;
@@ -46,6 +47,7 @@ int strata_agent_register(strata *s, bool takeover, uint64_t *incarnation)
 
 int strata_agent_retire(strata *s)
 {
+    ST_ENTER(s);
     struct st_lease lease = {0};
     struct st_ledger_result result;
     int code = read_lease(s, &lease);

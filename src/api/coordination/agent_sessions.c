@@ -241,6 +241,7 @@ static void share_name(strata *s, struct st_client client)
 
 int strata_session_join(strata *s, const strata_session *x)
 {
+    ST_ENTER(s);
     char name[NAME_SIZE];
     if (st_agent_check(st_str_of(x->client)) != ST_OK || strlen(x->client) > CLIENT_SIZE_MAX)
         return st_lib_fail(s, ST_INVALID, "a client's name is an agent's name of up to %d bytes",
@@ -280,6 +281,7 @@ static int end_if_ours(void *arg, const char *agent)
 
 void strata_session_end(strata *s, const strata_session *x)
 {
+    ST_ENTER_VOID(s);
     uint64_t key = client_of(x).session;
     if (key != 0 &&
         st_presence_client(s, s->agent).session == (is_sub(x) ? key_with(key, x->sub) : key))

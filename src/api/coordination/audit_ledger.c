@@ -143,6 +143,7 @@ static enum st_code visit_command(void *arg, const struct st_ledger_event *e)
 
 int strata_audit_ledger(strata *s, strata_audit_visit *visit, void *arg)
 {
+    ST_ENTER(s);
     struct ledger_walk w = {.visit = visit, .arg = arg};
     uint64_t base = 0;
     char text[96];

@@ -110,6 +110,7 @@ static int submit_change(strata *s, struct st_command *c)
 
 int strata_budget_set(strata *s, const strata_budget_change *change)
 {
+    ST_ENTER(s);
     struct st_budget b;
     struct st_command c = {.kind = ST_CMD_BUDGET_REMOVE,
                            .key = st_str_of(change->budget),
@@ -141,6 +142,7 @@ int strata_budget_set(strata *s, const strata_budget_change *change)
 
 int strata_budget_confirm(strata *s, const char *budget, uint64_t lost, const char *person)
 {
+    ST_ENTER(s);
     int code = st_lib_ledger_open_for(s, "budget's name", budget);
     if (code != STRATA_OK)
         return code;
@@ -206,6 +208,7 @@ static enum st_code visit_budget(void *arg, const struct st_budget *b)
 int strata_budget_each(strata *s, const char *budget,
                        int (*visit)(void *arg, const strata_budget *b), void *arg)
 {
+    ST_ENTER(s);
     struct budget_listing l = {.s = s, .visit = visit, .arg = arg};
     struct st_budget b;
     int code = st_lib_ledger_open(s);

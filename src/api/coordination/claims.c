@@ -548,6 +548,7 @@ int st_claims_reopen(strata *s, const char *name, const char *reason)
 
 int strata_run_begin(strata *s, uint64_t *run, int *fd)
 {
+    ST_ENTER(s);
     int code = st_lib_ledger_open_writable(s);
     if (code != STRATA_OK)
         return code;
@@ -556,5 +557,6 @@ int strata_run_begin(strata *s, uint64_t *run, int *fd)
 
 void strata_run_end(strata *s, uint64_t run, int fd)
 {
+    ST_ENTER_VOID(s);
     st_ledger_run_end(s->ledger, run, fd);
 }

@@ -35,17 +35,20 @@ static int coordinator_of(strata *s, bool verify, strata_coordinator *out)
 
 int strata_coordinator_get(strata *s, strata_coordinator *out)
 {
+    ST_ENTER(s);
     return coordinator_of(s, false, out);
 }
 
 int strata_coordinator_here(strata *s)
 {
+    ST_ENTER(s);
     int code = st_lib_ledger_open(s);
     return code == STRATA_OK ? st_lib_decides(s) : code;
 }
 
 int strata_log_verify(strata *s, strata_coordinator *out)
 {
+    ST_ENTER(s);
     int code = coordinator_of(s, true, out);
     st_ledger_close(s->ledger);
     s->ledger = NULL;
@@ -110,6 +113,7 @@ static enum st_code visit_command(void *arg, const struct st_ledger_event *e)
 int strata_commands(strata *s, uint64_t after, uint64_t limit,
                     int (*visit)(void *arg, const strata_command *c), void *arg)
 {
+    ST_ENTER(s);
     struct commands v = {s, visit, arg, 0};
     int code = st_lib_ledger_open(s);
     if (code == STRATA_OK)
@@ -136,6 +140,7 @@ int st_lib_ledger_found(strata *s)
 
 int strata_coordinator_force(strata *s, const char *person, const char *reason)
 {
+    ST_ENTER(s);
     int code = check_person(s, person, reason);
     if (code == STRATA_OK)
         code = s->log.read_only ? st_lib_ledger_open(s) : st_lib_ledger_found(s);
@@ -164,6 +169,7 @@ static int distrust_member(strata *s)
 
 int strata_restored(strata *s, const char *by, const char *reason)
 {
+    ST_ENTER(s);
     int code = check_person(s, by, reason);
     if (code != STRATA_OK)
         return code;
@@ -181,6 +187,7 @@ int strata_restored(strata *s, const char *by, const char *reason)
 
 int strata_coordinator_clear(strata *s, const char *person, const char *evidence)
 {
+    ST_ENTER(s);
     struct st_ledger_result result;
     int code = check_person(s, person, evidence);
     if (code == STRATA_OK)
@@ -353,6 +360,7 @@ void st_lib_ledger_hold_to(strata *s, uint64_t generation, uint64_t position, co
 
 int strata_coordinator_seal(strata *s, const char *place, const char *person, const char *reason)
 {
+    ST_ENTER(s);
     const char *colon = strrchr(place, ':');
     int code = check_person(s, person, reason);
     if (code == STRATA_OK &&
@@ -370,6 +378,7 @@ int strata_coordinator_seal(strata *s, const char *place, const char *person, co
 
 int strata_coordinator_accept(strata *s, const char *person)
 {
+    ST_ENTER(s);
     int code = st_lib_text_check(s, "name of the person", person, true);
     if (code == STRATA_OK)
         code = st_lib_ledger_open(s);
@@ -406,6 +415,7 @@ static int hand_over(strata *s, struct st_ledger *to, const char *person, const 
 
 int strata_coordinator_hand_over(strata *s, const char *dir, const char *person, const char *reason)
 {
+    ST_ENTER(s);
     char state_dir[ST_PATH_SIZE], name[65];
     struct st_fault fault = {0};
     struct st_ledger *to = NULL;

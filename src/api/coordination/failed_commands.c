@@ -191,6 +191,7 @@ static enum st_code check_candidates(struct failure_search *x)
 
 int strata_op_each_failure(strata *s, int (*visit)(void *arg, const strata_operation *o), void *arg)
 {
+    ST_ENTER(s);
     struct failure_search x = {.s = s,
                                .candidates.alloc = s->log.alloc,
                                .found.alloc = s->log.alloc,

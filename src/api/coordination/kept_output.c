@@ -127,6 +127,7 @@ size_t st_output_redact(struct st_redactions *set, char *file, size_t size)
 
 strata_output_writer *strata_output_begin(strata *s, int kind, const char *name)
 {
+    ST_ENTER_OR(s, NULL);
     static const char separator[] = "\n[strata: the next run begins here]\n";
     const struct st_env *env = s->log.env;
     strata_output_writer *w = malloc(sizeof *w);
@@ -164,6 +165,7 @@ static int add_piece(strata_output_writer *w, struct st_str *bytes)
 
 void strata_output_add(strata_output_writer *w, const void *bytes, size_t size)
 {
+    ST_ENTER_VOID(w != NULL ? w->s : NULL);
     for (struct st_str rest = {bytes, size}; w != NULL && !w->refused && rest.n > 0;) {
         int error = add_piece(w, &rest);
         w->refused = error < 0;
@@ -174,6 +176,7 @@ void strata_output_add(strata_output_writer *w, const void *bytes, size_t size)
 
 void strata_output_end(strata_output_writer *w, bool succeeded)
 {
+    ST_ENTER_VOID(w != NULL ? w->s : NULL);
     if (w != NULL && w->fd >= 0) {
         const struct st_env *env = w->s->log.env;
         (void)env->close(env->ctx, w->fd);
@@ -212,6 +215,7 @@ static int ring_read(strata *s, int fd, strata_output *out)
 
 int strata_output_read(strata *s, int kind, const char *name, strata_output *out)
 {
+    ST_ENTER(s);
     const struct st_env *env = s->log.env;
     uint64_t id = id_of(kind, name); /* the arena may have lent the name */
     int fd = -ENOENT;

@@ -109,6 +109,7 @@ int st_lib_confirm(strata *s)
 
 int strata_ledger_catch_up(strata *s, bool surely)
 {
+    ST_ENTER(s);
     int code = st_lib_ledger_open(s);
     if (code != STRATA_OK)
         return code;
@@ -121,6 +122,7 @@ int strata_ledger_catch_up(strata *s, bool surely)
 
 bool strata_ledger_is_shared(const strata *s)
 {
+    ST_ENTER_OR(s, false);
     return s->ledger != NULL && st_ledger_is_shared(s->ledger);
 }
 

@@ -66,6 +66,7 @@ static int timed_out(strata *s, const char *name, const strata_lock *l)
 int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t wait_ms,
                         uint64_t run, strata_lock *out)
 {
+    ST_ENTER(s);
     const struct st_env *env = s->log.env;
     struct st_lease lease = {.name = st_str_of(name)}; /* usually it is free */
     bool got = false;
@@ -122,17 +123,20 @@ static int lock_command(strata *s, enum st_command_kind kind, const char *name, 
 
 int strata_lock_renew(strata *s, const char *name, uint64_t token, uint64_t ttl_ms)
 {
+    ST_ENTER(s);
     /* Any term is accepted, because released programs may use any. */
     return lock_command(s, ST_CMD_LEASE_RENEW, name, token, ttl_ms);
 }
 
 int strata_lock_release(strata *s, const char *name, uint64_t token)
 {
+    ST_ENTER(s);
     return lock_command(s, ST_CMD_LEASE_RELEASE, name, token, 0);
 }
 
 int strata_fence(strata *s, const char *name, uint64_t token)
 {
+    ST_ENTER(s);
     struct st_lease lease;
     int code = st_lib_ledger_open_for(s, "lock's name", name);
     if (code == STRATA_OK)
@@ -152,6 +156,7 @@ int strata_fence(strata *s, const char *name, uint64_t token)
 
 int strata_lock_each(strata *s, int (*visit)(void *arg, const strata_lock *l), void *arg)
 {
+    ST_ENTER(s);
     struct st_leases *l;
     int code = st_lib_leases(s, ST_LEASE_LOCK, NULL, &l);
     for (; code == STRATA_OK && l != NULL; l = l->next) {

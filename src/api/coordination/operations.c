@@ -368,6 +368,7 @@ static const char *answer_words(int answer)
 
 int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answer *out)
 {
+    ST_ENTER(s);
     memset(out, 0, sizeof *out);
     out->executor = -1;
     int code = st_lib_name(s, "key", request->key);
@@ -471,6 +472,7 @@ static int end_with(strata *s, struct st_command *c, int executor)
 int strata_op_report(strata *s, const char *key, uint64_t token, const void *result,
                      size_t result_size, int executor)
 {
+    ST_ENTER(s);
     if (result_size > ST_RESULT_SIZE_MAX)
         return st_lib_fail(s, ST_LIMIT, "the result is %zu bytes long; the limit is %d",
                            result_size, ST_RESULT_SIZE_MAX);
@@ -483,6 +485,7 @@ int strata_op_report(strata *s, const char *key, uint64_t token, const void *res
 
 int strata_op_refuse(strata *s, const char *key, uint64_t token, const char *proof, int executor)
 {
+    ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
     if (proof == NULL || proof[0] == '\0')
         return st_lib_fail(s, ST_USAGE, "the proof is missing");
@@ -498,12 +501,14 @@ int strata_op_refuse(strata *s, const char *key, uint64_t token, const char *pro
 
 int strata_op_abandon(strata *s, const char *key, uint64_t token, int executor)
 {
+    ST_ENTER(s);
     struct st_command c = {.kind = ST_CMD_LAPSE, .key = st_str_of(key), .token = token};
     return end_with(s, &c, executor);
 }
 
 int strata_op_start(strata *s, const char *key, uint64_t token)
 {
+    ST_ENTER(s);
     struct st_command c = {.kind = ST_CMD_START, .key = st_str_of(key), .token = token};
     if (token == 0) /* the ledger reads 0 as the token of the preceding grant */
         return st_lib_fail(s, ST_USAGE, "start needs the token that begin gave out");
@@ -512,6 +517,7 @@ int strata_op_start(strata *s, const char *key, uint64_t token)
 
 int strata_op_renew(strata *s, const char *key, uint64_t token, uint64_t term_ms)
 {
+    ST_ENTER(s);
     struct st_command c = {.kind = ST_CMD_RENEW, .key = st_str_of(key), .token = token};
     int code = check_term(s, term_ms);
     if (code == STRATA_OK)

@@ -106,6 +106,7 @@ static int settle_prepare(strata *s, const char *key, bool happened, size_t resu
 int strata_op_checked(strata *s, const char *key, const char *evidence, const void *result,
                       size_t result_size)
 {
+    ST_ENTER(s);
     struct st_operation known;
     struct st_ledger_result answer;
     int code = st_lib_text_check(s, "evidence", evidence, true);
@@ -137,6 +138,7 @@ int strata_op_checked(strata *s, const char *key, const char *evidence, const vo
 int strata_op_settle(strata *s, const char *key, int outcome, const char *person,
                      const char *evidence, const void *result, size_t result_size)
 {
+    ST_ENTER(s);
     struct st_operation known;
     int code = settle_prepare(s, key, outcome == STRATA_SETTLE_COMMITTED, result_size, &known);
     if (code != STRATA_OK)
@@ -159,6 +161,7 @@ int strata_op_settle(strata *s, const char *key, int outcome, const char *person
 
 int strata_op_machine_off(strata *s, const char *key, const char *person, const char *evidence)
 {
+    ST_ENTER(s);
     struct st_operation known;
     int code = settle_prepare(s, key, true, 0, &known);
     if (code != STRATA_OK)
@@ -177,6 +180,7 @@ int strata_op_machine_off(strata *s, const char *key, const char *person, const 
 int strata_op_decide(strata *s, const char *key, bool approve, const char *person,
                      const char *reason)
 {
+    ST_ENTER(s);
     struct st_command c = {.kind = approve ? ST_CMD_APPROVE : ST_CMD_REJECT,
                            .key = st_str_of(key),
                            .person = st_str_of(person),
@@ -186,6 +190,7 @@ int strata_op_decide(strata *s, const char *key, bool approve, const char *perso
 
 int strata_op_again(strata *s, const char *key, const char *person, const char *reason)
 {
+    ST_ENTER(s);
     struct st_command c = {.kind = ST_CMD_AGAIN,
                            .key = st_str_of(key),
                            .person = st_str_of(person),
@@ -209,6 +214,7 @@ static enum st_code may_retry(void *arg, struct st_rules *rules, bool *holds)
 
 int strata_op_retry(strata *s, const char *key)
 {
+    ST_ENTER(s);
     struct st_ledger_result result;
     struct st_command c = {.kind = ST_CMD_AGAIN,
                            .key = st_str_of(key),
@@ -264,6 +270,7 @@ static int look_prunable(strata *s, const char *after, struct prunable *p)
 
 int strata_op_prune(strata *s, uint64_t older_than_ms, uint64_t *count)
 {
+    ST_ENTER(s);
     struct st_ledger_result results[PRUNE_MAX];
     struct prunable p = {.s = s, .count = PRUNE_MAX};
     char after[ST_KEY_SIZE_MAX + 1] = "";

@@ -55,6 +55,7 @@ struct st_command st_operation_description(const struct st_command *propose, str
 
 int strata_op_describe(strata *s, const char *key, const strata_op_description **out)
 {
+    ST_ENTER(s);
     struct st_description d;
     int code = st_lib_ledger_read(s);
     if (code != STRATA_OK)
@@ -74,6 +75,7 @@ int strata_op_describe(strata *s, const char *key, const strata_op_description *
 int strata_op_each_of_task(strata *s, const char *task,
                            int (*visit)(void *arg, const strata_operation *o), void *arg)
 {
+    ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf keys = st_buf_new();
     int code = st_lib_ledger_read(s);
     if (code == STRATA_OK)

@@ -129,6 +129,7 @@ int st_operation_unknown(strata *s, const char *key)
 
 int strata_op_get(strata *s, const char *key, strata_operation *out)
 {
+    ST_ENTER(s);
     struct st_operation known;
     int code = st_lib_ledger_open_for(s, "key", key);
     if (code == STRATA_OK)
@@ -192,6 +193,7 @@ static enum st_code visit_operation(void *arg, const struct st_operation *o)
 int strata_op_each(strata *s, int state, const char *after, size_t limit,
                    int (*visit)(void *arg, const strata_operation *o), void *arg)
 {
+    ST_ENTER(s);
     struct operation_listing l = {s, state, limit, 0, visit, arg, 0, {0}};
     st_buf_init(&l.gone, st_alloc_libc());
     int code = find_gone(&l, after);

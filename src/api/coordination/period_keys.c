@@ -136,6 +136,7 @@ static int load_zone(strata *s, const char *name, struct st_zone_file *out)
 int strata_op_period_key(strata *s, const char *key, int per, const char *zone,
                          char out[STRATA_NAME_SIZE_MAX + 1])
 {
+    ST_ENTER(s);
     if (per < STRATA_ONCE_PER_HOUR || per > STRATA_ONCE_PER_MONTH)
         return st_lib_fail(s, ST_USAGE, "no period has the number %d", per);
 

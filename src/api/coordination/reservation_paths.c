@@ -45,6 +45,7 @@ static const char *below(const char *root, const char *path)
 int strata_reserve_resolve(strata *s, const char *dir, const char *given, bool pattern,
                            char out[STRATA_PATH_SIZE])
 {
+    ST_ENTER(s);
     char tree[ST_PATH_SIZE], here[ST_PATH_SIZE], real[ST_PATH_SIZE];
     if (!st_real_path(dir != NULL ? dir : ".", here) || !strata_work_tree(here, tree))
         return st_lib_fail(s, ST_NOT_FOUND, "the directory to start from is gone");

@@ -79,6 +79,7 @@ static bool lasts(strata *s, const struct st_lease *lease)
 int strata_reserve_each(strata *s, const char *tree, const char *path, const char *pattern,
                         int (*visit)(void *arg, const strata_reservation *r), void *arg)
 {
+    ST_ENTER(s);
     struct st_leases *l;
     int code = st_lib_leases(s, ST_LEASE_PATH, NULL, &l);
     if (code != STRATA_OK)
@@ -225,6 +226,7 @@ static int take_back(strata *s, struct command_list *list, struct st_ledger_resu
 int strata_reserve_all(strata *s, const strata_reserve_request *request,
                        const char *const *patterns, size_t count, uint64_t *tokens)
 {
+    ST_ENTER(s);
     struct st_leases *all;
     struct command_list list;
     int code = st_lib_text_check(s, "reason", request->reason, false);
@@ -260,6 +262,7 @@ int strata_reserve_all(strata *s, const strata_reserve_request *request,
 
 int strata_reserve(strata *s, const strata_reserve_request *request, uint64_t *token)
 {
+    ST_ENTER(s);
     *token = 0;
     return strata_reserve_all(s, request, &request->pattern, 1, token);
 }
@@ -286,6 +289,7 @@ static bool was_freed(strata *s, uint64_t token)
 
 int strata_reserve_release(strata *s, const char *tree, const char *pattern, uint64_t token)
 {
+    ST_ENTER(s);
     struct st_leases *l;
     struct command_list list;
     const struct st_lease *other = NULL;

@@ -149,6 +149,7 @@ int st_spend_refused(strata *s, struct st_command c, enum st_verdict verdict)
 
 int strata_budget_check(strata *s, const char *budget, uint64_t amount, const char *task)
 {
+    ST_ENTER(s);
     const strata_op_request r = {.budget = budget, .amount = amount};
     struct st_budget b;
     int code = st_lib_ledger_open_for(s, "budget's name", budget);
@@ -161,6 +162,7 @@ int strata_budget_check(strata *s, const char *budget, uint64_t amount, const ch
 
 int strata_spend_settle(strata *s, const char *key, uint64_t cost, const char *person)
 {
+    ST_ENTER(s);
     struct st_ledger_result result;
     struct st_command c = {.kind = ST_CMD_SPEND_SETTLE,
                            .key = st_str_of(key),
@@ -218,6 +220,7 @@ static int end_listing(strata *s, enum st_code got, const struct spend_listing *
 
 int strata_spend_each(strata *s, const char *budget, strata_spend_visit *visit, void *arg)
 {
+    ST_ENTER(s);
     struct spend_listing l = {visit, arg, 0};
     struct st_budget b;
     int code = st_lib_ledger_read(s);
@@ -231,6 +234,7 @@ int strata_spend_each(strata *s, const char *budget, strata_spend_visit *visit, 
 
 int strata_spend_each_unsettled(strata *s, strata_spend_visit *visit, void *arg)
 {
+    ST_ENTER(s);
     struct spend_listing l = {visit, arg, 0};
     int code = st_lib_ledger_read(s);
     return code == STRATA_OK
@@ -241,6 +245,7 @@ int strata_spend_each_unsettled(strata *s, strata_spend_visit *visit, void *arg)
 
 int strata_spend_get(strata *s, const char *key, strata_spend_visit *visit, void *arg)
 {
+    ST_ENTER(s);
     struct spend_listing l = {visit, arg, 0};
     struct st_budget b;
     struct st_spend line;

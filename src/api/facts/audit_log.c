@@ -200,6 +200,7 @@ static enum st_code visit_next(struct log_walk *w, uint64_t *cursor)
 
 int strata_audit_log(strata *s, strata_audit_visit *visit, void *arg)
 {
+    ST_ENTER(s);
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;

@@ -86,6 +86,7 @@ static enum st_code fill_record(strata *s, struct keeping *k)
 int strata_merge_keep(strata *s, const char *path, const strata_merge_conflict *list, size_t count,
                       size_t *kept)
 {
+    ST_ENTER(s);
     struct keeping k = {.next = list, .left = count};
     *kept = 0;
     if (snprintf(k.entity, sizeof k.entity, ST_DOCUMENT_PREFIX "%s", path) >= (int)sizeof k.entity)

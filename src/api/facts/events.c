@@ -37,6 +37,7 @@ static enum st_code next_event(strata *s, uint64_t *cursor, strata_event *e)
 int strata_events(strata *s, uint64_t after, size_t limit, uint64_t *next,
                   int (*visit)(void *arg, const strata_event *e), void *arg)
 {
+    ST_ENTER(s);
     *next = after;
     int code = st_lib_begin(s), result = 0;
     if (code != STRATA_OK)
@@ -56,6 +57,7 @@ int strata_events(strata *s, uint64_t after, size_t limit, uint64_t *next,
 
 int strata_events_end(strata *s, uint64_t *cursor)
 {
+    ST_ENTER(s);
     struct st_index_totals totals;
     int code = st_lib_totals(s, &totals);
     if (code == STRATA_OK)
@@ -68,6 +70,7 @@ int strata_events_end(strata *s, uint64_t *cursor)
 
 int strata_events_wait(strata *s, uint64_t after, uint32_t wait_ms)
 {
+    ST_ENTER(s);
     const struct st_env *env = s->log.env;
     uint64_t start = env->boot_ns(env->ctx);
     uint64_t cursor;

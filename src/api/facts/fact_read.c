@@ -26,6 +26,7 @@ enum st_code st_fact_show(strata *s, const char *entity, const char *attribute,
 int strata_fact_get(strata *s, const char *entity, const char *attribute, uint64_t as_of_ms,
                     strata_attribute *out)
 {
+    ST_ENTER(s);
     int code = st_lib_name(s, "entity", entity);
     if (code == STRATA_OK)
         code = st_lib_name(s, "attribute", attribute);
@@ -143,6 +144,7 @@ static enum st_code visit_paused(struct fact_walk *w, const char *entity, const 
 int strata_fact_each(strata *s, const strata_fact_query *query,
                      int (*visit)(void *arg, const strata_attribute *a), void *arg)
 {
+    ST_ENTER(s);
     strata_fact_query q = {0}; /* the caller's version may be shorter */
     if (query != NULL)
         memcpy(&q, query, query->size < sizeof q ? query->size : sizeof q);
@@ -174,6 +176,7 @@ int strata_fact_each(strata *s, const strata_fact_query *query,
 
 int strata_counter_get(strata *s, const char *name, int64_t *total)
 {
+    ST_ENTER(s);
     *total = 0;
     int code = st_lib_name(s, "counter's name", name);
     if (code == STRATA_OK)
@@ -209,6 +212,7 @@ static enum st_code visit_counter(void *arg, struct st_str name, int64_t total)
 int strata_counter_each(strata *s, const char *prefix,
                         int (*visit)(void *arg, const char *name, int64_t total), void *arg)
 {
+    ST_ENTER(s);
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;

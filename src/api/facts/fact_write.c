@@ -233,6 +233,7 @@ static int write_record(strata *s, const strata_op *ops, struct st_record *r, un
 int strata_write(strata *s, const strata_op *ops, size_t count, unsigned flags,
                  const strata_expect *expect, strata_written *written)
 {
+    ST_ENTER(s);
     if (count == 0 || count > ST_RECORD_OPS_MAX)
         return st_lib_fail(s, ST_LIMIT, "%zu operations in one write; 1 to %d are possible", count,
                            ST_RECORD_OPS_MAX);

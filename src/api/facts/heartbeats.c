@@ -29,6 +29,7 @@ static int record_status(strata *s, const char *status)
 
 int strata_beat(strata *s, const char *status)
 {
+    ST_ENTER(s);
     if (s->agent[0] == '\0')
         return st_lib_fail(s, ST_USAGE, "a heartbeat needs an agent's name");
     if (status != NULL) {

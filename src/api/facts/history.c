@@ -440,6 +440,7 @@ static enum st_code chains_next(struct chains *c, strata_event *e)
 int strata_history(strata *s, const char *entity, const char *attribute, size_t limit,
                    int (*visit)(void *arg, const strata_event *e), void *arg)
 {
+    ST_ENTER(s);
     int code = st_lib_name(s, "entity", entity);
     if (code == STRATA_OK && attribute != NULL)
         code = st_lib_name(s, "attribute", attribute);

@@ -182,6 +182,7 @@ static int run(struct searching *q, match_visit *visit, void *arg)
 
 int strata_search_each(strata *s, const strata_search_query *query, match_visit *visit, void *arg)
 {
+    ST_ENTER(s);
     struct searching q = {.s = s, .with_lines = true};
     memcpy(&q.query, query, query->size < sizeof q.query ? query->size : sizeof q.query);
     return run(&q, visit, arg);
@@ -201,6 +202,7 @@ static int visit_attribute(void *arg, const strata_match *match)
 int strata_search_for(strata *s, const char *agent, const char *words, size_t limit,
                       int (*visit)(void *arg, const strata_attribute *a), void *arg)
 {
+    ST_ENTER(s);
     struct searching q = {.s = s, .query = {.words = words, .agent = agent, .limit = limit}};
     struct attribute_visitor visitor = {visit, arg};
     return run(&q, visit_attribute, &visitor);
@@ -209,5 +211,6 @@ int strata_search_for(strata *s, const char *agent, const char *words, size_t li
 int strata_search(strata *s, const char *words, size_t limit,
                   int (*visit)(void *arg, const strata_attribute *a), void *arg)
 {
+    ST_ENTER(s);
     return strata_search_for(s, NULL, words, limit, visit, arg);
 }

@@ -34,6 +34,7 @@ static int append_plain(strata *s, const char *relative, const char *path, struc
 
 int strata_append(strata *s, const char *given, const char *text, size_t size)
 {
+    ST_ENTER(s);
     char relative[ST_PATH_SIZE], path[ST_PATH_SIZE];
     struct st_str line = {text, size == STRATA_NUL ? strlen(text) : size};
     if (line.n > ST_VALUE_SIZE_MAX)

@@ -72,6 +72,7 @@ static int visit_fact(void *arg, const strata_attribute *a)
 
 int strata_appended_each(strata *s, int (*visit)(void *arg, const char *path), void *arg)
 {
+    ST_ENTER(s);
     struct appended_listing listing = {s, visit, arg};
     struct st_pathname notes = st_path_in(s->log.dir, "views/appended");
     if (s->log.env->list(s->log.env->ctx, notes.text, visit_note, &listing) > 0)

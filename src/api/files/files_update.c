@@ -198,6 +198,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
 
 int strata_files_update(strata *s, unsigned flags, strata_files_result *result)
 {
+    ST_ENTER(s);
     if (result != NULL)
         memset(result, 0, sizeof *result);
     if (s->log.read_only || !st_files_find(s))

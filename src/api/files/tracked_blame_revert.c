@@ -26,6 +26,7 @@ static int read_as_of(struct st_tracked *t, uint64_t as_of_ms, struct st_documen
 int strata_file_lines(strata *s, const char *path, uint64_t as_of_ms,
                       int (*visit)(void *arg, const strata_line *line), void *arg)
 {
+    ST_ENTER(s);
     struct st_file_entry *e;
     int code = st_files_list(s);
     if (code == STRATA_OK)
@@ -70,6 +71,7 @@ static int record_revert(strata *s, struct st_file_entry *e, uint64_t as_of_ms, 
 
 int strata_file_revert(strata *s, const char *path, uint64_t as_of_ms, bool *changed)
 {
+    ST_ENTER(s);
     struct st_file_entry *e;
     *changed = false;
     int code = st_files_begin(s);

@@ -146,6 +146,7 @@ static const struct st_tool_write no_write;
 
 int strata_file_seen(strata *s, const char *given)
 {
+    ST_ENTER(s);
     return mark(s, given, no_write, (struct marking_steps){update_file, note_seen});
 }
 

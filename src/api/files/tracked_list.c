@@ -326,6 +326,7 @@ static int track_file(strata *s, const char *given)
 
 int strata_track(strata *s, const char *given)
 {
+    ST_ENTER(s);
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
@@ -370,6 +371,7 @@ static int take_file(strata *s, const char *given)
 
 int strata_file_take(strata *s, const char *given)
 {
+    ST_ENTER(s);
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
@@ -425,6 +427,7 @@ int st_track_except(strata *s, const char *given)
 
 int strata_untrack(strata *s, const char *given)
 {
+    ST_ENTER(s);
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
@@ -438,6 +441,7 @@ int strata_untrack(strata *s, const char *given)
 
 int strata_file_each(strata *s, int (*visit)(void *arg, const strata_tracked *file), void *arg)
 {
+    ST_ENTER(s);
     if (!st_files_find(s))
         return STRATA_OK;
     int code = st_files_list(s), result = 0;

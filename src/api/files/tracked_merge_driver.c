@@ -306,6 +306,7 @@ static void record_ours(strata *s, const char *path, struct st_str ours)
 int strata_file_merge(strata *s, const char *path, const char *const texts[3],
                       const size_t sizes[3], char **merged, size_t *size)
 {
+    ST_ENTER(s);
     struct st_buf out = st_buf_new(), lines[3];
     struct st_str sides[3];
     bool received;

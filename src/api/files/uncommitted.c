@@ -186,6 +186,7 @@ static int record_edits_and_read_changes(struct tree_survey *v)
 int strata_uncommitted_each(strata *s, int (*visit)(void *arg, const strata_uncommitted *file),
                             void *arg)
 {
+    ST_ENTER(s);
     ST_AUTO(survey_release) struct tree_survey v = {.s = s, .list = st_buf_new()};
     if (s->dir == NULL || !st_git_tree_open(s->dir, &v.tree))
         return STRATA_OK;
@@ -238,6 +239,7 @@ int st_uncommitted_names(strata *s, struct st_buf *names)
 
 int strata_uncommitted_files(strata *s, const char **names)
 {
+    ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     *names = "";
     int code = st_uncommitted_names(s, &text);

@@ -163,6 +163,7 @@ static int add_locked(strata *s, const struct st_view *view, const strata_view_o
 
 int strata_view_add(strata *s, const strata_view_options *o, strata_view *out)
 {
+    ST_ENTER(s);
     const struct st_view *view = o->name != NULL ? st_view_find(o->name) : NULL;
     if (view == NULL || view == &st_view_adopted_queue || strcmp(view->name, o->name) != 0) {
         st_lib_fail(s, ST_INVALID, "there is no view '%.40s'", o->name != NULL ? o->name : "");
@@ -286,6 +287,7 @@ static int adopt_locked(strata *s, const strata_view_options *o, const char *sub
 
 int strata_view_adopt(strata *s, const strata_view_options *o, strata_adoption *out)
 {
+    ST_ENTER(s);
     const char *subject = ST_HAS(o, subject) && o->subject != NULL ? o->subject : "";
     const struct st_view *view = o->name != NULL ? st_view_find(o->name) : NULL;
     if (view != &st_view_queue && view != &st_view_heartbeat)
@@ -332,12 +334,14 @@ static int restore_locked(strata *s, const char *path)
 
 int strata_view_restore(strata *s, const char *path)
 {
+    ST_ENTER(s);
     int code = st_files_begin(s);
     return code == STRATA_OK ? st_files_end(s, restore_locked(s, path)) : code;
 }
 
 int strata_view_remove(strata *s, const char *name, const char *subject, const char *path)
 {
+    ST_ENTER(s);
     char relative[ST_PATH_SIZE];
     int code = st_files_begin(s);
     if (code != STRATA_OK)
@@ -358,6 +362,7 @@ int strata_view_remove(strata *s, const char *name, const char *subject, const c
 
 int strata_view_each(strata *s, int (*visit)(void *arg, const strata_view *v), void *arg)
 {
+    ST_ENTER(s);
     if (!st_files_find(s))
         return STRATA_OK;
     int code = st_files_list(s), result = 0;

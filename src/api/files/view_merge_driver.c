@@ -510,6 +510,7 @@ bool strata_has_view(const char *text, size_t size)
 int strata_view_merge(strata *s, const char *const texts[3], const size_t sizes[3],
                       strata_overlap_visit *overlap, void *arg, char **merged, size_t *size)
 {
+    ST_ENTER(s);
     struct view_merge m = {.overlap = overlap, .arg = arg};
     struct st_buf out = st_buf_new();
     /* If the state is unavailable, merge without it: the result is still correct. */

@@ -94,6 +94,7 @@ static void rearm(strata *s)
 
 int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
 {
+    ST_ENTER(s);
     *all = false;
     int code = st_files_list(s);
     if (code != STRATA_OK)

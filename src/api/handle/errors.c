@@ -124,11 +124,14 @@ int st_lib_after_write(strata *s, int code, const char *recorded, const char *hi
 
 const strata_error *strata_last_error(const strata *s)
 {
-    return &s->error;
+    const strata_error *refusal = st_handle_refusal(s);
+    return refusal != NULL ? refusal : &s->error;
 }
 
 int strata_last_error_recorded(const strata *s)
 {
+    if (st_handle_refusal(s) != NULL)
+        return STRATA_RECORDED_NOTHING;
     if (s->error.code != STRATA_OK && s->recorded_error == error_checksum(s))
         return STRATA_RECORDED_SOME;
     if (s->error.code == STRATA_OUTCOME_UNKNOWN)
@@ -138,6 +141,8 @@ int strata_last_error_recorded(const strata *s)
 
 const char *strata_last_error_action(const strata *s)
 {
+    if (st_handle_refusal(s) != NULL)
+        return NULL;
     return s->recommending_error == error_checksum(s) ? s->recommended_action : NULL;
 }
 
@@ -153,6 +158,7 @@ void st_lib_notice(strata *s, const char *format, ...)
 
 const char *strata_next_notice(strata *s)
 {
+    ST_ENTER_OR(s, NULL);
     if (s->notice_next < s->notice_count)
         return s->notices[s->notice_next++];
     s->notice_next = s->notice_count = 0; /* all are reported: room for more */

@@ -17,6 +17,7 @@
 #define ST_HAS(o, field)                                                                           \
     ((o) != NULL && (o)->size >= offsetof(__typeof__(*(o)), field) + sizeof((o)->field))
 
+struct st_caller;
 struct st_ledger;
 struct st_files;
 struct st_task_hooks;
@@ -88,7 +89,33 @@ struct strata {
     const struct st_git_host *git_host;
     bool is_nested, is_syncing;
     uint64_t woken_ms;
+
+    uint64_t fork_depth;      /* of the process that opened it */
+    struct st_caller *caller; /* the thread that is in a call; NULL: none is */
+    strata *next_open;        /* the list of this process, in open.c */
 };
+
+/* --- ownership.c ------------------------------------------------------------------------------ */
+
+struct st_handle_call {
+    strata *taken; /* NULL within another call of the same thread */
+    bool is_refused;
+};
+/* The handle may be NULL. */
+struct st_handle_call st_handle_enter(const strata *handle);
+void st_handle_leave(const struct st_handle_call *call);
+bool st_handle_is_inherited(const strata *s);
+/* Why this thread's last call on the handle was refused; static. NULL: it was not. */
+const strata_error *st_handle_refusal(const strata *s);
+
+/* One of these is the first statement of each public function (tests/project/handle_guard.py). It gives
+ * the handle to this thread until the function returns, or else returns `refusal`. */
+#define ST_ENTER_OR(s, refusal)                                                                    \
+    ST_AUTO(st_handle_leave) const struct st_handle_call handle_call = st_handle_enter(s);         \
+    if (handle_call.is_refused)                                                                    \
+    return refusal
+#define ST_ENTER(s)      ST_ENTER_OR(s, STRATA_USAGE)
+#define ST_ENTER_VOID(s) ST_ENTER_OR(s, )
 
 /* --- errors: each returns the negative code --------------------------------------------------- */
 

@@ -6,6 +6,7 @@ library_sources += files(
   'find_workspace.c',
   'output_as_text.c',
   'own_entity_guard.c',
+  'ownership.c',
   'reading.c',
   'replica_names.c',
   'replica_versions.c',

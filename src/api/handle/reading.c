@@ -57,6 +57,7 @@ int st_lib_totals(strata *s, struct st_index_totals *out)
 
 int strata_idle(strata *s)
 {
+    ST_ENTER(s);
     if (s->log.read_only)
         return STRATA_OK;
     int code = lib_open_index(s);

@@ -92,6 +92,7 @@ int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg
 
 int strata_check(strata *s)
 {
+    ST_ENTER(s);
     enum st_code code = st_log_lock(&s->log);
     if (code != ST_OK)
         return st_lib_fault(s, &s->log.fault);
@@ -102,6 +103,7 @@ int strata_check(strata *s)
 
 int strata_flush(strata *s)
 {
+    ST_ENTER(s);
     struct st_tail tail;
     /* Under the lock, so that the tail and its epoch match. */
     enum st_code code = st_log_lock(&s->log);

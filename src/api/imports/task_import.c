@@ -326,12 +326,14 @@ static int import_items(struct task_import *m)
 int strata_task_import(strata *s, const strata_task_item *items, size_t count, bool dry_run,
                        strata_task_imported *out)
 {
+    ST_ENTER(s);
     strata_import_plan plan = {.items = items, .count = count, .dry_run = dry_run};
     return import_items(&(struct task_import){.s = s, .plan = plan, .out = out});
 }
 
 int strata_task_import_plan(strata *s, const strata_import_plan *plan, strata_task_imported *out)
 {
+    ST_ENTER(s);
     struct task_import m = {.s = s, .out = out};
     memcpy(&m.plan, plan, plan->size < sizeof m.plan ? plan->size : sizeof m.plan);
     return import_items(&m);

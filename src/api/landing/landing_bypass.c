@@ -115,6 +115,7 @@ static bool is_complete(const strata_landing_bypass *bypass)
 
 int strata_landing_bypass_open(strata *s, const strata_landing_bypass *bypass)
 {
+    ST_ENTER(s);
     if (!is_complete(bypass))
         return st_lib_fail(s, ST_USAGE, "a bypass needs an agent, a target, commits and a check");
 
@@ -131,6 +132,7 @@ int strata_landing_bypass_open(strata *s, const strata_landing_bypass *bypass)
 
 int strata_landing_bypass_close(strata *s, const char *id, bool *was_open)
 {
+    ST_ENTER(s);
     char attribute[ATTRIBUTE_SIZE];
     ST_AUTO(st_buf_release) struct st_buf value = st_buf_new();
     int code = name_attribute(s, id, attribute);
@@ -198,6 +200,7 @@ int strata_landing_bypass_each(strata *s,
                                int (*visit)(void *arg, const strata_landing_bypass *bypass),
                                void *arg)
 {
+    ST_ENTER(s);
     struct bypass_listing l = {.s = s, .visit = visit, .arg = arg};
     int code = st_lib_begin(s);
     if (code != STRATA_OK)

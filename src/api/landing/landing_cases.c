@@ -100,6 +100,7 @@ static const char *word_of_remote(const strata_landing_halt *halt)
 
 int strata_landing_hold(strata *s, const strata_landing_halt *halt)
 {
+    ST_ENTER(s);
     if (halt->kind < 0 || halt->kind >= KIND_COUNT)
         return st_lib_fail(s, ST_USAGE, "no hold has the kind %d", halt->kind);
 
@@ -112,6 +113,7 @@ int strata_landing_hold(strata *s, const strata_landing_halt *halt)
 
 int strata_landing_resume(strata *s, const char *target)
 {
+    ST_ENTER(s);
     return write_halt(s, target, st_str_of(NULL));
 }
 
@@ -161,6 +163,7 @@ static enum st_code visit_halt(void *arg, const struct st_attribute *a)
 int strata_landing_hold_each(strata *s, int (*visit)(void *arg, const strata_landing_halt *h),
                              void *arg)
 {
+    ST_ENTER(s);
     struct halt_listing l = {.s = s, .visit = visit, .arg = arg};
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -182,6 +185,7 @@ static int check_landing(strata *s, void *entity)
 
 int strata_landing_waive(strata *s, const char *id)
 {
+    ST_ENTER(s);
     struct st_task_now now;
     int code = st_task_now(s, id, &now);
     if (code != STRATA_OK)

@@ -80,6 +80,7 @@ static enum st_code read_yes(strata *s, const struct guarded_names *names, const
 
 int strata_landing_guarded_is_allowed(strata *s, const char *id, const char *content, bool *out)
 {
+    ST_ENTER(s);
     struct guarded_names names;
     *out = false;
     int code = find_names(s, id, &names);
@@ -90,6 +91,7 @@ int strata_landing_guarded_is_allowed(strata *s, const char *id, const char *con
 
 int strata_landing_guarded_open(strata *s, const strata_landing_guarded *work)
 {
+    ST_ENTER(s);
     bool is_complete = work->content != NULL && st_object_id_valid(work->content) &&
                        work->files != NULL && strchr(work->files, '\n') == NULL;
     if (!is_complete)
@@ -158,6 +160,7 @@ static int refuse_without_case(strata *s, enum st_code code, const char *id)
 
 int strata_landing_guarded_get(strata *s, const char *id, strata_landing_guarded *out)
 {
+    ST_ENTER(s);
     struct guarded_names names;
     strata_landing landing;
     uint64_t mark = 0;
@@ -183,6 +186,7 @@ int strata_landing_guarded_each(strata *s,
                                 int (*visit)(void *arg, const strata_landing_guarded *work),
                                 void *arg)
 {
+    ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf tasks = st_buf_new();
     int code = st_landing_case_tasks(s, AWAITS, NULL, &tasks);
 
@@ -202,6 +206,7 @@ int strata_landing_guarded_each(strata *s,
 int strata_landing_guarded_answer(strata *s, const char *id, bool allows, const char *person,
                                   const char *text)
 {
+    ST_ENTER(s);
     bool has_text = !st_task_blank(text);
     if (person == NULL || (!allows && !has_text))
         return st_lib_fail(s, ST_USAGE, "an answer needs a person, and a no needs a text");

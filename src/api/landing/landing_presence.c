@@ -15,6 +15,7 @@
 
 int strata_lander_begin(strata *s)
 {
+    ST_ENTER(s);
     if (s->lander_fd >= 0)
         return STRATA_OK;
 
@@ -45,6 +46,7 @@ int strata_lander_begin(strata *s)
 
 void strata_lander_step(strata *s, const char *id, const char *step)
 {
+    ST_ENTER_VOID(s);
     if (s->lander_fd < 0)
         return;
 
@@ -58,6 +60,7 @@ void strata_lander_step(strata *s, const char *id, const char *step)
 
 void strata_lander_end(strata *s)
 {
+    ST_ENTER_VOID(s);
     if (s->lander_fd < 0)
         return;
 
@@ -108,6 +111,7 @@ static int look_at_lander(void *arg, const char *name)
 
 int strata_lander_get(strata *s, strata_lander *out)
 {
+    ST_ENTER(s);
     *out = (strata_lander){0};
 
     /* If the directory is missing, no lander has ever run. */

@@ -112,6 +112,7 @@ static enum st_code read_request(strata *s, const char *entity, strata_landing_r
 
 int strata_landing_request_get(strata *s, const char *id, strata_landing_request *out)
 {
+    ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1];
     bool has_via = false;
     int code = st_lib_begin(s);
@@ -141,6 +142,7 @@ int strata_landing_request_each(strata *s,
                                 int (*visit)(void *arg, const strata_landing_request *request),
                                 void *arg)
 {
+    ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf tasks = st_buf_new();
     int code = st_landing_case_tasks(s, REQUEST, is_unfinished, &tasks);
 
@@ -159,6 +161,7 @@ int strata_landing_request_each(strata *s,
 
 int strata_landing_request_set(strata *s, const strata_landing_request *r)
 {
+    ST_ENTER(s);
     if (r->state < 0 || r->state >= STATE_COUNT)
         return st_lib_fail(s, ST_USAGE, "no pull request has the state %d", r->state);
 
@@ -184,6 +187,7 @@ int strata_landing_request_set(strata *s, const strata_landing_request *r)
 
 int strata_landing_request_renew(strata *s, const char *id)
 {
+    ST_ENTER(s);
     strata_landing_request request;
     int code = strata_landing_request_get(s, id, &request);
     if (code != STRATA_OK)

@@ -152,6 +152,7 @@ static int begin_with_queue(strata *s, uint64_t *count)
 
 int strata_landing_count(strata *s, uint64_t *count)
 {
+    ST_ENTER(s);
     int code = begin_with_queue(s, count);
     if (code == STRATA_OK)
         st_lib_end(s);
@@ -160,6 +161,7 @@ int strata_landing_count(strata *s, uint64_t *count)
 
 int strata_landing_each(strata *s, int (*visit)(void *arg, const strata_landing *l), void *arg)
 {
+    ST_ENTER(s);
     uint64_t count;
     int result = begin_with_queue(s, &count);
     if (result != STRATA_OK)
@@ -198,6 +200,7 @@ static int read_landing(strata *s, const char *entity, strata_landing *out)
 
 int strata_landing_get(strata *s, const char *id, strata_landing *out)
 {
+    ST_ENTER(s);
     struct st_task_now now;
     int code = st_task_now(s, id, &now);
     if (code == STRATA_OK)
@@ -259,6 +262,7 @@ static int look_again(strata *s, const char *id, uint64_t token, struct landing_
 
 int strata_landing_verify(strata *s, const char *id, uint64_t token)
 {
+    ST_ENTER(s);
     struct landing_step step;
     return look_again(s, id, token, &step);
 }
@@ -283,6 +287,7 @@ static int check_move(strata *s, const char *id, uint64_t token, const char *bas
 int strata_landing_record(strata *s, const char *id, uint64_t token, const char *base,
                           const char *result)
 {
+    ST_ENTER(s);
     struct landing_step step;
     int code = check_move(s, id, token, base, result, &step);
     if (code != STRATA_OK)
@@ -298,6 +303,7 @@ int strata_landing_record(strata *s, const char *id, uint64_t token, const char 
 int strata_landing_record_part(strata *s, const char *id, uint64_t token, const char *base,
                                const char *result)
 {
+    ST_ENTER(s);
     struct landing_step step;
     int code = check_move(s, id, token, base, result, &step);
     if (code != STRATA_OK)
@@ -428,6 +434,7 @@ static int end_back(strata *s, struct landing_step *step, const char *text, bool
 int strata_landing_end(strata *s, const char *id, uint64_t token, int outcome, const char *commit,
                        const char *text)
 {
+    ST_ENTER(s);
     if (outcome < STRATA_LANDED || outcome > STRATA_LANDING_OVERTAKEN)
         return st_lib_fail(s, ST_USAGE, "no landing has the outcome %d", outcome);
 
@@ -444,6 +451,7 @@ int strata_landing_end(strata *s, const char *id, uint64_t token, int outcome, c
 int strata_landing_end_checked(strata *s, const char *id, uint64_t token, const char *commit,
                                const char *checked)
 {
+    ST_ENTER(s);
     struct landing_step step;
     int code = look_again(s, id, token, &step);
     return code == STRATA_OK ? end_landed(s, &step, commit, checked) : code;

@@ -250,6 +250,7 @@ int st_range_note_part(strata *s, const char *entity, const char *from, const ch
 
 int strata_landing_note_move(strata *s, const char *id)
 {
+    ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1];
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -316,6 +317,7 @@ static int ask_git(strata *s, const char *entity, const struct st_last_work *las
 
 int strata_task_range(strata *s, const char *id, unsigned flags, strata_range *out)
 {
+    ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1];
     int code = st_lib_begin(s);
     if (code != STRATA_OK)

@@ -38,6 +38,7 @@ int strata_landing_settings_each(strata *s,
                                               const strata_landing_settings *settings),
                                  void *arg)
 {
+    ST_ENTER(s);
     int result = st_lib_begin(s);
     if (result != STRATA_OK)
         return result;
@@ -83,5 +84,6 @@ int strata_landing_rule_each(strata *s,
                                           const strata_landing_rule *r),
                              void *arg)
 {
+    ST_ENTER(s);
     return strata_landing_settings_each(s, visit_rule, &(struct rule_visitor){visit, arg});
 }

@@ -74,6 +74,7 @@ int strata_landing_skipped_each(strata *s,
                                 int (*visit)(void *arg, const strata_task *t, uint64_t done_ms),
                                 void *arg)
 {
+    ST_ENTER(s);
     int result = st_landing_lists_begin(s, NULL);
     if (result != STRATA_OK)
         return result;
@@ -109,6 +110,7 @@ static int check_skipped(strata *s, void *entity)
 
 int strata_landing_skipped_settle(strata *s, const char *id, bool land)
 {
+    ST_ENTER(s);
     struct st_task_now now;
     int code = st_task_now(s, id, &now);
     if (code != STRATA_OK)

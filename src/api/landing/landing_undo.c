@@ -307,6 +307,7 @@ static void follow_undo(struct st_undoing *u)
 int strata_landing_undo(strata *s, strata_undo *undo,
                         void (*visit)(void *arg, const char *id, int role), void *arg)
 {
+    ST_ENTER(s);
     struct st_undoing u = {.s = s, .order = undo};
     u.survey = (struct st_undo_survey){
         .root = u.entity, .with_dependents = undo->with_dependents, .sharers = st_buf_new()};

@@ -217,6 +217,7 @@ static bool another_works_in(strata *s, const char *root)
 
 int strata_agent_workplace(strata *s)
 {
+    ST_ENTER_OR(s, STRATA_WORKPLACE_PLAIN);
     bool lands = false;
     struct st_git_tree t;
     (void)strata_landing_rule_each(s, note_target, &lands);

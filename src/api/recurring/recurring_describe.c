@@ -217,12 +217,14 @@ const char *st_recurring_mark(void *handle, struct st_str entity)
 
 int strata_recurring_get(strata *s, const char *recurring, strata_task *out)
 {
+    ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1];
     return st_task_look(s, recurring, entity, out);
 }
 
 int strata_recurring_each(strata *s, int (*visit)(void *arg, const strata_task *t), void *arg)
 {
+    ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf recurring_tasks = st_buf_new();
     int code = st_task_begin(s);
     if (code != STRATA_OK)

@@ -205,6 +205,7 @@ static enum st_code choose_time(strata *s, const struct st_recurring *recurring,
 
 int strata_recurring_start(strata *s, const char *name, char id[STRATA_TASK_SIZE], bool *existed)
 {
+    ST_ENTER(s);
     ST_AUTO(st_recurring_release) struct st_recurring recurring = {.runs = false};
     struct st_occurrence found = {.time_s = 0};
     int code = st_task_begin(s);

@@ -47,6 +47,7 @@ static int check_other_copies(strata *s)
 
 int strata_archive(strata *s, const strata_archive_options *o, strata_archived *out)
 {
+    ST_ENTER(s);
     struct st_archived done;
     if (!ST_HAS(o, dry_run))
         return st_lib_fail(s, ST_INVALID, "the options of an archive need their size");
@@ -85,6 +86,7 @@ static strata_archive_part part_of(struct st_event_range r, const char *path)
 int strata_archive_each(strata *s, int (*visit)(void *arg, const strata_archive_part *part),
                         void *arg)
 {
+    ST_ENTER(s);
     ST_AUTO(st_archives_release) struct st_archives all = {0};
     struct st_index_totals totals;
     int result = st_lib_totals(s, &totals);
@@ -114,6 +116,7 @@ static bool take_field(struct st_str *s, uint64_t max, uint64_t *out, const char
 
 int strata_archive_rule_get(strata *s, strata_archive_rule *out)
 {
+    ST_ENTER(s);
     char text[80] = "";
     uint64_t drop = 0;
     *out = (strata_archive_rule){0};
@@ -140,6 +143,7 @@ static enum st_code rule_store(strata *s, const strata_archive_rule *rule)
 
 int strata_archive_rule_set(strata *s, const strata_archive_rule *rule)
 {
+    ST_ENTER(s);
     enum st_code code = rule->on ? st_log_raise_format(&s->log) : ST_OK;
     if (code == ST_OK && (code = st_log_lock(&s->log)) == ST_OK)
         code = rule_store(s, rule);
@@ -156,6 +160,7 @@ static bool is_due(strata *s, strata_archive_rule *rule)
 
 bool strata_archive_due(strata *s, strata_archive_options *out)
 {
+    ST_ENTER_OR(s, false);
     strata_archive_rule rule;
     if (!is_due(s, &rule) || st_log_take(&s->log, ST_LOCK_APPEND, 0) != ST_OK)
         return false;

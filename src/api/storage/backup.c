@@ -189,6 +189,8 @@ static enum st_code copy_state(struct backup_run *b)
 
 void strata_project_dir(strata *s, char out[STRATA_PATH_SIZE])
 {
+    out[0] = '\0';
+    ST_ENTER_VOID(s);
     /* All work trees of a clone share its state, so the place of the state says more. */
     static const char *const usual[] = {"/.git/strata", "/.strata"};
     if (!st_real_path(s->log.dir, out))
@@ -278,6 +280,7 @@ static enum st_code choose_paths(struct backup_run *b, const char *file)
 
 int strata_backup(strata *s, const char *file, bool overwrite, strata_backup_info *out)
 {
+    ST_ENTER(s);
     struct backup_run b = {.s = s, .overwrite = overwrite, .info = out};
     *out = (strata_backup_info){
         .in_cluster =

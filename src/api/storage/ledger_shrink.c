@@ -8,6 +8,7 @@
 
 int strata_commands_dropped(strata *s, uint64_t *position)
 {
+    ST_ENTER(s);
     *position = 0;
     int code = st_lib_ledger_open(s);
     return code == STRATA_OK ? st_lib_ledger_code(s, st_ledger_base(s->ledger, position)) : code;

@@ -395,6 +395,7 @@ static int give_order(struct st_sweep *w, const strata_redaction *how, struct st
 
 int strata_redact(strata *s, const strata_redaction *how, strata_redacted *out)
 {
+    ST_ENTER(s);
     ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
     ST_AUTO(st_buf_release) struct st_buf order = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf value = st_buf_new();

@@ -79,6 +79,7 @@ static int see_task(void *arg, const strata_task *task)
 
 int strata_agent_news(strata *s, const char *agent, const strata_news *news)
 {
+    ST_ENTER(s);
     const struct st_buf empty = {.alloc = st_alloc_libc()};
     if (st_agent_check(st_str_of(agent)) != ST_OK)
         return st_lib_fail(s, ST_INVALID, "news need an agent's name");
@@ -119,6 +120,7 @@ static bool may_have_review(strata *s)
 
 int strata_review_blocking(strata *s, char id[STRATA_TASK_SIZE])
 {
+    ST_ENTER(s);
     /* A hook asks after each tool call, and listing tasks would open the ledger each time. */
     if (!may_have_review(s))
         return st_lib_fail(s, ST_NOT_FOUND, "no task is in review");

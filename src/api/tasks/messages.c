@@ -191,6 +191,7 @@ static int post(strata *s, strata_message_new m, char id[STRATA_TASK_SIZE])
 
 int strata_message_post(strata *s, const strata_message_new *m, char id[STRATA_TASK_SIZE])
 {
+    ST_ENTER(s);
     return post(s, message_whole(m), id);
 }
 
@@ -240,6 +241,7 @@ static int list_recipients(strata *s, struct st_buf *names)
 int strata_message_post_all(strata *s, const strata_message_new *message,
                             void (*sent)(void *arg, const char *to, const char *id), void *arg)
 {
+    ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     strata_message_new m = message_whole(message);
     char id[STRATA_TASK_SIZE] = "";
@@ -268,6 +270,7 @@ int strata_message_post_all(strata *s, const strata_message_new *message,
 int strata_message_send(strata *s, const char *to, const char *text, size_t size, bool create,
                         char id[STRATA_TASK_SIZE])
 {
+    ST_ENTER(s);
     const strata_message_new m = {
         .size = sizeof m, .to = to, .text = text, .text_size = size, .create = create};
     return strata_message_post(s, &m, id);
@@ -359,6 +362,7 @@ static bool is_for_another_attempt(const strata_message *m, const struct st_job_
 int strata_message_each(strata *s, const char *agent, size_t limit,
                         int (*visit)(void *arg, const strata_message *m), void *arg)
 {
+    ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1] = "";
     struct st_address address = st_agent_address(agent);
     struct st_job_note job;
@@ -404,6 +408,7 @@ static int acknowledge(strata *s, const char *id, struct st_op *op)
 
 int strata_message_ack(strata *s, const char *const *ids, size_t count)
 {
+    ST_ENTER(s);
     if (count == 0 || count > ST_RECORD_OPS_MAX)
         return st_lib_fail(s, ST_LIMIT, "%zu messages at once; 1 to %d are possible", count,
                            ST_RECORD_OPS_MAX);

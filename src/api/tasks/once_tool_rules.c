@@ -140,6 +140,7 @@ static enum st_code list_rule(void *arg, const struct st_attribute *a)
 int strata_once_tool_each(strata *s, int (*visit)(void *arg, const strata_once_tool *rule),
                           void *arg)
 {
+    ST_ENTER(s);
     struct once_tool_listing l = {.s = s, .visit = visit, .arg = arg};
     int code = each_attribute(s, list_rule, &l);
     return code == STRATA_OK && l.result < 0 ? l.result : code;
@@ -178,6 +179,7 @@ static int search_rule(struct once_tool_search *search, const char *tool)
 
 int strata_once_tool_find(strata *s, const char *tool, strata_once_tool *out)
 {
+    ST_ENTER(s);
     struct once_tool_search search = {.s = s};
     int code = search_rule(&search, tool);
     if (code != STRATA_OK)
@@ -220,6 +222,7 @@ int st_once_list_check(strata *s, bool *agrees)
 
 int strata_once_tools_refresh(strata *s)
 {
+    ST_ENTER(s);
     /* A process with an older view may write last. So each writer looks again after its write. */
     enum { ROUNDS_MAX = 10 };
     bool changed = !s->log.read_only;
@@ -300,6 +303,7 @@ static void warn_of_old_copies(strata *s)
 
 int strata_once_tool_set(strata *s, const strata_once_tool *rule)
 {
+    ST_ENTER(s);
     const char *key_from = rule->key_from != NULL ? rule->key_from : "";
     uint64_t window_ms = rule->window_ms != 0 ? rule->window_ms : WINDOW_MS_DEFAULT;
     uint64_t report_ms = rule->report_ms != 0 ? rule->report_ms : REPORT_MS_DEFAULT;
@@ -323,6 +327,7 @@ int strata_once_tool_set(strata *s, const strata_once_tool *rule)
 
 int strata_once_tool_lift(strata *s, const char *tool)
 {
+    ST_ENTER(s);
     struct once_tool_search search = {.s = s};
     int code = check_tool(s, tool);
     if (code == STRATA_OK)

@@ -175,6 +175,7 @@ void st_person_guard_install(strata *s)
 
 bool strata_person_asks(strata *s, bool asks)
 {
+    ST_ENTER_OR(s, false);
     bool before = s->person_asks;
     s->person_asks = asks;
     return before;
@@ -190,6 +191,7 @@ static enum st_op_kind kind_for_guard(const strata_op *op)
 
 int strata_person_check(strata *s, const strata_op *op)
 {
+    ST_ENTER(s);
     struct st_op tried = {.kind = kind_for_guard(op),
                           .entity = st_str_of(op->entity),
                           .attribute = st_str_of(op->attribute),

@@ -159,6 +159,7 @@ static int each_review(strata *s, const strata_task_query *query, unsigned wante
 int strata_review_each(strata *s, const strata_task_query *query,
                        int (*visit)(void *arg, const strata_task *t), void *arg)
 {
+    ST_ENTER(s);
     return each_review(s, query, REVIEWS_FREE | REVIEWS_OWN, visit, arg);
 }
 
@@ -258,6 +259,7 @@ static int take_lock(strata *s, unsigned flags, uint64_t term_ms, uint64_t run,
 int strata_review_claim(strata *s, const char *id, unsigned flags, uint64_t term_ms, uint64_t run,
                         strata_task_taken *out)
 {
+    ST_ENTER(s);
     *out = (strata_task_taken){.token = 0};
     if (s->agent[0] == '\0')
         return st_lib_fail(s, ST_USAGE, "claiming a review needs an agent's name");
@@ -307,6 +309,7 @@ int st_review_resume(strata *s, const strata_task_query *q, uint64_t term_ms, ui
 int strata_review_next(strata *s, const strata_task_query *query, uint64_t term_ms, uint64_t run,
                        strata_task_taken *out)
 {
+    ST_ENTER(s);
     int code = STRATA_TIMEOUT;
     if ((st_task_query_whole(query).flags & STRATA_QUERY_ONE) != 0)
         code = st_review_resume(s, query, term_ms, run, out);
@@ -317,6 +320,7 @@ int strata_review_next(strata *s, const strata_task_query *query, uint64_t term_
 
 int strata_review_renew(strata *s, const char *id, uint64_t token, uint64_t term_ms)
 {
+    ST_ENTER(s);
     strata_task_taken taken;
     int code = check_reviewable(s, id, &term_ms, &taken);
     if (code != STRATA_OK || token == 0)
@@ -348,6 +352,7 @@ static int release_own(strata *s, const char *id)
 
 int strata_review_release(strata *s, const char *id)
 {
+    ST_ENTER(s);
     if (id != NULL) {
         char entity[ST_NUMBERED_SIZE + 1];
         strata_task t;

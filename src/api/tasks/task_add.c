@@ -125,6 +125,7 @@ static void warn_about_rules(const struct st_task_draft *d, const char *id)
 int strata_task_add(strata *s, const strata_task_new *task, unsigned flags,
                     char id[STRATA_TASK_SIZE], bool *existed)
 {
+    ST_ENTER(s);
     /* The caller's struct may be from an older version, and shorter. */
     strata_task_new t = {.title = task->title, .priority = STRATA_PRIORITY_NONE};
     memcpy(&t, task, task->size < sizeof t ? task->size : sizeof t);

@@ -88,6 +88,7 @@ int st_release_as_attempt(strata *s, const char *entity, uint64_t token, const c
 
 int strata_task_set_aside(strata *s, const char *id, uint64_t token, const char **why)
 {
+    ST_ENTER(s);
     struct st_task_now now;
     *why = NULL;
     int code = st_task_now(s, id, &now);
@@ -121,6 +122,7 @@ static int write_retries(strata *s, const char *entity, uint64_t retries)
 
 int strata_task_refund(strata *s, const char *id, const char *reason)
 {
+    ST_ENTER(s);
     struct st_task_now now;
     int code = st_task_now(s, id, &now);
     if (code != STRATA_OK)

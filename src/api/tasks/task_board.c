@@ -165,6 +165,7 @@ static int show_column(struct task_board *b, int column, uint64_t *count)
 int strata_task_board(strata *s, const char *text, size_t limit, uint64_t counts[STRATA_COLUMNS],
                       int (*visit)(void *arg, int column, const strata_task *t), void *arg)
 {
+    ST_ENTER(s);
     struct task_board b = {.s = s, .limit = limit, .visit = visit, .arg = arg};
     b.entity.alloc = b.text.alloc = b.field.alloc = st_alloc_libc();
     b.now_ms = s->log.env->wall_ms(s->log.env->ctx);

@@ -338,6 +338,7 @@ static int check_not_paused(strata *s, const char *entity, bool *goes_on)
 int strata_task_claim_as(strata *s, const char *id, unsigned flags, uint64_t term_ms, uint64_t run,
                          strata_task_taken *out)
 {
+    ST_ENTER(s);
     struct st_grant g = {.asked_ms = term_ms};
     struct st_task_now now;
     *out = (strata_task_taken){.token = 0};
@@ -379,6 +380,7 @@ int strata_task_claim_as(strata *s, const char *id, unsigned flags, uint64_t ter
 int strata_task_claim(strata *s, const char *id, uint64_t term_ms, uint64_t run,
                       strata_task_taken *out)
 {
+    ST_ENTER(s);
     return strata_task_claim_as(s, id, 0, term_ms, run, out);
 }
 
@@ -404,6 +406,7 @@ static int own_claim(strata *s, const char *entity, uint64_t *token, uint64_t *t
 
 int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_ms)
 {
+    ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1];
     if (snprintf(entity, sizeof entity, "#%s", id[0] == '#' ? id + 1 : id) >= (int)sizeof entity)
         return st_lib_fail(s, ST_INVALID, "'%.90s' is not the name of a task", id);
@@ -422,6 +425,7 @@ int strata_task_renew(strata *s, const char *id, uint64_t token, uint64_t term_m
 
 int strata_task_check(strata *s, const char *id, uint64_t token)
 {
+    ST_ENTER(s);
     char reason[200];
     struct st_task_now now;
     struct st_claim c;
@@ -461,6 +465,7 @@ static int checkpoint_claimed(strata *s, const struct st_task_now *now, uint64_t
 int strata_task_checkpoint(strata *s, const char *id, uint64_t token, const char *text, size_t size,
                            uint64_t term_ms)
 {
+    ST_ENTER(s);
     struct st_task_now now;
     struct st_str v = st_lib_text(text, size);
     int code = st_lib_value(s, "checkpoint", v);

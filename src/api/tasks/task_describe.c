@@ -142,6 +142,7 @@ static enum st_code read_details(strata *s, const char *entity, unsigned flags,
 
 int strata_task_describe(strata *s, const char *id, unsigned flags, strata_task_details *out)
 {
+    ST_ENTER(s);
     strata_task_details d = {
         .size = out->size,
         .submitted_by = "",

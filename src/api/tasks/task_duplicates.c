@@ -449,6 +449,7 @@ static bool is_rival(const struct key_walk *w)
 
 int strata_task_keep(strata *s, const char *id)
 {
+    ST_ENTER(s);
     struct st_task_now now;
     struct twin_state state;
     int code = st_task_now(s, id, &now);
@@ -489,6 +490,7 @@ static int visit_rivals(strata *s, const char *first, int (*visit)(void *arg, co
 
 int strata_task_disputes(strata *s, int (*visit)(void *arg, const strata_task *t), void *arg)
 {
+    ST_ENTER(s);
     int code = st_task_begin(s);
     if (code != STRATA_OK)
         return code;

@@ -205,6 +205,7 @@ static bool may_bring_fix(const strata *s, const struct st_task_now *now,
 
 int strata_task_finish(strata *s, const strata_task_end *end, bool *accepted)
 {
+    ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     const char *what = outcome_of(end) == ST_OUTCOME_COMMITTED ? "result" : "reason";
     size_t max = ST_VALUE_SIZE_MAX - (outcome_of(end) == ST_OUTCOME_RETRY ? RETRY_HEAD : 0);

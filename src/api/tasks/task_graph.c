@@ -283,6 +283,7 @@ int st_task_may_precede(strata *s, struct st_moment first, struct st_moment then
 
 int strata_task_cycle(strata *s, const char *id, const char **cycle)
 {
+    ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1];
     *cycle = "";
     int result = st_lib_begin(s);
@@ -345,6 +346,7 @@ static enum st_code each_dependent(strata *s, const char *entity, struct depende
 int strata_task_dependents(strata *s, const char *id, size_t titled,
                            int (*visit)(void *arg, const char *id, const char *title), void *arg)
 {
+    ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1];
     struct dependents d = {.visit = visit, .titled = titled, .arg = arg};
     int code = st_task_begin(s);
@@ -406,12 +408,14 @@ static enum st_code weigh_claimed(strata *s, struct bottleneck *b)
 
 int strata_task_bottleneck(strata *s, strata_task *out, uint64_t *count)
 {
+    ST_ENTER(s);
     return strata_task_bottleneck_within(s, SEEN_MAX, out, count, &(bool){false});
 }
 
 int strata_task_bottleneck_within(strata *s, size_t tasks_max, strata_task *out, uint64_t *count,
                                   bool *exact)
 {
+    ST_ENTER(s);
     struct bottleneck b = {.steps_max = tasks_max};
     struct st_task_totals totals;
     *count = 0;
@@ -509,6 +513,7 @@ static enum st_code chain_follow(struct task_chain *c, struct st_str entity)
 int strata_task_chain(strata *s, const char *id,
                       int (*visit)(void *arg, int steps, const strata_task *t), void *arg)
 {
+    ST_ENTER(s);
     struct task_chain c = {.before.s = s, .after.s = s, .visit = visit, .arg = arg};
     char entity[ST_NUMBERED_SIZE + 1];
     c.result = st_task_begin(s);

@@ -279,11 +279,13 @@ static int release_own(strata *s, const char *id, uint64_t token, const char *wh
 
 int strata_task_release(strata *s, const char *id, uint64_t token)
 {
+    ST_ENTER(s);
     return release_own(s, id, token, NULL, MAY_USE_ATTEMPT);
 }
 
 int strata_task_not_now(strata *s, const char *id, uint64_t token, const char *why)
 {
+    ST_ENTER(s);
     if (why != NULL && st_status_check(st_str_of(why)) != ST_OK)
         return st_lib_fail(s, ST_INVALID, "the reason must be one short line of text");
     return release_own(s, id, token, why, FREE_EVEN_IF_LAPSED);
@@ -291,6 +293,7 @@ int strata_task_not_now(strata *s, const char *id, uint64_t token, const char *w
 
 int strata_task_free(strata *s, const char *id)
 {
+    ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1], why[ST_AGENT_SIZE_MAX + 32];
     strata_task t;
     snprintf(why, sizeof why, "freed by %s", st_agent_shown(s->agent));
@@ -310,6 +313,7 @@ static int count_holding(void *arg, const strata_holding *h)
 
 int strata_agent_free(strata *s, const char *agent, const char *why, strata_freed *out)
 {
+    ST_ENTER(s);
     const unsigned kinds = STRATA_HOLDS_PATHS | STRATA_HOLDS_LOCKS;
     char entity[ST_NAME_SIZE_MAX + 1], freed_by[ST_AGENT_SIZE_MAX + 32];
     struct st_leases *claims;
@@ -378,6 +382,7 @@ static int tell_receiver(strata *s, const char *entity, const char *to, const ch
 /* The assignment comes before the release, so that no third agent gets the task in between. */
 int strata_task_handoff(strata *s, const char *id, const char *to, const char *note)
 {
+    ST_ENTER(s);
     struct st_task_now now;
     uint64_t token = 0;
     int code = check_handoff(s, id, to, &now, &token);

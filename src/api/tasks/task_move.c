@@ -104,6 +104,7 @@ static int plan_move(strata *s, struct task_move *m, const char *id, const char 
 
 int strata_task_move(strata *s, const char *id, const char *other, bool behind)
 {
+    ST_ENTER(s);
     struct task_move *m = calloc(1, sizeof *m);
     if (m == NULL)
         return st_lib_no_memory(s);

@@ -450,6 +450,7 @@ static int note_open(void *found, const strata_task *task)
 
 bool strata_task_any_open(strata *s, const strata_task_query *query)
 {
+    ST_ENTER_OR(s, false);
     const strata_task_query whole = st_task_query_whole(query);
     const strata_task_query q = {.size = sizeof q,
                                  .view = STRATA_TASKS_UNFINISHED,
@@ -510,6 +511,7 @@ static int refuse_agent_of_run(strata *s)
 int strata_wait(strata *s, const strata_task_query *query, uint64_t wait_ms, uint64_t term_ms,
                 uint64_t run, int *news, strata_task_taken *out)
 {
+    ST_ENTER(s);
     const strata_task_query whole = st_task_query_whole(query);
     struct taking t = {.s = s,
                        .q = &whole,
@@ -543,6 +545,7 @@ static int end_before_next(const struct taking *t, const strata_task_end *end, b
 int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, uint64_t term_ms,
                      uint64_t run, const strata_task_end *end, strata_task_taken *out)
 {
+    ST_ENTER(s);
     const strata_task_query whole = st_task_query_whole(q);
     struct taking t = {
         .s = s, .q = &whole, .term_ms = term_ms, .run = run, .out = out, .window = WINDOW_MIN};

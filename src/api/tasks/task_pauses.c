@@ -218,6 +218,7 @@ static int read_pauses(struct pause_list *l)
 
 int strata_pause_each(strata *s, int (*visit)(void *arg, const strata_pause *pause), void *arg)
 {
+    ST_ENTER(s);
     ST_AUTO(pause_list_release) struct pause_list l = {.s = s};
     int code = read_pauses(&l);
     for (size_t i = 0; i < l.count && code == STRATA_OK; i++)
@@ -375,6 +376,7 @@ static void warn_of_old_copies(strata *s)
 
 int strata_pause_begin(strata *s, const strata_pause *pause)
 {
+    ST_ENTER(s);
     struct pause_change c = {.pause = pause};
     int code = name_attribute(s, &c);
     if (code != STRATA_OK)
@@ -403,6 +405,7 @@ int strata_pause_begin(strata *s, const strata_pause *pause)
 
 int strata_pause_end(strata *s, const strata_pause *pause, bool *ended)
 {
+    ST_ENTER(s);
     struct pause_change c = {.pause = pause, .ends = true};
     int code = name_attribute(s, &c);
     if (code == STRATA_OK)

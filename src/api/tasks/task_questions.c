@@ -92,6 +92,7 @@ static int write_step(strata *s, const char *entity, const struct st_buf *commen
 /* The hold comes before the release, so that no other agent gets the task in between. */
 int strata_task_ask(strata *s, const char *id, uint64_t token, const char *question)
 {
+    ST_ENTER(s);
     struct st_task_now now;
     int code = st_comment_check(s, "question", question);
     if (code == STRATA_OK)
@@ -123,6 +124,7 @@ int strata_task_ask(strata *s, const char *id, uint64_t token, const char *quest
 
 int strata_task_answer(strata *s, const char *id, const char *person, const char *answer)
 {
+    ST_ENTER(s);
     struct st_task_now now;
     int code = st_comment_check(s, "answer", answer);
     if (code == STRATA_OK && person != NULL)
@@ -175,6 +177,7 @@ static enum st_code keep_question(void *arg, const struct st_attribute *a)
 
 int strata_question_each(strata *s, int (*visit)(void *arg, const strata_question *q), void *arg)
 {
+    ST_ENTER(s);
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;

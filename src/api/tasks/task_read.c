@@ -429,6 +429,7 @@ int st_task_look(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1], s
 
 int strata_task_get(strata *s, const char *id, strata_task *out)
 {
+    ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1];
     int code = st_task_settle(s);
     if (code == STRATA_OK)
@@ -438,6 +439,7 @@ int strata_task_get(strata *s, const char *id, strata_task *out)
 
 int strata_task_end_get(strata *s, const char *id, const char **end, bool *is_group)
 {
+    ST_ENTER(s);
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
@@ -508,6 +510,7 @@ static int visit_awaited(struct awaited *w, const char *entity)
 int strata_task_waits_for(strata *s, const char *id, size_t limit,
                           int (*visit)(void *arg, const strata_task *t), void *arg)
 {
+    ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1];
     struct awaited w = {s, limit != 0 ? limit : SIZE_MAX, visit, arg};
     int code = st_task_begin(s);

@@ -88,6 +88,7 @@ static bool has_reopened_it(const strata *s, const struct st_task_now *now)
 
 int strata_task_reopen(strata *s, const char *id, const char *reason)
 {
+    ST_ENTER(s);
     struct st_task_now now;
     int code = st_task_now(s, id, &now);
     if (code == STRATA_OK && has_reopened_it(s, &now))

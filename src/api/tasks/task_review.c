@@ -64,6 +64,7 @@ void st_comment_tell(strata *s, const char *holder, const char *entity, const ch
 
 int strata_task_comment(strata *s, const char *id, const char *text)
 {
+    ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1], holder[ST_AGENT_SIZE_MAX + 1];
     strata_task t;
     int code = st_comment_check(s, "comment", text);
@@ -146,6 +147,7 @@ static void name_last_attempt(strata *s, const char *id)
 
 int strata_task_review(strata *s, const char *id, bool accept, const char *person, const char *text)
 {
+    ST_ENTER(s);
     struct st_task_now now;
     struct review review = {.entity = now.entity, .agent_accepts = accept && person == NULL};
     bool comments = !accept || !st_task_blank(text), opened;

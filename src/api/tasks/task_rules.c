@@ -146,6 +146,7 @@ int strata_rules_each(strata *s,
                       int (*visit)(void *arg, const char *channel, const strata_rules *r),
                       void *arg)
 {
+    ST_ENTER(s);
     struct rule_listing l = {.s = s};
     int code = st_lib_begin(s);
     if (code == STRATA_OK)
@@ -239,6 +240,7 @@ static int write_rules(struct st_task_draft *d, const char *channel)
 
 int strata_rules_set(strata *s, const char *channel, const strata_rules *change)
 {
+    ST_ENTER(s);
     struct st_task_draft d = {.s = s};
     st_draft_rules(&d, change);
     return write_rules(&d, channel);
@@ -247,6 +249,7 @@ int strata_rules_set(strata *s, const char *channel, const strata_rules *change)
 int strata_rules_write(strata *s, const char *channel, const strata_field_value *values,
                        size_t count)
 {
+    ST_ENTER(s);
     struct st_task_draft d = {.s = s};
     int code = st_draft_by_name(&d, values, count, STRATA_FIELD_RULE);
     return code == STRATA_OK ? write_rules(&d, channel) : code;

@@ -436,6 +436,7 @@ static int show_by_number(struct task_listing *l, const char *after)
 int strata_task_each(strata *s, const strata_task_query *q,
                      int (*visit)(void *arg, const strata_task *t), void *arg)
 {
+    ST_ENTER(s);
     ST_AUTO(listing_release) struct task_listing l = listing_of(s, q);
     char parent[ST_NUMBERED_SIZE + 1], after[ST_NUMBERED_SIZE + 1] = "";
     l.visit = visit;
@@ -540,6 +541,7 @@ static enum st_code totals(strata *s, strata_task_totals *out)
 
 int strata_task_totals_get(strata *s, strata_task_totals *out)
 {
+    ST_ENTER(s);
     int result = st_task_held(s);
     if (result == STRATA_OK)
         result = st_lib_begin(s);

@@ -435,6 +435,7 @@ static int fit_and_update(strata *s, const char *id, const strata_task_change *c
 
 int strata_task_update(strata *s, const char *id, const strata_task_change *change, unsigned flags)
 {
+    ST_ENTER(s);
     return fit_and_update(s, id, change, flags | ST_APPEND_BY(ST_BY_PLANNER));
 }
 
@@ -496,6 +497,7 @@ static int change_link(strata *s, const char *entity, const char *on, bool remov
 
 int strata_task_depend(strata *s, const char *id, const char *on, bool remove, bool *changed)
 {
+    ST_ENTER(s);
     /* The handle may have lent the names, and each read ends that loan. */
     char name[ST_NAME_SIZE_MAX + sizeof "key:"], entity[ST_NUMBERED_SIZE + 1];
     snprintf(name, sizeof name, "%s", on != NULL ? on : "");

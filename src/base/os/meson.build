@@ -1,4 +1,5 @@
 library_sources += files(
+  'caller.c',
   'disk_space.c',
   'env_linux.c',
   'env_linux_events.c',
