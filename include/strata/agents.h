@@ -102,6 +102,8 @@ enum {
  * STRATA_CONFLICT: the name is registered. With takeover the call succeeds, and the ledger
  * refuses new requests of the earlier incarnation. */
 int strata_agent_register(strata *s, bool takeover, uint64_t *incarnation);
+/* The same with another lease duration, from 100 ms to 30 days; 0: an hour. Since 0.7.0. */
+int strata_agent_register_for(strata *s, uint64_t ttl_ms, bool takeover, uint64_t *incarnation);
 int strata_agent_retire(strata *s);
 
 int strata_agent_each(strata *s, int (*visit)(void *arg, const strata_agent *a), void *arg);

@@ -22,6 +22,14 @@ static const struct param param_take_name = {
     .help = "take over without the consent of the current holder",
     .type = PARAM_FLAG,
 };
+static const struct param param_name_ttl = {
+    .name = "ttl_ms",
+    .option = "--ttl",
+    .placeholder = "DURATION",
+    .help = "the lease duration: 100ms to 30d; default: 1h",
+    .type = PARAM_DURATION,
+    .min = 100,
+};
 
 /* --- beat ------------------------------------------------------------------------------------- */
 
@@ -119,7 +127,9 @@ static int agent_list(struct action_call *call)
 static int agent_register(struct action_call *call)
 {
     uint64_t incarnation;
-    int code = strata_agent_register(call->s, action_given(call, &param_take_name), &incarnation);
+    uint64_t ttl_ms = action_number(call, &param_name_ttl, 0);
+    bool takeover = action_given(call, &param_take_name);
+    int code = strata_agent_register_for(call->s, ttl_ms, takeover, &incarnation);
     if (code != STRATA_OK)
         return code;
     return action_pack(call, "{s:s,s:I}", "agent", call->caller.agent, "incarnation",
@@ -169,13 +179,13 @@ const struct action agent_actions[] = {
     },
     {
         .name = "agent register",
-        .params = {&param_take_name},
+        .params = {&param_name_ttl, &param_take_name},
         .offered = TO_CLI,
         .who = WHO_NAMED_AGENT,
         .run = agent_register,
         .text = agent_register_text,
         .summary = "register this agent; prints its incarnation",
-        .details = "Reserves the name until an hour after the agent's last command. The "
+        .details = "Reserves the name with a lease, which the agent's commands renew. The "
                    "incarnation is a number that identifies this start of the agent. Put it in "
                    "STRATA_INCARNATION. If another process then takes over the name with --force, "
                    "Strata refuses the requests of the old one.",

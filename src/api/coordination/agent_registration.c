@@ -1,9 +1,11 @@
 /*
  * agent_registration.c - the registry of agents: a lease of the agent's name, whose token is its
- * incarnation. It lasts an hour and is extended, like claims, by whatever the agent does
- * (lease_renewal.c).
+ * incarnation. Whatever the agent does extends it (lease_renewal.c).
  */
 #include "api/coordination/claims.h"
+
+/* A shorter lease ends before its renewal. */
+#define TTL_MS_MIN 100
 
 static int read_lease(strata *s, struct st_lease *lease)
 {
@@ -16,9 +18,20 @@ static int read_lease(strata *s, struct st_lease *lease)
 int strata_agent_register(strata *s, bool takeover, uint64_t *incarnation)
 {
     ST_ENTER(s);
+    return strata_agent_register_for(s, 0, takeover, incarnation);
+}
+
+int strata_agent_register_for(strata *s, uint64_t ttl_ms, bool takeover, uint64_t *incarnation)
+{
+    ST_ENTER(s);
     struct st_lease lease = {0};
     struct st_request r = {.count = 0};
     *incarnation = 0;
+    if (ttl_ms == 0)
+        ttl_ms = ST_CLAIM_TERM_MS;
+    if (ttl_ms < TTL_MS_MIN || ttl_ms > ST_TERM_MS_MAX)
+        return st_lib_fail(s, ST_INVALID, "a registration's lease lasts from 100ms to 30d");
+
     int code = read_lease(s, &lease);
     if (code != STRATA_OK)
         return code;
@@ -29,7 +42,7 @@ int strata_agent_register(strata *s, bool takeover, uint64_t *incarnation)
         .key = st_str_of(s->agent),
         .token = s->incarnation,
         .takeover = takeover,
-        .deadline = st_lib_deadline(s, ST_CLAIM_TERM_MS),
+        .deadline = st_lib_deadline(s, ttl_ms),
     };
     code = st_request_submit(s, &r);
     if (code != STRATA_OK)
@@ -41,7 +54,7 @@ int strata_agent_register(strata *s, bool takeover, uint64_t *incarnation)
         return ST_CONFLICT;
     }
     s->incarnation = *incarnation = r.last.token;
-    st_leases_schedule(s, ST_CLAIM_TERM_MS);
+    st_registration_schedule(s, ttl_ms);
     return STRATA_OK;
 }
 

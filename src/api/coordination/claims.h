@@ -130,6 +130,8 @@ bool st_leases_kept_by_sign(strata *s, const struct st_lease *lease);
 
 /* Schedules that renewal, after the agent took a claim with this term (0: it needs no renewal). */
 void st_leases_schedule(strata *s, uint64_t term_ms);
+/* The same for its registration. However short that is, it does not change which claims are extended. */
+void st_registration_schedule(strata *s, uint64_t ttl_ms);
 /* The directory in which an agent last took or extended a claim. False: it is unknown. */
 bool st_leases_directory(strata *s, const char *agent, char out[ST_PATH_SIZE]);
 

@@ -75,11 +75,10 @@ bool st_leases_directory(strata *s, const char *agent, char out[ST_PATH_SIZE])
     return out[0] != '\0';
 }
 
-void st_leases_schedule(strata *s, uint64_t term_ms)
+static void schedule(strata *s, uint64_t term_ms, bool is_short)
 {
     const struct st_env *env = s->log.env;
     struct renewal_note note;
-    bool is_short = term_ms != 0 && term_ms < ST_TERM_SHORT_MS;
     if (s->agent[0] == '\0')
         return;
     uint64_t at_ns = term_ms != 0 ? env->boot_ns(env->ctx) + term_ms * ST_NS_PER_MS / PARTS : NEVER;
@@ -87,6 +86,16 @@ void st_leases_schedule(strata *s, uint64_t term_ms)
     if (at_ns < note.due_ns || is_short || (s->dir != NULL && strcmp(note.dir, s->dir) != 0))
         note_write(s, at_ns < note.due_ns ? at_ns : note.due_ns, is_short || note.short_terms);
     s->renewal_ns = 0;
+}
+
+void st_leases_schedule(strata *s, uint64_t term_ms)
+{
+    schedule(s, term_ms, term_ms != 0 && term_ms < ST_TERM_SHORT_MS);
+}
+
+void st_registration_schedule(strata *s, uint64_t ttl_ms)
+{
+    schedule(s, ttl_ms, false);
 }
 
 /* --- extending -------------------------------------------------------------------------------- */
@@ -155,13 +164,13 @@ static void extend(strata *s, bool short_terms)
     struct st_request r = {.count = 0};
     struct st_leases *claims;
     struct st_lease registration;
-    uint64_t term_ns_min = UINT64_MAX;
+    uint64_t term_ns_min = UINT64_MAX, registration_ns = UINT64_MAX;
     if (st_lib_leases(s, ST_LEASE_CLAIM, s->agent, &claims) != STRATA_OK ||
         (st_ledger_remote(s->ledger) == NULL && st_ledger_reach(s->ledger) != ST_OK) ||
         st_lib_lease_read(s, ST_LEASE_AGENT, s->agent, &registration) != STRATA_OK)
         return;
     if (registration.held && (s->incarnation == 0 || s->incarnation == registration.token))
-        add_renewal(s, &r, &registration, short_terms, &term_ns_min);
+        add_renewal(s, &r, &registration, true, &registration_ns);
     for (; claims != NULL; claims = claims->next) {
         if (claims->lease.incarnation == s->incarnation)
             add_renewal(s, &r, &claims->lease, short_terms, &term_ns_min);
@@ -171,11 +180,15 @@ static void extend(strata *s, bool short_terms)
             return;
         r.count = 0;
     }
+
+    bool has_short_claim = term_ns_min < ST_TERM_SHORT_MS * ST_NS_PER_MS;
+    if (registration_ns < term_ns_min)
+        term_ns_min = registration_ns;
     if (term_ns_min == UINT64_MAX) {
         note_write(s, NEVER, false);
     } else if (r.count == 0 || submit_renewals(s, &r) == STRATA_OK) {
         s->renewal_ns = s->log.env->boot_ns(s->log.env->ctx) + term_ns_min / PARTS;
-        note_write(s, s->renewal_ns, term_ns_min < ST_TERM_SHORT_MS * ST_NS_PER_MS);
+        note_write(s, s->renewal_ns, has_short_claim);
     }
 }
 
