@@ -301,6 +301,7 @@ static struct stored_part stored_as(enum st_landing_part part, const char *text,
 
 int strata_landing_rule_set(strata *s, const strata_landing_change *change)
 {
+    ST_ENTER(s);
     struct st_landing_texts given;
     st_landing_texts_of(change, &given);
     const char **texts = given.parts;

@@ -220,6 +220,7 @@ enum st_code st_landing_rule_lend(strata *s, const struct st_landing_rule *rule,
 
 int strata_landing_settings_get(strata *s, const char *id, strata_landing_settings *out)
 {
+    ST_ENTER(s);
     if (!ST_HAS(out, open_requests))
         return st_lib_fail(s, ST_USAGE, "the size of strata_landing_settings is not set");
 
@@ -249,6 +250,7 @@ int strata_landing_settings_get(strata *s, const char *id, strata_landing_settin
 
 int strata_landing_rule_get(strata *s, const char *id, strata_landing_rule *out)
 {
+    ST_ENTER(s);
     strata_landing_settings settings = {.size = sizeof settings};
     int code = strata_landing_settings_get(s, id, &settings);
     if (code == STRATA_OK)

@@ -24,6 +24,7 @@ program_sources += files(
   'worker_agent.c',
   'worker_attempt.c',
   'worker_budget.c',
+  'worker_checkpoint.c',
   'worker_lease_renewal.c',
   'worker_denials.c',
   'worker_directory.c',

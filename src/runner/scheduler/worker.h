@@ -78,6 +78,8 @@ struct worker {
     int run_fd;
     const char *checkpoint;      /* path of the file */
     struct st_file_stamp stored; /* of that file, when it was stored last */
+    uint64_t stored_checksum;    /* of its text then */
+    const char *attempt_note;    /* path; see worker_checkpoint.c */
     struct work_attempt attempt;
     uint64_t attempts; /* that have ended, and count */
     uint64_t spends;
@@ -111,10 +113,22 @@ void work_open_bypass(struct worker *w, const struct tree_bypass *bypass);
 /* The newest commit that the task's open case of a bypass names. False: it has no such case. */
 bool work_bypassed_commit(struct worker *w, char commit[ST_OBJECT_ID_SIZE]);
 
-/* --- worker_lease_renewal.c --------------------------------------------------------------------------- */
+/* --- worker_checkpoint.c ---------------------------------------------------------------------- */
 
+/* Gives the task's checkpoint to the command. Until the end, the file outlives a kill of the worker. */
+void work_begin_checkpoint(struct worker *w, struct st_str text);
+void work_end_checkpoint(struct worker *w);
 /* Stores what the command has written since the last look. False: the disk is full, so try again. */
 bool work_store_checkpoint(struct worker *w);
+/* The same, if that is cheap enough for each tick. */
+void work_store_small_checkpoint(struct worker *w);
+/* Stores what a killed worker has left for the attempt's task. */
+void work_recover_checkpoint(struct worker *w);
+/* Lets work_directory_make() remove what was left for tasks that are over. */
+void work_drop_useless_checkpoints(struct worker *w);
+
+/* --- worker_lease_renewal.c --------------------------------------------------------------------------- */
+
 /* For a claim that the workspace ends after this time. Sets the attempt's `retries_end_ms`. */
 void work_note_timeout(struct worker *w, uint64_t timeout_ms);
 /* The `tick` of the worker's child: renews the claim, and stops the command if there is a reason. */

@@ -318,10 +318,7 @@ static int read_task(struct worker *w, char commit[COMMIT_SIZE])
     a->used_before = d.task.retries;
     a->retries = w->settings->retries || d.rules.attempts != 0 || w->settings->attempts != 0;
 
-    struct st_str checkpoint = {d.task.checkpoint, d.task.checkpoint_size};
-    while (!st_file_write(w->checkpoint, ST_FILE_OVERWRITE, checkpoint) && host_wait_for_room(w->h))
-        continue;
-    w->stored = st_file_stamp_follow(w->checkpoint);
+    work_begin_checkpoint(w, (struct st_str){d.task.checkpoint, d.task.checkpoint_size});
 
     if (d.rules.attempts == 0 && w->settings->attempts != 0)
         limit_attempts(w);
@@ -356,6 +353,7 @@ int work_attempt_run(struct worker *w)
     a->began_ms = a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
     a->report.outcome.news = JOB_CALLED_OFF;
 
+    work_recover_checkpoint(w);
     int status = read_task(w, commit);
     if (status == 0) {
         if (a->repeats == 0)
@@ -364,6 +362,7 @@ int work_attempt_run(struct worker *w)
     } else {
         work_give_back(w, "its worker could not go on");
     }
+    work_end_checkpoint(w);
     work_leave_tree(w);
     return status;
 }

@@ -1,49 +1,14 @@
-/* worker_lease_renewal.c - keeps the claim and the checkpoint of a worker while its command runs. */
+/* worker_lease_renewal.c - keeps the claim of a worker while its command runs. */
 #include "api/internal/remote_ledger.h"
 #include "engine/causal/stage.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
 
-#include <stdlib.h>
 #include <sys/param.h>
 
 /* To end a command and give its task back takes this part of a short time limit, and at most so long. */
 #define ENDING_PARTS_OF_TIMEOUT 3
 #define ENDING_MS_MAX           20000
-
-bool work_store_checkpoint(struct worker *w)
-{
-    struct work_attempt *a = &w->attempt;
-    struct st_file_stamp now = st_file_stamp_follow(w->checkpoint);
-    bool is_same = now.size == w->stored.size && now.mtime_ns == w->stored.mtime_ns;
-    if (now.inode == 0 || is_same || a->is_review)
-        return true;
-
-    size_t n;
-    char *text = st_file_read(w->checkpoint, STRATA_VALUE_SIZE_MAX + 1, &n);
-    if (text == NULL)
-        return true;
-
-    a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
-    int code = reach_task_checkpoint(w->h->s, a->task.id, a->task.token, (struct st_str){text, n},
-                                     a->term.ms);
-    free(text);
-    if (code == STRATA_NO_SPACE)
-        return false;
-
-    if (a->task.token != 0)
-        child_term_renewed(&a->term, code, asked_ms);
-    if (code != STRATA_OK && code != STRATA_CONFLICT)
-        host_warn(w->h, "the checkpoint of %s was not kept: %s", a->task.id,
-                  reach_last_error(w->h->s)->message);
-
-    /* If the server was away, the next look sends it again. */
-    bool is_unanswered = code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN;
-    if (w->h->s != NULL || !is_unanswered)
-        w->stored = st_file_stamp_follow(w->checkpoint);
-    return true;
-}
 
 int work_give_back(struct worker *w, const char *why)
 {
@@ -225,5 +190,7 @@ void work_tick(void *worker)
     } else if (renewal_is_due(w, now_ms)) {
         a->renewed_ms = now_ms;
         renew(w);
+    } else if (a->let_go_ms == 0) {
+        work_store_small_checkpoint(w);
     }
 }

@@ -259,11 +259,13 @@ static int work(struct worker *w)
 {
     struct work_directory directory;
     const char *state_dir = w->h->s != NULL ? strata_state_dir(w->h->s) : NULL;
+    work_drop_useless_checkpoints(w);
     while (!work_directory_make(&directory, state_dir))
         if (!host_wait_for_room(w->h))
             return host_error(w->h, STRATA_IO, NULL, "cannot write %s: %s",
                               state_dir != NULL ? state_dir : directory.path.text, strerror(errno));
-    w->checkpoint = host_format(w->h, "%s/checkpoint", directory.path.text);
+    w->checkpoint = host_format(w->h, "%s/" WORK_CHECKPOINT, directory.path.text);
+    w->attempt_note = host_format(w->h, "%s/" WORK_ATTEMPT_NOTE, directory.path.text);
 
     int status = host_awaits_recovery(w->h) ? 0 : work_check_new_keys(w);
     if (status == 0)

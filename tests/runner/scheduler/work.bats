@@ -140,3 +140,50 @@ ended_as() {
     worker=
     has "$(cat log)" "1 task, 0 of them failed"
 }
+
+# The worker is stopped before the write, so it cannot have stored it.
+kill_worker_after_checkpoint() {
+    run "$STRATA" work -n 1 -- sh -c 'kill -STOP $PPID; echo half >"$STRATA_CHECKPOINT"; kill -KILL $PPID' 3>&-
+    same "$status" 137
+}
+
+resume() {
+    strata work -n 1 --wait 60s -- sh -c 'cat "$STRATA_CHECKPOINT" >got'
+}
+
+@test "a checkpoint survives a kill of its worker, and goes only to its own task" {
+    strata add first
+    kill_worker_after_checkpoint
+    strata add urgent --priority 0
+    resume
+    same "$(cat got)" ""
+
+    resume
+    same "$(cat got)" half
+    hasnt "$(ls .strata/work)" worker-
+}
+
+@test "a killed worker's checkpoint does not replace a later one" {
+    strata add first
+    kill_worker_after_checkpoint
+    strata next --agent bob --wait 60s
+    strata checkpoint 1 --data later --agent bob
+    strata release 1 --agent bob
+    resume
+    same "$(cat got)" later
+}
+
+@test "a killed worker's checkpoint is removed when its task is over" {
+    strata add first
+    kill_worker_after_checkpoint
+    strata next --agent bob --wait 60s
+    strata done 1 --agent bob
+    strata work --wait 0s -- true
+    hasnt "$(ls .strata/work)" worker-
+}
+
+@test "a checkpoint is stored long before the lease is renewed" {
+    strata add first
+    start_worker 'echo half >"$STRATA_CHECKPOINT"; echo $$ >pid; exec sleep 300' --term 1h
+    eventually sh -c '"$STRATA" show 1 | grep -q half'
+}
