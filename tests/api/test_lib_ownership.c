@@ -43,6 +43,7 @@ static strata *used_handle(void)
     world_init("w");
     strata *s = world_open("w", "anna");
     ok(s, count_once(s, 0));
+    ok(s, strata_beat(s, "here"));
     world_set(s, "x", "y", "z");
     world_shows(s, "x", "y", "z");
     return s;
