@@ -1,5 +1,5 @@
 #!/bin/sh
-# debian-tool.sh etcd|cbmc|jq - prints the path of a program of Debian 13 that the tests need.
+# debian-tool.sh etcd|cbmc|jq|promtool - prints the path of a program of Debian 13 that the tests need.
 #
 # Debian 12 has no CBMC, its etcd is too old, and its jq is slow. The first call unpacks the packages into the user's
 # cache. It installs nothing, so it needs no root, and starts no service.
@@ -40,6 +40,7 @@ case ${1:-} in
 etcd) directory=$(cached trixie-etcd unpack etcd-server etcd-client) ;;
 cbmc) directory=$(cached trixie-cbmc unpack_with_libc cbmc cbmc minisat libstdc++6 libgcc-s1) ;;
 jq) directory=$(cached trixie-jq unpack_with_libc jq jq libjq1 libonig5) ;;
-*) die "usage: scripts/debian-tool.sh etcd|cbmc|jq" ;;
+promtool) directory=$(cached trixie-promtool unpack promtool) ;;
+*) die "usage: scripts/debian-tool.sh etcd|cbmc|jq|promtool" ;;
 esac
 echo "$directory/usr/bin/$1"

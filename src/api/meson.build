@@ -23,6 +23,7 @@ library_sources += files(
   'quarantine.c',
   'remote_ledger_background.c',
   'remote_ledger_host.c',
+  'stats.c',
   'status.c',
   'replica_stops.c',
   'sync_backlog.c',

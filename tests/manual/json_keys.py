@@ -138,6 +138,7 @@ def agents(story):
 
 
 def health(story):
+    story.row("health")
     status = story.row("status")
     story.define("Replica", status["replicas"][0], "`replicas` of `status`")
     story.define("Totals", status["tasks"], "`tasks` of `status`")

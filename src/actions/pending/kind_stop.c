@@ -22,9 +22,13 @@
 /* Warnings: work still goes on. After `doctor --fold-epochs`, no command makes more room. */
 #define STOP_EPOCHS_LOW        (STRATA_STOPS + 3)
 #define STOP_FOLDED_EPOCHS_LOW (STRATA_STOPS + 4)
+#define STOP_MEMBER_DOWN       (STRATA_STOPS + 5)
 /* The ledger is on a Git remote. Their answers name it, so offer_remote_move() adds them. */
-#define STOP_REMOTE_STOPPED (STRATA_STOPS + 5)
-#define STOP_REMOTE_MOVING  (STRATA_STOPS + 6)
+#define STOP_REMOTE_STOPPED (STRATA_STOPS + 6)
+#define STOP_REMOTE_MOVING  (STRATA_STOPS + 7)
+
+/* A restart or an update takes less, and needs no operator. */
+#define MEMBER_DOWN_MS 60000
 
 #define FOLD_EPOCHS                                                                                \
     {                                                                                              \
@@ -169,6 +173,14 @@ static const struct stop_text {
                           NO_LEDGER,
                           {{"look", "See its machines", .terminal = true,
                             .call = {{"cluster", "status"}, .subject = "", .unguarded = true}}}},
+    [STOP_MEMBER_DOWN] = {CASE_CLUSTER,
+                          "member-down",
+                          "a member of the cluster is unreachable",
+                          "run `strata cluster start` on that machine; if it is gone for good, see "
+                          "`strata help cluster leave`",
+                          "The cluster works only while the other members have a quorum.",
+                          {{"look", "See its machines", .terminal = true,
+                            .call = {{"cluster", "status"}, .subject = "", .unguarded = true}}}},
 };
 
 /* --- finding ---------------------------------------------------------------------------------- */
@@ -215,6 +227,31 @@ static int add_stop(struct case_search *all, int stop, uint64_t since_ms, const 
                     json_string(text->title), json_pack("{s:s}", "advice", advice));
 }
 
+/* `prime`, `doctor` and `health` ask for these kinds to learn what stops work. A warning does not. */
+static bool wants_warnings(const struct case_search *all)
+{
+    return all->query->kinds != CASE_STOP_KINDS;
+}
+
+/* A guest has no vote, and may be a laptop that sleeps. So only members count. */
+static int add_if_down(struct case_search *all, const json_t *machine, const json_t *down_since)
+{
+    const char *name = out_json_get(machine, "name");
+    uint64_t since_ms = (uint64_t)json_integer_value(json_object_get(down_since, name));
+    bool is_member = strcmp(out_json_get(machine, "role"), "member") == 0;
+    bool stays_down = since_ms != 0 && since_ms + MEMBER_DOWN_MS <= st_clock_ms(ST_CLOCK_WALL);
+    if (!is_member || !stays_down || !wants_warnings(all))
+        return STRATA_OK;
+
+    const struct stop_text *text = &texts[STOP_MEMBER_DOWN];
+    json_auto_t *id = json_sprintf("cluster:%s/%s:%" PRIx64, text->name, name, since_ms);
+    if (id == NULL)
+        return STRATA_NO_MEMORY;
+    return case_add(all, text->kind, json_string_value(id), text->name, since_ms,
+                    json_sprintf("%s: %s", text->title, name),
+                    json_pack("{s:s,s:s}", "advice", text->advice, "machine", name));
+}
+
 static int add_outage(struct case_search *all)
 {
     struct st_pathname path = st_path_in(strata_state_dir(all->s), ST_CLUSTER_DIR "/status.json");
@@ -223,6 +260,14 @@ static int add_outage(struct case_search *all)
     free(text);
 
     const json_t *overview = json_object_get(status, "overview");
+    const json_t *machines = json_object_get(overview, "machines");
+    for (size_t i = 0; i < json_array_size(machines); i++) {
+        int code =
+            add_if_down(all, json_array_get(machines, i), json_object_get(status, "down_since"));
+        if (code != STRATA_OK)
+            return code;
+    }
+
     const char *advice = out_json_get(status, "failure");
     if (json_is_false(json_object_get(overview, "available")))
         advice = json_string_value(json_array_get(json_object_get(overview, "advice"), 0));
@@ -256,9 +301,8 @@ static int add_ledger_loss(struct case_search *all)
 /* The stop at the limit of epochs, or the warning before it. Both name the cause. */
 static int add_epochs(struct case_search *all, const struct stops *stops)
 {
-    /* `prime` and `doctor` ask for these kinds to learn what stops work. A warning does not. */
     bool stopped = stops->present[STRATA_STOP_EPOCHS];
-    if (!stopped && all->query->kinds == CASE_STOP_KINDS)
+    if (!stopped && !wants_warnings(all))
         return STRATA_OK;
 
     /* If damage hides the count, its own case says so. */

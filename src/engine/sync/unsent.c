@@ -9,6 +9,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#define SUCCEEDED_NOTE "sync/succeeded"
+
 static uint64_t beyond(const struct st_vector *v, struct st_writer w, uint64_t counter)
 {
     uint64_t has = st_vector_get(v, w);
@@ -67,10 +69,17 @@ void st_sync_note_outcome(struct st_sync *y, const char *message)
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     if (message == NULL) {
         (void)st_file_remove(note_path(y->log, "failed", y->remote).text);
+        (void)st_file_write(st_path_in(y->log->dir, SUCCEEDED_NOTE).text, ST_FILE_OVERWRITE,
+                            ST_STR(""));
         return;
     }
     st_buf_printf(&text, "%" PRIu64 " %s", y->log->env->wall_ms(y->log->env->ctx), message);
     note_write(y, "failed", &text);
+}
+
+uint64_t st_sync_succeeded_ms(const struct st_log *log)
+{
+    return (uint64_t)st_file_mtime_ns(st_path_in(log->dir, SUCCEEDED_NOTE).text) / ST_NS_PER_MS;
 }
 
 static void failure_read(const struct st_log *log, const char *remote, struct st_unsent *out)

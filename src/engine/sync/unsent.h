@@ -4,10 +4,11 @@
  * Our reference in the clone is no proof of that: a push may have failed, or gone to another remote.
  * So all counts start from the reference on the remote.
  *
- * Two notes in <state>/sync answer without the network. If they are lost, too much counts as unsent.
+ * Notes in <state>/sync answer without the network. If they are lost, too much counts as unsent.
  *
  *   has-<remote>      lines of <epoch, 16 hex> <counter>: the records of this replica that it has
  *   failed-<remote>   <time, ms> <message>, if the last sync failed
+ *   succeeded         empty; its time is that of the last successful sync with any remote
  */
 #ifndef ST_SYNC_UNSENT_H
 #define ST_SYNC_UNSENT_H
@@ -42,6 +43,8 @@ enum st_code st_holding_lacks(struct st_sync *y, const struct st_holding *h, uin
 void st_holding_note(struct st_sync *y, const struct st_holding *h);
 /* `message` NULL: the sync has succeeded. */
 void st_sync_note_outcome(struct st_sync *y, const char *message);
+/* The time of the last success; 0: none is known. */
+uint64_t st_sync_succeeded_ms(const struct st_log *log);
 
 struct st_unsent {
     uint64_t records;

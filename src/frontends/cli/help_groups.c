@@ -24,7 +24,7 @@ const struct cli_help_group cli_all_groups[] = {
      COMMANDS("run", "plan", "import", "rules", "pause", "resume", "work")},
     {"Watch, and answer",
      COMMANDS("status", "serve", "top", "pending", "reply", "resolve", "keep", "log",
-              "notify add", "notify list", "notify test", "notify remove")},
+              "notify add", "notify list", "notify test", "notify remove", "health")},
     {"Review the work",
      COMMANDS("report", "show", "diff", "output", "undo", "accept", "reject", "land",
               "landing list", "landing retry", "landing add", "landing waive", "audit")},

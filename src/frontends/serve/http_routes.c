@@ -30,6 +30,8 @@ static const struct serve_route routes[] = {
     {"POST", "/api/read", SERVE_READER, serve_api_read},
     {"GET", "/api/", SERVE_READER, serve_api_get},
     {"GET", "/events", SERVE_READER, serve_events},
+    {"GET", "/health", SERVE_STRANGER, serve_health},
+    {"HEAD", "/health", SERVE_STRANGER, serve_health},
     {"GET", "/metrics", SERVE_STRANGER, serve_metrics},
     {"GET", "/", SERVE_STRANGER, serve_page},
     {"HEAD", "/", SERVE_STRANGER, serve_page},

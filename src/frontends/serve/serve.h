@@ -112,6 +112,7 @@ json_t *serve_read(const struct serve *server, json_t *words);
 enum MHD_Result serve_api_get(const struct serve_request *r);
 enum MHD_Result serve_api_read(const struct serve_request *r);
 enum MHD_Result serve_api_run(const struct serve_request *r);
+enum MHD_Result serve_health(const struct serve_request *r);
 enum MHD_Result serve_metrics(const struct serve_request *r);
 enum MHD_Result serve_events(const struct serve_request *r);
 

@@ -5,6 +5,7 @@
  * The table kv(k, v) has the rows of engine/core/state.h. A varint stands before each value: the key's
  * newest history entry, or 0. The index's own rows are neighbours, so a commit writes few pages:
  *   ~h NUMBER   a chunk of the history: every operation, in the order in which it was applied
+ *   ~l          struct st_layer_records
  *   ~p          struct st_position, without the varint
  *   ~t          a second copy of how far the text index is filled
  *   ~v WRITER   its number
@@ -138,6 +139,15 @@ struct st_index_totals {
     bool private; /* no index file: memory only */
 };
 void st_index_totals(struct st_index *x, struct st_index_totals *out);
+
+/* The applied records, by layer. It lacks those of a snapshot, and those that a release before 0.7.0
+ * has applied to this index. */
+struct st_layer_records {
+    uint64_t eventual, causal;
+    uint64_t all;      /* also those that only say what a replica has received */
+    uint64_t first_ms; /* the time of the first one */
+};
+enum st_code st_index_layers(struct st_index *x, struct st_layer_records *out);
 
 /* One operation in the order of application; numbers run from 1 without gaps. */
 struct st_index_entry {

@@ -133,6 +133,44 @@ enum st_code st_index_compare(struct st_index *x, const struct st_tail *tail)
     return still.epoch == own.epoch && p->last.counter > now.counter ? misfit(x) : ST_OK;
 }
 
+/* --- counting --------------------------------------------------------------------------------- */
+
+#define LAYERS_KEY ST_STR("~l")
+
+enum st_code st_index_layers(struct st_index *x, struct st_layer_records *out)
+{
+    struct st_str row = {0};
+    enum st_code code = st_rows_value(x, LAYERS_KEY, &row);
+    *out = (struct st_layer_records){0};
+    if (row.n == sizeof *out)
+        memcpy(out, row.p, sizeof *out);
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
+static enum st_code count_layer(struct st_index *x, const struct st_record *r)
+{
+    struct st_layer_records counts;
+    enum st_code code = st_index_layers(x, &counts);
+    if (code != ST_OK)
+        return code;
+
+    bool writes = false, is_causal = false;
+    for (size_t i = 0; i < r->op_count && !is_causal; i++) {
+        const struct st_op *op = &r->ops[i];
+        writes |= op->kind != ST_OP_SEEN && op->kind != ST_OP_VERSION;
+        is_causal = st_entity_kind(op->entity) == ST_ENTITY_NUMBERED;
+    }
+
+    if (counts.all == 0)
+        counts.first_ms = r->time.ms;
+    counts.all++;
+    if (is_causal)
+        counts.causal++;
+    else if (writes)
+        counts.eventual++;
+    return x->kv.put(x, LAYERS_KEY, (struct st_str){(const char *)&counts, sizeof counts});
+}
+
 /* --- applying --------------------------------------------------------------------------------- */
 
 /* Whether the transaction has got large enough; `limit` UINT64_MAX: it never does. */
@@ -200,6 +238,9 @@ static enum st_code apply_one(struct st_index *x, size_t slot, const struct st_r
     w->place.segment = w->reader.segment;
     w->place.offset = w->reader.offset;
     code = writer_store(x, w);
+    bool is_ledger = x->machine.apply != NULL;
+    if (code == ST_OK && !is_ledger)
+        code = count_layer(x, r);
     return code == ST_OK
                ? st_history_push(x, w->no, r, w->reader.line_segment, w->reader.line_offset)
                : code;

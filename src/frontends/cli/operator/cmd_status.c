@@ -1,17 +1,25 @@
-/* cmd_status.c - the workspace as a whole: status, merge-state. */
+/* cmd_status.c - the workspace as a whole: status, health, merge-state. */
 #include "actions/output/landing_output.h"
 #include "actions/output/pause_output.h"
 #include "actions/output/run_waits.h"
 #include "actions/pending/cases.h"
+#include "api/internal/front_stats.h"
 #include "frontends/cli/cluster/cli_cluster.h"
 #include "frontends/cli/common/unsent_records.h"
 #include "frontends/cli/operator/full_disk.h"
 
 #include <inttypes.h>
 #include <string.h>
+#include <sys/param.h>
 
 static const struct cli_option opt_adopt = {
     "--adopt", 0, NULL, "receive the records even if they belong to another workspace", 0};
+static const struct cli_option opt_stats = {
+    "--stats", 0, NULL,
+    "with --json: add the operations by layer, and the age of each replica's last sync", 0};
+
+/* Of the running tasks, and of the pending items. With more, the overview would not fit a screen. */
+#define NAMED_MAX 5
 
 /* --- status ----------------------------------------------------------------------------------- */
 
@@ -90,8 +98,65 @@ static void put_totals(const strata_task_totals *t, const json_t *counts)
                      t->failed > 0 ? " (tasks that depend on a failed one keep waiting)" : "");
 }
 
+/* Members exchange records all the time. So a reachable one is in sync now, and this one is as current
+ * as its latest contact. 0: the cluster does not tell. */
+static uint64_t last_exchange_ms(const json_t *service, const strata_replica_info *r,
+                                 uint64_t now_ms)
+{
+    const json_t *machines = json_object_get(json_object_get(service, "overview"), "machines");
+    uint64_t latest_ms = 0;
+    for (size_t i = 0; i < json_array_size(machines); i++) {
+        const json_t *machine = json_array_get(machines, i);
+        const char *name = out_json_get(machine, "name");
+        bool tells = r->self || strcmp(name, r->name) == 0;
+        if (!tells || cluster_flag(machine, "self"))
+            continue;
+
+        uint64_t down_ms = cluster_number(json_object_get(service, "down_since"), name);
+        latest_ms = MAX(latest_ms, cluster_flag(machine, "reachable") ? now_ms : down_ms);
+    }
+    return latest_ms;
+}
+
+/* Through Git, another replica's sync shows only in the records that it has sent. */
+static void add_sync(json_t *syncs, const json_t *service, const strata_replica_info *r,
+                     uint64_t own_ms)
+{
+    uint64_t now_ms = out_now_ms();
+    uint64_t by_git_ms = r->self ? own_ms : r->last_ms;
+    uint64_t by_cluster_ms = last_exchange_ms(service, r, now_ms);
+    uint64_t synced_ms = MAX(by_git_ms, by_cluster_ms);
+    if (synced_ms == 0)
+        return;
+
+    uint64_t age_ms = now_ms - MIN(synced_ms, now_ms);
+    (void)cli_append(syncs, json_pack("{s:s,s:s,s:b,s:I}", "id", r->id, "name", r->name, "self",
+                                      r->self, "age_ms", (json_int_t)age_ms));
+}
+
+static json_t *stats_json(const strata_status *st, const struct st_stats *stats)
+{
+    json_auto_t *service = NULL;
+    if (cli_service_holds_lock(st->state_dir))
+        service = cluster_read(cluster_file(st->state_dir, "status.json").text);
+
+    /* The list of replicas lacks this one until it has a record. */
+    json_t *syncs = json_array();
+    const strata_replica_info self = {.id = st->replica, .name = st->name, .self = true};
+    add_sync(syncs, service, &self, stats->synced_ms);
+    for (size_t i = 0; i < st->replica_count; i++)
+        if (!st->replicas[i].self)
+            add_sync(syncs, service, &st->replicas[i], 0);
+
+    return json_pack("{s:{s:I,s:I,s:I},s:o,s:o}", "operations", "eventual",
+                     (json_int_t)stats->eventual, "causal", (json_int_t)stats->causal, "strong",
+                     (json_int_t)stats->strong, "since", out_json_time(stats->since_ms), "syncs",
+                     syncs);
+}
+
 static int status_json(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
-                       json_t *waiting, const struct standstill *still)
+                       json_t *waiting, const struct standstill *still,
+                       const struct st_stats *stats)
 {
     json_t *counts = json_object_get(waiting, "counts");
     json_t *replicas = json_array();
@@ -104,11 +169,12 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
         (void)cli_append(replicas, o);
     }
 
+    json_t *asked_stats = cli_given(c, &opt_stats) ? stats_json(st, stats) : NULL;
     json_t *waits = json_array_size(still->waits) > 0 ? still->waits : NULL;
     return cli_pack(
         c,
         "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:O,s:O,s:s?,s:o,s:O,s:"
-        "O,s:o?,s:O,s:o,s:O*}",
+        "O,s:o?,s:O,s:o,s:O*,s:o*}",
         "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
         cli_string(st->state_dir), "epoch", (int)st->epoch, "digest", st->digest, "records",
         (json_int_t)st->records, "attributes", (json_int_t)st->attributes, "pending",
@@ -119,7 +185,7 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
         "operations_to_approve", json_object_get(counts, "approval"), "agent", c->agent, "tasks",
         totals_json(tasks), "needs_you", json_object_get(waiting, "total"), "counts", counts,
         "cluster", cli_cluster_overview(c), "pauses", still->pauses, "unsent",
-        unsent_records_json(c), "run_waits", waits);
+        unsent_records_json(c), "run_waits", waits, "stats", asked_stats);
 }
 
 static const char *size_text(struct cli *c, uint64_t bytes)
@@ -180,6 +246,54 @@ static void put_waiting(const json_t *waiting)
         before = ", ";
     }
     (void)putchar('\n');
+
+    const json_t *cases = json_object_get(waiting, "cases");
+    for (size_t i = 0; i < json_array_size(cases); i++)
+        cli_line("           %s", out_json_get(json_array_get(cases, i), "title"));
+}
+
+static int put_claimed(void *shown, const strata_task *t)
+{
+    uint64_t *count = shown;
+    cli_line("%-10s %s  %s (%s)", *count == 0 ? "running" : "", t->id, t->title, t->holder);
+    ++*count;
+    return 0;
+}
+
+static int put_running(struct cli *c, uint64_t claimed)
+{
+    const strata_task_query query = {
+        .size = sizeof query, .view = STRATA_TASKS_CLAIMED, .limit = NAMED_MAX};
+    uint64_t shown = 0;
+    int code = claimed > 0 ? strata_task_each(c->s, &query, put_claimed, &shown) : STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
+
+    if (shown == 0)
+        cli_line("running    no task is claimed");
+    else if (claimed > shown)
+        cli_line("           and %" PRIu64 " more (strata board)", claimed - shown);
+    return STRATA_OK;
+}
+
+static uint64_t percent(uint64_t part, uint64_t total)
+{
+    return (part * 100 + total / 2) / total;
+}
+
+/* "layers     80% eventual, 15% causal, 5% strong, of 200 operations" */
+static void put_layers(const struct st_stats *stats)
+{
+    uint64_t total = stats->eventual + stats->causal + stats->strong;
+    if (total == 0)
+        return;
+
+    cli_put("layers     %" PRIu64 "%% eventual, %" PRIu64 "%% causal, %" PRIu64 "%% strong, of %s",
+            percent(stats->eventual, total), percent(stats->causal, total),
+            percent(stats->strong, total), say_count(total, "operation", "operations").text);
+    if (stats->since_ms != 0)
+        cli_put("; the count began %s", say_age(stats->since_ms).text);
+    (void)putchar('\n');
 }
 
 static void put_unsent(void *unused, const char *line)
@@ -188,25 +302,26 @@ static void put_unsent(void *unused, const char *line)
     cli_line("unsent     %s", line);
 }
 
-static void status_text(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
-                        const json_t *waiting, const struct standstill *still)
+static void put_attention(struct cli *c, const strata_status *st, const json_t *waiting)
 {
-    cli_line("workspace  %s", st->workspace);
-    cli_line("state      %s%s", st->state_dir, st->read_only ? " (read-only here)" : "");
-    cli_line("agent      %s", c->agent != NULL ? c->agent : "none (--agent, STRATA_AGENT)");
-    (void)printf("attributes %llu\n", (unsigned long long)st->attributes);
     put_waiting(waiting);
-    (void)printf("unseen     %llu%s\n", (unsigned long long)st->unseen,
-                 st->unseen > 0 ? " (strata pending --unseen)" : "");
-    put_totals(tasks, json_object_get(waiting, "counts"));
-    put_standstill(still);
-    cli_line("records    %" PRIu64 ", %s", st->records, size_text(c, st->log_size));
+    if (st->unseen > 0)
+        cli_line("unseen     %" PRIu64 " (strata pending --unseen)", st->unseen);
     if (st->waiting > 0)
         (void)printf("waiting    %s of other copies, for earlier ones that are missing\n",
                      say_count(st->waiting, "record", "records").text);
     unsent_records_each(c, put_unsent, NULL);
     if (st->quarantined > 0)
         cli_line("moved away %s of damaged log (strata doctor)", size_text(c, st->quarantined));
+}
+
+static void put_workspace(struct cli *c, const strata_status *st)
+{
+    cli_line("workspace  %s", st->workspace);
+    cli_line("state      %s%s", st->state_dir, st->read_only ? " (read-only here)" : "");
+    cli_line("agent      %s", c->agent != NULL ? c->agent : "none (--agent, STRATA_AGENT)");
+    (void)printf("attributes %llu\n", (unsigned long long)st->attributes);
+    cli_line("records    %" PRIu64 ", %s", st->records, size_text(c, st->log_size));
     for (size_t i = 0; i < st->replica_count; i++)
         put_replica(&st->replicas[i]);
     (void)printf("checksum   %s (equal on copies that show the same)\n", st->digest);
@@ -221,20 +336,59 @@ static int cmd_status(struct cli *c)
 {
     strata_status st = {0};
     strata_task_totals tasks = {0};
+    struct st_stats stats = {0};
     json_auto_t *waiting = NULL;
-    int code = cases_list(c->s, &(struct case_query){.limit = 1, .brief = true}, &waiting);
+    int code = cases_list(c->s, &(struct case_query){.limit = NAMED_MAX, .brief = true}, &waiting);
     ST_AUTO(standstill_release) struct standstill still = {0};
     if (code == STRATA_OK)
         code = standstill_read(c, &still);
     if (code == STRATA_OK)
         code = strata_task_totals_get(c->s, &tasks);
+    if (code == STRATA_OK && (!c->json || cli_given(c, &opt_stats)))
+        code = st_stats_get(c->s, &stats);
+    if (code == STRATA_OK && !c->json)
+        code = put_running(c, tasks.claimed);
     if (code == STRATA_OK)
         code = strata_status_get(c->s, &st);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json)
-        return status_json(c, &st, &tasks, waiting, &still);
-    status_text(c, &st, &tasks, waiting, &still);
+        return status_json(c, &st, &tasks, waiting, &still, &stats);
+
+    put_standstill(&still);
+    put_attention(c, &st, waiting);
+    put_totals(&tasks, json_object_get(waiting, "counts"));
+    put_layers(&stats);
+    (void)putchar('\n');
+    put_workspace(c, &st);
+    return 0;
+}
+
+/* --- health ----------------------------------------------------------------------------------- */
+
+static int cmd_health(struct cli *c)
+{
+    json_auto_t *stops = NULL;
+    const struct case_query query = {.kinds = CASE_STOP_KINDS, .limit = 1, .brief = true};
+    int code = cases_list(c->s, &query, &stops);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+
+    const json_t *stop = json_array_get(json_object_get(stops, "cases"), 0);
+    if (stop != NULL)
+        return cli_error(c, STRATA_UNAVAILABLE, "`strata pending` says what to do", "%s",
+                         out_json_get(stop, "title"));
+
+    /* A replica whose coordinator is another one has no quorum to lose. */
+    code = strata_ledger_catch_up(c->s, true);
+    bool follows = code == STRATA_UNAVAILABLE && !strata_ledger_is_shared(c->s);
+    if (code != STRATA_OK && !follows)
+        return cli_fail(c, code);
+
+    if (c->json)
+        return cli_pack(c, "{s:b}", "strong", !follows);
+    if (!c->quiet)
+        cli_line("healthy%s", follows ? "; claims, locks and `once` need the coordinator" : "");
     return 0;
 }
 
@@ -264,11 +418,19 @@ static int cmd_merge_state(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_status_commands[] = {
-    {"status", "", 0, 0, {NULL},
-     "show an overview of the workspace", NULL,
+    {"status", "", 0, 0, {&opt_stats},
+     "show an overview of the workspace",
+     "It begins with what is running and what needs attention. `layers` gives the share of eventual "
+     "(facts, files), causal (tasks, messages) and strong (claims, locks, `once`) operations.",
      {{"strata status", "for people"},
       {"strata status --json", "for programs: .data.pending, .data.replica, ..."}},
      cmd_status, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
+    {"health", "", 0, 0, {NULL},
+     "check that this replica can work, for monitoring",
+     "Fails if the disk is full, a log is damaged, the coordinator needs an operator, or a shared "
+     "ledger has no quorum. `strata serve` offers the same check as /health.",
+     {{"strata health --wait 2s", "wait 2 seconds for the quorum"}},
+     cmd_health, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"merge-state", "DIR", 1, 1, {&opt_adopt},
      "receive the records of another copy of this workspace",
      "DIR is the other copy's state directory, or a directory that contains it. Strata only reads "

@@ -141,6 +141,27 @@ static json_t *overview_of(const struct cluster_service *v, const struct cluster
                      recovery_advice(view, cluster_advice(v, view)));
 }
 
+/* By name, since when each machine is unreachable: milliseconds on the wall clock. The last file has
+ * the earlier times, so a restart of this service begins no new outage. */
+static json_t *down_since(const struct cluster_view *view)
+{
+    json_auto_t *last = NULL;
+    json_t *times = json_object(), *entry;
+    const char *name;
+    roster_foreach (view->roster, name, entry) {
+        if (!roster_has_joined(entry) || json_object_get(view->reports, name) != NULL)
+            continue;
+        if (last == NULL)
+            last = cluster_read("status.json");
+
+        uint64_t since_ms = cluster_number(json_object_get(last, "down_since"), name);
+        if (since_ms == 0)
+            since_ms = st_clock_ms(ST_CLOCK_WALL);
+        json_object_set_new(times, name, json_integer((json_int_t)since_ms));
+    }
+    return times;
+}
+
 /* Takes the file. On a full disk, no status is better than an old one. */
 static void write_if_new(const struct cluster_service *v, json_t *file)
 {
@@ -163,6 +184,7 @@ void cluster_write_status(const struct cluster_service *v, const struct cluster_
                   "etcd", out_json_get(view->etcd, "version"), "listed", view->listed, "informed",
                   view->informed, "received", sum_up_exchange(v, view->roster).received);
     json_object_set_new(file, "keys_settled", json_boolean(keys_are_settled(v, view)));
+    json_object_set_new(file, "down_since", down_since(view));
     json_object_update_new(file, recovery_status(view));
     write_if_new(v, file);
 }
