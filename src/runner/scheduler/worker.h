@@ -124,7 +124,7 @@ bool work_store_checkpoint(struct worker *w);
 void work_store_small_checkpoint(struct worker *w);
 /* Stores what a killed worker has left for the attempt's task. */
 void work_recover_checkpoint(struct worker *w);
-/* Lets work_directory_make() remove what was left for tasks that are over. */
+/* Removes what killed workers have left, unless a task still needs it. */
 void work_drop_useless_checkpoints(struct worker *w);
 
 /* --- worker_lease_renewal.c --------------------------------------------------------------------------- */

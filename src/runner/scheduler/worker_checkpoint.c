@@ -123,6 +123,22 @@ void work_store_small_checkpoint(struct worker *w)
 
 /* --- after a kill ----------------------------------------------------------------------------- */
 
+/* The file's text, which the caller frees. NULL: it has nothing for the task. */
+static char *read_unstored(const char *dir, const struct attempt_note *note,
+                           const strata_task *task, size_t *size)
+{
+    uint64_t current = st_checksum(task->checkpoint, task->checkpoint_size);
+    if (current != note->before && current != note->after)
+        return NULL;
+
+    char *text =
+        st_file_read(st_path_in(dir, WORK_CHECKPOINT).text, STRATA_VALUE_SIZE_MAX + 1, size);
+    if (text != NULL && *size > 0 && st_checksum(text, *size) != current)
+        return text;
+    free(text);
+    return NULL;
+}
+
 static int store_left_file(struct worker *w, const char *dir, const struct attempt_note *note)
 {
     const struct work_attempt *a = &w->attempt;
@@ -131,15 +147,9 @@ static int store_left_file(struct worker *w, const char *dir, const struct attem
     if (code != STRATA_OK)
         return code;
 
-    uint64_t current = st_checksum(task.checkpoint, task.checkpoint_size);
-    if (current != note->before && current != note->after)
-        return STRATA_OK;
-
     size_t size;
-    char *text =
-        st_file_read(st_path_in(dir, WORK_CHECKPOINT).text, STRATA_VALUE_SIZE_MAX + 1, &size);
-    bool is_new = text != NULL && size > 0 && st_checksum(text, size) != current;
-    if (is_new)
+    char *text = read_unstored(dir, note, &task, &size);
+    if (text != NULL)
         code = strata_task_checkpoint(w->h->s, a->task.id, a->task.token, text, size, a->term.ms);
     free(text);
     return code;
@@ -172,19 +182,29 @@ void work_recover_checkpoint(struct worker *w)
         work_directory_each(strata_state_dir(w->h->s), recover_from, w);
 }
 
+static bool is_useless(strata *s, const char *dir, const struct attempt_note *note)
+{
+    strata_task task;
+    int code = strata_task_get(s, note->task, &task);
+    if (code != STRATA_OK)
+        return code == STRATA_NOT_FOUND;
+
+    /* A task that has failed may be reopened, and then goes on from its checkpoint. */
+    if (task.finished && strata_task_stage(&task) != STRATA_STAGE_FAILED)
+        return true;
+
+    size_t size;
+    char *text = read_unstored(dir, note, &task, &size);
+    bool has_news = text != NULL;
+    free(text);
+    return !has_news;
+}
+
 static void drop_if_useless(void *handle, const char *dir)
 {
     struct attempt_note note;
-    if (!read_note(dir, &note))
-        return;
-
-    /* A task that has failed may be reopened, and then goes on from its checkpoint. */
-    strata_task task;
-    int code = strata_task_get(handle, note.task, &task);
-    bool is_over =
-        code == STRATA_OK && task.finished && strata_task_stage(&task) != STRATA_STAGE_FAILED;
-    if (is_over || code == STRATA_NOT_FOUND)
-        (void)st_file_remove(st_path_in(dir, WORK_ATTEMPT_NOTE).text);
+    if (read_note(dir, &note) && is_useless(handle, dir, &note) && work_directory_is_left(dir))
+        st_tree_remove(dir);
 }
 
 void work_drop_useless_checkpoints(struct worker *w)
