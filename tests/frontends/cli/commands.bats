@@ -22,6 +22,7 @@ answers() {
 @test "every command answers in JSON when it is asked to" {
     answers init init
     answers status status
+    answers health health
     answers doctor doctor
     answers audit audit
     answers land land

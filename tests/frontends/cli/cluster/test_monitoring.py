@@ -84,7 +84,7 @@ def an_outage_shows(site: Site) -> None:
 
     boot(pi)
     boot(box)
-    wait_for("no pending item", lambda: desk.ask("pending")["total"] == 0)
+    wait_for("no pending item", lambda: not desk.ask("pending")["cases"])
     wait_for("health again", lambda: get(desk, "health")[0] == 200)
 
 
