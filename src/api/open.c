@@ -148,7 +148,7 @@ static const struct st_task_hooks task_hooks = {
 int strata_open(const char *dir, const strata_options *options, strata **out, strata_error *error)
 {
     struct st_fault fault = {0};
-    strata *s = st_forks_watch() ? calloc(1, sizeof *s) : NULL;
+    strata *s = st_forks_are_watched() ? calloc(1, sizeof *s) : NULL;
     if (s == NULL) {
         st_fail(&fault, ST_NO_MEMORY, "out of memory");
         return st_lib_error_of(error, &fault);

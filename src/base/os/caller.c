@@ -23,15 +23,14 @@ static void begin_child(void)
     st_forks_unlock();
 }
 
-static void begin_watching(void)
+/* A program's own constructors may open a handle, so this has the first priority. */
+__attribute__((constructor(101))) static void begin_watching(void)
 {
     is_watching = pthread_atfork(st_forks_lock, st_forks_unlock, begin_child) == 0;
 }
 
-bool st_forks_watch(void)
+bool st_forks_are_watched(void)
 {
-    static pthread_once_t once = PTHREAD_ONCE_INIT;
-    pthread_once(&once, begin_watching);
     return is_watching;
 }
 

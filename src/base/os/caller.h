@@ -5,8 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Call it before the next three. False: out of memory. */
-bool st_forks_watch(void);
+/* False: memory was lacking at the start, so the next three do not notice a fork(). */
+bool st_forks_are_watched(void);
 /* It is constant in a process, and higher in each child of fork(). */
 uint64_t st_fork_depth(void);
 /* One lock for the process. fork() waits for it, so a child inherits whole what it guards. */
