@@ -45,7 +45,8 @@ CASES = MAIN | {
     "reserve": Case("reserve src/"),
     "append": Case("append notes.md second"),
     "spend": Case(f"spend ads 5 --key k {EFFECT}", "budget"),
-    "status": Case("status"),
+    # After a fault of the clock, a command renews a long lease, and `layers` counts that.
+    "status": Case("status", set_up=("release 1", "next --term 9m --more --json")),
     "json": Case("next --agent bob --json", "list --json"),
     "edits": Case("fact set api host a", "export", edits=True),
     "receive": Case("merge-state ../box", "export",

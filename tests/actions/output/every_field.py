@@ -152,6 +152,7 @@ pending
 ! resolve N N --take 1
 top
 status
+health
 log
 log --all
 log --ops
