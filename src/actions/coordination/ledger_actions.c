@@ -4,6 +4,7 @@
 #include "actions/dispatch/access_token_scope.h"
 
 #include "actions/output/evidence.h"
+#include "api/internal/remote_ledger.h"
 
 #include <inttypes.h>
 
@@ -45,15 +46,17 @@ const struct param param_ledger_reason = {
 const struct param param_renewing = {
     .name = "renewing",
     .option = "--renewing",
-    .help = "your program keeps renewing the lease: the default duration is 2m, and --json has it "
+    .help = "your program keeps renewing the lease: the default duration is 2m (5m on a Git "
+            "remote), and --json has it "
             "as lease_ms",
     .type = PARAM_FLAG,
 };
 
 uint64_t ledger_term_ms(const struct action_call *call, const struct param *term, uint64_t usual_ms)
 {
-    uint64_t default_ms = action_given(call, &param_renewing) ? LEDGER_TERM_MS_RENEWING : usual_ms;
-    return action_number(call, term, default_ms);
+    if (action_given(call, &param_renewing))
+        usual_ms = st_lease_default_ms(call->s, LEDGER_TERM_MS_RENEWING);
+    return action_number(call, term, usual_ms);
 }
 
 json_t *ledger_with_term(const struct action_call *call, json_t *answer, uint64_t term_ms)

@@ -144,7 +144,7 @@ int case_blocks_task(strata *s, struct found_case *c, const char *id);
 
 /* The subject of the case goes between the command and its options. */
 struct case_call {
-    const char *command[3], *options[5];
+    const char *command[3], *options[6];
     const char *subject; /* in place of that of the case; "": none */
     bool unguarded;      /* it is safe at any time, so it goes without --case */
 };

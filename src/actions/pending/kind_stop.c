@@ -362,20 +362,21 @@ int stop_cases_find(struct case_search *all)
 
 static void offer_remote_move(strata *s, struct found_case *c, bool recovers)
 {
-    char option[300];
-    (void)snprintf(option, sizeof option, "--to-remote=%s", st_remote_ledger_name(s));
-    const struct case_answer finish[] = {{"finish",
-                                          "Finish the move",
-                                          {{"coordinator", "move"}, {option}, .subject = ""},
-                                          .terminal = true},
-                                         {0}};
-    const struct case_answer recover[] = {
-        {"recover",
-         "Recover it from this replica",
-         {{"coordinator", "move"}, {option, "--force", "--reason", "TEXT"}, .subject = ""},
-         .input = "What happened to the remote?",
+    const char *remote = st_remote_ledger_name(s);
+    const struct case_answer finish[] = {
+        {"finish",
+         "Finish the move",
+         {{"coordinator", "move"}, {"--to-remote", remote}, .subject = ""},
          .terminal = true},
         {0}};
+    const struct case_answer recover[] = {{"recover",
+                                           "Recover it from this replica",
+                                           {{"coordinator", "move"},
+                                            {"--to-remote", remote, "--force", "--reason", "TEXT"},
+                                            .subject = ""},
+                                           .input = "What happened to the remote?",
+                                           .terminal = true},
+                                          {0}};
     case_offer(c, recovers ? recover : finish);
 }
 

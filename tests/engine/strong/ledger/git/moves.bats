@@ -28,7 +28,7 @@ archive_all() {
     try 0 sync origin --yes
     on a
     run ! strata coordinator move --to-remote origin --yes
-    person 8 coordinator move --to-remote origin
+    person 4 coordinator move --to-remote origin
     run ! tip
     person 0 coordinator move --to-remote origin --yes
     on b
@@ -90,7 +90,7 @@ archive_all() {
     on a
     effect 116 next
     has "$stderr" "deleted or rewound"
-    has "$(strata pending)" "--to-remote=origin --force"
+    has "$(strata pending)" "--to-remote origin --force"
     on b
     effect 116 lost
     git -C "$TOP/hub" update-ref "$LEDGER_REF" "$LEDGER_REF^"
@@ -179,7 +179,7 @@ archive_all() {
     on b
     try 0 op show leak
     on a
-    person 0 redact --file "$TOP/token" --yes
+    person 0 redact "@$TOP/token" --yes
     hasnt "$(git -C "$TOP/hub" log -p "$LEDGER_REF")" "$TOKEN"
     on b
     allow_background

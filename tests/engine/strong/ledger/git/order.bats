@@ -46,8 +46,8 @@ proposals_of() { # proposals_of KEY
     strata "done" 1 --result "port 8080"
     on b
     allow_background
-    try 0 next --json --agent bob
-    has "$output" "port 8080"
+    try 0 next --agent bob
+    has "$(strata show 2)" "port 8080"
     strata checkpoint 2 "half way" --agent bob
     strata release 2 --agent bob
     on a
@@ -102,7 +102,7 @@ proposals_of() { # proposals_of KEY
 
 @test "nothing runs before the remote has confirmed it" {
     on_next_pushes 'mv "$TOP/hub" "$TOP/away"; exit 128'
-    try 7 op begin mail --wait 1s
+    try 7 op begin --key mail --wait 1s
     has "$stderr" "has not confirmed"
     mv "$TOP/away" "$TOP/hub"
 
@@ -147,7 +147,7 @@ proposals_of() { # proposals_of KEY
 
 @test "a remote that never answers costs only the deadline" {
     git config remote.origin.uploadpack 'sleep 600 #'
-    try 6 op begin mail --wait 1s
+    try 6 op begin --key mail --wait 1s
 }
 
 @test "entries that wait together go in one push" {
@@ -156,7 +156,7 @@ proposals_of() { # proposals_of KEY
     exec 9>.git/strata/strong/git/send.lock
     flock 9
     for i in 1 2 3 4; do
-        strata op begin "key$i" --wait 2m 9>&- 3>&- &
+        strata op begin --key "key$i" --wait 2m 9>&- 3>&- &
         pids+=($!)
     done
     patiently eval '[ "$(find .git/strata/strong/git/queue -type f -size +0 | wc -l)" = 4 ]'

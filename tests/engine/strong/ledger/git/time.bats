@@ -58,7 +58,7 @@ push_follows() { # push_follows COMMAND...
 
 @test "the default lease of a command lasts five minutes" {
     strata add -q one
-    try 0 work -- "$STRATA" lock deploy -- "$STRATA" log --ops
+    try 0 work --wait 0s -- "$STRATA" lock deploy -- "$STRATA" log --ops
     same "$(git -C "$TOP/hub" log -p "$LEDGER_REF" | grep '^+.*"lease-acquire"' | grep -c 300000000000)" 2
 }
 
