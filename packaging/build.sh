@@ -2,13 +2,11 @@
 # build.sh - configures a build directory for one platform of a release, and builds the programs.
 #
 #   packaging/build.sh PLATFORM DIR [MESON ARGUMENTS]
-#
-# With OPTIMIZATION=0 it is several times faster. That is enough to see whether the programs link.
 set -eu
 # shellcheck source=packaging/common.sh
 . "$(dirname "$0")/common.sh"
 
-platform=${1:?platform} dir=${2:?build directory} level=${OPTIMIZATION:-2}
+platform=${1:?platform} dir=${2:?build directory} level=2
 shift 2
 libraries=$("$packaging/libraries.sh" "$platform" "$level")
 unset CFLAGS CPPFLAGS LDFLAGS PKG_CONFIG_PATH

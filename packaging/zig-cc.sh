@@ -24,6 +24,7 @@ is_cold() {
         */src/actions/*.c | */src/runner/*.c | */src/frontends/*.c | */src/base/git/*.c) return 0 ;;
         */src/api/*.c | */src/engine/store/log/fork_*.c | */src/engine/strong/ledger/rewrit*.c) return 0 ;;
         */src/engine/sync/*.c | */src/engine/strong/ledger/etcd_*.c | */src/engine/store/archive/*.c) return 0 ;;
+        */src/engine/strong/ledger/git_*.c | */src/engine/strong/ledger/coordinator_*.c) return 0 ;;
         */src/engine/markdown/*.c | */src/engine/merge/json_*.c | */src/engine/eventual/v0_1/*.c) return 0 ;;
         esac
     done
@@ -32,6 +33,7 @@ is_cold() {
 optimized=-O2
 if is_cold "$@"; then
     optimized=-Os
+    set -- "$@" -Xclang -Oz # zig itself takes -Oz for -Os
 fi
 
 # zig builds the C library again for each mode of linking, so there is only one.

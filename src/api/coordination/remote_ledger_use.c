@@ -38,6 +38,14 @@ bool st_remote_ledger_is_stopped(strata *s)
     return st_remote_ledger_name(s) != NULL && st_git_ledger_contact(s->ledger).is_stopped;
 }
 
+uint64_t st_remote_ledger_fetched_ms(strata *s)
+{
+    uint64_t heard_ns =
+        st_remote_ledger_name(s) != NULL ? st_git_ledger_contact(s->ledger).heard_ns : 0;
+    uint64_t age_ms = st_clock_ms(ST_CLOCK_BOOT) - heard_ns / ST_NS_PER_MS;
+    return heard_ns != 0 ? st_clock_ms(ST_CLOCK_WALL) - age_ms : 0;
+}
+
 uint64_t st_lease_default_ms(strata *s, uint64_t usual_ms)
 {
     return st_remote_ledger_name(s) != NULL ? MAX(usual_ms, ST_GIT_PRESENCE_MS) : usual_ms;

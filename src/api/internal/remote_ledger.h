@@ -12,6 +12,8 @@ int st_remote_ledger_refresh(strata *s);
 /* Has the background process fetch for the next seconds. Never waits. */
 void st_remote_ledger_keep_current(strata *s);
 bool st_remote_ledger_is_stopped(strata *s);
+/* When this machine last had all entries, on the wall clock. 0: not since the boot. */
+uint64_t st_remote_ledger_fetched_ms(strata *s);
 
 /* The default duration of a lease that lasts `usual_ms` on the other engines. */
 uint64_t st_lease_default_ms(strata *s, uint64_t usual_ms);

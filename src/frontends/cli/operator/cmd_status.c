@@ -4,6 +4,7 @@
 #include "actions/output/run_waits.h"
 #include "actions/pending/cases.h"
 #include "api/internal/front_stats.h"
+#include "api/internal/remote_ledger.h"
 #include "frontends/cli/cluster/cli_cluster.h"
 #include "frontends/cli/common/unsent_records.h"
 #include "frontends/cli/operator/full_disk.h"
@@ -315,6 +316,18 @@ static void put_attention(struct cli *c, const strata_status *st, const json_t *
         cli_line("moved away %s of damaged log (strata doctor)", size_text(c, st->quarantined));
 }
 
+/* `status` does not fetch, so it says how old its picture of the other machines is. */
+static void put_remote_ledger(strata *s)
+{
+    const char *remote = st_remote_ledger_name(s);
+    if (remote == NULL)
+        return;
+
+    uint64_t fetched_ms = st_remote_ledger_fetched_ms(s);
+    cli_line("ledger     on %s, fetched %s (strata sync)", remote,
+             fetched_ms != 0 ? say_age(fetched_ms).text : "before the last reboot");
+}
+
 static void put_workspace(struct cli *c, const strata_status *st)
 {
     cli_line("workspace  %s", st->workspace);
@@ -325,6 +338,7 @@ static void put_workspace(struct cli *c, const strata_status *st)
     for (size_t i = 0; i < st->replica_count; i++)
         put_replica(&st->replicas[i]);
     (void)printf("checksum   %s (equal on copies that show the same)\n", st->digest);
+    put_remote_ledger(c->s);
     json_auto_t *cluster = cli_cluster_overview(c);
     if (cluster != NULL)
         cli_put_cluster(cluster);

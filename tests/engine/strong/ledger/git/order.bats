@@ -47,7 +47,7 @@ proposals_of() { # proposals_of KEY
     on b
     allow_background
     try 0 next --agent bob
-    has "$(strata show 2)" "port 8080"
+    has "$(strata show 1)" "port 8080"
     strata checkpoint 2 "half way" --agent bob
     strata release 2 --agent bob
     on a
@@ -136,6 +136,7 @@ proposals_of() { # proposals_of KEY
     try 6 next --agent bob
     try 0 fact set api port 80
     try 0 add two
+    has "$(strata status)" "ledger     on origin, fetched"
     try 0 "done" 1
     has "$stderr" "the report is kept"
 

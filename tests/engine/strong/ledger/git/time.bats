@@ -59,7 +59,7 @@ push_follows() { # push_follows COMMAND...
 @test "the default lease of a command lasts five minutes" {
     strata add -q one
     try 0 work --wait 0s -- "$STRATA" lock deploy -- "$STRATA" log --ops
-    same "$(git -C "$TOP/hub" log -p "$LEDGER_REF" | grep '^+.*"lease-acquire"' | grep -c 300000000000)" 2
+    same "$(git -C "$TOP/hub" log -p "$LEDGER_REF" | grep '^+.*"lease-acquire"' | grep -c "$(printf %016x 300000000000)")" 2
 }
 
 @test "an operation is in doubt after five minutes of silence, and a late report still counts" {
@@ -102,8 +102,8 @@ push_follows() { # push_follows COMMAND...
 }
 
 @test "evident skew refuses what depends on the date, and nothing else" {
-    person 0 budget set daily 10 --per day --unit USD
-    person 0 budget set fixed 10 --unit USD
+    person 0 budget set daily 10 USD --per day
+    person 0 budget set fixed 10 USD
     on b
     a_day_ahead effect 116 brief --per day
     has "$stderr" clock
