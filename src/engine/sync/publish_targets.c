@@ -64,7 +64,7 @@ static enum st_code relayed_add(struct st_sync *y, const struct st_vector *conte
 static bool relays(const struct st_log *log)
 {
     return st_exists(st_path_in(log->dir, "cluster/machine").text) ||
-           st_exists(st_path_in(log->dir, ST_GIT_LEDGER_DIR).text);
+           st_exists(st_path_in(log->dir, ST_GIT_LEDGER_USED_FILE).text);
 }
 
 /* Adds one of our logs, including its earlier epochs. */

@@ -1,6 +1,8 @@
 /* git_engine.c - where the Git engine differs from the file engine. See git_engine.h. */
 #include "engine/strong/ledger/git_engine.h"
 
+#include "base/os/this_process.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,9 +22,10 @@ static bool is_recent(const struct st_git_engine *g, uint64_t then_ns, uint64_t 
     return then_ns != 0 && st_git_now_ns(g) - then_ns < age_ms * ST_NS_PER_MS;
 }
 
-static bool is_open(const struct st_git_cursor *c)
+static bool is_ready(const struct st_git_cursor *c)
 {
-    return c->tip[0] != '\0' && !c->contact.is_stopped && c->header.state == ST_BATCH_OPEN;
+    return c->tip[0] != '\0' && !c->contact.is_stopped && c->header.state == ST_BATCH_OPEN &&
+           !c->owes_sync;
 }
 
 /* --- appending -------------------------------------------------------------------------------- */
@@ -31,7 +34,7 @@ static bool is_open(const struct st_git_cursor *c)
 static enum st_code append_turn(struct st_git_engine *g, void *waiter)
 {
     (void)waiter;
-    bool is_current = is_recent(g, g->reached_ns, REACHED_MS) && is_open(&g->cursor) &&
+    bool is_current = is_recent(g, g->reached_ns, REACHED_MS) && is_ready(&g->cursor) &&
                       st_git_copy_read(g) == ST_OK &&
                       st_chain_equal(&g->end, &g->cursor.header.after);
     enum st_code code = is_current ? ST_OK : st_git_turn_begin(g);
@@ -118,7 +121,7 @@ static enum st_code git_begin(struct st_order *o, struct st_mark *at)
 static bool was_heard_since(struct st_git_engine *g, void *since_ns)
 {
     st_git_cursor_load(g);
-    return g->cursor.contact.heard_ns >= *(const uint64_t *)since_ns && is_open(&g->cursor);
+    return g->cursor.contact.heard_ns >= *(const uint64_t *)since_ns && is_ready(&g->cursor);
 }
 
 static enum st_code fetch_turn(struct st_git_engine *g, void *unused)
@@ -139,7 +142,7 @@ static enum st_code fetch(struct st_git_engine *g)
 static enum st_code refresh(struct st_git_engine *g, uint64_t age_ms)
 {
     st_git_cursor_load(g);
-    bool is_fresh = g->reached_ns != 0 && is_open(&g->cursor) &&
+    bool is_fresh = g->reached_ns != 0 && is_ready(&g->cursor) &&
                     is_recent(g, g->cursor.contact.heard_ns, age_ms);
     return is_fresh ? ST_OK : fetch(g);
 }
@@ -255,6 +258,7 @@ static struct st_git_engine *engine_new(struct st_file *f)
     g->file = f;
     g->fault = &f->order.fault;
     g->ends = st_buf_new();
+    g->synced_ends = st_buf_new();
     g->engine = st_file_engine;
     g->engine.name = "remote";
     g->engine.cluster = &cluster;
@@ -267,6 +271,15 @@ static struct st_git_engine *engine_new(struct st_file *f)
     return g;
 }
 
+/* Containers that start from one image have equal files, and differ only in their host names. */
+static uint64_t machine_number(const struct st_file *f, struct st_shared_settings settings)
+{
+    char host[256];
+    st_host_name(host, sizeof host);
+    settings.salt ^= st_checksum(host, strlen(host));
+    return st_shared_machine_number(f, &settings);
+}
+
 enum st_code st_git_engine_open(struct st_file *f, const struct st_shared_settings *settings)
 {
     if (f->git == NULL)
@@ -276,7 +289,7 @@ enum st_code st_git_engine_open(struct st_file *f, const struct st_shared_settin
 
     struct st_git_engine *g = f->git;
     g->settings = *settings;
-    g->machine = st_shared_machine_number(f, settings);
+    g->machine = machine_number(f, *settings);
     if (!f->log.read_only) { /* after a failure, the first turn says why */
         (void)st_directory_make(st_git_path(g, "").text, 0777);
         (void)st_directory_make(st_git_path(g, "queue").text, 0777);
@@ -286,7 +299,9 @@ enum st_code st_git_engine_open(struct st_file *f, const struct st_shared_settin
 
 void st_git_engine_close(struct st_git_engine *g)
 {
-    if (g != NULL)
-        st_buf_release(&g->ends);
+    if (g == NULL)
+        return;
+    st_buf_release(&g->ends);
+    st_buf_release(&g->synced_ends);
     free(g);
 }

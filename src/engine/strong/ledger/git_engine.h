@@ -27,8 +27,11 @@ struct st_git_cursor {
     char tip[ST_OBJECT_ID_SIZE]; /* "": the remote has no such ref */
     struct st_git_header header; /* of the tip */
     bool has_forked;             /* the copy is no prefix of the tip's ledger */
-    uint64_t generation_min;     /* the earlier ones were stopped, whatever the ref says later */
-    uint64_t clock;              /* of the times below */
+    bool owes_sync;              /* a batch has named records that no parcel has brought */
+    char
+        unpacked[ST_OBJECT_ID_SIZE]; /* if so, the parcels after this commit may have needed them */
+    uint64_t generation_min; /* the earlier ones were stopped, whatever the ref says later */
+    uint64_t clock;          /* of the times below */
     struct st_git_contact contact;
     struct st_git_peers peers;
 };
@@ -58,7 +61,9 @@ struct st_git_engine {
 
     /* What a turn leaves for the time after it. */
     bool request_failed, got_records;
-    enum st_git_sync_need needs, synced;
+    enum st_git_sync_need needs;
+    unsigned sync_count;       /* for the current goal */
+    struct st_buf synced_ends; /* of the tip before the last of these syncs */
 };
 
 static inline struct st_ledger *st_git_ledger(const struct st_git_engine *g)
@@ -121,7 +126,7 @@ enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *pus
 /* --- git_receive.c ----------------------------------------------------------------------------- */
 
 enum st_code st_git_copy_read(struct st_git_engine *g);
-/* Fetches, and brings the copy, the records and the cursor up to the tip. A fork is no error here. */
+/* Fetches, and brings the copy, the records and the cursor up to the tip. Neither a fork nor the need for a sync is an error here. */
 enum st_code st_git_receive(struct st_git_engine *g);
 /* The same for the batch that this turn has just pushed. */
 enum st_code st_git_receive_own(struct st_git_engine *g, const struct st_git_push *push,
@@ -145,8 +150,8 @@ void st_git_records_release(struct st_git_records *records);
 enum st_code st_git_records_pack(struct st_git_engine *g, struct st_str ends,
                                  struct st_git_records *out);
 enum st_code st_git_records_unpack(struct st_git_engine *g, const struct st_git_batch *batch);
-/* Asks for a sync if `ends` names new records that no parcel has brought. */
-enum st_code st_git_records_check(struct st_git_engine *g, struct st_str ends);
+/* Whether `ends` names records that are neither here nor in `excused`. */
+bool st_git_records_lack(struct st_git_engine *g, struct st_str ends, struct st_str excused);
 
 /* --- git_queue.c ------------------------------------------------------------------------------- */
 

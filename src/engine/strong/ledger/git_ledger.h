@@ -11,6 +11,8 @@
 #define ST_GIT_LEDGER_REF "refs/strata/ledger"
 /* In the state directory: the queue, the locks and the cursor. All of it may be lost. */
 #define ST_GIT_LEDGER_DIR "strong/git"
+/* Exists once the replica has had such a ledger. */
+#define ST_GIT_LEDGER_USED_FILE "sync/relays"
 
 /* A machine that has pushed nothing for this long is gone. No default lease is shorter. */
 #define ST_GIT_PRESENCE_MS (5ull * 60 * 1000)

@@ -29,34 +29,36 @@ static enum st_code open_for(struct st_file *f, const char *remote)
     if (strlen(remote) >= sizeof settings.remote)
         return st_fail(&f->order.fault, ST_LIMIT, "the name of the remote is too long");
 
+    (void)f->log.env->random(f->log.env->ctx, &settings.salt, sizeof settings.salt);
     (void)snprintf(settings.remote, sizeof settings.remote, "%s", remote);
     return st_git_engine_open(f, &settings);
 }
 
-/* Without the ref, the header is all zeros. */
-static enum st_code read_tip(struct st_git_engine *g, char tip[ST_OBJECT_ID_SIZE],
-                             struct st_git_header *header)
+/* Sets the cursor's tip and header, but receives nothing. Without the ref, the header is all zeros. */
+static enum st_code read_tip(struct st_git_engine *g)
 {
+    char *tip = g->cursor.tip;
     struct st_git_batch last = {0};
     enum st_code code = st_ledger_ref_fetch(g, tip);
     if (code == ST_OK && tip[0] != '\0')
         code = st_ledger_ref_read(g, st_str_of(tip), &last);
-    *header = last.header;
+    g->cursor.header = last.header;
     return code == ST_OK ? st_git_copy_read(g) : code;
 }
 
 static enum st_code look_turn(struct st_git_engine *g, void *header)
 {
-    char tip[ST_OBJECT_ID_SIZE];
-    return read_tip(g, tip, header);
+    enum st_code code = read_tip(g);
+    *(struct st_git_header *)header = g->cursor.header;
+    return code == ST_OK ? st_git_cursor_store(g) : code;
 }
 
-/* The copy has gone on without the remote, so it receives nothing. The cursor is only borrowed. */
+/* The copy has gone on without the remote, so it receives nothing. */
 static enum st_code stop_outdated_turn(struct st_git_engine *g, void *unused)
 {
     (void)unused;
-    enum st_code code = read_tip(g, g->cursor.tip, &g->cursor.header);
-    bool is_outdated = code == ST_OK && g->cursor.header.generation < g->head.generation;
+    enum st_code code = read_tip(g);
+    bool is_outdated = code == ST_OK && g->cursor.header.generation <= g->head.generation;
     return is_outdated ? st_git_send_stop(g) : code;
 }
 
@@ -64,6 +66,7 @@ static enum st_code attach(struct st_git_engine *g)
 {
     (void)st_file_remove(st_git_path(g, "cursor").text);
     (void)st_file_remove(st_git_path(g, ST_GIT_SYNCED_FILE).text);
+    st_file_create(st_path_in(g->file->state_dir, ST_GIT_LEDGER_USED_FILE).text);
     enum st_code code = st_engine_fence(g->file, &g->settings);
     return code == ST_OK ? st_engine_follow(g->file) : code;
 }
@@ -88,7 +91,7 @@ enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const c
         return code;
 
     /* The server was restored to before a move out, or has come back after a forced move. */
-    if (decides && there.state == ST_BATCH_OPEN && there.generation < g->head.generation)
+    if (decides && there.state == ST_BATCH_OPEN && there.generation <= g->head.generation)
         return pursue_patiently(g, stop_outdated_turn, NULL);
 
     bool is_current = there.generation > g->head.generation ||
@@ -97,6 +100,13 @@ enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const c
 }
 
 /* --- moving in -------------------------------------------------------------------------------- */
+
+static enum st_code refuse_other_ledger(struct st_git_engine *g)
+{
+    st_fail(g->fault, ST_CONFLICT, "%s has a ledger that this one does not continue",
+            g->settings.remote);
+    return st_hint(g->fault, "nothing was changed; to replace it, add --force --reason TEXT");
+}
 
 /* The turn after a lost reply finds the generation in the copy, and has nothing left to do. */
 static enum st_code generation_turn(struct st_git_engine *g, void *arg)
@@ -110,6 +120,9 @@ static enum st_code generation_turn(struct st_git_engine *g, void *arg)
     bool is_needed = c->forced ? !has_arrived : st_git_is_moving(g);
     if (!is_needed)
         return st_git_turn_begin(g);
+
+    if (!c->forced && g->cursor.header.generation > g->head.generation)
+        return refuse_other_ledger(g);
 
     c->generation = MAX(g->head.generation, g->cursor.header.generation) + 1;
     c->position = g->end.position;
@@ -125,11 +138,8 @@ static enum st_code seal_for_remote(struct st_git_engine *g, const char *place, 
         return code;
 
     if (there.format != 0 && there.generation >= g->head.generation &&
-        st_ledger_here(st_git_ledger(g))) {
-        st_fail(g->fault, ST_CONFLICT, "%s has a ledger that this one does not continue",
-                g->settings.remote);
-        return st_hint(g->fault, "nothing was changed; to replace it, add --force --reason TEXT");
-    }
+        st_ledger_here(st_git_ledger(g)))
+        return refuse_other_ledger(g);
     return st_ledger_seal(st_git_ledger(g), place, person, "the ledger moves to a Git remote");
 }
 

@@ -18,6 +18,7 @@ struct git_arrival {
     char tip[ST_OBJECT_ID_SIZE];
     struct st_buf commits;
     struct st_chain start; /* before the first one */
+    bool is_behind;        /* the tip is an ancestor of the cursor's */
     bool is_passed_on;     /* to st_file_replace() */
 };
 
@@ -181,6 +182,7 @@ static enum st_code list_needed(struct git_arrival *in)
 {
     struct st_git_engine *g = in->g;
     enum st_code code = list_after(in, g->cursor.tip);
+    in->is_behind = in->commits.n == 0 && strcmp(in->tip, g->cursor.tip) != 0;
     bool continues_copy = in->commits.n > 0 && in->start.position <= g->end.position &&
                           st_chain_equal(&in->start, &g->cursor.header.after);
     if (code != ST_OK || continues_copy)
@@ -194,11 +196,12 @@ static enum st_code list_needed(struct git_arrival *in)
 }
 
 /* The hashes that would show a fork are archived. So the snapshot must name the last commit that was read. */
-static enum st_code skip_archived(struct git_arrival *in)
+static enum st_code skip_archived(struct git_arrival *in, bool was_recovered)
 {
     const struct st_git_cursor *c = &in->g->cursor;
     bool can_tell = c->tip[0] != '\0' && c->header.after.position < in->start.position;
-    bool continues = !c->has_forked;
+    bool may_have_forked = c->has_forked || (was_recovered && can_tell);
+    bool continues = !may_have_forked || st_git_is_moving(in->g);
     enum st_code code = ST_OK;
     if (continues && can_tell)
         code = st_ledger_ref_has_replaced(in->g, in->tip, c->tip, &continues);
@@ -208,13 +211,13 @@ static enum st_code skip_archived(struct git_arrival *in)
 static enum st_code take_commits(struct git_arrival *in, const struct st_git_header *tip)
 {
     struct st_git_engine *g = in->g;
+    bool was_recovered = tip->recovery > st_git_last_recovery(g) && tip->state != ST_BATCH_STOPPED;
     enum st_code code = list_needed(in);
     if (code == ST_OK && in->start.position > g->end.position)
-        code = skip_archived(in);
+        code = skip_archived(in, was_recovered);
     if (code == ST_OK)
         code = take_batches(in);
 
-    bool was_recovered = tip->recovery > st_git_last_recovery(g) && tip->state != ST_BATCH_STOPPED;
     if (code != ST_OK || st_chain_equal(&g->end, &tip->after) || !was_recovered)
         return code;
     code = keep_in_quarantine(g);
@@ -226,7 +229,7 @@ static enum st_code take_commits(struct git_arrival *in, const struct st_git_hea
 /* Only a durable copy can show later that the ref was rewound. Reading it applies the new entries, and
  * their leases count from then. */
 static enum st_code move_cursor(struct st_git_engine *g, const char tip[ST_OBJECT_ID_SIZE],
-                                const struct st_git_batch *batch)
+                                const struct st_git_batch *batch, bool is_rewound)
 {
     enum st_code code = st_file_flush(g->file);
     if (code == ST_OK)
@@ -238,7 +241,7 @@ static enum st_code move_cursor(struct st_git_engine *g, const char tip[ST_OBJEC
     struct st_git_cursor *c = &g->cursor;
     memcpy(c->tip, tip, sizeof c->tip);
     c->header = batch->header;
-    c->has_forked = tip[0] == '\0' || !st_chain_equal(&g->end, &c->header.after);
+    c->has_forked = is_rewound || !st_chain_equal(&g->end, &c->header.after);
     if (c->header.state == ST_BATCH_STOPPED && c->generation_min <= c->header.generation)
         c->generation_min = c->header.generation + 1;
     c->contact.is_stopped = c->has_forked || c->header.generation < c->generation_min;
@@ -254,16 +257,38 @@ static enum st_code take_news(struct git_arrival *in)
     struct st_git_engine *g = in->g;
     struct st_git_batch last = {0};
     if (in->tip[0] == '\0')
-        return move_cursor(g, in->tip, &last);
+        return move_cursor(g, in->tip, &last, true);
 
     enum st_code code = st_ledger_ref_read(g, st_str_of(in->tip), &last);
     if (code == ST_OK)
         code = take_commits(in, &last.header);
     if (code == ST_OK) /* its texts were only lent */
         code = st_ledger_ref_read(g, st_str_of(in->tip), &last);
-    if (code == ST_OK)
-        code = st_git_records_check(g, last.ends);
-    return code == ST_OK ? move_cursor(g, in->tip, &last) : code;
+    if (code != ST_OK)
+        return code;
+
+    struct st_git_cursor *c = &g->cursor;
+    if (!c->owes_sync) {
+        c->owes_sync = st_git_records_lack(g, last.ends, st_buf_str(&g->ends));
+        memcpy(c->unpacked, c->tip, sizeof c->unpacked);
+    }
+    return move_cursor(g, in->tip, &last, in->is_behind);
+}
+
+/* What a sync has not brought, another would not bring either. So that is no longer owed. */
+static enum st_code unpack_after_sync(struct git_arrival *in)
+{
+    struct st_git_engine *g = in->g;
+    enum st_code code = in->tip[0] != '\0' ? list_after(in, g->cursor.unpacked) : ST_OK;
+    for (struct st_str rest = st_buf_str(&in->commits); code == ST_OK && rest.n > 0;) {
+        struct st_git_batch batch;
+        code = st_ledger_ref_read(g, st_take_until(&rest, '\n'), &batch);
+        if (code == ST_OK)
+            code = st_git_records_unpack(g, &batch);
+    }
+
+    g->cursor.owes_sync = st_git_records_lack(g, st_buf_str(&g->ends), st_buf_str(&g->synced_ends));
+    return code;
 }
 
 enum st_code st_git_receive(struct st_git_engine *g)
@@ -279,10 +304,14 @@ enum st_code st_git_receive(struct st_git_engine *g)
                       st_chain_equal(&g->end, &c->header.after);
     if (code == ST_OK && !is_current)
         code = take_news(&in);
+    if (code == ST_OK && c->owes_sync && g->sync_count > 0)
+        code = unpack_after_sync(&in);
     st_buf_release(&in.commits);
     if (code != ST_OK)
         return code;
 
+    if (c->owes_sync)
+        g->needs = ST_GIT_NEEDS_TO_RECEIVE;
     c->contact.heard_ns = asked_ns;
     return st_git_cursor_store(g);
 }
@@ -292,7 +321,7 @@ enum st_code st_git_receive_own(struct st_git_engine *g, const struct st_git_pus
 {
     enum st_code code = append_entries(g, batch);
     if (code == ST_OK)
-        code = move_cursor(g, push->commit, batch);
+        code = move_cursor(g, push->commit, batch, false);
     if (code != ST_OK)
         return code;
 

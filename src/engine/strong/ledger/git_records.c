@@ -47,9 +47,12 @@ static enum st_code of_records(struct st_git_engine *g, enum st_code code)
     return code;
 }
 
-static enum st_code ask_for_sync(struct st_git_engine *g, enum st_git_sync_need need)
+static enum st_code ask_for_sync(struct st_git_engine *g, enum st_git_sync_need need,
+                                 struct st_str ends, struct st_git_records *out)
 {
     g->needs = need;
+    st_buf_reset(&out->parcel);
+    st_buf_add_str(&out->ends, ends);
     return st_fail(g->fault, ST_CONFLICT, "the records need a `strata sync` first");
 }
 
@@ -127,6 +130,8 @@ enum st_code st_git_records_pack(struct st_git_engine *g, struct st_str ends,
     ST_AUTO(ends_release) struct record_ends sent = ends_new();
     *out = (struct st_git_records){st_buf_new(), st_buf_new()};
     ends_join(&sent, ends);
+    if (g->cursor.owes_sync)
+        return ask_for_sync(g, ST_GIT_NEEDS_TO_RECEIVE, ends, out);
 
     enum st_code code = read_durable(log, &context);
     if (code == ST_OK)
@@ -137,11 +142,8 @@ enum st_code st_git_records_pack(struct st_git_engine *g, struct st_str ends,
         free(synced);
         code = pack_after(log, &context, &sent, ST_PARCEL_SIZE, &out->parcel);
     }
-    if (code == ST_NOT_FOUND) {
-        st_buf_reset(&out->parcel);
-        st_buf_add_str(&out->ends, ends);
-        return ask_for_sync(g, ST_GIT_NEEDS_TO_SEND);
-    }
+    if (code == ST_NOT_FOUND)
+        return ask_for_sync(g, ST_GIT_NEEDS_TO_SEND, ends, out);
 
     if (code == ST_OK)
         code = st_parcel_reach(log, st_buf_str(&out->parcel), &sent.all);
@@ -186,22 +188,16 @@ enum st_code st_git_records_unpack(struct st_git_engine *g, const struct st_git_
     enum st_code code = st_receive_parcel(g->file->records, batch->parcel, &received);
     g->got_records |= received.records > 0;
 
-    /* A sync repairs or reports a fork, and st_git_records_check() asks for one. */
+    /* A sync repairs or reports a fork, and the missing records lead to one. */
     bool is_unusable = code == ST_CONFLICT || code == ST_DAMAGED;
     return is_unusable ? ST_OK : of_records(g, code);
 }
 
-enum st_code st_git_records_check(struct st_git_engine *g, struct st_str ends)
+bool st_git_records_lack(struct st_git_engine *g, struct st_str ends, struct st_str excused)
 {
     ST_AUTO(ends_release) struct record_ends named = ends_new(), expected = ends_new();
-    if (g->synced != ST_GIT_NEEDS_NO_SYNC)
-        return ST_OK;
-
-    /* What the cursor's ends name has had its sync already. */
     ends_join(&named, ends);
-    ends_join(&expected, st_buf_str(&g->ends));
-    enum st_code code = of_records(g, st_log_context(g->file->records, &expected.all));
-    if (code != ST_OK || st_vector_within(&named.all, &expected.all))
-        return code;
-    return ask_for_sync(g, ST_GIT_NEEDS_TO_RECEIVE);
+    ends_join(&expected, excused);
+    (void)st_log_context(g->file->records, &expected.all); /* after a failure, the sync says why */
+    return !st_vector_within(&named.all, &expected.all);
 }

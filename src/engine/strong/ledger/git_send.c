@@ -63,9 +63,11 @@ enum st_code st_git_send_waiting(struct st_git_engine *g, bool always)
         code = st_git_records_pack(g, st_buf_str(&g->ends), &records);
 
     /* A sync may take longer than a lease lasts. So renewals and heartbeats go ahead, without records. */
-    bool awaits_sync = g->needs == ST_GIT_NEEDS_TO_SEND;
+    bool awaits_sync = code == ST_CONFLICT;
     if (code != ST_OK && !awaits_sync)
         return code;
+    if (awaits_sync && g->sync_count > 0)
+        always = false;
 
     /* An earlier push on this tip may still arrive. So this one only moves the ref, which settles that. */
     code =

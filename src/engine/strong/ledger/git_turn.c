@@ -17,6 +17,8 @@
 /* One command may ask several times. After an outage, it waits only once. */
 #define OUTAGE_NS      (2000 * ST_NS_PER_MS)
 #define BACKOFF_MS_MAX 2000
+/* One sync in each direction is enough, unless much is written meanwhile. */
+#define SYNCS_MAX 4
 
 /* --- whether entries can be ordered ----------------------------------------------------------- */
 
@@ -113,7 +115,14 @@ static enum st_code turn_locked(struct pursuit *p)
 
 static enum st_code sync_records(struct st_git_engine *g)
 {
-    g->synced = g->needs;
+    if (++g->sync_count > SYNCS_MAX) {
+        st_fail(g->fault, ST_UNAVAILABLE, "the records could not be synced with %s",
+                g->settings.remote);
+        return st_hint(g->fault, "`strata sync %s` says why", g->settings.remote);
+    }
+
+    st_buf_reset(&g->synced_ends);
+    st_buf_add_str(&g->synced_ends, st_buf_str(&g->ends));
     return g->file->host->sync(g->file->host_arg, g->settings.remote,
                                g->needs == ST_GIT_NEEDS_TO_SEND, MAX(left_ms(g), 1), g->fault);
 }
@@ -215,7 +224,7 @@ static enum st_code prepare(struct st_git_engine *g, uint64_t wait_ms)
         wait_ms = MAX(WAIT_FACTOR * f->log.wait_ms, WAIT_MS_MIN);
     enum st_code code = st_git_init(&g->git, f->log.alloc, git_dir, g->fault);
     st_git_limit(&g->git, wait_ms);
-    g->synced = ST_GIT_NEEDS_NO_SYNC;
+    g->sync_count = 0;
     g->request_failed = g->got_records = false;
     return code;
 }

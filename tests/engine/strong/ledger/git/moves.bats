@@ -79,6 +79,39 @@ archive_all() {
     ran 2
 }
 
+@test "a move that is repeated long after its push does not overwrite the ledger" {
+    begin_clones
+    STRATA=$STRATA_MORTAL STRATA_DIE_AT=git.pushed person 137 coordinator move --to-remote origin --yes
+    clone b
+    effect 0 mail
+    archive_all
+    on a
+    person 0 coordinator move --to-remote origin --yes
+    effect 113 mail
+    ran 1
+}
+
+@test "a forced move beside the move to the remote stops the ledger there" {
+    begin_clones
+    try 0 sync origin --yes
+    clone b
+    on a
+    person 0 coordinator move --to-remote origin --yes
+    on b
+    person 0 coordinator move --force --reason "a seems to be gone"
+    try 0 sync origin --ledger --yes
+    on a
+    effect 116 mail
+}
+
+@test "a rewind over a batch without entries is noticed too" {
+    two_clones
+    strata add -q one
+    strata sync
+    git -C "$TOP/hub" update-ref "$LEDGER_REF" "$LEDGER_REF^"
+    effect 116 mail
+}
+
 @test "a rewound ref stops all replicas, until an operator recovers the ledger" {
     two_clones
     local old

@@ -48,7 +48,7 @@ proposals_of() { # proposals_of KEY
     allow_background
     try 0 next --agent bob
     has "$(strata show 1)" "port 8080"
-    strata checkpoint 2 "half way" --agent bob
+    strata checkpoint 2 --data "half way" --agent bob
     strata release 2 --agent bob
     on a
     try 0 next --json
@@ -56,7 +56,9 @@ proposals_of() { # proposals_of KEY
     same "$(strata pending --json | jq .data.total)" 0
 }
 
-@test "records that exceed a parcel travel through a sync" {
+@test "records that exceed a parcel travel through a sync, for which claims wait, and renewals do not" {
+    local token
+    token=$(on b && strata lock acquire deploy --json | jq .data.token)
     head -c 60000 /dev/zero | tr '\0' x >"$TOP/value"
     for i in $(seq 20); do
         strata fact set -q large "part$i" "$(<"$TOP/value")"
@@ -64,6 +66,11 @@ proposals_of() { # proposals_of KEY
     strata add -q late
     effect 0 mail
     on b
+    mv .git/strata/sync.lock "$TOP"
+    mkdir .git/strata/sync.lock
+    try 6 next
+    try 0 lock renew deploy --token "$token" --ttl 1m
+    rmdir .git/strata/sync.lock
     try 0 next
     same "$(strata fact get large part20)" "$(<"$TOP/value")"
     strata add -q answer
