@@ -6,7 +6,9 @@
  */
 #include "api/coordination/ledger_access.h"
 
+#include "api/coordination/operations.h"
 #include "api/handle/background_wake.h"
+#include "api/internal/service_ledger.h"
 #include "api/storage/redact.h"
 #include "api/workspace.h"
 #include "engine/sync/sync.h"
@@ -141,6 +143,22 @@ static int receive_entries(strata *s, const strata_sync_options *options, uint64
     return code == STRATA_OK ? st_lib_republish_due(s) : code;
 }
 
+/* Whether the ledger's remote is no longer in the clone, and an operator has agreed to this one. */
+static bool was_renamed_to(strata *s, const char *remote)
+{
+    const char *old = st_remote_ledger_name(s);
+    char git_dir[ST_PATH_SIZE];
+    struct st_fault fault;
+    struct st_git git;
+    if (old == NULL || strcmp(old, remote) == 0 || !find_repository(s, git_dir) ||
+        st_git_init(&git, s->log.alloc, git_dir, &fault) != ST_OK)
+        return false;
+
+    bool is_gone =
+        !st_git_do(&git, "remote", "get-url", "--", old) && git.status == 2; /* git-remote(1) */
+    return is_gone && check_consent(s, remote, &fault) == ST_OK;
+}
+
 void st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options, const char *tip,
                                  uint64_t *count)
 {
@@ -151,14 +169,15 @@ void st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options, 
         if (code == STRATA_OK)
             code = st_lib_ledger_code(s, st_git_ledger_join(s->ledger, remote, tip));
         if (code == STRATA_OK && st_lib_ledger_is_on(s, remote))
-            st_lib_notice(
-                s, "the ledger is on %s, so this replica can claim, lock and run once too", remote);
+            st_lib_notice(s, "the ledger is on %s now", remote);
+    } else if (tip[0] != '\0' && was_renamed_to(s, remote)) {
+        code = st_lib_ledger_code(s, st_git_ledger_rename(s->ledger, remote));
     }
     if (code == STRATA_OK && st_lib_ledger_is_on(s, remote))
         code = receive_entries(s, options, count);
     if (code != STRATA_OK)
         st_lib_notice(s, "%s", s->error.message);
-    if (code != STRATA_OK && st_lib_ledger_is_on(s, remote))
+    if (code != STRATA_OK && st_lib_ledger_is_on(s, remote) && s->error.hint[0] != '\0')
         st_lib_notice(s, "%s", s->error.hint);
 }
 
@@ -221,4 +240,51 @@ int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *pe
     if (code != STRATA_OK)
         return code;
     return st_lib_ledger_code(s, st_git_ledger_move_in(s->ledger, sync.remote, person, reason));
+}
+
+static enum st_code refuse_if_elsewhere(void *handle, const struct st_operation *o)
+{
+    strata *s = handle;
+    if (st_operation_run(s, o) != ST_RUN_ELSEWHERE)
+        return ST_OK;
+
+    st_lib_fail(s, ST_CONFLICT,
+                "%.*s is running on another machine, which could not report its result",
+                (int)o->key.n, o->key.p);
+    st_lib_hint(s, "nothing was changed; try again when it has ended");
+    return ST_CONFLICT;
+}
+
+static int check_nothing_runs_elsewhere(strata *s)
+{
+    int code = st_lib_refresh(s, 0);
+    if (code != STRATA_OK || st_remote_ledger_name(s) == NULL)
+        return code;
+    code = st_lib_ledger_read(s);
+    if (code != STRATA_OK)
+        return code;
+
+    enum st_code got = st_operation_each(st_ledger_rules(s->ledger), ST_OPERATION_EXECUTING,
+                                         ST_STR(""), refuse_if_elsewhere, s);
+    code = st_lib_ledger_end(s, got == ST_CONFLICT ? ST_OK : got);
+    return got == ST_CONFLICT ? STRATA_CONFLICT : code;
+}
+
+int st_remote_ledger_move_out(strata *s, const char *person)
+{
+    char remote[ST_REMOTE_SIZE] = "";
+    if (st_remote_ledger_name(s) != NULL)
+        (void)snprintf(remote, sizeof remote, "%s", st_remote_ledger_name(s));
+    int code = check_nothing_runs_elsewhere(s);
+    if (code == STRATA_OK)
+        code = st_cluster_move_out(s, person);
+    if (code != STRATA_OK || remote[0] == '\0')
+        return code;
+
+    /* The ref ends with the seal. So only a sync shows the other replicas that it was accepted. */
+    strata_sync_options sync = {.size = sizeof sync, .dir = s->dir, .remote = remote};
+    strata_sync_result result;
+    if (strata_sync(s, &sync, &result) != STRATA_OK)
+        st_lib_notice(s, "run `strata sync` to tell the other replicas: %s", s->error.message);
+    return STRATA_OK;
 }

@@ -167,7 +167,7 @@ static int add_if_ledger(void *arg, const strata_quarantined *q)
         return STRATA_OK;
 
     return case_add(all, CASE_QUARANTINE, NULL, q->name, q->time_ms,
-                    json_string("this machine had entries that the cluster's ledger lacks; "
+                    json_string("this machine had entries that the shared ledger lacks; "
                                 "its ledger is now in quarantine"),
                     json_object());
 }
@@ -230,7 +230,7 @@ int quarantine_case_describe(strata *s, struct found_case *c)
 
     bool has_none = code == STRATA_OK && json_array_size(operations) == 0;
     if (has_none)
-        case_show(c, "operations", "the cluster knows each one that it has started");
+        case_show(c, "operations", "the shared ledger knows each one that it has started");
     case_offer(c, has_none ? answers + 1 : answers);
     case_say_meanwhile(c, has_none ? "All work goes on." : "These keys can run a second time.");
     return STRATA_OK;

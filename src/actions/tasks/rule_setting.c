@@ -113,6 +113,8 @@ static int rules(struct action_call *call)
         code = check_call(call, values.count);
     if (code == STRATA_OK && action_given(call, &param_approve_rules))
         code = rules_file_approve(call);
+    if (code == STRATA_OK && action_given(call, &param_save_rules))
+        code = rules_file_check_save(call);
     if (code == STRATA_OK && landing_is_changed(call))
         code = landing_change(call);
     if (code == STRATA_OK && action_given(call, &param_save_rules))

@@ -253,9 +253,10 @@ static int make_text(struct action_call *call, struct rules_file *file)
     if (code != STRATA_OK)
         return code;
     if (now.missing[0] != '\0')
-        return action_refuse(call, STRATA_INVALID,
-                             "nothing was saved; set that first, or save on a machine that has it",
-                             "this machine lacks %s", out_landing_options(now.missing).text);
+        return action_refuse(
+            call, STRATA_INVALID,
+            "the file was not written; set that first, or save on a machine that has it",
+            "this machine lacks %s", out_landing_options(now.missing).text);
 
     json_auto_t *rule = out_json_landing_settings(&now);
     out_need_memory(rule != NULL);
@@ -266,16 +267,16 @@ static int make_text(struct action_call *call, struct rules_file *file)
                              "the workspace has no landing rules to save");
     if (strlen(file->text) > ST_RULES_FILE_SIZE_MAX)
         return action_refuse(
-            call, STRATA_LIMIT, "nothing was saved; move long commands into a script",
+            call, STRATA_LIMIT, "the file was not written; move long commands into a script",
             ST_RULES_FILE " would have more than %d bytes", ST_RULES_FILE_SIZE_MAX);
 
     const char *mistake = rules_yaml_read(call, file->text, &file->rules);
     if (mistake != NULL)
-        return action_refuse(call, STRATA_INVALID, "nothing was saved", "%s", mistake);
+        return action_refuse(call, STRATA_INVALID, "the file was not written", "%s", mistake);
     return STRATA_OK;
 }
 
-int rules_file_save(struct action_call *call)
+int rules_file_check_save(struct action_call *call)
 {
     struct rules_file file;
     int code = rules_file_read(call, &file);
@@ -284,10 +285,17 @@ int rules_file_save(struct action_call *call)
     if (file.problem != NULL && file.state != RULES_FILE_DELETED)
         return action_refuse(
             call, STRATA_CONFLICT,
-            "nothing was saved; run `strata rules --approve` first, or move the file away",
+            "nothing was changed; run `strata rules --approve` first, or move the file away",
             "--save would overwrite a " ST_RULES_FILE " that you have not approved");
+    return STRATA_OK;
+}
 
-    code = make_text(call, &file);
+int rules_file_save(struct action_call *call)
+{
+    struct rules_file file;
+    int code = rules_file_read(call, &file);
+    if (code == STRATA_OK)
+        code = make_text(call, &file);
     if (code != STRATA_OK)
         return code;
 

@@ -43,6 +43,8 @@ int rules_file_check(struct action_call *call, const struct rules_file *file);
 /* The parts of the action `rules`: --approve, --save, and the end of the listing. */
 int rules_file_approve(struct action_call *call);
 int rules_file_save(struct action_call *call);
+/* Call it before any rule changes, so that a refusal changes nothing. */
+int rules_file_check_save(struct action_call *call);
 /* Sets *json to a new object, or to NULL if there is no file. */
 int rules_file_describe(struct action_call *call, json_t **json);
 

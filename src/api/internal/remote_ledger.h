@@ -23,6 +23,8 @@ uint64_t st_lease_renewal_ms(strata *s, uint64_t term_ms, uint64_t renewed_ms);
 /* Syncs, which asks for consent, and moves the ledger to that remote. With a `reason`, it is a recovery. */
 int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *person,
                              const char *reason);
+/* Makes this replica the coordinator. It refuses while an operation runs on another machine. */
+int st_remote_ledger_move_out(strata *s, const char *person);
 /* For a new replica: joining such a workspace is the consent to push there. */
 int st_remote_ledger_consent(strata *s);
 

@@ -233,7 +233,7 @@ enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, 
     enum st_code code = st_git_line(
         git, ST_GIT_ARGS("remote", "get-url", "--push", "--all", "--", remote), urls, sizeof urls);
     if (code == ST_OK && strchr(urls, '\n') != NULL)
-        code = st_fail(git->fault, ST_INVALID,
+        code = st_fail(git->fault, ST_UNAVAILABLE,
                        "%s has several push URLs, and only one repository can order the ledger",
                        remote);
     *out = code == ST_OK && st_file_has_line(st_path_in(state_dir, "sync/remotes").text,

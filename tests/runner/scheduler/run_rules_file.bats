@@ -57,6 +57,12 @@ rule() { # rule FILTER
     rule ". == $saved"
 }
 
+@test "a --save that is refused sets none of its rules" {
+    only_a_file
+    person 3 rules --check false --guard stray --save
+    hasnt "$(strata rules)" stray
+}
+
 @test "a run shows the file and asks once; without a terminal it says what to type" {
     only_a_file
     night 4

@@ -56,6 +56,10 @@
  * NUL. */
 #define ST_PLACE_SIZE 96
 
+/* For a replica that does not decide. It learns of such a move only through a sync. */
+#define ST_HINT_REMOTE_LEDGER                                                                      \
+    "; if the ledger has moved to a Git remote since, run `strata sync REMOTE --ledger`"
+
 /* Names an entry. Number 0 means none. */
 struct st_mark {
     uint64_t epoch, number;

@@ -79,7 +79,8 @@ enum st_code st_role_check(struct st_order *o)
         st_fail(&f->order.fault, ST_UNAVAILABLE, "another copy of this workspace decides");
         return st_hint(&f->order.fault,
                        "nothing was recorded; run this on the copy where `strata coordinator show` "
-                       "says `this copy decides`; if that copy is lost for ever, a person can run "
+                       "says `this copy decides`" ST_HINT_REMOTE_LEDGER
+                       "; if that copy is lost for ever, a person can run "
                        "`strata coordinator move --force` here");
     }
     st_fail(&f->order.fault, ST_UNAVAILABLE,

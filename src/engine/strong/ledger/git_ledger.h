@@ -53,6 +53,9 @@ enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const c
 
 /* --- only if st_ledger_remote() is set --------------------------------------------------------- */
 
+/* The same repository has another name in this clone now. */
+enum st_code st_git_ledger_rename(struct st_ledger *s, const char *remote);
+
 /* Fetches, unless the machine has done so within `age_ms`. A handle's first call always does. */
 enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms);
 /* Whether this handle has asked the remote, and got an answer the last time. */

@@ -58,7 +58,7 @@ static enum st_code stop_outdated_turn(struct st_git_engine *g, void *unused)
 {
     (void)unused;
     enum st_code code = read_tip(g);
-    bool is_outdated = code == ST_OK && g->cursor.header.generation <= g->head.generation;
+    bool is_outdated = code == ST_OK && g->cursor.header.generation < g->head.generation;
     return is_outdated ? st_git_send_stop(g) : code;
 }
 
@@ -91,12 +91,20 @@ enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const c
         return code;
 
     /* The server was restored to before a move out, or has come back after a forced move. */
-    if (decides && there.state == ST_BATCH_OPEN && there.generation <= g->head.generation)
+    if (decides && there.state == ST_BATCH_OPEN && there.generation < g->head.generation)
         return pursue_patiently(g, stop_outdated_turn, NULL);
 
-    bool is_current = there.generation > g->head.generation ||
-                      (there.generation == g->head.generation && !decides);
-    return is_current ? attach(g) : ST_OK;
+    /* A rival of the same generation attaches too. Its copy has forked, so both sides stop. */
+    return there.generation >= g->head.generation ? attach(g) : ST_OK;
+}
+
+enum st_code st_git_ledger_rename(struct st_ledger *s, const char *remote)
+{
+    struct st_file *f = st_file_of(s->order);
+    struct st_shared_settings settings = f->git->settings;
+    (void)snprintf(settings.remote, sizeof settings.remote, "%s", remote);
+    enum st_code code = st_engine_fence(f, &settings);
+    return code == ST_OK ? st_engine_follow(f) : code;
 }
 
 /* --- moving in -------------------------------------------------------------------------------- */

@@ -223,7 +223,17 @@ static enum st_code take_commits(struct git_arrival *in, const struct st_git_hea
     code = keep_in_quarantine(g);
     if (code == ST_OK)
         code = list_after(in, "");
-    return code == ST_OK ? replace_copy(in) : code;
+    if (code == ST_OK)
+        code = replace_copy(in);
+    if (code != ST_OK)
+        return code;
+
+    /* The caller may be about to repeat one of those operations. */
+    st_fail(g->fault, ST_UNAVAILABLE,
+            "the ledger on %s was recovered without some of this replica's entries, so their "
+            "operations could run again",
+            g->settings.remote);
+    return st_hint(g->fault, "they are in quarantine; see `strata pending` before you try again");
 }
 
 /* Only a durable copy can show later that the ref was rewound. Reading it applies the new entries, and

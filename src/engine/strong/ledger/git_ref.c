@@ -25,6 +25,10 @@ static enum st_code request_failed(struct st_git_engine *g)
     g->request_failed = true;
     st_fail(g->fault, ST_UNAVAILABLE, "the ledger on %.100s is unavailable: %.350s",
             g->settings.remote, why.message);
+    if (strstr(why.message, "does not appear to be a git repository") != NULL)
+        return st_hint(
+            g->fault,
+            "check `git remote -v`; after a new name or URL, run `strata sync REMOTE --ledger`");
     return st_hint(g->fault, "try again when `git fetch` and `git push` work there without a "
                              "password prompt; facts, files and tasks still work");
 }

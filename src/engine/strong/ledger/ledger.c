@@ -203,9 +203,10 @@ enum st_code st_ledger_elsewhere(struct st_ledger *s)
             "this copy of the workspace does not decide: its ledger was sealed at entry %" PRIu64
             " and goes on in %s",
             head.position, head.successor);
-        return st_hint(s->fault,
-                       "nothing was recorded; work there, or have a person take over there with "
-                       "`strata coordinator move --accept` if that was not done yet");
+        return st_hint(
+            s->fault,
+            "nothing was recorded; work there, or have a person take over there with "
+            "`strata coordinator move --accept` if that was not done yet" ST_HINT_REMOTE_LEDGER);
     }
     /* A place with our name is this copy, perhaps before a restore: the engine knows more. */
     size_t name = strcspn(head.place, ":") + 1;
@@ -214,7 +215,8 @@ enum st_code st_ledger_elsewhere(struct st_ledger *s)
     st_fail(s->fault, ST_UNAVAILABLE,
             "this copy of the workspace does not decide: since generation %" PRIu64 " %s does",
             head.generation, head.successor);
-    return st_hint(s->fault, "nothing was recorded; work there; if that copy is lost for ever, a "
+    return st_hint(s->fault, "nothing was recorded; work there" ST_HINT_REMOTE_LEDGER
+                             "; if that copy is lost for ever, a "
                              "person can run `strata coordinator move --force` here");
 }
 

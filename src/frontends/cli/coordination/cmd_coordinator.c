@@ -3,7 +3,6 @@
 #include "frontends/cli/coordination/cli_ledger.h"
 
 #include "api/internal/remote_ledger.h"
-#include "api/internal/service_ledger.h"
 #include "frontends/cli/common/sync_progress.h"
 
 static const struct cli_option opt_to = {"--to", 0, "DIR|PLACE", "the copy that will decide", 0};
@@ -68,7 +67,7 @@ static int move_from_remote(struct cli *c, const char *person)
     if (st_remote_ledger_name(c->s) == NULL && !has_left)
         return cli_error(c, STRATA_CONFLICT, "`strata coordinator show` says where it is",
                          "the ledger is not on a Git remote; nothing was changed");
-    return moved(c, st_cluster_move_out(c->s, person),
+    return moved(c, st_remote_ledger_move_out(c->s, person),
                  "this replica is the coordinator now, and no other can claim; records travel with "
                  "`strata sync` again");
 }

@@ -1,4 +1,5 @@
 /* cmd_backup.c - strata backup, strata restore. */
+#include "api/internal/remote_ledger.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/storage/lost_guards.h"
 
@@ -171,8 +172,10 @@ static void report_lost_guards(struct cli *c, const strata_restore_result *r)
            "check `strata rules`, `strata status` and `strata access list`");
 }
 
-static const char *ledger_words(const strata_restore_result *r, bool forced)
+static const char *ledger_words(strata *s, const strata_restore_result *r, bool forced)
 {
+    if (st_remote_ledger_name(s) != NULL)
+        return "the ledger is on the Git remote, so no once-only operation runs again";
     if (forced)
         return "this copy decides now; a once-only key that it does not know is in doubt: see "
                "`strata help coordinator clear`; budgets are frozen until `strata budget confirm`";
@@ -180,7 +183,8 @@ static const char *ledger_words(const strata_restore_result *r, bool forced)
         return "the ledger was whole, and stays as it was: no once-only operation runs again";
     if (r->backup.in_cluster)
         return "this copy is not in the cluster, and does not decide: `strata cluster join` brings "
-               "all that is newer; if all machines are lost, a person runs `strata coordinator "
+               "all that is newer, or `strata sync` if the ledger is on a Git remote; if all "
+               "machines are lost, a person runs `strata coordinator "
                "move --force`";
     if (r->backup.decided)
         return "claims, locks and `once` are unavailable, as the original may still decide; if it "
@@ -210,7 +214,7 @@ static int carry_on(struct cli *c, const strata_restore_result *r, const char *p
         return cli_error(c, STRATA_OUTCOME_UNKNOWN, NULL,
                          "the state is restored, but does not decide: %s",
                          strata_last_error(c->s)->message);
-    say(c, ledger_words(r, forced));
+    say(c, ledger_words(c->s, r, forced));
     if (!c->json)
         return 0;
     return cli_pack(c, "{s:o,s:o,s:o?,s:o?,s:O,s:b,s:b}", "backup",

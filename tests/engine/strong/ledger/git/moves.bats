@@ -98,8 +98,11 @@ archive_all() {
     on a
     person 0 coordinator move --to-remote origin --yes
     on b
+    effect 116 mail
+    has "$stderr" "strata sync REMOTE --ledger"
     person 0 coordinator move --force --reason "a seems to be gone"
     try 0 sync origin --ledger --yes
+    effect 116 mail
     on a
     effect 116 mail
 }
@@ -132,6 +135,8 @@ archive_all() {
     on a
     recover
     on b
+    effect 116 unaware
+    has "$stderr" quarantine
     effect 0 lost
     effect 117 unaware
     has "$(strata pending)" quarantine

@@ -191,11 +191,16 @@ proposals_of() { # proposals_of KEY
     same "$(pushes)" $((before + 1))
 }
 
-@test "another URL needs new consent" {
+@test "another URL or name needs new consent" {
     mv "$TOP/hub" "$TOP/new"
     git remote set-url origin "$TOP/new"
     effect 116 mail
     has "$stderr" "strata sync origin --ledger"
     try 0 sync origin --ledger --yes
     effect 0 mail
+
+    git remote rename origin upstream
+    effect 116 other
+    try 0 sync upstream --ledger --yes
+    effect 0 other
 }

@@ -65,6 +65,7 @@ push_follows() { # push_follows COMMAND...
 @test "an operation is in doubt after five minutes of silence, and a late report still counts" {
     start_operation
     same "$(state_seen_by_b)" executing
+    (on b && person 3 coordinator move --from-remote)
     pass_time 200
     same "$(state_seen_by_b)" executing
     pass_time 101
