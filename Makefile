@@ -97,11 +97,11 @@ tidy: all
 	./scripts/deps.sh style
 	./scripts/tidy.sh $(BUILD)
 
-# See docs/internals/failure-rates.md.
+# See docs/internals/failure-rates.md. ONLY: replicas, downtime or one-machine.
 experiment:
 	./scripts/deps.sh experiment
 	$(MAKE) all
-	python3 -B bench/experiment/experiment.py $(BUILD)/strata $(if $(SMALL),--small)
+	python3 -B bench/experiment/experiment.py $(BUILD)/strata $(if $(SMALL),--small) $(ONLY:%=--only %)
 
 coverage:
 	./scripts/deps.sh coverage

@@ -1,7 +1,9 @@
 """Turns the raw results into the tables and plots of docs/internals/failure-rates.md."""
 import csv
+import math
 import random
 import re
+import statistics
 import subprocess
 from collections.abc import Callable
 from pathlib import Path
@@ -11,6 +13,10 @@ from tally import FAILURES
 Runs = list[dict[str, str]]
 GREY = "#7d8590"  # like the colours of the bars, it is legible on white and on black
 COLOURS = ("#3b8ed8", "#d98200", "#c05a9c")
+# The heading of a column, what it counts, and out of what.
+SHARES = {"lines lost": ("lost", "lines"), "steps redone": ("redone", "steps"), "effects duplicated": ("duplicated", "keys"),
+          "stale reads": ("stale", "reads"), "requests refused": ("refused", "requests"), "effects never run": ("never run", "keys")}
+WAITS = ("no failure", "coordinator dead", "remote dead", "all back")
 
 
 def select(runs: Runs, **wanted: str) -> Runs:
@@ -35,6 +41,9 @@ def estimate(runs: Runs, *columns: str) -> tuple[float, float, float]:
 
 
 def cell(runs: Runs, column: str) -> str:
+    if column == "operations":
+        return total(runs, column)
+
     mean, low, high = (f"{n:.0f}" if n >= 10 else f"{n:.2g}" for n in estimate(runs, column))
     return mean if low == high else f"{mean} ({low}–{high})"
 
@@ -43,11 +52,25 @@ def total(runs: Runs, column: str) -> str:
     return f"{sum(int(run[column]) for run in runs):,}"
 
 
+def share(runs: Runs, heading: str) -> str:
+    part, whole = (sum(int(run[column]) for run in runs) for column in SHARES[heading])
+    return f"{part / whole:.1%} ({part}/{whole})" if part else f"0/{whole}"
+
+
+def wait(runs: Runs, column: str) -> str:
+    def text(seconds: float) -> str:
+        return "whole outage" if math.isinf(seconds) else f"{seconds * 1000:,.0f}"
+
+    waits = [float(run[column]) for run in runs]
+    median, longest = text(statistics.median(waits)), text(max(waits))
+    return median if median == longest else f"{median} ({longest})"
+
+
 def table(runs: Runs, columns: tuple[str, ...], show: Callable[[Runs, str], str]) -> str:
-    rows = [["arm", "operations", *columns], ["---"] * (2 + len(columns))]
+    rows = [["arm", *columns], ["---"] * (1 + len(columns))]
     for arm in values(runs, "arm"):
         own = select(runs, arm=arm)
-        rows.append([arm, total(own, "operations"), *(show(own, column) for column in columns)])
+        rows.append([arm, *(show(own, column) for column in columns)])
     return "".join(f"| {' | '.join(row)} |\n" for row in rows)
 
 
@@ -66,8 +89,12 @@ def plot(path: Path, title: str, series: dict[str, Runs], *columns: str) -> None
     path.write_bytes(subprocess.run("gnuplot", input=script.encode() + b"\n", stdout=subprocess.PIPE, check=True).stdout)
 
 
+def load(path: Path) -> Runs:
+    return list(csv.DictReader(path.read_text().splitlines()))
+
+
 def publish(folder: Path) -> None:
-    runs = list(csv.DictReader((folder / "results.csv").read_text().splitlines()))
+    runs = load(folder / "results.csv")
     busy, thinking = (select(runs, think_ms=think) for think in values(runs, "think_ms"))
     sizes = values(runs, "agents")
     for name, some, pace in ("thinking", thinking, "with"), ("busy", busy, "without"):
@@ -77,6 +104,8 @@ def publish(folder: Path) -> None:
          {name: select(busy, agents=sizes[0], kills=kills) for name, kills in (("no kills", "0"), ("kills", "1"))}, "held up ms")
 
     page = folder.with_suffix(".md")
-    tables = [table(select(thinking, agents=sizes[-1], kills="1"), (*FAILURES, "held up ms", "call ms"), cell),
-              table(runs, FAILURES, total)]
+    tables = [table(load(folder / "replicas.csv"), tuple(SHARES), share),
+              table(load(folder / "downtime.csv"), WAITS, wait),
+              table(select(thinking, agents=sizes[-1], kills="1"), ("operations", *FAILURES, "held up ms", "call ms"), cell),
+              table(runs, ("operations", *FAILURES), total)]
     page.write_text(re.sub(r"(?m)^\| arm .*\n(\|.*\n)*", lambda _: tables.pop(0), page.read_text("utf-8")), "utf-8")
