@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes lost by Strata and by a plain JSON file: the table of the fleet that `make demo` runs (tests/fleet/fleet.c)."""
+"""Writes lost by Strata and by a plain JSON file: the table of tests/fleet/fleet.c."""
 import re
 import subprocess
 import tempfile

@@ -23,4 +23,5 @@ moon)
 esac
 
 echo "$text" >"$page.md"
+cp "$page.md" "$DEMO_MEMORY"
 echo "wrote $page.md"

@@ -44,7 +44,7 @@ sys.exit(subprocess.call(sys.argv[1:], stdin=os.openpty()[1], env={n: os.environ
     as_person budget set llm 10 USD
 } >/dev/null
 
-echo "A small night: 7 tasks and 3 jobs, with a usage limit, a crash, a failed check and a hopeless task."
+echo "An unattended run: 7 tasks and 3 jobs, with a usage limit, a crash, a failed check and a hopeless task."
 echo "  strata run --jobs 3 --budget llm -- demo-agent.sh"
 echo
 status=0
@@ -53,5 +53,17 @@ status=0
 echo
 echo "On main:"
 git --no-pager log --format='  %h %s' main
+
+# The figures above are Strata's own. These come from the last text that an agent wrote for each page.
+written=0
+landed=0
+for page in "$DEMO_MEMORY"/*.md; do
+    written=$((written + 1))
+    if git show "main:${page##*/}" | cmp -s - "$page"; then
+        landed=$((landed + 1))
+    fi
+done
+echo "The agents wrote $written pages, and main has $landed of them."
+
 # The hopeless task waits for a person, so the run ends with 1.
-[ "$status" -eq 1 ] && [ -e receipt.md ]
+[ "$status" -eq 1 ] && [ -e receipt.md ] && [ "$landed" -eq "$written" ]

@@ -1,6 +1,5 @@
 #!/bin/sh
-# demo.sh - `make demo` where nothing but a clone is there: no real data beside it, and a remote that
-# does not answer.
+# demo.sh - `make demo` in a clone whose remote does not answer.
 #
 #   BUILD=build tests/fleet/demo.sh
 set -eu
@@ -15,16 +14,22 @@ fail() {
     exit 1
 }
 
-STRATA_SHARED=/nonexistent GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=remote.gone.url \
+GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=remote.gone.url \
     GIT_CONFIG_VALUE_0=/nonexistent/gone.git \
-    "$(dirname "$0")/../../scripts/demo.sh" 8 1 >"$out" 2>&1 || fail "it ended with status $?"
-grep -q ' 120 operations written' "$out" || fail "nothing was imported"
-for word in written current replaced removed pending; do
-    grep -Eq "^ +$word +[0-9]" "$out" || fail "the report does not say what was $word"
-done
-grep -Eq '^ +lost +0 ' "$out" || fail "the report does not say that nothing was lost"
-[ "$(grep -Ec '^ +lost ' "$out")" = 2 ] || fail "the same fleet on a plain file is missing"
+    "$(dirname "$0")/../../scripts/demo.sh" >"$out" 2>&1 || fail "it ended with status $?"
+
+scene() { # scene TITLE PLAIN_FILES STRATA
+    grep -A 2 "^$1$" "$out" | grep -q "^   plain files  $2$" || fail "$1: plain files should have $2"
+    grep -A 3 "^$1$" "$out" | grep -q "^   Strata       $3 (layer" || fail "$1: Strata should have $3"
+}
+
+scene '1. Concurrent file write' '2 of 3 lines lost' '0 of 3 lines lost'
+scene '2. Agent dies mid-task' '3 of 4 steps redone' '0 of 4 steps redone'
+scene '3. Duplicate execution' '3 sent for 1 due' '1 sent for 1 due'
+scene '4. Stale dependent read' '1 of 1 reads stale' '0 of 1 reads stale'
+scene '5. Coordinator down' '0 of 5 requests refused, 5 sent for 2 due' '0 of 5 requests refused, 2 sent for 2 due'
 for event in 'paused' 'sent back' 'gets another attempt'; do
     grep -q "$event" "$out" || fail "the night has no event \`$event'"
 done
 grep -q '^6 tasks done, 1 failed; 1 case waits for you' "$out" || fail "the night did not end as planned"
+grep -q '^The agents wrote 6 pages, and main has 6 ' "$out" || fail "main lacks a page"

@@ -3,14 +3,14 @@
  * them again, carries records between the two copies of the workspace, then has every acknowledged
  * write looked up and says in numbers what became of it.
  *
- *   fleet [--processes N] [--seconds S] [--dir DIR] [--seed N]     the demo
+ *   fleet [--processes N] [--seconds S] [--dir DIR] [--seed N]     the benchmark
  *   fleet --check SECONDS PROCESSES [--dir DIR] [--seed N]         the test
  *   fleet ... --invent                                             must fail: one write is claimed
  *                                                                  that no process made
  *
  * A quarter of the processes works on a second copy of the workspace (DIR/box beside DIR/here), as
- * on another machine; every second a courier takes the records across, both ways. In the demo the
- * same fleet then works on a plain JSON file. In the test the state that all those processes
+ * on another machine; every second a courier takes the records across, both ways. In the benchmark
+ * the same fleet then works on a plain JSON file. In the test the state that all those processes
  * indexed bit by bit has to equal the state that one process builds from the logs alone.
  *
  * Exit status: 0 when nothing is lost, 1 otherwise, 2 for a wrong call.

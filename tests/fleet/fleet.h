@@ -1,6 +1,6 @@
 /*
  * fleet.h - a fleet of real processes that write into one workspace, are killed on the way, and
- * whose every acknowledged write is looked up afterwards. The demo and a test at once.
+ * whose every acknowledged write is looked up afterwards. Both a benchmark and a test.
  *
  *   fleet.c         the driver: processes, kills, the courier between two copies, the report
  *   fleet_writer.c  what one process does, step by step, and the two things it can do it on: a

@@ -1,5 +1,5 @@
 #!/bin/sh
-# race.sh - in a bare system: the race of `make demo` (/fleet), and one of the installed program.
+# race.sh - in a bare system: the race of tests/fleet (/fleet), and one of the installed program.
 set -eu
 
 mkdir -p /data/here
