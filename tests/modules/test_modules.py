@@ -115,7 +115,7 @@ class Python(World):
         def renewed() -> set[str]:
             return {entry["key"] for entry in self.data("log", "--ops")["commands"] if "renew" in entry["command"]}
 
-        holder = self.start_holder(LEASE_SECONDS="16", LOSS="bob")
+        holder = self.start_holder(LOSS="bob")
         self.until(lambda: renewed() == {"#1", "db", "slow"})
         self.local("claim", "1", "--take-over", "--agent", "bob")
         self.assertEqual(holder.wait(PATIENCE_S), 0)
@@ -123,9 +123,10 @@ class Python(World):
 
     def test_a_lease_is_lost_if_the_server_stays_away(self) -> None:
         self.use_server()
-        holder = self.start_holder(LEASE_SECONDS="10", LOSS="not renewed in time", STRATA_RETRY_FOR="2s")
+        holder = self.start_holder(LOSS="not renewed in time", STRATA_RETRY_FOR="2s")
         self.until((self.marks / "slow").exists)
         self.kill_server()
+        (self.marks / "hurry").touch()
         self.assertEqual(holder.wait(PATIENCE_S), 0)
 
 

@@ -1,12 +1,15 @@
 // uses_module.mjs STORY - uses the installed module, for test_modules.py. uses_module.py has the same stories.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { appendFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { appendFileSync, existsSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import timers, { setTimeout as sleep } from 'node:timers/promises';
 import * as strata from 'strata-coord-client';
 
 const ODD_TEXTS = ['@file', '-', '--json', 'é😀\n', ''];
 const RECEIPT = 'r'.repeat(100_000); // more than a pipe holds
+const LEASE_MS = 400_000;
+const SPEEDUP = 100;
 
 const throwing = (error: Error) => () => Promise.reject(error);
 const never = throwing(new Error('it ran again'));
@@ -85,13 +88,32 @@ async function tasksAndFacts() {
   assert.deepEqual(await strata.call(['lock', 'list']), []);
 }
 
+// A slow machine must not end a lease. So pauses shrink now, but the clock hurries only when the test says so.
+function speedUpTime() {
+  const realSleep = timers.setTimeout;
+  const realClock = performance.now.bind(performance);
+  let calmAt = realClock();
+
+  performance.now = () => {
+    const now = realClock();
+    if (!existsSync(`${process.env.MARKS}/hurry`)) calmAt = now;
+    return calmAt + (now - calmAt) * SPEEDUP;
+  };
+  timers.setTimeout = (ms = 0, value, options) => {
+    assert.ok(ms < LEASE_MS);
+    return realSleep(ms / SPEEDUP, value, options);
+  };
+  syncBuiltinESMExports();
+}
+
 async function awaitLoss() {
-  const options = { leaseMs: Number(process.env.LEASE_SECONDS) * 1000 };
+  speedUpTime();
+  const options = { leaseMs: LEASE_MS };
   async function effect(task: strata.Task) {
     send('slow');
     for (;;) {
       task.signal.throwIfAborted();
-      await sleep(50);
+      await sleep(50 * SPEEDUP);
     }
   }
   const work = (task: strata.Task) =>

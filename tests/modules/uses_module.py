@@ -2,18 +2,22 @@
 import os
 import signal
 import sys
+import threading
 import time
 import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
+from unittest.mock import patch
 
 import strata
 
 raises = unittest.TestCase().assertRaisesRegex
 ODD_TEXTS = ["@file", "-", "--json", "é😀\n", ""]
 RECEIPT = "r" * 100_000  # more than a pipe holds
+LEASE_SECONDS = 400
+SPEEDUP = 100
 
 
 def throwing(error: Exception) -> Callable[[], None]:
@@ -101,6 +105,26 @@ def tasks_and_facts() -> None:
     assert strata.call("lock", "list") == []
 
 
+def speed_up_time() -> None:
+    """A slow machine must not end a lease. So pauses shrink now, but the clock hurries only when the test says so."""
+    real_wait, real_clock = threading.Event.wait, time.monotonic
+    calm_at = real_clock()
+
+    def clock() -> float:
+        nonlocal calm_at
+        now = real_clock()
+        if not Path(os.environ["MARKS"], "hurry").exists():
+            calm_at = now
+        return calm_at + (now - calm_at) * SPEEDUP
+
+    def wait(event: threading.Event, seconds: "float | None" = None) -> bool:
+        assert seconds is None or seconds < LEASE_SECONDS
+        return real_wait(event, seconds and seconds / SPEEDUP)
+
+    patch("time.monotonic", clock).start()
+    patch("threading.Event.wait", wait).start()
+
+
 def await_loss() -> None:
     """The test takes the task away, or stops the server."""
     def effect() -> None:
@@ -109,10 +133,10 @@ def await_loss() -> None:
             task.check()
             time.sleep(0.05)
 
-    seconds = float(os.environ["LEASE_SECONDS"])
-    with raises(strata.LeaseLost, os.environ["LOSS"]), strata.next_task(lease=seconds) as task:
-        with strata.lock("db", lease=seconds):
-            strata.once("slow", effect, lease=seconds)
+    speed_up_time()
+    with raises(strata.LeaseLost, os.environ["LOSS"]), strata.next_task(lease=LEASE_SECONDS) as task:
+        with strata.lock("db", lease=LEASE_SECONDS):
+            strata.once("slow", effect, lease=LEASE_SECONDS)
 
 
 if __name__ == "__main__":
