@@ -3,13 +3,15 @@
 /** @import * as api from './types.js' */
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const RENEWALS_IN_LEASE = 4; // so that two may fail
 const POLL_MS = 500;
+const OUTAGE_MS_MAX = 60_000;
+const DURATION_MS_MAX = 365 * 24 * 3600_000; // stands for infinity
 const EVIDENCE_LENGTH_MAX = 1000; // it must fit on a command line
 const TIMER_MS_MAX = 2 ** 31 - 1; // a longer timer fires immediately
 
@@ -34,8 +36,30 @@ export class NothingHappened extends Error {
 const hasCode = (error, code) => error instanceof StrataError && error.code === code;
 /** @type {(name: string, value?: string | number | null) => string[]} */
 const option = (name, value) => (value === undefined || value === null ? [] : [`${name}=${value}`]);
-/** @type {(name: string, ms?: number) => string[]} */
-const duration = (name, ms) => (ms === undefined ? [] : [`${name}=${Math.round(ms)}ms`]);
+
+/** @param {string} name @param {number} [ms] */
+function duration(name, ms) {
+  if (ms === undefined) return [];
+  const bounded = Math.min(Math.max(ms, 0), DURATION_MS_MAX);
+  return [`${name}=${Math.round(bounded)}ms`];
+}
+
+/**
+ * Converting other values would hide mistakes: all objects would be the same "[object Object]".
+ * @param {unknown[]} values
+ */
+function requireStrings(...values) {
+  for (const value of values)
+    if (typeof value !== 'string') throw new TypeError(`expected a string, not ${typeof value}`);
+}
+
+function currentDirectory() {
+  try {
+    return process.cwd();
+  } catch {
+    return ''; // it was removed
+  }
+}
 
 /**
  * If this process died while it filled a pipe, the command would save half a text. So it reads a file.
@@ -53,11 +77,17 @@ function openInput(text) {
 
 /** @type {typeof api.call} */
 export async function call(words, stdin = '') {
+  return callIn(undefined, words, stdin);
+}
+
+/** @param {string | undefined} cwd @param {string[]} words @param {string} stdin */
+async function callIn(cwd, words, stdin) {
+  requireStrings(...words, stdin);
   const input = openInput(stdin);
   let stdout = '';
   let stderr = '';
   const ending = await new Promise((resolve, reject) => {
-    const child = spawn('strata', ['--json', ...words], { stdio: [input, 'pipe', 'pipe'] });
+    const child = spawn('strata', ['--json', ...words], { cwd, stdio: [input, 'pipe', 'pipe'] });
     child.stdout?.setEncoding('utf8').on('data', text => (stdout += text));
     child.stderr?.setEncoding('utf8').on('data', text => (stderr += text));
     child.on('error', error => reject(new StrataError('io', `cannot run strata, which must be on the PATH: ${error}`)));
@@ -77,6 +107,7 @@ export async function call(words, stdin = '') {
 
 class Lease {
   #loss = new AbortController();
+  #directory = currentDirectory(); // it selects the workspace, and the caller may leave it
   signal = this.#loss.signal;
 
   /** @param {string} name @param {{token: number | null, lease_ms: number}} grant @param {number} askedAt */
@@ -89,8 +120,9 @@ class Lease {
 
   /** @param {string[]} words */
   async step(words, stdin = '') {
+    const directory = existsSync(this.#directory) ? this.#directory : undefined;
     try {
-      await call([...words, ...option('--token', this.token), '--', this.name], stdin);
+      await callIn(directory, [...words, ...option('--token', this.token), '--', this.name], stdin);
     } catch (error) {
       if (!hasCode(error, 'conflict')) throw error;
       this.#loss.abort(new LeaseLost('lease_lost', error.message));
@@ -99,10 +131,26 @@ class Lease {
   }
 
   /**
+   * Only this process knows the outcome of the work, so it waits for the end of a short outage.
+   * @param {string[]} words
+   */
+  async end(words, stdin = '') {
+    const deadline = performance.now() + OUTAGE_MS_MAX;
+    for (;;) {
+      try {
+        return await this.step(words, stdin);
+      } catch (error) {
+        if (!hasCode(error, 'unavailable') || performance.now() >= deadline) throw error;
+      }
+      await sleep(POLL_MS);
+    }
+  }
+
+  /**
    * The lease expires without this step, so its failure need not hide the caller's own error.
    * @param {string[]} words
    */
-  async tryStep(words, stdin = '') {
+  async tryEnd(words, stdin = '') {
     await this.step(words, stdin).catch(() => {});
   }
 
@@ -138,6 +186,9 @@ class Lease {
 
 /** @type {typeof api.once} */
 export async function once(key, effect, { params = '', waitMs = Infinity, leaseMs, flags = [] } = {}) {
+  requireStrings(key);
+  if (typeof effect !== 'function') throw new TypeError('once() needs a function that does the work when it is called');
+
   const words = ['op', 'begin', `--key=${key}`, '--params=-', '--retry', '--renewing', ...duration('--term', leaseMs)];
   const deadline = performance.now() + waitMs;
   let askedAt, begun;
@@ -156,8 +207,12 @@ export async function once(key, effect, { params = '', waitMs = Infinity, leaseM
   }
   if (answer === 'in_doubt')
     throw new InDoubt(answer, `${key} may have happened: do not use another key; see \`strata pending\``);
+  if (answer === 'pruned') {
+    const advice = 'do not use another key; `strata op show` says whether it happened';
+    throw new StrataError(answer, `${key} has ended earlier, and its result was pruned: ${advice}`);
+  }
   if (answer !== 'replay')
-    throw new StrataError(answer, `${key} was not run (${answer}): do not use another key; see \`strata op show\``);
+    throw new StrataError(answer, `${key} was not run now (${answer}): do not use another key; see \`strata op show\``);
   if (operation.result_cut)
     throw new ResultLost('result_lost', `${key} has happened, but its result was too long to save`);
   return decode(key, operation.result);
@@ -181,16 +236,16 @@ async function run(lease, effect) {
   } catch (error) {
     if (error instanceof NothingHappened && ['', lease.name].includes(error.key)) {
       error.key = lease.name;
-      await lease.step(['op', 'refuse', `--evidence=${String(error).slice(0, EVIDENCE_LENGTH_MAX)}`]);
+      await lease.end(['op', 'refuse', `--evidence=${String(error).slice(0, EVIDENCE_LENGTH_MAX)}`]);
     } else {
-      await lease.tryStep(['op', 'abandon']);
+      await lease.tryEnd(['op', 'abandon']);
     }
     throw error;
   }
 
   const text = encode(result);
   try {
-    await lease.step(['op', 'report', '--result=-'], text);
+    await lease.end(['op', 'report', '--result=-'], text);
   } catch (cause) {
     throw new InDoubt('in_doubt', `${lease.name} has run, but that could not be recorded: ${cause}`, { cause });
   }
@@ -229,6 +284,7 @@ function taskOf(lease, grant) {
     lastCheckpoint: grant.checkpoint,
     /** @param {string} text */
     async checkpoint(text) {
+      requireStrings(text);
       await lease.step(['checkpoint', '--data=-'], text);
       task.lastCheckpoint = text;
     },
@@ -255,17 +311,24 @@ export async function nextTask(work, { channel, waitMs, leaseMs, retryInMs } = {
       result = await work(taskOf(lease, grant));
       lease.signal.throwIfAborted();
     } catch (error) {
-      if (lease.signal.aborted) await lease.tryStep(['release']);
-      else await lease.tryStep(['fail', '--reason=-', ...duration('--retry-in', retryInMs)], String(error));
+      if (lease.signal.aborted) await lease.tryEnd(['release']);
+      else await lease.tryEnd(['fail', '--reason=-', ...duration('--retry-in', retryInMs)], String(error));
       throw error;
     }
   });
-  await lease.step(['done', '--result=-'], typeof result === 'string' ? result : '');
+  try {
+    await lease.end(['done', '--result=-'], typeof result === 'string' ? result : '');
+  } catch (error) {
+    // The claim of a cancelled task stays until its holder ends it.
+    if (error instanceof LeaseLost) await lease.tryEnd(['release']);
+    throw error;
+  }
   return true;
 }
 
 /** @type {typeof api.addTask} */
 export async function addTask(title, { data, key, channel, after = [], flags = [] } = {}) {
+  requireStrings(key ?? '');
   const options = [...option('--key', key), ...option('--channel', channel), ...after.map(id => `--after=${id}`)];
   if (data !== undefined) options.push('--data=-');
   const literal = title.replace(/^@/, '@@'); // a single @ would name a file
@@ -283,15 +346,16 @@ export async function lock(name, work, { waitMs, leaseMs } = {}) {
   try {
     result = await lease.renewDuring(['lock', 'renew', ...duration('--ttl', lease.ms)], async () => work(lease));
   } catch (error) {
-    await lease.tryStep(['lock', 'release']);
+    await lease.tryEnd(['lock', 'release']);
     throw error;
   }
-  await lease.step(['lock', 'release']);
+  await lease.end(['lock', 'release']);
   return result;
 }
 
 /** @type {typeof api.setFact} */
 export async function setFact(entity, attribute, value) {
+  requireStrings(value);
   await call(['fact', 'set', '--', entity, attribute, '-'], value);
 }
 

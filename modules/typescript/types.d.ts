@@ -78,7 +78,7 @@ export function lock<T>(name: string, work: (lease: Lease) => T | PromiseLike<T>
 /** Replaces the value of an attribute. */
 export function setFact(entity: string, attribute: string, value: string): Promise<void>;
 
-/** Returns the value of an attribute, or null if it has none. */
+/** Returns the value of an attribute, or null if it has none. For a set (`fact add`), use call(). */
 export function getFact(entity: string, attribute: string): Promise<string | null>;
 
 /** Runs a command, and returns the `data` of its JSON. The word "-" stands for the text `stdin`. */

@@ -80,6 +80,16 @@ class Python(World):
     def test_tasks_and_facts(self) -> None:
         self.run_program(*self.program, "tasks_and_facts")
 
+    def test_mistakes_and_surprises(self) -> None:
+        self.run_program(*self.program, "surprises")
+
+    def test_a_short_outage_loses_no_outcome(self) -> None:
+        for step in ["op report", "lock release", "done"]:
+            task = str(self.data("add", f"outage at {step}")["seq"])
+            self.run_program(*self.program, "worker", UNAVAILABLE_AT=step)
+            self.assertTrue((self.marks / step).exists())
+            self.assertEqual(self.data("show", task)["state"], "done", step)
+
     def test_all_works_through_a_server_but_not_with_a_wrong_pin(self) -> None:
         self.use_server()
         refused = self.run_program(*self.program, "operations", status=1, STRATA_PIN=f"sha256//{'A' * 43}=")

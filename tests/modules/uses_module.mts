@@ -88,6 +88,30 @@ async function tasksAndFacts() {
   assert.deepEqual(await strata.call(['lock', 'list']), []);
 }
 
+async function surprises() {
+  for (const wrong of [undefined, {}] as never[]) {
+    await assert.rejects(strata.once(wrong, never), TypeError);
+    await assert.rejects(strata.once('a', wrong), TypeError);
+    await assert.rejects(strata.setFact('api', 'port', wrong), TypeError);
+  }
+  await assert.rejects(strata.once('a', never, { params: {} as never }), TypeError);
+  assert.deepEqual(await strata.call(['op', 'list']), []);
+
+  const home = process.cwd();
+  await strata.addTask('move');
+  const move = () => strata.once('move', () => process.chdir('/'));
+  await strata.nextTask(() => strata.lock('db', move, { waitMs: Infinity }), { waitMs: -1 });
+  process.chdir(home);
+
+  await strata.addTask('cancelled');
+  const cancel = (task: strata.Task) => strata.call(['cancel', task.id]);
+  await assert.rejects(strata.nextTask(cancel), /LeaseLost.*cancelled/);
+  assert.equal((await strata.call(['status'])).tasks.claimed, 0);
+
+  await strata.call(['op', 'prune', '--older-than=0']);
+  await assert.rejects(strata.once('move', never), /ended earlier/);
+}
+
 // A slow machine must not end a lease. So pauses shrink now, but the clock hurries only when the test says so.
 function speedUpTime() {
   const realSleep = timers.setTimeout;
@@ -121,5 +145,5 @@ async function awaitLoss() {
   await assert.rejects(strata.nextTask(work, options), new RegExp(`LeaseLost.*${process.env.LOSS}`));
 }
 
-const stories = { worker, operations, tasks_and_facts: tasksAndFacts, await_loss: awaitLoss };
+const stories = { worker, operations, surprises, tasks_and_facts: tasksAndFacts, await_loss: awaitLoss };
 await stories[process.argv[2] as keyof typeof stories]();

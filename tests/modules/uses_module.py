@@ -105,6 +105,34 @@ def tasks_and_facts() -> None:
     assert strata.call("lock", "list") == []
 
 
+def surprises() -> None:
+    raises(TypeError, "a string", strata.once, None, never)
+    raises(TypeError, "a string", strata.set_fact, "api", "port", None)
+    raises(TypeError, "a function", strata.once, "a", "receipt")
+    raises(TypeError, "a function", strata.once, "a", lambda: (yield))
+    assert strata.call("op", "list") == []
+
+    home = os.getcwd()
+    strata.add_task("fork and move")
+    with strata.next_task(wait=-1) as task, strata.lock("db", wait=float("inf")):
+        if os.fork() == 0:
+            sys.exit()
+        os.wait()
+        assert len(strata.call("lock", "list")) == 1
+        strata.once("move", lambda: os.chdir("/"))
+        task.result = {"sent": True}
+    os.chdir(home)
+    assert strata.call("show", task.id)["result"] == '{"sent": true}'
+
+    strata.add_task("cancelled")
+    with raises(strata.LeaseLost, "cancelled"), strata.next_task() as task:
+        strata.call("cancel", task.id)
+    assert strata.call("status")["tasks"]["claimed"] == 0
+
+    strata.call("op", "prune", "--older-than=0")
+    raises(strata.StrataError, "ended earlier", strata.once, "move", never)
+
+
 def speed_up_time() -> None:
     """A slow machine must not end a lease. So pauses shrink now, but the clock hurries only when the test says so."""
     real_wait, real_clock = threading.Event.wait, time.monotonic

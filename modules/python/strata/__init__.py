@@ -9,6 +9,7 @@ import inspect
 import json
 import logging
 import math
+import os
 import subprocess
 import tempfile
 import threading
@@ -20,6 +21,8 @@ from typing import Any, TypeVar, cast
 _T = TypeVar("_T")
 _RENEWALS_IN_LEASE = 4  # so that two may fail
 _POLL_SECONDS = 0.5
+_OUTAGE_SECONDS_MAX = 60
+_DURATION_SECONDS_MAX = 365 * 24 * 3600  # stands for infinity
 _EVIDENCE_LENGTH_MAX = 1000  # it must fit on a command line
 
 
@@ -59,12 +62,23 @@ class NothingHappened(Exception):
 
 def call(*words: str, stdin: str = "") -> Any:
     """Runs a command, and returns the `data` of its JSON. The word "-" stands for the text `stdin`."""
+    return _call_in(None, words, stdin)
+
+
+def _text(value: object) -> str:
+    """Converting other values would hide mistakes: all callers that lack a key would share the key "None"."""
+    if not isinstance(value, str):
+        raise TypeError(f"expected a string, not {type(value).__name__}")
+    return value
+
+
+def _call_in(directory: str | None, words: Sequence[str], stdin: str) -> Any:
     # If this process died while it filled a pipe, the command would save half a text. So it reads a file.
     with tempfile.TemporaryFile() as file:
-        file.write(f"{stdin}\n".encode(errors="backslashreplace"))
+        file.write(f"{_text(stdin)}\n".encode(errors="backslashreplace"))
         file.seek(0)
         try:
-            done = subprocess.run(["strata", "--json", *words], stdin=file, capture_output=True)
+            done = subprocess.run(["strata", "--json", *words], stdin=file, capture_output=True, cwd=directory)
         except OSError as error:
             raise StrataError("io", f"cannot run strata, which must be on the PATH: {error}") from error
 
@@ -84,7 +98,10 @@ def _option(name: str, value: object) -> list[str]:
 
 
 def _duration(name: str, seconds: float | None) -> list[str]:
-    return [] if seconds is None else [f"{name}={round(seconds * 1000)}ms"]
+    if seconds is None:
+        return []
+    bounded = min(max(seconds, 0), _DURATION_SECONDS_MAX)
+    return [f"{name}={round(bounded * 1000)}ms"]
 
 
 class Lease:
@@ -96,6 +113,10 @@ class Lease:
         self._seconds: float = grant.get("lease_ms", math.inf) / 1000
         self._renewed_at = asked_at
         self._loss: LeaseLost | None = None
+        self._pid = os.getpid()
+        self._directory = ""  # it selects the workspace, and the caller may leave it
+        with suppress(FileNotFoundError):
+            self._directory = os.getcwd()
 
     def check(self) -> None:
         """Raises LeaseLost if a renewal was refused, or none succeeded in time. It runs no command."""
@@ -105,18 +126,33 @@ class Lease:
             raise self._loss
 
     def _step(self, *words: str, stdin: str = "") -> None:
+        directory = self._directory if os.path.isdir(self._directory) else None
         try:
-            call(*words, *_option("--token", self.token), "--", self._name, stdin=stdin)
+            _call_in(directory, [*words, *_option("--token", self.token), "--", self._name], stdin)
         except StrataError as error:
             if error.code != "conflict":
                 raise
             self._loss = LeaseLost("lease_lost", error.message)
             raise self._loss from None
 
-    def _try_step(self, *words: str, stdin: str = "") -> None:
+    def _end(self, *words: str, stdin: str = "", patience: float = _OUTAGE_SECONDS_MAX) -> None:
+        """Only this process knows the outcome of the work, so it waits for the end of a short outage."""
+        if os.getpid() != self._pid:
+            return  # a child of fork() leaves the block, but its parent is still inside
+
+        deadline = time.monotonic() + patience
+        while True:
+            try:
+                return self._step(*words, stdin=stdin)
+            except StrataError as error:
+                if error.code != "unavailable" or time.monotonic() >= deadline:
+                    raise
+            time.sleep(_POLL_SECONDS)
+
+    def _try_end(self, *words: str, stdin: str = "") -> None:
         """The lease expires without this step, so its failure need not hide the caller's own error."""
         with suppress(StrataError, OSError):
-            self._step(*words, stdin=stdin)
+            self._end(*words, stdin=stdin, patience=0)
 
     @contextmanager
     def _renewed(self, command: list[str], option: str) -> Iterator[None]:
@@ -151,10 +187,12 @@ def once(key: str, effect: Callable[[], _T], *, params: str = "", wait: float = 
     An exception leaves the operation in doubt, unless it is NothingHappened. The same key with other `params` is
     refused. While another caller runs the effect, this one waits for up to `wait`. `flags` go to `strata op begin`.
     """
+    if not callable(effect) or inspect.isgeneratorfunction(effect) or inspect.isasyncgenfunction(effect):
+        raise TypeError("once() needs a function that does the work when it is called")
     if inspect.iscoroutinefunction(effect):
         raise TypeError("once() cannot await: give it a plain function")
 
-    words = ["op", "begin", f"--key={key}", "--params=-", "--retry", "--renewing", *_duration("--term", lease), *flags]
+    words = ["op", "begin", f"--key={_text(key)}", "--params=-", "--retry", "--renewing", *_duration("--term", lease), *flags]
     deadline = time.monotonic() + wait
     while True:
         asked_at = time.monotonic()
@@ -168,8 +206,11 @@ def once(key: str, effect: Callable[[], _T], *, params: str = "", wait: float = 
         return cast(_T, _decode(key, _run(Lease(operation["key"], begun, asked_at), effect)))
     if answer == "in_doubt":
         raise InDoubt(answer, f"{key} may have happened: do not use another key; see `strata pending`")
+    if answer == "pruned":
+        raise StrataError(answer, f"{key} has ended earlier, and its result was pruned: do not use another key; "
+                                  "`strata op show` says whether it happened")
     if answer != "replay":
-        raise StrataError(answer, f"{key} was not run ({answer}): do not use another key; see `strata op show`")
+        raise StrataError(answer, f"{key} was not run now ({answer}): do not use another key; see `strata op show`")
     if operation.get("result_cut"):
         raise ResultLost("result_lost", f"{key} has happened, but its result was too long to save")
     return cast(_T, _decode(key, operation["result"]))
@@ -192,14 +233,14 @@ def _run(run: Lease, effect: Callable[[], object]) -> str:
         except BaseException as error:
             if isinstance(error, NothingHappened) and error._key in (None, run._name):
                 error._key = run._name
-                run._step("op", "refuse", f"--evidence={repr(error)[:_EVIDENCE_LENGTH_MAX]}")
+                run._end("op", "refuse", f"--evidence={repr(error)[:_EVIDENCE_LENGTH_MAX]}")
             else:
-                run._try_step("op", "abandon")
+                run._try_end("op", "abandon")
             raise
 
         text = _encode(result)
         try:
-            run._step("op", "report", "--result=-", stdin=text)
+            run._end("op", "report", "--result=-", stdin=text)
         except StrataError as error:
             raise InDoubt("in_doubt", f"{run._name} has run, but that could not be recorded: {error}") from error
         return text
@@ -221,20 +262,28 @@ def _decode(key: str, text: str) -> Any:
 
 
 class Task(Lease):
-    """A claimed task. Set `result` to save a text with it when it is done."""
+    """A claimed task. Set `result` to save it when the task is done: a text as it is, another value as JSON."""
 
     def __init__(self, grant: Any, asked_at: float) -> None:
         self.id = str(grant["seq"])
         self.title: str = grant["title"]
         self.data: str | None = grant["data"]
         self.last_checkpoint: str | None = grant["checkpoint"]
-        self.result = ""
+        self.result: object = None
         super().__init__(self.id, grant, asked_at)
 
     def checkpoint(self, text: str) -> None:
         """Saves progress. If this process dies, the next holder finds it in `last_checkpoint`."""
         self._step("checkpoint", "--data=-", stdin=text)
         self.last_checkpoint = text
+
+    def _finish(self) -> None:
+        result = "" if self.result is None else self.result
+        try:
+            self._end("done", "--result=-", stdin=result if isinstance(result, str) else _encode(result))
+        except LeaseLost:
+            self._try_end("release")  # the claim of a cancelled task stays until its holder ends it
+            raise
 
 
 @contextmanager
@@ -261,11 +310,11 @@ def next_task(*, channel: str | None = None, wait: float | None = None, lease: f
                 raise task._loss
         except BaseException as error:
             if isinstance(error, Exception) and task._loss is None:
-                task._try_step("fail", "--reason=-", *_duration("--retry-in", retry_in), stdin=repr(error))
+                task._try_end("fail", "--reason=-", *_duration("--retry-in", retry_in), stdin=repr(error))
             else:
-                task._try_step("release")
+                task._try_end("release")
             raise
-        task._step("done", "--result=-", stdin=task.result)
+        task._finish()
 
 
 def add_task(title: str, *, data: str | None = None, key: str | None = None, channel: str | None = None,
@@ -290,9 +339,9 @@ def lock(name: str, *, wait: float | None = None, lease: float | None = None) ->
         try:
             yield held
         except BaseException:
-            held._try_step("lock", "release")
+            held._try_end("lock", "release")
             raise
-        held._step("lock", "release")
+        held._end("lock", "release")
 
 
 def set_fact(entity: str, attribute: str, value: str) -> None:
@@ -301,7 +350,7 @@ def set_fact(entity: str, attribute: str, value: str) -> None:
 
 
 def get_fact(entity: str, attribute: str) -> str | None:
-    """Returns the value of an attribute, or None if it has none."""
+    """Returns the value of an attribute, or None if it has none. For a set (`fact add`), use call()."""
     try:
         value: str | None = call("fact", "get", "--", entity, attribute)["value"]
     except StrataError as error:
