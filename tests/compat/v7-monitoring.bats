@@ -59,6 +59,18 @@ operations() {
     json '.data.stats.syncs | map(.self) == [true, false] and all(.id and .name)'
     try 0 health --json
     json '.data.strong == false'
+    has "$(strata status)" "running    known only on the coordinator"
+}
+
+@test "status shows running operations, and no cancelled task" {
+    for title in first second; do
+        strata add $title
+        strata next --agent $title
+    done
+    strata cancel 2
+    token=$(strata op begin --key mail --agent ann)
+    strata op start mail --token "$token" --agent ann
+    same "$(strata status | sed -n 2p)" "           operation mail (ann)"
 }
 
 @test "/health and /metrics" {

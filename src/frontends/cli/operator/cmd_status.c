@@ -261,8 +261,22 @@ static int put_claimed(void *shown, const strata_task *t)
     return 0;
 }
 
+static int put_executing(void *shown, const strata_operation *o)
+{
+    uint64_t *count = shown;
+    cli_line("%-10s operation %s (%s)", *count == 0 ? "running" : "", o->key, o->holder);
+    ++*count;
+    return 0;
+}
+
 static int put_running(struct cli *c, uint64_t claimed)
 {
+    bool sees_claims = strata_ledger_is_shared(c->s) || strata_coordinator_here(c->s) == STRATA_OK;
+    if (!sees_claims) {
+        cli_line("running    known only on the coordinator (strata coordinator show)");
+        return STRATA_OK;
+    }
+
     const strata_task_query query = {
         .size = sizeof query, .view = STRATA_TASKS_CLAIMED, .limit = NAMED_MAX};
     uint64_t shown = 0;
@@ -270,10 +284,17 @@ static int put_running(struct cli *c, uint64_t claimed)
     if (code != STRATA_OK)
         return code;
 
+    /* `claimed` includes cancelled tasks whose holders have not yet noticed. */
+    if (shown == NAMED_MAX && claimed > shown)
+        cli_line("           and %" PRIu64 " more (strata board)", claimed - shown);
+
+    /* The overview must also work while the ledger cannot be read. */
+    uint64_t tasks_shown = shown;
+    (void)strata_op_each(c->s, STRATA_OP_EXECUTING, NULL, NAMED_MAX, put_executing, &shown);
+    if (shown - tasks_shown == NAMED_MAX)
+        cli_line("           all operations: strata op list");
     if (shown == 0)
         cli_line("running    no task is claimed");
-    else if (claimed > shown)
-        cli_line("           and %" PRIu64 " more (strata board)", claimed - shown);
     return STRATA_OK;
 }
 
