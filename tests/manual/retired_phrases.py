@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""retired_phrases.py - the prose of the user's manual has the field's terms, not private ones.
+"""retired_phrases.py - the prose of the manual has the field's terms, not private ones.
 
 Code may quote the program, so it is not checked. Words with an ordinary meaning too, such as "copy" or "case", are not listed.
 """
@@ -8,7 +8,8 @@ import sys
 
 from pages import INLINE, ROOT, without_blocks
 
-PAGES = ("README.md", "docs/README.md", "docs/guides/*.md", "docs/concepts/*.md", "docs/reference/*.md")
+PAGES = ("README.md", "docs/README.md", "docs/*/*.md")
+NOT_CHECKED = ("commands.md", "failure-rates.md", "git-ledger-design.md", "ledger-checks.md", "performance.md")
 USUAL_TERMS = {
     r"copy that (decides|decided|does not decide)": "coordinator",
     r"signs? of life": "heartbeat",
@@ -38,7 +39,7 @@ def main() -> None:
     assert faults("Each Work\ntree.") == ['for "Work tree", write "worktree"']
     assert not faults("We recommend `set-up` and [this](confinement.md).\n\n```\nwork tree\n```\n")
 
-    pages = [page for pattern in PAGES for page in sorted(ROOT.glob(pattern)) if page.name != "commands.md"]
+    pages = [page for pattern in PAGES for page in sorted(ROOT.glob(pattern)) if page.name not in NOT_CHECKED]
     found = [f"{page.relative_to(ROOT)}: {fault}" for page in pages for fault in faults(page.read_text(encoding="utf-8"))]
     sys.exit("\n".join(found) or 0)
 

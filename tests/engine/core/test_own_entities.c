@@ -31,7 +31,7 @@ static void assert_line_shows(const char *line, const struct st_own_entity *row)
     const char *name = strcmp(row->name, ST_OWN_PREFIX) == 0 ? ST_OWN_PREFIX "*" : row->name;
     bool needs_person =
         row->for_people == ST_PEOPLE_ANSWER_CASES || row->for_people == ST_PEOPLE_ORDER_REDACTIONS;
-    const char *writer = needs_person ? "a person" : writers[row->writers];
+    const char *writer = needs_person ? "operator" : writers[row->writers];
     const char *redacts = row->redaction == ST_REDACTS_VALUES ? "values" : "nothing";
 
     char expected[256];
