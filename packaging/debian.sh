@@ -41,7 +41,6 @@ split_files() {
     mv strata/usr/lib strata/usr/include libstrata-dev/usr
     mv strata/usr/share/zsh/site-functions strata/usr/share/zsh/vendor-completions
     gzip -9n strata/usr/share/man/man1/*
-    "$root/packaging/manual.sh" strata/usr/share/doc/strata
     printf '%s\n' '# In the embedded library dagre.' 'spelling-error-in-binary boundries *' \
         '# An import also understands the wrong spelling.' 'spelling-error-in-binary superceded *' |
         install -D -m 644 /dev/stdin strata/usr/share/lintian/overrides/strata

@@ -43,8 +43,7 @@ END
 # What all platforms have in common.
 shared_files() { # DIR
     DESTDIR='' "$root/scripts/install-docs.sh" "$work/linux-x86_64/strata" "$1/man" "$1"
-    install -D -m 644 -t "$1/doc/strata" "$root/LICENSE" "$root/README.md"
-    "$root/packaging/manual.sh" "$1/doc/strata/docs"
+    install -D -m 644 -t "$1/doc/strata" "$root/LICENSE"
     licences >"$1/doc/strata/THIRD-PARTY"
 }
 

@@ -44,7 +44,7 @@ add_uninstaller() {
 set -eu
 cd "$(dirname "$0")/../.."
 xargs rm -f <share/strata/files
-rmdir share/strata/forges share/strata share/doc/strata/docs/*/ share/doc/strata/docs share/doc/strata
+find share/strata share/doc/strata -depth -type d | xargs rmdir
 echo "removed Strata from $PWD; your workspaces keep their data"
 END
     find bin share -type f >share/strata/files

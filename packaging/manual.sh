@@ -1,12 +1,15 @@
 #!/bin/sh
-# manual.sh - copies the pages of the manual into a package, in their folders, so that their links hold.
+# manual.sh - copies README.md and docs/, with the pictures and data, in the repository's layout, so that their links hold.
 #
 #   packaging/manual.sh DIRECTORY
 set -eu
-docs=$(dirname "$0")/../docs
+root=$(dirname "$0")/..
 destination=${1:?directory}
+umask 022
 
-install -D -m 644 -t "$destination" "$docs/README.md"
-for folder in guides concepts reference internals; do
-    install -D -m 644 -t "$destination/$folder" "$docs/$folder"/*.md
+rm -rf "$destination/docs" # an earlier version may have had other pages
+(cd "$root" && find README.md docs -type f) | grep -E '\.(md|svg|png|csv)$' | while read -r file; do
+    copy=$destination/$file
+    [ -d "${copy%/*}" ] || mkdir -p "${copy%/*}"
+    install -m 644 "$root/$file" "$copy"
 done

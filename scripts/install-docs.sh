@@ -1,6 +1,6 @@
 #!/bin/sh
 # install-docs.sh - writes the man pages and the shells' completions, which the program makes itself.
-# It also copies the scripts of `rules --via`, so that a person can adapt one.
+# It also copies the manual, and the scripts of `rules --via`, so that a person can adapt one.
 #
 #   scripts/install-docs.sh STRATA MANDIR DATADIR
 set -eu
@@ -23,6 +23,8 @@ write() { # FILE ARGUMENT...
     [ -d "${file%/*}" ] || mkdir -p "${file%/*}"
     "$strata" "$@" >"$file"
 }
+
+"$(dirname "$0")/../packaging/manual.sh" "$data/doc/strata"
 
 mkdir -p "$data/strata/forges"
 install -m 755 "$(dirname "$0")"/../src/runner/merge_queue/forges/*.sh "$data/strata/forges"

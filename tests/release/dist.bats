@@ -15,12 +15,13 @@ start_registry() {
     address=$(cat address)
 }
 
-@test "each file has its checksum, and each archive has man pages and completions" {
+@test "each file has its checksum, and each archive has man pages, completions and the manual" {
     cd "$DIST"
     same "$(sha256sum -c SHA256SUMS | grep -c OK)" "$(find . -type f ! -name SHA256SUMS | wc -l)"
     for archive in *.tar.gz strata-coord-*64-*.tgz "$DIST_BUILD"/registry/*; do
         list=$(tar -tf "$archive")
-        for name in bin/strata man1/strata-add.1 completions/strata /_strata strata.fish THIRD-PARTY; do
+        for name in bin/strata man1/strata-add.1 completions/strata /_strata strata.fish THIRD-PARTY \
+            docs/guides/tour.md docs/concepts/layers.svg docs/page.png; do
             has "$list" $name
         done
     done

@@ -1,30 +1,64 @@
 #!/bin/sh
-# first_use.sh - the README's first use, with the installed program, in a new project and with a scripted agent.
-set -eu
+# first_use.sh - the README's three examples, with the installed program and a scripted Claude Code. It needs only git and make.
+set -eux
 
-at_terminal() {
-    script -qec "$1" /dev/null </dev/null
-}
+docs=$(dirname "$(realpath "$(command -v strata)")")/../share/doc/strata/docs
+[ -s "$docs/guides/tour.md" ]
+[ -s "$docs/concepts/layers.svg" ]
 
-cd "$(mktemp -d)"
-cat >agent <<'END'
-#!/bin/sh
-echo "$STRATA_TASK_TITLE" >"task$STRATA_TASK"
-END
-chmod +x agent
+top=$(mktemp -d)
+trap 'rm -rf "$top"' EXIT
+cd "$top"
+mkdir bin home mail
+export HOME="$top/home" PATH="$top/bin:$PATH"
+unset XDG_CONFIG_HOME XDG_STATE_HOME XDG_DATA_HOME XDG_CACHE_HOME GIT_CONFIG_GLOBAL
+exec </dev/null
 
+git config --global user.name t
+git config --global user.email t@example.org
 git init -q -b main project
-cd project
-git config user.name t
-git config user.email t@example.org
-printf 'test:\n\ttest ! -e broken\n' >Makefile
-printf -- '- [ ] %s\n' "build the API" "write the login form" >PLAN.md
-at_terminal 'strata init --agents --yes'
-git add -A
-git commit -qm start
+printf 'test:\n\ttest ! -e broken\n' >project/Makefile
+git -C project add Makefile
+git -C project commit -qm Begin
+git clone -q --bare project hub
+git -C project remote add origin "$top/hub"
+git clone -q hub pi
 
-strata import PLAN.md
-at_terminal 'strata rules --land main --check "make test"'
-strata run --jobs 4 -- "$PWD/../agent"
+# Share a workspace between machines
+cd "$top/project"
+strata init
+strata fact set api port 8080
+strata sync origin --yes
+
+cd "$top/pi"
+strata init
+[ "$(strata fact get api port)" = 8080 ]
+
+# Never send twice
+cd "$top/mail"
+strata init
+[ "$(strata once --key invoice-7 -- echo "invoice sent")" = "invoice sent" ]
+[ "$(strata once --key invoice-7 -- echo "invoice sent" 2>note)" = "invoice sent" ]
+grep 'not run again' note
+
+# Run a plan unattended
+cat >"$top/bin/claude" <<'END'
+#!/bin/sh
+cat >/dev/null
+if [ -z "$STRATA_TASK" ]; then
+    echo '{"tasks":[{"id":"a","title":"Cart","lines":"1"},{"id":"b","title":"Login","lines":"2"}]}'
+else
+    echo "$STRATA_TASK_TITLE" >"task$STRATA_TASK"
+    echo '{"type":"result","is_error":false,"result":"Done.","total_cost_usd":0.4}'
+fi
+END
+chmod +x "$top/bin/claude"
+
+cd "$top/project"
+printf '%s\n' "Build the cart." "Write the login form." >PLAN.md
+script -qec 'strata rules --land main --check "make test"' /dev/null # what a first run at a terminal proposes
+strata plan claude PLAN.md --yes
+strata budget set llm 20 USD
+strata run claude --jobs 4 --budget llm
 strata report | grep '^2 tasks done'
-[ "$(git show main:task2)" = "write the login form" ]
+[ "$(git show main:task2)" = Login ]

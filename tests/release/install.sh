@@ -13,12 +13,13 @@ unset STRATA_DIR STRATA_STATE_DIR
 export DESTDIR="$dir/a root"
 
 meson install -C "$build" --no-rebuild --quiet
-for name in strata.1 strata-fact-set.1 _strata strata.fish github.sh gitea.sh; do
+for name in strata.1 strata-fact-set.1 _strata strata.fish github.sh gitea.sh tour.md layers.svg page.png; do
     [ -s "$(find "$DESTDIR" -name $name)" ]
 done
 ln -s "$DESTDIR" root
 lib=$(dirname "$(find "$dir/root/" -name libstrata.a)")
 "$(find "$DESTDIR" -path "*/bin/strata")" init --new
+PATH=$(dirname "$(find "$dir/root/" -path "*/bin/strata")"):$PATH "$source/tests/release/first_use.sh"
 
 if "$build/strata" --version --json | jq -e '.data | .system == "linux" and .linking != "static"'; then
     readelf -d "$lib/libstrata.so" | grep 'SONAME.*\[libstrata\.so\.0\]'
