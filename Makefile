@@ -7,7 +7,7 @@ SMALL ?=
 OWN_PROGRAMS_OUT = --no-suite defects --no-suite proof
 
 .PHONY: all test-programs demo check check-long check-all check-dist dist judges soak proof screenshots pictures bench asan tidy fuzz format \
-    lint manual install coverage experiment uninstall clean
+    lint manual docs install coverage experiment uninstall clean
 
 all:
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
@@ -124,6 +124,12 @@ manual: all
 	scripts/reference.py $(BUILD)/strata
 	STRATA=$(BUILD)/strata tests/manual/json_keys.py --write
 	STRATA=$(BUILD)/strata tests/manual/guides.py --write README.md docs/guides/*.md
+
+# The manual as a searchable site that needs no server or network. A broken link fails.
+docs:
+	./scripts/deps.sh docs
+	PYTHONDONTWRITEBYTECODE=1 mkdocs build --site-dir $(BUILD)/site
+	@echo "open $(BUILD)/site/index.html"
 
 install: all
 	meson install -C $(BUILD) --no-rebuild

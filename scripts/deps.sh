@@ -5,6 +5,7 @@
 #   scripts/deps.sh build    what the program and the demo need
 #   scripts/deps.sh check    the quick tests too; check-long: all tests
 #   scripts/deps.sh proof    Coq and OCaml; coverage: llvm; experiment: gnuplot; bench: Taskwarrior, Valgrind and npm
+#   scripts/deps.sh docs     MkDocs
 #   scripts/deps.sh style    clang-format, clang-tidy, shellcheck, mypy, pyflakes
 #   scripts/deps.sh dist     what `make dist` needs, except micromamba; check-dist: its tests too
 set -eu
@@ -15,7 +16,7 @@ build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev 
 check="libcmocka-dev bats jq python3 git curl procps openssl strace"
 check_long="mandoc valgrind clang libclang-rt-dev lld spin bubblewrap socat ripgrep zsh fish mount
        rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm xxd
-       iproute2 nftables gh
+       iproute2 nftables gh mkdocs
        git-lfs git-crypt cmake golang-go python3-venv python3-pip python3-pytest python3-setuptools python3-wheel"
 style="clang-format clang-tidy shellcheck mypy pyflakes3 jq nodejs npm"
 dist="make git tcl jq nodejs npm dpkg-dev xz-utils"
@@ -29,11 +30,12 @@ proof) wanted="$build libcmocka-dev coq ocaml-nox" ;;
 coverage) wanted="$build $check $check_long llvm" ;;
 experiment) wanted="$build python3 git gnuplot-nox nodejs npm" ;;
 bench) wanted="$build libcmocka-dev bats python3 git taskwarrior nodejs npm valgrind bubblewrap openssl iproute2 nftables" ;;
+docs) wanted=mkdocs ;;
 style) wanted=$style ;;
 dist) wanted="$build $dist" ;;
 check-dist) wanted=$check_dist ;;
 *)
-    echo "usage: scripts/deps.sh build|check|check-long|proof|coverage|experiment|bench|style|dist|check-dist" >&2
+    echo "usage: scripts/deps.sh build|check|check-long|proof|coverage|experiment|bench|docs|style|dist|check-dist" >&2
     exit 2
     ;;
 esac
