@@ -142,7 +142,10 @@ describe('strata serve', () => {
 
   test('counts in /metrics', async () => {
     const metrics = await expect(200, '/metrics', {});
-    assert.match(metrics, /^(# HELP .+\n# TYPE \w+ (gauge|counter)\n(strata_\w+(\{\w+="[\w.-]+"(,\w+="\w+")*\})? \d+\n)+){9}$/);
+    assert.match(
+      metrics,
+      /^(# HELP .+\n# TYPE \w+ (gauge|counter)\n(strata_\w+(\{\w+="[\w.-]+"(,\w+="\w+")*\})? \d+\n)+){9}$/,
+    );
     for (const line of [
       'cases{kind="conflict"} 1',
       'cases{kind="approval"} 1',
