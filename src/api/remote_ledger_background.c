@@ -26,6 +26,7 @@ struct background {
     uint64_t tried_ms;   /* the end of its last request */
     uint64_t unsent_ms;  /* since when it has seen unsent records; 0: there are none */
     uint64_t failing_ms; /* since when its requests fail; 0: they do not */
+    uint64_t upkeep_ms;  /* when it may next fetch for upkeep that is due */
     uint64_t busy_ms;    /* when it last had a reason to stay */
     uint64_t changes;    /* of the logs, at its last look */
 };
@@ -62,6 +63,17 @@ static bool records_are_due(const struct background *b, uint64_t pushed_ms)
            b->now_ms >= st_background_noted_ms(b->s, ST_NOTE_SENT) + PAUSE_MS;
 }
 
+/* An entry that waits or is under way takes the records along, so it goes first. */
+static void send_records(struct background *b)
+{
+    strata *s = b->s;
+    st_background_note(s, ST_NOTE_SENT);
+    if (b->failing_ms == 0)
+        exchange(b, false);
+    if (st_ledger_remote(s->ledger) != NULL && st_git_ledger_has_unsent(s->ledger))
+        exchange(b, true);
+}
+
 static bool heartbeat_is_due(const struct background *b, uint64_t pushed_ms)
 {
     uint64_t round_ms = b->now_ms - b->now_ms % ST_GIT_ROUND_MS;
@@ -73,6 +85,7 @@ static void use_remote(struct background *b)
     strata *s = b->s;
     b->tending.renews_all = b->now_ms / ST_GIT_ROUND_MS != b->looked_ms / ST_GIT_ROUND_MS;
     st_tend_holdings(s, &b->tending);
+    s->has_left_upkeep = false;
     (void)st_task_settle(s);
     if (st_ledger_remote(s->ledger) == NULL)
         return;
@@ -86,10 +99,12 @@ static void use_remote(struct background *b)
 
     bool wants_news = b->tending.has_commands || is_awaited(b);
     if (records_are_due(b, pushed_ms)) {
-        st_background_note(s, ST_NOTE_SENT);
-        exchange(b, true);
+        send_records(b);
     } else if (heartbeat_is_due(b, pushed_ms)) {
         exchange(b, true);
+    } else if (s->has_left_upkeep && b->now_ms >= b->upkeep_ms) {
+        b->upkeep_ms = b->now_ms + ST_GIT_POLL_MS;
+        exchange(b, false);
     } else if (wants_news && b->now_ms >= contact.heard_ns / ST_NS_PER_MS + ST_GIT_POLL_MS) {
         exchange(b, false);
     }
@@ -111,7 +126,7 @@ static void look(struct background *b)
     /* Unsent records keep the process only through a short outage. The next command starts it again. */
     bool has_given_up = b->failing_ms != 0 && b->now_ms > b->failing_ms + ST_GIT_PRESENCE_MS;
     bool holds = b->tending.has_commands || b->tending.has_agents;
-    if (holds || is_awaited(b) || (b->unsent_ms != 0 && !has_given_up))
+    if (holds || is_awaited(b) || b->s->has_left_upkeep || (b->unsent_ms != 0 && !has_given_up))
         b->busy_ms = b->now_ms;
 }
 

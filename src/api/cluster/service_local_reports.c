@@ -8,10 +8,20 @@
 #include "api/internal/service_local_reports.h"
 
 #include "api/coordination/operations.h"
+#include "api/handle/background_wake.h"
 #include "api/tasks/tasks.h"
+
+static bool renewal_is_asked(strata *s, const struct st_lease *lease)
+{
+    struct st_deadline end = st_ledger_term(s->ledger, &lease->term).deadline;
+    return st_ledger_remote(s->ledger) != NULL && st_ledger_lease_holds(s->ledger, lease) &&
+           st_background_renewal_asked_ms(s, lease->token) * ST_NS_PER_MS + end.term_ns > end.ns;
+}
 
 static bool is_kept_by_holder(strata *s, const struct st_lease *lease)
 {
+    if (renewal_is_asked(s, lease))
+        return true;
     if (lease->kind == ST_LEASE_CLAIM)
         return st_leases_kept_by_call(s, lease) || st_leases_kept_by_sign(s, lease);
     return lease->kind == ST_LEASE_AGENT && st_leases_kept_by_sign(s, lease);

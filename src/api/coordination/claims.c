@@ -341,7 +341,8 @@ static int none_free(strata *s, const struct choice *x)
     if (x->count == 1) {
         enum st_code code = c->name == NULL || c->held ? ST_TIMEOUT : ST_CONFLICT;
         st_lib_fail(s, code, "%s", reason);
-        if (c->name != NULL && c->held && s->agent[0] != '\0' && strcmp(c->holder, s->agent) == 0) {
+        if (c->name != NULL && c->held && s->agent[0] != '\0' &&
+            st_lib_is_caller(s, c->holder, c->here)) {
             st_lib_hint(s,
                         "it is yours already: go on with it, or give it back (`strata release`)");
             st_lib_recommend(s, "release");

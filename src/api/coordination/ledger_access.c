@@ -77,11 +77,20 @@ int st_lib_ledger_end(strata *s, enum st_code got)
     return got == ST_OK ? STRATA_OK : st_lib_fail(s, got, "the ledger cannot be read");
 }
 
+static int check_may_wait(strata *s)
+{
+    if (s->stays_local && st_ledger_remote(s->ledger) != NULL)
+        return st_lib_fail(s, ST_UNAVAILABLE, "an edit of a file does not wait for the remote");
+    return STRATA_OK;
+}
+
 int st_lib_submit(strata *s, struct st_command *commands, size_t count,
                   struct st_ledger_result *results)
 {
     if (st_earlier_entry_recall(&s->request, commands, count, results))
         return STRATA_OK;
+    if (check_may_wait(s) != STRATA_OK)
+        return STRATA_UNAVAILABLE;
 
     enum st_code code =
         st_ledger_submit(s->ledger, st_str_of(s->agent), s->incarnation, commands, count, results);
@@ -104,6 +113,8 @@ int st_lib_reaches(strata *s)
 int st_lib_confirm(strata *s)
 {
     int code = st_lib_decides(s);
+    if (code == STRATA_OK)
+        code = check_may_wait(s);
     return code == STRATA_OK ? st_lib_ledger_code(s, st_ledger_confirm(s->ledger)) : code;
 }
 

@@ -36,6 +36,12 @@ int st_lib_reaches(strata *s);
 int st_lib_confirm(strata *s);
 /* If the ledger is on a Git remote, st_git_ledger_refresh(). No other engine needs it. */
 int st_lib_refresh(strata *s, uint64_t age_ms);
+/* For upkeep that st_lib_reaches() has refused. True: the ledger is on a Git remote, and the background
+ * process will do it. */
+bool st_lib_leave_upkeep(strata *s);
+/* Whether a lease's holder is this handle's agent. Agents are named after their directory, so two clones
+ * have namesakes. In a cluster, one agent may use several machines. */
+bool st_lib_is_caller(strata *s, const char *holder, bool is_here);
 /* Whether the client of the lease's agent is known to have ended. The holder must end with a NUL. */
 bool st_lib_client_ended(strata *s, const struct st_lease *lease);
 /* Sets the error for an agent whose name a later registration has taken over. */

@@ -1,6 +1,8 @@
 /* remote_ledger_use.c - what callers of the ledger do differently if it is on a Git remote. */
 #include "api/coordination/ledger_access.h"
 
+#include "api/handle/background_wake.h"
+
 #include <sys/param.h>
 
 /* A lease is renewed this many times in its duration, so that some attempts may fail. */
@@ -31,6 +33,31 @@ int st_lib_refresh(strata *s, uint64_t age_ms)
 int st_remote_ledger_refresh(strata *s)
 {
     return st_lib_refresh(s, ST_GIT_POLL_MS);
+}
+
+int st_remote_ledger_send(strata *s)
+{
+    if (st_remote_ledger_name(s) == NULL)
+        return STRATA_OK;
+
+    int code = strata_flush(s);
+    if (code != STRATA_OK || !st_git_ledger_has_unsent(s->ledger))
+        return code;
+    return st_lib_ledger_code(s, st_git_ledger_exchange(s->ledger, true, 0));
+}
+
+bool st_lib_leave_upkeep(strata *s)
+{
+    if (st_remote_ledger_name(s) == NULL)
+        return false;
+    s->has_left_upkeep = true;
+    st_background_wake(s);
+    return true;
+}
+
+bool st_lib_is_caller(strata *s, const char *holder, bool is_here)
+{
+    return strcmp(holder, s->agent) == 0 && (is_here || st_remote_ledger_name(s) == NULL);
 }
 
 bool st_remote_ledger_is_stopped(strata *s)

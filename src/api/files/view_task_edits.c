@@ -338,7 +338,9 @@ static int grant_wishes(struct task_edits *w)
     strata *s = w->s;
     st_fd_close(&s->marks_fd); /* each agent has its own read marks */
     struct st_acting acting = st_act_as(s, s->files->agent);
+    s->stays_local = true; /* any command or hook may find the edit */
     int code = carry_out(w);
+    s->stays_local = false;
     st_fd_close(&s->marks_fd);
     st_acting_end(&acting);
     return code;

@@ -93,3 +93,28 @@ void st_remote_ledger_keep_current(strata *s)
     st_background_note(s, ST_NOTE_AWAITED);
     st_background_wake(s);
 }
+
+static struct st_pathname renewal_note(uint64_t token)
+{
+    return st_path_in(".", "renew-%" PRIu64, token);
+}
+
+bool st_lease_renew_later(strata *s, uint64_t token)
+{
+    if (!is_needed(s))
+        return false;
+    st_background_note(s, renewal_note(token).text);
+    st_background_wake(s);
+    return true;
+}
+
+void st_lease_forget(strata *s, uint64_t token)
+{
+    if (s != NULL && is_needed(s))
+        (void)st_file_remove(path_of(s, renewal_note(token).text).text);
+}
+
+uint64_t st_background_renewal_asked_ms(strata *s, uint64_t token)
+{
+    return st_background_noted_ms(s, renewal_note(token).text);
+}

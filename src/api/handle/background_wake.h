@@ -20,5 +20,7 @@ int st_background_lock(strata *s);
 void st_background_note(strata *s, const char *note);
 /* 0: never. */
 uint64_t st_background_noted_ms(strata *s, const char *note);
+/* The last call of st_lease_renew_later(), by any process. */
+uint64_t st_background_renewal_asked_ms(strata *s, uint64_t token);
 
 #endif

@@ -30,6 +30,7 @@ struct st_held_one {
     char entity[ST_NUMBERED_SIZE + 1];
     char holder[ST_AGENT_SIZE_MAX + 1];
     uint64_t token, left_ms;
+    bool is_in_other_clone; /* only with the ledger on a Git remote */
 };
 struct st_held {
     struct st_held_one *list; /* sorted by entity */
@@ -89,6 +90,8 @@ struct strata {
     const struct st_git_host *git_host;
     bool is_nested, is_syncing;
     uint64_t woken_ms;
+    bool stays_local;     /* a ledger on a Git remote counts as unavailable */
+    bool has_left_upkeep; /* see st_lib_leave_upkeep() */
 
     uint64_t fork_depth;      /* of the process that opened it */
     struct st_caller *caller; /* the thread that is in a call; NULL: none is */

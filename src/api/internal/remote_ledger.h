@@ -14,11 +14,25 @@ void st_remote_ledger_keep_current(strata *s);
 bool st_remote_ledger_is_stopped(strata *s);
 /* When this machine last had all entries, on the wall clock. 0: not since the boot. */
 uint64_t st_remote_ledger_fetched_ms(strata *s);
+/* Returns when the remote has all records of this replica. */
+int st_remote_ledger_send(strata *s);
+
+/* Whether the ledger has ended or reopened a task, and the record of that has yet to arrive. */
+bool st_task_outcome_is_awaited(strata *s);
+/* The machine that has handed a task in. With another engine, it counts as this one. */
+enum st_sender { ST_SENDER_HERE, ST_SENDER_PRESENT, ST_SENDER_GONE };
+enum st_sender st_task_sender(strata *s, const char *id);
+/* Whether another machine has handed it in within the last seconds. */
+bool st_task_has_just_arrived(strata *s, const char *id);
 
 /* The default duration of a lease that lasts `usual_ms` on the other engines. */
 uint64_t st_lease_default_ms(strata *s, uint64_t usual_ms);
 /* When to renew a lease next, on the boot clock. */
 uint64_t st_lease_renewal_ms(strata *s, uint64_t term_ms, uint64_t renewed_ms);
+/* Has the background process renew a lease once, in its next round. Never waits. False: the ledger is
+ * on no remote, so the caller renews it. Call st_lease_forget() when the lease has ended. */
+bool st_lease_renew_later(strata *s, uint64_t token);
+void st_lease_forget(strata *s, uint64_t token);
 
 /* Syncs, which asks for consent, and moves the ledger to that remote. With a `reason`, it is a recovery. */
 int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *person,

@@ -297,9 +297,8 @@ static void follow_undo(struct st_undoing *u)
 {
     st_point(&u->s->log, "undo:recorded");
     for (size_t i = 0; i < u->survey.count; i++) {
-        bool opened;
         if (u->survey.nodes[i].role == STRATA_UNDO_TAKEN_OFF)
-            (void)st_task_follow_reopening(u->s, u->survey.nodes[i].entity, &opened);
+            st_task_offer_reopening(u->s, u->survey.nodes[i].entity);
     }
     (void)st_task_upkeep(u->s);
 }

@@ -439,6 +439,10 @@ static int act(struct policy_step *step)
     if (!st_task_undecided(step->s, code))
         return code;
 
+    /* The rule stays due, so that the next process that reaches the remote keeps it. */
+    if (step->recurring->copy[0] == '\0' && st_lib_leave_upkeep(step->s))
+        wake_at(step, step->now_s);
+
     step->s->error = kept;
     return follow_keeper(step);
 }

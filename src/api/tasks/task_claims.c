@@ -123,6 +123,8 @@ static int keep_held(strata *s, const struct st_leases *l)
             return st_lib_no_memory(s);
         struct st_held_one *one = &s->held.list[s->held.count++];
         one->token = l->lease.token;
+        one->is_in_other_clone =
+            st_ledger_remote(s->ledger) != NULL && !st_ledger_is_own(s->ledger, l->lease.machine);
         one->left_ms = st_ledger_term(s->ledger, &l->lease.term).left_ms;
         snprintf(one->entity, sizeof one->entity, "%s", l->lease.name.p);
         snprintf(one->holder, sizeof one->holder, "%s", l->lease.holder.p);
@@ -217,7 +219,7 @@ int st_task_own_token(strata *s, const char *entity, bool needed, uint64_t *toke
     int code = st_claims_look(s, entity, &c);
     if (code != STRATA_OK)
         return code;
-    bool mine = (c.held || (c.lapsed && c.run == 0)) && strcmp(c.holder, s->agent) == 0 &&
+    bool mine = (c.held || (c.lapsed && c.run == 0)) && st_lib_is_caller(s, c.holder, c.here) &&
                 (s->incarnation == 0 || c.incarnation == s->incarnation);
     if (mine) {
         *token = c.token;
@@ -228,7 +230,9 @@ int st_task_own_token(strata *s, const char *entity, bool needed, uint64_t *toke
     if (!c.held && st_lib_decides(s) == STRATA_UNAVAILABLE)
         return unclaimed_elsewhere(s, entity);
     if (c.held) {
-        st_lib_fail(s, ST_CONFLICT, "not accepted: %s is claimed by %s", entity + 1, c.holder);
+        bool is_namesake = !c.here && strcmp(c.holder, s->agent) == 0;
+        st_lib_fail(s, ST_CONFLICT, "not accepted: %s is claimed by %s%s", entity + 1, c.holder,
+                    is_namesake ? " on another machine" : "");
         return st_lib_hint(s, "nothing was recorded; go on with other work");
     }
     st_lib_fail(s, ST_CONFLICT, "not accepted: you have not claimed %s", entity + 1);
@@ -282,8 +286,8 @@ static void describe_holder(strata *s, const char *entity)
 {
     strata_error refusal = s->error;
     struct st_claim c;
-    bool another_holds_it =
-        st_claims_look(s, entity, &c) == STRATA_OK && c.held && strcmp(c.holder, s->agent) != 0;
+    bool another_holds_it = st_claims_look(s, entity, &c) == STRATA_OK && c.held &&
+                            !st_lib_is_caller(s, c.holder, c.here);
     if (another_holds_it)
         snprintf(
             refusal.hint, sizeof refusal.hint,

@@ -91,6 +91,8 @@ static int finish_claimed(strata *s, const struct st_task_now *now, struct st_cl
         code = st_task_may_report(s, end);
     if (code == STRATA_OK)
         code = record_commit(s, now, end, asked);
+    if (code == STRATA_OK && end->token == 0)
+        code = st_task_complete_reopening(s, end->name);
     if (code == STRATA_OK)
         code = st_claims_finish(s, end);
 

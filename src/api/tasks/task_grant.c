@@ -52,7 +52,7 @@ static int note_loss(strata *s, struct st_grant *g)
 {
     const struct st_claim_lost *lost = &g->claim.lost;
     char text[400], id[STRATA_TASK_SIZE];
-    if (lost->holder[0] == '\0' || strcmp(lost->holder, s->agent) == 0)
+    if (lost->holder[0] == '\0' || st_lib_is_caller(s, lost->holder, lost->here))
         return STRATA_OK;
     g->left = true;
     if (lost->why != NULL)

@@ -82,11 +82,22 @@ enum st_code st_task_mirrored(strata *s, const char *entity, uint64_t *position,
     return code;
 }
 
+static bool is_checkpoint(const struct st_claim_kept *kept)
+{
+    return kept->checkpoint_token > kept->token;
+}
+
 /* Whether the machine that made the change still has time to send its record. */
 static bool is_awaited(strata *s, const struct st_claim_kept *kept, uint64_t patience_ms)
 {
     if (kept->machine == 0 || st_ledger_is_own(s->ledger, kept->machine))
         return false;
+
+    /* On a Git remote, the record of a checkpoint travels with the next renewal. */
+    bool is_unhurried = is_checkpoint(kept) && patience_ms == ST_RECORDS_OVERDUE_MS;
+    if (is_unhurried && st_ledger_remote(s->ledger) != NULL)
+        patience_ms += ST_GIT_ROUND_MS;
+
     struct st_deadline now = st_ledger_deadline(s->ledger, 0);
     uint64_t since_ns = kept->learnt.clock == now.clock ? kept->learnt.ns : 0;
     return st_ledger_heard_ns(s->ledger) < since_ns + patience_ms * ST_NS_PER_MS;
@@ -236,6 +247,14 @@ static int mirror_locked(strata *s, struct claim_changes *c)
     return code;
 }
 
+static bool has_due_outcome(const struct claim_changes *c)
+{
+    for (size_t i = 0; i < c->count; i++)
+        if (c->list[i].due && !is_checkpoint(&c->list[i].kept))
+            return true;
+    return false;
+}
+
 /* Usually the writers have mirrored their changes already. The rest is mirrored under one lock. */
 static int mirror_list(strata *s, struct claim_changes *c)
 {
@@ -253,7 +272,8 @@ static int mirror_list(strata *s, struct claim_changes *c)
     st_log_unlock(&s->log);
     st_lib_log_notices(s);
     if (st_ledger_remote(s->ledger) != NULL) {
-        st_background_note(s, ST_NOTE_URGENT);
+        if (has_due_outcome(c))
+            st_background_note(s, ST_NOTE_URGENT);
         st_background_wake(s);
     }
     /* Update the index while the rows that were read are still in memory. */
@@ -327,7 +347,7 @@ int st_task_mirror_one(strata *s, const char *entity, bool needed)
     /* A command that has not asked the remote for anything else does not wait for it here. */
     if (needed && st_ledger_remote(s->ledger) != NULL) {
         c.patience_ms = ST_RECORDS_PUSHED_MS;
-        needed = st_git_ledger_was_asked(s->ledger);
+        needed = st_git_ledger_was_asked(s->ledger) && !s->stays_local;
     }
 
     int code = mirror_list(s, &c);
@@ -338,6 +358,40 @@ int st_task_mirror_one(strata *s, const char *entity, bool needed)
             code = mirror_list(s, &c);
     }
     return code == STRATA_OK ? follow_ends(s, &c) : code;
+}
+
+bool st_task_outcome_is_awaited(strata *s)
+{
+    ST_AUTO(changes_release) struct claim_changes c = {.patience_ms = ST_RECORDS_OVERDUE_MS};
+    if (st_claims_uncopied(s, visit_unmirrored, &c) != STRATA_OK || mirror_list(s, &c) != STRATA_OK)
+        return false;
+
+    for (size_t i = 0; i < c.count; i++)
+        if (c.list[i].awaited && !is_checkpoint(&c.list[i].kept))
+            return true;
+    return false;
+}
+
+bool st_task_has_just_arrived(strata *s, const char *id)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    snprintf(entity, sizeof entity, "#%s", id);
+
+    struct st_claim_kept kept;
+    return st_claims_kept(s, entity, &kept) == STRATA_OK &&
+           is_awaited(s, &kept, ST_RECORDS_PUSHED_MS);
+}
+
+enum st_sender st_task_sender(strata *s, const char *id)
+{
+    char entity[ST_NUMBERED_SIZE + 1];
+    snprintf(entity, sizeof entity, "#%s", id);
+
+    struct st_claim_kept kept;
+    if (st_remote_ledger_name(s) == NULL || st_claims_kept(s, entity, &kept) != STRATA_OK ||
+        st_ledger_is_own(s->ledger, kept.machine))
+        return ST_SENDER_HERE;
+    return st_ledger_is_gone(s->ledger, kept.machine) ? ST_SENDER_GONE : ST_SENDER_PRESENT;
 }
 
 /* The ledger has accepted the command, so it is recorded. If mirroring it fails now,

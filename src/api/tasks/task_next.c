@@ -70,7 +70,7 @@ static void describe_holders(const strata *s, const strata_task_query *q, char *
     *own = NULL;
     for (size_t i = 0; i < s->held.count; i++) {
         const char *id = s->held.list[i].entity + 1, *holder = s->held.list[i].holder;
-        bool ours = strcmp(holder, agent) == 0;
+        bool ours = strcmp(holder, agent) == 0 && !s->held.list[i].is_in_other_clone;
         if (ours && *own == NULL)
             *own = id;
         if (i < shown)
@@ -304,9 +304,11 @@ static int find_own(struct taking *t, struct own_tasks *out)
                                  .channel_count = t->q->channel_count};
     struct st_leases *l;
     int code = st_lib_leases(t->s, ST_LEASE_CLAIM, t->s->agent, &l);
-    for (; l != NULL; l = l->next)
-        if (st_claims_holds(t->s, &l->lease))
+    for (; l != NULL; l = l->next) {
+        bool is_here = st_ledger_is_own(t->s->ledger, l->lease.machine);
+        if (st_claims_holds(t->s, &l->lease) && st_lib_is_caller(t->s, l->lease.holder.p, is_here))
             st_buf_add(&names, l->lease.name.p, l->lease.name.n + 1);
+    }
     if (code != STRATA_OK || names.n == 0 || (code = st_lib_begin(t->s)) != STRATA_OK)
         return code == STRATA_UNAVAILABLE ? STRATA_OK : code;
     for (struct st_str rest = st_buf_str(&names), ahead; rest.n > 0;) {
@@ -393,7 +395,8 @@ static int begin_tries(struct taking *t)
     if (st_remote_ledger_name(t->s) == NULL)
         return TRY_AGAIN;
 
-    int code = st_lib_refresh(t->s, t->has_waited ? ST_GIT_POLL_MS : ST_RECORDS_DUE_MS);
+    bool polls = t->has_waited || t->run != 0;
+    int code = st_lib_refresh(t->s, polls ? ST_GIT_POLL_MS : ST_RECORDS_DUE_MS);
     if (code == STRATA_UNAVAILABLE)
         return take_assigned(t);
     if (code == STRATA_OK)

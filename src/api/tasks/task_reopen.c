@@ -36,6 +36,20 @@ int st_task_follow_reopening(strata *s, const char *entity, bool *opened)
     return code == STRATA_OK || code == STRATA_CONFLICT ? st_task_accepted(s) : code;
 }
 
+void st_task_offer_reopening(strata *s, const char *entity)
+{
+    bool opened;
+    if (st_remote_ledger_name(s) == NULL)
+        (void)st_task_follow_reopening(s, entity, &opened);
+}
+
+int st_task_complete_reopening(strata *s, const char *entity)
+{
+    bool opened;
+    return st_remote_ledger_name(s) != NULL ? st_task_follow_reopening(s, entity, &opened)
+                                            : STRATA_OK;
+}
+
 /* A cancellation leaves the claim as it is, and takes the open parts of a group along. Those parts
  * must open before their group, or it would be done at once. */
 static int undo_cancellation(strata *s, const struct st_task_now *now)

@@ -140,14 +140,17 @@ static bool is_kept(strata *s, const struct st_claim_end *end)
     return is;
 }
 
-/* A report without a token is accepted only if no agent has claimed the task. */
+/* A report without a token is accepted only if no agent has claimed the task. But on a Git remote,
+ * each tick in a view is a report. So there it is enough that the task is free, as for `done`. */
 static int report_unclaimed(strata *s, const struct st_claim_end *end)
 {
     struct st_claim claim;
-    int code = st_claims_look(s, end->name, &claim);
+    int code = st_task_complete_reopening(s, end->name);
+    if (code == STRATA_OK)
+        code = st_claims_look(s, end->name, &claim);
     if (code != STRATA_OK)
         return code;
-    return claim.token == 0
+    return claim.token == 0 || st_ledger_remote(s->ledger) != NULL
                ? st_claims_finish(s, end)
                : st_lib_fail(s, ST_CONFLICT, "%s was claimed meanwhile", end->name + 1);
 }
@@ -247,8 +250,12 @@ int st_task_reports_decide(strata *s)
             return got == ST_NOT_FOUND ? STRATA_OK : st_lib_index_fault(s, got);
         if (i == 0)
             code = st_task_mirror_all(s); /* brings the counts of retries up to date */
-        if (code != STRATA_OK || !st_ledger_here(s->ledger) || st_ledger_reach(s->ledger) != ST_OK)
+        if (code != STRATA_OK || !st_ledger_here(s->ledger))
             return code;
+        if (st_ledger_reach(s->ledger) != ST_OK) {
+            (void)st_lib_leave_upkeep(s);
+            return STRATA_OK;
+        }
         code = decide_one(s, entity);
     }
     return code;

@@ -150,7 +150,7 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
     ST_ENTER(s);
     struct st_task_now now;
     struct review review = {.entity = now.entity, .agent_accepts = accept && person == NULL};
-    bool comments = !accept || !st_task_blank(text), opened;
+    bool comments = !accept || !st_task_blank(text);
     int code = comments ? st_comment_check(s, "reason", text) : STRATA_OK;
     if (code == STRATA_OK && person != NULL)
         code = st_lib_name(s, "person's name", person);
@@ -200,7 +200,7 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
         st_task_open_fallbacks(s, now.entity);
     }
     if (!accept) {
-        (void)st_task_follow_reopening(s, now.entity, &opened);
+        st_task_offer_reopening(s, now.entity);
         tell(s, review.submitter, ST_PHRASE_REJECTION, now.entity, text);
     }
     (void)st_task_upkeep(s);

@@ -341,9 +341,8 @@ static void warn_about_rules(strata *s, const struct task_update *u)
 static int follow_record(strata *s, const struct task_update *u)
 {
     /* If this fails, the ledger follows when an agent asks for the task. */
-    bool opened;
     if (u->change->reopen)
-        (void)st_task_follow_reopening(s, u->entity, &opened);
+        st_task_offer_reopening(s, u->entity);
 
     if (u->comment.op != NULL && u->change->comment != NULL)
         tell_holder(s, u);

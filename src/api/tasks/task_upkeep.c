@@ -180,8 +180,11 @@ static int attempt_advance(strata *s, struct attempt *a, uint64_t now_ms)
     char holder[ST_AGENT_SIZE_MAX + 1], started[48] = "";
     struct st_claim claim;
     int code = st_claims_look(s, a->entity, &claim);
+    bool is_held_here = code == STRATA_OK && claim.held && claim.here;
     if (code == STRATA_OK)
         code = st_lib_reaches(s);
+    if (code == STRATA_UNAVAILABLE && is_held_here)
+        (void)st_lib_leave_upkeep(s);
     /* The start is on the wall clock of the holder's machine. Its record may precede its claim. */
     if (code == STRATA_OK && strata_ledger_is_shared(s) &&
         (claim.token < a->token || (claim.held && !claim.here)))

@@ -178,6 +178,10 @@ void st_task_retry_parse(struct st_str text, uint64_t *not_before_ms, struct st_
 int st_task_prepare_reopening(strata *s, const char *entity);
 /* If the log has opened a task that is finished in the ledger, opens it there too. */
 int st_task_follow_reopening(strata *s, const char *entity, bool *opened);
+/* The same in two halves, for a command that must not wait for a Git remote. There the first does nothing,
+ * and the ledger follows when an agent asks for the task, or ends it without a claim. */
+void st_task_offer_reopening(strata *s, const char *entity);
+int st_task_complete_reopening(strata *s, const char *entity);
 
 /* --- task_review.c ---------------------------------------------------------------------------- */
 

@@ -5,6 +5,7 @@
  * the process cannot give back because it was killed is free when its run file is (claims) or
  * lapses.
  */
+#include "api/internal/remote_ledger.h"
 #include "base/os/file_io.h"
 #include "frontends/mcp/session.h"
 
@@ -28,6 +29,7 @@ static struct mcp_held *find(const struct mcp_session *x, const struct mcp_agent
 
 static void drop(struct mcp_session *x, struct mcp_held *h)
 {
+    st_lease_forget(h->agent->s, h->token);
     st_fd_close(&h->fd);
     *h = x->held[--x->held_count];
 }
@@ -105,11 +107,23 @@ static int renew_paths(struct mcp_session *x, const struct mcp_held *h)
     if (strata_reserve_each(h->agent->s, x->tree, NULL, NULL, find_token, &missing) == STRATA_OK &&
         missing != 0)
         return STRATA_CONFLICT;
+    if (st_lease_renew_later(h->agent->s, h->token))
+        return STRATA_OK;
+
     int code = reserve_again(x, h->agent, h->name, h->kind == MCP_HOLD_SHARED_PATHS, &token);
     if (code != STRATA_OK || token == h->token)
         return code == STRATA_TIMEOUT ? STRATA_CONFLICT : code;
     (void)strata_reserve_release(h->agent->s, x->tree, h->name, token);
     return STRATA_CONFLICT;
+}
+
+/* The server answers no call while it renews, so it must not wait for a Git remote. */
+static int renew_claim(const struct mcp_held *h)
+{
+    strata *s = h->agent->s;
+    if (st_lease_renew_later(s, h->token))
+        return strata_task_check(s, h->name, h->token);
+    return strata_task_renew(s, h->name, h->token, 0);
 }
 
 /* The sign may also come from a hook or a command of the agent. */
@@ -122,7 +136,7 @@ static int renew_task(struct mcp_held *h, uint64_t now_ms)
     if (sign_ms == h->sign_ms)
         return STRATA_OK;
     /* At the first look, the claim is new. */
-    int code = h->due_ms != 0 ? strata_task_renew(s, h->name, h->token, 0) : STRATA_OK;
+    int code = h->due_ms != 0 ? renew_claim(h) : STRATA_OK;
     if (code == STRATA_OK && strata_task_get(s, h->name, &t) == STRATA_OK) {
         h->sign_ms = sign_ms;
         h->due_ms = now_ms + t.left_ms / (MCP_TERM_MS / MCP_RENEW_MS);

@@ -1,9 +1,11 @@
 /* git_turn.c - taking turns at the remote: the lock, the deadline, and when to try again. */
 #include "engine/strong/ledger/git_engine.h"
 
+#include "base/os/process_sandbox.h"
 #include "base/os/this_process.h"
 #include "engine/strong/ledger/etcd_cluster.h"
 
+#include <stdlib.h>
 #include <sys/param.h>
 
 /* A request takes about a second, and a goal may need several. So it gets twice the handle's time. */
@@ -137,12 +139,14 @@ static void back_off(struct pursuit *p, uint64_t turn_ms)
     st_sleep_ms(random % (window_ms + 1));
 }
 
-/* An entry that may have arrived is worth asking about until the deadline. */
+/* An entry that may have arrived is worth asking about until the deadline. In the sandbox of a run,
+ * a failure says nothing about the remote, and the background process may be busy for a while. */
 static bool may_ask_again(struct pursuit *p)
 {
     const struct st_git_waiter *waiter = p->goal.waiter;
     bool is_unsettled = waiter != NULL && st_git_queue_look(p->g, waiter).fate == ST_GIT_SENT;
-    return ++p->failures < FAILURES_MAX || is_unsettled;
+    bool is_confined = getenv(ST_CONFINED_VARIABLE) != NULL;
+    return ++p->failures < FAILURES_MAX || is_unsettled || is_confined;
 }
 
 /* The lock is held, and is released here. ST_CONFLICT: take another turn. */

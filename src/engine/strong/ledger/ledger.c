@@ -2,6 +2,7 @@
 #include "engine/strong/ledger/ledger_internal.h"
 
 #include "base/os/trace.h"
+#include "engine/strong/ledger/git_ledger.h"
 #include "engine/strong/ledger/ledger_trace.h"
 #include "engine/strong/ledger/rewrite.h"
 
@@ -343,6 +344,15 @@ static enum st_code collect_due(struct st_ledger *s, const struct st_command *la
     return code;
 }
 
+/* On a Git remote, workers store their checkpoints when they renew, and all share one push. */
+static uint64_t renewal_ms(const struct st_ledger *s, const struct st_command *c)
+{
+    uint64_t term_ms = c->deadline.term_ns / ST_NS_PER_MS;
+    if (c->kind == ST_CMD_CLAIM_CHECKPOINT && st_ledger_remote(s) != NULL)
+        return term_ms != 0 ? term_ms : ST_GIT_PRESENCE_MS;
+    return c->kind == ST_CMD_LEASE_RENEW ? term_ms : 0;
+}
+
 enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
                               struct st_command *commands, size_t count,
                               struct st_ledger_result *results)
@@ -361,8 +371,7 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
         return code;
     memcpy(all + due, commands, count * sizeof *commands);
     struct st_entry e = {.agent = agent, .incarnation = incarnation};
-    if (commands[count - 1].kind == ST_CMD_LEASE_RENEW)
-        e.renews_ms = commands[count - 1].deadline.term_ns / ST_NS_PER_MS;
+    e.renews_ms = renewal_ms(s, &commands[count - 1]);
     code = st_ledger_order(s, e, all, due + count, verdicts);
     if (code != ST_OK)
         return code;

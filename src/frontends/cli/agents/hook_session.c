@@ -8,6 +8,7 @@
 
 #include "actions/output/job_instructions.h"
 #include "actions/output/summaries/prime.h"
+#include "api/internal/remote_ledger.h"
 #include "frontends/cli/agents/client_setup.h"
 
 #include <inttypes.h>
@@ -138,7 +139,11 @@ void hook_session_end(struct hook *h)
     (void)st_file_remove(note_path(h, "idle"));
     (void)st_file_remove(note_path(h, "alone"));
     strata_session_end(c->s, &c->session);
-    if (c->named_by == CLI_NAMED_BY_SESSION)
+
+    /* The background process frees the claims and reservations of a session that has ended. */
+    if (st_remote_ledger_name(c->s) != NULL)
+        st_remote_ledger_keep_current(c->s);
+    else if (c->named_by == CLI_NAMED_BY_SESSION)
         (void)strata_agent_free(c->s, c->agent, "its session ended", &(strata_freed){0});
     else
         release_in_tree(c);
