@@ -106,6 +106,11 @@ const char *land_refusal_text(struct lander *l, const strata_landing *task,
                            "it has no commit to land" ST_PHRASE_STEPS_COMMIT
                            "%s`. If the task has no code, add --no-code.",
                            task->id);
+    case LANDING_LOST:
+        return land_format(&l->git,
+                           "its commit was never pushed, and the machine that has it is "
+                           "silent\nRedo the work on top of %s" ST_PHRASE_STEPS_DONE "%s",
+                           target, task->id);
     case LANDING_UNRELATED:
         return land_format(
             &l->git,

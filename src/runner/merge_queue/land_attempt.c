@@ -6,7 +6,11 @@
 
 #include "actions/output/attempt_files.h"
 #include "actions/output/remarks.h"
+#include "api/internal/remote_ledger.h"
 #include "base/os/trace.h"
+
+/* Between two tries for a turn, if each is a request to a Git remote. */
+#define REMOTE_PAUSE_MS 5000
 
 struct land_job {
     struct lander *lander;
@@ -46,11 +50,66 @@ static struct land_step_event refused(struct land_job *job, int code)
 
 /* --- the target and the work ------------------------------------------------------------------ */
 
+static bool has_record(const strata_landing *task)
+{
+    return strcmp(task->result_of, task->commit) == 0 && land_is_hash(task->result);
+}
+
+/* Whether another machine has yet to push the commit. One with a result may have landed, and lost its pin. */
+static bool awaits_pin(struct land_job *job)
+{
+    struct land_git *g = job->git;
+    const strata_landing *task = job->task;
+    bool needs_pin = task->rule.lands && land_is_hash(task->commit) && !has_record(task);
+    if (!needs_pin || st_task_sender(job->lander->host->s, task->id) != ST_SENDER_PRESENT)
+        return false;
+
+    return land_target_read(g, task->rule.target, &job->target) &&
+           !land_target_fetch(g, &job->target, task->commit) && g->runner.lacks_remote_ref;
+}
+
 static struct land_step_event take_turn(struct land_job *job)
 {
     enum land_outcome why = LAND_TROUBLE;
     bool has_turn = land_turn_take(job->lander, job->task->rule.target, &why);
     return has_turn ? answer(LAND_OK) : hindered(why);
+}
+
+static struct land_step_event verify(struct land_job *job)
+{
+    int code = strata_landing_verify(job->lander->host->s, job->task->id, job->task->token);
+    return code == STRATA_OK ? answer(LAND_OK) : refused(job, code);
+}
+
+static struct land_step_event wait_for_other_machine(struct land_job *job)
+{
+    job->lander->busy_until_ms = st_clock_ms(ST_CLOCK_AWAKE) + REMOTE_PAUSE_MS;
+    return hindered(LAND_BUSY);
+}
+
+/* On a Git remote, each try is a fetch, and a turn costs two pushes. So two runs do not race for a
+ * task. Any fetch may also show that another machine has landed the task. */
+static struct land_step_event take_turn_at_remote(struct land_job *job)
+{
+    struct lander *l = job->lander;
+    bool needs_lock = l->turn.target == NULL;
+    bool yields_to_sender =
+        needs_lock && l->options->serves_run && st_task_has_just_arrived(l->host->s, job->task->id);
+    if (yields_to_sender || st_clock_ms(ST_CLOCK_AWAKE) < l->busy_until_ms)
+        return hindered(LAND_BUSY);
+    if (awaits_pin(job))
+        return wait_for_other_machine(job);
+    if (needs_lock && strata_ledger_catch_up(l->host->s, true) != STRATA_OK)
+        return hindered(land_failed(l));
+
+    struct land_step_event event = verify(job);
+    if (event.answer != LAND_OK)
+        return event;
+
+    event = take_turn(job);
+    if (event.answer == LAND_OK)
+        return verify(job);
+    return event.hindrance == LAND_BUSY ? wait_for_other_machine(job) : event;
 }
 
 static bool begin_with_commit(struct land_job *job)
@@ -91,11 +150,6 @@ static enum land_method method_of(const strata_landing_rule *rule)
     if (strcmp(rule->method, "merge") == 0)
         return LAND_BY_MERGE;
     return strcmp(rule->method, "squash") == 0 ? LAND_BY_SQUASH : LAND_BY_REBASE;
-}
-
-static bool has_record(const strata_landing *task)
-{
-    return strcmp(task->result_of, task->commit) == 0 && land_is_hash(task->result);
 }
 
 /* A result is used again while it fits, so that waiting for a person adds no commits or records. But
@@ -191,12 +245,20 @@ static struct land_step_event find_work(struct land_job *job)
     return answer(LAND_RECORD_FITS);
 }
 
+static struct land_step_event without_commit(struct land_job *job)
+{
+    enum st_sender sender = st_task_sender(job->lander->host->s, job->task->id);
+    if (!job->git->runner.lacks_remote_ref || sender == ST_SENDER_HERE)
+        return hindered(LAND_TROUBLE);
+    return sender == ST_SENDER_GONE ? answer(LAND_LOST) : wait_for_other_machine(job);
+}
+
 static struct land_step_event merge(struct land_job *job)
 {
     struct land_git *g = job->git;
     const struct landing_options *options = job->lander->options;
     if (!land_target_fetch(g, &job->target, job->task->commit))
-        return hindered(LAND_TROUBLE);
+        return without_commit(job);
 
     /* Without the driver, appended lines may conflict. That sends the task back, and loses nothing. */
     if (!options->set_up_merge_driver(options->arg, g->common))
@@ -363,6 +425,10 @@ static int verify_or_record(struct land_job *job)
 static struct land_step_event record(struct land_job *job)
 {
     int code = verify_or_record(job);
+
+    /* If this machine dies after the move, only that record tells the others that the work has landed. */
+    if (code == STRATA_OK)
+        code = st_remote_ledger_send(job->lander->host->s);
     if (code != STRATA_OK)
         return refused(job, code);
     land_point("land:recorded");
@@ -508,13 +574,14 @@ static struct land_step_event send_back(struct land_job *job, enum landing_reaso
     if (!land_git_answered(job->git))
         return hindered(LAND_TROUBLE);
 
-    int outcome = has_lost_race ? STRATA_LANDING_OVERTAKEN : STRATA_LANDING_BACK;
+    bool uses_attempt = !has_lost_race && reason != LANDING_LOST;
+    int outcome = uses_attempt ? STRATA_LANDING_BACK : STRATA_LANDING_OVERTAKEN;
     struct attempt_place attempt = attempt_handed_in(l->host->s, task->id);
     int code = strata_landing_end(l->host->s, task->id, task->token, outcome, NULL, text);
     if (code != STRATA_OK)
         return refused(job, code);
 
-    attempt_set_landing(&attempt, "sent_back", text, !has_lost_race);
+    attempt_set_landing(&attempt, "sent_back", text, uses_attempt);
     ST_TRACE("land: task %s goes back: %s", task->id, landing_reason_word(reason));
     l->returned_count++;
     l->lost_count += has_lost_race;
@@ -530,7 +597,8 @@ static struct land_step_event obey(struct land_job *job, struct land_order order
 {
     switch (order.step) {
     case LAND_TAKE_TURN:
-        return take_turn(job);
+        return st_remote_ledger_name(job->lander->host->s) != NULL ? take_turn_at_remote(job)
+                                                                   : take_turn(job);
     case LAND_READ_TARGET:
         return read_target(job);
     case LAND_FIND_WORK:

@@ -58,6 +58,8 @@ static struct land_order after_search_or_merge(struct land_steps *s, enum land_a
         return take(LAND_MERGE);
     case LAND_CONFLICT:
         return send_back(LANDING_CONFLICT);
+    case LAND_LOST:
+        return send_back(LANDING_LOST);
     case LAND_UNRELATED:
         return send_back(LANDING_UNRELATED);
     default:

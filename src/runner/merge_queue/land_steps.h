@@ -96,6 +96,7 @@ enum land_answer {
     LAND_UNRELATED, /* the commit and the target share no history */
     LAND_REMOVED,   /* the work was on the target, and is no longer */
     LAND_EMPTY,     /* the task's commits change nothing */
+    LAND_LOST,      /* of LAND_MERGE: only a machine that is gone has the commit */
     LAND_CHECK_ENDED,
     LAND_OUTDATED,     /* the branch lacks the work that is handed in, or the target's tip */
     LAND_SAID_WAITING, /* also if the task has gone back once for the changes that are wanted */

@@ -40,6 +40,7 @@ struct lander {
     struct land_queue queue;
     struct land_precedence precedence;
     struct json_t *guarded; /* its keys are the tasks that waited for a person at the last look */
+    uint64_t busy_until_ms; /* it asks a Git remote for no turn before this; ST_CLOCK_AWAKE */
     uint64_t later_ms;      /* after LAND_REQUESTED: the forge takes no questions for that long */
     size_t event_count, done_count, returned_count;
     size_t lost_count; /* of those returned, the ones that have only lost a race */

@@ -19,6 +19,7 @@ static const char *const reason_words[] = {
     [LANDING_UNRELATED] = "unrelated",
     [LANDING_EMPTY] = "empty",
     [LANDING_REMOVED] = "removed",
+    [LANDING_LOST] = "lost",
     [LANDING_CHECK_FAILED] = "check",
     [LANDING_CHECK_TIMEOUT] = "timeout",
     [LANDING_OTHER_LANDER] = "lander",

@@ -32,6 +32,7 @@ enum landing_reason {
     LANDING_UNRELATED,      /* returned: no history in common with the target */
     LANDING_EMPTY,          /* returned: its commits change nothing */
     LANDING_REMOVED,        /* returned: its work has been taken off the target, or reverted */
+    LANDING_LOST,           /* returned: only a machine that is gone has its commit */
     LANDING_CHECK_FAILED,   /* returned */
     LANDING_CHECK_TIMEOUT,  /* returned */
     LANDING_OTHER_LANDER,   /* delayed */

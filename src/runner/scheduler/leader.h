@@ -110,6 +110,7 @@ struct leader_event {
     enum strata_stage stage;
     uint32_t attempts; /* that the task has used */
     bool has_directory, is_urgent, has_conflict;
+    bool is_outdated; /* with JOB_NOTHING: other machines may still bring work */
 };
 
 /* --- orders ----------------------------------------------------------------------------------- */

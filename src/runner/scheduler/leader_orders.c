@@ -258,6 +258,7 @@ static void fail_task(struct leader_process *p, const struct leader_order *order
 static void look(struct leader_process *p)
 {
     st_remote_ledger_keep_current(p->h->s);
+    (void)strata_events_end(p->h->s, &p->look_cursor);
     for (uint32_t task = 1; task <= p->leader->task_count; task++)
         if (leader_has_precedence(p->leader, task))
             leader_hear(p, leader_task_read(p, task));

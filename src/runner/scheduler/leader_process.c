@@ -1,6 +1,7 @@
 /* leader_process.c - the leader's loop: it turns what jobs, the lander and signals do into events. */
 #include "runner/scheduler/leader_process.h"
 
+#include "api/internal/remote_ledger.h"
 #include "base/os/process_link.h"
 #include "runner/scheduler/unused_worktrees.h"
 
@@ -124,6 +125,24 @@ static void hear_lander(void *process, const struct landing_event *e)
 
 /* --- the loop --------------------------------------------------------------------------------- */
 
+/* With a Git remote, the last look is seconds old, and a task's record comes after its entry. A task goes
+ * from a claim to an awaited record to the log, so reading in that order misses none. */
+static bool is_too_early_to_end(struct leader_process *p)
+{
+    strata *s = p->h->s;
+    bool would_end = p->report.outcome.news == JOB_NOTHING && p->leader->is_last_ask;
+    if (!would_end || !p->settings->is_run || st_remote_ledger_name(s) == NULL ||
+        strata_ledger_catch_up(s, true) != STRATA_OK)
+        return false;
+
+    struct leader_outlook outlook = leader_outlook_read(p->h, p->settings, p->name, p->reviewer);
+    if (outlook_may_get_more(&outlook) || st_task_outcome_is_awaited(s))
+        return true;
+
+    uint64_t cursor;
+    return strata_events_end(s, &cursor) == STRATA_OK && cursor != p->look_cursor;
+}
+
 static void hear_job(struct leader_process *p, uint32_t index)
 {
     struct run_job *job = &p->jobs[index];
@@ -142,6 +161,7 @@ static void hear_job(struct leader_process *p, uint32_t index)
                                          .task = task,
                                          .outcome = p->report.outcome,
                                          .amount = p->report.amount,
+                                         .is_outdated = is_too_early_to_end(p),
                                          .status = p->report.status});
 }
 
@@ -295,6 +315,9 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
     say_if_shared(&p);
     settings->display.begin(settings->display.screen);
     lead(&p);
+    if (interrupts < 2 && st_remote_ledger_send(h->s) != STRATA_OK)
+        host_warn(h, "other machines lack the last records until `strata sync`: %s",
+                  strata_last_error(h->s)->message);
     settings->display.end(settings->display.screen);
     if (has_trees)
         spare_trees_name_kept(&p.spare);

@@ -34,6 +34,7 @@ struct leader_process {
 
     struct job_report report; /* the last one */
     struct leader_words words;
+    uint64_t look_cursor;    /* the end of the records before the last look */
     uint64_t outlook_cursor; /* where the events ended before the last outlook */
     int status_of_deaths;
 };

@@ -81,7 +81,8 @@ void leader_hear_report(struct leader_turn *t, const struct leader_event *report
         l->should_ask = true;
     } else {
         l->attempts -= had_begun;
-        l->is_exhausted = l->is_last_ask && !had_begun && job->task == 0;
+        l->has_outlook &= !report->is_outdated;
+        l->is_exhausted = l->is_last_ask && !had_begun && job->task == 0 && !report->is_outdated;
         l->should_ask |= !had_begun && job->task != 0;
         precedence_lapse(t, job->task);
     }

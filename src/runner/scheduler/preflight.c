@@ -1,5 +1,6 @@
 /* preflight.c - see preflight.h. */
 #include "runner/scheduler/preflight.h"
+#include "api/internal/remote_ledger.h"
 
 bool run_target_exists(struct own_tree *t)
 {
@@ -82,6 +83,16 @@ static void name_unseen_work(struct host *h, struct own_tree *t)
         host_note(h, "%s", unseen.files);
 }
 
+static void warn_of_local_target(struct host *h, const struct own_tree *t)
+{
+    const char *remote = st_remote_ledger_name(h->s);
+    if (remote != NULL && t->place.remote[0] == '\0')
+        host_warn(h,
+                  "%s is a local branch, so other machines will see tasks as done without getting "
+                  "their code; to share it: strata rules --land %s/%s",
+                  t->target, remote, t->target);
+}
+
 int run_preflight(struct host *h, const struct work_settings *settings)
 {
     struct task_trees trees;
@@ -106,10 +117,12 @@ int run_preflight(struct host *h, const struct work_settings *settings)
 
     /* Without the target, each task would use up its attempts before any agent has started. */
     int status = 0;
-    if (run_target_exists(&t))
+    if (run_target_exists(&t)) {
+        warn_of_local_target(h, &t);
         name_unseen_work(h, &t);
-    else
+    } else {
         status = host_error(h, STRATA_INVALID, RUN_NO_TARGET_HINT, "%s", run_why_no_target(h, &t));
+    }
 
     tree_caller_release(&t.caller);
     return status;

@@ -139,8 +139,13 @@ static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
 static void renew(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
+    uint64_t until_ms = a->term.until_ms;
     (void)work_store_checkpoint(w);
     if (a->task.token == 0 || a->term.lost)
+        return;
+
+    /* A checkpoint renews the claim too, and a second entry would cost a push. */
+    if (a->term.until_ms > until_ms && st_remote_ledger_name(w->h->s) != NULL)
         return;
 
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
@@ -190,7 +195,7 @@ void work_tick(void *worker)
     } else if (renewal_is_due(w, now_ms)) {
         a->renewed_ms = now_ms;
         renew(w);
-    } else if (a->let_go_ms == 0) {
+    } else if (a->let_go_ms == 0 && st_remote_ledger_name(w->h->s) == NULL) {
         work_store_small_checkpoint(w);
     }
 }

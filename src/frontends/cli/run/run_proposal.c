@@ -6,6 +6,7 @@
  */
 #include "frontends/cli/run/run_proposal.h"
 
+#include "api/internal/remote_ledger.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/git_call.h"
 #include "runner/merge_queue/guard_patterns.h"
@@ -302,6 +303,19 @@ static bool wants_confinement(struct cli *c)
     return cli_confirm_in_time() == CLI_ANSWER_YES;
 }
 
+/* Machines that share the ledger need each other's code too. */
+static const char *target_for(struct cli *c, const char *branch)
+{
+    const char *remote = st_remote_ledger_name(c->s);
+    if (remote == NULL)
+        return branch;
+
+    const char *shared = cli_format(c, "%s/%s", remote, branch);
+    bool is_pushed =
+        cli_git_line(c, ST_GIT_ARGS("rev-parse", "--verify", "--quiet", shared)) != NULL;
+    return is_pushed ? shared : branch;
+}
+
 int run_propose_rule(struct cli *c, const struct work_settings *settings)
 {
     char root[STRATA_PATH_SIZE];
@@ -315,7 +329,8 @@ int run_propose_rule(struct cli *c, const struct work_settings *settings)
 
     struct project project = {
         .c = c, .root = root, .folder = run_current_folder(cli_host(c), root)};
-    strata_landing_change rule = {.size = sizeof rule, .target = head + strlen("refs/heads/")};
+    strata_landing_change rule = {.size = sizeof rule,
+                                  .target = target_for(c, head + strlen("refs/heads/"))};
     read_project(&project, &rule);
     tree_caller_release(&project.caller);
     if (settings->setup != NULL)
