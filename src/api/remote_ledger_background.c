@@ -17,7 +17,8 @@
 /* A renewal at the start of a round is a heartbeat too, and carries the records. So it goes first. */
 #define RENEWALS_MS 3000
 /* Between two pushes that carry only records, and after a failure. */
-#define PAUSE_MS 20000
+#define PAUSE_MS        20000
+#define REDACT_DELAY_MS 3000
 
 struct background {
     strata *s;
@@ -27,6 +28,7 @@ struct background {
     uint64_t unsent_ms;  /* since when it has seen unsent records; 0: there are none */
     uint64_t failing_ms; /* since when its requests fail; 0: they do not */
     uint64_t upkeep_ms;  /* when it may next fetch for upkeep that is due */
+    uint64_t redact_ms;  /* when to carry out a redaction; 0: none is due */
     uint64_t busy_ms;    /* when it last had a reason to stay */
     uint64_t changes;    /* of the logs, at its last look */
 };
@@ -43,8 +45,6 @@ static void exchange(struct background *b, bool always_pushes)
 
     b->failing_ms = 0;
     (void)st_task_settle(s);
-    if (st_lib_redact_unfinished(s))
-        st_lib_redact_due(s);
 }
 
 static bool is_awaited(const struct background *b)
@@ -115,18 +115,36 @@ static uint64_t count_changes(const strata *s)
     return st_log_moves(s->log.env, s->log.dir) + st_ledger_moves(s->log.env, s->log.dir);
 }
 
+/* A redaction that was ordered here is carried out by its command, which reports what it has found. So
+ * this process leaves it time. */
+static void follow_redactions(struct background *b, bool has_news)
+{
+    if (b->redact_ms == 0 && has_news && st_lib_redact_unfinished(b->s))
+        b->redact_ms = b->now_ms + REDACT_DELAY_MS;
+    if (b->redact_ms == 0 || b->now_ms < b->redact_ms)
+        return;
+
+    b->redact_ms = 0;
+    if (st_lib_redact_unfinished(b->s))
+        st_lib_redact_due(b->s);
+}
+
 static void look(struct background *b)
 {
     bool pauses = b->failing_ms != 0 && b->now_ms < b->tried_ms + PAUSE_MS;
-    b->changes = count_changes(b->s);
+    uint64_t changes = count_changes(b->s);
+    follow_redactions(b, changes != b->changes);
+    b->changes = changes;
     if (!pauses)
         use_remote(b);
     b->looked_ms = b->now_ms;
 
-    /* Unsent records keep the process only through a short outage. The next command starts it again. */
+    /* This process may lack the network or the credentials that the next command has. So it outlasts a
+     * long outage only for a command that is still running. */
     bool has_given_up = b->failing_ms != 0 && b->now_ms > b->failing_ms + ST_GIT_PRESENCE_MS;
-    bool holds = b->tending.has_commands || b->tending.has_agents;
-    if (holds || is_awaited(b) || b->s->has_left_upkeep || (b->unsent_ms != 0 && !has_given_up))
+    bool has_work =
+        b->tending.has_agents || b->s->has_left_upkeep || b->unsent_ms != 0 || b->redact_ms != 0;
+    if (b->tending.has_commands || is_awaited(b) || (has_work && !has_given_up))
         b->busy_ms = b->now_ms;
 }
 
@@ -148,8 +166,6 @@ static bool still_applies(strata *s, int lock)
 static bool work(struct background *b, int lock)
 {
     b->busy_ms = b->looked_ms = b->tried_ms = st_clock_ms(ST_CLOCK_BOOT);
-    if (st_lib_redact_unfinished(b->s))
-        st_lib_redact_due(b->s);
 
     for (bool is_first = true; still_applies(b->s, lock); is_first = false) {
         b->now_ms = st_clock_ms(ST_CLOCK_BOOT);

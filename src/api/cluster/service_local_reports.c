@@ -42,10 +42,10 @@ static void tend_lease(strata *s, const struct st_lease *lease, struct st_tendin
                            .key = lease->name,
                            .token = lease->token,
                            .deadline = term.deadline};
-    bool is_kept = is_kept_by_holder(s, lease);
     bool is_half_over = term.left_ms * ST_NS_PER_MS < term.deadline.term_ns / 2;
+    bool may_renew = is_half_over || st_ledger_remote(s->ledger) != NULL;
+    bool is_kept = may_renew && is_kept_by_holder(s, lease);
     bool ends_with_client = lease->kind == ST_LEASE_CLAIM || lease->kind == ST_LEASE_PATH;
-    progress->has_commands |= lease->run != 0;
     progress->has_agents |= is_kept || (ends_with_client && is_active(s, lease));
 
     if (ends_with_client && st_lib_client_ended(s, lease)) {
@@ -55,7 +55,9 @@ static void tend_lease(strata *s, const struct st_lease *lease, struct st_tendin
         c.deadline = st_ledger_deadline(s->ledger, term.deadline.term_ns);
         st_request_add(r, c);
     } else if (lease->run != 0) {
+        size_t count = r->count;
         st_request_expire(s, r, lease);
+        progress->has_commands |= r->count == count;
     }
 }
 

@@ -53,6 +53,8 @@ static enum st_code add_release(void *arg, const struct st_lease *lease)
     struct releases *r = arg;
     if (!lease->held || lease->run != 0 || !st_str_equal(lease->holder, r->agent))
         return ST_OK;
+    if (st_lib_is_namesakes(r->s, lease))
+        return ST_OK;
     if (r->request->count == ST_REQUEST_COMMANDS_MAX)
         return ST_SCAN_STOP;
     struct st_command c = {

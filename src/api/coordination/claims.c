@@ -37,7 +37,7 @@ static enum st_code claim_get(strata *s, const char *name, struct st_lease *leas
         .left_ms = now.left_ms,
         .term_ms = now.deadline.term_ns / ST_NS_PER_MS,
         .run = lease->run,
-        .here = st_ledger_is_own(s->ledger, lease->machine),
+        .here = st_ledger_may_hold(s->ledger, lease),
     };
     if (out->held || out->token == 0 || out->outcome != ST_CLAIM_NONE)
         return ST_OK;

@@ -42,6 +42,8 @@ bool st_lib_leave_upkeep(strata *s);
 /* Whether a lease's holder is this handle's agent. Agents are named after their directory, so two clones
  * have namesakes. In a cluster, one agent may use several machines. */
 bool st_lib_is_caller(strata *s, const char *holder, bool is_here);
+/* Whether such a namesake holds the lease. */
+bool st_lib_is_namesakes(strata *s, const struct st_lease *lease);
 /* Whether the client of the lease's agent is known to have ended. The holder must end with a NUL. */
 bool st_lib_client_ended(strata *s, const struct st_lease *lease);
 /* Sets the error for an agent whose name a later registration has taken over. */

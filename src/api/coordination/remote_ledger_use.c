@@ -60,6 +60,13 @@ bool st_lib_is_caller(strata *s, const char *holder, bool is_here)
     return strcmp(holder, s->agent) == 0 && (is_here || st_remote_ledger_name(s) == NULL);
 }
 
+bool st_lib_is_namesakes(strata *s, const struct st_lease *lease)
+{
+    return st_ledger_remote(s->ledger) != NULL &&
+           st_str_equal(lease->holder, st_str_of(s->agent)) &&
+           !st_ledger_may_hold(s->ledger, lease);
+}
+
 bool st_remote_ledger_is_stopped(strata *s)
 {
     return st_remote_ledger_name(s) != NULL && st_git_ledger_contact(s->ledger).is_stopped;

@@ -241,7 +241,7 @@ static int update_state(strata *s, const char *id, const char *word)
 static int cancel(struct task_edits *w, const char *entity)
 {
     const struct st_held_one *held = st_task_holder(w->s, st_str_of(entity));
-    if (held == NULL || strcmp(held->holder, w->s->agent) == 0)
+    if (held == NULL || st_lib_is_caller(w->s, held->holder, !held->is_in_other_clone))
         return update_state(w->s, entity + 1, "cancelled");
     return st_lib_fail(w->s, ST_CONFLICT,
                        "claimed by %s, so not cancelled; `strata cancel` does it", held->holder);
@@ -279,7 +279,7 @@ static int tick(struct task_edits *w, const strata_task_end *end)
         return code;
 
     const struct st_held_one *held = st_task_holder(s, st_str_of(now.entity));
-    bool is_holder = held != NULL && strcmp(held->holder, s->agent) == 0;
+    bool is_holder = held != NULL && st_lib_is_caller(s, held->holder, !held->is_in_other_clone);
     if (is_holder && !file_is_as_committed(w))
         return strata_task_finish(s, end, NULL);
     return st_lib_fail(s, ST_DENIED,

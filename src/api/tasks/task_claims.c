@@ -124,7 +124,7 @@ static int keep_held(strata *s, const struct st_leases *l)
         struct st_held_one *one = &s->held.list[s->held.count++];
         one->token = l->lease.token;
         one->is_in_other_clone =
-            st_ledger_remote(s->ledger) != NULL && !st_ledger_is_own(s->ledger, l->lease.machine);
+            st_ledger_remote(s->ledger) != NULL && !st_ledger_may_hold(s->ledger, &l->lease);
         one->left_ms = st_ledger_term(s->ledger, &l->lease.term).left_ms;
         snprintf(one->entity, sizeof one->entity, "%s", l->lease.name.p);
         snprintf(one->holder, sizeof one->holder, "%s", l->lease.holder.p);

@@ -47,7 +47,8 @@ static enum st_code add_path_release(void *arg, const struct st_lease *lease)
                            .key = lease->name,
                            .token = lease->token};
     struct st_str tree;
-    if (!st_str_equal(lease->holder, r->agent) || lease->token > r->claimed)
+    if (!st_str_equal(lease->holder, r->agent) || lease->token > r->claimed ||
+        st_lib_is_namesakes(r->s, lease))
         return ST_OK;
     if (!st_lib_keep(r->s, &c.key))
         return ST_NO_MEMORY;

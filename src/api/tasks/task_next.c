@@ -305,7 +305,7 @@ static int find_own(struct taking *t, struct own_tasks *out)
     struct st_leases *l;
     int code = st_lib_leases(t->s, ST_LEASE_CLAIM, t->s->agent, &l);
     for (; l != NULL; l = l->next) {
-        bool is_here = st_ledger_is_own(t->s->ledger, l->lease.machine);
+        bool is_here = st_ledger_may_hold(t->s->ledger, &l->lease);
         if (st_claims_holds(t->s, &l->lease) && st_lib_is_caller(t->s, l->lease.holder.p, is_here))
             st_buf_add(&names, l->lease.name.p, l->lease.name.n + 1);
     }

@@ -112,10 +112,12 @@ enum st_code st_ledger_peek(struct st_ledger *s)
     s->fault->code = ST_OK;
     enum st_code code = s->order->engine->begin(s->order, &s->seen);
     s->rules.kv = s->order->kv;
-    if (!st_ledger_is_shared(s))
+    if (!st_ledger_is_shared(s)) {
         s->founder = 0; /* the cluster may have ended */
-    else if (code == ST_OK && st_head_read(&s->rules, &head) == ST_OK)
+    } else if (code == ST_OK && st_head_read(&s->rules, &head) == ST_OK) {
         s->founder = head.founder;
+        s->generation = head.generation;
+    }
     return code;
 }
 

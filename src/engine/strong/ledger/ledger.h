@@ -212,6 +212,8 @@ bool st_ledger_expire(struct st_ledger *s, const struct st_lease *lease, struct 
 bool st_ledger_is_shared(const struct st_ledger *s);
 /* Whether the machine in a row is this one. Outside a cluster, every machine is. */
 bool st_ledger_is_own(struct st_ledger *s, uint64_t machine);
+/* Whether the holder of a lease may be on this machine. */
+bool st_ledger_may_hold(struct st_ledger *s, const struct st_lease *lease);
 bool st_ledger_is_gone(struct st_ledger *s, uint64_t machine);
 /* The machine that a row means: what precedes a cluster belongs to its founder. */
 uint64_t st_ledger_machine_of(const struct st_ledger *s, uint64_t machine);

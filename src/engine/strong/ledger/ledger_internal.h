@@ -30,7 +30,7 @@ struct st_ledger {
     uint64_t tag;                         /* of the request that it works for; 0: none */
     /* In a cluster. */
     struct st_mark seen; /* by the last read */
-    uint64_t founder;
+    uint64_t founder, generation;
     uint64_t ask_ns;             /* until then, st_ledger_reach() repeats its answer */
     struct st_deadline none_due; /* when the handle last found no expiry */
     bool cut_off;

@@ -7,6 +7,8 @@
  */
 #include "engine/strong/ledger/ledger_internal.h"
 
+#include "engine/strong/ledger/git_ledger.h"
+
 /* A handle asks the cluster this often, however often it reads. */
 #define ASK_MS 250
 /* If it got no answer, it waits longer, so that one command does not wait many times. */
@@ -38,6 +40,15 @@ bool st_ledger_is_own(struct st_ledger *s, uint64_t machine)
 {
     machine = st_ledger_machine_of(s, machine);
     return !st_ledger_is_shared(s) || machine == 0 || machine == this_machine(s);
+}
+
+/* A machine gets a new number each time that it attaches to a remote. So after a move out and back in,
+ * the number in an agent's lease says nothing. */
+bool st_ledger_may_hold(struct st_ledger *s, const struct st_lease *lease)
+{
+    bool has_moved_twice = (lease->token >> ST_TOKEN_NUMBER_BITS) + 2 <= s->generation;
+    bool is_unknown = has_moved_twice && lease->run == 0 && st_ledger_remote(s) != NULL;
+    return is_unknown || st_ledger_is_own(s, lease->machine);
 }
 
 bool st_ledger_is_gone(struct st_ledger *s, uint64_t machine)
