@@ -7,6 +7,7 @@ fuzz_targets = [
   'costs',
   'edit',
   'etcd_reply',
+  'git_batch',
   'git_tree',
   'headless_result',
   'import_beads',
