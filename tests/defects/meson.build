@@ -13,6 +13,7 @@ defect_folders = {
   'etcd': 2,
   'files': 1,
   'formats': 1,
+  'git': 1,
   'ledger': 2,
   'lib': 1,
   'machines': 1,
