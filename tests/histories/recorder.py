@@ -31,10 +31,11 @@ class Object:
 class Recording:
     """No two recordings share an object, so a checker can take each alone."""
 
-    def __init__(self, world: World, kinds: Sequence[str], pause_s: float) -> None:
+    def __init__(self, world: World, kinds: Sequence[str], pause_s: float, term_factor: float = 1) -> None:
         self.world = world
         self.kinds = kinds
         self.pause_s = pause_s
+        self.term_factor = term_factor  # a slow ledger needs longer leases
         self.board = f"board-{next(world.journal.numbers)}"  # an entity, a channel and an inbox
         self.events: list[Event] = []
         self.objects: dict[str, Object] = {}
@@ -103,7 +104,7 @@ class Client(Caller):
     def with_term(
         self, it: Object, action: str, token: int, *args: str, usual: Sequence[int]
     ) -> tuple[Event, Call]:
-        term = self.random.choice(TERMS_S[it.kind])
+        term = self.random.choice(TERMS_S[it.kind]) * self.recording.term_factor
         call = self.call(*args, f"{term * 1000:.0f}ms", usual=usual)
         if call.ok and action == "acquire":
             it.tokens.append(token := call.answer.data["token"])

@@ -1,6 +1,16 @@
 # A cluster on test machines, and what befalls it: docs/internals/checkers.md.
 # The machines cannot shift the clocks of a static program.
-if not has_cluster or linking == 'static'
+if linking == 'static'
+  subdir_done()
+endif
+
+# The ledger on a Git remote: docs/internals/ledger-checks.md.
+foreach name, args : {'git-soak': [], 'git-soak-gitea': ['--gitea']}
+  test(name, python, args: ['-B', files('git_soak.py'), strata, '--seconds', '0', '--seed', '1', args],
+    timeout: 900, priority: 70)
+endforeach
+
+if not has_cluster
   subdir_done()
 endif
 

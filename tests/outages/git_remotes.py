@@ -1,0 +1,50 @@
+"""The Git remotes of git_soak.py and bench/git_ledger.py: a bare repository, and one on a real Gitea."""
+
+import importlib
+import os
+import shutil
+import subprocess
+import sys
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Callable, Iterator, NamedTuple
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "runner/merge_queue/forges"))
+
+GITEA = os.environ.get("STRATA_GITEA") or shutil.which("gitea")
+
+
+class Remote(NamedTuple):
+    url: str
+    set_reachable: Callable[[bool], None]
+
+
+@contextmanager
+def bare(home: Path) -> Iterator[Remote]:
+    link = home / "hub"
+
+    def set_reachable(is_reachable: bool) -> None:
+        if is_reachable:
+            link.symlink_to("repository")
+        else:
+            link.unlink()
+
+    subprocess.run(["git", "init", "-q", "--bare", home / "repository"], check=True)
+    set_reachable(True)
+    yield Remote(str(link), set_reachable)
+
+
+@contextmanager
+def gitea() -> Iterator[Remote]:
+    forge = importlib.import_module("gitea_server")  # it has no type annotations
+    server = forge.Gitea()
+
+    def set_reachable(is_reachable: bool) -> None:
+        with server.lock:
+            server.connections_to_drop = 0 if is_reachable else sys.maxsize
+
+    try:
+        server.start(GITEA)
+        yield Remote(forge.Repository(server, "shop").address, set_reachable)
+    finally:
+        server.stop()
