@@ -27,11 +27,12 @@ if [ "$*" = --small ]; then
     for script in bench/*.py; do
         load "$script"
     done
-    set -- --small speeds landing growth pushes
+    set -- --small speeds landing growth pushes git_ledger
 else
     install_tools
 fi
 
 scripts/setup.sh "$build"
-ninja -C "$build" programs fleet tests/strata_mortal tests/growth/aged tests/engine/strong/ledger/etcd/cluster_load tests/frontends/serve/exchange/node
+ninja -C "$build" programs fleet tests/strata_mortal tests/growth/aged tests/engine/strong/ledger/etcd/cluster_load tests/frontends/serve/exchange/node \
+    tests/engine/strong/ledger/git/git_history
 exec python3 -B bench/performance.py "$build" "$@"

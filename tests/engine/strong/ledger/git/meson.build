@@ -6,3 +6,5 @@ command_tests += {
   'git-ledger-no-waiting': files('no_waiting.bats'),
 }
 library_tests += {'git_peers': files('test_git_peers.c')}
+executable('git_history', '../../../../../bench/git_history.c', include_directories: inc, dependencies: [sqlite, xxhash],
+  link_with: libstrata)
