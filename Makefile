@@ -33,7 +33,7 @@ check-long:
 # Also on etcd, on the portable and the static build, and the files of a release. The soak cannot shift a static
 # program's clock, and four tests of the page are skipped for the same reason.
 check-all: check check-long check-dist
-	meson test -C $(BUILD) --print-errorlogs --suite on-etcd --suite simulations
+	meson test -C $(BUILD) --print-errorlogs --suite on-etcd --suite on-git --suite simulations
 	STRATA_ALL_FAULTS=1 meson test -C $(BUILD) --print-errorlogs faults
 	$(MAKE) all BUILD=$(BUILD)-portable MESON_ARGS=-Dportable=true
 	meson test -C $(BUILD)-portable --print-errorlogs $(OWN_PROGRAMS_OUT)

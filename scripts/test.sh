@@ -12,7 +12,7 @@ suite=${2:?quick, commands or long}
 shift 2
 
 meson introspect "$build" --tests | jq -r --arg suite "$suite" '.[]
-    | select(.suite | all(IN("strata:clients", "strata:on-etcd", "strata:simulations") | not))
+    | select(.suite | all(IN("strata:clients", "strata:on-etcd", "strata:on-git", "strata:simulations") | not))
     | select($suite != "commands" or (.cmd | any(endswith(".bats"))))
     | .name' >"$build/tests.txt"
 

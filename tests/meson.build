@@ -70,7 +70,7 @@ foreach name : ['CLAUDE_CODE_SESSION_ID', 'CLAUDE_PID', 'CODEX_SESSION_ID', 'COD
     'COPILOT_AGENT_SESSION_ID', 'CURSOR_CONVERSATION_ID', 'STRATA_OPENCODE_SESSION', 'STRATA_OPENCLAW_SESSION']
   no_client += ['-u', name]
 endforeach
-add_test_setup('default', exe_wrapper: no_client, is_default: true, exclude_suites: ['clients', 'on-etcd'])
+add_test_setup('default', exe_wrapper: no_client, is_default: true, exclude_suites: ['clients', 'on-etcd', 'on-git'])
 
 # --- the folders that mirror src/
 

@@ -79,7 +79,8 @@ static void test_killed_at_every_step(void **state)
 {
     (void)state;
     unsigned runs = 0;
-    for (uint64_t at = 1; at <= 12; at++) {
+    /* An engine may take more than 12 steps, so this goes on until a call is answered. */
+    for (uint64_t at = 1; at <= 12 || (runs == 0 && at <= 40); at++) {
         char name[2] = "w";
         int answered[2], status;
         char c;

@@ -10,7 +10,7 @@ command_tests += {'safety-redact': files('redact_safety.bats')}
 tests_in_memory += ['archive', 'backup', 'ledger-shrink', 'redact', 'redact-copies', 'safety-redact']
 
 test('redact-etcd', files('../../../engine/strong/ledger/etcd/with_etcd.sh'), args: [bats.full_path(), files('redact_etcd.bats')],
-  env: {'STRATA': strata_in_cluster.full_path()}, depends: strata_in_cluster, timeout: 600)
+  env: {'STRATA': strata_on['etcd'].full_path()}, depends: strata_on['etcd'], timeout: 600)
 
 if has_cluster
   test('backup-in-cluster', files('backup_in_cluster.py'), args: strata, env: cluster_env, depends: programs,

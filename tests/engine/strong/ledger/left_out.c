@@ -1,4 +1,4 @@
-/* left_out.c - linked with --wrap=_cmocka_run_group_tests, it leaves out the tests that on_etcd.py names. */
+/* left_out.c - linked with --wrap=_cmocka_run_group_tests, it leaves out the tests that on_engine.py names. */
 #include "support/lib_world.h"
 
 #include <stdlib.h>
