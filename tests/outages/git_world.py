@@ -107,19 +107,14 @@ class Mishaps:
     def next_push(self, copy: Copy) -> Iterator[list[str]]:
         """Gives the arguments of a push that has not left. After the block, its sender sees a broken connection."""
         saved = copy.disk.path / "push"
-
-        def is_intercepted() -> bool:
-            # A shim that is killed may have taken the directory, so it is made again.
-            (copy.disk.path / "intercept").mkdir(exist_ok=True)
-            return saved.exists()
-
+        intercept = copy.disk.path / "intercept"
+        intercept.mkdir()
         try:
-            try:
-                self.world.wait_for(f"a push of {copy.name}", is_intercepted)
-            finally:
-                shutil.rmtree(copy.disk.path / "intercept", ignore_errors=True)
+            self.world.wait_for(f"a push of {copy.name}", saved.exists)
             yield saved.read_text().splitlines()
         finally:
+            while intercept.exists():  # a shim may add a file meanwhile
+                shutil.rmtree(intercept, ignore_errors=True)
             saved.unlink(missing_ok=True)
 
     def deliver(self, push: list[str], what: str) -> bool:
@@ -141,13 +136,13 @@ class Mishaps:
     def delayed_push(self, copy: Copy) -> None:
         with self.next_push(copy) as push:
             pass
-        time.sleep(self.random.uniform(0, 0.8))  # the sender tries again after 0.3 s
+        time.sleep(self.random.choice((0, 0.3, 1)))  # the sender tries again after 0.3 s
         self.deliver(push, "late push")
 
     def kill_during_push(self, copy: Copy) -> None:
         with self.next_push(copy) as push, copy.off:
             self.world.kill_strata(copy)
-        self.deliver(push, "orphaned push")
+            self.deliver(push, "orphaned push")
 
     def outage_during_push(self, copy: Copy) -> None:
         arrives_before = self.random.random() < 0.5
