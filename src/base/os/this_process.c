@@ -251,6 +251,11 @@ void st_end_on_closed_pipe(bool ends)
     (void)signal(SIGPIPE, ends ? SIG_DFL : SIG_IGN);
 }
 
+void st_keep_exit_codes(void)
+{
+    signal(SIGCHLD, SIG_DFL);
+}
+
 void st_exit_now(int status)
 {
     _exit(status);

@@ -52,6 +52,8 @@ void st_defer_end_signals(void);
 bool st_defer_ctrl_z(bool defers);
 /* Whether a write to a closed pipe ends the process, or only fails. */
 void st_end_on_closed_pipe(bool ends);
+/* If the parent has ignored SIGCHLD, the kernel drops the exit code of each child. This undoes that. */
+void st_keep_exit_codes(void);
 
 /* Ends the process at once, and drops what stdio still holds. */
 _Noreturn void st_exit_now(int status);

@@ -105,6 +105,7 @@ int main(int argc, char **argv)
 
     st_streams_open();
     cli_streams_guard();
+    st_keep_exit_codes();
     st_background_set_program(st_program_path);
     cli_on_no_memory(&c, STRATA_NO_MEMORY);
     int status = cli_parse(&c, argc, argv);

@@ -204,3 +204,7 @@ proposals_of() { # proposals_of KEY
     try 0 sync upstream --ledger --yes
     effect 0 other
 }
+
+@test "a caller that ignores SIGCHLD reaches the remote" {
+    run -7 env --ignore-signal=CHLD "$STRATA" once --key child -- sh -c 'exit 7'
+}
