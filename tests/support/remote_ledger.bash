@@ -70,7 +70,8 @@ on_next_pushes() { # on_next_pushes SCRIPT...
     real=$(command -v git)
     mkdir -p "$TOP/shim/scripts"
     for script in "$@"; do
-        echo "$script" >"$TOP/shim/scripts/$((++number))"
+        number=$((number + 1))
+        echo "$script" >"$TOP/shim/scripts/$number"
     done
     cat >"$TOP/shim/git" <<END
 #!$BASH
