@@ -33,6 +33,7 @@ END
 @test "the options" {
     person 0 rules --save
     person 0 rules --approve
+    try 0 run --dry-run --rules-hash "$(git hash-object .strata.yaml)" -- true
     try 0 run --try --rules-hash "$(git hash-object .strata.yaml)" -- true
 }
 

@@ -4,6 +4,8 @@
 #include "actions/output/landing_output.h"
 #include "actions/tasks/pull_request_setting.h"
 #include "actions/tasks/rules_yaml.h"
+#include "api/commits/git_target.h"
+#include "api/internal/remote_ledger.h"
 #include "base/git/git.h"
 #include "base/os/file_replace.h"
 #include "base/pure/text_encoding.h"
@@ -12,6 +14,9 @@
 
 #include <errno.h>
 #include <stdlib.h>
+
+/* The fetch only serves a warning, so it must not hold up a run. */
+#define FETCH_MS_MAX 10000
 
 const struct param param_save_rules = {
     .name = "save",
@@ -149,6 +154,51 @@ int rules_file_check(struct action_call *call, const struct rules_file *file)
     if (file->state == RULES_FILE_INVALID)
         return action_refuse(call, STRATA_INVALID, file->remedy, "%s", file->problem);
     return request_rules_check_file(call, &file->rules);
+}
+
+static bool differs(const struct st_buf *text, const char *other)
+{
+    return other == NULL || strcmp(st_buf_text(text), other) != 0;
+}
+
+/* The target's file also differs while a change of this machine awaits its push. So the history decides. */
+static bool has_newer_file(struct action_call *call, struct st_git *git, const char *ref,
+                           const struct rules_file *file)
+{
+    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
+    const char *blob = action_format(call, "%s:" ST_RULES_FILE, ref);
+    if (!st_git_read(git, &out, "cat-file", "blob", blob) || !differs(&out, file->text) ||
+        !differs(&out, file->approved))
+        return false;
+    return st_git_read(git, &out, "rev-list", "-1", ref, "^HEAD", "--", ST_RULES_FILE) && out.n > 0;
+}
+
+void rules_file_compare_target(struct action_call *call, struct rules_file *file, bool fetches)
+{
+    strata_landing_rule rule;
+    if (st_remote_ledger_name(call->s) == NULL ||
+        strata_landing_rule_get(call->s, NULL, &rule) != STRATA_OK)
+        return;
+
+    struct st_fault fault;
+    struct st_git git;
+    struct st_git_target target;
+    st_git_init_at(&git, ST_GIT_FOR_LANDING, file->top, &fault);
+    if (st_git_target_find(&git, rule.target, &target) != ST_OK || target.remote[0] == '\0')
+        return;
+
+    st_git_limit(&git, FETCH_MS_MAX);
+    if (fetches)
+        (void)st_git_target_fetch(&git, &target);
+    if (!has_newer_file(call, &git, target.ref, file))
+        return;
+
+    file->problem = action_format(
+        call, "%s has a newer " ST_RULES_FILE ", which does not apply on this machine yet",
+        rule.target);
+    file->remedy = call->caller.is_known_agent
+                       ? "ask an operator to pull and approve it"
+                       : "run `git pull`, and then `strata rules --approve`";
 }
 
 /* --- approving -------------------------------------------------------------------------------- */
@@ -335,6 +385,7 @@ int rules_file_describe(struct action_call *call, json_t **json)
     if (code != STRATA_OK || file.state == RULES_FILE_NONE)
         return code;
 
+    rules_file_compare_target(call, &file, false);
     if (call->out != NULL && !call->caller.quiet)
         print_state(call, &file);
     if (file.problem != NULL) {

@@ -40,6 +40,9 @@ int rules_file_ask(struct action_call *call, struct rules_file *file);
 /* Refuses a file whose rules cannot be used in this clone. */
 int rules_file_check(struct action_call *call, const struct rules_file *file);
 
+/* If the target branch has a newer file than the worktree and the approval, that becomes file->problem. */
+void rules_file_compare_target(struct action_call *call, struct rules_file *file, bool fetches);
+
 /* The parts of the action `rules`: --approve, --save, and the end of the listing. */
 int rules_file_approve(struct action_call *call);
 int rules_file_save(struct action_call *call);

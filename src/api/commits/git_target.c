@@ -2,6 +2,7 @@
 #include "api/commits/git_target.h"
 
 #include "base/util/text_scan.h"
+#include "strata.h"
 
 #include <stdio.h>
 
@@ -32,13 +33,8 @@ enum st_code st_git_target_find(struct st_git *g, const char *name, struct st_gi
     return ST_OK;
 }
 
-enum st_code st_git_target_fetch(struct st_git *g, const struct st_git_target *target)
+static enum st_code fetch(struct st_git *g, const struct st_git_target *target, const char *refspec)
 {
-    if (target->remote[0] == '\0')
-        return ST_OK;
-
-    char refspec[2 * ST_GIT_REF_SIZE + 2];
-    (void)snprintf(refspec, sizeof refspec, "+%s:%s", target->branch, target->ref);
     const char *const args[] = {"fetch",
                                 "--quiet",
                                 "--no-tags",
@@ -49,6 +45,28 @@ enum st_code st_git_target_fetch(struct st_git *g, const struct st_git_target *t
                                 refspec,
                                 NULL};
     return st_git_must(g, &(struct st_git_call){.args = args, .network = true});
+}
+
+enum st_code st_git_target_fetch(struct st_git *g, const struct st_git_target *target)
+{
+    if (target->remote[0] == '\0')
+        return ST_OK;
+
+    char refspec[2 * ST_GIT_REF_SIZE + 2];
+    (void)snprintf(refspec, sizeof refspec, "+%s:%s", target->branch, target->ref);
+    return fetch(g, target, refspec);
+}
+
+bool st_git_target_fetch_pin(struct st_git *g, const struct st_git_target *target,
+                             const char *commit)
+{
+    if (st_git_has_commit(g, commit))
+        return true;
+
+    char pin[sizeof STRATA_LANDING_PINS + ST_OBJECT_ID_SIZE];
+    (void)snprintf(pin, sizeof pin, STRATA_LANDING_PINS "%s", commit);
+    return target->remote[0] != '\0' && fetch(g, target, pin) == ST_OK &&
+           st_git_has_commit(g, commit);
 }
 
 enum st_code st_git_push_large_files(struct st_git *g, const char *common_dir, const char *remote,

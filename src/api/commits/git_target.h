@@ -18,6 +18,10 @@ struct st_git_target {
 enum st_code st_git_target_find(struct st_git *g, const char *name, struct st_git_target *out);
 /* Brings out->ref up to date with the remote, if there is one. */
 enum st_code st_git_target_fetch(struct st_git *g, const struct st_git_target *target);
+/* Whether the repository has a commit that was handed in, if need be after a fetch from the target's remote.
+ * It makes no reference. */
+bool st_git_target_fetch_pin(struct st_git *g, const struct st_git_target *target,
+                             const char *commit);
 /* Git LFS uploads its objects in a hook. So a push without hooks needs this first. Does nothing in a
  * repository without such objects. */
 enum st_code st_git_push_large_files(struct st_git *g, const char *common_dir, const char *remote,

@@ -14,6 +14,7 @@
 
 #include "api/commits/git_run_branch.h"
 #include "api/commits/git_span.h"
+#include "api/internal/front_rules.h"
 #include "api/tasks/task_cancel_undo.h"
 #include "base/util/text_scan.h"
 #include "engine/core/own_entities.h"
@@ -124,6 +125,10 @@ static int find_target(struct st_undoing *u)
     st_hand_in_open(s, work);
     if (work->target[0] == '\0' || !work->in_git) {
         st_lib_fail(s, ST_DENIED, "this machine has no target for %s", u->entity + 1);
+        if (work->in_git && st_exists(st_path_in(work->tree.root, ST_RULES_FILE).text))
+            return st_lib_hint(
+                s, "nothing was recorded; approve " ST_RULES_FILE
+                   " with `strata rules --approve`, or set one with `strata rules --land BRANCH`");
         return st_lib_hint(s, "nothing was recorded; in the repository, set one with `strata rules "
                               "--land BRANCH`");
     }

@@ -26,4 +26,5 @@ library_sources += files(
   'undo_record.c',
   'undo_survey.c',
   'undo_work.c',
+  'work_elsewhere.c',
 )

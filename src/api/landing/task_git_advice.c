@@ -59,7 +59,13 @@ static const char *diff_command(strata *s, struct st_git_tree *t, const char *en
     ST_AUTO(st_buf_release) struct st_buf command = st_buf_new();
     const strata_commit *missing = own_missing(d);
     if (missing != NULL && !missing->fetched) {
-        st_buf_printf(&command, "git fetch --all && git diff HEAD...%.12s", d->commit);
+        /* A plain fetch brings no pins. */
+        struct st_git_target place;
+        (void)st_git_target_find(&t->git, target, &place);
+        if (place.remote[0] != '\0')
+            st_buf_printf(&command, "strata diff %s", entity + 1);
+        else
+            st_buf_printf(&command, "git fetch --all && git diff HEAD...%.12s", d->commit);
         return kept_command(s, &command);
     }
 

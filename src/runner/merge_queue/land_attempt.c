@@ -7,6 +7,7 @@
 #include "actions/output/attempt_files.h"
 #include "actions/output/remarks.h"
 #include "api/internal/remote_ledger.h"
+#include "api/internal/work_elsewhere.h"
 #include "base/os/trace.h"
 
 /* Between two tries for a turn, if each is a request to a Git remote. */
@@ -93,8 +94,9 @@ static struct land_step_event take_turn_at_remote(struct land_job *job)
 {
     struct lander *l = job->lander;
     bool needs_lock = l->turn.target == NULL;
-    bool yields_to_sender =
-        needs_lock && l->options->serves_run && st_task_has_just_arrived(l->host->s, job->task->id);
+    bool yields_to_sender = needs_lock && l->options->serves_run &&
+                            st_task_has_just_arrived(l->host->s, job->task->id) &&
+                            !st_work_was_accepted_here(l->host->s, job->task->id);
     if (yields_to_sender || st_clock_ms(ST_CLOCK_AWAKE) < l->busy_until_ms)
         return hindered(LAND_BUSY);
     if (awaits_pin(job))

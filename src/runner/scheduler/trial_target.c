@@ -3,6 +3,7 @@
 
 #include "actions/output/run_branch_rules.h"
 #include "api/commits/git_run_branch.h"
+#include "api/internal/remote_ledger.h"
 #include "base/util/text_scan.h"
 #include "runner/host/child.h"
 #include "runner/merge_queue/forge_scripts.h"
@@ -124,7 +125,11 @@ static struct trial_point try_remote(struct trial *t, const struct own_tree *tre
     } else {
         point.result = TRIAL_WARNING;
         point.text = host_format(h, "%s cannot be reached now", remote);
-        point.remedy = "agents can work, but nothing lands until it is back";
+
+        const char *of_ledger = st_remote_ledger_name(h->s);
+        bool has_ledger = of_ledger != NULL && strcmp(of_ledger, remote) == 0;
+        point.remedy = has_ledger ? "it has the ledger, so no task starts or lands until it is back"
+                                  : "agents can work, but nothing lands until it is back";
     }
     return point;
 }

@@ -4,6 +4,7 @@ program_sources += files(
   'sandbox_settings.c',
   'sandbox_view.c',
   'task_worktree.c',
+  'task_worktree_adopt.c',
   'task_worktree_branch.c',
   'task_worktree_check.c',
   'task_worktree_conflicts.c',

@@ -11,7 +11,7 @@
 
 /* The files that go when their tree has gone. The lock is last: while it is there, a later run finishes that. */
 static const char *const endings[] = {ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE, TREE_WATCH,
-                                      TREE_REVIEWED, ST_CONFINED,       ".lock"};
+                                      TREE_REVIEWED, TREE_ADOPTED,      ST_CONFINED,    ".lock"};
 
 bool task_trees_own_file(const char *name)
 {

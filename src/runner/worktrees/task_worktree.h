@@ -9,6 +9,7 @@
  *     7.watch    where the target was when an agent started; see task_worktree_watch.c
  *     7.confined its wrapper, if it is confined; see sandbox.h
  *     7.reviewed the commit that a reviewer was given; see task_worktree_review.c
+ *     7.adopted  the commits that it got from other machines; see task_worktree_adopt.c
  *     7.ready    and the other files of api/commits/git_task_tree.h
  *
  * A tree that is not ready has nothing that its branch lacks, so it can be made again. A ready one is removed
@@ -27,6 +28,7 @@
 
 #define TREE_WATCH    ".watch"
 #define TREE_REVIEWED ".reviewed"
+#define TREE_ADOPTED  ".adopted"
 #define TREE_PASSED   ".passed"
 
 #define TREES_LIST_LOCK "list-lock"
@@ -104,6 +106,18 @@ bool task_tree_fetch_commit(struct own_tree *t, const char *commit, const char *
 bool task_tree_fetch_branch(struct own_tree *t);
 /* After an attempt: fetches the branch, and gives work that was handed in to the target's remote. */
 void task_tree_pass_on(struct own_tree *t);
+
+/* --- task_worktree_adopt.c ------------------------------------------------------------------------ */
+
+/* These matter only if several machines share the ledger. */
+
+bool task_tree_has_adopted(const struct own_tree *t, const char *commit);
+/* Whether a review of this commit needs no adoption. */
+bool task_tree_suits_review(struct own_tree *t, const char *commit);
+/* Both move the task's branch, and its tree if that is ready, to the work that was last handed in. What
+ * would be lost goes to a branch, which is named. Without the commit, a review fails, and an attempt is told. */
+bool task_tree_adopt_for_review(struct own_tree *t, const char *commit, struct st_buf *advice);
+bool task_tree_adopt_for_attempt(struct own_tree *t, struct st_buf *advice);
 
 /* --- task_worktree_review.c ----------------------------------------------------------------------- */
 

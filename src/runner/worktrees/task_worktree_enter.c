@@ -123,9 +123,10 @@ bool task_tree_can_be_made_again(struct own_tree *t)
            task_tree_fetch_branch(t);
 }
 
-static bool update_and_prepare(struct own_tree *t, struct st_buf *advice)
+static bool update_and_prepare(struct own_tree *t, bool is_review, struct st_buf *advice)
 {
-    task_tree_bring_in_target(t);
+    if (!is_review)
+        task_tree_bring_in_target(t);
     if (st_git_answered(task_git(t)) != ST_OK)
         return false;
     if (!setup_is_due(t))
@@ -133,7 +134,7 @@ static bool update_and_prepare(struct own_tree *t, struct st_buf *advice)
 
     bool is_replaceable = task_tree_can_be_made_again(t);
     if (t->rules->setup_runs_once)
-        return !is_replaceable || make_and_prepare(t, "", false, advice);
+        return !is_replaceable || make_and_prepare(t, "", is_review, advice);
 
     ST_AUTO(earlier_files_release) struct earlier_files earlier = {0};
     if (!task_tree_read_earlier(t, &earlier))
@@ -146,7 +147,7 @@ static bool update_and_prepare(struct own_tree *t, struct st_buf *advice)
 
     /* A set-up may fail only because it has run here before. */
     if (prepared == TREE_SETUP_FAILED && is_replaceable)
-        return make_and_prepare(t, "", false, advice);
+        return make_and_prepare(t, "", is_review, advice);
     return prepared == TREE_PREPARED;
 }
 
@@ -237,7 +238,7 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
         return false;
 
     bool is_new = !task_tree_is_ready(t);
-    if (is_review && !is_new)
+    if (is_review && !is_new && task_tree_suits_review(t, commit))
         return task_tree_note_review(t);
     if (!is_new)
         clear_traces(t, advice);
@@ -249,6 +250,11 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
     if (!task_tree_undo_review(t, advice))
         return false;
 
+    bool can_begin = is_review ? task_tree_adopt_for_review(t, commit, advice)
+                               : task_tree_adopt_for_attempt(t, advice);
+    if (!can_begin)
+        return false;
+
     bool has_earlier_hand_in =
         st_exists(task_tree_file(t, ST_TREE_COMMITTED).text) || (is_new && commit[0] != '\0');
     if (has_earlier_hand_in && !is_review)
@@ -256,15 +262,15 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
     t->is_entered = true;
 
     /* An agent that was interrupted goes on exactly where it was, unless it needs newer code. */
-    bool has_edits = !is_new && !task_tree_is_committed(t);
+    bool has_edits = !is_new && !is_review && !task_tree_is_committed(t);
     enum tree_edits edits = has_edits ? make_way_for_dependencies(t, advice) : TREE_EDITS_COMMITTED;
     if (edits == TREE_EDITS_STAY)
         return name_conflicts(t, advice);
     if (edits == TREE_EDITS_UNVERIFIED)
         return update_beneath_edits(t, advice);
 
-    bool is_prepared =
-        is_new ? make_and_prepare(t, commit, is_review, advice) : update_and_prepare(t, advice);
+    bool is_prepared = is_new ? make_and_prepare(t, commit, is_review, advice)
+                              : update_and_prepare(t, is_review, advice);
     if (!is_prepared || (is_review && !task_tree_note_review(t)))
         return false;
 

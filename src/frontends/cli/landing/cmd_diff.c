@@ -9,6 +9,7 @@
 #include "actions/output/summaries/report.h"
 #include "api/commits/git_span.h"
 #include "api/commits/git_task_tree.h"
+#include "api/internal/work_elsewhere.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/cli.h"
 #include "runner/worktrees/task_worktree.h"
@@ -22,6 +23,8 @@
 #define OWN_WORDS_MAX 16
 /* JSON may need six bytes for one, and an answer of the page's server has at most 16 MiB. */
 #define TEXT_SIZE_MAX 2500000
+/* Somebody waits for the diff, so a silent remote gets no longer than this. */
+#define FETCH_MS_MAX 60000
 
 static const struct cli_option opt_stat = {"--stat", 0, NULL,
                                            "only the files, and how much each has changed", 0};
@@ -63,8 +66,15 @@ static bool read_tree_of_run(struct cli *c, const char *id, strata_range *range)
         strata_landing_rule_get(c->s, id, &rule) != STRATA_OK)
         return false;
 
-    struct own_tree tree = {.trees = &trees, .task = id, .target = rule.target};
+    struct own_tree tree = {
+        .trees = &trees, .task = id, .target = cli_format(c, "%s", rule.target)};
     if (rule.target[0] == '\0' || !task_tree_is_ready(&tree))
+        return false;
+
+    struct st_work_elsewhere newer;
+    bool is_outdated = st_work_elsewhere_read(c->s, id, &newer) == STRATA_OK &&
+                       newer.commit[0] != '\0' && !task_tree_has_adopted(&tree, newer.commit);
+    if (is_outdated)
         return false;
 
     struct st_git git;
@@ -75,7 +85,7 @@ static bool read_tree_of_run(struct cli *c, const char *id, strata_range *range)
     bool is_merging = st_exists(st_git_own_file(git.cwd, "MERGE_HEAD").text);
     struct st_git_target target;
     strata_span span = {0};
-    if (st_git_target_find(&git, rule.target, &target) != ST_OK ||
+    if (st_git_target_find(&git, tree.target, &target) != ST_OK ||
         !st_git_merge_base(&git, is_merging ? "MERGE_HEAD" : "HEAD", target.ref, span.from) ||
         st_git_snapshot(&git, span.to) != ST_OK)
         return false;
@@ -88,6 +98,30 @@ static bool read_tree_of_run(struct cli *c, const char *id, strata_range *range)
     st_git_span_count(&git, &span);
     *range = (strata_range){.size = sizeof *range, .span_count = 1, .spans = {span}};
     return span.files > 0;
+}
+
+/* Another machine's commit is on the target if it has landed, and has a pin until then. */
+static void fetch_if_missing(struct shown_spans *spans, const char *id)
+{
+    struct cli *c = spans->c;
+    struct st_git *git = &spans->git;
+    strata_task_details d = {.size = sizeof d};
+    if (strata_task_describe(c->s, id, 0, &d) != STRATA_OK || d.commit[0] == '\0')
+        return;
+
+    const char *commit = cli_format(c, "%s", d.commit);
+    strata_landing_rule rule;
+    struct st_git_target target;
+    if (strata_landing_rule_get(c->s, id, &rule) != STRATA_OK ||
+        st_git_target_find(git, rule.target, &target) != ST_OK)
+        return;
+    if (target.remote[0] == '\0' || st_git_has_commit(git, commit))
+        return;
+
+    st_git_limit(git, FETCH_MS_MAX);
+    (void)st_git_target_fetch(git, &target);
+    if (!st_git_target_fetch_pin(git, &target, commit))
+        cli_warn(c, "cannot fetch the commit %.12s from %s", commit, target.remote);
 }
 
 static int find_of_task(struct shown_spans *spans, const char *name)
@@ -106,6 +140,8 @@ static int find_of_task(struct shown_spans *spans, const char *name)
 
     bool is_handed_in =
         t.in_review || strata_task_is_landing(&t) || strata_task_stage(&t) == STRATA_STAGE_DONE;
+    fetch_if_missing(spans, id);
+
     strata_range range = {.size = sizeof range};
     if (is_handed_in || !read_tree_of_run(c, id, &range))
         code = strata_task_range(c->s, id, STRATA_RANGE_ASK_GIT, &range);
@@ -118,7 +154,7 @@ static int find_of_task(struct shown_spans *spans, const char *name)
     return cli_error(c, STRATA_NOT_FOUND,
                      cli_format(c,
                                 "`strata show %s` has its state; if another machine has its "
-                                "commit, run `git fetch` first",
+                                "work, run `strata diff` there",
                                 id),
                      "this repository has no change of task %s", id);
 }

@@ -60,6 +60,7 @@ static int only_try(struct cli *c, const struct work_settings *settings)
     if (cli_open(c) != 0)
         return c->status;
 
+    cli_refresh_ledger(c);
     warn_of_unused_models(c, settings);
 
     ST_AUTO(st_run_approval_end) struct st_run_approval approval = {0};
@@ -97,9 +98,30 @@ static int print_preview(struct cli *c, const struct work_preview *preview)
     return 0;
 }
 
+static int check_rules_file(struct cli *c, struct st_run_approval *approval)
+{
+    struct trial_point point;
+    int status = run_settle_rules_file(c, approval, &point);
+    if (status != 0 || point.text == NULL)
+        return status;
+    if (point.result == TRIAL_HOPELESS)
+        return cli_error(c, STRATA_DENIED, point.remedy, "%s", point.text);
+
+    cli_warn(c, "%s", point.text);
+    cli_note(c, "%s", point.remedy);
+    return 0;
+}
+
 static int only_preview(struct cli *c, const struct work_settings *settings)
 {
-    int status = cli_open(c) != 0 ? c->status : run_preflight(cli_host(c), settings);
+    if (cli_open(c) != 0)
+        return c->status;
+
+    cli_refresh_ledger(c);
+    ST_AUTO(st_run_approval_end) struct st_run_approval approval = {0};
+    int status = cli_given(c, &opt_work_rules_hash) ? check_rules_file(c, &approval) : 0;
+    if (status == 0)
+        status = run_preflight(cli_host(c), settings);
     if (status != 0)
         return status;
 
@@ -141,20 +163,6 @@ static int check_budget_exists(struct cli *c, const char *name)
                           "pass: --budget llm",
                           name);
     return cli_refuse(c, STRATA_NOT_FOUND, hint, "there is no budget '%s'", say_shown(name).text);
-}
-
-static int check_rules_file(struct cli *c, struct st_run_approval *approval)
-{
-    struct trial_point point;
-    int status = run_settle_rules_file(c, approval, &point);
-    if (status != 0 || point.text == NULL)
-        return status;
-    if (point.result == TRIAL_HOPELESS)
-        return cli_error(c, STRATA_DENIED, point.remedy, "%s", point.text);
-
-    cli_warn(c, "%s", point.text);
-    cli_note(c, "%s", point.remedy);
-    return 0;
 }
 
 static int prepare_to_lead(struct cli *c, const struct work_settings *settings)

@@ -64,6 +64,8 @@ int run_settle_rules_file(struct cli *c, struct st_run_approval *approval,
         (void)action_fail(&call, code);
         return cli_fail_action(c, &call.error);
     }
+
+    rules_file_compare_target(&call, &file, true);
     if (file.problem == NULL)
         return 0;
 

@@ -292,8 +292,6 @@ struct work_settings work_settings_of(struct cli *c)
     read_models(c, &settings);
     if (cli_given(c, &opt_work_try) && cli_given(c, &opt_work_dry_run))
         cli_usage(c, "pass either --try or --dry-run");
-    if (cli_given(c, &opt_work_rules_hash) && cli_given(c, &opt_work_dry_run))
-        cli_usage(c, "--dry-run approves nothing; use --rules-hash with --try");
 
     /* Only the brief tells a command that it is to review. */
     settings.gives_brief =

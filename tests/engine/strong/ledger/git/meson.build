@@ -3,6 +3,7 @@ command_tests += {
   'git-ledger-moves': files('moves.bats'),
   'git-ledger-time': files('time.bats'),
   'git-ledger-run': files('run.bats'),
+  'git-ledger-handover': files('handover.bats'),
   'git-ledger-no-waiting': files('no_waiting.bats'),
 }
 library_tests += {'git_peers': files('test_git_peers.c')}

@@ -105,6 +105,13 @@ dies_at() { # dies_at POINT
     b_finishes 20
 }
 
+@test "the prompt says that a dead machine's edits are not here" {
+    plan 1
+    run_on a "$WORK"'; "$TOP/die"'
+    b_takes_over 'cat >"$TOP/prompt"; '"$WORK"
+    grep "on that machine and not here" "$TOP/prompt"
+}
+
 @test "a machine dies between the ledger's finish and its record" {
     plan 1
     run_on a "$COMMIT"'; STRATA_DIE_AT=git.pushed STRATA_THERE=$TOP/die "$STRATA" done "$STRATA_TASK"'
