@@ -3,7 +3,8 @@
 
 #include <errno.h>
 
-static const struct st_etcd_queue empty_queue;
+/* Never written. As a constant, its zeros would take 60 kB of the program file. */
+static struct st_etcd_queue empty_queue;
 
 /* The file is never flushed. After a boot, or in a copy, its parts may be of different times. */
 static uint64_t owner_of(const struct st_etcd *e)
