@@ -27,7 +27,7 @@ struct rule_key {
 };
 
 /* clang-format off */
-#define KEY(key, member) .name = key, .field = #member, .offset = offsetof(strata_landing_change, member)
+#define KEY(key, member) .name = (key), .field = #member, .offset = offsetof(strata_landing_change, member)
 static const struct rule_key keys[] = {
     {KEY("land", target), .usual_word = "target", .comment = "The target branch, into which finished tasks are merged."},
     {KEY("from", from), .comment = "The target branch is made from this one, for one pull request per run."},

@@ -115,7 +115,7 @@ static enum st_code read_turn(struct claim_turn *turn, struct st_lease *leases)
 static void tend_claims(strata *s, struct st_tending *progress)
 {
     struct claim_turn turn = {.s = s, .progress = progress};
-    struct st_lease leases[ST_TENDED_CLAIMS_MAX];
+    struct st_lease leases[ST_TENDED_CLAIMS_MAX] = {0};
     if (st_lib_ledger_read(s) != STRATA_OK ||
         st_lib_ledger_end(s, read_turn(&turn, leases)) != STRATA_OK)
         return;

@@ -133,8 +133,10 @@ static enum st_code sync_records(struct st_git_engine *g)
 static void back_off(struct pursuit *p, uint64_t turn_ms)
 {
     const struct st_env *env = p->g->file->log.env;
+    p->races++;
+
     uint64_t random = 0;
-    uint64_t window_ms = MIN(turn_ms * ++p->races, BACKOFF_MS_MAX);
+    uint64_t window_ms = MIN(turn_ms * p->races, BACKOFF_MS_MAX);
     (void)env->random(env->ctx, &random, sizeof random);
     st_sleep_ms(random % (window_ms + 1));
 }

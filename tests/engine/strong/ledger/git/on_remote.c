@@ -15,8 +15,10 @@
 
 #define REMOTE "ledger"
 
+/* NOLINTBEGIN(bugprone-reserved-identifier): the linker chooses these names */
 __typeof__(strata_init) __real_strata_init, __wrap_strata_init;
 __typeof__(st_ledger_set_host) __real_st_ledger_set_host, __wrap_st_ledger_set_host;
+/* NOLINTEND(bugprone-reserved-identifier) */
 
 static bool find_clone(void *handle, char git_dir[ST_PATH_SIZE])
 {
