@@ -2,6 +2,7 @@
 #include "api/handle/handle.h"
 
 #include "api/handle/background_wake.h"
+#include "engine/core/own_entities.h"
 
 static bool needs_own_guard(const struct st_record *r, unsigned flags)
 {
@@ -22,6 +23,14 @@ static bool needs_guard(const strata *s, const struct st_record *r, unsigned fla
 static bool needs_table(const struct st_record *r, unsigned flags)
 {
     return ST_APPEND_MOVER(flags) != ST_BY_DECREE && st_record_moves_task(r);
+}
+
+/* A cancellation, a reply, a verdict or a pause changes what other machines may work on. */
+static bool is_decision(const struct st_record *r, unsigned flags)
+{
+    if ((ST_APPEND_MOVER(flags) & (ST_BY_PLANNER | ST_BY_REVIEWER)) != 0)
+        return st_record_moves_task(r);
+    return r->op_count > 0 && st_str_equal(r->ops[0].entity, ST_STR(ST_RULES_ENTITY));
 }
 
 /* The append lock is held: no process can write between the check and the write. */
@@ -85,6 +94,8 @@ int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg
         code = st_lib_fault(s, &s->log.fault);
     }
     st_lib_log_notices(s);
+    if (code == STRATA_OK && is_decision(r, flags))
+        st_background_note(s, ST_NOTE_URGENT);
     if (code == STRATA_OK)
         st_background_wake(s);
     return code == STRATA_OK && flushes ? st_lib_wait(s, r) : code;

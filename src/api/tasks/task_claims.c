@@ -288,7 +288,12 @@ static void describe_holder(strata *s, const char *entity)
     struct st_claim c;
     bool another_holds_it = st_claims_look(s, entity, &c) == STRATA_OK && c.held &&
                             !st_lib_is_caller(s, c.holder, c.here);
-    if (another_holds_it)
+    if (another_holds_it && !c.here)
+        snprintf(refusal.hint, sizeof refusal.hint,
+                 "%s works on another machine, and its claim lapses unless it is renewed. "
+                 "`strata claim %s --take-over` ends it now",
+                 st_agent_shown(c.holder), entity + 1);
+    else if (another_holds_it)
         snprintf(
             refusal.hint, sizeof refusal.hint,
             "%s: %s. If that agent will not finish the task, use `strata claim %s --take-over`",

@@ -331,6 +331,16 @@ int st_task_mirror_all(strata *s)
     }
 }
 
+/* Only the next holder needs a checkpoint. On a Git remote its record is slow, so others do not wait for it. */
+static bool is_in_progress(strata *s, const struct claim_change *c)
+{
+    struct st_claim claim;
+    if (st_ledger_remote(s->ledger) == NULL || !is_checkpoint(&c->kept))
+        return false;
+    return st_claims_look(s, c->entity, &claim) == STRATA_OK && claim.held &&
+           claim.token == c->kept.checkpoint_token;
+}
+
 int st_task_mirror_one(strata *s, const char *entity, bool needed)
 {
     ST_AUTO(changes_release)
@@ -351,7 +361,7 @@ int st_task_mirror_one(strata *s, const char *entity, bool needed)
     }
 
     int code = mirror_list(s, &c);
-    while (code == STRATA_OK && needed && c.list[0].awaited) {
+    while (code == STRATA_OK && needed && c.list[0].awaited && !is_in_progress(s, &c.list[0])) {
         s->log.env->sleep_ns(s->log.env->ctx, ST_RECORDS_LOOK_MS * ST_NS_PER_MS);
         code = st_lib_refresh(s, ST_RECORDS_DUE_MS);
         if (code == STRATA_OK)

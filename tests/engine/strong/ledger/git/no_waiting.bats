@@ -176,3 +176,36 @@ another_is_ready() { # another_is_ready START_OF_LINE
     mv "$TOP/away" "$TOP/hub"
     patiently eval 'pass_time 1 "$STRATA_SUSPENDED"; remote_has 1 claim-finish'
 }
+
+# The note makes it seem that records have just been pushed, so ordinary records keep waiting.
+is_pushed_despite_pause() { # is_pushed_despite_pause OLD_TIP
+    awk '{ printf "%020.0f\n", $1 * 1000 }' /proc/uptime >"$TOP/sent"
+    mv "$TOP/sent" .git/strata/strong/git/sent
+    [ "$(tip)" != "$1" ]
+}
+
+@test "a cancellation and a pause do not wait for the next push of records" {
+    strata sync
+    allow_background
+    before=$(tip)
+    run ! is_pushed_despite_pause "$before"
+    strata cancel 1
+    patiently is_pushed_despite_pause "$before"
+
+    strata sync
+    before=$(tip)
+    strata pause
+    patiently is_pushed_despite_pause "$before"
+}
+
+@test "a claim on another machine's task is refused without a wait for its checkpoint" {
+    clone b
+    on a
+    strata next
+    strata checkpoint 1 --data "half way"
+    on b
+    git config remote.origin.uploadpack "echo >>'$TOP/fetches'; git-upload-pack"
+    try 5 claim 1 --agent bob
+    has "$stderr" "ann works on another machine"
+    [ "$(wc -l <"$TOP/fetches")" -le 4 ]
+}
