@@ -140,11 +140,11 @@ static void look(struct background *b)
     b->looked_ms = b->now_ms;
 
     /* This process may lack the network or the credentials that the next command has. So it outlasts a
-     * long outage only for a command that is still running. */
+     * long outage only for a running command, or for upkeep such as a kept `done`. */
     bool has_given_up = b->failing_ms != 0 && b->now_ms > b->failing_ms + ST_GIT_PRESENCE_MS;
-    bool has_work =
-        b->tending.has_agents || b->s->has_left_upkeep || b->unsent_ms != 0 || b->redact_ms != 0;
-    if (b->tending.has_commands || is_awaited(b) || (has_work && !has_given_up))
+    bool has_work = b->tending.has_agents || b->unsent_ms != 0 || b->redact_ms != 0;
+    bool must_stay = b->tending.has_commands || is_awaited(b) || b->s->has_left_upkeep;
+    if (must_stay || (has_work && !has_given_up))
         b->busy_ms = b->now_ms;
 }
 
