@@ -13,7 +13,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from land_person import Person
+from land_person import call_operator
 from land_world import ABSENT, CONTESTED, WITH_VIEW, World, content, new_token, tokens_in, tokens_in_files
 
 # The habits between the first edit and the end of an attempt, and how common each is.
@@ -90,7 +90,7 @@ class Agent:
             self.overwrite(path)
         for path in paths:
             if self.dice.random() < 0.4:
-                Person(self.world, self.dice).act("contest", path)
+                call_operator(self.world, self.dice, "contest", path)
 
     def prose(self) -> None:
         file, token = self.tree / WITH_VIEW, new_token(self.task)
@@ -218,10 +218,10 @@ class Agent:
             self.git("push", ".", "HEAD:main")
 
         if self.dice.random() < 0.3:
-            Person(self.world, self.dice).act(self.dice.choice(["reset", "revert", "amend"]))
+            call_operator(self.world, self.dice, self.dice.choice(["reset", "revert", "amend"]))
 
     def meanwhile(self) -> None:
-        Person(self.world, self.dice).act()
+        call_operator(self.world, self.dice)
 
     def work(self) -> None:
         self.face_conflicts()
@@ -322,7 +322,8 @@ def main() -> None:
         raise
 
     luck = dice.random()
-    if luck < 0.06 and door == "run":
+    can_kill_job = door == "run" and not world.settings.sandbox
+    if luck < 0.06 and can_kill_job:
         agent.note("did", name="killed job")
         os.kill(os.getppid(), signal.SIGKILL)
     elif luck < 0.12:

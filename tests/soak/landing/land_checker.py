@@ -212,7 +212,9 @@ class Checker:
                 rebased = (tree / branch).read_text().split() if (tree / branch).exists() else []
                 found |= tokens_in_files(tree) | self.tokens_below(tree, "HEAD", *rebased)
 
-        for line in self.world.read(desk, "for-each-ref", "--format=%(refname) %(refname:short)").splitlines():
+        # A stash of a sandboxed worktree is kept on a branch, and named by its hash.
+        names = "%(refname) %(refname:short)" + (" %(objectname)" if self.world.settings.sandbox else "")
+        for line in self.world.read(desk, "for-each-ref", f"--format={names}").splitlines():
             if words & set(line.split()):
                 found |= self.tokens_below(desk, line.split()[0])
 

@@ -1,10 +1,23 @@
 """The person commits, amends, resets and reverts on the target, and answers cases."""
 
 import fcntl
+import json
 import random
-from contextlib import suppress
+import socket
+import socketserver
+import threading
+from contextlib import contextmanager, suppress
+from typing import Iterator
 
 from land_world import CONTESTED, PERSON, Event, World, content, new_token
+
+
+def call_operator(world: World, dice: random.Random, *action: str) -> None:
+    """Lets the operator act in the middle of an agent's work. The agent may be sandboxed, so the round does it."""
+    with socket.socket(socket.AF_UNIX) as line:
+        line.connect(str(world.home / "operator"))
+        line.sendall(json.dumps([dice.random(), *action]).encode() + b"\n")
+        line.recv(1)
 
 
 class Person:
@@ -55,8 +68,11 @@ class Person:
         if self.git("rm", "broken-*"):
             self.git("commit", "-m", "Mend the check")
 
+    def rest(self) -> None:
+        """Calls are answered in order. So after this one, no call of a killed agent is still under way."""
+
     def act(self, name: str | None = None, *args: str) -> None:
-        """Agents call this too, so that it happens in the middle of their work. There is one person."""
+        """There is one operator, so actions take turns."""
         name = name or self.dice.choice(["commit", "commit", "contest", "amend", "reset", "revert", "mend"])
         settings = self.world.settings
         with open(self.world.home / "person.lock", "w") as lock:
@@ -75,6 +91,24 @@ class Person:
                 self.git("push", f"--force-with-lease=main:{before}", "origin", "main")
             if not settings.checked_out:
                 self.git("switch", "--detach")
+
+    @contextmanager
+    def on_call(self) -> Iterator[None]:
+        """Answers call_operator()."""
+        world = self.world
+
+        class Call(socketserver.StreamRequestHandler):
+            def handle(self) -> None:
+                if request := self.rfile.readline():
+                    seed, *action = json.loads(request)
+                    Person(world, random.Random(seed)).act(*action)
+
+        with socketserver.UnixStreamServer(str(world.home / "operator"), Call) as server:
+            threading.Thread(target=server.serve_forever, args=(0.05,)).start()
+            try:
+                yield
+            finally:
+                server.shutdown()
 
     def clear_locks(self) -> None:
         """While nothing runs: what Git has left when it was killed together with an agent."""

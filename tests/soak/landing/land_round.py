@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Iterator
 
 from land_agent import Agent
-from land_person import Person
+from land_person import Person, call_operator
 from land_world import PERSON, WITH_VIEW, Event, World
 
 TASKS = 4  # for each half of the round
@@ -33,9 +33,7 @@ class Round:
     # --- setting up ---
 
     def set_rules(self, tree: Path) -> None:
-        world = self.world
-        rule = ["--land", world.target, "--check", world.check_command(), "--method", world.settings.method]
-        world.must(PERSON, tree, "rules", *rule)
+        self.world.must(PERSON, tree, "rules", *self.world.rules(self.world.target))
 
     def set_up(self) -> None:
         world = self.world
@@ -190,6 +188,7 @@ class Round:
         options = ["--jobs", str(self.dice.randint(1, 2)), "--retry-in", "1ms"]
         command = ["--", *AGENT, str(self.world.home)]
         answer = self.world.strata("run", self.desk, "run", *options, *command, kill_after_s=kill_after_s)
+        call_operator(self.world, random.Random(0), "rest")
         self.world.note("did", name="killed run" if answer.killed else "run")
 
         self.look()
@@ -212,8 +211,9 @@ class Round:
 
     def play(self) -> None:
         self.set_up()
-        self.by_hand()
-        self.by_run()
+        with self.person.on_call():
+            self.by_hand()
+            self.by_run()
 
         if self.world.settings.remote:
             self.person.git("fetch", "origin", "main")

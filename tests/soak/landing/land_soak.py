@@ -13,9 +13,11 @@ import sys
 import tempfile
 import time
 from collections import Counter
+from dataclasses import replace
 from pathlib import Path
 
 from land_checker import Checker
+from land_days import DaysRound
 from land_round import Round, server_of
 from land_undo import UndoRound
 from land_world import Settings, Stuck, World
@@ -48,12 +50,20 @@ def judge_undoing(world: World, tally: Counter[str]) -> list[str]:
     return faults
 
 
-KINDS = {"landing": judge_landing, "undo": judge_undoing}
+def judge_days(world: World, tally: Counter[str]) -> list[str]:
+    days = DaysRound(world)
+    faults = list(days.play())
+    tally.update({"tasks done": sum(task["state"] == "done" for task in days.tasks())})
+    return faults
 
 
-def play_round(program: Path, seed: int, kind: str, tally: Counter[str]) -> bool:
+KINDS = {"landing": judge_landing, "undo": judge_undoing, "days": judge_days}
+
+
+def play_round(settings: Settings, kind: str, tally: Counter[str]) -> bool:
+    seed = settings.seed
     home = Path(tempfile.mkdtemp(prefix=f"strata-landing-{seed}-")).resolve()
-    world = World(home, settings_of(program, seed))
+    world = World(home, settings)
     try:
         faults = KINDS[kind](world, tally)
     except Stuck as stuck:
@@ -77,6 +87,8 @@ def main() -> None:
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000), help="of the first round")
     parser.add_argument("--keep-going", action="store_true", help="also after a round with a fault")
     parser.add_argument("--kind", choices=KINDS, help="of the rounds; default: one of each for a seed")
+    parser.add_argument("--reuse-trees", action="store_true", help="with the rule of that name")
+    parser.add_argument("--sandbox", action="store_true", help="with the rule --confine")
     args = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     say(f"landing, {args.seconds} s, seed {args.seed}")
@@ -95,7 +107,8 @@ def main() -> None:
         end, seed = time.monotonic() + args.seconds, args.seed
         while (seed < args.seed + args.rounds or time.monotonic() < end) and (args.keep_going or not failed):
             kinds = [args.kind] if args.kind else KINDS
-            if not all(play_round(program, seed, kind, tally) for kind in kinds):
+            settings = replace(settings_of(program, seed), reuse_trees=args.reuse_trees, sandbox=args.sandbox)
+            if not all(play_round(settings, kind, tally) for kind in kinds):
                 failed.append(seed)
             seed += 1
 

@@ -59,8 +59,7 @@ class UndoRound:
         if not world.settings.checked_out:
             world.git(PERSON, self.desk, "switch", "--detach")
 
-        rule = ["--land", world.target, "--check", world.check_command(), "--method", world.settings.method]
-        world.must(PERSON, self.desk, "rules", *rule, "--attempts", "20")
+        world.must(PERSON, self.desk, "rules", *world.rules(world.target), "--attempts", "20")
         for task in range(1, TASKS + 1):
             after = ["--after", str(self.dice.randrange(1, task))] if task > 1 and self.dice.random() < 0.7 else []
             world.must(PERSON, self.desk, "add", "Some work", *after)
@@ -79,7 +78,7 @@ class UndoRound:
             return
 
         choices = [self.dice.choice(["--again", "--again", "--drop"]), self.dice.choice(["--with-dependents", "--alone"])]
-        command = ["undo", str(self.dice.choice(done)), *choices]
+        command = ["undo", str(self.dice.choice(done)), *choices, "--json"]
         self.maybe_killed(PERSON, 0.25, *command)
 
         # The person may try again, even twice at once, and while a lander works.

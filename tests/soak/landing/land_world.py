@@ -61,6 +61,8 @@ class Settings:
     method: str
     remote: bool  # the target is origin/main, and there is a second machine
     checked_out: bool  # the person stays on main
+    reuse_trees: bool = False
+    sandbox: bool = False
 
 
 class World:
@@ -87,8 +89,8 @@ class World:
             file.write(f"{text}\n".encode())
 
     def position(self) -> int:
-        """How often the target has moved."""
-        return self.reflog.read_bytes().count(b"\n")
+        """How often main has moved. It is 0 after a rename, so a round that renames must not depend on it."""
+        return self.reflog.read_bytes().count(b"\n") if self.reflog.exists() else 0
 
     def note(self, what: str, **details: Any) -> None:
         self.append("journal", json.dumps({"what": what, "at": self.position()} | details))
@@ -170,6 +172,23 @@ class World:
             self.git(PERSON, self.home, "init", "--template=", "--bare", self.hub.name)
             self.git(PERSON, self.desk, "remote", "add", "origin", str(self.hub))
             self.git(PERSON, self.desk, "push", "-u", "origin", "main")
+
+    def sandbox_rules(self) -> list[str]:
+        """The agents and the check may write to the round's journals, and to nothing else of it."""
+        options = ["--confine"]
+        for folder in (self.home, Path(__file__).resolve().parents[1]):
+            options += ["--confine-read", str(folder)]
+        for name in ("journal", "trace", "checks"):
+            options += ["--confine-write", str(self.home / name)]
+        return options
+
+    def rules(self, target: str) -> list[str]:
+        options = ["--land", target, "--check", self.check_command(), "--method", self.settings.method]
+        if self.settings.reuse_trees:
+            options.append("--reuse-trees")
+        if self.settings.sandbox:
+            options += self.sandbox_rules()
+        return options
 
     def check_command(self) -> str:
         """It notes the commit and the files that it has judged. A file named broken-* fails it."""
