@@ -43,21 +43,25 @@ library() {
     rm "$out"/*.o
 }
 
+# The index is rebuilt rather than migrated, and its queries need none of these. They are part of the
+# grammar, so the parser has to be generated without them too.
+unused_sql=$(defines SQLITE_OMIT_ ALTERTABLE ANALYZE DATETIME_FUNCS EXPLAIN FOREIGN_KEY REINDEX WINDOWFUNC)
+
 amalgamate() { # DIR
-    quietly make -C "$1" -f "$src/Makefile.linux-gcc" "TOP=$src" sqlite3.c
+    quietly make -C "$1" -f "$src/Makefile.linux-gcc" "TOP=$src" "OPTS=$unused_sql" sqlite3.c
 }
 
 # A command lives for a millisecond, so memory that SQLite sets up in advance only costs page faults.
 # SQLite is a third smaller if it is optimized for size. Without the checks for hooks that Strata never
 # sets, it regains part of the speed.
 sqlite() {
-    whole=$(cached "${src##*/}-whole" amalgamate)
+    whole=$(cached "${src##*/}-$(echo "$unused_sql" | digest)" amalgamate)
     cp "$whole/sqlite3.h" "$out/include"
     case $system in
     linux) own=-DHAVE_FDATASYNC ;;
     darwin) own=$(defines SQLITE_ DEFAULT_CKPTFULLFSYNC ENABLE_LOCKING_STYLE=0 WITHOUT_ZONEMALLOC) ;;
     esac
-    library sqlite3 "$1" "$small $own
+    library sqlite3 "$1" "$small $own $unused_sql
         $(defines SQLITE_ ENABLE_FTS5 THREADSAFE=2 MAX_WORKER_THREADS=0 DEFAULT_MEMSTATUS=0 DEFAULT_PCACHE_INITSZ=0)
         $(defines SQLITE_OMIT_ LOOKASIDE LOAD_EXTENSION DEPRECATED SHARED_CACHE JSON UTF16 DESERIALIZE)
         $(defines SQLITE_OMIT_ PROGRESS_CALLBACK AUTHORIZATION TRACE DECLTYPE)
@@ -79,7 +83,7 @@ xxhash() {
 
 md4c() {
     cp "$src/src/md4c.h" "$out/include"
-    library md4c "$1" "" "$src/src/md4c.c"
+    library md4c "$1" "$small" "$src/src/md4c.c"
 }
 
 utf8proc() {

@@ -140,7 +140,7 @@ void st_slot_stop_sending(struct st_etcd *e, const struct st_etcd_request *r)
 
 struct st_etcd_slot st_slot_free(struct st_etcd *e, const struct st_etcd_request *r)
 {
-    static const char zeros[ST_SLOT_TEXT_SIZE];
+    static char zeros[ST_SLOT_TEXT_SIZE]; /* as a constant, it would be stored in the program */
     const struct st_etcd_slot lost = {.state = ST_SLOT_LOST};
     struct st_etcd_slot *slot = e->queue != NULL ? st_etcd_slot(e, r->ticket) : NULL;
     if (slot == NULL)

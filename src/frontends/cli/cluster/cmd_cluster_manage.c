@@ -221,7 +221,8 @@ static bool withdraw_invitation(const struct machine *m, const char *name)
 
 static int cmd_cluster_leave(struct cli *c)
 {
-    ST_AUTO(machine_release) struct machine m = {.name = ""};
+    ST_AUTO(machine_release) struct machine m = {0};
+    m.name = "";
     if (cli_given(c, &opt_leave_alone))
         return leave_alone(c);
     if (open_machine(c, &m) != 0)
