@@ -266,6 +266,11 @@ static int check_state(struct action_call *call)
 
     if (action_given(call, &param_reopen))
         return action_usage(call, "give either --reopen or --state");
+
+    const char *meant = task_state_near(state);
+    if (meant != NULL)
+        action_warn(call, "`%s` is a custom state, which puts the task on hold; did you mean `%s`?",
+                    say_shown(state).text, meant);
     return STRATA_OK;
 }
 

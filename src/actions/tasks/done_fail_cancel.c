@@ -217,13 +217,15 @@ const struct action ending_actions[] = {
         .params = {&param_task, &param_reason},
         .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .needs = RIGHT_TASKS,
+        .repeats_for_tasks = true,
         .run = cancel,
         .text = task_changed_text,
         .summary = "cancel a task that is no longer needed",
         .details =
             "Tasks that depend on it stop waiting for it. A group is cancelled with its "
             "open parts. Code that has landed stays on the target; `strata undo` takes it off.",
-        .examples = {{"strata cancel 143 --reason \"done by hand\"", "with the reason"}},
+        .examples = {{"strata cancel 143 --reason \"done by hand\"", "with the reason"},
+                     {"strata cancel 143 144", "several; --json prints a line for each"}},
     },
     {0},
 };

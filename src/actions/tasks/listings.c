@@ -44,6 +44,13 @@ static const struct param param_in_review = {
     .help = "list the work that waits for a review",
     .type = PARAM_FLAG,
 };
+static const struct param param_in_state = {
+    .name = "state",
+    .option = "--state",
+    .placeholder = "STATE",
+    .help = "only tasks in this state, such as failed; open means all unfinished ones",
+    .type = PARAM_WORD,
+};
 
 static const struct param param_recurring = {
     .name = "recurring",
@@ -255,8 +262,42 @@ static int list_rules(struct action_call *call)
     return end_listing(call, code, "no task recurs; `strata add TITLE --every 1d` adds one");
 }
 
+static int visit_in_state(void *call, const strata_task *t)
+{
+    bool is_wanted = strcmp(t->state, action_text(call, &param_in_state)) == 0;
+    return is_wanted ? visit_task(call, t) : 0;
+}
+
+static int list_in_state(struct action_call *call)
+{
+    const struct param *const others[] = {&param_blocked, &param_tree, &param_dot, &param_in_review,
+                                          &param_recurring};
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++)
+        if (action_given(call, others[i]))
+            return action_usage(call, "give either --state or %s", others[i]->option);
+
+    const char *state = action_text(call, &param_in_state);
+    if (strcmp(state, "open") == 0)
+        return list_view(call, STRATA_TASKS_UNFINISHED);
+    if (strcmp(state, "all") == 0)
+        return list_view(call, STRATA_TASKS_ALL);
+
+    /* The limit counts the tasks that are listed, so the visitor applies it. */
+    strata_task_query query = query_of(call, STRATA_TASKS_ALL);
+    query.limit = 0;
+    int code = strata_task_each(call->s, &query, visit_in_state, call);
+
+    const char *meant = task_state_near(state);
+    if (call->listed == 0 && meant != NULL)
+        action_warn(call, "did you mean `--state %s`?", meant);
+    return end_listing(call, code,
+                       "no task is in that state; `strata list --all` shows each one's");
+}
+
 static int list(struct action_call *call)
 {
+    if (action_given(call, &param_in_state))
+        return list_in_state(call);
     if (action_given(call, &param_recurring))
         return list_rules(call);
 
@@ -297,7 +338,7 @@ const struct action listing_actions[] = {
         .name = "list",
         .params = {&param_limit, &param_task_channels, &param_task_for_agent, &param_task_parent,
                    &param_after_task, &param_blocked, &param_tree, &param_dot, &param_all_tasks,
-                   &param_in_review, &param_task_for, &param_recurring},
+                   &param_in_review, &param_task_for, &param_recurring, &param_in_state},
         .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = list,

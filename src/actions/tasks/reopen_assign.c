@@ -55,6 +55,7 @@ const struct action reopen_assign_actions[] = {
         .params = {&param_task, &param_task_for, &param_reason},
         .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .needs = RIGHT_TASKS,
+        .repeats_for_tasks = true,
         .run = reopen,
         .text = task_changed_text,
         .summary = "open a finished task again",

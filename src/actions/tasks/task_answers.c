@@ -8,6 +8,9 @@
 #include "actions/output/job_instructions.h"
 #include "actions/output/summaries/idle_advice.h"
 #include "actions/tasks/landing_advice.h"
+#include "base/util/edit_distance.h"
+
+#include <strings.h>
 
 /* A line of a listing has room for this much of a title. Bytes. */
 #define LINE_TITLE_MAX 120
@@ -145,6 +148,21 @@ void task_put_line(FILE *f, const strata_task *t)
     if (t->pending)
         (void)fputs("  [pending]", f);
     (void)fputc('\n', f);
+}
+
+const char *task_state_near(const char *word)
+{
+    static const char *const usual[] = {"open",   "done",    "failed",  "cancelled",
+                                        "ready",  "waiting", "claimed", "landing",
+                                        "paused", "undone",  NULL};
+    const char *near = NULL;
+    for (const char *const *state = usual; *state != NULL; state++) {
+        if (strcmp(word, *state) == 0)
+            return NULL;
+        if (strcasecmp(word, *state) == 0 || st_edit_distance(word, *state) == 1)
+            near = *state;
+    }
+    return near;
 }
 
 void task_note_more(struct action_call *call)

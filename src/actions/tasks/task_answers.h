@@ -36,6 +36,8 @@ void task_note_blocking_review(struct action_call *call);
 
 /* The line of a task in a listing. */
 void task_put_line(FILE *f, const strata_task *t);
+/* The usual state that a word is probably a typo of. NULL: it is one itself, or like none. */
+const char *task_state_near(const char *word);
 /* Notes that a listing has reached its limit, if it has. */
 void task_note_more(struct action_call *call);
 

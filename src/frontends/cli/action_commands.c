@@ -281,7 +281,27 @@ int cli_run_action(struct cli *c, const struct action *action)
     return answer(c, &call);
 }
 
+/* As with `rm`, one failure does not stop the others. Returns the exit code of the first. */
+static int run_for_each_task(struct cli *c, const struct action *action)
+{
+    if (cli_open(c) != 0)
+        return c->status;
+
+    int first_failure = 0;
+    for (c->arg_count = 1; c->args[0] != NULL; c->args++) {
+        c->status = 0;
+        int status = cli_run_action(c, action);
+        if (first_failure == 0)
+            first_failure = status;
+    }
+    c->arg_count = 0;
+    return first_failure;
+}
+
 static int run_action(struct cli *c)
 {
-    return cli_run_action(c, cli_action_of(c->command));
+    const struct action *action = cli_action_of(c->command);
+    if (action->repeats_for_tasks && c->arg_count > 1)
+        return run_for_each_task(c, action);
+    return cli_run_action(c, action);
 }

@@ -1,12 +1,16 @@
 /*
  * cmd_completion.c - completion for bash, zsh and fish. `strata completion SHELL` prints a stub,
- * which calls `strata __complete -- WORD...` with the words up to the cursor. That never opens a
- * workspace.
+ * which calls `strata __complete -- WORD...` with the words up to the cursor. That writes nothing, and
+ * is silent about errors.
  *
  * The answer has a line "WORD<tab>DESCRIPTION" for each candidate, or the one line ":files" or
  * ":dirs".
  */
 #include "frontends/cli/commands.h"
+
+#include "base/util/text_scan.h"
+#include "frontends/cli/common/git_call.h"
+#include "runner/clients/client.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -114,37 +118,130 @@ static void offer_options(const char *typed, const struct cli_command *command)
         offer_options_of(typed, command, command->options);
 }
 
+/* --- values that depend on the machine or the project ----------------------------------------- */
+
+static void offer_clients(const char *typed, bool must_plan)
+{
+    for (const struct client *const *client = clients; *client != NULL; client++) {
+        bool runs = (*client)->add_options != NULL;
+        bool plans = (*client)->add_reading_options != NULL;
+        if (must_plan ? plans : runs)
+            offer(typed, (*client)->name, strlen((*client)->name), "");
+    }
+}
+
+static void offer_branches(struct cli *c, const char *typed)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    if (!st_git_read(cli_git(c), &names, "for-each-ref", "--format=%(refname:lstrip=2)",
+                     "refs/heads", "refs/remotes"))
+        return;
+
+    /* bash inserts a candidate unquoted, and a remote chooses its branches' names. */
+    for (struct st_str rest = st_buf_str(&names); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, '\n');
+        if (strcspn(name.p, "\n$`'\";&|<>(){}!#") == name.n)
+            offer(typed, name.p, name.n, "");
+    }
+}
+
+static int offer_task(void *typed, const strata_task *t)
+{
+    offer(*(const char **)typed, t->id, strlen(t->id), say_shown(t->title).text);
+    return 0;
+}
+
+static void offer_tasks(struct cli *c, const char *typed)
+{
+    strata_options options = {.size = sizeof options, .state_dir = c->state_dir, .read_only = true};
+    strata_error ignored;
+    strata *s = NULL;
+    if (strata_open(c->dir, &options, &s, &ignored) != STRATA_OK)
+        return;
+
+    strata_task_query query = {.size = sizeof query, .view = STRATA_TASKS_ALL};
+    (void)strata_task_each(s, &query, offer_task, &typed);
+    strata_close(s);
+}
+
+static void offer_help(const char *typed)
+{
+    offer_commands(typed, "");
+    for (size_t i = 0; cli_help_topic_name(i).n > 0; i++)
+        offer(typed, cli_help_topic_name(i).p, cli_help_topic_name(i).n, "a topic");
+}
+
+static void offer_option_value(struct cli *c, const char *typed, const struct cli_option *option)
+{
+    const char *name = cli_format(c, "%s ", option->name);
+    if (strstr("--task --parent --after --before ", name) != NULL)
+        offer_tasks(c, typed);
+    else if (strcmp(option->arg, "BRANCH") == 0)
+        offer_branches(c, typed);
+    else
+        offer_argument(typed, option->arg);
+}
+
+/* `position`: the number of arguments before this one. */
+static void offer_positional(struct cli *c, const char *typed, const struct cli_command *command,
+                             size_t position)
+{
+    struct st_str rest = st_str_of(command->arguments);
+    struct st_str form = st_take_until(&rest, ' ');
+    for (size_t i = 0; i < position && rest.n > 0; i++)
+        form = st_take_until(&rest, ' ');
+    (void)st_take_text(&form, "[");
+    form.n = strcspn(form.p, " ]|");
+
+    bool is_task = st_str_equal(form, ST_STR("N")) || st_str_equal(form, ST_STR("M")) ||
+                   st_str_equal(form, ST_STR("TASK"));
+    if (is_task)
+        offer_tasks(c, typed);
+    else if (st_str_equal(form, ST_STR("CLIENT")))
+        offer_clients(typed, strcmp(command->name, "plan") == 0);
+    else if (st_str_equal(form, ST_STR("BRANCH")))
+        offer_branches(c, typed);
+    else if (strcmp(command->name, "help") == 0)
+        offer_help(typed);
+    else
+        offer_argument(typed, command->arguments);
+}
+
 static int cmd_complete(struct cli *c)
 {
     const char *typed = c->args[c->arg_count - 1];
     const struct cli_command *command = NULL;
-    const char *value = NULL; /* the form of the value that the last option still needs */
+    const struct cli_option *open = NULL; /* the last option, if it still needs its value */
+    size_t position = 0;
     char prefix[64] = "", name[128];
     bool named = false; /* no further word belongs to the command's name */
 
     for (size_t i = 0; i + 1 < c->arg_count; i++) {
         const char *word = c->args[i];
-        if (value != NULL) {
-            value = strcmp(word, "=") == 0 ? value : NULL; /* bash splits --name=value */
+        if (open != NULL) {
+            open = strcmp(word, "=") == 0 ? open : NULL; /* bash splits --name=value */
         } else if (word[0] == '-') {
             const struct cli_option *o = cli_option_find(command, word);
-            value = o != NULL && strchr(word, '=') == NULL ? o->arg : NULL;
+            bool needs_value = o != NULL && o->arg != NULL && strchr(word, '=') == NULL;
+            open = needs_value ? o : NULL;
         } else if (!named) {
             (void)snprintf(name, sizeof name, "%s%s", prefix, word);
             if (cli_command_find(name) != NULL)
                 command = cli_command_find(name);
             named = !cli_group_known(name);
             (void)snprintf(prefix, sizeof prefix, "%s ", word);
+        } else {
+            position++;
         }
     }
-    if (value != NULL)
-        offer_argument(typed, value);
+    if (open != NULL)
+        offer_option_value(c, typed, open);
     else if (typed[0] == '-')
         offer_options(typed, command);
     else if (!named)
         offer_commands(typed, prefix);
     else if (command != NULL)
-        offer_argument(typed, command->arguments);
+        offer_positional(c, typed, command, position);
     return 0;
 }
 

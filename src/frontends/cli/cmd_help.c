@@ -52,6 +52,10 @@ static void put_option(const struct cli_option *o)
         (void)printf("      %s", o->name);
     (void)printf("%s%s\n", o->arg != NULL ? " " : "", o->arg != NULL ? o->arg : "");
     put_wrapped(o->help, 10);
+
+    struct cli_option_name synonym = cli_option_synonym(o->name);
+    if (synonym.text[0] != '\0')
+        (void)printf("          (also %s)\n", synonym.text);
 }
 
 static void put_options(const char *title, const struct cli_option *const *list)
@@ -83,13 +87,16 @@ static void put_groups(FILE *f, const struct cli_help_group *groups, int pad)
     }
 }
 
-static void put_commands_beginning(const char *prefix)
+void cli_help_group(FILE *f, const char *group)
 {
-    for (const struct cli_help_group *group = cli_all_groups; group->title != NULL; group++)
-        for (const char *const *name = group->commands; *name != NULL; name++)
-            if (strncmp(*name, prefix, strlen(prefix)) == 0)
-                (void)printf("  %-*s %s\n", COMMAND_PAD, *name,
-                             cli_help_group_command(*name)->summary);
+    size_t size = strlen(group);
+    (void)fprintf(f, "usage: strata %s COMMAND [options] [arguments]\n\n", group);
+    for (const struct cli_help_group *listed = cli_all_groups; listed->title != NULL; listed++)
+        for (const char *const *name = listed->commands; *name != NULL; name++)
+            if (strncmp(*name, group, size) == 0 && (*name)[size] == ' ')
+                (void)fprintf(f, "  %-*s %s\n", COMMAND_PAD, *name,
+                              cli_help_group_command(*name)->summary);
+    (void)fprintf(f, "\nmore: strata help %s COMMAND\n", group);
 }
 
 static void put_usage(const struct cli_command *command)
@@ -118,7 +125,7 @@ void cli_help_everyday(FILE *f)
 {
     (void)fputs("usage: strata COMMAND [options] [arguments]\n", f);
     put_groups(f, cli_everyday_groups, EVERYDAY_PAD);
-    (void)fputs("\nOne command: strata help COMMAND. All commands: strata help --all\n", f);
+    (void)fputs("\nMore: strata help COMMAND, strata help topics, strata help --all\n", f);
 }
 
 static int help_long(const struct cli_command *command)
@@ -154,10 +161,8 @@ static int cmd_help(struct cli *c)
     } else if (c->arg_count == 0) {
         cli_help_everyday(stdout);
     } else if (cli_group_known(name)) {
-        (void)printf("usage: strata %s COMMAND [options] [arguments]\n\n", name);
-        put_commands_beginning(cli_format(c, "%s ", name));
-        (void)printf("\nmore: strata help %s COMMAND\n", name);
-    } else {
+        cli_help_group(stdout, name);
+    } else if (!cli_help_topic(c, name)) {
         return cli_refuse_command(c, name, NULL);
     }
     return 0;
@@ -183,9 +188,10 @@ int cli_help(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_help_commands[] = {
-    {"help", "[COMMAND]", 0, 2, {&opt_man, &opt_all_help},
-     "explain a command", NULL,
-     {{"strata help --all", "all commands"}, {"strata help fact set", "one command"}},
+    {"help", "[COMMAND|TOPIC]", 0, 3, {&opt_man, &opt_all_help},
+     "explain a command, or find a topic in the manual", NULL,
+     {{"strata help --all", "all commands"}, {"strata help fact set", "one command"},
+      {"strata help sandbox", "a topic"}, {"strata help topics", "all topics"}},
      cmd_help, CLI_READS},
     {0},
 };

@@ -66,10 +66,6 @@ static bool ask_git_records(const struct cli *c, const char *remote)
     if (c->json || c->quiet || cli_given(c, &opt_yes) || !st_is_terminal(stdin) ||
         !st_is_terminal(stderr))
         return false;
-    (void)fprintf(
-        stderr,
-        "Records can travel with commits. Then all readers of %s can read them, from now on.\n",
-        say_shown(remote).text);
     return git_records_ask(remote);
 }
 

@@ -6,10 +6,12 @@
  * and `append MEMORY.md "- learned this"` work. As for make, `-j4` is `-j 4`.
  */
 #include "base/util/edit_distance.h"
+#include "base/util/text_scan.h"
 #include "frontends/cli/commands.h"
 #include "frontends/cli/common/typed_numbers.h"
 #include "frontends/cli/operator/cli_operator.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -49,10 +51,30 @@ static const struct cli_option *find_in(const struct cli_option *const *list, co
     return NULL;
 }
 
+struct cli_option_name cli_option_synonym(const char *arg)
+{
+    /* Each pair also stands for longer names, such as --confine-read. */
+    static const char *const pairs[][2] = {
+        {"--term", "--ttl"}, {"--confine", "--sandbox"}, {"--no-confine", "--no-sandbox"}};
+
+    struct cli_option_name synonym = {""};
+    for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
+        for (size_t side = 0; side < 2; side++) {
+            struct st_str rest = {arg, strcspn(arg, "=")};
+            if (st_take_text(&rest, pairs[i][side]) && (rest.n == 0 || rest.p[0] == '-'))
+                (void)snprintf(synonym.text, sizeof synonym.text, "%s%.*s", pairs[i][1 - side],
+                               (int)rest.n, rest.p);
+        }
+    }
+    return synonym;
+}
+
 const struct cli_option *cli_option_find(const struct cli_command *command, const char *arg)
 {
     /* The command's own first: `add --agent ann` is about the task. */
     const struct cli_option *own = command != NULL ? find_in(command->options, arg) : NULL;
+    if (own == NULL && command != NULL)
+        own = find_in(command->options, cli_option_synonym(arg).text);
     if (own == NULL && command != NULL)
         own = find_in((const struct cli_option *const[]){&opt_case, NULL}, arg);
     return own != NULL ? own : find_in(cli_global_options, arg);
@@ -195,8 +217,27 @@ static const char *text_option(const struct cli_command *command)
     return found;
 }
 
+/* `cancel 1 2`. In `cancel 1 obsolete`, the word is a misplaced reason, and nothing may be cancelled. */
+static bool names_several_tasks(const struct cli *c)
+{
+    const struct action *action = cli_action_of(c->command);
+    if (action == NULL || !action->repeats_for_tasks || c->arg_count < 2)
+        return false;
+
+    for (size_t i = 0; i < c->arg_count; i++) {
+        struct st_str word = st_str_of(c->args[i]);
+        bool ends_in_digit = word.n > 0 && isdigit((unsigned char)word.p[word.n - 1]);
+        if (!ends_in_digit || strchr(word.p, ' ') != NULL)
+            return false;
+    }
+    return true;
+}
+
 static int check_count(struct cli *c)
 {
+    if (names_several_tasks(c))
+        return 0;
+
     const struct cli_command *command = c->command;
     bool fits = c->arg_count >= command->args_min && c->arg_count <= command->args_max;
 
@@ -288,6 +329,17 @@ static bool is_passed_on(struct cli *c, const char *arg)
     return meant == NULL || (meant->traits & CLI_OPTION_EXACT) != 0;
 }
 
+static int refuse_bare_group(struct cli *c, const char *group)
+{
+    if (c->json || !cli_group_known(group))
+        return cli_error(c, STRATA_USAGE, cli_format(c, "see: strata help %s", group),
+                         "`strata %s` needs a subcommand", group);
+
+    int status = cli_error(c, STRATA_USAGE, NULL, "`strata %s` needs a subcommand", group);
+    cli_help_group(stderr, group);
+    return status;
+}
+
 int cli_parse(struct cli *c, int argc, char **argv)
 {
     char *word = NULL;
@@ -323,8 +375,7 @@ int cli_parse(struct cli *c, int argc, char **argv)
     bool runs = !cli_wants_help(c) && !cli_given(c, &opt_version);
     if (c->command == NULL && word != NULL) {
         if (runs)
-            return cli_error(c, STRATA_USAGE, "see: strata help --all",
-                             "`strata %s` needs one more word", word);
+            return refuse_bare_group(c, word);
         c->args[c->arg_count++] = word; /* a group: help on it */
     }
     if (c->command == NULL || !runs)

@@ -68,6 +68,13 @@ extern const struct cli_help_group cli_all_groups[];
 /* The command for a name in one of the groups. */
 const struct cli_command *cli_help_group_command(const char *name);
 
+/* --- help_topics.c ---------------------------------------------------------------------------- */
+
+/* Prints where to read about a term. False: the word is none. */
+bool cli_help_topic(struct cli *c, const char *word);
+/* Empty after the last one. */
+struct st_str cli_help_topic_name(size_t index);
+
 /* --- suggestions.c ---------------------------------------------------------------------------- */
 
 /* What to type for a habit from another program, or NULL. `next` (may be NULL) follows the words. */
@@ -79,6 +86,11 @@ int cli_refuse_command(struct cli *c, const char *name, const char *next);
 
 /* The option that "-n", "--name" or "--name=value" means for a command (NULL: for all), or NULL. */
 const struct cli_option *cli_option_find(const struct cli_command *command, const char *arg);
+/* The other name of an option, such as --ttl for --term. "": it has none. */
+struct cli_option_name {
+    char text[32];
+};
+struct cli_option_name cli_option_synonym(const char *arg);
 /* Fills c->command, args and options from the command line; reorders argv. Returns an exit
  * status; says what is wrong. */
 int cli_parse(struct cli *c, int argc, char **argv);
@@ -87,6 +99,7 @@ int cli_parse(struct cli *c, int argc, char **argv);
 
 int cli_man(struct cli *c, const char *page);
 void cli_help_everyday(FILE *f);
+void cli_help_group(FILE *f, const char *group);
 bool cli_wants_help(const struct cli *c);
 int cli_help(struct cli *c); /* answers -h and --help */
 

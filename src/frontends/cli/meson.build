@@ -29,6 +29,7 @@ program_sources += files(
   'command_tables.c',
   'commands.c',
   'help_groups.c',
+  'help_topics.c',
   'import_proposal.c',
   'import_tasks.c',
   'main.c',

@@ -19,7 +19,8 @@ static const struct {
     {"add --deps|add --depends-on", "add TITLE --after N"},
     {"epic create|epic add|add --epic|group", "add TITLE --group"},
     {"task|issue|todo|epic", "list"},
-    {"all|list -a|list -s|list --status|list --state", "list --all"},
+    {"all|list -a", "list --all"},
+    {"list -s|list --status", "list --state STATE"},
     {"list --assignee|list --mine", "list --for NAME"},
     {"list -l|list --label", "list --channel NAME"},
     {"list -L", "list --limit N"},
@@ -72,6 +73,7 @@ static const struct {
     {"onboard", "prime"},
     {"check|test|clean|fsck", "doctor"},
     {"quickstart|man", "help"},
+    {"docs|doc|manual", "help manual"},
     {"version|-v", "--version"},
 };
 /* clang-format on */

@@ -214,11 +214,12 @@ static bool hook_there(struct cli *c, const char *name)
 bool git_records_ask(const char *remote)
 {
     (void)fprintf(stderr,
-                  "Shall `git fetch` bring the records of %s, too, `git push` send yours before "
-                  "the commits, `git pull` carry local changes along (autostash), and Git merge "
-                  "tracked files with strata?\nThat changes the configuration of this clone and "
-                  "its pre-push hook; `strata uninit` undoes it.",
-                  say_shown(remote).text);
+                  "Strata can sync on each `git push` and `git fetch`. Everyone who can read %s "
+                  "can then read its data.\n"
+                  "This adds a pre-push hook, a merge driver and autostash to this clone; `strata "
+                  "uninit` removes them.\n"
+                  "Share Strata's tasks and memory through %s?",
+                  say_shown(remote).text, say_shown(remote).text);
     return cli_confirm();
 }
 
