@@ -40,6 +40,8 @@ typedef struct strata_landing_change {
     const char *from, *via;
     const char *auto_merge; /* "yes", "none" or "" */
     uint64_t open_requests; /* 0 keeps it; STRATA_RULE_REMOVE */
+    /* Since 0.7.0. */
+    const char *reuse_trees; /* "yes", "none" or "" */
 } strata_landing_change;
 
 /* The caller must have made sure that a person asks for this. All texts but the method go to the
@@ -88,6 +90,8 @@ typedef struct strata_landing_settings {
     /* Since 0.7.0. Names of members, such as "guard", one on each line. */
     const char *missing;   /* the parts that this machine lacks */
     const char *from_file; /* those that it has from the approved rules file */
+    /* Since 0.7.0. "yes": the worktree of a landed task serves a later one. */
+    const char *reuse_trees;
 } strata_landing_settings;
 
 /* As strata_landing_rule_get() and strata_landing_rule_each(). Since 0.6.0. */

@@ -50,6 +50,13 @@ static json_t *with_lines(json_t *object, const char *key, const char *text)
     return out_json_set(object, key, lines);
 }
 
+static json_t *with_flag(json_t *object, const char *key, const char *text)
+{
+    if (text[0] == '\0')
+        return object;
+    return out_json_set(object, key, json_boolean(strcmp(text, "yes") == 0));
+}
+
 json_t *out_json_landing_settings(const strata_landing_settings *settings)
 {
     json_t *rule = out_json_landing_rule(&settings->rule);
@@ -60,9 +67,8 @@ json_t *out_json_landing_settings(const strata_landing_settings *settings)
     rule = with_count(rule, "check_jobs", settings->check_jobs);
     rule = with_text(rule, "from", settings->from);
     rule = with_text(rule, "via", settings->via);
-    if (settings->auto_merge[0] != '\0')
-        rule = out_json_set(rule, "auto_merge",
-                            json_boolean(strcmp(settings->auto_merge, "yes") == 0));
+    rule = with_flag(rule, "auto_merge", settings->auto_merge);
+    rule = with_flag(rule, "reuse_trees", settings->reuse_trees);
     rule = with_count(rule, "open_requests", settings->open_requests);
     rule = with_lines(rule, "setup_when", settings->setup_when);
     if (settings->confines || settings->confine[0] != '\0')
@@ -162,8 +168,8 @@ void out_put_landing_sources(FILE *f, json_t *rule)
     for (void *at = json_object_iter(rule); at != NULL; at = json_object_iter_next(rule, at)) {
         const char *key = json_object_iter_key(at);
         const json_t *value = json_object_iter_value(at);
-        bool is_text =
-            json_is_string(value) || json_is_array(value) || strcmp(key, "auto_merge") == 0;
+        bool is_flag = strcmp(key, "auto_merge") == 0 || strcmp(key, "reuse_trees") == 0;
+        bool is_text = json_is_string(value) || json_is_array(value) || is_flag;
         bool is_synced = strcmp(key, "method") == 0;
         bool lists_parts = value == from_file || strcmp(key, "missing") == 0;
         if (is_text && !is_synced && !lists_parts && !has_word(from_file, key))
@@ -215,6 +221,7 @@ void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
         {"check timeout", ms != 0 ? timeout.text : ""},
         {"check retries", retries.text},
         {"check jobs", jobs.text},
+        {"reuse worktrees", flag_part(rule, "reuse_trees")},
         {"message", out_json_get(rule, "message")},
         {"confine", out_json_get(rule, "confine")},
     };

@@ -69,6 +69,18 @@ const struct param param_setup_when = {
     .type = PARAM_WORD,
     .traits = PARAM_LIST,
 };
+const struct param param_reuse_trees = {
+    .name = "reuse_trees",
+    .option = "--reuse-trees",
+    .help = "reuse the worktrees of landed tasks, with their dependencies and build caches",
+    .type = PARAM_FLAG,
+};
+const struct param param_no_reuse_trees = {
+    .name = "no_reuse_trees",
+    .option = "--no-reuse-trees",
+    .help = "remove that rule, or exempt a channel or a task from it",
+    .type = PARAM_FLAG,
+};
 const struct param param_folder = {
     .name = "folder",
     .option = "--folder",
@@ -152,13 +164,19 @@ const struct param param_ruled_task = {
 
 bool landing_is_changed(const struct action_call *call)
 {
-    static const struct param *const parts[] = {
-        &param_target,        &param_check,          &param_check_timeout, &param_method,
-        &param_setup,         &param_setup_when,     &param_folder,        &param_commit_message,
-        &param_check_retries, &param_check_jobs,     &param_confine,       &param_no_confine,
-        &param_confine_with,  &param_confine_read,   &param_confine_write, &param_confine_env,
-        &param_guard,         &param_guard_existing, &param_from_branch,   &param_via,
-        &param_auto_merge,    &param_no_auto_merge,  &param_open_requests, NULL};
+    static const struct param *const parts[] = {&param_target,         &param_check,
+                                                &param_check_timeout,  &param_method,
+                                                &param_setup,          &param_setup_when,
+                                                &param_folder,         &param_commit_message,
+                                                &param_check_retries,  &param_check_jobs,
+                                                &param_confine,        &param_no_confine,
+                                                &param_confine_with,   &param_confine_read,
+                                                &param_confine_write,  &param_confine_env,
+                                                &param_guard,          &param_guard_existing,
+                                                &param_from_branch,    &param_via,
+                                                &param_auto_merge,     &param_no_auto_merge,
+                                                &param_open_requests,  &param_reuse_trees,
+                                                &param_no_reuse_trees, NULL};
     for (const struct param *const *part = parts; *part != NULL; part++)
         if (action_given(call, *part))
             return true;
@@ -219,6 +237,20 @@ static int find_wrapper(struct action_call *call, const char **wrapper)
                              "--no-confine contradicts --confine and --confine-with");
     bool is_inherited = inherits(call) || st_rules_file_sets(call->s, "confine");
     *wrapper = is_inherited ? "none" : "";
+    return STRATA_OK;
+}
+
+static int find_reuse(struct action_call *call, const char **reuse)
+{
+    *reuse = action_given(call, &param_reuse_trees) ? "yes" : NULL;
+    if (!action_given(call, &param_no_reuse_trees))
+        return STRATA_OK;
+
+    if (*reuse != NULL)
+        return action_refuse(call, STRATA_USAGE, "nothing was changed",
+                             "--no-reuse-trees contradicts --reuse-trees");
+    bool is_inherited = inherits(call) || st_rules_file_sets(call->s, "reuse_trees");
+    *reuse = is_inherited ? "none" : "";
     return STRATA_OK;
 }
 
@@ -494,6 +526,8 @@ int landing_change(struct action_call *call)
         code = check_not_home(call, &param_confine_write);
     if (code == STRATA_OK)
         code = find_wrapper(call, &change.confine);
+    if (code == STRATA_OK)
+        code = find_reuse(call, &change.reuse_trees);
     if (code == STRATA_OK)
         code = find_folder(call, &change.folder);
     if (code == STRATA_OK)

@@ -36,6 +36,7 @@ static const struct rule_key keys[] = {
     {KEY("folder", folder), .comment = "Agents, the setup and the check start here."},
     {KEY("setup", setup), .comment = "A shell command that prepares each worktree."},
     {KEY("setup-when", setup_when), .is_list = true, .comment = "The setup runs again only if one of these has changed."},
+    {KEY("reuse-trees", reuse_trees), .if_true = "yes", .comment = "Reuse the worktrees of landed tasks, with their dependencies and build caches."},
     {KEY("check", check), .usual_word = "test", .comment = "A shell command that must pass before a task is merged."},
     {KEY("message", message), .comment = "The template for commit messages."},
     {KEY("confine", confine), .usual_word = "sandbox", .if_true = STRATA_BUBBLEWRAP, .comment = "Sandbox the agents with bubblewrap."},

@@ -240,6 +240,8 @@ void st_landing_texts_of(const strata_landing_change *change, struct st_landing_
         texts[ST_LAND_AUTO_MERGE] = change->auto_merge;
         set_number(out, ST_LAND_OPEN_REQUESTS, change->open_requests);
     }
+    if (ST_HAS(change, reuse_trees))
+        texts[ST_LAND_REUSE_TREES] = change->reuse_trees;
 }
 
 int st_rules_check(strata *s, const strata_landing_change *change)
@@ -277,6 +279,7 @@ int st_rules_drop_local(strata *s)
                                      .guard_existing = "",
                                      .from = "",
                                      .via = "",
+                                     .reuse_trees = "",
                                      .auto_merge = ""};
     return strata_landing_rule_set(s, &removal);
 }

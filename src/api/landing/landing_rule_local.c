@@ -95,8 +95,10 @@ static enum part_source find_text(strata *s, const struct st_landing_rule *rule,
         return SOURCE_MISSING;
     if ((*text)[0] != '\0')
         return strcmp(*text, "none") == 0 ? SOURCE_EXEMPT : SOURCE_MACHINE;
+
+    /* Reuse only saves time, so a machine that has not chosen it lacks nothing. */
     if (!is_in_file)
-        return SOURCE_MISSING;
+        return part == ST_LAND_REUSE_TREES ? SOURCE_NONE : SOURCE_MISSING;
 
     *text = st_arena_text(&s->arena, file->parts[part]);
     return SOURCE_FILE;
@@ -170,6 +172,7 @@ static enum st_code lend_as_set(strata *s, const struct st_landing_rule *rule,
         .open_requests = count_in(rule, ST_LAND_OPEN_REQUESTS, STRATA_OPEN_REQUESTS_MAX),
         .missing = missing,
         .from_file = from_file,
+        .reuse_trees = texts[ST_LAND_REUSE_TREES],
     };
     return ST_OK;
 }

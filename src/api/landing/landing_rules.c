@@ -7,10 +7,11 @@
 #include <stdio.h>
 
 const char *const st_landing_part_names[ST_LAND_PARTS] = {
-    "target",        "check",       "method",        "timeout_ms",     "setup",
-    "setup_when",    "folder",      "message",       "check_retries",  "check_jobs",
-    "from",          "auto_merge",  "open_requests", "confine",        "confine_read",
-    "confine_write", "confine_env", "guard",         "guard_existing", "via"};
+    "target",       "check",         "method",        "timeout_ms",    "setup",
+    "setup_when",   "folder",        "message",       "check_retries", "check_jobs",
+    "from",         "auto_merge",    "open_requests", "reuse_trees",   "confine",
+    "confine_read", "confine_write", "confine_env",   "guard",         "guard_existing",
+    "via"};
 static const char *const methods[] = {"rebase", "merge", "squash"};
 
 void st_landing_attribute(enum st_landing_part part, const char *scope,

@@ -54,6 +54,7 @@ enum st_landing_part {
     ST_LAND_FROM,
     ST_LAND_AUTO_MERGE,
     ST_LAND_OPEN_REQUESTS,
+    ST_LAND_REUSE_TREES,
     /* The parts from here on restrain agents. */
     ST_LAND_CONFINE,
     ST_LAND_CONFINE_READ,

@@ -48,6 +48,7 @@ int tree_rules_read(strata *s, const char *task, const char *run_setup, struct t
                                  .from = settings.from,
                                  .via = settings.via,
                                  .missing = settings.missing,
+                                 .reuses_trees = strcmp(settings.reuse_trees, "yes") == 0,
                                  .auto_merge = strcmp(settings.auto_merge, "yes") == 0,
                                  .open_requests = settings.open_requests != 0
                                                       ? (unsigned)settings.open_requests

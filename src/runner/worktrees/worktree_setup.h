@@ -34,7 +34,7 @@ struct tree_rules {
     const char *guard, *guard_existing;
     const char *from, *via;
     const char *missing;
-    bool auto_merge;
+    bool auto_merge, reuses_trees;
     unsigned open_requests; /* with the default filled in */
     bool merges_source;     /* the task merges `from` into the target */
     bool setup_runs_once;   /* in a tree, so only a fresh tree can get it again */
