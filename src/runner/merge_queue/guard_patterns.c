@@ -1,6 +1,8 @@
 /* guard_patterns.c - see guard_patterns.h. */
 #include "runner/merge_queue/guard_patterns.h"
 
+#include "base/util/text_scan.h"
+
 #include <fnmatch.h>
 
 /* Of one name in a path, with the NUL. File systems allow 255 bytes. */
@@ -110,6 +112,95 @@ bool guard_matches(struct st_str patterns, const char *path, bool leads_on)
     return false;
 }
 
+/* --- entries ---------------------------------------------------------------------------------- */
+
+/* The recipe of a small C project lists its sources. One more is no change of the check. */
+static void add_words(struct st_buf *words, struct st_str line)
+{
+    while (line.n > 0) {
+        struct st_str word = st_text_trim(st_take_until(&line, ' '), "\t\\");
+        bool is_source = name_matches(ST_STR("*.[cho]"), word) ||
+                         name_matches(ST_STR("*.cc"), word) ||
+                         name_matches(ST_STR("*.[ch]pp"), word);
+        if (word.n > 0 && !is_source)
+            st_buf_printf(words, "%.*s ", (int)word.n, word.p);
+    }
+}
+
+/* The opening quote has been taken. */
+static struct st_str take_string(struct st_str *json)
+{
+    struct st_str string = {json->p, 0};
+    while (json->n > 0 && !st_take_text(json, "\"")) {
+        bool is_escape = json->p[0] == '\\' && json->n > 1;
+        string.n += st_take_front(json, is_escape ? 2 : 1).n;
+    }
+    return string;
+}
+
+static void read_json_entries(struct st_str name, struct st_str json, struct st_buf *words)
+{
+    for (struct st_str key = ST_STR(""); json.n > 0;) {
+        struct st_str between = st_text_trim(st_take_until(&json, '"'), " \t\r\n");
+        struct st_str string = take_string(&json);
+        if (st_str_equal(between, ST_STR(":")) && name_matches(name, key))
+            st_buf_printf(words, "%.*s:%.*s\n", (int)key.n, key.p, (int)string.n, string.p);
+        key = string;
+    }
+}
+
+static bool names_target(struct st_str name, struct st_str line)
+{
+    if (memchr(line.p, ':', line.n) == NULL)
+        return false;
+
+    for (struct st_str targets = st_take_until(&line, ':'); targets.n > 0;)
+        if (name_matches(name, st_take_until(&targets, ' ')))
+            return true;
+    return false;
+}
+
+static void read_line_entries(struct st_str name, struct st_str text, struct st_buf *words)
+{
+    bool has_sections = false;
+    bool is_inside = false;
+    for (struct st_str line; st_line_next(&text, &line);) {
+        if (line.n == 0 || line.p[0] == '#')
+            continue;
+
+        struct st_str header = line;
+        bool is_indented = line.p[0] == '\t' || line.p[0] == ' ';
+        if (st_take_text(&header, "[")) {
+            has_sections = true;
+            is_inside = name_matches(name, st_take_until(&header, ']'));
+        } else if (!has_sections && !is_indented) {
+            is_inside = names_target(name, line);
+        }
+
+        if (is_inside)
+            add_words(words, line);
+    }
+}
+
+bool guard_read_entries(struct st_str patterns, const char *path, struct st_str text,
+                        struct st_buf *words)
+{
+    bool is_named = false;
+    while (patterns.n > 0) {
+        struct st_str name = st_take_until(&patterns, '\n');
+        struct st_str file = st_take_until(&name, ':');
+        if (!st_take_text(&name, ":") || !guard_matches(file, path, false))
+            continue;
+
+        is_named = true;
+        if (guard_matches(ST_STR("*.json"), path, false))
+            read_json_entries(name, text, words);
+        else
+            read_line_entries(name, text, words);
+    }
+    return is_named;
+}
+
 /* --- making patterns -------------------------------------------------------------------------- */
 
 /* Goes on from the folder that begins at `start`. False: the path leaves the top. */
@@ -146,17 +237,28 @@ void guard_add_destination(struct st_buf *patterns, const char *path, const char
 
 /* A tool reads the first of several names that it finds. So a row has all, also those that are rare. */
 static const struct {
-    const char *tools, *files;
+    const char *tools;
+    const char *definition, *build_files;
 } tool_files[] = {
-    {"make gmake", "Makefile\nGNUmakefile\n*.mk\n"},
-    {"npm pnpm yarn",
-     "package.json\npackage.yaml\npackage.json5\n.npmrc\n.yarnrc*\n.pnpmfile.*\n"
-     "pnpm-workspace.yaml\njest.config.*\nvite*.config.*\nvitest.workspace.*\n.mocharc*\n"},
-    {"pytest", "pyproject.toml\n*pytest.ini\n*pytest.toml\ntox.ini\nsetup.cfg\nsetup.py\nuv.toml\n"
-               "conftest.py\npytest.py\n/pytest\nsitecustomize.py\n"},
-    {"cargo", "Cargo.toml\nbuild.rs\n.cargo\nrust-toolchain*\n"},
-    {"go", "go.mod\ngo.work\n"},
-    {"cmake ctest", "CMakeLists.txt\n*.cmake\nCMake*Presets.json\n"},
+    {"make gmake", "Makefile::test\nMakefile::check\nGNUmakefile\n",
+     "Makefile\n*.mk\nMakefile.am\nconfigure.ac\n"},
+    {"npm pnpm yarn bun",
+     "package.json::test\npackage.json::test:*\npackage.json::pretest\npackage.yaml\npackage."
+     "json5\n"
+     ".npmrc\n.yarnrc*\n.pnpmfile.*\nbunfig.toml\njest.config.*\nvitest.config.*\n"
+     "vitest.workspace.*\n.mocharc*\n",
+     "package.json\npnpm-workspace.yaml\nvite*.config.*\n"},
+    {"pytest",
+     "pyproject.toml::tool.pytest*\nsetup.cfg::tool:pytest\ntox.ini::pytest\n*pytest.ini\n"
+     "*pytest.toml\nuv.toml\n/pytest.py\n/pytest\nsitecustomize.py\n",
+     "pyproject.toml\ntox.ini\nsetup.cfg\nsetup.py\nconftest.py\npytest.py\n"},
+    {"cargo", ".cargo\nrust-toolchain*\n", "Cargo.toml\nbuild.rs\n"},
+    {"go", "go.work\n", "go.mod\n"},
+    {"cmake ctest", "CTest*.cmake\n", "CMakeLists.txt\n*.cmake\nCMake*Presets.json\n"},
+    {"meson", "", "meson.build\nmeson.options\nmeson_options.txt\n"},
+    {"rake", "Rakefile*\n.rspec\n", "*.rake\n"},
+    {"mvn ./mvnw", "mvnw\n.mvn\n", "pom.xml\n"},
+    {"gradle ./gradlew", "gradlew\ngradle-wrapper.*\n", "*.gradle\n*.gradle.kts\n"},
 };
 
 static bool has_word(struct st_str words, struct st_str wanted)
@@ -167,7 +269,7 @@ static bool has_word(struct st_str words, struct st_str wanted)
     return false;
 }
 
-void guard_add_tool_files(struct st_buf *patterns, const char *check)
+static void add_of_tools(struct st_buf *patterns, const char *check, bool with_build_files)
 {
     for (size_t i = 0; i < sizeof tool_files / sizeof *tool_files; i++) {
         bool is_used = false;
@@ -175,6 +277,18 @@ void guard_add_tool_files(struct st_buf *patterns, const char *check)
             is_used |= has_word(st_str_of(check), st_take_until(&rest, ' '));
 
         if (is_used)
-            st_buf_add_text(patterns, tool_files[i].files);
+            st_buf_add_text(patterns, tool_files[i].definition);
+        if (is_used && with_build_files)
+            st_buf_add_text(patterns, tool_files[i].build_files);
     }
+}
+
+void guard_add_definition(struct st_buf *patterns, const char *check)
+{
+    add_of_tools(patterns, check, false);
+}
+
+void guard_add_tool_files(struct st_buf *patterns, const char *check)
+{
+    add_of_tools(patterns, check, true);
 }

@@ -4,6 +4,9 @@
  * A pattern reads as in .gitignore. Without a slash inside, it matches at any depth, and otherwise from
  * the top. It also matches all below a folder that it matches. Many file systems ignore the case of
  * letters, so a pattern does too. A list has one pattern on each line.
+ *
+ * A build file defines the check, but also lists sources and dependencies, which ordinary work changes. So
+ * FILE::NAME guards only the *entries* of that name: a string in JSON, a [section], or a target of Make.
  */
 #ifndef ST_LANDING_GUARD_PATTERNS_H
 #define ST_LANDING_GUARD_PATTERNS_H
@@ -18,13 +21,22 @@ void guard_add_destination(struct st_buf *patterns, const char *path, const char
 /* Appends the text in small letters. Returns the text of `out`. */
 const char *guard_fold(struct st_buf *out, struct st_str text);
 
-/* Appends the lines for the files that tell the tools of this check what to run. */
+/* Whether a pattern names entries of this file. If so, appends their words, as `text` has them. */
+bool guard_read_entries(struct st_str patterns, const char *path, struct st_str text,
+                        struct st_buf *words);
+
+/* Appends the lines for what defines this check, and what ordinary work leaves alone. */
+void guard_add_definition(struct st_buf *patterns, const char *check);
+/* Appends the lines for all files that tell the tools of this check what to run. */
 void guard_add_tool_files(struct st_buf *patterns, const char *check);
 
-#define GUARD_TESTS "test\ntests\n__tests__\ntest_*.py\n*_test.*\n*.test.*\n*.spec.*"
+#define GUARD_TESTS                                                                                \
+    "test\ntests\n__tests__\nspec\ntest.*\ntests.*\ntest_*.*\n*_test.*\n*.test.*\n*.spec.*"        \
+    "\nconftest.py"
 /* What runs with a person's rights later: CI, hooks, and the project's settings for clients. */
 #define GUARD_AUTOMATION                                                                           \
-    ".github\n.gitlab-ci.yml\n.husky\n.githooks\n.pre-commit-config.yaml\n*lefthook*\n.claude\n"   \
+    ".github\n.gitlab-ci.yml\n.gitea\n.forgejo\n.circleci\nJenkinsfile\n.husky\n.githooks\n.pre-"  \
+    "commit-config.yaml\n*lefthook*\n.claude\n"                                                    \
     ".mcp.json\n.codex\n.gemini\n.cursor\n.opencode\nopencode.json*"
 
 #endif

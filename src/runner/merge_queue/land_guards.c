@@ -104,6 +104,33 @@ static bool is_link_or_module(const char *mode)
     return strncmp(mode, LINK_MODE, size) == 0 || strncmp(mode, MODULE_MODE, size) == 0;
 }
 
+/* Git gives a file that does not exist an object of zeros. */
+static bool read_entries(struct land_git *g, struct st_str patterns, const char *path,
+                         struct st_str object, struct st_buf *words)
+{
+    if (strspn(object.p, "0") == object.n)
+        return true;
+
+    const char *name = land_format(g, "%.*s", (int)object.n, object.p);
+    return st_git_do(land_root(g), "cat-file", "blob", name) &&
+           guard_read_entries(patterns, path, st_buf_str(&g->out), words) && !words->failed;
+}
+
+/* What cannot be read counts as changed. */
+static bool changes_entry(struct land_git *g, struct st_str patterns, const char *head,
+                          const char *path)
+{
+    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf after = st_buf_new();
+    if (!guard_read_entries(patterns, path, ST_STR(""), &before))
+        return false;
+
+    struct st_str objects = st_str_of(head + strlen(":" LINK_MODE " " LINK_MODE " "));
+    bool is_read = read_entries(g, patterns, path, st_take_until(&objects, ' '), &before) &&
+                   read_entries(g, patterns, path, st_take_until(&objects, ' '), &after);
+    return !is_read || !st_str_equal(st_buf_str(&before), st_buf_str(&after));
+}
+
 /* `head` is ":OLD_MODE NEW_MODE OLD_OBJECT NEW_OBJECT STATUS". */
 static bool is_guarded(struct judging *j, const char *head, const char *path)
 {
@@ -111,9 +138,13 @@ static bool is_guarded(struct judging *j, const char *head, const char *path)
                     is_link_or_module(head + strlen(":" LINK_MODE " "));
     if (guard_matches(st_buf_str(&j->any), path, leads_on))
         return true;
+    if (changes_entry(j->git, st_buf_str(&j->any), head, path))
+        return true;
 
     /* Where the case of letters does not count, a new name may overwrite an old file. */
     bool has_existed = entry_of(j, path, false) != NULL;
+    if (has_existed && changes_entry(j->git, st_buf_str(&j->existing), head, path))
+        return true;
     return has_existed && guard_matches(st_buf_str(&j->existing), path, leads_on);
 }
 

@@ -12,8 +12,13 @@
 #define NAMES_MAX  5
 
 /* These also list a project's packages. So they count only if a line about tests has changed. */
-#define MANIFESTS "package.json\npyproject.toml\nCargo.toml\ngo.mod\nCMakeLists.txt"
-#define KEY_LINE  "-G-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----"
+#define MANIFESTS                                                                                  \
+    "package.json\npyproject.toml\nCargo.toml\ngo.mod\nCMakeLists.txt\nmeson.build\nMakefile."     \
+    "am\nconfigure.ac\npom.xml\n*.gradle*"
+/* How the usual frameworks turn a test off, or all others. */
+#define SKIP_LINE                                                                                  \
+    "-G[.@]([Ss]kip|only\\(|xfail|Disabled|Ignore)|#\\[ignore|^[[:space:]]*(xit|skip)[ (]"
+#define KEY_LINE "-G-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----"
 
 struct remarking {
     struct lander *lander;
@@ -62,6 +67,37 @@ static void note_matches(struct remarking *r, struct st_str paths, struct st_str
         if (guard_matches(patterns, path, false))
             note_name(r, path);
     }
+}
+
+/* Work that only adds lines to tests is the usual case, and gets no remark. */
+static void look_at_test_lines(struct remarking *r)
+{
+    struct land_git *g = &r->lander->git;
+    if (!st_git_do(land_root(g), "diff-tree", "-r", "-z", "--numstat", "--find-renames",
+                   "--diff-filter=MRT", r->work.from, r->work.to, "--"))
+        return;
+
+    unsigned long total = 0;
+    for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
+        /* "ADDED\tREMOVED\tPATH". For a rename, the path is empty, and the old and the new one follow. */
+        struct st_str path = st_take_until(&rest, '\0');
+        (void)st_take_until(&path, '\t');
+        unsigned long removed = strtoul(st_take_until(&path, '\t').p, NULL, 10);
+        if (path.n == 0) {
+            path = st_take_until(&rest, '\0');
+            (void)st_take_until(&rest, '\0');
+        }
+
+        if (removed > 0 && guard_matches(ST_STR(GUARD_TESTS), path.p, false)) {
+            total += removed;
+            note_name(r, path.p);
+        }
+    }
+    remark(r, "test_lines",
+           land_format(g, "changed or removed %lu test line%s", total, total == 1 ? "" : "s"));
+
+    note_matches(r, changed_files(r, "--diff-filter=M", SKIP_LINE), ST_STR(GUARD_TESTS));
+    remark(r, "skips", "changed which tests are skipped");
 }
 
 /* As "sh scripts/check.sh" does. The check starts in the rule's folder. */
@@ -127,6 +163,7 @@ void land_remark(struct lander *l, const strata_landing *task, struct land_range
     ST_AUTO(st_buf_release) struct st_buf paths = {.alloc = st_alloc_libc()};
     ST_AUTO(st_buf_release) struct st_buf added = {.alloc = st_alloc_libc()};
     bool has_removed = false;
+    bool touches_tests = false;
     for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
         /* ":OLD_MODE NEW_MODE OLD_OBJECT NEW_OBJECT STATUS" */
         struct st_str head = st_take_until(&rest, '\0');
@@ -136,6 +173,7 @@ void land_remark(struct lander *l, const strata_landing *task, struct land_range
         struct st_str object = st_take_until(&head, ' ');
 
         st_buf_add(&paths, path.p, path.n + 1);
+        touches_tests |= guard_matches(ST_STR(GUARD_TESTS), path.p, false);
         has_removed |= st_str_equal(head, ST_STR("D"));
         if (st_str_equal(head, ST_STR("A")))
             st_buf_printf(&added, "%.*s %s\n", (int)object.n, object.p, out_excerpt(path.p).text);
@@ -146,6 +184,8 @@ void land_remark(struct lander *l, const strata_landing *task, struct land_range
         note_matches(&r, changed_files(&r, "--find-renames", "--diff-filter=D"),
                      ST_STR(GUARD_TESTS));
     remark(&r, "tests", "deleted tests");
+    if (touches_tests)
+        look_at_test_lines(&r);
 
     look_at_check(&r, st_buf_str(&paths));
     if (added.n == 0)

@@ -72,6 +72,16 @@ remarks() {
 6 changed what the check runs: package.json"
 }
 
+@test "the report points out changed and skipped test lines, but not added ones" {
+    seq 9 | tee test.js a_test.go >b.test.js
+    git add -A && git commit -qm tests
+    add_tasks 1
+    agent 'rm test.js; seq 7 >c.test.js; echo 10 >>a_test.go; echo "it.only(" >>b.test.js; echo other >file'
+    night 0
+    same "$(remarks)" "1 changed which tests are skipped: b.test.js
+1 changed or removed 2 test lines: test.js"
+}
+
 @test "a denial is named, and an attempt that changed nothing is not repeated" {
     person 0 rules --setup 'echo prepared'
     add_tasks 2
