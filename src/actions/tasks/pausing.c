@@ -187,6 +187,7 @@ const struct action pausing_actions[] = {
         .summary = "give agents no new tasks, in the workspace or in a channel",
         .details = "Agents finish the tasks that they hold. The pause lasts until `strata resume` "
                    "or --until, also after a restart. It binds each copy that has received it. "
+                   "While the whole workspace is paused, messages wake no idle agent. "
                    "`strata status` shows what is paused.\n\n"
                    "Agents and scripts may pause too. But if a person has paused, at a terminal or "
                    "on the page, only a person can change or end that pause.",

@@ -431,6 +431,22 @@ calls() {
     has "$(called)" "codex queue --thread s7 --message Strata: task 1 is ready"
 }
 
+@test "during a pause, a message wakes no agent" {
+    strata init --agents --wake
+    export STRATA_AGENT=ann
+    strata hook waiting <<<'{"agents": ["ann"]}'
+    strata --agent bob send ann hello
+    strata pause
+    try 0 hook waiting <<<'{"agents": ["ann"]}'
+    json '.waiting.ann == []'
+    run timeout 2 "$STRATA" hook idle <<<'{"session_id":"s7"}'
+    same "$status" 124
+
+    strata resume
+    run timeout 60 "$STRATA" hook idle <<<'{"session_id":"s7"}'
+    has "$output" "message 1 has arrived"
+}
+
 @test "run gives opencode 2 a server of its own, and version 1 no such option" {
     git config user.name t
     git config user.email t@t

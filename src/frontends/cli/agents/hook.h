@@ -76,6 +76,8 @@ void hook_once_close_all(struct hook *h);
 
 void hook_session_start(struct hook *h);
 void hook_stop(struct hook *h);
+/* Agents may keep each other busy with messages. So none is woken while the workspace is paused. */
+bool hook_is_paused(strata *s);
 void hook_idle(struct hook *h);
 void hook_session_end(struct hook *h);
 /* The agent calls a tool: ends its idle hook, and gives it the rules that it still lacks. */

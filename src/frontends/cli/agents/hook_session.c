@@ -210,6 +210,19 @@ static bool reopen_without_agent(struct cli *c)
     return strata_open(c->dir, &options, &c->s, &error) == STRATA_OK;
 }
 
+static int note_pause(void *is_paused, const strata_pause *pause)
+{
+    *(bool *)is_paused |= pause->channel == NULL && pause->worker == NULL;
+    return STRATA_OK;
+}
+
+bool hook_is_paused(strata *s)
+{
+    bool is_paused = false;
+    (void)strata_pause_each(s, note_pause, &is_paused);
+    return is_paused;
+}
+
 void hook_idle(struct hook *h)
 {
     struct cli *c = h->c;
@@ -229,7 +242,8 @@ void hook_idle(struct hook *h)
                     strcmp(t.holder, c->agent) == 0;
         strata_news news = {sizeof news, SIZE_MAX, wake_for_message, busy ? NULL : wake_for_task,
                             h};
-        (void)strata_agent_news(c->s, c->agent, &news);
+        if (!hook_is_paused(c->s))
+            (void)strata_agent_news(c->s, c->agent, &news);
         if (h->verdict == HOOK_WAKES)
             return;
         st_sleep_ms(IDLE_LOOK_MS);

@@ -30,6 +30,8 @@ static int list_waiting(struct cli *c, const char *agent, json_t *list)
     const char *note = cli_format(c, "%s/addresses/%s", strata_state_dir(c->s), agent);
     if (!st_exists(note) && st_directory_make_above(note, 0777))
         (void)st_file_write(note, ST_FILE_OVERWRITE, st_str_of(""));
+    if (hook_is_paused(c->s))
+        return STRATA_OK;
 
     strata_task_query ready = {
         .size = sizeof ready, .agent = agent, .limit = WAITING_MAX, .flags = STRATA_QUERY_UNPAUSED};
