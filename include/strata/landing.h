@@ -42,6 +42,7 @@ typedef struct strata_landing_change {
     uint64_t open_requests; /* 0 keeps it; STRATA_RULE_REMOVE */
     /* Since 0.7.0. */
     const char *reuse_trees; /* "yes", "none" or "" */
+    const char *hold_added;  /* the same */
 } strata_landing_change;
 
 /* The caller must have made sure that a person asks for this. All texts but the method go to the
@@ -92,6 +93,8 @@ typedef struct strata_landing_settings {
     const char *from_file; /* those that it has from the approved rules file */
     /* Since 0.7.0. "yes": the worktree of a landed task serves a later one. */
     const char *reuse_trees;
+    /* Since 0.7.0. "yes": a task that this task's agent adds during `strata run` waits for approval. */
+    const char *hold_added;
 } strata_landing_settings;
 
 /* As strata_landing_rule_get() and strata_landing_rule_each(). Since 0.6.0. */

@@ -123,6 +123,8 @@ typedef struct strata_task_query {
     unsigned flags;              /* STRATA_QUERY_... */
     const char *const *channels; /* further channels; a task fits if it is in any of them */
     size_t channel_count;
+    /* Since 0.7.0. Only these tasks, each as in strata_task.id; ends with NULL. NULL: all. */
+    const char *const *only;
 } strata_task_query;
 
 int strata_task_each(strata *s, const strata_task_query *query,

@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2016
 # run.bash - what the tests of `strata run` share. Load helpers.bash first.
 
 # A workspace without Git. $TOP is outside it, for what the agents note.
@@ -26,6 +26,10 @@ in_landing_repository() {
     git add -A
     git commit -q --amend --no-edit
     person 0 rules --land main --check 'test ! -e broken'
+
+    # Otherwise the offer of the sandbox would take the answer to a test's own question.
+    mkdir -p .git/strata/work
+    echo confine >.git/strata/work/offered
 }
 
 add_tasks() { # add_tasks COUNT
@@ -45,6 +49,15 @@ N=\$(grep -cx "\$T" "\$EFFECTS")
 $1
 END
     chmod +x "$TOP/agent"
+}
+
+# Puts a `claude` on the PATH that changes a file, and reports this cost.
+paid_client() { # paid_client DOLLARS
+    agent 'echo work >"task-$T"'
+    echo "echo '{\"type\":\"result\",\"is_error\":false,\"result\":\"Done.\",\"total_cost_usd\":$1}'" >>"$TOP/agent"
+    mkdir -p "$TOP/clients"
+    cp "$TOP/agent" "$TOP/clients/claude"
+    PATH=$TOP/clients:$PATH
 }
 
 night() { # night STATUS [OPTION...]

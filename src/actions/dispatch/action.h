@@ -30,7 +30,7 @@
 #include <stdio.h>
 
 /* `rules` has the most, about forty. */
-#define ACTION_PARAMS_MAX   72
+#define ACTION_PARAMS_MAX   84
 #define ACTION_MESSAGE_SIZE 1024
 /* Entries of a listing unless the caller says otherwise: about as many as an agent can use. */
 #define ACTION_LIMIT_DEFAULT 50

@@ -69,6 +69,7 @@ json_t *out_json_landing_settings(const strata_landing_settings *settings)
     rule = with_text(rule, "via", settings->via);
     rule = with_flag(rule, "auto_merge", settings->auto_merge);
     rule = with_flag(rule, "reuse_trees", settings->reuse_trees);
+    rule = with_flag(rule, "hold_added", settings->hold_added);
     rule = with_count(rule, "open_requests", settings->open_requests);
     rule = with_lines(rule, "setup_when", settings->setup_when);
     if (settings->confines || settings->confine[0] != '\0')
@@ -168,7 +169,8 @@ void out_put_landing_sources(FILE *f, json_t *rule)
     for (void *at = json_object_iter(rule); at != NULL; at = json_object_iter_next(rule, at)) {
         const char *key = json_object_iter_key(at);
         const json_t *value = json_object_iter_value(at);
-        bool is_flag = strcmp(key, "auto_merge") == 0 || strcmp(key, "reuse_trees") == 0;
+        bool is_flag = strcmp(key, "auto_merge") == 0 || strcmp(key, "reuse_trees") == 0 ||
+                       strcmp(key, "hold_added") == 0;
         bool is_text = json_is_string(value) || json_is_array(value) || is_flag;
         bool is_synced = strcmp(key, "method") == 0;
         bool lists_parts = value == from_file || strcmp(key, "missing") == 0;
@@ -222,6 +224,7 @@ void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
         {"check retries", retries.text},
         {"check jobs", jobs.text},
         {"reuse worktrees", flag_part(rule, "reuse_trees")},
+        {"hold added tasks", flag_part(rule, "hold_added")},
         {"message", out_json_get(rule, "message")},
         {"confine", out_json_get(rule, "confine")},
     };

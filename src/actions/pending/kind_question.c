@@ -4,6 +4,7 @@
 #include "actions/output/run_waits.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases_internal.h"
+#include "engine/core/stored_phrases.h"
 
 static int add_question(void *all, const strata_question *q)
 {
@@ -66,6 +67,12 @@ static int describe_question(strata *s, struct found_case *c)
         {"cancel", "Cancel the task", .call.command = {"cancel"}},
         {0},
     };
+    static const struct case_answer approvals[] = {
+        {"approve", "Approve", .call = {{"reply"}, .options = {"--text", "Approved."}}},
+        {"cancel", "Cancel the task", .call.command = {"cancel"}},
+        {0},
+    };
+    bool is_added = strcmp(out_json_get(c->evidence, "question"), ST_PHRASE_ADDED) == 0;
     strata_task_details d;
     int code = case_read_task(s, c, &d);
     if (code != STRATA_OK)
@@ -74,7 +81,9 @@ static int describe_question(strata *s, struct found_case *c)
     case_show(c, "task", d.task.title);
     case_show(c, "question", out_json_get(c->evidence, "question"));
     case_show(c, "checkpoint", d.task.checkpoint);
-    case_offer(c, answers);
+    if (is_added)
+        case_show(c, "data", d.task.data);
+    case_offer(c, is_added ? approvals : answers);
     case_say_meanwhile(c, "No agent works on this task.");
     return STRATA_OK;
 }

@@ -1,5 +1,6 @@
 /* add_update.c - the actions that write the fields of a task: add and update. */
 #include "actions/tasks/field_params.h"
+#include "actions/tasks/job_limits.h"
 #include "actions/tasks/task_answers.h"
 
 #include "actions/output/recurring_output.h"
@@ -207,7 +208,7 @@ static int add(struct action_call *call)
     };
     char *id = action_memory(call, STRATA_TASK_SIZE);
     bool existed = false;
-    code = strata_task_add(call->s, &task, action_write_flags(call), id, &existed);
+    code = job_add_task(call, &task, id, &existed);
     if (code != STRATA_OK)
         return code;
 

@@ -2,7 +2,10 @@
 #include "actions/tasks/job_limits.h"
 
 #include "actions/output/job_instructions.h"
+#include "actions/output/remarks.h"
 #include "actions/tasks/task_params.h"
+#include "api/internal/held_tasks.h"
+#include "engine/core/stored_phrases.h"
 
 bool job_is_caller(const struct action_call *call)
 {
@@ -65,4 +68,37 @@ int job_run_step(struct action_call *call, enum job_step step, int (*run)(struct
     call->error.action = NULL;
     call->error.details = NULL;
     return code;
+}
+
+/* The agent chooses the new task's channel, so the rule is that of its own task. An unreadable one holds. */
+bool job_additions_are_held(strata *s, const char *agent)
+{
+    struct st_job_note job;
+    if (!job_of_caller(s, agent, &job))
+        return false;
+
+    strata_landing_settings rule = {.size = sizeof rule};
+    return strata_landing_settings_get(s, job.task, &rule) != STRATA_OK ||
+           strcmp(rule.hold_added, "yes") == 0;
+}
+
+int job_add_task(struct action_call *call, const strata_task_new *task, char id[STRATA_TASK_SIZE],
+                 bool *existed)
+{
+    struct st_job_note job;
+    unsigned flags = action_write_flags(call);
+    if (!job_of_caller(call->s, call->caller.agent, &job))
+        return strata_task_add(call->s, task, flags, id, existed);
+
+    bool is_held = job_additions_are_held(call->s, call->caller.agent);
+    int code =
+        st_task_add_asking(call->s, task, flags, is_held ? ST_PHRASE_ADDED : NULL, id, existed);
+    if (code != STRATA_OK || *existed)
+        return code;
+
+    remark_write(call->s, id, "added",
+                 action_format(call, "was added by the agent of task %s", job.task));
+    if (is_held)
+        action_note(call, "task %s starts only after an operator has approved it", id);
+    return STRATA_OK;
 }

@@ -154,6 +154,18 @@ const struct param param_guard_existing = {
     .type = PARAM_WORD,
     .traits = PARAM_LIST,
 };
+const struct param param_hold_added = {
+    .name = "hold_added",
+    .option = "--hold-added",
+    .help = "a task that an agent adds during `strata run` waits for your approval",
+    .type = PARAM_FLAG,
+};
+const struct param param_no_hold_added = {
+    .name = "no_hold_added",
+    .option = "--no-hold-added",
+    .help = "remove that rule, or exempt a channel or a task from it",
+    .type = PARAM_FLAG,
+};
 const struct param param_ruled_task = {
     .name = "task",
     .option = "--task",
@@ -164,19 +176,14 @@ const struct param param_ruled_task = {
 
 bool landing_is_changed(const struct action_call *call)
 {
-    static const struct param *const parts[] = {&param_target,         &param_check,
-                                                &param_check_timeout,  &param_method,
-                                                &param_setup,          &param_setup_when,
-                                                &param_folder,         &param_commit_message,
-                                                &param_check_retries,  &param_check_jobs,
-                                                &param_confine,        &param_no_confine,
-                                                &param_confine_with,   &param_confine_read,
-                                                &param_confine_write,  &param_confine_env,
-                                                &param_guard,          &param_guard_existing,
-                                                &param_from_branch,    &param_via,
-                                                &param_auto_merge,     &param_no_auto_merge,
-                                                &param_open_requests,  &param_reuse_trees,
-                                                &param_no_reuse_trees, NULL};
+    static const struct param *const parts[] = {
+        &param_target,         &param_check,          &param_check_timeout, &param_method,
+        &param_setup,          &param_setup_when,     &param_folder,        &param_commit_message,
+        &param_check_retries,  &param_check_jobs,     &param_confine,       &param_no_confine,
+        &param_confine_with,   &param_confine_read,   &param_confine_write, &param_confine_env,
+        &param_guard,          &param_guard_existing, &param_from_branch,   &param_via,
+        &param_auto_merge,     &param_no_auto_merge,  &param_open_requests, &param_reuse_trees,
+        &param_no_reuse_trees, &param_hold_added,     &param_no_hold_added, NULL};
     for (const struct param *const *part = parts; *part != NULL; part++)
         if (action_given(call, *part))
             return true;
@@ -240,17 +247,18 @@ static int find_wrapper(struct action_call *call, const char **wrapper)
     return STRATA_OK;
 }
 
-static int find_reuse(struct action_call *call, const char **reuse)
+static int find_flag(struct action_call *call, const struct param *on, const struct param *off,
+                     const char **text)
 {
-    *reuse = action_given(call, &param_reuse_trees) ? "yes" : NULL;
-    if (!action_given(call, &param_no_reuse_trees))
+    *text = action_given(call, on) ? "yes" : NULL;
+    if (!action_given(call, off))
         return STRATA_OK;
 
-    if (*reuse != NULL)
-        return action_refuse(call, STRATA_USAGE, "nothing was changed",
-                             "--no-reuse-trees contradicts --reuse-trees");
-    bool is_inherited = inherits(call) || st_rules_file_sets(call->s, "reuse_trees");
-    *reuse = is_inherited ? "none" : "";
+    if (*text != NULL)
+        return action_refuse(call, STRATA_USAGE, "nothing was changed", "%s contradicts %s",
+                             off->option, on->option);
+    bool is_inherited = inherits(call) || st_rules_file_sets(call->s, on->name);
+    *text = is_inherited ? "none" : "";
     return STRATA_OK;
 }
 
@@ -438,6 +446,27 @@ static void name_gaps(struct action_call *call, const strata_landing_change *cha
 
 /* --- the change ------------------------------------------------------------------------------- */
 
+static bool is_in_repository(const char *dir)
+{
+    char real[ST_PATH_SIZE];
+    struct st_git_tree tree;
+    return st_real_path(dir, real) && st_git_tree_open(real, &tree);
+}
+
+/* A caller may name the workspace from anywhere, so the place of its state counts too. */
+static int check_repository(struct action_call *call, const char *target)
+{
+    const char *here = call->caller.dir != NULL ? call->caller.dir : ".";
+    if (!names_something(target) || is_in_repository(here) ||
+        is_in_repository(strata_state_dir(call->s)))
+        return STRATA_OK;
+
+    return action_refuse(call, STRATA_INVALID,
+                         "nothing was changed; set the rule inside your repository, or run `git "
+                         "init`. --check alone works without Git",
+                         "--land needs a Git repository, and this directory is not in one");
+}
+
 /* The branch may come later, so this only warns. A remote's branch may not be fetched yet. */
 static void name_missing_target(struct action_call *call, const char *name)
 {
@@ -527,7 +556,11 @@ int landing_change(struct action_call *call)
     if (code == STRATA_OK)
         code = find_wrapper(call, &change.confine);
     if (code == STRATA_OK)
-        code = find_reuse(call, &change.reuse_trees);
+        code = find_flag(call, &param_reuse_trees, &param_no_reuse_trees, &change.reuse_trees);
+    if (code == STRATA_OK)
+        code = find_flag(call, &param_hold_added, &param_no_hold_added, &change.hold_added);
+    if (code == STRATA_OK)
+        code = check_repository(call, change.target);
     if (code == STRATA_OK)
         code = find_folder(call, &change.folder);
     if (code == STRATA_OK)

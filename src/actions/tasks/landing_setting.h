@@ -8,7 +8,7 @@ extern const struct param param_target, param_check, param_check_timeout, param_
     param_check_jobs, param_method, param_setup, param_setup_when, param_folder,
     param_commit_message, param_confine, param_no_confine, param_confine_with, param_confine_read,
     param_confine_write, param_confine_env, param_guard, param_guard_existing, param_ruled_task,
-    param_reuse_trees, param_no_reuse_trees;
+    param_reuse_trees, param_no_reuse_trees, param_hold_added, param_no_hold_added;
 
 bool landing_is_changed(const struct action_call *call);
 /* The caller has made sure that a person asks. Returns a code. */

@@ -163,6 +163,8 @@ const struct action rule_actions[] = {
                    &param_confine_env,
                    &param_guard,
                    &param_guard_existing,
+                   &param_hold_added,
+                   &param_no_hold_added,
                    &param_from_branch,
                    &param_via,
                    &param_auto_merge,

@@ -44,6 +44,7 @@ static const struct rule_key keys[] = {
     {KEY("confine-read", confine_read), .is_list = true, .comment = "Sandboxed agents may also read these."},
     {KEY("confine-write", confine_write), .is_list = true, .comment = "Sandboxed agents may also write to these."},
     {KEY("confine-env", confine_env), .is_list = true, .comment = "Sandboxed agents also get these environment variables."},
+    {KEY("hold-added", hold_added), .if_true = "yes", .comment = "A task that an agent adds during a run waits for approval."},
     {KEY("guard", guard), .is_list = true, .comment = "A task that adds, changes or removes such a file waits for approval."},
     {KEY("guard-existing", guard_existing), .is_list = true, .comment = "A task that changes or removes such a file waits for approval."},
 };

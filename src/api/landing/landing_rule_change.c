@@ -242,6 +242,8 @@ void st_landing_texts_of(const strata_landing_change *change, struct st_landing_
     }
     if (ST_HAS(change, reuse_trees))
         texts[ST_LAND_REUSE_TREES] = change->reuse_trees;
+    if (ST_HAS(change, hold_added))
+        texts[ST_LAND_HOLD_ADDED] = change->hold_added;
 }
 
 int st_rules_check(strata *s, const strata_landing_change *change)
@@ -280,6 +282,7 @@ int st_rules_drop_local(strata *s)
                                      .from = "",
                                      .via = "",
                                      .reuse_trees = "",
+                                     .hold_added = "",
                                      .auto_merge = ""};
     return strata_landing_rule_set(s, &removal);
 }

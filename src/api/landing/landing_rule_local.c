@@ -96,6 +96,12 @@ static enum part_source find_text(strata *s, const struct st_landing_rule *rule,
     if ((*text)[0] != '\0')
         return strcmp(*text, "none") == 0 ? SOURCE_EXEMPT : SOURCE_MACHINE;
 
+    /* The hold names no command, so the log alone puts it in force on every machine. */
+    if (part == ST_LAND_HOLD_ADDED && !is_in_file) {
+        *text = "yes";
+        return SOURCE_MACHINE;
+    }
+
     /* Reuse only saves time, so a machine that has not chosen it lacks nothing. */
     if (!is_in_file)
         return part == ST_LAND_REUSE_TREES ? SOURCE_NONE : SOURCE_MISSING;
@@ -173,6 +179,7 @@ static enum st_code lend_as_set(strata *s, const struct st_landing_rule *rule,
         .missing = missing,
         .from_file = from_file,
         .reuse_trees = texts[ST_LAND_REUSE_TREES],
+        .hold_added = texts[ST_LAND_HOLD_ADDED],
     };
     return ST_OK;
 }

@@ -11,7 +11,7 @@ const char *const st_landing_part_names[ST_LAND_PARTS] = {
     "setup_when",   "folder",        "message",       "check_retries", "check_jobs",
     "from",         "auto_merge",    "open_requests", "reuse_trees",   "confine",
     "confine_read", "confine_write", "confine_env",   "guard",         "guard_existing",
-    "via"};
+    "via",          "hold_added"};
 static const char *const methods[] = {"rebase", "merge", "squash"};
 
 void st_landing_attribute(enum st_landing_part part, const char *scope,
@@ -65,7 +65,8 @@ static bool is_restraint(enum st_landing_part part)
 
 bool st_landing_protects(enum st_landing_part part)
 {
-    return part == ST_LAND_TARGET || part == ST_LAND_CHECK || is_restraint(part);
+    return part == ST_LAND_TARGET || part == ST_LAND_CHECK || part == ST_LAND_HOLD_ADDED ||
+           is_restraint(part);
 }
 
 /* If one copy has set a part that protects while another lifted it, it holds until a person decides. */

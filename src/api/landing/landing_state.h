@@ -63,6 +63,7 @@ enum st_landing_part {
     ST_LAND_GUARD,
     ST_LAND_GUARD_EXISTING,
     ST_LAND_VIA,
+    ST_LAND_HOLD_ADDED,
     ST_LAND_PARTS
 };
 

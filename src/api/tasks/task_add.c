@@ -1,6 +1,9 @@
 /* task_add.c - adding a task. See engine/causal/task.h for what a task is. */
 #include "api/tasks/task_draft.h"
 
+#include "api/internal/held_tasks.h"
+#include "engine/core/own_entities.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -126,6 +129,21 @@ int strata_task_add(strata *s, const strata_task_new *task, unsigned flags,
                     char id[STRATA_TASK_SIZE], bool *existed)
 {
     ST_ENTER(s);
+    return st_task_add_asking(s, task, flags, NULL, id, existed);
+}
+
+/* The entry needs the task's number, so it is a second record. The state alone holds the task. */
+static int list_question(strata *s, const char *id, const char *question, unsigned flags)
+{
+    struct st_op op = st_task_op(ST_OP_SET, ST_QUESTIONS_ENTITY, id, st_str_of(question));
+    struct st_record r = st_lib_record(s, &op, 1);
+    return st_lib_after_write(s, st_lib_append(s, &r, NULL, NULL, flags),
+                              "the task is added, and on hold", "`strata list` shows it");
+}
+
+int st_task_add_asking(strata *s, const strata_task_new *task, unsigned flags, const char *question,
+                       char id[STRATA_TASK_SIZE], bool *existed)
+{
     /* The caller's struct may be from an older version, and shorter. */
     strata_task_new t = {.title = task->title, .priority = STRATA_PRIORITY_NONE};
     memcpy(&t, task, task->size < sizeof t ? task->size : sizeof t);
@@ -146,6 +164,12 @@ int strata_task_add(strata *s, const strata_task_new *task, unsigned flags,
         return st_lib_fail(s, ST_LIMIT, "%zu dependencies; the limit for a new task is %d",
                            after.count, STRATA_AFTER_MAX);
 
+    if (question != NULL && st_draft_sets(&d, ST_TASK_FIELD_EVERY))
+        return st_lib_fail(s, ST_DENIED,
+                           "under --hold-added, only an operator adds a recurring task");
+    if (question != NULL)
+        st_draft_text(&d, ST_TASK_FIELD_STATE, STRATA_STATE_ASKING, STRATA_NUL);
+
     after.entities = calloc(after.count + 1, sizeof *after.entities);
     struct st_op *ops = calloc(after.count + st_task_field_count + ST_RECURRING_OPS, sizeof *ops);
     if (after.entities == NULL || ops == NULL)
@@ -161,6 +185,8 @@ int strata_task_add(strata *s, const strata_task_new *task, unsigned flags,
         code = st_draft_check(&d);
     if (code == STRATA_OK)
         code = write_task(&d, &after, ops, flags, id, existed);
+    if (code == STRATA_OK && question != NULL && !*existed)
+        code = list_question(s, id, question, flags);
     if (code == STRATA_OK)
         warn_about_rules(&d, id);
 

@@ -460,7 +460,8 @@ bool strata_task_any_open(strata *s, const strata_task_query *query)
                                  .channel = whole.channel,
                                  .limit = 1,
                                  .channels = whole.channels,
-                                 .channel_count = whole.channel_count};
+                                 .channel_count = whole.channel_count,
+                                 .only = whole.only};
     bool found = false;
     return strata_task_each(s, &q, note_open, &found) != STRATA_OK || found;
 }

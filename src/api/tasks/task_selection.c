@@ -96,11 +96,21 @@ static bool fits(const struct task_listing *l, struct st_str channel, struct st_
            st_str_equal(agent, st_str_of(l->on_this_copy));
 }
 
+static bool is_chosen(const strata_task_query *q, const char *entity)
+{
+    for (const char *const *id = q->only; id != NULL && *id != NULL; id++)
+        if (strcmp(*id, entity + 1) == 0)
+            return true;
+    return q->only == NULL;
+}
+
 /* A list of ready tasks leaves out those that are claimed. */
 static enum st_code add(struct task_listing *l, struct st_task_id id, struct listed one)
 {
     one.number = id.number;
     st_task_id_text(id, one.entity);
+    if (!is_chosen(&l->q, one.entity))
+        return ST_OK;
     if (l->q.view == STRATA_TASKS_READY && st_task_holder(l->s, st_str_of(one.entity)) != NULL)
         return ST_OK;
     if (!st_grow(&l->found, &l->cap, l->count + 1, sizeof *l->found))

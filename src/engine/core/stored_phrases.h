@@ -22,6 +22,9 @@
 /* The text of a paused merge queue, between the names of an agent and a lock. */
 #define ST_PHRASE_HOLDS_LOCK " holds the lock "
 
+/* The question of a task that waits under --hold-added. */
+#define ST_PHRASE_ADDED "May this new task run? Any reply approves it; to decline, cancel it."
+
 /* Strata's messages to an agent begin with one of these, and then name the task. */
 #define ST_PHRASE_COMMENT    "On task "
 #define ST_PHRASE_REJECTION  "I reject your work on task "

@@ -5,6 +5,7 @@
  * writes the rest (actions/import_export/import.h).
  */
 #include "actions/import_export/import.h"
+#include "actions/tasks/job_limits.h"
 #include "base/os/file_io.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/coordination/cli_ledger.h"
@@ -333,6 +334,9 @@ static int cmd_import(struct cli *c)
     int status = directory ? read_directory(&t) : read_file(&t, path);
     if (status == 0)
         status = cli_open(c);
+    if (status == 0 && import_is_of_tasks(t.im.format) && job_additions_are_held(c->s, c->agent))
+        status = cli_error(c, STRATA_DENIED, "propose each task with `strata add`",
+                           "under --hold-added, only an operator imports tasks");
     if (status == 0) {
         tell_reading(&t);
         status = import_is_of_tasks(t.im.format) ? import_tasks(&t) : import_facts(&t);

@@ -143,6 +143,25 @@ static int refuse_option(struct cli *c, const char *arg)
                      c->command->name, shown.text);
 }
 
+/* For an option that the command lacks. No client has one of those of `rules`, so each attempt would fail. */
+static const struct cli_option *find_misplaced_rule(const struct cli *c, const char *arg)
+{
+    bool is_run = c->command != NULL && strcmp(c->command->name, "run") == 0;
+    return is_run && arg[1] == '-' ? find_in(cli_command_find("rules")->options, arg) : NULL;
+}
+
+/* `next` may be NULL. */
+static int refuse_rule(struct cli *c, const struct cli_option *rule, const char *arg,
+                       const char *next)
+{
+    const char *words[] = {"strata", "rules", arg, NULL, NULL};
+    if (rule->arg != NULL && strchr(arg, '=') == NULL)
+        words[3] = next != NULL ? next : rule->arg;
+    return cli_refuse(c, STRATA_USAGE, "if it is meant for the client, put -- before it",
+                      "%s is a rule, not an option of `run`; set it first: %s", rule->name,
+                      cli_shell_line(c, words));
+}
+
 /* Finds the option of argv[*i], takes its argument, which may be argv[*i + 1]. */
 static int take_option(struct cli *c, int argc, char **argv, int *i)
 {
@@ -150,6 +169,9 @@ static int take_option(struct cli *c, int argc, char **argv, int *i)
     bool is_long = arg[1] == '-';
     const struct cli_option *o = cli_option_find(c->command, arg);
 
+    const struct cli_option *rule = o == NULL ? find_misplaced_rule(c, arg) : NULL;
+    if (rule != NULL)
+        return refuse_rule(c, rule, arg, *i + 1 < argc ? argv[*i + 1] : NULL);
     if (o == NULL)
         return refuse_option(c, arg);
     struct cli_given_option *given = c->given;
@@ -322,7 +344,7 @@ static bool is_passed_on(struct cli *c, const char *arg)
         return false;
 
     const char *name = cli_format(c, "%.*s", (int)strcspn(arg, "="), arg);
-    if (cli_option_find(c->command, arg) != NULL)
+    if (cli_option_find(c->command, arg) != NULL || find_misplaced_rule(c, arg) != NULL)
         return false;
 
     const struct cli_option *meant = suggest_option(c, name);

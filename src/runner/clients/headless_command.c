@@ -105,8 +105,9 @@ struct st_str headless_take_part(struct st_str *script)
 /* A rule for a shell or an interpreter would allow every command. These programs are for building. */
 static bool is_build_tool(struct st_str program)
 {
-    static const char *const tools[] = {"make",  "npm", "pnpm",   "yarn",  "cargo",
-                                        "cmake", "go",  "pytest", "ctest", "meson"};
+    static const char *const tools[] = {"make",  "npm", "pnpm",   "yarn",   "cargo",
+                                        "cmake", "go",  "pytest", "ctest",  "meson",
+                                        "rake",  "mvn", "./mvnw", "gradle", "./gradlew"};
     for (size_t i = 0; i < sizeof tools / sizeof *tools; i++)
         if (st_str_equal(program, st_str_of(tools[i])))
             return true;

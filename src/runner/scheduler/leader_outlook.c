@@ -8,7 +8,7 @@
 
 strata_task_query work_query(const struct work_settings *settings, const char *taker)
 {
-    strata_task_query query = {.size = sizeof query, .agent = taker};
+    strata_task_query query = {.size = sizeof query, .agent = taker, .only = settings->tasks};
     if (settings->channel_count > 0) {
         query.channel = settings->channels[0];
         query.channels = settings->channels + 1;

@@ -101,8 +101,9 @@ struct work_settings {
 
     const char *const *channels; /* none: all */
     size_t channel_count;
-    bool awaits_assigned; /* if another copy decides, tasks may still be assigned to this one */
-    uint64_t limit;       /* of attempts; 0: none */
+    const char *const *tasks; /* ends with NULL; NULL: all */
+    bool awaits_assigned;     /* if another copy decides, tasks may still be assigned to this one */
+    uint64_t limit;           /* of attempts; 0: none */
     uint64_t term_ms;
     bool follows;
     uint64_t wait_ms;     /* for a task, unless it follows */
@@ -141,7 +142,7 @@ int work_preview_make(struct host *h, const struct work_settings *settings,
 
 /* Whether a task is ready, or may become so without a person. */
 bool run_may_get_work(struct host *h, const struct work_settings *settings);
-/* The tasks of the chosen channels that are free, or assigned to `taker`. */
+/* The chosen tasks that are free, or assigned to `taker`. */
 strata_task_query work_query(const struct work_settings *settings, const char *taker);
 
 #endif

@@ -23,6 +23,10 @@ void trial_tell(struct trial *t, struct trial_point point)
         t->failures++;
     if (point.result == TRIAL_WARNING)
         t->warnings++;
+
+    bool is_passed_check = point.result == TRIAL_OK && strcmp(point.name, "check") == 0;
+    if (is_passed_check && point.duration_ms > t->check_ms)
+        t->check_ms = point.duration_ms;
     t->status = t->show(t, &point);
 }
 

@@ -27,7 +27,7 @@ struct trial_point {
     enum trial_result result;
     const char *text;
     const char *remedy; /* may be NULL */
-    const char *output; /* the last lines of a command; may be NULL */
+    const char *output; /* the first and last lines of a command; may be NULL */
     bool is_timed;
     uint64_t duration_ms;
 };
@@ -52,6 +52,7 @@ struct trial {
     struct task_trees trees;
     const struct trial_rule *rule; /* the one that is being tried, or NULL */
     size_t failures, warnings;
+    uint64_t check_ms; /* of the slowest check that has passed */
     bool has_named_borrowing;
     int status; /* not 0: the trial is over, and the run ends with this */
 };
@@ -92,7 +93,7 @@ void trial_signals_catch(void);
 void trial_signals_release(void);
 bool trial_is_interrupted(void);
 
-/* The end of what a command has printed, as valid text; see host_format(). */
+/* The start and the end of what a command has printed, as valid text; see host_format(). */
 const char *trial_last_lines(struct trial *t, struct st_str output);
 /* Runs the command, and ends its process group. The caller adds the point's name and its remedy. */
 struct trial_point trial_command_run(struct trial *t, const struct trial_command *command);

@@ -5,6 +5,7 @@
 load ../../support/helpers
 load ../../support/run
 load ../../support/confined
+load ../../support/clock
 load run_terminal
 
 setup() {
@@ -43,36 +44,117 @@ has_no_rule() {
 @test "after a yes, the rule is set, and the run lands by it" {
     project Makefile "$MAKEFILE"
     answering y 0 run -- "$TOP/agent"
-    [[ $output == *"--land    main"*"--check   make test"*"[y/N]"* ]]
+    [[ $output == *"--land    main"*"--check   make test"*"[Y/n]"* ]]
     [ -e "$TOP/checked" ]
     git cat-file -e main:task-1
 
     answering y 0 run --try -- true
-    [[ $output != *"[y/N]"* ]]
+    [[ $output != *"? ["* ]]
 }
 
-@test "a second question offers confinement" {
+@test "the default answers: a sandbox, reuse, held additions, and no guard on tests" {
     needs_bubblewrap
-    project Makefile "$MAKEFILE"
-    answering $'y\ny' 0 run --try -- true
-    [[ $output == *"Confine them? [y/N]"*"bubblewrap confines commands"* ]]
-    strata rules | grep -F 'confine: bubblewrap'
+    project Makefile 'test:'
+    answering $'\n\n' 0 run --try -- true
+    [[ $output == *"Sandbox the agents? [Y/n]"*"stop early"*"Guard the tests too? [y/N]"* ]]
+    try 0 rules --json
+    json '.data[0].landing | .confine == "bubblewrap" and .reuse_trees and .hold_added and .guard_existing == null'
 }
 
-@test "a check comes with guards, also for the names that its tool would read first" {
-    project Makefile "$MAKEFILE"
-    proposes "--guard   Makefile GNUmakefile" " .husky " " .claude " "--guard-existing test tests"
+@test "tests are guarded after a yes to that question" {
+    project Makefile 'test:'
+    answering $'y\ny\ny' 0 run --try -- true
+    try 0 rules --json
+    json '.data[0].landing.guard_existing | index("tests") and index("test.*")'
+}
 
-    agent 'printf "test:\n" >GNUmakefile'
+@test "a rule that was typed gets the offer of the sandbox once" {
+    needs_bubblewrap
+    person 0 rules --land main --guard file
+    rm .git/strata/work/offered
+    answering n 0 run --try -- true
+    has "$output" "Sandbox the agents?"
+    answering y 0 run --try -- true
+    [[ $output != *Sandbox* ]]
+
+    rm .git/strata/work/offered
+    answering y 0 run --try -- true
+    try 0 rules --json
+    json '.data[0].landing | .confine == "bubblewrap" and .guard == ["file"] and .hold_added == null'
+}
+
+@test "a slow check gets the offer of parallel checks" {
+    use_fake_clock
+    person 0 rules --land main --check 'pass_time 60'
+    answering y 0 run --try --jobs 3 -- true
+    try 0 rules --json
+    json '.data[0].landing.check_jobs == 3'
+}
+
+@test "the definition of the check is guarded, but not a new source or test" {
+    project Makefile $'test:\n\t@echo a.c; sh tests/all.sh' tests/all.sh true
+    proposes "--guard   Makefile::test" " .husky " " .claude "
+
+    add_tasks 2
+    agent 'case $T in
+        1) echo true >>tests/all.sh; printf "LIBS = -lm\ntest:\n\t@echo b.c a.c; sh tests/all.sh\n" >Makefile ;;
+        2) echo test: >GNUmakefile ;;
+        3) echo test: >Makefile ;;
+        esac'
+    strata dep add 3 1
     answering y 1 run -- "$TOP/agent"
-    has "$output" "task 1 touches guarded files: GNUmakefile"
+    has "$output" "task 2 touches guarded files: GNUmakefile"
+    has "$output" "task 3 touches guarded files: Makefile"
+    states_are done,landing,landing
+}
+
+@test "with the default answers, the check gets the submodules" {
+    git config --global protocol.file.allow always
+    git clone -q . "$TOP/cases"
+    git submodule -q add "$TOP/cases" cases
+    project Makefile $'test:\n\ttest -e cases/file'
+    answering $'\n\n' 0 run -- "$TOP/agent"
+    states_are "done"
+}
+
+@test "the proposed spending limit also stops a later run" {
+    paid_client 15
+    add_tasks 1
+    answering y 0 run claude --try
+    has "$output" "strata budget set run-claude 20 USD --per day"
+    person 0 budget set run-claude 20 USD --per total # midnight must not renew it
+    try 4 run claude
+    has_run 1
+}
+
+@test "--setup-when lists the inputs that exist, unless the setup builds the sources" {
+    project package.json '{"scripts": {"test": "jest", "prepare": "husky"}}' package-lock.json '{}'
+    proposes "--setup-when *package.json *package-lock.json ("
+    project package.json '{"scripts": {"test": "jest", "prepare": "tsc"}}'
+    proposes "npm ci"
+    [[ $output != *--setup-when* ]]
+}
+
+@test "autotools, Meson, Rake, Gradle, Maven and Bun" {
+    project configure.ac ''
+    proposes "autoreconf -i" "make -C .build check"
+    project meson.build ''
+    proposes "meson setup .build" "meson test -C .build"
+    project Rakefile Rake::TestTask.new Gemfile ''
+    proposes "bundle install" "bundle exec rake test"
+    project pom.xml ''
+    proposes "mvn -B test"
+    project gradlew ''
+    proposes "./gradlew --no-daemon test"
+    project package.json "$PACKAGE" bun.lock ''
+    proposes "bun install --frozen-lockfile" "bun run test"
 }
 
 @test "a no and the end of input set nothing, and run nothing" {
     project Makefile "$MAKEFILE"
     proposes "make test" "If you say no, all jobs share this directory"
     person 0 run -- "$TOP/agent"
-    [[ $output == *"[y/N]"*"all jobs share this directory"* ]]
+    [[ $output == *"[Y/n]"*"all jobs share this directory"* ]]
     has_no_rule
     [ ! -e "$TOP/checked" ]
 }
@@ -95,7 +177,7 @@ has_no_rule() {
 
     person 0 rules --channel docs --land main
     answering y 0 run --try -- true
-    [[ $output != *"[y/N]"* ]]
+    [[ $output != *"? ["* ]]
 }
 
 @test "Node: a real test script, and the lock file's tool" {

@@ -17,7 +17,7 @@ not_answering() { # not_answering STATUS ARGUMENT...
     STRATA_PASSED=$TOP/passed script -qec "$line" /dev/null <"$TOP/keys" >"$TOP/screen" 3>&- &
     terminal=$!
 
-    eventually grep -qF '[y/N]' "$TOP/screen"
+    eventually grep -qiF '[y/N]' "$TOP/screen"
     echo 61 >"$TOP/passed"
     wait "$terminal" || status=$?
     exec {keys}>&-

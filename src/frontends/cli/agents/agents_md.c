@@ -20,7 +20,7 @@ static const char block_text[] =
     "The rest of this section is then not for you.\n\n"
     "Run `strata prime` (or call the MCP tool `prime`) before you begin. It tells you your name,\n"
     "what waits for you, and the rules. Keep that name for the whole session.\n\n"
-    "To add to shared notes or a changelog: `strata append FILE TEXT`.\n\n"
+    "To add to the end of shared notes: `strata append FILE TEXT`.\n\n"
     "If `prime` says that the work tree is your own: commit, then run `strata done N`. Strata\n"
     "merges your work, and you need nothing of what follows.\n\n"
     "Otherwise, if other agents work here (`strata agent list`):\n\n"

@@ -41,7 +41,7 @@
 #define CLI_LIMIT_DEFAULT 50
 
 /* The most options that one command takes, beside the global ones. */
-#define CLI_OPTIONS_MAX 44
+#define CLI_OPTIONS_MAX 48
 
 /* How often all options that can be repeated may be given in one call. */
 #define CLI_REPEATS_MAX 256
@@ -287,6 +287,8 @@ enum cli_answer { CLI_ANSWER_YES, CLI_ANSWER_NO, CLI_ANSWER_NONE };
 bool cli_can_ask(void);
 /* As cli_confirm(), but the person may have left. NONE: a minute has passed, or the input has ended. */
 enum cli_answer cli_confirm_in_time(void);
+/* The same, but an empty line means yes. */
+enum cli_answer cli_recommend_in_time(void);
 /* Both first print the text, which must have no control characters but newlines and tabs. */
 bool cli_confirm_text(const char *text);
 bool cli_confirm_text_in_time(const char *text);

@@ -11,17 +11,22 @@ bool cli_can_ask(void)
     return st_is_in_foreground() && st_is_terminal(stderr) && cli_agent_variable() == NULL;
 }
 
-enum cli_answer cli_confirm_in_time(void)
+/* After one question without an answer, the next must not wait again. */
+static bool has_left;
+
+static enum cli_answer ask(enum cli_answer usual)
 {
     uint64_t since_ms = st_clock_ms(ST_CLOCK_BOOT);
-    (void)fputs(" [y/N] ", stderr);
+    (void)fputs(usual == CLI_ANSWER_YES ? " [Y/n] " : " [y/N] ", stderr);
     (void)fflush(stderr);
 
     int first = 0;
-    while (st_clock_ms(ST_CLOCK_BOOT) - since_ms < PATIENCE_MS) {
+    while (!has_left && st_clock_ms(ST_CLOCK_BOOT) - since_ms < PATIENCE_MS) {
         int byte = st_terminal_read(LOOK_MS);
         if (byte == ST_TERMINAL_GONE)
             break;
+        if (byte == '\n' && first == 0)
+            return usual;
         if (byte == '\n')
             return first == 'y' || first == 'Y' ? CLI_ANSWER_YES : CLI_ANSWER_NO;
         if (first == 0 && byte > ' ')
@@ -29,7 +34,18 @@ enum cli_answer cli_confirm_in_time(void)
     }
 
     (void)fputc('\n', stderr);
+    has_left = true;
     return CLI_ANSWER_NONE;
+}
+
+enum cli_answer cli_confirm_in_time(void)
+{
+    return ask(CLI_ANSWER_NO);
+}
+
+enum cli_answer cli_recommend_in_time(void)
+{
+    return ask(CLI_ANSWER_YES);
 }
 
 bool cli_confirm_text_in_time(const char *text)

@@ -4,6 +4,8 @@
 #include "frontends/cli/common/remote_open.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/run/run_branch_start.h"
+#include "frontends/cli/run/run_budget.h"
+#include "frontends/cli/run/run_chosen_tasks.h"
 #include "frontends/cli/run/run_proposal.h"
 #include "frontends/cli/run/run_rules_file.h"
 #include "frontends/cli/run/run_screen.h"
@@ -55,7 +57,7 @@ static void warn_of_unused_models(struct cli *c, const struct work_settings *set
     }
 }
 
-static int only_try(struct cli *c, const struct work_settings *settings)
+static int only_try(struct cli *c, struct work_settings *settings)
 {
     if (cli_open(c) != 0)
         return c->status;
@@ -66,8 +68,12 @@ static int only_try(struct cli *c, const struct work_settings *settings)
     ST_AUTO(st_run_approval_end) struct st_run_approval approval = {0};
     struct trial_point of_file;
     int status = run_settle_rules_file(c, &approval, &of_file);
+    if (status == 0)
+        status = run_find_chosen_tasks(c, settings);
     if (status == 0 && of_file.text == NULL)
         status = run_propose_rule(c, settings);
+    if (status == 0)
+        status = run_budget_choose(c, settings);
     return status != 0 ? status : run_try(c, settings, &of_file);
 }
 
@@ -112,7 +118,7 @@ static int check_rules_file(struct cli *c, struct st_run_approval *approval)
     return 0;
 }
 
-static int only_preview(struct cli *c, const struct work_settings *settings)
+static int only_preview(struct cli *c, struct work_settings *settings)
 {
     if (cli_open(c) != 0)
         return c->status;
@@ -120,6 +126,8 @@ static int only_preview(struct cli *c, const struct work_settings *settings)
     cli_refresh_ledger(c);
     ST_AUTO(st_run_approval_end) struct st_run_approval approval = {0};
     int status = cli_given(c, &opt_work_rules_hash) ? check_rules_file(c, &approval) : 0;
+    if (status == 0)
+        status = run_find_chosen_tasks(c, settings);
     if (status == 0)
         status = run_preflight(cli_host(c), settings);
     if (status != 0)
@@ -165,21 +173,28 @@ static int check_budget_exists(struct cli *c, const char *name)
     return cli_refuse(c, STRATA_NOT_FOUND, hint, "there is no budget '%s'", say_shown(name).text);
 }
 
-static int prepare_to_lead(struct cli *c, const struct work_settings *settings)
+static int prepare_to_lead(struct cli *c, struct work_settings *settings)
 {
     int status = settings->has_trees ? cli_start_nights(c, settings->setup, true) : 0;
     if (status != 0)
         return status;
-    if (!settings->is_run || !may_start_agent(c, settings))
-        return run_preflight(cli_host(c), settings);
 
-    warn_of_unused_models(c, settings);
-    status = check_budget_exists(c, settings->budget.name);
-    if (status == 0)
+    bool expects_agents = settings->is_run && may_start_agent(c, settings);
+    if (expects_agents) {
+        warn_of_unused_models(c, settings);
+        status = check_budget_exists(c, settings->budget.name);
+    }
+    if (status == 0 && expects_agents)
         status = run_propose_rule(c, settings);
+
+    /* Work that lands may make further tasks ready, so every run needs its budget. */
+    if (status == 0)
+        status = run_budget_choose(c, settings);
     if (status == 0)
         status = run_preflight(cli_host(c), settings);
-    return status != 0 ? status : run_try_before_agents(c, settings);
+    if (status == 0 && expects_agents)
+        status = run_try_before_agents(c, settings);
+    return status;
 }
 
 static int cmd_work(struct cli *c)
@@ -209,11 +224,16 @@ static int cmd_work(struct cli *c)
         settings.term_ms = st_lease_default_ms(c->s, settings.term_ms);
 
     bool leads = settings.has_leader && !cli_given(c, &opt_work_link);
+    if (leads)
+        cli_refresh_ledger(c);
+
+    int status = run_find_chosen_tasks(c, &settings);
+    if (status != 0)
+        return status;
     if (!leads)
         return work_until_end(cli_host(c), &settings);
 
-    cli_refresh_ledger(c);
-    int status = settings.is_run ? check_rules_file(c, &approval) : 0;
+    status = settings.is_run ? check_rules_file(c, &approval) : 0;
     if (status == 0)
         status = prepare_to_lead(c, &settings);
     return status != 0 ? status : run_lead(cli_host(c), &settings, work_leader_name(c, &settings));
@@ -262,7 +282,7 @@ const struct cli_command cli_work_commands[] = {
       {"strata work --budget llm --up-to 2 -- claude -p --output-format json", "within a budget"}},
      cmd_work, CLI_WRAPS | CLI_AGENT},
     {"run", "CLIENT [ARGUMENT ...] | -- COMMAND [ARGUMENT ...]", 1, 4096,
-     {SHARED_OPTIONS, &opt_work_try, &opt_work_model_for, &opt_work_rules_hash},
+     {SHARED_OPTIONS, &opt_work_task, &opt_work_try, &opt_work_model_for, &opt_work_rules_hash},
      "take a plan to its end, with agents that need no person",
      "CLIENT is one of " HEADLESS_NAMES ". "
      "It runs headless, once for each task, and may edit files, "
@@ -283,6 +303,8 @@ const struct cli_command cli_work_commands[] = {
      "until the time that the client names, or for a while that begins at --retry-in (1m) and "
      "doubles. If three tasks fail quickly in a row, they get their attempts back, and the run "
      "stops with a case in `strata pending`.\n\n"
+     "Without --budget, the run counts against the budget named run-CLIENT, such as run-claude, if "
+     "that exists. The proposal includes one.\n\n"
      "The first Ctrl-C lets the running jobs finish, and the second gives their tasks back. The "
      "same command continues later, also after a crash.\n\n"
      "The run ends when nothing can go on without a person, but waits through `strata pause`. It "

@@ -9,6 +9,9 @@
 #include "api/internal/remote_ledger.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/git_call.h"
+#include "frontends/cli/coordination/cli_ledger.h"
+#include "frontends/cli/run/run_budget.h"
+#include "frontends/cli/run/run_offers.h"
 #include "runner/merge_queue/guard_patterns.h"
 #include "runner/scheduler/preflight.h"
 
@@ -45,13 +48,9 @@ static bool has_file(struct project *p, const char *name)
 /* --- a package of a workspace ----------------------------------------------------------------- */
 
 /* A workspace has these once, at its top. */
-static const char *const shared_files[] = {"pnpm-lock.yaml",
-                                           "pnpm-workspace.yaml",
-                                           ".yarnrc.yml",
-                                           "yarn.lock",
-                                           "package-lock.json",
-                                           "uv.lock",
-                                           NULL};
+static const char *const shared_files[] = {"pnpm-lock.yaml", "pnpm-workspace.yaml", ".yarnrc.yml",
+                                           "yarn.lock",      "package-lock.json",   "uv.lock",
+                                           "bun.lock",       "bun.lockb",           NULL};
 
 static bool is_workspace(struct project *p, const char *folder)
 {
@@ -150,29 +149,70 @@ static const char *pip_arguments(struct project *p)
     return arguments;
 }
 
-/* The first row that fits counts. A build must not be committed, so CMake's folder ignores itself. */
+static bool has_bun_tests(struct project *p)
+{
+    return has_line(p, "**/*[._]test.*", ".") || has_line(p, "**/*[._]spec.*", ".");
+}
+
+static bool has_rake_test(struct project *p)
+{
+    return has_line(p, "Rakefile", "TestTask|task[ (]+[:\"']?test|Rails.application");
+}
+
+static bool has_rake_spec(struct project *p)
+{
+    return has_line(p, "Rakefile", "RSpec::|task[ (]+[:\"']?spec");
+}
+
+/* What a setup reads. Each name also stands for longer ones that end in it, in any folder. */
+#define NODE_INPUTS                                                                                \
+    "package.json package-lock.json pnpm-*.yaml yarn.lock bun.lock* .npmrc .yarnrc* .patch"
+#define PYTHON_INPUTS "pyproject.toml setup.py setup.cfg requirements*.txt uv.lock"
+#define RUBY_INPUTS   "Gemfile* .gemspec"
+
+#define BUNDLE_INSTALL                                                                             \
+    "bundle config set --local path .bundle && echo '*' >.bundle/.gitignore && bundle install"
+
+/* The first row that fits counts. A build must not be committed, so its folder ignores itself. */
 /* clang-format off */
 static const struct project_kind {
     const char *file;                     /* NULL: any */
     bool (*has_tests)(struct project *p); /* NULL: always */
     const char *setup, *check;
     const char *(*setup_arguments)(struct project *p); /* may be NULL */
+    const char *inputs;
 } kinds[] = {
-    {"pnpm-lock.yaml", has_test_script, "pnpm install --frozen-lockfile", "pnpm test", NULL},
-    {"pnpm-workspace.yaml", has_test_script, "pnpm install --no-lockfile", "pnpm test", NULL},
-    {".yarnrc.yml", has_test_script, "yarn install", "yarn test", NULL},
-    {"yarn.lock", has_test_script, "yarn install --frozen-lockfile", "yarn test", NULL},
-    {"package-lock.json", has_test_script, "npm ci", "npm test", npm_arguments},
-    {"package.json", has_test_script, "npm install --no-package-lock", "npm test", npm_arguments},
-    {"uv.lock", has_pytest, "uv sync --all-extras", "uv run --with pytest python -m pytest", NULL},
-    {"Cargo.toml", NULL, "cargo fetch", "cargo test --workspace", NULL},
-    {"go.mod", NULL, "go mod download", "go test ./...", NULL},
+    {"pnpm-lock.yaml", has_test_script, "pnpm install --frozen-lockfile", "pnpm test", NULL, NODE_INPUTS},
+    {"pnpm-workspace.yaml", has_test_script, "pnpm install --no-lockfile", "pnpm test", NULL, NODE_INPUTS},
+    {"bun.lock", has_test_script, "bun install --frozen-lockfile", "bun run test", NULL, NODE_INPUTS},
+    {"bun.lockb", has_test_script, "bun install --frozen-lockfile", "bun run test", NULL, NODE_INPUTS},
+    {"bun.lock", has_bun_tests, "bun install --frozen-lockfile", "bun test", NULL, NODE_INPUTS},
+    {"bun.lockb", has_bun_tests, "bun install --frozen-lockfile", "bun test", NULL, NODE_INPUTS},
+    {".yarnrc.yml", has_test_script, "yarn install", "yarn test", NULL, NODE_INPUTS},
+    {"yarn.lock", has_test_script, "yarn install --frozen-lockfile", "yarn test", NULL, NODE_INPUTS},
+    {"package-lock.json", has_test_script, "npm ci", "npm test", npm_arguments, NODE_INPUTS},
+    {"package.json", has_test_script, "npm install --no-package-lock", "npm test", npm_arguments, NODE_INPUTS},
+    {"uv.lock", has_pytest, "uv sync --all-extras", "uv run --with pytest python -m pytest", NULL, PYTHON_INPUTS},
+    {"Cargo.toml", NULL, "cargo fetch", "cargo test --workspace", NULL, "Cargo.toml Cargo.lock"},
+    {"go.mod", NULL, "go mod download", "go test ./...", NULL, "go.mod go.sum"},
+    {"mvnw", NULL, NULL, "./mvnw -B test", NULL, ""},
+    {"gradlew", NULL, NULL, "./gradlew --no-daemon test", NULL, ""},
+    {"pom.xml", NULL, NULL, "mvn -B test", NULL, ""},
+    {"build.gradle", NULL, NULL, "gradle --no-daemon test", NULL, ""},
+    {"build.gradle.kts", NULL, NULL, "gradle --no-daemon test", NULL, ""},
+    {"Gemfile", has_rake_test, BUNDLE_INSTALL, "bundle exec rake test", NULL, RUBY_INPUTS},
+    {"Gemfile", has_rake_spec, BUNDLE_INSTALL, "bundle exec rake spec", NULL, RUBY_INPUTS},
+    {"Rakefile", has_rake_test, NULL, "rake test", NULL, ""},
+    {"Rakefile", has_rake_spec, NULL, "rake spec", NULL, ""},
     {NULL, has_pytest, "python3 -m venv .venv && .venv/bin/pip install pytest",
-     ".venv/bin/python -m pytest", pip_arguments},
+     ".venv/bin/python -m pytest", pip_arguments, PYTHON_INPUTS},
     {"CMakeLists.txt", NULL, "cmake -S . -B .build && echo '*' >.build/.gitignore",
-     "cmake --build .build && ctest --test-dir .build --output-on-failure", NULL},
-    {NULL, has_make_test, NULL, "make test", NULL},
-    {NULL, has_make_check, NULL, "make check", NULL},
+     "cmake --build .build && ctest --test-dir .build --output-on-failure", NULL, "CMakeLists.txt .cmake"},
+    {NULL, has_make_test, NULL, "make test", NULL, ""},
+    {NULL, has_make_check, NULL, "make check", NULL, ""},
+    {"meson.build", NULL, "meson setup .build", "meson test -C .build --print-errorlogs", NULL, "meson.build .wrap"},
+    {"configure.ac", NULL, "autoreconf -i && mkdir -p .build && cd .build && echo '*' >.gitignore && ../configure",
+     "make -C .build check", NULL, "configure.ac Makefile.am .m4 .in"},
 };
 /* clang-format on */
 
@@ -192,16 +232,69 @@ static bool has_commitlint(struct project *p)
     return has_line(p, "*commitlint*", ".") || has_line(p, "package.json", "\"@?commitlint");
 }
 
+/* --- the rule --------------------------------------------------------------------------------- */
+
+/* If such a setup were skipped, the check would test an old build. */
+static bool setup_reads_sources(struct project *p, const struct project_kind *kind)
+{
+    if (strcmp(kind->inputs, PYTHON_INPUTS) == 0)
+        return has_line(p, "setup.py", "ext_modules|cffi|rust") ||
+               has_line(p, "pyproject.toml", "ext-modules|maturin|scikit.build|mesonpy");
+    if (strcmp(kind->inputs, NODE_INPUTS) != 0)
+        return has_line(p, "**/CMakeLists.txt", "GLOB|aux_source_directory");
+
+    return has_file(p, "binding.gyp") ||
+           st_git_do(tree_git_in(&p->caller, p->root), "grep", "-qE", "-e",
+                     "\"(prepare|prepublish|(post)?install)\" *:", "--and", "--not", "-e",
+                     "\"(husky|lefthook|simple-git-hooks|patch-package)( install)?\"", "HEAD", "--",
+                     ":(glob)**/package.json");
+}
+
+/* If a pattern matches nothing, the setup always runs. So this lists only those that match. NULL: none. */
+static const char *find_inputs(struct project *p, const char *names)
+{
+    const char *from_top = p->folder[0] != '\0' ? ":/" : "";
+    const char *lines = "";
+    for (struct st_str rest = st_str_of(names); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, ' ');
+        const char *pattern = cli_format(p->c, "%s*%.*s", from_top, (int)name.n, name.p);
+        if (st_git_do(tree_git_in(&p->caller, p->root), "ls-files", "--error-unmatch", "--",
+                      pattern))
+            lines = cli_format(p->c, "%s\n%s", lines, pattern);
+    }
+    return lines[0] != '\0' ? lines + 1 : NULL;
+}
+
+static void propose_setup(struct project *p, const struct project_kind *kind,
+                          strata_landing_change *rule)
+{
+    if (kind != NULL && kind->setup != NULL) {
+        const char *arguments = kind->setup_arguments != NULL ? kind->setup_arguments(p) : "";
+        rule->setup = cli_format(p->c, "%s%s", kind->setup, arguments);
+        if (!setup_reads_sources(p, kind))
+            rule->setup_when = find_inputs(p, kind->inputs);
+    }
+    if (!has_file_in(p, "", ".gitmodules"))
+        return;
+
+    const char *update = "git submodule update --init --recursive";
+    if (rule->setup != NULL) {
+        rule->setup = cli_format(p->c, "%s && %s", update, rule->setup);
+    } else {
+        rule->setup = update;
+        rule->setup_when = find_inputs(p, ".gitmodules");
+    }
+}
+
 /* A check proves little if the work may change what it runs. */
 static void propose_guards(struct project *p, strata_landing_change *rule)
 {
     ST_AUTO(st_buf_release) struct st_buf patterns = {.alloc = st_alloc_libc()};
-    guard_add_tool_files(&patterns, rule->check);
+    guard_add_definition(&patterns, rule->check);
     st_buf_add_text(&patterns, GUARD_AUTOMATION);
     out_need_memory(!patterns.failed);
 
     rule->guard = cli_format(p->c, "%.*s", (int)patterns.n, patterns.p);
-    rule->guard_existing = GUARD_TESTS;
 }
 
 /* Looks in the person's folder first, and then at the top. */
@@ -215,13 +308,10 @@ static void read_project(struct project *p, strata_landing_change *rule)
 
     if (p->folder[0] != '\0')
         rule->folder = p->folder;
-    if (kind != NULL) {
-        rule->setup = kind->setup;
+    if (kind != NULL)
         rule->check = kind->check;
-        propose_guards(p, rule);
-    }
-    if (kind != NULL && kind->setup_arguments != NULL)
-        rule->setup = cli_format(p->c, "%s%s", kind->setup, kind->setup_arguments(p));
+    propose_setup(p, kind, rule);
+    propose_guards(p, rule);
 
     bool lints_messages = has_commitlint(p);
     p->folder = "";
@@ -256,10 +346,12 @@ static void show_rule(const strata_landing_change *rule)
     show_part("--land", rule->target);
     show_part("--folder", rule->folder);
     show_part("--setup", rule->setup);
+    show_patterns("--setup-when", rule->setup_when, "other changes skip the setup");
     show_part("--check", rule->check);
     show_part("--message", rule->message);
     show_patterns("--guard", rule->guard, "work that touches these waits for you");
-    show_patterns("--guard-existing", rule->guard_existing, "the same, but new files are free");
+    show_part("--reuse-trees", "(worktrees keep their dependencies and build caches)");
+    show_part("--hold-added", "(tasks that agents add wait for you)");
     if (rule->check == NULL)
         say_line(stderr,
                  "No tests were found, so work would land unchecked. To add a check: strata "
@@ -275,32 +367,42 @@ static int note_rule(void *found, const char *channel, const char *task,
     return STRATA_OK;
 }
 
-static bool should_propose(struct cli *c)
+static bool lacks_rule(struct cli *c)
 {
-    if (c->json || c->quiet || !cli_can_ask())
-        return false;
-
     bool has_rule = false;
     return strata_landing_rule_each(c->s, note_rule, &has_rule) == STRATA_OK && !has_rule;
 }
 
-/* It is offered only where it works. */
-static bool wants_confinement(struct cli *c)
+static int ask_and_set(struct cli *c, strata_landing_change *rule, strata_budget_change limit)
 {
-    struct task_trees trees;
-    struct tree_rules rules = {.confines = true, .confine = STRATA_BUBBLEWRAP};
-    ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
-    if (!task_trees_find(cli_host(c), &trees) || !tree_confine_try(&caller, &trees, &rules)) {
-        cli_note(c, "with bubblewrap, agents could run any command, and write only to their tree: "
-                    "strata rules --confine");
-        return false;
-    }
-
+    show_rule(rule);
+    if (limit.budget != NULL)
+        say_line(stderr, "Runs stop at a spending limit: strata budget set %s %s %s --per day",
+                 limit.budget, strata_amount_text(limit.amount).text, limit.unit);
     say_line(stderr,
-             "With --confine, agents may run any command, but write only to their own tree,");
-    say_line(stderr, "and do not see your keys and logins. Without it, they may run only a few.");
-    say_put(stderr, "Confine them?");
-    return cli_confirm_in_time() == CLI_ANSWER_YES;
+             "If you say no, all jobs share this directory, and nothing is checked or committed.");
+    say_put(stderr, "Set this rule?");
+    if (cli_recommend_in_time() != CLI_ANSWER_YES)
+        return 0;
+
+    if (run_wants_sandbox(c))
+        rule->confine = STRATA_BUBBLEWRAP;
+    if (rule->check != NULL && run_wants_guarded_tests())
+        rule->guard_existing = GUARD_TESTS;
+
+    /* Once there is a rule, nothing is proposed again. So the limit comes first. */
+    int code = STRATA_OK;
+    if (limit.budget != NULL) {
+        limit.person = cli_need_person(c, "budget");
+        code = strata_budget_set(c->s, &limit);
+    }
+    if (code == STRATA_OK)
+        code = strata_landing_rule_set(c->s, rule);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+
+    cli_note(c, "the rule is set; `strata rules` shows and changes it");
+    return 0;
 }
 
 /* Machines that share the ledger need each other's code too. */
@@ -319,8 +421,10 @@ static const char *target_for(struct cli *c, const char *branch)
 int run_propose_rule(struct cli *c, const struct work_settings *settings)
 {
     char root[STRATA_PATH_SIZE];
-    if (!should_propose(c) || !strata_work_tree(cli_dir(c), root))
+    if (!run_may_ask(c) || !strata_work_tree(cli_dir(c), root))
         return 0;
+    if (!lacks_rule(c))
+        return run_offer_sandbox(c);
 
     /* Outside Git, before the first commit and on a detached HEAD, there is no branch to propose. */
     const char *head = cli_git_line(c, ST_GIT_ARGS("rev-parse", "--symbolic-full-name", "HEAD"));
@@ -330,26 +434,14 @@ int run_propose_rule(struct cli *c, const struct work_settings *settings)
     struct project project = {
         .c = c, .root = root, .folder = run_current_folder(cli_host(c), root)};
     strata_landing_change rule = {.size = sizeof rule,
+                                  .reuse_trees = "yes",
+                                  .hold_added = "yes",
                                   .target = target_for(c, head + strlen("refs/heads/"))};
     read_project(&project, &rule);
     tree_caller_release(&project.caller);
-    if (settings->setup != NULL)
+    if (settings->setup != NULL) {
         rule.setup = settings->setup;
-
-    show_rule(&rule);
-    say_line(stderr,
-             "If you say no, all jobs share this directory, and nothing is checked or committed.");
-    say_put(stderr, "Set this rule?");
-    if (cli_confirm_in_time() != CLI_ANSWER_YES)
-        return 0;
-
-    if (wants_confinement(c))
-        rule.confine = STRATA_BUBBLEWRAP;
-
-    int code = strata_landing_rule_set(c->s, &rule);
-    if (code != STRATA_OK)
-        return cli_fail(c, code);
-
-    cli_note(c, "the rule is set; `strata rules` shows and changes it");
-    return 0;
+        rule.setup_when = NULL;
+    }
+    return ask_and_set(c, &rule, run_budget_proposed(c, settings));
 }

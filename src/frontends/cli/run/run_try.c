@@ -1,6 +1,7 @@
 /* run_try.c - shows the points of a trial, and asks whether a run is to go on; see run_try.h. */
 #include "frontends/cli/run/run_try.h"
 
+#include "frontends/cli/run/run_offers.h"
 #include "runner/scheduler/trial.h"
 
 /* Lines below a point begin where its text does. */
@@ -128,7 +129,7 @@ int run_try(struct cli *c, const struct work_settings *settings,
 
     if (status != 0)
         return status;
-    return would_work ? 0 : 1;
+    return would_work ? run_offer_check_jobs(c, settings, t.check_ms) : 1;
 }
 
 int run_try_before_agents(struct cli *c, const struct work_settings *settings)
@@ -138,8 +139,10 @@ int run_try_before_agents(struct cli *c, const struct work_settings *settings)
                       .names_commands = !c->json && st_is_terminal(stderr),
                       .show = show_if_wrong};
     trial_run(&t);
-    if (t.status != 0 || t.failures == 0)
+    if (t.status != 0)
         return t.status;
+    if (t.failures == 0)
+        return run_offer_check_jobs(c, settings, t.check_ms);
 
     if (!c->json && cli_can_ask()) {
         say_put(stderr, "Unless a task mends this, no work may land. Start the agents anyway?");

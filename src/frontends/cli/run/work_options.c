@@ -20,6 +20,9 @@ const struct cli_option opt_work_model_for = {
     "--model-for", 0, "CHANNEL=MODEL",
     "the client's model for this channel's tasks; can be repeated for other channels",
     CLI_OPTION_REPEATS | CLI_OPTION_EXACT};
+const struct cli_option opt_work_task = {
+    "--task", 0, "N", "run only these tasks or groups; for several, write 2,5 or repeat the option",
+    CLI_OPTION_REPEATS | CLI_OPTION_EXACT};
 const struct cli_option opt_work_limit = {"--limit", 'n', "N", "stop after N attempts", 0};
 const struct cli_option opt_work_assigned = {
     "--assigned", 0, NULL,
@@ -92,6 +95,29 @@ static const char *meant_by(struct cli *c, const char *word)
     return strcmp(word, "list") == 0 ? "op list" : "once";
 }
 
+/* As in 2, #2, 2,5 and 2@laptop. */
+static bool is_task_number(const char *word)
+{
+    size_t size = strspn(word, "#0123456789,");
+    return size > 0 && (word[size] == '\0' || word[size] == '@');
+}
+
+/* The client would take the number as its prompt, and all tasks would run. */
+static void refuse_task_numbers(struct cli *c, const struct client *client)
+{
+    const char *numbers = "";
+    size_t at = client != NULL ? 1 : 0;
+    for (; at < c->args_before_dashes && is_task_number(c->args[at]); at++)
+        numbers = cli_format(c, "%s,%s", numbers, c->args[at] + strspn(c->args[at], "#"));
+    if (numbers[0] == '\0')
+        return;
+
+    if (cli_given(c, &opt_work_task))
+        numbers = cli_format(c, ",%s%s", cli_value(c, &opt_work_task), numbers);
+    cli_usage(c, "to run only some tasks: strata run %s --task %s",
+              client != NULL ? client->name : "CLIENT", say_shown(numbers + 1).text);
+}
+
 /* `run claude ARGUMENT` names a client. After `--`, the same word is a command like any other. */
 static void read_command(struct cli *c, struct work_settings *settings)
 {
@@ -105,6 +131,7 @@ static void read_command(struct cli *c, struct work_settings *settings)
 
     settings->client = headless_client_named(c->args[0]);
     settings->arguments = c->args + 1;
+    refuse_task_numbers(c, settings->client);
     if (settings->client != NULL)
         return;
 
@@ -168,8 +195,7 @@ static int read_link(struct cli *c)
     return st_link_adopt((int)cli_number(c, "--job-link", cli_value(c, &opt_work_link), INT32_MAX));
 }
 
-/* Lives until the program ends. */
-static const char **new_words(struct cli *c, size_t count)
+const char **work_new_words(struct cli *c, size_t count)
 {
     const char **words = st_arena_take(&c->texts, (count + 1) * sizeof *words);
     out_need_memory(words != NULL);
@@ -179,14 +205,15 @@ static const char **new_words(struct cli *c, size_t count)
     return words;
 }
 
-static const char *const *options_for_jobs(struct cli *c)
+static const char *const *options_for_jobs(struct cli *c, const char *budget)
 {
-    const char **words = new_words(c, 2 * (sizeof c->given / sizeof *c->given + c->repeat_count));
+    const char **words =
+        work_new_words(c, 2 * (sizeof c->given / sizeof *c->given + c->repeat_count));
     size_t count = 0;
     for (const struct cli_given_option *given = c->given; given->option != NULL; given++) {
         const struct cli_option *o = given->option;
-        bool is_given_anew =
-            o == &opt_agent || o == &opt_sub_agent || o == &opt_dir || o == &opt_state_dir;
+        bool is_given_anew = o == &opt_agent || o == &opt_sub_agent || o == &opt_dir ||
+                             o == &opt_state_dir || o == &opt_work_budget;
         bool is_for_leader = o == &opt_work_rules_hash;
         if (is_given_anew || is_for_leader || (o->traits & CLI_OPTION_REPEATS) != 0)
             continue;
@@ -200,12 +227,23 @@ static const char *const *options_for_jobs(struct cli *c)
         words[count++] = c->repeated_options[i]->name;
         words[count++] = c->repeated[i];
     }
+
+    if (budget != NULL) {
+        words[count++] = opt_work_budget.name;
+        words[count] = budget;
+    }
     return words;
+}
+
+void work_set_budget(struct cli *c, struct work_settings *settings, const char *name)
+{
+    settings->budget.name = name;
+    settings->job_options = options_for_jobs(c, name);
 }
 
 static const char *const *arguments_for_jobs(struct cli *c)
 {
-    const char **words = new_words(c, c->arg_count + 1);
+    const char **words = work_new_words(c, c->arg_count + 1);
     size_t count = 0;
     for (size_t i = 0; i < c->arg_count; i++) {
         if (i == c->args_before_dashes)
@@ -218,7 +256,7 @@ static const char *const *arguments_for_jobs(struct cli *c)
 /* The list ends with NULL. */
 static const char *const *values_of(struct cli *c, const struct cli_option *option, size_t *count)
 {
-    const char **values = new_words(c, c->repeat_count);
+    const char **values = work_new_words(c, c->repeat_count);
     *count = 0;
     for (size_t i = 0; i < c->repeat_count; i++)
         if (c->repeated_options[i] == option)
@@ -257,6 +295,8 @@ static void read_models(struct cli *c, struct work_settings *settings)
 static void read_taking(struct cli *c, struct work_settings *settings)
 {
     settings->channels = values_of(c, &opt_work_channel, &settings->channel_count);
+    if (cli_given(c, &opt_work_task))
+        settings->tasks = values_of(c, &opt_work_task, &(size_t){0});
     settings->awaits_assigned = cli_given(c, &opt_work_assigned);
     settings->retries = cli_given(c, &opt_retry_in);
     settings->retry_in_ms = cli_ms(c, &opt_retry_in, 0);
@@ -303,7 +343,7 @@ struct work_settings work_settings_of(struct cli *c)
     settings.has_leader = settings.jobs > 1 || settings.has_trees || settings.knows_not_now ||
                           settings.lands || settings.reviews;
     settings.link = read_link(c);
-    settings.job_options = options_for_jobs(c);
+    settings.job_options = options_for_jobs(c, settings.budget.name);
     settings.job_arguments = arguments_for_jobs(c);
     return settings;
 }

@@ -1,0 +1,11 @@
+/* held_tasks.h - adds a task that waits for an operator from its first record on. */
+#ifndef ST_HELD_TASKS_H
+#define ST_HELD_TASKS_H
+
+#include "strata.h"
+
+/* As strata_task_add(), but a new task has this open question. NULL: none. */
+int st_task_add_asking(strata *s, const strata_task_new *task, unsigned flags, const char *question,
+                       char id[STRATA_TASK_SIZE], bool *existed);
+
+#endif

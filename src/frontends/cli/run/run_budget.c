@@ -1,0 +1,82 @@
+/* run_budget.c - see run_budget.h. */
+#include "frontends/cli/run/run_budget.h"
+
+#include "base/util/text_scan.h"
+#include "runner/clients/client.h"
+
+#define PREFIX "run-"
+
+struct budget_search {
+    struct cli *c;
+    const char *own; /* the name that the client's budget has; "" without a client */
+    bool has_own;
+    const char *other; /* NULL: there is none */
+};
+
+static int note_budget(void *arg, const strata_budget *budget)
+{
+    struct budget_search *search = arg;
+    bool is_of_client = st_text_starts(st_str_of(budget->name), PREFIX);
+    bool tells_more = search->other == NULL || !is_of_client;
+    if (strcmp(budget->name, search->own) == 0)
+        search->has_own = true;
+    else if (tells_more)
+        search->other = cli_format(search->c, "%s", budget->name);
+    return STRATA_OK;
+}
+
+static int find_budgets(struct cli *c, const struct client *client, struct budget_search *found)
+{
+    *found = (struct budget_search){.c = c, .own = ""};
+    if (client != NULL)
+        found->own = cli_format(c, PREFIX "%s", client->name);
+    return strata_budget_each(c->s, NULL, note_budget, found);
+}
+
+strata_budget_change run_budget_proposed(struct cli *c, const struct work_settings *settings)
+{
+    static const struct {
+        enum cost_measure measure;
+        const char *unit;
+        uint64_t per_day;
+    } limits[] = {{COST_DOLLARS, "USD", 20},
+                  {COST_TOKENS, "tokens", 20000000},
+                  {COST_REQUESTS, "requests", 100}};
+
+    struct budget_search found;
+    bool lacks_limit = settings->budget.name == NULL &&
+                       find_budgets(c, settings->client, &found) == STRATA_OK && !found.has_own;
+    for (size_t i = 0; lacks_limit && i < sizeof limits / sizeof *limits; i++)
+        if (headless_client_reports(settings->client, limits[i].measure))
+            return (strata_budget_change){.size = sizeof(strata_budget_change),
+                                          .budget = found.own,
+                                          .amount = limits[i].per_day * STRATA_AMOUNT_ONE,
+                                          .unit = limits[i].unit,
+                                          .per = STRATA_PER_DAY};
+    return (strata_budget_change){0};
+}
+
+int run_budget_choose(struct cli *c, struct work_settings *settings)
+{
+    if (!settings->is_run || settings->budget.name != NULL)
+        return 0;
+
+    /* Without the ledger, no task can be claimed either, and the run says so. */
+    struct budget_search found;
+    int code = find_budgets(c, settings->client, &found);
+    if (code != STRATA_OK)
+        return code == STRATA_UNAVAILABLE ? 0 : cli_fail(c, code);
+
+    if (found.has_own) {
+        work_set_budget(c, settings, found.own);
+        cli_note(c, "this run stops at the limit of the budget %s; see: strata budget", found.own);
+    }
+    if (found.other == NULL)
+        return 0;
+
+    bool each_has_its_own = found.has_own && st_text_starts(st_str_of(found.other), PREFIX);
+    if (!each_has_its_own)
+        cli_warn(c, "this run ignores the budget %s%s; to use it, pass: --budget %s", found.other,
+                 found.has_own ? "" : ", and has no spending limit", found.other);
+    return 0;
+}

@@ -1,0 +1,96 @@
+#!/usr/bin/env bats
+# v7-run-limits.bats - what keeps a run from costing more than its operator meant: options, rules and stored forms.
+# shellcheck disable=SC2016,SC2154
+
+load ../support/helpers
+load ../support/run
+
+setup() {
+    in_landing_repository
+}
+
+@test "--task runs only those tasks, and the subtasks of a group" {
+    add_tasks 2
+    strata add group --group
+    strata add subtask --parent 3
+    strata add later --after 1
+    agent 'echo work >"task-$T"'
+    night 1 --task 99
+    night 1 --task 5
+    has "$stderr" "task 5 waits for task 1"
+    has_run 0
+
+    night 0 --task 2,3 --jobs 2
+    same "$(sort "$EFFECTS" | xargs)" "2 4"
+}
+
+@test "a bare task number and an option of rules are refused with the right command" {
+    try 2 run claude -j2 2 '#5'
+    has "$stderr" "strata run claude --task 2,5"
+    try 2 run claude --check 'make test' --try
+    has "$stderr" "strata rules --check 'make test'"
+    try 2 run --confine -- true
+    has "$stderr" "strata rules --confine"
+
+    try 0 run codex --sandbox read-only --dry-run
+    has "$output" "--sandbox read-only"
+    try 0 run claude --max-turns 2 --dry-run -- --check
+    has "$output" "--max-turns 2 --check"
+    try 0 run claude --dry-run -- 2
+}
+
+@test "a run names a budget that it ignores, and uses run-CLIENT" {
+    paid_client 4
+    add_tasks 2
+    person 0 budget set llm 5 USD
+    try 0 run claude --task 1
+    has "$stderr" "ignores the budget llm, and has no spending limit"
+
+    person 0 budget set run-claude 9 USD
+    try 0 run claude
+    has "$stderr" "ignores the budget llm;"
+    has "$(strata budget)" "5 of 9 USD left"
+}
+
+@test "the report marks a task that an agent has added" {
+    add_tasks 1
+    agent 'echo work >"task-$T"; [ "$T" = 2 ] || "$S" add more'
+    night 0
+    try 0 report --json
+    json '.data.remarks.tasks == [{seq: 2, kind: "added", text: "was added by the agent of task 1"}]'
+}
+
+@test "--hold-added holds such a task until an operator approves it" {
+    person 0 rules --hold-added
+    same "$(strata fact get strata:landing hold_added)" yes
+    rm "$HOME"/.local/state/strata/landing/*/*.hold_added # as on a second machine
+    add_tasks 1
+    agent 'echo "- [ ] step" >"plan-$T.md"; [ "$T" = 1 ] || exit 0
+        "$S" add more --channel other; "$S" update 2 --state open; "$S" reply 2 yes
+        "$S" add again --every 1h; "$S" import plan-1.md; true'
+    night 1
+    states_are done,asking
+    has "$(strata pending)" "Approve: strata reply 2"
+
+    person 0 reply 2 --text Approved.
+    night 0
+    has_run 2
+}
+
+@test "hold-added in the rules file" {
+    person 0 rules --hold-added --save
+    grep -x 'hold-added: true' .strata.yaml
+    try 4 rules --no-hold-added
+    person 0 rules --no-hold-added
+    try 0 rules --json
+    json '.data[0].landing.hold_added == false'
+}
+
+@test "--land is refused outside Git, and --check is not" {
+    mkdir "$TOP/plain"
+    cd "$TOP/plain"
+    strata init --new
+    person 2 rules --land main
+    has "$output" "needs a Git repository"
+    person 0 rules --check true --land 0
+}
