@@ -125,11 +125,11 @@ static void add_author_rules(struct st_buf *out, const struct st_job_note *job,
     st_buf_add_text(out, "- If a test contradicts the task, ask. Do not weaken, skip or delete a "
                          "test to make the check pass.\n");
 
-    if (job->commands == ST_JOB_NO_COMMAND)
-        st_buf_add_text(out, "- To add to shared notes or a changelog, edit the file.\n");
-    else
-        st_buf_add_text(out,
-                        "- To add to shared notes or a changelog: `strata append FILE TEXT`.\n");
+    st_buf_add_text(out,
+                    "- Ending counts as finished. If you could do only a part, add a task for the "
+                    "rest, and begin your last message with \"Partial:\" and what is missing.\n");
+    if (job->commands != ST_JOB_NO_COMMAND)
+        st_buf_add_text(out, "- To add to the end of shared notes: `strata append FILE TEXT`.\n");
 
     char key[STRATA_TASK_SIZE + 16];
     (void)snprintf(key, sizeof key, "task-%s-VERB", job->task);

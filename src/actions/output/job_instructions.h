@@ -27,7 +27,8 @@ struct job_sentence job_how_to_end(const struct st_job_note *job, enum out_inter
 /* For an agent that has handed in, decided or given back its task. */
 #define JOB_NOW_END "Now end with your last message. Strata does the rest."
 /* A project's AGENTS.md may be older than its paragraph for such agents. */
-#define JOB_RULES_COME_FIRST "For you, these rules replace the section \"Strata\" of AGENTS.md."
+#define JOB_RULES_COME_FIRST                                                                       \
+    "For you, these rules replace any section \"Strata\" in the project's instructions."
 
 /* Appends all rules of the work, as a list in Markdown. */
 void job_add_rules(struct st_buf *out, const struct st_job_note *job, enum out_interface interface);

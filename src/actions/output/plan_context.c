@@ -2,6 +2,7 @@
 #include "actions/output/plan_context.h"
 
 #include "actions/output/task_output.h"
+#include "base/os/file_io.h"
 #include "base/util/text_scan.h"
 #include "engine/markdown/plan_text.h"
 
@@ -129,8 +130,8 @@ static int add_outer_tasks(strata *s, char id[STRATA_TASK_SIZE], size_t size_max
 
 /* --- the section ------------------------------------------------------------------------------ */
 
-int plan_context_write(strata *s, const char *task, size_t size_max, plan_context_quote *quote,
-                       enum out_interface interface, struct st_buf *out)
+int plan_context_write(strata *s, const char *task, const char *worktree, size_t size_max,
+                       plan_context_quote *quote, enum out_interface interface, struct st_buf *out)
 {
     strata_task t;
     int code = strata_task_get(s, task, &t);
@@ -147,6 +148,9 @@ int plan_context_write(strata *s, const char *task, size_t size_max, plan_contex
         return STRATA_OK;
 
     struct st_plan_place place = st_plan_place_of(st_buf_str(&value));
+    if (worktree != NULL &&
+        !st_exists(st_path_in(worktree, "%.*s", (int)place.file.n, place.file.p).text))
+        place.file.n = 0;
     add_place(&where, place);
     out->failed |= where.failed;
     st_buf_add_text(out, "## The plan\n\nThe task is one step of a plan.");

@@ -17,9 +17,10 @@ typedef void plan_context_quote(struct st_buf *out, struct st_str text, size_t s
 
 /* Appends the section "## The plan" of a brief; nothing if the task comes from no plan. It quotes at
  * most `size_max` bytes of the common text, and names the commands that print the rest. Returns a code
- * of strata.h. It ends all loans of the handle, so `task` must not be one. */
-int plan_context_write(strata *s, const char *task, size_t size_max, plan_context_quote *quote,
-                       enum out_interface interface, struct st_buf *out);
+ * of strata.h. It ends all loans of the handle, so `task` must not be one.
+ * It names the plan's file only if `worktree` has it, or is NULL. */
+int plan_context_write(strata *s, const char *task, const char *worktree, size_t size_max,
+                       plan_context_quote *quote, enum out_interface interface, struct st_buf *out);
 
 /* For `show` and `next`: a line with the task's place, and one with the command for the common text. */
 void plan_context_put_pointer(FILE *f, const strata_task *t, enum out_interface interface);

@@ -13,6 +13,7 @@
 #include "actions/output/task_output.h"
 #include "actions/output/task_past.h"
 #include "base/util/alloc.h"
+#include "base/util/output_ends.h"
 #include "base/util/text_scan.h"
 #include "engine/core/stored_phrases.h"
 
@@ -80,6 +81,11 @@ static void add_line(struct st_buf *out, struct st_str line)
 
 static void add_quote(struct st_buf *out, struct st_str text, size_t size_max)
 {
+    ST_AUTO(st_buf_release) struct st_buf plain = st_buf_new();
+    st_add_without_colours(&plain, text);
+    out->failed |= plain.failed;
+    text = st_buf_str(&plain);
+
     struct st_str shown = st_text_cut(text, size_max);
     size_t left_out = text.n - shown.n;
     while (shown.n > 0) {
@@ -152,7 +158,8 @@ static void write_task(struct brief *b, const strata_task_details *d)
     add_line(&b->parts[PART_TITLE], st_str_of(t->title));
 
     if (has_text(t->author))
-        st_buf_printf(out, "This task was added by %s.\n\n", out_excerpt(t->author).text);
+        st_buf_printf(out, "This task was added under the name \"%s\".\n\n",
+                      out_excerpt(t->author).text);
     add_quote(out, (struct st_str){t->data, t->data_size}, STRATA_VALUE_SIZE_MAX);
     add_occurrence(out, &b->job, t);
     if (b->job.reviews)
@@ -324,6 +331,15 @@ static void write_check(struct st_buf *out, const struct brief_request *request)
                   : "You may run it, also with further arguments at its end",
               request->check);
     add_block(out, "You may also run the set-up again, exactly as it stands here", request->setup);
+    if (request->target_failure == NULL)
+        return;
+
+    st_buf_printf(
+        out,
+        "The check already fails on %s, without this task's work. Nothing lands until that is "
+        "fixed. If the fix is no part of this task, leave it, and say so in your last message.\n\n",
+        request->target);
+    add_quote(out, st_str_of(request->target_failure), STRATA_VALUE_SIZE_MAX);
 }
 
 static void write_guards(struct st_buf *out, const struct brief_request *request)
@@ -332,9 +348,13 @@ static void write_guards(struct st_buf *out, const struct brief_request *request
         return;
 
     st_buf_add_text(out, "## Guarded files\n\nWork that touches one waits until a person allows "
-                         "that. So leave them alone, unless the task needs the change.\n\n");
+                         "that. So leave them alone, unless the task needs the change. These are "
+                         "patterns: such files need not exist.");
+    if (has_text(request->guard) && strstr(request->guard, "::") != NULL)
+        st_buf_add_text(out, " FILE::NAME guards only that script, section or target.");
+    st_buf_add_text(out, "\n\n");
     add_block(out, "Guarded against any change, also against new files", request->guard);
-    add_block(out, "Guarded too, but you may add new files", request->guard_existing);
+    add_block(out, "Guarded, but you may add new files", request->guard_existing);
 }
 
 static void write_instructions(struct brief *b)
@@ -407,8 +427,8 @@ static int write_group(strata *s, struct brief *b)
 /* It belongs to {{task}}, so that each template has it. */
 static int write_plan(strata *s, struct brief *b)
 {
-    return plan_context_write(s, b->job.task, PLAN_CONTEXT_SIZE_USUAL, add_quote,
-                              job_interface(&b->job), &b->parts[PART_TASK]);
+    return plan_context_write(s, b->job.task, b->request->worktree, PLAN_CONTEXT_SIZE_USUAL,
+                              add_quote, job_interface(&b->job), &b->parts[PART_TASK]);
 }
 
 static int write_dependencies(strata *s, struct brief *b)

@@ -13,6 +13,9 @@ struct brief_request {
     const char *setup;                  /* the set-up's command, if the agent may run it */
     const char *guard, *guard_existing; /* the rule's patterns, one on each line */
     const char *target;                 /* the branch on which the work lands */
+    const char
+        *target_failure;  /* what the check prints there, also ""; NULL: it is not known to fail */
+    const char *worktree; /* its top */
     const char *tree_advice;  /* Strata's own lines about the tree; others' begin with "> " */
     const char *last_answer;  /* of an earlier agent on the task */
     const char *earlier_work; /* the files that earlier attempts have changed in the tree */

@@ -3,5 +3,6 @@ library_sources += files(
   'arena.c',
   'edit_distance.c',
   'hash_map.c',
+  'output_ends.c',
   'text_scan.c',
 )

@@ -86,8 +86,8 @@ struct land_advice land_failure_text(struct lander *l, const strata_landing *tas
 
     const char *output = "It printed nothing.\n";
     if (run->tail[0] != '\0')
-        output = land_format(g, "The end of its output " ST_PHRASE_MORE_OUTPUT "%s):\n%s", task->id,
-                             run->tail);
+        output =
+            land_format(g, "Its output " ST_PHRASE_MORE_OUTPUT "%s):\n%s", task->id, run->tail);
 
     const char *repair = task->commit[0] != '\0'
                              ? "make the check pass (`strata rules` shows it), and commit"

@@ -1,5 +1,6 @@
 /* land_attempt.c - carries out the steps of one attempt (land_steps.h), with Git and the library. */
 #include "runner/merge_queue/lander.h"
+#include "runner/worktrees/failing_target.h"
 
 #include "runner/merge_queue/land_later.h"
 #include "runner/merge_queue/land_run_branch.h"
@@ -347,7 +348,10 @@ static struct land_step_event check_target(struct land_job *job, bool afresh)
     job->alone = check_commit(job, alone);
 
     const struct land_checked *run = &job->alone;
-    if (run->verdict == LAND_CHECK_FAILED || run->verdict == LAND_CHECK_TIMED_OUT)
+    bool fails = run->verdict == LAND_CHECK_FAILED || run->verdict == LAND_CHECK_TIMED_OUT;
+    failing_target_note(job->lander->host, &job->lander->rules, target->tip.text,
+                        fails ? run->tail : NULL);
+    if (fails)
         land_trouble(job->git, "%s itself fails the check at %.12s: it %s\n%s", target->name,
                      target->tip.text, run->how, run->tail);
     return check_ended(job, run);

@@ -3,6 +3,7 @@
 
 #include "actions/output/attempt_files.h"
 #include "base/os/trace.h"
+#include "base/util/output_ends.h"
 #include "base/util/text_scan.h"
 #include "runner/host/retrying.h"
 
@@ -27,6 +28,7 @@ struct running_check {
     struct attempt_stream kept; /* with the attempt that has handed the work in */
     uint64_t boot_ms, awake_ms; /* at the last tick */
     uint64_t spent_ms;          /* without the time of sleep */
+    struct st_buf printed;
     bool is_late;
     enum land_upset upset;
 };
@@ -81,31 +83,19 @@ static void keep_with_attempt(void *arg, int stream, struct st_str bytes)
 {
     struct running_check *check = arg;
     (void)stream;
+    st_output_ends_keep(&check->printed, bytes);
     attempt_stream_add(&check->kept, STEP_CHECK, bytes);
     attempt_stream_write(&check->kept);
 }
 
-static uint64_t output_total(strata *s, const char *id)
+/* The first and the last lines, as valid text. */
+static const char *output_ends(struct lander *l, struct st_str printed)
 {
-    strata_output output = {0};
-    return strata_output_read(s, STRATA_OUTPUT_TASK, id, &output) == STRATA_OK ? output.total : 0;
-}
-
-/* The last lines that were printed after the first `skipped` bytes, as valid text. */
-static const char *output_tail(struct lander *l, const char *id, uint64_t skipped)
-{
-    strata_output output = {0};
-    if (strata_output_read(l->host->s, STRATA_OUTPUT_TASK, id, &output) != STRATA_OK ||
-        output.total <= skipped)
-        return "";
-
-    const char *end = output.text + output.size;
-    uint64_t size = output.total - skipped < output.size ? output.total - skipped : output.size;
-    const char *first = end - (size < TAIL_SIZE_MAX ? size : TAIL_SIZE_MAX);
-    struct st_str printed = {first, (size_t)(end - first)};
+    ST_AUTO(st_buf_release) struct st_buf ends = st_buf_new();
+    st_output_ends_add(&ends, printed, TAIL_LINES_MAX, TAIL_SIZE_MAX);
 
     const char *tail = "";
-    for (struct st_str rest = st_text_last_lines(printed, TAIL_LINES_MAX); rest.n > 0;) {
+    for (struct st_str rest = st_buf_str(&ends); rest.n > 0;) {
         struct st_str line = st_take_until(&rest, '\n');
         tail = land_format(&l->git, "%s  %s\n", tail, say_cut(line.p, line.n, SAY_CUT_MAX).text);
     }
@@ -158,12 +148,12 @@ struct land_checked land_command_run(struct lander *l, const strata_landing *tas
     struct reach_output output = reach_output_begin(s, STRATA_OUTPUT_TASK, task->id);
     const char *heading = land_format(g, "--- the %s of %s\n", command->name, command->subject);
     reach_output_add(&output, st_str_of(heading));
-    uint64_t skipped = output_total(s, task->id);
 
     /* One stream keeps the order of the lines. */
     const char *script = land_format(g, "exec </dev/null 2>&1; %s", command->script);
     const char *const argv[] = {"/bin/sh", "-c", script, NULL};
     struct running_check check = {.watch = {.lander = l, .task = task},
+                                  .printed = st_buf_new(),
                                   .boot_ms = st_clock_ms(ST_CLOCK_BOOT),
                                   .awake_ms = st_clock_ms(ST_CLOCK_AWAKE)};
     check.child = (struct child){
@@ -198,7 +188,8 @@ struct land_checked land_command_run(struct lander *l, const strata_landing *tas
 
     struct land_checked run = verdict_of(l, &check);
     run.upset = check.upset;
-    run.tail = run.verdict == LAND_CHECK_PASSED ? "" : output_tail(l, task->id, skipped);
+    run.tail = run.verdict == LAND_CHECK_PASSED ? "" : output_ends(l, st_buf_str(&check.printed));
+    st_buf_release(&check.printed);
     reach_output_end(&output, run.verdict == LAND_CHECK_PASSED);
     child_release(&check.child);
 

@@ -213,7 +213,7 @@ static enum land_outcome after_failed_check(struct night_start *n, const struct 
         return LAND_TROUBLE;
     }
 
-    const char *output = land_format(g, "It %s. The end of its output:\n%s", run->how, run->tail);
+    const char *output = land_format(g, "It %s. Its output:\n%s", run->how, run->tail);
     return add_merge_task(n, "the check fails on their merge", output);
 }
 

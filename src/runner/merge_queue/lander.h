@@ -79,7 +79,7 @@ struct land_merge land_merge_of(struct lander *l, const strata_landing *task,
 struct land_checked {
     enum land_verdict verdict;
     const char *how;  /* "ended with status 2" */
-    const char *tail; /* the last lines of its output */
+    const char *tail; /* the first and last lines of its output */
     enum land_upset upset;
 };
 

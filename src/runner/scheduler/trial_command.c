@@ -3,6 +3,7 @@
 
 #include "base/os/process.h"
 #include "base/util/alloc.h"
+#include "base/util/output_ends.h"
 #include "base/util/text_scan.h"
 
 #include <errno.h>
@@ -10,10 +11,9 @@
 
 #define LOOK_MS        100
 #define TAIL_LINES_MAX 20
+#define TAIL_SIZE_MAX  16000
 /* Before a run, a command is named only if the person would begin to wonder. */
 #define WONDER_MS 2000
-/* More than the lines that are shown. Bytes. */
-#define OUTPUT_KEPT ((size_t)16 * 1024)
 
 static volatile sig_atomic_t is_interrupted;
 
@@ -41,16 +41,16 @@ bool trial_is_interrupted(void)
 static void keep_end(void *arg, int stream, struct st_str bytes)
 {
     (void)stream;
-    struct st_buf *output = arg;
-    st_buf_add_str(output, bytes);
-    if (output->n > 2 * OUTPUT_KEPT)
-        st_buf_drop_front(output, output->n - OUTPUT_KEPT);
+    st_output_ends_keep(arg, bytes);
 }
 
 const char *trial_last_lines(struct trial *t, struct st_str output)
 {
+    ST_AUTO(st_buf_release) struct st_buf ends = st_buf_new();
+    st_output_ends_add(&ends, output, TAIL_LINES_MAX, TAIL_SIZE_MAX);
+
     const char *tail = "";
-    for (struct st_str rest = st_text_last_lines(output, TAIL_LINES_MAX); rest.n > 0;) {
+    for (struct st_str rest = st_buf_str(&ends); rest.n > 0;) {
         struct st_str line = st_take_until(&rest, '\n');
         tail = host_format(t->h, "%s%s\n", tail, say_cut(line.p, line.n, SAY_CUT_MAX).text);
     }

@@ -6,6 +6,7 @@
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 #include "runner/scheduler/preflight.h"
+#include "runner/worktrees/failing_target.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -268,6 +269,9 @@ static void try_check(struct trial_tree *t, const char *dir)
                                   .environment = t->environment.list,
                                   .timeout_ms = t->rules->rule.check_timeout_ms};
     struct trial_point point = check_with_repeats(t, &check);
+    if (!trial_is_interrupted())
+        failing_target_note(t->h, t->rules, t->tree->start,
+                            point.result == TRIAL_FAILED ? point.output : NULL);
 
     point.name = "check";
     if (point.result != TRIAL_OK && point.remedy == NULL)

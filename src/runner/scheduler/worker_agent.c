@@ -1,12 +1,14 @@
 /* worker_agent.c - see worker_agent.h. */
 #include "runner/scheduler/worker_agent.h"
 
+#include "base/util/output_ends.h"
 #include "base/util/text_scan.h"
 #include "runner/clients/client.h"
 #include "runner/host/retrying.h"
 
 /* A brief has no room for more. Bytes. */
 #define ANSWER_SIZE_MAX 4000
+#define ANSWER_END_SIZE 2600
 
 /* --- what the agent may run ------------------------------------------------------------------- */
 
@@ -136,9 +138,12 @@ static void keep_answer(const struct worker *w)
     if (a->is_review || answer.n == 0 || has_only_events)
         return;
 
+    ST_AUTO(st_buf_release) struct st_buf ends = st_buf_new();
+    st_output_ends_add(&ends, answer, SIZE_MAX, ANSWER_END_SIZE);
+
     struct st_pathname path = answer_path(w);
     if (st_directory_make_above(path.text, 0777))
-        (void)st_file_write(path.text, ST_FILE_OVERWRITE, st_text_cut(answer, ANSWER_SIZE_MAX));
+        (void)st_file_write(path.text, ST_FILE_OVERWRITE, st_buf_str(&ends));
 }
 
 char *work_agent_earlier_answer(const struct worker *w)

@@ -6,6 +6,7 @@
 #include "runner/host/retrying.h"
 #include "runner/merge_queue/forge_scripts.h"
 #include "runner/scheduler/worker_agent.h"
+#include "runner/worktrees/failing_target.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -66,6 +67,11 @@ static int write_brief(struct worker *w, const char *advice, struct st_buf *out)
                                     .is_of_run = w->settings->is_run,
                                     .has_list = work_agent_has_list(w, &command),
                                     .denies_check = !work_agent_may_run(w, &command, a->check)};
+    if (request.job.has_tree) {
+        const char *start = a->tree.is_locked ? a->tree.start : a->target;
+        request.target_failure = failing_target_output(w->h, &a->rules, start);
+        request.worktree = a->tree.is_locked ? a->tree.path.text : w->trees.root;
+    }
     int code = reach_brief_write(w->h->s, &request, out);
 
     free(last_answer);

@@ -1,4 +1,5 @@
 program_sources += files(
+  'failing_target.c',
   'sandbox.c',
   'sandbox_git.c',
   'sandbox_settings.c',

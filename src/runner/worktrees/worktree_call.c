@@ -3,7 +3,8 @@
 
 #include "base/os/process.h"
 #include "base/os/utf8_snprintf.h"
-#include "base/util/alloc.h"
+#include "base/util/output_ends.h"
+#include "base/util/text_scan.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -11,8 +12,9 @@
 #define LOCK_LOOK_MS 5
 /* Enough to install the packages of a large project. */
 #define CALL_MS_MAX (30ull * 60 * 1000)
-/* Of a failed program's words, the end has the reason. Bytes. */
-#define WORDS_KEPT 3500
+/* With the start, the end of a failed program's output has to fit into TREE_ERROR_SIZE. */
+#define END_LINES_MAX 60
+#define END_SIZE_MAX  2400
 
 bool tree_call_fail(struct tree_caller *caller, const char *format, ...)
 {
@@ -30,16 +32,10 @@ static bool goes_on(const struct tree_caller *caller)
 
 static void note_failure(struct tree_caller *caller, int status, struct st_str words)
 {
-    while (words.n > 0 && words.p[words.n - 1] == '\n')
-        words.n--;
-    if (words.n > WORDS_KEPT) {
-        st_take_front(&words, words.n - WORDS_KEPT);
-        if (memchr(words.p, '\n', words.n) != NULL)
-            (void)st_take_until(&words, '\n');
-    }
-
-    if (words.n > 0)
-        tree_call_fail(caller, "%.*s", (int)words.n, words.p);
+    ST_AUTO(st_buf_release) struct st_buf ends = st_buf_new();
+    st_output_ends_add(&ends, words, END_LINES_MAX, END_SIZE_MAX);
+    if (ends.n > 0)
+        tree_call_fail(caller, "%s", st_buf_text(&ends));
     else
         tree_call_fail(caller, "exit status %d", status);
 }
@@ -47,8 +43,11 @@ static void note_failure(struct tree_caller *caller, int status, struct st_str w
 /* Takes both streams. Returns the status. */
 static int conclude(struct tree_caller *caller, int status, struct st_buf streams[2])
 {
-    if (status > 0)
-        note_failure(caller, status, st_buf_str(&streams[streams[1].n > 0]));
+    /* Some tools print the cause to standard output, and only a summary to the other stream. */
+    if (status > 0) {
+        st_buf_add_str(&streams[1], st_buf_str(&streams[0]));
+        note_failure(caller, status, st_buf_str(&streams[1]));
+    }
 
     out_need_memory(st_buf_allocate(&streams[0]));
     st_buf_release(&streams[1]);

@@ -14,6 +14,7 @@ command_tests += {'run-outside': files('run_outside.bats')}
 command_tests += {'run-left-work': files('run_left_work.bats')}
 command_tests += {'run-own-work': files('run_own_work.bats')}
 command_tests += {'run-mishaps': files('run_mishaps.bats')}
+command_tests += {'run-prompt-facts': files('run_prompt_facts.bats')}
 command_tests += {'run-proposal': files('run_proposal.bats')}
 command_tests += {'run-repositories': files('repositories.bats')}
 command_tests += {'run-try': files('run_try.bats')}

@@ -102,7 +102,7 @@ has_no_trial_tree() {
     try 0 run codex --budget llm --up-to 1
 }
 
-@test "a check that needs the person's files fails, with the end of its output and what to add" {
+@test "a check that needs the person's files fails, with both ends of its output and what to add" {
     echo .env >.gitignore
     commit_all
     touch .env
@@ -110,7 +110,7 @@ has_no_trial_tree() {
     trial 1
     point check failed "rules --setup"
     point check failed .worktreeinclude
-    json '.data.points[] | select(.point == "check") | .output | startswith("81\n") and endswith("100\n")'
+    json '.data.points[] | select(.point == "check") | .output | startswith("1\n") and contains("\n10\n[...]\n81\n") and endswith("100\n")'
 
     echo .env >.worktreeinclude
     trial 0

@@ -165,8 +165,9 @@ contradictions() { # contradictions ROLE
 
 @test "an author and a reviewer read the plan's goal and rules, also with a template" {
     printf '%s\n' "# Pond" "" "Goal: stop the pump." "" "## Frost" "" "- [ ] Add the check" "" "## Rules" "" \
-        "Never edit vendor." >"$TOP/PLAN.md"
-    strata import "$TOP/PLAN.md"
+        "Never edit vendor." >PLAN.md
+    git add PLAN.md && git commit -qm plan
+    strata import PLAN.md
     strata rules --review
     echo "{{task}}" >"$TOP/template"
     agent 'cat >"$TOP/brief$STRATA_REVIEW"; if [ -n "$STRATA_REVIEW" ]; then "$S" accept "$T"; else touch check; fi'

@@ -73,7 +73,7 @@ static const char *const rules_without_ledger[] = {
     "This work tree is your own. " LANDING_RULE(                                                   \
         done) "Then take the next task. If your work fails to land, it comes back with what to "   \
               "do.\n"                                                                              \
-              "Add to shared notes or a changelog: `strata append FILE TEXT`. Ask an agent: " send \
+              "Add to the end of shared notes: `strata append FILE TEXT`. Ask an agent: " send     \
               "\n"
 
 static const char *landing_rules(int workplace, enum out_interface interface)
