@@ -49,8 +49,10 @@ static void start(const strata *s)
 
     const char *dir = s->dir != NULL ? s->dir : state;
     const char *const argv[] = {"/bin/sh", "-c", script, program, state, dir, NULL};
-    (void)st_process_run(
-        &(struct st_process){.kind = ST_PROCESS_DETACHED, .argv = argv, .dir = "/"});
+
+    /* It serves all agents, so it must outlive the attempt whose command has started it. */
+    (void)st_process_run(&(struct st_process){
+        .kind = ST_PROCESS_DETACHED, .argv = argv, .dir = "/", .mark = ST_MARK_NONE});
 }
 
 static bool has_just_woken(const strata *s)

@@ -22,6 +22,7 @@ library_sources += files(
   'path_names.c',
   'process.c',
   'process_link.c',
+  'process_mark.c',
   'process_sandbox.c',
   'service_calls.c',
   'terminal.c',

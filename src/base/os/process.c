@@ -31,7 +31,7 @@
  * byte when the watchdog runs. */
 enum { IN, OUT, ERR, REPORT, GO, CHANNELS };
 enum { OURS, THEIRS };
-enum { CHANGES = 3 }; /* to the environment: the caller's two lists, and the wrapper's */
+enum { CHANGES = 4 }; /* to the environment: the caller's two lists, the wrapper's, and the mark */
 enum { END = 3 };     /* in st_process.fds */
 
 extern char **environ; /* NOLINT(readability-redundant-declaration): macOS declares none */
@@ -84,7 +84,7 @@ static const char **environment_of(const char *const *const changes[CHANGES])
         return NULL;
     for (size_t i = 0; i < count; i++)
         if (!names(changes[0], environ[i]) && !names(changes[1], environ[i]) &&
-            !names(changes[2], environ[i]))
+            !names(changes[2], environ[i]) && !names(changes[3], environ[i]))
             list[n++] = environ[i];
     for (size_t i = 0; i < CHANGES; i++)
         for (const char *const *e = changes[i]; e != NULL && *e != NULL; e++)
@@ -129,6 +129,7 @@ static void become(const struct st_process *p, const char *const *argv, const ch
     if (p->watchdog != NULL && (close(ends[GO][OURS]) < 0 || read(ends[GO][THEIRS], &go, 1) != 1))
         _exit(127);
     signal(SIGPIPE, SIG_DFL);
+    st_mark_take(p->mark);
     if (p->kind == ST_PROCESS_DETACHED) {
         sigset_t none;
         sigemptyset(&none);
@@ -187,8 +188,10 @@ bool st_process_start(struct st_process *p)
     if (!st_process_wrap(p, &wrapped))
         return false;
 
-    const char *const *const changes[] = {p->environment[0], p->environment[1],
-                                          wrapped.environment};
+    char setting[ST_MARK_SETTING_SIZE];
+    const char *const of_mark[] = {st_mark_setting(p->mark, setting), NULL};
+    const char *const *const changes[] = {p->environment[0], p->environment[1], wrapped.environment,
+                                          of_mark};
     const char **env = environment_of(changes);
     pid_t parent = getpid();
     p->id = env != NULL && channels_open(p, ends) ? fork() : -1;
@@ -307,13 +310,19 @@ void st_process_stop(const struct st_process *p, bool force)
 {
     if (!p->ended || p->kind == ST_PROCESS_COMMAND)
         kill(-p->id, force ? SIGKILL : SIGTERM);
+
+    if (force)
+        st_marked_kill(p->mark);
+    else
+        st_marked_ask_to_end(p->mark, p->id);
 }
 
 /* An orphan stays in its group until process 1 reaps it, which that of a container may never do. And
  * bubblewrap always leaves one. */
 bool st_process_group_lives(const struct st_process *p)
 {
-    return kill(-p->id, 0) == 0 && !st_process_group_has_only_zombies((uint32_t)p->id);
+    bool has_member = kill(-p->id, 0) == 0 && !st_process_group_has_only_zombies((uint32_t)p->id);
+    return has_member || st_marked_live(p->mark);
 }
 
 bool st_process_was_asked_to_end(void)

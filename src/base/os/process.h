@@ -3,6 +3,7 @@
 #define ST_PROCESS_H
 
 #include "base/os/env.h"
+#include "base/os/process_mark.h"
 #include "base/os/watchdog.h"
 #include "base/pure/buffer.h"
 
@@ -27,6 +28,8 @@ struct st_process {
     bool keep_input;  /* its input stays open after `input`, until st_process_finish() */
     bool kill_orphan; /* if we die, a detached process gets SIGKILL */
     int inherit_fd;   /* if above 0, it stays open in the program */
+    /* With one from st_mark_new(), all its descendants count as its process group. 0: it inherits ours. */
+    uint64_t mark;
     /* Gets standard output (stream 1) and error (2) as they come. NULL: the program writes to
      * ours. */
     void (*take)(void *arg, int stream, struct st_str bytes);

@@ -2,6 +2,7 @@
 #include "base/os/watchdog.h"
 
 #include "base/os/os_internal.h"
+#include "base/os/process_mark.h"
 #include "base/os/this_process.h"
 
 #include <fcntl.h>
@@ -39,12 +40,20 @@ static bool lives(pid_t group)
     return kill(-group, 0) == 0 || errno == EPERM;
 }
 
-static void end_group(pid_t group, uint64_t kill_ms, bool orphan)
+static void end_group(pid_t group, uint64_t mark, uint64_t kill_ms, bool orphan)
 {
     uint64_t ignored;
     kill(-group, SIGTERM);
     kill(-group, SIGCONT); /* a stopped process handles no signal */
-    while (st_clock_ms(ST_CLOCK_BOOT) < kill_ms && lives(group)) {
+    st_marked_ask_to_end(mark, group);
+
+    /* Once the group is empty, its id may pass to another. */
+    bool has_group = true;
+    while (st_clock_ms(ST_CLOCK_BOOT) < kill_ms) {
+        has_group = has_group && lives(group);
+        if (!has_group && !st_marked_live(mark))
+            return;
+
         struct pollfd p = {.fd = orphan ? -1 : 0, .events = POLLIN};
         if (poll(&p, 1, LOOK_MS) <= 0)
             continue;
@@ -53,10 +62,12 @@ static void end_group(pid_t group, uint64_t kill_ms, bool orphan)
             return;
         orphan = told == TOLD_DEATH;
     }
-    kill(-group, SIGKILL);
+    if (has_group)
+        kill(-group, SIGKILL);
+    st_marked_kill(mark);
 }
 
-static void watch(pid_t group, uint64_t until_ms, uint64_t grace_ms)
+static void watch(pid_t group, uint64_t mark, uint64_t until_ms, uint64_t grace_ms)
 {
     const enum st_clock_kind clock = ST_CLOCK_BOOT;
     enum told told = TOLD_NOTHING;
@@ -66,7 +77,7 @@ static void watch(pid_t group, uint64_t until_ms, uint64_t grace_ms)
             return;
     }
     uint64_t kill_ms = st_clock_ms(ST_CLOCK_BOOT) + ST_COMMAND_GRACE_MS;
-    end_group(group, kill_ms < until_ms + grace_ms ? kill_ms : until_ms + grace_ms,
+    end_group(group, mark, kill_ms < until_ms + grace_ms ? kill_ms : until_ms + grace_ms,
               told == TOLD_DEATH);
 }
 
@@ -87,17 +98,18 @@ void st_close_other_files(void)
         close(fd);
 }
 
-static void become(int from, pid_t group, uint64_t until_ms, uint64_t grace_ms)
+static void become(int from, pid_t group, const struct st_watchdog *g)
 {
     st_on_end_signals(NULL);
     setsid();
+    st_mark_take(ST_MARK_NONE);
     st_os_process_name("strata-guardian");
     /* Close all of the wrapper's files, including its output and run file. */
     int null = open("/dev/null", O_RDWR);
     if (dup2(from, 0) < 0 || dup2(null, 1) < 0 || dup2(null, 2) < 0)
         _exit(1);
     st_close_other_files();
-    watch(group, until_ms, grace_ms);
+    watch(group, g->mark, g->until_ms, g->grace_ms);
     _exit(0);
 }
 
@@ -111,7 +123,7 @@ bool st_watchdog_start(struct st_watchdog *g, pid_t group)
     g->pid = fork();
     if (g->pid == 0) {
         close(fds[1]);
-        become(fds[0], group, g->until_ms, g->grace_ms);
+        become(fds[0], group, g);
     }
     close(fds[0]);
     g->fd = fds[1];

@@ -4,8 +4,8 @@
  *
  * The watchdog is a process in its own session, so signals to the wrapper or its group do not reach
  * it. Before the term ends, or when the wrapper has died, it asks the command's process group to
- * end, and then kills it. Descendants that left the group are beyond its reach: they see a token
- * that is no longer current.
+ * end, and then kills it. Without a mark, descendants that left the group are beyond its reach:
+ * they see a token that is no longer current.
  *
  * All times are milliseconds on ST_CLOCK_BOOT, which counts suspend.
  */
@@ -23,6 +23,7 @@
 struct st_watchdog {
     uint64_t until_ms; /* in: when it asks the group to end */
     uint64_t grace_ms; /* in: how much later it kills the group */
+    uint64_t mark;     /* in: of the command; see process_mark.h; 0: none */
     pid_t pid;         /* of the watchdog */
     int fd;            /* to the watchdog; it closes if the wrapper dies */
 };

@@ -122,6 +122,7 @@ bool child_run(struct host *h, struct child *child)
             return false; /* the grant came too late: another holder may be at work */
         watchdog.grace_ms = term_grace(child->term->ms);
         watchdog.until_ms = child->term->until_ms;
+        watchdog.mark = p->mark;
         p->watchdog = &watchdog;
     }
     if (st_process_start(p)) {

@@ -160,6 +160,7 @@ struct land_checked land_command_run(struct lander *l, const strata_landing *tas
         .process = {.argv = argv,
                     .environment = {st_git_foreign_variables, command->environment->list},
                     .dir = command->dir,
+                    .mark = command->is_setup ? 0 : st_mark_new(),
                     .inherit_fd = l->run_fd},
         .term = &l->turn.term,
         .tick = tick,

@@ -46,6 +46,7 @@ static struct land_checked run_script(struct check_run *run, const char *name, c
     struct land_command command = {.name = name,
                                    .script = script,
                                    .dir = dir,
+                                   .is_setup = script == l->rules.setup,
                                    .subject = run->subject,
                                    .environment = &run->environment};
     return land_command_run(l, run->task, &command);

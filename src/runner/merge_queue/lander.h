@@ -98,6 +98,7 @@ struct land_command {
     const char *script, *dir;
     const char *subject; /* says in the output what is checked */
     const struct tree_environment *environment;
+    bool is_setup; /* its daemons may serve later checks, so they stay */
 };
 
 /* Runs the check or its set-up, within the check's time limit. */

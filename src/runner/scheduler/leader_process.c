@@ -293,6 +293,23 @@ static const char *limit_attribute_of(struct host *h, const char *name)
     return host_format(h, "%s@%s", name, is_known ? status.name : "here");
 }
 
+/* The inhibitor lasts until `cat` has read all its input, so it ends with this process, even after a kill. */
+static bool keep_awake(struct st_process *shell)
+{
+    static const char script[] =
+        "exec 3<&0 >/dev/null 2>&1\n"
+        "{ systemd-inhibit --what=idle:sleep --who=Strata --why='Agents are working' cat ||\n"
+        "  caffeinate -i cat; } <&3 &";
+    static const char *const argv[] = {"/bin/sh", "-c", script, NULL};
+    *shell = (struct st_process){
+        .kind = ST_PROCESS_DETACHED, .argv = argv, .dir = "/", .keep_input = true};
+    if (!st_process_start(shell))
+        return false;
+
+    (void)st_process_await(shell, &(struct st_process_deadline){.clock = ST_CLOCK_AWAKE});
+    return true;
+}
+
 int run_lead(struct host *h, const struct work_settings *settings, const char *name)
 {
     struct leader_process p = {.h = h,
@@ -314,7 +331,13 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
     st_on_end_signals_but_nohup(on_signal);
     say_if_shared(&p);
     settings->display.begin(settings->display.screen);
+
+    struct st_process inhibitor;
+    bool is_kept_awake = settings->is_run && keep_awake(&inhibitor);
     lead(&p);
+    if (is_kept_awake)
+        st_process_finish(&inhibitor);
+
     if (interrupts < 2 && st_remote_ledger_send(h->s) != STRATA_OK)
         host_warn(h, "other machines lack the last records until `strata sync`: %s",
                   strata_last_error(h->s)->message);

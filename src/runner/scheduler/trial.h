@@ -86,6 +86,7 @@ struct trial_command {
     const char *dir;
     const char *const *environment;
     uint64_t timeout_ms;
+    bool is_setup; /* its daemons stay, as in a run */
 };
 
 /* Until trial_signals_release(), a signal only sets this, so that the tree can be removed. */

@@ -95,6 +95,17 @@ static void end_group(struct st_process *p, struct st_watchdog *watchdog)
     st_watchdog_end(watchdog);
 }
 
+static void warn_of_daemon(struct trial *t)
+{
+    struct trial_point point = {.name = "setup",
+                                .result = TRIAL_WARNING,
+                                .text =
+                                    "the setup leaves a daemon running, which Strata does not stop",
+                                .remedy = "if it serves your project's code, start it in the "
+                                          "check, or later checks may test old code"};
+    trial_tell(t, point);
+}
+
 struct trial_point trial_command_run(struct trial *t, const struct trial_command *command)
 {
     struct host *h = t->h;
@@ -105,10 +116,12 @@ struct trial_point trial_command_run(struct trial *t, const struct trial_command
     const char *const argv[] = {"/bin/sh", "-c",
                                 host_format(h, "exec </dev/null 2>&1; %s", command->line), NULL};
     ST_AUTO(st_buf_release) struct st_buf output = {.alloc = st_alloc_libc()};
+    uint64_t mark = st_mark_new();
     struct st_process p = {.kind = ST_PROCESS_DETACHED,
                            .argv = argv,
                            .environment = {command->environment},
                            .dir = command->dir,
+                           .mark = mark,
                            .take = keep_end,
                            .arg = &output};
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
@@ -117,8 +130,12 @@ struct trial_point trial_command_run(struct trial *t, const struct trial_command
         return point;
     }
 
+    if (command->is_setup)
+        p.mark = 0;
+
     /* If we are killed, the system ends only the shell. The watchdog ends what that has started. */
-    struct st_watchdog watchdog = {.until_ms = INT64_MAX, .grace_ms = ST_COMMAND_GRACE_MS};
+    struct st_watchdog watchdog = {
+        .until_ms = INT64_MAX, .grace_ms = ST_COMMAND_GRACE_MS, .mark = p.mark};
     bool is_watched = st_watchdog_start(&watchdog, p.id);
 
     bool has_ended = await_end(t, command, &p);
@@ -129,6 +146,8 @@ struct trial_point trial_command_run(struct trial *t, const struct trial_command
         end_group(&p, &watchdog);
     st_process_stop(&p, true);
     st_process_finish(&p);
+    if (command->is_setup && !t->rule->parts.confines && st_marked_live(mark))
+        warn_of_daemon(t);
 
     uint64_t shown_ms = has_ended ? point.duration_ms : command->timeout_ms;
     const char *span =

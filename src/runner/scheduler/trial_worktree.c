@@ -203,6 +203,7 @@ static bool try_setup(void *arg, const char *dir)
     struct trial_tree *t = arg;
     struct trial_command setup = {.name = "the set-up",
                                   .line = t->rules->setup,
+                                  .is_setup = true,
                                   .dir = dir,
                                   .environment = t->environment.list,
                                   .timeout_ms = limit_of_setup(&t->rules->rule)};

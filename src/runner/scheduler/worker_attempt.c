@@ -262,10 +262,14 @@ static int run_command(struct worker *w)
     bool runs_here = !w->settings->is_run && !in_tree;
     char **of_command = runs_here ? NULL : command.environment;
     uint64_t check_ms = w->h->s != NULL ? CHECK_MS : CHECK_SERVER_MS;
+
+    /* No operator is there to end a server that it leaves running, and a later check might test that. */
+    bool owns_processes = w->link >= 0 || in_tree;
     a->child = (struct child){
         .process = {.argv = (const char *const *)command.argv,
                     .environment = {variables.list, (const char *const *)of_command},
                     .dir = in_tree ? start.text : shared_dir,
+                    .mark = owns_processes ? st_mark_new() : 0,
                     .inherit_fd = w->run_fd},
         .term = a->task.token != 0 ? &a->term : NULL,
         .timeout_ms = a->timeout_ms,
@@ -274,7 +278,7 @@ static int run_command(struct worker *w)
         .tick_arg = w,
         .tick_ms = a->term.ms / 5 < check_ms ? a->term.ms / 5 : check_ms,
         .failure_stops = true,
-        .success_stops = w->link >= 0, /* no person is there to end a server that it left running */
+        .success_stops = owns_processes,
         .silent = w->settings->is_run,
         .keep = STRATA_VALUE_SIZE_MAX + 1,
         .costs = w->budget.name != NULL || w->settings->is_run ? &w->budget.costs : NULL,

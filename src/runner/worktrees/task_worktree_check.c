@@ -47,6 +47,7 @@ static int prepare_and_check(struct own_tree *fresh, struct limited_check *check
         "/bin/sh", "-c", host_format(fresh->h, "exec </dev/null 2>&1; %s", rules->rule.check),
         NULL};
     check->until_ms = st_clock_ms(ST_CLOCK_AWAKE) + rules->rule.check_timeout_ms;
+    fresh->caller.mark = st_mark_new();
     int status = tree_call(&fresh->caller, tree_start_dir(fresh->path.text, rules).text, argv);
     if (status == 0)
         return STRATA_BYPASS_PASSES;

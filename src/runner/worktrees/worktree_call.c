@@ -65,6 +65,7 @@ int tree_call(struct tree_caller *caller, const char *dir, const char *const *ar
                            .environment = {st_git_foreign_variables, caller->environment},
                            .dir = dir,
                            .input = caller->input,
+                           .mark = caller->mark,
                            .take = st_process_take_both,
                            .arg = streams};
     struct st_process_deadline deadline = {.clock = ST_CLOCK_AWAKE,

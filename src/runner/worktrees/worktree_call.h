@@ -16,7 +16,8 @@ struct tree_caller {
     const char *const *environment; /* to add; may be NULL */
     const struct st_git *git; /* how to run Git; NULL: as the person would, with the fields above */
     struct st_str input;      /* of the next call only */
-    struct st_git runner;     /* see tree_git_in() */
+    uint64_t mark;        /* for tree_call(), which then kills what its program leaves; 0: none */
+    struct st_git runner; /* see tree_git_in() */
 
     /* Of the last call. */
     struct st_buf out;           /* with a NUL behind it */
