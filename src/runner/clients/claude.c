@@ -119,8 +119,15 @@ static void add_reading_options(struct headless_words *argv, const struct headle
 
 /* --- events: `--output-format stream-json` or `json` ------------------------------------------ */
 
+/* News of hooks, limits and background commands may follow the result. Only "init" begins another turn. */
+static void read_notice(struct headless_result *r, const json_t *event)
+{
+    r->is_finished = r->was_finished && !json_event_has(event, "subtype", "init");
+}
+
 static void read_limit(struct headless_result *r, const json_t *event)
 {
+    read_notice(r, event);
     const json_t *info = json_object_get(event, "rate_limit_info");
     json_int_t seconds = json_integer_value(json_object_get(info, "resetsAt"));
     bool names_end =
@@ -137,7 +144,7 @@ static void read_message(struct headless_result *r, const json_t *event)
                                                            {"server_error", CAUSE_SERVICE},
                                                            {0}};
     bool is_of_sub_agent = json_is_string(json_object_get(event, "parent_tool_use_id"));
-    r->has_stepped = true;
+    r->has_stepped |= out_json_get(event, "error")[0] == '\0';
     if (!is_of_sub_agent)
         r->announced = headless_cause_of_words(codes, out_json_get(event, "error"));
 }
@@ -189,12 +196,14 @@ static void read_result(struct headless_result *r, const json_t *event)
     if (why[0] == '\0')
         why = out_json_get(event, "subtype");
     headless_result_fail(r, why, cause_of(r, event));
+    r->is_finished = true;
 }
 
 static const struct headless_event events[] = {
     {"rate_limit_event", {"rate_limit_info"}, read_limit},
     {"assistant", {"message", "session_id"}, read_message},
     {"system", {"subtype", "retry_delay_ms"}, read_retry},
+    {"system", {"subtype"}, read_notice},
     {"result", {"is_error"}, read_result},
     {0},
 };
@@ -300,14 +309,20 @@ const struct client client_claude = {
     },
     .add_options = add_options,
     .add_reading_options = add_reading_options,
+    /* After its result, it would wait ten minutes for a server that its agent has left running. */
+    .default_setting = "CLAUDE_CODE_DISABLE_BACKGROUND_TASKS=1",
     .confined = {
         .option = "--dangerously-skip-permissions",
         .rivals = "--permission-mode",
         .setting = "IS_SANDBOX=1",
-        .reads = "~/.claude.json $CLAUDE_CONFIG_DIR/.claude.json $CLAUDE_CONFIG_DIR/settings.json "
-            "$CLAUDE_CONFIG_DIR/CLAUDE.md $CLAUDE_CONFIG_DIR/rules $CLAUDE_CONFIG_DIR/agents "
-            "$CLAUDE_CONFIG_DIR/commands $CLAUDE_CONFIG_DIR/skills $CLAUDE_CONFIG_DIR/plugins "
-            "$CLAUDE_CONFIG_DIR/hooks",
+        .folder = "$CLAUDE_CONFIG_DIR",
+        .scratch = "projects shell-snapshots session-env file-history todos tasks teams plans jobs debug "
+            "statsig telemetry backups downloads daemon*",
+        .reads = "~/.claude.json",
+        .project_settings = ".claude/settings.json .claude/settings.local.json",
+        .aws = "CLAUDE_CODE_USE_BEDROCK",
+        .google = "CLAUDE_CODE_USE_VERTEX",
+        .azure = "CLAUDE_CODE_USE_FOUNDRY",
         .writes = "$CLAUDE_CONFIG_DIR/.credentials.json $CLAUDE_CONFIG_DIR/projects/",
         .variables = "ANTHROPIC_* CLAUDE_*",
     },

@@ -60,15 +60,22 @@ struct client {
      * `plan` does not start it. */
     void (*add_reading_options)(struct headless_words *argv,
                                 const struct headless_request *request);
+    const char *default_setting; /* NAME=VALUE, unless the user has set NAME; may be NULL */
     /* Under the rule --confine. The lists have spaces between their words; for the forms of paths, see
      * runner/worktrees/sandbox_view.c. All else that the client writes to the home is gone when it ends. */
     struct {
-        const char *option;    /* allows any command; NULL: the client does so by itself */
-        const char *rivals;    /* if the person passes one of these options, that one is left out */
-        const char *setting;   /* NAME=VALUE that this also needs; may be NULL */
-        const char *reads;     /* its settings: a later client would run the hooks in them */
-        const char *writes;    /* its login and conversations; a folder ends with a slash */
-        const char *variables; /* which it gets, although they look like a login */
+        const char *option;  /* allows any command; NULL: the client does so by itself */
+        const char *rivals;  /* if the person passes one of these options, that one is left out */
+        const char *setting; /* NAME=VALUE that this also needs; may be NULL */
+        const char *folder;  /* it reads all that is in there, except: */
+        const char *
+            scratch; /* patterns for its own state there, which starts empty so that it can be written */
+        const char *reads;            /* its other settings */
+        const char *writes;           /* its login and conversations; a folder ends with a slash */
+        const char *variables;        /* which it gets, although they look like a login */
+        const char *project_settings; /* files in the project that may name the user's hooks */
+        /* Environment variables, or words of its settings, that choose each cloud for its model. */
+        const char *aws, *google, *azure;
     } confined;
     struct permission_form permission; /* zeroed: it needs no rule for a command */
     const struct headless_event *events;

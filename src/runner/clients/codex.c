@@ -451,8 +451,11 @@ const struct client client_codex = {
     .confined = {
         .option = "--dangerously-bypass-approvals-and-sandbox",
         .rivals = "-s --sandbox --yolo --approve-for-me",
-        .reads = "$CODEX_HOME/config.toml $CODEX_HOME/hooks.json $CODEX_HOME/AGENTS.md "
-            "$CODEX_HOME/rules $CODEX_HOME/skills $CODEX_HOME/plugins",
+        .folder = "$CODEX_HOME",
+        .scratch = "shell_snapshots archived_sessions worktrees version.json app-server*",
+        .reads = "~/.agents",
+        .project_settings = ".codex/config.toml .codex/hooks.json",
+        .aws = "model_provider=amazon-bedrock",
         .writes = "$CODEX_HOME/auth.json $CODEX_HOME/sessions/",
         .variables = "OPENAI_* CODEX_*",
     },

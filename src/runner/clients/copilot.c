@@ -192,8 +192,9 @@ const struct client client_copilot = {
     .confined = {
         .option = "--allow-all",
         .rivals = "--yolo --allow-all-tools",
-        .reads = "$COPILOT_HOME/config.json $COPILOT_HOME/settings.json $COPILOT_HOME/mcp-config.json "
-            "$COPILOT_HOME/hooks $COPILOT_HOME/agents $COPILOT_HOME/installed-plugins",
+        .folder = "$COPILOT_HOME",
+        .scratch = "*-state *-state.json pkg",
+        .reads = "~/.agents",
         .writes = "$COPILOT_HOME/session-state/",
         .variables = "COPILOT_*",
     },

@@ -193,11 +193,13 @@ const struct client client_gemini = {
     .confined = {
         .option = "--yolo",
         .rivals = "-y --approval-mode",
-        .reads = "$GEMINI_CLI_HOME/.gemini/settings.json $GEMINI_CLI_HOME/.gemini/GEMINI.md "
-            "$GEMINI_CLI_HOME/.gemini/trustedFolders.json $GEMINI_CLI_HOME/.gemini/.env "
-            "$GEMINI_CLI_HOME/.gemini/extensions",
+        .folder = "$GEMINI_CLI_HOME/.gemini",
+        .scratch = "history projects.json* state.json",
+        .reads = "~/.agents $GEMINI_CLI_SYSTEM_SETTINGS_PATH $GEMINI_CLI_SYSTEM_DEFAULTS_PATH $GEMINI_SYSTEM_MD",
+        .project_settings = ".gemini/settings.json",
+        .google = "GOOGLE_GENAI_USE_VERTEXAI selectedType:vertex-ai",
         .writes = "$GEMINI_CLI_HOME/.gemini/oauth_creds.json $GEMINI_CLI_HOME/.gemini/tmp/ "
-            "$GEMINI_CLI_HOME/.gemini/google_accounts.json",
+            "$GEMINI_CLI_HOME/.gemini/google_accounts.json $GEMINI_CLI_HOME/.gemini/gemini-credentials.json",
         .variables = "GEMINI_* GOOGLE_API_KEY GOOGLE_CLOUD_* GOOGLE_GENAI_* GOOGLE_GEMINI_*",
     },
     .permission = {.before = "--allowed-tools=run_shell_command(", .after_prefix = ")", .after_exact = ")"},

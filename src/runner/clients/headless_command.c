@@ -215,6 +215,14 @@ static void add_arguments(struct headless_words *argv, const struct headless_req
     }
 }
 
+static void add_unless_set(struct headless_words *environment, const char *setting)
+{
+    char name[64];
+    (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(setting, "="), setting);
+    if (getenv(name) == NULL)
+        headless_add(environment, setting);
+}
+
 static struct headless_command make_command(const struct headless_request *request)
 {
     struct headless_words argv = {0};
@@ -230,6 +238,8 @@ static struct headless_command make_command(const struct headless_request *reque
     /* opencode believes this variable rather than its real directory. */
     struct headless_words environment = {0};
     add_parts(&environment, "PWD=", st_str_of(request->directory), "");
+    if (request->client != NULL && request->client->default_setting != NULL)
+        add_unless_set(&environment, request->client->default_setting);
     if (request->is_confined && request->client != NULL &&
         request->client->confined.setting != NULL)
         headless_add(&environment, request->client->confined.setting);

@@ -109,6 +109,7 @@ void headless_result_retry(struct headless_result *r, enum job_cause cause)
 void headless_result_succeed(struct headless_result *r)
 {
     r->has_answer = true;
+    r->is_finished = true;
     r->failed = false;
     r->cause = CAUSE_NONE;
     r->error[0] = '\0';
@@ -131,6 +132,8 @@ static void read_event(void *arg, json_t *event)
     struct headless_result *r = arg;
     r->retrying = CAUSE_NONE;
     r->cannot_begin = false;
+    r->was_finished = r->is_finished;
+    r->is_finished = false;
 
     for (size_t i = 0; clients[i] != NULL; i++) {
         const struct headless_event *known = clients[i]->events;

@@ -19,12 +19,14 @@ struct headless_result {
     uint64_t limit_ends_ms; /* on the wall clock; 0: it named no time, or one in the past */
     size_t answer_size_max; /* of a longer answer, one byte more is kept; the caller may raise it */
     struct headless_denials denials;
-    /* These three are always up to date. */
+    /* These four are always up to date. */
     bool has_ended;
+    bool is_finished;        /* its last event has ended its turn */
     enum job_cause retrying; /* its last event says that it tries again, for this cause */
     bool cannot_begin;       /* it has tried so for HEADLESS_BEGIN_MS_MAX, and has made no step */
     /* for a client's row */
-    bool has_stepped; /* the model has answered */
+    bool has_stepped;  /* the model has answered */
+    bool was_finished; /* before this event */
     uint64_t now_ms;
     enum job_cause announced; /* an earlier event has named the cause of the failure that follows */
     bool exits_with_http_status; /* after this failure; the system keeps one byte of it */

@@ -172,10 +172,13 @@ const struct client client_opencode = {
     },
     .add_options = add_options,
     .confined = {
-        .setting = "OPENCODE_PERMISSION={\"external_directory\":\"allow\"}",
-        .reads = "$XDG_CONFIG_HOME/opencode/opencode.json $XDG_CONFIG_HOME/opencode/opencode.jsonc "
-            "$XDG_CONFIG_HOME/opencode/AGENTS.md $XDG_CONFIG_HOME/opencode/agents "
-            "$XDG_CONFIG_HOME/opencode/plugins $OPENCODE_CONFIG",
+        .option = "--auto",
+        .folder = "$XDG_CONFIG_HOME/opencode",
+        .reads = "~/.agents $OPENCODE_CONFIG $OPENCODE_CONFIG_DIR",
+        .project_settings = "opencode.json opencode.jsonc",
+        .aws = "amazon-bedrock/",
+        .google = "google-vertex/ google-vertex-anthropic/",
+        .azure = "model:azure/",
         .writes = "$XDG_DATA_HOME/opencode/",
         .variables = "OPENCODE_* ANTHROPIC_* OPENAI_* OPENROUTER_* GEMINI_*",
     },

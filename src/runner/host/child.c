@@ -97,7 +97,7 @@ static void supervise(strata *s, struct child *c, struct st_process *p)
             c->term->lost = true;
         else if (c->term != NULL)
             st_watchdog_extend(p->watchdog, c->term->until_ms);
-        if (asked_ms == 0 && must_stop(c, ended)) {
+        if (asked_ms == 0 && (c->is_done || must_stop(c, ended))) {
             asked_ms = now;
             st_process_stop(p, false);
         } else if (asked_ms != 0 && now - asked_ms >= ST_COMMAND_GRACE_MS) {
@@ -132,6 +132,8 @@ bool child_run(struct host *h, struct child *child)
         p->error = errno;
     }
     p->watchdog = NULL;
+    if (child->is_done)
+        p->status = p->signal = 0;
     if (child->term != NULL)
         child->term->lost |= st_clock_ms(ST_CLOCK_BOOT) >= child->term->until_ms;
     if (p->read_error != 0) {

@@ -38,7 +38,8 @@ struct child {
     void (*see)(void *arg, int stream, struct st_str bytes);
     void *tick_arg;
     uint64_t tick_ms;
-    bool stop;          /* tick() may set it: ends the process group */
+    bool stop;    /* tick() may set it: ends the process group */
+    bool is_done; /* the same, but the ticks go on, and the child counts as having exited with 0 */
     bool failure_stops; /* if the child fails, ends the rest of its process group */
     bool success_stops; /* the same if it succeeds */
     bool silent;        /* with keep: do not pass it on */

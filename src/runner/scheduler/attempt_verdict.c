@@ -85,9 +85,10 @@ bool verdict_is_not_now(const struct verdict_command *command)
 static enum verdict_reason reason_of(enum job_cause cause)
 {
     static const enum verdict_reason reasons[] = {
-        [CAUSE_NONE] = REASON_NOT_NOW,    [CAUSE_USAGE_LIMIT] = REASON_USAGE_LIMIT,
-        [CAUSE_SERVICE] = REASON_SERVICE, [CAUSE_LOGIN] = REASON_LOGIN,
-        [CAUSE_CREDIT] = REASON_CREDIT,   [CAUSE_DISK] = REASON_DISK};
+        [CAUSE_NONE] = REASON_NOT_NOW,           [CAUSE_USAGE_LIMIT] = REASON_USAGE_LIMIT,
+        [CAUSE_SERVICE] = REASON_SERVICE,        [CAUSE_LOGIN] = REASON_LOGIN,
+        [CAUSE_CREDIT] = REASON_CREDIT,          [CAUSE_DISK] = REASON_DISK,
+        [CAUSE_STALE_LOGIN] = REASON_STALE_LOGIN};
     return reasons[cause];
 }
 

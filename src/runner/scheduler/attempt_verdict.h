@@ -38,6 +38,7 @@ struct job_outcome {
     enum job_cause cause; /* of JOB_NOT_NOW; CAUSE_NONE: the command has only exited with 75 */
     bool lost_claim;      /* during the attempt, as when the agent has released the task */
     bool was_quick;       /* it failed by itself, before it could have done much */
+    bool has_stepped;     /* the model has answered; the job adds this to the verdict */
 };
 
 /* --- events ----------------------------------------------------------------------------------- */
@@ -131,6 +132,7 @@ enum verdict_reason {
     REASON_LOGIN,
     REASON_CREDIT,
     REASON_DISK,
+    REASON_STALE_LOGIN,
 };
 
 enum verdict_scene {

@@ -213,6 +213,8 @@ struct leader_task {
     bool has_spare_tree; /* its tree is still to be looked at for removal */
 };
 
+enum leader_login { LOGIN_UNTRIED, LOGIN_WORKS, LOGIN_IN_DOUBT };
+
 /* What keeps the leader from asking jobs; see leader_limits.c. */
 struct leader_brakes {
     uint64_t limit_ends_ms;  /* on the wall clock; 0: there is no usage limit */
@@ -221,6 +223,7 @@ struct leader_brakes {
     struct leader_quick_failure {
         uint32_t task, count;
     } quick_failures[LEADER_QUICK_TASKS_MAX]; /* in a row */
+    uint8_t login;                            /* enum leader_login */
     bool limit_is_stored, has_stopped, is_paused, is_refused, awaits_recovery;
 };
 

@@ -172,6 +172,26 @@ static bool needs_person(enum job_cause cause)
     return cause == CAUSE_LOGIN || cause == CAUSE_CREDIT;
 }
 
+/* An attempt may make steps and be refused each time. So only a success ends a doubt. */
+static void note_login(struct leader_brakes *b, const struct job_outcome *outcome)
+{
+    if (outcome->news == JOB_SUCCEEDED || (outcome->has_stepped && b->login == LOGIN_UNTRIED))
+        b->login = LOGIN_WORKS;
+}
+
+/* A service may refuse a good login for a moment, and then does so for all running jobs. So a login that
+ * has worked gets one pause, and the probe decides. */
+static bool retries_login(struct leader *l, const struct leader_job *job)
+{
+    struct leader_brakes *b = &l->brakes;
+    bool awaits_probe = b->login == LOGIN_IN_DOUBT && b->limit_ends_ms != 0 && !job->knows_limit;
+    if (b->has_stopped || (b->login != LOGIN_WORKS && !awaits_probe))
+        return false;
+
+    b->login = LOGIN_IN_DOUBT;
+    return true;
+}
+
 /* The other jobs that were running meet the same cause, and open no further case. */
 static void stop_for(struct leader_turn *t, enum job_cause cause)
 {
@@ -237,9 +257,13 @@ void brakes_job_ended(struct leader_turn *t, const struct leader_event *report)
     struct leader *l = t->l;
     const struct leader_job *job = &l->jobs[report->job];
     const struct job_outcome *outcome = &report->outcome;
-    if (!l->settings.knows_not_now || outcome->news == JOB_CALLED_OFF)
+    if (!l->settings.knows_not_now || outcome->news == JOB_CALLED_OFF ||
+        outcome->cause == CAUSE_STALE_LOGIN)
         return;
-    if (outcome->news == JOB_NOT_NOW && !needs_person(outcome->cause)) {
+
+    note_login(&l->brakes, outcome);
+    bool is_retried = outcome->cause == CAUSE_LOGIN && retries_login(l, job);
+    if (outcome->news == JOB_NOT_NOW && (is_retried || !needs_person(outcome->cause))) {
         meet_limit(t, job, outcome->until_ms);
         return;
     }

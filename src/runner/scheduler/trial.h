@@ -66,6 +66,8 @@ void trial_tell(struct trial *t, struct trial_point point);
 /* --- trial_client.c --------------------------------------------------------------------------- */
 
 void trial_of_client(struct trial *t);
+/* Starts the client in the sandbox of the current rule, and names what it cannot see there. */
+void trial_of_sandboxed_client(struct trial *t);
 void trial_of_budget(struct trial *t);
 
 /* --- trial_target.c --------------------------------------------------------------------------- */

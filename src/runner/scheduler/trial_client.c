@@ -4,6 +4,11 @@
 #include "runner/host/child.h"
 #include "runner/scheduler/worker_budget.h"
 
+#include <inttypes.h>
+
+/* A client may unpack itself at its first start. */
+#define START_MS_MAX (2ull * 60 * 1000)
+
 void trial_of_client(struct trial *t)
 {
     struct host *h = t->h;
@@ -18,6 +23,80 @@ void trial_of_client(struct trial *t)
         point.remedy = "install it, or add its directory to PATH";
     }
     trial_tell(t, point);
+}
+
+static void name_hidden(struct trial *t, const struct confinement *c,
+                        const struct confined_view *view)
+{
+    struct host *h = t->h;
+    const char *names = "";
+    for (const char *const *setting = st_process_environment(); *setting != NULL; setting++)
+        if (confined_view_hides_variable(c, view, st_str_of(*setting)))
+            names = host_format(h, "%s, $%.*s", names, (int)strcspn(*setting, "="), *setting);
+
+    struct trial_point point = {
+        .name = "client",
+        .text = host_format(
+            h, "hidden from it: your home (except its settings and your toolchains), the keyring%s",
+            names)};
+    trial_tell(t, point);
+
+    point.result = TRIAL_WARNING;
+    point.remedy = "if the client needs it: strata rules --confine-read PATH";
+    for (struct st_str rest = st_buf_str(&view->client.others); rest.n > 0;) {
+        struct st_pathname path = sandbox_expand(st_take_until(&rest, '\n'));
+        point.text = host_format(h, "its settings name %s, which the sandbox hides", path.text);
+        if (confined_view_hides_path(view, path.text))
+            trial_tell(t, point);
+    }
+}
+
+static void start_client(struct trial *t, const struct confinement *c)
+{
+    const char *program = t->settings->program;
+    struct trial_command start = {.name = "the client",
+                                  .line = host_format(t->h, "%s --version", program),
+                                  .dir = c->tree,
+                                  .timeout_ms = START_MS_MAX};
+    struct trial_point point = trial_command_run(t, &start);
+    bool starts = point.result == TRIAL_OK;
+
+    point.name = "client";
+    point.text =
+        host_format(t->h, "%s %s in the sandbox", program, starts ? "starts" : "cannot start");
+    if (!starts)
+        point.remedy =
+            "allow what it needs: `strata rules --confine-read PATH` or `--confine-env NAME`";
+    trial_tell(t, point);
+}
+
+/* The check must not get the client's login, so the client does not start in the trial's worktree. */
+void trial_of_sandboxed_client(struct trial *t)
+{
+    const struct work_settings *settings = t->settings;
+    const char *program = child_find(t->h, settings->program);
+    if (settings->client == NULL || program == NULL)
+        return;
+
+    struct st_pathname dir = st_path_in(t->trees.dir.text, "wrapper/%" PRIx64, st_mark_new());
+    struct st_pathname tree = st_path_in(dir.text, "tree");
+    ST_AUTO(tree_caller_release)
+    struct tree_caller caller = {.error = "cannot make a directory for the sandbox"};
+    ST_AUTO(confined_view_release) struct confined_view view = {0};
+    struct confinement c = {.caller = &caller,
+                            .root = t->trees.root,
+                            .tree = tree.text,
+                            .rules = &t->rule->parts,
+                            .command = {program, settings->client, settings->arguments}};
+    bool has_place = st_directory_make_above(st_path_in(tree.text, "file").text, 0700);
+    if (has_place && tree_confine(&c) && confined_view_make(&c, &view)) {
+        start_client(t, &c);
+        name_hidden(t, &c, &view);
+    } else {
+        trial_tell(t, (struct trial_point){
+                          .name = "client", .result = TRIAL_FAILED, .text = caller.error});
+    }
+    st_tree_remove(dir.text);
 }
 
 static const char *units_of(const struct client *client)

@@ -483,6 +483,8 @@ static bool try_wrapper(struct trial_tree *t)
         point.remedy = TREE_CONFINE_HINT;
     }
     trial_tell(t->trial, point);
+    if (point.result == TRIAL_OK && t->trial->is_asked_for)
+        trial_of_sandboxed_client(t->trial);
     return point.result == TRIAL_OK;
 }
 

@@ -52,6 +52,7 @@ struct work_attempt {
         let_go_ms; /* when the command itself handed in its task, or gave it up; 0: it has not */
     /* On ST_CLOCK_AWAKE. */
     uint64_t began_ms, sign_ms;
+    uint64_t finished_ms; /* when the client ended its turn; 0: it is at work */
 
     struct child child; /* the command */
     struct reach_output output;
@@ -85,7 +86,8 @@ struct worker {
     uint64_t spends;
     uint64_t asleep_ms; /* work_asleep_ms() before it last asked for a task */
     struct work_budget budget;
-    bool shares_budget; /* other jobs have set money aside, and may give some back */
+    unsigned login_restarts; /* in a row */
+    bool shares_budget;      /* other jobs have set money aside, and may give some back */
     bool has_named_not_now, has_named_out_of_reach;
 };
 

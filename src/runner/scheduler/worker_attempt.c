@@ -17,6 +17,8 @@
 #define CHECK_SERVER_MS 2000
 /* With SHA-256, and the NUL. */
 #define COMMIT_SIZE 65
+/* Another wrapper may let the client replace its login itself, at each start. */
+#define LOGIN_RESTARTS_MAX 3
 
 /* --- the input -------------------------------------------------------------------------------- */
 
@@ -138,12 +140,35 @@ static void see_output(void *worker, int stream, struct st_str bytes)
 {
     struct worker *w = worker;
     work_record_add(w, stream, bytes);
-    if (stream == 1)
+
+    /* A client that is ended for lingering may report that as an error. */
+    if (stream == 1 && !w->attempt.child.is_done)
         headless_result_add(&w->attempt.result, bytes, out_now_ms());
+    if (!w->attempt.result.is_finished)
+        w->attempt.finished_ms = 0;
+    else if (w->attempt.finished_ms == 0)
+        w->attempt.finished_ms = st_clock_ms(ST_CLOCK_AWAKE);
 
     /* A client may try again for ever, and say so each time. */
     if (w->attempt.result.retrying == CAUSE_NONE || !w->settings->knows_not_now)
         w->attempt.sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
+}
+
+/* A sandbox keeps the login file that it has started with. If the user's own client renews the login, that
+ * file's token is void. Clients report this in many ways, so any failure without another cause counts. */
+static void excuse_stale_login(struct worker *w, uint64_t login_before)
+{
+    struct work_attempt *a = &w->attempt;
+    bool has_failed = a->result.failed || (a->child.process.status != 0 && !a->child.stop);
+    bool may_be_of_login = a->result.cause == CAUSE_LOGIN || a->result.cause == CAUSE_NONE;
+    bool is_stale =
+        a->rules.confines && sandbox_login_identity(w->settings->client) != login_before;
+    if (!has_failed || !may_be_of_login || !is_stale) {
+        w->login_restarts = 0;
+    } else if (w->login_restarts < LOGIN_RESTARTS_MAX) {
+        w->login_restarts++;
+        a->result.cause = CAUSE_STALE_LOGIN;
+    }
 }
 
 static int run_child(struct worker *w, const struct headless_command *command)
@@ -157,12 +182,14 @@ static int run_child(struct worker *w, const struct headless_command *command)
 
     int note_fd = work_agent_begin(w, command);
     work_record_begin(w, a->child.process.dir);
+    uint64_t login = sandbox_login_identity(w->settings->client);
     bool succeeded = child_run(w->h, &a->child);
     if (a->child.process.forwarded != 0)
         host_end_asked = a->child.process.forwarded;
     host_watch_signals();
 
     headless_result_end(&a->result, a->child.process.status);
+    excuse_stale_login(w, login);
     work_agent_end(w, note_fd);
     agent_costs_end(&w->budget.costs);
     reach_output_end(&a->output, succeeded && !a->child.stop);

@@ -9,6 +9,8 @@
 /* To end a command and give its task back takes this part of a short time limit, and at most so long. */
 #define ENDING_PARTS_OF_TIMEOUT 3
 #define ENDING_MS_MAX           20000
+/* After its result, a client may still run hooks, or begin another turn. */
+#define LINGER_MS_MAX 30000
 
 int work_give_back(struct worker *w, const char *why)
 {
@@ -111,14 +113,35 @@ static bool has_given_up(struct worker *w)
     return is_in_own_name && !work_has_timed_out(w);
 }
 
+static bool is_silent(const struct worker *w)
+{
+    uint64_t silence_ms = w->settings->silence_ms;
+    return silence_ms != 0 && st_clock_ms(ST_CLOCK_AWAKE) - w->attempt.sign_ms >= silence_ms;
+}
+
+static bool lingers(const struct worker *w, uint64_t now_ms)
+{
+    const struct work_attempt *a = &w->attempt;
+    if (!a->result.is_finished || a->result.has_ended)
+        return false;
+
+    /* A user's script may have more to do after its client. So it gets all its time, and a check must judge its work. */
+    if (w->settings->client == NULL)
+        return a->check != NULL && is_silent(w);
+
+    bool is_late = a->retries_end_ms != 0 && now_ms >= a->retries_end_ms;
+    return is_late || is_silent(w) || st_clock_ms(ST_CLOCK_AWAKE) - a->finished_ms >= LINGER_MS_MAX;
+}
+
 static enum work_stop reason_to_stop(struct worker *w, uint64_t now_ms)
 {
     struct work_attempt *a = &w->attempt;
     if (work_is_dismissed(w))
         return WORK_DISMISSED;
 
-    uint64_t silence_ms = w->settings->silence_ms;
-    if (silence_ms != 0 && st_clock_ms(ST_CLOCK_AWAKE) - a->sign_ms >= silence_ms)
+    bool was_silent = is_silent(w);
+    a->child.is_done |= lingers(w, now_ms);
+    if (was_silent && !a->child.is_done)
         return WORK_SILENT;
     if (retries_in_vain(w, now_ms))
         return WORK_SILENT;

@@ -61,6 +61,7 @@ static const char *const fixed_reasons[] = {
     [REASON_LOGIN] = "the client's login was refused",
     [REASON_CREDIT] = "the client's credit is spent",
     [REASON_DISK] = "the disk is full",
+    [REASON_STALE_LOGIN] = "the client's login was renewed outside the sandbox",
 };
 
 /* Later calls overwrite the errors that a reason quotes. So it is worded once, when it first comes. */
@@ -360,6 +361,7 @@ static void fill_report(const struct concluding *c)
 {
     struct work_attempt *a = &c->w->attempt;
     a->report.outcome = c->verdict.outcome;
+    a->report.outcome.has_stepped = a->result.has_stepped;
     out_clean(c->reason, a->report.reason, sizeof a->report.reason);
     if (a->report.outcome.news == JOB_NOT_NOW && a->report.outcome.cause != CAUSE_DISK)
         out_clean(a->result.error, a->report.client_words, sizeof a->report.client_words);

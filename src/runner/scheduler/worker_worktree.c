@@ -1,5 +1,4 @@
 /* worker_worktree.c - where a worker's command runs: in the task's own work tree, or in the shared one. */
-#include "runner/clients/client.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
 
@@ -71,15 +70,6 @@ static void make_environment(struct worker *w)
         tree_environment_add_identity(environment, w->author);
 }
 
-static struct confined_command confined_command_of(const struct worker *w)
-{
-    const struct client *client = w->settings->client;
-    if (client == NULL)
-        return (struct confined_command){.program = w->program};
-    return (struct confined_command){w->program, client->confined.reads, client->confined.writes,
-                                     client->confined.variables};
-}
-
 bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice)
 {
     struct work_attempt *a = &w->attempt;
@@ -94,7 +84,7 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
         .task = a->task.id,
         .target = a->target,
         .rules = &a->rules,
-        .command = confined_command_of(w),
+        .command = {w->program, w->settings->client, w->settings->arguments},
         .caller = {.goes_on = keeps_claim, .arg = w, .environment = a->environment.list}};
     if (!task_tree_lock(&a->tree, true))
         return false;

@@ -1,6 +1,7 @@
 program_sources += files(
   'failing_target.c',
   'sandbox.c',
+  'sandbox_client.c',
   'sandbox_git.c',
   'sandbox_settings.c',
   'sandbox_view.c',

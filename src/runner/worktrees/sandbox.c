@@ -14,10 +14,11 @@ static void add_word(struct st_buf *words, const char *word)
     st_buf_add(words, word, strlen(word) + 1);
 }
 
-static void add_removals(const struct confinement *c, struct st_buf *words)
+static void add_removals(const struct confinement *c, const struct confined_view *view,
+                         struct st_buf *words)
 {
     for (const char *const *setting = st_process_environment(); *setting != NULL; setting++) {
-        if (!confined_view_hides_variable(c, st_str_of(*setting)))
+        if (!confined_view_hides_variable(c, view, st_str_of(*setting)))
             continue;
 
         st_buf_add(words, *setting, strcspn(*setting, "="));
@@ -82,13 +83,13 @@ static void add_bubblewrap(const struct confined_view *view, struct st_buf *word
 
 static bool add_wrapper(const struct confinement *c, struct st_buf *words)
 {
-    add_removals(c, words);
-    st_buf_printf(words, ST_CONFINED_VARIABLE "=%s", c->tree);
-    st_buf_add_char(words, '\0');
-
     ST_AUTO(confined_view_release) struct confined_view view = {0};
     if (!confined_view_make(c, &view))
         return false;
+
+    add_removals(c, &view, words);
+    st_buf_printf(words, ST_CONFINED_VARIABLE "=%s", c->tree);
+    st_buf_add_char(words, '\0');
 
     if (strcmp(c->rules->confine, STRATA_BUBBLEWRAP) == 0)
         add_bubblewrap(&view, words);

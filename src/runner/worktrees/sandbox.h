@@ -14,10 +14,13 @@
 #include "base/os/process_sandbox.h"
 #include "runner/worktrees/worktree_setup.h"
 
-/* What the agent's command needs. Any part may be NULL. The lists have the forms of struct client's. */
+struct client;
+
+/* The agent's command. Any part may be NULL. */
 struct confined_command {
     const char *program;
-    const char *reads, *writes, *variables;
+    const struct client *client;
+    const char *const *arguments; /* the user's, for that client */
 };
 
 /* All is borrowed. */
@@ -42,6 +45,18 @@ bool tree_confine(const struct confinement *c);
 bool tree_confine_try(struct tree_caller *caller, const struct task_trees *trees,
                       const struct tree_rules *rules);
 
+/* --- sandbox_client.c -------------------------------------------------------------------- */
+
+struct client_needs {
+    struct st_buf reads;     /* one path on each line */
+    struct st_buf others;    /* the same: files that its settings name, but that it does not get */
+    struct st_buf variables; /* with spaces between them */
+};
+
+void sandbox_client_needs(const struct confinement *c, struct client_needs *needs);
+/* Changes if one of the client's login files is replaced. `client` may be NULL. */
+uint64_t sandbox_login_identity(const struct client *client);
+
 /* --- sandbox_view.c ---------------------------------------------------------------------- */
 
 enum view_access { VIEW_READS, VIEW_WRITES, VIEW_HIDES };
@@ -57,18 +72,26 @@ struct confined_view {
     } * places; /* a directory comes before what is in it */
     size_t count, capacity;
     struct st_arena texts;
+    struct client_needs client;
 };
 
 bool confined_view_make(const struct confinement *c, struct confined_view *view);
 void confined_view_release(struct confined_view *view);
 /* Whether a variable, given as NAME=VALUE, has a login, or leads to one. */
-bool confined_view_hides_variable(const struct confinement *c, struct st_str setting);
+bool confined_view_hides_variable(const struct confinement *c, const struct confined_view *view,
+                                  struct st_str setting);
+bool confined_view_hides_path(const struct confined_view *view, const char *path);
+/* The path for a word such as ~/.rustup or $CARGO_HOME/git. "" if it names none here. */
+struct st_pathname sandbox_expand(struct st_str word);
 
 /* --- sandbox_git.c ----------------------------------------------------------------------- */
 
 /* Makes the tree anew, with copies of the person's references and no files. HEAD is at `start`, on
  * `branch` ("refs/heads/NAME") unless that is NULL. */
 bool tree_confined_make(const struct confinement *c, const char *branch, const char *start);
+/* A partial clone fetches files on demand, but a sandbox has no login for that. So this fetches those
+ * of the commit beforehand. If that fails, the checkout in the sandbox names what is missing. */
+void sandbox_prefetch(const struct confinement *c, const char *commit);
 /* Copies the commit from the tree to the person's repository, and lets `ref` name it there unless that
  * is NULL. The repository has `known`, so its history need not be copied. */
 bool tree_confined_fetch(struct tree_caller *caller, const char *root, const char *tree,

@@ -121,6 +121,58 @@ static bool find_theirs(const struct confinement *c, struct repositories *r)
            st_real_path(common, r->theirs);
 }
 
+static int is_promisor_pack(void *arg, const char *name)
+{
+    (void)arg;
+    return out_ends_with(name, ".promisor");
+}
+
+/* The options are those of Git's own fetch on demand; see its promisor-remote.c. False: nothing has come. */
+static bool fetch_missing(struct tree_caller *caller, const char *root, const char *remote,
+                          const char *commit)
+{
+    if (!st_git_do(tree_git_in(caller, root), "rev-list", "--objects", "--quiet", "--missing=print",
+                   "--no-walk", commit))
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf ids = st_buf_new();
+    for (struct st_str rest = st_buf_str(&caller->out); st_take_text(&rest, "?");) {
+        st_buf_add_str(&ids, st_take_until(&rest, '\n'));
+        st_buf_add_char(&ids, '\n');
+    }
+    if (ids.n == 0)
+        return false;
+
+    caller->input = st_buf_str(&ids);
+    return st_git_do(tree_git_in(caller, root), "-c", "fetch.negotiationAlgorithm=noop", "fetch",
+                     "--no-tags", "--no-write-fetch-head", "--recurse-submodules=no",
+                     "--filter=blob:none", "--stdin", "--", remote);
+}
+
+void sandbox_prefetch(const struct confinement *c, const char *commit)
+{
+    struct repositories r;
+    bool is_partial =
+        find_theirs(c, &r) && st_env_posix()->list(NULL, st_path_in(r.theirs, "objects/pack").text,
+                                                   is_promisor_pack, NULL) > 0;
+    ST_AUTO(tree_caller_release) struct tree_caller remotes = {0};
+    if (!is_partial || !st_git_do(tree_git_in(&remotes, c->root), "config", "--name-only",
+                                  "--get-regexp", "^remote\\..*\\.promisor$"))
+        return;
+
+    ST_AUTO(tree_caller_release)
+    struct tree_caller user = {.goes_on = c->caller->goes_on, .arg = c->caller->arg};
+    for (struct st_str rest = st_buf_str(&remotes.out); st_take_text(&rest, "remote.");) {
+        char remote[ST_PATH_SIZE];
+        struct st_str key = st_take_until(&rest, '\n');
+        (void)snprintf(remote, sizeof remote, "%.*s", (int)(key.n - strlen(".promisor")), key.p);
+
+        /* A clone without trees learns only from the first fetch which files it lacks. */
+        if (fetch_missing(&user, c->root, remote, commit))
+            (void)fetch_missing(&user, c->root, remote, commit);
+    }
+}
+
 bool tree_confined_make(const struct confinement *c, const char *branch, const char *start)
 {
     struct tree_caller *caller = c->caller;
@@ -129,6 +181,8 @@ bool tree_confined_make(const struct confinement *c, const char *branch, const c
         (void)snprintf(commit, sizeof commit, "%s", start);
     else if (!st_git_resolve(tree_git_in(caller, c->root), start, commit))
         return tree_git_failed(caller);
+
+    sandbox_prefetch(c, commit);
     if (!st_git_do(tree_git_in(caller, c->root), "for-each-ref",
                    "--format=%(objectname) %(refname)", "refs/heads", "refs/remotes", "refs/tags"))
         return false;

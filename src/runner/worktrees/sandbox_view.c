@@ -11,6 +11,7 @@
 #include "base/os/this_process.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
+#include "runner/clients/client.h"
 #include "runner/worktrees/sandbox_settings.h"
 
 #include <stdlib.h>
@@ -41,6 +42,10 @@ static const char tool_chains[] =
     "~/.nvm ~/.volta ~/.pyenv ~/.rbenv ~/.asdf ~/.sdkman ~/.tool-versions ~/.local/lib "
     "~/.local/pipx $PIPX_HOME $VIRTUAL_ENV "
     "$XDG_DATA_HOME/mise $XDG_CONFIG_HOME/mise $XDG_DATA_HOME/pipx $XDG_DATA_HOME/uv/tools "
+    "$NVM_DIR $VOLTA_HOME $PYENV_ROOT $RBENV_ROOT $ASDF_DIR $ASDF_DATA_DIR $SDKMAN_DIR "
+    "$MISE_DATA_DIR "
+    "~/.fnm $FNM_DIR $XDG_DATA_HOME/fnm ~/.nodenv ~/.goenv ~/.jenv ~/.rvm ~/.proto ~/.ghcup "
+    "~/.bun/install/global ~/.local/state/mise/trusted-configs "
     "$XDG_CACHE_HOME/ms-playwright";
 
 /* The set-up fills these for the check. So they are made if their program is installed. */
@@ -111,10 +116,12 @@ static bool has_url_with_password(struct st_str value)
     return false;
 }
 
-bool confined_view_hides_variable(const struct confinement *c, struct st_str setting)
+bool confined_view_hides_variable(const struct confinement *c, const struct confined_view *view,
+                                  struct st_str setting)
 {
     struct st_str name = st_take_until(&setting, '=');
-    if (lists_name(harmless_names, ' ', name) || lists_name(c->command.variables, ' ', name) ||
+    if (lists_name(harmless_names, ' ', name) ||
+        lists_name(st_buf_text(&view->client.variables), ' ', name) ||
         lists_name(c->rules->confine_env, '\n', name))
         return false;
 
@@ -155,8 +162,7 @@ static struct st_pathname value_of(const char *variable)
     return value;
 }
 
-/* "" if the word names no path here. */
-static struct st_pathname expand(struct st_str word)
+struct st_pathname sandbox_expand(struct st_str word)
 {
     struct st_pathname path;
     (void)snprintf(path.text, sizeof path.text, "%.*s", (int)word.n, word.p);
@@ -209,7 +215,7 @@ static void add_list(struct confined_view *view, const char *list, char separato
                      enum view_access access)
 {
     for (struct st_str rest = st_str_of(list); rest.n > 0;)
-        add(view, expand(st_take_until(&rest, separator)).text, access);
+        add(view, sandbox_expand(st_take_until(&rest, separator)).text, access);
 }
 
 /* A link may lead to another link, which has to be there too. A program may need the folder of each. */
@@ -247,12 +253,21 @@ static void add_program(struct confined_view *view, const char *program)
     add_with_links(view, program, true);
 }
 
+/* A version manager may put LINK/bin on the PATH. The programs there then need LINK/lib. */
+static void add_installation(struct confined_view *view, const char *real, struct st_pathname bin)
+{
+    if (bin.text[1] != '\0' && out_ends_with(bin.text, "/"))
+        bin.text[strlen(bin.text) - 1] = '\0';
+    *strrchr(bin.text, '/') = '\0';
+    add(view, st_is_same_file(bin.text, real) ? bin.text : real, VIEW_READS);
+}
+
 /* The directory above one of programs may have logins, as ~/.docker has. But with a `lib`, it is an
  * installation. ~/.local has one too, and the data of all programs. */
 static void add_search_path(struct confined_view *view)
 {
     for (struct st_str rest = st_str_of(getenv("PATH")); rest.n > 0;) {
-        struct st_pathname dir = expand(st_take_until(&rest, ':'));
+        struct st_pathname dir = sandbox_expand(st_take_until(&rest, ':'));
         char above[ST_PATH_SIZE];
         if (dir.text[0] != '/' || !st_real_path(st_path_in(dir.text, "..").text, above))
             continue;
@@ -260,7 +275,7 @@ static void add_search_path(struct confined_view *view)
         bool has_lib = st_is_directory(st_path_in(above, "lib").text);
         bool is_installation = has_lib && !st_is_same_file(above, in_home(".local").text);
         if (is_installation || out_ends_with(above, "/node_modules"))
-            add(view, above, VIEW_READS);
+            add_installation(view, above, dir);
         add(view, dir.text, VIEW_READS);
     }
 }
@@ -269,7 +284,8 @@ static void add_search_path(struct confined_view *view)
 static bool add_tool(struct confined_view *view, const char *name)
 {
     for (struct st_str rest = st_str_of(getenv("PATH")); rest.n > 0;) {
-        struct st_pathname program = st_path_in(expand(st_take_until(&rest, ':')).text, "%s", name);
+        struct st_pathname program =
+            st_path_in(sandbox_expand(st_take_until(&rest, ':')).text, "%s", name);
         if (program.text[0] == '/' && st_is_executable(program.text)) {
             add_program(view, program.text);
             return true;
@@ -282,7 +298,7 @@ static bool add_tool(struct confined_view *view, const char *name)
 static void add_writable(struct confined_view *view, const char *list, bool all_are_folders)
 {
     for (struct st_str rest = st_str_of(list); rest.n > 0;) {
-        struct st_pathname path = expand(st_take_until(&rest, ' '));
+        struct st_pathname path = sandbox_expand(st_take_until(&rest, ' '));
         bool has_slash = out_ends_with(path.text, "/");
         if (has_slash)
             path.text[strlen(path.text) - 1] = '\0';
@@ -291,6 +307,15 @@ static void add_writable(struct confined_view *view, const char *list, bool all_
             (void)st_directory_make_above(st_path_in(path.text, "file").text, 0700);
         add(view, path.text, VIEW_WRITES);
     }
+}
+
+static void add_client(const struct confinement *c, struct confined_view *view)
+{
+    sandbox_client_needs(c, &view->client);
+    for (struct st_str rest = st_buf_str(&view->client.reads); rest.n > 0;)
+        add_with_links(view, sandbox_expand(st_take_until(&rest, '\n')).text, false);
+    if (c->command.client != NULL)
+        add_writable(view, c->command.client->confined.writes, false);
 }
 
 static void add_hidden(struct confined_view *view)
@@ -327,10 +352,11 @@ static void add_named_by_git(const struct confinement *c, struct st_str settings
     static const char *const keys[] = {"core.hookspath", "core.excludesfile",
                                        "core.attributesfile"};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
-        add_with_links(view, expand(st_str_of(confined_settings_get(settings, keys[i]))).text,
-                       false);
+        add_with_links(
+            view, sandbox_expand(st_str_of(confined_settings_get(settings, keys[i]))).text, false);
 
-    struct st_pathname hooks = expand(st_str_of(confined_settings_get(settings, "core.hookspath")));
+    struct st_pathname hooks =
+        sandbox_expand(st_str_of(confined_settings_get(settings, "core.hookspath")));
     if (hooks.text[0] == '/')
         add_hooks(view, hooks.text);
     else if (hooks.text[0] != '\0')
@@ -403,6 +429,11 @@ static enum view_access access_so_far(const struct confined_view *view, const ch
     return otherwise;
 }
 
+bool confined_view_hides_path(const struct confined_view *view, const char *path)
+{
+    return access_so_far(view, path, VIEW_READS) == VIEW_HIDES;
+}
+
 /* Each place costs every process some time. A link needs one only where it is hidden itself.
  * Another wrapper may be a container. That has no project unless it is listed, and mounts no path twice. */
 static void keep_needed(struct confined_view *view, bool is_for_bubblewrap)
@@ -444,8 +475,7 @@ bool confined_view_make(const struct confinement *c, struct confined_view *view)
             add_writable(view, caches[i].paths, true);
 
     add_program(view, c->command.program);
-    add_list(view, c->command.reads, ' ', VIEW_READS);
-    add_writable(view, c->command.writes, false);
+    add_client(c, view);
     add_list(view, c->rules->confine_read, '\n', VIEW_READS);
     add_list(view, c->rules->confine_write, '\n', VIEW_WRITES);
 
@@ -459,4 +489,10 @@ void confined_view_release(struct confined_view *view)
 {
     free(view->places);
     st_arena_reset(&view->texts);
+    if (view->client.reads.alloc == NULL)
+        return;
+
+    st_buf_release(&view->client.reads);
+    st_buf_release(&view->client.others);
+    st_buf_release(&view->client.variables);
 }

@@ -85,7 +85,12 @@ bool task_tree_copy_target(struct own_tree *t)
     char copy[ST_OBJECT_ID_SIZE];
     bool is_current =
         st_git_ref_read(task_tree_common_dir(t).text, t->start, copy) && strcmp(copy, tip) == 0;
-    return is_current || st_git_do(task_git(t), "update-ref", t->start, tip);
+    if (is_current)
+        return true;
+
+    struct confinement c = confinement_of(t);
+    sandbox_prefetch(&c, tip);
+    return st_git_do(task_git(t), "update-ref", t->start, tip);
 }
 
 bool task_tree_fetch_commit(struct own_tree *t, const char *commit, const char *ref)

@@ -280,6 +280,18 @@ static void remove_own_places(const struct task_trees *trees, struct tree_enviro
     }
 }
 
+/* mise trusts a project's settings by their path, so it would refuse their copy in each worktree. */
+static void let_mise_trust(const struct task_trees *trees, struct tree_environment *environment)
+{
+    static const char name[] = "MISE_TRUSTED_CONFIG_PATHS";
+    const char *others = getenv(name);
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    if (others != NULL && others[0] != '\0')
+        st_buf_printf(&paths, "%s:", others);
+    st_buf_add_text(&paths, trees->dir.text);
+    set_variable(environment, name, st_buf_str(&paths));
+}
+
 void tree_environment_make(struct host *h, const struct task_trees *trees,
                            const struct tree_rules *rules, struct tree_environment *environment)
 {
@@ -287,6 +299,7 @@ void tree_environment_make(struct host *h, const struct task_trees *trees,
     tree_environment_add(environment, tree_slot_setting());
     tree_environment_add(environment, "STRATA_DIR");
     set_variable(environment, "STRATA_ROOT", st_str_of(trees->root));
+    let_mise_trust(trees, environment);
 
     /* From another work tree, only the state in Git's own directory is found. */
     char state_dir[ST_PATH_SIZE];

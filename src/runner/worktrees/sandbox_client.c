@@ -1,0 +1,261 @@
+/*
+ * sandbox_client.c - what a client needs of the user's files and environment variables; see sandbox.h.
+ *
+ * A client goes on silently without a rule or a hook that it cannot see. So it reads all of its folder,
+ * and the scripts that its settings name. It also creates files in that folder, so the entries are shown
+ * one by one, in a directory that is gone when it ends.
+ *
+ * Settings come as JSON, JSON with comments, TOML and .env files, so they are searched as plain text.
+ */
+#include "runner/worktrees/sandbox.h"
+
+#include "base/os/file_replace.h"
+#include "base/util/alloc.h"
+#include "base/util/text_scan.h"
+#include "runner/clients/client.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+
+/* Far more than a user writes. Bytes. */
+#define SETTINGS_SIZE_MAX ((size_t)256 * 1024)
+/* Deep enough for a link such as hooks/lib/common.sh. */
+#define DEPTH_MAX 3
+
+static const char scratch_of_all[] =
+    "tmp .tmp *.tmp log logs *.log *cache *cache.json sessions state ide "
+    "*.jsonl *.lock *locks *.sqlite* *.db *.db-* installation_id .git";
+static const char settings_files[] =
+    "settings*.json *config.toml *config.json hooks.json hooks/*.json opencode.json* .env";
+static const char script_files[] = "*.sh *.bash *.zsh *.py *.js *.mjs *.cjs *.ts *.rb *.pl *.jq";
+
+struct search {
+    const struct client *client;
+    struct client_needs *needs;
+    struct st_pathname folder;
+    struct st_buf settings; /* all of them, without spaces and quotes */
+};
+
+static bool matches(const char *patterns, const char *name)
+{
+    for (struct st_str rest = st_str_of(patterns); rest.n > 0;) {
+        char pattern[64];
+        struct st_str word = st_take_until(&rest, ' ');
+        (void)snprintf(pattern, sizeof pattern, "%.*s", (int)word.n, word.p);
+        if (fnmatch(pattern, name, 0) == 0)
+            return true;
+    }
+    return false;
+}
+
+static void add_line(struct st_buf *list, const char *path)
+{
+    if (path[0] == '/' && strchr(path, '\n') == NULL)
+        st_buf_printf(list, "%s\n", path);
+}
+
+static void add_without(struct st_buf *out, struct st_str text, const char *dropped)
+{
+    for (size_t i = 0; i < text.n; i++)
+        if (strchr(dropped, text.p[i]) == NULL)
+            st_buf_add_char(out, text.p[i]);
+}
+
+/* --- settings --------------------------------------------------------------------------------- */
+
+/* A deny rule names the very files that must stay hidden. So only programs and scripts are shown. */
+static void add_named_file(struct search *s, const char *text, const char *ends)
+{
+    ST_AUTO(st_buf_release) struct st_buf word = st_buf_new();
+    add_without(&word, (struct st_str){text, strcspn(text, ends)}, "\\\"'{}");
+    struct st_pathname path = sandbox_expand(st_str_of(st_buf_text(&word)));
+    if (!st_is_file(path.text))
+        return;
+
+    bool is_program = st_is_executable(path.text) || matches(script_files, path.text);
+    add_line(is_program ? &s->needs->reads : &s->needs->others, path.text);
+}
+
+static void search_text(struct search *s, const char *text)
+{
+    add_without(&s->settings, st_str_of(text), " \t\"'");
+    st_buf_add_char(&s->settings, '\n');
+
+    for (const char *at = strpbrk(text, "/~$"); at != NULL; at = strpbrk(at + 1, "/~$")) {
+        if (at == text || strchr(" \"'=", at[-1]) == NULL)
+            continue;
+
+        /* A path may have quotes, as "$HOME"/guard has. One within quotes may have spaces. */
+        add_named_file(s, at, " \r\n,;|&]");
+        if (at[strcspn(at, " \"'")] == ' ')
+            add_named_file(s, at, "\"'");
+    }
+}
+
+static void search_file(struct search *s, const char *path)
+{
+    char *text = st_is_file(path) ? st_file_read(path, SETTINGS_SIZE_MAX, NULL) : NULL;
+    if (text != NULL)
+        search_text(s, text);
+    free(text);
+}
+
+/* As in `--settings FILE` and `--policy=DIR`. */
+static void search_argument(struct search *s, const char *word)
+{
+    search_text(s, word);
+    if (word[0] == '-' && strchr(word, '=') != NULL)
+        word = strchr(word, '=') + 1;
+    add_line(&s->needs->reads, word);
+    if (word[0] == '/')
+        search_file(s, word);
+}
+
+/* --- the folder ------------------------------------------------------------------------------- */
+
+struct walk {
+    struct search *search;
+    const char *dir;
+    int depth;
+};
+
+static bool is_own_state(const struct client *client, const char *path, const char *name)
+{
+    for (struct st_str rest = st_str_of(client->confined.writes); rest.n > 0;)
+        if (st_is_same_file(sandbox_expand(st_take_until(&rest, ' ')).text, path))
+            return true;
+    return matches(scratch_of_all, name) || matches(client->confined.scratch, name);
+}
+
+/* The user's links are followed, as into a repository of dotfiles. An agent could make one where it
+ * writes, and a package could bring one, so those places are not searched. */
+static int add_entry(void *arg, const char *name)
+{
+    const struct walk *walk = arg;
+    struct search *s = walk->search;
+    struct st_pathname path = st_path_in(walk->dir, "%s", name);
+    bool is_at_top = walk->depth == 1;
+    bool is_directory = st_is_directory(path.text);
+    bool is_ordinary = is_directory || st_is_file(path.text);
+    if (!is_ordinary || matches(". ..", name) ||
+        (is_at_top && is_own_state(s->client, path.text, name)))
+        return 0;
+
+    if (is_at_top || st_is_link(path.text))
+        add_line(&s->needs->reads, path.text);
+    if (matches(settings_files, path.text + strlen(s->folder.text) + 1))
+        search_file(s, path.text);
+
+    struct walk below = {s, path.text, walk->depth + 1};
+    if (is_directory && walk->depth < DEPTH_MAX && !matches("node_modules .git", name))
+        (void)st_env_posix()->list(NULL, path.text, add_entry, &below);
+    return 0;
+}
+
+/* --- the model's credentials ------------------------------------------------------------------ */
+
+static bool is_on(const char *value)
+{
+    return value != NULL && value[0] != '\0' && !matches("0* [Ff]alse* [,}\n]*", value);
+}
+
+static bool is_chosen(const struct search *s, const char *signs)
+{
+    for (struct st_str rest = st_str_of(signs); rest.n > 0;) {
+        char sign[64];
+        struct st_str word = st_take_until(&rest, ' ');
+        (void)snprintf(sign, sizeof sign, "%.*s", (int)word.n, word.p);
+        if (is_on(getenv(sign)))
+            return true;
+
+        const char *found = strstr(st_buf_text(&s->settings), sign);
+        if (found == NULL)
+            continue;
+
+        bool has_value = found[word.n] == ':' || found[word.n] == '=';
+        if (!has_value || is_on(found + word.n + 1))
+            return true;
+    }
+    return false;
+}
+
+static void allow(struct search *s, const char *variables, const char *paths)
+{
+    st_buf_printf(&s->needs->variables, "%s ", variables);
+    for (struct st_str rest = st_str_of(paths); rest.n > 0;)
+        add_line(&s->needs->reads, sandbox_expand(st_take_until(&rest, ' ')).text);
+}
+
+/* A cloud's login opens more than the model. So a client gets it only if its model is there. */
+static void allow_clouds(struct search *s)
+{
+    bool uses_aws = is_chosen(s, s->client->confined.aws);
+    if (uses_aws && is_chosen(s, "AWS_BEARER_TOKEN_BEDROCK"))
+        allow(s, "AWS_BEARER_TOKEN_BEDROCK AWS_REGION AWS_DEFAULT_REGION AWS_ENDPOINT_URL*", "");
+    else if (uses_aws)
+        allow(s, "AWS_*",
+              "~/.aws $AWS_CONFIG_FILE $AWS_SHARED_CREDENTIALS_FILE $AWS_CA_BUNDLE "
+              "$AWS_WEB_IDENTITY_TOKEN_FILE $AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE");
+
+    if (is_chosen(s, s->client->confined.google))
+        allow(s, "GOOGLE_* CLOUDSDK_CONFIG",
+              "$GOOGLE_APPLICATION_CREDENTIALS "
+              "~/.config/gcloud/application_default_credentials.json "
+              "$CLOUDSDK_CONFIG/application_default_credentials.json");
+    if (is_chosen(s, s->client->confined.azure))
+        allow(s, "AZURE_*", "$AZURE_FEDERATED_TOKEN_FILE $AZURE_CLIENT_CERTIFICATE_PATH");
+}
+
+/* Settings may name the environment variable with a provider's key. */
+static void allow_named_after(struct search *s, const char *key)
+{
+    for (const char *at = strstr(st_buf_text(&s->settings), key); at != NULL;
+         at = strstr(at, key)) {
+        at += strlen(key);
+        st_buf_printf(&s->needs->variables, "%.*s ", (int)strcspn(at, "\r\n,}#*"), at);
+    }
+}
+
+/* --- all of it -------------------------------------------------------------------------------- */
+
+void sandbox_client_needs(const struct confinement *c, struct client_needs *needs)
+{
+    const struct client *client = c->command.client;
+    *needs = (struct client_needs){st_buf_new(), st_buf_new(), st_buf_new()};
+    if (client == NULL)
+        return;
+
+    struct search s = {client, needs, sandbox_expand(st_str_of(client->confined.folder)),
+                       st_buf_new()};
+    allow(&s, client->confined.variables, client->confined.reads);
+    bool is_home = st_is_same_file(s.folder.text, sandbox_expand(ST_STR("~/")).text);
+    if (!is_home)
+        (void)st_env_posix()->list(NULL, s.folder.text, add_entry,
+                                   &(struct walk){&s, s.folder.text, 1});
+    for (const char *const *word = c->command.arguments; word != NULL && *word != NULL; word++)
+        search_argument(&s, *word);
+
+    allow_clouds(&s);
+    allow_named_after(&s, "env_key=");
+    allow_named_after(&s, "apiKey:{env:");
+
+    /* Agents change the project's settings. So these come last, and cannot ask for credentials. */
+    for (struct st_str rest = st_str_of(client->confined.project_settings); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, ' ');
+        search_file(&s, st_path_in(c->root, "%.*s", (int)name.n, name.p).text);
+    }
+
+    out_need_memory(!s.settings.failed && !needs->reads.failed && !needs->variables.failed);
+    st_buf_release(&s.settings);
+}
+
+uint64_t sandbox_login_identity(const struct client *client)
+{
+    uint64_t parts[2] = {0};
+    for (struct st_str rest = st_str_of(client != NULL ? client->confined.writes : "");
+         rest.n > 0;) {
+        parts[1] = st_file_stamp_follow(sandbox_expand(st_take_until(&rest, ' ')).text).inode;
+        parts[0] = st_checksum(parts, sizeof parts);
+    }
+    return parts[0];
+}
