@@ -24,6 +24,7 @@ library_sources += files(
   'process_link.c',
   'process_mark.c',
   'process_sandbox.c',
+  'sandbox_relay.c',
   'service_calls.c',
   'terminal.c',
   'this_process.c',

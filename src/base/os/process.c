@@ -5,6 +5,7 @@
 #include "base/os/os_internal.h"
 #include "base/os/other_process.h"
 #include "base/os/process_sandbox.h"
+#include "base/os/sandbox_relay.h"
 #include "base/os/this_process.h"
 
 #include <alloca.h>
@@ -122,7 +123,7 @@ void st_process_replace(const char *const *argv)
 }
 
 /* In the child: only what may be called between fork and exec. */
-static void become(const struct st_process *p, const char *const *argv, const char **env,
+static void become(const struct st_process *p, const struct st_wrapped *wrapped, const char **env,
                    int ends[CHANNELS][2], pid_t parent)
 {
     char go;
@@ -151,8 +152,10 @@ static void become(const struct st_process *p, const char *const *argv, const ch
     if (p->inherit_fd > 0)
         fcntl(p->inherit_fd, F_SETFD, 0);
     environ = (char **)(uintptr_t)env;
+    if (ready && wrapped->relay_fd > 0)
+        st_relay_run(wrapped->relay_fd, p->argv);
     if (ready)
-        st_process_replace(argv);
+        st_process_replace(wrapped->argv != NULL ? wrapped->argv : p->argv);
     if (p->kind != ST_PROCESS_DETACHED)
         (void)!write(ends[REPORT][THEIRS], &errno, sizeof errno);
     _exit(127);
@@ -196,7 +199,7 @@ bool st_process_start(struct st_process *p)
     pid_t parent = getpid();
     p->id = env != NULL && channels_open(p, ends) ? fork() : -1;
     if (p->id == 0)
-        become(p, wrapped.argv != NULL ? wrapped.argv : p->argv, env, ends, parent);
+        become(p, &wrapped, env, ends, parent);
     free(env);
     for (int i = 0; i < CHANNELS; i++)
         st_fd_close(&ends[i][THEIRS]);

@@ -2,6 +2,7 @@
 #include "base/os/process_sandbox.h"
 
 #include "base/os/file_io.h"
+#include "base/os/sandbox_relay.h"
 #include "base/os/this_process.h"
 
 #include <errno.h>
@@ -88,9 +89,9 @@ static bool join_words(const struct st_process *p, struct st_str text, struct st
     *next++ = st_take_until(&text, '\0').p;
 
     /* Bubblewrap passes no signal on. A command gets them through its group, and so has time to end. */
-    bool is_bubblewrap = strcmp(strrchr(st_path_in("", "%s", out->argv[0]).text, '/') + 1,
+    out->is_bubblewrap = strcmp(strrchr(st_path_in("", "%s", out->argv[0]).text, '/') + 1,
                                 ST_BUBBLEWRAP_PROGRAM) == 0;
-    if (is_bubblewrap && p->kind != ST_PROCESS_COMMAND)
+    if (out->is_bubblewrap && p->kind != ST_PROCESS_COMMAND)
         *next++ = "--die-with-parent";
 
     while (text.n > 0)
@@ -109,7 +110,14 @@ bool st_process_wrap(const struct st_process *p, struct st_wrapped *out)
 
     size_t size = 0;
     out->file = st_file_read(file_of(tree).text, FILE_SIZE_MAX, &size);
-    return out->file != NULL && join_words(p, (struct st_str){out->file, size}, out);
+    if (out->file == NULL || !join_words(p, (struct st_str){out->file, size}, out))
+        return false;
+
+    /* Another wrapper need not pass a socket on. */
+    bool is_call_of_git = p->kind == ST_PROCESS_DETACHED && strcmp(p->argv[0], "git") == 0;
+    if (out->is_bubblewrap && is_call_of_git && p->inherit_fd <= 0)
+        out->relay_fd = st_relay_of(tree, file_of(tree).text);
+    return true;
 }
 
 void st_wrapped_release(struct st_wrapped *wrapped)

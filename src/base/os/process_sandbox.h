@@ -24,6 +24,8 @@ bool st_tree_is_confined(const char *tree);
 /* All is NULL for a process that needs no wrapper. */
 struct st_wrapped {
     const char *const *argv, *const *environment;
+    int relay_fd; /* if above 0, the process starts through it; see sandbox_relay.h */
+    bool is_bubblewrap;
     char *file;
     const char **words;
 };

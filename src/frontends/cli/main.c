@@ -7,6 +7,7 @@
  */
 #include "actions/machine/notify_stop.h"
 #include "api/internal/remote_ledger.h"
+#include "base/os/sandbox_relay.h"
 #include "frontends/cli/commands.h"
 #include "frontends/cli/operator/cli_operator.h"
 #include "frontends/cli/version.h"
@@ -104,6 +105,9 @@ int main(int argc, char **argv)
     struct cli c = {0};
 
     st_streams_open();
+    if (argc == 3 && strcmp(argv[1], ST_RELAY_COMMAND) == 0)
+        st_relay_serve((int)strtol(argv[2], NULL, 10));
+
     cli_streams_guard();
     st_keep_exit_codes();
     st_background_set_program(st_program_path);

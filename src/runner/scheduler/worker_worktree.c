@@ -1,4 +1,5 @@
 /* worker_worktree.c - where a worker's command runs: in the task's own work tree, or in the shared one. */
+#include "base/os/sandbox_relay.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
 
@@ -76,6 +77,7 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
     if (!w->settings->has_trees || a->target[0] == '\0')
         return true;
 
+    st_relay_begin();
     make_environment(w);
     a->tree = (struct own_tree){
         .h = w->h,
@@ -170,6 +172,7 @@ void work_leave_tree(struct worker *w)
         (void)task_tree_remove_if_landed(&a->tree);
     }
 
+    st_relay_end();
     task_tree_release(&a->tree);
     tree_environment_release(&a->environment);
     tree_rules_release(&a->rules);
