@@ -60,6 +60,14 @@ paid_client() { # paid_client DOLLARS
     PATH=$TOP/clients:$PATH
 }
 
+# Puts a script on the PATH.
+fake_program() { # fake_program NAME SCRIPT
+    mkdir -p "$TOP/fakes"
+    printf '#!/bin/sh\n%s\n' "$2" >"$TOP/fakes/$1"
+    chmod +x "$TOP/fakes/$1"
+    PATH=$TOP/fakes:$PATH
+}
+
 night() { # night STATUS [OPTION...]
     try "$1" run "${@:2}" -- "$TOP/agent"
 }

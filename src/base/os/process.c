@@ -311,7 +311,9 @@ int st_process_output_fd(const struct st_process *p)
 
 void st_process_stop(const struct st_process *p, bool force)
 {
-    if (!p->ended || p->kind == ST_PROCESS_COMMAND)
+    /* If the id of a process that has ended is in use again, so is that of its group. */
+    bool is_reused = p->ended && kill(p->id, 0) == 0;
+    if (!p->ended || (p->kind == ST_PROCESS_COMMAND && !is_reused))
         kill(-p->id, force ? SIGKILL : SIGTERM);
 
     if (force)

@@ -22,14 +22,14 @@
 #define KILL_ROUNDS_MAX 100
 #define KILL_PAUSE_MS   5
 
-struct sweep {
+struct mark_sweep {
     uint64_t mark;
     int signal; /* 0: none */
     pid_t spared_group;
     bool has_found;
 };
 
-static void visit(struct sweep *sweep, pid_t id);
+static void visit(struct mark_sweep *sweep, pid_t id);
 
 #ifdef __APPLE__
 
@@ -71,12 +71,12 @@ static bool has_mark(pid_t id, uint64_t mark)
     return false;
 }
 
-static bool send_signal(const struct sweep *sweep, pid_t id)
+static bool send_signal(const struct mark_sweep *sweep, pid_t id)
 {
     return kill(id, sweep->signal) == 0;
 }
 
-static void visit_all(struct sweep *sweep)
+static void visit_all(struct mark_sweep *sweep)
 {
     int name[] = {CTL_KERN, KERN_PROC, KERN_PROC_UID, (int)geteuid()};
     size_t size = 0;
@@ -113,7 +113,7 @@ static bool has_mark(pid_t id, uint64_t mark)
 }
 
 /* The id may pass to another process at any time, but a descriptor cannot. So it is opened before the last look. */
-static bool send_signal(const struct sweep *sweep, pid_t id)
+static bool send_signal(const struct mark_sweep *sweep, pid_t id)
 {
     ST_AUTO(st_fd_close) int fd = st_os_process_fd(id);
     if (!has_mark(id, sweep->mark))
@@ -129,14 +129,14 @@ static int visit_entry(void *sweep, const char *name)
     return 0;
 }
 
-static void visit_all(struct sweep *sweep)
+static void visit_all(struct mark_sweep *sweep)
 {
     (void)st_env_posix()->list(NULL, "/proc", visit_entry, sweep);
 }
 
 #endif
 
-static void visit(struct sweep *sweep, pid_t id)
+static void visit(struct mark_sweep *sweep, pid_t id)
 {
     struct st_process_facts facts;
     if (id <= 1 || !has_mark(id, sweep->mark) || !st_process_facts((uint32_t)id, &facts))
@@ -149,7 +149,7 @@ static void visit(struct sweep *sweep, pid_t id)
 
 static bool signal_marked(uint64_t mark, int signal, pid_t spared_group)
 {
-    struct sweep sweep = {mark, signal, spared_group, false};
+    struct mark_sweep sweep = {mark, signal, spared_group, false};
     bool is_mark = mark >= MARK_BIT && mark < 2 * MARK_BIT;
     if (is_mark)
         visit_all(&sweep);

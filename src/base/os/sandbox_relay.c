@@ -20,7 +20,7 @@ enum { STATUS_CANNOT_RUN = 127, STATUS_KILLED = 128 + SIGKILL };
 enum { CALL_SOCKET = 3, CALL_FDS };
 
 /* Words follow, each with a NUL behind it: the directory, the arguments and the environment. */
-struct request {
+struct relay_request {
     size_t size, argument_count, setting_count;
 };
 
@@ -150,7 +150,7 @@ void st_relay_run(int relay_fd, const char *const *argv)
     st_close_other_files();
 
     struct st_buf text = {.alloc = st_alloc_libc()};
-    struct request request;
+    struct relay_request request;
     st_buf_add(&text, dir, strlen(dir) + 1);
     request.argument_count = add_words(&text, argv);
     request.setting_count = add_words(&text, st_process_environment());
@@ -185,7 +185,7 @@ static _Noreturn void serve_call(const int fds[CALL_FDS])
         if (dup2(st_link_adopt(fds[i]), i) < 0)
             _exit(1);
 
-    struct request request;
+    struct relay_request request;
     char *words = st_link_receive(caller, &request, sizeof request) ? malloc(request.size) : NULL;
     if (words == NULL || !st_link_receive(caller, words, request.size) || chdir(words) < 0)
         _exit(1);

@@ -29,7 +29,7 @@ static const char settings_files[] =
     "settings*.json *config.toml *config.json hooks.json hooks/*.json opencode.json* .env";
 static const char script_files[] = "*.sh *.bash *.zsh *.py *.js *.mjs *.cjs *.ts *.rb *.pl *.jq";
 
-struct search {
+struct needs_search {
     const struct client *client;
     struct client_needs *needs;
     struct st_pathname folder;
@@ -64,19 +64,20 @@ static void add_without(struct st_buf *out, struct st_str text, const char *drop
 /* --- settings --------------------------------------------------------------------------------- */
 
 /* A deny rule names the very files that must stay hidden. So only programs and scripts are shown. */
-static void add_named_file(struct search *s, const char *text, const char *ends)
+static void add_named_file(struct needs_search *s, const char *text, const char *ends)
 {
     ST_AUTO(st_buf_release) struct st_buf word = st_buf_new();
     add_without(&word, (struct st_str){text, strcspn(text, ends)}, "\\\"'{}");
     struct st_pathname path = sandbox_expand(st_str_of(st_buf_text(&word)));
-    if (!st_is_file(path.text))
+    char real[ST_PATH_SIZE];
+    if (!st_is_file(path.text) || !st_real_path(path.text, real))
         return;
 
-    bool is_program = st_is_executable(path.text) || matches(script_files, path.text);
+    bool is_program = st_is_executable(real) || matches(script_files, real);
     add_line(is_program ? &s->needs->reads : &s->needs->others, path.text);
 }
 
-static void search_text(struct search *s, const char *text)
+static void search_text(struct needs_search *s, const char *text)
 {
     add_without(&s->settings, st_str_of(text), " \t\"'");
     st_buf_add_char(&s->settings, '\n');
@@ -92,7 +93,7 @@ static void search_text(struct search *s, const char *text)
     }
 }
 
-static void search_file(struct search *s, const char *path)
+static void search_file(struct needs_search *s, const char *path)
 {
     char *text = st_is_file(path) ? st_file_read(path, SETTINGS_SIZE_MAX, NULL) : NULL;
     if (text != NULL)
@@ -101,7 +102,7 @@ static void search_file(struct search *s, const char *path)
 }
 
 /* As in `--settings FILE` and `--policy=DIR`. */
-static void search_argument(struct search *s, const char *word)
+static void search_argument(struct needs_search *s, const char *word)
 {
     search_text(s, word);
     if (word[0] == '-' && strchr(word, '=') != NULL)
@@ -113,8 +114,8 @@ static void search_argument(struct search *s, const char *word)
 
 /* --- the folder ------------------------------------------------------------------------------- */
 
-struct walk {
-    struct search *search;
+struct needs_walk {
+    struct needs_search *search;
     const char *dir;
     int depth;
 };
@@ -131,8 +132,8 @@ static bool is_own_state(const struct client *client, const char *path, const ch
  * writes, and a package could bring one, so those places are not searched. */
 static int add_entry(void *arg, const char *name)
 {
-    const struct walk *walk = arg;
-    struct search *s = walk->search;
+    const struct needs_walk *walk = arg;
+    struct needs_search *s = walk->search;
     struct st_pathname path = st_path_in(walk->dir, "%s", name);
     bool is_at_top = walk->depth == 1;
     bool is_directory = st_is_directory(path.text);
@@ -146,7 +147,7 @@ static int add_entry(void *arg, const char *name)
     if (matches(settings_files, path.text + strlen(s->folder.text) + 1))
         search_file(s, path.text);
 
-    struct walk below = {s, path.text, walk->depth + 1};
+    struct needs_walk below = {s, path.text, walk->depth + 1};
     if (is_directory && walk->depth < DEPTH_MAX && !matches("node_modules .git", name))
         (void)st_env_posix()->list(NULL, path.text, add_entry, &below);
     return 0;
@@ -159,7 +160,7 @@ static bool is_on(const char *value)
     return value != NULL && value[0] != '\0' && !matches("0* [Ff]alse* [,}\n]*", value);
 }
 
-static bool is_chosen(const struct search *s, const char *signs)
+static bool is_chosen(const struct needs_search *s, const char *signs)
 {
     for (struct st_str rest = st_str_of(signs); rest.n > 0;) {
         char sign[64];
@@ -179,7 +180,7 @@ static bool is_chosen(const struct search *s, const char *signs)
     return false;
 }
 
-static void allow(struct search *s, const char *variables, const char *paths)
+static void allow(struct needs_search *s, const char *variables, const char *paths)
 {
     st_buf_printf(&s->needs->variables, "%s ", variables);
     for (struct st_str rest = st_str_of(paths); rest.n > 0;)
@@ -187,7 +188,7 @@ static void allow(struct search *s, const char *variables, const char *paths)
 }
 
 /* A cloud's login opens more than the model. So a client gets it only if its model is there. */
-static void allow_clouds(struct search *s)
+static void allow_clouds(struct needs_search *s)
 {
     bool uses_aws = is_chosen(s, s->client->confined.aws);
     if (uses_aws && is_chosen(s, "AWS_BEARER_TOKEN_BEDROCK"))
@@ -207,7 +208,7 @@ static void allow_clouds(struct search *s)
 }
 
 /* Settings may name the environment variable with a provider's key. */
-static void allow_named_after(struct search *s, const char *key)
+static void allow_named_after(struct needs_search *s, const char *key)
 {
     for (const char *at = strstr(st_buf_text(&s->settings), key); at != NULL;
          at = strstr(at, key)) {
@@ -225,13 +226,13 @@ void sandbox_client_needs(const struct confinement *c, struct client_needs *need
     if (client == NULL)
         return;
 
-    struct search s = {client, needs, sandbox_expand(st_str_of(client->confined.folder)),
-                       st_buf_new()};
+    struct needs_search s = {client, needs, sandbox_expand(st_str_of(client->confined.folder)),
+                             st_buf_new()};
     allow(&s, client->confined.variables, client->confined.reads);
     bool is_home = st_is_same_file(s.folder.text, sandbox_expand(ST_STR("~/")).text);
     if (!is_home)
         (void)st_env_posix()->list(NULL, s.folder.text, add_entry,
-                                   &(struct walk){&s, s.folder.text, 1});
+                                   &(struct needs_walk){&s, s.folder.text, 1});
     for (const char *const *word = c->command.arguments; word != NULL && *word != NULL; word++)
         search_argument(&s, *word);
 

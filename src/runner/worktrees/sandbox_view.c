@@ -176,6 +176,8 @@ struct st_pathname sandbox_expand(struct st_str word)
     (void)st_take_until(&word, '/');
     if (base.text[0] == '\0' || word.n == 0)
         return base;
+    if (out_ends_with(base.text, "/"))
+        base.text[strlen(base.text) - 1] = '\0';
     return st_path_in(base.text, "%.*s", (int)word.n, word.p);
 }
 

@@ -51,7 +51,7 @@ class WithClients(World):
 
     def claude(self) -> str:
         self.install("claude", {"ANTHROPIC_BASE_URL": self.model.url, "CLAUDE_CODE_OAUTH_TOKEN": "none",
-                                "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC": "1", "CLAUDE_CODE_MAX_RETRIES": "0"}, {})
+                                "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC": "1"}, {})
         return "claude"
 
     def codex(self) -> str:
@@ -171,6 +171,16 @@ class Runs(WithClients):
         self.finishes_a_plan(self.claude(), lambda line: ("Bash", {"command": line}),
                              lambda path, text: ("Write", {"file_path": str(path), "content": text}))
         self.assertEqual([cost["unit"] for cost in self.data("report")["costs"]], ["USD"])
+
+    def test_claude_leaves_no_server_and_does_not_wait_for_one(self) -> None:
+        self.sh("strata add one")
+        run = self.begin(self.claude() + " -- --allowedTools=Bash")
+        self.hears(run)
+        self.does(run, ("Bash", {"command": "tail -f /dev/null", "run_in_background": True, "timeout": 1000}))
+        self.does(run, ("Bash", {"command": "tail -f /dev/null >/dev/null 2>&1 & echo $! >server"}))
+        self.model.moves.put(None)
+        self.assertEqual(run.wait(self.patience), 0, self.log.read_text()[-3000:])
+        self.sh(f"ps -o stat= -p {self.sh('git show main:server')} | grep -v Z", status=1)
 
     def test_codex_finishes_a_plan(self) -> None:
         self.finishes_a_plan(self.codex(), lambda line: ("exec_command", {"cmd": line}),

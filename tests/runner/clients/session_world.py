@@ -29,6 +29,7 @@ class World(unittest.TestCase):
         for folder in self.tree, self.home, self.bin:
             folder.mkdir()
         (self.bin / "strata").symlink_to(Path(os.environ["STRATA"]).resolve())
+        (self.bin / "systemd-inhibit").symlink_to("/bin/true")
         self.env = {"HOME": str(self.home), "PATH": f"{self.bin}:/usr/bin:/bin", "SHELL": "/bin/bash"}
         self.env |= {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
         self.sh("git init -q . && strata init --new --name desk")

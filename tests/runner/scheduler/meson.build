@@ -7,6 +7,7 @@ command_tests += {'run': files('run.bats')}
 command_tests += {'run-bypass': files('run_bypass.bats')}
 command_tests += {'run-guards': files('run_guards.bats')}
 command_tests += {'run-causes': files('run_causes.bats')}
+command_tests += {'run-processes': files('run_processes.bats')}
 command_tests += {'run-sleep': files('run_sleep.bats')}
 command_tests += {'run-outages': files('run_outages.bats')}
 command_tests += {'run-morning': files('run_morning.bats')}

@@ -55,6 +55,13 @@ on_small_disk() { # on_small_disk 'COMMAND OPTION...'
     has_run 3
 }
 
+@test "one 401 is retried if the login has worked in this run" {
+    add_tasks 2
+    agent '[ "$T$N" != 21 ] || { '"$(claude_fails 401 Refused)"'; }; touch "work$T"'
+    night 0 --jobs 1 --attempts 1 --retry-in 10ms
+    has_run 3
+}
+
 @test "a plain worker stops at a refused login, and leaves its tasks as they were" {
     add_tasks 2
     agent "$(claude_fails 401 'Invalid API key')"

@@ -395,6 +395,21 @@ static void a_refused_login_stops_the_run_once(void **state)
     TURN("dismiss, list trees");
 }
 
+static void a_login_that_has_worked_gets_one_retry_for_all_jobs(void **state)
+{
+    (void)state;
+    begin_run(2);
+    now_ms = 1000;
+    job_takes(0, 1);
+    job_takes(1, 2);
+    REPORT("limit until 61000", 0, 1, JOB_NOT_NOW, .cause = CAUSE_LOGIN, .has_stepped = true);
+    REPORT("", 1, 2, JOB_NOT_NOW, .cause = CAUSE_LOGIN);
+
+    now_ms += MINUTE;
+    job_takes(0, 1);
+    REPORT("limit until 0, stop", 0, 1, JOB_NOT_NOW, .cause = CAUSE_LOGIN, .has_stepped = true);
+}
+
 static void a_wait_without_an_end_keeps_its_beginning_until_a_job_gets_through(void **state)
 {
     (void)state;
@@ -569,6 +584,7 @@ int main(void)
         cmocka_unit_test_teardown(a_run_waits_for_a_remote_that_is_away_but_not_for_ever, end_run),
         cmocka_unit_test_teardown(a_refused_push_gets_two_pauses_after_each_landing, end_run),
         cmocka_unit_test_teardown(a_refused_login_stops_the_run_once, end_run),
+        cmocka_unit_test_teardown(a_login_that_has_worked_gets_one_retry_for_all_jobs, end_run),
         cmocka_unit_test_teardown(
             a_wait_without_an_end_keeps_its_beginning_until_a_job_gets_through, end_run),
         cmocka_unit_test_teardown(
