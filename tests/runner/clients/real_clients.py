@@ -157,14 +157,17 @@ class Clients(World):
         self.assertEqual(self.data("show 3")["holder"], "ci.ann")
 
     def test_claude_ends_after_one_prompt(self) -> None:
+        """The idle hook must not keep it. But a ready task wakes it once, if that hook is quicker than its exit."""
         self.wire_claude()
-        self.sh("strata add job")
-        s = Session(self)
-        s.start("claude -p go", {"ANTHROPIC_BASE_URL": s.model.url, "ANTHROPIC_API_KEY": "none",
-                                 "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC": "1"})
-        s.hears()
-        s.model.moves.put(None)
-        self.assertEqual(s.process.wait(self.patience), 0)
+        for turns_max in 1, 2:
+            s = Session(self)
+            s.start("claude -p go", {"ANTHROPIC_BASE_URL": s.model.url, "ANTHROPIC_API_KEY": "none",
+                                     "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC": "1"})
+            s.hears()
+            for _ in range(turns_max):
+                s.model.moves.put(None)
+            self.assertEqual(s.process.wait(self.patience), 0)
+            self.sh("strata add job")
 
     def test_six_agents_and_a_sub_agent(self) -> None:
         self.wire_claude()
