@@ -1,12 +1,17 @@
-/* env_linux_processes.c - other_process.h on Linux, from proc(5). */
+/* env_linux_processes.c - other_process.h and process_mark.h on Linux, from proc(5). */
 #ifdef __linux__
 #include "base/os/other_process.h"
+
+#include "base/os/os_internal.h"
+#include "base/os/process_mark.h"
 
 #include <dirent.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 bool st_process_facts(uint32_t id, struct st_process_facts *out)
@@ -82,4 +87,48 @@ bool st_process_inherited(uint32_t id, const char *variable)
     free(all);
     return found;
 }
+
+/* --- process_mark.h -------------------------------------------------------------------------- */
+
+const char *st_mark_setting(uint64_t mark, char out[ST_MARK_SETTING_SIZE])
+{
+    (void)mark;
+    out[0] = '\0';
+    return NULL;
+}
+
+void st_mark_take(uint64_t mark)
+{
+    if (mark != 0)
+        (void)setrlimit(RLIMIT_LOCKS, &(struct rlimit){mark, RLIM_INFINITY});
+}
+
+bool st_os_has_mark(pid_t id, uint64_t mark)
+{
+    struct rlimit limit;
+    return prlimit(id, RLIMIT_LOCKS, NULL, &limit) == 0 && limit.rlim_cur == mark;
+}
+
+/* The id may pass to another process at any time, but a descriptor cannot. So it is opened before the last look. */
+bool st_os_signal_marked(pid_t id, uint64_t mark, int number)
+{
+    ST_AUTO(st_fd_close) int fd = st_os_process_fd(id);
+    if (!st_os_has_mark(id, mark))
+        return false;
+    if (fd < 0)
+        return kill(id, number) == 0;
+    return syscall(SYS_pidfd_send_signal, fd, number, NULL, 0) == 0;
+}
+
+void st_os_each_process(void (*visit)(void *arg, pid_t id), void *arg)
+{
+    DIR *processes = opendir("/proc");
+    if (processes == NULL)
+        return;
+
+    for (struct dirent *entry = readdir(processes); entry != NULL; entry = readdir(processes))
+        visit(arg, (pid_t)strtol(entry->d_name, NULL, 10));
+    closedir(processes);
+}
+
 #endif

@@ -6,6 +6,7 @@
 #ifdef __APPLE__
 #include "base/os/os_internal.h"
 #include "base/os/other_process.h"
+#include "base/os/process_mark.h"
 #include "base/os/this_process.h"
 
 #include <fcntl.h>
@@ -238,6 +239,63 @@ bool st_process_inherited(uint32_t id, const char *variable)
     (void)id;
     (void)variable;
     return false;
+}
+
+/* --- process_mark.h -------------------------------------------------------------------------- */
+
+const char *st_mark_setting(uint64_t mark, char out[ST_MARK_SETTING_SIZE])
+{
+    (void)snprintf(out, ST_MARK_SETTING_SIZE, "STRATA_PROCESS_MARK=%llx", (unsigned long long)mark);
+    return mark != 0 ? out : NULL;
+}
+
+void st_mark_take(uint64_t mark)
+{
+    (void)mark;
+}
+
+/* The answer has the count of arguments, the program's path, some NULs, the arguments and the environment. */
+bool st_os_has_mark(pid_t id, uint64_t mark)
+{
+    static char all[ARGUMENTS_SIZE];
+    int name[] = {CTL_KERN, KERN_PROCARGS2, id};
+    int count;
+    size_t size = sizeof all;
+    if (sysctl(name, 3, all, &size, NULL, 0) != 0 || size < sizeof count)
+        return false;
+
+    memcpy(&count, all, sizeof count);
+    struct st_str rest = {all + sizeof count, size - sizeof count};
+    (void)st_take_until(&rest, '\0');
+    while (rest.n > 0 && rest.p[0] == '\0')
+        (void)st_take_until(&rest, '\0');
+
+    char setting[ST_MARK_SETTING_SIZE];
+    struct st_str wanted = st_str_of(st_mark_setting(mark, setting));
+    for (int i = 0; rest.n > 0; i++)
+        if (st_str_equal(st_take_until(&rest, '\0'), wanted) && i >= count)
+            return true;
+    return false;
+}
+
+bool st_os_signal_marked(pid_t id, uint64_t mark, int number)
+{
+    return st_os_has_mark(id, mark) && kill(id, number) == 0;
+}
+
+void st_os_each_process(void (*visit)(void *arg, pid_t id), void *arg)
+{
+    int name[] = {CTL_KERN, KERN_PROC, KERN_PROC_UID, (int)geteuid()};
+    size_t size = 0;
+    if (sysctl(name, 4, NULL, &size, NULL, 0) != 0)
+        return;
+
+    size *= 2; /* more processes may start meanwhile */
+    struct kinfo_proc *all = malloc(size);
+    if (all != NULL && sysctl(name, 4, all, &size, NULL, 0) == 0)
+        for (size_t i = 0; i < size / sizeof *all; i++)
+            visit(arg, all[i].kp_proc.p_pid);
+    free(all);
 }
 
 #endif

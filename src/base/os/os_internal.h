@@ -75,6 +75,11 @@ int64_t st_os_boot_time_us(void); /* of the host, on the wall clock */
 int st_os_boot_uuid(char *text, size_t size);
 void st_os_process_name(const char *name); /* for ps(1), if the system allows it */
 
+/* For process_mark.c. The first may also pass ids that no process has. */
+void st_os_each_process(void (*visit)(void *arg, pid_t id), void *arg);
+bool st_os_has_mark(pid_t id, uint64_t mark);
+bool st_os_signal_marked(pid_t id, uint64_t mark, int number);
+
 /* --- Linux or portable ------------------------------------------------------------------------ */
 
 /* All descriptors are close-on-exec. */

@@ -207,13 +207,14 @@ static void allow_clouds(struct needs_search *s)
         allow(s, "AZURE_*", "$AZURE_FEDERATED_TOKEN_FILE $AZURE_CLIENT_CERTIFICATE_PATH");
 }
 
-/* Settings may name the environment variable with a provider's key. */
-static void allow_named_after(struct needs_search *s, const char *key)
+/* Appends each value that follows the key in the settings, and the separator. */
+static void add_values(const struct needs_search *s, const char *key, char separator,
+                       struct st_buf *list)
 {
     for (const char *at = strstr(st_buf_text(&s->settings), key); at != NULL;
          at = strstr(at, key)) {
         at += strlen(key);
-        st_buf_printf(&s->needs->variables, "%.*s ", (int)strcspn(at, "\r\n,}#*"), at);
+        st_buf_printf(list, "%.*s%c", (int)strcspn(at, "\r\n,}#*"), at, separator);
     }
 }
 
@@ -237,8 +238,12 @@ void sandbox_client_needs(const struct confinement *c, struct client_needs *need
         search_argument(&s, *word);
 
     allow_clouds(&s);
-    allow_named_after(&s, "env_key=");
-    allow_named_after(&s, "apiKey:{env:");
+    add_values(&s, "env_key=", ' ', &needs->variables);
+    add_values(&s, "apiKey:{env:", ' ', &needs->variables);
+    if (is_chosen(&s, client->confined.google)) {
+        add_values(&s, "GOOGLE_APPLICATION_CREDENTIALS=", '\n', &needs->reads);
+        add_values(&s, "GOOGLE_APPLICATION_CREDENTIALS:", '\n', &needs->reads);
+    }
 
     /* Agents change the project's settings. So these come last, and cannot ask for credentials. */
     for (struct st_str rest = st_str_of(client->confined.project_settings); rest.n > 0;) {
