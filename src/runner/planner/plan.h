@@ -150,6 +150,8 @@ const char *plan_read_text(struct plan *p, struct st_str bytes);
 const char *plan_ranges(struct plan *p, const struct plan_part *part);
 /* "add-csv-export", of at most `size_max` bytes. Never empty. */
 const char *plan_slug(struct plan *p, const char *text, size_t size_max);
+/* The part of the title behind a number such as "Task 2:", or else all of it. */
+const char *plan_unnumbered(const char *title);
 
 /* --- plan_again.c; each `int` is an exit status ----------------------------------------------- */
 

@@ -272,12 +272,21 @@ const struct plan_earlier *plan_begun_titled(const struct plan *p, const char *t
     return number != 0 ? &p->earlier[number - 1] : NULL;
 }
 
+/* Version 0.6.0 and `import` keep "Task 2:" in a title. Such a task is also found without its number. */
+static void index_title(struct st_map *titles, const char *title, size_t index)
+{
+    size_t *unnumbered = st_map_at(titles, SCOPE_TITLES, st_str_of(plan_unnumbered(title)));
+    if (*unnumbered == 0)
+        *unnumbered = index + 1;
+    *st_map_at(titles, SCOPE_TITLES, st_str_of(title)) = index + 1;
+}
+
 /* Only a line that stands once in the plan tells a task. */
 static void mark_task(struct plan *p, const struct st_map *places, size_t index)
 {
     const struct plan_earlier *e = &p->earlier[index];
     struct st_str text = st_str_of(plan_format(p, "%s\n%s", e->text.p, e->title));
-    *st_map_at(&p->begun_lines, SCOPE_TITLES, st_str_of(e->title)) = index + 1;
+    index_title(&p->begun_lines, e->title, index);
 
     for (struct st_str line; st_line_next(&text, &line); p->work++) {
         size_t n = e->is_in_text ? st_map_get(places, 0, plan_essence(line)) : 0;
@@ -329,11 +338,13 @@ void plan_choose_keys(struct plan *p)
     for (size_t i = 0; i < p->earlier_count; i++) {
         *st_map_at(&used, 0, plan_own_key(&p->earlier[i])) = 1;
         if (!p->earlier[i].has_begun)
-            *st_map_at(&by_title, 0, st_str_of(p->earlier[i].title)) = i + 1;
+            index_title(&by_title, p->earlier[i].title, i);
     }
 
     for (struct plan_task *task = p->tasks; task < p->tasks + p->task_count; task++) {
-        size_t number = st_map_get(&by_title, 0, st_str_of(task->title));
+        size_t number = st_map_get(&by_title, SCOPE_TITLES, st_str_of(task->title));
+        if (number != 0 && p->earlier[number - 1].is_wanted)
+            number = 0;
         if (task->begun != NULL)
             number = (size_t)(task->begun - p->earlier) + 1;
 

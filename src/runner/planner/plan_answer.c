@@ -221,7 +221,7 @@ static void read_task(struct plan *p, struct plan_task *task, json_t *object)
     }
 }
 
-enum { SCOPE_ID, SCOPE_TITLE, SCOPE_NEEDS /* plus the index of a task */ };
+enum { SCOPE_ID, SCOPE_TITLE, SCOPE_UNNUMBERED, SCOPE_NEEDS /* plus the index of a task */ };
 
 static void read_needs(struct plan *p, struct st_map *seen, size_t index, const json_t *object)
 {
@@ -236,6 +236,20 @@ static void read_needs(struct plan *p, struct st_map *seen, size_t index, const 
         else if (!is_repeat)
             plan_add_need(p, task, &p->tasks[number - 1]);
         p->work++;
+    }
+}
+
+/* A title becomes a commit's subject, where the plan's numbers mean nothing. So a number stays only if it
+ * alone tells two tasks apart. */
+static void remove_numbers(struct plan *p, struct st_map *seen)
+{
+    for (size_t i = 0; i < p->task_count; i++)
+        ++*st_map_at(seen, SCOPE_UNNUMBERED, st_str_of(plan_unnumbered(p->tasks[i].title)));
+
+    for (size_t i = 0; i < p->task_count; i++) {
+        const char *title = plan_unnumbered(p->tasks[i].title);
+        if (st_map_get(seen, SCOPE_UNNUMBERED, st_str_of(title)) == 1)
+            p->tasks[i].title = title;
     }
 }
 
@@ -259,6 +273,7 @@ static void read_tasks(struct plan *p, const json_t *list)
             plan_fault(p, "two tasks have the title `%s`", task->title);
     }
 
+    remove_numbers(p, &seen);
     for (size_t i = 0; i < p->task_count; i++)
         read_needs(p, &seen, i, json_array_get(list, i));
     out_need_memory(st_map_release(&seen));

@@ -2,6 +2,7 @@
 #include "runner/planner/plan.h"
 
 #include "base/pure/text_encoding.h"
+#include "engine/markdown/task_words.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -123,4 +124,28 @@ const char *plan_slug(struct plan *p, const char *text, size_t size_max)
     if (size > 0 && slug[size - 1] == '-')
         slug[--size] = '\0';
     return size > 0 ? slug : "work";
+}
+
+/* Only these words count, because "Python 3: drop six" has the same form. */
+#define NUMBERED_THINGS "task,subtask,step,phase,part,item,aufgabe,schritt,tâche,tarea,tarefa"
+
+const char *plan_unnumbered(const char *title)
+{
+    struct st_str rest = st_str_of(title);
+    if (!st_word_in(st_take_until(&rest, ' '), NUMBERED_THINGS))
+        return title;
+
+    (void)st_take_text(&rest, "#");
+    if (rest.n == 0 || !isdigit((unsigned char)rest.p[0]))
+        return title;
+
+    struct st_str number = st_take_front(&rest, strspn(rest.p, "0123456789.abcdef"));
+    bool has_separator = number.p[number.n - 1] == '.';
+    (void)st_take_text(&rest, " ");
+    static const char *const separators[] = {":", ")", "- ", "–", "—"};
+    for (size_t i = 0; i < sizeof separators / sizeof *separators; i++)
+        has_separator |= st_take_text(&rest, separators[i]);
+
+    rest = st_line_trim(rest);
+    return has_separator && rest.n > 0 ? rest.p : title;
 }

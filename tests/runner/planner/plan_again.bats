@@ -26,6 +26,20 @@ setup() {
     same "$(tasks)" $'1 done Write the CSV\n2 claimed Add the button\n3 held Release'
 }
 
+@test "titles lose the plan's numbers, and tasks that were stored with them are found again" {
+    strata update 1 --title "Task 1: Write the CSV"
+    strata update 2 --title "Task 2: Add the button"
+    strata "done" 1
+    printf '%s\n' "$PLAN" a b c d >PLAN.md
+    answers_changed '.tasks[0].title = "Step 3.1 — Release" | .tasks[2].title = "Task 2: Add the button" |
+        .tasks += [{id: "w", title: "Task 4. Ship", lines: "16"}, {id: "x", title: "Python 3: drop six", lines: "17"},
+                   {id: "y", title: "Task 6: Test", lines: "18"}, {id: "z", title: "Task 7: Test", lines: "19"}]'
+
+    try 0 plan PLAN.md --yes -- model
+    same "$(tasks | sort | cut -d ' ' -f 3- | paste -sd,)" \
+        "Task 1: Write the CSV,Add the button,Release,Ship,Python 3: drop six,Task 6: Test,Task 7: Test"
+}
+
 @test "a task that has begun takes no new line, and cannot be dropped while it runs" {
     strata claim 2
     printf '%s\n' "$PLAN" "Make the button red." >PLAN.md
