@@ -1,18 +1,28 @@
 /* commit_message.c - see commit_message.h. */
 #include "actions/output/commit_message.h"
 
+#include "api/commits/git_work.h"
+#include "base/util/text_scan.h"
+
+#include <ctype.h>
 #include <utf8proc.h>
 
 /* Linters of messages allow a first line of 72 to 100 characters. This leaves room for a prefix such
  * as "refactor: ". Bytes. */
 #define SUBJECT_SIZE_MAX 60
+/* Git's convention for a body, and the longest line that commitlint accepts. Bytes. */
+#define BODY_WIDTH    72
+#define WORD_SIZE_MAX 99
+/* A few paragraphs. The summary of a plain command is its output, which may be a whole log. Bytes. */
+#define SUMMARY_SIZE_MAX 2000
 
 struct st_str commit_message_unknown_part(const char *template)
 {
     for (const char *at = strstr(template, "{{"); at != NULL; at = strstr(at + 2, "{{")) {
         struct st_str rest = st_str_of(at);
         bool is_known = st_take_text(&rest, "{{title}}") || st_take_text(&rest, "{{subject}}") ||
-                        st_take_text(&rest, "{{task}}");
+                        st_take_text(&rest, "{{task}}") || st_take_text(&rest, "{{summary}}") ||
+                        st_take_text(&rest, "{{client}}");
         const char *end = strstr(at, "}}");
         if (!is_known && end != NULL)
             return (struct st_str){at, (size_t)(end + 2 - at)};
@@ -73,19 +83,103 @@ static void add_subject(struct st_buf *out, const char *title)
     st_buf_add_str(out, line);
 }
 
+/* At the start of a line, Git or Strata would take these for a comment, a patch, a revert or a landing. */
+static bool needs_indent(struct st_str line)
+{
+    return st_text_starts(line, "#") || st_text_starts(line, "---") ||
+           st_text_starts(line, "diff -") || st_text_starts(line, "This reverts commit") ||
+           st_text_starts(line, ST_GIT_TRAILER);
+}
+
+static struct st_str take_wrapped(struct st_str *line)
+{
+    size_t size = st_text_cut(*line, WORD_SIZE_MAX).n;
+    bool fits = size <= BODY_WIDTH;
+    for (size_t i = size; i > 1 && !fits; i--) {
+        if (line->p[i - 1] == ' ')
+            size = i - 1;
+        fits = size <= BODY_WIDTH;
+    }
+
+    struct st_str taken = st_take_front(line, size > 0 ? size : line->n);
+    *line = st_line_trim(*line);
+    return taken;
+}
+
+static void add_summary(struct st_buf *out, struct st_str summary)
+{
+    struct st_str rest = st_text_cut(summary, SUMMARY_SIZE_MAX);
+    for (struct st_str line; st_line_next(&rest, &line);) {
+        do {
+            struct st_str part = take_wrapped(&line);
+            if (needs_indent(part))
+                st_buf_add_char(out, ' ');
+            for (size_t i = 0; i < part.n; i++)
+                st_buf_add(out, iscntrl((unsigned char)part.p[i]) ? " " : &part.p[i], 1);
+            if (line.n > 0 || rest.n > 0)
+                st_buf_add_char(out, '\n');
+        } while (line.n > 0);
+    }
+    if (summary.n > SUMMARY_SIZE_MAX)
+        st_buf_add_text(out, "\n[...]");
+}
+
+static void add_line(struct st_buf *out, struct st_str line, const struct commit_parts *parts)
+{
+    while (line.n > 0) {
+        if (st_take_text(&line, "{{title}}"))
+            st_buf_add_text(out, parts->title);
+        else if (st_take_text(&line, "{{subject}}"))
+            add_subject(out, parts->title);
+        else if (st_take_text(&line, "{{task}}"))
+            st_buf_add_text(out, parts->task);
+        else if (st_take_text(&line, "{{summary}}"))
+            add_summary(out, parts->summary);
+        else if (st_take_text(&line, "{{client}}"))
+            st_buf_add_str(out, parts->client);
+        else
+            st_buf_add_str(out, st_take_front(&line, 1));
+    }
+}
+
+static bool lacks_part(struct st_str line, const struct commit_parts *parts)
+{
+    return (parts->summary.n == 0 && st_text_find(line, "{{summary}}") != NULL) ||
+           (parts->client.n == 0 && st_text_find(line, "{{client}}") != NULL);
+}
+
+void commit_message_fill(const char *template, const struct commit_parts *parts, struct st_buf *out)
+{
+    struct commit_parts trimmed = *parts;
+    if (trimmed.summary.n > 0)
+        trimmed.summary = st_text_trim(trimmed.summary, " \t\r\n");
+
+    struct st_str rest = st_text_trim(st_str_of(template), "\n");
+    size_t start = out->n;
+    add_line(out, st_take_until(&rest, '\n'), &trimmed);
+    if (out->n == start)
+        st_buf_add_text(out, parts->title);
+
+    bool begins_paragraph = false;
+    for (struct st_str line; st_line_next(&rest, &line);) {
+        begins_paragraph |= line.n == 0;
+        if (line.n == 0 || lacks_part(line, &trimmed))
+            continue;
+
+        st_buf_add_text(out, begins_paragraph ? "\n\n" : "\n");
+        add_line(out, line, &trimmed);
+        begins_paragraph = false;
+    }
+    (void)st_buf_allocate(out);
+}
+
 void commit_message_write(const char *template, const char *task, const char *title,
                           struct st_buf *out)
 {
-    struct st_str rest = st_str_of(template[0] != '\0' ? template : "{{title}}");
-    while (rest.n > 0) {
-        if (st_take_text(&rest, "{{title}}"))
-            st_buf_add_text(out, title);
-        else if (st_take_text(&rest, "{{subject}}"))
-            add_subject(out, title);
-        else if (st_take_text(&rest, "{{task}}"))
-            st_buf_add_text(out, task);
-        else
-            st_buf_add_str(out, st_take_front(&rest, 1));
-    }
-    (void)st_buf_allocate(out);
+    commit_message_fill(template, &(struct commit_parts){.task = task, .title = title}, out);
+}
+
+bool commit_message_is_whole(const char *template)
+{
+    return strstr(template, "{{summary}}") != NULL;
 }

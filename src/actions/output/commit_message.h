@@ -4,12 +4,26 @@
 
 #include "base/pure/buffer.h"
 
-#define COMMIT_MESSAGE_PARTS "{{title}}, {{subject}} and {{task}}"
+#define COMMIT_MESSAGE_PARTS "{{title}}, {{subject}}, {{task}}, {{summary}} and {{client}}"
+/* What follows the subject in the proposed rules. */
+#define COMMIT_MESSAGE_BODY "\n\n{{summary}}\n\nStrata-Task: {{task}}\nAssisted-by: {{client}}"
+
+/* All is borrowed. The summary and the client may be empty. */
+struct commit_parts {
+    const char *task, *title;
+    struct st_str summary, client;
+};
 
 /* The first {{...}} of the template that is no part; empty if there is none. */
 struct st_str commit_message_unknown_part(const char *template);
-/* Appends the message. The template "" gives the title. Unless it fails, out->p is not NULL. */
+/* Appends the message. The template "" gives the title. Unless it fails, out->p is not NULL.
+ * A line of the body is left out if one of its parts is empty. */
+void commit_message_fill(const char *template, const struct commit_parts *parts,
+                         struct st_buf *out);
+/* The same without a summary or a client. */
 void commit_message_write(const char *template, const char *task, const char *title,
                           struct st_buf *out);
+/* Whether the template describes the whole work. A squash then lists no other messages. */
+bool commit_message_is_whole(const char *template);
 
 #endif

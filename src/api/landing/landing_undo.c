@@ -238,6 +238,17 @@ static enum st_code revert_somewhere(struct st_undoing *u, struct st_git_revert 
     return st_git_answered(git) == ST_OK ? ST_CONFLICT : git->fault->code;
 }
 
+/* The operator's reason follows the first line, because a template may end with trailers. */
+static void write_message(const struct st_undoing *u, struct st_buf *message)
+{
+    const char *text = u->order->subject != NULL ? u->order->subject : u->title;
+    size_t subject_size = strcspn(text, "\n");
+    st_buf_add(message, text, subject_size);
+    if (u->order->comment != NULL)
+        st_buf_printf(message, "\n\n%s", u->order->comment);
+    st_buf_add_text(message, text + subject_size);
+}
+
 static int make_revert(struct st_undoing *u)
 {
     ST_AUTO(spans_release) struct undone_spans spans = {0};
@@ -245,10 +256,13 @@ static int make_revert(struct st_undoing *u)
     if (code != STRATA_OK)
         return code;
 
-    struct st_git_revert revert = {.spans = spans.list,
-                                   .span_count = spans.count,
-                                   .subject =
-                                       u->order->subject != NULL ? u->order->subject : u->title};
+    ST_AUTO(st_buf_release) struct st_buf message = st_buf_new();
+    write_message(u, &message);
+    if (message.failed)
+        return st_lib_no_memory(u->s);
+
+    struct st_git_revert revert = {
+        .spans = spans.list, .span_count = spans.count, .subject = message.p};
     enum st_code made = st_git_spans_sort(&u->work.tree.git, spans.list, spans.count);
     if (made == ST_OK)
         made = revert_somewhere(u, &revert);

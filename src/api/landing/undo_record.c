@@ -189,6 +189,8 @@ static enum st_code add_new_task(struct undo_draft *d)
 
     set(d, NULL, "title", u->title);
     set(d, NULL, "priority", "0");
+    if (u->order->comment != NULL)
+        set(d, NULL, "undo_reason", u->order->comment);
     if (strcmp(t.channel, ST_CHANNEL_DEFAULT) != 0)
         set(d, NULL, "channel", t.channel);
 

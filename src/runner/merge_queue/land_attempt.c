@@ -195,6 +195,7 @@ struct land_merge land_merge_of(struct lander *l, const strata_landing *task,
         .task = task->id,
         .title = task->title,
         .template = l->rules.message,
+        .message = land_message_of(l, task),
         .earlier_base = task->base,
         .earlier_result = has_record(task) ? "" : task->result,
         .is_shared = target->remote != NULL};

@@ -67,6 +67,9 @@ enum land_merged land_merge_why_not(struct land_git *g, const char *tree, struct
 
 static const char *subject_of(struct land_git *g, const struct land_merge *m)
 {
+    if (m->message != NULL)
+        return m->message;
+
     const char *title = land_format(g, "%.*s", (int)strcspn(m->title, "\r\n"), m->title);
     if (m->template[0] == '\0')
         return land_format(g, "%s (task %s)", title, m->task);
@@ -126,7 +129,8 @@ static bool commit_squash(struct land_git *g, const char *tree, const struct lan
     log[count] = "--";
     if (!st_git_do_call(land_root(g), (struct st_git_call){.dir = tree, .args = log}))
         return false;
-    const char *message = land_format(g, "%s\n\n%s", subject_of(g, m), g->out.p);
+    const char *listed = m->message == NULL ? g->out.p : "";
+    const char *message = land_format(g, "%s\n\n%s", subject_of(g, m), listed);
 
     const char *const args[] = {
         "commit", "--quiet", "--allow-empty", "--cleanup=whitespace", author, "--file=-", NULL};

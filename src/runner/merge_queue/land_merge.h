@@ -26,6 +26,7 @@ struct land_merge {
     const char *bases;                   /* see struct st_git_work_query */
     bool as_one;                         /* the target must not get the task's commits one by one */
     const char *task, *title, *template; /* for the message of a new commit */
+    const char *message;                 /* if not NULL, that whole message */
     const char *earlier_base, *earlier_result; /* the record of an earlier hand-in; "": none */
     bool is_shared;                            /* other machines land on this target too */
     const char

@@ -145,6 +145,11 @@ bool land_wait_for_room(struct lander *l, const strata_landing *task);
 /* Does one check ahead, instead of working the queue. */
 void land_ahead_job_run(struct lander *l, const char *order);
 
+/* --- land_message.c --------------------------------------------------------------------------- */
+
+/* For land_merge.message. NULL: the template has no part that needs the agent. */
+const char *land_message_of(struct lander *l, const strata_landing *task);
+
 /* --- land_remarks.c --------------------------------------------------------------------------- */
 
 /* Notes for the report what is remarkable about work that has landed. It ignores all failures. */

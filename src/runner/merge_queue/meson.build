@@ -20,6 +20,7 @@ program_sources += files(
   'land_lock.c',
   'land_loop.c',
   'land_merge.c',
+  'land_message.c',
   'land_notes.c',
   'land_cherry_picks.c',
   'land_precedence.c',

@@ -3,6 +3,7 @@
 #include "actions/output/task_past.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/util/alloc.h"
+#include "runner/clients/client.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
 
@@ -316,11 +317,32 @@ static bool commit_when_there_is_room(struct worker *w, const char *message, boo
     return true;
 }
 
+/* If a revert conflicts, an agent makes it. Its commit gives the operator's reason all the same. */
+static void write_message(struct worker *w, struct st_buf *message)
+{
+    const struct work_attempt *a = &w->attempt;
+    struct commit_parts parts = {.task = a->task.id, .title = a->title, .summary = result_of(w)};
+    if (w->settings->client != NULL)
+        parts.client = st_str_of(w->settings->client->name);
+
+    const char *template = a->rules.message;
+    const char *entity = host_format(w->h, "#%s", a->task.id);
+    strata_attribute reason;
+    if (strata_fact_get(w->h->s, entity, "undo_reason", 0, &reason) == STRATA_OK &&
+        reason.shown != NULL) {
+        parts.summary = st_str_of(reason.shown->value);
+        if (!commit_message_is_whole(template))
+            template = host_format(w->h, "%s\n\n{{summary}}",
+                                   template[0] != '\0' ? template : "{{title}}");
+    }
+    commit_message_fill(template, &parts, message);
+}
+
 static void commit(struct concluding *c)
 {
     struct work_attempt *a = &c->w->attempt;
     ST_AUTO(st_buf_release) struct st_buf message = {.alloc = st_alloc_libc()};
-    commit_message_write(a->rules.message, a->task.id, a->title, &message);
+    write_message(c->w, &message);
     out_need_memory(!message.failed);
 
     bool changed = true;

@@ -1,6 +1,7 @@
 /* task_worktree_work.c - committing the work in a task's tree; see task_worktree.h. */
 #include "runner/worktrees/task_worktree.h"
 
+#include "actions/output/commit_message.h"
 #include "api/commits/git_included.h"
 #include "api/commits/git_span.h"
 #include "base/os/file_replace.h"
@@ -249,8 +250,14 @@ static bool make_one_commit(struct own_tree *t, const char *start, const char *m
 
     ST_AUTO(st_buf_release) struct st_buf all = st_buf_new();
     st_buf_printf(&all, "%s\n", message);
-    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;)
-        add_message(&all, message, st_take_until(&rest, '\0'));
+    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
+        struct st_str other = st_take_until(&rest, '\0');
+        const char *reverted = strstr(other.p, "\nThis reverts commit ");
+        if (!commit_message_is_whole(t->rules->message))
+            add_message(&all, message, other);
+        else if (reverted != NULL)
+            st_buf_add_text(&all, reverted);
+    }
     out_need_memory(!all.failed);
 
     return st_git_do(task_git(t), "reset", "--quiet", "--soft", start) &&
