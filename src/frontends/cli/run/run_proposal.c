@@ -6,6 +6,7 @@
  */
 #include "frontends/cli/run/run_proposal.h"
 
+#include "actions/output/commit_message.h"
 #include "api/internal/remote_ledger.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/git_call.h"
@@ -315,8 +316,9 @@ static void read_project(struct project *p, strata_landing_change *rule)
 
     bool lints_messages = has_commitlint(p);
     p->folder = "";
+    rule->message = "{{title}}" COMMIT_MESSAGE_BODY;
     if (lints_messages || has_commitlint(p))
-        rule->message = "feat: {{subject}}";
+        rule->message = "feat: {{subject}}" COMMIT_MESSAGE_BODY;
 }
 
 static void show_part(const char *name, const char *value)
