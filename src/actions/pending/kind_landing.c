@@ -28,6 +28,12 @@ static bool is_for_missing_branch(const strata_landing_halt *halt)
            strstr(halt->text, ST_GIT_NO_REMOTE_REF "refs/heads/") != NULL;
 }
 
+static bool is_for_signing(const strata_landing_halt *halt)
+{
+    struct st_str text = st_str_of(halt->text);
+    return st_take_text(&text, ST_PHRASE_CANNOT_SIGN);
+}
+
 static json_t *lock_title(const strata_landing_halt *halt)
 {
     int size = (int)strcspn(halt->text, ",");
@@ -47,6 +53,8 @@ static json_t *title_of(const strata_landing_halt *halt)
         return out_json_line("nothing can land on %s: the remote refuses the push", target);
     if (halt->fetch_failed)
         return out_json_line("nothing can land on %s: the remote cannot be fetched", target);
+    if (is_for_signing(halt))
+        return out_json_line("nothing can land on %s: " ST_PHRASE_CANNOT_SIGN, target);
     if (is_for_lock(halt))
         return lock_title(halt);
     if (out_halt_is_for_forge(halt))
@@ -76,6 +84,9 @@ static const char *advice_of(const strata_landing_halt *halt)
     if (out_halt_is_for_forge(halt))
         return "check that the forge is up, and that the lander has a login or a token for it. No "
                "work is lost";
+    if (is_for_signing(halt))
+        return "unlock your signing key, then run `strata land`. No work is lost, and no attempt "
+               "is used";
     if (is_for_lock(halt))
         return "have the holder release the lock, or free it with `strata unlock NAME --force`";
     if (is_for_missing_branch(halt))

@@ -239,9 +239,7 @@ enum st_code st_git_night_compare(struct st_git *g, const char *tip, const char 
 static const char stand_in_script[] =
     "source=$(git rev-parse --verify \"$1^{commit}\") || exit 1\n"
     "[ -n \"$2\" ] || exec echo \"$source\"\n"
-    "sign=--no-gpg-sign\n"
-    "[ \"$(git config --bool commit.gpgSign)\" != true ] || sign=--gpg-sign\n"
-    "git commit-tree $sign -m 'Merge what has become of the last pull request' \\\n"
+    "git commit-tree --no-gpg-sign -m 'Merge what has become of the last pull request' \\\n"
     "  -p \"$2\" -p \"$source\" \"$source^{tree}\" || exit 1";
 
 enum st_code st_git_night_stand_in(struct st_git *g, const char *tip, const char *source,

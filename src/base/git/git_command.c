@@ -34,8 +34,13 @@ static const char *const without_hooks[] = {
 static const char *const without_upkeep[] = {"gc.auto=0", "maintenance.auto=false", NULL};
 /* An index is written as one plain file. */
 static const char *const for_records[] = {"core.splitIndex=false", "index.sparse=false", NULL};
-static const char *const for_landing[] = {"rerere.enabled=false", "rebase.updateRefs=false",
-                                          "submodule.recurse=false", "log.showSignature=false",
+/* The merge queue signs in a step of its own, so the commits that it merges are unsigned. */
+static const char *const for_landing[] = {"rerere.enabled=false",
+                                          "rebase.updateRefs=false",
+                                          "submodule.recurse=false",
+                                          "log.showSignature=false",
+                                          "commit.gpgSign=false",
+                                          "merge.verifySignatures=false",
                                           NULL};
 
 static const char *const unattended[] = {"GIT_TERMINAL_PROMPT=0", "GIT_OPTIONAL_LOCKS=0",

@@ -21,6 +21,8 @@
 #define ST_PHRASE_GIVEN_BACK "given back"
 /* The text of a paused merge queue, between the names of an agent and a lock. */
 #define ST_PHRASE_HOLDS_LOCK " holds the lock "
+/* The text of a paused merge queue begins so if the signing key is its cause. */
+#define ST_PHRASE_CANNOT_SIGN "commits cannot be signed"
 
 /* The question of a task that waits under --hold-added. */
 #define ST_PHRASE_ADDED "May this new task run? Any reply approves it; to decline, cancel it."

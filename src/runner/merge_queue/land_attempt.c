@@ -431,6 +431,9 @@ static int verify_or_record(struct land_job *job)
 
 static struct land_step_event record(struct land_job *job)
 {
+    if (!job->is_recorded && !land_sign(job->git, &job->merge, NULL))
+        return hindered(LAND_TROUBLE);
+
     int code = verify_or_record(job);
 
     /* If this machine dies after the move, only that record tells the others that the work has landed. */

@@ -217,6 +217,9 @@ static struct land_step_event compare(struct land_request *r)
 
 static struct land_step_event push(struct land_request *r)
 {
+    if (!land_sign(&r->lander->git, r->merge, &r->own))
+        return hindered(LAND_TROUBLE);
+
     int code = strata_landing_verify(r->lander->host->s, r->task->id, r->task->token);
     if (code != STRATA_OK)
         return after_call(r, code, LAND_OK);

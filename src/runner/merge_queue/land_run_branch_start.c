@@ -222,6 +222,8 @@ static enum land_outcome push_merge(struct night_start *n)
     struct lander *l = n->lander;
     const char *result = n->merge.result.text;
     land_point("night:checked");
+    if (!land_sign(n->git, &n->merge, NULL))
+        return LAND_TROUBLE;
     if (!land_turn_confirm(l))
         return LAND_AGAIN;
 

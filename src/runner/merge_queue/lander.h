@@ -150,6 +150,12 @@ void land_ahead_job_run(struct lander *l, const char *order);
 /* For land_merge.message. NULL: the template has no part that needs the agent. */
 const char *land_message_of(struct lander *l, const strata_landing *task);
 
+/* --- land_sign.c ------------------------------------------------------------------------------ */
+
+/* If the user signs commits, replaces m->result with a signed copy, which has the same tree. `ancestor`
+ * becomes its own copy too; it may be NULL. */
+bool land_sign(struct land_git *g, struct land_merge *m, struct land_hash *ancestor);
+
 /* --- land_remarks.c --------------------------------------------------------------------------- */
 
 /* Notes for the report what is remarkable about work that has landed. It ignores all failures. */

@@ -34,6 +34,7 @@ program_sources += files(
   'land_run_branch_start.c',
   'land_sandbox.c',
   'land_scratch.c',
+  'land_sign.c',
   'land_steps.c',
   'land_target.c',
   'land_check_verdict.c',

@@ -292,6 +292,16 @@ static void let_mise_trust(const struct task_trees *trees, struct tree_environme
     set_variable(environment, name, st_buf_str(&paths));
 }
 
+/* The merge queue signs what lands. So a locked key fails no commit here, not even the agent's own. */
+static void switch_signing_off(struct tree_environment *environment)
+{
+    ST_AUTO(st_buf_release) struct st_buf settings = st_buf_new();
+    st_buf_add_str(&settings, st_str_of(getenv("GIT_CONFIG_PARAMETERS")));
+    st_buf_printf(&settings, "%s'commit.gpgSign=false'", settings.n > 0 ? " " : "");
+    out_need_memory(!settings.failed);
+    set_variable(environment, "GIT_CONFIG_PARAMETERS", st_buf_str(&settings));
+}
+
 void tree_environment_make(struct host *h, const struct task_trees *trees,
                            const struct tree_rules *rules, struct tree_environment *environment)
 {
@@ -300,6 +310,7 @@ void tree_environment_make(struct host *h, const struct task_trees *trees,
     tree_environment_add(environment, "STRATA_DIR");
     set_variable(environment, "STRATA_ROOT", st_str_of(trees->root));
     let_mise_trust(trees, environment);
+    switch_signing_off(environment);
 
     /* From another work tree, only the state in Git's own directory is found. */
     char state_dir[ST_PATH_SIZE];
