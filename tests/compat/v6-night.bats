@@ -12,6 +12,7 @@ load ../support/lander
     hand_in one 'touch one'
     try 0 land
     same "$(git -C "$TOP/hub" rev-parse refs/strata-nights/night/tip-1)" "$(git rev-parse origin/night)"
+    same "$(git -C "$TOP/hub" rev-parse refs/strata-nights/night/source-1)" "$(git rev-parse origin/main)"
 
     try 0 report --json
     json '.data.nights[0] | .target == "origin/night" and .from == "origin/main" and .partly_merged == false'

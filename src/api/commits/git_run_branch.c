@@ -7,7 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define KEPT_TIP "tip-"
+#define KEPT_TIP    "tip-"
+#define KEPT_SOURCE "source-"
 /* The newest pull requests, among which that of a deleted branch is sought. All of them are fetched. */
 #define REQUESTS_MAX 50
 
@@ -191,6 +192,18 @@ static enum st_code end_history(struct st_git *g, struct st_git_night *night, co
     return keep_here(g, night, last_part, merged);
 }
 
+static enum st_code keep_source(struct st_git *g, const struct st_git_night *night,
+                                unsigned long number)
+{
+    char last_part[32];
+    (void)snprintf(last_part, sizeof last_part, KEPT_SOURCE "%lu", number);
+    if (st_git_is_ancestor(g, night->source.ref, kept_here(night, last_part).text))
+        return ST_OK;
+
+    (void)push(g, night, night->source.ref, kept_there(night, last_part).text);
+    return keep_here(g, night, last_part, night->source.ref);
+}
+
 /* A remote may refuse such references. Then only this clone has them. */
 static enum st_code keep_tip(struct st_git *g, struct st_git_night *night, const char *tip)
 {
@@ -202,6 +215,8 @@ static enum st_code keep_tip(struct st_git *g, struct st_git_night *night, const
 
     bool has_ended = kept.number > 0 && !goes_on;
     enum st_code code = has_ended ? end_history(g, night, kept.commit) : ST_OK;
+    if (code == ST_OK)
+        code = keep_source(g, night, kept.number + !goes_on);
     if (code != ST_OK)
         return code;
 
@@ -269,6 +284,55 @@ static bool fetch_requests(struct st_git *g, const char *remote, struct st_buf *
     return st_git_must(g, &call) == ST_OK;
 }
 
+static bool is_merged(struct st_git *g, const char *head, const char *source)
+{
+    struct st_git_night_state state;
+    if (st_git_is_ancestor(g, head, source))
+        return true;
+    if (st_git_night_compare(g, head, source, &state) != ST_OK)
+        return st_git_no_answer(g, NULL);
+    return strcmp(state.merged, head) == 0;
+}
+
+/* Whether `head` has a commit of `last` since `base`, or a rebased copy of one. */
+static bool shares_commit(struct st_git *g, const char *head, const char *last, const char *base)
+{
+    const char *format = "--format=%n" ST_GIT_IDENTITY_FORMAT "%n";
+    ST_AUTO(st_buf_release) struct st_buf ours = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf theirs = st_buf_new();
+    if (!st_git_read(g, &ours, "log", "-z", format, last, "--not", base, "--") ||
+        !st_git_read(g, &theirs, "log", "-z", format, head, "--not", base, "--"))
+        return st_git_no_answer(g, NULL);
+
+    for (struct st_str rest = st_buf_str(&ours); rest.n > 0 && theirs.n > 0;) {
+        struct st_str identity = st_take_until(&rest, '\0');
+        if (memmem(theirs.p, theirs.n, identity.p, identity.n) != NULL)
+            return true;
+    }
+    return false;
+}
+
+/* A merged head that lacks `last` may just be older than the last landing. But a forge merges the branch as
+ * it is. So if the merge came after that landing, a forced push has dropped whatever is missing. */
+static bool is_merged_rewrite(struct st_git *g, const struct st_git_night *night, const char *head,
+                              const char *last, const char *source_then)
+{
+    return shares_commit(g, head, last, source_then) && is_merged(g, head, night->source.ref) &&
+           !is_merged(g, head, source_then);
+}
+
+/* Where the source was when the branch reached `last`. False: that is unknown. */
+static bool find_source_then(struct st_git *g, const struct st_git_night *night, const char *last,
+                             char out[ST_OBJECT_ID_SIZE])
+{
+    struct kept_tip kept = read_kept_tip(g, night);
+    char last_part[32];
+    (void)snprintf(last_part, sizeof last_part, KEPT_SOURCE "%lu", kept.number);
+    return strcmp(kept.commit, last) == 0 &&
+           st_git_resolve(g, kept_here(night, last_part).text, out) &&
+           st_git_is_ancestor(g, out, night->source.ref);
+}
+
 /* Reviewers may have changed the branch after it was last seen. What they took out would then look like work
  * that was never merged. Anyone can open a pull request, so only a head counts that the source has got. */
 static bool find_merged_request(struct st_git *g, const struct st_git_night *night,
@@ -278,21 +342,20 @@ static bool find_merged_request(struct st_git *g, const struct st_git_night *nig
     if (!fetch_requests(g, night->target.remote, &heads))
         return false;
 
+    char source_then[ST_OBJECT_ID_SIZE];
+    bool knows_order = find_source_then(g, night, last, source_then);
     for (struct st_str rest = st_buf_str(&heads); rest.n > 0;) {
         struct st_str id = st_take_until(&rest, '\n');
         char head[ST_OBJECT_ID_SIZE];
         (void)snprintf(head, sizeof head, "%.*s", (int)id.n, id.p);
 
-        struct st_git_night_state state;
-        if (!st_git_is_ancestor(g, last, head))
-            continue;
-        if (st_git_night_compare(g, head, night->source.ref, &state) != ST_OK)
-            return st_git_no_answer(g, NULL);
-
-        if (strcmp(state.merged, head) == 0) {
+        bool has_last = st_git_is_ancestor(g, last, head);
+        if (has_last && is_merged(g, head, night->source.ref)) {
             memcpy(last, head, sizeof head);
             return true;
         }
+        if (!has_last && knows_order && is_merged_rewrite(g, night, head, last, source_then))
+            return true;
     }
     return false;
 }

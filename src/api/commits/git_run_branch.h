@@ -6,9 +6,10 @@
  *
  *   tip-N        the last commit that the branch was seen at. N grows when its history begins anew, so
  *                no push needs force
+ *   source-N     where the source was then. A pull request that was merged later has had all of tip-N
  *   merged-HASH  a commit of an earlier history, whose work the source has got
  *
- * With the first, any machine can tell whether a deleted branch had unmerged work. Both keep the commits
+ * With the first, any machine can tell whether a deleted branch had unmerged work. They keep the commits
  * that the tasks' records name.
  */
 #ifndef ST_GIT_NIGHT_H
@@ -30,7 +31,7 @@ enum st_code st_git_night_find(struct st_git *g, const char *target, const char 
                                struct st_git_night *out);
 /* Fetches both branches, and keeps the night's tip. If the remote lacks that branch, it begins anew at the
  * source. But if it had work that the source lacks, it comes back as it was, unless it also had commits that
- * were taken off the source. */
+ * were taken off the source, or reviewers have dropped that work from its pull request. */
 enum st_code st_git_night_ensure(struct st_git *g, struct st_git_night *night);
 
 /* Adds to `out` the names of all night's branches that this clone has known, one on each line. */

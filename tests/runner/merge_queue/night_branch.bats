@@ -208,6 +208,40 @@ reviewed() { # reviewed REFERENCE SCRIPT
     try 0 diff 2
 }
 
+stays_dropped() { # stays_dropped METHOD SCRIPT: the script goes on after a reviewer has dropped the second task
+    landed one
+    landed two
+    on_main 'touch other'
+    on_main "git checkout -q origin/night~1 && $2 && AS_FORGE=1 git push -qf origin HEAD:night HEAD:refs/pull/1/head &&
+        git checkout -q main"
+    merge_request "$1"
+    delete_night
+    git for-each-ref --format='delete %(refname)' refs/strata-nights | git update-ref --stdin
+
+    try 0 land
+    has "$stderr" "origin/night has lost commits"
+    same "$(hub rev-parse night)" "$(hub rev-parse main)"
+}
+
+@test "a task that a reviewer dropped in a rebase stays dropped" {
+    stays_dropped merge 'git rebase -q main'
+}
+
+@test "a task that a reviewer dropped by a reset stays dropped" {
+    stays_dropped squash true
+}
+
+@test "a task that landed after the merge of the pull request was not dropped" {
+    landed one
+    hub update-ref refs/pull/1/head night
+    hand_in two 'touch two'
+    { declare -f on_main merge_request && echo 'merge_request squash'; } >"$TOP/merge"
+    at land:checked "bash '$TOP/merge'" 0
+    delete_night
+    try 0 land
+    request_shows two
+}
+
 @test "a pull request that takes all back, and was not merged, does not cost a deleted branch its work" {
     landed one
     reviewed refs/merge-requests/7/head 'rm one'
