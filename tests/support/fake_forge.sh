@@ -2,6 +2,7 @@
 # fake_forge.sh - a command for `rules --via`, over the bare repository $TOP/hub.
 #
 # Pull request N is the directory $TOP/forge/N. Its file `state` has the first word of the answer.
+# The forge wants up-to-date branches, unless $TOP/lenient exists.
 set -eu
 forge=$TOP/forge
 mkdir -p "$forge"
@@ -27,5 +28,6 @@ fi
 
 state=$(cat "$request/state")
 [ "$state" != changes ] || [ "$(cat "$request/reviewed")" = "$STRATA_COMMIT" ] || state=waiting
+[ "$state" != waiting ] || [ -z "${STRATA_BEHIND:-}" ] || [ -e "$TOP/lenient" ] || state=behind
 echo "$state https://forge.example/pulls/$number"
 [ "$state" != changes ] || cat "$request/comments"

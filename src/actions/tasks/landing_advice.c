@@ -3,6 +3,8 @@
 
 #include "actions/output/landing_output.h"
 #include "actions/tasks/job_limits.h"
+#include "api/internal/pull_request_notes.h"
+#include "base/util/text_scan.h"
 
 const char *landing_uncommitted_note(struct action_call *call, const strata_task_end *end)
 {
@@ -100,4 +102,24 @@ void landing_note_left_request(struct action_call *call, const char *id)
     if (request.address[0] != '\0' && request.state <= STRATA_REQUEST_CHANGES)
         action_note(call, "Strata does not close its pull request, so that can still be merged: %s",
                     request.address);
+}
+
+const char *landing_open_notice(struct action_call *call, const char *id,
+                                strata_landing_request *request)
+{
+    ST_AUTO(st_buf_release) struct st_buf notice = st_buf_new();
+    bool is_read = strata_landing_request_get(call->s, id, request) == STRATA_OK &&
+                   st_request_open_notice(call->s, request, &notice) == STRATA_OK;
+    return is_read && notice.n > 0 ? action_format(call, "%s", notice.p) : NULL;
+}
+
+const char *landing_reason_with_notice(struct action_call *call, const char *id, const char *reason)
+{
+    strata_landing_request request;
+    const char *notice = landing_open_notice(call, id, &request);
+    if (notice == NULL)
+        return reason;
+    return action_format(call, "%s\nFrom %s: %s",
+                         reason != NULL ? reason : "Its pull request needs changes.",
+                         request.address, notice);
 }

@@ -15,6 +15,12 @@ const char *landing_code_stays(struct action_call *call, const char *id);
 /* After a task has ended without landing: no lander looks after its pull request any more. Ends what
  * the library has lent. */
 void landing_note_left_request(struct action_call *call, const char *id);
+/* The notice of the task's pull request that awaits an answer, or NULL. The text lives as long as the call. */
+const char *landing_open_notice(struct action_call *call, const char *id,
+                                strata_landing_request *request);
+/* The comment for a task that is reopened: the reason, which may be NULL, and that notice. */
+const char *landing_reason_with_notice(struct action_call *call, const char *id,
+                                       const char *reason);
 /* Below a listing for people: what the queue does, unless it is empty. */
 void landing_note_queue(struct action_call *call);
 

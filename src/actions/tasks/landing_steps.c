@@ -2,6 +2,7 @@
 #include "actions/output/landing_output.h"
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
+#include "api/internal/pull_request_notes.h"
 
 static const struct param param_held_target = {
     .name = "target",
@@ -66,6 +67,13 @@ static int settle_skipped(struct action_call *call)
 
 static int add_to_queue(struct action_call *call)
 {
+    strata_landing_request request;
+    const char *notice = landing_open_notice(call, action_text(call, &param_task), &request);
+    if (notice != NULL) {
+        int dismissed = st_request_note_set(call->s, ST_REQUEST_DISMISSED, request.task, notice);
+        return task_answer_changed(call, dismissed, "keeps waiting for its pull request");
+    }
+
     int code = strata_landing_request_renew(call->s, action_text(call, &param_task));
     if (code == STRATA_CONFLICT)
         return settle_skipped(call);
@@ -137,7 +145,8 @@ const struct action landing_actions[] = {
         .summary = "land a task that was finished without landing, or whose pull request was "
                    "closed (people only)",
         .details = "The task is landing, with the commit that was recorded for it. The tasks "
-                   "after it wait again. If its pull request was closed, it gets a new one.",
+                   "after it wait again. If its pull request was closed, it gets a new one. "
+                   "If that is open and has a pending item, this only dismisses the item.",
         .examples = {{"strata landing add 143", "put it into the queue"}},
     },
     {

@@ -11,6 +11,7 @@ static int reopen(struct action_call *call)
     change.comment = action_text(call, &param_reason);
 
     const char *id = action_text(call, &param_task);
+    change.comment = landing_reason_with_notice(call, id, change.comment);
     const char *stays = landing_code_stays(call, id);
     int code = strata_task_update(call->s, id, &change, 0);
     if (code == STRATA_OK && stays != NULL)

@@ -5,9 +5,12 @@
  * has these words, with "-" for a missing one:
  *
  *     STATE TOKEN RETIRED ANSWERED TARGET BRANCH ADDRESS WORK BASE OWN COMMIT
+ *
+ * Each of its notes is the attribute "KIND TASK"; see pull_request_notes.h.
  */
 #include "api/landing/landing_state.h"
 
+#include "api/internal/pull_request_notes.h"
 #include "base/git/git.h"
 
 #include <inttypes.h>
@@ -201,4 +204,48 @@ int strata_landing_request_renew(strata *s, const char *id)
     request.state = STRATA_REQUEST_NONE;
     request.retired++;
     return strata_landing_request_set(s, &request);
+}
+
+/* --- notes ------------------------------------------------------------------------------------ */
+
+int st_request_note_get(strata *s, const char *kind, const char *task, struct st_buf *out)
+{
+    ST_ENTER(s);
+    char attribute[ST_NAME_SIZE_MAX];
+    snprintf(attribute, sizeof attribute, "%s %s", kind, task);
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_attribute a;
+    struct st_str text = {0};
+    enum st_code got = st_task_shown(s, ST_LANDING_ENTITY, attribute, &text, &a);
+    st_buf_reset(out);
+    st_buf_add_str(out, text);
+    (void)st_buf_allocate(out);
+    return st_lib_end_with(s, out->failed ? ST_NO_MEMORY : got);
+}
+
+int st_request_note_set(strata *s, const char *kind, const char *task, const char *text)
+{
+    ST_ENTER(s);
+    char attribute[ST_NAME_SIZE_MAX];
+    snprintf(attribute, sizeof attribute, "%s %s", kind, task);
+    return st_landing_case_write(s, attribute, st_str_of(text));
+}
+
+int st_request_open_notice(strata *s, const strata_landing_request *request, struct st_buf *out)
+{
+    ST_ENTER(s);
+    st_buf_reset(out);
+    if (!request->is_current || request->state != STRATA_REQUEST_WAITING)
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf dismissed = st_buf_new();
+    int code = st_request_note_get(s, ST_REQUEST_DISMISSED, request->task, &dismissed);
+    if (code == STRATA_OK)
+        code = st_request_note_get(s, ST_REQUEST_NOTICE, request->task, out);
+    if (st_str_equal(st_buf_str(out), st_buf_str(&dismissed)))
+        st_buf_reset(out);
+    return code;
 }

@@ -4,7 +4,8 @@
  * The first push is the result, as the rule's method makes it. A later result is made anew from the
  * task's commit, so it is no descendant of the branch. Then only its files count. The lander's *own* line
  * of commits gets a merge of the target, and a commit with whatever still differs from those files. What
- * people have pushed to the branch is merged on top of that line.
+ * people have pushed to the branch is merged on top of that line. If they have rewritten the branch, that
+ * line must not return, so the branch only gets what has changed since.
  */
 #include "runner/merge_queue/lander.h"
 
@@ -198,6 +199,51 @@ static const char *start_of_own_line(struct land_request *r, const struct made_c
     return is_below(g, r->record.own, r->head.text) ? r->record.own : "";
 }
 
+/* A commit with this tree, on top of both `parent` and the work that the branch last got. */
+static bool on_pushed_work(struct land_request *r, const char *parent, struct made_commit *side)
+{
+    struct land_git *g = &r->lander->git;
+    if (!st_git_do(land_root(g), "commit-tree", "-m", "draft", side->tree.text, "-p", parent, "-p",
+                   r->record.work))
+        return false;
+
+    side->commit = land_git_hash(g, 0);
+    return true;
+}
+
+/* After a forced push, Git no longer sees that the head was made from the task's earlier work. A plain merge
+ * would restore what the reviewer has dropped. So both sides get that work as a parent, only for this merge. */
+static enum land_merged join_rewritten(struct land_request *r, struct made_commit head)
+{
+    struct land_git *g = &r->lander->git;
+    struct land_merge *m = r->merge;
+    struct made_commit ours = {m->result, m->tree};
+    struct made_commit theirs = head;
+    if (!land_target_fetch(g, r->target, r->record.work))
+        return LAND_MERGE_TROUBLE;
+
+    bool agent_has_merged =
+        is_below(g, r->head.text, r->task->commit) && !is_below(g, r->head.text, r->record.work);
+    if (!agent_has_merged) {
+        if (!on_pushed_work(r, m->base, &ours) || !on_pushed_work(r, r->head.text, &theirs))
+            return LAND_MERGE_TROUBLE;
+
+        enum land_merged merged = merge_into(r, &ours, theirs.commit.text, r->record.branch);
+        r->has_others = merged == LAND_MERGE_CONFLICT || strcmp(ours.tree.text, m->tree.text) != 0;
+        if (merged != LAND_MERGED)
+            return merged;
+    }
+
+    m->tree = ours.tree;
+    if (!extend_own_line(r, &head))
+        return LAND_MERGE_TROUBLE;
+
+    m->result = head.commit;
+    if (!r->has_others)
+        r->own = head.commit;
+    return LAND_MERGED;
+}
+
 enum land_merged land_branch_join(struct land_request *r)
 {
     struct land_git *g = &r->lander->git;
@@ -205,13 +251,18 @@ enum land_merged land_branch_join(struct land_request *r)
     r->own = m->result;
     if (!land_branch_read(r))
         return LAND_MERGE_TROUBLE;
-    if (r->head.text[0] == '\0' || is_below(g, r->head.text, m->result.text))
+    if (r->head.text[0] == '\0')
         return LAND_MERGED;
 
     struct made_commit head;
     struct made_commit line = {m->result, m->tree};
     if (!read_commit(g, g->root, r->head.text, &head))
         return LAND_MERGE_TROUBLE;
+
+    if (r->record.own[0] != '\0' && !is_below(g, r->record.own, r->head.text))
+        return join_rewritten(r, head);
+    if (is_below(g, r->head.text, m->result.text))
+        return LAND_MERGED;
 
     const char *start = start_of_own_line(r, &head);
     if (start[0] != '\0' && !(read_commit(g, g->root, start, &line) && extend_own_line(r, &line)))
@@ -223,4 +274,25 @@ enum land_merged land_branch_join(struct land_request *r)
     m->result = line.commit;
     m->tree = line.tree;
     return merged;
+}
+
+/* A forge lacks Strata's merge drivers, so it sees a conflict where two tasks append to one file. */
+bool land_branch_needs_update(struct land_request *r)
+{
+    struct land_git *g = &r->lander->git;
+    const struct land_scratch *scratch = &r->lander->turn.scratch;
+    const char *tip = r->target->tip.text;
+    if (r->head.text[0] == '\0')
+        return true;
+    if (is_below(g, tip, r->head.text))
+        return false;
+    if (r->must_update)
+        return true;
+
+    if (!land_scratch_show(g, scratch, r->head.text))
+        return land_no_answer(g);
+    return !st_git_ask(land_git_in(g, scratch->tree.text), NULL, "-c",
+                       "merge.strata.driver=git merge-file %A %O %B", "-c",
+                       "merge.strata-additions.driver=git merge-file %A %O %B", "merge", "--quiet",
+                       "--ff", "--no-edit", "--no-autostash", tip);
 }

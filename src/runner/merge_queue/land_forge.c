@@ -111,8 +111,28 @@ static void tick(void *arg)
     call->child.stop = !land_goes_on(&call->watch);
 }
 
+static struct st_pathname notice_path(const struct land_request *r)
+{
+    return st_path_in(r->lander->turn.scratch.home.text, "request-notice");
+}
+
+/* With insteadOf, "gh:acme/shop" abbreviates the forge's address. But a full address is usually rewritten to
+ * that of a mirror or a proxy, which has no API. So that stays. NULL: Git has failed. */
+static const char *remote_url(struct land_git *g, const char *remote)
+{
+    if (!st_git_do(land_root(g), "config", "--get", land_format(g, "remote.%s.url", remote)))
+        return NULL;
+
+    struct st_str url = st_buf_str(&g->out);
+    bool has_domain = url.p[strcspn(url.p, ".:/")] == '.';
+    bool is_full = has_domain || st_text_starts(url, "http") || st_text_starts(url, "ssh://");
+    if (!is_full && !st_git_do(land_root(g), "remote", "get-url", "--", remote))
+        return NULL;
+    return land_format(g, "%.*s", (int)strcspn(g->out.p, "\n"), g->out.p);
+}
+
 /* False: it was not started. */
-static bool run_command(struct land_request *r, struct forge_call *call)
+static bool run_command(struct land_request *r, const char *heads, struct forge_call *call)
 {
     struct lander *l = r->lander;
     struct land_git *g = &l->git;
@@ -121,15 +141,23 @@ static bool run_command(struct land_request *r, struct forge_call *call)
     if (target->remote == NULL)
         return land_trouble(g, "--via needs a target on a remote, and %s is none", target->name);
 
-    const char *setting = land_format(g, "remote.%s.url", target->remote);
-    if (!write_body(r, body.text) || !st_git_do(land_root(g), "config", "--get", setting))
+    const char *url = remote_url(g, target->remote);
+    if (url == NULL || !write_body(r, body.text))
         return false;
 
+    struct st_pathname notice = notice_path(r);
+    if (!st_file_write(notice.text, ST_FILE_OVERWRITE, ST_STR("")))
+        return land_trouble(g, "cannot write %s", notice.text);
+
+    bool is_behind = !st_git_is_ancestor(land_root(g), target->tip.text, r->record.commit);
     const char *const variables[] = {
-        land_format(g, "STRATA_REMOTE_URL=%.*s", (int)strcspn(g->out.p, "\n"), g->out.p),
+        land_format(g, "STRATA_REMOTE_URL=%s", url),
         land_format(g, "STRATA_BASE=%s", target->branch + strlen("refs/heads/")),
         land_format(g, "STRATA_HEAD=%s", r->record.branch),
         land_format(g, "STRATA_COMMIT=%s", r->record.commit),
+        land_format(g, "STRATA_COMMITS=%s", heads),
+        land_format(g, "STRATA_BEHIND=%s", is_behind ? "1" : ""),
+        land_format(g, "STRATA_NOTICE_FILE=%s", notice.text),
         land_format(g, "STRATA_TITLE=%s", title_of(r)),
         land_format(g, "STRATA_BODY_FILE=%s", body.text),
         land_format(g, "STRATA_REQUEST=%s", r->record.address),
@@ -184,12 +212,25 @@ static struct land_forge_answer fail(struct land_git *g, const struct child *chi
     return hindered(LAND_TROUBLE);
 }
 
+static const char *read_notice(struct land_request *r)
+{
+    struct land_git *g = &r->lander->git;
+    struct st_str text = st_text_trim(st_str_of(land_notes_read(g, notice_path(r).text)), " \n");
+    if (text.n == 0)
+        return "";
+
+    struct st_str headline = st_take_until(&text, '\n');
+    return land_format(g, "%s\n%s", say_cut(headline.p, headline.n, SAY_VALUE_SHOWN).text,
+                       land_quote(g, text));
+}
+
 static struct land_forge_answer read_answer(struct land_request *r, const struct child *child)
 {
     static const struct {
         const char *word;
         enum land_answer said;
     } words[] = {{"waiting", LAND_SAID_WAITING},
+                 {"behind", LAND_SAID_WAITING},
                  {"changes", LAND_SAID_CHANGES},
                  {"closed", LAND_SAID_CLOSED},
                  {"merged", LAND_SAID_MERGED}};
@@ -206,7 +247,9 @@ static struct land_forge_answer read_answer(struct land_request *r, const struct
             return (struct land_forge_answer){.said = words[i].said,
                                               .address = copy_of(g, subject),
                                               .commit = copy_of(g, line),
-                                              .text = text};
+                                              .text = text,
+                                              .is_behind = st_str_equal(word, ST_STR("behind")),
+                                              .notice = read_notice(r)};
 
     uint64_t seconds = 0;
     bool is_later = st_str_equal(word, ST_STR("later")) &&
@@ -244,8 +287,12 @@ struct land_forge_answer land_forge_ask(struct land_request *r)
     if (left_ms > 0)
         return wait_for_forge(r, left_ms, l->event_count == 0);
 
+    const char *heads = land_request_heads(r);
+    if (heads == NULL)
+        return hindered(land_failed(l));
+
     struct forge_call call = {.watch = {.lander = l, .task = r->task}};
-    if (!run_command(r, &call))
+    if (!run_command(r, heads, &call))
         return hindered(LAND_TROUBLE);
 
     struct land_forge_answer answer = answer_of(r, &call.child);

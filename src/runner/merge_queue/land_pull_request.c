@@ -2,10 +2,16 @@
 #include "runner/merge_queue/lander.h"
 
 #include "actions/output/pull_request_output.h"
+#include "api/internal/pull_request_notes.h"
 #include "base/os/trace.h"
+#include "base/util/text_scan.h"
+#include "runner/merge_queue/land_notes.h"
 
 #include <ctype.h>
 #include <inttypes.h>
+
+/* Of the heads on which reviews count: about 200. Beyond it, the oldest goes. Bytes. */
+#define HEADS_SIZE_MAX 8192
 
 #define SET_TEXT(field, text) ((void)snprintf(field, sizeof(field), "%s", text))
 
@@ -32,6 +38,11 @@ static struct land_step_event after_call(struct land_request *r, int code, enum 
 static bool has_branch(const strata_landing_request *record)
 {
     return record->state >= STRATA_REQUEST_PUSHED && record->state != STRATA_REQUEST_MERGED;
+}
+
+static bool has_work(const struct land_request *r)
+{
+    return strcmp(r->record.work, r->task->commit) == 0;
 }
 
 static int store(struct land_request *r, int state)
@@ -152,8 +163,7 @@ static struct land_step_event read_request(struct land_request *r)
     }
 
     /* A record may come from anywhere, so it does not choose where we push. */
-    bool has_work = strcmp(record->work, r->task->commit) == 0;
-    return after_call(r, name_branch(r), has_work ? LAND_OK : LAND_OUTDATED);
+    return after_call(r, name_branch(r), has_work(r) ? LAND_OK : LAND_OUTDATED);
 }
 
 void land_request_end(struct land_request *r)
@@ -171,6 +181,38 @@ void land_request_end(struct land_request *r)
 
 /* --- the forge -------------------------------------------------------------------------------- */
 
+const char *land_request_heads(struct land_request *r)
+{
+    struct lander *l = r->lander;
+    ST_AUTO(st_buf_release) struct st_buf note = st_buf_new();
+    if (st_request_note_get(l->host->s, ST_REQUEST_HEADS, r->record.task, &note) != STRATA_OK)
+        return NULL;
+
+    /* Any replica may have written it, and the forge's command builds addresses from it. */
+    struct st_str heads = st_buf_str(&note);
+    bool has_only_hashes = strspn(note.p, "0123456789abcdef ") == note.n;
+    bool is_of_work = st_str_equal(st_take_until(&heads, ' '), st_str_of(r->record.work));
+    if (heads.n > HEADS_SIZE_MAX)
+        (void)st_take_until(&heads, ' ');
+    if (!has_only_hashes || !is_of_work || heads.n == 0)
+        return r->record.commit;
+    return land_format(&l->git, "%s %s", heads.p, r->record.commit);
+}
+
+static int keep_notice(struct land_request *r, const char *notice)
+{
+    struct host *host = r->lander->host;
+    ST_AUTO(st_buf_release) struct st_buf known = st_buf_new();
+    int code = st_request_note_get(host->s, ST_REQUEST_NOTICE, r->record.task, &known);
+    if (code != STRATA_OK || strcmp(known.p, notice) == 0)
+        return code;
+
+    if (notice[0] != '\0')
+        host_warn(host, "the pull request of task %s: %.*s; see `strata pending`", r->task->id,
+                  (int)strcspn(notice, "\n"), notice);
+    return st_request_note_set(host->s, ST_REQUEST_NOTICE, r->record.task, notice);
+}
+
 static struct land_step_event ask(struct land_request *r)
 {
     strata_landing_request *record = &r->record;
@@ -180,13 +222,19 @@ static struct land_step_event ask(struct land_request *r)
         return hindered(forge.hindrance);
     land_point("land:asked");
 
+    bool waits_with_work = forge.said == LAND_SAID_WAITING && has_work(r);
+    int code = keep_notice(r, waits_with_work ? forge.notice : "");
+    if (code != STRATA_OK)
+        return after_call(r, code, LAND_OK);
+
+    r->must_update = forge.is_behind;
     bool is_first = record->address[0] == '\0';
     SET_TEXT(record->address, forge.address);
     SET_TEXT(r->hint.text, forge.commit);
     if (forge.said == LAND_SAID_CHANGES && record->is_answered)
         forge.said = LAND_SAID_WAITING;
 
-    if (forge.said == LAND_SAID_CHANGES && strcmp(record->work, r->task->commit) == 0) {
+    if (forge.said == LAND_SAID_CHANGES && has_work(r)) {
         r->complaint = land_quote(&r->lander->git, forge.text);
         return after_call(r, store(r, STRATA_REQUEST_CHANGES), forge.said);
     }
@@ -205,18 +253,47 @@ static struct land_step_event await(struct land_request *r, enum landing_reason 
 
 /* --- the branch ------------------------------------------------------------------------------- */
 
+/* For each head, the last tip of the target with which it has passed the check. */
+static struct st_pathname fits_path(const struct land_request *r)
+{
+    return st_path_in(r->lander->turn.scratch.home.text, "fits");
+}
+
+static bool is_known_to_fit(struct land_request *r)
+{
+    struct land_git *g = &r->lander->git;
+    const char *tip = land_note_find(g, land_notes_read(g, fits_path(r).text), r->head.text);
+    return !r->must_update && tip != NULL && strcmp(tip, r->target->tip.text) == 0;
+}
+
 static struct land_step_event compare(struct land_request *r)
 {
     if (!land_branch_read(r))
         return hindered(LAND_TROUBLE);
 
     bool is_ours = strcmp(r->head.text, r->record.commit) == 0;
-    bool is_up_to_date = is_ours && strcmp(r->record.base, r->target->tip.text) == 0;
+    bool is_up_to_date =
+        is_ours && (strcmp(r->record.base, r->target->tip.text) == 0 || is_known_to_fit(r));
     return answer(is_up_to_date ? LAND_OK : LAND_OUTDATED);
+}
+
+/* GitHub refuses pushes to a branch in its merge queue. That ends by itself, with or without a merge. */
+static struct land_step_event after_refusal(struct land_request *r)
+{
+    bool is_queued =
+        has_branch(&r->record) && strstr(r->lander->git.trouble, "merge queue") != NULL;
+    if (!is_queued)
+        return hindered(LAND_REFUSED);
+
+    struct land_step_event noted = await(r, LANDING_REQUEST_OPEN);
+    return noted.answer == LAND_OK ? hindered(LAND_REQUESTED) : noted;
 }
 
 static struct land_step_event push(struct land_request *r)
 {
+    r->keeps_branch = has_work(r) && !land_branch_needs_update(r);
+    if (r->keeps_branch)
+        return answer(LAND_OK);
     if (!land_sign(&r->lander->git, r->merge, &r->own))
         return hindered(LAND_TROUBLE);
 
@@ -228,20 +305,56 @@ static struct land_step_event push(struct land_request *r)
     if (moved == LAND_MOVE_OVERTAKEN)
         return hindered(LAND_AGAIN);
     if (moved != LAND_MOVED)
-        return hindered(moved == LAND_MOVE_REFUSED ? LAND_REFUSED : LAND_TROUBLE);
+        return moved == LAND_MOVE_REFUSED ? after_refusal(r) : hindered(LAND_TROUBLE);
 
     land_point("land:pushed");
     return answer(LAND_OK);
 }
 
+/* The branch gets another head for the same work, so the reviews so far still count. */
+static bool keep_heads(struct land_request *r)
+{
+    const char *heads = land_request_heads(r);
+    if (heads == NULL)
+        return false;
+
+    const char *note = land_format(&r->lander->git, "%s %s", r->record.work, heads);
+    return st_request_note_set(r->lander->host->s, ST_REQUEST_HEADS, r->record.task, note) ==
+           STRATA_OK;
+}
+
+/* If people have only merged the target into the branch, or rebased it, all of it is still the task's. */
+static void adopt_update(struct land_request *r)
+{
+    struct land_hash fork;
+    if (r->has_others || !st_git_merge_base(land_root(&r->lander->git), r->head.text,
+                                            r->target->tip.text, fork.text))
+        return;
+
+    SET_TEXT(r->record.base, fork.text);
+    SET_TEXT(r->record.own, r->head.text);
+}
+
 static struct land_step_event note_push(struct land_request *r)
 {
     strata_landing_request *record = &r->record;
-    record->is_answered &= strcmp(record->commit, r->merge->result.text) == 0;
-    SET_TEXT(record->work, r->task->commit);
-    SET_TEXT(record->base, r->target->tip.text);
-    SET_TEXT(record->own, r->own.text);
-    SET_TEXT(record->commit, r->merge->result.text);
+    const struct land_hash *head = r->keeps_branch ? &r->head : &r->merge->result;
+    bool has_moved = strcmp(record->commit, head->text) != 0;
+    if (has_moved && has_work(r) && !keep_heads(r))
+        return hindered(land_failed(r->lander));
+
+    if (r->keeps_branch) {
+        land_note_add(fits_path(r).text, head->text, r->target->tip.text);
+        if (!has_moved)
+            return answer(LAND_OK);
+        adopt_update(r);
+    } else {
+        SET_TEXT(record->work, r->task->commit);
+        SET_TEXT(record->base, r->target->tip.text);
+        SET_TEXT(record->own, r->own.text);
+    }
+    record->is_answered &= !has_moved;
+    SET_TEXT(record->commit, head->text);
 
     int code = store(r, STRATA_REQUEST_PUSHED);
     land_point("land:noted");

@@ -31,6 +31,8 @@ struct land_request {
     struct land_hash
         head; /* of the branch on the remote, when it was last read; "": it is missing */
     struct land_hash own;  /* the result without what people have pushed */
+    bool must_update;      /* the forge merges the branch only once that has the target's tip */
+    bool keeps_branch;     /* the result was checked, but needs no push */
     bool has_others;       /* the branch has changes of people that the task's commit lacks */
     const char *complaint; /* after LAND_SAID_CHANGES: the forge's text, from land_quote() */
     struct land_hash hint; /* after LAND_SAID_MERGED: the forge's commit, if it has named one */
@@ -40,6 +42,8 @@ struct land_request {
 /* --- land_pull_request.c --------------------------------------------------------------------------- */
 
 struct land_step_event land_request_obey(struct land_request *r, struct land_order order);
+/* The branch's heads since the task's work last changed, with spaces between. NULL: the library has failed. */
+const char *land_request_heads(struct land_request *r);
 /* The task is about to be done. If that is not through its pull request, this gives the request up. */
 void land_request_end(struct land_request *r);
 
@@ -56,6 +60,8 @@ enum land_merged land_request_merge(struct land_request *r);
 bool land_branch_read(struct land_request *r);
 /* Replaces the result of r->merge with one that also has the branch's head in its history. */
 enum land_merged land_branch_join(struct land_request *r);
+/* For a branch that has the task's work: whether the forge cannot merge it as it is. A question. */
+bool land_branch_needs_update(struct land_request *r);
 enum land_moved land_branch_push(struct land_request *r);
 /* Unless it has moved since it was read. A failure only leaves it behind. */
 void land_branch_remove(struct land_request *r);
@@ -69,6 +75,8 @@ struct land_forge_answer {
     enum land_outcome hindrance;
     const char *address, *commit;
     struct st_str text;
+    bool is_behind;
+    const char *notice; /* see ST_REQUEST_NOTICE; "": none */
 };
 
 /* If the forge takes no questions now, the hindrance is LAND_REQUESTED, and lander->later_ms is set. */

@@ -20,7 +20,10 @@
  *   5. ask the forge, which opens the pull request of that branch unless there is one
  *
  * While the task has a pull request, each attempt asks first. It goes on with step 2 only if the branch
- * lacks the work or the target's tip. After "merged", Git has to confirm the change. That records the
+ * lacks the work, or it or the target has moved. A push restarts CI and may void approvals, so step 4 leaves
+ * the branch alone unless there is new work, or the forge cannot merge it as it is.
+ *
+ * After "merged", Git has to confirm the change. That records the
  * result, so the next attempt finds the work on the target. A task gets another branch only after that,
  * or from a person. So it never has two pull requests.
  *
@@ -77,7 +80,7 @@ enum land_step {
     LAND_READ_REQUEST, /* in the records: LAND_ABSENT, LAND_OK, LAND_OUTDATED */
     LAND_ASK, /* the forge: LAND_SAID_WAITING, LAND_SAID_CHANGES, LAND_SAID_CLOSED, LAND_SAID_MERGED */
     LAND_COMPARE,   /* the branch with the target: LAND_OK, LAND_OUTDATED */
-    LAND_PUSH,      /* the result to the branch: LAND_OK */
+    LAND_PUSH,      /* the result to the branch, if that needs it: LAND_OK */
     LAND_NOTE_PUSH, /* LAND_OK */
     LAND_CONFIRM, /* that the target has the branch's change, and record it: LAND_PRESENT, LAND_ABSENT */
     LAND_RETIRE, /* the branch: LAND_OK */

@@ -68,12 +68,12 @@ bool task_tree_is_merging_request(struct own_tree *t)
 }
 
 /* The branch may have the tree's work in other commits. Git would then see a conflict with each edit of
- * that work. So this makes the merge, with the branch's files. */
+ * that work. After a forced push, it would restore what a reviewer has dropped. So this makes the merge,
+ * with the branch's files. */
 static bool make_merge(struct own_tree *t, const struct request_branch *b, const char *message,
                        char commit[ST_OBJECT_ID_SIZE])
 {
     bool has_all_work = st_git_is_ancestor(task_git(t), "HEAD", b->record.work) &&
-                        st_git_is_ancestor(task_git(t), b->record.own, b->head) &&
                         !st_git_is_ancestor(task_git(t), "HEAD", b->head);
     if (!has_all_work)
         return false;

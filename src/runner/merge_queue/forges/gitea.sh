@@ -137,25 +137,26 @@ of_writers() { # FILE: removes the items of all others
     mv "$work/kept" "$work/$1"
 }
 
-# A person's last verdict counts, and only if it is on this commit.
+# A person's last verdict counts, until the work changes.
 find_objections() {
     list reviews "pulls/$number/reviews" .
     jq -s 'map(select(.state | IN("APPROVED", "REQUEST_CHANGES"))) | group_by(.user.id)[] | max_by(.id) |
-        select(.state == "REQUEST_CHANGES" and .commit_id == env.STRATA_COMMIT and (.dismissed | not))' \
+        select(.state == "REQUEST_CHANGES" and (.commit_id | IN(env.STRATA_COMMITS | split(" ")[])) and (.dismissed | not))' \
         "$work/reviews" >"$work/objections"
     of_writers objections
 }
 
-# A plain comment names no commit, so it counts if it is newer than the commit.
+# A plain comment names no commit, so it counts if it is newer than the work.
 quote_comments() {
-    jq 'select(.commit_id == env.STRATA_COMMIT and (.state | IN("COMMENT", "REQUEST_CHANGES")) and (.dismissed | not))' \
+    jq 'select((.commit_id | IN(env.STRATA_COMMITS | split(" ")[])) and
+        (.state | IN("COMMENT", "REQUEST_CHANGES")) and (.dismissed | not))' \
         "$work/reviews" >"$work/comments"
     for review in $(jq 'select(.comments_count > 0) | .id' "$work/comments"); do
         ask inline "pulls/$number/reviews/$review/comments"
         jq '.[]' "$work/inline" >>"$work/comments"
     done
 
-    ask commit "git/commits/$STRATA_COMMIT?stat=false&files=false&verification=false"
+    ask commit "git/commits/${STRATA_COMMITS%% *}?stat=false&files=false&verification=false"
     ask plain "issues/$number/comments?since=$(jq -r '.commit.committer.date | @uri' "$work/commit")"
     jq '.[]' "$work/plain" >>"$work/comments"
 
@@ -200,6 +201,31 @@ ask_for_auto_merge() {
     esac
 }
 
+# Gitea lets an author only comment. So the operator has to say whether such a review asks for changes.
+author_has_reviewed() {
+    author=$(field '.user.login | @uri')
+    jq -es --arg author "$author" 'any(.user.login == $author and .state == "COMMENT" and
+        (.commit_id | IN(env.STRATA_COMMITS | split(" ")[])))' "$work/reviews" >/dev/null && may_write "$author"
+}
+
+# Only administrators may read whether the branch protection wants an up-to-date branch. For another token,
+# the sign is an auto-merge that has its checks and approvals, and still waits.
+needs_update() {
+    [ -n "${STRATA_BEHIND:-}" ] || return 1
+    ask base "branches/$(jq -rn 'env.STRATA_BASE | @uri')"
+    rule=$(jq -r '.effective_branch_protection_name // "" | @uri' "$work/base")
+    if [ -n "$rule" ] && try protection "branch_protections/$rule"; then
+        jq -e .block_on_outdated_branch "$work/protection" >/dev/null
+        return
+    fi
+
+    [ -n "${STRATA_AUTO_MERGE:-}" ] || return 1
+    jq -e --slurpfile statuses "$work/statuses" --slurpfile reviews "$work/reviews" '.protected and
+        all($statuses[]; .status != "pending") and ($statuses != [] or (.enable_status_check | not)) and
+        .required_approvals <= ($reviews | map(select(.state == "APPROVED" and .official and (.dismissed | not))) | length)' \
+        "$work/base" >/dev/null
+}
+
 report_on_open_request() {
     find_failures
     find_objections
@@ -212,16 +238,20 @@ report_on_open_request() {
         return
     fi
 
-    if [ -n "${STRATA_AUTO_MERGE:-}" ]; then
+    if author_has_reviewed; then
+        quote_comments
+        echo "its author $author has reviewed it" | cat - "$work/report" >"${STRATA_NOTICE_FILE:-/dev/null}"
+    elif [ -n "${STRATA_AUTO_MERGE:-}" ]; then
         ask_for_auto_merge
     fi
-    echo "waiting $url"
+    if needs_update; then echo "behind $url"; else echo "waiting $url"; fi
 }
 
 for program in curl jq; do
     command -v $program >/dev/null || fail "the program $program is missing: install it"
 done
 [ -n "${GITEA_TOKEN:-}" ] || fail "GITEA_TOKEN is not set: give it a token that may write to repositories, and read issues"
+export STRATA_COMMITS="${STRATA_COMMITS:-$STRATA_COMMIT}"
 read_remote
 
 work=$(mktemp -d)

@@ -82,16 +82,30 @@ ask() {
     try "$@" || give_up
 }
 
-list() { # FILE PATH FILTER ARGUMENT...: all pages, with a line for each array that the filter makes
+try_list() { # FILE PATH FILTER ARGUMENT...: all pages, with a line for each array that the filter makes
     into=$1 from=$2 filter=$3
     shift 3
-    ask "$into" --method GET --paginate "$repo/$from" -f per_page=100 --jq "$filter | @tsv" "$@"
+    try "$into" --method GET --paginate "$repo/$from" -f per_page=100 --jq "$filter | @tsv" "$@"
+}
+
+list() {
+    try_list "$@" || give_up
+}
+
+list_if_allowed() { # the same, but if the token lacks the permission, it leaves the file empty and fails
+    try_list "$@" && return
+
+    [ "$status" = 403 ] || give_up
+    : >"$file"
+    return 1
 }
 
 # A fork may have a branch of the same name.
 summary='select(.head.ref == env.STRATA_HEAD and .head.repo.id == .base.repo.id) |
     [if .merged_at then "merged" else .state end, .number, .html_url, .head.sha, .node_id, .auto_merge != null,
-     .merge_commit_sha]'
+     (.user.login // "-" | @uri), .merge_commit_sha]'
+# Whether a commit has the task's present work.
+is_current='(. as $commit | any(env.STRATA_COMMITS | split(" ")[]; . == $commit))'
 
 # If a person has opened a further one, an open one counts before a merged one, and that before a closed one.
 find_request() {
@@ -117,10 +131,10 @@ may_write() { # LOGIN
     grep -Eqx 'admin|write' "$work/permission-$1"
 }
 
-# A person's last verdict counts, and only if it is on this commit.
+# A person's last verdict counts, until the work changes.
 changes_are_wanted() {
     list reviews "pulls/$number/reviews" '.[] | select(.user and .state != "PENDING") |
-        [(.user.login | @uri), .state, .commit_id == env.STRATA_COMMIT, .body]'
+        [(.user.login | @uri), .state, (.commit_id | '"$is_current"'), .body]'
 
     objectors=$(awk '$2 != "COMMENTED" { verdict[$1] = $2 " " $3 }
         END { for (login in verdict) if (verdict[login] == "CHANGES_REQUESTED true") print login }' "$work/reviews")
@@ -132,12 +146,12 @@ changes_are_wanted() {
     return 1
 }
 
-# A plain comment names no commit, so it counts if it is newer than the commit.
+# A plain comment names no commit, so it counts if it is newer than the work.
 quote_comments() {
-    ask since "$repo/git/commits/$STRATA_COMMIT" --jq .committer.date
+    ask since "$repo/git/commits/${STRATA_COMMITS%% *}" --jq .committer.date
     list plain "issues/$number/comments" '.[] | select(.user) | [(.user.login | @uri), "comments", .body]' \
         -f "since=$(cat "$work/since")"
-    list inline "pulls/$number/comments" '.[] | select(.user and .original_commit_id == env.STRATA_COMMIT) |
+    list inline "pulls/$number/comments" '.[] | select(.user and (.original_commit_id | '"$is_current"')) |
         [(.user.login | @uri), "on \(.path)" + if .original_line then ":\(.original_line)" else "" end, .body]'
     awk -F "$tab" -v OFS="$tab" '$3 != "true" { next }
         $2 == "CHANGES_REQUESTED" { print $1, "wants changes", $4 }
@@ -151,15 +165,33 @@ quote_comments() {
     done <"$work/comments"
 }
 
-# Each line has the number of a job of Actions, or 0, and what has failed.
+# A fine-grained token cannot read check runs. Those of Actions are also listed as jobs.
+list_checks() {
+    check='[.conclusion // "none", .id, .name, .html_url, if .run_id or .app.slug == "github-actions" then .id else 0 end,
+        (["\(.name) has failed: \(.html_url)", .output.title, .output.summary[:2000]] | map(values) | join("\n"))]'
+    list_if_allowed checks "commits/$STRATA_COMMIT/check-runs" ".check_runs[] | $check" && return
+
+    seen="only the jobs of GitHub Actions"
+    list_if_allowed runs actions/runs '.workflow_runs[] | [.id]' -f "head_sha=$STRATA_COMMIT" || seen="none of them"
+    echo "the token cannot read check runs, so Strata sees $seen: use a classic token, or gh auth login" >>"$work/unread"
+    while read -r run; do
+        list jobs "actions/runs/$run/jobs" ".jobs[] | $check"
+        cat "$work/jobs" >>"$work/checks"
+    done <"$work/runs"
+}
+
+# Each line of `failures` has the number of a job of Actions, or 0, and what has failed.
 find_failures() {
-    list checks "commits/$STRATA_COMMIT/check-runs" '.check_runs[] |
-        select(.conclusion == "failure" or .conclusion == "timed_out") |
-        [if .app.slug == "github-actions" then .id else 0 end,
-         (["\(.name) has failed: \(.html_url)", .output.title, .output.summary[:2000]] | map(values) | join("\n"))]'
-    list statuses "commits/$STRATA_COMMIT/status" '.statuses[] | select(.state == "failure" or .state == "error") |
-        [0, (["\(.context) has failed:", .description, .target_url] | map(values) | join(" "))]'
-    cat "$work/checks" "$work/statuses" >"$work/failures"
+    : >"$work/unread"
+    list_checks
+    list_if_allowed statuses "commits/$STRATA_COMMIT/status" '.statuses[] | select(.state == "failure" or .state == "error") |
+        [0, (["\(.context) has failed:", .description, .target_url] | map(values) | join(" "))]' ||
+        echo "the token cannot read commit statuses: give it that permission" >>"$work/unread"
+    grep -aE '^(failure|timed_out)' "$work/checks" | cut -f 5- | cat - "$work/statuses" >"$work/failures"
+
+    # Actions cancels a job at its time limit, but also when a person or a newer run says so. So the task is not blamed.
+    sort -t "$tab" -k 2,2nr "$work/checks" | awk -F "$tab" '!has_later[$3]++ && $1 == "cancelled" {
+        print "the CI job " $3 " was cancelled or timed out\nRun it again, or send the task back: " $4 }' >"$work/cancelled"
 }
 
 # After its last error, a job only cleans up. Each line of its log begins with the time.
@@ -194,6 +226,18 @@ ask_for_auto_merge() {
     esac
 }
 
+# GitHub lets an author only comment. So the operator has to say whether such a review asks for changes.
+author_has_reviewed() {
+    cut -f 1-3 "$work/reviews" | grep -qxF -e "$author${tab}COMMENTED${tab}true" && may_write "$author"
+}
+
+# "behind": the branch protection wants an up-to-date branch. "dirty": GitHub sees a conflict.
+needs_update() {
+    [ -n "${STRATA_BEHIND:-}" ] || return 1
+    ask mergeable "$repo/pulls/$number" --jq .mergeable_state
+    grep -Eqx 'behind|dirty' "$work/mergeable"
+}
+
 report_on_open_request() {
     find_failures
     if changes_are_wanted || [ -s "$work/failures" ]; then
@@ -204,14 +248,20 @@ report_on_open_request() {
         return
     fi
 
-    if [ -n "${STRATA_AUTO_MERGE:-}" ] && [ "$merges_by_itself" = false ]; then
+    : >"$work/report"
+    if author_has_reviewed; then
+        echo "its author $author has reviewed it" >"$work/report"
+        quote_comments
+    elif [ -n "${STRATA_AUTO_MERGE:-}" ] && [ "$merges_by_itself" = false ]; then
         ask_for_auto_merge
     fi
-    echo "waiting $url"
+    cat "$work/report" "$work/cancelled" "$work/unread" >"${STRATA_NOTICE_FILE:-/dev/null}"
+    if needs_update; then echo "behind $url"; else echo "waiting $url"; fi
 }
 
 command -v gh >/dev/null || fail "the program gh is missing: install it, and run: gh auth login"
 unset GH_DEBUG GH_FORCE_TTY CLICOLOR_FORCE # they change what gh prints
+export STRATA_COMMITS="${STRATA_COMMITS:-$STRATA_COMMIT}"
 url=
 read_remote
 
@@ -220,7 +270,7 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 
 find_request || open_request
-read -r state number url head node merges_by_itself merge_commit <"$work/requests"
+read -r state number url head node merges_by_itself author merge_commit <"$work/requests"
 
 case $state in
 merged) echo "merged $url${merge_commit:+ $merge_commit}" ;;
