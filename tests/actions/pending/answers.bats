@@ -330,18 +330,23 @@ provoke_guarded() {
     each_answer guarded accept reject
 }
 
-provoke_request() {
+provoke_request() { # provoke_request [COMMAND]
     in_landing_repository
     git clone -q --bare . "$TOP/hub"
     git remote add origin "$TOP/hub"
     git fetch -q origin
-    person 0 rules --land origin/main --via 'echo closed https://forge.example/1'
+    person 0 rules --land origin/main --via "${1:-echo closed https://forge.example/1}"
     add_tasks 1
     agent 'touch work'
     night 1
 }
 
+provoke_request_notice() {
+    provoke_request 'echo reviewed >"$STRATA_NOTICE_FILE"; echo waiting https://forge.example/1'
+}
+
 @test "a pull request" {
+    each_answer request_notice reopen dismiss
     each_answer request land cancel waive
 }
 

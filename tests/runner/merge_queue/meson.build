@@ -16,6 +16,8 @@ command_tests += {'land-lock': files('land_lock.bats')}
 command_tests += {'night-branch': files('night_branch.bats')}
 command_tests += {'night-merge': files('night_merge.bats')}
 command_tests += {'land-requests': files('land_requests.bats')}
+command_tests += {'land-request-reviews': files('land_request_reviews.bats')}
+command_tests += {'land-history': files('land_history.bats')}
 command_tests += {'land-request-kills': files('land_request_kills.bats')}
 
 foreach name : has_cluster ? ['on_one_machine', 'on_a_cluster'] : ['on_one_machine']

@@ -234,7 +234,7 @@ has_no_rule() {
 
     cd ../web
     answering y 0 run --try --setup 'touch prepared' -- true
-    [[ $output == *"--folder  web"*"--setup   touch prepared"*"--message feat: {{subject}}"* ]]
+    [[ $output == *"--folder  web"*"--setup   touch prepared"*"--message feat: {{subject}}"*"{{summary}}"*"{{client}}"* ]]
     [ -e "$TOP/checked" ]
     try 0 rules
     [[ $output == *"touch prepared"* ]]

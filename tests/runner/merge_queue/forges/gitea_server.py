@@ -204,7 +204,7 @@ class Repository:
 
         wait_for("the merge", merged)
 
-    def fail_a_job(self, log):
+    def fail_a_job(self, log, result="RESULT_FAILURE"):
         """Acts as a runner of Gitea Actions: takes the job that waits, and ends it with these lines."""
         def runner(procedure, **body):
             return self.gitea.post(f"api/actions/runner.v1.RunnerService/{procedure}", body, login)
@@ -216,4 +216,4 @@ class Repository:
 
         task = wait_for("a job", lambda: runner("FetchTask").get("task"))["id"]
         runner("UpdateLog", taskId=task, rows=[{"time": "2026-03-01T12:00:00Z", "content": line} for line in log], noMore=True)
-        runner("UpdateTask", state={"id": task, "result": "RESULT_FAILURE"})
+        runner("UpdateTask", state={"id": task, "result": result})

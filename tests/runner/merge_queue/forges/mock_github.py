@@ -87,6 +87,10 @@ class Repository:
             f"GET {REPO}": lambda: (200, self.settings),
             f"GET {REPO}/pulls": lambda: page(self.find_pulls(query)),
             f"POST {REPO}/pulls": lambda: self.create_pull(body),
+            rf"GET {REPO}/pulls/(\d+)": lambda number: (200, self.pulls[int(number) - 1]),
+            f"GET {REPO}/actions/runs": lambda: page([{"id": 9}], "workflow_runs"),
+            f"GET {REPO}/actions/runs/9/jobs":
+                lambda: page([{**one, "run_id": 9, "app": None, "output": None} for one in self.check_runs], "jobs"),
             rf"GET {REPO}/pulls/\d+/reviews": lambda: page(self.reviews),
             rf"GET {REPO}/pulls/\d+/comments": lambda: page(self.inline_comments),
             rf"GET {REPO}/issues/\d+/comments":

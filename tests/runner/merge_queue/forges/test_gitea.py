@@ -123,12 +123,47 @@ class Script(InClone):
         review("bob", "APPROVED", "")
         self.assertEqual(self.call(), self.waiting)
 
-    def test_a_failed_job_comes_with_the_end_of_its_log(self):
+    def test_the_authors_review_an_earlier_head_and_an_outdated_branch(self) -> None:
+        self.push()
+        self.assertEqual(self.call(STRATA_BEHIND="1", STRATA_AUTO_MERGE="1"), self.waiting)
+        as_admin = {"STRATA_BEHIND": "1", "GITEA_TOKEN": gitea.admin_token}
+        self.assertEqual(self.call(**as_admin), self.waiting)
+        self.repo.call("PATCH", "branch_protections/main", block_on_outdated_branch=True)
+        self.assertEqual(self.call(**as_admin), f"behind {self.url}\n")
+
+        first = self.commit
+        self.repo.review(1, "bot", "COMMENT", "Round it.", commit_id=first)
+        self.assertEqual(self.call(STRATA_NOTICE_FILE="../notice"), self.waiting)
+        self.assertEqual((self.home / "notice").read_text(), "its author bot has reviewed it\nbot comments:\nRound it.\n\n")
+
+        self.repo.review(1, "bob", "REQUEST_CHANGES", "Test it.", commit_id=first)
+        self.commit = self.new_commit("two")
+        self.push()
+        wait_for("the new head", lambda: self.repo.pulls()[0]["head"]["sha"] == self.commit)
+        self.assertIn("bob wants changes:\nTest it.", self.call(STRATA_COMMITS=f"{first} {self.commit}"))
+
+    def test_a_stalled_auto_merge_is_behind(self) -> None:
+        self.repo.call("PATCH", "branch_protections/main", block_on_outdated_branch=True, enable_push=True)
+        self.repo.call("POST", "contents/other", content="")
+        self.push()
+        self.repo.set_status(self.commit, "success")
+        self.assertEqual(self.call(STRATA_BEHIND="1"), self.waiting)
+        self.assertEqual(self.call(STRATA_BEHIND="1", STRATA_AUTO_MERGE="1"), f"behind {self.url}\n")
+
+    def push_workflow(self) -> None:
         (self.work / ".gitea/workflows").mkdir(parents=True)
         (self.work / ".gitea/workflows/ci.yml").write_text("on: push\njobs:\n  test:\n    runs-on: any\n"
                                                            "    steps:\n    - run: make\n")
         self.commit = self.new_commit("two")
         self.push()
+
+    def test_a_cancelled_job_is_reported(self) -> None:
+        self.push_workflow()
+        self.repo.fail_a_job(["slow"], "RESULT_CANCELLED")
+        self.assertRegex(self.call(), "(?s)^changes.*cancelled")
+
+    def test_a_failed_job_comes_with_the_end_of_its_log(self):
+        self.push_workflow()
         log = [f"line {number}" for number in range(100)]
         self.repo.fail_a_job(log)
         for context in "abc":

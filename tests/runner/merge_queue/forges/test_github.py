@@ -148,6 +148,50 @@ class Script(unittest.TestCase):
         self.repo.statuses = [status("lint", "pending")]
         self.assertEqual(self.call(), WAITING)
 
+    def notice(self, **changed: str) -> str:
+        self.assertEqual(self.call(STRATA_NOTICE_FILE="notice", **changed), WAITING)
+        return (self.home / "notice").read_text(encoding="utf-8")
+
+    def test_reviews_count_on_each_head_with_the_same_work(self) -> None:
+        self.repo.add_pull(BRANCH)
+        self.repo.reviews = [review("bob", "CHANGES_REQUESTED", "See there.", OLD_COMMIT)]
+        self.repo.inline_comments = [inline_comment("bob", "Round it.", OLD_COMMIT)]
+        self.assertEqual(self.call(STRATA_COMMITS=f"{OLD_COMMIT} {COMMIT}"),
+                         f"changes {URL}\nbob wants changes:\nSee there.\n\nbob on cart.c:12:\nRound it.\n\n")
+        self.assertIn(f"GET /git/commits/{OLD_COMMIT}", self.repo.requests)
+
+    def test_the_authors_review_is_a_notice(self) -> None:
+        self.repo.add_pull(BRANCH, user={"login": "ann"})
+        self.repo.reviews = [review("ann", "COMMENTED", "old", OLD_COMMIT), review("bob", "COMMENTED")]
+        self.assertEqual(self.notice(), "")
+
+        self.repo.reviews.append(review("ann", "COMMENTED"))
+        self.repo.inline_comments = [inline_comment("ann", "Round it."), inline_comment("eve", "stranger")]
+        self.assertEqual(self.notice(STRATA_AUTO_MERGE="1"), "its author ann has reviewed it\nann on cart.c:12:\nRound it.\n\n")
+        self.assertEqual(self.repo.mutations, [])
+
+    def test_a_cancelled_job_is_a_notice_unless_it_runs_again(self) -> None:
+        self.repo.add_pull(BRANCH)
+        self.repo.check_runs = [check_run(8, "cancelled"), check_run(9, "cancelled"), {**check_run(10, None), "name": "job 9"}]
+        notice = self.notice()
+        self.assertIn("job 8 was cancelled", notice)
+        self.assertNotIn("job 9", notice)
+
+    def test_a_token_that_cannot_read_checks_is_a_notice_and_actions_still_count(self) -> None:
+        self.repo.add_pull(BRANCH)
+        self.limit("/commits/" + COMMIT + "/", 403, {"message": "Resource not accessible by personal access token"})
+        self.assertRegex(self.notice(), "classic token.*\n.*commit statuses")
+
+        self.repo.check_runs = [check_run(1, "failure")]
+        self.repo.reviews = [review("bob", "CHANGES_REQUESTED", "Round it.")]
+        self.assertRegex(self.call(), "(?s)^changes.*Round it.*job 1 has failed")
+
+    def test_it_is_behind_only_if_github_minds(self) -> None:
+        pull = self.repo.add_pull(BRANCH)
+        for state, word in [("blocked", "waiting"), ("behind", "behind"), ("dirty", "behind")]:
+            pull["mergeable_state"] = state
+            self.assertEqual(self.call(STRATA_BEHIND="1"), f"{word} {URL}\n")
+
     def test_an_older_head_waits(self):
         self.repo.add_pull(BRANCH)["head"]["sha"] = OLD_COMMIT
         self.repo.statuses = [status("lint", "failure")]

@@ -1,0 +1,30 @@
+#!/usr/bin/env bats
+# v7-forge.bats - a forge's notice: its file, field and stored form. Also the newer parts of --message.
+# shellcheck disable=SC2016
+
+load ../support/helpers
+load ../support/lander
+load ../support/requests
+
+@test "a notice is pending until it is dismissed, and again once it changes" {
+    with_forge --message $'{{title}}\n\n{{summary}} {{client}}'
+    echo 'cat "$TOP/notice" >"$STRATA_NOTICE_FILE"' >"$TOP/instead"
+    printf 'headline\ntext\n' >"$TOP/notice"
+    hand_in one 'touch one'
+    try 5 land
+    try 0 pending --json
+    json '[.. | .notice? | values] == ["headline\n  | text\n"]'
+    has "$(strata fact get strata:landing 'notice 1')" headline
+    [ -z "${STRATA_OLD_0_6:-}" ] || has "$("$STRATA_OLD_0_6" show 1)" "waits for its pull request"
+
+    person 0 landing add 1
+    has "$(strata fact get strata:landing 'dismissed 1')" headline
+    team_commits main 'touch other'
+    try 5 land
+    cases_are 0
+    same "$(strata fact get strata:landing 'heads 1')" "$(git rev-parse one one | xargs)"
+
+    echo another >"$TOP/notice"
+    try 5 land
+    cases_are 1
+}
