@@ -362,3 +362,20 @@ bool trial_of_target(struct trial *t, struct own_tree *tree)
         name_unseen_work(t, tree);
     return try_filters(t, tree);
 }
+
+void trial_of_signing(struct trial *t, struct own_tree *tree)
+{
+    bool signs = st_git_do(task_root_git(tree), "config", "--bool", "commit.gpgSign") &&
+                 strcmp(tree->caller.out.p, "true\n") == 0;
+    const char *files = host_format(t->h, "%s^{tree}", tree->start);
+    if (!signs || st_git_do(task_root_git(tree), "commit-tree", "--gpg-sign", "-m", "trial", files))
+        return;
+
+    trial_tell(
+        t, (struct trial_point){
+               .name = "signing",
+               .result = TRIAL_WARNING,
+               .text = "your key cannot sign now, so finished work would wait in the merge queue",
+               .output = trial_last_lines(t, st_str_of(tree->caller.error)),
+               .remedy = "unlock the key for as long as the run lasts"});
+}
