@@ -28,3 +28,18 @@ load ../support/requests
     try 5 land
     cases_are 1
 }
+
+@test "under auto-merge, a command gets its branch updated unless it says as-is" {
+    with_forge --auto-merge
+    touch "$TOP/lenient"
+    hand_in one 'touch one'
+    try 5 land
+    team_commits main 'touch other'
+    echo 'echo "waiting $STRATA_REQUEST as-is"; exit' >"$TOP/instead"
+    try 5 land
+    same "$(files_of "$(branch_of 1)")" one
+
+    rm "$TOP/instead"
+    try 5 land
+    same "$(files_of "$(branch_of 1)")" "one other"
+}

@@ -224,6 +224,13 @@ static const char *read_notice(struct land_request *r)
                        land_quote(g, text));
 }
 
+/* A command written for 0.6.0 never says "behind". Under auto-merge, nobody else would update its branch. */
+static bool wants_update(const struct land_request *r, struct st_str word, struct st_str rest)
+{
+    bool is_unsure = st_str_equal(word, ST_STR("waiting")) && !st_str_equal(rest, ST_STR("as-is"));
+    return st_str_equal(word, ST_STR("behind")) || (is_unsure && r->lander->rules.auto_merge);
+}
+
 static struct land_forge_answer read_answer(struct land_request *r, const struct child *child)
 {
     static const struct {
@@ -248,7 +255,7 @@ static struct land_forge_answer read_answer(struct land_request *r, const struct
                                               .address = copy_of(g, subject),
                                               .commit = copy_of(g, line),
                                               .text = text,
-                                              .is_behind = st_str_equal(word, ST_STR("behind")),
+                                              .is_behind = wants_update(r, word, line),
                                               .notice = read_notice(r)};
 
     uint64_t seconds = 0;

@@ -244,7 +244,7 @@ report_on_open_request() {
     elif [ -n "${STRATA_AUTO_MERGE:-}" ]; then
         ask_for_auto_merge
     fi
-    if needs_update; then echo "behind $url"; else echo "waiting $url"; fi
+    if needs_update; then echo "behind $url"; else echo "waiting $url${STRATA_BEHIND:+ as-is}"; fi
 }
 
 for program in curl jq; do
@@ -275,6 +275,6 @@ closed) echo "closed $url" ;;
     # A pull request follows its branch to a new name. It would then wait for our commit for ever.
     [ "$(field .head.label)" = "$STRATA_HEAD" ] ||
         fail "the branch of $url was renamed, so it gets no new commits: merge it as it is, or close it"
-    echo "waiting $url"
+    echo "waiting $url${STRATA_BEHIND:+ as-is}"
     ;;
 esac

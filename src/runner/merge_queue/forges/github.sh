@@ -256,7 +256,7 @@ report_on_open_request() {
         ask_for_auto_merge
     fi
     cat "$work/report" "$work/cancelled" "$work/unread" >"${STRATA_NOTICE_FILE:-/dev/null}"
-    if needs_update; then echo "behind $url"; else echo "waiting $url"; fi
+    if needs_update; then echo "behind $url"; else echo "waiting $url${STRATA_BEHIND:+ as-is}"; fi
 }
 
 command -v gh >/dev/null || fail "the program gh is missing: install it, and run: gh auth login"
@@ -275,5 +275,5 @@ read -r state number url head node merges_by_itself author merge_commit <"$work/
 case $state in
 merged) echo "merged $url${merge_commit:+ $merge_commit}" ;;
 closed) echo "closed $url" ;;
-*) if [ "$head" = "$STRATA_COMMIT" ]; then report_on_open_request; else echo "waiting $url"; fi ;;
+*) if [ "$head" = "$STRATA_COMMIT" ]; then report_on_open_request; else echo "waiting $url${STRATA_BEHIND:+ as-is}"; fi ;;
 esac

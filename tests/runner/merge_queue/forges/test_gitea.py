@@ -125,9 +125,9 @@ class Script(InClone):
 
     def test_the_authors_review_an_earlier_head_and_an_outdated_branch(self) -> None:
         self.push()
-        self.assertEqual(self.call(STRATA_BEHIND="1", STRATA_AUTO_MERGE="1"), self.waiting)
+        self.assertEqual(self.call(STRATA_BEHIND="1", STRATA_AUTO_MERGE="1"), f"waiting {self.url} as-is\n")
         as_admin = {"STRATA_BEHIND": "1", "GITEA_TOKEN": gitea.admin_token}
-        self.assertEqual(self.call(**as_admin), self.waiting)
+        self.assertEqual(self.call(**as_admin), f"waiting {self.url} as-is\n")
         self.repo.call("PATCH", "branch_protections/main", block_on_outdated_branch=True)
         self.assertEqual(self.call(**as_admin), f"behind {self.url}\n")
 
@@ -147,7 +147,7 @@ class Script(InClone):
         self.repo.call("POST", "contents/other", content="")
         self.push()
         self.repo.set_status(self.commit, "success")
-        self.assertEqual(self.call(STRATA_BEHIND="1"), self.waiting)
+        self.assertEqual(self.call(STRATA_BEHIND="1"), f"waiting {self.url} as-is\n")
         self.assertEqual(self.call(STRATA_BEHIND="1", STRATA_AUTO_MERGE="1"), f"behind {self.url}\n")
 
     def push_workflow(self) -> None:

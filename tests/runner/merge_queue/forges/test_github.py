@@ -188,9 +188,9 @@ class Script(unittest.TestCase):
 
     def test_it_is_behind_only_if_github_minds(self) -> None:
         pull = self.repo.add_pull(BRANCH)
-        for state, word in [("blocked", "waiting"), ("behind", "behind"), ("dirty", "behind")]:
+        for state, line in [("blocked", f"waiting {URL} as-is"), ("behind", f"behind {URL}"), ("dirty", f"behind {URL}")]:
             pull["mergeable_state"] = state
-            self.assertEqual(self.call(STRATA_BEHIND="1"), f"{word} {URL}\n")
+            self.assertEqual(self.call(STRATA_BEHIND="1"), f"{line}\n")
 
     def test_an_older_head_waits(self):
         self.repo.add_pull(BRANCH)["head"]["sha"] = OLD_COMMIT
