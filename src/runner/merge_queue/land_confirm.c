@@ -7,7 +7,7 @@
  */
 #include "runner/merge_queue/lander.h"
 
-/* Each costs a merge. The branch is kept up to date, so the forge's commit is usually among the first. */
+/* Each costs a merge. Beyond these, the search goes on at the forge's hint, or back from the tip. */
 #define COMMITS_TRIED_MAX 100
 
 static struct land_hash hash_of(struct st_str text)
@@ -37,6 +37,24 @@ static int has_changes_of(struct land_request *r, const char *commit, const char
     return strcmp(land_git_hash(g, 0).text, tree.text) == 0;
 }
 
+/* The commits below `found` were skipped, and the change may have come with one of them. */
+static int walk_back(struct land_request *r, const char *head, size_t skipped,
+                     struct land_hash *found)
+{
+    struct land_git *g = &r->lander->git;
+    for (; skipped > 0; skipped--) {
+        struct land_hash parent;
+        if (!land_resolve(g, g->root, land_format(g, "%s^", found->text), &parent))
+            return -1;
+
+        int has_it = has_changes_of(r, parent.text, head);
+        if (has_it <= 0)
+            return has_it == 0 ? 1 : -1;
+        *found = parent;
+    }
+    return 1;
+}
+
 /* The first commit of the target that has all changes of `head`. Returns as has_changes_of(). */
 static int find_first(struct land_request *r, const char *head, struct land_hash *found)
 {
@@ -51,6 +69,8 @@ static int find_first(struct land_request *r, const char *head, struct land_hash
         bool is_likely = rest.n == 0 || strcmp(found->text, r->hint.text) == 0;
         int has_it =
             tried < COMMITS_TRIED_MAX || is_likely ? has_changes_of(r, found->text, head) : 0;
+        if (has_it > 0 && tried > COMMITS_TRIED_MAX)
+            return walk_back(r, head, tried - COMMITS_TRIED_MAX, found);
         if (has_it != 0)
             return has_it;
     }
@@ -108,7 +128,8 @@ int land_confirm_request(struct land_request *r, struct land_hash *from, struct 
     struct land_hash last = land_branch_last_head(r);
 
     /* Another machine may have pushed it, and the branch may be gone. */
-    bool has_commit = st_git_has_commit(land_root(g), record->commit);
+    bool has_commit = st_git_has_commit(land_root(g), record->commit) &&
+                      st_git_has_commit(land_root(g), record->own);
     if (!land_git_answered(g))
         return -1;
     if (!has_commit || record->base[0] == '\0' || record->own[0] == '\0')

@@ -112,3 +112,13 @@ reviewer_rewrites() { # reviewer_rewrites SCRIPT
     try 5 land
     same "$(cat "$TOP/url")" "$TOP/hub"
 }
+
+@test "a branch that is merged far behind the target is credited with its own commit" {
+    hand_in one 'touch one'
+    try 5 land
+    as_team main 'for _ in $(seq 101); do git commit -q --allow-empty -m filler; done'
+    forge_merges 1
+    team_commits main 'touch later'
+    try 0 land
+    has "$(strata diff 1)" "a/one b/one"
+}
