@@ -90,7 +90,7 @@ reviewer_rewrites() { # reviewer_rewrites SCRIPT
     strata add one
     try 1 run -- sh -c 'echo agent >kept; touch dropped'
     reviewer_rewrites 'git rm -q dropped && echo person >kept && git commit -qa --amend -m rewritten'
-    echo 'printf "ann has reviewed it\nRound the price.\n" >"$STRATA_NOTICE_FILE"' >"$TOP/instead"
+    echo '{ echo "ann has reviewed it"; echo "Round the price."; } >"$STRATA_NOTICE_FILE"' >"$TOP/instead"
     try 5 land
     has "$(strata pending)" "the pull request of task 1: ann has reviewed it"
 

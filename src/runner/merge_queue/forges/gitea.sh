@@ -6,6 +6,7 @@
 # To change it, copy it to a place outside the project, and name it: strata rules --via 'sh /home/ann/bin/gitea.sh'
 #
 # shellcheck disable=SC2016 # single quotes hold the variables of jq
+# shellcheck disable=SC2153 # Strata sets both STRATA_COMMIT and STRATA_COMMITS
 set -eu
 
 fail() {

@@ -5,6 +5,7 @@
 # To change it, copy it to a place outside the project, and name it: strata rules --via 'sh /home/ann/bin/github.sh'
 #
 # shellcheck disable=SC2016 # single quotes hold the variables of jq and GraphQL
+# shellcheck disable=SC2153 # Strata sets both STRATA_COMMIT and STRATA_COMMITS
 set -eu
 
 tab=$(printf '\t')
