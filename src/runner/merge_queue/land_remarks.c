@@ -20,6 +20,12 @@
     "-G[.@]([Ss]kip|only\\(|xfail|Disabled|Ignore)|#\\[ignore|^[[:space:]]*(xit|skip)[ (]"
 #define KEY_LINE "-G-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----"
 
+#define JUNK                                                                                       \
+    "nohup.out\n*.pid\n*.log\n*.bak\n*.orig\n*.rej\n*.swp\n*~\n.DS_Store\n*.pyc\nnode_modules"
+#define CREDENTIALS                                                                                \
+    ".env\n.env.*\n.netrc\n.pypirc\n.git-credentials\ncredentials.json\n*.p12\n*.pfx"
+#define TEMPLATES "*.example\n*.sample\n*.template\n*.dist"
+
 struct remarking {
     struct lander *lander;
     const strata_landing *task;
@@ -137,6 +143,15 @@ static void look_at_check(struct remarking *r, struct st_str paths)
     remark(r, "check", "changed what the check runs");
 }
 
+static void note_added(struct remarking *r, struct st_str paths, struct st_str patterns)
+{
+    while (paths.n > 0) {
+        const char *path = st_take_until(&paths, '\0').p;
+        if (guard_matches(patterns, path, false) && !guard_matches(ST_STR(TEMPLATES), path, false))
+            note_name(r, path);
+    }
+}
+
 /* `objects` has a line "HASH PATH" for each file. Git repeats the path behind the size. */
 static void look_at_sizes(struct remarking *r, struct st_str objects)
 {
@@ -162,6 +177,7 @@ void land_remark(struct lander *l, const strata_landing *task, struct land_range
 
     ST_AUTO(st_buf_release) struct st_buf paths = {.alloc = st_alloc_libc()};
     ST_AUTO(st_buf_release) struct st_buf added = {.alloc = st_alloc_libc()};
+    ST_AUTO(st_buf_release) struct st_buf new_paths = st_buf_new();
     bool has_removed = false;
     bool touches_tests = false;
     for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
@@ -175,8 +191,10 @@ void land_remark(struct lander *l, const strata_landing *task, struct land_range
         st_buf_add(&paths, path.p, path.n + 1);
         touches_tests |= guard_matches(ST_STR(GUARD_TESTS), path.p, false);
         has_removed |= st_str_equal(head, ST_STR("D"));
-        if (st_str_equal(head, ST_STR("A")))
+        if (st_str_equal(head, ST_STR("A"))) {
+            st_buf_add(&new_paths, path.p, path.n + 1);
             st_buf_printf(&added, "%.*s %s\n", (int)object.n, object.p, out_excerpt(path.p).text);
+        }
     }
 
     struct remarking r = {.lander = l, .task = task, .work = work};
@@ -190,6 +208,11 @@ void land_remark(struct lander *l, const strata_landing *task, struct land_range
     look_at_check(&r, st_buf_str(&paths));
     if (added.n == 0)
         return;
+
+    note_added(&r, st_buf_str(&new_paths), ST_STR(CREDENTIALS));
+    remark(&r, "credentials", "added what may be credentials");
+    note_added(&r, st_buf_str(&new_paths), ST_STR(JUNK));
+    remark(&r, "junk", "added what looks like junk");
 
     look_at_sizes(&r, st_buf_str(&added));
     note_matches(&r, changed_files(&r, "--diff-filter=A", KEY_LINE), ST_STR("*"));
