@@ -1,9 +1,11 @@
 /* undo_record.c - see undo_record.h. */
 #include "api/landing/undo_record.h"
 
+#include "api/internal/front_landing.h"
 #include "api/tasks/task_cancel_undo.h"
 #include "api/tasks/task_duplicates.h"
 #include "base/util/text_scan.h"
+#include "engine/core/own_entities.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,8 +16,9 @@ struct undo_draft {
     size_t count, capacity;
     struct st_arena texts;
     struct st_buf numbers, moves, data; /* of the new task */
-    bool failed;                        /* out of memory */
-    struct st_op spare;                 /* stands in for an operation that found no room */
+    char own_revert[sizeof ST_OWN_REVERT + ST_OBJECT_ID_SIZE];
+    bool failed;        /* out of memory */
+    struct st_op spare; /* stands in for an operation that found no room */
 };
 
 static void draft_release(struct undo_draft *d)
@@ -168,6 +171,9 @@ static void hand_in_revert(struct undo_draft *d)
     }
     if (work->tree.head[0] == '\0')
         return;
+
+    snprintf(d->own_revert, sizeof d->own_revert, ST_OWN_REVERT "%s", work->tree.head);
+    add_link(d, ST_OP_SET, ST_LANDING_ENTITY, d->own_revert, NULL);
 
     set(d, NULL, "state", STRATA_STATE_LANDING);
     set(d, NULL, "landing", "-");

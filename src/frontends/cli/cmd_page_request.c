@@ -6,7 +6,8 @@
  *   {"commands": [["cancel", "12"]], "key": KEY, "person": NAME} actions
  *
  * Each command prints what it prints with --json, and then PAGE_ANSWER_END. The row of a command
- * says whether the page may run it. None of those runs a user's command. Only `diff` and `undo`
+ * says whether the page may run it. None of those runs a command from the request; `undo --land` starts
+ * the merge queue, with the check that the operator has approved on this machine. Only `diff` and `undo`
  * touch files that Strata does not keep, and they do so through Git.
  */
 #include "actions/machine/dashboard_link.h"

@@ -1,9 +1,11 @@
 /* land_guards.c - see land_guards.h. */
 #include "actions/output/json.h"
+#include "api/internal/front_landing.h"
 #include "api/internal/front_rules.h"
 #include "base/os/trace.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
+#include "engine/core/own_entities.h"
 #include "runner/merge_queue/guard_patterns.h"
 #include "runner/merge_queue/lander.h"
 
@@ -248,6 +250,16 @@ static bool hash_changes(struct judging *j)
 
 enum guard_verdict { GUARDS_PASS, GUARDS_NEED_PERSON, GUARDS_GIT_FAILED, GUARDS_CALL_FAILED };
 
+/* The operator has asked for exactly this commit. If an agent has to rework it, the guards apply again. */
+static bool is_operators_revert(struct lander *l, const strata_landing *task)
+{
+    strata_attribute mark;
+    const char *name = land_format(&l->git, ST_OWN_REVERT "%s", task->commit);
+    const char *link = land_format(&l->git, "#%s", task->id);
+    return strata_fact_get(l->host->s, ST_LANDING_ENTITY, name, 0, &mark) == STRATA_OK &&
+           mark.shown != NULL && strcmp(mark.shown->value, link) == 0;
+}
+
 static enum guard_verdict judge(struct judging *j, struct lander *l, const strata_landing *task,
                                 const char *bases, struct land_range change)
 {
@@ -260,7 +272,7 @@ static enum guard_verdict judge(struct judging *j, struct lander *l, const strat
     st_buf_add_text(&j->existing, l->rules.guard_existing);
     if (!judge_work(j, bases, change))
         return GUARDS_GIT_FAILED;
-    if (j->count == 0)
+    if (j->count == 0 || is_operators_revert(l, task))
         return GUARDS_PASS;
     if (!hash_changes(j))
         return GUARDS_GIT_FAILED;

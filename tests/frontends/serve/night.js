@@ -230,6 +230,21 @@ export function night() {
   );
 
   scene(
+    'a night: the page lands a revert right away',
+    async w => {
+      w.add('Add the fares');
+      w.attempt('crew', 'run', 'claude');
+      await click('a', 'Add the fares');
+      await sees('#story', 'has landed');
+      await type('u', '#undo', /To be taken off/);
+      await page.getByLabel('Check and land the revert now').check();
+      await press('Undo, and drop it', '#undo');
+      await sees('#story', 'its work is undone');
+    },
+    repository,
+  );
+
+  scene(
     'a night: the page shows what an agent does now, and takes verdicts beside the diff',
     async w => {
       shell(w, 'mkfifo "$HOME/gate"');

@@ -5,6 +5,7 @@ command_tests += {'land': files('land.bats')}
 command_tests += {'undo': files('undo.bats')}
 command_tests += {'undo-after': files('undo_after.bats')}
 command_tests += {'undo-holds': files('undo_holds.bats')}
+command_tests += {'undo-lands': files('undo_lands.bats')}
 command_tests += {'diff': files('diff.bats')}
 command_tests += {'land-ahead': files('land_ahead.bats')}
 command_tests += {'land-repeats': files('land_repeats.bats')}

@@ -2,8 +2,10 @@
 #include "actions/output/commit_message.h"
 #include "actions/output/task_output.h"
 #include "actions/tasks/landing_advice.h"
+#include "base/os/process.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/cli.h"
+#include "runner/scheduler/job_process.h"
 #include "runner/worktrees/task_worktree.h"
 
 static const struct cli_option opt_again = {"--again", 0, NULL,
@@ -15,6 +17,10 @@ static const struct cli_option opt_with_dependents = {
     "--with-dependents", 0, NULL, "also undo the landed tasks that depend on it", 0};
 static const struct cli_option opt_alone = {"--alone", 0, NULL, "leave those tasks on the target",
                                             0};
+static const struct cli_option opt_land_now = {"--land", 0, NULL,
+                                               "check and land the revert right away", 0};
+static const struct cli_option opt_land_later = {"--no-land", 0, NULL,
+                                                 "leave the revert in the merge queue", 0};
 
 /* For each role of a task: its list in JSON, and the heading of that for people. */
 static const struct {
@@ -259,7 +265,6 @@ static void say_what_is_left(struct undo_talk *talk)
     }
 }
 
-/* A reader takes the last line for the result, so that one says what has not happened yet. */
 static void say_outcome(struct undo_talk *talk)
 {
     if (talk->undo.outcome == STRATA_UNDO_REPEATED) {
@@ -269,8 +274,97 @@ static void say_outcome(struct undo_talk *talk)
 
     for (size_t i = 0; i < count_of(talk, STRATA_UNDO_TAKEN_OFF); i++)
         say_fate(talk->c, id_in(talk, STRATA_UNDO_TAKEN_OFF, i));
-    say_what_is_left(talk);
 }
+
+/* --- landing the revert ----------------------------------------------------------------------- */
+
+static bool revert_is(struct undo_talk *talk, enum strata_stage stage)
+{
+    strata_task t;
+    return strata_task_get(talk->c->s, talk->undo.task, &t) == STRATA_OK &&
+           strata_task_stage(&t) == stage;
+}
+
+static bool wants_landing(struct undo_talk *talk)
+{
+    struct cli *c = talk->c;
+    if (cli_given(c, &opt_dry_run) || cli_given(c, &opt_land_later))
+        return false;
+    if (cli_given(c, &opt_land_now))
+        return true;
+    if (c->json || c->quiet || !cli_can_ask() || !revert_is(talk, STRATA_STAGE_LANDING))
+        return false;
+
+    strata_lander lander;
+    uint64_t count = 0;
+    if (strata_lander_get(c->s, &lander) != STRATA_OK || lander.runs ||
+        strata_landing_count(c->s, &count) != STRATA_OK)
+        return false;
+
+    return cli_confirm_text_in_time(
+        cli_format(c, "Check and land the revert now%s?",
+                   count > 1 ? ", and the rest of the merge queue" : ""));
+}
+
+/* Runs `strata land`. A check may outlast a request, so the dashboard does not wait for it. */
+static void run_merge_queue(struct cli *c)
+{
+    enum { SHELL_WORDS = 4 };
+    const char *argv[SHELL_WORDS + RUN_OWN_WORDS_MAX + 1] = {
+        "/bin/sh", "-c", "\"$@\" </dev/null >/dev/null 2>&1 &", "sh"};
+    const char **land = argv + SHELL_WORDS;
+    (void)run_own_command(cli_host(c), "land", land);
+
+    ST_AUTO(st_buf_release) struct st_buf unshown = st_buf_new();
+    struct st_process queue = {.kind = ST_PROCESS_PLAIN, .argv = land, .arg = &unshown};
+    if (c->person != NULL)
+        queue = (struct st_process){.kind = ST_PROCESS_DETACHED, .argv = argv};
+    else if (c->json || c->quiet)
+        queue.take = st_process_take_output;
+    (void)st_process_run(&queue);
+}
+
+static int answer_in_json(struct undo_talk *talk, bool has_landed)
+{
+    json_t *answer =
+        out_json_set(json_incref(talk->lists), "task", out_json_task_name(talk->undo.task));
+    answer = out_json_set(answer, "outcome", json_string(outcome_words[talk->undo.outcome]));
+    if (cli_given(talk->c, &opt_land_now))
+        answer = out_json_set(answer, "landed", json_boolean(has_landed));
+    return cli_json(talk->c, answer);
+}
+
+/* A reader takes the last line for the result, so that one says what has not happened yet. */
+static int finish(struct undo_talk *talk)
+{
+    struct cli *c = talk->c;
+    const char *revert = talk->undo.task;
+    bool is_told = !c->json && talk->undo.outcome != STRATA_UNDO_PLANNED;
+    if (is_told && c->quiet)
+        cli_line("%s", revert);
+    else if (is_told)
+        say_outcome(talk);
+    (void)cli_flush(c);
+
+    bool lands = wants_landing(talk);
+    if (lands && revert_is(talk, STRATA_STAGE_LANDING))
+        run_merge_queue(c);
+    else if (is_told && !c->quiet && talk->undo.outcome != STRATA_UNDO_REPEATED)
+        say_what_is_left(talk);
+
+    bool has_landed = lands && revert_is(talk, STRATA_STAGE_DONE);
+    int status = c->json ? answer_in_json(talk, has_landed) : 0;
+    if (!lands || has_landed || c->person != NULL)
+        return status;
+
+    bool waits = revert_is(talk, STRATA_STAGE_LANDING);
+    const char *next = waits ? "`strata land` tries again" : "`strata run` gives it to an agent";
+    return cli_error(c, waits ? STRATA_TIMEOUT : STRATA_CONFLICT,
+                     cli_format(c, "`strata show %s` says why, and %s", revert, next),
+                     "the undo is recorded, but its revert, task %s, has not landed", revert);
+}
+
+/* --- the command ------------------------------------------------------------------------------ */
 
 static int talk_and_undo(struct undo_talk *talk)
 {
@@ -295,6 +389,8 @@ static int cmd_undo(struct cli *c)
         cli_usage(c, "give either --again or --drop");
     if (cli_given(c, &opt_with_dependents) && cli_given(c, &opt_alone))
         cli_usage(c, "give either --with-dependents or --alone");
+    if (cli_given(c, &opt_land_now) && cli_given(c, &opt_land_later))
+        cli_usage(c, "give either --land or --no-land");
 
     const char *comment = cli_text_option(c, &opt_undo_comment).p;
     const char *why_not = c->person == NULL ? cli_why_no_person(c) : NULL;
@@ -312,39 +408,28 @@ static int cmd_undo(struct cli *c)
                                       .comment = comment,
                                       .with_dependents = cli_given(c, &opt_with_dependents)}};
     int status = talk_and_undo(&talk);
-    if (status != 0)
-        return status;
-
-    if (c->json) {
-        json_t *answer =
-            out_json_set(json_incref(lists), "task", out_json_task_name(talk.undo.task));
-        return cli_json(
-            c, out_json_set(answer, "outcome", json_string(outcome_words[talk.undo.outcome])));
-    }
-    if (talk.undo.outcome == STRATA_UNDO_PLANNED)
-        return 0;
-
-    if (c->quiet)
-        cli_line("%s", talk.undo.task);
-    else
-        say_outcome(&talk);
-    return 0;
+    return status != 0 ? status : finish(&talk);
 }
 
 /* clang-format off */
 const struct cli_command cli_undo_commands[] = {
     {"undo", "TASK", 1, 1,
-     {&opt_again, &opt_drop, &opt_undo_comment, &opt_with_dependents, &opt_alone, &opt_dry_run},
+     {&opt_again, &opt_drop, &opt_undo_comment, &opt_with_dependents, &opt_alone, &opt_land_now,
+      &opt_land_later, &opt_dry_run},
      "take a landed task off the target (people only)",
      "Strata makes the commit that reverts the task, and adds a new task for it. That is checked and "
      "lands like any other work; history is not rewritten. If it conflicts or fails the check, an "
      "agent gets it.\n\n"
      "First Strata names the tasks that depend on this one, and asks whether to undo the landed ones "
      "too. Those that have not started wait. Then it asks whether an agent should do the work again. "
-     "Either way, the task no longer counts as done. Each question has two options that answer it.\n\n"
+     "Either way, the task no longer counts as done. Last, it offers to run `strata land`. Each question "
+     "has two options that answer it.\n\n"
+     "With --land, the exit code is 0 only if the revert has landed: 3 if it needs an agent, and 5 if it "
+     "still waits. Strata's own revert needs no approval for guarded files.\n\n"
      "Only a person can undo. A repeat changes nothing.",
      {{"strata undo 7", "ask what is needed"},
       {"strata undo 7 --again --comment \"keep the old format\"", "have it done again"},
+      {"strata undo 7 --drop --land", "take it off the target branch now"},
       {"strata undo 7 --drop --with-dependents", "drop it, with all that has landed on top"}},
      cmd_undo, CLI_PAGE_ACTS},
     {0},

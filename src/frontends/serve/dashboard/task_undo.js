@@ -16,7 +16,7 @@ const LISTS = [
   ['under_way', 'Started on its code, and going on unless you cancel them'],
 ];
 
-const state = { task: '', plan: /** @type {Reply<UndoPlan>} */ ({}), withDependents: false };
+const state = { task: '', plan: /** @type {Reply<UndoPlan>} */ ({}), withDependents: false, lands: false };
 
 export const forgetUndo = () => Object.assign(state, { task: '' });
 
@@ -39,6 +39,7 @@ function questions(id, lists) {
   const form = draft(`undo ${id}`);
   const hasDependents = lists.dependents.length + lists.sharing.length > 0;
   const options = [...dependentsOption(hasDependents), ...(form.comment ? ['--comment', { text: form.comment }] : [])];
+  if (state.lands) options.push('--land');
 
   function done() {
     discard(`undo ${id}`);
@@ -50,9 +51,15 @@ function questions(id, lists) {
     checked: state.withDependents,
     onchange: event => update(state, { withDependents: event.target.checked }),
   });
+  const landNow = h('input', {
+    type: 'checkbox',
+    checked: state.lands,
+    onchange: event => update(state, { lands: event.target.checked }),
+  });
   return [
     LISTS.map(([name, title]) => lists[name].length > 0 && h('div', {}, group(title), lists[name].map(taskLink))),
     hasDependents && h('label.name', {}, alsoDependents, 'Undo those landed tasks too'),
+    h('label.name', {}, landNow, 'Check and land the revert now'),
     field('What was wrong? The next agent reads it.', h('textarea', bound(form, 'comment'))),
     button('Undo, and do it again', { place: 'sheet', words: ['undo', id, '--again', ...options], done }),
     button('Undo, and drop it', { place: 'sheet', words: ['undo', id, '--drop', ...options], done }),
