@@ -2,6 +2,14 @@
  * Also keep, which says which task a key stands for. */
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
+#include "api/internal/front_landing.h"
+
+static const struct param param_fresh = {
+    .name = "fresh",
+    .option = "--fresh",
+    .help = "start from nothing: without the earlier worktree, commits and checkpoint",
+    .type = PARAM_FLAG,
+};
 
 static int reopen(struct action_call *call)
 {
@@ -13,7 +21,8 @@ static int reopen(struct action_call *call)
     const char *id = action_text(call, &param_task);
     change.comment = landing_reason_with_notice(call, id, change.comment);
     const char *stays = landing_code_stays(call, id);
-    int code = strata_task_update(call->s, id, &change, 0);
+    unsigned flags = action_given(call, &param_fresh) ? ST_UPDATE_FRESH : 0;
+    int code = strata_task_update(call->s, id, &change, flags);
     if (code == STRATA_OK && stays != NULL)
         action_note(call, "%s", stays);
     return task_answer_changed(call, code, NULL);
@@ -53,7 +62,7 @@ static int keep(struct action_call *call)
 const struct action reopen_assign_actions[] = {
     {
         .name = "reopen",
-        .params = {&param_task, &param_task_for, &param_reason},
+        .params = {&param_task, &param_task_for, &param_reason, &param_fresh},
         .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .needs = RIGHT_TASKS,
         .repeats_for_tasks = true,
@@ -61,9 +70,12 @@ const struct action reopen_assign_actions[] = {
         .text = task_changed_text,
         .summary = "open a finished task again",
         .details = "The task gets all its attempts again. The reason becomes a comment. Code that "
-                   "has landed stays on the target; `strata undo` takes it off.",
+                   "has landed stays on the target; `strata undo` takes it off.\n\n"
+                   "The next agent of `strata run` continues the earlier work. With --fresh, it "
+                   "gets a new worktree from the target branch, on any machine.",
         .examples = {{"strata reopen 143", "it was not done after all"},
-                     {"strata reopen 143 --for bob", "let bob try"}},
+                     {"strata reopen 143 --for bob", "let bob try"},
+                     {"strata reopen 143 --fresh", "the earlier work is of no use"}},
     },
     {
         .name = "assign",

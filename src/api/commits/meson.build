@@ -7,6 +7,7 @@ library_sources += files(
   'git_run_branch_merged.c',
   'git_span.c',
   'git_stale.c',
+  'git_stash.c',
   'git_target.c',
   'git_tree.c',
   'git_work.c',

@@ -8,6 +8,7 @@
 
 #include "api/commits/git_included.h"
 #include "api/commits/git_markers.h"
+#include "api/commits/git_stash.h"
 #include "api/commits/git_task_tree.h"
 #include "api/facts/facts.h"
 #include "api/landing/undo_work.h"
@@ -206,6 +207,8 @@ bool st_hand_in_is_of_other_task(strata *s, struct hand_in *h)
 static int pin(strata *s, struct hand_in *h)
 {
     if (st_git_refuse_included(&h->tree.git, h->tree.root, h->tree.head, h->place.ref) != ST_OK)
+        return st_lib_fault(s, &h->tree.fault);
+    if (st_git_refuse_stashed(&h->tree.git, h->tree.root, h->tree.head, h->place.ref) != ST_OK)
         return st_lib_fault(s, &h->tree.fault);
 
     /* `run` has begun a merge for the agent, but does not look at work that the agent hands in. */

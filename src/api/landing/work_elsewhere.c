@@ -1,6 +1,7 @@
 /* work_elsewhere.c - see api/internal/work_elsewhere.h. */
 #include "api/internal/work_elsewhere.h"
 
+#include "api/internal/front_landing.h"
 #include "api/internal/remote_ledger.h"
 #include "api/tasks/tasks.h"
 #include "base/os/job_note.h"
@@ -70,7 +71,7 @@ static void note_commit(struct work_search *search, const strata_event *e)
 static int note_event(void *arg, const strata_event *e)
 {
     struct work_search *search = arg;
-    search->is_over |= sets(e, "landed");
+    search->is_over |= sets(e, "landed") || sets(e, ST_FRESH);
     if (search->is_over)
         return 0;
 

@@ -5,6 +5,7 @@
  * lock, because another process may end the task at any moment.
  */
 #include "api/facts/facts.h"
+#include "api/internal/front_landing.h"
 #include "api/tasks/task_cancel_undo.h"
 #include "api/tasks/task_draft.h"
 #include "api/tasks/task_duplicates.h"
@@ -24,7 +25,7 @@ struct task_update {
     struct st_task_draft draft;
     char entity[ST_NUMBERED_SIZE + 1];
     bool group, recurs; /* after the change */
-    bool has_state, handed_in;
+    bool has_state, handed_in, is_fresh;
     enum st_task_state state;
     struct st_record record;
     struct st_comment comment;
@@ -147,6 +148,29 @@ static void add_op(struct task_update *u, const char *attribute, struct st_str v
     st_draft_add_op(u->draft.s, &u->record, kind, u->entity, attribute, value);
 }
 
+/* The commit of a task that has landed names code on the target, which stays there. */
+static int forget_work(strata *s, struct task_update *u, const strata_task *t)
+{
+    static const char *const of_work[] = {"checkpoint", "left",      "sent_back",
+                                          "commit",     "work_tree", STRATA_LANDING_BASES};
+    bool has_landed =
+        st_task_is(t, ST_TASK_DONE) && strncmp(strata_task_value(t, "landed"), "on ", 3) == 0;
+    add_op(u, ST_FRESH, ST_STR("yes"));
+
+    enum st_code code = ST_OK;
+    for (size_t i = 0; i < sizeof of_work / sizeof *of_work && code == ST_OK; i++) {
+        if (has_landed && strcmp(of_work[i], "commit") == 0)
+            break;
+
+        struct st_attribute a;
+        struct st_str value = {0};
+        code = st_task_shown(s, u->entity, of_work[i], &value, &a);
+        if (value.n > 0)
+            add_op(u, of_work[i], st_str_of(NULL));
+    }
+    return st_task_code(s, code);
+}
+
 /* An open task has no result, and all its attempts. STRATA_EXISTS: the record would change nothing. */
 static int check_opening(strata *s, struct task_update *u, const strata_task *t)
 {
@@ -156,6 +180,8 @@ static int check_opening(strata *s, struct task_update *u, const strata_task *t)
         add_op(u, "reason", st_str_of(NULL));
     if (t->retries > 0)
         add_op(u, "retries", st_str_of(NULL));
+    if (u->is_fresh)
+        return forget_work(s, u, t);
     if (u->record.op_count > 1 || t->pending)
         return STRATA_OK;
 
@@ -278,7 +304,7 @@ static bool is_empty(const struct task_update *u)
     for (size_t i = 0; i < st_task_field_count; i++)
         if (st_draft_has(&u->draft, (enum st_field_id)i))
             return false;
-    return u->change->comment == NULL;
+    return u->change->comment == NULL && !u->is_fresh;
 }
 
 static int write_record(strata *s, struct task_update *u, unsigned flags)
@@ -374,6 +400,7 @@ static int update(strata *s, const char *id, const strata_task_change *change, u
     struct st_op ops[OPS_MAX];
     struct task_update u = {
         .change = change,
+        .is_fresh = change->reopen && (flags & ST_UPDATE_FRESH) != 0,
         .draft = {.s = s},
         .record = st_lib_record(s, ops, 0),
         .comment = {.text = st_buf_new()},
@@ -381,6 +408,10 @@ static int update(strata *s, const char *id, const strata_task_change *change, u
     int code = check_values(s, &u, id);
     if (code != STRATA_OK)
         return code;
+    if (u.is_fresh && u.group) {
+        st_lib_fail(s, ST_CONFLICT, "%s is a group, so it has no work of its own", u.entity + 1);
+        return st_lib_hint(s, "nothing was recorded; reopen its subtasks with --fresh");
+    }
     if (is_empty(&u) && change->reopen)
         return strata_task_reopen(s, u.entity, "reopened");
     if (is_empty(&u))

@@ -45,6 +45,15 @@ struct st_pathname st_git_own_file(const char *tree, const char *name)
     return st_path_in(st_git_own_dir(tree, own) ? own : "/dev/null", "%s", name);
 }
 
+void st_git_link_worktree(const char *tree, const char *own_dir)
+{
+    char real[ST_PATH_SIZE];
+    if (st_real_path(tree, real) &&
+        st_file_print(st_path_in(own_dir, "gitdir").text, ST_FILE_OVERWRITE, "%s/.git\n", real))
+        (void)st_file_print(st_path_in(tree, ".git").text, ST_FILE_OVERWRITE, "gitdir: %s\n",
+                            own_dir);
+}
+
 bool st_git_common_dir(const char *own_dir, char out[ST_PATH_SIZE])
 {
     char line[ST_PATH_SIZE];

@@ -13,6 +13,8 @@
 bool st_git_own_dir(const char *tree, char out[ST_PATH_SIZE]);
 /* A file there, such as MERGE_HEAD. If `tree` is no work tree, the path leads to no file. */
 struct st_pathname st_git_own_file(const char *tree, const char *name);
+/* Makes a linked worktree and that directory name each other. */
+void st_git_link_worktree(const char *tree, const char *own_dir);
 /* From a work tree's directory to the one that all work trees share. */
 bool st_git_common_dir(const char *own_dir, char out[ST_PATH_SIZE]);
 

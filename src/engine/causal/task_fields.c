@@ -190,6 +190,8 @@ const strata_task_field st_task_fields[] = {
         .phrase = "landed: ", .phrase_removed = "not landed"},
     {.name = "sent_back", .type = STRATA_FIELD_FLAG,
         .phrase = "it did not land", .phrase_removed = "handed in again"},
+    {.name = "fresh", .type = STRATA_FIELD_FLAG,
+        .phrase = "starts afresh", .phrase_removed = "keeps its work"},
     {.name = "land_step", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "restrained", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
     {.name = "change", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},

@@ -27,7 +27,7 @@ const struct cli_help_group cli_all_groups[] = {
               "notify add", "notify list", "notify test", "notify remove", "health")},
     {"Review the work",
      COMMANDS("report", "show", "diff", "output", "undo", "accept", "reject", "land",
-              "landing list", "landing retry", "landing add", "landing waive", "audit")},
+              "landing list", "landing retry", "landing add", "landing waive", "audit", "clean")},
     {"Plan tasks",
      COMMANDS("add", "list", "ready", "blocked", "board", "chain", "update", "comment", "cancel",
               "reopen", "move", "assign", "dep add", "dep remove", "export")},

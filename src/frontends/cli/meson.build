@@ -11,6 +11,7 @@ subdir('operator')
 
 program_sources += files(
   'action_commands.c',
+  'cmd_clean.c',
   'cmd_access.c',
   'cmd_completion.c',
   'cmd_doctor.c',

@@ -1,25 +1,19 @@
 /* uninit_leftovers.c - see uninit_leftovers.h. */
 #include "frontends/cli/uninit_leftovers.h"
 
-#include "runner/scheduler/leftovers.h"
-
 const struct cli_option opt_clean = {
     "--clean", 0, NULL, "also remove the trees, branches and directories that hold no work", 0};
 
-static const struct {
-    const char *name, *heading;
-} states[] = {
-    [LEFTOVER_SPARE] = {"spare", "These hold no work:"},
-    [LEFTOVER_REMOVED] = {"removed", "Removed:"},
-    [LEFTOVER_HOLDS_WORK] = {"holds_work", "These hold work, and stay:"},
-    [LEFTOVER_IN_USE] = {"in_use", "These are in use, and stay:"},
-    [LEFTOVER_STAYS] = {"stays", "These stay too:"},
+static const char *const states[] = {
+    [LEFTOVER_SPARE] = "spare",           [LEFTOVER_REMOVED] = "removed",
+    [LEFTOVER_HOLDS_WORK] = "holds_work", [LEFTOVER_IN_USE] = "in_use",
+    [LEFTOVER_STAYS] = "stays",
 };
 
-static void note_thing(void *things, const struct leftover *thing)
+void leftovers_note(void *things, const struct leftover *thing)
 {
     json_t *entry = json_pack("{s:o,s:o,s:s,s:o}", "name", cli_string(thing->name), "what",
-                              cli_string(thing->what), "state", states[thing->state].name, "why",
+                              cli_string(thing->what), "state", states[thing->state], "why",
                               cli_string(thing->why));
     out_need_memory(cli_append(things, entry) == 0);
 }
@@ -27,7 +21,7 @@ static void note_thing(void *things, const struct leftover *thing)
 static json_t *read_things(struct cli *c, bool removes)
 {
     json_t *things = cli_array(c);
-    leftovers_each(cli_host(c), removes, note_thing, things);
+    leftovers_each(cli_host(c), removes, leftovers_note, things);
     return things;
 }
 
@@ -36,30 +30,29 @@ json_t *uninit_leftovers_read(struct cli *c)
     return read_things(c, cli_given(c, &opt_clean));
 }
 
-static bool has_state(const json_t *thing, enum leftover_state state)
+bool leftover_has_state(const json_t *thing, enum leftover_state state)
 {
-    return strcmp(out_json_get(thing, "state"), states[state].name) == 0;
+    return strcmp(out_json_get(thing, "state"), states[state]) == 0;
 }
 
 bool uninit_leftovers_only_stay(const json_t *things)
 {
     for (size_t i = 0; i < json_array_size(things); i++)
-        if (!has_state(json_array_get(things, i), LEFTOVER_STAYS))
+        if (!leftover_has_state(json_array_get(things, i), LEFTOVER_STAYS))
             return false;
     return true;
 }
 
-/* Returns how many things have that state. */
-static size_t put_group(const json_t *things, enum leftover_state state)
+size_t leftovers_put(const json_t *things, enum leftover_state state, const char *heading)
 {
     size_t count = 0;
     for (size_t i = 0; i < json_array_size(things); i++) {
         const json_t *thing = json_array_get(things, i);
-        if (!has_state(thing, state))
+        if (!leftover_has_state(thing, state))
             continue;
 
         if (count == 0)
-            cli_line("%s", states[state].heading);
+            cli_line("%s", heading);
         count++;
 
         const char *why = out_json_get(thing, "why");
@@ -72,11 +65,11 @@ static size_t put_group(const json_t *things, enum leftover_state state)
 /* The spare ones come last, next to the question. Returns their count. */
 static size_t put_things(const json_t *things)
 {
-    (void)put_group(things, LEFTOVER_REMOVED);
-    (void)put_group(things, LEFTOVER_HOLDS_WORK);
-    (void)put_group(things, LEFTOVER_IN_USE);
-    (void)put_group(things, LEFTOVER_STAYS);
-    return put_group(things, LEFTOVER_SPARE);
+    (void)leftovers_put(things, LEFTOVER_REMOVED, "Removed:");
+    (void)leftovers_put(things, LEFTOVER_HOLDS_WORK, "These hold work, and stay:");
+    (void)leftovers_put(things, LEFTOVER_IN_USE, "These are in use, and stay:");
+    (void)leftovers_put(things, LEFTOVER_STAYS, "These stay too:");
+    return leftovers_put(things, LEFTOVER_SPARE, "These hold no work:");
 }
 
 /* --yes is about the clients only, and promises that no question comes. */

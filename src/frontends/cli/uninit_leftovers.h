@@ -3,6 +3,7 @@
 #define ST_CLI_UNINIT_LEFTOVERS_H
 
 #include "frontends/cli/common/cli.h"
+#include "runner/scheduler/leftovers.h"
 
 extern const struct cli_option opt_clean;
 
@@ -12,5 +13,10 @@ json_t *uninit_leftovers_read(struct cli *c);
 bool uninit_leftovers_only_stay(const json_t *things);
 /* Prints that list. If some may go, it asks a person, or else names the option. */
 void uninit_leftovers_offer(struct cli *c, const json_t *things);
+
+/* For `clean` too. The first appends to such a list. The last prints those with a state, and counts them. */
+void leftovers_note(void *things, const struct leftover *thing);
+bool leftover_has_state(const json_t *thing, enum leftover_state state);
+size_t leftovers_put(const json_t *things, enum leftover_state state, const char *heading);
 
 #endif

@@ -325,7 +325,8 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
     ST_ASSERT(p.jobs != NULL);
 
     bool has_trees = settings->has_trees && task_trees_find(h, &p.trees);
-    p.spare = (struct spare_trees){h, &p.trees, settings->setup, is_not_urged_to_end};
+    p.spare = (struct spare_trees){h, &p.trees, settings->setup, is_not_urged_to_end,
+                                   st_clock_ms(ST_CLOCK_WALL)};
     p.leader = new_leader(settings, has_trees);
 
     st_on_end_signals_but_nohup(on_signal);

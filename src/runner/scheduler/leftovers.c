@@ -9,25 +9,6 @@
 
 #include <errno.h>
 
-/* Keeps the array sorted. */
-static int insert_name(void *names, const char *name)
-{
-    size_t at = json_array_size(names);
-    while (at > 0 && strcmp(json_string_value(json_array_get(names, at - 1)), name) > 0)
-        at--;
-
-    out_need_memory(json_array_insert_new(names, at, json_string_nocheck(name)) == 0);
-    return 0;
-}
-
-json_t *leftover_names_in(const char *dir)
-{
-    const struct st_env *env = st_env_posix();
-    json_t *names = json_array();
-    (void)env->list(env->ctx, dir, insert_name, names);
-    return names;
-}
-
 void leftover_tell(struct leftover_walk *w, const char *name, const char *what,
                    enum leftover_state state, const char *why)
 {
@@ -67,7 +48,7 @@ static bool try_lock(struct leftover_walk *w, const char *path, bool keeps)
 static bool try_locks(struct leftover_walk *w, const char *dir, const char *prefix,
                       const char *below, bool keeps)
 {
-    json_auto_t *names = leftover_names_in(dir);
+    json_auto_t *names = tree_names_in(dir);
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
         bool is_meant = st_text_starts(st_str_of(name), prefix);
@@ -81,7 +62,7 @@ static bool try_locks(struct leftover_walk *w, const char *dir, const char *pref
 static bool take_guards(struct leftover_walk *w)
 {
     struct st_pathname homes = st_path_in(w->common, ST_GIT_LANDERS_DIR);
-    json_auto_t *names = leftover_names_in(homes.text);
+    json_auto_t *names = tree_names_in(homes.text);
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
         if (!try_locks(w, st_path_in(homes.text, "%s", name).text, "guard", "", w->removes))
@@ -169,7 +150,7 @@ static bool is_own(const struct project_places *own, const char *path)
 
 static bool has_only_own(const char *folder, const struct project_places *own)
 {
-    json_auto_t *names = leftover_names_in(folder);
+    json_auto_t *names = tree_names_in(folder);
     for (size_t i = 0; i < json_array_size(names); i++)
         if (!is_own(own,
                     st_path_in(folder, "%s", json_string_value(json_array_get(names, i))).text))
@@ -180,7 +161,7 @@ static bool has_only_own(const char *folder, const struct project_places *own)
 static bool serves_others(struct leftover_walk *w, const char *home,
                           const struct project_places *own)
 {
-    json_auto_t *names = leftover_names_in(home);
+    json_auto_t *names = tree_names_in(home);
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
         struct st_pathname folder = st_path_in(home, "%s", name);
@@ -197,7 +178,7 @@ static void remove_home(const char *home)
 {
     st_tree_remove(st_path_in(home, "slots").text);
 
-    json_auto_t *names = leftover_names_in(home);
+    json_auto_t *names = tree_names_in(home);
     for (size_t i = 0; i < json_array_size(names); i++)
         st_directory_remove(
             st_path_in(home, "%s", json_string_value(json_array_get(names, i))).text);

@@ -1,5 +1,5 @@
 /*
- * leftovers.h - what Strata has left outside a workspace's state directory, for `uninit`.
+ * leftovers.h - what Strata has left outside a workspace's state directory, for `uninit` and `clean`.
  *
  * Each thing is judged right before it goes, under its lock. In doubt, it stays.
  *
@@ -30,6 +30,10 @@ typedef void leftover_visit(void *arg, const struct leftover *thing);
 
 /* Visits each thing. With `removes`, it first removes the thing if that is spare. */
 void leftovers_each(struct host *h, bool removes, leftover_visit *visit, void *arg);
+/* The same for the things of done and cancelled tasks, which count as spare even if they hold work. Here,
+ * LEFTOVER_STAYS means a failure. Returns a code of strata.h. */
+int leftovers_of_tasks(struct host *h, bool removes, bool takes_failed, leftover_visit *visit,
+                       void *arg);
 
 /* --- for leftovers*.c ------------------------------------------------------------------------- */
 
@@ -45,16 +49,17 @@ struct leftover_walk {
     bool has_kept;             /* a tree or a branch stays */
 };
 
+#define TASK_BRANCHES "refs/heads/strata/task-"
+#define LEFT_BRANCHES "refs/heads/strata/left-"
 #define LEFTOVER_BUSY "a run or a lander is at work"
 
-/* A new array with the sorted names in a directory. */
-json_t *leftover_names_in(const char *dir);
 void leftover_tell(struct leftover_walk *w, const char *name, const char *what,
                    enum leftover_state state, const char *why);
 /* For a thing that was spare. `is_gone` counts only if the walk removes. */
 void leftover_tell_spare(struct leftover_walk *w, const char *name, const char *what, bool is_gone);
 
 /* leftovers_git.c */
+json_t *leftover_targets(struct leftover_walk *w); /* as the keys of a new object */
 void leftover_task_trees(struct leftover_walk *w);
 void leftover_references(struct leftover_walk *w);
 void leftover_check_trees(struct leftover_walk *w);

@@ -5,9 +5,6 @@
 #include "base/util/text_scan.h"
 #include "runner/scheduler/unused_worktrees.h"
 
-#define TASK_BRANCHES "refs/heads/strata/task-"
-#define LEFT_BRANCHES "refs/heads/strata/left-"
-
 static void keep(struct leftover_walk *w, const char *name, const char *what,
                  enum leftover_state state, const char *why)
 {
@@ -95,7 +92,7 @@ static void judge_tree(struct leftover_walk *w, const char *task)
 
 void leftover_task_trees(struct leftover_walk *w)
 {
-    json_auto_t *names = leftover_names_in(w->trees.dir.text);
+    json_auto_t *names = tree_names_in(w->trees.dir.text);
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
         struct st_pathname path = st_path_in(w->trees.dir.text, "%s", name);
@@ -116,7 +113,7 @@ void leftover_check_trees(struct leftover_walk *w)
 {
     const char *what = "the tree of a check";
     struct st_pathname dir = st_path_in(w->trees.dir.text, ST_GIT_LANDERS_DIR);
-    json_auto_t *names = leftover_names_in(dir.text);
+    json_auto_t *names = tree_names_in(dir.text);
     for (size_t i = 0; i < json_array_size(names); i++) {
         struct st_pathname tree =
             st_path_in(dir.text, "%s", json_string_value(json_array_get(names, i)));
@@ -148,7 +145,7 @@ void leftover_forget_trees(struct leftover_walk *w)
 {
     spare_trees_list(&w->trees, forget_tree, w);
 
-    json_auto_t *names = leftover_names_in(st_path_in(w->common, ST_GIT_LANDERS_DIR).text);
+    json_auto_t *names = tree_names_in(st_path_in(w->common, ST_GIT_LANDERS_DIR).text);
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
         remove_scratch_tree(w, st_path_in(w->trees.dir.text, ST_GIT_LANDERS_DIR "/%s", name).text);
@@ -171,6 +168,13 @@ static int note_target(void *targets, const char *channel, const char *task,
     if (rule->target[0] != '\0')
         tree_name_set_add(targets, rule->target);
     return 0;
+}
+
+json_t *leftover_targets(struct leftover_walk *w)
+{
+    json_t *targets = json_object();
+    (void)strata_landing_rule_each(w->h->s, note_target, targets);
+    return targets;
 }
 
 static bool is_on_a_target(struct leftover_walk *w, json_t *targets, const struct reference *ref)
@@ -240,8 +244,7 @@ static void name_data(struct leftover_walk *w, const char *prefix, const char *w
 
 void leftover_references(struct leftover_walk *w)
 {
-    json_auto_t *targets = json_object();
-    (void)strata_landing_rule_each(w->h->s, note_target, targets);
+    json_auto_t *targets = leftover_targets(w);
 
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
     if (!st_git_do(tree_git_in(&caller, w->trees.root), "for-each-ref",

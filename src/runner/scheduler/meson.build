@@ -14,6 +14,7 @@ program_sources += files(
   'leader_suspect_tasks.c',
   'leftovers.c',
   'leftovers_git.c',
+  'leftovers_tasks.c',
   'preflight.c',
   'trial.c',
   'trial_client.c',

@@ -97,8 +97,11 @@ int run_preflight(struct host *h, const struct work_settings *settings)
 {
     struct task_trees trees;
     strata_landing_rule rule;
-    if (!settings->has_trees || !task_trees_find(h, &trees) ||
-        strata_landing_rule_get(h->s, NULL, &rule) != STRATA_OK || !rule.lands || !rule.known)
+    if (!settings->has_trees || !task_trees_find(h, &trees))
+        return 0;
+
+    task_trees_recover(h, &trees);
+    if (strata_landing_rule_get(h->s, NULL, &rule) != STRATA_OK || !rule.lands || !rule.known)
         return 0;
 
     /* The rule's texts are lent only until the next call of the library. */

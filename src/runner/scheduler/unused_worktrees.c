@@ -1,6 +1,15 @@
 /* unused_worktrees.c - see unused_worktrees.h. */
 #include "runner/scheduler/unused_worktrees.h"
 
+#include "base/os/file_replace.h"
+
+/* The kept worktrees that this run has not used. */
+struct old_trees {
+    const struct spare_trees *spare;
+    size_t count;
+    const char *last; /* the line about one of them */
+};
+
 struct spare_listing {
     const struct task_trees *trees;
     void (*found)(void *arg, const char *task, bool has_directory);
@@ -38,10 +47,11 @@ void spare_trees_list(const struct task_trees *trees,
                     &(struct spare_listing){trees, found, arg});
 }
 
-static void name_kept(struct own_tree *tree)
+static void name_kept(struct own_tree *tree, struct old_trees *old)
 {
     strata_task t;
-    if (!task_tree_is_ready(tree) || strata_task_get(tree->s, tree->task, &t) != STRATA_OK)
+    bool is_kept = task_tree_is_ready(tree) || task_tree_is_cut_off(tree);
+    if (!is_kept || strata_task_get(tree->s, tree->task, &t) != STRATA_OK)
         return;
 
     enum strata_stage stage = strata_task_stage(&t);
@@ -49,19 +59,32 @@ static void name_kept(struct own_tree *tree)
     if (stage == STRATA_STAGE_FAILED)
         state = "has failed";
 
+    const char *text = host_format(tree->h, "task %s is not finished, so its work tree stays: %s",
+                                   tree->task, tree->path.text);
     if (t.finished)
-        (void)task_tree_name_place(
-            tree,
+        text =
             host_format(tree->h, "task %s %s, but its work tree has more that has not landed: %s",
-                        tree->task, state, tree->path.text));
-    else
-        host_note(tree->h, "task %s is not finished, so its work tree stays: %s", tree->task,
-                  tree->path.text);
+                        tree->task, state, tree->path.text);
+
+    uint64_t used_ms =
+        (uint64_t)st_file_mtime_ns(task_tree_file(tree, ".lock").text) / ST_NS_PER_MS;
+    tree->says_only_news = used_ms < old->spare->began_ms;
+    if (tree->says_only_news) {
+        old->count++;
+        old->last = text;
+    } else if (t.finished) {
+        host_warn(tree->h, "%s", text);
+    } else {
+        host_note(tree->h, "%s", text);
+    }
+
+    if (t.finished)
+        (void)task_tree_note_place(tree, text);
     (void)task_tree_name_left_work(tree, "");
 }
 
-/* A job that was killed has not looked at the target. */
-static void tidy(const struct spare_trees *spare, const char *task, bool names_kept)
+/* A job that was killed has not looked at the target. `old` NULL: a kept worktree is not named. */
+static void tidy(const struct spare_trees *spare, const char *task, struct old_trees *old)
 {
     struct tree_rules rules = {0};
     struct own_tree tree = {
@@ -76,8 +99,8 @@ static void tidy(const struct spare_trees *spare, const char *task, bool names_k
         tree_slot_release();
 
         tree.caller.goes_on = NULL;
-        if (!task_tree_remove_if_landed(&tree) && names_kept)
-            name_kept(&tree);
+        if (!task_tree_remove_if_landed(&tree) && old != NULL)
+            name_kept(&tree, old);
     }
     task_tree_release(&tree);
     tree_rules_release(&rules);
@@ -85,7 +108,7 @@ static void tidy(const struct spare_trees *spare, const char *task, bool names_k
 
 void spare_tree_remove(const struct spare_trees *spare, const char *task)
 {
-    tidy(spare, task, false);
+    tidy(spare, task, NULL);
 }
 
 /* To release a tree that is gone removes its lock. */
@@ -97,13 +120,41 @@ void spare_tree_remove_remains(strata *s, const struct task_trees *trees, const 
     task_tree_release(&tree);
 }
 
-static void tidy_at_end(void *spare, const char *task, bool has_directory)
+static void tidy_at_end(void *arg, const char *task, bool has_directory)
 {
+    struct old_trees *old = arg;
     if (has_directory)
-        tidy(spare, task, true);
+        tidy(old->spare, task, old);
 }
 
 void spare_trees_name_kept(struct spare_trees *spare)
 {
-    spare_trees_list(spare->trees, tidy_at_end, spare);
+    struct old_trees old = {.spare = spare};
+    spare_trees_list(spare->trees, tidy_at_end, &old);
+    if (old.count > 1)
+        old.last = host_format(spare->h, "%zu worktrees of earlier runs are kept", old.count);
+    if (old.count > 0)
+        host_note(spare->h, "%s (`strata clean --dry-run` lists what can go)", old.last);
+}
+
+/* To look at a watched worktree may take a whole check, so that is left to a run. */
+static void remove_if_landed(void *arg, const char *task, bool has_directory)
+{
+    const struct spare_trees *spare = arg;
+    if (!has_directory)
+        spare_tree_remove_remains(spare->h->s, spare->trees, task);
+    else if (!task_tree_is_watched(&(struct own_tree){.trees = spare->trees, .task = task}))
+        tidy(spare, task, NULL);
+}
+
+void spare_trees_remove_landed(struct host *h)
+{
+    struct task_trees trees;
+    if (!task_trees_find(h, &trees))
+        return;
+
+    /* Git runs in the caller's worktree, so that must not go. */
+    bool is_called_in_one = st_is_same_file(st_path_in(trees.root, "..").text, trees.dir.text);
+    if (!is_called_in_one)
+        spare_trees_list(&trees, remove_if_landed, &(struct spare_trees){.h = h, .trees = &trees});
 }

@@ -10,6 +10,7 @@ struct spare_trees {
     const struct task_trees *trees;
     const char *setup;          /* of the run; NULL: none */
     bool (*goes_on)(void *arg); /* with a check of the target; gets NULL */
+    uint64_t began_ms;          /* the run, on the wall clock */
 };
 
 /* Calls `found` for each tree, and for each lock whose tree is gone. */
@@ -18,7 +19,10 @@ void spare_trees_list(const struct task_trees *trees,
 /* These two leave a tree alone that another process has locked. */
 void spare_tree_remove(const struct spare_trees *spare, const char *task);
 void spare_tree_remove_remains(strata *s, const struct task_trees *trees, const char *task);
-/* Names the trees of finished tasks that have to stay, and the work that agents have left elsewhere. */
+/* Names the trees of finished tasks that have to stay, and the work that agents have left elsewhere.
+ * Those of earlier runs share one line. */
 void spare_trees_name_kept(struct spare_trees *spare);
+/* Outside a run: removes the worktrees whose work has landed, and what remains of those that are gone. */
+void spare_trees_remove_landed(struct host *h);
 
 #endif

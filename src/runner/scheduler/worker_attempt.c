@@ -54,7 +54,7 @@ static int write_brief(struct worker *w, const char *advice, struct st_buf *out)
 
     struct headless_command command = make_command(w);
     bool may_set_up = work_agent_may_run(w, &command, a->rules.setup);
-    char *last_answer = work_agent_earlier_answer(w);
+    char *last_answer = a->tree.is_locked && a->tree.is_fresh ? NULL : work_agent_earlier_answer(w);
     struct brief_request request = {.task = a->task.id,
                                     .template = w->settings->template,
                                     .check = a->check,

@@ -204,6 +204,7 @@ void work_tick(void *worker)
     struct work_attempt *a = &w->attempt;
     uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT);
 
+    (void)task_tree_note_stashes(&a->tree);
     work_look_at_disk(w);
     a->stop = reason_to_stop(w, now_ms);
     a->child.stop = a->stop != WORK_NOT_STOPPED;

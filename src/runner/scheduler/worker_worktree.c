@@ -168,6 +168,8 @@ void work_leave_tree(struct worker *w)
     /* If the task has landed while this job had the tree locked, the leader could not remove it. */
     a->tree.caller.goes_on = NULL;
     if (a->tree.is_locked) {
+        st_fd_touch(a->tree.lock_fd); /* tells the leader that this run has used the worktree */
+        task_tree_settle_stashes(&a->tree);
         task_tree_pass_on(&a->tree);
         (void)task_tree_remove_if_landed(&a->tree);
     }

@@ -10,8 +10,9 @@
 #define WITH_REFLOG "-c", "core.logAllRefUpdates=true"
 
 /* The files that go when their tree has gone. The lock is last: while it is there, a later run finishes that. */
-static const char *const endings[] = {ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE, TREE_WATCH,
-                                      TREE_REVIEWED, TREE_ADOPTED,      ST_CONFINED,    ".lock"};
+static const char *const endings[] = {
+    ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE,  TREE_WATCH, TREE_REVIEWED,
+    TREE_ADOPTED,  ST_CONFINED,       ST_TREE_STASHES, TREE_FRESH, ".lock"};
 
 bool task_trees_own_file(const char *name)
 {
@@ -304,8 +305,31 @@ static bool remove_with_branch(struct own_tree *t, const char *handed_in)
     return !st_exists(t->path.text);
 }
 
+bool task_tree_discard(struct own_tree *t)
+{
+    if (!st_git_do(task_root_git(t), "for-each-ref", "--format=%(worktreepath)%00",
+                   st_path_in("refs/heads", "%s", t->branch).text))
+        return false;
+
+    const char *user = t->caller.out.p;
+    if (st_exists(user) && !st_is_same_file(user, t->path.text))
+        return tree_call_fail(&t->caller, "%s is checked out in %s; switch to another branch there",
+                              t->branch, user);
+
+    (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
+    if (!remove_with_branch(t, ""))
+        return false;
+
+    for (size_t i = 0; strcmp(endings[i], ".lock") != 0; i++)
+        (void)st_file_remove(task_tree_file(t, endings[i]).text);
+    return true;
+}
+
 bool task_tree_remove_if_landed(struct own_tree *t)
 {
+    if (task_tree_is_cut_off(t))
+        return false;
+
     char handed_in[COMMIT_SIZE];
     bool is_finished = false;
     if (!read_handed_in(t, handed_in, &is_finished) || !is_finished || task_tree_is_watched(t) ||

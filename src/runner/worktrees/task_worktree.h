@@ -10,10 +10,11 @@
  *     7.confined its wrapper, if it is confined; see sandbox.h
  *     7.reviewed the commit that a reviewer was given; see task_worktree_review.c
  *     7.adopted  the commits that it got from other machines; see task_worktree_adopt.c
+ *     7.fresh    the last `reopen --fresh` that it has obeyed; see task_worktree_own.c
  *     7.ready    and the other files of api/commits/git_task_tree.h
  *
  * A tree that is not ready has nothing that its branch lacks, so it can be made again. A ready one is removed
- * only if it is clean, and its commit has landed.
+ * only if it is clean, and its commit has landed, or if the operator gives its work up.
  *
  * A function that returns false leaves the reason in caller.error.
  */
@@ -29,6 +30,7 @@
 #define TREE_WATCH    ".watch"
 #define TREE_REVIEWED ".reviewed"
 #define TREE_ADOPTED  ".adopted"
+#define TREE_FRESH    ".fresh"
 #define TREE_PASSED   ".passed"
 
 #define TREES_LIST_LOCK "list-lock"
@@ -55,6 +57,10 @@ struct own_tree {
     bool is_from_target;        /* it was just made, and has no earlier work */
     /* The commit on which the attempt began, if an earlier one has handed in work. Else "". */
     char sent_back[ST_OBJECT_ID_SIZE];
+    bool is_fresh;       /* this is the first attempt here after `reopen --fresh` */
+    bool says_only_news; /* see task_tree_name_place() */
+    bool watches_stash;
+    int64_t stash_seen_ns;
 };
 
 /* --- task_worktree.c ------------------------------------------------------------------------------ */
@@ -71,6 +77,8 @@ bool task_tree_remove_if_landed(struct own_tree *t);
 const char *task_tree_why_needed(struct own_tree *t);
 /* Removes both if that is nothing. Returns whether they are gone. */
 bool task_tree_remove_if_spare(struct own_tree *t);
+/* Removes both, whatever they hold, unless the branch is checked out elsewhere. */
+bool task_tree_discard(struct own_tree *t);
 /* Git removes a tree's directory first, and its own entry second. This finishes the second step. */
 void task_tree_forget_if_gone(struct own_tree *t);
 void task_tree_release(struct own_tree *t);
@@ -88,6 +96,30 @@ bool task_trees_own_file(const char *name);
 bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice);
 /* For a tree whose work is committed: whether its branch in the person's repository has all of it. */
 bool task_tree_can_be_made_again(struct own_tree *t);
+
+/* --- task_worktree_own.c -------------------------------------------------------------------------- */
+
+/* Before an attempt: recovers the task's own work, and puts all other out of the way. Sets *is_discarded if
+ * the operator has removed the work that was handed in. */
+bool task_tree_sort_out(struct own_tree *t, bool *is_discarded);
+/* Whether the task was reopened with --fresh since the worktree was last used. */
+bool task_tree_is_outdated(struct own_tree *t);
+/* Whether the task existed at that time, and an attempt at it has ended. */
+bool task_may_have_made(struct host *h, const char *task, uint64_t made_ms);
+/* Before, during and after an attempt; see api/commits/git_stash.h. The second starts Git only if the stash
+ * has changed, and then returns whether it has the work of others. */
+void task_tree_watch_stash(struct own_tree *t, struct st_buf *advice);
+bool task_tree_note_stashes(struct own_tree *t);
+void task_tree_settle_stashes(struct own_tree *t);
+
+/* --- task_worktree_repair.c ----------------------------------------------------------------------- */
+
+/* Brings the worktrees from before a move of the project into `trees`. */
+void task_trees_recover(struct host *h, const struct task_trees *trees);
+/* Whether it has been ready, but no longer leads to a repository. */
+bool task_tree_is_cut_off(const struct own_tree *t);
+/* Reconnects such a worktree. If its commit is unknown, the files move to a folder, which is named. */
+bool task_tree_repair(struct own_tree *t);
 
 /* --- task_worktree_sandbox.c --------------------------------------------------------------------- */
 
@@ -154,6 +186,11 @@ struct earlier_files {
 
 bool task_tree_read_earlier(struct own_tree *t, struct earlier_files *earlier);
 void earlier_files_release(struct earlier_files *earlier);
+/* Call the first before tree_prepare(), and the second after it. That appends the folders that have appeared. */
+bool task_tree_list_untracked(struct own_tree *t, struct st_buf *entries);
+bool task_tree_add_setup_folders(struct own_tree *t, struct st_str before, struct st_buf *included);
+/* Appends a line for each such folder of a ready worktree. */
+void task_tree_setup_folders(const struct own_tree *t, bool with_ignored, struct st_buf *lines);
 /* Writes the file .ready. Call it right after tree_prepare(), whose list it needs. */
 bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earlier,
                            struct st_str included);
@@ -252,8 +289,10 @@ int task_tree_check_commit(struct own_tree *t, const char *commit, char output[T
 
 /* --- task_worktree_left.c ------------------------------------------------------------------------- */
 
-/* Says the text, and makes it a comment of the task, unless that has it. False: it was not stored. */
+/* Says the text, and makes it a comment of the task, unless that has it. False: it was not stored.
+ * With t->says_only_news, such a repeat is not said either. The second function never says it. */
 bool task_tree_name_place(struct own_tree *t, const char *text);
+bool task_tree_note_place(struct own_tree *t, const char *text);
 /* Names the stashes and the branches that have work of this tree. `handed_in` has landed, or is "".
  * False: not all are named, so the tree has to stay. */
 bool task_tree_name_left_work(struct own_tree *t, const char *handed_in);

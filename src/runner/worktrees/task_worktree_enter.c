@@ -66,7 +66,8 @@ static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files
     read_version(t, version);
     struct tree_preparation preparation = preparation_of(t, version);
     ST_AUTO(st_buf_release) struct st_buf included = st_buf_new();
-    if (!tree_list_included(&preparation, &included))
+    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
+    if (!tree_list_included(&preparation, &included) || !task_tree_list_untracked(t, &before))
         return TREE_TROUBLE;
 
     preparation.included = st_buf_str(&included);
@@ -86,7 +87,9 @@ static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files
         add_quote(advice, t->caller.error);
     }
 
-    return task_tree_write_ready(t, earlier, preparation.included) ? TREE_PREPARED : TREE_TROUBLE;
+    if (!task_tree_add_setup_folders(t, st_buf_str(&before), &included))
+        return TREE_TROUBLE;
+    return task_tree_write_ready(t, earlier, st_buf_str(&included)) ? TREE_PREPARED : TREE_TROUBLE;
 }
 
 /* The tree is as sparse as the person's, but its commands start in the rule's folder. If Git fails, the
@@ -232,7 +235,7 @@ static void note_sent_back(struct own_tree *t)
         (void)st_git_resolve(task_git(t), "HEAD", t->sent_back);
 }
 
-bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice)
+static bool enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice)
 {
     if (!task_tree_confine(t))
         return false;
@@ -278,4 +281,29 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
     task_tree_note_submodules(t);
     note_sent_back(t);
     return name_conflicts(t, advice);
+}
+
+static void name_setup_folders(struct own_tree *t, struct st_buf *advice)
+{
+    ST_AUTO(st_buf_release) struct st_buf folders = st_buf_new();
+    task_tree_setup_folders(t, false, &folders);
+    if (folders.n == 0)
+        return;
+
+    st_buf_add_text(advice,
+                    "The setup has created these directories, so nothing in them is committed:");
+    add_quote(advice, st_buf_text(&folders));
+}
+
+bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, struct st_buf *advice)
+{
+    bool is_discarded = false;
+    if (!task_tree_sort_out(t, &is_discarded))
+        return false;
+    if (!enter(t, is_discarded && !is_review ? "" : commit, is_review, advice))
+        return false;
+
+    name_setup_folders(t, advice);
+    task_tree_watch_stash(t, advice);
+    return true;
 }

@@ -25,12 +25,20 @@ static bool has_comment(struct own_tree *t, const char *text)
     return false;
 }
 
+bool task_tree_note_place(struct own_tree *t, const char *text)
+{
+    char clean[ST_PATH_SIZE];
+    out_clean(text, clean, sizeof clean);
+    return has_comment(t, clean) || strata_task_comment(t->s, t->task, clean) == STRATA_OK;
+}
+
 bool task_tree_name_place(struct own_tree *t, const char *text)
 {
     char clean[ST_PATH_SIZE];
     out_clean(text, clean, sizeof clean);
-    host_warn(t->h, "%s", clean);
-    return has_comment(t, clean) || strata_task_comment(t->s, t->task, clean) == STRATA_OK;
+    if (!t->says_only_news || !has_comment(t, clean))
+        host_warn(t->h, "%s", clean);
+    return task_tree_note_place(t, text);
 }
 
 static const char *kept_output(struct own_tree *t)

@@ -73,6 +73,63 @@ static bool add_ignored(struct own_tree *t, const struct earlier_files *earlier,
     return true;
 }
 
+/* --- the folders that the setup creates ------------------------------------------------------- */
+
+static void remove_with_folders(json_t *names, const char *path)
+{
+    (void)json_object_del(names, path);
+    for (const char *slash = strchr(path, '/'); slash != NULL; slash = strchr(slash + 1, '/'))
+        (void)json_object_deln(names, path, (size_t)(slash - path) + 1);
+}
+
+bool task_tree_list_untracked(struct own_tree *t, struct st_buf *entries)
+{
+    return t->rules->setup[0] == '\0' ||
+           st_git_read(task_git(t), entries, "ls-files", "-z", "--others", "--directory") ||
+           tree_git_failed(&t->caller);
+}
+
+bool task_tree_add_setup_folders(struct own_tree *t, struct st_str before, struct st_buf *included)
+{
+    ST_AUTO(st_buf_release) struct st_buf after = st_buf_new();
+    if (!task_tree_list_untracked(t, &after))
+        return false;
+
+    /* A folder that was made for an included file is not the setup's. */
+    json_auto_t *created = tree_name_set(st_buf_str(&after));
+    for (struct st_str rest = st_buf_str(included); rest.n > 0;)
+        remove_with_folders(created, st_take_until(&rest, '\0').p);
+    while (before.n > 0)
+        remove_with_folders(created, st_take_until(&before, '\0').p);
+
+    for (void *at = json_object_iter(created); at != NULL;
+         at = json_object_iter_next(created, at)) {
+        const char *name = json_object_iter_key(at);
+        if (out_ends_with(name, "/"))
+            st_buf_add(included, name, strlen(name) + 1);
+    }
+    out_need_memory(!included->failed);
+    return true;
+}
+
+void task_tree_setup_folders(const struct own_tree *t, bool with_ignored, struct st_buf *lines)
+{
+    size_t size = 0;
+    char *text = st_file_read(task_tree_file(t, ST_TREE_READY).text, ST_FILE_SIZE_MAX, &size);
+    struct st_str rest = {text, text != NULL ? size : 0};
+    json_auto_t *entries = tree_name_set(rest);
+    while (rest.n > 0) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        bool is_created = st_take_text(&entry, INCLUDED_MARK) && out_ends_with(entry.p, "/");
+        if (is_created && (with_ignored || json_object_get(entries, entry.p) == NULL))
+            st_buf_printf(lines, "%s\n", entry.p);
+    }
+    free(text);
+    out_need_memory(!lines->failed);
+}
+
+/* --- the list --------------------------------------------------------------------------------- */
+
 /* The person's branch may ignore a file that the target has. Then the tree has the target's. */
 static bool add_included(struct own_tree *t, const struct earlier_files *earlier,
                          struct st_str included, struct st_buf *list)
@@ -86,7 +143,7 @@ static bool add_included(struct own_tree *t, const struct earlier_files *earlier
     if (!st_git_do(task_git(t), "ls-tree", "-rz", "--name-only", t->start))
         return false;
     for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;)
-        (void)json_object_del(names, st_take_until(&rest, '\0').p);
+        remove_with_folders(names, st_take_until(&rest, '\0').p);
 
     for (void *at = json_object_iter(names); at != NULL; at = json_object_iter_next(names, at)) {
         st_buf_printf(list, INCLUDED_MARK "%s", json_object_iter_key(at));

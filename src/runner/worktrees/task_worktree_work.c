@@ -4,6 +4,7 @@
 #include "actions/output/commit_message.h"
 #include "api/commits/git_included.h"
 #include "api/commits/git_span.h"
+#include "api/commits/git_stash.h"
 #include "base/os/file_replace.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
@@ -215,11 +216,16 @@ static bool find_start(struct own_tree *t, const struct st_git_work *work,
     return true;
 }
 
-/* A rebase drops a merge, and would meet the conflict again that the merge has resolved. If the work has
- * also merged commits that are left out, no single commit is its start; the lander squashes such work. */
+/* If the work has merged commits that are left out, no single commit is its start; the lander squashes it. */
+static bool has_one_start(const struct own_tree *t, const struct st_git_work *work)
+{
+    return !t->rules->merges_source && !(work->has_merges && work->left_out_count > 0);
+}
+
+/* A rebase drops a merge, and would meet the conflict again that the merge has resolved. */
 static bool needs_one_commit(struct own_tree *t, const struct st_git_work *work, bool linear)
 {
-    if (t->rules->merges_source || (work->has_merges && work->left_out_count > 0))
+    if (!has_one_start(t, work))
         return false;
 
     bool is_as_one = work->count > 1 && st_exists(task_tree_file(t, ST_TREE_AS_ONE).text);
@@ -264,8 +270,36 @@ static bool make_one_commit(struct own_tree *t, const char *start, const char *m
            commit_changes(t, all.p, author);
 }
 
+/* With `git add -A`, an agent also commits what the setup has created. That must not even reach the history,
+ * so the work becomes one commit without it. Work that cannot be rewritten is refused later. */
+static bool leave_out_setup(struct own_tree *t, const struct st_git_work *work, const char *start,
+                            const char *message)
+{
+    ST_AUTO(st_buf_release) struct st_buf folders = st_buf_new();
+    task_tree_setup_folders(t, true, &folders);
+    if (folders.n == 0 || !has_one_start(t, work))
+        return true;
+
+    t->caller.input =
+        st_str_of(host_format(t->h, "HEAD\n^%s\n--\n%s", start, st_buf_text(&folders)));
+    if (!st_git_do(task_git(t), "--literal-pathspecs", "rev-list", "-1", "--full-history",
+                   "--stdin"))
+        return false;
+    if (t->caller.out.n == 0 || task_tree_has_commits_of_people(t))
+        return true;
+
+    t->caller.input = st_buf_str(&folders);
+    return st_git_do(task_git(t), "--literal-pathspecs", "reset", "--quiet",
+                     "--pathspec-from-file=-", start) &&
+           make_one_commit(t, start, message);
+}
+
 bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool *changed)
 {
+    if (!task_tree_repair(t))
+        return false;
+    if (!st_exists(task_tree_file(t, "/.git").text))
+        return tree_call_fail(&t->caller, "%s is no work tree of Git", t->path.text);
     if (task_tree_is_rebasing(t))
         return tree_call_fail(&t->caller, "a rebase was left unfinished");
     if (!task_tree_leave_other_branch(t) || !task_tree_has_work_of_branch(t))
@@ -282,9 +316,14 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
         return false;
     if (needs_one_commit(t, &work, linear) && !make_one_commit(t, start, message))
         return false;
+    if (!leave_out_setup(t, &work, start, message))
+        return false;
 
+    (void)task_tree_note_stashes(t);
     struct st_git *git = task_git(t);
     if (st_git_refuse_included(git, t->path.text, "HEAD", t->start) != ST_OK)
+        return tree_git_failed(&t->caller);
+    if (st_git_refuse_stashed(git, t->path.text, "HEAD", t->start) != ST_OK)
         return tree_git_failed(&t->caller);
 
     if (!st_git_do(task_git(t), "diff", "--raw", "-z", "--no-renames", "--ignore-submodules=none",

@@ -6,21 +6,45 @@
 
 #include <inttypes.h>
 
-bool task_trees_find(struct host *h, struct task_trees *trees)
+/* Keeps the array sorted. */
+static int insert_name(void *names, const char *name)
+{
+    size_t at = json_array_size(names);
+    while (at > 0 && strcmp(json_string_value(json_array_get(names, at - 1)), name) > 0)
+        at--;
+
+    out_need_memory(json_array_insert_new(names, at, json_string_nocheck(name)) == 0);
+    return 0;
+}
+
+json_t *tree_names_in(const char *dir)
+{
+    const struct st_env *env = st_env_posix();
+    json_t *names = json_array();
+    (void)env->list(env->ctx, dir, insert_name, names);
+    return names;
+}
+
+bool task_trees_dir_of(strata *s, const char *state, struct st_pathname *dir)
 {
     struct st_pathname home;
-    char state[ST_PATH_SIZE];
     strata_status status;
-    if (!st_user_state_dir(&home) || !strata_work_tree(host_dir(h), trees->root) ||
-        !st_real_path(strata_state_dir(h->s), state) ||
-        strata_status_get(h->s, &status) != STRATA_OK)
+    if (!st_user_state_dir(&home) || strata_status_get(s, &status) != STRATA_OK)
         return false;
 
     /* A clone has the same workspace, and a new workspace may have the path of an earlier one. */
     uint64_t mark =
         st_checksum(state, strlen(state)) ^ st_checksum(status.workspace, strlen(status.workspace));
-    trees->dir = st_path_in(home.text, "trees/%012" PRIx64, mark >> 16);
+    *dir = st_path_in(home.text, "trees/%012" PRIx64, mark >> 16);
     return true;
+}
+
+bool task_trees_find(struct host *h, struct task_trees *trees)
+{
+    char state[ST_PATH_SIZE];
+    return strata_work_tree(host_dir(h), trees->root) &&
+           st_real_path(strata_state_dir(h->s), state) &&
+           task_trees_dir_of(h->s, state, &trees->dir);
 }
 
 int tree_rules_read(strata *s, const char *task, const char *run_setup, struct tree_rules *rules)

@@ -23,6 +23,10 @@ struct task_trees {
 
 /* False: the user has no home directory. */
 bool task_trees_find(struct host *h, struct task_trees *trees);
+/* Their folder, if the workspace's state directory has this real path. */
+bool task_trees_dir_of(strata *s, const char *state, struct st_pathname *dir);
+/* A new array with the sorted names in a directory. */
+json_t *tree_names_in(const char *dir);
 
 /* A copy of a task's rule of landing. "" when there is nothing; see strata_landing_settings. */
 struct tree_rules {

@@ -31,6 +31,7 @@ command_tests += {'work': files('work.bats')}
 
 test('run-night', files('night.py'), args: strata, timeout: 900)
 command_tests += {'run-uninit': files('uninit.bats')}
+command_tests += {'clean': files('clean.bats')}
 command_tests += {'run-recipes': files('recipes.bats')}
 command_tests += {'run-requests': files('run_requests.bats')}
 command_tests += {'run-rules-file': files('run_rules_file.bats')}

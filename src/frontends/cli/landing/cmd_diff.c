@@ -66,9 +66,13 @@ static bool read_tree_of_run(struct cli *c, const char *id, strata_range *range)
         strata_landing_rule_get(c->s, id, &rule) != STRATA_OK)
         return false;
 
-    struct own_tree tree = {
-        .trees = &trees, .task = id, .target = cli_format(c, "%s", rule.target)};
-    if (rule.target[0] == '\0' || !task_tree_is_ready(&tree))
+    struct own_tree tree = {.h = cli_host(c),
+                            .s = c->s,
+                            .trees = &trees,
+                            .task = id,
+                            .target = cli_format(c, "%s", rule.target)};
+    task_trees_recover(tree.h, &trees);
+    if (tree.target[0] == '\0' || !task_tree_is_ready(&tree) || task_tree_is_outdated(&tree))
         return false;
 
     struct st_work_elsewhere newer;

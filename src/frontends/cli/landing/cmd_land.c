@@ -8,6 +8,7 @@
 #include "runner/host/retrying.h"
 #include "runner/merge_queue/landing.h"
 #include "runner/scheduler/job_process.h"
+#include "runner/scheduler/unused_worktrees.h"
 #include "runner/worktrees/worktree_setup.h"
 
 #include <stdlib.h>
@@ -225,6 +226,9 @@ static int cmd_land(struct cli *c)
 
     struct landing_summary summary;
     status = landing_work(cli_host(c), &options, &summary);
+    if (status == 0 && is_on_its_own && summary.done_count > 0)
+        spare_trees_remove_landed(cli_host(c));
+
     bool has_summary = !options.follows && options.order_ahead == NULL;
     return status != 0 || !has_summary ? status : summarise(&output, &summary);
 }

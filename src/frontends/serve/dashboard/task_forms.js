@@ -97,6 +97,7 @@ export function taskActions(task) {
       first !== id &&
       button('Move to the top', { place, words: ['move', id, '--before', first] }),
     task.state === 'failed' && reopen,
+    task.state === 'failed' && button('Start afresh', { place, words: ['reopen', id, '--fresh'] }),
     task.every && ruleActions(task),
     task.holder && button('Release the claim', { place, words: ['release', id, '--force'] }),
     button('Cancel the task', { place, words: ['cancel', id], undo: task.undoes ? undefined : ['reopen', id] }),

@@ -1,0 +1,261 @@
+/* git_stash.c - see git_stash.h. */
+#include "api/commits/git_stash.h"
+
+#include "api/commits/git_span.h"
+#include "api/commits/git_task_tree.h"
+#include "base/git/git_layout.h"
+#include "base/os/file_replace.h"
+#include "base/util/hash_map.h"
+#include "base/util/text_scan.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define POPPED      "!"
+#define TASK_BRANCH "strata/task-"
+#define FILE_HEADER "diff --git "
+#define PLAIN_PATCH                                                                                \
+    "-p", "-U0", "--full-index", "--no-renames", "--no-prefix", "--no-color", "--no-ext-diff",     \
+        "--no-textconv"
+
+struct stash {
+    char id[ST_OBJECT_ID_SIZE], subject[256];
+    struct st_str branch; /* on which it was made; points into the list */
+    bool was_popped;      /* into this worktree */
+};
+
+/* A subject is "WIP on BRANCH: ..." or "On BRANCH: ...". */
+static bool take_stash(struct st_str *list, struct stash *out)
+{
+    struct st_str line;
+    if (!st_line_next(list, &line))
+        return false;
+
+    out->was_popped = st_take_text(&line, POPPED);
+    struct st_str id = st_take_until(&line, ' ');
+    (void)snprintf(out->id, sizeof out->id, "%.*s", (int)id.n, id.p);
+    (void)snprintf(out->subject, sizeof out->subject, "%.*s", (int)line.n, line.p);
+    if (!st_take_text(&line, "WIP on "))
+        (void)st_take_text(&line, "On ");
+    out->branch = st_take_until(&line, ':');
+    return st_object_id_valid(out->id);
+}
+
+static struct st_pathname beside(const char *tree, const char *ending)
+{
+    struct st_pathname path;
+    (void)snprintf(path.text, sizeof path.text, "%.4000s%s", tree, ending);
+    return path;
+}
+
+static struct st_buf read_text(const char *path)
+{
+    struct st_buf text = st_buf_new();
+    char *bytes = st_file_read(path, ST_FILE_SIZE_MAX, NULL);
+    st_buf_add_str(&text, st_str_of(bytes));
+    free(bytes);
+    return text;
+}
+
+static bool mentions(const struct st_buf *text, const char *wanted)
+{
+    return text->n > 0 && st_text_find(st_buf_str(text), wanted) != NULL;
+}
+
+/* --- listing ---------------------------------------------------------------------------------- */
+
+/* `moves` is the worktree's reflog, which tells on which other branches the agent has been. */
+static bool is_agents(const struct stash *stash, const char *tree, const struct st_buf *moves)
+{
+    struct st_str task = stash->branch;
+    if (st_take_text(&task, TASK_BRANCH))
+        return st_str_equal(task, st_str_of(strrchr(tree, '/') + 1));
+    if (st_str_equal(stash->branch, ST_STR("(no branch)")))
+        return mentions(moves, "moving from") || mentions(moves, "\trebase");
+
+    char arrival[sizeof stash->subject];
+    (void)snprintf(arrival, sizeof arrival, " to %.*s", (int)stash->branch.n, stash->branch.p);
+    for (struct st_str rest = st_buf_str(moves), move; st_line_next(&rest, &move);) {
+        bool is_switch = st_text_find(move, "\tcheckout: ") != NULL && move.n > strlen(arrival);
+        if (is_switch && st_text_starts(st_text_from(move, move.n - strlen(arrival)), arrival))
+            return true;
+    }
+    return false;
+}
+
+static bool read_current(struct st_git *g, struct st_buf *list)
+{
+    return st_git_read(g, list, "stash", "list", "--no-show-signature", "--format=%H %gs");
+}
+
+bool st_git_stashes_note(struct st_git *g, const char *tree)
+{
+    struct st_pathname file = beside(tree, ST_TREE_STASHES);
+    ST_AUTO(st_buf_release) struct st_buf current = st_buf_new();
+    if (!read_current(g, &current))
+        return false;
+
+    ST_AUTO(st_buf_release)
+    struct st_buf moves = read_text(st_git_own_file(tree, "logs/HEAD").text);
+    bool has_any = false;
+    struct st_str rest = st_buf_str(&current);
+    for (struct stash stash; take_stash(&rest, &stash);) {
+        if (is_agents(&stash, tree, &moves))
+            continue;
+
+        char line[sizeof stash.id + sizeof stash.subject];
+        (void)snprintf(line, sizeof line, "%s %s", stash.id, stash.subject);
+        has_any = true;
+        if (!st_file_has_line(file.text, line))
+            (void)st_file_print(file.text, ST_FILE_APPEND, "%s\n", line);
+    }
+    return has_any;
+}
+
+/* --- comparing -------------------------------------------------------------------------------- */
+
+struct edit_reader {
+    struct st_str rest;
+    struct st_str header, edit; /* of the current file */
+    size_t file;                /* a checksum of the header */
+};
+
+/* An edit is a line with text that is added or removed. For a binary file, it is the line with its ids. */
+static bool next_edit(struct edit_reader *r)
+{
+    struct st_str previous = {0};
+    for (struct st_str line; st_line_next(&r->rest, &line); previous = line) {
+        if (st_text_starts(line, FILE_HEADER)) {
+            r->header = st_text_from(line, strlen(FILE_HEADER));
+            r->file = (size_t)st_checksum(line.p, line.n);
+        }
+
+        bool is_binary = st_text_starts(line, "Binary files ");
+        bool has_sign = line.n > 1 && (line.p[0] == '+' || line.p[0] == '-');
+        bool is_name = st_text_starts(line, "+++ ") || st_text_starts(line, "--- ");
+        r->edit = is_binary ? previous : line;
+        if (is_binary || (has_sign && !is_name))
+            return true;
+    }
+    return false;
+}
+
+/* An agent may make some of the same edits by chance, so usually the work must have them all. If the stash
+ * has vanished too, most of those in one file are enough. Returns the header of such a file, or nothing. */
+static struct st_str find_shared_file(struct st_str patch, const struct st_map *work,
+                                      bool is_suspect)
+{
+    struct edit_reader r = {.rest = patch};
+    for (bool has_more = next_edit(&r); has_more;) {
+        struct st_str header = r.header;
+        size_t shared = 0;
+        size_t count = 0;
+        for (; has_more && r.header.p == header.p; has_more = next_edit(&r)) {
+            shared += st_map_get(work, r.file, r.edit);
+            count++;
+        }
+
+        if (!is_suspect && shared < count)
+            break;
+        if (is_suspect ? 2 * shared > count : !has_more)
+            return header;
+    }
+    return (struct st_str){0};
+}
+
+struct stash_search {
+    struct st_git *g;
+    const char *tree;
+    struct st_buf current;
+    struct st_map work;
+    struct st_buf *vanished; /* may be NULL */
+    struct st_fault refusal;
+};
+
+static void judge(struct stash_search *s, const struct stash *stash)
+{
+    /* The agents of other tasks pop their own stashes all the time. */
+    bool is_gone = !mentions(&s->current, stash->id);
+    bool has_vanished = is_gone && !st_text_starts(stash->branch, TASK_BRANCH);
+
+    ST_AUTO(st_buf_release) struct st_buf patch = st_buf_new();
+    struct st_str header = {0};
+    if (st_git_read(s->g, &patch, "stash", "show", "--include-untracked", PLAIN_PATCH, stash->id))
+        header = find_shared_file(st_buf_str(&patch), &s->work, has_vanished || stash->was_popped);
+    if (header.n == 0) {
+        if (has_vanished && !stash->was_popped && s->vanished != NULL)
+            st_buf_printf(s->vanished, "%s\n", stash->id);
+        return;
+    }
+
+    if (is_gone && !stash->was_popped) {
+        (void)st_file_print(beside(s->tree, ST_TREE_STASHES).text, ST_FILE_APPEND, POPPED "%s %s\n",
+                            stash->id, stash->subject);
+        (void)st_git_read(s->g, NULL, "stash", "store", "--message", stash->subject, stash->id);
+    }
+
+    /* The edits must not land beneath the commit that removes them. */
+    st_file_create(beside(s->tree, ST_TREE_AS_ONE).text);
+    (void)st_fail(&s->refusal, ST_CONFLICT,
+                  "%.*s has edits from a stash that is not this task's. Remove them from the "
+                  "files, and leave the stash alone; `git stash show -p -u %s` lists them",
+                  (int)(header.n / 2), header.p, stash->id);
+}
+
+static enum st_code search(struct stash_search *s, const char *commit, const char *target)
+{
+    char range[ST_PATH_SIZE];
+    (void)snprintf(range, sizeof range, "%s...%s", target, commit);
+    ST_AUTO(st_buf_release) struct st_buf patch = st_buf_new();
+    if (!st_git_read(s->g, &patch, "diff", PLAIN_PATCH, range, "--"))
+        return s->g->fault->code;
+
+    for (struct edit_reader r = {.rest = st_buf_str(&patch)}; next_edit(&r);)
+        *st_map_at(&s->work, r.file, r.edit) = 1;
+
+    s->current = st_buf_new();
+    bool is_listed = read_current(s->g, &s->current);
+    ST_AUTO(st_buf_release) struct st_buf noted = read_text(beside(s->tree, ST_TREE_STASHES).text);
+    struct st_str rest = st_buf_str(&noted);
+    for (struct stash stash; is_listed && take_stash(&rest, &stash);)
+        judge(s, &stash);
+
+    st_buf_release(&s->current);
+    if (!st_map_release(&s->work) || noted.failed)
+        return st_fail(s->g->fault, ST_NO_MEMORY, "out of memory");
+    return is_listed ? ST_OK : s->g->fault->code;
+}
+
+enum st_code st_git_refuse_stashed(struct st_git *g, const char *tree, const char *commit,
+                                   const char *target)
+{
+    if (!st_exists(beside(tree, ST_TREE_STASHES).text))
+        return ST_OK;
+
+    struct stash_search s = {.g = g, .tree = tree};
+    enum st_code code = search(&s, commit, target);
+    if (code != ST_OK || s.refusal.code == ST_OK)
+        return code;
+
+    *g->fault = s.refusal;
+    return ST_CONFLICT;
+}
+
+void st_git_stashes_settle(struct st_git *g, const char *tree, const char *target,
+                           struct st_buf *vanished)
+{
+    char snapshot[ST_OBJECT_ID_SIZE];
+    struct st_pathname file = beside(tree, ST_TREE_STASHES);
+    struct stash_search s = {.g = g, .tree = tree, .vanished = vanished};
+    if (!st_exists(file.text) || st_git_snapshot(g, snapshot) != ST_OK ||
+        search(&s, snapshot, target) != ST_OK)
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf noted = read_text(file.text);
+    (void)st_file_remove(file.text);
+    struct st_str rest = st_buf_str(&noted);
+    for (struct stash stash; take_stash(&rest, &stash);)
+        if (stash.was_popped)
+            (void)st_file_print(file.text, ST_FILE_APPEND, POPPED "%s %s\n", stash.id,
+                                stash.subject);
+}
