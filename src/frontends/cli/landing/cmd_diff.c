@@ -20,7 +20,7 @@
 /* The longest character of UTF-8. */
 #define CHARACTER_SIZE_MAX 4
 /* Of Git's command, beside the spans and the person's arguments. */
-#define OWN_WORDS_MAX 16
+#define OWN_WORDS_MAX 24
 /* JSON may need six bytes for one, and an answer of the page's server has at most 16 MiB. */
 #define TEXT_SIZE_MAX 2500000
 /* Somebody waits for the diff, so a silent remote gets no longer than this. */
@@ -228,6 +228,25 @@ static int add_revisions(struct shown_spans *spans, const char **words, size_t *
     return 0;
 }
 
+/* For a program, the person's settings must not change the form of a diff, nor start their programs. */
+static void add_fixed_form(const char **words, size_t *count)
+{
+    static const char *const form[] = {
+        "--no-color",      "--no-ext-diff",   "--no-textconv",     "--no-relative",
+        "--src-prefix=a/", "--dst-prefix=b/", "--submodule=short", "--ignore-submodules=none"};
+    memcpy(words + *count, form, sizeof form);
+    *count += sizeof form / sizeof *form;
+}
+
+/* --binary would add a patch to a list such as that of --stat. Git's names for those are all long. */
+static bool may_want_list(const struct cli *c)
+{
+    for (size_t i = 0; i < c->args_before_dashes; i++)
+        if (strncmp(c->args[i], "--", 2) == 0)
+            return true;
+    return cli_given(c, &opt_stat);
+}
+
 /* Ends the command that has `count` words so far. */
 static void add_arguments(const struct cli *c, bool is_plain, const char **words, size_t count)
 {
@@ -305,12 +324,23 @@ static int show_spans(struct shown_spans *spans, const char **words)
 {
     struct cli *c = spans->c;
     size_t count = 0;
+    bool is_for_program = !cli_stdout_is_terminal();
+    if (is_for_program) {
+        words[count++] = "-c";
+        words[count++] = "diff.context=3";
+    }
+
     int status = add_revisions(spans, words, &count);
     if (status != 0)
         return status;
 
+    if (is_for_program)
+        add_fixed_form(words, &count);
+    if (is_for_program && !may_want_list(c))
+        words[count++] = "--binary";
+
     add_arguments(c, true, words, count);
-    if (cli_stdout_is_terminal() && has_controls(c, words)) {
+    if (!is_for_program && has_controls(c, words)) {
         status = st_git_stream(cli_dir(c), words, print_piece, NULL);
         (void)cli_flush(c);
         cli_note(c, "this diff has control characters, so they are spelled out, without a pager");
@@ -350,26 +380,17 @@ static void keep_piece(void *arg, int stream, struct st_str bytes)
     out_need_memory(!text->kept.failed);
 }
 
-/* A program reads this text. So the person's settings must not change its form, nor start their programs. */
 static int add_text(struct shown_spans *spans, const char **words, json_t *change)
 {
-    static const char *const fixed_form[] = {"--no-color",
-                                             "--no-ext-diff",
-                                             "--no-textconv",
-                                             "--no-relative",
-                                             "--src-prefix=a/",
-                                             "--dst-prefix=b/",
-                                             "--submodule=short",
-                                             "--",
-                                             NULL};
-
     size_t count = 0;
     words[count++] = "-c";
     words[count++] = "core.quotePath=false";
     int status = spans->count > 0 ? add_revisions(spans, words, &count) : 0;
     if (status != 0)
         return status;
-    memcpy(words + count, fixed_form, sizeof fixed_form);
+    add_fixed_form(words, &count);
+    words[count++] = "--";
+    words[count] = NULL;
 
     struct diff_text text = {.kept = {.alloc = st_alloc_libc()}};
     if (spans->count > 0 && st_git_stream(cli_dir(spans->c), words, keep_piece, &text) != 0)
@@ -459,7 +480,8 @@ const struct cli_command cli_diff_commands[] = {
      "show the change of a task, or all that the last run landed",
      "The task may have landed, wait to land, be in review, or have failed. If its work is not handed "
      "in, and `run` has a tree for it, you see that tree with its uncommitted files.\n\n"
-     "This is Git's diff, with your pager and settings. Options that Strata does not know go to Git; "
+     "At a terminal, this is Git's diff, with your pager and settings. A pipe gets a patch for `git apply`. "
+     "Options that Strata does not know go to Git; "
      "write each as one word, such as -U10. If a diff has control characters, a terminal gets them "
      "spelled out, without a pager.\n\n"
      "With --json, it gives the ranges of commits, and the number of files and lines.",
