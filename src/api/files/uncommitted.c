@@ -99,9 +99,10 @@ static bool views_explain(struct tree_survey *v, const struct st_git_change *cha
     char name[ST_PATH_SIZE];
     snprintf(name, sizeof name, "HEAD:%s", change->path);
 
+    char id[ST_OBJECT_ID_SIZE];
     bool is_new = change->staged == '?' || change->staged == 'A';
     if (!is_new && !st_git_read(&v->tree.git, &committed, "cat-file", "--filters", name))
-        return false;
+        return st_git_resolve(&v->tree.git, name, id) && st_git_no_answer(&v->tree.git, NULL);
     return st_views_explain(v->s, path, st_buf_str(&committed));
 }
 
@@ -198,6 +199,9 @@ int strata_uncommitted_each(strata *s, int (*visit)(void *arg, const strata_unco
     struct st_git_change change;
     while (code == STRATA_OK && st_git_changes_next(&v.changes, &change)) {
         enum verdict verdict = judge(&v, &change);
+        if (st_git_answered(&v.tree.git) != ST_OK)
+            return st_lib_fault(s, &v.tree.fault);
+
         strata_uncommitted file = {.path = change.path,
                                    .is_staged = change.unstaged == ' ',
                                    .is_in_conflict = st_git_change_is_conflict(&change),

@@ -50,7 +50,8 @@ static bool find_start(strata *s, struct st_git_tree *t, const char *entity, con
     snprintf(before, sizeof before, "--min-age=%" PRIu64, claim.since_ms / 1000);
     snprintf(parent, sizeof parent, "%s^", commit);
     const char *const args[] = {"rev-list", "-1", "--first-parent", before, parent, "--", NULL};
-    return st_git_line(&t->git, args, base, ST_OBJECT_ID_SIZE) == ST_OK;
+    return st_git_line(&t->git, args, base, ST_OBJECT_ID_SIZE) == ST_OK ||
+           st_git_no_answer(&t->git, parent);
 }
 
 static const char *diff_command(strata *s, struct st_git_tree *t, const char *entity,
@@ -123,8 +124,9 @@ enum st_code st_task_read_target(strata *s, const char *entity, strata_landing_r
 static const char *option_for_alike(struct st_git_tree *t, const char *target)
 {
     ST_AUTO(st_buf_release) struct st_buf alike = st_buf_new();
-    bool would_skip = st_git_alike_commits(&t->git, target, "HEAD", &alike) == ST_OK && alike.n > 0;
-    return would_skip ? " " ST_GIT_KEEP_ALIKE : "";
+    if (st_git_alike_commits(&t->git, target, "HEAD", &alike) != ST_OK)
+        st_git_no_answer(&t->git, target, "HEAD");
+    return alike.n > 0 ? " " ST_GIT_KEEP_ALIKE : "";
 }
 
 /* Strata writes tracked files into the tree. Without --autostash, they would stop Git. */
@@ -159,9 +161,31 @@ static const char *update_command(strata *s, struct st_git_tree *t, const strata
     return kept_command(s, &command);
 }
 
+/* The merge queue would leave such a commit out again, so a merge does not help. */
+static bool has_left_target(strata *s, struct st_git_tree *t, const char *target,
+                            const strata_commit *commit)
+{
+    struct st_git_target place;
+    (void)st_git_target_find(&t->git, target, &place);
+
+    ST_AUTO(st_buf_release) struct st_buf former = st_buf_new();
+    struct st_git_work_query query = {.common_dir = t->common, .tip = place.ref, .ref = place.ref};
+    if (st_git_former_commits(&t->git, &query, &former) != ST_OK)
+        return st_git_no_answer(&t->git, place.ref);
+    if (strstr(st_buf_text(&former), commit->id) == NULL)
+        return false;
+
+    st_lib_notice(s,
+                  "the commit of task %s was rewritten or taken off %.60s, so its code may be "
+                  "missing; see: strata diff %s",
+                  commit->task, target, commit->task);
+    return true;
+}
+
 /* An agent must not merge what comes with the target, nor the work that it reviews. Nobody goes on with
  * work that waits to land or was cancelled, and a merge of it into the target would pass no check. */
-static void drop_needless_merges(struct st_git_tree *t, const char *target, strata_task_details *d)
+static void drop_needless_merges(strata *s, struct st_git_tree *t, const char *target,
+                                 strata_task_details *d)
 {
     strata_commit *list = (strata_commit *)(uintptr_t)d->missing; /* st_task_commits() made it */
     bool needs_none = d->task.in_review || strata_task_is_landing(&d->task) ||
@@ -169,7 +193,10 @@ static void drop_needless_merges(struct st_git_tree *t, const char *target, stra
     size_t kept = 0;
     for (size_t i = 0; i < d->missing_count && !needs_none; i++) {
         bool is_own = strcmp(list[i].id, d->commit) == 0;
-        if (list[i].fetched ? !st_git_is_ancestor(&t->git, list[i].id, target) : is_own)
+        bool is_lacking =
+            list[i].fetched ? !st_git_is_ancestor(&t->git, list[i].id, target) : is_own;
+        bool is_for_landed = !is_own || d->task.finished;
+        if (is_lacking && !(is_for_landed && has_left_target(s, t, target, &list[i])))
             list[kept++] = list[i];
     }
     d->missing_count = kept;
@@ -189,11 +216,18 @@ void st_task_advise_git(strata *s, const char *entity, const strata_landing_rule
     if (needs_diff)
         d->diff_command = diff_command(s, &t, entity, rule->target, d);
     if (has_target)
-        drop_needless_merges(&t, rule->target, d);
+        drop_needless_merges(s, &t, rule->target, d);
     if (has_target && !is_handed_in)
         d->update_command = update_command(s, &t, rule);
     if (needs_changes)
         d->bring_command = bring_command(s, &t, d);
+
+    /* A command that rests on a false "no" could drop commits, or bring removed ones back. */
+    if (st_git_answered(&t.git) != ST_OK) {
+        d->diff_command = d->update_command = d->bring_command = "";
+        d->missing_count = 0;
+        st_lib_notice(s, "cannot tell which commits this worktree needs: %.160s", t.fault.message);
+    }
 }
 
 /* --- a work tree of one's own ----------------------------------------------------------------- */

@@ -11,8 +11,7 @@ setup() {
     strata add one
 }
 
-# failing_at PATTERN ARGUMENT...: runs strata with a Git that dies if its arguments match
-failing_at() {
+git_dies_at() { # git_dies_at PATTERN
     mkdir -p "$TOP/failing"
     cat >"$TOP/failing/git" <<END
 #!/bin/sh
@@ -20,6 +19,11 @@ case "\$*" in $1) echo "fatal: out of order" >&2; exit 128 ;; esac
 exec "$(command -v git)" "\$@"
 END
     chmod +x "$TOP/failing/git"
+}
+
+# failing_at PATTERN ARGUMENT...: runs strata with a Git that dies if its arguments match
+failing_at() {
+    git_dies_at "$1"
     run env PATH="$TOP/failing:$PATH" "$STRATA" "${@:2}"
     [ "$status" -ne 0 ]
     has "$output" "out of order"
@@ -85,4 +89,23 @@ END
     has "$stderr" "file has an older text"
     strata track file
     same "$(tail -n 1 file)" later
+}
+
+@test "no command is advised on a guess" {
+    git worktree add -q -b one "$TOP/one"
+    git commit -q --allow-empty -m later
+    git_dies_at '*--cherry*'
+    PATH=$TOP/failing:$PATH try 0 -C "$TOP/one" show 1
+    has "$stderr" "out of order"
+    hasnt "$output" "git rebase"
+}
+
+@test "a view that cannot be compared is not called uncommitted work" {
+    echo 'The manual.' >DOC.md
+    strata view add facts --entity api --file DOC.md
+    strata claim 1
+    git add . && git commit -qm view
+    strata fact set api port 80
+    has "$(git status --porcelain)" DOC.md
+    failing_at '*cat-file*--filters*' 'done' 1
 }
