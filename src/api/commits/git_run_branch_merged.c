@@ -9,6 +9,7 @@
  */
 #include "api/commits/git_run_branch.h"
 
+#include "api/commits/git_apply.h"
 #include "api/commits/git_work.h"
 #include "base/util/alloc.h"
 #include "base/util/hash_map.h"
@@ -17,7 +18,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Each is a call of Git. Nearly all pairs of commits are ruled out by their paths alone. */
+/* Each is a merge. Nearly all pairs of commits are ruled out by their paths alone. */
 #define TRIALS_MAX 2000
 
 struct commit_id {
@@ -108,33 +109,12 @@ static enum st_code list_arrivals(struct merged_search *s, const char *source)
 
 /* --- whether a commit has a head -------------------------------------------------------------- */
 
-enum merge_effect { CHANGES_NOTHING, CHANGES_FILES, CONFLICTS };
-
-/* This form of `merge-tree` needs no work tree, and Git 2.34 has it. It prints a heading for each path that
- * is not simply ours, and the patch that the merge would apply. Of a binary conflict it only warns. */
-static enum merge_effect effect_of_merge(struct merged_search *s, const char *base,
-                                         const char *ours, const char *theirs)
+static enum st_applied try_merge(struct merged_search *s, const char *base, const char *arrival,
+                                 const char *head)
 {
-    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
-    ST_AUTO(st_buf_release) struct st_buf warnings = st_buf_new();
-    const char *const args[] = {"merge-tree", base, ours, theirs, NULL};
-    struct st_git_call call = {.args = args, .out = &out, .err = &warnings};
+    char tree[ST_OBJECT_ID_SIZE];
     s->trial_count++;
-    if (st_git_must(s->git, &call) != ST_OK || warnings.n > 0)
-        return CONFLICTS;
-
-    enum merge_effect effect = CHANGES_NOTHING;
-    for (struct st_str rest = st_buf_str(&out); rest.n > 0;) {
-        struct st_str line = st_take_until(&rest, '\n');
-        if (st_text_starts(line, "+<<<<<<<") || st_text_starts(line, "removed in local"))
-            return CONFLICTS;
-
-        bool is_of_both =
-            st_text_starts(line, "changed in both") || st_text_starts(line, "added in both");
-        if (!is_of_both && !st_text_starts(line, "  "))
-            effect = CHANGES_FILES;
-    }
-    return effect;
+    return st_git_try(s->git, (struct st_delta){base, head}, arrival, tree, NULL);
 }
 
 /* A head that takes back earlier work has less than the commit that was merged, so it passes the first test
@@ -142,11 +122,11 @@ static enum merge_effect effect_of_merge(struct merged_search *s, const char *ba
 static bool has_head(struct merged_search *s, const char *arrival, size_t index)
 {
     const char *head = s->heads.ids[index].text;
-    if (effect_of_merge(s, s->base.text, arrival, head) != CHANGES_NOTHING)
+    if (try_merge(s, s->base.text, arrival, head) != ST_APPLIED_SAME)
         return false;
 
     for (size_t earlier = index + 1; earlier < s->head_count; earlier++)
-        if (effect_of_merge(s, s->heads.ids[earlier].text, arrival, head) == CHANGES_FILES)
+        if (try_merge(s, s->heads.ids[earlier].text, arrival, head) == ST_APPLIED_TREE)
             return false;
     return true;
 }

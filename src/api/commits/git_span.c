@@ -1,7 +1,7 @@
 /* git_span.c - see git_span.h. */
 #include "api/commits/git_span.h"
 
-#include "base/util/hash_map.h"
+#include "api/commits/git_apply.h"
 #include "base/util/text_scan.h"
 
 #include <stdio.h>
@@ -129,149 +129,80 @@ enum st_code st_git_spans_sort(struct st_git *g, strata_span *spans, size_t coun
     return code;
 }
 
-/* The exit statuses of the script below. */
-enum { REVERT_CONFLICTS = 3, REVERT_CHANGES_NOTHING = 4 };
-
-/* It gets the base and the subject, and reads a line "FROM TO" for each span. If a span cannot be reverted
- * but could be applied, it is off already. The message names each span as `git revert` would. */
-static const char revert_script[] = WITH_OWN_INDEX
-    "base=$(git rev-parse --verify \"$1^{commit}\") || exit 1\n"
-    "start=$(git rev-parse \"$base^{tree}\") || exit 1\n"
-    "files=$start\n"
-    "printf '%s\\n\\n' \"$2\" >\"$dir/message\"\n"
-    "change() {\n"
-    "  git read-tree \"$files\" || exit 1\n"
-    "  git diff-tree -p --binary --full-index \"$1\" \"$2\" >\"$dir/patch\" || exit 1\n"
-    "  git apply --cached --whitespace=nowarn --no-ignore-whitespace \"$3\" \"$dir/patch\" >&2\n"
-    "}\n"
-    "while read -r from to; do\n"
-    "  echo \"This reverts commit $to, back to $from.\" >>\"$dir/message\"\n"
-    "  if change \"$to\" \"$from\" --3way; then files=$(git write-tree) || exit 1\n"
-    "  elif [ -s \"$dir/patch\" ]; then change \"$from\" \"$to\" --check || exit 3\n"
-    "  fi\n"
-    "done\n"
-    "[ \"$files\" != \"$start\" ] || exit 4\n"
-    "sign=--no-gpg-sign\n"
-    "[ \"$(git config --bool commit.gpgSign)\" != true ] || sign=--gpg-sign\n"
-    "git commit-tree $sign -p \"$base\" -F \"$dir/message\" \"$files\" || exit 1";
-
-enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert)
+/* The message names each span as `git revert` would. The merge queue signs. */
+static enum st_code commit_revert(struct st_git *g, struct st_git_revert *revert, const char *base,
+                                  const char *files)
 {
-    ST_AUTO(st_buf_release) struct st_buf lines = {.alloc = g->alloc};
+    ST_AUTO(st_buf_release) struct st_buf message = st_buf_new();
+    st_buf_printf(&message, "%s\n\n", revert->subject);
     for (size_t i = 0; i < revert->span_count; i++)
-        st_buf_printf(&lines, "%s %s\n", revert->spans[i].from, revert->spans[i].to);
-    if (lines.failed)
+        st_buf_printf(&message, "This reverts commit %s, back to %s.\n", revert->spans[i].to,
+                      revert->spans[i].from);
+    if (message.failed)
         return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
 
     bool has_name = st_git_read(g, NULL, "var", "GIT_COMMITTER_IDENT");
-    ST_AUTO(st_buf_release) struct st_buf out = {.alloc = g->alloc};
-    struct st_git_call call = {.name = "revert",
-                               .script = revert_script,
-                               .args = (const char *const[]){revert->base, revert->subject, NULL},
+    struct st_git_call call = {.args =
+                                   ST_GIT_ARGS("commit-tree", "--no-gpg-sign", "-p", base, files),
                                .environment = has_name ? NULL : st_git_fallback_identity,
-                               .input = st_buf_str(&lines),
-                               .out = &out};
-    enum st_code code = st_git_must(g, &call);
-    if (code == ST_IO && call.status == REVERT_CONFLICTS)
-        return ST_CONFLICT;
-    if (code == ST_IO && call.status == REVERT_CHANGES_NOTHING)
-        return ST_EXISTS;
-
-    if (code == ST_OK)
-        (void)snprintf(revert->commit, sizeof revert->commit, "%.*s", (int)strcspn(out.p, "\n"),
-                       out.p);
-    return code;
+                               .input = st_buf_str(&message)};
+    return st_git_make(g, call, revert->commit);
 }
 
-/* The exit status of the script below. */
-enum { NOTHING_IN_COMMON = 3 };
-
-/* It gets the start and the end of the work. Without a span's commits, it cannot tell, and exits with 0. */
-static const char overlap_script[] = WITH_OWN_INDEX
-    "export LC_ALL=C\n"
-    "changes() {\n"
-    "  git diff-tree -p -U0 --no-renames \"$1\" \"$2\" >\"$dir/patch\" || exit 1\n"
-    "  sed -n -e '/^--- /d' -e '/^+++ /d' -e '/^diff --git /p' -e '/^[-+]./p' \"$dir/patch\"\n"
-    "}\n"
-    "changes \"$1\" \"$2\" >\"$dir/work\"\n"
-    "has() { git cat-file -e \"$1\" || exit $(($? != 1)); }\n"
-    "while read -r from to; do\n"
-    "  has \"$from\"; has \"$to\"; changes \"$to\" \"$from\"\n"
-    "done >\"$dir/revert\"\n"
-    "sort -u -o \"$dir/work\" \"$dir/work\" && sort -u -o \"$dir/revert\" \"$dir/revert\" &&\n"
-    "comm -12 \"$dir/work\" \"$dir/revert\" >\"$dir/both\" || exit 1\n"
-    "[ -s \"$dir/both\" ] || exit 3";
-
-bool st_git_leaves_spans_alone(struct st_git *g, const char *work, const char *target,
-                               struct st_str spans)
+/* A merge takes a file that was moved and rewritten for deleted. And a merge driver such as `union` may
+ * just keep our side, so that neither direction changes anything. */
+static bool has_hidden_conflict(struct st_git *g, const strata_span *span,
+                                enum st_applied backwards, const char *base, const char *files)
 {
-    char fork[ST_OBJECT_ID_SIZE];
-    if (!st_git_merge_base(g, work, target, fork) || strcmp(fork, work) == 0)
-        return false;
-
-    struct st_git_call call = {.name = "diff-tree",
-                               .script = overlap_script,
-                               .args = (const char *const[]){fork, work, NULL},
-                               .input = spans};
-    if (st_git_must(g, &call) == ST_OK)
-        return false;
-    return call.status == NOTHING_IN_COMMON || st_git_no_answer(g, NULL);
+    char tree[ST_OBJECT_ID_SIZE];
+    struct st_delta change = {span->from, span->to};
+    bool is_still_there = backwards == ST_APPLIED_SAME &&
+                          st_git_try(g, change, files, tree, NULL) == ST_APPLIED_SAME &&
+                          !st_git_ask(g, NULL, "diff-tree", "--quiet", span->from, span->to);
+    return is_still_there || st_git_keeps_moved_file(g, change, base, files);
 }
 
-/* --- comparing -------------------------------------------------------------------------------- */
-
-struct telling_lines {
-    struct st_str rest;
-    size_t file; /* a checksum of its name */
-    bool is_in_hunk;
-};
-
-/* Takes the next line that tells what the patch does. In the head of a file, that is the one with the ids
- * of its two versions, or its new mode. Any two changes may share a line that has only brackets. */
-static bool take_telling_line(struct telling_lines *reader, struct st_str *line)
+enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert)
 {
-    while (reader->rest.n > 0) {
-        *line = st_take_until(&reader->rest, '\n');
-        if (st_text_starts(*line, "diff --git ")) {
-            reader->file = (size_t)st_checksum(line->p, line->n);
-            reader->is_in_hunk = false;
-        }
-        reader->is_in_hunk |= st_text_starts(*line, "@@");
+    char base[ST_OBJECT_ID_SIZE];
+    if (!st_git_resolve(g, revert->base, base))
+        return g->fault->code;
 
-        bool is_edit = st_text_starts(*line, "+") || st_text_starts(*line, "-");
-        if (reader->is_in_hunk && is_edit && st_text_trim(*line, "+- \t\r()[]{},;").n > 0)
-            return true;
-        if (st_text_starts(*line, "index ") || st_text_starts(*line, "new mode "))
-            return true;
+    char files[ST_OBJECT_ID_SIZE];
+    memcpy(files, base, sizeof files);
+
+    bool is_off = true;
+    for (size_t i = 0; i < revert->span_count && is_off; i++) {
+        const strata_span *span = &revert->spans[i];
+        struct st_delta backwards = {span->to, span->from};
+        enum st_applied applied = st_git_apply(g, backwards, files, files, NULL);
+        is_off = applied == ST_APPLIED_SAME || applied == ST_APPLIED_TREE;
+        revert->is_hidden |= is_off && has_hidden_conflict(g, span, applied, base, files);
     }
-    return false;
+
+    bool is_same = st_git_ask(g, NULL, "diff-tree", "--quiet", base, files);
+    if (st_git_answered(g) != ST_OK)
+        return g->fault->code;
+    if (!is_off || revert->is_hidden)
+        return ST_CONFLICT;
+    return is_same ? ST_EXISTS : commit_revert(g, revert, base, files);
 }
 
-static bool read_patch(struct st_git *g, const strata_span *span, struct st_buf *out)
-{
-    return st_git_read(g, out, "diff-tree", "-p", "-U0", "--full-index", "--no-renames", span->from,
-                       span->to) ||
-           st_git_no_answer(g, span->from, span->to);
-}
+/* --- keeping ---------------------------------------------------------------------------------- */
 
-bool st_git_spans_overlap(struct st_git *g, const strata_span *one, const strata_span *other)
+bool st_git_keep(struct st_git *g, const char *commit)
 {
-    ST_AUTO(st_buf_release) struct st_buf first = {.alloc = g->alloc};
-    ST_AUTO(st_buf_release) struct st_buf second = {.alloc = g->alloc};
-    if (!read_patch(g, one, &first) || !read_patch(g, other, &second))
+    ST_AUTO(st_buf_release) struct st_buf orders = st_buf_new();
+    if (!st_git_read(g, &orders, "for-each-ref", "--format=delete %(refname)", "--merged", commit,
+                     ST_GIT_KEPT))
         return false;
+    if (strstr(st_buf_text(&orders), commit) != NULL)
+        return true;
 
-    struct st_map lines = {0};
-    struct st_str line;
-    struct telling_lines reader = {.rest = st_buf_str(&first)};
-    while (take_telling_line(&reader, &line))
-        *st_map_at(&lines, reader.file, line) = 1;
-
-    bool is_shared = false;
-    reader = (struct telling_lines){.rest = st_buf_str(&second)};
-    while (!is_shared && take_telling_line(&reader, &line))
-        is_shared = st_map_get(&lines, reader.file, line) != 0;
-
-    (void)st_map_release(&lines);
-    return is_shared;
+    /* Git must not be ended while it has its locks. Only the shell gets the signal if we die. */
+    st_buf_printf(&orders, "update " ST_GIT_KEPT "%s %s\n", commit, commit);
+    struct st_git_call call = {.script = "git \"$@\"; exit",
+                               .args = ST_GIT_ARGS("update-ref", "--stdin"),
+                               .input = st_buf_str(&orders)};
+    return !orders.failed && st_git_must(g, &call) == ST_OK;
 }

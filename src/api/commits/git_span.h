@@ -1,7 +1,7 @@
 /*
  * git_span.h - the change from one commit to another: counting it, showing it, and reverting it.
  *
- * Nothing here changes a work tree, an index or a reference. All commits are given by their full ids.
+ * Nothing here changes a work tree, an index or a branch. All commits are given by their full ids.
  */
 #ifndef ST_GIT_SPAN_H
 #define ST_GIT_SPAN_H
@@ -30,20 +30,18 @@ struct st_git_revert {
     size_t span_count;
     const char *subject;
     char commit[ST_OBJECT_ID_SIZE]; /* out */
+    bool is_hidden; /* out, with ST_CONFLICT: a merge would succeed, and leave code */
 };
 
 /* Makes one commit on top of the base that reverts all spans. g->cwd is the top of a work tree.
  * ST_CONFLICT: later changes are in the way. ST_EXISTS: the base has none of the spans' changes. */
 enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert);
 
-/* Whether what `work` adds to `target` has nothing of a revert of the spans: no file of theirs, and no line,
- * which may have moved to another file. `spans` has a line "FROM TO" for each. False also if a commit is missing,
- * or if the target has that work already. */
-bool st_git_leaves_spans_alone(struct st_git *g, const char *work, const char *target,
-                               struct st_str spans);
+/* After a rebase or an amend, no branch leads to the commits that the records name. These references keep
+ * them from `git gc`. Each is named after its commit. */
+#define ST_GIT_KEPT "refs/strata-changes/"
 
-/* Whether both spans add or remove the same line of a file, or change a file in the same way. False also if
- * a commit is missing. */
-bool st_git_spans_overlap(struct st_git *g, const strata_span *one, const strata_span *other);
+/* Makes such a reference, and removes those of the commit's ancestors. So one is left for each rewrite. */
+bool st_git_keep(struct st_git *g, const char *commit);
 
 #endif

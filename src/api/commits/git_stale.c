@@ -1,8 +1,8 @@
 /* git_stale.c - see git_stale.h. */
 #include "api/commits/git_stale.h"
 
+#include "api/commits/git_apply.h"
 #include "base/git/git_reflog.h"
-#include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 
 #include <stdio.h>
@@ -22,72 +22,6 @@ static void copy_id(char out[ST_OBJECT_ID_SIZE], struct st_str id)
     (void)snprintf(out, ST_OBJECT_ID_SIZE, "%.*s", (int)id.n, id.p);
 }
 
-/* --- comparing changes ------------------------------------------------------------------------ */
-
-static bool read_patch(struct st_git *g, const char *from, const char *to, struct st_buf *out)
-{
-    return st_git_read(g, out, "diff-tree", "--patch", "--unified=0", "--no-renames", from, to) ||
-           st_git_no_answer(g, from, to);
-}
-
-struct patch_reader {
-    struct st_str rest;
-    struct st_str file; /* the first line of its header */
-};
-
-/* The next line that the patch adds or removes, or that stands for a binary file. Empty: there is none. */
-static struct st_str take_change(struct patch_reader *reader)
-{
-    while (reader->rest.n > 0) {
-        struct st_str line = st_take_until(&reader->rest, '\n');
-        if (st_text_starts(line, "diff --git "))
-            reader->file = line;
-
-        bool is_text = st_text_starts(line, "+") || st_text_starts(line, "-");
-        bool is_header = st_text_starts(line, "+++ ") || st_text_starts(line, "--- ");
-        bool is_whole_file =
-            st_text_starts(line, "new file ") || st_text_starts(line, "deleted file ");
-        if ((is_text && !is_header) || is_whole_file)
-            return line;
-
-        /* The line before has the objects of both sides. */
-        if (st_text_starts(line, "index ") && st_text_starts(reader->rest, "Binary files "))
-            return line;
-    }
-    return ST_STR("");
-}
-
-enum extent { OF_ALL_FILES, OF_ONE_FILE };
-
-/* Whether the patch `part` changes something, and `whole` has each of its changes. */
-static bool has_all_changes(struct st_str whole, struct st_str part, enum extent extent)
-{
-    struct st_map known = {0}; /* scope 0 numbers the files, and each has the scope of its number */
-    size_t file_count = 0;
-    struct patch_reader reader = {.rest = whole};
-    for (struct st_str line = take_change(&reader); line.n > 0; line = take_change(&reader)) {
-        if (st_map_get(&known, 0, reader.file) == 0)
-            *st_map_at(&known, 0, reader.file) = ++file_count;
-        *st_map_at(&known, file_count, line) = true;
-    }
-
-    reader = (struct patch_reader){.rest = part};
-    struct st_str judged = ST_STR("");
-    bool has_all = false;
-    for (struct st_str line = take_change(&reader); line.n > 0; line = take_change(&reader)) {
-        bool begins_file = reader.file.p != judged.p;
-        bool is_decided = judged.n > 0 && has_all == (extent == OF_ONE_FILE);
-        if (begins_file && is_decided)
-            break;
-
-        size_t file = st_map_get(&known, 0, reader.file);
-        bool is_known = file != 0 && st_map_get(&known, file, line) != 0;
-        has_all = is_known && (has_all || begins_file);
-        judged = reader.file;
-    }
-    return st_map_release(&known) && has_all;
-}
-
 /* --- judging a step --------------------------------------------------------------------------- */
 
 static bool find_start(struct st_git *g, const struct st_git_work_query *query, const char *commit,
@@ -99,12 +33,11 @@ static bool find_start(struct st_git *g, const struct st_git_work_query *query, 
 }
 
 static bool has_change(struct st_git *g, const struct st_git_work_query *query, const char *commit,
-                       const struct st_buf *change, enum extent extent)
+                       struct st_delta change, enum st_git_extent extent)
 {
     char start[ST_OBJECT_ID_SIZE];
-    ST_AUTO(st_buf_release) struct st_buf work = st_buf_new();
-    return find_start(g, query, commit, start) && read_patch(g, start, commit, &work) &&
-           has_all_changes(st_buf_str(&work), st_buf_str(change), extent);
+    return find_start(g, query, commit, start) &&
+           st_git_makes_change(g, (struct st_delta){start, commit}, change, extent);
 }
 
 static bool was_made_here(struct st_git *g, const char *commit)
@@ -131,22 +64,21 @@ static bool has_changed_start(struct stale_search *s)
 }
 
 /* Whether the work has the change between the two commits. Notes if only an earlier commit of it has. */
-static bool work_has(struct stale_search *s, const char *from, const char *to, enum extent extent)
+static bool work_has(struct stale_search *s, const char *from, const char *to,
+                     enum st_git_extent extent)
 {
-    ST_AUTO(st_buf_release) struct st_buf change = st_buf_new();
-    if (!read_patch(s->git, from, to, &change))
-        return false;
-    if (has_change(s->git, s->query, s->query->commit, &change, extent))
+    struct st_delta change = {from, to};
+    if (has_change(s->git, s->query, s->query->commit, change, extent))
         return true;
 
     if (strcmp(s->step.next, s->query->commit) != 0)
-        s->found->is_mended |= has_change(s->git, s->query, s->step.next, &change, extent);
+        s->found->is_mended |= has_change(s->git, s->query, s->step.next, change, extent);
     return false;
 }
 
 static void judge_reset(struct stale_search *s)
 {
-    if (has_changed_start(s) && work_has(s, s->to, s->from, OF_ALL_FILES)) {
+    if (has_changed_start(s) && work_has(s, s->to, s->from, ST_IN_ALL_FILES)) {
         memcpy(s->found->from, s->from, sizeof s->from);
         memcpy(s->found->to, s->to, sizeof s->to);
     }
@@ -162,8 +94,8 @@ static void judge_withdrawn(struct stale_search *s, struct st_str lines, bool ar
         copy_id(commit, st_take_until(&line, ' '));
         copy_id(parent, line);
 
-        bool is_back = are_reverts ? work_has(s, commit, parent, OF_ONE_FILE)
-                                   : work_has(s, parent, commit, OF_ONE_FILE);
+        bool is_back = are_reverts ? work_has(s, commit, parent, ST_IN_ONE_FILE)
+                                   : work_has(s, parent, commit, ST_IN_ONE_FILE);
         if (is_back)
             memcpy(s->found->withdrawn, commit, sizeof commit);
     }

@@ -24,12 +24,7 @@
 /* Each needs a merge of a line of history that has since left the target. */
 #define ST_GIT_LEFT_OUT_MAX 16
 
-/* An agent may have put parts of its work on the target by itself. The bases of a hand-in name each as
- * "FROM..TO". Each needs commits of others between it and the next. */
-#define ST_GIT_PART_MARK ".."
-#define ST_GIT_PARTS_MAX 16
-
-/* Options of `git rev-list`. Git's own message for a revert names the commit. */
+/* Options of `git rev-list`. Git's own message for a revert makes a commit a suspect, but proves nothing. */
 #define ST_GIT_REVERTS    "--grep=^This reverts commit "
 #define ST_GIT_NO_REVERTS "--invert-grep", ST_GIT_REVERTS
 

@@ -1,5 +1,8 @@
 library_sources += files(
+  'change_record.c',
   'git_alike.c',
+  'git_apply.c',
+  'git_contains.c',
   'git_former.c',
   'git_included.c',
   'git_markers.c',

@@ -58,7 +58,8 @@ void st_hand_in_find_bases(strata *s, struct hand_in *h)
     char fork[ST_OBJECT_ID_SIZE];
     if (!st_git_merge_base(&t->git, t->head, h->place.ref, fork))
         fork[0] = '\0';
-    memcpy(h->bases, fork, sizeof fork);
+    h->bases = (struct st_bases){0};
+    memcpy(h->bases.fork, fork, sizeof fork);
 
     char *known;
     struct st_git_work_query query = query_of(h, &known);
@@ -67,11 +68,8 @@ void st_hand_in_find_bases(strata *s, struct hand_in *h)
     bool stands_on_first_base = known != NULL && strncmp(known, fork, strlen(fork)) == 0;
     free(known);
 
-    for (size_t i = 0; is_found && i < work.left_out_count; i++) {
-        size_t size = strlen(h->bases);
-        snprintf(h->bases + size, sizeof h->bases - size, "%s%s", size > 0 ? " " : "",
-                 work.left_out[i]);
-    }
+    memcpy(h->bases.left_out, work.left_out, sizeof work.left_out);
+    h->bases.left_out_count = is_found ? work.left_out_count : 0;
     h->as_one |=
         is_found && work.count > 1 && st_exists(st_hand_in_beside_tree(t, ST_TREE_AS_ONE).text);
 
@@ -79,4 +77,5 @@ void st_hand_in_find_bases(strata *s, struct hand_in *h)
     bool may_have_parts = is_of_run ? !stands_on_first_base : strcmp(fork, t->head) == 0;
     if (may_have_parts && fork[0] != '\0')
         st_hand_in_note_parts_on_target(s, h, fork, is_of_run);
+    st_bases_write(&h->bases, h->bases_text);
 }

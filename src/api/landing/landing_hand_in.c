@@ -11,6 +11,7 @@
 #include "api/commits/git_stash.h"
 #include "api/commits/git_task_tree.h"
 #include "api/facts/facts.h"
+#include "api/landing/landing_range.h"
 #include "api/landing/undo_work.h"
 #include "base/os/file_replace.h"
 #include "base/os/process_sandbox.h"
@@ -392,8 +393,8 @@ size_t st_hand_in_ops(const strata *s, struct hand_in *h, struct st_op *ops)
     ops[count++] = set_or_unset(h, "work_tree", has_work ? h->dir : "");
     if (h->was_sent_back)
         ops[count++] = set_or_unset(h, "sent_back", "");
-    if (h->bases[0] != '\0')
-        ops[count++] = set_or_unset(h, STRATA_LANDING_BASES, h->bases);
+    if (h->bases_text[0] != '\0')
+        ops[count++] = set_or_unset(h, STRATA_LANDING_BASES, h->bases_text);
     if (h->as_one)
         ops[count++] = set_or_unset(h, STRATA_LANDING_AS_ONE, t->head);
 
@@ -459,7 +460,7 @@ void st_hand_in_open(strata *s, struct hand_in *h)
  * the real one, and think that a person has taken them off. `run` puts the copy back before it hands in. */
 static int refuse_moved_copy(strata *s, const struct hand_in *h)
 {
-    if (getenv(ST_CONFINED_VARIABLE) == NULL || strstr(h->bases, ST_GIT_PART_MARK) == NULL)
+    if (getenv(ST_CONFINED_VARIABLE) == NULL || h->bases.part_count == 0)
         return STRATA_OK;
 
     st_lib_fail(s, ST_CONFLICT, "not accepted: your commits are on this tree's copy of %s",
@@ -487,14 +488,15 @@ static int take(strata *s, struct hand_in *h, const char *revision)
 
     code = st_hand_in_refuse_stale_files(s, h, is_named);
     if (code == STRATA_OK)
-        code = st_undo_check_work(s, h);
+        code = st_undo_check_work(s, h, is_named);
     if (code == STRATA_OK)
         code = pin(s, h);
     if (code != STRATA_OK)
         return code;
 
     st_hand_in_find_bases(s, h);
-    return refuse_moved_copy(s, h);
+    code = h->is_revert ? STRATA_OK : st_range_refuse_overflow(s, h);
+    return code == STRATA_OK ? refuse_moved_copy(s, h) : code;
 }
 
 int st_hand_in_take(strata *s, struct hand_in *h, const char *revision)
@@ -526,7 +528,7 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
     if (h.no_code) {
         code = st_hand_in_if_answered(s, &h, refuse_code_in_own_tree(s, &h));
         if (code == STRATA_OK)
-            code = st_undo_check_work(s, &h);
+            code = st_undo_check_work(s, &h, false);
         return code == STRATA_OK ? record(s, &h) : code;
     }
 

@@ -2,24 +2,25 @@
 #ifndef ST_LANDING_HAND_IN_H
 #define ST_LANDING_HAND_IN_H
 
+#include "api/commits/change_record.h"
 #include "api/commits/git_target.h"
 #include "api/commits/git_tree.h"
-#include "api/commits/git_work.h"
 #include "api/landing/landing_state.h"
 
 /* The most operations that st_hand_in_ops() makes. */
 #define ST_HAND_IN_OPS 7
 
-#define BASES_SIZE ((ST_GIT_LEFT_OUT_MAX + 2 * ST_GIT_PARTS_MAX + 2) * ST_OBJECT_ID_SIZE)
-
 struct hand_in {
     const char *entity;
     bool lands, no_code, was_handed_in, was_sent_back, has_key;
+    bool is_revert; /* the commit undoes `entity`, and will be the work of a new task */
     uint64_t created_ms;
     char target[ST_NAME_SIZE_MAX + 1]; /* "": none, or this machine lacks it */
     struct st_git_target place;
     char earlier[ST_OBJECT_ID_SIZE]; /* the commit that was handed in before; "": none */
-    char bases[BASES_SIZE];          /* the attribute `work_bases` */
+    struct st_bases bases;
+    char bases_text[ST_BASES_SIZE]; /* for the operations */
+    bool has_too_many_parts;
     bool as_one;
     char commit[ST_OBJECT_ID_SIZE + STRATA_NAME_SIZE_MAX + 1]; /* for the operations */
     char dir[STRATA_PATH_SIZE];

@@ -77,21 +77,23 @@ static struct st_str find_start(struct own_search *search, const struct listed_c
 
 static void add_part(struct hand_in *h, struct st_str from, struct st_str to)
 {
-    size_t size = strlen(h->bases);
-    snprintf(h->bases + size, sizeof h->bases - size, " %.*s" ST_GIT_PART_MARK "%.*s", (int)from.n,
-             from.p, (int)to.n, to.p);
+    h->has_too_many_parts = h->bases.part_count == ST_CHANGE_PARTS_MAX;
+    if (h->has_too_many_parts)
+        return;
+
+    strata_span *part = &h->bases.parts[h->bases.part_count++];
+    st_take_id(&from, ' ', part->from);
+    st_take_id(&to, ' ', part->to);
 }
 
 /* In another tree, a person may have made the commits further down. */
 static void add_parts(struct own_search *search)
 {
-    for (size_t count = 0; search->rest.n > 0 && count < ST_GIT_PARTS_MAX;) {
+    while (search->rest.n > 0) {
         struct listed_commit top = take_commit(search);
         struct st_str start = is_own(search, &top) ? find_start(search, &top) : ST_STR("");
-        if (start.n > 0) {
+        if (start.n > 0)
             add_part(search->work, start, top.id);
-            count++;
-        }
         if (!search->is_tree_of_run)
             return;
     }

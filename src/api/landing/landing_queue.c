@@ -80,10 +80,15 @@ static enum st_code fill_work(strata *s, const char *entity, strata_landing *out
     out->branch = st_arena_text(&s->arena, value);
 
     if (code == ST_OK)
-        code = st_task_shown(s, entity, "land_step", &value, &a);
-    out->base = take_commit(s, &value);
-    out->result = take_commit(s, &value);
-    out->result_of = take_commit(s, &value);
+        code = st_task_shown(s, entity, ST_CHANGE_STEP, &value, &a);
+
+    struct st_land_step *step = st_arena_take(&s->arena, sizeof *step);
+    if (step == NULL)
+        return ST_NO_MEMORY;
+    *step = st_land_step_read(value);
+    out->base = step->move.from;
+    out->result = step->move.to;
+    out->result_of = step->commit;
 
     if (code == ST_OK)
         code = st_task_shown(s, entity, "title", &value, &a);
@@ -293,9 +298,9 @@ int strata_landing_record(strata *s, const char *id, uint64_t token, const char 
     if (code != STRATA_OK)
         return code;
 
-    char text[3 * ST_OBJECT_ID_SIZE];
-    snprintf(text, sizeof text, "%s %s %s", base, result, step.commit);
-    struct st_op op = st_task_op(ST_OP_SET, step.now.entity, "land_step", st_str_of(text));
+    char text[ST_STEP_SIZE];
+    st_land_step_write(base, result, step.commit, text);
+    struct st_op op = st_task_op(ST_OP_SET, step.now.entity, ST_CHANGE_STEP, st_str_of(text));
     struct st_record r = st_lib_record(s, &op, 1);
     return st_lib_append(s, &r, check_token, &step, 0);
 }
@@ -314,7 +319,7 @@ int strata_landing_record_part(strata *s, const char *id, uint64_t token, const 
     if (code != STRATA_OK || change.n == 0)
         return code;
 
-    struct st_op op = st_task_op(ST_OP_SET, step.now.entity, "change", st_buf_str(&change));
+    struct st_op op = st_task_op(ST_OP_SET, step.now.entity, ST_CHANGE_SPANS, st_buf_str(&change));
     struct st_record r = st_lib_record(s, &op, 1);
     return st_lib_append(s, &r, check_token, &step, 0);
 }
@@ -353,11 +358,11 @@ static int end_landed(strata *s, struct landing_step *step, const char *commit, 
 
     ST_AUTO(st_buf_release) struct st_buf change = st_buf_new();
     if (has_commit && step->target[0] != '\0')
-        code = st_range_note_landing(s, entity, commit, &change);
+        code = st_range_note_landing(s, entity, commit, checked, &change);
     if (code != STRATA_OK)
         return code;
     if (change.n > 0 && !change.failed)
-        ops[count++] = st_task_op(ST_OP_SET, entity, "change", st_buf_str(&change));
+        ops[count++] = st_task_op(ST_OP_SET, entity, ST_CHANGE_SPANS, st_buf_str(&change));
 
     struct st_record r = st_lib_record(s, ops, count);
     code = st_lib_append(s, &r, check_token, step, ST_APPEND_BY(ST_BY_LANDER));

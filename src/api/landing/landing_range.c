@@ -1,19 +1,12 @@
 /* landing_range.c - see landing_range.h. */
 #include "api/landing/landing_range.h"
 
+#include "api/commits/git_apply.h"
+#include "api/commits/git_run_branch.h"
 #include "api/commits/git_span.h"
 #include "base/util/text_scan.h"
 
-#include <inttypes.h>
 #include <stdio.h>
-
-void st_range_take_id(struct st_str *text, char separator, char out[ST_OBJECT_ID_SIZE])
-{
-    struct st_str word = st_take_until(text, separator);
-    snprintf(out, ST_OBJECT_ID_SIZE, "%.*s", (int)word.n, word.n > 0 ? word.p : "");
-    if (!st_object_id_valid(out))
-        out[0] = '\0';
-}
 
 static bool has_span_to(const strata_range *range, const char *commit)
 {
@@ -23,6 +16,7 @@ static bool has_span_to(const strata_range *range, const char *commit)
     return false;
 }
 
+/* Each hand-in has made sure of the room: see st_range_refuse_overflow(). */
 static void add_span(strata_range *range, const strata_span *span)
 {
     bool is_change =
@@ -33,23 +27,21 @@ static void add_span(strata_range *range, const strata_span *span)
 
 /* --- what is recorded ------------------------------------------------------------------------- */
 
-enum st_code st_range_read_last(strata *s, const char *entity, struct st_last_work *out)
+enum st_code st_range_read_last(strata *s, const char *entity, struct st_task_change *out)
 {
     struct st_attribute a;
     struct st_str value = {0};
-    *out = (struct st_last_work){0};
+    *out = (struct st_task_change){0};
     enum st_code code = st_task_shown(s, entity, "commit", &value, &a);
-    st_range_take_id(&value, ' ', out->commit);
+    st_take_id(&value, ' ', out->commit);
 
     if (code == ST_OK)
         code = st_task_shown(s, entity, STRATA_LANDING_BASES, &value, &a);
-    snprintf(out->bases, sizeof out->bases, "%.*s", (int)value.n, value.n > 0 ? value.p : "");
+    st_bases_read(value, &out->bases);
 
     if (code == ST_OK)
-        code = st_task_shown(s, entity, "land_step", &value, &a);
-    st_range_take_id(&value, ' ', out->step.from);
-    st_range_take_id(&value, ' ', out->step.to);
-    st_range_take_id(&value, ' ', out->stepped);
+        code = st_task_shown(s, entity, ST_CHANGE_STEP, &value, &a);
+    out->step = st_land_step_read(value);
     return code;
 }
 
@@ -62,10 +54,10 @@ static enum st_code add_older_landing(strata *s, const char *entity, strata_rang
     if (code != ST_OK || !st_text_starts(landed, "on "))
         return code;
 
-    struct st_last_work last;
+    struct st_task_change last;
     code = st_range_read_last(s, entity, &last);
-    if (strcmp(last.step.to, last.commit) == 0)
-        add_span(range, &last.step);
+    if (strcmp(last.step.move.to, last.commit) == 0)
+        add_span(range, &last.step.move);
     return code;
 }
 
@@ -98,16 +90,10 @@ enum st_code st_range_read(strata *s, const char *entity, strata_range *out)
     *out = (strata_range){.size = sizeof *out};
     struct st_attribute a;
     struct st_str lines = {0};
-    enum st_code code = st_task_shown(s, entity, "change", &lines, &a);
+    enum st_code code = st_task_shown(s, entity, ST_CHANGE_SPANS, &lines, &a);
     struct st_dot written = lines.n > 0 ? a.items[a.shown].dot : (struct st_dot){0};
     while (code == ST_OK && lines.n > 0) {
-        struct st_str line = st_take_until(&lines, '\n');
-        strata_span span;
-        st_range_take_id(&line, ' ', span.from);
-        st_range_take_id(&line, ' ', span.to);
-        span.files = st_task_number_in(st_take_until(&line, ' '));
-        span.added = st_task_number_in(st_take_until(&line, ' '));
-        span.removed = st_task_number_in(line);
+        strata_span span = st_spans_take(&lines);
         add_span(out, &span);
     }
 
@@ -120,15 +106,6 @@ enum st_code st_range_read(strata *s, const char *entity, strata_range *out)
     return code;
 }
 
-void st_range_write(const strata_range *range, struct st_buf *out)
-{
-    for (size_t i = 0; i < range->span_count; i++) {
-        const strata_span *span = &range->spans[i];
-        st_buf_printf(out, "%s%s %s %" PRIu64 " %" PRIu64 " %" PRIu64, i > 0 ? "\n" : "",
-                      span->from, span->to, span->files, span->added, span->removed);
-    }
-}
-
 /* --- asking Git ------------------------------------------------------------------------------- */
 
 static void count_spans(struct st_git *g, strata_range *range)
@@ -139,19 +116,67 @@ static void count_spans(struct st_git *g, strata_range *range)
 }
 
 /* The parts that the agent has put on the target by itself. The bases have the newest first. */
-static void add_parts(strata_range *range, struct st_str bases)
+static void add_parts(strata_range *range, const struct st_bases *bases)
 {
-    if (bases.n == 0)
-        return;
+    for (size_t i = bases->part_count; i-- > 0;)
+        add_span(range, &bases->parts[i]);
+}
 
-    struct st_str word = st_take_until(&bases, ' ');
-    add_parts(range, bases);
+int st_range_refuse_overflow(strata *s, const struct hand_in *h)
+{
+    strata_range range = {0};
+    int code = st_lib_begin(s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(s, st_range_read(s, h->entity, &range));
+    if (code != STRATA_OK)
+        return code;
 
-    strata_span part = {0};
-    st_range_take_id(&word, '.', part.from);
-    if (st_take_text(&word, "."))
-        st_range_take_id(&word, ' ', part.to);
-    add_span(range, &part);
+    if (!range.has_landed)
+        range.span_count = 0;
+    add_parts(&range, &h->bases);
+
+    /* The landing adds a span, and so may a pull request of the last hand-in that is merged meanwhile. */
+    if (!h->has_too_many_parts && range.span_count + 2 <= STRATA_SPANS_MAX)
+        return STRATA_OK;
+
+    st_lib_fail(s, ST_LIMIT, "not accepted: %s has too many separate ranges of commits on %s",
+                h->entity + 1, h->target);
+    return st_lib_hint(s, "nothing was recorded; add a new task, and hand in this commit for that");
+}
+
+/* A run's branch begins anew after its pull request, which may have squashed many tasks into one commit. */
+static bool was_merged_with_run(struct hand_in *h, const char *commit)
+{
+    char merged[ST_PATH_SIZE];
+    snprintf(merged, sizeof merged, ST_GIT_NIGHTS "%s/" ST_GIT_NIGHT_MERGED "*", h->target);
+
+    ST_AUTO(st_buf_release) struct st_buf refs = st_buf_new();
+    return st_git_ask(&h->tree.git, &refs, "for-each-ref", "--contains", commit, merged) &&
+           refs.n > 0;
+}
+
+bool st_range_has_reached(struct hand_in *h, const strata_range *range)
+{
+    struct st_git *git = &h->tree.git;
+    for (const strata_span *span = range->spans; span < range->spans + range->span_count; span++) {
+        if (st_git_is_ancestor(git, span->to, h->place.ref))
+            continue;
+
+        struct st_delta change = {span->from, span->to};
+        if (!st_git_has_commit(git, span->to) || !st_git_has_commit(git, span->from))
+            return false;
+        if (!was_merged_with_run(h, span->to) && !st_git_contains(git, change, h->place.ref))
+            return false;
+    }
+    return true;
+}
+
+/* The work has landed either way. The next landing keeps these commits too, as its ancestors. */
+static void keep_commit(strata *s, struct st_git_tree *t, const char *commit)
+{
+    if (!st_git_keep(&t->git, commit) && st_git_has_commit(&t->git, commit))
+        st_lib_notice(s, "after a rebase, `git gc` may remove the commit %.12s: %.160s", commit,
+                      t->fault.message);
 }
 
 static bool is_below(struct st_git_tree *t, const char *commit, const char *tip)
@@ -160,7 +185,7 @@ static bool is_below(struct st_git_tree *t, const char *commit, const char *tip)
 }
 
 /* The task's commits, from where they leave the target. If they never do, only the last one is known. */
-static void add_own_commits(struct st_git_tree *t, const struct st_last_work *last,
+static void add_own_commits(struct st_git_tree *t, const struct st_task_change *last,
                             const char *target, strata_range *range)
 {
     strata_span own = {0};
@@ -170,29 +195,28 @@ static void add_own_commits(struct st_git_tree *t, const struct st_last_work *la
         return;
 
     /* If the target has the commit by now, only the hand-in tells where the work has left it. */
-    struct st_str bases = st_str_of(last->bases);
-    char base[ST_OBJECT_ID_SIZE];
-    st_range_take_id(&bases, ' ', base);
+    const char *base = last->bases.fork;
     if (strcmp(own.from, own.to) == 0 && is_below(t, base, own.to))
         memcpy(own.from, base, sizeof own.from);
 
     /* Commits that have landed under another hash lie above the fork, and are not this task's. */
-    st_range_take_id(&bases, ' ', base);
+    base = last->bases.left_out[0];
     if (is_below(t, base, own.to) && !is_below(t, base, own.from))
         memcpy(own.from, base, sizeof own.from);
 
     char parent[ST_OBJECT_ID_SIZE + 1];
     snprintf(parent, sizeof parent, "%s^", own.to);
-    bool was_handed_in = last->bases[0] != '\0' || strcmp(target, "HEAD") == 0;
+    bool was_handed_in = last->bases.fork[0] != '\0' || strcmp(target, "HEAD") == 0;
     if (strcmp(own.from, own.to) == 0 && was_handed_in)
         (void)st_git_resolve(&t->git, parent, own.from);
     add_span(range, &own);
 }
 
-int st_range_note_landing(strata *s, const char *entity, const char *landed, struct st_buf *out)
+int st_range_note_landing(strata *s, const char *entity, const char *landed, const char *checked,
+                          struct st_buf *out)
 {
     strata_range range;
-    struct st_last_work last;
+    struct st_task_change last;
     if (st_lib_begin(s) != STRATA_OK)
         return STRATA_OK;
 
@@ -206,10 +230,11 @@ int st_range_note_landing(strata *s, const char *entity, const char *landed, str
     if (!range.has_landed)
         range.span_count = 0;
 
-    add_parts(&range, st_str_of(last.bases));
-    bool has_moved = strcmp(last.step.to, landed) == 0 && strcmp(last.stepped, last.commit) == 0;
+    add_parts(&range, &last.bases);
+    bool has_moved =
+        strcmp(last.step.move.to, landed) == 0 && strcmp(last.step.commit, last.commit) == 0;
     if (has_moved)
-        add_span(&range, &last.step);
+        add_span(&range, &last.step.move);
 
     struct st_git_tree tree;
     if (st_git_tree_open(s->dir, &tree)) {
@@ -218,8 +243,15 @@ int st_range_note_landing(strata *s, const char *entity, const char *landed, str
         if (st_git_answered(&tree.git) != ST_OK)
             return st_lib_fault(s, &tree.fault);
         count_spans(&tree.git, &range);
+
+        /* If the target had the change already, it may lack the task's own commit. */
+        if (!has_moved && last.commit[0] != '\0')
+            keep_commit(s, &tree, last.commit);
+        keep_commit(s, &tree, landed);
+        if (checked != NULL && strcmp(checked, landed) != 0)
+            keep_commit(s, &tree, checked);
     }
-    st_range_write(&range, out);
+    st_spans_write(&range, out);
     return STRATA_OK;
 }
 
@@ -242,9 +274,11 @@ int st_range_note_part(strata *s, const char *entity, const char *from, const ch
     add_span(&range, &part);
 
     struct st_git_tree tree;
-    if (st_git_tree_open(s->dir, &tree))
+    if (st_git_tree_open(s->dir, &tree)) {
         count_spans(&tree.git, &range);
-    st_range_write(&range, out);
+        keep_commit(s, &tree, to);
+    }
+    st_spans_write(&range, out);
     return out->failed ? st_lib_no_memory(s) : STRATA_OK;
 }
 
@@ -256,7 +290,7 @@ int strata_landing_note_move(strata *s, const char *id)
     if (code != STRATA_OK)
         return code;
 
-    struct st_last_work last;
+    struct st_task_change last;
     strata_range range;
     code = st_task_find(s, id, entity);
     if (code == STRATA_OK)
@@ -267,8 +301,8 @@ int strata_landing_note_move(strata *s, const char *id)
     if (code != STRATA_OK)
         return code;
 
-    bool has_step = last.stepped[0] != '\0' && strcmp(last.stepped, last.commit) == 0;
-    if (!has_step || has_span_to(&range, last.step.to))
+    bool has_step = last.step.commit[0] != '\0' && strcmp(last.step.commit, last.commit) == 0;
+    if (!has_step || has_span_to(&range, last.step.move.to))
         return STRATA_OK;
 
     struct hand_in h = {.entity = entity};
@@ -277,21 +311,21 @@ int strata_landing_note_move(strata *s, const char *id)
         return code;
 
     st_hand_in_open(s, &h);
-    if (!h.in_git || h.target[0] == '\0' || !is_below(&h.tree, last.step.to, h.place.ref))
+    if (!h.in_git || h.target[0] == '\0' || !is_below(&h.tree, last.step.move.to, h.place.ref))
         return st_hand_in_if_answered(s, &h, STRATA_OK);
 
     ST_AUTO(st_buf_release) struct st_buf change = st_buf_new();
-    code = st_range_note_part(s, entity, last.step.from, last.step.to, &change);
+    code = st_range_note_part(s, entity, last.step.move.from, last.step.move.to, &change);
     if (code != STRATA_OK || change.n == 0)
         return code;
 
-    struct st_op op = st_task_op(ST_OP_SET, entity, "change", st_buf_str(&change));
+    struct st_op op = st_task_op(ST_OP_SET, entity, ST_CHANGE_SPANS, st_buf_str(&change));
     struct st_record r = st_lib_record(s, &op, 1);
     return st_lib_append(s, &r, NULL, NULL, 0);
 }
 
 /* For a task that is not done, the work that has not landed matters most. */
-static int ask_git(strata *s, const char *entity, const struct st_last_work *last,
+static int ask_git(strata *s, const char *entity, const struct st_task_change *last,
                    strata_range *range)
 {
     struct hand_in h = {.entity = entity};
@@ -305,7 +339,7 @@ static int ask_git(strata *s, const char *entity, const struct st_last_work *las
 
     strata_range newer = {.size = sizeof newer};
     if (last->commit[0] != '\0') {
-        add_parts(&newer, st_str_of(last->bases));
+        add_parts(&newer, &last->bases);
         add_own_commits(&h.tree, last, h.target[0] != '\0' ? h.place.ref : "HEAD", &newer);
     }
     if (newer.span_count > 0)
@@ -323,7 +357,7 @@ int strata_task_range(strata *s, const char *id, unsigned flags, strata_range *o
     if (code != STRATA_OK)
         return code;
 
-    struct st_last_work last;
+    struct st_task_change last;
     struct st_item landed = {0};
     code = st_task_find(s, id, entity);
     if (code == STRATA_OK)

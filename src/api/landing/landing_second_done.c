@@ -18,7 +18,7 @@ struct second_done {
     /* From read_first(). */
     bool is_open;                      /* it is landing, or in review */
     char agent[ST_AGENT_SIZE_MAX + 1]; /* who handed in; "-": it had no name */
-    char stepped[ST_OBJECT_ID_SIZE];   /* a lander has begun to move the target for this commit */
+    struct st_land_step step;
     char commit[ST_OBJECT_ID_SIZE];
 };
 
@@ -48,10 +48,8 @@ static enum st_code read_first(strata *s, struct second_done *d)
     copy_word(&value, d->commit, sizeof d->commit);
 
     if (code == ST_OK)
-        code = st_task_shown(s, entity, "land_step", &value, &a);
-    (void)st_take_until(&value, ' ');
-    (void)st_take_until(&value, ' ');
-    copy_word(&value, d->stepped, sizeof d->stepped);
+        code = st_task_shown(s, entity, ST_CHANGE_STEP, &value, &a);
+    d->step = st_land_step_read(value);
     return code;
 }
 
@@ -75,7 +73,7 @@ static bool has_new_commit(struct second_done *d, const char *revision)
     bool had_commit = st_object_id_valid(d->commit);
     if (h->tree.head[0] == '\0' || (!had_commit && !h->lands))
         return false;
-    return strcmp(h->tree.head, d->commit) != 0 && strcmp(h->tree.head, d->stepped) != 0;
+    return strcmp(h->tree.head, d->commit) != 0 && strcmp(h->tree.head, d->step.commit) != 0;
 }
 
 /* --- refusing --------------------------------------------------------------------------------- */
@@ -104,7 +102,7 @@ static int check_in_time(strata *s, void *arg)
         return refuse(s, d, "its first work has been decided on");
     if (!st_str_equal(st_str_of(d->agent), st_task_submitter(s->agent)))
         return refuse(s, d, "another agent has handed in its work");
-    if (d->commit[0] != '\0' && strcmp(d->stepped, d->commit) == 0)
+    if (d->commit[0] != '\0' && strcmp(d->step.commit, d->commit) == 0)
         return refuse(s, d, "its first commit is about to land");
     return STRATA_OK;
 }

@@ -133,7 +133,12 @@ static int find_target(struct st_undoing *u)
                               "--land BRANCH`");
     }
 
-    code = st_hand_in_if_answered(s, work, STRATA_OK);
+    if (work->place.remote[0] == '\0' && !st_git_has_commit(&work->tree.git, work->place.ref)) {
+        st_lib_fail(s, ST_NOT_FOUND, "the target branch %s does not exist", work->target);
+        code = st_lib_hint(
+            s, "nothing was recorded; if it was renamed, run: strata rules --land BRANCH");
+    }
+    code = st_hand_in_if_answered(s, work, code);
     if (code != STRATA_OK)
         return code;
 
@@ -153,7 +158,10 @@ static int check_target(struct st_undoing *u, const char *entity)
     struct st_landing_rule stored;
     struct st_attribute a;
     struct st_str landed = {0};
+    strata_range range = {0};
     enum st_code got = st_landing_rule_read(s, entity, &stored);
+    if (got == ST_OK)
+        got = st_range_read(s, entity, &range);
     if (got == ST_OK)
         got = st_task_shown(s, entity, "landed", &landed, &a);
     bool is_elsewhere =
@@ -161,8 +169,13 @@ static int check_target(struct st_undoing *u, const char *entity)
     code = st_lib_end_with(s, got);
     if (code != STRATA_OK)
         return code;
-    if (!is_elsewhere && strcmp(stored.parts[ST_LAND_TARGET].scope, u->entity) != 0)
-        return STRATA_OK;
+
+    /* The branch on which it has landed may since have been renamed, pushed, or merged into the target. */
+    bool has_own_rule = strcmp(stored.parts[ST_LAND_TARGET].scope, u->entity) == 0;
+    bool would_reach = !has_own_rule && (!is_elsewhere || st_range_has_reached(&u->work, &range));
+    code = st_hand_in_if_answered(s, &u->work, STRATA_OK);
+    if (code != STRATA_OK || would_reach)
+        return code;
 
     st_lib_fail(s, ST_CONFLICT, "an undo would not reach the branch on which %s has landed",
                 entity + 1);
@@ -220,8 +233,8 @@ static int collect_spans(struct st_undoing *u, struct undone_spans *spans)
     return STRATA_OK;
 }
 
-/* If later work is in the way, the revert is made where the work has landed. The lander then merges it,
- * which follows renames. If that conflicts too, an agent gets a tree in which the merge has begun. */
+/* If later work is in the way, the revert is made where the work has landed. The lander then meets the
+ * conflict, and an agent gets a tree in which the merge has begun. Without such a commit, it starts afresh. */
 static enum st_code revert_somewhere(struct st_undoing *u, struct st_git_revert *revert)
 {
     struct st_git *git = &u->work.tree.git;
@@ -233,7 +246,7 @@ static enum st_code revert_somewhere(struct st_undoing *u, struct st_git_revert 
 
     u->order->outcome = STRATA_UNDO_CONFLICTS;
     revert->base = revert->spans[0].to;
-    if (st_git_is_ancestor(git, revert->base, u->work.place.ref))
+    if (!revert->is_hidden && st_git_is_ancestor(git, revert->base, u->work.place.ref))
         return st_git_revert(git, revert);
     return st_git_answered(git) == ST_OK ? ST_CONFLICT : git->fault->code;
 }
@@ -274,6 +287,7 @@ static int make_revert(struct st_undoing *u)
 
     /* No agent has handed in this commit before. */
     u->work.was_handed_in = false;
+    u->work.is_revert = true;
     return st_hand_in_take(u->s, &u->work, revert.commit);
 }
 

@@ -21,6 +21,7 @@ library_sources += files(
   'landing_second_done.c',
   'landing_skipped.c',
   'landing_undo.c',
+  'lost_prerequisite.c',
   'task_git_advice.c',
   'undo_duplicates.c',
   'undo_record.c',

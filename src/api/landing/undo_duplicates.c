@@ -1,8 +1,7 @@
 /* undo_duplicates.c - see undo_duplicates.h. */
 #include "api/landing/undo_duplicates.h"
 
-#include "api/commits/git_span.h"
-#include "api/commits/git_work.h"
+#include "api/commits/git_apply.h"
 #include "base/util/text_scan.h"
 
 #include <stdio.h>
@@ -36,10 +35,8 @@ static int note_change(void *arg, const strata_attribute *fact)
                                        st_undo_survey_takes_off(search->survey, fact->entity)};
     snprintf(change->entity, sizeof change->entity, "%s", fact->entity);
 
-    const char *last_break = strrchr(fact->shown->value, '\n');
-    struct st_str line = st_str_of(last_break != NULL ? last_break + 1 : fact->shown->value);
-    st_range_take_id(&line, ' ', change->span.from);
-    st_range_take_id(&line, ' ', change->span.to);
+    for (struct st_str rest = st_str_of(fact->shown->value); rest.n > 0;)
+        change->span = st_spans_take(&rest);
     return STRATA_OK;
 }
 
@@ -53,7 +50,7 @@ static int list_bringers(struct twin_search *search, const struct last_change *o
         return code;
 
     struct st_task task = {0};
-    struct st_last_work last = {0};
+    struct st_task_change last = {0};
     enum st_code got = st_task_summary(search->s, own->entity, &task);
     if (got == ST_OK)
         got = st_range_read_last(search->s, own->entity, &last);
@@ -84,7 +81,9 @@ static int pair_with_bringers(struct twin_search *search, const struct last_chan
         bool would_be_parted = own->is_taken_off != other->is_taken_off;
         bool came_meanwhile =
             would_be_parted && commit[0] != '\0' && strstr(bringers.p, commit) != NULL;
-        if (came_meanwhile && st_git_spans_overlap(search->git, &own->span, &other->span))
+        struct st_delta landing = {other->span.from, commit};
+        struct st_delta change = {own->span.from, own->span.to};
+        if (came_meanwhile && st_git_makes_change(search->git, landing, change, ST_IN_ONE_FILE))
             st_undo_survey_add_sharer(search->survey,
                                       own->is_taken_off ? other->entity : own->entity);
     }
@@ -95,7 +94,7 @@ static int pair_with_bringers(struct twin_search *search, const struct last_chan
 int st_undo_find_twins(strata *s, struct st_git *git, struct st_undo_survey *survey)
 {
     struct twin_search search = {.s = s, .git = git, .survey = survey};
-    strata_fact_query changes = {.size = sizeof changes, .attribute = "change"};
+    strata_fact_query changes = {.size = sizeof changes, .attribute = ST_CHANGE_SPANS};
     int code = strata_fact_each(s, &changes, note_change, &search);
 
     for (size_t i = 0; code == STRATA_OK && i < search.count; i++)

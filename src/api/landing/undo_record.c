@@ -121,7 +121,7 @@ static enum st_code take_off(struct undo_draft *d, const char *entity)
 {
     const struct st_undoing *u = d->u;
     strata_range range;
-    struct st_last_work last;
+    struct st_task_change last;
     enum st_code code = st_range_read(u->s, entity, &range);
     if (code == ST_OK)
         code = st_range_read_last(u->s, entity, &last);
@@ -131,8 +131,8 @@ static enum st_code take_off(struct undo_draft *d, const char *entity)
         return code;
 
     /* The task's next landing replaces `land_step`, and the audit still needs it. */
-    if (last.step.to[0] != '\0')
-        st_buf_printf(&d->moves, "%s %s\n", last.step.from, last.step.to);
+    if (last.step.move.to[0] != '\0')
+        st_buf_printf(&d->moves, "%s %s\n", last.step.move.from, last.step.move.to);
 
     st_buf_printf(&d->numbers, "%s%s", d->numbers.n > 0 ? " " : "", entity + 1);
     for (size_t i = 0; i < range.span_count; i++)
@@ -140,8 +140,8 @@ static enum st_code take_off(struct undo_draft *d, const char *entity)
                       range.spans[i].from, range.spans[i].to);
 
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    st_range_write(&range, &text);
-    add_op(d, ST_OP_SET, entity, "change", st_buf_str(&text));
+    st_spans_write(&range, &text);
+    add_op(d, ST_OP_SET, entity, ST_CHANGE_SPANS, st_buf_str(&text));
     add_link(d, ST_OP_SET, entity, "undone", NULL);
     add_link(d, ST_OP_ADD, entity, "depends", NULL);
     set(d, entity, "state", state_after(u));
@@ -179,8 +179,8 @@ static void hand_in_revert(struct undo_draft *d)
     set(d, NULL, "landing", "-");
     set(d, NULL, "commit", work->tree.head);
     set(d, NULL, "work_tree", "-");
-    if (work->bases[0] != '\0')
-        set(d, NULL, STRATA_LANDING_BASES, work->bases);
+    if (work->bases_text[0] != '\0')
+        set(d, NULL, STRATA_LANDING_BASES, work->bases_text);
 }
 
 /* It stands where the undone task does, so it has the same rule. It lands first, since other work should

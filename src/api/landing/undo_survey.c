@@ -186,11 +186,8 @@ static int note_sharer(void *arg, const strata_attribute *change)
         return 0;
 
     for (struct st_str lines = st_str_of(change->shown->value); lines.n > 0;) {
-        struct st_str line = st_take_until(&lines, '\n');
-        char to[ST_OBJECT_ID_SIZE];
-        (void)st_take_until(&line, ' ');
-        st_range_take_id(&line, ' ', to);
-        if (to[0] != '\0' && strstr(search->commits.p, to) != NULL)
+        strata_span span = st_spans_take(&lines);
+        if (span.to[0] != '\0' && strstr(search->commits.p, span.to) != NULL)
             st_undo_survey_add_sharer(v, change->entity);
     }
     return 0;
@@ -204,15 +201,15 @@ static int list_commits(strata *s, struct st_git *git, const char *entity, struc
         return code;
 
     strata_range range;
-    struct st_last_work last = {0};
+    struct st_task_change last = {0};
     enum st_code got = st_range_read(s, entity, &range);
     code = st_lib_end_with(s, got == ST_OK ? st_range_read_last(s, entity, &last) : got);
 
     for (size_t i = 0; code == STRATA_OK && i < range.span_count; i++) {
         const strata_span *span = &range.spans[i];
-        bool was_stepped = strcmp(span->to, last.step.to) == 0 && last.stepped[0] != '\0';
+        bool was_stepped = strcmp(span->to, last.step.move.to) == 0 && last.step.commit[0] != '\0';
         const char *const args[] = {
-            "rev-list", "--ignore-missing", span->to, was_stepped ? last.stepped : span->to,
+            "rev-list", "--ignore-missing", span->to, was_stepped ? last.step.commit : span->to,
             "--not",    span->from,         "--",     NULL};
         if (st_git_must(git, &(struct st_git_call){.args = args, .out = out}) != ST_OK)
             code = st_lib_fault(s, git->fault);
@@ -228,7 +225,7 @@ static int find_sharers(strata *s, struct st_git *git, struct st_undo_survey *su
         if (survey->nodes[i].role == STRATA_UNDO_TAKEN_OFF)
             code = list_commits(s, git, survey->nodes[i].entity, &search.commits);
 
-    strata_fact_query changes = {.size = sizeof changes, .attribute = "change"};
+    strata_fact_query changes = {.size = sizeof changes, .attribute = ST_CHANGE_SPANS};
     if (code == STRATA_OK && search.commits.n > 0)
         code = strata_fact_each(s, &changes, note_sharer, &search);
     if (code == STRATA_OK)

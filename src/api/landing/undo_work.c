@@ -1,13 +1,14 @@
 /* undo_work.c - see undo_work.h. */
 #include "api/landing/undo_work.h"
 
+#include "api/commits/git_apply.h"
 #include "api/commits/git_span.h"
 #include "api/landing/landing_range.h"
 #include "base/util/text_scan.h"
 
 #include <stdio.h>
 
-/* Appends a line "FROM TO" for each span that the task has to take off. */
+/* Appends a line for each span that the task has to take off. */
 static enum st_code list_spans(strata *s, const char *undo, struct st_buf *out)
 {
     struct st_attribute a;
@@ -28,13 +29,35 @@ static enum st_code list_spans(strata *s, const char *undo, struct st_buf *out)
         if (code != ST_OK || strcmp(range.undone_by, undo + 1) != 0)
             continue;
 
-        for (size_t i = 0; i < range.span_count; i++)
-            st_buf_printf(out, "%s %s\n", range.spans[i].from, range.spans[i].to);
+        st_spans_write(&range, out);
+        st_buf_add_char(out, '\n');
     }
     return numbers.failed || out->failed ? ST_NO_MEMORY : code;
 }
 
-int st_undo_check_work(strata *s, struct hand_in *h)
+/* An agent gets an undo when the merge has failed, so no merge can judge its work. The undone lines may
+ * have gone into any other file. An agent that names its commit says so. */
+static bool may_take_off(struct hand_in *h, struct st_str spans, bool is_named)
+{
+    struct st_git *g = &h->tree.git;
+    strata_span work = {0};
+    memcpy(work.to, h->tree.head, sizeof work.to);
+    if (!st_git_merge_base(g, work.to, h->place.ref, work.from) || strcmp(work.from, work.to) == 0)
+        return true;
+
+    while (spans.n > 0) {
+        strata_span span = st_spans_take(&spans);
+        bool is_known = st_git_has_commit(g, span.from) && st_git_has_commit(g, span.to);
+        if (!is_known || st_git_touches_change(g, (struct st_delta){work.from, work.to},
+                                               (struct st_delta){span.from, span.to}))
+            return true;
+    }
+
+    st_git_span_count(g, &work);
+    return is_named && work.removed > 0;
+}
+
+int st_undo_check_work(strata *s, struct hand_in *h, bool is_named)
 {
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -45,8 +68,7 @@ int st_undo_check_work(strata *s, struct hand_in *h)
     if (code != STRATA_OK || spans.n == 0)
         return code;
 
-    if (!h->no_code &&
-        !st_git_leaves_spans_alone(&h->tree.git, h->tree.head, h->place.ref, st_buf_str(&spans)))
+    if (!h->no_code && may_take_off(h, st_buf_str(&spans), is_named))
         return STRATA_OK;
 
     st_lib_fail(s, ST_CONFLICT,
@@ -54,5 +76,6 @@ int st_undo_check_work(strata *s, struct hand_in *h)
                 "the target",
                 h->entity + 1);
     return st_lib_hint(s, "nothing was recorded; remove the changes that the task names, and "
-                          "commit. If they have to stay, let the task fail, and say why");
+                          "commit. If they had moved into other files, add --commit with the hash. "
+                          "If they have to stay, let the task fail, and say why");
 }

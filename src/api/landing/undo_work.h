@@ -6,6 +6,6 @@
 
 /* For an undo, refuses work that takes nothing of the undone tasks off. The work is h->tree.head, or
  * h->no_code. */
-int st_undo_check_work(strata *s, struct hand_in *h);
+int st_undo_check_work(strata *s, struct hand_in *h, bool is_named);
 
 #endif

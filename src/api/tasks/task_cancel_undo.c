@@ -1,6 +1,7 @@
 /* task_cancel_undo.c - see task_cancel_undo.h. */
 #include "api/tasks/task_cancel_undo.h"
 
+#include "api/commits/change_record.h"
 #include "base/util/text_scan.h"
 
 #include <stdio.h>
@@ -96,10 +97,9 @@ static void put_back(struct call_off *c, const char *entity)
 static bool may_have_landed(struct call_off *c)
 {
     struct st_str commit = value_of(c, c->entity, "commit");
-    struct st_str step = value_of(c, c->entity, "land_step");
-    (void)st_take_until(&step, ' ');
-    (void)st_take_until(&step, ' ');
-    return step.n > 0 && st_str_equal(step, st_take_until(&commit, ' '));
+    struct st_land_step step = st_land_step_read(value_of(c, c->entity, ST_CHANGE_STEP));
+    return step.commit[0] != '\0' &&
+           st_str_equal(st_str_of(step.commit), st_take_until(&commit, ' '));
 }
 
 static int refuse_while_landing(strata *s, const char *id)

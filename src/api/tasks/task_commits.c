@@ -122,6 +122,7 @@ struct commits {
     bool opened, in_git;
     strata_commit *list;
     size_t count, passed;
+    struct st_buf *names; /* if set, it gets the task of each commit, and there is no list */
 };
 
 static bool is_in_git(struct commits *c)
@@ -134,6 +135,10 @@ static bool is_in_git(struct commits *c)
 
 static void add_commit(struct commits *c, const strata_commit *one, bool ours)
 {
+    if (c->names != NULL) {
+        st_buf_add(c->names, one->task, strlen(one->task) + 1);
+        return;
+    }
     if (c->count == STRATA_DETAILS_LISTED_MAX || !is_in_git(c))
         return;
     /* Our own branch has that work, even if a rebase gave it another id. */
@@ -220,6 +225,18 @@ enum st_code st_task_commits(strata *s, const char *entity, bool missing, strata
     d->missing = c.list;
     d->missing_count = c.count;
     return code;
+}
+
+enum st_code st_task_prerequisites(strata *s, const char *entity, struct st_buf *names)
+{
+    struct commits c = {.s = s, .names = names};
+    struct st_groups groups;
+    enum st_code code = st_task_groups(s, entity, &groups);
+    for (size_t i = 0; i < groups.count && code == ST_OK; i++)
+        code = add_predecessors_of(&c, groups.entities[i]);
+    if (code == ST_OK)
+        code = add_predecessors_of(&c, entity);
+    return names->failed ? ST_NO_MEMORY : code;
 }
 
 /* --- asking git ------------------------------------------------------------------------------- */

@@ -372,7 +372,9 @@ bool st_task_tree_is_ours(const strata *s, const char *dir);
 const char *st_task_uncommitted(strata *s, const char *dir);
 /* Within a read: fills d->commit and d->branch. With `missing`, lists the commits that the work tree may lack. */
 enum st_code st_task_commits(strata *s, const char *entity, bool missing, strata_task_details *d);
-/* After that read: asks Git which of them it lacks, and what is uncommitted in d->left_tree. */
+/* Within a read: appends the done tasks whose commits this one builds on, each with a NUL behind it. */
+enum st_code st_task_prerequisites(strata *s, const char *entity, struct st_buf *names);
+/* After st_task_commits(): asks Git which of them it lacks, and what is uncommitted in d->left_tree. */
 void st_task_ask_git(strata *s, strata_task_details *d);
 
 #endif

@@ -126,7 +126,7 @@ const char *land_refusal_text(struct lander *l, const strata_landing *task,
         ST_ASSERT(reason == LANDING_REMOVED);
         return land_format(&l->git,
                            "its work, or a part of it, was on %s, and has been taken off or "
-                           "reverted there\nStrata "
+                           "reverted there, as far as the files tell\nStrata "
                            "does not bring such commits back. Find out why, redo the work in new "
                            "commits on top of %s" ST_PHRASE_STEPS_DONE "%s",
                            target, target, task->id);

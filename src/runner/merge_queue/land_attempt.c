@@ -182,6 +182,10 @@ static const char *attribute_of(struct lander *l, const strata_landing *task, co
 struct land_merge land_merge_of(struct lander *l, const strata_landing *task,
                                 const struct land_target *target)
 {
+    struct st_bases *bases = st_arena_take(&l->git.texts, sizeof *bases);
+    out_need_memory(bases != NULL);
+    st_bases_read(st_str_of(attribute_of(l, task, STRATA_LANDING_BASES)), bases);
+
     return (struct land_merge){
         .s = l->host->s,
         .method = l->rules.merges_source ? LAND_BY_MERGE : method_of(&task->rule),
@@ -190,7 +194,7 @@ struct land_merge land_merge_of(struct lander *l, const strata_landing *task,
         .base_tree = target->tree.text,
         .commit = task->commit,
         .ref = target->ref,
-        .bases = attribute_of(l, task, STRATA_LANDING_BASES),
+        .bases = bases,
         .as_one = strcmp(attribute_of(l, task, STRATA_LANDING_AS_ONE), task->commit) == 0,
         .task = task->id,
         .title = task->title,
@@ -238,8 +242,7 @@ static struct land_step_event find_work(struct land_job *job)
         from = land_is_hash(task->base) ? task->base : NULL;
     }
     if (has_landed || land_merge_find(g, &job->merge))
-        return event_of_merge(
-            land_confirm_beneath_tasks(g, job->scratch, &job->merge, from, job->landed));
+        return event_of_merge(land_confirm_beneath_tasks(g, &job->merge, from, job->landed));
 
     job->is_recorded = !job->request.is_needed && resume_recorded(job);
     if (!job->is_recorded)

@@ -4,11 +4,14 @@
 
 #include "runner/merge_queue/land_merge.h"
 
-/* Whether a rebase would skip commits (see api/commits/git_work.h), and the base has got the very change of each,
- * and not lost it since. It changes the scratch tree. */
-bool land_picks_are_proven(struct land_git *g, const struct land_scratch *scratch,
-                           const struct land_merge *m);
-/* Whether the base has a commit with the author, the time and the subject of one of the task's. */
-bool land_picks_exist(struct land_git *g, const struct land_merge *m);
+/*
+ * A person may have picked a commit of the task. If they or the task have changed its lines since, the work
+ * as a whole conflicts with the pick, or leaves what the task has taken back. Then this applies the commits
+ * one by one, and skips each that the base has built on. `tree` is the scratch tree.
+ *
+ * True: that has set m->tree and m->skips_picks. False: the merge of the whole work stands.
+ */
+bool land_apply_around_picks(struct land_git *g, const char *tree, struct land_merge *m,
+                             bool has_conflict);
 
 #endif

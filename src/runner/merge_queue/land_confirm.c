@@ -21,20 +21,10 @@ static struct land_hash hash_of(struct st_str text)
 static int has_changes_of(struct land_request *r, const char *commit, const char *head)
 {
     struct land_git *g = &r->lander->git;
-    const struct land_scratch *scratch = &r->lander->turn.scratch;
-    const char *dir = scratch->tree.text;
     struct land_hash tree;
-    if (!land_tree_of(g, commit, &tree) || !land_scratch_show(g, scratch, commit))
-        return -1;
-
-    struct land_merge probe = {0};
-    if (!st_git_do(land_git_in(g, dir), "merge", "--quiet", "--squash", "--ff", "--no-stat",
-                   "--no-autostash", head))
-        return land_merge_why_not(g, dir, &probe) == LAND_MERGE_CONFLICT ? 0 : -1;
-
-    if (!st_git_do(land_git_in(g, dir), "write-tree"))
-        return -1;
-    return strcmp(land_git_hash(g, 0).text, tree.text) == 0;
+    enum st_applied applied =
+        st_git_try(land_root(g), (struct st_delta){NULL, head}, commit, tree.text, NULL);
+    return land_git_answered(g) ? applied == ST_APPLIED_SAME : -1;
 }
 
 /* The commits below `found` were skipped, and the change may have come with one of them. */
@@ -106,17 +96,13 @@ static bool find_start(struct land_request *r, const char *head, const char *las
     return true;
 }
 
-/* A commit that a person has pushed to the branch may have taken the task's change back. */
-static int keeps_own_change(struct land_request *r, const char *landed)
+/* A commit that a person has pushed to the branch may have taken the task's change back. After a squash,
+ * only the branch still has the history that tells. */
+static int keeps_own_change(struct land_request *r, const char *head, const char *landed)
 {
     struct land_git *g = &r->lander->git;
-    struct land_hash tree;
-    if (!land_tree_of(g, landed, &tree))
-        return -1;
-
-    struct land_merge there = {.base = landed, .base_tree = tree.text};
-    enum land_merged found =
-        land_merge_confirm(g, &r->lander->turn.scratch, &there, r->record.base, r->record.own);
+    const char *tip = st_git_is_ancestor(land_root(g), r->record.own, landed) ? landed : head;
+    enum land_merged found = land_merge_confirm(g, tip, r->record.base, r->record.own);
     bool is_present = land_is_present(g, found);
     return land_git_answered(g) ? is_present : -1;
 }
@@ -146,7 +132,7 @@ int land_confirm_request(struct land_request *r, struct land_hash *from, struct 
         found = find_first(r, head, to);
     }
     if (found > 0)
-        found = keeps_own_change(r, to->text);
+        found = keeps_own_change(r, head, to->text);
     if (found <= 0)
         return found;
 

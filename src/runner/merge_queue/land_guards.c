@@ -207,19 +207,10 @@ static struct land_range range_between(struct land_git *g, const char *from, con
     return (struct land_range){has_both ? from : NULL, to};
 }
 
-static bool judge_work(struct judging *j, const char *bases, struct land_range change)
+static bool judge_work(struct judging *j, const struct st_bases *bases, struct land_range change)
 {
-    for (struct st_str rest = st_str_of(bases); rest.n > 0;) {
-        struct st_str word = st_take_until(&rest, ' ');
-        char *from = land_format(j->git, "%.*s", (int)word.n, word.p);
-        char *mark = strstr(from, ST_GIT_PART_MARK);
-        if (mark == NULL)
-            continue;
-
-        *mark = '\0';
-        struct land_range part = {from, mark + strlen(ST_GIT_PART_MARK)};
-        if (!land_is_hash(part.from) || !land_is_hash(part.to))
-            continue;
+    for (size_t i = 0; i < bases->part_count; i++) {
+        struct land_range part = {bases->parts[i].from, bases->parts[i].to};
 
         /* A part that this repository lacks cannot change its rules file. */
         if (!j->has_guards)
@@ -261,7 +252,7 @@ static bool is_operators_revert(struct lander *l, const strata_landing *task)
 }
 
 static enum guard_verdict judge(struct judging *j, struct lander *l, const strata_landing *task,
-                                const char *bases, struct land_range change)
+                                const struct st_bases *bases, struct land_range change)
 {
     struct st_buf empty = {.alloc = st_alloc_libc()};
     *j = (struct judging){.lander = l, .git = &l->git, .names = json_object()};
@@ -311,14 +302,14 @@ static enum land_outcome ask_person(struct judging *j, const strata_landing *tas
     return LAND_AGAIN;
 }
 
-bool land_guards_let_pass(struct lander *l, const strata_landing *task, const char *bases,
-                          struct land_range change)
+bool land_guards_let_pass(struct lander *l, const strata_landing *task,
+                          const struct st_bases *bases, struct land_range change)
 {
     ST_AUTO(judging_release) struct judging j = {0};
     return judge(&j, l, task, bases, change) == GUARDS_PASS;
 }
 
-bool land_guards_judge(struct lander *l, const strata_landing *task, const char *bases,
+bool land_guards_judge(struct lander *l, const strata_landing *task, const struct st_bases *bases,
                        struct land_range change, enum land_outcome *why)
 {
     ST_AUTO(judging_release) struct judging j = {0};
@@ -334,15 +325,15 @@ bool land_guards_judge(struct lander *l, const strata_landing *task, const char 
 /* --- work that the target has ----------------------------------------------------------------- */
 
 struct land_range land_range_of_present(struct land_git *g, const strata_landing *task,
-                                        const char *bases, const char *landed)
+                                        const struct st_bases *bases, const char *landed)
 {
     /* A lander was killed after the move. This is the change that it has judged. */
     if (strcmp(landed, task->result) == 0 && land_is_hash(task->base))
         return (struct land_range){task->base, landed};
 
-    const char *fork = land_format(g, "%.*s", (int)strcspn(bases, " "), bases);
+    const char *fork = bases->fork;
     bool was_made_on_target = strcmp(fork, task->commit) == 0;
-    if (was_made_on_target && strstr(bases, ST_GIT_PART_MARK) != NULL)
+    if (was_made_on_target && bases->part_count > 0)
         return (struct land_range){NULL, landed};
 
     struct land_range own = {0};

@@ -11,6 +11,7 @@
 #ifndef ST_LANDING_LAND_GUARDS_H
 #define ST_LANDING_LAND_GUARDS_H
 
+#include "api/commits/change_record.h"
 #include "runner/merge_queue/land_git.h"
 #include "runner/merge_queue/land_steps.h"
 
@@ -21,15 +22,15 @@ struct land_range {
     const char *from, *to;
 };
 
-/* The change of work that the target has as the commit `landed`. `bases`: see STRATA_LANDING_BASES. */
+/* The change of work that the target has as the commit `landed`. */
 struct land_range land_range_of_present(struct land_git *g, const strata_landing *task,
-                                        const char *bases, const char *landed);
+                                        const struct st_bases *bases, const char *landed);
 
 /* Both need l->rules. The first changes nothing, and is also false if it cannot tell. */
-bool land_guards_let_pass(struct lander *l, const strata_landing *task, const char *bases,
-                          struct land_range change);
+bool land_guards_let_pass(struct lander *l, const strata_landing *task,
+                          const struct st_bases *bases, struct land_range change);
 /* False: *why is LAND_AGAIN if the task now waits for a person, or else LAND_TROUBLE or LAND_FAILED. */
-bool land_guards_judge(struct lander *l, const strata_landing *task, const char *bases,
+bool land_guards_judge(struct lander *l, const strata_landing *task, const struct st_bases *bases,
                        struct land_range change, enum land_outcome *why);
 
 #endif

@@ -3,15 +3,6 @@
 
 #include "base/util/text_scan.h"
 
-/* Its value is "BASE RESULT COMMIT". */
-#define LAST_STEP "land_step"
-
-static const char *take_word(struct land_git *g, struct st_str *text, char end)
-{
-    struct st_str word = st_take_until(text, end);
-    return land_format(g, "%.*s", (int)word.n, word.n > 0 ? word.p : "");
-}
-
 static bool lists(const char *commits, const char *commit)
 {
     return land_is_hash(commit) && strstr(commits, commit) != NULL;
@@ -70,75 +61,66 @@ static void add_span(struct later_search *search, const char *from, const char *
 static void add_landings(struct later_search *search, struct st_str steps)
 {
     while (steps.n > 0) {
-        struct st_str step = st_take_until(&steps, '\n');
-        const char *base = take_word(search->git, &step, ' ');
-        add_span(search, base, take_word(search->git, &step, ' '));
+        struct st_land_step step = st_land_step_read(st_take_until(&steps, '\n'));
+        add_span(search, step.move.from, step.move.to);
     }
 }
 
 static void add_parts(struct later_search *search, struct st_str lines)
 {
     while (lines.n > 0) {
-        for (struct st_str bases = st_take_until(&lines, '\n'); bases.n > 0;) {
-            struct st_str part = st_take_until(&bases, ' ');
-            const char *from = take_word(search->git, &part, ST_GIT_PART_MARK[0]);
-            (void)st_take_until(&part, ST_GIT_PART_MARK[1]);
-            add_span(search, from, take_word(search->git, &part, ' '));
-        }
+        struct st_bases bases;
+        st_bases_read(st_take_until(&lines, '\n'), &bases);
+        for (size_t i = 0; i < bases.part_count; i++)
+            add_span(search, bases.parts[i].from, bases.parts[i].to);
     }
 }
 
-/* Leaves the base in the scratch tree's index, without the later commits of tasks. False: it has none, or
+/* Gives the files of the base without the later commits of tasks. False: it has none, or
  * they cannot be told from what people have changed. */
-static bool take_back_tasks(struct land_git *g, const struct land_scratch *scratch,
-                            const struct land_merge *m, const char *work)
+static bool take_back_tasks(struct land_git *g, const struct land_merge *m, const char *work,
+                            struct land_hash *files)
 {
     if (!st_git_do(land_root(g), "rev-list", "--topo-order", m->base, "--not", work, "--"))
         return land_no_answer(g);
 
     struct later_search search = {g, work, land_format(g, "%s", g->out.p), {.alloc = g->out.alloc}};
-    add_landings(&search, values_of_others(g, m, LAST_STEP));
+    add_landings(&search, values_of_others(g, m, ST_CHANGE_STEP));
     add_parts(&search, values_of_others(g, m, STRATA_LANDING_BASES));
     out_need_memory(!search.of_tasks.failed);
 
-    bool is_taken_back =
-        search.of_tasks.n > 0 && (land_scratch_show(g, scratch, m->base) || land_no_answer(g));
+    (void)snprintf(files->text, sizeof files->text, "%s", m->base_tree);
+    bool is_taken_back = search.of_tasks.n > 0;
     for (struct st_str rest = st_str_of(search.later); rest.n > 0 && is_taken_back;) {
-        const char *commit = take_word(g, &rest, '\n');
-        if (memmem(search.of_tasks.p, search.of_tasks.n, commit, strlen(commit)) != NULL)
-            is_taken_back = st_git_ask(land_git_in(g, scratch->tree.text), NULL, "revert",
-                                       "--no-commit", commit);
+        struct land_hash commit;
+        st_take_id(&rest, '\n', commit.text);
+        if (!lists(st_buf_text(&search.of_tasks), commit.text))
+            continue;
+
+        struct st_delta backwards = {commit.text, land_format(g, "%s^", commit.text)};
+        enum st_applied applied =
+            st_git_try(land_root(g), backwards, files->text, files->text, NULL);
+        is_taken_back = applied == ST_APPLIED_SAME || applied == ST_APPLIED_TREE;
     }
     st_buf_release(&search.of_tasks);
     return is_taken_back;
 }
 
-enum land_merged land_confirm_beneath_tasks(struct land_git *g, const struct land_scratch *scratch,
-                                            struct land_merge *m, const char *from, const char *to)
+enum land_merged land_confirm_beneath_tasks(struct land_git *g, struct land_merge *m,
+                                            const char *from, const char *to)
 {
-    enum land_merged found = land_merge_confirm(g, scratch, m, from, to);
-    if (found != LAND_MERGE_REMOVED || !take_back_tasks(g, scratch, m, to))
+    enum land_merged found = land_merge_confirm(g, m->base, from, to);
+    if (found != LAND_MERGE_REMOVED || !take_back_tasks(g, m, to, &m->whole_tree))
         return found;
 
-    if (!st_git_do(land_git_in(g, scratch->tree.text), "write-tree"))
+    if (!st_git_draft(land_root(g), m->whole_tree.text, m->base, NULL, m->whole.text))
         return LAND_MERGE_TROUBLE;
-    struct land_hash tree = land_git_hash(g, 0);
-
-    if (!st_git_do(land_root(g), "commit-tree", "--no-gpg-sign", "-m", "without later tasks", "-p",
-                   m->base, tree.text))
-        return LAND_MERGE_TROUBLE;
-    struct land_hash commit = land_git_hash(g, 0);
-
-    m->whole = commit;
-    m->whole_tree = tree;
-    struct land_merge probe = {.base = commit.text, .base_tree = tree.text};
-    return land_merge_confirm(g, scratch, &probe, from, to);
+    return land_merge_confirm(g, m->whole.text, from, to);
 }
 
 /* --- work that another task has brought ------------------------------------------------------- */
 
-const char *land_find_carrier(struct land_git *g, const struct land_scratch *scratch,
-                              const struct land_merge *m)
+const char *land_find_carrier(struct land_git *g, const struct land_merge *m)
 {
     if (!st_git_do(land_root(g), "rev-list", m->base, "--not", m->commit, "--")) {
         land_no_answer(g);
@@ -146,19 +128,18 @@ const char *land_find_carrier(struct land_git *g, const struct land_scratch *scr
     }
     const char *later = land_format(g, "%s", g->out.p);
 
-    for (struct st_str steps = values_of_others(g, m, LAST_STEP); steps.n > 0;) {
-        struct st_str step = st_take_until(&steps, '\n');
-        const char *base = take_word(g, &step, ' ');
-        const char *result = take_word(g, &step, ' ');
-        const char *commit = take_word(g, &step, ' ');
+    for (struct st_str steps = values_of_others(g, m, ST_CHANGE_STEP); steps.n > 0;) {
+        struct st_land_step step = st_land_step_read(st_take_until(&steps, '\n'));
+        const char *base = step.move.from;
+        const char *result = step.move.to;
+        const char *commit = step.commit;
 
         bool has_carried = land_is_hash(base) && land_is_hash(commit) && lists(later, result) &&
                            st_git_is_ancestor(land_root(g), m->commit, commit) &&
                            st_git_has_commit(land_root(g), base);
         struct land_merge probe = *m;
-        if (has_carried &&
-            land_is_present(g, land_confirm_beneath_tasks(g, scratch, &probe, base, result)))
-            return result;
+        if (has_carried && land_is_present(g, land_confirm_beneath_tasks(g, &probe, base, result)))
+            return land_format(g, "%s", result);
     }
     return NULL;
 }

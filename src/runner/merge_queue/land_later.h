@@ -15,10 +15,9 @@
 
 /* As land_merge_confirm(), but without the changes that other tasks have made since `to`. If that
  * matters, it sets m->whole. */
-enum land_merged land_confirm_beneath_tasks(struct land_git *g, const struct land_scratch *scratch,
-                                            struct land_merge *m, const char *from, const char *to);
+enum land_merged land_confirm_beneath_tasks(struct land_git *g, struct land_merge *m,
+                                            const char *from, const char *to);
 /* The result of another task that was built on m->commit, and has brought it to the base. NULL: none. */
-const char *land_find_carrier(struct land_git *g, const struct land_scratch *scratch,
-                              const struct land_merge *m);
+const char *land_find_carrier(struct land_git *g, const struct land_merge *m);
 
 #endif

@@ -1,8 +1,18 @@
-/* land_merge.c - see land_merge.h. Only the task's own commits land; see api/commits/git_work.h. */
+/*
+ * land_merge.c - see land_merge.h.
+ *
+ * One merge (api/commits/git_apply.h) gives the files that land. The method only shapes their history.
+ * The merge alone would be wrong in three cases:
+ *
+ *   the work stands on commits that are not the task's     api/commits/git_work.h finds its base
+ *   the target has a part in its history, but reverted     land_whole.h sends the task back
+ *   the target has a picked commit, and has built on it    land_cherry_picks.h skips that
+ */
 #include "runner/merge_queue/land_merge.h"
 
 #include "actions/output/commit_message.h"
 #include "base/os/trace.h"
+#include "base/util/text_scan.h"
 #include "runner/merge_queue/land_cherry_picks.h"
 #include "runner/merge_queue/land_later.h"
 #include "runner/merge_queue/land_notes.h"
@@ -31,13 +41,15 @@ bool land_merge_is_noted(struct land_git *g, const struct land_scratch *scratch,
     return noted != NULL && strcmp(noted, result) == 0;
 }
 
-static struct st_git_work_query query_of(const struct land_git *g, const struct land_merge *m)
+static struct st_git_work_query query_of(struct land_git *g, const struct land_merge *m)
 {
+    char bases[ST_BASES_SIZE];
+    st_bases_write(m->bases, bases);
     return (struct st_git_work_query){.common_dir = g->common,
                                       .commit = m->commit,
                                       .tip = m->base,
                                       .ref = m->ref,
-                                      .bases = m->bases};
+                                      .bases = land_format(g, "%s", bases)};
 }
 
 bool land_merge_find(struct land_git *g, struct land_merge *m)
@@ -48,6 +60,79 @@ bool land_merge_find(struct land_git *g, struct land_merge *m)
         return code == ST_OK;
 
     return st_git_no_answer(land_root(g), NULL);
+}
+
+/* --- the files -------------------------------------------------------------------------------- */
+
+/* The bases of a hand-in name all that is left out, also what has landed. So only the reflog tells. */
+static bool stands_on_former(struct land_git *g, const struct land_merge *m)
+{
+    struct st_git_work_query query = query_of(g, m);
+    query.bases = NULL;
+
+    struct st_git_work work;
+    return st_git_work_find(land_root(g), &query, &work) != ST_OK || work.stands_on_former;
+}
+
+/* Whether the work has merged what has become of the commits that are left out, and the base still has
+ * their change. Then the agent has joined the two already. */
+static bool has_merged_its_landings(struct land_git *g, const struct land_merge *m)
+{
+    bool has_merged = m->work.has_merges && m->work.left_out_count > 0 && !stands_on_former(g, m);
+    for (size_t i = 0; i < m->work.left_out_count && has_merged; i++) {
+        struct land_merge earlier = *m;
+        earlier.commit = m->work.left_out[i];
+        struct land_hash fork;
+        has_merged =
+            land_merge_find(g, &earlier) &&
+            st_git_is_ancestor(land_root(g), earlier.result.text, m->commit) &&
+            st_git_merge_base(land_root(g), m->base, earlier.commit, fork.text) &&
+            land_is_present(g, land_merge_confirm(g, m->base, fork.text, earlier.commit)) &&
+            land_is_present(g, land_merge_confirm(g, m->base, NULL, earlier.result.text));
+    }
+    return has_merged;
+}
+
+/* The base of the work is what it shares with the target, and the commits that are left out. So the merge
+ * gets a draft with the target's files and both as its history. */
+static enum st_applied apply_work(struct land_git *g, const char *tree, struct land_merge *m,
+                                  size_t left_out_count)
+{
+    struct st_git *git = land_git_in(g, tree);
+    struct land_hash draft;
+    const char *onto = m->base;
+    for (size_t i = 0; i < left_out_count; i++) {
+        if (!st_git_draft(git, m->base_tree, onto, m->work.left_out[i], draft.text))
+            return ST_APPLIED_ERROR;
+        onto = draft.text;
+    }
+
+    ST_AUTO(st_buf_release) struct st_buf conflicts = st_buf_new();
+    struct st_delta work = {NULL, m->commit};
+    enum st_applied applied = st_git_apply(git, work, onto, m->tree.text, &conflicts);
+    m->conflicts = land_format(g, "%s", st_buf_text(&conflicts));
+    return applied;
+}
+
+/* Sets m->tree. The scratch tree shows the base, so the target's attributes choose the merge drivers. */
+static enum land_merged find_files(struct land_git *g, const struct land_scratch *scratch,
+                                   struct land_merge *m)
+{
+    const char *tree = scratch->tree.text;
+    if (!land_scratch_show(g, scratch, m->base))
+        return LAND_MERGE_TROUBLE;
+
+    /* To leave commits out meets each conflict again that the agent has resolved between them and the target. */
+    enum st_applied applied = apply_work(g, tree, m, m->work.left_out_count);
+    if (applied == ST_APPLIED_CONFLICT && has_merged_its_landings(g, m))
+        applied = apply_work(g, tree, m, 0);
+
+    bool has_conflict = applied == ST_APPLIED_CONFLICT;
+    if (land_apply_around_picks(g, tree, m, has_conflict))
+        has_conflict = false;
+    if (!land_git_answered(g))
+        return LAND_MERGE_TROUBLE;
+    return has_conflict ? LAND_MERGE_CONFLICT : LAND_MERGED;
 }
 
 /* --- the three methods ------------------------------------------------------------------------ */
@@ -102,16 +187,6 @@ static enum land_merged by_rebase(struct land_git *g, const char *tree, struct l
     return LAND_MERGED;
 }
 
-/* Moves to a commit with the files of the base, whose history has the commits that are left out. */
-static bool pretend_merged(struct land_git *g, const char *tree, const struct land_merge *m)
-{
-    for (size_t i = 0; i < m->work.left_out_count; i++)
-        if (!st_git_do(land_git_in(g, tree), "merge", "--quiet", "--no-ff", "--no-edit",
-                       "--strategy=ours", "--allow-unrelated-histories", m->work.left_out[i]))
-            return false;
-    return true;
-}
-
 /* The commit gets the author of the task's last commit, and the messages of all. */
 static bool commit_squash(struct land_git *g, const char *tree, const struct land_merge *m)
 {
@@ -138,92 +213,26 @@ static bool commit_squash(struct land_git *g, const char *tree, const struct lan
     return st_git_do_call(land_root(g), call);
 }
 
-static enum land_merged squash(struct land_git *g, const char *tree, struct land_merge *m,
-                               bool leaves_out)
+static enum land_merged by_squash(struct land_git *g, const char *tree, const struct land_merge *m)
 {
-    if (leaves_out && !pretend_merged(g, tree, m))
-        return LAND_MERGE_TROUBLE;
-
-    if (!st_git_do(land_git_in(g, tree), "merge", "--quiet", "--squash", "--ff", "--no-stat",
-                   "--no-autostash", m->commit))
-        return land_merge_why_not(g, tree, m);
-
-    if (leaves_out && !st_git_do(land_git_in(g, tree), "reset", "--quiet", "--soft", m->base))
-        return LAND_MERGE_TROUBLE;
-    return commit_squash(g, tree, m) ? LAND_MERGED : LAND_MERGE_TROUBLE;
+    bool is_made = st_git_do(land_git_in(g, tree), "read-tree", "--reset", "-u", m->tree.text) &&
+                   commit_squash(g, tree, m);
+    return is_made ? LAND_MERGED : LAND_MERGE_TROUBLE;
 }
 
-/* The bases of a hand-in name all that is left out, also what has landed. So only the reflog tells. */
-static bool stands_on_former(struct land_git *g, const struct land_merge *m)
+/* If a method ends in other files than m->tree, it counts as a conflict. Then the scratch tree shows the
+ * base again. */
+static enum land_merged require_files(struct land_git *g, const struct land_scratch *scratch,
+                                      const struct land_merge *m, enum land_merged merged)
 {
-    struct st_git_work_query query = query_of(g, m);
-    query.bases = NULL;
-
-    struct st_git_work work;
-    return st_git_work_find(land_root(g), &query, &work) != ST_OK || work.stands_on_former;
-}
-
-/* Whether the work has merged what has become of the commits that are left out, and the base still has
- * their change. Then the agent has joined the two already. */
-static bool has_merged_its_landings(struct land_git *g, const struct land_scratch *scratch,
-                                    const struct land_merge *m)
-{
-    bool has_merged = m->work.has_merges && m->work.left_out_count > 0 && !stands_on_former(g, m);
-    for (size_t i = 0; i < m->work.left_out_count && has_merged; i++) {
-        struct land_merge earlier = *m;
-        earlier.commit = m->work.left_out[i];
-        struct land_hash fork;
-        has_merged =
-            land_merge_find(g, &earlier) &&
-            st_git_is_ancestor(land_root(g), earlier.result.text, m->commit) &&
-            st_git_merge_base(land_root(g), m->base, earlier.commit, fork.text) &&
-            land_is_present(g, land_merge_confirm(g, scratch, m, fork.text, earlier.commit)) &&
-            land_is_present(g, land_merge_confirm(g, scratch, m, NULL, earlier.result.text));
-    }
-    return has_merged;
-}
-
-/* To leave commits out merges them with the target once more. That meets each conflict again that the
- * agent has resolved between the two. */
-static enum land_merged by_squash(struct land_git *g, const struct land_scratch *scratch,
-                                  struct land_merge *m)
-{
-    const char *tree = scratch->tree.text;
-    enum land_merged merged = squash(g, tree, m, m->work.left_out_count > 0);
-    if (merged != LAND_MERGE_CONFLICT || !has_merged_its_landings(g, scratch, m))
+    bool has_files =
+        merged == LAND_MERGED && st_git_ask(land_git_in(g, scratch->tree.text), NULL, "diff-tree",
+                                            "--quiet", "HEAD", m->tree.text, "--");
+    if (has_files || merged == LAND_MERGE_TROUBLE)
         return merged;
 
-    return land_scratch_show(g, scratch, m->base) ? squash(g, tree, m, false) : LAND_MERGE_TROUBLE;
-}
-
-/*
- * A rebase drops a commit whose change the base has, and then applies the next one, which may take that
- * change back. That is right if the base has a copy of the commit. Otherwise it removes the work of others.
- * So if the rebase in the scratch tree ends in other files than a squash, this leaves the squash there.
- */
-static enum land_merged keep_work_of_others(struct land_git *g, const struct land_scratch *scratch,
-                                            const struct land_merge *m)
-{
-    const char *tree = scratch->tree.text;
-    struct land_hash rebased;
-    if (!land_resolve(g, tree, "HEAD", &rebased))
-        return LAND_MERGE_TROUBLE;
-
-    if (strcmp(rebased.text, m->commit) == 0)
-        return LAND_MERGED;
-    if (!land_scratch_show(g, scratch, m->base))
-        return LAND_MERGE_TROUBLE;
-
-    struct land_merge probe = *m;
-    enum land_merged squashed = squash(g, tree, &probe, m->work.left_out_count > 0);
-    if (squashed == LAND_MERGE_TROUBLE)
-        return squashed;
-
-    bool differs = squashed == LAND_MERGED && !st_git_ask(land_git_in(g, tree), NULL, "diff-tree",
-                                                          "--quiet", "HEAD", rebased.text);
-    if (differs && !land_picks_exist(g, m))
-        return LAND_MERGED;
-    return land_scratch_show(g, scratch, rebased.text) ? LAND_MERGED : LAND_MERGE_TROUBLE;
+    ST_TRACE("land: the commits of task %s do not give its change; squashes them", m->task);
+    return land_scratch_show(g, scratch, m->base) ? LAND_MERGE_CONFLICT : LAND_MERGE_TROUBLE;
 }
 
 /* A merge would put all ancestors of the commit into the target's history. */
@@ -242,26 +251,11 @@ static enum land_merged in_straight_line(struct land_git *g, const struct land_s
 {
     const char *tree = scratch->tree.text;
     if (m->method == LAND_BY_SQUASH || m->work.has_merges || m->as_one)
-        return by_squash(g, scratch, m);
+        return by_squash(g, tree, m);
 
-    /* Git would skip a commit that a person has picked, even if they have reverted it since. But if
-     * later work has built on the pick, it has to be skipped. */
-    enum land_merged merged = by_rebase(g, tree, m, ST_GIT_KEEP_ALIKE);
-    if (merged == LAND_MERGED && m->work.count > 1)
-        return keep_work_of_others(g, scratch, m);
-    if (merged != LAND_MERGE_CONFLICT)
-        return merged;
-
-    if (land_picks_are_proven(g, scratch, m)) {
-        if (!land_scratch_show(g, scratch, m->base))
-            return LAND_MERGE_TROUBLE;
-        merged = by_rebase(g, tree, m, "--no-reapply-cherry-picks");
-    }
-    if (merged != LAND_MERGE_CONFLICT)
-        return merged;
-
-    ST_TRACE("land: the rebase of task %s has a conflict; tries a squash", m->task);
-    return land_scratch_show(g, scratch, m->base) ? by_squash(g, scratch, m) : LAND_MERGE_TROUBLE;
+    const char *picks = m->skips_picks ? "--no-reapply-cherry-picks" : ST_GIT_KEEP_ALIKE;
+    enum land_merged merged = require_files(g, scratch, m, by_rebase(g, tree, m, picks));
+    return merged == LAND_MERGE_CONFLICT ? by_squash(g, tree, m) : merged;
 }
 
 /* If the task's commits must not enter the history as they are, the merge gets copies of them. */
@@ -269,10 +263,12 @@ static enum land_merged by_method(struct land_git *g, const struct land_scratch 
                                   struct land_merge *m)
 {
     const char *tree = scratch->tree.text;
-    if (!land_scratch_show(g, scratch, m->base))
-        return LAND_MERGE_TROUBLE;
-    if (is_true_merge(m))
-        return by_merge(g, tree, m, m->commit);
+    if (is_true_merge(m)) {
+        enum land_merged merged = require_files(g, scratch, m, by_merge(g, tree, m, m->commit));
+        if (merged != LAND_MERGE_CONFLICT)
+            return merged;
+        m->as_one = true;
+    }
 
     enum land_merged merged = in_straight_line(g, scratch, m);
     if (merged != LAND_MERGED || m->method != LAND_BY_MERGE)
@@ -329,20 +325,8 @@ static enum land_merged why_unchanged(struct land_git *g, struct land_merge *m)
     return is_empty ? LAND_MERGE_EMPTY : needless(m, m->base);
 }
 
-/* Git's own message for a revert names the commit. */
-static bool is_named_as_reverted(struct land_git *g, const struct land_merge *m, const char *commit)
-{
-    const char *reverts = land_format(g, "--grep=This reverts commit %s", commit);
-    if (!st_git_do(land_root(g), "rev-list", "-1", "--fixed-strings", reverts, m->base, "--not",
-                   commit, "--"))
-        return land_no_answer(g);
-    return g->out.n > 0;
-}
-
-/* To apply a change that the base has does nothing. If it applies, the base has lost it. If it conflicts,
- * later work has built on it, or on its revert. */
-enum land_merged land_merge_confirm(struct land_git *g, const struct land_scratch *scratch,
-                                    const struct land_merge *m, const char *from, const char *to)
+enum land_merged land_merge_confirm(struct land_git *g, const char *tip, const char *from,
+                                    const char *to)
 {
     const char *start = from != NULL ? from : land_format(g, "%s^", to);
     struct land_hash start_id;
@@ -353,66 +337,43 @@ enum land_merged land_merge_confirm(struct land_git *g, const struct land_scratc
         return LAND_MERGE_TROUBLE;
     if (!has_start)
         return LAND_MERGE_NEEDLESS; /* the work began the history, or the clone is shallow */
-    if (strcmp(to, m->base) == 0)
+
+    if (st_git_contains(land_root(g), (struct st_delta){start_id.text, to}, tip))
         return LAND_MERGE_NEEDLESS;
-
-    const char *tree = scratch->tree.text;
-    if (!st_git_do(land_root(g), "commit-tree", "--no-gpg-sign", "-m", "the work", "-p", start,
-                   land_format(g, "%s^{tree}", to)))
-        return LAND_MERGE_TROUBLE;
-    struct land_hash change = land_git_hash(g, 0);
-    if (!land_scratch_show(g, scratch, m->base))
-        return LAND_MERGE_TROUBLE;
-
-    if (!st_git_do(land_git_in(g, tree), "cherry-pick", "--no-commit", change.text)) {
-        struct land_merge probe = *m;
-        if (land_merge_why_not(g, tree, &probe) != LAND_MERGE_CONFLICT)
-            return LAND_MERGE_TROUBLE;
-
-        bool applies_in_part = !st_git_ask(land_git_in(g, tree), NULL, "diff", "--cached",
-                                           "--quiet", "--diff-filter=u");
-        return applies_in_part || is_named_as_reverted(g, m, to) ? LAND_MERGE_REMOVED
-                                                                 : LAND_MERGE_NEEDLESS;
-    }
-
-    if (!st_git_do(land_git_in(g, tree), "write-tree"))
-        return LAND_MERGE_TROUBLE;
-    return strcmp(land_git_hash(g, 0).text, m->base_tree) == 0 ? LAND_MERGE_NEEDLESS
-                                                               : LAND_MERGE_REMOVED;
+    return land_git_answered(g) ? LAND_MERGE_REMOVED : LAND_MERGE_TROUBLE;
 }
 
 /* The commit has no own work beyond the base: it is there, or it has been taken off. */
-static enum land_merged without_new_commits(struct land_git *g, const struct land_scratch *scratch,
-                                            struct land_merge *m)
+static enum land_merged without_new_commits(struct land_git *g, struct land_merge *m)
 {
     if (m->work.left_out_count > 0)
         return LAND_MERGE_REMOVED;
     if (land_parts_change_nothing(g, m))
         return LAND_MERGE_EMPTY;
 
-    /* The first of the bases is where the work left the target, unless it was made there. */
-    const char *fork = land_format(g, "%.*s", (int)strcspn(m->bases, " "), m->bases);
+    /* The fork is where the work left the target, unless it was made there. */
+    const char *fork = m->bases->fork;
     bool has_fork = land_is_hash(fork) && strcmp(fork, m->commit) != 0 &&
                     st_git_is_ancestor(land_root(g), fork, m->commit);
     (void)needless(m, m->commit);
-    return land_confirm_beneath_tasks(g, scratch, m, has_fork ? fork : NULL, m->commit);
+    return land_confirm_beneath_tasks(g, m, has_fork ? fork : NULL, m->commit);
 }
 
 /* For work that the base seems to have. */
-static enum land_merged unless_incomplete(struct land_git *g, const struct land_scratch *scratch,
-                                          struct land_merge *m, enum land_merged found)
+static enum land_merged unless_incomplete(struct land_git *g, struct land_merge *m,
+                                          enum land_merged found)
 {
     if (found != LAND_MERGE_NEEDLESS)
         return found;
 
-    enum land_merged whole = land_require_whole_work(g, scratch, m, m->base);
+    enum land_merged whole = land_require_whole_work(g, m, m->base);
     return whole == LAND_MERGED ? found : whole;
 }
 
 static enum land_merged judge_result(struct land_git *g, const struct land_scratch *scratch,
                                      struct land_merge *m)
 {
-    enum land_merged merged = land_require_whole_work(g, scratch, m, m->result.text);
+    enum land_merged merged = land_require_whole_work(g, m, m->result.text);
 
     /* If the commit lands as it is, the base has nothing that it could have amended. */
     if (merged == LAND_MERGED && strcmp(m->result.text, m->commit) != 0)
@@ -432,24 +393,25 @@ enum land_merged land_merge(struct land_git *g, const struct land_scratch *scrat
     if (m->source != NULL)
         return land_night_merge_task(g, scratch, m);
     if (m->work.count == 0)
-        return unless_incomplete(g, scratch, m, without_new_commits(g, scratch, m));
+        return unless_incomplete(g, m, without_new_commits(g, m));
     if (m->work.amends_former)
         return LAND_MERGE_REMOVED;
     if (m->work.has_root && !st_git_ask(land_root(g), NULL, "merge-base", m->base, m->commit))
         return LAND_MERGE_UNRELATED;
 
-    enum land_merged merged = by_method(g, scratch, m);
-    const char *carrier = merged == LAND_MERGE_CONFLICT ? land_find_carrier(g, scratch, m) : NULL;
+    enum land_merged merged = find_files(g, scratch, m);
+    const char *carrier = merged == LAND_MERGE_CONFLICT ? land_find_carrier(g, m) : NULL;
     if (carrier != NULL)
-        return unless_incomplete(g, scratch, m, needless(m, carrier));
+        return unless_incomplete(g, m, needless(m, carrier));
     if (merged != LAND_MERGED)
         return merged;
 
-    const char *tree = scratch->tree.text;
-    if (!read_result(g, tree, m))
-        return LAND_MERGE_TROUBLE;
     if (strcmp(m->tree.text, m->base_tree) == 0)
-        return unless_incomplete(g, scratch, m, why_unchanged(g, m));
+        return unless_incomplete(g, m, why_unchanged(g, m));
+
+    const char *tree = scratch->tree.text;
+    if (by_method(g, scratch, m) != LAND_MERGED || !read_result(g, tree, m))
+        return LAND_MERGE_TROUBLE;
 
     merged = judge_result(g, scratch, m);
     if (merged != LAND_MERGED)

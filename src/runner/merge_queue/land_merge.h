@@ -2,7 +2,8 @@
 #ifndef ST_LANDING_LAND_MERGE_H
 #define ST_LANDING_LAND_MERGE_H
 
-#include "api/commits/git_work.h"
+#include "api/commits/change_record.h"
+#include "api/commits/git_apply.h"
 #include "runner/merge_queue/land_scratch.h"
 
 enum land_method { LAND_BY_REBASE, LAND_BY_MERGE, LAND_BY_SQUASH };
@@ -22,8 +23,8 @@ struct land_merge {
     strata *s; /* to read what other tasks have landed */
     enum land_method method;
     const char *base, *base_tree, *commit;
-    const char *ref;                     /* of the target, in this repository */
-    const char *bases;                   /* see struct st_git_work_query */
+    const char *ref; /* of the target, in this repository */
+    const struct st_bases *bases;
     bool as_one;                         /* the target must not get the task's commits one by one */
     const char *task, *title, *template; /* for the message of a new commit */
     const char *message;                 /* if not NULL, that whole message */
@@ -36,6 +37,7 @@ struct land_merge {
         tree;              /* if the merge is needless, the result is a commit of the base */
     const char *conflicts; /* the paths, one on each line */
     struct st_git_work work;
+    bool skips_picks; /* see land_cherry_picks.h */
     /* Only if later tasks have removed some of the work: the base without them, which has all of it. */
     struct land_hash whole, whole_tree;
     struct land_hash stand_in; /* for the source; see st_git_night_stand_in() */
@@ -46,10 +48,10 @@ struct land_merge {
 bool land_merge_find(struct land_git *g, struct land_merge *m);
 enum land_merged land_merge(struct land_git *g, const struct land_scratch *scratch,
                             struct land_merge *m);
-/* For work that has reached the base, and whose change is that from the commit `from` to `to`: whether the
- * base still has it (LAND_MERGE_NEEDLESS). `from` NULL: the first parent. */
-enum land_merged land_merge_confirm(struct land_git *g, const struct land_scratch *scratch,
-                                    const struct land_merge *m, const char *from, const char *to);
+/* Whether `tip` has the change from the commit `from` to `to` (LAND_MERGE_NEEDLESS); see st_git_contains().
+ * `from` NULL: the first parent. */
+enum land_merged land_merge_confirm(struct land_git *g, const char *tip, const char *from,
+                                    const char *to);
 /* What it has found, as the answer to a question: trouble leaves that unanswered. */
 bool land_is_present(struct land_git *g, enum land_merged found);
 

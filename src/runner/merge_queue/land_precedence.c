@@ -96,16 +96,9 @@ static bool is_from_task_tree(struct land_git *g, const strata_landing *task)
 }
 
 /* The target's commit on which the task's tree has last begun its work; "": none is known. */
-static const char *last_base(struct land_git *g, const struct land_merge *merge)
+static const char *last_base(const struct st_bases *bases)
 {
-    const char *last = "";
-    for (struct st_str rest = st_str_of(merge->bases); rest.n > 0;) {
-        struct st_str word = st_take_until(&rest, ' ');
-        const char *base = land_format(g, "%.*s", (int)word.n, word.p);
-        if (land_is_hash(base))
-            last = base;
-    }
-    return last;
+    return bases->left_out_count > 0 ? bases->left_out[bases->left_out_count - 1] : bases->fork;
 }
 
 /* Such a race needs a new commit on the target, and work that has the last one. So they are finite. */
@@ -121,8 +114,7 @@ bool land_note_lost_race(struct lander *l, const strata_landing *task,
     /* Another lander may work beside a run. It gives no turn, but blames no task of that run. */
     struct land_precedence *p = &l->precedence;
     if (p->link < 0)
-        return is_from_task_tree(&l->git, task) &&
-               was_overtaken(l, merge, last_base(&l->git, merge));
+        return is_from_task_tree(&l->git, task) && was_overtaken(l, merge, last_base(merge->bases));
 
     const char *earlier = out_json_get(p->conflicts, task->id);
     bool is_lost = earlier[0] == '\0' || was_overtaken(l, merge, earlier);

@@ -19,141 +19,89 @@ static char *text_of(struct land_git *g, struct st_str text)
     return land_format(g, "%.*s", (int)text.n, text.n > 0 ? text.p : "");
 }
 
-static enum land_merged look_for(struct land_git *g, const struct land_scratch *scratch,
-                                 struct work_span change, const char *commit)
+/* LAND_MERGE_REMOVED if the first commit lacks the change, and the second has it. */
+static enum land_merged compare(struct land_git *g, struct work_span change, const char *first,
+                                const char *second)
 {
-    struct land_hash tree;
-    if (!land_tree_of(g, commit, &tree))
-        return LAND_MERGE_TROUBLE;
-    struct land_merge probe = {.base = commit, .base_tree = tree.text};
-    return land_merge_confirm(g, scratch, &probe, change.from, change.to);
-}
-
-/* LAND_MERGE_REMOVED if the first commit lacks the change, and the second has it. Each look changes the
- * scratch tree, so that gets the result again. */
-static enum land_merged compare(struct land_git *g, const struct land_scratch *scratch,
-                                const struct land_merge *m, struct work_span change,
-                                const char *first, const char *second)
-{
-    enum land_merged in_first = look_for(g, scratch, change, first);
+    enum land_merged in_first = land_merge_confirm(g, first, change.from, change.to);
     enum land_merged in_second = LAND_MERGE_REMOVED;
     if (in_first == LAND_MERGE_REMOVED)
-        in_second = look_for(g, scratch, change, second);
+        in_second = land_merge_confirm(g, second, change.from, change.to);
 
     if (in_first == LAND_MERGE_TROUBLE || in_second == LAND_MERGE_TROUBLE)
         return LAND_MERGE_TROUBLE;
-    if (in_second == LAND_MERGE_NEEDLESS)
-        return LAND_MERGE_REMOVED;
-    return land_scratch_show(g, scratch, m->result.text) ? LAND_MERGED : LAND_MERGE_TROUBLE;
+    return in_second == LAND_MERGE_NEEDLESS ? LAND_MERGE_REMOVED : LAND_MERGED;
 }
 
 /* --- all of the work -------------------------------------------------------------------------- */
 
 /* If the task's commit lacks the part too, its agent has dropped or redone that. */
-static enum land_merged require_part(struct land_git *g, const struct land_scratch *scratch,
-                                     const struct land_merge *m, struct work_span part,
-                                     const char *result)
+static enum land_merged require_part(struct land_git *g, const struct land_merge *m,
+                                     struct work_span part, const char *result)
 {
     bool is_known = land_is_hash(part.from) && land_is_hash(part.to) &&
                     st_git_has_commit(land_root(g), part.to);
-    return is_known ? compare(g, scratch, m, part, result, m->commit) : LAND_MERGED;
-}
-
-/* The next part that the bases of a hand-in name. False: there is none. */
-static bool take_part(struct land_git *g, struct st_str *bases, struct work_span *part)
-{
-    while (bases->n > 0) {
-        char *word = text_of(g, st_take_until(bases, ' '));
-        char *mark = strstr(word, ST_GIT_PART_MARK);
-        if (mark == NULL)
-            continue;
-
-        *mark = '\0';
-        *part = (struct work_span){word, mark + strlen(ST_GIT_PART_MARK)};
-        return true;
-    }
-    return false;
+    return is_known ? compare(g, part, result, m->commit) : LAND_MERGED;
 }
 
 bool land_parts_change_nothing(struct land_git *g, const struct land_merge *m)
 {
-    bool has_parts = false;
-    struct work_span part;
-    for (struct st_str rest = st_str_of(m->bases); take_part(g, &rest, &part); has_parts = true) {
-        if (!land_is_hash(part.from) || !land_is_hash(part.to))
-            return false;
+    for (size_t i = 0; i < m->bases->part_count; i++) {
+        strata_span part = m->bases->parts[i];
         if (!st_git_do(land_root(g), "diff-tree", "--name-only", part.from, part.to))
             return st_git_no_answer(land_root(g), part.from, part.to);
         if (g->out.n > 0)
             return false;
     }
-    return has_parts;
+    return m->bases->part_count > 0;
 }
 
 /* Only people can revert a part. What other tasks have changed since does not count. */
-static enum land_merged require_part_beneath_tasks(struct land_git *g,
-                                                   const struct land_scratch *scratch,
-                                                   struct land_merge *m, struct work_span part,
-                                                   const char *result)
+static enum land_merged require_part_beneath_tasks(struct land_git *g, struct land_merge *m,
+                                                   struct work_span part, const char *result)
 {
-    enum land_merged merged = require_part(g, scratch, m, part, result);
+    enum land_merged merged = require_part(g, m, part, result);
     if (merged != LAND_MERGE_REMOVED || strcmp(result, m->base) != 0)
         return merged;
 
-    merged = land_confirm_beneath_tasks(g, scratch, m, part.from, part.to);
+    merged = land_confirm_beneath_tasks(g, m, part.from, part.to);
     return merged == LAND_MERGE_NEEDLESS ? LAND_MERGED : merged;
 }
 
-static bool names_commit_of(struct land_git *g, const char *messages, struct work_span span)
+/* Since the hand-in, a person may have merged the first commits of the work. The base has them in its
+ * history even after a revert, so the merge leaves them out. If a lander has brought them, they are another
+ * task's. */
+static bool find_merged_part(struct land_git *g, const struct land_merge *m, struct work_span *part)
 {
-    if (!st_git_do(land_root(g), "rev-list", span.to, "--not", span.from, "--"))
-        return st_git_no_answer(land_root(g), span.from);
-
-    for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;)
-        if (strstr(messages, text_of(g, st_take_until(&rest, '\n'))) != NULL)
-            return true;
-    return false;
-}
-
-/* Since the hand-in, a person may have merged the first commits of the work, and reverted one. The base still
- * has them in its history. They may also be the person's own, which others have changed since, so only a
- * revert that names one counts. And if a lander has brought them, they are another task's. */
-static bool find_reverted_part(struct land_git *g, const struct land_merge *m,
-                               struct work_span *part)
-{
-    const char *fork = land_format(g, "%.*s", (int)strcspn(m->bases, " "), m->bases);
-    bool has_base_moved = land_is_hash(fork) && strcmp(fork, m->base) != 0;
-    if (m->work.count == 0 || !has_base_moved)
-        return false;
-
-    if (!st_git_do(land_root(g), "log", "--no-show-signature", ST_GIT_REVERTS, "--format=%b",
-                   m->base, "--not", m->commit, "--"))
-        return land_no_answer(g);
-
-    const char *reverts = text_of(g, st_buf_str(&g->out));
+    const char *fork = m->bases->fork;
     struct land_hash shared;
-    if (reverts[0] == '\0' || !st_git_merge_base(land_root(g), m->base, m->commit, shared.text))
+    bool has_base_moved = fork[0] != '\0' && strcmp(fork, m->base) != 0;
+    if (m->work.count == 0 || !has_base_moved ||
+        !st_git_merge_base(land_root(g), m->base, m->commit, shared.text))
         return false;
 
     struct land_merge merged = *m;
     merged.commit = land_format(g, "%s", shared.text);
     *part = (struct work_span){fork, merged.commit};
-    return names_commit_of(g, reverts, *part) && !land_merge_find(g, &merged);
+    bool shares_more =
+        strcmp(fork, shared.text) != 0 && st_git_is_ancestor(land_root(g), fork, shared.text);
+    return shares_more && !land_merge_find(g, &merged);
 }
 
-enum land_merged land_require_whole_work(struct land_git *g, const struct land_scratch *scratch,
-                                         struct land_merge *m, const char *result)
+enum land_merged land_require_whole_work(struct land_git *g, struct land_merge *m,
+                                         const char *result)
 {
     struct work_span earlier_landing = {m->earlier_base, m->earlier_result};
-    enum land_merged merged = require_part(g, scratch, m, earlier_landing, result);
+    enum land_merged merged = require_part(g, m, earlier_landing, result);
 
     struct work_span part;
-    if (merged == LAND_MERGED && find_reverted_part(g, m, &part))
-        merged = require_part_beneath_tasks(g, scratch, m, part, result);
+    if (merged == LAND_MERGED && find_merged_part(g, m, &part))
+        merged = require_part_beneath_tasks(g, m, part, result);
 
-    struct st_str rest = st_str_of(m->bases);
-    while (merged == LAND_MERGED && take_part(g, &rest, &part))
-        merged = require_part_beneath_tasks(g, scratch, m, part, result);
+    for (size_t i = 0; i < m->bases->part_count && merged == LAND_MERGED; i++) {
+        part = (struct work_span){m->bases->parts[i].from, m->bases->parts[i].to};
+        merged = require_part_beneath_tasks(g, m, part, result);
+    }
     return merged;
 }
 
@@ -297,7 +245,7 @@ enum land_merged land_refuse_reverted_work(struct land_git *g, const struct land
 
         struct work_span original = {NULL, text_of(g, other.id)};
         if (has_landed_for_other(g, m, original.to))
-            merged = compare(g, scratch, m, original, m->base, m->result.text);
+            merged = compare(g, original, m->base, m->result.text);
     }
     return merged;
 }

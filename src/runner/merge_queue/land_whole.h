@@ -15,8 +15,8 @@ bool land_parts_change_nothing(struct land_git *g, const struct land_merge *m);
 /* Both return LAND_MERGED if all is well, else LAND_MERGE_REMOVED or LAND_MERGE_TROUBLE. */
 
 /* For the parts of the work that have reached the target earlier. `result` is to be the target's tip. */
-enum land_merged land_require_whole_work(struct land_git *g, const struct land_scratch *scratch,
-                                         struct land_merge *m, const char *result);
+enum land_merged land_require_whole_work(struct land_git *g, struct land_merge *m,
+                                         const char *result);
 /* For commits of the target that the agent has amended. */
 enum land_merged land_refuse_reverted_work(struct land_git *g, const struct land_scratch *scratch,
                                            const struct land_merge *m);

@@ -2,6 +2,7 @@
 #include "runner/scheduler/leftovers.h"
 
 #include "api/commits/git_run_branch.h"
+#include "api/commits/git_span.h"
 #include "base/util/text_scan.h"
 #include "runner/scheduler/unused_worktrees.h"
 
@@ -207,7 +208,7 @@ static bool goes_with_its_tree(const struct leftover_walk *w, const char *name)
 
 static void judge_reference(struct leftover_walk *w, json_t *targets, const struct reference *ref)
 {
-    bool is_pin = st_text_starts(st_str_of(ref->name), STRATA_LANDING_PINS);
+    bool is_pin = !st_text_starts(st_str_of(ref->name), "refs/heads/");
     const char *what = is_pin ? "a commit that was handed in" : "a branch";
     if (goes_with_its_tree(w, ref->name))
         return;
@@ -249,7 +250,7 @@ void leftover_references(struct leftover_walk *w)
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
     if (!st_git_do(tree_git_in(&caller, w->trees.root), "for-each-ref",
                    "--format=%(refname) %(objectname) %(worktreepath)", (TASK_BRANCHES "*"),
-                   (LEFT_BRANCHES "*"), STRATA_LANDING_PINS)) {
+                   (LEFT_BRANCHES "*"), STRATA_LANDING_PINS, ST_GIT_KEPT)) {
         keep(w, "refs/heads/strata/", "the branches of tasks", LEFTOVER_STAYS,
              host_format(w->h, "%s", caller.error));
         return;

@@ -1,4 +1,6 @@
 /* worker_worktree.c - where a worker's command runs: in the task's own work tree, or in the shared one. */
+#include "actions/output/remarks.h"
+#include "api/internal/lost_prerequisite.h"
 #include "base/os/sandbox_relay.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
@@ -71,6 +73,31 @@ static void make_environment(struct worker *w)
         tree_environment_add_identity(environment, w->author);
 }
 
+/* The operator may have removed that code on purpose, so the task still starts. */
+static void tell_of_lost_prerequisite(struct worker *w, struct st_buf *advice)
+{
+    const struct work_attempt *a = &w->attempt;
+    char lost[STRATA_TASK_SIZE];
+    if (st_find_lost_prerequisite(w->h->s, a->task.id, lost) != STRATA_OK) {
+        host_warn(w->h, "cannot tell whether %s has the code that task %s needs: %s", a->target,
+                  a->task.id, strata_last_error(w->h->s)->message);
+        return;
+    }
+    if (lost[0] == '\0')
+        return;
+
+    const char *text = host_format(w->h,
+                                   "depends on task %s, whose change is missing from %s. To have "
+                                   "that redone: strata undo %s --again",
+                                   lost, a->target, lost);
+    host_warn(w->h, "task %s %s", a->task.id, text);
+    remark_write(w->h->s, a->task.id, "prerequisite", text);
+    st_buf_printf(advice,
+                  "The change of task %s is missing from %s. If you need it, do not bring it "
+                  "back yourself: ask the operator.\n\n",
+                  lost, a->target);
+}
+
 bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice)
 {
     struct work_attempt *a = &w->attempt;
@@ -97,6 +124,8 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
                            task_tree_enter(&a->tree, commit, a->is_review, advice)))
         return false;
 
+    if (!a->is_review)
+        tell_of_lost_prerequisite(w, advice);
     task_tree_watch_target(&a->tree, w->agent);
     return true;
 }

@@ -6,6 +6,7 @@
  */
 #include "runner/worktrees/task_worktree.h"
 
+#include "api/commits/change_record.h"
 #include "api/internal/work_elsewhere.h"
 #include "base/util/text_scan.h"
 
@@ -107,12 +108,13 @@ static void copy_bases(struct own_tree *t)
         bases.shown == NULL)
         return;
 
-    for (struct st_str rest = st_str_of(bases.shown->value); rest.n > 0;) {
-        struct st_str word = st_take_until(&rest, ' ');
-        const char *id = host_format(t->h, "%.*s", (int)word.n, word.p);
-        if (st_object_id_valid(id))
-            (void)st_file_print(task_tree_file(t, ST_TREE_BASES).text, ST_FILE_APPEND, "%s\n", id);
-    }
+    struct st_bases known;
+    st_bases_read(st_str_of(bases.shown->value), &known);
+    struct st_pathname file = task_tree_file(t, ST_TREE_BASES);
+    if (known.fork[0] != '\0')
+        (void)st_file_print(file.text, ST_FILE_APPEND, "%s\n", known.fork);
+    for (size_t i = 0; i < known.left_out_count; i++)
+        (void)st_file_print(file.text, ST_FILE_APPEND, "%s\n", known.left_out[i]);
 }
 
 static bool adopt(struct own_tree *t, const char *commit, struct st_buf *advice)

@@ -8,6 +8,7 @@
  */
 #include "runner/worktrees/task_worktree.h"
 
+#include "api/commits/change_record.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 
@@ -210,19 +211,16 @@ struct step_search {
     json_t *bases;   /* by result */
 };
 
-/* Before a lander moves the target, it records "BASE RESULT COMMIT" on the task. */
+/* Before a lander moves the target, it records that on the task. */
 static int note_step(void *arg, const strata_attribute *step)
 {
     const struct step_search *search = arg;
     struct st_str words = st_str_of(step->shown != NULL ? step->shown->value : "");
-    char base[ST_OBJECT_ID_SIZE];
-    char result[ST_OBJECT_ID_SIZE];
-    copy_id(base, st_take_until(&words, ' '));
-    copy_id(result, st_take_until(&words, ' '));
+    strata_span move = st_land_step_read(words).move;
 
-    bool is_valid = st_object_id_valid(base) && st_object_id_valid(result);
-    if (is_valid && strstr(search->log, result) != NULL)
-        out_need_memory(json_object_set_new(search->bases, result, json_string(base)) == 0);
+    bool is_valid = move.from[0] != '\0' && move.to[0] != '\0';
+    if (is_valid && strstr(search->log, move.to) != NULL)
+        out_need_memory(json_object_set_new(search->bases, move.to, json_string(move.from)) == 0);
     return 0;
 }
 
@@ -261,7 +259,7 @@ static bool find_landed(struct own_tree *t, const struct tree_bypass *b, const c
                         json_t *landed)
 {
     json_auto_t *bases = json_object();
-    strata_fact_query steps = {.size = sizeof steps, .attribute = "land_step"};
+    strata_fact_query steps = {.size = sizeof steps, .attribute = ST_CHANGE_STEP};
     if (strata_fact_each(t->s, &steps, note_step, &(struct step_search){log, bases}) != STRATA_OK)
         return false;
     note_result_without_step(t, b, bases);

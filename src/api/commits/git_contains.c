@@ -1,0 +1,285 @@
+/* git_contains.c - what follows from the merge of a change; see git_apply.h. */
+#include "api/commits/git_apply.h"
+
+#include "api/commits/change_record.h"
+#include "base/util/text_scan.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Each step back through the history costs a merge. Beyond these, the change counts as lacking. */
+#define STEPS_BACK_MAX 100
+
+/* --- lists of files --------------------------------------------------------------------------- */
+
+static bool lists_file(struct st_str files, struct st_str file)
+{
+    while (files.n > 0)
+        if (st_str_equal(st_take_until(&files, '\n'), file))
+            return true;
+    return false;
+}
+
+static void add_file(struct st_buf *files, struct st_str file)
+{
+    st_buf_printf(files, "%.*s\n", (int)file.n, file.p);
+}
+
+static bool read_diff(struct st_git *g, const char *form, const char *from, const char *to,
+                      struct st_buf *out)
+{
+    return st_git_read(g, out, "diff-tree", "-r", "--no-renames", "--ignore-submodules=none", form,
+                       from, to, "--") ||
+           st_git_no_answer(g, NULL);
+}
+
+static bool has_file(struct st_git *g, const char *commit, struct st_str file)
+{
+    char name[ST_PATH_SIZE];
+    char id[ST_OBJECT_ID_SIZE];
+    (void)snprintf(name, sizeof name, "%s:%.*s", commit, (int)file.n, file.p);
+    return st_git_resolve(g, name, id);
+}
+
+/* How many lines of these files `to` has, and `from` has not. */
+static int64_t count_new_lines(struct st_git *g, const char *from, const char *to,
+                               struct st_str files)
+{
+    ST_AUTO(st_buf_release) struct st_buf listed = st_buf_new();
+    if (files.n == 0 || !read_diff(g, "--numstat", from, to, &listed))
+        return 0;
+
+    int64_t count = 0;
+    for (struct st_str rest = st_buf_str(&listed); rest.n > 0;) {
+        int64_t added = strtoll(st_take_until(&rest, '\t').p, NULL, 10);
+        (void)st_take_until(&rest, '\t');
+        if (lists_file(files, st_take_until(&rest, '\n')))
+            count += added;
+    }
+    return count;
+}
+
+struct trial_merge {
+    enum st_applied applied;
+    struct st_buf conflicts;
+    struct st_buf lacking; /* the files that it changes without a conflict */
+};
+
+static void trial_release(struct trial_merge *t)
+{
+    st_buf_release(&t->conflicts);
+    st_buf_release(&t->lacking);
+}
+
+static struct trial_merge try_merge(struct st_git *g, struct st_delta change, const char *onto)
+{
+    char tree[ST_OBJECT_ID_SIZE];
+    struct trial_merge t = {.conflicts = st_buf_new(), .lacking = st_buf_new()};
+    t.applied = st_git_try(g, change, onto, tree, &t.conflicts);
+    if (t.applied == ST_APPLIED_SAME || t.applied == ST_APPLIED_ERROR)
+        return t;
+
+    ST_AUTO(st_buf_release) struct st_buf changed = st_buf_new();
+    read_diff(g, "--name-only", onto, tree, &changed);
+    for (struct st_str rest = st_buf_str(&changed); rest.n > 0;) {
+        struct st_str file = st_take_until(&rest, '\n');
+        if (!lists_file(st_buf_str(&t.conflicts), file))
+            add_file(&t.lacking, file);
+    }
+
+    if (t.conflicts.failed || t.lacking.failed)
+        st_fail(&g->unanswered, ST_NO_MEMORY, "out of memory");
+    return t;
+}
+
+/* --- moved files ------------------------------------------------------------------------------ */
+
+/* A merge sees a move only if its base has the file, and the content is still similar. The history has
+ * the others. Each line is "R<score>\tOLD\tNEW" or "D\tNAME", the oldest first. */
+static void read_moves(struct st_git *g, const char *since, const char *tip, struct st_buf *out)
+{
+    if (!st_git_read(g, out, "log", "--no-show-signature", "--reverse", "--topo-order", "--format=",
+                     "-M", "--diff-filter=RD", "--name-status", tip, "--not", since, "--"))
+        st_git_no_answer(g, NULL);
+}
+
+/* Empty: the file has kept its name, or is deleted. */
+static struct st_str new_name_of(const struct st_buf *moves, struct st_str file)
+{
+    struct st_str name = file;
+    for (struct st_str rest = st_buf_str(moves); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        (void)st_take_until(&line, '\t');
+        if (st_str_equal(st_take_until(&line, '\t'), name))
+            name = line.n > 0 ? line : file;
+    }
+    return st_str_equal(name, file) ? ST_STR("") : name;
+}
+
+static bool were_all_moved(struct st_git *g, struct st_str files, const char *since,
+                           const char *tip)
+{
+    ST_AUTO(st_buf_release) struct st_buf moves = st_buf_new();
+    if (files.n > 0)
+        read_moves(g, since, tip, &moves);
+
+    while (files.n > 0)
+        if (new_name_of(&moves, st_take_until(&files, '\n')).n == 0)
+            return false;
+    return true;
+}
+
+bool st_git_keeps_moved_file(struct st_git *g, struct st_delta change, const char *tip,
+                             const char *files)
+{
+    ST_AUTO(st_buf_release) struct st_buf own = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf moves = st_buf_new();
+    read_diff(g, "--name-status", change.base, change.result, &own);
+    if (strstr(st_buf_text(&own), "A\t") != NULL)
+        read_moves(g, change.result, tip, &moves);
+
+    for (struct st_str rest = st_buf_str(&own); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        struct st_str name = st_take_text(&line, "A\t") ? new_name_of(&moves, line) : ST_STR("");
+        if (name.n > 0 && has_file(g, files, name) && !has_file(g, change.base, name))
+            return true;
+    }
+    return false;
+}
+
+bool st_git_touches_change(struct st_git *g, struct st_delta work, struct st_delta change)
+{
+    ST_AUTO(st_buf_release) struct st_buf touched = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf own = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf moves = st_buf_new();
+    read_diff(g, "--name-only", work.base, work.result, &touched);
+    read_diff(g, "--name-only", change.base, change.result, &own);
+    read_moves(g, change.result, work.base, &moves);
+
+    for (struct st_str rest = st_buf_str(&own); rest.n > 0;) {
+        struct st_str file = st_take_until(&rest, '\n');
+        if (lists_file(st_buf_str(&touched), file) ||
+            lists_file(st_buf_str(&touched), new_name_of(&moves, file)))
+            return true;
+    }
+    return false;
+}
+
+/* --- going back from a conflict --------------------------------------------------------------- */
+
+/* The newest of `tip` and its first parents that changes a file of the trial, and the one before it. */
+static bool find_last_edit(struct st_git *g, const struct trial_merge *t, const char *since,
+                           const char *tip, strata_span *edit)
+{
+    ST_AUTO(st_buf_release) struct st_buf input = st_buf_new();
+    st_buf_printf(&input, "%s\n^%s\n", tip, since);
+
+    /* Git does not read the names that it has had to quote. Then all commits count. */
+    const char *conflicts = st_buf_text(&t->conflicts);
+    const char *lacking = st_buf_text(&t->lacking);
+    if (strchr(conflicts, '"') == NULL && strchr(lacking, '"') == NULL)
+        st_buf_printf(&input, "--\n%s%s", conflicts, lacking);
+
+    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
+    struct st_git_call call = {.args = ST_GIT_ARGS("--literal-pathspecs", "rev-list", "-1",
+                                                   "--first-parent", "--format=%P ", "--stdin"),
+                               .input = st_buf_str(&input),
+                               .out = &out};
+    if (st_git_must(g, &call) != ST_OK)
+        return st_git_no_answer(g, NULL);
+
+    struct st_str rest = st_buf_str(&out);
+    return st_take_text(&rest, "commit ") && st_take_id(&rest, '\n', edit->to) &&
+           st_take_id(&rest, ' ', edit->from);
+}
+
+/* A revert next to an edited line conflicts too, so no merge shows it. But afterwards the files have more
+ * lines of the base than of the result, or they have lost lines of the result and got none instead. */
+static bool may_be_revert(struct st_git *g, struct st_delta change, const strata_span *edit,
+                          struct st_str files)
+{
+    int64_t new_to_base = count_new_lines(g, change.base, edit->to, files);
+    int64_t new_to_result = count_new_lines(g, change.result, edit->to, files);
+    if (new_to_base < new_to_result)
+        return true;
+
+    return new_to_base < count_new_lines(g, change.base, edit->from, files) &&
+           new_to_result == count_new_lines(g, change.result, edit->from, files);
+}
+
+/*
+ * A conflict does not tell whether later work stands on the change, or on its revert. The last commit
+ * without a conflict does:
+ *
+ *     ---merge-------------edit          ---merge-----revert-----edit
+ *        same: yes   <--   conflict                   tree: no <-- conflict
+ */
+bool st_git_contains(struct st_git *g, struct st_delta change, const char *tip)
+{
+    strata_span edit;
+    const char *at = tip;
+    for (size_t steps = 0; steps < STEPS_BACK_MAX; steps++) {
+        ST_AUTO(trial_release) struct trial_merge t = try_merge(g, change, at);
+        if (t.applied == ST_APPLIED_SAME)
+            return true;
+
+        bool is_built_on = were_all_moved(g, st_buf_str(&t.lacking), change.result, at) &&
+                           find_last_edit(g, &t, change.base, at, &edit) &&
+                           !may_be_revert(g, change, &edit, st_buf_str(&t.conflicts));
+        if (!is_built_on)
+            return false;
+
+        /* Whoever merged these very commits has resolved that conflict, and not by dropping them. */
+        bool is_merge_of_it = st_git_is_unmerged(g, change.result, edit.from) &&
+                              st_git_is_ancestor(g, change.result, edit.to);
+        if (is_merge_of_it)
+            return true;
+        at = edit.from;
+    }
+    return false;
+}
+
+/* --- work that makes a change ----------------------------------------------------------------- */
+
+/* An edit next to the change conflicts with it. Then the file has as many more lines of the result than
+ * of the base as the result itself has. A binary file has no lines. */
+static bool may_be_beside_edit(struct st_git *g, struct st_delta change, const char *commit,
+                               struct st_str file)
+{
+    int64_t added = count_new_lines(g, change.base, change.result, file);
+    bool has_lines = added > 0 || count_new_lines(g, change.result, change.base, file) > 0;
+    if (!has_lines || !has_file(g, change.result, file))
+        return false;
+
+    return count_new_lines(g, change.base, commit, file) ==
+           count_new_lines(g, change.result, commit, file) + added;
+}
+
+static struct trial_merge find_lacking(struct st_git *g, struct st_delta change, const char *commit)
+{
+    struct trial_merge t = try_merge(g, change, commit);
+    for (struct st_str rest = st_buf_str(&t.conflicts); rest.n > 0;) {
+        struct st_str file = st_take_until(&rest, '\n');
+        if (!may_be_beside_edit(g, change, commit, file))
+            add_file(&t.lacking, file);
+    }
+    return t;
+}
+
+bool st_git_makes_change(struct st_git *g, struct st_delta work, struct st_delta change,
+                         enum st_git_extent extent)
+{
+    if (!st_git_read(g, NULL, "rev-list", "--no-walk", work.base, work.result, change.base,
+                     change.result, "--"))
+        return st_git_no_answer(g, work.base, work.result, change.base, change.result);
+
+    ST_AUTO(trial_release) struct trial_merge after = find_lacking(g, change, work.result);
+    if (extent == ST_IN_ALL_FILES && after.lacking.n > 0)
+        return false;
+
+    ST_AUTO(trial_release) struct trial_merge before = find_lacking(g, change, work.base);
+    for (struct st_str rest = st_buf_str(&before.lacking); rest.n > 0;)
+        if (!lists_file(st_buf_str(&after.lacking), st_take_until(&rest, '\n')))
+            return true;
+    return false;
+}
