@@ -211,6 +211,10 @@ static int complete(struct claims_reader *r, strata *s, struct audit_claim *clai
     strata_landing_rule rule;
     int code = strata_landing_rule_get(s, claim->id, &rule);
     claim->needs_check = code == STRATA_OK && rule.checks;
+    bool has_other_target =
+        code == STRATA_OK && rule.target[0] != '\0' && strcmp(rule.target, claim->target) != 0;
+    if (has_other_target)
+        claim->newer_target = keep(r, rule.target);
     claim->check_is_newer = part_since_ms(r, "check", claim) > claim->done_ms;
     return code;
 }

@@ -2,6 +2,7 @@
 #include "actions/audit/audit_history.h"
 
 #include "api/commits/git_run_branch.h"
+#include "api/commits/git_span.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 
@@ -122,6 +123,32 @@ static bool find_tip(struct audit_history *h, const char *prefix, const char *ta
     return is_reference && st_git_resolve(h->git, ref, tip);
 }
 
+bool audit_history_is_gone(struct st_git *git, const char *target)
+{
+    struct audit_history h = {.git = git};
+    char ref[REF_SIZE];
+    return !find_tip(&h, "refs/remotes/", target, ref, h.tip) &&
+           !find_tip(&h, "refs/heads/", target, ref, h.tip) &&
+           st_git_ask(git, NULL, "check-ref-format", ref);
+}
+
+/* The reflog expires, but the references of landed commits stay. */
+static enum st_code place_kept(struct audit_history *h)
+{
+    bool has_unplaced = false;
+    for (size_t i = 1; i <= h->count; i++)
+        has_unplaced |= h->commits[i].place == AUDIT_ELSEWHERE;
+    if (!has_unplaced)
+        return ST_OK;
+
+    const char *const args[] = {"rev-list", ("--glob=" ST_GIT_KEPT "*"), "--not", h->tip, "--",
+                                NULL};
+    struct st_str kept;
+    enum st_code code = audit_history_ask(h, (struct st_git_call){.args = args}, &kept);
+    place_all(h, kept, AUDIT_ONCE_ON_TARGET);
+    return code;
+}
+
 /* A night's branch begins anew after its pull request. What was merged by then counts as on the target. */
 static enum st_code list_merged_nights(struct audit_history *h, const char *target,
                                        struct st_str *tips)
@@ -169,7 +196,7 @@ enum st_code audit_history_read(struct audit_history *h, const char *target, str
     place_all(h, st_str_of(tip), AUDIT_ON_TARGET);
     place_all(h, merged_tips, AUDIT_ON_TARGET);
     place_all(h, earlier_tips, AUDIT_ONCE_ON_TARGET);
-    return ST_OK;
+    return place_kept(h);
 }
 
 bool audit_history_reaches(struct audit_history *h, size_t tip, size_t commit)

@@ -15,7 +15,7 @@
 enum audit_place {
     AUDIT_ELSEWHERE,      /* nothing shows that the target ever had it */
     AUDIT_ON_TARGET,      /* it is in the target's history */
-    AUDIT_ONCE_ON_TARGET, /* only the target's reflog leads to it */
+    AUDIT_ONCE_ON_TARGET, /* only the target's reflog or ST_GIT_KEPT leads to it */
 };
 
 struct audit_commit {
@@ -23,6 +23,7 @@ struct audit_commit {
     enum audit_place place;
     size_t owner;  /* for the caller; 0: none yet */
     size_t search; /* the last search that came by */
+    bool is_copy;  /* for the caller: a rebase has made it from a commit that had landed */
     bool wanted;   /* audit_history_describe() is to fill the rest */
 
     struct st_str author, subject;
@@ -45,6 +46,8 @@ struct audit_history {
     size_t stack_cap;
 };
 
+/* A question: whether that is the name of a branch, and the repository lacks it. */
+bool audit_history_is_gone(struct st_git *git, const char *target);
 /* Reads the commits of the target, of its reflog, and those that `ids` has, one on each line. */
 enum st_code audit_history_read(struct audit_history *h, const char *target, struct st_str ids);
 /* Reads the messages and the changes of the wanted commits. */

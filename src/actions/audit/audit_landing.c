@@ -176,11 +176,28 @@ static bool assign_below_lost_results(struct audit_target *t)
     return true;
 }
 
-/* The next older commit of a landing that the target has lost, or 0. */
-static size_t next_lost(const struct audit_history *h, const struct audit_claim *claim, size_t at)
+/* 0: the commit is no merge. */
+static size_t second_parent(const struct audit_history *h, size_t commit)
 {
-    size_t parent = was_moved(claim) ? audit_history_first_parent(h, at) : 0;
-    bool is_past = parent == audit_history_find(h, claim->base) || is_on_target(h, parent);
+    struct st_str parents = h->commits[commit].parents;
+    (void)st_take_until(&parents, ' ');
+    return st_map_get(&h->numbers, 0, st_take_until(&parents, ' '));
+}
+
+/* The next older commit of a landing that the target has lost, or 0. The lander's merge has them on its
+ * second side. */
+static size_t next_lost(struct audit_history *h, const struct audit_claim *claim, size_t at)
+{
+    if (!was_moved(claim))
+        return 0;
+
+    size_t base = audit_history_find(h, claim->base);
+    size_t parent = audit_history_first_parent(h, at);
+    if (parent == base)
+        parent = second_parent(h, at);
+
+    bool is_past = parent == 0 || is_on_target(h, parent) ||
+                   (base != 0 && audit_history_reaches(h, base, parent));
     return is_past ? 0 : parent;
 }
 
@@ -219,21 +236,35 @@ static void conclude_reverted(struct audit_target *t, struct audit_claim *claim,
 /* After a person's rebase, the target has the same changes under other ids. Those count. */
 static void judge_lost(struct audit_target *t, struct audit_claim *claim, size_t landed)
 {
-    const struct audit_history *h = &t->history;
-    bool has_copies = true;
+    struct audit_history *h = &t->history;
+    bool has_copies = false;
     size_t revert = 0;
 
-    for (size_t at = landed; at != 0 && has_copies; at = next_lost(h, claim, at)) {
+    for (size_t at = landed; at != 0; at = next_lost(h, claim, at)) {
         size_t copy = audit_history_copy_of(h, at);
+
+        /* A rebase drops a merge, and copies the commits below it. */
+        bool is_merge = second_parent(h, at) != 0;
+        if (is_merge && copy == 0)
+            continue;
+
         has_copies = copy != 0;
-        if (has_copies && revert == 0)
+        if (!has_copies)
+            break;
+
+        h->commits[copy].is_copy = second_parent(h, copy) == 0;
+        if (revert == 0)
             revert = audit_history_revert_of(h, copy);
+        if (is_merge && at == landed)
+            break;
     }
 
     if (has_copies && revert != 0)
         conclude_reverted(t, claim, revert);
     else if (has_copies)
         conclude(claim, AUDIT_VERIFIED, "");
+    else if (claim->target == claim->newer_target)
+        conclude(claim, AUDIT_UNVERIFIED, "its target is gone, and the new one lacks its commits");
     else if (h->commits[landed].place == AUDIT_ONCE_ON_TARGET)
         conclude(claim, AUDIT_TAKEN_OFF, "it landed, and was taken off or changed since");
     else
@@ -251,6 +282,8 @@ static void judge_change(struct audit_target *t, struct audit_claim *claim)
         conclude(claim, AUDIT_UNVERIFIED, "this shallow clone lacks its commit");
     else if (landed == 0 && h->is_remote)
         conclude(claim, AUDIT_UNVERIFIED, "this clone lacks its commit; run `git fetch`");
+    else if (landed == 0 && claim->target == claim->newer_target)
+        conclude(claim, AUDIT_UNVERIFIED, "this repository lacks its target");
     else if (landed == 0)
         conclude(claim, AUDIT_NEVER_THERE, "this repository lacks its commit");
     else if (!is_on_target(h, landed))
@@ -317,7 +350,7 @@ static void list_others(struct audit_target *t)
     struct audit_landing *a = t->audit;
     for (size_t i = t->history.count; i > 0; i--) {
         const struct audit_commit *c = &t->history.commits[i];
-        if (c->owner != OWNER_OTHER)
+        if (c->owner != OWNER_OTHER || c->is_copy)
             continue;
         if (!st_grow(&a->others, &a->other_cap, a->other_count + 1, sizeof *a->others)) {
             a->failed = true;
@@ -385,10 +418,29 @@ static void judge_target(struct audit_target *t)
         add_limit(a, "The older commits of ", t->name, ", since this clone is shallow.");
 }
 
+/* If a target is gone, and the rule names another one, the branch was renamed or merged. */
+static void follow_renamed_targets(struct audit_landing *a, struct st_git *git)
+{
+    const char *asked = "";
+    bool is_gone = false;
+    for (size_t i = 0; i < a->claim_count; i++) {
+        struct audit_claim *claim = &a->claims[i];
+        if (claim->newer_target == NULL)
+            continue;
+
+        if (strcmp(claim->target, asked) != 0)
+            is_gone = audit_history_is_gone(git, claim->target);
+        asked = claim->target;
+        if (is_gone)
+            claim->target = claim->newer_target;
+    }
+}
+
 enum st_code audit_landing_judge(struct audit_landing *a, struct st_git *git)
 {
+    follow_renamed_targets(a, git);
     struct st_map judged = {0};
-    enum st_code code = ST_OK;
+    enum st_code code = st_git_answered(git);
 
     for (size_t i = 0; i < a->claim_count && code == ST_OK; i++) {
         const char *name = a->claims[i].target;

@@ -48,6 +48,7 @@ struct audit_claim {
     bool is_undo;             /* its change is a revert, which later work may bring back */
     bool merges_source;       /* its commits are those of others, on a night's source */
     const char *landed, *target;
+    const char *newer_target;     /* that its rule has got since; NULL: none */
     const char *commit, *checked; /* these and the next two are valid ids */
     const char *base, *result;    /* the last move of the target for this task */
     const char
