@@ -45,6 +45,7 @@ compat_tests += {'compat-v5-task-lists': files('v5-task-lists.bats')}
 compat_tests += {'compat-v5-text': files('v5-text.bats')}
 compat_tests += {'compat-v6-guarded': files('v6-guarded.bats')}
 compat_tests += {'compat-v6-bypass': files('v6-bypass.bats')}
+compat_tests += {'compat-v7-change': files('v7-change.bats')}
 compat_tests += {'compat-v6-undo': files('v6-undo.bats')}
 compat_tests += {'compat-v6-night': files('v6-night.bats')}
 compat_tests += {'compat-v6-plan': files('v6-plan.bats')}

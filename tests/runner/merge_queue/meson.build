@@ -1,6 +1,7 @@
 command_tests += {'land-own-work': files('own_work.bats')}
 command_tests += {'land-whole-work': files('whole_work.bats')}
 command_tests += {'land-later-work': files('later_work.bats')}
+command_tests += {'land-change': files('change.bats')}
 command_tests += {'land': files('land.bats')}
 command_tests += {'undo': files('undo.bats')}
 command_tests += {'undo-after': files('undo_after.bats')}

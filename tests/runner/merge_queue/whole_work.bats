@@ -96,6 +96,7 @@ lacks_file() {
     done
 
     GIT_TRACE=$TOP/trace try 0 land
+    same "$(grep -c 'git commit-tree' "$TOP/trace")" 0
     grep -q 'git rebase' "$TOP/trace"
     same "$(grep -c 'git cherry-pick' "$TOP/trace")" 0
 }

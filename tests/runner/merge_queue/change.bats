@@ -1,0 +1,236 @@
+#!/usr/bin/env bats
+# change.bats - one merge decides whether a commit has a task's change, and its record outlives ordinary Git use.
+# shellcheck disable=SC2016,SC2154
+
+load ../../support/helpers
+load ../../support/lander
+load undo
+
+setup() {
+    in_repository
+    land_on main
+}
+
+commit() { # commit SCRIPT
+    eval "$1" && git add -A && git commit -qm "$1"
+}
+
+# From now on, `git merge-tree` prints this and exits with that code.
+merge_tree_fails() { # merge_tree_fails MESSAGE CODE
+    mkdir "$TOP/bin"
+    printf '#!/bin/sh\ncase "$*" in *merge-tree*) echo "%s" >&2; exit %d ;; esac\nexec %s "$@"\n' \
+        "$1" "$2" "$(command -v git)" >"$TOP/bin/git"
+    chmod +x "$TOP/bin/git"
+    PATH=$TOP/bin:$PATH
+}
+
+forget_old_commits() {
+    for name in "$@"; do git worktree remove "$TOP/$name" && git branch -qD "$name"; done
+    git -C "$(git worktree list | awk '/strata-landing/ { print $1 }')" checkout -q --detach main
+    git reflog expire --expire=now --all
+    git gc -q --prune=now
+}
+
+@test "a reverted merge has not landed, whether the next line is edited after, before or with the revert" {
+    hand_in after 'sed -i 2s/$/x/ file'
+    hand_in before 'sed -i "7a new" file'
+    hand_in with 'sed -i 12s/$/x/ file'
+    hand_in kept 'sed -i 17s/$/x/ file'
+    git merge -q --no-ff --no-edit after && git revert --no-edit -m 1 HEAD
+    commit 'sed -i s/^3$/three/ file'
+    git merge -q --no-edit before with kept
+    commit 'sed -i s/^8$/eight/ file'
+    commit 'sed -i /new/d file'
+    commit 'sed -i -e s/12x/12/ -e s/^13$/thirteen/ file'
+    commit 'sed -i s/17x/17xy/ file'
+    try 0 land
+    for task in 1 2 3; do state_is $task ready; done
+    state_is 4 'done'
+}
+
+@test "half a task does not land, whatever the revert's message says" {
+    hand_in merged 'commit "echo 1 >first" && touch second'
+    hand_in plain 'commit "echo 3 >third" && touch fourth'
+    git merge -q --no-ff --no-edit merged~ && git revert --no-edit -m 1 HEAD
+    git merge -q --no-edit plain~ && commit 'rm third'
+    try 0 land --json
+    json '[.data.events[].reason] == ["removed", "removed"]'
+    target_has file
+}
+
+@test "a merge by hand counts after a move, a resolved conflict or a false message, but not if it drops the work" {
+    hand_in moved 'seq 30 60 >code'
+    hand_in resolved 'sed -i 2s/$/x/ file'
+    hand_in dropped 'sed -i 12s/$/x/ file'
+    commit 'sed -i -e 2s/$/y/ -e 12s/$/y/ file'
+    git merge -q --no-edit moved && commit 'mv code lib'
+    git merge -q resolved || commit 'git checkout --ours file && sed -i 2s/y/xy/ file'
+    git merge -q --no-edit -s ours dropped
+    git commit -q --allow-empty -m "This reverts commit $(git rev-parse resolved)."
+    try 0 land
+    state_is 1 'done'
+    state_is 2 'done'
+    state_is 3 ready
+}
+
+@test "a picked commit is skipped by each method" {
+    for method in squash merge; do
+        land_on main --method $method
+        hand_in $method 'commit "echo 1 >$name" && touch "$name-docs"'
+        git cherry-pick -x $method~ && commit "echo 2 >$method"
+        try 0 land
+        same "$(cat $method $method-docs)" 2
+    done
+    target_has file merge merge-docs squash squash-docs
+}
+
+@test "an undo follows a moved file, and is not done while a moved or rewritten one stays" {
+    git config diff.renames false
+    landed edits 'sed -i 2s/$/x/ file'
+    landed adds 'seq 30 60 >one'
+    landed rewritten 'seq 70 90 >two && touch beside'
+    commit 'mv file lib-4 && mv one lib-5 && mv two lib-6'
+    commit 'echo other >lib-6'
+    for task in 1 2 3; do person 0 undo $task --drop; done
+    try 0 land
+    same "$(cat lib-4)" "$(seq 20)"
+    state_is 5 ready
+    state_is 6 ready
+
+    try 0 run -- sh -c 'git rm -qf "lib-$STRATA_TASK"'
+    target_has beside lib-4
+}
+
+@test "a merge driver does not make an undo look needless" {
+    commit 'echo "file merge=union" >.gitattributes'
+    landed one 'echo one >>file'
+    commit 'echo two >>file'
+    person 0 undo 1 --drop
+    try 0 land
+    state_is 2 ready
+}
+
+@test "a trial merge adds no pending item" {
+    git config merge.strata.driver "'$STRATA' merge-driver %O %A %B %L %P"
+    echo '{"id":1,"n":1}' >data.jsonl
+    commit 'echo "data.jsonl merge=strata" >.gitattributes'
+    hand_in one 'sed -i s/1}/2}/ data.jsonl'
+    git merge -q one && commit 'sed -i s/2}/3}/ data.jsonl'
+    try 0 land
+    cases_are 0
+}
+
+@test "a Git without merge-tree --write-tree gives the same answers" {
+    merge_tree_fails usage 129
+    hand_in one 'sed -i 2s/$/x/ file'
+    hand_in two 'sed -i 2s/$/y/ file'
+    commit 'mv file moved'
+    try 0 land
+    has "$output" "conflicts with main in moved"
+
+    commit 'touch later'
+    person 0 undo 1 --drop
+    try 0 land
+    same "$(cat moved)$(git status --porcelain)" "$(seq 20)"
+}
+
+@test "a failed merge is no answer" {
+    landed one
+    hand_in two 'touch two'
+    git merge -q two && commit 'touch later'
+    merge_tree_fails "out of order" 1
+    run ! "$STRATA" land
+    has "$output" "out of order"
+    state_is 2 landing
+
+    run answering '' undo 1 --drop
+    has "$output" "out of order"
+    state_is 1 'done'
+}
+
+@test "diff, audit and undo work after pull --rebase, a new message, gc, a rename and a move" {
+    git branch upstream
+    land_on main --method merge
+    landed one 'commit "echo 1 >first" && echo 2 >second'
+    land_on main --method rebase
+    landed two 'echo 3 >third'
+    same "$(git for-each-ref refs/strata-changes | wc -l)" 1
+
+    git switch -q upstream && commit 'touch theirs' && git switch -q main
+    git pull -q --rebase . upstream
+    git commit -q --amend -m reworded
+    forget_old_commits one two
+    git branch -m trunk
+    mv "$TOP/work" "$TOP/moved" && cd "$TOP/moved"
+    run answering '' undo 1 --drop
+    has "$output" "strata rules --land"
+    land_on trunk
+
+    same "$(strata diff 1 --name-only | xargs)" "first second"
+    try 0 audit --landing --json
+    json '.data | .counts.verified == 2 and [.other_commits[].subject] == ["touch theirs"]'
+    person 0 undo 1 --drop
+    try 0 land
+    same "$(echo *)" "file theirs third"
+}
+
+@test "an undo reaches a new target that has the work, and no other" {
+    git branch other
+    landed one
+    land_on other
+    person 3 undo 1 --drop
+
+    with_hub
+    land_on origin/main
+    person 0 undo 1 --drop
+    try 0 land
+    history_is "start,one,Undo task 1: one" origin/main
+}
+
+@test "a prerequisite that was reset off the target is pointed out, and a rewritten one is not" {
+    landed one
+    git commit -q --amend -m reworded
+    landed two
+    git reset -q --hard HEAD~
+    strata add fine --after 1
+    strata add lacking --after 2
+    try 0 show 4
+    has "$stderr" "task 2 was rewritten or taken off main"
+    hasnt "$output" "git merge"
+
+    forget_old_commits one two
+    try 0 run -- sh -c 'cat >"prompt-$STRATA_TASK"'
+    has "$stderr" "task 4 depends on task 2"
+    hasnt "$stderr" "depends on task 1"
+    has "$(cat prompt-4)" "task 2 is missing from main"
+    try 0 report --json
+    json '.data.remarks.tasks | map([.seq, .kind]) == [[4, "prerequisite"]]'
+    try 3 audit --landing --json
+    json '.data.findings | map([.seq, .kind]) == [[2, "taken_off"]]'
+}
+
+@test "work with more parts than the record holds is refused" {
+    strata add one
+    cat >"$TOP/agent" <<'END'
+for n in $(seq 17); do
+    touch "part-$n" && git add . && git commit -qm "part $n"
+    git merge -q "$(git commit-tree -m other -p HEAD 'HEAD^{tree}')"
+done
+git -C "$TOP/work" merge -q "$(git rev-parse HEAD)"
+touch rest && git add . && git commit -qm rest
+"$STRATA" done 1 2>"$TOP/refusal"
+END
+    run "$STRATA" run --attempts 1 -- sh "$TOP/agent"
+    has "$(cat "$TOP/refusal")" "too many separate ranges"
+}
+
+@test "a piped diff applies under any configuration" {
+    hand_in one 'sed -i 9s/$/x/ file && mkdir dir && printf "\0" >dir/binary'
+    mkdir -p .git/info sub && echo 'file diff=upper' >.git/info/attributes
+    for setting in diff.noprefix=true diff.external=false color.ui=always diff.context=0 diff.relative=true diff.upper.textconv=tac; do
+        git config "${setting%=*}" "${setting#*=}"
+    done
+    strata -C sub diff 1 | git apply --index
+    same "$(git write-tree)" "$(git rev-parse 'one^{tree}')"
+    hasnt "$(strata diff 1 --stat)" @@
+}
