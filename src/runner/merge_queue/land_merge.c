@@ -179,6 +179,14 @@ static enum land_merged by_merge(struct land_git *g, const char *tree, struct la
 static enum land_merged by_rebase(struct land_git *g, const char *tree, struct land_merge *m,
                                   const char *picks)
 {
+    /* A rebase scans all files several times, and a cherry-pick once. If that stops, the rebase decides. */
+    if (m->work.count == 1 && strcmp(picks, ST_GIT_KEEP_ALIKE) == 0) {
+        if (st_git_do(land_git_in(g, tree), "cherry-pick", "--ff", m->commit))
+            return LAND_MERGED;
+        if (!st_git_do(land_git_in(g, tree), "reset", "--quiet", "--hard", m->base))
+            return LAND_MERGE_TROUBLE;
+    }
+
     const char *since = m->work.left_out_count > 0 ? m->work.left_out[0] : m->base;
     if (!st_git_do(land_git_in(g, tree), "rebase", "--quiet", "--merge", "--empty=drop",
                    "--no-autosquash", "--no-autostash", "--no-fork-point", picks, "--onto", m->base,

@@ -167,6 +167,20 @@ static bool fail_by_refusal(struct own_tree *t, const char *words)
                           say_cut(last, strlen(last), SAY_CUT_MAX).text, words);
 }
 
+static int is_hook(void *unused, const char *name)
+{
+    (void)unused;
+    return strstr(name, "commit") != NULL && !out_ends_with(name, ".sample");
+}
+
+static bool may_have_commit_hooks(struct own_tree *t)
+{
+    const struct st_env *env = st_env_posix();
+    struct st_pathname hooks = st_path_in(task_tree_common_dir(t).text, "hooks");
+    return env->list(env->ctx, hooks.text, is_hook, NULL) != 0 ||
+           st_git_ask(task_git(t), NULL, "config", "--get-regexp", "^(core\\.hookspath|hook\\.)");
+}
+
 /* A hook may format files. Some hooks then refuse the commit, and others let it pass without their
  * changes. So we commit again for as long as a hook changes something. */
 static bool commit_changes(struct own_tree *t, const char *message, const char *author_option)
@@ -198,6 +212,10 @@ static bool commit_changes(struct own_tree *t, const char *message, const char *
         has_committed |= is_made;
         if (has_committed)
             st_file_create(task_tree_file(t, ST_TREE_COMMITTED).text);
+
+        /* Another round scans all files, and only a hook can have changed one. */
+        if (is_made && !may_have_commit_hooks(t))
+            return true;
         (void)snprintf(refusal, sizeof refusal, "%s", is_made ? "" : t->caller.error);
     }
     return refusal[0] == '\0' || fail_by_refusal(t, refusal);
