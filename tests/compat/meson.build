@@ -60,6 +60,7 @@ compat_tests += {'compat-v6-setup': files('v6-setup.bats')}
 compat_tests += {'compat-v7-rules-file': files('v7-rules-file.bats')}
 compat_tests += {'compat-v7-run-limits': files('v7-run-limits.bats')}
 compat_tests += {'compat-v7-setup': files('v7-setup.bats')}
+compat_tests += {'compat-v7-reuse-trees': files('v7-reuse-trees.bats')}
 compat_tests += {'compat-v6-handing-in': files('v6-handing-in.bats')}
 compat_tests += {'compat-v7-directories': files('v7-directories.bats')}
 

@@ -10,6 +10,8 @@
  * that ends with "/" is a whole folder that Git ignored. One that begins with "!" is an included file, or a
  * folder that the setup has created; no commit may add those. */
 #define ST_TREE_READY ".ready"
+/* Begins an entry for an ignored file or folder of an earlier task. What the agent writes there is work. */
+#define ST_TREE_INHERITED "/"
 /* The commits of the target on which the work has stood, one on each line. */
 #define ST_TREE_BASES ".bases"
 /* Exists once `run` has committed the work of an attempt. */

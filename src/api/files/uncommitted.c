@@ -12,7 +12,7 @@
 #define FILES_NAMED_MAX 8
 
 /* The scopes of `left`. */
-enum { LEFT_UNTIL_CHANGED, LEFT_FOR_GOOD };
+enum { LEFT_UNTIL_CHANGED, LEFT_FOR_GOOD, LEFT_BY_EARLIER_TASK };
 
 struct tree_survey {
     strata *s;
@@ -47,6 +47,11 @@ static int read_setup_list(struct tree_survey *v)
     v->ready_ns = stamp.mtime_ns;
     for (struct st_str rest = st_buf_str(&v->list); rest.n > 0;) {
         struct st_str entry = st_take_until(&rest, '\0');
+        if (st_take_text(&entry, ST_TREE_INHERITED)) {
+            *st_map_at(&v->left, LEFT_BY_EARLIER_TASK, entry) = true;
+            continue;
+        }
+
         bool is_included = st_take_text(&entry, "!");
         bool is_folder = entry.n > 0 && entry.p[entry.n - 1] == '/';
         *st_map_at(&v->left, is_included || is_folder ? LEFT_FOR_GOOD : LEFT_UNTIL_CHANGED, entry) =
@@ -74,6 +79,16 @@ static bool is_of_setup(const struct tree_survey *v, const char *path)
         return true;
     return st_map_get(&v->left, LEFT_UNTIL_CHANGED, st_str_of(path)) &&
            !has_changed_since_setup(v, path);
+}
+
+static bool is_of_earlier_task(const struct tree_survey *v, const char *path)
+{
+    bool is_listed = st_map_get(&v->left, LEFT_BY_EARLIER_TASK, st_str_of(path));
+    for (const char *slash = strchr(path, '/'); slash != NULL && !is_listed;
+         slash = strchr(slash + 1, '/'))
+        is_listed = st_map_get(&v->left, LEFT_BY_EARLIER_TASK,
+                               (struct st_str){path, (size_t)(slash - path) + 1});
+    return is_listed && !has_changed_since_setup(v, path);
 }
 
 /* --- views and tracked files ------------------------------------------------------------------ */
@@ -133,6 +148,9 @@ static enum verdict judge(struct tree_survey *v, const struct st_git_change *cha
     if (st_git_change_is_conflict(change))
         return IS_WORK;
     if (is_of_setup(v, change->path))
+        return IS_NO_WORK;
+
+    if (change->staged == '?' && is_of_earlier_task(v, change->path))
         return IS_NO_WORK;
 
     const char *path = v->s->files != NULL ? path_for_strata(v, change->path) : NULL;

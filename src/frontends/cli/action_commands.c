@@ -5,6 +5,7 @@
 #include "frontends/cli/commands.h"
 
 #include "actions/remote/remote_call.h"
+#include "runner/worktrees/worktree_pool.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -241,12 +242,22 @@ static void put_notes(struct action_call *call)
     call->notes = NULL;
 }
 
+/* An action cannot reach the runner, so the command line deletes a pool whose rule has gone. */
+static void drop_unwanted_pool(struct cli *c)
+{
+    struct task_trees trees;
+    if (task_trees_find(cli_host(c), &trees))
+        tree_pool_trim(c->s, &trees, SIZE_MAX);
+}
+
 static int answer(struct cli *c, struct action_call *call)
 {
     int code = action_run(call);
     if (code == STRATA_OK && c->json)
         (void)cli_json(c, json_incref(call->result));
     put_notes(call);
+    if (call->wrote && strcmp(call->action->name, "rules") == 0)
+        drop_unwanted_pool(c);
 
     /* If the answer cannot be written, main() reports that. */
     while (code == STRATA_OK && call->after_delivery != NULL && cli_flush(c) == 0)

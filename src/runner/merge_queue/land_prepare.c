@@ -5,12 +5,12 @@
 #include "base/os/trace.h"
 #include "base/util/text_scan.h"
 #include "runner/merge_queue/land_sandbox.h"
+#include "runner/merge_queue/land_stale.h"
 
 #include <errno.h>
 #include <stdlib.h>
 
-/* In Git's directory of the scratch tree: the commit that was last prepared there, and the included files. */
-#define LAST_CHECKED  "strata-checked"
+/* In Git's directory of the scratch tree: the files that were last included there. */
 #define LAST_INCLUDED "strata-included"
 
 struct check_run {
@@ -98,7 +98,8 @@ static struct land_checked failed_setup(const struct check_run *run)
 static bool may_have_orphans(struct lander *l, const char *tree, const char *commit)
 {
     struct land_hash last;
-    if (st_file_head(st_git_own_file(tree, LAST_CHECKED).text, last.text, sizeof last.text) < 0)
+    if (st_file_head(st_git_own_file(tree, LAND_LAST_CHECKED).text, last.text, sizeof last.text) <
+        0)
         return false;
 
     return !land_is_hash(last.text) ||
@@ -123,10 +124,20 @@ static bool has_lost_included(const struct tree_preparation *p)
 
 static bool note_inputs(const struct tree_preparation *p, const char *commit)
 {
-    return st_file_write(st_git_own_file(p->tree, LAST_CHECKED).text, ST_FILE_OVERWRITE,
+    return st_file_write(st_git_own_file(p->tree, LAND_LAST_CHECKED).text, ST_FILE_OVERWRITE,
                          st_str_of(commit)) &&
            st_file_write(st_git_own_file(p->tree, LAST_INCLUDED).text, ST_FILE_OVERWRITE,
                          p->included);
+}
+
+/* Whether the worktree can serve as it is, or after what earlier checks have built is deleted. */
+static bool keep_setup(struct lander *l, const struct tree_preparation *p, const char *commit)
+{
+    bool would_repeat_setup =
+        l->rules.setup_runs_once && tree_has_had_setup(p->tree) && tree_setup_is_due(p);
+    if (would_repeat_setup || has_lost_included(p))
+        return false;
+    return !may_have_orphans(l, p->tree, commit) || land_stale_remove_builds(p);
 }
 
 static bool show_fresh(struct lander *l, struct tree_caller *caller, const char *commit)
@@ -136,28 +147,57 @@ static bool show_fresh(struct lander *l, struct tree_caller *caller, const char 
     return land_scratch_show_fresh(&l->git, &l->turn.scratch, commit);
 }
 
-static struct land_checked prepare_and_check(struct check_run *run,
-                                             const struct tree_preparation *p, const char *commit,
-                                             bool in_fresh_tree)
+static bool empty_tree(struct lander *l, const struct tree_preparation *p, const char *commit)
 {
-    struct lander *l = run->lander;
-    struct tree_caller *caller = p->caller;
-    const char *tree = p->tree;
-    if (in_fresh_tree && !show_fresh(l, caller, commit))
-        return lacks_files(l, l->git.trouble);
-    if (!note_inputs(p, commit))
-        return lacks_files(l, strerror(errno));
+    bool is_emptied = l->rules.reuses_trees && land_stale_remove_all(p, commit);
+    return is_emptied || show_fresh(l, p->caller, commit);
+}
+
+const char *land_check_tree(struct lander *l)
+{
+    return l->rules.confines ? land_confined_tree(l) : l->turn.scratch.tree.text;
+}
+
+bool land_check_tree_show(struct lander *l, const struct tree_preparation *p, const char *commit,
+                          bool is_fresh)
+{
+    if (is_fresh)
+        return show_fresh(l, p->caller, commit);
+
+    bool is_shown = l->rules.confines ? land_confined_show(l, p->caller, commit, false)
+                                      : land_scratch_show(&l->git, &l->turn.scratch, commit);
+    return is_shown && (keep_setup(l, p, commit) || empty_tree(l, p, commit));
+}
+
+enum tree_prepared land_check_tree_prepare(const struct tree_preparation *p, const char *commit)
+{
+    bool is_first = !st_exists(st_git_own_file(p->tree, LAND_LAST_CHECKED).text);
+    if (!note_inputs(p, commit)) {
+        tree_call_fail(p->caller, "%s", strerror(errno));
+        return TREE_TROUBLE;
+    }
 
     enum tree_prepared prepared = tree_prepare(p);
-    if (prepared == TREE_TROUBLE)
-        return lacks_files(l, caller->error);
-    if (prepared == TREE_SETUP_FAILED)
-        return failed_setup(run);
+    if (prepared != TREE_PREPARED)
+        return prepared;
 
     /* Files that Git does not ignore are removed before the next check, so that needs the set-up. */
-    if (caller->out.n > 0)
-        tree_setup_forget(tree);
-    return run_check(run, tree);
+    if (p->caller->out.n > 0)
+        tree_setup_forget(p->tree);
+    else if (is_first)
+        land_stale_note_setup(p);
+    return prepared;
+}
+
+static struct land_checked prepare_and_check(struct check_run *run,
+                                             const struct tree_preparation *p, const char *commit)
+{
+    enum tree_prepared prepared = land_check_tree_prepare(p, commit);
+    if (prepared == TREE_TROUBLE)
+        return lacks_files(run->lander, p->caller->error);
+    if (prepared == TREE_SETUP_FAILED)
+        return failed_setup(run);
+    return run_check(run, p->tree);
 }
 
 /* Whether an earlier check has left anything. If not, the tree is as good as a fresh one. */
@@ -184,7 +224,7 @@ static struct land_checked check_in_fit_tree(struct check_run *run, struct tree_
                                              const char *commit, bool is_target)
 {
     struct lander *l = run->lander;
-    const char *tree = l->rules.confines ? land_confined_tree(l) : l->turn.scratch.tree.text;
+    const char *tree = land_check_tree(l);
     if (l->rules.confines && !land_confined_show(l, caller, commit, false))
         return lacks_files(l, l->git.trouble);
 
@@ -199,20 +239,22 @@ static struct land_checked check_in_fit_tree(struct check_run *run, struct tree_
         return lacks_files(l, caller->error);
     p.included = st_buf_str(&included);
 
-    bool would_repeat_setup =
-        l->rules.setup_runs_once && tree_has_had_setup(tree) && tree_setup_is_due(&p);
-    if (would_repeat_setup || may_have_orphans(l, tree, commit) || has_lost_included(&p))
-        return prepare_and_check(run, &p, commit, true);
+    bool is_kept = keep_setup(l, &p, commit);
+    if (!is_kept && !empty_tree(l, &p, commit))
+        return lacks_files(l, l->git.trouble);
 
-    bool was_used = is_used(l, tree);
-    struct land_checked checked = prepare_and_check(run, &p, commit, false);
+    bool was_used = is_kept && is_used(l, tree);
+    struct land_checked checked = prepare_and_check(run, &p, commit);
     bool is_upset = checked.upset != LAND_NOT_UPSET;
     if (!was_used || is_upset || !may_be_fault_of_tree(run, checked.verdict, is_target))
         return checked;
 
     ST_TRACE("land: tries %s again in a fresh tree", run->subject);
     run->subject = land_format(&l->git, "%s, again in a fresh tree", run->subject);
-    return prepare_and_check(run, &p, commit, true);
+
+    /* A failure of the target pauses the queue, so it must not come from a damaged Git directory either. */
+    bool is_fresh = is_target ? show_fresh(l, caller, commit) : empty_tree(l, &p, commit);
+    return is_fresh ? prepare_and_check(run, &p, commit) : lacks_files(l, l->git.trouble);
 }
 
 struct land_checked land_check_scratch(struct lander *l, const strata_landing *task,

@@ -118,6 +118,13 @@ struct land_subject {
     bool afresh; /* even if the tree has passed before */
 };
 
+/* The worktree of the checks, and the two steps before each. With these, a trial leaves its build there. Of the
+ * lander, they need only host, trees, rules, git and turn.scratch. */
+const char *land_check_tree(struct lander *l);
+bool land_check_tree_show(struct lander *l, const struct tree_preparation *p, const char *commit,
+                          bool is_fresh);
+enum tree_prepared land_check_tree_prepare(const struct tree_preparation *p, const char *commit);
+
 /* Tells that a check of this subject begins. */
 void land_announce_check(struct lander *l, const strata_landing *task, const char *subject);
 /* Prepares the scratch tree, which shows the subject, and runs the check there. */

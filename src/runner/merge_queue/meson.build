@@ -35,6 +35,7 @@ program_sources += files(
   'land_sandbox.c',
   'land_scratch.c',
   'land_sign.c',
+  'land_stale.c',
   'land_steps.c',
   'land_target.c',
   'land_check_verdict.c',

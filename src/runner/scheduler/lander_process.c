@@ -58,10 +58,43 @@ static void take(void *lander, int stream, struct st_str bytes)
 
         if (stream == STANDARD_ERROR)
             pass_message_on(l, st_buf_str(line));
-        else
+        else if (l->hear != NULL)
             hear_event(l, st_buf_str(line));
         st_buf_reset(line);
     }
+}
+
+static void start(struct host *h, struct run_lander *l, const char *const *argv, int inherit_fd)
+{
+    l->h = h;
+    l->link = -1;
+    l->event = (struct st_buf){.alloc = st_alloc_libc()};
+    l->message = (struct st_buf){.alloc = st_alloc_libc()};
+    l->process = (struct st_process){.kind = ST_PROCESS_DETACHED,
+                                     .argv = argv,
+                                     .inherit_fd = inherit_fd,
+                                     .take = take,
+                                     .arg = l};
+    l->runs = st_process_start(&l->process);
+}
+
+bool run_tidier_start(const struct spare_trees *spare, struct run_lander *l, const char *task)
+{
+    char order[STRATA_TASK_SIZE + 32];
+    (void)snprintf(order, sizeof order, "--tidy=%u:%s", spare->jobs, task);
+    const char *argv[RUN_OWN_WORDS_MAX + 7] = {NULL};
+    size_t count = run_own_command(spare->h, "land", argv);
+    argv[count++] = order;
+    argv[count++] = "--json";
+    argv[count++] = "--agent";
+    argv[count++] = strata_agent_name(spare->h->s);
+    if (spare->setup != NULL) {
+        argv[count++] = "--run-setup";
+        argv[count] = spare->setup;
+    }
+
+    start(spare->h, l, argv, -1);
+    return l->runs;
 }
 
 bool run_lander_start(struct host *h, struct run_lander *l, const char *setup, bool gives_turns)
@@ -88,13 +121,7 @@ bool run_lander_start(struct host *h, struct run_lander *l, const char *setup, b
         argv[count] = setup;
     }
 
-    l->h = h;
-    l->event = (struct st_buf){.alloc = st_alloc_libc()};
-    l->message = (struct st_buf){.alloc = st_alloc_libc()};
-    l->process = (struct st_process){
-        .kind = ST_PROCESS_DETACHED, .argv = argv, .inherit_fd = ends[1], .take = take, .arg = l};
-    l->runs = st_process_start(&l->process);
-
+    start(h, l, argv, ends[1]);
     st_fd_close(&ends[1]);
     l->link = ends[0];
     if (!l->runs)

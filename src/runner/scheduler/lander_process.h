@@ -5,6 +5,7 @@
 #include "base/os/process.h"
 #include "runner/host/host.h"
 #include "runner/merge_queue/landing_events.h"
+#include "runner/scheduler/unused_worktrees.h"
 
 struct run_lander {
     /* Called within run_lander_read() and run_lander_stop(). */
@@ -20,6 +21,8 @@ struct run_lander {
 
 /* `setup` is that of --setup, or NULL. False with errno. */
 bool run_lander_start(struct host *h, struct run_lander *l, const char *setup, bool gives_turns);
+/* Starts a `strata land` that only does spare_tree_remove(), and prints no event. */
+bool run_tidier_start(const struct spare_trees *spare, struct run_lander *l, const char *task);
 /* Tells it that the task's precedence has lapsed. */
 void run_lander_lapse(struct run_lander *l, const char *task);
 /* What to wait on; -1: nothing. */

@@ -177,6 +177,7 @@ static void dismiss_all(struct leader_process *p)
     run_lander_stop(&p->lander);
     for (size_t i = 0; i < job_count; i++)
         (void)run_job_finish(&p->jobs[i]);
+    leader_tidy_close(p);
 }
 
 /* --- the workspace ---------------------------------------------------------------------------- */
@@ -338,7 +339,7 @@ void leader_obey(struct leader_process *p, const struct leader_order *order)
         fail_task(p, order);
         break;
     case LEADER_REMOVE_TREE:
-        spare_tree_remove(&p->spare, task);
+        leader_tidy(p, task);
         break;
     case LEADER_REMOVE_REMAINS:
         spare_tree_remove_remains(p->h->s, &p->trees, task);

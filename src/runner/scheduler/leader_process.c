@@ -163,17 +163,22 @@ static void hear_job(struct leader_process *p, uint32_t index)
                                          .amount = p->report.amount,
                                          .is_outdated = is_too_early_to_end(p),
                                          .status = p->report.status});
+
+    /* The task may have ended without landing, or have landed while the job had its worktree locked. */
+    if (task != 0 && p->leader->settings.has_trees)
+        leader_tidy(p, leader_task_name(p, task));
 }
 
 static void listen(struct leader_process *p, int ms)
 {
-    int fds[2 * WORK_JOBS_MAX + 1];
-    bool readable[2 * WORK_JOBS_MAX + 1];
+    int fds[2 * WORK_JOBS_MAX + 2];
+    bool readable[2 * WORK_JOBS_MAX + 2];
     uint32_t job_count = 2 * p->settings->jobs;
     for (uint32_t i = 0; i < job_count; i++)
         fds[i] = p->jobs[i].runs ? p->jobs[i].link : -1;
     fds[job_count] = run_lander_fd(&p->lander);
-    st_links_wait(fds, readable, job_count + 1, ms);
+    fds[job_count + 1] = run_lander_fd(&p->tidier);
+    st_links_wait(fds, readable, job_count + 2, ms);
 
     for (uint32_t i = 0; i < job_count; i++)
         if (readable[i])
@@ -200,6 +205,7 @@ static void lead(struct leader_process *p)
         if (p->next.kind == LEADER_LIST_TREES) {
             spare_trees_list(&p->trees, hear_of_tree, p);
         } else {
+            leader_tidy_step(p);
             display->draw(display->screen);
             listen(p, (int)p->next.ms);
         }
@@ -319,14 +325,19 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
                                .limit_attribute = limit_attribute_of(h, name),
                                .task_names = json_array(),
                                .task_numbers = json_object(),
+                               .untidy = json_object(),
                                .jobs = calloc(2 * (size_t)settings->jobs, sizeof *p.jobs),
                                .lander = {.hear = hear_lander, .arg = &p}};
     out_need_memory(p.jobs != NULL);
     ST_ASSERT(p.jobs != NULL);
 
     bool has_trees = settings->has_trees && task_trees_find(h, &p.trees);
-    p.spare = (struct spare_trees){h, &p.trees, settings->setup, is_not_urged_to_end,
-                                   st_clock_ms(ST_CLOCK_WALL)};
+    p.spare = (struct spare_trees){h,
+                                   &p.trees,
+                                   settings->setup,
+                                   is_not_urged_to_end,
+                                   st_clock_ms(ST_CLOCK_WALL),
+                                   settings->jobs};
     p.leader = new_leader(settings, has_trees);
 
     st_on_end_signals_but_nohup(on_signal);
@@ -349,6 +360,7 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
     int status = exit_status(&p);
     json_decref(p.task_names);
     json_decref(p.task_numbers);
+    json_decref(p.untidy);
     free(p.leader);
     free(p.jobs);
     return status;

@@ -1,4 +1,4 @@
-/* leader_process.h - the process around the pure leader (leader.h): what its four files share. */
+/* leader_process.h - the process around the pure leader (leader.h): what its files share. */
 #ifndef ST_RUN_LEADER_PROCESS_H
 #define ST_RUN_LEADER_PROCESS_H
 
@@ -31,6 +31,9 @@ struct leader_process {
     bool lander_is_idle; /* that is what it has said last */
     struct task_trees trees;
     struct spare_trees spare;
+    struct run_lander tidier;
+    json_t *untidy; /* its keys are the tasks that wait for the tidier */
+    bool is_closing;
 
     struct job_report report; /* the last one */
     struct leader_words words;
@@ -53,6 +56,14 @@ const char *leader_task_name(const struct leader_process *p, uint32_t number);
 void leader_obey(struct leader_process *p, const struct leader_order *order);
 void leader_show(struct leader_process *p, enum run_event_kind kind, const char *task,
                  const char *text);
+
+/* --- leader_tidying.c ------------------------------------------------------------------------- */
+
+/* Has the task's worktree removed if it is spare. It waits for that only after leader_tidy_close(). */
+void leader_tidy(struct leader_process *p, const char *task);
+/* Starts the next removal if the last one has ended. */
+void leader_tidy_step(struct leader_process *p);
+void leader_tidy_close(struct leader_process *p);
 
 /* --- leader_sight.c --------------------------------------------------------------------------- */
 

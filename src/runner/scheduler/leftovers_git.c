@@ -5,6 +5,7 @@
 #include "api/commits/git_span.h"
 #include "base/util/text_scan.h"
 #include "runner/scheduler/unused_worktrees.h"
+#include "runner/worktrees/worktree_pool.h"
 
 static void keep(struct leftover_walk *w, const char *name, const char *what,
                  enum leftover_state state, const char *why)
@@ -91,12 +92,32 @@ static void judge_tree(struct leftover_walk *w, const char *task)
     tree_rules_release(&rules);
 }
 
+static void judge_pool(struct leftover_walk *w)
+{
+    struct st_pathname idle = st_path_in(w->trees.dir.text, POOL_IDLE);
+    const char *what = "the idle worktrees of --reuse-trees";
+    if (!st_exists(idle.text))
+        return;
+
+    if (w->is_busy) {
+        keep(w, idle.text, what, LEFTOVER_IN_USE, LEFTOVER_BUSY);
+        return;
+    }
+    if (w->removes)
+        tree_pool_trim(w->h->s, &w->trees, 0);
+    tell_spare(w, idle.text, what, !st_exists(idle.text));
+}
+
 void leftover_task_trees(struct leftover_walk *w)
 {
+    judge_pool(w);
     json_auto_t *names = tree_names_in(w->trees.dir.text);
     for (size_t i = 0; i < json_array_size(names); i++) {
         const char *name = json_string_value(json_array_get(names, i));
         struct st_pathname path = st_path_in(w->trees.dir.text, "%s", name);
+        if (tree_pool_has_entry(&w->trees, name))
+            continue;
+
         bool is_tree = st_is_directory(path.text);
         if (is_tree && strcmp(name, ST_GIT_LANDERS_DIR) != 0)
             judge_tree(w, name);

@@ -12,6 +12,7 @@ program_sources += files(
   'leader_reports.c',
   'leader_sight.c',
   'leader_suspect_tasks.c',
+  'leader_tidying.c',
   'leftovers.c',
   'leftovers_git.c',
   'leftovers_tasks.c',

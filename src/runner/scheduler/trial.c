@@ -27,7 +27,8 @@ void trial_tell(struct trial *t, struct trial_point point)
     bool is_passed_check = point.result == TRIAL_OK && strcmp(point.name, "check") == 0;
     if (is_passed_check && point.duration_ms > t->check_ms)
         t->check_ms = point.duration_ms;
-    t->status = t->show(t, &point);
+    if (point.result < TRIAL_FAILED || !t->hides_failures)
+        t->status = t->show(t, &point);
 }
 
 static int note_task(void *titles, const strata_task *task)

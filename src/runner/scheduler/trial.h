@@ -53,6 +53,7 @@ struct trial {
     const struct trial_rule *rule; /* the one that is being tried, or NULL */
     size_t failures, warnings;
     uint64_t check_ms; /* of the slowest check that has passed */
+    bool hides_failures;
     bool has_named_borrowing;
     int status; /* not 0: the trial is over, and the run ends with this */
 };

@@ -5,6 +5,7 @@
 #include "base/os/file_replace.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
+#include "runner/merge_queue/lander.h"
 #include "runner/scheduler/preflight.h"
 #include "runner/worktrees/failing_target.h"
 
@@ -28,6 +29,7 @@ struct trial_tree {
     const struct tree_rules *rules;
     struct tree_preparation preparation;
     struct tree_environment environment;
+    char commit[ST_OBJECT_ID_SIZE]; /* if it runs in the worktree of the checks; else "" */
 };
 
 /* The folder in which Git looks for hooks, from this work tree. */
@@ -427,14 +429,9 @@ static void try_hooks(struct trial_tree *t)
 
 /* --- all of them ------------------------------------------------------------------------------ */
 
-static void try_in_fresh_tree(struct trial_tree *t)
+static void try_commands(struct trial_tree *t)
 {
     struct own_tree *tree = t->tree;
-    if (!task_tree_make(tree, "")) {
-        tell_of_trouble(t);
-        return;
-    }
-
     struct st_pathname dir = tree_start_dir(tree->path.text, t->rules);
     if (!st_is_directory(dir.text)) {
         struct trial_point point = {
@@ -446,7 +443,9 @@ static void try_in_fresh_tree(struct trial_tree *t)
         return;
     }
 
-    enum tree_prepared prepared = tree_prepare(&t->preparation);
+    enum tree_prepared prepared = t->commit[0] != '\0'
+                                      ? land_check_tree_prepare(&t->preparation, t->commit)
+                                      : tree_prepare(&t->preparation);
     name_captured_hook(t);
     if (prepared == TREE_TROUBLE)
         tell_of_trouble(t);
@@ -457,6 +456,89 @@ static void try_in_fresh_tree(struct trial_tree *t)
         try_check(t, dir.text);
     if (!trial_is_interrupted())
         try_hooks(t);
+}
+
+/* --- in the worktree of the checks ------------------------------------------------------------ */
+
+/* A hook may ask for the branch, so the worktree is on one meanwhile. */
+static void try_on_branch(struct trial_tree *t, struct lander *l, bool is_fresh)
+{
+    struct own_tree *tree = t->tree;
+    const char *branch = host_format(t->h, "refs/heads/%s", tree->branch);
+    bool is_shown = land_check_tree_show(l, &t->preparation, t->commit, is_fresh) ||
+                    tree_call_fail(&tree->caller, "%s", l->git.trouble);
+    if (!is_shown || !st_git_do(task_git(tree), "update-ref", branch, t->commit) ||
+        !st_git_do(task_git(tree), "symbolic-ref", "HEAD", branch)) {
+        tell_of_trouble(t);
+        return;
+    }
+
+    try_commands(t);
+    (void)st_git_do(land_git_in(&l->git, tree->path.text), "update-ref", "--no-deref", "HEAD",
+                    t->commit);
+}
+
+/* A failure may come from what earlier checks have left. So it is not reported, and a fresh worktree decides. */
+static bool passes_warm(struct trial_tree *t, struct lander *l)
+{
+    size_t earlier_failures = t->trial->failures;
+    t->trial->hides_failures = true;
+    try_on_branch(t, l, false);
+    t->trial->hides_failures = false;
+
+    bool has_passed = t->trial->failures == earlier_failures;
+    t->trial->failures = earlier_failures;
+    return has_passed;
+}
+
+/* Only a fresh worktree shows that the rules suffice. Once they have, a later run may start warm. */
+static void try_with_guard(struct trial_tree *t, struct lander *l)
+{
+    const char *tree = t->tree->path.text;
+    const char *mark = host_format(t->h, "%016" PRIx64, tree_rules_mark(t->rules));
+    struct st_pathname proven = task_tree_file(t->tree, TREE_PASSED);
+    bool may_be_warm =
+        !t->trial->is_asked_for && st_exists(tree) && st_file_has_line(proven.text, mark);
+    if (may_be_warm && passes_warm(t, l))
+        return;
+
+    size_t earlier_failures = t->trial->failures;
+    try_on_branch(t, l, true);
+    if (!trial_is_interrupted())
+        note_result(proven.text, mark, t->trial->failures == earlier_failures);
+}
+
+/* No agent has worked there, and the first check finds the build. False: a merge queue is using it. */
+static bool try_in_check_tree(struct trial_tree *t)
+{
+    struct own_tree *tree = t->tree;
+    struct lander l = {.host = t->h, .trees = t->trial->trees, .rules = *t->rules};
+    land_git_open(&l.git, t->h);
+    land_git_begin(&l.git);
+    bool is_ours = l.git.common != NULL &&
+                   land_scratch_enter(&l.git, l.trees.dir.text, tree->target, &l.turn.scratch) ==
+                       LAND_GUARD_HELD &&
+                   st_git_resolve(task_root_git(tree), tree->start, t->commit);
+
+    if (is_ours) {
+        (void)snprintf(tree->path.text, sizeof tree->path.text, "%s", land_check_tree(&l));
+        try_with_guard(t, &l);
+        tree->path = task_tree_file(tree, "");
+    }
+    t->commit[0] = '\0';
+    land_scratch_leave(&l.git);
+    land_git_close(&l.git);
+    return is_ours;
+}
+
+/* --- the whole trial -------------------------------------------------------------------------- */
+
+static void try_in_fresh_tree(struct trial_tree *t)
+{
+    if (task_tree_make(t->tree, ""))
+        try_commands(t);
+    else
+        tell_of_trouble(t);
 }
 
 static void name_borrowing(struct trial_tree *t)
@@ -528,7 +610,8 @@ void trial_in_tree(struct trial *trial, struct own_tree *tree)
     tree->caller.environment = t.environment.list;
 
     size_t earlier_failures = trial->failures;
-    try_in_fresh_tree(&t);
+    if (!t.rules->reuses_trees || !try_in_check_tree(&t))
+        try_in_fresh_tree(&t);
     if (mark != NULL && !trial_is_interrupted())
         note_result(passed.text, mark, trial->failures == earlier_failures);
 

@@ -2,6 +2,10 @@
 #include "runner/scheduler/unused_worktrees.h"
 
 #include "base/os/file_replace.h"
+#include "runner/worktrees/worktree_pool.h"
+
+/* A run with few jobs must not empty the pool of a usual one. */
+#define IDLE_BOUND_MIN 8
 
 /* The kept worktrees that this run has not used. */
 struct old_trees {
@@ -20,7 +24,7 @@ static int note_entry(void *arg, const char *name)
 {
     const struct spare_listing *listing = arg;
     const char *dir = listing->trees->dir.text;
-    if (name[0] == '.')
+    if (name[0] == '.' || tree_pool_has_entry(listing->trees, name))
         return 0;
 
     if (st_is_directory(st_path_in(dir, "%s", name).text)) {
@@ -106,9 +110,27 @@ static void tidy(const struct spare_trees *spare, const char *task, struct old_t
     tree_rules_release(&rules);
 }
 
+bool spare_tree_is_due(const struct spare_trees *spare, const char *task)
+{
+    struct own_tree tree = {.trees = spare->trees, .task = task};
+    strata_task t;
+    if (!st_exists(task_tree_file(&tree, "").text) ||
+        strata_task_get(spare->h->s, task, &t) != STRATA_OK)
+        return false;
+    return t.finished || task_tree_is_watched(&tree);
+}
+
+/* A job starts its next task while its last one is landing, so it needs two worktrees. */
+static void trim_pool(const struct spare_trees *spare)
+{
+    size_t needed = 2 * (size_t)spare->jobs;
+    tree_pool_trim(spare->h->s, spare->trees, needed > IDLE_BOUND_MIN ? needed : IDLE_BOUND_MIN);
+}
+
 void spare_tree_remove(const struct spare_trees *spare, const char *task)
 {
     tidy(spare, task, NULL);
+    trim_pool(spare);
 }
 
 /* To release a tree that is gone removes its lock. */
@@ -131,6 +153,7 @@ void spare_trees_name_kept(struct spare_trees *spare)
 {
     struct old_trees old = {.spare = spare};
     spare_trees_list(spare->trees, tidy_at_end, &old);
+    trim_pool(spare);
     if (old.count > 1)
         old.last = host_format(spare->h, "%zu worktrees of earlier runs are kept", old.count);
     if (old.count > 0)
@@ -144,7 +167,7 @@ static void remove_if_landed(void *arg, const char *task, bool has_directory)
     if (!has_directory)
         spare_tree_remove_remains(spare->h->s, spare->trees, task);
     else if (!task_tree_is_watched(&(struct own_tree){.trees = spare->trees, .task = task}))
-        tidy(spare, task, NULL);
+        spare_tree_remove(spare, task);
 }
 
 void spare_trees_remove_landed(struct host *h)

@@ -11,11 +11,14 @@ struct spare_trees {
     const char *setup;          /* of the run; NULL: none */
     bool (*goes_on)(void *arg); /* with a check of the target; gets NULL */
     uint64_t began_ms;          /* the run, on the wall clock */
+    unsigned jobs;              /* of the run */
 };
 
 /* Calls `found` for each tree, and for each lock whose tree is gone. */
 void spare_trees_list(const struct task_trees *trees,
                       void (*found)(void *arg, const char *task, bool has_directory), void *arg);
+/* Whether spare_tree_remove() may have anything to do. It starts no process. */
+bool spare_tree_is_due(const struct spare_trees *spare, const char *task);
 /* These two leave a tree alone that another process has locked. */
 void spare_tree_remove(const struct spare_trees *spare, const char *task);
 void spare_tree_remove_remains(strata *s, const struct task_trees *trees, const char *task);

@@ -2,8 +2,10 @@
 #include "actions/output/remarks.h"
 #include "api/internal/lost_prerequisite.h"
 #include "base/os/sandbox_relay.h"
+#include "base/util/text_scan.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
+#include "runner/worktrees/worktree_pool.h"
 
 /* How often the claim is looked at while Git or the set-up runs: below a sixth of any term. */
 #define LOOK_MS 80
@@ -120,6 +122,7 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
 
     /* The last job in this tree may have been killed. */
     task_tree_notice_bypass(&a->tree);
+    tree_pool_join(&a->tree);
     if (!tree_git_conclude(&a->tree.caller,
                            task_tree_enter(&a->tree, commit, a->is_review, advice)))
         return false;
@@ -194,13 +197,11 @@ void work_leave_tree(struct worker *w)
 {
     struct work_attempt *a = &w->attempt;
 
-    /* If the task has landed while this job had the tree locked, the leader could not remove it. */
     a->tree.caller.goes_on = NULL;
     if (a->tree.is_locked) {
         st_fd_touch(a->tree.lock_fd); /* tells the leader that this run has used the worktree */
         task_tree_settle_stashes(&a->tree);
         task_tree_pass_on(&a->tree);
-        (void)task_tree_remove_if_landed(&a->tree);
     }
 
     st_relay_end();

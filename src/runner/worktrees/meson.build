@@ -31,5 +31,6 @@ program_sources += files(
   'worktree_environment.c',
   'worktree_rules.c',
   'worktree_setup.c',
+  'worktree_pool.c',
   'worktree_port_slot.c',
 )

@@ -2,6 +2,8 @@
 #include "runner/worktrees/task_worktree.h"
 
 #include "base/util/text_scan.h"
+#include "runner/worktrees/worktree_pool.h"
+
 #include <errno.h>
 
 /* With SHA-256, and the NUL. */
@@ -9,10 +11,10 @@
 /* The reflog tells which commits were made in a tree. Once it exists, Git keeps it up. */
 #define WITH_REFLOG "-c", "core.logAllRefUpdates=true"
 
-/* The files that go when their tree has gone. The lock is last: while it is there, a later run finishes that. */
+/* The files that go when their tree has gone. The mark is last, since it reserves a name in the pool. */
 static const char *const endings[] = {
-    ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE,  TREE_WATCH, TREE_REVIEWED,
-    TREE_ADOPTED,  ST_CONFINED,       ST_TREE_STASHES, TREE_FRESH, ".lock"};
+    ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE, TREE_WATCH,    TREE_REVIEWED, TREE_ADOPTED,
+    ST_CONFINED,   ST_TREE_STASHES,   TREE_FRESH,     ST_TREE_READY, POOL_WARM,     POOL_MARK};
 
 bool task_trees_own_file(const char *name)
 {
@@ -23,12 +25,17 @@ bool task_trees_own_file(const char *name)
     for (size_t i = 0; i < sizeof endings / sizeof *endings; i++)
         if (strcmp(ending, endings[i]) == 0)
             return true;
-    return strcmp(ending, ST_TREE_READY) == 0 || strcmp(ending, TREE_PASSED) == 0;
+    return strcmp(ending, ".lock") == 0 || strcmp(ending, TREE_PASSED) == 0;
 }
 
 struct st_pathname task_tree_file(const struct own_tree *t, const char *ending)
 {
-    return st_path_in(t->trees->dir.text, "%s%s", t->task, ending);
+    const char *dir = t->trees->dir.text;
+    char pooled[ST_PATH_SIZE];
+    bool is_pooled = strcmp(ending, ".lock") != 0 &&
+                     st_link_read(st_path_in(dir, "%s", t->task).text, pooled) &&
+                     strchr(pooled, '/') == NULL;
+    return st_path_in(dir, "%s%s", is_pooled ? pooled : t->task, ending);
 }
 
 /* The last holder may have removed the file with the tree. Then a lock on it excludes no process,
@@ -55,6 +62,9 @@ bool task_tree_lock(struct own_tree *t, bool waits)
         t->lock_fd = tree_call_lock(&t->caller, lock.text, waits);
         t->is_locked = t->lock_fd >= 0;
     } while (t->is_locked && is_removed(t->lock_fd, lock.text));
+
+    /* The last holder may have joined or left the pool. */
+    t->path = task_tree_file(t, "");
     return t->is_locked;
 }
 
@@ -67,7 +77,13 @@ void task_tree_release(struct own_tree *t)
 
     bool is_gone = t->is_locked && !st_exists(t->path.text);
     for (size_t i = 0; is_gone && i < sizeof endings / sizeof *endings; i++)
-        (void)st_file_remove(task_tree_file(t, endings[i]).text);
+        st_tree_remove(task_tree_file(t, endings[i]).text);
+
+    /* The link into the pool and then the lock go last. While the lock is there, a later run finishes this. */
+    if (is_gone) {
+        (void)st_file_remove(st_path_in(t->trees->dir.text, "%s", t->task).text);
+        (void)st_file_remove(task_tree_file(t, ".lock").text);
+    }
 
     if (t->is_locked)
         st_fd_close(&t->lock_fd);
@@ -101,8 +117,23 @@ bool task_tree_find_target(struct own_tree *t, bool fetches)
     return tree_call_fail(&t->caller, "there is no branch %s", t->target);
 }
 
-/* Git fails if it reads its list of work trees while another process changes that. */
-static int lock_list(struct own_tree *t)
+bool task_tree_find_git_dir(const struct own_tree *t, char dir[ST_PATH_SIZE])
+{
+    struct st_pathname dot_git = task_tree_file(t, "/.git");
+    if (st_is_link(dot_git.text) || !st_git_own_dir(t->path.text, dir))
+        return false;
+    if (task_tree_is_confined(t))
+        return st_is_directory(dot_git.text);
+
+    char named[ST_PATH_SIZE];
+    (void)st_file_head(st_path_in(dir, "gitdir").text, named, sizeof named);
+    named[strcspn(named, "\n")] = '\0';
+    struct st_pathname back = st_path_in(named[0] == '/' ? "" : dir, "%s", named);
+    return st_is_file(dot_git.text) && st_is_same_file(back.text, dot_git.text) &&
+           st_real_path(st_path_in(dir, ".").text, dir);
+}
+
+int task_tree_lock_list(struct own_tree *t)
 {
     return tree_call_lock(&t->caller, st_path_in(t->trees->dir.text, TREES_LIST_LOCK).text, true);
 }
@@ -110,7 +141,7 @@ static int lock_list(struct own_tree *t)
 /* Two --force take over the entry of a tree that a killed process left half made. */
 static bool add_empty(struct own_tree *t, bool has_branch, const char *start)
 {
-    ST_AUTO(st_fd_close) int list = lock_list(t);
+    ST_AUTO(st_fd_close) int list = task_tree_lock_list(t);
     if (list < 0)
         return false;
     if (has_branch)
@@ -124,6 +155,19 @@ static void clear_place(struct own_tree *t)
 {
     st_tree_remove(t->path.text);
     (void)st_file_remove(task_tree_file(t, ST_CONFINED).text);
+}
+
+static bool make_empty(struct own_tree *t, bool has_branch, const char *start)
+{
+    if (t->rules->confines)
+        return task_tree_make_confined(t, start, false);
+
+    clear_place(t);
+    if (!add_empty(t, has_branch, start))
+        return false;
+
+    tree_before_checkout(t->path.text, t->is_full);
+    return true;
 }
 
 bool task_tree_make(struct own_tree *t, const char *commit)
@@ -143,20 +187,20 @@ bool task_tree_make(struct own_tree *t, const char *commit)
     t->is_from_target = !has_branch && start == t->start;
 
     (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
-    if (t->rules->confines)
-        return task_tree_make_confined(t, has_branch ? branch : start, false);
-
-    clear_place(t);
-    if (!add_empty(t, has_branch, start))
+    if (!make_empty(t, has_branch, has_branch ? branch : start))
         return false;
 
-    tree_before_checkout(t->path.text, t->is_full);
-    return st_git_do(task_git(t), "checkout", "--quiet", "--force");
+    tree_pool_unpack(t);
+    if (!t->is_reused)
+        return st_git_do(task_git(t), "checkout", "--quiet", "--force");
+
+    /* The idle files are used up, so a second try starts afresh. */
+    return tree_pool_check_out(t) || task_tree_make(t, commit);
 }
 
 static bool add_empty_detached(struct own_tree *t, const char *commit)
 {
-    ST_AUTO(st_fd_close) int list = lock_list(t);
+    ST_AUTO(st_fd_close) int list = task_tree_lock_list(t);
     return list >= 0 && st_git_do(task_root_git(t), "worktree", "add", "-qff", "--no-checkout",
                                   "--detach", t->path.text, commit);
 }
@@ -164,7 +208,8 @@ static bool add_empty_detached(struct own_tree *t, const char *commit)
 bool task_tree_make_detached(struct own_tree *t, const char *commit)
 {
     if (t->rules->confines)
-        return task_tree_make_confined(t, commit, true);
+        return task_tree_make_confined(t, commit, true) &&
+               st_git_do(task_git(t), "checkout", "--quiet", "--force");
 
     clear_place(t);
     if (!add_empty_detached(t, commit))
@@ -280,28 +325,39 @@ static bool read_handed_in(struct own_tree *t, char handed_in[COMMIT_SIZE], bool
     return true;
 }
 
-static bool remove_with_branch(struct own_tree *t, const char *handed_in)
+/* Git skips an entry without the file `gitdir`, so that goes first. */
+static void remove_git_entry(struct own_tree *t, const char *git_dir)
+{
+    ST_AUTO(st_fd_close) __attribute__((unused)) int list = task_tree_lock_list(t);
+    (void)st_file_remove(st_path_in(git_dir, "gitdir").text);
+    st_tree_remove(git_dir);
+}
+
+static bool remove_with_branch(struct own_tree *t, const char *handed_in, bool may_reuse)
 {
     char branch[sizeof t->branch + 16];
     (void)snprintf(branch, sizeof branch, "refs/heads/%s", t->branch);
     if (task_tree_is_ready(t) && !task_tree_name_left_work(t, handed_in))
         return false;
 
+    char git_dir[ST_PATH_SIZE];
+    bool is_listed = !task_tree_is_confined(t);
+    bool has_entry = is_listed && task_tree_find_git_dir(t, git_dir);
+    bool is_reusable = may_reuse && task_tree_is_ready(t) && tree_pool_begin_packing(t);
+
     /* The directory and then the lock go last. While one is there, a later run finishes this. */
     (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
-    ST_AUTO(st_fd_close) __attribute__((unused)) int list = lock_list(t);
     if (!st_git_do(task_root_git(t), "update-ref", "-d", branch))
         return false;
-    if (task_tree_is_confined(t)) {
-        st_tree_remove(t->path.text);
-        return !st_exists(t->path.text);
-    }
-    if (st_git_do(task_root_git(t), "worktree", "remove", "-ff", t->path.text))
-        return true;
+    if (is_reusable)
+        tree_pool_pack(t);
 
-    /* Git refuses a tree that is half removed, but forgets one that is gone. */
+    /* New tasks wait for the lock of Git's list, so the files are deleted without it. */
     st_tree_remove(t->path.text);
-    (void)st_git_do(task_root_git(t), "worktree", "remove", "-ff", t->path.text);
+    if (has_entry)
+        remove_git_entry(t, git_dir);
+    else if (is_listed)
+        task_tree_forget_if_gone(t);
     return !st_exists(t->path.text);
 }
 
@@ -317,10 +373,10 @@ bool task_tree_discard(struct own_tree *t)
                               t->branch, user);
 
     (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
-    if (!remove_with_branch(t, ""))
+    if (!remove_with_branch(t, "", false))
         return false;
 
-    for (size_t i = 0; strcmp(endings[i], ".lock") != 0; i++)
+    for (size_t i = 0; strcmp(endings[i], POOL_MARK) != 0; i++)
         (void)st_file_remove(task_tree_file(t, endings[i]).text);
     return true;
 }
@@ -338,7 +394,7 @@ bool task_tree_remove_if_landed(struct own_tree *t)
 
     bool holds_work =
         task_tree_is_ready(t) && !(has_only_commits(t) && head_has_landed(t, handed_in));
-    return !holds_work && remove_with_branch(t, handed_in);
+    return !holds_work && remove_with_branch(t, handed_in, handed_in[0] != '\0');
 }
 
 /* No later run will make the tree again. So the files of one that is not ready count too. */
@@ -366,7 +422,7 @@ const char *task_tree_why_needed(struct own_tree *t)
 bool task_tree_remove_if_spare(struct own_tree *t)
 {
     char handed_in[COMMIT_SIZE];
-    return why_needed(t, handed_in) == NULL && remove_with_branch(t, handed_in);
+    return why_needed(t, handed_in) == NULL && remove_with_branch(t, handed_in, false);
 }
 
 void task_tree_forget_if_gone(struct own_tree *t)
@@ -374,6 +430,6 @@ void task_tree_forget_if_gone(struct own_tree *t)
     if (st_exists(t->path.text))
         return;
 
-    ST_AUTO(st_fd_close) __attribute__((unused)) int list = lock_list(t);
+    ST_AUTO(st_fd_close) __attribute__((unused)) int list = task_tree_lock_list(t);
     (void)st_git_do(task_root_git(t), "worktree", "remove", "-ff", t->path.text);
 }

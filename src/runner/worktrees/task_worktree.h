@@ -13,6 +13,8 @@
  *     7.fresh    the last `reopen --fresh` that it has obeyed; see task_worktree_own.c
  *     7.ready    and the other files of api/commits/git_task_tree.h
  *
+ * Under --reuse-trees, 7 is a link to the worktree; see worktree_pool.h.
+ *
  * A tree that is not ready has nothing that its branch lacks, so it can be made again. A ready one is removed
  * only if it is clean, and its commit has landed, or if the operator gives its work up.
  *
@@ -55,6 +57,7 @@ struct own_tree {
     const char *start;          /* its reference in this repository */
     bool is_entered;            /* an agent may have worked in it */
     bool is_from_target;        /* it was just made, and has no earlier work */
+    bool is_reused;             /* it was just made, and has the ignored files of an earlier task */
     /* The commit on which the attempt began, if an earlier one has handed in work. Else "". */
     char sent_back[ST_OBJECT_ID_SIZE];
     bool is_fresh;       /* this is the first attempt here after `reopen --fresh` */
@@ -66,6 +69,10 @@ struct own_tree {
 /* --- task_worktree.c ------------------------------------------------------------------------------ */
 
 bool task_tree_lock(struct own_tree *t, bool waits);
+/* Git fails if it reads its list of worktrees while another process changes that. Returns a descriptor, or -1. */
+int task_tree_lock_list(struct own_tree *t);
+/* False if the agent has redirected .git, since the directory may then be another worktree's. */
+bool task_tree_find_git_dir(const struct own_tree *t, char dir[ST_PATH_SIZE]);
 bool task_tree_is_ready(const struct own_tree *t);
 /* Checks the tree out from its branch, or else from `commit` if that is not "", or from the target. */
 bool task_tree_make(struct own_tree *t, const char *commit);
@@ -124,7 +131,7 @@ bool task_tree_repair(struct own_tree *t);
 /* --- task_worktree_sandbox.c --------------------------------------------------------------------- */
 
 bool task_tree_is_confined(const struct own_tree *t);
-/* `start` is a commit, or the full name of a reference. */
+/* It has no files yet. `start` is a commit, or the full name of a reference. */
 bool task_tree_make_confined(struct own_tree *t, const char *start, bool is_detached);
 /* Brings the tree under the rules as they are now. It may then have to be made again. */
 bool task_tree_confine(struct own_tree *t);

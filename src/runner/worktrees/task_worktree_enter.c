@@ -2,6 +2,7 @@
 #include "runner/worktrees/task_worktree.h"
 
 #include "base/util/text_scan.h"
+#include "runner/worktrees/worktree_pool.h"
 
 /* Two hashes with SHA-256, each on its line. */
 #define VERSION_SIZE 140
@@ -35,6 +36,7 @@ static struct tree_preparation preparation_of(struct own_tree *t, const char *ve
                                      .tree = t->path.text,
                                      .rules = t->rules,
                                      .gets_hooks = true,
+                                     .is_reused = t->is_reused,
                                      .version = version};
 }
 
@@ -58,6 +60,12 @@ static void add_quote(struct st_buf *advice, const char *text)
     st_buf_add_char(advice, '\n');
 }
 
+static bool can_stay_warm(const struct own_tree *t, const struct tree_preparation *p)
+{
+    bool would_repeat_setup = p->rules->setup_runs_once && tree_setup_is_due(p);
+    return !would_repeat_setup && !tree_pool_has_lost_included(t, p->included);
+}
+
 /* TREE_PREPARED: an agent can start. With `may_fail`, it may have to mend the set-up. */
 static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files *earlier,
                                   bool may_fail, struct st_buf *advice)
@@ -71,6 +79,9 @@ static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files
         return TREE_TROUBLE;
 
     preparation.included = st_buf_str(&included);
+    if (t->is_reused && !can_stay_warm(t, &preparation))
+        return TREE_SETUP_FAILED;
+
     enum tree_prepared prepared = tree_prepare(&preparation);
     if (prepared == TREE_TROUBLE)
         return prepared;
@@ -112,7 +123,15 @@ static bool make_and_prepare(struct own_tree *t, const char *commit, bool is_rev
         task_tree_note_base(t, st_path_in("refs/heads", "%s", t->branch).text);
     if (!is_review)
         task_tree_bring_in_target(t);
-    return prepare(t, &(struct earlier_files){0}, true, advice) == TREE_PREPARED;
+
+    ST_AUTO(earlier_files_release)
+    struct earlier_files earlier = {.included = tree_pool_former_folders(t)};
+    enum tree_prepared prepared = prepare(t, &earlier, !t->is_reused, advice);
+
+    /* What an earlier task has left must not cost this one an attempt. */
+    if (prepared == TREE_SETUP_FAILED && t->is_reused)
+        return make_and_prepare(t, commit, is_review, advice);
+    return prepared == TREE_PREPARED;
 }
 
 bool task_tree_can_be_made_again(struct own_tree *t)

@@ -9,6 +9,7 @@
 #include "base/git/git_changes.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
+#include "runner/worktrees/worktree_pool.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -18,6 +19,9 @@
 /* Appends what Git ignores in the tree, each entry with a NUL behind it. */
 static bool list_ignored(struct own_tree *t, struct st_buf *entries)
 {
+    if (t->is_reused)
+        return tree_pool_list_ignored(t, entries);
+
     struct st_git *git = task_git(t);
     struct st_git_changes_query query = {.with_ignored = true};
     ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};

@@ -48,8 +48,7 @@ bool task_tree_make_confined(struct own_tree *t, const char *start, bool is_deta
 
     struct confinement c = confinement_of(t);
     struct st_pathname branch = branch_of(t);
-    return tree_confined_make(&c, is_detached ? NULL : branch.text, id) &&
-           st_git_do(task_git(t), "checkout", "--quiet", "--force");
+    return tree_confined_make(&c, is_detached ? NULL : branch.text, id);
 }
 
 bool task_tree_confine(struct own_tree *t)

@@ -6,9 +6,6 @@
 
 #include <inttypes.h>
 
-/* In Git's directory of the tree, so it goes with the tree. It exists once a set-up has begun there,
- * and has a stamp of the set-up's inputs while its results are whole. */
-#define SETUP_FILE "strata-setup"
 #define STAMP_SIZE 17
 
 #define GITLINK_MODE "160000"
@@ -84,7 +81,7 @@ static bool is_due(const struct tree_preparation *p, char stamp[STAMP_SIZE])
 
     char last[STAMP_SIZE];
     make_stamp(p, stamp);
-    (void)st_file_head(st_git_own_file(p->tree, SETUP_FILE).text, last, sizeof last);
+    (void)st_file_head(st_git_own_file(p->tree, TREE_SETUP_FILE).text, last, sizeof last);
     return stamp[0] == '\0' || strcmp(stamp, last) != 0;
 }
 
@@ -96,13 +93,13 @@ bool tree_setup_is_due(const struct tree_preparation *p)
 
 bool tree_has_had_setup(const char *tree)
 {
-    return st_exists(st_git_own_file(tree, SETUP_FILE).text);
+    return st_exists(st_git_own_file(tree, TREE_SETUP_FILE).text);
 }
 
 /* If this fails, the file is empty or missing, and the set-up only runs once more. */
 static void store_stamp(const char *tree, const char *stamp)
 {
-    (void)st_file_write(st_git_own_file(tree, SETUP_FILE).text, ST_FILE_OVERWRITE,
+    (void)st_file_write(st_git_own_file(tree, TREE_SETUP_FILE).text, ST_FILE_OVERWRITE,
                         st_str_of(stamp));
 }
 
@@ -138,8 +135,13 @@ enum tree_prepared tree_prepare(const struct tree_preparation *p)
 {
     ST_AUTO(st_buf_release) struct st_buf conflicts = st_buf_new();
     bool has_written = false;
-    if (!tree_conflicts_save(p, &conflicts) || !tree_copy_included(p, &has_written) ||
-        (p->gets_hooks && !tree_copy_hooks(p, &has_written)))
+    if (!tree_conflicts_save(p, &conflicts) || !tree_copy_included(p, &has_written))
+        return TREE_TROUBLE;
+
+    /* The setup may read or extend an included file, and a new task must get what a new worktree would have. */
+    if (has_written && p->is_reused)
+        tree_setup_forget(p->tree);
+    if (p->gets_hooks && !tree_copy_hooks(p, &has_written))
         return TREE_TROUBLE;
 
     char stamp[STAMP_SIZE] = "";

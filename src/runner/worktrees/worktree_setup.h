@@ -62,6 +62,10 @@ struct st_pathname tree_start_dir(const char *tree, const struct tree_rules *rul
 
 /* --- worktree_setup.c --------------------------------------------------------------------------- */
 
+/* In Git's directory of the tree, so it goes with the tree. It exists once a set-up has begun there,
+ * and has a stamp of the set-up's inputs while its results are whole. */
+#define TREE_SETUP_FILE "strata-setup"
+
 /* Call it between `git worktree add --no-checkout` and the checkout. A new tree inherits a sparse
  * checkout, unless it `is_full`. */
 void tree_before_checkout(const char *tree, bool is_full);
@@ -73,6 +77,7 @@ struct tree_preparation {
     const struct tree_rules *rules;
     struct st_str included; /* from tree_list_included() */
     bool gets_hooks;        /* commits will be made there */
+    bool is_reused;         /* an earlier task has had it */
     /* Without rules->setup_when, the set-up runs again if this text differs. NULL: it always does. */
     const char *version;
     /* Runs rules->setup in `dir`, and returns whether it has passed. NULL: `caller` runs it. */

@@ -8,3 +8,4 @@ command_tests += {'tree-confined-client': files('confined_client.bats')}
 command_tests += {'tree-confined-home': files('confined_home.bats')}
 command_tests += {'tree-confined-recipes': files('confined_recipes.bats')}
 command_tests += {'tree-dependencies': files('dependencies.bats')}
+command_tests += {'tree-pool': files('pool.bats')}

@@ -24,6 +24,8 @@ static const struct cli_option opt_ahead = {"--ahead", 0, "ORDER",
                                             "do one check ahead for a lander", CLI_OPTION_HIDDEN};
 static const struct cli_option opt_run_link = {"--run-link", 0, "N", "the run gives turns",
                                                CLI_OPTION_HIDDEN};
+static const struct cli_option opt_tidy = {"--tidy", 0, "JOBS:TASK",
+                                           "remove one worktree for a run", CLI_OPTION_HIDDEN};
 
 struct land_output {
     struct cli *c;
@@ -200,8 +202,37 @@ static int open_as_lander(struct cli *c)
     return code == STRATA_OK ? 0 : cli_refuse(c, code, error.hint, "%s", error.message);
 }
 
+static bool is_not_asked_to_end(void *unused)
+{
+    (void)unused;
+    return host_end_asked == 0;
+}
+
+static int tidy_for_run(struct cli *c)
+{
+    uint64_t jobs;
+    struct st_str order = st_str_of(cli_value(c, &opt_tidy));
+    if (!st_take_digits(&order, WORK_JOBS_MAX, &jobs) || !st_take_text(&order, ":"))
+        return cli_error(c, STRATA_USAGE, NULL, "--tidy takes JOBS:TASK");
+
+    struct task_trees trees;
+    if (cli_open(c) != 0 || !task_trees_find(cli_host(c), &trees))
+        return c->status;
+
+    struct spare_trees spare = {.h = cli_host(c),
+                                .trees = &trees,
+                                .setup = cli_value(c, &opt_run_setup),
+                                .goes_on = is_not_asked_to_end,
+                                .jobs = (unsigned)jobs};
+    host_watch_signals();
+    spare_tree_remove(&spare, order.p);
+    return 0;
+}
+
 static int cmd_land(struct cli *c)
 {
+    if (cli_given(c, &opt_tidy))
+        return tidy_for_run(c);
     if (open_as_lander(c) != 0)
         return c->status;
     cli_refresh_ledger(c);
@@ -235,7 +266,7 @@ static int cmd_land(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_land_commands[] = {
-    {"land", "", 0, 0, {&opt_follow, &opt_ahead, &opt_of_run, &opt_run_setup, &opt_run_link},
+    {"land", "", 0, 0, {&opt_follow, &opt_ahead, &opt_of_run, &opt_run_setup, &opt_run_link, &opt_tidy},
      "check finished tasks, and put their commits on the target",
      "Under `strata rules --land BRANCH` or `--check COMMAND`, a finished task waits for this "
      "command. It takes such tasks by priority, then the oldest first, until none is left. For each, "
