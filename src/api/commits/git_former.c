@@ -46,10 +46,10 @@ static void add_from_reflog(struct st_str reflog, struct st_buf *commits)
 }
 
 /* With the reftable format, only Git can read a reflog. It does not list where the first entry began. */
-static void add_from_git(struct st_git *g, const char *ref, struct st_buf *commits)
+static void add_from_git(struct st_git *g, const char *dir, const char *ref, struct st_buf *commits)
 {
     ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
-    if (!st_git_read(g, &out, "rev-list", "--walk-reflogs", ref, "--")) {
+    if (!st_git_read(g, &out, "--git-dir", dir, "rev-list", "--walk-reflogs", ref, "--")) {
         st_git_no_answer(g, ref);
         return;
     }
@@ -65,16 +65,22 @@ static void add_from_git(struct st_git *g, const char *ref, struct st_buf *commi
         add_commit(commits, st_str_of(id));
 }
 
+const char *st_git_history_dir(const struct st_git_work_query *query)
+{
+    return query->project_dir != NULL ? query->project_dir : query->common_dir;
+}
+
 static void add_earlier_tips(struct st_git *g, const struct st_git_work_query *query,
                              struct st_buf *commits)
 {
-    if (st_is_directory(st_path_in(query->common_dir, "reftable").text)) {
-        add_from_git(g, query->ref, commits);
+    const char *dir = st_git_history_dir(query);
+    if (st_is_directory(st_path_in(dir, "reftable").text)) {
+        add_from_git(g, dir, query->ref, commits);
         return;
     }
 
     size_t size = 0;
-    struct st_pathname path = st_path_in(query->common_dir, "logs/%s", query->ref);
+    struct st_pathname path = st_path_in(dir, "logs/%s", query->ref);
     char *reflog = st_file_read(path.text, REFLOG_SIZE_MAX, &size);
     if (reflog != NULL)
         add_from_reflog((struct st_str){reflog, size}, commits);

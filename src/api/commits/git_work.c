@@ -51,8 +51,8 @@ static enum st_code read_notes(struct st_git *g, const struct st_git_work_query 
                                struct st_buf *notes)
 {
     const struct st_env *env = st_env_posix();
-    struct notes_search search = {query->common_dir, notes};
-    (void)env->list(env->ctx, st_path_in(query->common_dir, ST_GIT_LANDERS_DIR).text,
+    struct notes_search search = {st_git_history_dir(query), notes};
+    (void)env->list(env->ctx, st_path_in(search.common_dir, ST_GIT_LANDERS_DIR).text,
                     add_notes_of_lander, &search);
 
     bool is_remote = strncmp(query->ref, "refs/remotes/", strlen("refs/remotes/")) == 0;

@@ -31,12 +31,18 @@
 /* All is borrowed. */
 struct st_git_work_query {
     const char *common_dir;
+    /* For a sandboxed worktree, whose own repository has neither the target's reflog nor the notes of the
+     * merge queue: the project's common directory. May be NULL. */
+    const char *project_dir;
     const char *commit;
     const char *tip; /* of the target */
     const char *ref; /* of the target, in this repository */
     /* Commits of the target on which the work is known to stand, with white space between. May be NULL. */
     const char *bases;
 };
+
+/* The directory that knows the target's past. */
+const char *st_git_history_dir(const struct st_git_work_query *query);
 
 struct st_git_work {
     size_t count;       /* of the task's own commits */

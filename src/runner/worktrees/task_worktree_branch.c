@@ -55,10 +55,18 @@ bool task_tree_find_work(struct own_tree *t, struct st_git_work *work)
     if (!st_git_own_dir(t->path.text, own) || !st_git_common_dir(own, common))
         return tree_call_fail(&t->caller, "%s is no work tree of Git", t->path.text);
 
+    char project[ST_PATH_SIZE];
+    bool has_own_repository = task_tree_is_confined(t) && st_git_own_dir(t->trees->root, own) &&
+                              st_git_common_dir(own, project);
+
     char *bases = st_file_read(task_tree_file(t, ST_TREE_BASES).text, ST_TREE_BASES_SIZE_MAX, NULL);
     struct st_git *git = task_git(t);
-    struct st_git_work_query query = {
-        .common_dir = common, .commit = "HEAD", .tip = t->start, .ref = t->start, .bases = bases};
+    struct st_git_work_query query = {.common_dir = common,
+                                      .project_dir = has_own_repository ? project : NULL,
+                                      .commit = "HEAD",
+                                      .tip = t->start,
+                                      .ref = t->start,
+                                      .bases = bases};
     enum st_code code = st_git_work_find(git, &query, work);
     free(bases);
     return code == ST_OK || tree_git_failed(&t->caller);
