@@ -22,12 +22,16 @@ class Setting(NamedTuple):
         return smallest if self.small else usual
 
 
-def setting() -> Setting:
+def argument_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(description=sys.modules["__main__"].__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("build", type=Path, help="the build directory")
     parser.add_argument("--small", action="store_true", help="only show that it runs")
-    arguments = parser.parse_args()
+    return parser
+
+
+def setting() -> Setting:
+    arguments = argument_parser().parse_args()
     return Setting(arguments.build.resolve(), arguments.small)
 
 
