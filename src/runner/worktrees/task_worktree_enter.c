@@ -75,7 +75,12 @@ static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files
     struct tree_preparation preparation = preparation_of(t, version);
     ST_AUTO(st_buf_release) struct st_buf included = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
-    if (!tree_list_included(&preparation, &included) || !task_tree_list_untracked(t, &before))
+    if (!tree_list_included(&preparation, &included))
+        return TREE_TROUBLE;
+
+    /* Finding the setup's folders takes two scans. In a reused worktree, `earlier` has them already. */
+    bool may_set_up = !t->is_reused || included.n > 0 || tree_setup_is_due(&preparation);
+    if (may_set_up && !task_tree_list_untracked(t, &before))
         return TREE_TROUBLE;
 
     preparation.included = st_buf_str(&included);
@@ -98,7 +103,7 @@ static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files
         add_quote(advice, t->caller.error);
     }
 
-    if (!task_tree_add_setup_folders(t, st_buf_str(&before), &included))
+    if (may_set_up && !task_tree_add_setup_folders(t, st_buf_str(&before), &included))
         return TREE_TROUBLE;
     return task_tree_write_ready(t, earlier, st_buf_str(&included)) ? TREE_PREPARED : TREE_TROUBLE;
 }

@@ -103,8 +103,8 @@ static bool set_foreign_branch_aside(struct own_tree *t, const struct branch_tip
 static bool was_discarded(struct own_tree *t)
 {
     const strata_item *place = read_attribute(t, "work_tree");
-    const char *own = host_format(t->h, "%s/%s", strrchr(t->trees->dir.text, '/'), t->task);
-    return place != NULL && out_ends_with(place->value, own);
+    const char *own = host_format(t->h, "%s/", strrchr(t->trees->dir.text, '/'));
+    return place != NULL && strstr(place->value, own) != NULL;
 }
 
 /* --- starting afresh -------------------------------------------------------------------------- */

@@ -9,6 +9,7 @@
 #include "api/commits/git_tree.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
+#include "runner/worktrees/worktree_pool.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -178,9 +179,11 @@ static bool is_on_our_branch(struct own_tree *old, const char *tree, const char 
 /* The files beside the worktree are linked first, so it is never without them. */
 static bool take_over(struct own_tree *t, struct own_tree *old, const json_t *names)
 {
+    const char *name = strrchr(old->path.text, '/') + 1;
     for (size_t i = 0; i < json_array_size(names); i++) {
         struct st_str ending = st_str_of(json_string_value(json_array_get(names, i)));
-        if (!st_take_text(&ending, t->task) || ending.p[0] != '.')
+        bool is_of_pool = out_ends_with(ending.p, POOL_MARK) || out_ends_with(ending.p, POOL_WARM);
+        if (!st_take_text(&ending, name) || ending.p[0] != '.' || is_of_pool)
             continue;
         if (!st_file_link(task_tree_file(old, ending.p).text, task_tree_file(t, ending.p).text) &&
             errno != EEXIST)
@@ -205,6 +208,7 @@ static void recover(const struct task_trees *trees, struct own_tree *old, const 
     if (!is_ours)
         return;
 
+    tree_pool_trim(old->s, old->trees, 0);
     struct own_tree t = {.h = old->h, .s = old->s, .trees = trees, .task = old->task};
     bool is_free =
         task_tree_lock(old, false) && task_tree_lock(&t, false) && !st_exists(t.path.text);

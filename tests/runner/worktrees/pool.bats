@@ -93,6 +93,24 @@ stays_warm() {
     same "$(git ls-files cache deps)" cache/new
 }
 
+@test "nothing is committed from a folder of the setup, also if its ignored part has survived" {
+    person 0 rules --setup "$INSTALL; mkdir -p build/cache; touch build/cache/object"
+    task :
+    task 'touch build/program; git add -A; git commit -qm all'
+    same "$(git ls-files build)" ""
+    setups_are "check pool-1"
+}
+
+@test "unfinished work in a reused worktree follows a moved project" {
+    task :
+    task 'test -e draft || { touch draft; exit 1; }' 1
+    mv "$TOP/work" "$TOP/moved" && cd "$TOP/moved"
+    person 0 rules --land main --check true --setup "$INSTALL" --setup-when needs --reuse-trees
+    person 0 reopen 2
+    night 0
+    test -e draft
+}
+
 @test "an outdated tracked file does not pass for the next task's edit" {
     mkdir cache
     echo old >cache/notes.md
