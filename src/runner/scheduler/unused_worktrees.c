@@ -120,10 +120,10 @@ bool spare_tree_is_due(const struct spare_trees *spare, const char *task)
     return t.finished || task_tree_is_watched(&tree);
 }
 
-/* A job starts its next task while its last one is landing, so it needs two worktrees. */
+/* A job needs a worktree for its task, one for the task that is landing, and one if the merge queue lags. */
 static void trim_pool(const struct spare_trees *spare)
 {
-    size_t needed = 2 * (size_t)spare->jobs;
+    size_t needed = 3 * (size_t)spare->jobs;
     tree_pool_trim(spare->h->s, spare->trees, needed > IDLE_BOUND_MIN ? needed : IDLE_BOUND_MIN);
 }
 
