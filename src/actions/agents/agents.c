@@ -170,11 +170,11 @@ const struct action agent_actions[] = {
         .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = agent_list,
-        .summary = "list the agents, with their status and last sign of life",
-        .details = "An agent is alive for 2 minutes after its last sign of life. Then it is "
-                   "silent. After an hour it is gone. Each command and tool call is a sign of "
-                   "life, and so is waiting. If an agent's client ends, the agent is gone at once. "
-                   "An hour later, only --json lists it.",
+        .summary = "list the agents, with their status and last heartbeat",
+        .details = "An agent is alive for 2 minutes after its last heartbeat. Then it is silent. "
+                   "After an hour it is gone. Each command and tool call counts as a heartbeat, "
+                   "and so does waiting. When its client exits, an agent counts as gone "
+                   "immediately. An hour later, only --json lists it.",
         .examples = {{"strata agent list", "all agents"}},
     },
     {

@@ -92,8 +92,8 @@ const struct action await_actions[] = {
         .text = agent_await_text,
         .summary = "give a silent agent more time",
         .details = "The agent keeps its tasks for that time, and `strata pending` does not list "
-                   "it. Its locks and reservations keep their own terms. `strata free AGENT` does "
-                   "the opposite.",
+                   "it. Its locks and reservations keep their own leases. `strata free AGENT` "
+                   "does the opposite.",
         .examples = {{"strata agent await bob --term 2h", "bob runs a long build"}},
     },
     {0},

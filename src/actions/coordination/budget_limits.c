@@ -39,7 +39,7 @@ static const struct param param_ask_above = {
     .name = "ask_above",
     .option = "--ask-above",
     .placeholder = "AMOUNT",
-    .help = "a person approves each larger spend; or `never`",
+    .help = "larger spends need an operator's approval; or `never`",
     .type = PARAM_WORD,
 };
 static const struct param param_of_agents = {
@@ -329,11 +329,11 @@ const struct action budget_actions[] = {
         .who = WHO_DEPENDS,
         .run = budget_set,
         .summary = "set a budget, or a limit within one",
-        .details = "Any unit works. What you leave out stays as it is. Without --per, a new budget "
-                   "or a limit for tasks is never renewed; a limit for agents has the period of "
-                   "its budget.\n\n"
-                   "Any caller can make a budget, or a stricter limit. To allow more takes a "
-                   "person at a terminal.",
+        .details = "Any unit works. What you leave out stays as it is. Without --per, a new "
+                   "budget or a limit for tasks is never renewed; a limit for agents has the "
+                   "period of its budget.\n\n"
+                   "Any caller can make a budget, or a stricter limit. Only an operator at a "
+                   "terminal can raise a limit.",
         .examples = {{"strata budget set ads 500 EUR --per month --ask-above 100", "a budget"},
                      {"strata budget set ads 20 --agent 'claude-*' --per day",
                       "for these agents together"},
@@ -345,7 +345,7 @@ const struct action budget_actions[] = {
         .offered = TO_CLI,
         .who = WHO_DEPENDS, /* the ledger refuses an agent, as for each change that allows more */
         .run = budget_remove,
-        .summary = "remove a budget or one of its limits (people only)",
+        .summary = "remove a budget or one of its limits (operators only)",
         .details = "Its spends stay, and count again if the budget is set again.",
         .examples = {{"strata budget remove ads --agent 'claude-*'", "only this limit"}},
     },
@@ -355,7 +355,7 @@ const struct action budget_actions[] = {
         .offered = TO_CLI | TO_PAGE,
         .who = WHO_PEOPLE,
         .run = budget_confirm,
-        .summary = "let a frozen budget go on (people only)",
+        .summary = "unfreeze a budget (operators only)",
         .details = "After a forced move or a restore, the ledger may lack its last spends. Compare "
                    "`strata budget show` with your bills, and state the difference.",
         .examples = {{"strata budget confirm ads --lost 37.50", "this much is missing"}},
@@ -366,7 +366,7 @@ const struct action budget_actions[] = {
         .offered = TO_CLI | TO_PAGE,
         .who = WHO_PEOPLE,
         .run = budget_ack,
-        .summary = "take a budget's warning off `strata pending` (people only)",
+        .summary = "take a budget's warning off `strata pending` (operators only)",
         .details = "Strata warns again when the budget is used up, and in the next period.",
         .examples = {{"strata budget ack ads", "the limit stays"}},
     },
@@ -378,7 +378,7 @@ const struct action budget_actions[] = {
         .run = spend_settle,
         .summary = "record what a spend really cost",
         .details = "The rest of its amount returns to the budget. The command of the spend may "
-                   "call this itself, with $STRATA_OP_KEY. Only a person can correct a cost.",
+                   "call this itself, with $STRATA_OP_KEY. Only an operator can correct a cost.",
         .examples = {{"strata spend settle render-3 7.20", "after --up-to"}},
     },
     {0},

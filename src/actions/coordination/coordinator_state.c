@@ -126,7 +126,7 @@ const struct action coordinator_actions[] = {
         .reads = true,
         .run = coordinator_show,
         .text = coordinator_show_text,
-        .summary = "show which copy decides about claims, locks and once-only operations",
+        .summary = "show which replica coordinates claims, locks and once-only operations",
         .examples = {{"strata coordinator show", "here or elsewhere"}},
     },
     {
@@ -135,7 +135,7 @@ const struct action coordinator_actions[] = {
         .offered = TO_CLI | TO_PAGE,
         .who = WHO_PEOPLE,
         .run = coordinator_clear,
-        .summary = "let new keys run again after a recovery or a restore (people only)",
+        .summary = "let new keys run again after a recovery or a restore (operators only)",
         .details =
             "After a recovery, a forced move or a restore, every unknown key starts in doubt: it "
             "may "
@@ -157,11 +157,11 @@ const struct action coordinator_actions[] = {
         .who = WHO_PEOPLE,
         .run = coordinator_ack,
         .text = coordinator_ack_text,
-        .summary = "confirm that another copy decides (people only)",
-        .details = "After its state was copied or restored, or its ledger was sealed, a copy "
-                   "cannot know whether any copy decides. So `strata pending` asks. This command "
-                   "ends that case, and changes nothing else.",
-        .examples = {{"strata coordinator ack", "this copy is meant not to decide"}},
+        .summary = "confirm that another replica is the coordinator (operators only)",
+        .details = "After its state was copied or restored, or its ledger was sealed, a replica "
+                   "cannot know whether a coordinator exists. So `strata pending` asks. This "
+                   "command dismisses that pending item, and changes nothing else.",
+        .examples = {{"strata coordinator ack", "this replica is not meant to be the coordinator"}},
     },
     {0},
 };

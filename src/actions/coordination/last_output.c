@@ -75,7 +75,8 @@ static int op_output(struct action_call *call)
 
 #define DETAILS                                                                                    \
     "Prints the last 64 KB of standard output and standard error, together. This works while the " \
-    "command runs, and after a failure, a timeout or a kill. The output stays on the copy where "  \
+    "command runs, and after a failure, a timeout or a kill. The output stays on the replica "     \
+    "where "                                                                                       \
     "the command ran. On a terminal, Strata spells out control characters."
 
 const struct action last_output_actions[] = {
@@ -88,7 +89,7 @@ const struct action last_output_actions[] = {
         .run = task_output,
         .summary = "show a task's last output, or an attempt's transcript",
         .details = DETAILS
-        "\n\nWith --attempt, it prints the brief, what the agent said and ran, the "
+        "\n\nWith --attempt, it prints the prompt, what the agent said and ran, the "
         "output of the check, and the command that resumes the conversation. Of a long "
         "transcript, the first 4 MB and at least the last 4 MB are kept. Attempts stay on "
         "the machine where they ran, for 30 days and up to 1 GB in all.",

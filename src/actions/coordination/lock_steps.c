@@ -261,8 +261,7 @@ const struct action lock_actions[] = {
         .run = lock_acquire,
         .text = lock_acquire_text,
         .summary = "take a lock; prints its token",
-        .details = "If the lock is not free within --wait, "
-                   "the exit status is 5.",
+        .details = "If the lock is not free within --wait, the exit code is 5.",
         .examples = {{"token=$(strata lock acquire deploy --ttl 10m --wait 5s)", "for programs"}},
     },
     {
@@ -272,7 +271,7 @@ const struct action lock_actions[] = {
         .run = lock_renew,
         .summary = "renew the lease of a lock",
         .details = "Without --ttl, the new lease lasts an hour, whatever the old one did. If the "
-                   "token is not the current one, the lock is lost, and the exit status is 3.",
+                   "fencing token is stale, the lock is lost, and the exit code is 3.",
         .examples = {{"strata lock renew deploy --token $token --ttl 10m", "still needed"}},
     },
     {
@@ -288,7 +287,7 @@ const struct action lock_actions[] = {
         .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = lock_list,
-        .summary = "list the locks, with their holders and remaining terms",
+        .summary = "list the locks, with their holders and the time left on their leases",
         .examples = {{"strata lock list", "all locks"}},
     },
     {
@@ -299,7 +298,7 @@ const struct action lock_actions[] = {
         .text = unlock_text,
         .summary = "give a lock back, without its token",
         .details = "This releases your own lock, or that of an agent whose client has ended. For "
-                   "other locks, the exit status is 3. After --force, a command that runs under "
+                   "other locks, the exit code is 3. After --force, a command that runs under "
                    "the lock goes on until its next renewal, and is then stopped.",
         .examples = {{"strata unlock deploy", "done"}},
     },
@@ -310,9 +309,9 @@ const struct action lock_actions[] = {
         .reads = true,
         .run = fence,
         .summary = "check that a token is the current one of a lock",
-        .details = "If the token is not current, the exit status is 3. The lock can be lost before "
-                   "you act on the answer. For a guarantee, the service that you write to must "
-                   "check the token.",
+        .details = "If the fencing token is stale, the exit code is 3. The lock can be lost "
+                   "before you act on the answer. For a guarantee, the service that you write to "
+                   "must check the token.",
         .examples = {{"strata fence deploy $STRATA_FENCE && ./step-2.sh",
                       "continue only while the lock is held"}},
     },

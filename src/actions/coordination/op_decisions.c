@@ -186,7 +186,7 @@ const struct action op_decision_actions[] = {
         .who = WHO_PEOPLE,
         .run = op_settle,
         .text = decided_text,
-        .summary = "record the outcome of an operation in doubt (people only)",
+        .summary = "record the outcome of an operation in doubt (operators only)",
         .details = "Strata refuses while a process of the operation still runs. It also refuses "
                    "without a terminal, or if the environment shows that an agent is calling. This "
                    "prevents mistakes; it is not a security barrier.",
@@ -203,7 +203,7 @@ const struct action op_decision_actions[] = {
         .who = WHO_PEOPLE,
         .run = op_approve,
         .text = decided_text,
-        .summary = "approve an operation (people only)",
+        .summary = "approve an operation (operators only)",
         .examples = {{"strata op approve pay-9", "the next caller runs it"}},
     },
     {
@@ -213,7 +213,7 @@ const struct action op_decision_actions[] = {
         .who = WHO_PEOPLE,
         .run = op_reject,
         .text = decided_text,
-        .summary = "reject an operation (people only)",
+        .summary = "reject an operation (operators only)",
         .examples = {{"strata op reject pay-9 --reason \"wrong account\"", "it is never run"}},
     },
     {
@@ -224,7 +224,7 @@ const struct action op_decision_actions[] = {
         .listed_by = "op list",
         .run = op_again,
         .text = decided_text,
-        .summary = "let an ended operation run once more (people only)",
+        .summary = "let an ended operation run once more (operators only)",
         .examples = {{"strata op again deploy-42 --reason \"rolled back by hand\"",
                       "the next caller runs it"}},
     },
@@ -235,7 +235,7 @@ const struct action op_decision_actions[] = {
         .who = WHO_PEOPLE,
         .run = op_accept,
         .text = op_accept_text,
-        .summary = "take a failed command off the pending list (people only)",
+        .summary = "take a failed command off the pending list (operators only)",
         .details = "The operation stays as it is: its callers still get the failure, and `strata "
                    "op again` can still let it run once more. If that run fails too, it is pending "
                    "again.",
@@ -270,7 +270,7 @@ const struct action op_machine_actions[] = {
         .offered = TO_CLI,
         .who = WHO_PEOPLE,
         .run = op_machine_off,
-        .summary = "state that an operation's machine is off (people only)",
+        .summary = "state that an operation's machine is off (operators only)",
         .details = "If a cluster loses a machine, its operations are in doubt. They may still run "
                    "there, so Strata refuses to settle them as failed or for a retry. This command "
                    "ends that refusal. A machine that only sleeps is not off: its command goes on "

@@ -181,7 +181,7 @@ const struct action op_list_actions[] = {
         .reads = true,
         .run = op_list,
         .summary = "list the once-only operations",
-        .examples = {{"strata op list --state in_doubt", "what waits for a person"}},
+        .examples = {{"strata op list --state in_doubt", "what waits for an operator"}},
     },
     {
         .name = "op show",

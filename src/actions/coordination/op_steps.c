@@ -61,7 +61,7 @@ static const struct param param_valid_for = {
 static const struct param param_needs_approval = {
     .name = "needs_approval",
     .option = "--needs-approval",
-    .help = "a person has to approve it first",
+    .help = "require an operator's approval first",
     .type = PARAM_FLAG,
 };
 static const struct param param_parameters = {
@@ -416,16 +416,17 @@ const struct action op_step_actions[] = {
         .text = op_begin_text,
         .summary = "ask for the right to make a call that must not happen twice",
         .details =
-            "For programs that make the call themselves. `op begin` prints a token. Run `op start` "
-            "just before the call. Then run `op report` with the result, or `op refuse` if you are "
-            "certain that nothing happened, or `op abandon` if you cannot tell.\n\n"
+            "For programs that make the call themselves. `op begin` prints a token. Run `op "
+            "start` just before the call. Then run `op report` with the result, or `op refuse` "
+            "if you are certain that nothing happened, or `op abandon` if you cannot tell.\n\n"
             "With --per, Strata adds the period to the key, and prints that key after the token. "
             "The other steps need it, because the period may end meanwhile.\n\n"
-            "Report within the term; `op renew` restarts it. If the term ends first, a started "
-            "operation is in doubt, and an unstarted one is free again.\n\n"
-            "Exit status: 0 proceed, the token is printed; 3 the key stands for another action; 4 "
-            "a person has to approve it; 5 another process is running it; 7 in doubt; 8 already "
-            "done, the result is printed; 9 it ended without effect, or its result was pruned.",
+            "Report before the lease expires; `op renew` extends it. If it expires first, a "
+            "started operation is in doubt, and an unstarted one is free again.\n\n"
+            "Exit code: 0 proceed, the token is printed; 3 the key stands for another action; 4 "
+            "an operator has to approve it; 5 another process is running it; 7 in doubt; 8 "
+            "already done, the result is printed; 9 it ended without effect, or its result was "
+            "pruned.",
         .examples = {{"token=$(strata op begin --key mail-7 --params @mail.txt)", "ask first"},
                      {"strata op start mail-7 --token $token && ./send",
                       "record the start, then call"},
@@ -439,7 +440,7 @@ const struct action op_step_actions[] = {
         .run = op_start,
         .summary = "record that the call starts now",
         .details = "Once the command has answered, the start is on disk. Strata accepts it only "
-                   "once. Make the call only if the exit status is 0.",
+                   "once. Make the call only if the exit code is 0.",
         .examples = {{"strata op start mail-7 --token $token", "just before the call"}},
     },
     {

@@ -42,7 +42,7 @@ static const struct param param_shared = {
 static const struct param param_all_paths = {
     .name = "all",
     .option = "--all",
-    .help = "all of your reservations, in all work trees",
+    .help = "all of your reservations, in all worktrees",
     .type = PARAM_FLAG,
 };
 
@@ -423,11 +423,12 @@ const struct action reserve_path_actions[] = {
             "A PATH is absolute, or relative to the current directory. It need not exist. A "
             "directory covers its contents. * and ? match within a name, and ** matches any "
             "directories. If another agent has reserved some of the paths, nothing is reserved, "
-            "and the exit status is 5. Two --shared reservations may overlap. An overlap with "
-            "another work tree only causes a warning, because its files are separate.\n\n"
-            "The default term (--ttl) is an hour. Reserving again restarts it. `done` and the end "
-            "of your session release your reservations. With the hooks of `init --agents`, other "
-            "agents' clients refuse to edit a reserved file. Other editors can still write.",
+            "and the exit code is 5. Two --shared reservations may overlap. An overlap with "
+            "another worktree only causes a warning, because its files are separate.\n\n"
+            "The lease lasts an hour, unless you give --ttl. Reserving again restarts it. `done` "
+            "and the end of your session release your reservations. With the hooks of `init "
+            "--agents`, other agents' clients refuse to edit a reserved file. Other editors can "
+            "still write.",
         .examples = {{"strata reserve src/ README.md --reason \"renaming\"",
                       "these files are yours"},
                      {"strata reserve 'docs/*.md' --shared", "other agents may share them"}},
@@ -439,8 +440,8 @@ const struct action reserve_path_actions[] = {
         .reads = true,
         .run = reserve_check,
         .summary = "show the reservations of a path",
-        .details = "If another agent has an exclusive reservation of the path in this work tree, "
-                   "the exit status is 3.",
+        .details = "If another agent has an exclusive reservation of the path in this worktree, "
+                   "the exit code is 3.",
         .examples = {{"strata reserve check src/main.c", "before you write"}},
     },
     {
@@ -449,7 +450,7 @@ const struct action reserve_path_actions[] = {
         .reads = true,
         .run = reserve_list,
         .summary = "list the reservations",
-        .examples = {{"strata reserve list", "all work trees"}},
+        .examples = {{"strata reserve list", "all worktrees"}},
     },
     {
         .name = "reserve release",
@@ -458,8 +459,8 @@ const struct action reserve_path_actions[] = {
         .run = reserve_release,
         .text = reserve_release_text,
         .summary = "give reserved paths back",
-        .details = "The holder needs no token. A directory also releases your reservations within "
-                   "it. If another agent holds a path, the exit status is 3.",
+        .details = "The holder needs no token. A directory also releases your reservations "
+                   "within it. If another agent holds a path, the exit code is 3.",
         .examples = {{"strata reserve release src/main.c", "other agents can have it"},
                      {"strata reserve release --all", "all that you reserved"}},
     },

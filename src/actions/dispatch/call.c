@@ -16,7 +16,7 @@ const struct param param_by = {
     .name = "by",
     .option = "--by",
     .placeholder = "NAME",
-    .help = "the person that decides; default: your user name",
+    .help = "the operator who decides; default: your user name",
     .type = PARAM_WORD,
 };
 const struct param param_reason = {

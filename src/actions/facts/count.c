@@ -108,9 +108,9 @@ const struct action count_actions[] = {
         .run = count,
         .text = count_text,
         .summary = "read or change a counter",
-        .details = "Prints only the counter's value. The counts of all agents and copies add up, "
-                   "and a merge loses none. A power cut may lose the last seconds. Without NAME, "
-                   "it lists all counters.",
+        .details = "Prints only the counter's value. The counts of all agents and replicas add "
+                   "up, and a merge loses none. A power cut may lose the last seconds. Without "
+                   "NAME, it lists all counters.",
         .examples = {{"strata count builds +1", "count one more"},
                      {"strata count builds", "how many"},
                      {"strata count", "all counters"}},

@@ -242,7 +242,7 @@ const struct action fact_read_actions[] = {
         .summary = "print a value, and nothing else",
         .details = "Prints only the value, or the members one per line. If another value was "
                    "written at the same time, a note on standard error names it. If there is no "
-                   "value, the exit status is 1.",
+                   "value, the exit code is 1.",
         .examples = {{"strata fact get api port", "9090"},
                      {"strata fact get api port --as-of 2h", "what it was two hours ago"}},
     },

@@ -116,13 +116,13 @@ const struct action search_actions[] = {
         .reads = true,
         .run = search,
         .summary = "search facts, tasks and tracked files for words",
-        .details = "A match has each word in the entity's name, the attribute's name or the value. "
-                   "Matches of whole words come first, then matches of prefixes. Words are also "
-                   "found inside Chinese and Japanese text. For a tracked file, it shows the "
-                   "matching lines with their numbers.\n\n"
-                   "If nothing has all the words, the best 10 partial matches follow, each marked "
-                   "[partial]. So you can ask a question. The exit status is 0, also if nothing is "
-                   "found.\n\n"
+        .details = "A match has each word in the entity's name, the attribute's name or the "
+                   "value. Matches of whole words come first, then matches of prefixes. Words "
+                   "are also found inside Chinese and Japanese text. For a tracked file, it "
+                   "shows the matching lines with their numbers.\n\n"
+                   "If nothing has all the words, the best 10 partial matches follow, each "
+                   "marked [partial]. So you can ask a question. The exit code is 0, also if "
+                   "nothing is found.\n\n"
                    "It shows only the messages that you sent or received. --json has all "
                    "matches.\n\n"
                    "A search first indexes what is new. If that is very much, it answers early, "

@@ -331,8 +331,9 @@ const struct action fact_write_actions[] = {
         .run = fact_set,
         .text = writing_text,
         .summary = "set an attribute to one value",
-        .details = "Replaces the value that this copy shows. The answer names the old value, its "
-                   "author and its age. Once the command has answered, the new value is stored.\n\n"
+        .details = "Replaces the value that this replica shows. The answer names the old value, "
+                   "its author and its age. Once the command has answered, the new value is "
+                   "stored.\n\n"
                    "VALUE is literal text. @FILE reads it from a file, and `-` from standard "
                    "input; both drop one final newline. @@x means the text @x.",
         .examples = {{"strata fact set api port 9090", "one value"},

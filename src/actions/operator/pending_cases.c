@@ -265,15 +265,15 @@ const struct action pending_actions[] = {
         .reads = true,
         .run = pending,
         .text = pending_text,
-        .summary = "list what waits for a person, with the answers",
+        .summary = "list the decisions that wait for you, with possible answers",
         .details = "Lists conflicts, overlaps in files, missing lines, operations in doubt, "
-                   "approvals, failed tasks and commands, reviews, budgets, and silent agents that "
-                   "hold work. What stops the whole copy, such as a restore or a cluster that is "
-                   "down, comes first; then the case that holds up the most tasks. With an ID, it "
-                   "prints all evidence of one case, or how it was settled.\n\n"
-                   "Each answer is a command to copy; replace TEXT and NAME in it. With --case ID, "
-                   "a command runs only while that case is open. If another answer was faster, the "
-                   "error names that answer, and the exit status is 3.",
+                   "approvals, failed tasks and commands, reviews, budgets, and silent agents "
+                   "that hold work. Problems that stop the whole replica, such as a restore or a "
+                   "cluster outage, come first, then the item that blocks the most tasks. With "
+                   "an ID, it prints all evidence for one item, or how it was settled.\n\n"
+                   "Each answer is a command to copy; replace TEXT and NAME in it. With --case "
+                   "ID, a command runs only while that item is still pending. If another answer "
+                   "was faster, the error names that answer, and the exit code is 3.",
         .examples = {{"strata pending", "all cases"},
                      {"strata pending ID", "one case"},
                      {"strata pending --unseen", "values that were overwritten unread"}},

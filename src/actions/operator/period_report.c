@@ -107,12 +107,11 @@ const struct action report_actions[] = {
         .text = report_text,
         .summary = "show what was done, what failed, the cost and the time",
         .details =
-            "Without options, the period is that of the last `strata run` on this copy, or else "
-            "the "
-            "last 24 hours. The report covers all agents. What waits for you, and what is "
-            "unfinished, is as of now.\n\n"
-            "Each moment counts once: as work if an agent held a task, else as a check if work was "
-            "landing, else as a pause, else as waiting.",
+            "Without options, the period is that of the last `strata run` on this replica, or "
+            "else the last 24 hours. The report covers all agents. What waits for you, and what "
+            "is unfinished, is as of now.\n\n"
+            "Each moment counts once: as work if an agent held a task, else as a check if work "
+            "was landing, else as a pause, else as waiting.",
         .examples = {{"strata report", "the last screen of the last run again"},
                      {"strata report --since 7d --limit 0", "a week, with all its tasks"},
                      {"strata report --markdown", "for a pull request"}},

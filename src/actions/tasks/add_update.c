@@ -76,7 +76,7 @@ static const struct param param_reopen = {
 static const struct param param_group = {
     .name = "group",
     .option = "--group",
-    .help = "a group: no agent gets it, and it is done when its parts are done",
+    .help = "a group: no agent gets it, and it is done when its subtasks are",
     .type = PARAM_FLAG,
 };
 static const struct param param_no_group = {
@@ -337,15 +337,14 @@ const struct action add_update_actions[] = {
         .run = add,
         .text = add_text,
         .summary = "add a task; prints its number",
-        .details = "A task's number never changes. On every copy except the first, the number ends "
-                   "with the "
-                   "copy's name: 143@pi-3f9a2c. If only one task matches, 143@pi is enough. "
-                   "With --every, the task is a rule: for each of its times, agents get one "
-                   "occurrence of it.",
+        .details = "A task's number never changes. On every replica except the first, the number "
+                   "ends with the replica's name: 143@pi-3f9a2c. If only one task matches, "
+                   "143@pi is enough. With --every, the task is a rule: for each of its times, "
+                   "agents get one occurrence of it.",
         .examples = {{"strata add \"build frontend\"", "143"},
                      {"strata add \"deploy\" --after 143 --for ann --review",
                       "ready for ann when 143 is done"},
-                     {"strata add \"login\" --group --at-once 2", "its parts follow with --parent"},
+                     {"strata add \"login\" --group --at-once 2", "add its subtasks with --parent"},
                      {"strata add \"brief\" --every \"0 7 * * *\" --late 2h",
                       "one task each morning"}},
     },

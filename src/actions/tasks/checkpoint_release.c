@@ -23,7 +23,7 @@ static const struct param param_ask = {
     .name = "ask",
     .option = "--ask",
     .placeholder = "QUESTION",
-    .help = "ask a person; the task waits for the answer; accepts `-` and @FILE",
+    .help = "ask an operator; the task waits for the answer; accepts `-` and @FILE",
     .type = PARAM_TEXT,
 };
 static const struct param param_handoff_text = {
@@ -254,16 +254,16 @@ const struct action claimed_actions[] = {
         .summary = "give a task back, for others to take",
         .details =
             "The holder's reserved files go with the task. If a rule limits the attempts, a "
-            "release without a new checkpoint uses one. For a task in review, this gives "
-            "back your claim on the review.\n\n"
-            "With --ask, the task waits until a person answers with `strata reply`. That "
-            "uses no attempt. The question appears in `strata pending`.\n\n"
-            "--force stops an agent of `run` or `work`, and the next one starts at once. With "
-            "--hold, none does until `strata update N --state open`.",
+            "release without a new checkpoint uses one. For a task in review, this gives back "
+            "your claim on the review.\n\n"
+            "With --ask, the task waits until an operator answers with `strata reply`. That uses "
+            "no attempt. The question appears in `strata pending`.\n\n"
+            "--force stops an agent of `run` or `work`, and the next one starts immediately. "
+            "With --hold, none does until `strata update N --state open`.",
         .examples = {{"strata release 143", "end your claim"},
                      {"strata release 143 --force --hold", "stop a running task, for now"},
                      {"strata release 143 --ask \"Postgres or SQLite?\"",
-                      "a person has to decide"}},
+                      "an operator has to decide"}},
     },
     {
         .name = "handoff",
@@ -296,9 +296,8 @@ const struct action claimed_actions[] = {
         .run = checkpoint,
         .text = brief_text,
         .summary = "save the progress of a task",
-        .details = "The next agent that takes the task continues from this checkpoint. If the task "
-                   "is no longer "
-                   "yours, the exit status is 3.",
+        .details = "The next agent that takes the task continues from this checkpoint. If the "
+                   "task is no longer yours, the exit code is 3.",
         .examples = {{"strata checkpoint 143 --data @progress.md", "from a file"}},
     },
     {

@@ -10,7 +10,7 @@ static const struct param param_comment = {
 static const struct param param_guarded = {
     .name = "guarded",
     .option = "--guarded",
-    .help = "a person's answer to work that touches guarded files",
+    .help = "decide about changes to guarded files (operators only)",
     .type = PARAM_FLAG,
 };
 static const struct param param_before = {
@@ -150,9 +150,8 @@ const struct action planning_actions[] = {
         .text = task_changed_text,
         .summary = "accept the work of a task in review",
         .details = "The task is done, and the tasks that wait for it can start. An agent cannot "
-                   "accept its own "
-                   "work. `strata list --review` shows what waits.\n\n"
-                   "With --guarded, a person lets work land that touches guarded files. That holds "
+                   "accept its own work. `strata list --review` shows what waits.\n\n"
+                   "With --guarded, an operator approves changes to guarded files. That holds "
                    "for the change that `strata pending` shows, and for no other.",
         .examples = {{"strata accept 143", "done"},
                      {"strata accept 143 \"tests pass\"", "with a comment"}},

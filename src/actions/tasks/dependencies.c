@@ -13,7 +13,7 @@ static const struct param param_kind = {
     .name = "kind",
     .option = "--kind",
     .placeholder = "blocks|parent",
-    .help = "blocks (default): N waits for M; parent: N is a part of M",
+    .help = "blocks (default): N waits for M; parent: N is a subtask of M",
     .type = PARAM_CHOICE,
 };
 
@@ -115,8 +115,8 @@ const struct action dependency_actions[] = {
         .text = dep_text,
         .summary = "make task N wait for task M",
         .details =
-            "If M already waits for N, Strata refuses and prints the cycle. With --kind parent, N "
-            "becomes a part of M.",
+            "If M already waits for N, Strata refuses and prints the cycle. With --kind parent, "
+            "N becomes a subtask of M.",
         .examples = {{"strata dep add 143 141", "143 is not ready before 141 is done"}},
     },
     {

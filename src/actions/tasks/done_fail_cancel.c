@@ -181,19 +181,15 @@ const struct action ending_actions[] = {
         .text = done_text,
         .summary = "finish a task",
         .details =
-            "Tasks that waited only for this one become ready. Strata accepts one result, "
-            "and only from "
-            "the agent that holds the task. It refuses a second, different result with exit "
-            "status 3. If "
-            "another copy decides, Strata keeps the report, and that copy accepts it if the "
-            "claim still "
-            "holds.\n\n"
+            "Tasks that waited only for this one become ready. Strata accepts one result, and "
+            "only from the agent that holds the task. It refuses a second, different result with "
+            "exit code 3. If another replica is the coordinator, Strata stores the result, and "
+            "the coordinator accepts it if the claim is still valid.\n\n"
             "Commit your work first: Strata records HEAD for the tasks that follow. It also "
-            "releases "
-            "your reservations, except those that another task of yours may need.\n\n"
+            "releases your reservations, except those that another task of yours may need.\n\n"
             "Under a rule of `strata rules --land`, Strata refuses work that is not committed. "
-            "The task is then landing, and it is done when `strata land` has brought its "
-            "commit to the target.",
+            "The task then enters the merge queue, and is done once `strata land` has merged it "
+            "into the target branch.",
         .examples = {{"strata done 143", "done"},
                      {"strata done 143 --result @report.md", "with a result"},
                      {"strata done 143 --next --json", "also take the next task"}},
@@ -222,8 +218,8 @@ const struct action ending_actions[] = {
         .text = task_changed_text,
         .summary = "cancel a task that is no longer needed",
         .details =
-            "Tasks that depend on it stop waiting for it. A group is cancelled with its "
-            "open parts. Code that has landed stays on the target; `strata undo` takes it off.",
+            "Tasks that depend on it stop waiting for it. A group is cancelled with its open "
+            "subtasks. Landed code stays on the target branch; `strata undo` reverts it.",
         .examples = {{"strata cancel 143 --reason \"done by hand\"", "with the reason"},
                      {"strata cancel 143 144", "several; --json prints a line for each"}},
     },

@@ -44,7 +44,7 @@ const struct param param_check_jobs = {
     .name = "check_jobs",
     .option = "--check-jobs",
     .placeholder = "N",
-    .help = "run up to N checks at once, for the next results in the queue; default: 1",
+    .help = "check up to N queued tasks in parallel; default: 1",
     .type = PARAM_NUMBER,
 };
 const struct param param_method = {
@@ -58,14 +58,14 @@ const struct param param_setup = {
     .name = "setup",
     .option = "--setup",
     .placeholder = "COMMAND",
-    .help = "a shell command that prepares the work tree of each task, and of each check",
+    .help = "a shell command that prepares the worktree of each task, and of each check",
     .type = PARAM_TEXT,
 };
 const struct param param_setup_when = {
     .name = "setup_when",
     .option = "--setup-when",
     .placeholder = "PATH",
-    .help = "repeat the set-up in a tree only if such a file has changed; can be repeated",
+    .help = "rerun the setup in a worktree only if such a file has changed; can be repeated",
     .type = PARAM_WORD,
     .traits = PARAM_LIST,
 };
@@ -85,7 +85,7 @@ const struct param param_folder = {
     .name = "folder",
     .option = "--folder",
     .placeholder = "DIR",
-    .help = "the agents, the set-up and the check start in this folder of the repository",
+    .help = "the agents, the setup and the check start in this folder of the repository",
     .type = PARAM_WORD,
 };
 const struct param param_commit_message = {
@@ -98,7 +98,8 @@ const struct param param_commit_message = {
 const struct param param_confine = {
     .name = "confine",
     .option = "--confine",
-    .help = "agents may run any command, but write only to their task's tree; needs bubblewrap",
+    .help = "sandbox the agents: they may run any command, but write only to their worktree; "
+            "needs bubblewrap",
     .type = PARAM_FLAG,
 };
 const struct param param_no_confine = {
@@ -118,7 +119,7 @@ const struct param param_confine_read = {
     .name = "confine_read",
     .option = "--confine-read",
     .placeholder = "PATH",
-    .help = "confined agents may also read this; can be repeated",
+    .help = "sandboxed agents may also read this; can be repeated",
     .type = PARAM_WORD,
     .traits = PARAM_LIST,
 };
@@ -126,7 +127,7 @@ const struct param param_confine_write = {
     .name = "confine_write",
     .option = "--confine-write",
     .placeholder = "PATH",
-    .help = "confined agents may also write to this; can be repeated",
+    .help = "sandboxed agents may also write to this; can be repeated",
     .type = PARAM_WORD,
     .traits = PARAM_LIST,
 };
@@ -134,7 +135,8 @@ const struct param param_confine_env = {
     .name = "confine_env",
     .option = "--confine-env",
     .placeholder = "NAME",
-    .help = "confined agents get this variable, although it looks like a login; can be repeated",
+    .help = "pass this environment variable into the sandbox, even if it looks like a "
+            "credential; can be repeated",
     .type = PARAM_WORD,
     .traits = PARAM_LIST,
 };
@@ -142,7 +144,7 @@ const struct param param_guard = {
     .name = "guard",
     .option = "--guard",
     .placeholder = "PATTERN",
-    .help = "work that adds, changes or removes such a file waits for a person; can be repeated",
+    .help = "adding, changing or removing such a file needs your approval; can be repeated",
     .type = PARAM_WORD,
     .traits = PARAM_LIST,
 };
@@ -170,7 +172,7 @@ const struct param param_ruled_task = {
     .name = "task",
     .option = "--task",
     .placeholder = "N",
-    .help = "the rules of landing are for this task or group",
+    .help = "set the landing rules of this task or group",
     .type = PARAM_TASK,
 };
 

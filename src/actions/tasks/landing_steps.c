@@ -129,7 +129,7 @@ const struct action landing_actions[] = {
         .who = WHO_PEOPLE,
         .run = retry,
         .text = retry_text,
-        .summary = "let a held queue try again (people only)",
+        .summary = "resume a paused merge queue (operators only)",
         .details =
             "Without BRANCH, it is the queue of the tasks that are only checked. If the cause "
             "is still there, the queue is held again.",
@@ -143,7 +143,7 @@ const struct action landing_actions[] = {
         .run = add_to_queue,
         .text = task_changed_text,
         .summary = "land a task that was finished without landing, or whose pull request was "
-                   "closed (people only)",
+                   "closed (operators only)",
         .details = "The task is landing, with the commit that was recorded for it. The tasks "
                    "after it wait again. If its pull request was closed, it gets a new one. "
                    "If that is open and has a pending item, this only dismisses the item.",
@@ -157,12 +157,12 @@ const struct action landing_actions[] = {
         .run = waive,
         .text = task_changed_text,
         .summary =
-            "close a task's case of landing, or let it be done without landing (people only)",
+            "dismiss a task's merge problem, or mark it done without merging (operators only)",
         .details =
-            "If the task's agent has moved the target by itself, this only closes that case. "
-            "Otherwise a task that waits to land is done, although its commit has not landed. A "
-            "task that was finished without landing stays done.",
-        .examples = {{"strata landing waive 143", "end its case"}},
+            "If the task's agent has bypassed the merge queue, this only dismisses that pending "
+            "item. Otherwise a task that waits to land is done, although its commit has not "
+            "landed. A task that was finished without landing stays done.",
+        .examples = {{"strata landing waive 143", "dismiss its pending item"}},
     },
     {0},
 };

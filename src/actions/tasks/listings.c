@@ -343,12 +343,11 @@ const struct action listing_actions[] = {
         .reads = true,
         .run = list,
         .summary = "list the unfinished tasks, by number",
-        .details = "--blocked shows what each waiting task waits for. It also shows cycles, which "
-                   "can arise "
-                   "when two copies add dependencies.",
+        .details = "--blocked shows what each waiting task waits for. It also shows cycles, "
+                   "which can arise when two replicas add dependencies.",
         .examples = {{"strata list", "the first 50"},
                      {"strata list --blocked", "which task waits for which"},
-                     {"strata list --tree --all", "all tasks with their parts"},
+                     {"strata list --tree --all", "all tasks with their subtasks"},
                      {"strata list --dot | dot -Tsvg > tasks.svg", "a picture"}},
     },
     {

@@ -16,8 +16,8 @@ static const struct param param_claim_term = {
     .name = "term_ms",
     .option = "--term",
     .placeholder = "DURATION",
-    .help = "how long a claim lasts without a sign of life; default: 10m or as the rules say, for "
-            "`work` 30s",
+    .help = "the lease duration: how long a claim lasts without a heartbeat; default: 10m or as "
+            "the rules say, for `work` 30s",
     .type = PARAM_DURATION,
     .min = CLAIM_TERM_MS_MIN,
 };
@@ -36,7 +36,7 @@ static const struct param param_one = {
 static const struct param param_no_reviews = {
     .name = "no_reviews",
     .option = "--no-reviews",
-    .help = "leave reviews to other agents or a person",
+    .help = "leave reviews to other agents or an operator",
     .type = PARAM_FLAG,
 };
 static const struct param param_take_over = {
@@ -423,18 +423,14 @@ const struct action taking_actions[] = {
         .text = task_taken_text,
         .summary = "take the most urgent ready task",
         .details = "Claims the task, so that no other agent gets it. The claim lasts 10 minutes, "
-                   "and each of "
-                   "your commands extends it. If an agent worked on the task before, the answer "
-                   "includes its "
-                   "checkpoint, its reserved files and its uncommitted changes. It also names the "
-                   "commits of "
-                   "earlier tasks that your work tree lacks.\n\n"
-                   "With --renewing, or with --json or --quiet and no --one, other commands do not "
-                   "extend a lease "
-                   "below 10 minutes: use `strata renew`.\n\n"
-                   "If you get no task within --wait, the exit status is 5, and the error names "
-                   "the task that "
-                   "blocks the most.",
+                   "and each of your commands extends it. If an agent worked on the task before, "
+                   "the answer includes its checkpoint, its reserved files and its uncommitted "
+                   "changes. It also names the commits of earlier tasks that your worktree "
+                   "lacks.\n\n"
+                   "With --renewing, or with --json or --quiet and no --one, other commands do "
+                   "not extend a lease below 10 minutes: use `strata renew`.\n\n"
+                   "If you get no task within --wait, the exit code is 5, and the error names "
+                   "the task that blocks the most.",
         .examples = {{"strata next --agent ann", "take ann's next task"},
                      {"strata next --wait 60s --json",
                       "for scripts: data.seq, data.title, data.token, data.checkpoint"}},
@@ -449,15 +445,13 @@ const struct action taking_actions[] = {
         .text = wait_text,
         .summary = "wait for the first thing that concerns you: a message, a task or a review",
         .details =
-            "Returns a message, a question or an answer, and marks it as read. Or it says "
-            "that you can "
-            "hand in a task that you worked ahead on. Or it claims a ready task, unless you "
-            "hold one that "
-            "you can work on. If none is ready, it claims the review of another agent's "
-            "work. If you hold a task, it does so only for a review that blocks all other "
-            "work. Your claims last while you wait.\n\n"
-            "After 90 seconds, or --wait, the exit status is 5. So it is at once if the last "
-            "open task ends meanwhile.",
+            "Returns a message, a question or an answer, and marks it as read. Or it says that "
+            "you can hand in a task that you worked ahead on. Or it claims a ready task, unless "
+            "you hold one that you can work on. If none is ready, it claims the review of "
+            "another agent's work. If you hold a task, it does so only for a review that blocks "
+            "all other work. Your claims last while you wait.\n\n"
+            "After 90 seconds, or --wait, the exit code is 5. It exits with 5 immediately if the "
+            "last open task finishes meanwhile.",
         .examples = {{"strata wait", "when you have nothing to do"},
                      {"strata wait --wait 1h --json", "data.kind says what came"}},
     },
@@ -471,13 +465,12 @@ const struct action taking_actions[] = {
         .text = task_taken_text,
         .summary = "take a specific task",
         .details =
-            "If another agent holds the task, the error says what is known about that agent. After "
-            "--take-over, Strata tells that agent, and refuses its token. If the agent left "
-            "uncommitted changes in another work tree, the answer has a command that brings them "
-            "along.\n\n"
+            "If another agent holds the task, the error says what is known about that agent. "
+            "After --take-over, Strata tells that agent, and refuses its token. If the agent "
+            "left uncommitted changes in another worktree, the answer has a command that brings "
+            "them along.\n\n"
             "With --review, no other agent is offered the review until you accept, reject or "
-            "release the "
-            "task, or the term ends.",
+            "release the task, or your lease expires.",
         .examples = {{"strata claim 143", "exit 5 if another agent holds it"},
                      {"strata claim 143 --take-over", "its holder will not finish it"},
                      {"strata claim 144 --ahead", "begin while 144 waits for 143"}},

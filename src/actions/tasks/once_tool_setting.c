@@ -28,7 +28,7 @@ const struct param param_tool_only_with_key = {
 const struct param param_tool_approval = {
     .name = "needs_approval",
     .option = "--needs-approval",
-    .help = "a person approves each of its calls",
+    .help = "each call needs an operator's approval",
     .type = PARAM_FLAG,
 };
 const struct param param_tool_window = {

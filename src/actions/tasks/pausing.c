@@ -185,12 +185,12 @@ const struct action pausing_actions[] = {
         .run = pause_tasks,
         .text = pause_text,
         .summary = "give agents no new tasks, in the workspace or in a channel",
-        .details = "Agents finish the tasks that they hold. The pause lasts until `strata resume` "
-                   "or --until, also after a restart. It binds each copy that has received it. "
-                   "While the whole workspace is paused, messages wake no idle agent. "
-                   "`strata status` shows what is paused.\n\n"
-                   "Agents and scripts may pause too. But if a person has paused, at a terminal or "
-                   "on the page, only a person can change or end that pause.",
+        .details = "Agents finish the tasks that they hold. The pause lasts until `strata "
+                   "resume` or --until, also after a restart. It takes effect on each replica "
+                   "after a sync. While the whole workspace is paused, messages wake no idle "
+                   "agent. `strata status` shows what is paused.\n\n"
+                   "Agents and scripts may pause too. But only an operator can change or end a "
+                   "pause that an operator set, at a terminal or in the dashboard.",
         .examples = {{"strata pause --reason \"main is broken\"", "until `strata resume`"},
                      {"strata pause --channel deploy --until 2h", "one channel, for two hours"}},
     },
@@ -202,11 +202,10 @@ const struct action pausing_actions[] = {
         .run = resume_tasks,
         .text = resume_text,
         .summary = "end a pause",
-        .details = "Agents that wait get tasks again within a second. Without an option, this ends "
-                   "the pause of the workspace, and lets each worker go on that has stopped by "
-                   "itself. A run that waits for a usage limit, an outage or room on a disk tries "
-                   "again at once. "
-                   "A channel stays paused until you name it.",
+        .details = "Agents that wait get tasks again within a second. Without an option, this "
+                   "ends the pause of the workspace, and lets each worker go on that has stopped "
+                   "by itself. A run that waits for a usage limit, an outage or disk space "
+                   "retries immediately. A channel stays paused until you name it.",
         .examples = {{"strata resume", "the workspace"},
                      {"strata resume --channel deploy", "one channel"}},
     },

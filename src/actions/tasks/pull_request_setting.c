@@ -8,7 +8,8 @@ const struct param param_from_branch = {
     .name = "from",
     .option = "--from",
     .placeholder = "BRANCH",
-    .help = "make the target from this branch, such as origin/main, and merge it in before a run",
+    .help = "create the target branch from this one, such as origin/main, and merge it in before "
+            "a run",
     .type = PARAM_WORD,
 };
 const struct param param_via = {

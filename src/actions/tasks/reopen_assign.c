@@ -69,8 +69,8 @@ const struct action reopen_assign_actions[] = {
         .run = reopen,
         .text = task_changed_text,
         .summary = "open a finished task again",
-        .details = "The task gets all its attempts again. The reason becomes a comment. Code that "
-                   "has landed stays on the target; `strata undo` takes it off.\n\n"
+        .details = "The task gets all its attempts again. The reason becomes a comment. Landed "
+                   "code stays on the target branch; `strata undo` reverts it.\n\n"
                    "The next agent of `strata run` continues the earlier work. With --fresh, it "
                    "gets a new worktree from the target branch, on any machine.",
         .examples = {{"strata reopen 143", "it was not done after all"},
@@ -97,13 +97,13 @@ const struct action reopen_assign_actions[] = {
         .offered = TO_CLI | TO_PAGE,
         .run = keep,
         .text = task_changed_text,
-        .summary = "choose among the tasks that two copies added with one key",
+        .summary = "choose among the tasks that two replicas added with one key",
         .details = "Tasks with the same key and title become one task by themselves. `strata "
-                   "pending` has a case if work began on both, or if their titles differ. This "
-                   "command settles it.\n\n"
+                   "pending` asks you to choose if work began on both, or if their titles "
+                   "differ. This command settles it.\n\n"
                    "If work began on both, lists and dependencies go by this task; `strata show` "
-                   "still has the result of the other. If the titles differ, both tasks stay, and "
-                   "the key names this one.",
+                   "still has the result of the other. If the titles differ, both tasks stay, "
+                   "and the key names this one.",
         .examples = {{"strata keep 143", "this result counts"}},
     },
     {0},

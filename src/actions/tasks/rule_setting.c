@@ -184,34 +184,34 @@ const struct action rule_actions[] = {
         .offered = TO_CLI,
         .who = WHO_DEPENDS,
         .run = rules,
-        .summary = "show or set reviews, landing, terms and limits for all tasks, or for a channel",
+        .summary = "show or set reviews, landing, leases and limits for all tasks, or for a "
+                   "channel",
         .details =
             "A task follows its own rules, then those of its groups, its channel and the "
             "workspace. Every limit of --at-once applies. 0 removes a rule.\n\n"
             "With --land or --check, finished work is landing until `strata land` has checked it "
-            "and moved the branch. Only a person at a terminal sets or removes these rules. The "
-            "branch and the command stay on this machine, unless you share them with --save. "
+            "and moved the branch. Only an operator at a terminal sets or removes these rules. "
+            "The branch and the command stay on this machine, unless you share them with --save. "
             "The value `none` exempts a channel or a task from what it would inherit.\n\n"
-            "A new work tree has only committed files, and the ignored ones that .worktreeinclude "
+            "A new worktree has only committed files, and the ignored ones that .worktreeinclude "
             "names. --setup installs the rest. It runs again before each check, and when a retry "
-            "has brought in the target. The parts of --message are " COMMIT_MESSAGE_PARTS ": the "
-            "subject is the title as commitlint wants it, and the summary is the agent's result. "
-            "These rules stay on this machine too.\n\n"
-            "--confine surrounds the client, the set-up, the hooks of commits and the check. They "
-            "do not see your keys and logins, but the network stays open. A repeated option, such "
-            "as --guard, replaces its whole list. These rules also stay on this machine.\n\n"
-            "For a protected branch, --from keeps a branch for one pull request a night, and --via "
-            "opens one for each task. The forge then decides what is merged. These rules also stay "
-            "on this machine.\n\n"
-            "--save writes the workspace's rules that stay on this machine to " ST_RULES_FILE
+            "has merged the target branch. The placeholders of --message are " COMMIT_MESSAGE_PARTS
+            ": the subject is the title as commitlint wants it, and the summary is the agent's "
+            "result. These rules stay on this machine too.\n\n--confine sandboxes the client, the "
+            "setup, the commit hooks and the check. They do not see your keys and logins, but the "
+            "network stays open. A repeated option, such as --guard, replaces its whole list. "
+            "These rules also stay on this machine.\n\nFor a protected branch, --from collects a "
+            "run's work for one pull request, and --via opens one for each task. The forge then "
+            "decides what is merged. These rules also stay on this machine.\n\n--save writes the "
+            "workspace's rules that stay on this machine to " ST_RULES_FILE
             ", for you to commit. On another machine, the file does nothing until an operator "
             "approves that exact content, with --approve or when `strata run` asks. After a "
-            "change, the approved rules hold until the next approval. A rule that you set with an "
-            "option overrides the file, and 0 goes back to it.\n\n"
+            "change, the approved rules hold until the next approval. A rule that you set with "
+            "an option overrides the file, and 0 goes back to it.\n\n"
             "With --once-tool, the hooks of `strata init --agents` refuse a second call of that "
             "tool for the same task. If only the arguments of --key-from are the same, `strata "
-            "pending` asks you. Only a person at a terminal sets or lifts such a rule, and it "
-            "reaches all copies. Setting it again replaces the whole rule.",
+            "pending` asks you. Only an operator at a terminal sets or lifts such a rule, and it "
+            "reaches all replicas. Setting it again replaces the whole rule.",
         .examples = {{"strata rules", "show them"},
                      {"strata rules --review --term 30m", "for the whole workspace"},
                      {"strata rules --channel deploy --at-once 1", "one deployment at a time"},

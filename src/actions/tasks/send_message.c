@@ -281,9 +281,9 @@ const struct action send_actions[] = {
         .offered = TO_CLI | TO_MCP | TO_PAGE | TO_HTTP,
         .run = send_message,
         .summary = "send a message to an agent",
-        .details = "The message stays in the agent's inbox, on every copy, until the agent "
-                   "acknowledges it. An inbox holds at most 1,000 messages. If the agent is gone, "
-                   "a warning says so.",
+        .details = "The message stays in the agent's inbox, on every replica, until the agent "
+                   "acknowledges it. An inbox holds at most 1,000 messages. If the agent is "
+                   "gone, a warning says so.",
         .examples = {{"strata send ann \"the API has changed, see 143\"", "prints its number"},
                      {"strata send --all \"main is broken\"", "each agent gets its own message"},
                      {"strata send ann \"which port?\" --question",
@@ -300,7 +300,7 @@ const struct action send_actions[] = {
         .text = reply_text,
         .summary = "answer a message, or the question of a task",
         .details = "The answer goes to the sender of message N, which then counts as read.\n\n"
-                   "If N is a task that asks a person (`release --ask`), the answer becomes a "
+                   "If N is a task that asks an operator (`release --ask`), the answer becomes a "
                    "comment, and the task goes on. An agent cannot give that answer.",
         .examples = {{"strata reply 17 \"port 9090\"", "answer message 17"}},
     },

@@ -17,14 +17,14 @@ const struct param param_task_for = {
     .name = "for",
     .option = "--for",
     .placeholder = "AGENT",
-    .help = "for this agent, or for AGENT@COPY on one copy",
+    .help = "for this agent, or for AGENT@REPLICA on one replica",
     .type = PARAM_WORD,
 };
 const struct param param_task_for_agent = {
     .name = "for_agent",
     .option = "--agent",
     .placeholder = "AGENT",
-    .help = "for this agent, or for AGENT@COPY on one copy; default: any agent",
+    .help = "for this agent, or for AGENT@REPLICA on one replica; default: any agent",
     .type = PARAM_WORD,
 };
 const struct param param_task_channel = {
@@ -49,7 +49,7 @@ const struct param param_task_parent = {
     .name = "parent",
     .option = "--parent",
     .placeholder = "N",
-    .help = "part of task or group N",
+    .help = "a subtask of task or group N",
     .type = PARAM_WORD,
     .traits = PARAM_NAMES_TASK,
 };

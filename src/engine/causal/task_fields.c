@@ -78,12 +78,12 @@ const strata_task_field st_task_fields[] = {
     /* Its rules. */
     [ST_TASK_FIELD_REVIEW] = {.name = "review", .type = STRATA_FIELD_YES_NO,
         .flags = WRITABLE | RULE,
-        .help = "finished work waits until another agent or a person accepts it",
+        .help = "finished work waits until another agent or an operator accepts it",
         .phrase = "review: ", .phrase_removed = "without a rule for reviews"},
     [ST_TASK_FIELD_TERM_MS] = {.name = "term_ms", .type = STRATA_FIELD_DURATION,
         .flags = WRITABLE | RULE | ESSENTIAL,
         .min = RULE_MS_MIN, .max = RULE_MS_MAX,
-        .help = "how long a claim lasts without a sign of life; default: 10m",
+        .help = "the lease duration: how long a claim lasts without a heartbeat; default: 10m",
         .phrase = "term: ", .phrase_removed = "with the usual term"},
     [ST_TASK_FIELD_TIMEOUT_MS] = {.name = "timeout_ms", .type = STRATA_FIELD_DURATION,
         .flags = WRITABLE | RULE | ESSENTIAL,
@@ -99,7 +99,7 @@ const strata_task_field st_task_fields[] = {
     [ST_TASK_FIELD_AT_ONCE] = {.name = "at_once", .type = STRATA_FIELD_NUMBER,
         .flags = WRITABLE | RULE | IN_SUMMARY,
         .min = 1, .max = RULE_COUNT_MAX,
-        .help = "agents may hold N tasks of the group, channel or workspace at once",
+        .help = "at most N tasks of the group, channel or workspace run in parallel",
         .phrase = "at once: ", .phrase_removed = "without a limit"},
 
     /* How the work went. */

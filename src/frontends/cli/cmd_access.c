@@ -27,7 +27,7 @@ static const struct cli_option opt_secret_channel = {
 static const struct cli_option opt_rate = {"--rate", 0, "N",
                                            "requests a second at each server; default: 500", 0};
 static const struct cli_option opt_waiting = {
-    "--waiting", 0, "N", "calls that may wait at once at each server; default: 512", 0};
+    "--waiting", 0, "N", "the most calls that may be waiting at each server; default: 512", 0};
 static const struct cli_option opt_ended_too = {"--all", 0, NULL,
                                                 "also those that have expired or are revoked", 0};
 
@@ -235,25 +235,26 @@ const struct cli_command cli_access_commands[] = {
     {"access grant", "NAME", 1, 1,
      {&opt_secret_term, &opt_read_only, &opt_edits_tasks, &opt_secret_channel, &opt_rate,
       &opt_waiting, &opt_by},
-     "make a secret for agents that call `strata serve` (people only)",
-     "Prints the secret once. Strata stores only its hash. Its agents act as NAME, or as NAME.OWN if "
-     "they give a name of their own.\n\n"
-     "They can take and finish tasks, and use facts, messages, locks and once-only operations. A task "
-     "becomes another agent's prompt, so adding or editing one needs --tasks. No secret allows what "
-     "only people may do, or reaches a file or a program of the server.",
+     "create an access token for agents that call `strata serve` (operators only)",
+     "Prints the access token once. Strata stores only its hash. Its agents act as NAME, or as "
+     "NAME.OWN if they give a name of their own.\n\n"
+     "They can take and finish tasks, and use facts, messages, locks and once-only operations. A "
+     "task becomes another agent's prompt, so adding or editing one needs --tasks. No access "
+     "token grants an operator's rights, or access to the server's files or programs.",
      {{"strata access grant ci --for 30d", "for the jobs of CI"},
       {"strata access grant docs-bot --channel docs --tasks", "it may plan, but only in one channel"}},
      cmd_access_grant, 0},
     {"access list", "", 0, 0, {&opt_ended_too},
-     "list the secrets that are valid, and what they allow",
+     "list the valid access tokens, and what they allow",
      NULL,
-     {{"strata access list", "without the secrets themselves"}},
+     {{"strata access list", "the tokens themselves are not shown"}},
      cmd_access_list, CLI_OPENS | CLI_READS},
     {"access revoke", "NAME", 1, 1, {&opt_by},
-     "end a secret, and the claims and locks of its agents (people only)",
-     "A server on this machine refuses the secret at once, and ends its waiting calls. Any other "
-     "server does so when the record arrives: in a cluster by itself, otherwise with `strata sync`. "
-     "An operation that its agents have started is in doubt when its term ends.",
+     "revoke an access token, and release its agents' claims and locks (operators only)",
+     "A server on this machine rejects the token immediately, and ends its waiting calls. Any "
+     "other server does so when the record arrives: in a cluster by itself, otherwise with "
+     "`strata sync`. An operation that its agents have started is in doubt when its lease "
+     "expires.",
      {{"strata access revoke ci", "the tasks of its agents are ready again"}},
      cmd_access_revoke, 0},
     {0},

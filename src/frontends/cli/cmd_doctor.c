@@ -15,7 +15,7 @@ static const struct cli_option opt_replaced = {
     "--replaced", 0, "OLD", "with --fix: a search and replace changed OLD in the logs", 0};
 static const struct cli_option opt_with = {"--with", 0, "NEW", "what it replaced OLD with", 0};
 static const struct cli_option opt_from_copy = {
-    "--from", 0, "DIR", "with --fix: restore changed lines from this backup or copy", 0};
+    "--from", 0, "DIR", "with --fix: restore changed lines from this backup or replica", 0};
 static const struct cli_option opt_give_up_ledger = {
     "--give-up-ledger", 0, NULL, "with --fix: move a ledger that stays damaged to quarantine", 0};
 static const struct cli_option opt_fold_epochs = {
@@ -250,23 +250,23 @@ const struct cli_command cli_doctor_commands[] = {
     {"doctor", "", 0, 0,
      {&opt_fix, &opt_replaced, &opt_with, &opt_from_copy, &opt_give_up_ledger, &opt_fold_epochs},
      "check the workspace, and repair it with --fix",
-     "Reads all logs and compares them with the index. If something needs repair, the exit status "
+     "Reads all logs and compares them with the index. If something needs repair, the exit code "
      "is 1. --fix moves damaged parts aside, and never deletes them. Doctor also asks each "
      "client that `init --agents` has set up whether Strata is live.\n\n"
-     "If another program changed lines of the logs, --fix restores them from the index, from Git, "
-     "or with the help of --replaced or --from. A checksum proves each restored line. If no "
-     "original is found, the line counts as it reads now; a later --fix can still restore it. "
-     "If the lines of a file cannot be read at all, --fix leaves them, and exits with 3. To give "
-     "them up, a person saves a copy of the file, empties it, and runs --fix again.\n\n"
-     "A changed line of the ledger never counts. If it cannot be restored, a person gives the "
-     "ledger up, and then runs `strata coordinator move --force`. After that, every unknown key "
-     "is in doubt.\n\n"
-     "Each restart of a machine and each new copy uses one of 4,096 epochs. --fold-epochs raises "
-     "that limit to 100,000, also if writes are already refused. It removes nothing. Afterwards, "
-     "each copy needs Strata 0.5.0 or later.",
+     "If another program changed lines of the logs, --fix restores them from the index, from "
+     "Git, or with the help of --replaced or --from. A checksum proves each restored line. If no "
+     "original is found, the line counts as it reads now; a later --fix can still restore it. If "
+     "the lines of a file cannot be read at all, --fix leaves them, and exits with 3. To give "
+     "them up, save a copy of the file, empty it, and run --fix again.\n\n"
+     "A changed line of the ledger never counts. If it cannot be restored, give the ledger up, "
+     "and then run `strata coordinator move --force`. After that, every unknown key is in "
+     "doubt.\n\n"
+     "Each restart of a machine and each new replica uses one of 4,096 epochs. --fold-epochs "
+     "raises that limit to 100,000, also if writes are already refused. It removes nothing. "
+     "Afterwards, each replica needs Strata 0.5.0 or later.",
      {{"strata doctor", "check"}, {"strata doctor --fix", "check and repair"},
       {"strata doctor --fix --replaced east --with west", "after sed s/east/west/ on all files"},
-      {"strata doctor --fix --from ../backup", "restore lines from another copy"},
+      {"strata doctor --fix --from ../backup", "restore lines from another replica"},
       {"strata doctor --fold-epochs", "make room when epochs run low"}},
      cmd_doctor, 0},
     {0},

@@ -13,7 +13,7 @@
 #include <string.h>
 
 static const struct cli_option opt_name = {"--name", 0, "NAME",
-                                           "the name of this copy; default: the host's name", 0};
+                                           "the name of this replica; default: the host's name", 0};
 static const struct cli_option opt_agents = {
     "--agents", 0, NULL, "also set up the agents' clients: tools, skill, hooks", 0};
 static const struct cli_option opt_join = {"--join", 0, "REMOTE",
@@ -309,18 +309,18 @@ const struct cli_command cli_init_commands[] = {
      {&opt_name, &opt_dry_run, &opt_agents, &opt_agents_md, &opt_yes, &opt_join, &opt_new,
       &opt_git_merge, &opt_git_records, &opt_wake, &opt_no_wake, &opt_skip_heartbeats},
      "set up a workspace, or say where it is",
-     "Creates the state directory. In a Git repository it is inside .git, so all work trees share "
+     "Creates the state directory. In a Git repository it is inside .git, so all worktrees share "
      "it and Git never tracks it. Elsewhere it is DIR/.strata. Your files stay unchanged. It is "
-     "safe to run init again. It names the queues, plans and knowledge graphs that it finds, with "
-     "the command that takes each in.\n\n"
+     "safe to run init again. It names the queues, plans and knowledge graphs that it finds, "
+     "with the command that takes each in.\n\n"
      "If a remote of the clone already has a workspace (see `strata sync`), init joins it as "
-     "another copy and receives its records. If a remote cannot be reached, init creates "
+     "another replica and receives its records. If a remote cannot be reached, init creates "
      "nothing.\n\n"
      "--git-merge sets up `merge-driver` in the clone's configuration and in "
      ".git/info/attributes. `strata uninit` undoes that.\n\n"
      "--git-records sends the records to the joined remote, or to origin. All readers of that "
      "remote can read them. From then on, records travel with commits, and Git's autostash is on "
-     "(see `strata help sync`). At a terminal, a new copy offers this.\n\n"
+     "(see `strata help sync`). At a terminal, `init` offers this for a new replica.\n\n"
      "--agents sets up each client that is installed: " CLIENT_TITLES ". "
      "It asks before each change. Without a terminal, or with --dry-run, "
      "it prints what is left to do. At the end, it asks each client whether Strata is live. --yes "
@@ -333,26 +333,26 @@ const struct cli_command cli_init_commands[] = {
      {{"strata init", "in this directory"},
       {"strata init --git-merge '*.jsonl'", "and merge trackers without loss"},
       {"strata init --dry-run", "only say what would be made"},
-      {"strata init --name laptop ~/project", "in ~/project, with a name for this copy"},
+      {"strata init --name laptop ~/project", "in ~/project, with a name for this replica"},
       {"strata init --agents", "also set up the agents' clients"}},
      cmd_init, 0},
     {"uninit", "", 0, 0, {&opt_yes, &opt_clean},
-     "undo the set-up of clients and Git; keep the data",
+     "remove Strata from the clients' and Git's settings; keep the data",
      "Undoes what init changed outside the state directory, and removes the unit of `strata sync "
-     "--unit`. Facts, history and all other data "
-     "stay, and `strata init` continues with them. Views and tracked files stay too; to end them, "
-     "use `strata view remove` and `strata untrack`.\n\n"
+     "--unit`. Facts, history and all other data stay, and `strata init` continues with them. "
+     "Views and tracked files stay too; to end them, use `strata view remove` and `strata "
+     "untrack`.\n\n"
      "It asks before it runs a client's program. Without your consent, it prints the commands "
      "instead. If several of your workspaces share a client's entry, the entry stays until you "
      "run uninit in the last one.\n\n"
-     "It also names the work trees, branches and directories that Strata has left. At a terminal, "
+     "It also names the worktrees, branches and directories that Strata has left. At a terminal, "
      "it offers to remove those that hold no work; --clean does so without a question, and --yes "
-     "does not. Work is uncommitted changes, or commits that are not on the target. Files that Git "
-     "ignores do not count, nor does anything in the tree of a check. While a run is at work, "
-     "everything stays.\n\n"
-     "The targets of `strata notify` are removed too. If nothing else stays, so is this machine's "
-     "part of the rules of landing.",
-     {{"strata uninit", "undo the set-up"},
+     "does not. Work is uncommitted changes, or commits that are not on the target branch. Files "
+     "that Git ignores do not count, nor does anything in the worktree of a check. While a run "
+     "is at work, everything stays.\n\n"
+     "The targets of `strata notify` are removed too. If nothing else stays, so are the landing "
+     "rules stored on this machine.",
+     {{"strata uninit", "undo the setup"},
       {"strata uninit --yes", "do not ask about each client"},
       {"strata uninit --clean", "also remove what holds no work"}},
      cmd_uninit, CLI_OPENS},

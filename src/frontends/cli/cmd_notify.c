@@ -304,7 +304,7 @@ static int cmd_notify_test(struct cli *c)
 const struct cli_command cli_notify_commands[] = {
     {"notify add", "[-- COMMAND [ARGUMENT ...]]", 0, 4096,
      {&opt_on, &opt_url, &opt_post_format, &opt_per_hour},
-     "send events to a command or an address (people only)",
+     "send events to a command or an address (operators only)",
      "The events are " EVENTS ". needs-you stands for all that `strata pending` lists. "
      "run is the end of a `strata run`, with its report.\n\n"
      "While `strata serve` runs, it sends each event once. If that fails, it tries again with "
@@ -316,11 +316,11 @@ const struct cli_command cli_notify_commands[] = {
        "to your desktop"}},
      cmd_notify_add, 0},
     {"notify list", "", 0, 0, {NULL}, "list the targets of events, and their last errors",
-     "Only a person at a terminal sees commands and addresses.",
+     "Only an operator at a terminal sees commands and addresses.",
      {{"strata notify list", "why did nothing arrive?"}}, cmd_notify_list, CLI_READS},
     {"notify remove", "TARGET", 1, 1, {NULL}, "stop sending events to a target (people only)", NULL,
      {{"strata notify remove 2", "by its number in the list"}}, cmd_notify_remove, 0},
-    {"notify test", "[TARGET]", 0, 1, {NULL}, "send a test event now (people only)",
+    {"notify test", "[TARGET]", 0, 1, {NULL}, "send a test event now (operators only)",
      "This works without a running server. If a target fails, the exit status is 6. A stopped "
      "target that accepts the test gets events again.",
      {{"strata notify test", "to all targets"}}, cmd_notify_test, 0},

@@ -68,7 +68,7 @@ const struct cli_command cli_prime_commands[] = {
      cmd_prime, CLI_READS},
     {"whoami", "", 0, 0, {NULL}, "print the name under which this caller acts",
      "The name comes from --agent, else from STRATA_AGENT, else from the session of the agent's "
-     "client (claude-2), else from the work tree.",
+     "client (claude-2), else from the worktree.",
      {{"strata whoami", "only the name"}, {"strata whoami --json", "also where it comes from"}},
      cmd_whoami, CLI_READS | CLI_AGENT | CLI_OPENS},
     {0},

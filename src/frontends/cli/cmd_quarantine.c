@@ -151,11 +151,11 @@ const struct cli_command cli_quarantine_commands[] = {
      cmd_quarantine_show, CLI_OPENS | CLI_READS},
     {"quarantine restore", "NAME", 1, 1, {&opt_dry_run, &opt_by},
      "take the facts or operations of something in quarantine back",
-     "The facts become new writes of yours, which reach all copies. If an attribute has a later "
-     "write, Strata skips it. Strata never repeats counters, tasks, or edits of files. If NAME "
-     "has only facts, Strata then dismisses it.\n\n"
-     "If NAME is a whole ledger, a person records the operations that only it has. They do not "
-     "run; later callers get their results, or find them in doubt. Budgets do not count them.",
+     "The facts become new writes of yours, which reach all replicas. If an attribute has a "
+     "later write, Strata skips it. Strata never repeats counters, tasks, or edits of files. If "
+     "NAME has only facts, Strata then dismisses it.\n\n"
+     "If NAME is a whole ledger, an operator can import the operations that only it has. They do "
+     "not run; later callers get their results, or find them in doubt. Budgets do not count them.",
      {{"strata quarantine restore 00014df30e9a9dc4-1.changed", "keep the changed values"}},
      cmd_quarantine_restore, CLI_OPENS},
     {"quarantine dismiss", "NAME", 1, 1, {NULL},

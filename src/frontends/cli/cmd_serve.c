@@ -15,7 +15,8 @@
 
 static const struct cli_option opt_port = {
     "--port", 0, "N", "listen on this port (0: any); default: the last one, at first 7420", 0};
-static const struct cli_option opt_open_page = {"--open", 0, NULL, "open the page in a browser", 0};
+static const struct cli_option opt_open_page = {"--open", 0, NULL,
+                                                "open the dashboard in a browser", 0};
 static const struct cli_option opt_new_key = {"--new-key", 0, NULL,
                                               "make a new key; the old link stops working", 0};
 
@@ -172,17 +173,18 @@ const struct cli_command cli_serve_commands[] = {
     {"serve", "", 0, 0,
      {&opt_open_page, &opt_port, &opt_by, &opt_new_key, &opt_listen, &opt_certificate,
       &opt_certificate_key, &opt_self_signed, &opt_plain_http},
-     "show the workspace on a live page, and answer what waits for you",
-     "Prints the link of the page, and serves it until you stop it. If the server already runs, "
-     "only prints the link. Only a person at a terminal gets the key in the link.\n\n"
+     "serve the dashboard, where you watch the workspace and answer pending items",
+     "Prints the dashboard's link, and serves it until you stop it. If the server already runs, "
+     "only prints the link. Only an operator at a terminal gets the key in the link.\n\n"
      "The server listens on 127.0.0.1. From another machine, use `ssh -L 7420:127.0.0.1:7420 "
-     "HOST`. It also offers /health, /metrics, /events and /api, and sends what "
-     "`strata notify` asks for.\n\n"
-     "Agents with a secret of `strata access grant` can work through the same port. --listen opens "
-     "a second one for other machines, without the page. Beyond loopback, it needs --certificate, "
-     "--self-signed or --plain-http. A server that runs already follows it, too.\n\n"
+     "HOST`. It also offers /health, /metrics, /events and /api, and sends what `strata notify` "
+     "asks for.\n\n"
+     "Agents with an access token (`strata access grant`) can work through the same port. "
+     "--listen opens a second one for other machines, without the dashboard. Beyond loopback, it "
+     "needs --certificate, --self-signed or --plain-http. A server that runs already follows it, "
+     "too.\n\n"
      "In a cluster, it also runs etcd and exchanges records; see `strata help cluster start`.",
-     {{"strata serve --open", "start it, and open the page"},
+     {{"strata serve --open", "start it, and open the dashboard"},
       {"strata serve --port 8000 --by ann", "on this port; answers carry the name ann"},
       {"strata serve --listen 0.0.0.0 --self-signed", "also for agents elsewhere; prints the pin"}},
      cmd_serve, CLI_READS | CLI_ENDLESS},

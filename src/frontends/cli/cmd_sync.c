@@ -13,7 +13,7 @@
 static const struct cli_option opt_ledger = {
     "--ledger", 0, NULL, "also send the ledger, which includes the results of operations", 0};
 static const struct cli_option opt_retire = {"--retire", 0, "COPY",
-                                             "COPY is gone: keep no old references for it", 0};
+                                             "this replica is gone: keep no old refs for it", 0};
 static const struct cli_option opt_before_push = {
     "--before-push", 0, NULL,
     "for Git's pre-push hook: send new records within 20 s, and never fail", 0};
@@ -306,26 +306,26 @@ const struct cli_command cli_sync_commands[] = {
     {"sync", "[REMOTE]", 0, 1,
      {&opt_dry_run, &opt_yes, &opt_watch, &opt_sync_unit, &opt_no_unit, &opt_ledger,
       &opt_git_records, &opt_retire, &opt_before_push},
-     "exchange records with other copies through a Git repository",
+     "exchange records with other replicas through a Git repository",
      "REMOTE is a remote of the clone, or the address or path of a repository. A plain bare "
      "repository is enough. Without REMOTE, Strata syncs with every remote that you agreed to "
      "before. You can interrupt a sync at any time and run it again.\n\n"
-     "Each copy sends its own records, on its own reference under refs/strata/. So all "
-     "copies must share at least one remote. Strata never pushes by force, and leaves Git's "
+     "Each replica sends its own records, on its own reference under refs/strata/. So all "
+     "replicas must share at least one remote. Strata never pushes by force, and leaves Git's "
      "branches and index alone. It updates tracked files with what it receives.\n\n"
-     "After `strata archive`, a copy sends its snapshot on a new reference. The snapshot has the "
-     "live data of all copies. Strata deletes the old reference once every copy has synced. "
-     "Until then, sync names the copy that it waits for. If that one is gone, give its name or id "
-     "to --retire, on any copy. If it returns, it loses none of its writes.\n\n"
+     "After `strata archive`, a replica sends its snapshot on a new reference. The snapshot has "
+     "the live data of all replicas. Strata deletes the old reference once every replica has "
+     "synced. Until then, sync names the replica that it waits for. If that one is gone, give "
+     "its name or id to --retire, on any replica. If it returns, it loses none of its writes.\n\n"
      "All readers of the remote can read the records. So the first sync with a remote asks for "
      "your consent. Without a terminal, it needs --yes. The ledger holds claims and operations, "
-     "including their output. It is sent only after --ledger, which also asks once. Other copies "
-     "can then read the ledger, and continue it after `strata coordinator move`.\n\n"
+     "including their output. It is sent only after --ledger, which also asks once. Other "
+     "replicas can then read the ledger, and continue it after `strata coordinator move`.\n\n"
      "--git-records makes records travel with commits. `git fetch` then receives them from "
      "REMOTE, and the clone's pre-push hook sends them before the commits. It also makes Git "
      "merge tracked files with Strata, and turns on merge.autoStash and rebase.autoStash unless "
-     "you have set them. At a terminal, the first sync with a remote offers this. `strata uninit` "
-     "undoes it.\n\n"
+     "you have set them. At a terminal, the first sync with a remote offers this. `strata "
+     "uninit` undoes it.\n\n"
      "--unit syncs once, and then installs and starts a user unit that syncs every "
      SYNC_UNIT_INTERVAL ", or as --watch says. Each round records the edits of tracked files. A "
      "replica has one such unit: --unit replaces it, and --no-unit or `strata uninit` removes it.\n\n"

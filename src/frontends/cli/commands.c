@@ -11,8 +11,8 @@ const struct action_example cli_statuses[] = {
           "an audit has findings"},
     {"4", "not allowed"},
     {"5", "timed out"},
-    {"6",
-     "unavailable: another copy decides, read-only state, no space left; nothing was recorded"},
+    {"6", "unavailable: the coordinator is elsewhere, read-only state, no space left; nothing was "
+          "recorded"},
     {"7", "in doubt: the outcome is unknown; check it before you try again"},
     {"130", "interrupted"},
     {NULL, NULL},
@@ -35,11 +35,10 @@ const struct action_example cli_environment[] = {
 
 const char cli_description[] =
     "Strata lets many agents work on one project: nothing is lost, nothing is done twice, and "
-    "only checked work reaches your main branch. When a command has answered, your write is kept: "
-    "it is the current value, or in `strata history` under what replaced it, or in `strata "
-    "pending` because "
-    "another copy wrote the same attribute at the same time. Strata keeps only an agent's last "
-    "heartbeat, and `count` may lose its last seconds in a power cut.";
+    "only checked work reaches your main branch. When a command has answered, your write is "
+    "kept: it is the current value, or in `strata history` under what replaced it, or in `strata "
+    "pending` because another replica wrote the same attribute at the same time. Strata keeps "
+    "only an agent's last heartbeat, and `count` may lose its last seconds in a power cut.";
 
 const struct action_example cli_introduction[] = {
     {"strata init --agents", "set up the workspace and your clients, once"},

@@ -2,7 +2,7 @@
 #include "frontends/cli/uninit_leftovers.h"
 
 const struct cli_option opt_clean = {
-    "--clean", 0, NULL, "also remove the trees, branches and directories that hold no work", 0};
+    "--clean", 0, NULL, "also remove the worktrees, branches and directories that hold no work", 0};
 
 static const char *const states[] = {
     [LEFTOVER_SPARE] = "spare",           [LEFTOVER_REMOVED] = "removed",

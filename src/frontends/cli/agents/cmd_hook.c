@@ -188,17 +188,18 @@ static int cmd_hook(struct cli *c)
 const struct cli_command cli_hook_commands[] = {
     {"hook", "NAME", 1, 1, {&opt_client},
      "run a client's hook: session-start, pre-tool, post-tool, stop, idle, session-end",
-     "An agent's client calls this, with JSON on standard input. A hook ignores its own errors.\n\n"
-     "session-start prints `strata prime`. If another agent has reserved a file, pre-tool refuses "
-     "the edit with exit status 2. post-tool records an edit of a tracked file, and passes on new "
-     "messages. stop asks the agent about a task that it still holds. After `strata init --agents "
-     "--wake`, idle waits for a task or a message, and wakes the agent. session-end frees the "
-     "agent's tasks and reservations.\n\n"
+     "An agent's client calls this, with JSON on standard input. A hook ignores its own "
+     "errors.\n\n"
+     "session-start prints `strata prime`. If another agent has reserved a file, pre-tool "
+     "refuses the edit with exit code 2. post-tool records an edit of a tracked file, and passes "
+     "on new messages. stop asks the agent about a task that it still holds. After `strata init "
+     "--agents --wake`, idle waits for a task or a message, and wakes the agent. session-end "
+     "frees the agent's tasks and reservations.\n\n"
      "For a tool of `strata rules --once-tool`, pre-tool begins a once-only operation, and "
-     "post-tool reports its result. pre-tool refuses a repeat, and also refuses the call after any "
-     "error.\n\n"
-     "pre-edit, post-read and post-edit are pre-tool and post-tool for one kind of tool. "
-     "waiting tells the plugin for OpenClaw which tasks and messages wait for its agents.",
+     "post-tool reports its result. pre-tool refuses a repeat, and also refuses the call after "
+     "any error.\n\n"
+     "pre-edit, post-read and post-edit are pre-tool and post-tool for one kind of tool. waiting "
+     "tells the plugin for OpenClaw which tasks and messages wait for its agents.",
      {{"strata hook session-start",
        "in the client's settings; `strata init --agents` writes them"}},
      cmd_hook, CLI_READS},

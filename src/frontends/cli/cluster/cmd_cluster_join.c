@@ -286,11 +286,11 @@ const struct cli_command cli_cluster_join_commands[] = {
     {"cluster join", "USER@HOST[:DIR]|INVITATION", 1, 1,
      {&opt_machine_name, &opt_address, &opt_cluster_port, &opt_guest, &opt_unit},
      "add this machine to a cluster",
-     "Gets an invitation from HOST through ssh. DIR is the project's directory there; by default, "
-     "it is the same as here. Without ssh, use the line that `strata cluster invite` prints. "
-     "INVITATION may be `-` or @FILE.\n\n"
-     "This creates the copy of the workspace, so it needs no `strata init`. It starts `strata "
-     "serve` in the background, and returns when this machine can claim.\n\n"
+     "Gets an invitation from HOST through ssh. DIR is the project's directory there; by "
+     "default, it is the same as here. Without ssh, use the line that `strata cluster invite` "
+     "prints. INVITATION may be `-` or @FILE.\n\n"
+     "This creates a replica of the workspace, so you need not run `strata init`. It starts "
+     "`strata serve` in the background, and returns when this machine can claim.\n\n"
      "The machine begins as a guest. Once three machines have etcd, they become members, and one "
      "of them may fail. Of five members, two may fail.",
      {{"strata cluster join ann@box", "through ssh"},

@@ -305,9 +305,9 @@ const struct cli_command cli_cluster_manage_commands[] = {
       {"strata cluster leave desk", "a machine that broke"},
       {"strata cluster leave --force", "this machine, if the cluster is gone"}},
      cmd_cluster_leave, 0},
-    {"cluster end", "", 0, 0, {&opt_by}, "end the cluster, and let this copy decide (people only)",
+    {"cluster end", "", 0, 0, {&opt_by}, "end the cluster, and make this replica the coordinator (operators only)",
      "Moves the ledger out of etcd, with all claims, locks and tokens. The other machines become "
-     "plain copies. This needs a majority of the members.\n\n"
+     "plain replicas. This needs a quorum.\n\n"
      "A later `start` or `join` keeps the machine's ports, and the preferred leader.",
      {{"strata cluster end", "back to one machine"}}, cmd_cluster_end, 0},
     {0},

@@ -283,7 +283,7 @@ const struct cli_command cli_cluster_start_commands[] = {
       &opt_etcd_authority, &opt_etcd_certificate, &opt_etcd_key, &opt_etcd_login},
      "let several machines claim: begin a cluster here",
      "Makes the certificates, starts `strata serve` and etcd in the background, and moves the "
-     "ledger into etcd. Run it on the copy that decides. Other machines then use `strata cluster "
+     "ledger into etcd. Run it on the coordinator. Other machines then use `strata cluster "
      "join`.\n\n"
      "It needs etcd " ETCD_VERSION_MIN " or newer, on PATH or in STRATA_ETCD. At a terminal, it "
      "offers a unit that starts the service after a reboot.\n\n"
@@ -294,7 +294,7 @@ const struct cli_command cli_cluster_start_commands[] = {
       {"strata cluster start --url https://etcd.lan:2379 --cacert ca.pem", "on an existing etcd"}},
      cmd_cluster_start, 0},
     {"cluster recover", "", 0, 0, {&opt_reason, &opt_by, &opt_address, &opt_cluster_port},
-     "continue alone after most members are lost for good (people only)",
+     "continue alone after most members are lost for good (operators only)",
      "First make sure that the lost members are off. If they return, they stop deciding as soon as "
      "they reach a machine of the recovered cluster. Until then, two clusters may decide, and an "
      "operation can run twice.\n\n"

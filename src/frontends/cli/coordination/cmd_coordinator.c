@@ -5,9 +5,9 @@
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/common/sync_progress.h"
 
-static const struct cli_option opt_to = {"--to", 0, "DIR|PLACE", "the copy that will decide", 0};
+static const struct cli_option opt_to = {"--to", 0, "DIR|PLACE", "the new coordinator", 0};
 static const struct cli_option opt_accept = {
-    "--accept", 0, NULL, "take over the ledger that was sealed for this copy", 0};
+    "--accept", 0, NULL, "take over the ledger that was sealed for this replica", 0};
 static const struct cli_option opt_to_remote = {
     "--to-remote", 0, "REMOTE", "keep the ledger on this Git remote, so that any clone can use it",
     0};
@@ -160,20 +160,20 @@ static int cmd_background(struct cli *c)
 const struct cli_command cli_coordinator_commands[] = {
     {"coordinator move", "", 0, 0,
      {&opt_reason, &opt_by, &opt_force, &opt_to, &opt_accept, &opt_to_remote, &opt_from_remote, &opt_yes},
-     "move the ledger to a Git remote or another replica (people only)",
-     "With --to-remote, every clone can claim, lock and run once, and any machine may be off. Run it "
-     "on the coordinator. Anyone who can read the remote can then read the records and the ledger, so "
-     "it asks first, unless you pass --yes. --from-remote makes this replica the only coordinator "
-     "again. If either is interrupted, repeat it.\n\n"
-     "--to DIR hands over at once to the replica in DIR. If this machine cannot reach the other "
-     "replica, first seal the ledger here with --to PLACE; `strata coordinator show` there prints its "
-     "place. Then transfer the ledger with `strata merge-state`, or with `strata sync REMOTE --ledger` "
-     "on both, and use --accept there. Until then, there is no coordinator.\n\n"
+     "move the ledger to a Git remote or another replica (operators only)",
+     "With --to-remote, every clone can claim, lock and run once, and any machine may be off. "
+     "Run it on the coordinator. Anyone who can read the remote can then read the records and "
+     "the ledger, so it asks first, unless you pass --yes. --from-remote makes this replica the "
+     "only coordinator again. If either is interrupted, repeat it.\n\n"
+     "--to DIR hands over directly to the replica in DIR. If this machine cannot reach the other "
+     "replica, first seal the ledger here with --to PLACE; `strata coordinator show` there "
+     "prints its place. Then transfer the ledger with `strata merge-state`, or with `strata sync "
+     "REMOTE --ledger` on both, and use --accept there. Until then, there is no coordinator.\n\n"
      "Use --force only if the coordinator or the remote is lost for good. With --to-remote, it "
      "recovers a ledger whose ref was deleted or rewound. This replica cannot know what ran "
-     "last, so every unfinished operation and every unknown key is in doubt from then on, "
-     "and does not run. Locks and claims that it does not know may still be held: wait "
-     "until their leases expire.",
+     "last, so every unfinished operation and every unknown key is in doubt from then on, and "
+     "does not run. Locks and claims that it does not know may still be held: wait until their "
+     "leases expire.",
      {{"strata coordinator move --to-remote origin", "let every clone claim"},
       {"strata coordinator move --to ~/box/project --reason \"the laptop travels\"", "hand over"},
       {"strata coordinator move --accept", "on the other replica, once it has the sealed ledger"},
@@ -182,14 +182,14 @@ const struct cli_command cli_coordinator_commands[] = {
      cmd_coordinator_move, 0},
     {"restored", "", 0, 0, {&opt_reason, &opt_by},
      "declare that this machine was rolled back",
-     "Strata notices by itself when its files are restored with cp, rsync or tar. It cannot notice "
-     "when a whole machine or disk returns to a snapshot. Run this after such a rollback, before "
-     "any agent starts.\n\n"
-     "Tasks get numbers that no forgotten task had. If this copy decides, every operation that had "
-     "not ended, and every key that it does not know, is in doubt from then on, as after `strata "
-     "coordinator move --force`. A person ends that with `strata coordinator clear`.\n\n"
-     "A member of a cluster stops voting, until a majority gives it new data or a person runs "
-     "`strata cluster recover`.",
+     "Strata notices by itself when its files are restored with cp, rsync or tar. It cannot "
+     "notice when a whole machine or disk returns to a snapshot. Run this after such a rollback, "
+     "before any agent starts.\n\n"
+     "Tasks get numbers that no forgotten task had. If this replica is the coordinator, every "
+     "unfinished operation and every unknown idempotency key is in doubt from then on, as after "
+     "`strata coordinator move --force`. End that with `strata coordinator clear`.\n\n"
+     "A cluster member stops voting until a quorum gives it new data, or you run `strata cluster "
+     "recover`.",
      {{"strata restored --reason \"snapshot of Monday\"", "after a rollback"}},
      cmd_restored, CLI_OPENS},
     {ST_BACKGROUND_COMMAND, "", 0, 0, {NULL}, "renew leases and send records to the ledger's Git remote", NULL,

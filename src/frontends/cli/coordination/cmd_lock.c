@@ -88,13 +88,13 @@ static int cmd_lock(struct cli *c)
 const struct cli_command cli_lock_commands[] = {
     {"lock", "NAME -- COMMAND [ARGUMENT ...]", 1, 4096, {&opt_ttl},
      "run a command while holding a lock",
-     "Strata renews the lock while the command runs. The default term (--ttl) is 30s. If a "
-     "renewal comes too late, or Strata is killed, the command and its process group are asked to "
-     "stop. They are killed before the term ends.\n\n"
+     "Strata renews the lock while the command runs. The lease lasts 30s, unless you give --ttl. "
+     "If a renewal comes too late, or Strata is killed, the command and its process group are "
+     "asked to stop. They are killed before the lease expires.\n\n"
      "A descendant that left the group keeps running. It can check STRATA_FENCE in its "
      "environment, a token that only grows (see `strata help fence`).\n\n"
-     "Without --wait, Strata does not wait for the lock. The exit status is the command's own, "
-     "113 if the lock was lost, or 115 if waiting timed out.",
+     "Without --wait, Strata does not wait for the lock. The exit code is the command's own, 113 "
+     "if the lock was lost, or 115 if waiting timed out.",
      {{"strata lock deploy --wait 10s -- ./deploy.sh", "one at a time"}},
      cmd_lock, CLI_WRAPS},
     {0},

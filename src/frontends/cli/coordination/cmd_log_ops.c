@@ -206,8 +206,8 @@ static int cmd_log_verify(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_log_ops_commands[] = {
     {"log verify", "", 0, 0, {NULL}, "check every link of the ledger, and print its head",
-     "Two copies with the same head have the same once-only operations, locks and claims in the "
-     "same order. If a link is broken, the message names it, and the exit status is 1.",
+     "Two replicas with the same head have the same once-only operations, locks and claims in "
+     "the same order. If a link is broken, the message names it, and the exit code is 1.",
      {{"strata log verify", "the whole ledger"}}, cmd_log_verify, CLI_READS | CLI_OPENS},
     {0},
 };

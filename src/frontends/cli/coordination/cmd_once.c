@@ -508,45 +508,45 @@ const struct cli_command cli_once_commands[] = {
      "run a command at most once, across all agents and restarts",
      "The first caller of a key runs the command. While it runs, other callers wait; --wait "
      "limits that. As long as the result is kept, later callers get the same output and exit "
-     "status, byte for byte. Strata keeps up to 64,512 bytes each of standard output and standard "
+     "code, byte for byte. Strata keeps up to 64,512 bytes each of standard output and standard "
      "error. The command's environment has STRATA_OP_KEY and STRATA_FENCE.\n\n"
      "With --per, the command runs once in each hour, day, week or month, on all machines of a "
      "cluster together. Strata adds the period to the key, as in brief@2026-12-26. A week begins "
      "on Monday.\n\n"
      "A command that fails may have had its effect, so its failure is kept too. `strata pending` "
-     "lists it, and a person can let it run once more with `strata op again`.\n\n"
-     "`strata op show` has the command and its last output. The command goes into the ledger, and "
-     "with `sync --ledger` to other copies; --private leaves it out.\n\n"
+     "lists it, and an operator can let it run once more with `strata op again`.\n\n"
+     "`strata op show` has the command and its last output. The command goes into the ledger, "
+     "and with `sync --ledger` to other replicas; --private leaves it out.\n\n"
      "If a run exits with a status of --nothing-happened-on, --retry starts a new run under the "
      "same key. The pauses double, up to about a minute. The earlier run may be that of an "
-     "earlier call: then --retry 0 runs it one more time. What a person rejected stays rejected, "
-     "and each run needs its own approval.\n\n"
-     "If the process dies while the command runs, the outcome is unknown, and the operation is in "
-     "doubt. It does not run again until a person finds out what happened and runs `strata op "
-     "settle`.\n\n"
-     "With --class idempotent, or keyed within --valid-for, an operation in doubt runs again "
-     "without a person. With --class queryable, Strata runs the --check command. If the check "
-     "exits with 0, the action happened, and the check's output is the result. Only a person can "
+     "earlier call: then --retry 0 runs it one more time. What an operator rejected stays "
+     "rejected, and each run needs its own approval.\n\n"
+     "If the process dies while the command runs, the outcome is unknown, and the operation is "
+     "in doubt. It does not run again until an operator finds out what happened and runs `strata "
+     "op settle`.\n\n"
+     "With --class idempotent, or keyed within --valid-for, an operation in doubt is retried "
+     "automatically. With --class queryable, Strata runs the --check command. If the check exits "
+     "with 0, the action happened, and the check's output is the result. Only an operator can "
      "declare that nothing happened, because the effect may still arrive.\n\n"
-     "The exit status is the command's own. Strata's own statuses are 110 higher than usual: 113 "
+     "The exit code is the command's own. Strata's own statuses are 110 higher than usual: 113 "
      "the key stands for another action, 115 timed out, 116 unavailable, 117 in doubt.",
      {{"strata once --key deploy-42 -- ./deploy.sh staging", "deploys once"},
       {"strata once --key brief --per day -- ./send-brief", "in the crontab of each machine"},
       {"strata once --key mail-7 --nothing-happened-on 75 --retry 3 -- ./send-mail 7",
        "exit 75 means that nothing was sent: try again"},
-      {"strata once --key pay-9 --needs-approval -- ./pay 9", "a person approves first"}},
+      {"strata once --key pay-9 --needs-approval -- ./pay 9", "require an operator's approval"}},
      cmd_once, CLI_WRAPS},
     {"spend", "BUDGET AMOUNT -- COMMAND [ARGUMENT ...]", 3, 4096,
      {&opt_key, &opt_up_to, &opt_once_per, &opt_period_zone, &opt_class, &opt_valid_for,
       &opt_timeout, &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause,
       &opt_check, &opt_private, &opt_run_term},
      "run a command at most once, if its amount fits a budget",
-     "This is `strata once` with an amount, which the command finds in STRATA_AMOUNT. Strata sets "
-     "the amount aside before the command runs. If the command exits with 0, it is spent. After a "
-     "status of --nothing-happened-on, it returns to the budget.\n\n"
+     "This is `strata once` with an amount, which the command finds in STRATA_AMOUNT. Strata "
+     "sets the amount aside before the command runs. If the command exits with 0, it is spent. "
+     "After a status of --nothing-happened-on, it returns to the budget.\n\n"
      "It stays set aside while the operation is in doubt. With --up-to, or after any other exit "
-     "status, it stays set aside until `strata spend settle` records the real cost.\n\n"
-     "If the amount does not fit, the command does not run, and the exit status is 114.",
+     "code, it stays set aside until `strata spend settle` records the real cost.\n\n"
+     "If the amount does not fit, the command does not run, and the exit code is 114.",
      {{"strata spend ads 12.50 --key invoice-77 -- ./pay.sh", "pays once"},
       {"strata spend gpu --up-to 30 --key render-3 -- ./render.sh", "the cost is not known yet"}},
      cmd_spend, CLI_WRAPS},

@@ -528,16 +528,16 @@ static int cmd_merge_driver(struct cli *c)
 const struct cli_command cli_merge_driver_commands[] = {
     {"merge-driver", "BASE OURS THEIRS [MARKER_SIZE] [PATH]", 3, 5, {&opt_additions},
      "merge three versions of a file into OURS, for Git",
-     "Works outside a workspace too. The driver recognises JSON Lines by the extension of PATH or "
-     "by the content, and merges them by record and by field. It loses no addition or change. A "
-     "deleted record stays deleted, unless the other side changed it.\n\n"
+     "Works outside a workspace too. The driver recognises JSON Lines by the extension of PATH "
+     "or by the content, and merges them by record and by field. It loses no addition or change. "
+     "A deleted record stays deleted, unless the other side changed it.\n\n"
      "If both sides changed the same lines of Markdown, the driver keeps both versions, ours "
      "first. Other text gets Git's conflict markers. If the state has seen both sides of a view, "
-     "the driver renders the view from the state. Otherwise it merges the view by lines. "
-     "The result keeps the encoding and the line endings of OURS.\n\n"
-     "Standard error lists what a person should review; with --json it lists everything that was "
+     "the driver renders the view from the state. Otherwise it merges the view by lines. The "
+     "result keeps the encoding and the line endings of OURS.\n\n"
+     "Standard error lists what you should review; with --json it lists everything that was "
      "merged. If Git calls the driver in a workspace, conflicts also appear in `strata pending`. "
-     "The exit status is 0 if nothing is lost, and 1 if the merge failed.",
+     "The exit code is 0 if nothing is lost, and 1 if the merge failed.",
      {{"strata merge-driver %O %A %B %L %P", "as Git calls it"},
       {"strata merge-driver base.jsonl ours.jsonl theirs.jsonl",
        "by hand; the result is in ours.jsonl"}},

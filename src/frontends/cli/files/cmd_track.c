@@ -169,7 +169,7 @@ const struct cli_command cli_track_commands[] = {
      {{"strata untrack MEMORY.md", "make it an ordinary file again"}}, cmd_untrack, CLI_OPENS},
     {"append", "FILE TEXT", 2, 2, {NULL}, "append a line to a file",
      "Appends the text in one write. Once the command has answered, the text is on disk. Many "
-     "processes can append at once. The file need not be tracked.",
+     "processes can append in parallel. The file need not be tracked.",
      {{"strata append memory/today.md \"- the port is 9090\"", "one line"},
       {"git log -1 | strata append log.md -", "a longer text"}},
      cmd_append, 0},

@@ -166,10 +166,11 @@ const struct cli_command cli_view_commands[] = {
      "with --entity, one entity in ENTITY.md. queue shows the tasks in QUEUE.md; --channel "
      "selects one channel.\n\n"
      "A view is a block between two comments. The rest of the file stays yours. You can change "
-     "the block with any editor. The next strata command in this work tree records the edit.\n\n"
+     "the block with any editor. The next strata command in this worktree records the edit.\n\n"
      "If you have a QUEUE.md already, use --adopt. Its tasks become tasks of the workspace, with "
      "their own numbers where those are free. Your headings and prose stay. A task line then "
-     "counts anywhere in the file, and a move to a section such as Done changes the task's state.\n\n"
+     "counts anywhere in the file, and a move to a section such as Done changes the task's "
+     "state.\n\n"
      "For heartbeat, --adopt moves the file's `- NAME: STATUS` lines into the block, now and "
      "later.",
      {{"strata view add heartbeat --file AGENTS-STATUS.md", "the agents' statuses"},
@@ -184,7 +185,7 @@ const struct cli_command cli_view_commands[] = {
      "else, it is deleted. An adopted queue keeps its lines, unless you give --restore.",
      {{"strata view remove heartbeat", "remove the block"},
       {"strata view remove queue --restore", "undo `view add queue --adopt`"}}, cmd_view_remove, 0},
-    {"view list", "", 0, 0, {NULL}, "list the views of this work tree", NULL,
+    {"view list", "", 0, 0, {NULL}, "list the views of this worktree", NULL,
      {{"strata view list", "names and files"}}, cmd_view_list, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"view render", "", 0, 0, {NULL}, "record all edits and write all views",
      "Every command does this for the files that changed. This command reads every file, and also "

@@ -42,7 +42,7 @@ static int cmd_watch(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_watch_commands[] = {
-    {"watch", "", 0, 0, {NULL}, "record edits at once, and keep the views up to date",
+    {"watch", "", 0, 0, {NULL}, "record edits as they happen, and keep the views up to date",
      "Runs until you stop it. It prints a line whenever it records an edit or writes a file; with "
      "--json, one JSON object per line. If a program truncates a tracked file and closes it, that "
      "counts as an edit too. To get the earlier text back, run `strata revert FILE --to TIME`.",

@@ -478,12 +478,12 @@ static int cmd_diff(struct cli *c)
 const struct cli_command cli_diff_commands[] = {
     {"diff", "[TASK] [-- PATH...]", 0, CLI_REPEATS_MAX, {&opt_stat, &opt_with_text},
      "show the change of a task, or all that the last run landed",
-     "The task may have landed, wait to land, be in review, or have failed. If its work is not handed "
-     "in, and `run` has a tree for it, you see that tree with its uncommitted files.\n\n"
-     "At a terminal, this is Git's diff, with your pager and settings. A pipe gets a patch for `git apply`. "
-     "Options that Strata does not know go to Git; "
-     "write each as one word, such as -U10. If a diff has control characters, a terminal gets them "
-     "spelled out, without a pager.\n\n"
+     "The task may have landed, wait to land, be in review, or have failed. If its work is not "
+     "submitted yet, you see its worktree, including uncommitted files.\n\n"
+     "At a terminal, this is Git's diff, with your pager and settings. A pipe gets a patch for "
+     "`git apply`. Options that Strata does not know go to Git; write each as one word, such as "
+     "-U10. If a diff has control characters, a terminal gets them spelled out, without a "
+     "pager.\n\n"
      "With --json, it gives the ranges of commits, and the number of files and lines.",
      {{"strata diff --stat", "the files that the last run has changed"},
       {"strata diff 7", "the change of task 7"},

@@ -267,28 +267,30 @@ static int cmd_land(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_land_commands[] = {
     {"land", "", 0, 0, {&opt_follow, &opt_ahead, &opt_of_run, &opt_run_setup, &opt_run_link, &opt_tidy},
-     "check finished tasks, and put their commits on the target",
+     "run the merge queue: check finished tasks, and merge them",
      "Under `strata rules --land BRANCH` or `--check COMMAND`, a finished task waits for this "
-     "command. It takes such tasks by priority, then the oldest first, until none is left. For each, "
-     "it merges the commit with the target in a scratch work tree, runs the set-up and the check there, and moves "
-     "the target. Then the task is done. `strata output TASK` shows the check's output, also while "
-     "it runs.\n\n"
-     "After a conflict or a failed check, the task goes back to its agent, and the queue goes on. If "
-     "the target itself fails the check, only a task that fixes it can land. If the check cannot run "
-     "or Git fails, Strata tries three times. Both cases then appear in `strata pending`.\n\n"
-     "If the target is checked out, Strata updates that work tree. It never discards a person's "
+     "command. It takes such tasks by priority, then the oldest first, until none is left. For "
+     "each, it merges the work in a separate worktree, runs the setup and the check there, and "
+     "advances the target branch. Then the task is done. `strata output TASK` shows the check's "
+     "output, also while it runs.\n\n"
+     "After a conflict or a failed check, the task goes back to its agent, and the queue goes "
+     "on. If the target branch itself fails the check, only a task that fixes it can land. If "
+     "the check cannot run or Git fails, Strata tries three times. Both problems then appear in "
+     "`strata pending`.\n\n"
+     "If the target branch is checked out, Strata updates that worktree. It never discards your "
      "edits: the task waits until they are out of the way.\n\n"
-     "Under `rules --via`, the result goes to a pull request instead, and the task is done when the "
-     "forge has merged that. This command asks the forge at once; with --follow or --wait, it asks again "
-     "about once a minute.\n\n"
-     "Several landers may run at once, and any may be killed: the next one goes on.\n\n"
-     "The exit status is 0 if the queue is empty, even if tasks went back. Otherwise it is 3 if the "
-     "target fails the check, 4 if this machine lacks the rule's target or check, 5 if edits are in "
-     "the way or pull requests are open, and 6 if the check cannot run or Git fails. With --wait, the lander keeps trying for "
-     "that long. With --follow and --json, it prints one event on each line.",
+     "Under `rules --via`, the result goes to a pull request instead, and the task is done when "
+     "the forge has merged that. This command asks the forge immediately; with --follow or "
+     "--wait, it asks again about once a minute.\n\n"
+     "It is safe to run several `land` processes, or to kill one: the next continues.\n\n"
+     "The exit code is 0 if the queue is empty, even if tasks went back. Otherwise it is 3 if "
+     "the target branch fails the check, 4 if this machine lacks the rule's target or check, 5 "
+     "if edits are in the way or pull requests are open, and 6 if the check cannot run or Git "
+     "fails. With --wait, it keeps retrying for that long. With --follow and --json, it prints "
+     "one event on each line.",
      {{"strata land", "work the queue until it is empty"},
       {"strata land --follow", "keep running"},
-      {"strata land --wait 10m", "wait for a person's edits, or for a fix of the target"}},
+      {"strata land --wait 10m", "wait for your edits to be committed, or for a fix of the target branch"}},
      cmd_land, 0},
     {0},
 };

@@ -15,8 +15,8 @@ static const struct cli_option opt_undo_comment = {"--comment", 0, "TEXT",
                                                    "what was wrong; the next agent reads it", 0};
 static const struct cli_option opt_with_dependents = {
     "--with-dependents", 0, NULL, "also undo the landed tasks that depend on it", 0};
-static const struct cli_option opt_alone = {"--alone", 0, NULL, "leave those tasks on the target",
-                                            0};
+static const struct cli_option opt_alone = {"--alone", 0, NULL,
+                                            "leave those tasks on the target branch", 0};
 static const struct cli_option opt_land_now = {"--land", 0, NULL,
                                                "check and land the revert right away", 0};
 static const struct cli_option opt_land_later = {"--no-land", 0, NULL,
@@ -416,17 +416,17 @@ const struct cli_command cli_undo_commands[] = {
     {"undo", "TASK", 1, 1,
      {&opt_again, &opt_drop, &opt_undo_comment, &opt_with_dependents, &opt_alone, &opt_land_now,
       &opt_land_later, &opt_dry_run},
-     "take a landed task off the target (people only)",
-     "Strata makes the commit that reverts the task, and adds a new task for it. That is checked and "
-     "lands like any other work; history is not rewritten. If it conflicts or fails the check, an "
-     "agent gets it.\n\n"
-     "First Strata names the tasks that depend on this one, and asks whether to undo the landed ones "
-     "too. Those that have not started wait. Then it asks whether an agent should do the work again. "
-     "Either way, the task no longer counts as done. Last, it offers to run `strata land`. Each question "
-     "has two options that answer it.\n\n"
-     "With --land, the exit code is 0 only if the revert has landed: 3 if it needs an agent, and 5 if it "
-     "still waits. Strata's own revert needs no approval for guarded files.\n\n"
-     "Only a person can undo. A repeat changes nothing.",
+     "revert a landed task (operators only)",
+     "Strata makes the commit that reverts the task, and adds a new task for it. That is checked "
+     "and lands like any other work; history is not rewritten. If it conflicts or fails the "
+     "check, an agent gets it.\n\n"
+     "First Strata names the tasks that depend on this one, and asks whether to undo the landed "
+     "ones too. Those that have not started wait. Then it asks whether an agent should do the "
+     "work again. Either way, the task no longer counts as done. Last, it offers to run `strata "
+     "land`. Each question has two options that answer it.\n\n"
+     "With --land, the exit code is 0 only if the revert has landed: 3 if it needs an agent, and "
+     "5 if it still waits. Strata's own revert needs no approval for guarded files.\n\n"
+     "Only an operator can undo. A repeat changes nothing.",
      {{"strata undo 7", "ask what is needed"},
       {"strata undo 7 --again --comment \"keep the old format\"", "have it done again"},
       {"strata undo 7 --drop --land", "take it off the target branch now"},

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 static const struct cli_option opt_events = {"--events", 0, NULL,
-                                             "only print this copy's history, as JSON Lines", 0};
+                                             "only print this replica's history, as JSON Lines", 0};
 static const struct cli_option opt_audit_landing = {
     "--landing", 0, NULL, "compare the done tasks with the repository instead", 0};
 
@@ -210,21 +210,21 @@ static int cmd_audit(struct cli *c)
 const struct cli_command cli_audit_commands[] = {
     {"audit", "[FILE]", 0, 1, {&opt_limit, &opt_events, &opt_audit_landing},
      "say which guarantees a fleet's history kept",
-     "It looks for lost updates, stale decisions, two holders, repeated effects, and causes after "
-     "their effects. Each finding comes with the records that show it. If there is one, the exit "
-     "status is 3.\n\n"
-     "Without FILE, it reads this copy's log, archives and ledger. FILE, or `-` for standard input, "
-     "has the events of any tracker as JSON Lines, oldest first, such as "
-     "{\"type\": \"acquire\", \"key\": \"task 7\", \"agent\": \"ann\"}.\n\n"
-     "The types with a key are write, read, acquire, renew, use, release, expire, finish, effect and "
-     "reopen. Those without are gap, note, accept and other. An event may also have a value, token, "
-     "time and id, and the ids of its causes in `after`.\n\n"
-     "With --landing, it looks at each task that is done under a rule of landing. Its change must be "
-     "on the target, and a check must be recorded if the rule has one. It also lists the commits that "
-     "came to the target by another way, which are no finding. "
-     "docs/reference/audit.md has the details.",
+     "It looks for lost updates, stale decisions, two holders, repeated effects, and causes "
+     "after their effects. Each finding comes with the records that show it. If there is one, "
+     "the exit code is 3.\n\n"
+     "Without FILE, it reads this replica's log, archives and ledger. FILE, or `-` for standard "
+     "input, has the events of any tracker as JSON Lines, oldest first, such as {\"type\": "
+     "\"acquire\", \"key\": \"task 7\", \"agent\": \"ann\"}.\n\n"
+     "The types with a key are write, read, acquire, renew, use, release, expire, finish, effect "
+     "and reopen. Those without are gap, note, accept and other. An event may also have a value, "
+     "token, time and id, and the ids of its causes in `after`.\n\n"
+     "With --landing, it looks at each task that is done under a landing rule. Its change must "
+     "be on the target branch, and a check must be recorded if the rule has one. It also lists "
+     "commits that bypassed the merge queue, which are not findings. docs/reference/audit.md has "
+     "the details.",
      {{"strata audit", "this workspace"},
-      {"strata audit --landing", "is the done work on the target?"},
+      {"strata audit --landing", "is the done work on the target branch?"},
       {"strata audit events.jsonl --json --limit 0", "another tracker, with all findings"},
       {"strata audit --events > history.jsonl", "save the history in that format"}},
      cmd_audit, CLI_READS},

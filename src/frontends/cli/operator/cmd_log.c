@@ -200,11 +200,11 @@ const struct cli_command cli_log_commands[] = {
      "list what happened; with --all, everything in one timeline",
      "--all prints tasks, messages, facts, files, claims, locks, reservations and operations in "
      "one list, in local time. Each filter implies --all.\n\n"
-     "Otherwise, it prints the last events in the order of their arrival on this copy. "
-     "With --since NUMBER, it prints the first events after that point, so that "
-     "a program can continue where it stopped. One command's changes to a task form one line, "
-     "which counts once for --limit. With --json, each change counts. --follow --json prints one "
-     "JSON object per line.\n\n"
+     "Otherwise, it prints the last events in the order of their arrival on this replica. With "
+     "--since NUMBER, it prints the first events after that point, so that a program can "
+     "continue where it stopped. One command's changes to a task form one line, which counts "
+     "once for --limit. With --json, each change counts. --follow --json prints one JSON object "
+     "per line.\n\n"
      "--ops prints the ledger: the agents' requests, in the order that decides between them. `op "
      "show`, `lock list` and `show` print the current state.",
      {{"strata log --all", "the last 50 things that happened"},

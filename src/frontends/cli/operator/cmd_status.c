@@ -467,10 +467,10 @@ const struct cli_command cli_status_commands[] = {
      {{"strata health --wait 2s", "wait 2 seconds for the quorum"}},
      cmd_health, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"merge-state", "DIR", 1, 1, {&opt_adopt},
-     "receive the records of another copy of this workspace",
-     "DIR is the other copy's state directory, or a directory that contains it. Strata only reads "
-     "DIR. It is safe to run this again.",
-     {{"strata merge-state /mnt/usb/project", "from a copy on a USB stick"}},
+     "receive the records of another replica of this workspace",
+     "DIR is the other replica's state directory, or a directory that contains it. Strata only "
+     "reads DIR. It is safe to run this again.",
+     {{"strata merge-state /mnt/usb/project", "from a replica on a USB stick"}},
      cmd_merge_state, CLI_OPENS},
     {0},
 };

@@ -53,9 +53,9 @@ static int cmd_top(struct cli *c)
 const struct cli_command cli_top_commands[] = {
     {"top", "", 0, 0, {NULL},
      "watch the workspace live, and answer what waits for you",
-     "Shows the cases of `strata pending`, the agents and the tasks. j and k choose a case, a "
-     "number goes to an answer, and Enter runs the command that it shows. ? lists all keys, and q "
-     "quits. Without a terminal, it prints the three lists once.",
+     "Shows the pending items, the agents and the tasks. j and k choose an item, a number goes "
+     "to an answer, and Enter runs the command that it shows. ? lists all keys, and q quits. "
+     "Without a terminal, it prints the three lists once.",
      {{"strata top", "until you press q"}},
      cmd_top, CLI_READS | CLI_OPENS},
     {0},

@@ -10,7 +10,7 @@ const struct cli_option opt_since_cursor = {"--since", 0, "T",
                                             "number from the first column of `strata log`",
                                             0};
 const struct cli_option opt_timeline = {"--all", 0, NULL, "show everything in one timeline", 0};
-const struct cli_option opt_log_by = {"--by", 0, "NAME", "only what this agent or person did", 0};
+const struct cli_option opt_log_by = {"--by", 0, "NAME", "only what this agent or operator did", 0};
 const struct cli_option opt_log_task = {"--task", 0, "N", "only this task and its operations", 0};
 const struct cli_option opt_log_file = {"--file", 0, "FILE",
                                         "only edits and reservations of this file or directory", 0};

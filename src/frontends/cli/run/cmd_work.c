@@ -252,29 +252,28 @@ const struct cli_command cli_work_commands[] = {
       &opt_work_reviews},
      "take tasks, and run a command for each",
      "The command gets the task as JSON on standard input. Its environment has STRATA_AGENT, "
-     "STRATA_TASK, STRATA_TASK_TITLE, STRATA_TASK_KEY, STRATA_FENCE (the claim's token) and, for a "
-     "recurring task, STRATA_LAST_RESULT. "
-     "STRATA_CHECKPOINT names a file with "
-     "the last checkpoint. What the command writes there becomes the new checkpoint.\n\n"
+     "STRATA_TASK, STRATA_TASK_TITLE, STRATA_TASK_KEY, STRATA_FENCE (the claim's token) and, for "
+     "a recurring task, STRATA_LAST_RESULT. STRATA_CHECKPOINT names a file with the last "
+     "checkpoint. What the command writes there becomes the new checkpoint.\n\n"
      "If the command exits with 0, the task is done, and the output is its result. Any other "
-     "status fails the task or, with --retry-in or attempts left, gives it back. "
-     "`strata output TASK` shows what the command printed last.\n\n"
+     "status fails the task or, with --retry-in or attempts left, gives it back. `strata output "
+     "TASK` shows what the command printed last.\n\n"
      "A task that is put on hold or gets an open dependency during its run is not done.\n\n"
      "If the task is cancelled, fails, times out or is taken over, the command's process group "
      "gets SIGTERM, and SIGKILL after 5 seconds.\n\n"
      "The worker renews the claim while the command runs, and the claim ends with the worker. If "
      "a renewal comes too late, the command is stopped. On SIGTERM, the worker forwards the "
      "signal and gives the task back.\n\n"
-     "With --budget, the worker reads each task's cost from the JSON that a headless agent prints: "
-     "USD, tokens or requests, by the budget's unit. Any command can print a line "
+     "With --budget, the worker reads each task's cost from the JSON that a headless agent "
+     "prints: USD, tokens or requests, by the budget's unit. Any command can print a line "
      "{\"strata_cost\": \"1.25\"}. If the next task does not fit, the worker exits with 114. "
      "Strata cannot stop a task at an amount: pass STRATA_AMOUNT, the value of --up-to, to the "
      "agent's own limit.\n\n"
      "With --wait, the worker exits when no task was ready for that long. Otherwise it keeps "
      "running. If the disk is full, the worker waits until there is room.\n\n"
-     "On a copy that does not decide, the worker gets only tasks that are assigned to it there "
-     "(`add --for AGENT@COPY`). If there is none, it exits with 116, unless you pass --assigned. It "
-     "does not sync: new tasks arrive with `strata sync`.\n\n"
+     "On a replica that is not the coordinator, the worker gets only tasks that are assigned to "
+     "it there (`add --for AGENT@REPLICA`). If there is none, it exits with 116, unless you pass "
+     "--assigned. It does not sync: new tasks arrive with `strata sync`.\n\n"
      "`strata run` is this command with --trees, --brief, --not-now, --land, --reviews, "
      "--attempts 3 and --silence 30m.",
      {{"strata work --agent coder -- ./solve.sh", "keep running"},
@@ -283,37 +282,12 @@ const struct cli_command cli_work_commands[] = {
      cmd_work, CLI_WRAPS | CLI_AGENT},
     {"run", "CLIENT [ARGUMENT ...] | -- COMMAND [ARGUMENT ...]", 1, 4096,
      {SHARED_OPTIONS, &opt_work_task, &opt_work_try, &opt_work_model_for, &opt_work_rules_hash},
-     "take a plan to its end, with agents that need no person",
-     "CLIENT is one of " HEADLESS_NAMES ". "
-     "It runs headless, once for each task, and may edit files, "
-     "commit, run the check and use Strata's everyday commands. Further arguments reach the "
-     "client; put -- before one that Strata has too. Any other command follows --. It gets a brief in Markdown on standard "
-     "input, and the environment that `strata help work` describes.\n\n"
-     "Under a rule for landing, each task gets its own work tree, made from the target. The "
-     "ignored files that .worktreeinclude lists are copied into it, and --setup prepares it. What "
-     "the agent leaves there is committed and landed. Without such a rule, all jobs share this "
-     "directory. Under a rule for reviews, another job reviews.\n\n"
-     "--try starts no agent. It says whether the client, the budget, the target, the set-up, the "
-     "check and the repository's hooks would work, and exits with 0 or 1. Each run tries that "
-     "before its first agent, but skips what has passed for the same files. At a terminal, in a "
-     "repository without a rule for landing, it first proposes one. If the project has a new or "
-     "changed .strata.yaml, it shows that, and asks for approval.\n\n"
-     "An attempt fails if the agent exits with an error, shows no sign for too long, or changes "
-     "nothing in its work tree. Exit status 75 or a usage limit uses no attempt: all jobs pause "
-     "until the time that the client names, or for a while that begins at --retry-in (1m) and "
-     "doubles. If three tasks fail quickly in a row, they get their attempts back, and the run "
-     "stops with a case in `strata pending`.\n\n"
-     "Without --budget, the run counts against the budget named run-CLIENT, such as run-claude, if "
-     "that exists. The proposal includes one.\n\n"
-     "The first Ctrl-C lets the running jobs finish, and the second gives their tasks back. The "
-     "same command continues later, also after a crash.\n\n"
-     "The run ends when nothing can go on without a person, but waits through `strata pause`. It "
-     "exits with 0 if all tasks are done, with 4 at the limit of --budget, with 130 after a "
-     "signal, and otherwise with 1.",
+     "run agents unattended until the plan is finished",
+     "CLIENT is one of " HEADLESS_NAMES ". It runs headless, once for each task, and may edit files, commit, run the check and use Strata's everyday commands. Further arguments reach the client; put -- before one that Strata has too. Any other command follows --. It gets a prompt in Markdown on standard input, and the environment that `strata help work` describes.\n\nWith a landing rule, each task gets its own worktree, based on the target branch. The ignored files that .worktreeinclude lists are copied into it, and --setup prepares it. What the agent leaves there is committed and landed. Without such a rule, all jobs share this directory. Under a rule for reviews, another job reviews.\n\n--try starts no agent. It says whether the client, the budget, the target branch, the setup, the check and the repository's hooks would work, and exits with 0 or 1. Each run tries that before its first agent, but skips what has passed for the same files. At a terminal, in a repository without a rule for landing, it first proposes one. If the project has a new or changed .strata.yaml, it shows that, and asks for approval.\n\nAn attempt fails if the agent exits with an error, is silent for too long, or changes nothing in its worktree. Exit code 75 or a usage limit uses no attempt: all jobs pause until the time that the client names, or for a while that begins at --retry-in (1m) and doubles. If three tasks fail quickly in a row, they get their attempts back, and the run stops with an item in `strata pending`.\n\nWithout --budget, the run counts against the budget named run-CLIENT, such as run-claude, if that exists. The proposal includes one.\n\nThe first Ctrl-C lets the running jobs finish, and the second gives their tasks back. The same command continues later, also after a crash.\n\nThe run ends when only an operator can make progress, but waits through `strata pause`. It exits with 0 if all tasks are done, with 4 at the limit of --budget, with 130 after a signal, and otherwise with 1.",
      {{"strata run claude --jobs 4 --budget llm", "four agents, within a budget"},
-      {"strata run codex --setup 'npm ci' --model gpt-5", "prepare each work tree; choose a model"},
+      {"strata run codex --setup 'npm ci' --model gpt-5", "prepare each worktree; choose a model"},
       {"strata run claude --try", "learn whether the run would work"},
-      {"strata run claude --dry-run", "see the command and the first brief"},
+      {"strata run claude --dry-run", "see the command and the first prompt"},
       {"strata run -- ./solve.sh", "any other command"}},
      cmd_work, CLI_PASSES_ON},
     {0},

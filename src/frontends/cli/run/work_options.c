@@ -26,11 +26,11 @@ const struct cli_option opt_work_task = {
 const struct cli_option opt_work_limit = {"--limit", 'n', "N", "stop after N attempts", 0};
 const struct cli_option opt_work_assigned = {
     "--assigned", 0, NULL,
-    "if this copy does not decide, wait for tasks that are assigned to you here", 0};
-const struct cli_option opt_work_jobs = {"--jobs", 'j', "N", "work on N tasks at once; default: 1",
-                                         0};
+    "if this replica is not the coordinator, wait for tasks that are assigned to you here", 0};
+const struct cli_option opt_work_jobs = {"--jobs", 'j', "N",
+                                         "work on N tasks in parallel; default: 1", 0};
 const struct cli_option opt_work_follow = {
-    "--follow", 0, NULL, "keep waiting when nothing can go on without a person", 0};
+    "--follow", 0, NULL, "keep waiting when only an operator can make progress", 0};
 const struct cli_option opt_work_dry_run = {
     "--dry-run", 0, NULL, "print the command and its first input, and do nothing", 0};
 const struct cli_option opt_work_try = {
@@ -40,13 +40,13 @@ const struct cli_option opt_work_rules_hash = {
     "for this run only, approve the .strata.yaml with this hash; `strata rules` prints it",
     CLI_OPTION_EXACT};
 const struct cli_option opt_work_trees = {
-    "--trees", 0, NULL, "give each task that lands a work tree, and commit what is left in it", 0};
+    "--trees", 0, NULL, "give each task that lands a worktree, and commit what is left in it", 0};
 const struct cli_option opt_work_setup = {"--setup", 0, "COMMAND",
-                                          "a shell command that prepares each new work tree", 0};
+                                          "a shell command that prepares each new worktree", 0};
 const struct cli_option opt_work_brief = {
     "--brief", 0, NULL, "give the task in Markdown, and take a client's answer as the result", 0};
-const struct cli_option opt_work_template = {"--template", 0, "FILE", "your own text for the brief",
-                                             0};
+const struct cli_option opt_work_template = {"--template", 0, "FILE",
+                                             "your own text for the prompt", 0};
 const struct cli_option opt_work_attempts = {
     "--attempts", 0, "N",
     "the attempts of a task that has no such rule; default: 3 for run, and for work 1, or 5 "
@@ -57,7 +57,7 @@ const struct cli_option opt_work_silence = {
     "end an agent that shows no sign for this long; 0: never; for run, 30m by default", 0};
 const struct cli_option opt_work_not_now = {
     "--not-now", 0, NULL,
-    "pause at exit status 75 or a usage limit, and stop if tasks fail quickly in a row", 0};
+    "pause at exit code 75 or a usage limit, and stop if tasks fail quickly in a row", 0};
 const struct cli_option opt_work_land = {"--land", 0, NULL, "also land finished work", 0};
 const struct cli_option opt_work_reviews = {"--reviews", 0, NULL,
                                             "also run the command to review finished work", 0};

@@ -14,7 +14,7 @@ static const struct cli_option opt_older_than = {
 static const struct cli_option opt_drop = {
     "--drop", 0, NULL, "keep no archives of that age, and no results of once-only operations", 0};
 static const struct cli_option opt_despite_old = {
-    "--force", 0, NULL, "even if other copies still run a Strata before 0.4.0", 0};
+    "--force", 0, NULL, "even if other replicas still run a Strata before 0.4.0", 0};
 static const struct cli_option opt_off = {"--off", 0, NULL, "end the rule", 0};
 
 static const char *size_text(struct cli *c, uint64_t bytes)
@@ -182,20 +182,20 @@ static int cmd_archive_list(struct cli *c)
 const struct cli_command cli_archive_commands[] = {
     {"archive", "", 0, 0, {&opt_older_than, &opt_drop, &opt_yes, &opt_despite_old, &opt_dry_run},
      "replace old records by a snapshot, to keep the logs small",
-     "The snapshot has all that is shown or pending, so the state stays the same. Agents can go on "
-     "working, and a copy that was away still merges.\n\n"
-     "The records are compressed into the folder `archive` of the state directory. `history`, `log` "
-     "and --as-of read them there. You may move those files away, and put them back later. "
+     "The snapshot has all that is shown or pending, so the state stays the same. Agents can go "
+     "on working, and a replica that was away still merges.\n\n"
+     "The records are compressed into the folder `archive` of the state directory. `history`, "
+     "`log` and --as-of read them there. You may move those files away, and put them back later. "
      "Tracked files keep all their edits, even with --drop.\n\n"
-     "Afterwards, this copy and those that receive from it need Strata 0.4.0 or later.",
+     "Afterwards, this replica and those that receive from it need Strata 0.4.0 or later.",
      {{"strata archive", "what is older than 30 days"},
       {"strata archive --older-than 7d --dry-run", "only count the records"},
       {"strata archive --older-than 52w --drop", "give up the history before last year"}},
      cmd_archive, CLI_OPENS},
     {"archive auto", "", 0, 0, {&opt_older_than, &opt_drop, &opt_yes, &opt_despite_old, &opt_off},
      "archive now, and from then on once a day",
-     "This is for a person, and applies to this copy. When a run is due, the next command or MCP tool "
-     "starts it in the background.",
+     "Only an operator can set this, and it applies to this replica. When a run is due, the next "
+     "command or MCP tool starts it in the background.",
      {{"strata archive auto --older-than 14d", "keep two weeks in the logs"},
       {"strata archive auto --off", "end it"}},
      cmd_archive_auto, CLI_OPENS},

@@ -18,7 +18,10 @@ static const struct cli_option opt_replace_state = {"--replace", 0, NULL,
 static const struct cli_option opt_other_project = {
     "--other-project", 0, NULL, "with --replace: even if the backup is of another project", 0};
 static const struct cli_option opt_decide = {
-    "--decide", 0, NULL, "let this copy decide, as the one that did is lost; needs a person", 0};
+    "--decide", 0, NULL,
+    "make this replica the coordinator, because the old one is lost "
+    "(operators only)",
+    0};
 static const struct cli_option opt_offline = {"--offline", 0, NULL,
                                               "do not ask the remotes for newer records", 0};
 

@@ -156,22 +156,23 @@ static int cmd_redact(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_redact_commands[] = {
     {"redact", "[VALUE | ENTITY ATTRIBUTE]", 0, 2, {&opt_fact, &opt_dry_run, &opt_yes},
-     "remove a leaked secret from every copy",
+     "remove a leaked secret from every replica",
      "Strata puts a marker in the place of the value: in facts, tasks, messages, tracked files, "
-     "results and command lines, with all their history. Each other copy does the same at its next "
-     "exchange. This cannot be undone. Afterwards, each copy needs Strata 0.4.0 or later.\n\n"
-     "VALUE is `-` for standard input, @FILE, or the text itself, which your shell's history would "
-     "keep. Each of its lines counts as a secret, except those that other files have too, such as "
-     "the BEGIN and END lines of a key. Strata also finds a secret as JSON, shells and URLs spell "
-     "it. Without VALUE, the command finishes earlier "
-     "redactions, and names what may still have their values.\n\n"
-     "Git keeps what earlier syncs have published. When all copies have synced, run `git gc "
-     "--prune=now` on the remote and in each clone, while no other Git command runs. Strata does not "
-     "change your own commits.",
+     "results and command lines, with all their history. Each other replica does the same at its "
+     "next exchange. This cannot be undone. Afterwards, each replica needs Strata 0.4.0 or "
+     "later.\n\n"
+     "VALUE is `-` for standard input, @FILE, or the text itself, which your shell's history "
+     "would keep. Each of its lines counts as a secret, except those that other files have too, "
+     "such as the BEGIN and END lines of a key. Strata also finds a secret as JSON, shells and "
+     "URLs spell it. Without VALUE, the command finishes earlier redactions, and names what may "
+     "still have their values.\n\n"
+     "Git keeps what earlier syncs have published. When all replicas have synced, run `git gc "
+     "--prune=now` on the remote and in each clone, while no other Git command runs. Strata does "
+     "not change your own commits.",
      {{"strata redact -", "type the secret; it is not shown"},
       {"strata redact --fact db password", "this fact's value, wherever it occurs"},
       {"strata redact @key.pem --dry-run", "only show the places"},
-      {"strata redact", "which copies, remotes and backups may still have it"}},
+      {"strata redact", "which replicas, remotes and backups may still have it"}},
      cmd_redact, 0},
     {0},
 };
