@@ -21,7 +21,8 @@
 #define KEY_LINE "-G-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----"
 
 #define JUNK                                                                                       \
-    "nohup.out\n*.pid\n*.log\n*.bak\n*.orig\n*.rej\n*.swp\n*~\n.DS_Store\n*.pyc\nnode_modules"
+    "nohup.out\n*.pid\n*.log\n*.bak\n*.orig\n*.rej\n*.swp\n*~\n.DS_Store\n*.pyc\n*.o\na."          \
+    "out\nnode_modules"
 #define CREDENTIALS                                                                                \
     ".env\n.env.*\n.netrc\n.pypirc\n.git-credentials\ncredentials.json\n*.p12\n*.pfx"
 #define TEMPLATES "*.example\n*.sample\n*.template\n*.dist"

@@ -264,6 +264,42 @@ static struct trial_point check_with_repeats(struct trial_tree *t,
     return point;
 }
 
+/* Each name has a NUL behind it. Lent until the next call of Git. */
+static struct st_str untracked_files(struct trial_tree *t)
+{
+    struct tree_caller *caller = &t->tree->caller;
+    bool is_listed =
+        st_git_do(tree_git_in(caller, t->tree->path.text), "ls-files", "-z", "--others",
+                  "--exclude-standard", "--directory", "--no-empty-directory");
+    return is_listed ? st_buf_str(&caller->out) : ST_STR("");
+}
+
+/* Agents run the check too, and what it leaves in their worktrees cannot be told from their work. */
+static void warn_of_check_output(struct trial_tree *t, const json_t *before)
+{
+    const size_t named_max = 5;
+    const char *names = "";
+    size_t count = 0;
+    for (struct st_str rest = untracked_files(t); rest.n > 0;) {
+        const char *path = st_take_until(&rest, '\0').p;
+        if (json_object_get(before, path) == NULL && ++count <= named_max)
+            names = host_format(t->h, "%s %s", names, say_shown(path).text);
+    }
+    if (count == 0)
+        return;
+
+    const char *text = host_format(t->h, "the check creates files that Git does not ignore:%s%s",
+                                   names, count > named_max ? " and more" : "");
+    trial_tell(
+        t->trial,
+        (struct trial_point){
+            .name = "output",
+            .result = TRIAL_WARNING,
+            .text = text,
+            .remedy =
+                "add them to .gitignore and commit that, or they land with the agents' work"});
+}
+
 static void try_check(struct trial_tree *t, const char *dir)
 {
     struct trial_command check = {.name = "the check",
@@ -271,6 +307,7 @@ static void try_check(struct trial_tree *t, const char *dir)
                                   .dir = dir,
                                   .environment = t->environment.list,
                                   .timeout_ms = t->rules->rule.check_timeout_ms};
+    json_auto_t *before = tree_name_set(untracked_files(t));
     struct trial_point point = check_with_repeats(t, &check);
     if (!trial_is_interrupted())
         failing_target_note(t->h, t->rules, t->tree->start,
@@ -280,6 +317,8 @@ static void try_check(struct trial_tree *t, const char *dir)
     if (point.result != TRIAL_OK && point.remedy == NULL)
         point.remedy = remedy_of_check(t, &point);
     trial_tell(t->trial, point);
+    if (point.result == TRIAL_OK)
+        warn_of_check_output(t, before);
 }
 
 /* --- the hooks -------------------------------------------------------------------------------- */

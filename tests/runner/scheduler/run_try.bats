@@ -470,3 +470,11 @@ with_broken_target() {
     try 0 run --dry-run --json -- make -j4
     json '.data.command == ["make", "-j4"]'
 }
+
+@test "files of the check that Git does not ignore are named, unless they are in a directory of the setup" {
+    echo ignored >.gitignore
+    commit_all
+    person 0 rules --setup 'mkdir -p build && touch build/a' --check 'touch program ignored build/b'
+    trial 0
+    point output warning "does not ignore: program add them"
+}
