@@ -9,7 +9,7 @@
 #include "base/util/text_scan.h"
 
 /* The scopes of the map. */
-enum { FILE_BY_PATH, UNDONE_BY_RESULT };
+enum { FILE_BY_PATH, FILE_BY_OBJECT, UNDONE_BY_RESULT };
 
 struct undone_search {
     struct st_str files; /* the listing of the target's tree */
@@ -25,7 +25,7 @@ static void index_files(struct undone_search *search)
         (void)st_take_until(&entry, ' ');
 
         size_t offset = (size_t)(entry.p - search->files.p);
-        (void)st_take_until(&entry, '\t');
+        *st_map_at(&search->map, FILE_BY_OBJECT, st_take_until(&entry, '\t')) = true;
         *st_map_at(&search->map, FILE_BY_PATH, entry) = offset + 1;
     }
 }
@@ -40,8 +40,10 @@ static bool is_as_before(const struct undone_search *search, struct st_str chang
     struct st_str after = st_take_until(&change, ' ');
 
     size_t place = st_map_get(&search->map, FILE_BY_PATH, path);
-    if (place == 0)
-        return st_str_equal(change, ST_STR("A"));
+    if (place == 0) {
+        bool was_moved = st_map_get(&search->map, FILE_BY_OBJECT, after) != 0;
+        return st_str_equal(change, ST_STR("A")) && !was_moved;
+    }
 
     struct st_str now = {search->files.p + place - 1, before.n};
     return st_str_equal(now, before) && !st_str_equal(before, after);

@@ -212,6 +212,47 @@ static void add_own_commits(struct st_git_tree *t, const struct st_task_change *
     add_span(range, &own);
 }
 
+/* The move of the target lacks the commits that the operator had merged or picked by hand. They are still
+ * the task's change, so a diff and an undo need them. The fork has what merely takes earlier work back. */
+static void add_commits_taken_early(struct st_git *g, const struct st_task_change *last,
+                                    strata_range *range)
+{
+    const char *fork = last->bases.fork;
+    const char *target = last->step.move.from;
+    if (fork[0] == '\0' || strcmp(fork, target) == 0)
+        return;
+
+    const char *left_out = last->bases.left_out_count > 0 ? last->bases.left_out[0] : fork;
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    if (!st_git_ask(g, &lines, "rev-list", "--ignore-missing", "--reverse", "--parents",
+                    "--min-parents=1", "--max-parents=1", last->commit, "--not", fork, left_out,
+                    "--"))
+        return;
+
+    bool is_one_commit = strcspn(st_buf_text(&lines), "\n") + 1 == lines.n;
+    if (is_one_commit)
+        return;
+
+    strata_span *previous = NULL;
+    for (struct st_str rest = st_buf_str(&lines); rest.n > 0;) {
+        strata_span own = {0};
+        st_take_id(&rest, ' ', own.to);
+        st_take_id(&rest, '\n', own.from);
+        struct st_delta change = {own.from, own.to};
+        if (has_span_to(range, own.to) || !st_git_contains(g, change, target) ||
+            st_git_contains(g, change, fork))
+            continue;
+
+        bool leaves_room_for_move = range->span_count + 2 <= STRATA_SPANS_MAX;
+        if (previous != NULL && strcmp(previous->to, own.from) == 0) {
+            memcpy(previous->to, own.to, sizeof own.to);
+        } else if (leaves_room_for_move) {
+            previous = &range->spans[range->span_count++];
+            *previous = own;
+        }
+    }
+}
+
 int st_range_note_landing(strata *s, const char *entity, const char *landed, const char *checked,
                           struct st_buf *out)
 {
@@ -233,11 +274,18 @@ int st_range_note_landing(strata *s, const char *entity, const char *landed, con
     add_parts(&range, &last.bases);
     bool has_moved =
         strcmp(last.step.move.to, landed) == 0 && strcmp(last.step.commit, last.commit) == 0;
+
+    struct st_git_tree tree;
+    bool is_in_git = st_git_tree_open(s->dir, &tree);
+    size_t known_count = range.span_count;
+    if (has_moved && is_in_git && !range.has_landed)
+        add_commits_taken_early(&tree.git, &last, &range);
+
+    bool names_own_commits = !has_moved || range.span_count > known_count;
     if (has_moved)
         add_span(&range, &last.step.move);
 
-    struct st_git_tree tree;
-    if (st_git_tree_open(s->dir, &tree)) {
+    if (is_in_git) {
         if (!has_moved && last.commit[0] != '\0')
             add_own_commits(&tree, &last, landed, &range);
         if (st_git_answered(&tree.git) != ST_OK)
@@ -245,7 +293,7 @@ int st_range_note_landing(strata *s, const char *entity, const char *landed, con
         count_spans(&tree.git, &range);
 
         /* If the target had the change already, it may lack the task's own commit. */
-        if (!has_moved && last.commit[0] != '\0')
+        if (names_own_commits && last.commit[0] != '\0')
             keep_commit(s, &tree, last.commit);
         keep_commit(s, &tree, landed);
         if (checked != NULL && strcmp(checked, landed) != 0)

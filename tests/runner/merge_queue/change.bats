@@ -166,7 +166,7 @@ forget_old_commits() {
     has "$output" "strata rules --land"
     land_on trunk
 
-    same "$(strata diff 1 --name-only | xargs)" "first second"
+    same "$(strata diff 1 --name-only | grep -v ^Commits | xargs)" "first second"
     try 0 audit --landing --json
     json '.data | .counts.verified == 2 and [.other_commits[].subject] == ["touch theirs"]'
     person 0 undo 1 --drop
@@ -233,4 +233,21 @@ END
     strata -C sub diff 1 | git apply --index
     same "$(git write-tree)" "$(git rev-parse 'one^{tree}')"
     hasnt "$(strata diff 1 --stat)" @@
+}
+
+@test "a commit that the operator picked early is part of the task's diff and undo" {
+    hand_in one 'echo a >first && git add -A && git commit -qm First && echo b >second'
+    git cherry-pick -x one~
+    try 0 land
+    forget_old_commits one
+    same "$(strata diff 1 --name-only | grep -v ^Commits | xargs)" "first second"
+    person 0 undo 1 --drop --land
+    target_has file
+}
+
+@test "the audit verifies a task whose new file was moved" {
+    landed one 'seq 30 60 >one'
+    commit 'mv one moved'
+    try 0 audit --landing
+    hasnt "$output" "Not verified"
 }

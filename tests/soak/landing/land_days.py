@@ -17,6 +17,7 @@ from land_world import PERSON, Event, World, new_token, task_of, tokens_in
 
 DAYS = 3
 SETTINGS, NOTES = "settings.txt", "notes.txt"
+PUBLIC_NOTES = "Notes.\n"
 SLOTS = 80  # more than the highest task number of a round
 AGENT = [sys.executable, "-B", str(Path(__file__).resolve())]
 MERGES = ("merge", "squash", "cherry-pick")
@@ -64,6 +65,7 @@ class DaysRound:
         self.wanted: set[int] = set()  # the tasks whose work must be on the target branch after a run
         self.queued: set[int] = set()  # those of them that the operator has not merged by hand
         self.operator_tokens: set[str] = set()
+        self.reverted: set[int] = set()  # the operator has merged and reverted some of their commits
         self.stashed: set[str] = set()
 
     def git(self, *args: str) -> bool:
@@ -95,7 +97,7 @@ class DaysRound:
 
         slots = (f"[{task}]\ntask {task} = unset\nbeside {task} = unset\n[/{task}]\n" for task in range(SLOTS))
         (self.desk / SETTINGS).write_text("".join(slots))
-        (self.desk / NOTES).write_text("Notes.\n")
+        (self.desk / NOTES).write_text(PUBLIC_NOTES)
         for folder in ("src", "lib"):
             (self.desk / folder).mkdir()
             (self.desk / folder / "README").write_text(f"About {folder}.\n")
@@ -218,6 +220,7 @@ class DaysRound:
         if self.dice.random() < 0.7:
             way = self.dice.choice(REVERTS)
             self.revert(way, task)
+            self.reverted.add(task)
             self.world.note("did", name=f"operator: revert, {way}")
         if self.dice.random() < 0.5:
             self.edit_beside(task)
@@ -257,12 +260,22 @@ class DaysRound:
         self.wanted.remove(task)
         self.queued.discard(task)
 
+    def run_agents(self) -> None:
+        self.world.strata("run", self.desk, "run", "--jobs", "2", "--retry-in", "1ms", "--", *AGENT, str(self.world.home))
+        self.world.note("did", name="run")
+
     def run(self) -> None:
         self.queued |= {self.add_task(), self.add_task()}
         if not self.world.settings.checked_out:
             self.git("switch", "--detach")
-        self.world.strata("run", self.desk, "run", "--jobs", "2", "--retry-in", "1ms", "--", *AGENT, str(self.world.home))
-        self.world.note("did", name="run")
+        self.run_agents()
+
+        # Strata refuses work that brings reverted commits back, until the operator asks for a fresh start.
+        for task in self.tasks():
+            if task["state"] == "failed" and task["seq"] in self.reverted:
+                self.world.strata(PERSON, self.desk, "reopen", str(task["seq"]), "--fresh")
+                self.world.note("did", name="reopen --fresh")
+                self.run_agents()
 
         self.git("switch", self.branch)
         if self.world.settings.remote:
@@ -283,6 +296,9 @@ class DaysRound:
         for token in sorted(found - expected):
             source = "an undone task" if task_of(token) else "the operator's stash"
             faults.append(f"2: the target branch has {token}, of {source}")
+
+        if self.stashed & tokens_in(self.read("log", "-m", "-p")):
+            faults.append("2: the target branch's history has the operator's stash")
 
         lost = self.stashed - tokens_in(self.read("stash", "list", "-p"))
         return faults + [f"4: the operator's stash has lost {token}" for token in sorted(lost)]
@@ -322,6 +338,8 @@ def act_as_agent(world: World, number: int, tree: Path) -> None:
         if is_first_attempt and number % 2 == 0 and not world.read(tree, "diff", "HEAD"):
             git("stash")
             git("stash", "pop")
+        elif "from a stash" in sys.stdin.read():
+            (tree / NOTES).write_text(PUBLIC_NOTES)
         set_line(tree, f"task {number}", line_token(number))
     git("add", "-A")
 
