@@ -79,7 +79,7 @@ enum st_code st_git_snapshot_of(struct st_git *g, struct st_str paths, const cha
 
 /* --- reverting -------------------------------------------------------------------------------- */
 
-/* The history only grows, so a later commit has more ancestors. */
+/* In one history, a later commit has more ancestors. */
 static enum st_code count_ancestors(struct st_git *g, const strata_span *span, uint64_t *out)
 {
     const char *const args[] = {"rev-list", "--count", span->to, span->from, "--", NULL};
@@ -100,7 +100,7 @@ static enum st_code count_ancestors(struct st_git *g, const strata_span *span, u
 
 struct ranked_span {
     strata_span span;
-    uint64_t ancestors;
+    uint64_t ancestors, made_s;
 };
 
 static int compare_newest_first(const void *a, const void *b)
@@ -108,6 +108,26 @@ static int compare_newest_first(const void *a, const void *b)
     const struct ranked_span *left = a;
     const struct ranked_span *right = b;
     return (left->ancestors < right->ancestors) - (left->ancestors > right->ancestors);
+}
+
+/* A squash shortens the history, so work that lands after it may have fewer ancestors than earlier work.
+ * Clocks may be wrong, so the time decides only where the ancestry does not. */
+static void order_across_rewrites(struct st_git *g, struct ranked_span *ranked, size_t count)
+{
+    ST_AUTO(st_buf_release) struct st_buf line = st_buf_new();
+    for (size_t i = 0; i < count; i++) {
+        struct ranked_span next = ranked[i];
+        if (st_git_ask(g, &line, "rev-list", "-1", "--timestamp", next.span.to, "--"))
+            next.made_s = strtoull(st_buf_text(&line), NULL, 10);
+
+        size_t place = i;
+        while (place > 0 && next.made_s > ranked[place - 1].made_s &&
+               st_git_is_unmerged(g, next.span.to, ranked[place - 1].span.to)) {
+            ranked[place] = ranked[place - 1];
+            place--;
+        }
+        ranked[place] = next;
+    }
 }
 
 enum st_code st_git_spans_sort(struct st_git *g, strata_span *spans, size_t count)
@@ -123,6 +143,10 @@ enum st_code st_git_spans_sort(struct st_git *g, strata_span *spans, size_t coun
     }
 
     qsort(ranked, count, sizeof *ranked, compare_newest_first);
+    if (code == ST_OK && count > 1) {
+        order_across_rewrites(g, ranked, count);
+        code = st_git_answered(g);
+    }
     for (size_t i = 0; i < count && code == ST_OK; i++)
         spans[i] = ranked[i].span;
     free(ranked);
