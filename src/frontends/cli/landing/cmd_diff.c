@@ -9,7 +9,11 @@
 #include "actions/output/summaries/report.h"
 #include "api/commits/git_span.h"
 #include "api/commits/git_task_tree.h"
+#include "api/commits/git_tree.h"
+#include "api/commits/git_work.h"
 #include "api/internal/work_elsewhere.h"
+#include "base/os/file_replace.h"
+#include "base/os/this_process.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/cli.h"
 #include "runner/worktrees/task_worktree.h"
@@ -57,8 +61,40 @@ static void add_spans(struct shown_spans *spans, const strata_range *range)
 
 /* --- which spans ------------------------------------------------------------------------------ */
 
-/* An agent that has failed, or still works, may have committed nothing. Its tree of `run` has the work. */
-static bool read_tree_of_run(struct cli *c, const char *id, strata_range *range)
+/* Commits that the operator has taken off the target are still below the work, but are not the task's. */
+static void skip_removed_commits(struct own_tree *tree, const char *target, strata_span *span)
+{
+    struct st_git_tree t;
+    if (!st_git_tree_open(tree->path.text, &t))
+        return;
+
+    char *bases =
+        st_file_read(task_tree_file(tree, ST_TREE_BASES).text, ST_TREE_BASES_SIZE_MAX, NULL);
+    struct st_git_work_query query = {
+        .common_dir = t.common, .commit = span->to, .tip = target, .ref = target, .bases = bases};
+    struct st_git_work work;
+    bool has_removed = st_git_work_find(&t.git, &query, &work) == ST_OK && work.left_out_count > 0;
+    if (has_removed && st_git_is_ancestor(&t.git, span->from, work.left_out[0]))
+        memcpy(span->from, work.left_out[0], sizeof span->from);
+    free(bases);
+}
+
+/* Takes what a run would commit, so nothing of the setup. While an agent works, or if a run would refuse
+ * the work, it takes all files. */
+static bool take_snapshot(struct own_tree *tree, struct st_git *git, char commit[ST_OBJECT_ID_SIZE])
+{
+    git->environment = st_git_fallback_identity;
+    tree->caller.git = git;
+    bool is_taken =
+        task_tree_lock(tree, false) && task_tree_snapshot(tree, "Uncommitted work", commit);
+    tree->caller.git = NULL;
+    return is_taken || st_git_snapshot(git, commit) == ST_OK;
+}
+
+/* An agent that has failed, or still works, may have committed nothing. Its tree of `run` has the work.
+ * Sets *unread to the path of a worktree that cannot be compared with the target. */
+static bool read_tree_of_run(struct cli *c, const char *id, strata_range *range,
+                             const char **unread)
 {
     struct task_trees trees;
     strata_landing_rule rule;
@@ -66,13 +102,14 @@ static bool read_tree_of_run(struct cli *c, const char *id, strata_range *range)
         strata_landing_rule_get(c->s, id, &rule) != STRATA_OK)
         return false;
 
+    ST_AUTO(task_tree_release)
     struct own_tree tree = {.h = cli_host(c),
                             .s = c->s,
                             .trees = &trees,
                             .task = id,
                             .target = cli_format(c, "%s", rule.target)};
     task_trees_recover(tree.h, &trees);
-    if (tree.target[0] == '\0' || !task_tree_is_ready(&tree) || task_tree_is_outdated(&tree))
+    if (!task_tree_is_ready(&tree) || task_tree_is_outdated(&tree))
         return false;
 
     struct st_work_elsewhere newer;
@@ -89,16 +126,18 @@ static bool read_tree_of_run(struct cli *c, const char *id, strata_range *range)
     bool is_merging = st_exists(st_git_own_file(git.cwd, "MERGE_HEAD").text);
     struct st_git_target target;
     strata_span span = {0};
-    if (st_git_target_find(&git, tree.target, &target) != ST_OK ||
+    *unread = cli_format(c, "%s", git.cwd);
+    if (tree.target[0] == '\0' || st_git_target_find(&git, tree.target, &target) != ST_OK ||
         !st_git_merge_base(&git, is_merging ? "MERGE_HEAD" : "HEAD", target.ref, span.from) ||
-        st_git_snapshot(&git, span.to) != ST_OK)
+        !take_snapshot(&tree, &git, span.to))
         return false;
+    *unread = NULL;
 
     /* A confined tree has objects of its own. If they cannot be copied, the caller says what it lacks. */
     tree.path = task_tree_file(&tree, "");
     (void)task_tree_fetch_commit(&tree, span.to, NULL);
-    task_tree_release(&tree);
 
+    skip_removed_commits(&tree, target.ref, &span);
     st_git_span_count(&git, &span);
     *range = (strata_range){.size = sizeof *range, .span_count = 1, .spans = {span}};
     return span.files > 0;
@@ -147,7 +186,8 @@ static int find_of_task(struct shown_spans *spans, const char *name)
     fetch_if_missing(spans, id);
 
     strata_range range = {.size = sizeof range};
-    if (is_handed_in || !read_tree_of_run(c, id, &range))
+    const char *unread = NULL;
+    if (is_handed_in || !read_tree_of_run(c, id, &range, &unread))
         code = strata_task_range(c->s, id, STRATA_RANGE_ASK_GIT, &range);
     if (code != STRATA_OK)
         return cli_fail(c, code);
@@ -155,6 +195,13 @@ static int find_of_task(struct shown_spans *spans, const char *name)
     add_spans(spans, &range);
     if (spans->count > 0)
         return 0;
+    if (unread != NULL)
+        return cli_error(
+            c, STRATA_NOT_FOUND,
+            "after a rename or a move, run `strata rules --land BRANCH`; a sandboxed "
+            "worktree is reconnected by its next attempt",
+            "cannot compare the work of task %s with the target branch; its files are in %s", id,
+            unread);
     return cli_error(c, STRATA_NOT_FOUND,
                      cli_format(c,
                                 "`strata show %s` has its state; if another machine has its "
@@ -233,7 +280,9 @@ static void add_fixed_form(const char **words, size_t *count)
 {
     static const char *const form[] = {
         "--no-color",      "--no-ext-diff",   "--no-textconv",     "--no-relative",
-        "--src-prefix=a/", "--dst-prefix=b/", "--submodule=short", "--ignore-submodules=none"};
+        "--src-prefix=a/", "--dst-prefix=b/", "--submodule=short", "--ignore-submodules=none",
+        "-O/dev/null"};
+    out_need_memory(st_environment_set("GIT_DIFF_OPTS", "")); /* it overrides even -U */
     memcpy(words + *count, form, sizeof form);
     *count += sizeof form / sizeof *form;
 }
