@@ -171,6 +171,37 @@ bool st_range_has_reached(struct hand_in *h, const strata_range *range)
     return true;
 }
 
+/* The message only selects the spans that are worth a merge. */
+static bool was_reverted(struct st_git *git, const strata_span *span, const char *tip)
+{
+    char names_it[64];
+    snprintf(names_it, sizeof names_it, "--grep=^This reverts commit %.7s", span->to);
+
+    ST_AUTO(st_buf_release) struct st_buf found = st_buf_new();
+    return st_git_ask(git, &found, "rev-list", "-1", names_it, tip, "--not", span->to, "--") &&
+           found.n > 0 && !st_git_contains(git, (struct st_delta){span->from, span->to}, tip);
+}
+
+enum st_range_fate st_range_fate(struct hand_in *h, const strata_range *range)
+{
+    struct st_git *git = &h->tree.git;
+    enum st_range_fate fate = ST_RANGE_STAYS;
+    for (size_t i = 0; range->has_landed && i < range->span_count; i++) {
+        const strata_span *span = &range->spans[i];
+        strata_range part = {.span_count = 1, .spans = {*span}};
+        if (st_range_has_reached(h, &part) && !was_reverted(git, span, h->place.ref))
+            continue;
+
+        char tree[ST_OBJECT_ID_SIZE];
+        struct st_delta backwards = {span->to, span->from};
+        bool has_commits = st_git_has_commit(git, span->to) && st_git_has_commit(git, span->from);
+        if (has_commits && st_git_try(git, backwards, h->place.ref, tree, NULL) == ST_APPLIED_SAME)
+            return ST_RANGE_GONE;
+        fate = ST_RANGE_IN_DOUBT;
+    }
+    return fate;
+}
+
 /* The work has landed either way. The next landing keeps these commits too, as its ancestors. */
 static void keep_commit(strata *s, struct st_git_tree *t, const char *commit)
 {

@@ -293,9 +293,41 @@ static int make_revert(struct st_undoing *u)
 
 /* --- the steps -------------------------------------------------------------------------------- */
 
+/* A repeat must not report success if the operator has since brought the code back with Git. */
+static int refuse_lost_revert(struct st_undoing *u)
+{
+    strata *s = u->s;
+    const char *undo = u->order->task;
+    struct hand_in *work = &u->work;
+    *work = (struct hand_in){.entity = u->entity};
+    strata_range revert = {.size = sizeof revert};
+    int code = strata_task_range(s, undo, 0, &revert);
+    if (code == STRATA_OK)
+        code = st_hand_in_read(s, work);
+    if (code != STRATA_OK || !revert.has_landed)
+        return code;
+
+    st_hand_in_open(s, work);
+    bool has_target = work->in_git && work->target[0] != '\0' &&
+                      st_git_has_commit(&work->tree.git, work->place.ref);
+    revert.spans[0] = revert.spans[revert.span_count - 1]; /* an agent may have redone it */
+    revert.span_count = 1;
+    if (!has_target || st_range_fate(work, &revert) != ST_RANGE_GONE)
+        return st_hand_in_if_answered(s, work, STRATA_OK);
+
+    st_lib_fail(s, ST_CONFLICT, "task %s undid %s, but that revert is no longer on %s", undo,
+                u->entity + 1, work->target);
+    return st_lib_hint_format(
+        s,
+        "nothing was recorded; to restore it, run `strata diff %s | git apply --3way`, and commit",
+        undo);
+}
+
 static int try_undo(struct st_undoing *u)
 {
     int code = read_task(u);
+    if (code == STRATA_OK && u->order->task[0] != '\0')
+        code = refuse_lost_revert(u);
     if (code != STRATA_OK)
         return code;
     if (u->order->task[0] != '\0') {

@@ -6,6 +6,9 @@
 
 #include <stdio.h>
 
+/* Each costs some calls of Git, and a chain of tasks may be years long. */
+#define INDIRECT_MAX 32
+
 /* Appends the names, each with a NUL behind it. */
 static int list_prerequisites(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1],
                               struct st_buf *names)
@@ -21,31 +24,49 @@ static int list_prerequisites(strata *s, const char *id, char entity[ST_NUMBERED
     return code;
 }
 
-int st_find_lost_prerequisite(strata *s, const char *id, char lost[STRATA_TASK_SIZE])
+int st_find_lost_prerequisite(strata *s, const char *id, struct st_map *seen,
+                              struct st_lost_prerequisite *lost)
 {
-    lost[0] = '\0';
+    *lost = (struct st_lost_prerequisite){0};
     ST_ENTER(s);
     char entity[ST_NUMBERED_SIZE + 1];
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     int code = list_prerequisites(s, id, entity, &names);
-    if (code != STRATA_OK || names.n == 0)
-        return code;
 
     struct hand_in h = {.entity = entity};
-    code = st_hand_in_read(s, &h);
-    st_hand_in_open(s, &h);
-    if (code != STRATA_OK || !h.in_git || h.target[0] == '\0')
-        return code;
+    size_t direct_size = names.n;
+    size_t indirect_count = 0;
+    for (size_t at = 0; at < names.n && code == STRATA_OK && !lost->is_certain;) {
+        char name[STRATA_TASK_SIZE];
+        bool is_direct = at < direct_size;
+        at += (size_t)snprintf(name, sizeof name, "%s", names.p + at) + 1;
+        if (!is_direct && ++indirect_count > INDIRECT_MAX)
+            break;
+        if (seen != NULL && (*st_map_at(seen, 0, st_str_of(name)))++ > 0)
+            continue;
 
-    for (struct st_str rest = st_buf_str(&names); rest.n > 0 && lost[0] == '\0';) {
-        const char *name = st_take_until(&rest, '\0').p;
+        if (!h.in_git) {
+            code = st_hand_in_read(s, &h);
+            st_hand_in_open(s, &h);
+        }
+        if (code != STRATA_OK || !h.in_git || h.target[0] == '\0')
+            return code;
+
         strata_range range = {.size = sizeof range};
         code = strata_task_range(s, name, 0, &range);
         if (code != STRATA_OK)
             return code;
 
-        if (range.has_landed && !st_range_has_reached(&h, &range))
-            snprintf(lost, STRATA_TASK_SIZE, "%s", name);
+        /* The tasks in between are likely to have altered the change of an indirect one. */
+        enum st_range_fate fate = st_range_fate(&h, &range);
+        if (fate == ST_RANGE_GONE || (fate == ST_RANGE_IN_DOUBT && is_direct)) {
+            memcpy(lost->task, name, sizeof name);
+            lost->is_certain = fate == ST_RANGE_GONE;
+        }
+
+        char other[ST_NUMBERED_SIZE + 1];
+        if (seen != NULL)
+            code = list_prerequisites(s, name, other, &names);
     }
-    return st_hand_in_if_answered(s, &h, STRATA_OK);
+    return h.in_git ? st_hand_in_if_answered(s, &h, code) : code;
 }

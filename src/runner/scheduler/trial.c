@@ -1,6 +1,8 @@
 /* trial.c - the order of a trial's points, and what follows from them; see trial.h. */
 #include "runner/scheduler/trial.h"
 
+#include "api/internal/lost_prerequisite.h"
+
 /* Each rule costs a set-up and a check. A plan whose every task has its own would take a night. */
 #define RULES_MAX 16
 /* As a shell reports SIGINT. */
@@ -194,6 +196,30 @@ static void try_rules(struct trial *t, const struct trial_rules *rules)
     t->rule = NULL;
 }
 
+/* The task may start hours later, when the operator has left. If Git fails here, its worker asks again. */
+static void try_prerequisites(struct trial *t, json_t *titles)
+{
+    struct st_map seen = {0};
+    void *at = json_object_iter(titles);
+    for (; at != NULL && !trial_is_interrupted(); at = json_object_iter_next(titles, at)) {
+        const char *task = json_object_iter_key(at);
+        struct st_lost_prerequisite lost;
+        int code = st_find_lost_prerequisite(t->h->s, task, &seen, &lost);
+        if (code != STRATA_OK || lost.task[0] == '\0')
+            continue;
+
+        struct trial_point point = {.name = "tasks", .result = TRIAL_WARNING};
+        point.text = host_format(
+            t->h, "task %s depends on task %s, whose change %s missing from the target branch",
+            task, lost.task, lost.is_certain ? "is" : "may be");
+        point.remedy = host_format(
+            t->h, "`strata diff %s` shows it; to have it redone: strata undo %s --again", lost.task,
+            lost.task);
+        trial_tell(t, point);
+    }
+    out_need_memory(st_map_release(&seen));
+}
+
 static void try_repository(struct trial *t)
 {
     json_t *titles = json_object();
@@ -211,6 +237,8 @@ static void try_repository(struct trial *t)
     else if (t->is_asked_for)
         tell_of_rules(t, TRIAL_FAILED, "there is no place for work trees",
                       "set HOME or XDG_STATE_HOME");
+    if (rules.count > 0 && t->status == 0)
+        try_prerequisites(t, titles);
 
     for (size_t i = 0; i < rules.count; i++)
         tree_rules_release(&rules.list[i].parts);

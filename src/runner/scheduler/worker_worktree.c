@@ -79,25 +79,26 @@ static void make_environment(struct worker *w)
 static void tell_of_lost_prerequisite(struct worker *w, struct st_buf *advice)
 {
     const struct work_attempt *a = &w->attempt;
-    char lost[STRATA_TASK_SIZE];
-    if (st_find_lost_prerequisite(w->h->s, a->task.id, lost) != STRATA_OK) {
+    struct st_lost_prerequisite lost;
+    if (st_find_lost_prerequisite(w->h->s, a->task.id, NULL, &lost) != STRATA_OK) {
         host_warn(w->h, "cannot tell whether %s has the code that task %s needs: %s", a->target,
                   a->task.id, strata_last_error(w->h->s)->message);
         return;
     }
-    if (lost[0] == '\0')
+    if (lost.task[0] == '\0')
         return;
 
+    const char *is = lost.is_certain ? "is" : "may be";
     const char *text = host_format(w->h,
-                                   "depends on task %s, whose change is missing from %s. To have "
+                                   "depends on task %s, whose change %s missing from %s. To have "
                                    "that redone: strata undo %s --again",
-                                   lost, a->target, lost);
+                                   lost.task, is, a->target, lost.task);
     host_warn(w->h, "task %s %s", a->task.id, text);
     remark_write(w->h->s, a->task.id, "prerequisite", text);
     st_buf_printf(advice,
-                  "The change of task %s is missing from %s. If you need it, do not bring it "
+                  "The change of task %s %s missing from %s. If you need it, do not bring it "
                   "back yourself: ask the operator.\n\n",
-                  lost, a->target);
+                  lost.task, is, a->target);
 }
 
 bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice)

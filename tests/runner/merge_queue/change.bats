@@ -209,6 +209,57 @@ forget_old_commits() {
     json '.data.findings | map([.seq, .kind]) == [[2, "taken_off"]]'
 }
 
+@test "the preflight finds a prerequisite that is indirect, reverted or altered" {
+    landed one
+    landed two 'touch two' --after 1
+    git rebase -q --onto HEAD~2 HEAD~
+    landed three 'echo 3 >three'
+    git revert --no-edit HEAD
+    landed four 'echo 4 >four'
+    echo more >>four && git commit -qa --amend --no-edit
+    for task in 2 3 4 4; do strata add next --after "$task"; done
+
+    try 0 run --try --json -- true
+    json '[.data.points[] | select(.point == "tasks")] | length == 3'
+    has "$output" "task 5 depends on task 1, whose change is missing"
+    has "$output" "task 6 depends on task 3, whose change is missing"
+    has "$output" "task 7 depends on task 4, whose change may be missing"
+}
+
+@test "an undo reverts the newest task first, also after a squash" {
+    commit 'touch a' && commit 'touch b'
+    GIT_COMMITTER_DATE=2020-01-01T00:00:00Z landed one 'echo 1 >one && echo 2 >draft'
+    git reset -q --soft HEAD~3 && git commit -qm squashed
+    landed two 'rm draft' --after 1
+    person 0 undo 1 --drop --with-dependents --land
+    target_has a b file
+}
+
+@test "a repeated undo notices that its revert was taken off" {
+    landed one
+    person 0 undo 1 --drop --land
+    git revert --no-edit HEAD
+    person 3 undo 1 --drop --land
+    git reset -q --hard HEAD~2
+    person 3 undo 1 --drop --land
+
+    commit 'strata diff 2 | git apply --3way'
+    person 0 undo 1 --drop --land
+    target_has file
+}
+
+@test "diff shows only a failed task's own work, and does not deny it after a rename" {
+    commit 'touch secret'
+    strata add one
+    try 1 run --attempts 1 --setup 'mkdir -p out && touch out/built' -- sh -c 'touch kept; false'
+    git reset -q --hard HEAD~ && git reflog expire --expire=now --all
+    git branch -m trunk
+    try 1 diff 1
+    has "$stderr" "its files are in"
+    land_on trunk
+    same "$(strata diff 1 --name-only)" kept
+}
+
 @test "work with more parts than the record holds is refused" {
     strata add one
     cat >"$TOP/agent" <<'END'
@@ -227,10 +278,10 @@ END
 @test "a piped diff applies under any configuration" {
     hand_in one 'sed -i 9s/$/x/ file && mkdir dir && printf "\0" >dir/binary'
     mkdir -p .git/info sub && echo 'file diff=upper' >.git/info/attributes
-    for setting in diff.noprefix=true diff.external=false color.ui=always diff.context=0 diff.relative=true diff.upper.textconv=tac; do
+    for setting in diff.noprefix=true diff.external=false color.ui=always diff.context=0 diff.relative=true diff.orderFile=absent diff.upper.textconv=tac; do
         git config "${setting%=*}" "${setting#*=}"
     done
-    strata -C sub diff 1 | git apply --index
+    GIT_DIFF_OPTS=-u0 strata -C sub diff 1 | git apply --index
     same "$(git write-tree)" "$(git rev-parse 'one^{tree}')"
     hasnt "$(strata diff 1 --stat)" @@
 }
