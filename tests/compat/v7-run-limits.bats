@@ -66,15 +66,29 @@ setup() {
     rm "$HOME"/.local/state/strata/landing/*/*.hold_added # as on a second machine
     add_tasks 1
     agent 'echo "- [ ] step" >"plan-$T.md"; [ "$T" = 1 ] || exit 0
-        "$S" add more --channel other; "$S" update 2 --state open; "$S" reply 2 yes
+        "$S" add more --channel other; "$S" update 2 --state open; "$S" reply 2 yes; "$S" reopen 2
         "$S" add again --every 1h; "$S" import plan-1.md; true'
     night 1
     states_are done,asking
     has "$(strata pending)" "Approve: strata reply 2"
 
+    person 2 reply 2 no
+    has "$output" "strata cancel 2"
+    person 2 reply 2 "yesterday's task did that"
+    states_are done,asking
+
     person 0 reply 2 --text Approved.
     night 0
     has_run 2
+}
+
+@test "--hold-added keeps an agent from reopening a task" {
+    person 0 rules --hold-added
+    add_tasks 1
+    agent 'echo work >"task-$T"; [ "$T" = 1 ] || exit 0
+        "$S" add more; "$S" cancel 2; "$S" reopen 2; "$S" update 2 --state open; true'
+    night 0
+    states_are done,cancelled
 }
 
 @test "hold-added in the rules file" {

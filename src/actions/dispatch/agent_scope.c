@@ -1,6 +1,7 @@
 /* agent_scope.c - see agent_scope.h. */
 #include "actions/dispatch/agent_scope.h"
 
+#include "actions/output/job_instructions.h"
 #include "engine/causal/stage.h"
 #include "engine/core/own_entities.h"
 
@@ -48,6 +49,7 @@ static int check_task(struct action_call *call)
     if (!changes_state && !lifts_review)
         return STRATA_OK;
 
+    bool needs_approval = job_additions_are_held(call->s, call->caller.agent);
     strata_task_details details = {.size = sizeof details};
     if (strata_task_describe(call->s, task_of(call), 0, &details) != STRATA_OK)
         return STRATA_OK;
@@ -60,6 +62,14 @@ static int check_task(struct action_call *call)
                       "task %s waits for the answer of a person", task->id);
         return action_recommend(call, "comment");
     }
+
+    /* A reopened task would run without approval, even one that an operator has declined. */
+    enum strata_stage stage = strata_task_stage(task);
+    bool has_ended = stage == STRATA_STAGE_DONE || stage == STRATA_STAGE_FAILED ||
+                     stage == STRATA_STAGE_CANCELLED;
+    if (changes_state && has_ended && needs_approval)
+        return action_refuse(call, STRATA_DENIED, "nothing was changed; add a task instead",
+                             "under --hold-added, only an operator can reopen task %s", task->id);
 
     if (lifts_review && details.rules.review == STRATA_YES && is_caller(call, task->holder))
         return action_refuse(call, STRATA_DENIED,
@@ -103,6 +113,9 @@ static int check_rules(struct action_call *call)
 
 int rights_check_agent(struct action_call *call)
 {
+    /* The command line does not ask who calls `reopen`, so a script with an agent's name may use it. */
+    if (action_is(call, "reopen") && job_additions_are_held(call->s, call->caller.agent))
+        return check_task(call);
     if (!call->caller.is_known_agent)
         return STRATA_OK;
     if (action_is(call, "rules"))

@@ -173,3 +173,15 @@ void job_trim_details(strata_task_details *d, char **reason)
     d->diff_command = "";
     d->missing_count = 0;
 }
+
+/* The agent chooses the new task's channel, so the rule is that of its own task. An unreadable one holds. */
+bool job_additions_are_held(strata *s, const char *agent)
+{
+    struct st_job_note job;
+    if (!job_of_caller(s, agent, &job))
+        return false;
+
+    strata_landing_settings rule = {.size = sizeof rule};
+    return strata_landing_settings_get(s, job.task, &rule) != STRATA_OK ||
+           strcmp(rule.hold_added, "yes") == 0;
+}

@@ -40,4 +40,7 @@ void job_add_guard(struct st_buf *out, const struct st_job_note *job, enum out_i
  * *reason then has the text of the reason; the caller frees it. */
 void job_trim_details(strata_task_details *d, char **reason);
 
+/* Whether the caller is an agent of a run, under the rule --hold-added. */
+bool job_additions_are_held(strata *s, const char *agent);
+
 #endif

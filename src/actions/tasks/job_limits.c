@@ -70,18 +70,6 @@ int job_run_step(struct action_call *call, enum job_step step, int (*run)(struct
     return code;
 }
 
-/* The agent chooses the new task's channel, so the rule is that of its own task. An unreadable one holds. */
-bool job_additions_are_held(strata *s, const char *agent)
-{
-    struct st_job_note job;
-    if (!job_of_caller(s, agent, &job))
-        return false;
-
-    strata_landing_settings rule = {.size = sizeof rule};
-    return strata_landing_settings_get(s, job.task, &rule) != STRATA_OK ||
-           strcmp(rule.hold_added, "yes") == 0;
-}
-
 int job_add_task(struct action_call *call, const strata_task_new *task, char id[STRATA_TASK_SIZE],
                  bool *existed)
 {

@@ -15,9 +15,7 @@ enum job_step { JOB_STEP_OF_AUTHOR, JOB_STEP_OF_REVIEWER };
 int job_run_step(struct action_call *call, enum job_step step,
                  int (*run)(struct action_call *call));
 
-/* Whether the caller is an agent of a run, under the rule --hold-added. */
-bool job_additions_are_held(strata *s, const char *agent);
-/* strata_task_add(). The task of such an agent waits for approval, and the report marks that of any run's agent. */
+/* strata_task_add(). The report marks the task of a run's agent, and under --hold-added it waits for approval. */
 int job_add_task(struct action_call *call, const strata_task_new *task, char id[STRATA_TASK_SIZE],
                  bool *existed);
 

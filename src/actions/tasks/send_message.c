@@ -3,6 +3,9 @@
 #include "actions/tasks/task_params.h"
 
 #include "actions/output/task_output.h"
+#include "engine/core/stored_phrases.h"
+
+#include <strings.h>
 
 static const struct param param_recipient = {
     .name = "to",
@@ -195,6 +198,49 @@ static bool asks_a_person(struct action_call *call, const char *id)
            strata_task_stage(&task) == STRATA_STAGE_ASKING;
 }
 
+struct approval_search {
+    const char *id;
+    bool is_awaited;
+};
+
+static int note_approval(void *arg, const strata_question *question)
+{
+    struct approval_search *search = arg;
+    if (strcmp(question->task, search->id) == 0)
+        search->is_awaited = strcmp(question->text, ST_PHRASE_ADDED) == 0;
+    return STRATA_OK;
+}
+
+static bool begins_with_yes(const char *text)
+{
+    static const char *const words[] = {"y", "yes", "ok", "okay", "approve", "approved"};
+    size_t size = strcspn(text, " \r\n.,:;!");
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
+        if (strlen(words[i]) == size && strncasecmp(text, words[i], size) == 0)
+            return true;
+    return false;
+}
+
+/* Any answer makes its task ready, even "no". So a task that waits under --hold-added takes only a yes. */
+static int check_approval(struct action_call *call, const strata_message_new *answer)
+{
+    strata_task task;
+    int code = strata_task_get(call->s, answer->answers, &task);
+    if (code != STRATA_OK)
+        return code;
+
+    const char *id = action_format(call, "%s", task.id);
+    struct approval_search search = {.id = id};
+    code = strata_question_each(call->s, note_approval, &search);
+    if (code != STRATA_OK || !search.is_awaited || begins_with_yes(answer->text))
+        return code;
+
+    const char *hint = action_format(
+        call, "to decline it: strata cancel %s. To approve it: strata reply %s yes", id, id);
+    return action_refuse(call, STRATA_INVALID, hint,
+                         "task %s stays on hold, because the reply does not begin with yes", id);
+}
+
 static int answer_question(struct action_call *call, const strata_message_new *answer)
 {
     /* A person's script may pass an answer on, for example from a chat. */
@@ -208,7 +254,9 @@ static int answer_question(struct action_call *call, const strata_message_new *a
     if (answer->data != NULL || answer->question)
         return action_usage(call, "--data and --question go only with the answer to a message");
 
-    int code = strata_task_answer(call->s, answer->answers, task_caller_person(call), answer->text);
+    int code = check_approval(call, answer);
+    if (code == STRATA_OK)
+        code = strata_task_answer(call->s, answer->answers, task_caller_person(call), answer->text);
     if (code != STRATA_OK)
         return code;
     return action_pack(call, "{s:n,s:o}", "seq", "answers", out_json_task_name(answer->answers));

@@ -25,7 +25,7 @@
 #define ST_PHRASE_CANNOT_SIGN "commits cannot be signed"
 
 /* The question of a task that waits under --hold-added. */
-#define ST_PHRASE_ADDED "May this new task run? Any reply approves it; to decline, cancel it."
+#define ST_PHRASE_ADDED "May this new task run? Reply yes, or cancel it."
 
 /* Strata's messages to an agent begin with one of these, and then name the task. */
 #define ST_PHRASE_COMMENT    "On task "

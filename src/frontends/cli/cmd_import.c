@@ -5,7 +5,7 @@
  * writes the rest (actions/import_export/import.h).
  */
 #include "actions/import_export/import.h"
-#include "actions/tasks/job_limits.h"
+#include "actions/output/job_instructions.h"
 #include "base/os/file_io.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/coordination/cli_ledger.h"
