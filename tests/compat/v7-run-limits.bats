@@ -31,7 +31,12 @@ setup() {
     has "$stderr" "strata rules --check 'make test'"
     try 2 run --confine -- true
     has "$stderr" "strata rules --confine"
+    try 2 run claude --sandbox --dry-run
+    has "$stderr" "strata rules --sandbox"
+    try 2 run codex --sandbox-read /opt --dry-run
+    has "$stderr" "strata rules --sandbox-read /opt"
 
+    try 0 run gemini --sandbox --dry-run
     try 0 run codex --sandbox read-only --dry-run
     has "$output" "--sandbox read-only"
     try 0 run claude --max-turns 2 --dry-run -- --check

@@ -10,6 +10,7 @@
 #include "frontends/cli/commands.h"
 #include "frontends/cli/common/typed_numbers.h"
 #include "frontends/cli/operator/cli_operator.h"
+#include "runner/clients/client.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -143,11 +144,27 @@ static int refuse_option(struct cli *c, const char *arg)
                      c->command->name, shown.text);
 }
 
-/* For an option that the command lacks. No client has one of those of `rules`, so each attempt would fail. */
+/* Some clients have a sandbox of their own, under the name of ours. */
+static bool is_sandbox_of_client(const struct cli *c, const char *arg)
+{
+    const struct client *client = c->arg_count > 0 ? headless_client_named(c->args[0]) : NULL;
+    if (client == NULL || client->sandbox_options == NULL)
+        return false;
+
+    struct st_str name = {arg, strcspn(arg, "=")};
+    for (struct st_str rest = st_str_of(client->sandbox_options); rest.n > 0;)
+        if (st_str_equal(st_take_until(&rest, ' '), name))
+            return true;
+    return false;
+}
+
+/* For an option that the command lacks. If the client lacks it too, each attempt would fail. */
 static const struct cli_option *find_misplaced_rule(const struct cli *c, const char *arg)
 {
     bool is_run = c->command != NULL && strcmp(c->command->name, "run") == 0;
-    return is_run && arg[1] == '-' ? find_in(cli_command_find("rules")->options, arg) : NULL;
+    if (!is_run || arg[1] != '-' || is_sandbox_of_client(c, arg))
+        return NULL;
+    return cli_option_find(cli_command_find("rules"), arg);
 }
 
 /* `next` may be NULL. */
@@ -158,8 +175,8 @@ static int refuse_rule(struct cli *c, const struct cli_option *rule, const char 
     if (rule->arg != NULL && strchr(arg, '=') == NULL)
         words[3] = next != NULL ? next : rule->arg;
     return cli_refuse(c, STRATA_USAGE, "if it is meant for the client, put -- before it",
-                      "%s is a rule, not an option of `run`; set it first: %s", rule->name,
-                      cli_shell_line(c, words));
+                      "%.*s is a rule, not an option of `run`; set it first: %s",
+                      (int)strcspn(arg, "="), arg, cli_shell_line(c, words));
 }
 
 /* Finds the option of argv[*i], takes its argument, which may be argv[*i + 1]. */

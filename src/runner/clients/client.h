@@ -60,6 +60,7 @@ struct client {
      * `plan` does not start it. */
     void (*add_reading_options)(struct headless_words *argv,
                                 const struct headless_request *request);
+    const char *sandbox_options; /* those that `rules` has too, with spaces between; may be NULL */
     const char *default_setting; /* NAME=VALUE, unless the user has set NAME; may be NULL */
     /* Under the rule --confine. The lists have spaces between their words; for the forms of paths, see
      * runner/worktrees/sandbox_view.c. All else that the client writes to the home is gone when it ends. */

@@ -446,6 +446,7 @@ const struct client client_codex = {
         .read_transcript = read_transcript,
         .wake_command = wake_command,
     },
+    .sandbox_options = "--sandbox",
     .add_options = add_options,
     .add_reading_options = add_reading_options,
     .confined = {

@@ -187,6 +187,7 @@ const struct client client_copilot = {
         .make_answer = make_answer,
         .outcome_of = outcome_of,
     },
+    .sandbox_options = "--sandbox --no-sandbox",
     .add_options = add_options,
     .add_reading_options = add_reading_options,
     .confined = {

@@ -189,6 +189,7 @@ const struct client client_gemini = {
         .own_argument = "wait_for_previous", /* it orders the calls */
         .takes_no_text_before_call = true,
     },
+    .sandbox_options = "--sandbox --no-sandbox",
     .add_options = add_options,
     .confined = {
         .option = "--yolo",
