@@ -57,6 +57,27 @@ setup() {
     has "$(strata budget)" "5 of 9 USD left"
 }
 
+@test "run-CLIENT bounds a client that reports no cost, and takes --up-to" {
+    paid_client null
+    add_tasks 4
+    try 2 run claude --up-to 15
+    try 2 run claude --up-to 15 --dry-run
+    person 0 budget set run-claude 20 USD
+    try 0 run claude --task 1,2
+    has "$stderr" "counts as 0.20 of 20"
+    has "$(strata budget)" "19.80 of 20 USD left"
+
+    try 4 run claude --up-to 15
+    has "$stderr" "strata budget set run-claude AMOUNT"
+    has_run 3
+}
+
+@test "a second client is advised a budget in its own unit" {
+    person 0 budget set run-claude 20 USD
+    try 0 run codex --dry-run
+    has "$stderr" "strata budget set run-codex 20000000 tokens --per day"
+}
+
 @test "the report marks a task that an agent has added" {
     add_tasks 1
     agent 'echo work >"task-$T"; [ "$T" = 2 ] || "$S" add more'

@@ -8,6 +8,9 @@
 #include "runner/clients/agent_costs.h"
 #include "runner/scheduler/run.h"
 
+/* With a client's name behind it, the budget of a run without --budget. */
+#define RUN_BUDGET_PREFIX "run-"
+
 struct work_budget {
     struct host *h;
     const char *name, *command;

@@ -1,10 +1,32 @@
 /* worker_spend.c - what a worker does when its budget grants a run, or refuses one. */
 #include "actions/output/budget_output.h"
 #include "actions/output/summaries/report.h"
+#include "runner/clients/client.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
 
 #include <sys/param.h>
+
+/* So many attempts without a cost use up the default budget. */
+#define UNCOUNTED_ATTEMPTS_MAX 100
+
+static int copy_budget(void *copy, const strata_budget *budget)
+{
+    *(strata_budget *)copy = *budget;
+    return 1;
+}
+
+/* Whether the run counts against its client's default budget. The strings of `out` are not valid. */
+static bool read_default_budget(struct worker *w, strata_budget *out)
+{
+    const struct client *client = w->settings->client;
+    if (client == NULL)
+        return false;
+
+    const char *name = host_format(w->h, RUN_BUDGET_PREFIX "%s", client->name);
+    return strcmp(w->budget.name, name) == 0 &&
+           strata_budget_each(w->h->s, name, copy_budget, out) == STRATA_OK;
+}
 
 /* The ledger does not record a refusal. So this fact lets `pending` tell why the work has stopped. */
 static int stop_for_budget(struct worker *w, const strata_error *why)
@@ -14,7 +36,16 @@ static int stop_for_budget(struct worker *w, const strata_error *why)
                         .value_size = STRATA_NUL};
     if (why->code == STRATA_DENIED && w->budget.amount > 0)
         (void)strata_write(w->h->s, &wanted, 1, 0, NULL, NULL);
-    return host_fail_with(w->h, why->code, why);
+
+    /* The library's hint is for an agent that wants to pay, but an operator reads this one. */
+    strata_error shown = *why;
+    strata_budget budget = {0};
+    bool is_used_up = read_default_budget(w, &budget) && budget.left < MAX(w->budget.amount, 1);
+    if (is_used_up && !budget.frozen && !budget.wrong_clock)
+        (void)snprintf(shown.hint, sizeof shown.hint,
+                       "to go on now, raise the limit and run again: strata budget set %s AMOUNT",
+                       w->budget.name);
+    return host_fail_with(w->h, shown.code, &shown);
 }
 
 int work_check_budget(struct worker *w)
@@ -106,6 +137,24 @@ static void mark_estimate(struct worker *w, uint64_t cost)
         host_warn(w->h, "the report will not mark it: %s", strata_last_error(w->h->s)->message);
 }
 
+/* A run with the default answers should finish, but not without a bound. So it goes on as with --up-to. */
+static bool assume_cost(struct worker *w)
+{
+    strata_budget budget = {0};
+    if (!read_default_budget(w, &budget))
+        return false;
+
+    uint64_t share = MAX(budget.limit / UNCOUNTED_ATTEMPTS_MAX, 1);
+    if (w->budget.amount < share) {
+        w->budget.amount = share;
+        host_warn(w->h,
+                  "each further attempt without a cost counts as %s of %s, but may cost more; "
+                  "to choose the amount, pass --up-to",
+                  strata_amount_text(share).text, strata_amount_text(budget.limit).text);
+    }
+    return true;
+}
+
 /* Without a cost and without --up-to, the worker would never reach the limit. So it stops. */
 int work_spend_end(struct worker *w, uint64_t cost, bool succeeded)
 {
@@ -128,7 +177,7 @@ int work_spend_end(struct worker *w, uint64_t cost, bool succeeded)
 
     /* One crash must not end a night. If all runs fail, the leader stops them. */
     bool may_have_crashed = !succeeded && (w->budget.amount > 0 || w->settings->knows_not_now);
-    if (w->settings->budget.up_to != 0 || may_have_crashed)
+    if (w->settings->budget.up_to != 0 || may_have_crashed || assume_cost(w))
         return 0;
     return host_error(
         w->h, STRATA_USAGE,

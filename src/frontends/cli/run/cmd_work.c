@@ -129,6 +129,8 @@ static int only_preview(struct cli *c, struct work_settings *settings)
     if (status == 0)
         status = run_find_chosen_tasks(c, settings);
     if (status == 0)
+        status = run_budget_choose(c, settings);
+    if (status == 0)
         status = run_preflight(cli_host(c), settings);
     if (status != 0)
         return status;

@@ -3,8 +3,7 @@
 
 #include "base/util/text_scan.h"
 #include "runner/clients/client.h"
-
-#define PREFIX "run-"
+#include "runner/scheduler/worker_budget.h"
 
 struct budget_search {
     struct cli *c;
@@ -16,7 +15,7 @@ struct budget_search {
 static int note_budget(void *arg, const strata_budget *budget)
 {
     struct budget_search *search = arg;
-    bool is_of_client = st_text_starts(st_str_of(budget->name), PREFIX);
+    bool is_of_client = st_text_starts(st_str_of(budget->name), RUN_BUDGET_PREFIX);
     bool tells_more = search->other == NULL || !is_of_client;
     if (strcmp(budget->name, search->own) == 0)
         search->has_own = true;
@@ -29,7 +28,7 @@ static int find_budgets(struct cli *c, const struct client *client, struct budge
 {
     *found = (struct budget_search){.c = c, .own = ""};
     if (client != NULL)
-        found->own = cli_format(c, PREFIX "%s", client->name);
+        found->own = cli_format(c, RUN_BUDGET_PREFIX "%s", client->name);
     return strata_budget_each(c->s, NULL, note_budget, found);
 }
 
@@ -71,12 +70,23 @@ int run_budget_choose(struct cli *c, struct work_settings *settings)
         work_set_budget(c, settings, found.own);
         cli_note(c, "this run stops at the limit of the budget %s; see: strata budget", found.own);
     }
+    bool needs_budget = settings->budget.up_to != 0 || settings->budget.rate != 0;
+    if (needs_budget && !found.has_own)
+        return cli_usage(c, "--up-to and --rate are for --budget");
     if (found.other == NULL)
         return 0;
 
-    bool each_has_its_own = found.has_own && st_text_starts(st_str_of(found.other), PREFIX);
-    if (!each_has_its_own)
-        cli_warn(c, "this run ignores the budget %s%s; to use it, pass: --budget %s", found.other,
-                 found.has_own ? "" : ", and has no spending limit", found.other);
+    bool is_of_client = st_text_starts(st_str_of(found.other), RUN_BUDGET_PREFIX);
+    if (is_of_client && found.has_own)
+        return 0;
+
+    /* Another client's budget may have a unit that this client does not report. */
+    const char *advice = cli_format(c, "to use it, pass: --budget %s", found.other);
+    strata_budget_change own = run_budget_proposed(c, settings);
+    if (is_of_client && own.budget != NULL)
+        advice = cli_format(c, "to set one: strata budget set %s %s %s --per day", own.budget,
+                            strata_amount_text(own.amount).text, own.unit);
+    cli_warn(c, "this run ignores the budget %s%s; %s", found.other,
+             found.has_own ? "" : ", and has no spending limit", advice);
     return 0;
 }

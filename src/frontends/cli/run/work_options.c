@@ -181,7 +181,8 @@ struct budget_settings work_budget_settings_of(struct cli *c, const struct cli_o
 
     bool has_up_to = cli_given(c, up_to);
     bool has_rate = cli_given(c, &opt_work_rate);
-    if (b.name == NULL && (has_up_to || has_rate))
+    bool may_have_default = strcmp(c->command->name, "run") == 0 && c->args_before_dashes > 0;
+    if (b.name == NULL && !may_have_default && (has_up_to || has_rate))
         cli_usage(c, "--up-to and --rate are for --budget");
     if ((has_up_to && b.up_to == 0) || (has_rate && b.rate == 0))
         cli_usage(c, "--up-to and --rate must be greater than 0");
