@@ -93,7 +93,7 @@ setup() {
     add_tasks 1
     agent 'echo "- [ ] step" >"plan-$T.md"; [ "$T" = 1 ] || exit 0
         "$S" add more --channel other; "$S" update 2 --state open; "$S" reply 2 yes; "$S" reopen 2
-        "$S" add again --every 1h; "$S" import plan-1.md; true'
+        "$S" add again --every 1h; "$S" update 2 --every 1h; "$S" import plan-1.md; true'
     night 1
     states_are done,asking
     has "$(strata pending)" "Approve: strata reply 2"

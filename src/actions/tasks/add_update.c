@@ -3,6 +3,7 @@
 #include "actions/tasks/job_limits.h"
 #include "actions/tasks/task_answers.h"
 
+#include "actions/output/job_instructions.h"
 #include "actions/output/recurring_output.h"
 #include "engine/causal/task.h"
 
@@ -303,6 +304,11 @@ static int update(struct action_call *call)
         code = field_values_read(call, STRATA_FIELD_ON_UPDATE, &values);
     if (code != STRATA_OK)
         return code;
+
+    bool starts_tasks = sets_times(&values) || action_given(call, &param_start_now);
+    if (starts_tasks && job_additions_are_held(call->s, call->caller.agent))
+        return action_refuse(call, STRATA_DENIED, "nothing was changed; add a task instead",
+                             "under --hold-added, only an operator can start recurring tasks");
     if (action_given(call, &param_start_now))
         return start_now(call, &values);
 
