@@ -193,7 +193,12 @@ class Round:
 
         self.look()
         self.cases()
-        self.world.note("run ends", killed=answer.killed, status=answer.status, said=answer.out + answer.err)
+
+        # A run only counts the worktrees of earlier runs, and gives the command that names them.
+        said = answer.out + answer.err
+        if "`strata clean --dry-run`" in said:
+            said += self.world.must(PERSON, self.desk, "clean", "--dry-run").out
+        self.world.note("run ends", killed=answer.killed, status=answer.status, said=said)
 
     def by_run(self) -> None:
         # `run` would wait for the claims of the other agents, and for the tasks of the other machine.
