@@ -23,10 +23,10 @@ setup() {
 }
 
 @test "junk and credentials are pointed out; the field and the stored form of undo --land" {
-    agent 'touch .env .env.example nohup.out server.pid work'
+    agent 'touch .env .env.example nohup.out server.pid work; chmod +x work; cp /bin/sh program'
     night 0
     try 0 report --json
-    json '.data.remarks.tasks | map([.kind, (.text | sub(".*: "; ""))]) == [["credentials", ".env"], ["junk", "nohup.out, server.pid"]]'
+    json '.data.remarks.tasks | map([.kind, (.text | sub(".*: "; ""))]) == [["credentials", ".env"], ["junk", "nohup.out, server.pid, program"]]'
     person 0 undo 1 --drop --land --json
     json '.data | .landed and .outcome == "landing"'
     has "$(strata fact get strata:landing "revert $(git rev-parse main)")" 2

@@ -30,9 +30,10 @@ struct job_sentence job_how_to_end(const struct st_job_note *job, enum out_inter
 {
     struct job_sentence s;
     if (!job->reviews)
-        (void)snprintf(s.text, sizeof s.text,
-                       "When you have finished, just end. Your last message becomes the task's "
-                       "result: say briefly what you did, and what later tasks must know.");
+        (void)snprintf(
+            s.text, sizeof s.text,
+            "When you have finished, just end. Your last message becomes the task's "
+            "result: say briefly what the whole task changed, and what later tasks must know.");
     else if (names_tools(job, interface))
         (void)snprintf(s.text, sizeof s.text,
                        "End with the tool `plan` for task %s: accept, or reject with what to "
@@ -79,7 +80,8 @@ static void add_place(struct st_buf *out, const struct st_job_note *job, bool by
     st_buf_add_text(out,
                     "- This directory is a Git work tree for this task alone. Stay in it and on "
                     "its branch, and do not merge, rebase or push. Strata commits what you leave "
-                    "uncommitted, and lands the work.\n"
+                    "uncommitted, and lands the work. So delete build output and scratch files "
+                    "that Git does not ignore.\n"
                     "- If the task needs no change to any file, say so: ");
     if (by_tools)
         st_buf_add_text(out, "the tool `update`, with done, no_code and a text.\n");

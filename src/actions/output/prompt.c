@@ -224,7 +224,8 @@ static void add_earlier_attempts(struct st_buf *out, const struct brief_request 
 
     if (has_text(request->earlier_work)) {
         st_buf_add_text(out, "Its work is in this tree. Go on from there, and do not begin again. "
-                             "`git status` and `git log -p` show more.\n\n");
+                             "`git status` and `git log -p` show more. Your summary replaces the "
+                             "earlier one, so cover that work too.\n\n");
         add_side_quote(out, request->earlier_work);
     } else if (request->job.has_tree) {
         st_buf_add_text(out, "It has left no change in this tree.\n\n");

@@ -153,6 +153,22 @@ static void note_added(struct remarking *r, struct st_str paths, struct st_str p
     }
 }
 
+/* Git counts no lines in a binary file. */
+static void note_programs(struct remarking *r, const json_t *executables)
+{
+    struct land_git *g = &r->lander->git;
+    if (json_object_size(executables) == 0 ||
+        !st_git_do(land_root(g), "diff-tree", "-r", "-z", "--numstat", "--no-renames",
+                   "--diff-filter=A", r->work.from, r->work.to, "--"))
+        return;
+
+    for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        if (st_take_text(&entry, "-\t-\t") && json_object_get(executables, entry.p) != NULL)
+            note_name(r, entry.p);
+    }
+}
+
 /* `objects` has a line "HASH PATH" for each file. Git repeats the path behind the size. */
 static void look_at_sizes(struct remarking *r, struct st_str objects)
 {
@@ -179,12 +195,15 @@ void land_remark(struct lander *l, const strata_landing *task, struct land_range
     ST_AUTO(st_buf_release) struct st_buf paths = {.alloc = st_alloc_libc()};
     ST_AUTO(st_buf_release) struct st_buf added = {.alloc = st_alloc_libc()};
     ST_AUTO(st_buf_release) struct st_buf new_paths = st_buf_new();
+    json_auto_t *executables = tree_name_set(ST_STR(""));
     bool has_removed = false;
     bool touches_tests = false;
     for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;) {
         /* ":OLD_MODE NEW_MODE OLD_OBJECT NEW_OBJECT STATUS" */
         struct st_str head = st_take_until(&rest, '\0');
         struct st_str path = st_take_until(&rest, '\0');
+        if (st_text_starts(head, ":000000 100755 "))
+            tree_name_set_add(executables, path.p);
         for (int skipped = 0; skipped < 3; skipped++)
             (void)st_take_until(&head, ' ');
         struct st_str object = st_take_until(&head, ' ');
@@ -213,6 +232,7 @@ void land_remark(struct lander *l, const strata_landing *task, struct land_range
     note_added(&r, st_buf_str(&new_paths), ST_STR(CREDENTIALS));
     remark(&r, "credentials", "added what may be credentials");
     note_added(&r, st_buf_str(&new_paths), ST_STR(JUNK));
+    note_programs(&r, executables);
     remark(&r, "junk", "added what looks like junk");
 
     look_at_sizes(&r, st_buf_str(&added));

@@ -219,6 +219,8 @@ has_no_rule() {
     project Makefile 'check: all'
     proposes "make check"
     project CMakeLists.txt ''
+    proposes "make check"
+    project CMakeLists.txt 'include(CTest)'
     proposes "cmake -S . -B .build" "ctest --test-dir .build"
     project go.mod ''
     proposes "go test ./..."

@@ -124,6 +124,13 @@ static bool has_make_check(struct project *p)
     return has_line(p, "[Mm]akefile", "^check *:([^=]|$)");
 }
 
+/* ctest passes if the project defines no test. Then a Makefile's tests are the better check. */
+static bool suits_ctest(struct project *p)
+{
+    bool has_ctest = has_line(p, "**/CMakeLists.txt", "enable_testing|ENABLE_TESTING|CTest");
+    return has_ctest || !(has_make_test(p) || has_make_check(p));
+}
+
 /* The project itself, its extras for tests, and its lists of requirements. */
 static const char *pip_arguments(struct project *p)
 {
@@ -207,7 +214,7 @@ static const struct project_kind {
     {"Rakefile", has_rake_spec, NULL, "rake spec", NULL, ""},
     {NULL, has_pytest, "python3 -m venv .venv && .venv/bin/pip install pytest",
      ".venv/bin/python -m pytest", pip_arguments, PYTHON_INPUTS},
-    {"CMakeLists.txt", NULL, "cmake -S . -B .build && echo '*' >.build/.gitignore",
+    {"CMakeLists.txt", suits_ctest, "cmake -S . -B .build && echo '*' >.build/.gitignore",
      "cmake --build .build && ctest --test-dir .build --output-on-failure", NULL, "CMakeLists.txt .cmake"},
     {NULL, has_make_test, NULL, "make test", NULL, ""},
     {NULL, has_make_check, NULL, "make check", NULL, ""},
