@@ -1,6 +1,7 @@
 /* git_run_branch.c - see git_run_branch.h. */
 #include "api/commits/git_run_branch.h"
 
+#include "api/commits/git_apply.h"
 #include "api/commits/git_work.h"
 #include "base/util/text_scan.h"
 
@@ -269,7 +270,7 @@ static bool fetch_requests(struct st_git *g, const char *remote, struct st_buf *
         st_buf_add_char(heads, '\n');
     }
     if (heads->n == 0 || heads->failed)
-        return false;
+        return !heads->failed;
 
     const char *const fetch[] = {"fetch",
                                  "--quiet",
@@ -333,10 +334,45 @@ static bool find_source_then(struct st_git *g, const struct st_git_night *night,
            st_git_is_ancestor(g, out, night->source.ref);
 }
 
+/* The last change that landed on the branch, below any merges of the source. */
+static bool find_last_change(struct st_git *g, const char *last, const char *source,
+                             char from[ST_OBJECT_ID_SIZE], char to[ST_OBJECT_ID_SIZE])
+{
+    char parent[ST_OBJECT_ID_SIZE + 2];
+    char second[ST_OBJECT_ID_SIZE];
+    memcpy(from, last, ST_OBJECT_ID_SIZE);
+    do {
+        memcpy(to, from, ST_OBJECT_ID_SIZE);
+        (void)snprintf(parent, sizeof parent, "%s^1", to);
+        if (!st_git_resolve(g, parent, from))
+            return false;
+        (void)snprintf(parent, sizeof parent, "%s^2", to);
+    } while (st_git_resolve(g, parent, second) && st_git_is_ancestor(g, second, source));
+    return true;
+}
+
+/* A plain remote keeps no heads, and people there may merge an outdated fetch. But whoever merged the last
+ * change has seen all the others, so those that are missing were dropped. A change that only takes back
+ * others proves nothing: the source, or the part that was merged, contains it anyway. */
+static bool has_merged_last_change(struct st_git *g, const char *source, const char *last,
+                                   const char *source_then, const char *merged)
+{
+    char from[ST_OBJECT_ID_SIZE];
+    char to[ST_OBJECT_ID_SIZE];
+    char fork[ST_OBJECT_ID_SIZE];
+    if (!find_last_change(g, last, source, from, to) || !st_git_merge_base(g, last, source, fork))
+        return false;
+
+    struct st_delta change = {from, to};
+    return st_git_contains(g, change, source) && !st_git_contains(g, change, source_then) &&
+           !st_git_contains(g, change, merged[0] != '\0' ? merged : fork) &&
+           st_git_answered(g) == ST_OK;
+}
+
 /* Reviewers may have changed the branch after it was last seen. What they took out would then look like work
  * that was never merged. Anyone can open a pull request, so only a head counts that the source has got. */
 static bool find_merged_request(struct st_git *g, const struct st_git_night *night,
-                                char last[ST_OBJECT_ID_SIZE])
+                                const char *merged, char last[ST_OBJECT_ID_SIZE])
 {
     ST_AUTO(st_buf_release) struct st_buf heads = st_buf_new();
     if (!fetch_requests(g, night->target.remote, &heads))
@@ -344,6 +380,10 @@ static bool find_merged_request(struct st_git *g, const struct st_git_night *nig
 
     char source_then[ST_OBJECT_ID_SIZE];
     bool knows_order = find_source_then(g, night, last, source_then);
+    if (heads.n == 0)
+        return knows_order &&
+               has_merged_last_change(g, night->source.ref, last, source_then, merged);
+
     for (struct st_str rest = st_buf_str(&heads); rest.n > 0;) {
         struct st_str id = st_take_until(&rest, '\n');
         char head[ST_OBJECT_ID_SIZE];
@@ -375,7 +415,7 @@ static enum st_code judge_deleted(struct st_git *g, struct st_git_night *night,
 
     char taken_off[ST_OBJECT_ID_SIZE];
     bool comes_back = state.has_news && !st_git_night_taken_off(g, night, last, taken_off) &&
-                      !find_merged_request(g, night, last);
+                      !find_merged_request(g, night, state.merged, last);
     code = keep_tip(g, night, last);
     if (!comes_back)
         last[0] = '\0';
@@ -393,8 +433,8 @@ static enum st_code create(struct st_git *g, struct st_git_night *night)
     code = push(g, night, comes_back ? last : night->source.ref, night->target.branch);
     if (code == ST_OK && comes_back)
         (void)snprintf(night->notice, sizeof night->notice,
-                       "%s was deleted with work that %s lacks, so it is back at %.12s. To drop "
-                       "the work of a task: strata undo TASK",
+                       "%s was deleted with work that %s lacks, so it is back at %.12s. If "
+                       "reviewers dropped a task, take it off again: strata undo TASK",
                        name_of(&night->target), name_of(&night->source), last);
 
     /* If the push has failed, another machine may have been faster. */

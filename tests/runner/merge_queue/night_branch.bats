@@ -231,6 +231,28 @@ stays_dropped() { # stays_dropped METHOD SCRIPT: the script goes on after a revi
     stays_dropped squash true
 }
 
+@test "on a plain remote, a task stays dropped if the last one was merged" {
+    landed one
+    landed two
+    on_main 'touch other'
+    try 0 land
+    on_main 'git checkout -q origin/night -- two'
+    delete_night
+    try 0 land
+    has "$stderr" "origin/night has lost commits"
+    request_shows
+}
+
+@test "on a plain remote, the merge of an outdated fetch drops nothing" {
+    landed one 'echo first >one'
+    landed two 'echo second >one && touch two'
+    landed three 'echo first >one'
+    on_main 'git merge -q --squash origin/night~2'
+    delete_night
+    try 0 land
+    request_shows two
+}
+
 @test "a task that landed after the merge of the pull request was not dropped" {
     landed one
     hub update-ref refs/pull/1/head night
