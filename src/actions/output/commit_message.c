@@ -5,6 +5,7 @@
 #include "base/util/text_scan.h"
 
 #include <ctype.h>
+#include <strings.h>
 #include <utf8proc.h>
 
 /* Linters of messages allow a first line of 72 to 100 characters. This leaves room for a prefix such
@@ -15,6 +16,9 @@
 #define WORD_SIZE_MAX 99
 /* A few paragraphs. The summary of a plain command is its output, which may be a whole log. Bytes. */
 #define SUMMARY_SIZE_MAX 2000
+/* How far a path is searched for a worktree, and the hash that names its project. Bytes. */
+#define WORKTREE_SIZE_MAX 512
+#define PROJECT_ID_SIZE   12
 
 struct st_str commit_message_unknown_part(const char *template)
 {
@@ -83,12 +87,72 @@ static void add_subject(struct st_buf *out, const char *title)
     st_buf_add_str(out, line);
 }
 
-/* At the start of a line, Git or Strata would take these for a comment, a patch, a revert or a landing. */
+static bool take_colour(struct st_str *text)
+{
+    if (!st_take_text(text, "\033["))
+        return false;
+
+    while (text->n > 0 && text->p[0] >= '0' && text->p[0] <= '?')
+        st_take_front(text, 1);
+    if (text->n > 0)
+        st_take_front(text, 1);
+    return true;
+}
+
+/* The work may come from another machine, so only the form tells: /.../trees/PROJECT/TASK/. */
+static bool take_worktree(struct st_str *text)
+{
+    if (text->p[0] != '/')
+        return false;
+
+    struct st_str path = {text->p, 0};
+    while (path.n < text->n && path.n < WORKTREE_SIZE_MAX &&
+           strchr(" \t\n])", path.p[path.n]) == NULL)
+        path.n++;
+    while (path.n > 0 && !st_take_text(&path, "trees/"))
+        st_take_until(&path, '/');
+
+    struct st_str project = st_take_until(&path, '/');
+    st_take_until(&path, '/');
+    if (path.n == 0 || project.n != PROJECT_ID_SIZE ||
+        strspn(project.p, "0123456789abcdef") != project.n)
+        return false;
+
+    st_take_front(text, (size_t)(path.p - text->p));
+    return true;
+}
+
+/* Forges run no CI for a commit that has one of these anywhere in its message. */
+static bool skips_ci(struct st_str text)
+{
+    static const char *const marks[] = {"[skip ci]",      "[ci skip]",      "[no ci]",
+                                        "[skip actions]", "[actions skip]", NULL};
+    for (const char *const *mark = marks; *mark != NULL; mark++)
+        if (text.n >= strlen(*mark) && strncasecmp(text.p, *mark, strlen(*mark)) == 0)
+            return true;
+    return false;
+}
+
+void commit_message_clean(struct st_str summary, struct st_buf *out)
+{
+    while (summary.n > 0) {
+        if (skips_ci(summary)) {
+            struct st_str mark = st_take_until(&summary, ']');
+            st_buf_printf(out, "(%.*s)", (int)mark.n - 1, mark.p + 1);
+        } else if (!take_colour(&summary) && !take_worktree(&summary)) {
+            st_buf_add_str(out, st_take_front(&summary, 1));
+        }
+    }
+}
+
+/* At the start of a line, Git or Strata would take these for a comment, a patch, a revert, a landing or
+ * a sign-off. */
 static bool needs_indent(struct st_str line)
 {
     return st_text_starts(line, "#") || st_text_starts(line, "---") ||
            st_text_starts(line, "diff -") || st_text_starts(line, "This reverts commit") ||
-           st_text_starts(line, ST_GIT_TRAILER);
+           st_text_starts(line, "Index: ") || st_text_starts(line, ST_GIT_TRAILER) ||
+           st_text_starts(line, "Signed-off-by");
 }
 
 static struct st_str take_wrapped(struct st_str *line)
@@ -150,7 +214,12 @@ static bool lacks_part(struct st_str line, const struct commit_parts *parts)
 
 void commit_message_fill(const char *template, const struct commit_parts *parts, struct st_buf *out)
 {
+    ST_AUTO(st_buf_release) struct st_buf summary = st_buf_new();
+    commit_message_clean(parts->summary, &summary);
+    out->failed |= summary.failed;
+
     struct commit_parts trimmed = *parts;
+    trimmed.summary = st_buf_str(&summary);
     if (trimmed.summary.n > 0)
         trimmed.summary = st_text_trim(trimmed.summary, " \t\r\n");
 

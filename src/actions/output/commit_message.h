@@ -16,6 +16,8 @@ struct commit_parts {
 
 /* The first {{...}} of the template that is no part; empty if there is none. */
 struct st_str commit_message_unknown_part(const char *template);
+/* Appends a summary for publication: without colour codes, worktree locations and marks that skip CI. */
+void commit_message_clean(struct st_str summary, struct st_buf *out);
 /* Appends the message. The template "" gives the title. Unless it fails, out->p is not NULL.
  * A line of the body is left out if one of its parts is empty. */
 void commit_message_fill(const char *template, const struct commit_parts *parts,

@@ -35,13 +35,10 @@ static const char *const without_upkeep[] = {"gc.auto=0", "maintenance.auto=fals
 /* An index is written as one plain file. */
 static const char *const for_records[] = {"core.splitIndex=false", "index.sparse=false", NULL};
 /* The merge queue signs in a step of its own, so the commits that it merges are unsigned. */
-static const char *const for_landing[] = {"rerere.enabled=false",
-                                          "rebase.updateRefs=false",
-                                          "submodule.recurse=false",
-                                          "log.showSignature=false",
-                                          "commit.gpgSign=false",
-                                          "merge.verifySignatures=false",
-                                          NULL};
+static const char *const for_landing[] = {
+    "rerere.enabled=false",    "rebase.updateRefs=false",      "submodule.recurse=false",
+    "log.showSignature=false", "commit.gpgSign=false",         "commit.cleanup=whitespace",
+    "merge.log=false",         "merge.verifySignatures=false", NULL};
 
 static const char *const unattended[] = {"GIT_TERMINAL_PROMPT=0", "GIT_OPTIONAL_LOCKS=0",
                                          "SSH_ASKPASS_REQUIRE=never", "LC_ALL=C", NULL};

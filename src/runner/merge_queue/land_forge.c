@@ -25,6 +25,8 @@
 #define LATER_S_MAX (24ull * 3600)
 /* GitHub takes 256 characters. Bytes. */
 #define TITLE_SIZE_MAX 250
+/* GitHub refuses a description of more than 65,536 characters. Bytes. */
+#define RESULT_SIZE_MAX 65000
 
 static struct land_forge_answer hindered(enum land_outcome why)
 {
@@ -90,13 +92,15 @@ static bool write_body(struct land_request *r, const char *path)
     struct lander *l = r->lander;
     struct land_git *g = &l->git;
     strata_task task;
-    const char *body = "";
-    if (strata_task_get(l->host->s, r->task->id, &task) == STRATA_OK && task.result[0] != '\0')
-        body = land_format(g, "%s\n\n", task.result);
+    ST_AUTO(st_buf_release) struct st_buf body = st_buf_new();
+    if (strata_task_get(l->host->s, r->task->id, &task) == STRATA_OK && task.result[0] != '\0') {
+        commit_message_clean(st_text_cut(st_str_of(task.result), RESULT_SIZE_MAX), &body);
+        st_buf_add_text(&body, "\n\n");
+    }
 
-    body =
-        land_format(g, "%sStrata has opened this pull request for task %s.\n", body, r->task->id);
-    return st_file_write(path, ST_FILE_OVERWRITE, st_str_of(body)) ||
+    st_buf_printf(&body, "Strata has opened this pull request for task %s.\n", r->task->id);
+    out_need_memory(!body.failed);
+    return st_file_write(path, ST_FILE_OVERWRITE, st_buf_str(&body)) ||
            land_trouble(g, "cannot write %s", path);
 }
 

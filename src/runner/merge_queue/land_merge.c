@@ -215,6 +215,11 @@ static bool commit_squash(struct land_git *g, const char *tree, const struct lan
     const char *listed = m->message == NULL ? g->out.p : "";
     const char *message = land_format(g, "%s\n\n%s", subject_of(g, m), listed);
 
+    /* A revert's own message follows the template already, and has the reason. */
+    bool is_one_revert = m->work.count == 1 && strstr(listed, "\nThis reverts commit ") != NULL;
+    if (is_one_revert && commit_message_is_whole(m->template))
+        message = land_format(g, "%s", listed + strlen("* "));
+
     const char *const args[] = {
         "commit", "--quiet", "--allow-empty", "--cleanup=whitespace", author, "--file=-", NULL};
     struct st_git_call call = {.dir = tree, .args = args, .input = st_str_of(message)};
@@ -299,11 +304,30 @@ static bool read_result(struct land_git *g, const char *tree, struct land_merge 
     return true;
 }
 
+/* `git commit --trailer` may put it before a line "---", where `git log` does not find it. */
+bool land_add_trailer(struct land_git *g, const char *commit, struct st_str *message)
+{
+    const char *trailer = land_format(g, "--trailer=" ST_GIT_TRAILER ": %s", commit);
+    struct st_git *git = land_root(g);
+    git->input = *message;
+    if (!st_git_do(git, "interpret-trailers", "--no-divider", "--if-missing=add", trailer))
+        return false;
+
+    *message = st_str_of(land_format(g, "%s", g->out.p));
+    return true;
+}
+
 static bool add_trailer(struct land_git *g, const char *tree, struct land_merge *m)
 {
-    const char *trailer = land_format(g, "--trailer=" ST_GIT_TRAILER ": %s", m->commit);
-    return st_git_do(land_git_in(g, tree), "commit", "--quiet", "--amend", "--no-edit",
-                     "--allow-empty", "--cleanup=whitespace", trailer) &&
+    if (!st_git_do(land_root(g), "log", "-1", "--no-show-signature", "--format=%B", m->result.text,
+                   "--"))
+        return false;
+
+    struct st_git_call amend = {.dir = tree,
+                                .args = ST_GIT_ARGS("commit", "--quiet", "--amend", "--allow-empty",
+                                                    "--cleanup=whitespace", "--file=-"),
+                                .input = st_str_of(land_format(g, "%s", g->out.p))};
+    return land_add_trailer(g, m->commit, &amend.input) && st_git_do_call(land_root(g), amend) &&
            read_result(g, tree, m);
 }
 

@@ -62,4 +62,7 @@ void land_merge_note(const struct land_scratch *scratch, const char *commit, con
 bool land_merge_is_noted(struct land_git *g, const struct land_scratch *scratch, const char *commit,
                          const char *result);
 
+/* Other machines find the task's commit only in the history, or in this trailer; see git_work.h. */
+bool land_add_trailer(struct land_git *g, const char *commit, struct st_str *message);
+
 #endif

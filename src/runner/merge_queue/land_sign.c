@@ -64,19 +64,6 @@ static void read_header(struct land_git *g, const json_t *copies, struct st_str 
     }
 }
 
-/* Other machines find the task's commit only in the history, or in this trailer; see git_work.h. */
-static bool add_trailer(struct land_git *g, const char *commit, struct st_str *message)
-{
-    const char *trailer = land_format(g, "--trailer=" ST_GIT_TRAILER ": %s", commit);
-    struct st_git *git = land_root(g);
-    git->input = *message;
-    if (!st_git_do(git, "interpret-trailers", "--no-divider", trailer))
-        return false;
-
-    *message = st_str_of(land_format(g, "%s", g->out.p));
-    return true;
-}
-
 static bool make_copy(struct land_git *g, const struct commit_copy *copy, struct st_str message)
 {
     struct st_git *git = land_root(g);
@@ -105,7 +92,8 @@ static bool sign_commit(struct land_git *g, const struct land_merge *m, const ch
         bool is_shared_tip = m->is_shared && strcmp(commit, m->result.text) == 0;
         bool needs_trailer = is_shared_tip && (strcmp(commit, m->commit) == 0 ||
                                                json_object_get(copies, m->commit) != NULL);
-        is_done = (!needs_trailer || add_trailer(g, m->commit, &rest)) && make_copy(g, &copy, rest);
+        is_done =
+            (!needs_trailer || land_add_trailer(g, m->commit, &rest)) && make_copy(g, &copy, rest);
         if (is_done)
             out_need_memory(
                 json_object_set_new(copies, commit, json_string(land_git_hash(g, 0).text)) == 0);

@@ -187,10 +187,8 @@ static void try_rules(struct trial *t, const struct trial_rules *rules)
     for (size_t i = 0; i < rules->count && t->status == 0 && !trial_is_interrupted(); i++) {
         struct own_tree tree = tree_of(t, &rules->list[i]);
         t->rule = &rules->list[i];
-        if (is_usable[i]) {
-            trial_of_signing(t, &tree);
+        if (is_usable[i])
             trial_in_tree(t, &tree);
-        }
         task_tree_release(&tree);
     }
     t->rule = NULL;

@@ -75,8 +75,6 @@ void trial_of_budget(struct trial *t);
 
 /* Sets tree->start. False: no work tree can be made from the target. */
 bool trial_of_target(struct trial *t, struct own_tree *tree);
-/* Warns if commits are to be signed, and the key does not work now. Needs tree->start. */
-void trial_of_signing(struct trial *t, struct own_tree *tree);
 
 /* --- trial_worktree.c ----------------------------------------------------------------------------- */
 

@@ -343,27 +343,7 @@ static bool try_filters(struct trial *t, struct own_tree *tree)
     return true;
 }
 
-bool trial_of_target(struct trial *t, struct own_tree *tree)
-{
-    if (!run_target_exists(tree)) {
-        trial_tell(t, (struct trial_point){.name = "target",
-                                           .result = TRIAL_FAILED,
-                                           .text = run_why_no_target(t->h, tree),
-                                           .remedy = RUN_NO_TARGET_HINT});
-        return false;
-    }
-
-    bool is_local = strncmp(tree->start, LOCAL_PREFIX, strlen(LOCAL_PREFIX)) == 0;
-    trial_tell(t, is_local ? try_local(t, tree) : try_remote(t, tree));
-    try_forge(t);
-    if (!is_local)
-        name_left_nights(t, tree);
-    if (t->is_asked_for)
-        name_unseen_work(t, tree);
-    return try_filters(t, tree);
-}
-
-void trial_of_signing(struct trial *t, struct own_tree *tree)
+static void try_signing(struct trial *t, struct own_tree *tree)
 {
     bool signs = st_git_do(task_root_git(tree), "config", "--bool", "commit.gpgSign") &&
                  strcmp(tree->caller.out.p, "true\n") == 0;
@@ -378,4 +358,25 @@ void trial_of_signing(struct trial *t, struct own_tree *tree)
                .text = "your key cannot sign now, so finished work would wait in the merge queue",
                .output = trial_last_lines(t, st_str_of(tree->caller.error)),
                .remedy = "unlock the key for as long as the run lasts"});
+}
+
+bool trial_of_target(struct trial *t, struct own_tree *tree)
+{
+    if (!run_target_exists(tree)) {
+        trial_tell(t, (struct trial_point){.name = "target",
+                                           .result = TRIAL_FAILED,
+                                           .text = run_why_no_target(t->h, tree),
+                                           .remedy = RUN_NO_TARGET_HINT});
+        return false;
+    }
+
+    bool is_local = strncmp(tree->start, LOCAL_PREFIX, strlen(LOCAL_PREFIX)) == 0;
+    trial_tell(t, is_local ? try_local(t, tree) : try_remote(t, tree));
+    try_forge(t);
+    try_signing(t, tree);
+    if (!is_local)
+        name_left_nights(t, tree);
+    if (t->is_asked_for)
+        name_unseen_work(t, tree);
+    return try_filters(t, tree);
 }

@@ -117,3 +117,44 @@ all_are_signed() { # all_are_signed RANGE COUNT
     STRATA_AGENT='' run strata run -- rm one
     has "$(git log -1 --format=%B)" $'Undo task 1: one\n\nIt hides the cart.\n\nStrata-Task: 2\n\nThis reverts commit'
 }
+
+@test "a key that works causes no warning" {
+    in_repository
+    land_on main
+    with_key
+    strata add one
+    try 0 run --try -- true
+    [[ $output$stderr != *"cannot sign"* ]]
+}
+
+@test "a published summary has no colours or worktree paths, and neither skips CI nor signs off" {
+    in_repository
+    land_on main --message $'{{title}}\n\n{{summary}}'
+    strata add one
+    STRATA_AGENT='' try 0 run -- sh -c 'touch one
+        printf "\033[1;31mSee\033[0m [a/b]($PWD/a/b), /src/trees/x/y/z, [Skip CI]\n\nSigned-off-by: Boss\n"'
+    same "$(git log -1 --format=%B)" $'one\n\nSee [a/b](a/b), /src/trees/x/y/z, (Skip CI)\n\n Signed-off-by: Boss'
+}
+
+@test "a squashed revert names its task once, and a line of dashes does not hide the trailer" {
+    in_repository
+    with_hub
+    land_on origin/main --method squash --message "$TEMPLATE"
+    START=origin/main hand_in one 'touch one'
+    try 0 land
+    person 0 undo 1 --drop --comment $'Broken.\n---\nSee the log.' --json
+    git push -q origin "$(git commit-tree -p origin/main -m later 'origin/main^{tree}'):main"
+    try 0 land
+    [[ $(git log -1 --format=%B origin/main) == $'Undo task 1: one\n\nBroken.\n---\nSee the log.\n'* ]]
+    has "$(git log -1 --format='%(trailers)' origin/main)" "Landed-from: "
+}
+
+@test "the user's Git settings neither strip a title nor displace the trailers" {
+    in_repository
+    land_on main --method merge --message "$TEMPLATE"
+    git config commit.cleanup strip
+    git config merge.log true
+    strata add "#12 one"
+    STRATA_AGENT='' try 0 run -- sh -c 'touch one; echo Done.'
+    same "$(git log -1 --format=%B)" $'#12 one\n\nDone.\n\nStrata-Task: 1'
+}

@@ -186,8 +186,15 @@ static int prepare_undo(struct undo_talk *talk)
         return cli_fail(c, code);
 
     if (rules.message[0] != '\0') {
+        strata_task task;
+        code = strata_task_get(c->s, id, &task);
+        if (code != STRATA_OK)
+            return cli_fail(c, code);
+
+        const char *title =
+            cli_format(c, "Undo task %s: %.*s", id, (int)strcspn(task.title, "\r\n"), task.title);
         ST_AUTO(st_buf_release) struct st_buf subject = st_buf_new();
-        commit_message_write(rules.message, id, cli_format(c, "Undo task %s", id), &subject);
+        commit_message_write(rules.message, id, title, &subject);
         out_need_memory(!subject.failed);
         talk->undo.subject = cli_format(c, "%s", subject.p);
     }
