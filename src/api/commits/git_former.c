@@ -1,6 +1,7 @@
 /* git_former.c - the commits that were once on a target; see git_work.h. */
 #include "api/commits/git_work.h"
 
+#include "api/commits/change_record.h"
 #include "base/git/git_layout.h"
 #include "base/util/text_scan.h"
 
@@ -109,7 +110,13 @@ enum st_code st_git_former_commits(struct st_git *g, const struct st_git_work_qu
         add_commit(&commits, (struct st_str){at, size});
         at += size + (at[size] != '\0');
     }
-    add_earlier_tips(g, query, &commits);
+    if (query->record != NULL) {
+        add_commit(&commits, st_str_of(query->record->fork));
+        for (size_t i = 0; i < query->record->left_out_count; i++)
+            add_commit(&commits, st_str_of(query->record->left_out[i]));
+    }
+    if (query->ref[0] != '\0')
+        add_earlier_tips(g, query, &commits);
 
     st_buf_reset(out);
     if (!commits.failed && are_all_the_tip(query, st_buf_str(&commits)))

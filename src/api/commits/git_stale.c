@@ -29,7 +29,11 @@ static bool find_start(struct st_git *g, const struct st_git_work_query *query, 
 {
     struct st_git_work_query of_commit = *query;
     of_commit.commit = commit;
-    return st_git_work_start(g, &of_commit, start) == ST_OK;
+
+    struct st_git_work work;
+    bool is_found = st_git_work_find(g, &of_commit, &work) == ST_OK;
+    memcpy(start, work.start, sizeof work.start);
+    return is_found && start[0] != '\0';
 }
 
 static bool has_change(struct st_git *g, const struct st_git_work_query *query, const char *commit,

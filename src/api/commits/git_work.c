@@ -1,6 +1,7 @@
 /* git_work.c - see git_work.h. */
 #include "api/commits/git_work.h"
 
+#include "api/commits/change_record.h"
 #include "base/git/git_layout.h"
 #include "base/os/file_replace.h"
 #include "base/util/hash_map.h"
@@ -307,18 +308,6 @@ static enum st_code sum_up(const struct work_survey *s, struct st_git_work *out)
     return ST_OK;
 }
 
-static void find_tip_below(const struct work_survey *s, struct st_git_work *out)
-{
-    char tip[ST_OBJECT_ID_SIZE];
-    if (!st_git_ref_read(s->query->common_dir, s->query->tip, tip))
-        return;
-
-    for (size_t i = 0; i < s->count; i++)
-        for (struct st_str parents = s->candidates[i].parents; parents.n > 0;)
-            if (st_str_equal(st_take_until(&parents, ' '), st_str_of(tip)))
-                memcpy(out->tip_below, tip, sizeof tip);
-}
-
 static enum st_code survey(struct work_survey *s, struct st_git_work *out)
 {
     enum st_code code = list_candidates(s);
@@ -334,8 +323,47 @@ static enum st_code survey(struct work_survey *s, struct st_git_work *out)
     leave_out_ancestors(s);
     leave_out_copies(s);
     leave_out_ancestors(s);
-    find_tip_below(s, out);
     return s->map.failed ? st_fail(s->git->fault, ST_NO_MEMORY, "out of memory") : sum_up(s, out);
+}
+
+/* --- where the work starts -------------------------------------------------------------------- */
+
+/* Most work stands on one commit of the target, and then no process is needed. */
+static void find_fork(const struct work_survey *s, char fork[ST_OBJECT_ID_SIZE])
+{
+    size_t count = 0;
+    for (size_t i = 0; i < s->count; i++) {
+        for (struct st_str parents = s->candidates[i].parents; parents.n > 0;) {
+            struct st_str parent = st_take_until(&parents, ' ');
+            if (candidate_of(s, parent) == NULL)
+                count += st_take_id(&parent, ' ', fork);
+        }
+    }
+
+    if (count != 1 && !st_git_merge_base(s->git, s->query->commit, s->query->tip, fork))
+        fork[0] = '\0';
+}
+
+static bool is_below(const struct work_survey *s, const char *commit, const char *tip)
+{
+    return commit[0] != '\0' && st_git_is_ancestor(s->git, commit, tip);
+}
+
+static const char *start_of(const struct work_survey *s, const struct st_git_work *work)
+{
+    const struct st_bases *record = s->query->record;
+    if (work->count > 0 || record == NULL) {
+        /* Work that has merged the target stands on that, unless it still has what was taken off. */
+        bool has_followed = work->has_merges && !work->stands_on_former;
+        return work->left_out_count > 0 && !has_followed ? work->left_out[0] : work->fork;
+    }
+
+    /* All of the work has reached the target since the hand-in, so only the record tells. */
+    const char *commit = s->query->commit;
+    bool is_merged = s->count == 0 && is_below(s, record->fork, commit);
+    const char *fork = is_merged ? record->fork : work->fork;
+    const char *left_out = record->left_out[0];
+    return is_below(s, left_out, commit) && !is_below(s, left_out, fork) ? left_out : fork;
 }
 
 enum st_code st_git_work_find(struct st_git *g, const struct st_git_work_query *query,
@@ -349,30 +377,14 @@ enum st_code st_git_work_find(struct st_git *g, const struct st_git_work_query *
     *out = (struct st_git_work){0};
 
     enum st_code code = survey(&s, out);
+    if (code == ST_OK) {
+        find_fork(&s, out->fork);
+        memcpy(out->start, start_of(&s, out), sizeof out->start);
+    }
     survey_release(&s);
     if (code == ST_OK)
         return st_git_answered(g);
 
     st_git_no_answer(g, query->commit, query->tip);
-    return code;
-}
-
-enum st_code st_git_work_start(struct st_git *g, const struct st_git_work_query *query,
-                               char start[ST_OBJECT_ID_SIZE])
-{
-    struct st_git_work work;
-    enum st_code code = st_git_work_find(g, query, &work);
-    if (code != ST_OK)
-        return code;
-
-    if (work.tip_below[0] != '\0')
-        memcpy(start, work.tip_below, ST_OBJECT_ID_SIZE);
-    else if (!st_git_merge_base(g, query->commit, query->tip, start))
-        code = g->fault->code;
-
-    /* Work that has merged the target stands on that, unless it still has what was taken off. */
-    bool has_followed = work.has_merges && !work.stands_on_former;
-    if (code == ST_OK && work.left_out_count > 0 && !has_followed)
-        memcpy(start, work.left_out[0], ST_OBJECT_ID_SIZE);
     return code;
 }

@@ -28,6 +28,8 @@
 #define ST_GIT_REVERTS    "--grep=^This reverts commit "
 #define ST_GIT_NO_REVERTS "--invert-grep", ST_GIT_REVERTS
 
+struct st_bases;
+
 /* All is borrowed. */
 struct st_git_work_query {
     const char *common_dir;
@@ -36,9 +38,10 @@ struct st_git_work_query {
     const char *project_dir;
     const char *commit;
     const char *tip; /* of the target */
-    const char *ref; /* of the target, in this repository */
+    const char *ref; /* of the target, in this repository; "": its reflog is not read */
     /* Commits of the target on which the work is known to stand, with white space between. May be NULL. */
     const char *bases;
+    const struct st_bases *record; /* of the hand-in; NULL before that */
 };
 
 /* The directory that knows the target's past. */
@@ -54,15 +57,14 @@ struct st_git_work {
     /* The newest commits that are left out although the target lacks them. */
     char left_out[ST_GIT_LEFT_OUT_MAX][ST_OBJECT_ID_SIZE];
     size_t left_out_count;
-    /* The target's tip, if it is a parent of one of the commits, and so their merge base. Otherwise "". */
-    char tip_below[ST_OBJECT_ID_SIZE];
+    /* The newest commit that it shares with the target. "": none. */
+    char fork[ST_OBJECT_ID_SIZE];
+    /* The task's change is the difference from this commit. "": the histories are unrelated. */
+    char start[ST_OBJECT_ID_SIZE];
 };
 
 enum st_code st_git_work_find(struct st_git *g, const struct st_git_work_query *query,
                               struct st_git_work *out);
-/* The commit on which the task's own commits stand. */
-enum st_code st_git_work_start(struct st_git *g, const struct st_git_work_query *query,
-                               char start[ST_OBJECT_ID_SIZE]);
 /* The commit of the target that a lander has made from query->commit, which this repository need not
  * have. ST_NOT_FOUND: none is known. */
 enum st_code st_git_work_landed_as(struct st_git *g, const struct st_git_work_query *query,

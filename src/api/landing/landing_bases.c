@@ -55,19 +55,16 @@ int st_hand_in_refuse_stale_files(strata *s, struct hand_in *h, bool is_named)
 void st_hand_in_find_bases(strata *s, struct hand_in *h)
 {
     struct st_git_tree *t = &h->tree;
-    char fork[ST_OBJECT_ID_SIZE];
-    if (!st_git_merge_base(&t->git, t->head, h->place.ref, fork))
-        fork[0] = '\0';
-    h->bases = (struct st_bases){0};
-    memcpy(h->bases.fork, fork, sizeof fork);
-
     char *known;
     struct st_git_work_query query = query_of(h, &known);
     struct st_git_work work;
     bool is_found = st_git_work_find(&t->git, &query, &work) == ST_OK;
+    const char *fork = work.fork;
     bool stands_on_first_base = known != NULL && strncmp(known, fork, strlen(fork)) == 0;
     free(known);
 
+    h->bases = (struct st_bases){0};
+    memcpy(h->bases.fork, fork, sizeof work.fork);
     memcpy(h->bases.left_out, work.left_out, sizeof work.left_out);
     h->bases.left_out_count = is_found ? work.left_out_count : 0;
     h->as_one |=

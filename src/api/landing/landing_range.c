@@ -219,21 +219,18 @@ static bool is_below(struct st_git_tree *t, const char *commit, const char *tip)
 static void add_own_commits(struct st_git_tree *t, const struct st_task_change *last,
                             const char *target, strata_range *range)
 {
-    strata_span own = {0};
-    memcpy(own.to, last->commit, sizeof own.to);
-
-    if (!st_git_merge_base(&t->git, own.to, target, own.from))
+    struct st_git_work_query query = {.common_dir = t->common,
+                                      .commit = last->commit,
+                                      .tip = target,
+                                      .ref = "",
+                                      .record = &last->bases};
+    struct st_git_work work;
+    if (st_git_work_find(&t->git, &query, &work) != ST_OK || work.fork[0] == '\0')
         return;
 
-    /* If the target has the commit by now, only the hand-in tells where the work has left it. */
-    const char *base = last->bases.fork;
-    if (strcmp(own.from, own.to) == 0 && is_below(t, base, own.to))
-        memcpy(own.from, base, sizeof own.from);
-
-    /* Commits that have landed under another hash lie above the fork, and are not this task's. */
-    base = last->bases.left_out[0];
-    if (is_below(t, base, own.to) && !is_below(t, base, own.from))
-        memcpy(own.from, base, sizeof own.from);
+    strata_span own = {0};
+    memcpy(own.from, work.start, sizeof own.from);
+    memcpy(own.to, last->commit, sizeof own.to);
 
     char parent[ST_OBJECT_ID_SIZE + 1];
     snprintf(parent, sizeof parent, "%s^", own.to);

@@ -14,9 +14,9 @@ static const char *identities_of(struct land_git *g, const char *tip, const char
 }
 
 /* A pick keeps the author, the time and the subject. Another task that makes the same change does not. */
-static bool has_picks(struct land_git *g, const struct land_merge *m, const char *start)
+static bool has_picks(struct land_git *g, const struct land_merge *m)
 {
-    const char *of_task = identities_of(g, m->commit, m->base, start);
+    const char *of_task = identities_of(g, m->commit, m->base, m->work.start);
     const char *of_base = identities_of(g, m->base, m->commit, m->commit);
 
     for (struct st_str rest = st_str_of(of_task + 1); rest.n > 0;) {
@@ -41,14 +41,13 @@ static bool is_built_on(struct land_git *g, const struct land_merge *m, struct s
 bool land_apply_around_picks(struct land_git *g, const char *tree, struct land_merge *m,
                              bool has_conflict)
 {
-    const char *start = m->work.left_out_count > 0 ? m->work.left_out[0] : m->base;
     bool is_line = !m->work.has_merges && !m->work.has_root && !m->as_one;
-    bool is_needed = is_line && (has_conflict || (m->work.count > 1 && has_picks(g, m, start)));
+    bool is_needed = is_line && (has_conflict || (m->work.count > 1 && has_picks(g, m)));
     if (!is_needed)
         return false;
 
     if (!st_git_do(land_root(g), "rev-list", "--reverse", "--parents", m->commit, "--not", m->base,
-                   start, "--"))
+                   m->work.start, "--"))
         return land_no_answer(g);
 
     struct land_hash files;

@@ -43,13 +43,11 @@ bool land_merge_is_noted(struct land_git *g, const struct land_scratch *scratch,
 
 static struct st_git_work_query query_of(struct land_git *g, const struct land_merge *m)
 {
-    char bases[ST_BASES_SIZE];
-    st_bases_write(m->bases, bases);
     return (struct st_git_work_query){.common_dir = g->common,
                                       .commit = m->commit,
                                       .tip = m->base,
                                       .ref = m->ref,
-                                      .bases = land_format(g, "%s", bases)};
+                                      .record = m->bases};
 }
 
 bool land_merge_find(struct land_git *g, struct land_merge *m)
@@ -68,7 +66,7 @@ bool land_merge_find(struct land_git *g, struct land_merge *m)
 static bool stands_on_former(struct land_git *g, const struct land_merge *m)
 {
     struct st_git_work_query query = query_of(g, m);
-    query.bases = NULL;
+    query.record = NULL;
 
     struct st_git_work work;
     return st_git_work_find(land_root(g), &query, &work) != ST_OK || work.stands_on_former;
@@ -176,18 +174,19 @@ static enum land_merged by_merge(struct land_git *g, const char *tree, struct la
     return LAND_MERGED;
 }
 
-static enum land_merged by_rebase(struct land_git *g, const char *tree, struct land_merge *m,
-                                  const char *picks)
+static enum land_merged by_rebase(struct land_git *g, const char *tree, struct land_merge *m)
 {
-    /* A rebase scans all files several times, and a cherry-pick once. If that stops, the rebase decides. */
-    if (m->work.count == 1 && strcmp(picks, ST_GIT_KEEP_ALIKE) == 0) {
-        if (st_git_do(land_git_in(g, tree), "cherry-pick", "--ff", m->commit))
-            return LAND_MERGED;
-        if (!st_git_do(land_git_in(g, tree), "reset", "--quiet", "--hard", m->base))
-            return LAND_MERGE_TROUBLE;
+    /* A rebase scans all files several times, even if it has nothing to do. */
+    if (strcmp(m->work.start, m->base) == 0) {
+        bool is_shown = st_git_do(land_git_in(g, tree), "checkout", "--quiet", "--force",
+                                  "--detach", m->commit);
+        return is_shown ? LAND_MERGED : LAND_MERGE_TROUBLE;
     }
 
-    const char *since = m->work.left_out_count > 0 ? m->work.left_out[0] : m->base;
+    /* Git looks for picks only in the upstream that it is given. */
+    bool skips_picks = m->skips_picks && m->work.left_out_count == 0;
+    const char *picks = skips_picks ? "--no-reapply-cherry-picks" : ST_GIT_KEEP_ALIKE;
+    const char *since = skips_picks ? m->base : m->work.start;
     if (!st_git_do(land_git_in(g, tree), "rebase", "--quiet", "--merge", "--empty=drop",
                    "--no-autosquash", "--no-autostash", "--no-fork-point", picks, "--onto", m->base,
                    since, m->commit))
@@ -266,8 +265,7 @@ static enum land_merged in_straight_line(struct land_git *g, const struct land_s
     if (m->method == LAND_BY_SQUASH || m->work.has_merges || m->as_one)
         return by_squash(g, tree, m);
 
-    const char *picks = m->skips_picks ? "--no-reapply-cherry-picks" : ST_GIT_KEEP_ALIKE;
-    enum land_merged merged = require_files(g, scratch, m, by_rebase(g, tree, m, picks));
+    enum land_merged merged = require_files(g, scratch, m, by_rebase(g, tree, m));
     return merged == LAND_MERGE_CONFLICT ? by_squash(g, tree, m) : merged;
 }
 
@@ -346,14 +344,8 @@ static enum land_merged why_unchanged(struct land_git *g, struct land_merge *m)
     if (m->work.plain_count == 0 && m->work.left_out_count > 0)
         return LAND_MERGE_EMPTY;
 
-    const char *start = m->work.left_out[0];
-    if (m->work.left_out_count == 0) {
-        if (!st_git_do(land_root(g), "merge-base", m->base, m->commit))
-            return LAND_MERGE_TROUBLE;
-        start = land_format(g, "%s", land_git_hash(g, 0).text);
-    }
-
-    bool is_empty = st_git_ask(land_root(g), NULL, "diff-tree", "--quiet", start, m->commit);
+    bool is_empty =
+        st_git_ask(land_root(g), NULL, "diff-tree", "--quiet", m->work.start, m->commit);
     return is_empty ? LAND_MERGE_EMPTY : needless(m, m->base);
 }
 
@@ -383,12 +375,10 @@ static enum land_merged without_new_commits(struct land_git *g, struct land_merg
     if (land_parts_change_nothing(g, m))
         return LAND_MERGE_EMPTY;
 
-    /* The fork is where the work left the target, unless it was made there. */
-    const char *fork = m->bases->fork;
-    bool has_fork = land_is_hash(fork) && strcmp(fork, m->commit) != 0 &&
-                    st_git_is_ancestor(land_root(g), fork, m->commit);
+    /* Of work that was made on the target, only the last commit is known. */
+    bool has_start = strcmp(m->work.start, m->commit) != 0;
     (void)needless(m, m->commit);
-    return land_confirm_beneath_tasks(g, m, has_fork ? fork : NULL, m->commit);
+    return land_confirm_beneath_tasks(g, m, has_start ? m->work.start : NULL, m->commit);
 }
 
 /* For work that the base seems to have. */
@@ -428,7 +418,7 @@ enum land_merged land_merge(struct land_git *g, const struct land_scratch *scrat
         return unless_incomplete(g, m, without_new_commits(g, m));
     if (m->work.amends_former)
         return LAND_MERGE_REMOVED;
-    if (m->work.has_root && !st_git_ask(land_root(g), NULL, "merge-base", m->base, m->commit))
+    if (m->work.fork[0] == '\0')
         return LAND_MERGE_UNRELATED;
 
     enum land_merged merged = find_files(g, scratch, m);

@@ -45,10 +45,10 @@ static json_t *read_files(struct land_git *g, const strata_landing *task)
 
     struct st_git_work_query query = {
         .common_dir = g->common, .commit = task->commit, .tip = target.tip.text, .ref = target.ref};
-    char start[ST_OBJECT_ID_SIZE];
-    if (st_git_work_start(land_root(g), &query, start) != ST_OK ||
+    struct st_git_work work;
+    if (st_git_work_find(land_root(g), &query, &work) != ST_OK ||
         !st_git_do(land_root(g), "diff", "--name-only", "--no-renames", "--no-relative", "-z",
-                   start, task->commit, "--"))
+                   work.start, task->commit, "--"))
         return files;
 
     for (struct st_str rest = st_buf_str(&g->out); rest.n > 0;)

@@ -74,17 +74,14 @@ static enum land_merged require_part_beneath_tasks(struct land_git *g, struct la
 static bool find_merged_part(struct land_git *g, const struct land_merge *m, struct work_span *part)
 {
     const char *fork = m->bases->fork;
-    struct land_hash shared;
-    bool has_base_moved = fork[0] != '\0' && strcmp(fork, m->base) != 0;
-    if (m->work.count == 0 || !has_base_moved ||
-        !st_git_merge_base(land_root(g), m->base, m->commit, shared.text))
+    const char *shared = m->work.fork;
+    if (m->work.count == 0 || fork[0] == '\0')
         return false;
 
     struct land_merge merged = *m;
-    merged.commit = land_format(g, "%s", shared.text);
-    *part = (struct work_span){fork, merged.commit};
-    bool shares_more =
-        strcmp(fork, shared.text) != 0 && st_git_is_ancestor(land_root(g), fork, shared.text);
+    merged.commit = shared;
+    *part = (struct work_span){fork, shared};
+    bool shares_more = strcmp(fork, shared) != 0 && st_git_is_ancestor(land_root(g), fork, shared);
     return shares_more && !land_merge_find(g, &merged);
 }
 

@@ -123,9 +123,8 @@ void task_tree_bring_in_target(struct own_tree *t)
     bool is_done = work.count == 0;
 
     if (!is_done && !work.has_merges && !task_tree_has_commits_of_people(t)) {
-        const char *since = leaves_out ? work.left_out[0] : t->start;
         is_done = st_git_do(task_git(t), "rebase", "--quiet", SKIPPING_NOTHING, "--onto", t->start,
-                            since);
+                            work.start[0] != '\0' ? work.start : t->start);
         if (!is_done)
             (void)st_git_do(task_git(t), "rebase", "--abort");
     }

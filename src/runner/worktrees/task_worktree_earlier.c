@@ -95,11 +95,8 @@ static void name_committed(struct own_tree *t, struct st_buf *out)
     if (!task_tree_find_work(t, &work))
         return;
 
-    /* The commits that are left out are no work of the task. */
-    char range[ST_GIT_REF_SIZE + ST_OBJECT_ID_SIZE + 8];
-    (void)snprintf(range, sizeof range, "%s...HEAD",
-                   work.left_out_count > 0 ? work.left_out[0] : t->start);
-    if (!st_git_do(task_git(t), "diff", "--name-only", "-z", "--no-renames", range, "--"))
+    if (!st_git_do(task_git(t), "diff", "--name-only", "-z", "--no-renames", work.start, "HEAD",
+                   "--"))
         return;
 
     struct st_str rest = st_buf_str(&t->caller.out);

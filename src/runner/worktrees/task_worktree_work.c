@@ -221,19 +221,6 @@ static bool commit_changes(struct own_tree *t, const char *message, const char *
     return refusal[0] == '\0' || fail_by_refusal(t, refusal);
 }
 
-/* The commit on which the task's own work stands. */
-static bool find_start(struct own_tree *t, const struct st_git_work *work,
-                       char start[HASH_LINE_SIZE])
-{
-    const char *line = work->left_out_count > 0 ? work->left_out[0] : work->tip_below;
-    if (line[0] == '\0')
-        return st_git_merge_base(task_git(t), "HEAD", t->start, start) ||
-               tree_git_failed(&t->caller);
-
-    (void)snprintf(start, HASH_LINE_SIZE, "%s", line);
-    return true;
-}
-
 /* If the work has merged commits that are left out, no single commit is its start; the lander squashes it. */
 static bool has_one_start(const struct own_tree *t, const struct st_git_work *work)
 {
@@ -329,9 +316,12 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
         return false;
 
     struct st_git_work work;
-    char start[HASH_LINE_SIZE];
-    if (!task_tree_find_work(t, &work) || !find_start(t, &work, start))
+    if (!task_tree_find_work(t, &work))
         return false;
+
+    const char *start = work.start;
+    if (start[0] == '\0')
+        return tree_call_fail(&t->caller, "the work shares no history with %s", t->target);
     if (needs_one_commit(t, &work, linear) && !make_one_commit(t, start, message))
         return false;
     if (!leave_out_setup(t, &work, start, message))
