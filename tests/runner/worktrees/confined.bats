@@ -115,6 +115,20 @@ END
     same "$(git show main:file)" both
 }
 
+@test "earlier work is taken over without a commit that was reset off the target" {
+    add_tasks 1
+    touch key && git add key && git commit -qm key
+    git worktree add -q -b earlier "$TOP/earlier"
+    (cd "$TOP/earlier" && strata claim 1 && touch work broken && git add . && git commit -qm work && strata 'done' 1)
+    try 0 land
+    git reset -q --hard HEAD~
+
+    agent 'ls key work >seen || true; rm broken'
+    night 0
+    same "$(git show main:seen)" work
+    same "$(git log --format=%h main -- key)" ""
+}
+
 @test "a stash and a branch that the agent has left outlive its tree" {
     add_tasks 1
     agent 'echo stashed >file; git stash -q
