@@ -61,7 +61,9 @@ bool st_git_draft(struct st_git *g, const char *tree, const char *parent, const 
 /* Whether `tip` has the change, or had it until later commits built on it. In doubt, it has not. */
 bool st_git_contains(struct st_git *g, struct st_delta change, const char *tip);
 
-enum st_git_extent { ST_IN_ALL_FILES, ST_IN_ONE_FILE };
+/* The last is for a commit taken backwards. A file counts if it gets lines back, but a deleted one only after a
+ * revert: to keep it is a usual way to decide a conflict. */
+enum st_git_extent { ST_IN_ALL_FILES, ST_IN_ONE_FILE, ST_RESTORING_ONE_FILE };
 
 /* Whether `work` makes the change: its base lacks it, and its result has it. A yes may only lead to a
  * refusal or a question. False also if a commit is missing. */

@@ -266,6 +266,38 @@ static struct trial_merge find_lacking(struct st_git *g, struct st_delta change,
     return t;
 }
 
+/* Whether `change.base` has taken back all of the commit that created the file. */
+static bool is_creation_reverted(struct st_git *g, struct st_delta change, struct st_str file)
+{
+    char name[ST_PATH_SIZE];
+    (void)snprintf(name, sizeof name, ":(literal)%.*s", (int)file.n, file.p);
+    ST_AUTO(st_buf_release) struct st_buf log = st_buf_new();
+    if (!st_git_read(g, &log, "log", "-1", "--no-show-signature", "--no-follow", "--diff-filter=A",
+                     "--format=%H %P", change.result, "--", name))
+        return st_git_no_answer(g, NULL);
+
+    /* Git does not find a name that it has had to quote. In doubt, we ask. */
+    if (log.n == 0)
+        return true;
+
+    struct st_str line = st_buf_str(&log);
+    strata_span back = st_spans_take(&line);
+    if (back.to[0] == '\0')
+        return false;
+
+    ST_AUTO(trial_release)
+    struct trial_merge t = try_merge(g, (struct st_delta){back.from, back.to}, change.base);
+    return t.lacking.n == 0;
+}
+
+static bool restores(struct st_git *g, struct st_delta change, struct st_str file)
+{
+    bool only_removes = count_new_lines(g, change.base, change.result, file) == 0 &&
+                        count_new_lines(g, change.result, change.base, file) > 0;
+    return !only_removes &&
+           (has_file(g, change.base, file) || is_creation_reverted(g, change, file));
+}
+
 bool st_git_makes_change(struct st_git *g, struct st_delta work, struct st_delta change,
                          enum st_git_extent extent)
 {
@@ -278,8 +310,11 @@ bool st_git_makes_change(struct st_git *g, struct st_delta work, struct st_delta
         return false;
 
     ST_AUTO(trial_release) struct trial_merge before = find_lacking(g, change, work.base);
-    for (struct st_str rest = st_buf_str(&before.lacking); rest.n > 0;)
-        if (!lists_file(st_buf_str(&after.lacking), st_take_until(&rest, '\n')))
+    for (struct st_str rest = st_buf_str(&before.lacking); rest.n > 0;) {
+        struct st_str file = st_take_until(&rest, '\n');
+        bool is_made = !lists_file(st_buf_str(&after.lacking), file);
+        if (is_made && (extent != ST_RESTORING_ONE_FILE || restores(g, change, file)))
             return true;
+    }
     return false;
 }

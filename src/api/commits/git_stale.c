@@ -9,7 +9,7 @@
 
 /* Each costs several calls of Git, and a tree that lives long has seen many. */
 #define MOVES_SEARCHED     8
-#define WITHDRAWN_SEARCHED "--max-count=20"
+#define WITHDRAWN_SEARCHED 20
 
 /* A reset, or a merge or rebase with a conflict. */
 struct tree_step {
@@ -88,20 +88,40 @@ static void judge_reset(struct stale_search *s)
     }
 }
 
-/* Each line is "COMMIT PARENT". */
-static void judge_withdrawn(struct stale_search *s, struct st_str lines, bool are_reverts)
+/* Judges the commits of `tip` that `below` lacks. One that is on the target may have withdrawn lines from the
+ * work's `files`. Any other was withdrawn as a whole. */
+static void judge_withdrawn(struct stale_search *s, const char *tip, const char *below,
+                            const struct st_buf *files, bool are_on_target)
 {
-    while (lines.n > 0) {
-        struct st_str line = st_take_until(&lines, '\n');
-        char commit[ST_OBJECT_ID_SIZE];
-        char parent[ST_OBJECT_ID_SIZE];
-        copy_id(commit, st_take_until(&line, ' '));
-        copy_id(parent, line);
+    ST_AUTO(st_buf_release) struct st_buf log = st_buf_new();
+    if (!st_git_read(s->git, &log, "log", "--no-show-signature", "--no-merges", "--no-renames",
+                     "--format=/%H %P", "--numstat", tip, "--not", below, "--"))
+        st_git_no_answer(s->git, NULL);
 
-        bool is_back = are_reverts ? work_has(s, commit, parent, ST_IN_ONE_FILE)
-                                   : work_has(s, parent, commit, ST_IN_ONE_FILE);
+    /* After "/COMMIT PARENT", each file has a line "ADDED\tREMOVED\tNAME". */
+    char commit[ST_OBJECT_ID_SIZE] = "";
+    char parent[ST_OBJECT_ID_SIZE] = "";
+    size_t count = 0;
+    for (struct st_str rest = st_buf_str(&log); rest.n > 0 && count < WITHDRAWN_SEARCHED;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        if (st_take_text(&line, "/")) {
+            copy_id(commit, st_take_until(&line, ' '));
+            copy_id(parent, line);
+            continue;
+        }
+
+        (void)st_take_until(&line, '\t');
+        bool removes = !st_str_equal(st_take_until(&line, '\t'), ST_STR("0"));
+        bool is_shared = line.n > 0 && memmem(st_buf_text(files), files->n, line.p, line.n) != NULL;
+        if (commit[0] == '\0' || (are_on_target && !(removes && is_shared)))
+            continue;
+
+        bool is_back = are_on_target ? work_has(s, commit, parent, ST_RESTORING_ONE_FILE)
+                                     : work_has(s, parent, commit, ST_IN_ONE_FILE);
         if (is_back)
             memcpy(s->found->withdrawn, commit, sizeof commit);
+        commit[0] = '\0';
+        count++;
     }
 }
 
@@ -110,17 +130,15 @@ static void judge_resolution(struct stale_search *s)
     if (!has_changed_start(s))
         return;
 
-    ST_AUTO(st_buf_release) struct st_buf listed = st_buf_new();
-    if (st_git_read(s->git, &listed, "rev-list", "--parents", "--no-merges", WITHDRAWN_SEARCHED,
-                    ST_GIT_REVERTS, s->to, "--not", s->from, "--"))
-        judge_withdrawn(s, st_buf_str(&listed), true);
-    else
+    /* The target may have moved a file, so the names before the step count, and those after it. */
+    ST_AUTO(st_buf_release) struct st_buf files = st_buf_new();
+    if (!st_git_read(s->git, &files, "log", "--no-show-signature", "--format=", "--name-only", "-c",
+                     "--no-renames", s->step.before, s->step.next, s->query->commit, "--not", s->to,
+                     "--"))
         st_git_no_answer(s->git, NULL);
-    if (st_git_read(s->git, &listed, "rev-list", "--parents", "--no-merges", WITHDRAWN_SEARCHED,
-                    s->from, "--not", s->query->tip, "--"))
-        judge_withdrawn(s, st_buf_str(&listed), false);
-    else
-        st_git_no_answer(s->git, NULL);
+
+    judge_withdrawn(s, s->to, s->from, &files, true);
+    judge_withdrawn(s, s->from, s->query->tip, &files, false);
 }
 
 void st_git_stale_find(struct st_git *g, const struct st_git_work_query *query, bool may_redo,

@@ -9,7 +9,8 @@
  * line that the reset has skipped.
  *
  * The same happens to one file if an agent resolves a conflict by keeping both sides, and its own side has
- * lines that a person has reverted or taken off meanwhile.
+ * lines that have left the target meanwhile. Only its message tells a revert from another removal, so both
+ * count.
  */
 #ifndef ST_GIT_STALE_H
 #define ST_GIT_STALE_H

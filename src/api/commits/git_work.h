@@ -24,10 +24,6 @@
 /* Each needs a merge of a line of history that has since left the target. */
 #define ST_GIT_LEFT_OUT_MAX 16
 
-/* Options of `git rev-list`. Git's own message for a revert makes a commit a suspect, but proves nothing. */
-#define ST_GIT_REVERTS    "--grep=^This reverts commit "
-#define ST_GIT_NO_REVERTS "--invert-grep", ST_GIT_REVERTS
-
 struct st_bases;
 
 /* All is borrowed. */

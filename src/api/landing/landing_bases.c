@@ -36,7 +36,7 @@ int st_hand_in_refuse_stale_files(strata *s, struct hand_in *h, bool is_named)
     if (stale.from[0] == '\0')
         st_lib_fail(
             s, ST_CONFLICT,
-            "not accepted: a resolved conflict brings back lines that were reverted or taken "
+            "not accepted: a resolved conflict brings back lines that were removed or taken "
             "off %.60s; `git show %.12s` has them. Remove them, and commit",
             h->target, stale.withdrawn);
     else

@@ -117,13 +117,16 @@ void st_hand_in_note_parts_on_target(strata *s, struct hand_in *h, const char *f
     st_buf_release(&search.made);
 }
 
+/* In a shared worktree, the operator's revert and the agent's fix may have the same files, so no merge tells
+ * them apart. Git's message for a revert only leaves the earlier hand-in in force, which the merge judges. */
 bool st_hand_in_adds_own_commit(strata *s, struct hand_in *h, const char *earlier)
 {
     ST_AUTO(st_buf_release) struct st_buf listed = st_buf_new();
     struct own_search search = {.s = s, .work = h, .made = st_buf_new()};
     if (st_git_commits_made_here(&h->tree.git, &search.made) == ST_OK &&
         st_git_read(&h->tree.git, &listed, "rev-list", "--timestamp", "--no-merges",
-                    ST_GIT_NO_REVERTS, COMMITS_SEARCHED, h->tree.head, "--not", earlier, "--"))
+                    "--invert-grep", "--grep=^This reverts commit ", COMMITS_SEARCHED, h->tree.head,
+                    "--not", earlier, "--"))
         search.rest = st_buf_str(&listed);
     else
         st_git_no_answer(&h->tree.git, earlier, "HEAD");

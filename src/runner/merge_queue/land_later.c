@@ -1,6 +1,7 @@
 /* land_later.c - see land_later.h. */
 #include "runner/merge_queue/land_later.h"
 
+#include "api/commits/git_span.h"
 #include "base/util/text_scan.h"
 
 static bool lists(const char *commits, const char *commit)
@@ -44,15 +45,13 @@ struct later_search {
     struct st_buf of_tasks;
 };
 
-/* A person's revert may lie between the commits of a task, if both have used one work tree. */
 static void add_span(struct later_search *search, const char *from, const char *to)
 {
     struct land_git *g = search->git;
     if (!land_is_hash(from) || !lists(search->later, to))
         return;
 
-    if (st_git_do(land_root(g), "rev-list", "--no-merges", ST_GIT_NO_REVERTS, to, "--not", from,
-                  search->work, "--"))
+    if (st_git_do(land_root(g), "rev-list", "--no-merges", to, "--not", from, search->work, "--"))
         st_buf_add_str(&search->of_tasks, st_buf_str(&g->out));
     else
         st_git_no_answer(land_root(g), from);
@@ -76,11 +75,37 @@ static void add_parts(struct later_search *search, struct st_str lines)
     }
 }
 
+/* Whether the commit takes back one of the changes "TO FROM", and does nothing else. Such a revert may be a
+ * person's although it lies between the commits of a task, if both have used one worktree. */
+static bool is_revert(struct land_git *g, strata_span commit, struct st_str changes)
+{
+    st_git_span_count(land_root(g), &commit);
+    while (changes.n > 0) {
+        strata_span back = st_spans_take(&changes);
+        st_git_span_count(land_root(g), &back);
+        bool has_same_size = back.files == commit.files && back.added == commit.added &&
+                             back.removed == commit.removed;
+        bool is_uncounted = back.files == 0 || commit.files == 0;
+        if ((has_same_size || is_uncounted) &&
+            st_git_makes_change(land_root(g), (struct st_delta){commit.from, commit.to},
+                                (struct st_delta){back.from, back.to}, ST_IN_ALL_FILES))
+            return true;
+    }
+    return false;
+}
+
 /* Gives the files of the base without the later commits of tasks. False: it has none, or
  * they cannot be told from what people have changed. */
-static bool take_back_tasks(struct land_git *g, const struct land_merge *m, const char *work,
-                            struct land_hash *files)
+static bool take_back_tasks(struct land_git *g, const struct land_merge *m, const char *from,
+                            const char *work, struct land_hash *files)
 {
+    const char *start = from != NULL ? from : land_format(g, "%s^", work);
+    if (!st_git_do(land_root(g), "rev-list", "--parents", "--no-merges", work, "--not", start,
+                   "--"))
+        return land_no_answer(g);
+    const char *whole = from != NULL ? land_format(g, "%s %s\n", work, from) : "";
+    struct st_str changes = st_str_of(land_format(g, "%s%s", whole, g->out.p));
+
     if (!st_git_do(land_root(g), "rev-list", "--topo-order", m->base, "--not", work, "--"))
         return land_no_answer(g);
 
@@ -92,12 +117,15 @@ static bool take_back_tasks(struct land_git *g, const struct land_merge *m, cons
     (void)snprintf(files->text, sizeof files->text, "%s", m->base_tree);
     bool is_taken_back = search.of_tasks.n > 0;
     for (struct st_str rest = st_str_of(search.later); rest.n > 0 && is_taken_back;) {
-        struct land_hash commit;
-        st_take_id(&rest, '\n', commit.text);
-        if (!lists(st_buf_text(&search.of_tasks), commit.text))
+        strata_span commit = {0};
+        st_take_id(&rest, '\n', commit.to);
+        bool is_of_task =
+            lists(st_buf_text(&search.of_tasks), commit.to) &&
+            st_git_resolve(land_root(g), land_format(g, "%s^", commit.to), commit.from);
+        if (!is_of_task || is_revert(g, commit, changes))
             continue;
 
-        struct st_delta backwards = {commit.text, land_format(g, "%s^", commit.text)};
+        struct st_delta backwards = {commit.to, commit.from};
         enum st_applied applied =
             st_git_try(land_root(g), backwards, files->text, files->text, NULL);
         is_taken_back = applied == ST_APPLIED_SAME || applied == ST_APPLIED_TREE;
@@ -110,7 +138,7 @@ enum land_merged land_confirm_beneath_tasks(struct land_git *g, struct land_merg
                                             const char *from, const char *to)
 {
     enum land_merged found = land_merge_confirm(g, m->base, from, to);
-    if (found != LAND_MERGE_REMOVED || !take_back_tasks(g, m, to, &m->whole_tree))
+    if (found != LAND_MERGE_REMOVED || !take_back_tasks(g, m, from, to, &m->whole_tree))
         return found;
 
     if (!st_git_draft(land_root(g), m->whole_tree.text, m->base, NULL, m->whole.text))

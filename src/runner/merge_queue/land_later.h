@@ -5,7 +5,9 @@
  * not matter. So what other tasks have changed is neither a revert nor a conflict. These questions pass all
  * tasks, so they are asked only about work that would otherwise go back.
  *
- * But a later task may have removed the work because it broke the target. So work that no lander has put
+ * A commit that only takes back the work, or one of its commits, is a revert whoever has made it.
+ *
+ * And a later task may have removed the work because it broke the target. So work that no lander has put
  * there must also pass the check without those changes.
  */
 #ifndef ST_LANDING_LAND_LATER_H

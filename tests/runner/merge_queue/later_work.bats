@@ -191,3 +191,46 @@ as_person() { # as_person SCRIPT
     try 0 land
     same "$(git show main:file | tail -n 2 | paste -sd,)" 20,mine
 }
+
+@test "nor if no message names the revert, but a resolution may replace lines that the target has added" {
+    commit 'echo wrong >>file; echo first >list'
+    git worktree add -q -b own "$TOP/own"
+    commit 'sed -i /wrong/d file; echo theirs >>list'
+    cd "$TOP/own"
+    strata add one && strata claim 1
+    commit 'echo mine | tee -a file >>list'
+    git merge -q main || true
+    commit 'git checkout --ours file list'
+    try 3 'done' 1
+    has "$stderr" "brings back lines"
+
+    commit 'sed -i /wrong/d file'
+    try 0 'done' 1
+}
+
+@test "among a later task's commits, the files tell a revert, and the message does not" {
+    work_on 1 'touch one todo'
+    strata add two && strata claim 2
+    commit 'touch two' && commit 'touch more' && strata 'done' 2
+    strata add three && strata claim 3
+    git rm -q todo && git commit -qm "This reverts commit $(git rev-parse HEAD~2)."
+    commit 'rm two'
+    commit 'touch three' && strata 'done' 3
+    try 0 land
+    state_is 1 'done'
+    state_is 2 ready
+}
+
+@test "a resolution may keep a file that the target has deleted, unless that was a revert" {
+    commit 'echo old >old; touch stays'
+    commit 'echo secret >key'
+    own_tree
+    as_person 'rm old key'
+    strata add one && strata claim 1
+    commit 'echo mine | tee -a old >>key'
+    commit 'git merge -q main || true'
+    try 3 'done' 1
+
+    commit 'rm key'
+    try 0 'done' 1
+}
