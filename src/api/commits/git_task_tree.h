@@ -12,6 +12,8 @@
 #define ST_TREE_READY ".ready"
 /* Begins an entry for an ignored file or folder of an earlier task. What the agent writes there is work. */
 #define ST_TREE_INHERITED "/"
+/* Begins an entry for a file that the check creates. It is work only if the agent stages it. */
+#define ST_TREE_OF_CHECK ST_TREE_INHERITED "/"
 /* The commits of the target on which the work has stood, one on each line. */
 #define ST_TREE_BASES ".bases"
 /* Exists once `run` has committed the work of an attempt. */

@@ -12,7 +12,7 @@
 #define FILES_NAMED_MAX 8
 
 /* The scopes of `left`. */
-enum { LEFT_UNTIL_CHANGED, LEFT_FOR_GOOD, LEFT_BY_EARLIER_TASK };
+enum { LEFT_UNTIL_CHANGED, LEFT_FOR_GOOD, LEFT_BY_EARLIER_TASK, LEFT_BY_CHECK };
 
 struct tree_survey {
     strata *s;
@@ -47,6 +47,10 @@ static int read_setup_list(struct tree_survey *v)
     v->ready_ns = stamp.mtime_ns;
     for (struct st_str rest = st_buf_str(&v->list); rest.n > 0;) {
         struct st_str entry = st_take_until(&rest, '\0');
+        if (st_take_text(&entry, ST_TREE_OF_CHECK)) {
+            *st_map_at(&v->left, LEFT_BY_CHECK, entry) = true;
+            continue;
+        }
         if (st_take_text(&entry, ST_TREE_INHERITED)) {
             *st_map_at(&v->left, LEFT_BY_EARLIER_TASK, entry) = true;
             continue;
@@ -150,7 +154,8 @@ static enum verdict judge(struct tree_survey *v, const struct st_git_change *cha
     if (is_of_setup(v, change->path))
         return IS_NO_WORK;
 
-    if (change->staged == '?' && is_of_earlier_task(v, change->path))
+    bool is_of_check = st_map_get(&v->left, LEFT_BY_CHECK, st_str_of(change->path));
+    if (change->staged == '?' && (is_of_check || is_of_earlier_task(v, change->path)))
         return IS_NO_WORK;
 
     const char *path = v->s->files != NULL ? path_for_strata(v, change->path) : NULL;

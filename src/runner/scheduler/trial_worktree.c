@@ -264,40 +264,54 @@ static struct trial_point check_with_repeats(struct trial_tree *t,
     return point;
 }
 
-/* Each name has a NUL behind it. Lent until the next call of Git. */
-static struct st_str untracked_files(struct trial_tree *t)
+/* Each name has a NUL behind it. Lent until the next call of Git. `option` may be NULL. */
+static struct st_str untracked_files(struct trial_tree *t, const char *option)
 {
     struct tree_caller *caller = &t->tree->caller;
-    bool is_listed =
-        st_git_do(tree_git_in(caller, t->tree->path.text), "ls-files", "-z", "--others",
-                  "--exclude-standard", "--directory", "--no-empty-directory");
+    bool is_listed = st_git_do(tree_git_in(caller, t->tree->path.text), "ls-files", "-z",
+                               "--others", "--exclude-standard", option);
     return is_listed ? st_buf_str(&caller->out) : ST_STR("");
 }
 
-/* Agents run the check too, and what it leaves in their worktrees cannot be told from their work. */
-static void warn_of_check_output(struct trial_tree *t, const json_t *before)
+static bool has_file_or_folder(const json_t *names, const char *path)
 {
-    const size_t named_max = 5;
-    const char *names = "";
-    size_t count = 0;
-    for (struct st_str rest = untracked_files(t); rest.n > 0;) {
-        const char *path = st_take_until(&rest, '\0').p;
-        if (json_object_get(before, path) == NULL && ++count <= named_max)
-            names = host_format(t->h, "%s %s", names, say_shown(path).text);
-    }
-    if (count == 0)
-        return;
+    for (const char *slash = strchr(path, '/'); slash != NULL; slash = strchr(slash + 1, '/'))
+        if (json_object_getn(names, path, (size_t)(slash - path) + 1) != NULL)
+            return true;
+    return json_object_get(names, path) != NULL;
+}
 
-    const char *text = host_format(t->h, "the check creates files that Git does not ignore:%s%s",
-                                   names, count > named_max ? " and more" : "");
-    trial_tell(
-        t->trial,
-        (struct trial_point){
-            .name = "output",
-            .result = TRIAL_WARNING,
-            .text = text,
-            .remedy =
-                "add them to .gitignore and commit that, or they land with the agents' work"});
+/* Agents run the check too. Only here, where no agent has worked, can its output be told from their work. */
+static void note_check_output(struct trial_tree *t, const json_t *before)
+{
+    ST_AUTO(st_buf_release) struct st_buf created = st_buf_new();
+    size_t count = 0;
+    for (struct st_str rest = untracked_files(t, NULL); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        if (has_file_or_folder(before, path.p))
+            continue;
+
+        st_buf_add(&created, path.p, path.n + 1);
+        count++;
+    }
+    out_need_memory(!created.failed);
+
+    struct st_pathname list = task_tree_check_output_file(t->h->s, t->rules);
+    if (count == 0) {
+        (void)st_file_remove(list.text);
+        return;
+    }
+    if (st_directory_make_above(list.text, 0777))
+        (void)st_file_write(list.text, ST_FILE_OVERWRITE, st_buf_str(&created));
+
+    const char *text =
+        host_format(t->h, "the check creates %s that Git does not ignore, such as %s",
+                    say_count(count, "file", "files").text, say_shown(created.p).text);
+    const char *remedy = "add the output to .gitignore. Strata leaves these files out, but an "
+                         "agent's `git add` does not";
+    trial_tell(t->trial,
+               (struct trial_point){
+                   .name = "output", .result = TRIAL_WARNING, .text = text, .remedy = remedy});
 }
 
 static void try_check(struct trial_tree *t, const char *dir)
@@ -307,7 +321,7 @@ static void try_check(struct trial_tree *t, const char *dir)
                                   .dir = dir,
                                   .environment = t->environment.list,
                                   .timeout_ms = t->rules->rule.check_timeout_ms};
-    json_auto_t *before = tree_name_set(untracked_files(t));
+    json_auto_t *before = tree_name_set(untracked_files(t, "--directory"));
     struct trial_point point = check_with_repeats(t, &check);
     if (!trial_is_interrupted())
         failing_target_note(t->h, t->rules, t->tree->start,
@@ -318,7 +332,7 @@ static void try_check(struct trial_tree *t, const char *dir)
         point.remedy = remedy_of_check(t, &point);
     trial_tell(t->trial, point);
     if (point.result == TRIAL_OK)
-        warn_of_check_output(t, before);
+        note_check_output(t, before);
 }
 
 /* --- the hooks -------------------------------------------------------------------------------- */

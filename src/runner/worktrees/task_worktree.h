@@ -201,6 +201,8 @@ void task_tree_setup_folders(const struct own_tree *t, bool with_ignored, struct
 /* Writes the file .ready. Call it right after tree_prepare(), whose list it needs. */
 bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earlier,
                            struct st_str included);
+/* Lists the unignored files that the check created in the last preflight, each with a NUL behind it. */
+struct st_pathname task_tree_check_output_file(strata *s, const struct tree_rules *rules);
 
 /* --- task_worktree_branch.c ----------------------------------------------------------------------- */
 

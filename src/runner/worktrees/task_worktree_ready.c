@@ -12,6 +12,7 @@
 #include "runner/worktrees/worktree_pool.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdlib.h>
 
 #define INCLUDED_MARK "!"
@@ -156,6 +157,24 @@ static bool add_included(struct own_tree *t, const struct earlier_files *earlier
     return true;
 }
 
+struct st_pathname task_tree_check_output_file(strata *s, const struct tree_rules *rules)
+{
+    return st_path_in(strata_state_dir(s), "work/output-%016" PRIx64, tree_rules_mark(rules));
+}
+
+static void add_check_output(const struct own_tree *t, struct st_buf *list)
+{
+    size_t size = 0;
+    char *text =
+        st_file_read(task_tree_check_output_file(t->s, t->rules).text, ST_FILE_SIZE_MAX, &size);
+    for (struct st_str rest = {text, text != NULL ? size : 0}; rest.n > 0;) {
+        st_buf_add_text(list, ST_TREE_OF_CHECK);
+        st_buf_add_str(list, st_take_until(&rest, '\0'));
+        st_buf_add_char(list, '\0');
+    }
+    free(text);
+}
+
 bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earlier,
                            struct st_str included)
 {
@@ -163,6 +182,7 @@ bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earli
     st_buf_add_str(&list, st_buf_str(&t->caller.out));
     if (!add_ignored(t, earlier, &list) || !add_included(t, earlier, included, &list))
         return false;
+    add_check_output(t, &list);
     out_need_memory(!list.failed);
 
     struct st_pathname ready = task_tree_file(t, ST_TREE_READY);

@@ -471,10 +471,14 @@ with_broken_target() {
     json '.data.command == ["make", "-j4"]'
 }
 
-@test "files of the check that Git does not ignore are named, unless they are in a directory of the setup" {
+@test "files of the check that Git does not ignore are named, and do not land" {
     echo ignored >.gitignore
     commit_all
     person 0 rules --setup 'mkdir -p build && touch build/a' --check 'touch program ignored build/b'
     trial 0
-    point output warning "does not ignore: program add them"
+    point output warning "1 file that Git does not ignore, such as program"
+
+    agent 'touch program work'
+    night 0
+    same "$(git diff --name-only main~ main)" work
 }
