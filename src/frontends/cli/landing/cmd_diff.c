@@ -73,9 +73,9 @@ static void skip_removed_commits(struct own_tree *tree, const char *target, stra
     struct st_git_work_query query = {
         .common_dir = t.common, .commit = span->to, .tip = target, .ref = target, .bases = bases};
     struct st_git_work work;
-    bool has_removed = st_git_work_find(&t.git, &query, &work) == ST_OK && work.left_out_count > 0;
-    if (has_removed && st_git_is_ancestor(&t.git, span->from, work.left_out[0]))
-        memcpy(span->from, work.left_out[0], sizeof span->from);
+    bool has_start = st_git_work_find(&t.git, &query, &work) == ST_OK && work.start[0] != '\0';
+    if (has_start && st_git_is_ancestor(&t.git, span->from, work.start))
+        memcpy(span->from, work.start, sizeof span->from);
     free(bases);
 }
 
