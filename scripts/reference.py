@@ -16,9 +16,9 @@ HEAD = """# Commands
 <!-- Do not edit: `make manual` writes this page from the tables of commands in src/frontends/cli. -->
 
 This page has the same text as `strata help COMMAND` and the man pages. Every command also takes the
-[common options](#options-of-all-commands), and ends with one of the [exit statuses](#exit-status).
+[common options](#options-of-all-commands), and ends with one of the [exit codes](#exit-codes).
 """
-COMMON_SECTIONS = ("Options of all commands", "Environment", "Exit status")
+COMMON_SECTIONS = ("Options of all commands", "Environment", "Exit codes")
 
 
 def output(strata: str, *words: str) -> str:

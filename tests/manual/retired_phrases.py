@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""retired_phrases.py - the prose of the manual has the field's terms, not private ones.
+"""retired_phrases.py - the manual and the help have the field's terms, not private ones.
 
 Code may quote the program, so it is not checked. Words with an ordinary meaning too, such as "copy" or "case", are not listed.
 """
@@ -41,6 +41,10 @@ def main() -> None:
 
     pages = [page for pattern in PAGES for page in sorted(ROOT.glob(pattern)) if page.name not in NOT_CHECKED]
     found = [f"{page.relative_to(ROOT)}: {fault}" for page in pages for fault in faults(page.read_text(encoding="utf-8"))]
+
+    # The command reference is the program's help, in blocks of code.
+    help_text = (ROOT / "docs/reference/commands.md").read_text(encoding="utf-8").replace("```", "")
+    found += [f"help: {fault}" for fault in faults(" ".join(help_text.split()))]
     sys.exit("\n".join(found) or 0)
 
 

@@ -274,8 +274,8 @@ const struct action pending_actions[] = {
                    "Each answer is a command to copy; replace TEXT and NAME in it. With --case "
                    "ID, a command runs only while that item is still pending. If another answer "
                    "was faster, the error names that answer, and the exit code is 3.",
-        .examples = {{"strata pending", "all cases"},
-                     {"strata pending ID", "one case"},
+        .examples = {{"strata pending", "all pending items"},
+                     {"strata pending ID", "one item"},
                      {"strata pending --unseen", "values that were overwritten unread"}},
     },
     {0},

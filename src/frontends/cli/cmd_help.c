@@ -8,7 +8,7 @@
 static const struct cli_option opt_man = {"--man", 0, NULL, "print the man page (mdoc)",
                                           CLI_OPTION_HIDDEN};
 static const struct cli_option opt_all_help = {"--all", 0, NULL,
-                                               "all commands, common options and exit statuses", 0};
+                                               "all commands, common options and exit codes", 0};
 
 #define COLUMNS      78
 #define COMMAND_PAD  18
@@ -116,7 +116,7 @@ static void help_all(void)
     (void)fputs("\nEnvironment:\n", stdout);
     for (const struct action_example *e = cli_environment; e->command != NULL; e++)
         (void)printf("  %-20s%s\n", e->command, e->what);
-    (void)fputs("\nExit status:\n", stdout);
+    (void)fputs("\nExit codes:\n", stdout);
     for (const struct action_example *e = cli_statuses; e->command != NULL; e++)
         (void)printf("  %-6s%s\n", e->command, e->what);
 }

@@ -321,7 +321,7 @@ const struct cli_command cli_notify_commands[] = {
     {"notify remove", "TARGET", 1, 1, {NULL}, "stop sending events to a target (people only)", NULL,
      {{"strata notify remove 2", "by its number in the list"}}, cmd_notify_remove, 0},
     {"notify test", "[TARGET]", 0, 1, {NULL}, "send a test event now (operators only)",
-     "This works without a running server. If a target fails, the exit status is 6. A stopped "
+     "This works without a running server. If a target fails, the exit code is 6. A stopped "
      "target that accepts the test gets events again.",
      {{"strata notify test", "to all targets"}}, cmd_notify_test, 0},
     {0},

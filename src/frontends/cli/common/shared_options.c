@@ -47,10 +47,10 @@ const struct cli_option opt_class = {
 const struct cli_option opt_valid_for = {
     "--valid-for", 0, "DURATION", "with --class keyed: how long the service remembers the key", 0};
 const struct cli_option opt_needs_approval = {"--needs-approval", 0, NULL,
-                                              "a person has to approve it first", 0};
+                                              "require an operator's approval first", 0};
 const struct cli_option opt_reason = {"--reason", 0, "TEXT", "the reason, for the record", 0};
 const struct cli_option opt_by = {"--by", 0, "NAME",
-                                  "the person that decides; default: your user name", 0};
+                                  "the operator who decides; default: your user name", 0};
 const struct cli_option opt_ttl = {
     "--ttl", 0, "DURATION", "how long it lasts unless it is renewed: 100ms to 30d; default: 30s",
     0};
@@ -67,7 +67,7 @@ const struct cli_option opt_retry_in = {
     "--retry-in", 0, "DURATION",
     "after an attempt has failed, wait this long before the next; see --attempts", 0};
 const struct cli_option opt_term = {"--term", 0, "DURATION",
-                                    "how long a claim lasts without a sign of life; default: 10m "
+                                    "how long a claim lasts without a heartbeat; default: 10m "
                                     "or as the rules say, for `work` 30s",
                                     0};
 const struct cli_option opt_git_records = {

@@ -26,8 +26,7 @@ static const struct cli_option opt_private = {
 static const struct cli_option opt_timeout = {
     "--timeout", 0, "DURATION", "stop the command after this time; its outcome is then unknown", 0};
 static const struct cli_option opt_nothing_on = {"--nothing-happened-on", 0, "STATUS[,STATUS]",
-                                                 "exit statuses that mean that nothing happened",
-                                                 0};
+                                                 "exit codes that mean that nothing happened", 0};
 static const struct cli_option opt_check = {
     "--check", 0, "COMMAND",
     "with --class queryable: a shell command that exits with 0 if the action happened", 0};
