@@ -3,6 +3,7 @@
 
 #include "api/internal/remote_ledger.h"
 #include "base/os/process.h"
+#include "base/os/process_sandbox.h"
 #include "engine/strong/ledger/git_ledger.h"
 
 #include <inttypes.h>
@@ -62,7 +63,8 @@ static bool has_just_woken(const strata *s)
 
 void st_background_wake(strata *s)
 {
-    if (has_just_woken(s))
+    /* In a sandbox, it would hold the lock but lack the credentials. So the run starts it outside. */
+    if (has_just_woken(s) || getenv(ST_CONFINED_VARIABLE) != NULL)
         return;
     s->woken_ms = st_clock_ms(ST_CLOCK_BOOT);
 

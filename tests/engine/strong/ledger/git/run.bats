@@ -194,3 +194,12 @@ dies_at() { # dies_at POINT
     same "$(strata fact get '#1' checkpoint) $(strata fact get '#1' result)" "half inside"
     same "$(strata op show mail --json | jq -r .data.state)" committed
 }
+
+@test "a sandboxed command does not start the background process" {
+    plan 1
+    allow_background
+    STRATA_CONFINED=$PWD strata fact set shop state open
+    [ ! -e .git/strata/strong/git/background.lock ]
+    strata fact set shop state closed
+    [ -e .git/strata/strong/git/background.lock ]
+}
