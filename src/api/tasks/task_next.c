@@ -345,6 +345,23 @@ static int found(struct taking *t, int news, const char *id)
     return STRATA_OK;
 }
 
+/* Idle agents could keep each other busy with messages, so a pause of the workspace holds those back.
+ * An agent with a task may need an answer to finish it. */
+static bool sleeps_through_pause(struct taking *t)
+{
+    if (st_lib_begin(t->s) != STRATA_OK)
+        return false;
+
+    struct st_paused paused = {.channels = st_buf_new()};
+    bool is_paused = st_paused_read(t->s, &paused) == ST_OK && paused.workspace;
+    st_buf_release(&paused.channels);
+    st_lib_end(t->s);
+
+    struct own_tasks own = {"", ""};
+    struct taking anywhere = {.s = t->s, .q = &(strata_task_query){0}};
+    return is_paused && find_own(&anywhere, &own) == STRATA_OK && own.any[0] == '\0';
+}
+
 static int find_message(struct taking *t)
 {
     const struct st_earlier_record *read = st_messages_read_earlier(t->s);
@@ -359,7 +376,7 @@ static int find_message(struct taking *t)
     enum st_code got = st_task_list_next(t->s, st_task_key_inbox, own.text, entity);
     st_lib_end(t->s);
     if (got == ST_OK)
-        return found(t, STRATA_NEWS_MESSAGE, entity + 1);
+        return sleeps_through_pause(t) ? NONE_FREE : found(t, STRATA_NEWS_MESSAGE, entity + 1);
     return got == ST_NOT_FOUND ? NONE_FREE : st_task_code(t->s, got);
 }
 

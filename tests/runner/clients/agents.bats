@@ -431,6 +431,21 @@ calls() {
     has "$(called)" "codex queue --thread s7 --message Strata: task 1 is ready"
 }
 
+@test "during a pause, wait returns a message only to an agent that holds a task" {
+    strata init
+    strata add work
+    strata --agent bob next
+    strata pause
+    strata --agent bob send --create ann hello
+    strata --agent ann send bob hello
+    try 5 --agent ann wait --wait 10ms
+    try 0 --agent bob wait --wait 10ms
+
+    strata resume
+    try 0 --agent ann wait --wait 10ms
+    has "$output" hello
+}
+
 @test "during a pause, a message wakes no agent" {
     strata init --agents --wake
     export STRATA_AGENT=ann
