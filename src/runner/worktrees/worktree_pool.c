@@ -230,6 +230,55 @@ static bool has_output_of_setup(const struct own_tree *t)
     return true;
 }
 
+/* `report` is from `git clean`, which puts unusual names in quotes. */
+static bool names_output_of_setup(const struct own_tree *t, const char *report)
+{
+    json_auto_t *former = former_entries(t);
+    for (void *at = json_object_iter(former); at != NULL; at = json_object_iter_next(former, at)) {
+        const char *entry = json_object_iter_key(at);
+        if (strstr(report, entry + (entry[0] == '!')) != NULL)
+            return true;
+    }
+    return strchr(report, '"') != NULL;
+}
+
+struct special_sweep {
+    struct st_pathname dir;
+    bool has_removed;
+};
+
+static int remove_special(void *arg, const char *name)
+{
+    struct special_sweep *sweep = arg;
+    struct st_pathname path = st_path_in(sweep->dir.text, "%s", name);
+    if (!st_is_file(path.text) && !st_is_directory(path.text) && !st_is_link(path.text))
+        sweep->has_removed |= st_file_remove(path.text);
+    return 0;
+}
+
+/* Git does not see a FIFO or a socket beside committed files. Creating one changes its directory, so
+ * only those that have changed since the former task began are searched. */
+static bool remove_special_files(struct own_tree *t, bool *has_removed)
+{
+    char top[ST_PATH_SIZE], real[ST_PATH_SIZE];
+    if (!st_real_path(t->path.text, top) ||
+        !st_git_do(task_git(t), "ls-tree", "-rdz", "--name-only", "HEAD"))
+        return false;
+
+    int64_t begun_ns = st_file_mtime_ns(in_warm(t, "mark").text);
+    struct special_sweep sweep = {.dir = t->path};
+    list(top, remove_special, &sweep);
+    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
+        sweep.dir = st_path_in(top, "%s", st_take_until(&rest, '\0').p);
+        bool has_changed = st_file_mtime_ns(sweep.dir.text) >= begun_ns;
+        /* A link could lead out of the worktree. */
+        if (has_changed && st_real_path(sweep.dir.text, real) && strcmp(real, sweep.dir.text) == 0)
+            list(real, remove_special, &sweep);
+    }
+    *has_removed |= sweep.has_removed;
+    return true;
+}
+
 bool tree_pool_check_out(struct own_tree *t)
 {
     ST_TRACE("run: task %s reuses %s", t->task, t->path.text);
@@ -240,7 +289,9 @@ bool tree_pool_check_out(struct own_tree *t)
 
     if (!update_files(t) || !st_git_do(task_git(t), "clean", "-ffd"))
         return false;
-    bool has_cleaned = t->caller.out.n > 0;
+    bool has_cleaned = names_output_of_setup(t, st_buf_text(&t->caller.out));
+    if (!remove_special_files(t, &has_cleaned))
+        return false;
 
     if (st_exists(task_tree_file(t, "/.gitmodules").text)) {
         task_tree_follow_submodules(t);
@@ -250,7 +301,7 @@ bool tree_pool_check_out(struct own_tree *t)
         has_cleaned |= t->caller.out.n > 0;
     }
 
-    /* The agent's own unignored files have landed. So what Git has cleaned away may be the setup's. */
+    /* No list says who made a special file, or a file in a submodule. So it may be the setup's. */
     if (has_cleaned || !has_output_of_setup(t))
         tree_setup_forget(t->path.text);
     return true;

@@ -220,3 +220,14 @@ stays_warm() {
     (($(wc -l <"$TOP/scans") <= 14))
     same "$(grep -c ' rebase ' "$TOP/scans")" 0
 }
+
+@test "no FIFO or empty directory passes on, and only the setup's own directory repeats the setup" {
+    task 'mkdir empty'
+    task 'test ! -e empty; mkdir src; touch src/code; mkfifo pipe src/pipe'
+    setups_are "check pool-1"
+    task 'test ! -e pipe -a ! -e src/pipe'
+
+    person 0 rules --setup "$INSTALL; mkdir -p out/empty; touch out/cache"
+    task :
+    task 'test -d out/empty'
+}
