@@ -2,8 +2,8 @@
  * sandbox_client.c - what a client needs of the user's files and environment variables; see sandbox.h.
  *
  * A client goes on silently without a rule or a hook that it cannot see. So it reads all of its folder,
- * and the scripts that its settings name. It also creates files in that folder, so the entries are shown
- * one by one, in a directory that is gone when it ends.
+ * and the scripts that its settings name or that those load. It also creates files in that folder,
+ * so the entries are shown one by one, in a directory that is gone when it ends.
  *
  * Settings come as JSON, JSON with comments, TOML and .env files, so they are searched as plain text.
  */
@@ -14,6 +14,7 @@
 #include "base/util/text_scan.h"
 #include "runner/clients/client.h"
 
+#include <ctype.h>
 #include <fnmatch.h>
 #include <stdlib.h>
 
@@ -21,6 +22,8 @@
 #define SETTINGS_SIZE_MAX ((size_t)256 * 1024)
 /* Deep enough for a link such as hooks/lib/common.sh. */
 #define DEPTH_MAX 3
+/* Each attempt reads the scripts, and each file that is shown slows the sandbox. */
+#define SCRIPTS_MAX 64
 
 static const char scratch_of_all[] =
     "tmp .tmp *.tmp log logs *.log *cache *cache.json sessions state ide "
@@ -28,12 +31,15 @@ static const char scratch_of_all[] =
 static const char settings_files[] =
     "settings*.json *config.toml *config.json hooks.json hooks/*.json opencode.json* .env";
 static const char script_files[] = "*.sh *.bash *.zsh *.py *.js *.mjs *.cjs *.ts *.rb *.pl *.jq";
+static const char loading_words[] =
+    ". source exec import from require require_relative sh bash python3 node";
 
 struct needs_search {
     const struct client *client;
     struct client_needs *needs;
     struct st_pathname folder;
     struct st_buf settings; /* all of them, without spaces and quotes */
+    json_t *scripts;        /* its keys are those that were searched */
 };
 
 static bool matches(const char *patterns, const char *name)
@@ -63,6 +69,8 @@ static void add_without(struct st_buf *out, struct st_str text, const char *drop
 
 /* --- settings --------------------------------------------------------------------------------- */
 
+static void add_script(struct needs_search *s, const char *path);
+
 /* A deny rule names the very files that must stay hidden. So only programs and scripts are shown. */
 static void add_named_file(struct needs_search *s, const char *text, const char *ends)
 {
@@ -73,24 +81,30 @@ static void add_named_file(struct needs_search *s, const char *text, const char 
     if (!st_is_file(path.text) || !st_real_path(path.text, real))
         return;
 
-    bool is_program = st_is_executable(real) || matches(script_files, real);
-    add_line(is_program ? &s->needs->reads : &s->needs->others, path.text);
+    if (st_is_executable(real) || matches(script_files, real))
+        add_script(s, path.text);
+    else
+        add_line(&s->needs->others, path.text);
+}
+
+static void add_named_files(struct needs_search *s, const char *text)
+{
+    for (const char *at = strpbrk(text, "/~$"); at != NULL; at = strpbrk(at + 1, "/~$")) {
+        if (at == text || strchr(" \"'=", at[-1]) == NULL)
+            continue;
+
+        /* A path may have quotes, as "$HOME"/guard has. One within quotes may have spaces. */
+        add_named_file(s, at, " \r\n,;|&])");
+        if (at[strcspn(at, " \"'")] == ' ')
+            add_named_file(s, at, "\"'");
+    }
 }
 
 static void search_text(struct needs_search *s, const char *text)
 {
     add_without(&s->settings, st_str_of(text), " \t\"'");
     st_buf_add_char(&s->settings, '\n');
-
-    for (const char *at = strpbrk(text, "/~$"); at != NULL; at = strpbrk(at + 1, "/~$")) {
-        if (at == text || strchr(" \"'=", at[-1]) == NULL)
-            continue;
-
-        /* A path may have quotes, as "$HOME"/guard has. One within quotes may have spaces. */
-        add_named_file(s, at, " \r\n,;|&]");
-        if (at[strcspn(at, " \"'")] == ' ')
-            add_named_file(s, at, "\"'");
-    }
+    add_named_files(s, text);
 }
 
 static void search_file(struct needs_search *s, const char *path)
@@ -110,6 +124,99 @@ static void search_argument(struct needs_search *s, const char *word)
     add_line(&s->needs->reads, word);
     if (word[0] == '/')
         search_file(s, word);
+}
+
+/* --- what a script loads ---------------------------------------------------------------------- */
+
+static bool has_word(struct st_str text, struct st_str word)
+{
+    for (size_t at = 0; word.n > 0 && at + word.n <= text.n; at++) {
+        bool begins = at == 0 || !isalnum((unsigned char)text.p[at - 1]);
+        bool ends = at + word.n == text.n || !isalnum((unsigned char)text.p[at + word.n]);
+        if (begins && ends && memcmp(text.p + at, word.p, word.n) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* A hook also names the files that it protects, so its other lines do not count. */
+static bool is_loading(struct st_str line)
+{
+    while (line.n > 0 && line.p[0] != '#') {
+        char word[32];
+        size_t size = strcspn(line.p, " \t(\n");
+        (void)snprintf(word, sizeof word, "%.*s", (int)size, line.p);
+        if (matches(loading_words, word))
+            return true;
+        if (size >= line.n)
+            break;
+        line = (struct st_str){line.p + size + 1, line.n - size - 1};
+    }
+    return false;
+}
+
+struct module_walk {
+    struct needs_search *search;
+    struct st_str lines;
+    struct st_pathname dir;
+    int depth;
+};
+
+/* Languages spell lib/rules.py in different ways, but each has the words `lib` and `rules`. */
+static int add_module(void *arg, const char *name)
+{
+    const struct module_walk *walk = arg;
+    bool is_implied = walk->depth > 1 && matches("__init__.py index.js", name);
+    if (!is_implied && !has_word(walk->lines, (struct st_str){name, strcspn(name, ".")}))
+        return 0;
+
+    struct module_walk below = {walk->search, walk->lines, st_path_in(walk->dir.text, "%s", name),
+                                walk->depth + 1};
+    if (matches(script_files, name))
+        add_named_file(walk->search, below.dir.text, "");
+    else if (walk->depth < DEPTH_MAX)
+        (void)st_env_posix()->list(NULL, below.dir.text, add_module, &below);
+    return 0;
+}
+
+static void add_script(struct needs_search *s, const char *path)
+{
+    add_line(&s->needs->reads, path);
+    struct module_walk walk = {.search = s, .depth = 1};
+    if (!st_real_path(path, walk.dir.text) || json_object_size(s->scripts) >= SCRIPTS_MAX ||
+        json_object_get(s->scripts, walk.dir.text) != NULL)
+        return;
+    tree_name_set_add(s->scripts, walk.dir.text);
+
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    char *text = st_file_read(path, SETTINGS_SIZE_MAX, NULL);
+    for (struct st_str rest = st_str_of(text); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        if (is_loading(line))
+            st_buf_printf(&lines, "%.*s\n", (int)line.n, line.p);
+    }
+    free(text);
+    out_need_memory(!lines.failed);
+    if (lines.n == 0)
+        return;
+
+    add_named_files(s, st_buf_text(&lines));
+    walk.lines = st_buf_str(&lines);
+    *strrchr(walk.dir.text, '/') = '\0';
+    (void)st_env_posix()->list(NULL, walk.dir.text, add_module, &walk);
+}
+
+/* As in `@~/notes/style.md`. */
+static void add_imported_notes(struct needs_search *s, const char *path)
+{
+    char *text = st_file_read(path, SETTINGS_SIZE_MAX, NULL);
+    for (const char *at = text; at != NULL && (at = strchr(at, '@')) != NULL;) {
+        at++;
+        struct st_pathname notes = sandbox_expand((struct st_str){at, strcspn(at, " \r\n,)")});
+        if (out_ends_with(notes.text, ".md"))
+            add_line(&s->needs->reads, notes.text);
+    }
+    free(text);
 }
 
 /* --- the folder ------------------------------------------------------------------------------- */
@@ -146,6 +253,8 @@ static int add_entry(void *arg, const char *name)
         add_line(&s->needs->reads, path.text);
     if (matches(settings_files, path.text + strlen(s->folder.text) + 1))
         search_file(s, path.text);
+    if (is_at_top && matches("CLAUDE.md GEMINI.md", name))
+        add_imported_notes(s, path.text);
 
     struct needs_walk below = {s, path.text, walk->depth + 1};
     if (is_directory && walk->depth < DEPTH_MAX && !matches("node_modules .git", name))
@@ -228,7 +337,7 @@ void sandbox_client_needs(const struct confinement *c, struct client_needs *need
         return;
 
     struct needs_search s = {client, needs, sandbox_expand(st_str_of(client->confined.folder)),
-                             st_buf_new()};
+                             st_buf_new(), tree_name_set(ST_STR(""))};
     allow(&s, client->confined.variables, client->confined.reads);
     bool is_home = st_is_same_file(s.folder.text, sandbox_expand(ST_STR("~/")).text);
     if (!is_home)
@@ -253,6 +362,7 @@ void sandbox_client_needs(const struct confinement *c, struct client_needs *need
 
     out_need_memory(!s.settings.failed && !needs->reads.failed && !needs->variables.failed);
     st_buf_release(&s.settings);
+    json_decref(s.scripts);
 }
 
 uint64_t sandbox_login_identity(const struct client *client)

@@ -66,6 +66,23 @@ static bool can_stay_warm(const struct own_tree *t, const struct tree_preparatio
     return !would_repeat_setup && !tree_pool_has_lost_included(t, p->included);
 }
 
+/* In the sandbox, the client asks for no approval. So it must not lack the deny rules and hooks that the
+ * user keeps out of Git. */
+static bool include_local_settings(struct own_tree *t, struct st_buf *included)
+{
+    static const char name[] = ".claude/settings.local.json";
+    if (!t->rules->confines || !st_is_file(st_path_in(t->trees->root, "%s", name).text))
+        return true;
+    if (!st_git_do(task_git(t), "--no-literal-pathspecs", "check-ignore", name))
+        return t->caller.runner.status > 0; /* it is not ignored, or lies behind a link */
+
+    json_auto_t *names = tree_name_set(st_buf_str(included));
+    if (json_object_get(names, name) == NULL)
+        st_buf_add(included, name, sizeof name);
+    out_need_memory(!included->failed);
+    return true;
+}
+
 /* TREE_PREPARED: an agent can start. With `may_fail`, it may have to mend the set-up. */
 static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files *earlier,
                                   bool may_fail, struct st_buf *advice)
@@ -75,7 +92,7 @@ static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files
     struct tree_preparation preparation = preparation_of(t, version);
     ST_AUTO(st_buf_release) struct st_buf included = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
-    if (!tree_list_included(&preparation, &included))
+    if (!tree_list_included(&preparation, &included) || !include_local_settings(t, &included))
         return TREE_TROUBLE;
 
     /* Finding the setup's folders takes two scans. In a reused worktree, `earlier` has them already. */

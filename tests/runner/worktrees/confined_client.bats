@@ -115,3 +115,16 @@ in_home() { # in_home FILE...: each gets its name as its text
     chmod +x .git/hooks/{post-checkout,pre-commit}
     try 0 run --attempts 1 -- touch work
 }
+
+@test "a hook gets the scripts that it loads, and the client its notes and ignored local settings" {
+    in_home tools/lib/rules.py tools/private.sh common.sh style.md
+    printf '%s\n' '. ~/common.sh' 'from lib.rules import hook' 'deny ~/tools/private.sh' >~/tools/hook.sh
+    echo 'See @~/style.md' >~/.claude/CLAUDE.md
+    mkdir -p .claude .git/info
+    echo '{"hooks": "~/tools/hook.sh"}' >.claude/settings.local.json
+    echo settings.local.json >>.git/info/exclude
+    fake_program claude 'cat ~/tools/lib/* ~/tools/private.sh ~/*.sh ~/*.md >work; ls .claude >>work; git add -A'
+    try 0 run claude
+    same "$(git show main:work | xargs)" "rules.py common.sh style.md settings.local.json"
+    same "$(git ls-files .claude)" ""
+}
