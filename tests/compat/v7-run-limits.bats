@@ -27,6 +27,8 @@ setup() {
 @test "a bare task number and an option of rules are refused with the right command" {
     try 2 run claude -j2 2 '#5'
     has "$stderr" "strata run claude --task 2,5"
+    try 2 run claude --tasks 1
+    has "$stderr" "did you mean --task?"
     try 2 run claude --check 'make test' --try
     has "$stderr" "strata rules --check 'make test'"
     try 2 run --confine -- true

@@ -365,7 +365,11 @@ static bool is_passed_on(struct cli *c, const char *arg)
         return false;
 
     const struct cli_option *meant = suggest_option(c, name);
-    return meant == NULL || (meant->traits & CLI_OPTION_EXACT) != 0;
+    if (meant == NULL)
+        return true;
+
+    bool is_plural = strcmp(name, cli_format(c, "%ss", meant->name)) == 0;
+    return (meant->traits & CLI_OPTION_EXACT) != 0 && !is_plural;
 }
 
 static int refuse_bare_group(struct cli *c, const char *group)

@@ -62,6 +62,12 @@ static void start_client(struct trial *t, const struct confinement *c)
     bool starts = point.result == TRIAL_OK;
 
     point.name = "client";
+    if (!starts && point.duration_ms >= START_MS_MAX) {
+        point.remedy = "see how long it takes outside the sandbox, and try again";
+        trial_tell(t, point);
+        return;
+    }
+
     point.text =
         host_format(t->h, "%s %s in the sandbox", program, starts ? "starts" : "cannot start");
     if (!starts)
