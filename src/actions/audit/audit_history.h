@@ -29,6 +29,10 @@ struct audit_commit {
     struct st_str author, subject;
     struct st_str patch, inverse; /* ids of its change and of the opposite; empty: unknown */
     size_t named_by;              /* the newest commit of the target that says it reverts this */
+
+    /* See audit_rewrites.c. */
+    size_t sum, keys_begin, keys_end;
+    size_t carrier; /* of a lost commit: the target's commit that includes its change */
 };
 
 /* Begin with all zero, except for `git`. */

@@ -6,6 +6,7 @@
  */
 #include "actions/audit/audit_landing.h"
 
+#include "actions/audit/audit_rewrites.h"
 #include "actions/audit/audit_undone.h"
 #include "base/util/text_scan.h"
 
@@ -75,9 +76,9 @@ static void assign_earlier(struct audit_target *t)
         if (landed == 0)
             continue;
 
-        /* If a landing has made the first commit, nothing is earlier. */
+        /* If a landing has made the first commit, or that was rewritten, nothing is earlier. */
         size_t before = commit_before(h, claim, landed);
-        if (before == 0 && is_on_target(h, landed))
+        if (before == 0 && h->commits[landed].place != AUDIT_ELSEWHERE)
             return;
         if (before > oldest)
             oldest = before;
@@ -233,15 +234,19 @@ static void conclude_reverted(struct audit_target *t, struct audit_claim *claim,
     claim->by = audit_landing_keep(t->audit, t->history.commits[revert].id);
 }
 
-/* After a person's rebase, the target has the same changes under other ids. Those count. */
+/* After a person's rebase or squash, the target has the same changes under other ids. Those count. */
 static void judge_lost(struct audit_target *t, struct audit_claim *claim, size_t landed)
 {
     struct audit_history *h = &t->history;
     bool has_copies = false;
     size_t revert = 0;
+    size_t sum = 0;
 
     for (size_t at = landed; at != 0; at = next_lost(h, claim, at)) {
         size_t copy = audit_history_copy_of(h, at);
+        bool is_rewritten = copy == 0;
+        if (is_rewritten)
+            copy = h->commits[at].carrier;
 
         /* A rebase drops a merge, and copies the commits below it. */
         bool is_merge = second_parent(h, at) != 0;
@@ -252,7 +257,15 @@ static void judge_lost(struct audit_target *t, struct audit_claim *claim, size_t
         if (!has_copies)
             break;
 
-        h->commits[copy].is_copy = second_parent(h, copy) == 0;
+        /* A squash may include other work, so it is still listed. */
+        bool is_same = !is_rewritten || h->commits[copy].sum == h->commits[at].sum;
+        h->commits[copy].is_copy |= is_same && second_parent(h, copy) == 0;
+
+        sum += h->commits[at].sum;
+        if (revert == 0 && is_rewritten)
+            revert = audit_rewrites_revert_of(h, h->commits[at].sum, landed, copy);
+        if (revert == 0 && is_rewritten)
+            revert = audit_rewrites_revert_of(h, sum, landed, copy);
         if (revert == 0)
             revert = audit_history_revert_of(h, copy);
         if (is_merge && at == landed)
@@ -388,7 +401,8 @@ static enum st_code read_history(struct audit_target *t)
     t->audit->failed |= !assign_landings(t);
     t->audit->failed |= !assign_below_lost_results(t);
     want_lost_commits(t);
-    return audit_history_describe(&t->history);
+    code = audit_history_describe(&t->history);
+    return code == ST_OK ? audit_rewrites_find(&t->history) : code;
 }
 
 static void judge_target(struct audit_target *t)

@@ -4,5 +4,6 @@ program_sources += files(
   'audit_history.c',
   'audit_json.c',
   'audit_landing.c',
+  'audit_rewrites.c',
   'audit_undone.c',
 )

@@ -79,6 +79,62 @@ findings_are() { # findings_are "TASK KIND, ..."
     findings_are '2 taken_off, 3 taken_off'
 }
 
+squash_onto() {
+    git reset -q --soft "$1"
+    git commit -qm squashed
+}
+
+@test "a rebase onto a renamed file or folder takes nothing off" {
+    mkdir old && seq 20 >old/list && git add old && git commit -qm list
+    git switch -qc theirs
+    git mv old new && git mv new/list new/numbers && git commit -qm rename
+    git switch -q main
+    commit() { echo more >>"$1" && git add "$1" && git commit -qm more; }
+    land old/list old/added
+    land lost
+    git -c merge.directoryRenames=true pull -q --rebase . theirs
+    findings_are ''
+    json '.data.counts.verified == 2 and [.data.other_commits[].subject] == ["rename"]'
+
+    git reset -q --hard main~
+    commit unrelated
+    git revert --no-edit main~2
+    findings_are '1 reverted, 2 taken_off'
+}
+
+@test "a squash takes nothing off, even if one commit rewrites another" {
+    git tag start
+    land a b
+    person 0 rules --method merge
+    land c
+    echo other >a && printf '1\0' >binary && git add . && git commit -qm rewrite
+    printf '2\0' >binary && git commit -qam again
+    squash_onto start
+    findings_are ''
+    json '.data.counts.verified == 2'
+
+    git reset -q "$(git commit-tree -m root 'main^{tree}')"
+    findings_are ''
+    git rm -q c && git commit -qm 'not needed'
+    findings_are '2 reverted'
+    git reset -q --hard start
+    findings_are '1 taken_off, 2 taken_off'
+}
+
+@test "a squash hides neither a revert nor a dropped commit" {
+    git tag start
+    land a
+    land b c
+    land d e
+    git rm -q b c && git commit -qm 'not needed'
+    squash_onto start
+    findings_are '2 reverted'
+
+    git rm -q d && git commit -q --amend --no-edit
+    git reflog expire --expire=now --all && git gc -q --prune=now
+    findings_are '2 taken_off, 3 taken_off'
+}
+
 @test "a revert of any commit of a task is a finding, until the change comes back" {
     land a b
     git revert --no-edit main~
