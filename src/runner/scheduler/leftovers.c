@@ -59,7 +59,7 @@ static bool try_locks(struct leftover_walk *w, const char *dir, const char *pref
 }
 
 /* With the guards, no lander can begin in a tree that is being removed. */
-static bool take_guards(struct leftover_walk *w)
+bool leftover_take_guards(struct leftover_walk *w)
 {
     struct st_pathname homes = st_path_in(w->common, ST_GIT_LANDERS_DIR);
     json_auto_t *names = tree_names_in(homes.text);
@@ -71,6 +71,14 @@ static bool take_guards(struct leftover_walk *w)
     return true;
 }
 
+void leftover_unlock(const json_t *locks)
+{
+    for (size_t i = 0; i < json_array_size(locks); i++) {
+        int fd = (int)json_integer_value(json_array_get(locks, i));
+        st_fd_close(&fd);
+    }
+}
+
 static bool is_anyone_at_work(struct leftover_walk *w)
 {
     strata_lander lander;
@@ -80,7 +88,7 @@ static bool is_anyone_at_work(struct leftover_walk *w)
     struct st_pathname work = st_path_in(strata_state_dir(w->h->s), "work");
     return !try_locks(w, work.text, "name-", "", false) ||
            !try_locks(w, work.text, "worker-", "/lock", false) ||
-           (w->common[0] != '\0' && !take_guards(w));
+           (w->common[0] != '\0' && !leftover_take_guards(w));
 }
 
 /* --- directories ------------------------------------------------------------------------------ */
@@ -240,6 +248,7 @@ static void judge_repository(struct leftover_walk *w)
     leftover_task_trees(w);
     leftover_references(w);
     leftover_check_trees(w);
+    leftover_former_places(w);
 
     if (w->removes && !w->is_busy && !w->has_kept)
         leftover_forget_trees(w);
@@ -264,9 +273,5 @@ void leftovers_each(struct host *h, bool removes, leftover_visit *visit, void *a
     else
         w.has_kept = st_exists(w.trees.dir.text); /* without Git, no tree can be judged */
     judge_user_directory(&w);
-
-    for (size_t i = 0; i < json_array_size(locks); i++) {
-        int fd = (int)json_integer_value(json_array_get(locks, i));
-        st_fd_close(&fd);
-    }
+    leftover_unlock(locks);
 }

@@ -57,12 +57,17 @@ void leftover_tell(struct leftover_walk *w, const char *name, const char *what,
                    enum leftover_state state, const char *why);
 /* For a thing that was spare. `is_gone` counts only if the walk removes. */
 void leftover_tell_spare(struct leftover_walk *w, const char *name, const char *what, bool is_gone);
+/* False: a merge queue is at work. If the walk removes, the guards stay in w->locks. */
+bool leftover_take_guards(struct leftover_walk *w);
+void leftover_unlock(const json_t *locks);
 
 /* leftovers_git.c */
 json_t *leftover_targets(struct leftover_walk *w); /* as the keys of a new object */
 void leftover_task_trees(struct leftover_walk *w);
 void leftover_references(struct leftover_walk *w);
 void leftover_check_trees(struct leftover_walk *w);
+/* The check worktrees and the idle pool from before the project moved. */
+void leftover_former_places(struct leftover_walk *w);
 /* Makes Git forget the trees that are gone. Call it before the notes go, which name them. */
 void leftover_forget_trees(struct leftover_walk *w);
 

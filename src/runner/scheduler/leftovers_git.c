@@ -3,6 +3,7 @@
 
 #include "api/commits/git_run_branch.h"
 #include "api/commits/git_span.h"
+#include "api/commits/git_tree.h"
 #include "base/util/text_scan.h"
 #include "runner/scheduler/unused_worktrees.h"
 #include "runner/worktrees/worktree_pool.h"
@@ -152,6 +153,59 @@ void leftover_check_trees(struct leftover_walk *w)
         if (w->removes)
             remove_scratch_tree(w, tree.text);
         tell_spare(w, tree.text, what, !st_exists(tree.text));
+    }
+}
+
+/* After `git worktree repair`, a check worktree no longer names the old place, but leads to this repository. */
+static bool is_repaired(const struct leftover_walk *w, const char *tree)
+{
+    return !st_tree_is_confined(tree) &&
+           st_is_same_file(st_git_own_file(tree, "../..").text, w->common);
+}
+
+static void judge_former_place(struct leftover_walk *old)
+{
+    bool has_moved = false;
+    bool has_repaired = false;
+    struct st_pathname checks = st_path_in(old->trees.dir.text, ST_GIT_LANDERS_DIR);
+    json_auto_t *names = tree_names_in(checks.text);
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        struct st_pathname tree =
+            st_path_in(checks.text, "%s", json_string_value(json_array_get(names, i)));
+        has_moved |= task_tree_is_of_former_place(old->h, &old->trees, tree.text);
+        has_repaired |= is_repaired(old, tree.text);
+    }
+    if (!has_moved && !has_repaired)
+        return;
+
+    /* A repaired one looks like that of a second workspace in this repository, whose queue may be using it. */
+    json_auto_t *locks = json_array();
+    if (!has_moved && old->locks == NULL) {
+        old->locks = locks;
+        old->is_busy = !leftover_take_guards(old);
+    }
+
+    judge_pool(old);
+    leftover_check_trees(old);
+    leftover_unlock(locks);
+    old->locks = NULL;
+}
+
+void leftover_former_places(struct leftover_walk *w)
+{
+    struct st_git_tree repository;
+    if (!st_git_tree_open(w->trees.root, &repository))
+        return;
+
+    struct st_pathname all = w->trees.dir;
+    *strrchr(all.text, '/') = '\0';
+    json_auto_t *folders = tree_names_in(all.text);
+    for (size_t i = 0; i < json_array_size(folders); i++) {
+        struct leftover_walk old = *w;
+        memcpy(old.common, repository.common, sizeof old.common);
+        old.trees.dir = st_path_in(all.text, "%s", json_string_value(json_array_get(folders, i)));
+        if (strcmp(old.trees.dir.text, w->trees.dir.text) != 0)
+            judge_former_place(&old);
     }
 }
 

@@ -232,6 +232,7 @@ int leftovers_of_tasks(struct host *h, bool removes, bool takes_failed, leftover
         return code;
 
     task_trees_recover(h, &c.w.trees);
+    leftover_former_places(&c.w);
     json_auto_t *names = tree_names_in(c.w.trees.dir.text);
     for (size_t i = 0; i < json_array_size(names); i++)
         clean_tree(&c, json_string_value(json_array_get(names, i)));

@@ -123,6 +123,8 @@ void task_tree_settle_stashes(struct own_tree *t);
 
 /* Brings the worktrees from before a move of the project into `trees`. */
 void task_trees_recover(struct host *h, const struct task_trees *trees);
+/* Whether `tree`, in the folder `old`, was made before the project moved. */
+bool task_tree_is_of_former_place(struct host *h, const struct task_trees *old, const char *tree);
 /* Whether it has been ready, but no longer leads to a repository. */
 bool task_tree_is_cut_off(const struct own_tree *t);
 /* Reconnects such a worktree. If its commit is unknown, the files move to a folder, which is named. */

@@ -149,20 +149,20 @@ bool task_tree_repair(struct own_tree *t)
 
 /* The worktree still names the project's old place, from which the name of its folder was derived. If that
  * place still has a replica, we are in a copy, and the worktree is the original's. */
-static bool is_of_former_place(struct own_tree *old, const char *tree)
+bool task_tree_is_of_former_place(struct host *h, const struct task_trees *old, const char *tree)
 {
     char state[ST_PATH_SIZE];
     const char *former = state;
     if (!st_link_read(st_path_in(tree, ".git/strata").text, state)) {
         if (!st_git_own_dir(tree, state) || !cut_name(state) || !cut_name(state))
             return false;
-        former = host_format(old->h, "%s/strata", state);
+        former = host_format(h, "%s/strata", state);
     }
 
     struct st_pathname dir;
-    bool is_vacated = !st_exists(former) || st_is_same_file(former, strata_state_dir(old->s));
-    return is_vacated && task_trees_dir_of(old->s, former, &dir) &&
-           strcmp(dir.text, old->trees->dir.text) == 0;
+    bool is_vacated = !st_exists(former) || st_is_same_file(former, strata_state_dir(h->s));
+    return is_vacated && task_trees_dir_of(h->s, former, &dir) &&
+           strcmp(dir.text, old->dir.text) == 0;
 }
 
 /* After `git worktree repair`, only Git's entry tells. A copy of the project has that entry too. */
@@ -203,12 +203,15 @@ static void recover(const struct task_trees *trees, struct own_tree *old, const 
     struct st_pathname tree = task_tree_file(old, "");
     struct st_pathname entry;
     bool has_entry = find_entry(trees->root, tree.text, &entry);
-    bool is_ours = is_of_former_place(old, tree.text) ||
+    bool is_ours = task_tree_is_of_former_place(old->h, old->trees, tree.text) ||
                    (has_entry && is_on_our_branch(old, tree.text, entry.text));
     if (!is_ours)
         return;
 
-    tree_pool_trim(old->s, old->trees, 0);
+    /* A check worktree would later tell whose pool this is, but there may be none. */
+    if (!st_exists(st_path_in(old->trees->dir.text, ST_GIT_LANDERS_DIR).text))
+        tree_pool_trim(old->s, old->trees, 0);
+
     struct own_tree t = {.h = old->h, .s = old->s, .trees = trees, .task = old->task};
     bool is_free =
         task_tree_lock(old, false) && task_tree_lock(&t, false) && !st_exists(t.path.text);

@@ -111,6 +111,24 @@ stays_warm() {
     test -e draft
 }
 
+@test "clean removes the check worktree and the pool from before a move, but not in a copy" {
+    for after_move in list repair; do
+        task :
+        cp -a . "../copy-$after_move"
+        (cd "../copy-$after_move" && person 0 clean)
+        mv "$PWD" "$TOP/$after_move" && cd "$TOP/$after_move"
+        git worktree $after_move
+        has "$(strata clean --dry-run)" /strata-landing/main-
+        idle_are pool-1
+
+        person 0 clean
+        idle_are ""
+        same "$(find "$HOME" -name needs)" ""
+        hasnt "$(git worktree list)" strata-landing
+        person 0 rules --land main --check true --setup "$INSTALL" --setup-when needs --reuse-trees
+    done
+}
+
 @test "an outdated tracked file does not pass for the next task's edit" {
     mkdir cache
     echo old >cache/notes.md
