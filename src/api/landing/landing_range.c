@@ -240,6 +240,49 @@ static void add_own_commits(struct st_git_tree *t, const struct st_task_change *
     add_span(range, &own);
 }
 
+static bool find_start_of_picks(struct st_git *g, const strata_span *own, strata_span *pick)
+{
+    char count[16];
+    if (st_git_line(g, ST_GIT_ARGS("rev-list", "--count", own->to, "--not", own->from, "--"), count,
+                    sizeof count) != ST_OK)
+        return false;
+
+    char start[ST_OBJECT_ID_SIZE + sizeof count];
+    snprintf(start, sizeof start, "%s~%s", pick->to, count);
+    return st_git_resolve(g, start, pick->from);
+}
+
+/* Other clones get only the target's commits, so the record names a cherry-pick in place of its original.
+ * The author's time and the subject only select the commits that are worth a merge. */
+static void prefer_cherry_pick(struct st_git *g, strata_span *own, const char *target)
+{
+    ST_AUTO(st_buf_release) struct st_buf mark = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    if (!st_git_ask(g, &mark, "rev-list", "-1", "--no-commit-header", "--format=%at %f", own->to,
+                    "--") ||
+        !st_git_ask(g, &lines, "rev-list", "--min-parents=1", "--max-parents=1",
+                    "--no-commit-header", "--format=%H %T %at %f", target, "--not", own->to, "--"))
+        return;
+
+    struct st_str wanted = {st_buf_text(&mark), strcspn(st_buf_text(&mark), "\n")};
+    for (struct st_str rest = st_buf_str(&lines); rest.n > 0;) {
+        strata_span pick = {0};
+        st_take_id(&rest, ' ', pick.to);
+        struct st_str files = st_take_until(&rest, ' ');
+        if (!st_str_equal(st_take_until(&rest, '\n'), wanted) ||
+            !find_start_of_picks(g, own, &pick))
+            continue;
+
+        char tree[ST_OBJECT_ID_SIZE];
+        struct st_delta change = {own->from, own->to};
+        if (st_git_try(g, change, pick.from, tree, NULL) == ST_APPLIED_TREE &&
+            st_str_equal(files, st_str_of(tree))) {
+            *own = pick;
+            return;
+        }
+    }
+}
+
 /* The move of the target lacks the commits that the operator had merged or picked by hand. They are still
  * the task's change, so a diff and an undo need them. The fork has what merely takes earlier work back. */
 static void add_commits_taken_early(struct st_git *g, const struct st_task_change *last,
@@ -271,6 +314,7 @@ static void add_commits_taken_early(struct st_git *g, const struct st_task_chang
             st_git_contains(g, change, fork))
             continue;
 
+        prefer_cherry_pick(g, &own, target);
         bool leaves_room_for_move = range->span_count + 2 <= STRATA_SPANS_MAX;
         if (previous != NULL && strcmp(previous->to, own.from) == 0) {
             memcpy(previous->to, own.to, sizeof own.to);
@@ -316,6 +360,8 @@ int st_range_note_landing(strata *s, const char *entity, const char *landed, con
     if (is_in_git) {
         if (!has_moved && last.commit[0] != '\0')
             add_own_commits(&tree, &last, landed, &range);
+        if (!has_moved && known_count == 0 && range.span_count == 1)
+            prefer_cherry_pick(&tree.git, &range.spans[0], landed);
         if (st_git_answered(&tree.git) != ST_OK)
             return st_lib_fault(s, &tree.fault);
         count_spans(&tree.git, &range);

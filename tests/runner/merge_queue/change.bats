@@ -296,6 +296,17 @@ END
     target_has file
 }
 
+@test "another clone has the change of a task that was picked early, in part or as a whole" {
+    hand_in one 'commit "echo a >first" && echo b >second'
+    hand_in two 'commit "echo c >third" && echo d >fourth'
+    git cherry-pick -x one~ two~ two
+    try 0 land
+    git clone -q --no-local --single-branch . ../clone
+    mv .git/strata ../clone/.git/ && cd ../clone
+    same "$(strata diff 1 --name-only | grep -v ^Commits | xargs)" "first second"
+    same "$(strata diff 2 --name-only | xargs)" "fourth third"
+}
+
 @test "the audit verifies a task whose new file was moved" {
     landed one 'seq 30 60 >one'
     commit 'mv one moved'

@@ -477,9 +477,11 @@ static int answer(struct shown_spans *spans)
         if (st_git_answered(&spans->git) != ST_OK)
             return cli_error(c, STRATA_IO, NULL, "%s", spans->git.fault->message);
         if (!has_both)
-            return cli_error(
-                c, STRATA_NOT_FOUND, "if another machine has them, run `git fetch` first",
-                "this repository lacks the commits %.12s..%.12s", span->from, span->to);
+            return cli_error(c, STRATA_NOT_FOUND,
+                             "if another machine has them, run `git fetch` first; if the history "
+                             "was rewritten, run `strata diff` on that machine",
+                             "this repository lacks the commits %.12s..%.12s", span->from,
+                             span->to);
         if (c->json && span->files == 0)
             st_git_span_count(&spans->git, span);
     }
