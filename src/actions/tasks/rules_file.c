@@ -2,6 +2,7 @@
 #include "actions/tasks/rules_file.h"
 
 #include "actions/output/landing_output.h"
+#include "actions/tasks/landing_setting.h"
 #include "actions/tasks/pull_request_setting.h"
 #include "actions/tasks/rules_yaml.h"
 #include "api/commits/git_target.h"
@@ -311,6 +312,12 @@ static int make_text(struct action_call *call, struct rules_file *file)
     json_auto_t *rule = out_json_landing_settings(&now);
     out_need_memory(rule != NULL);
     file->text = rules_yaml_write(call, rule);
+
+    /* The same call has changed a rule by now, so a refusal would be untrue. */
+    if (file->text == NULL && landing_is_changed(call)) {
+        action_warn(call, ST_RULES_FILE " was not written: the workspace has no landing rules");
+        return STRATA_OK;
+    }
     if (file->text == NULL)
         return action_refuse(call, STRATA_NOT_FOUND,
                              "set them: strata rules --land BRANCH --check COMMAND --save",
@@ -346,7 +353,7 @@ int rules_file_save(struct action_call *call)
     int code = rules_file_read(call, &file);
     if (code == STRATA_OK)
         code = make_text(call, &file);
-    if (code != STRATA_OK)
+    if (code != STRATA_OK || file.text == NULL)
         return code;
 
     struct st_draft draft;
