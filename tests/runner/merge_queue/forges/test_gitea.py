@@ -123,7 +123,7 @@ class Script(InClone):
         review("bob", "APPROVED", "")
         self.assertEqual(self.call(), self.waiting)
 
-    def test_the_authors_review_an_earlier_head_and_an_outdated_branch(self) -> None:
+    def test_the_authors_review_an_earlier_head_and_an_outdated_branch(self):
         self.push()
         self.assertEqual(self.call(STRATA_BEHIND="1", STRATA_AUTO_MERGE="1"), f"waiting {self.url} as-is\n")
         as_admin = {"STRATA_BEHIND": "1", "GITEA_TOKEN": gitea.admin_token}
@@ -142,7 +142,7 @@ class Script(InClone):
         wait_for("the new head", lambda: self.repo.pulls()[0]["head"]["sha"] == self.commit)
         self.assertIn("bob wants changes:\nTest it.", self.call(STRATA_COMMITS=f"{first} {self.commit}"))
 
-    def test_a_stalled_auto_merge_is_behind(self) -> None:
+    def test_a_stalled_auto_merge_is_behind(self):
         self.repo.call("PATCH", "branch_protections/main", block_on_outdated_branch=True, enable_push=True)
         self.repo.call("POST", "contents/other", content="")
         self.push()
@@ -150,14 +150,14 @@ class Script(InClone):
         self.assertEqual(self.call(STRATA_BEHIND="1"), f"waiting {self.url} as-is\n")
         self.assertEqual(self.call(STRATA_BEHIND="1", STRATA_AUTO_MERGE="1"), f"behind {self.url}\n")
 
-    def push_workflow(self) -> None:
+    def push_workflow(self):
         (self.work / ".gitea/workflows").mkdir(parents=True)
         (self.work / ".gitea/workflows/ci.yml").write_text("on: push\njobs:\n  test:\n    runs-on: any\n"
                                                            "    steps:\n    - run: make\n")
         self.commit = self.new_commit("two")
         self.push()
 
-    def test_a_cancelled_job_is_reported(self) -> None:
+    def test_a_cancelled_job_is_reported(self):
         self.push_workflow()
         self.repo.fail_a_job(["slow"], "RESULT_CANCELLED")
         self.assertRegex(self.call(), "(?s)^changes.*cancelled")

@@ -148,11 +148,11 @@ class Script(unittest.TestCase):
         self.repo.statuses = [status("lint", "pending")]
         self.assertEqual(self.call(), WAITING)
 
-    def notice(self, **changed: str) -> str:
+    def notice(self, **changed):
         self.assertEqual(self.call(STRATA_NOTICE_FILE="notice", **changed), WAITING)
         return (self.home / "notice").read_text(encoding="utf-8")
 
-    def test_reviews_count_on_each_head_with_the_same_work(self) -> None:
+    def test_reviews_count_on_each_head_with_the_same_work(self):
         self.repo.add_pull(BRANCH)
         self.repo.reviews = [review("bob", "CHANGES_REQUESTED", "See there.", OLD_COMMIT)]
         self.repo.inline_comments = [inline_comment("bob", "Round it.", OLD_COMMIT)]
@@ -160,7 +160,7 @@ class Script(unittest.TestCase):
                          f"changes {URL}\nbob wants changes:\nSee there.\n\nbob on cart.c:12:\nRound it.\n\n")
         self.assertIn(f"GET /git/commits/{OLD_COMMIT}", self.repo.requests)
 
-    def test_the_authors_review_is_a_notice(self) -> None:
+    def test_the_authors_review_is_a_notice(self):
         self.repo.add_pull(BRANCH, user={"login": "ann"})
         self.repo.reviews = [review("ann", "COMMENTED", "old", OLD_COMMIT), review("bob", "COMMENTED")]
         self.assertEqual(self.notice(), "")
@@ -170,14 +170,14 @@ class Script(unittest.TestCase):
         self.assertEqual(self.notice(STRATA_AUTO_MERGE="1"), "its author ann has reviewed it\nann on cart.c:12:\nRound it.\n\n")
         self.assertEqual(self.repo.mutations, [])
 
-    def test_a_cancelled_job_is_a_notice_unless_it_runs_again(self) -> None:
+    def test_a_cancelled_job_is_a_notice_unless_it_runs_again(self):
         self.repo.add_pull(BRANCH)
         self.repo.check_runs = [check_run(8, "cancelled"), check_run(9, "cancelled"), {**check_run(10, None), "name": "job 9"}]
         notice = self.notice()
         self.assertIn("job 8 was cancelled", notice)
         self.assertNotIn("job 9", notice)
 
-    def test_a_token_that_cannot_read_checks_is_a_notice_and_actions_still_count(self) -> None:
+    def test_a_token_that_cannot_read_checks_is_a_notice_and_actions_still_count(self):
         self.repo.add_pull(BRANCH)
         self.limit("/commits/" + COMMIT + "/", 403, {"message": "Resource not accessible by personal access token"})
         self.assertRegex(self.notice(), "classic token.*\n.*commit statuses")
@@ -186,7 +186,7 @@ class Script(unittest.TestCase):
         self.repo.reviews = [review("bob", "CHANGES_REQUESTED", "Round it.")]
         self.assertRegex(self.call(), "(?s)^changes.*Round it.*job 1 has failed")
 
-    def test_it_is_behind_only_if_github_minds(self) -> None:
+    def test_it_is_behind_only_if_github_minds(self):
         pull = self.repo.add_pull(BRANCH)
         for state, line in [("blocked", f"waiting {URL} as-is"), ("behind", f"behind {URL}"), ("dirty", f"behind {URL}")]:
             pull["mergeable_state"] = state
