@@ -27,13 +27,14 @@ NOT_IN_STRATA = {"--force-new-cluster", "strata pull"}
 
 @cache
 def help_text(*words: str) -> str:
-    """The help of a command, or nothing if there is no such command."""
+    """The help of a command, or nothing if there is no such command. A topic is none."""
     result = subprocess.run([os.environ["STRATA"], "help", *words], capture_output=True, text=True)
-    return result.stdout if result.returncode == 0 else ""
+    return result.stdout if result.returncode == 0 and ": read " not in result.stdout.partition("\n")[0] else ""
 
 
 def listed_options(text: str) -> set[str]:
     rows = re.findall(r"^(?:  | {6})(-\w, --[\w-]+|--?[\w-]+)", text, re.M)
+    rows += re.findall(r"^ +\(also (--[\w-]+)\)$", text, re.M)
     return {option for row in rows for option in row.split(", ")}
 
 

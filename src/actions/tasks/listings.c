@@ -276,10 +276,10 @@ static int list_in_state(struct action_call *call)
         if (action_given(call, others[i]))
             return action_usage(call, "give either --state or %s", others[i]->option);
 
-    const char *state = action_text(call, &param_in_state);
-    if (strcmp(state, "open") == 0)
+    const char *selector = action_text(call, &param_in_state);
+    if (strcmp(selector, "open") == 0)
         return list_view(call, STRATA_TASKS_UNFINISHED);
-    if (strcmp(state, "all") == 0)
+    if (strcmp(selector, "all") == 0)
         return list_view(call, STRATA_TASKS_ALL);
 
     /* The limit counts the tasks that are listed, so the visitor applies it. */
@@ -287,7 +287,7 @@ static int list_in_state(struct action_call *call)
     query.limit = 0;
     int code = strata_task_each(call->s, &query, visit_in_state, call);
 
-    const char *meant = task_state_near(state);
+    const char *meant = task_state_near(selector);
     if (call->listed == 0 && meant != NULL)
         action_warn(call, "did you mean `--state %s`?", meant);
     return end_listing(call, code,
