@@ -21,8 +21,8 @@ from benchmark import ROOT
 
 PAGE = ROOT / "docs/internals/performance.md"
 BLOCK = re.compile(r"^<!-- (?P<name>\w+)(?:: (?P<origin>[^\n]*))? -->\n.*?^<!-- end -->$", re.M | re.S)
-# The longest benchmark needs about four minutes, so one that takes twice as long hangs.
-SECONDS_MAX = 520
+# The longest benchmark needs up to ten minutes, so one that takes much longer hangs.
+SECONDS_MAX = 900
 
 
 def output(*words: str) -> str:

@@ -181,6 +181,15 @@ static bool has_all_keys(const struct rewrite_search *s, struct st_str id,
     return lost->keys_begin < lost->keys_end;
 }
 
+/* Such a commit has replaced the lost one alone, with other content. So the landed work was changed. */
+static bool is_amend(const struct audit_history *h, size_t commit, size_t lost)
+{
+    for (size_t child = 1; child < lost; child++)
+        if (audit_history_first_parent(h, child) == lost)
+            return false;
+    return st_str_equal(h->commits[commit].parents, h->commits[lost].parents);
+}
+
 static void find_carriers(struct rewrite_search *s)
 {
     struct audit_history *h = s->h;
@@ -194,7 +203,7 @@ static void find_carriers(struct rewrite_search *s)
         for (size_t i = 1; i <= h->count && is_missed(h, lost); i++) {
             bool has_change = h->commits[i].wanted && !is_lost(h, i) &&
                               has_all_keys(s, h->commits[i].id, &h->commits[lost]);
-            if (has_change && !audit_history_reaches(h, lost, i))
+            if (has_change && !audit_history_reaches(h, lost, i) && !is_amend(h, i, lost))
                 h->commits[lost].carrier = i;
         }
     }
