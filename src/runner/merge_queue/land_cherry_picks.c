@@ -74,3 +74,14 @@ bool land_apply_around_picks(struct land_git *g, const char *tree, struct land_m
     m->skips_picks = skips;
     return true;
 }
+
+bool land_skip_squashed(struct land_git *g, struct land_merge *m)
+{
+    bool is_series = m->work.count > 1 && !m->work.has_merges && m->work.start[0] != '\0';
+    struct st_delta work = {m->work.start, m->commit};
+    if (!is_series || !st_git_contains(land_root(g), work, m->base))
+        return false;
+
+    (void)snprintf(m->tree.text, sizeof m->tree.text, "%s", m->base_tree);
+    return true;
+}

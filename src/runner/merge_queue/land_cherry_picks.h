@@ -13,5 +13,7 @@
  */
 bool land_apply_around_picks(struct land_git *g, const char *tree, struct land_merge *m,
                              bool has_conflict);
+/* After a conflict: whether the base got all the commits as one, and has built on that. Then sets m->tree. */
+bool land_skip_squashed(struct land_git *g, struct land_merge *m);
 
 #endif

@@ -128,6 +128,8 @@ static enum land_merged find_files(struct land_git *g, const struct land_scratch
     bool has_conflict = applied == ST_APPLIED_CONFLICT;
     if (land_apply_around_picks(g, tree, m, has_conflict))
         has_conflict = false;
+    if (has_conflict && land_skip_squashed(g, m))
+        has_conflict = false;
     if (!land_git_answered(g))
         return LAND_MERGE_TROUBLE;
     return has_conflict ? LAND_MERGE_CONFLICT : LAND_MERGED;

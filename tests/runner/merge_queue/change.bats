@@ -313,3 +313,11 @@ END
     try 0 audit --landing
     hasnt "$output" "Not verified"
 }
+
+@test "work that the operator has squashed by hand and built on is done" {
+    hand_in one 'sed -i 2s/$/x/ file && git commit -qam First && echo b >second'
+    commit 'git merge -q --squash one'
+    commit 'sed -i s/^3$/three/ file'
+    try 0 land
+    state_is 1 'done'
+}
