@@ -318,7 +318,7 @@ const struct cli_command cli_notify_commands[] = {
     {"notify list", "", 0, 0, {NULL}, "list the targets of events, and their last errors",
      "Only an operator at a terminal sees commands and addresses.",
      {{"strata notify list", "why did nothing arrive?"}}, cmd_notify_list, CLI_READS},
-    {"notify remove", "TARGET", 1, 1, {NULL}, "stop sending events to a target (people only)", NULL,
+    {"notify remove", "TARGET", 1, 1, {NULL}, "stop sending events to a target (operators only)", NULL,
      {{"strata notify remove 2", "by its number in the list"}}, cmd_notify_remove, 0},
     {"notify test", "[TARGET]", 0, 1, {NULL}, "send a test event now (operators only)",
      "This works without a running server. If a target fails, the exit code is 6. A stopped "

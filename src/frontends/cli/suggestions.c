@@ -71,7 +71,7 @@ static const struct {
     {"pull|push|fetch|remote", "sync"},
     {"clone|install|setup", "init"},
     {"onboard", "prime"},
-    {"check|test|clean|fsck", "doctor"},
+    {"check|test|fsck", "doctor"},
     {"quickstart|man", "help"},
     {"docs|doc|manual", "help manual"},
     {"version|-v", "--version"},

@@ -158,6 +158,7 @@ answers() {
     printf 'access %s\n' grant list revoke >>answered # compat/v5-access.bats
     echo keep >>answered # compat/v5-keys.bats
     printf '%s\n' diff undo >>answered # compat/v6-undo.bats
+    echo clean >>answered # compat/v7-own-work.bats
     echo plan >>answered # compat/v6-plan.bats
     # These run a command, speak another protocol or go on, or are for a person at a terminal.
     printf '%s\n' once work lock mcp hook merge-driver serve watch completion help "op settle" "op approve" \

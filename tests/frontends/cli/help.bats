@@ -91,7 +91,7 @@ first_of() { # first_of TITLE
 @test "help --all marks the commands that refuse an agent" {
     strata help --all >all
     for command in undo "landing retry" "landing add" "landing waive" "access grant" "access revoke"; do
-        has "$(grep "^  $command  " all)" "(people only)"
+        has "$(grep "^  $command  " all)" "(operators only)"
     done
 }
 
