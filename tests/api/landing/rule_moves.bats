@@ -120,6 +120,7 @@ all_rules() {
     local accepted=0
     for first_seed in ${STRATA_SEEDS:-1 2 3}; do
         mkdir "$BATS_TEST_TMPDIR/$first_seed" && cd "$BATS_TEST_TMPDIR/$first_seed"
+        git init -q -b main
         strata init >/dev/null
         tasks_with_rules >/dev/null
         seed=$first_seed
