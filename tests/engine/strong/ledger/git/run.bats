@@ -21,9 +21,10 @@ setup() {
     unset STRATA_AGENT
 
     # Kills all processes that run_on has started for a clone. It is cut off first, so none has last words.
+    # The script must outlive the attempt that starts it, so it drops that attempt's mark (process_mark.h).
     cat >"$TOP/die" <<'END'
 #!/bin/sh
-[ -z "$MACHINE" ] || exec env -u MACHINE setsid -w "$0" "$MACHINE"
+[ -z "$MACHINE" ] || exec env -u MACHINE prlimit --locks=unlimited setsid -w "$0" "$MACHINE"
 git -C "$1" config remote.origin.url "$1/nowhere"
 kill -9 $(grep -lsxzF "MACHINE=$1" /proc/[0-9]*/environ | cut -d/ -f3) 2>/dev/null
 touch "$1.dead"
