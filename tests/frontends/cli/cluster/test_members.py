@@ -53,10 +53,11 @@ def growth_and_leader(site: Site) -> None:
 def etcd_ends_with_a_killed_service(site: Site) -> None:
     """etcd may never finish after SIGTERM, and the next one would wait for it. A stopped one behaves alike."""
     (box,) = cluster_of(site, "box")
-    (old,) = box.signal(signal.SIGSTOP, "etcd")
+    assert len(box.signal(signal.SIGSTOP, "etcd")) == 1
     box.signal(signal.SIGSTOP, "strata-serve")  # or it could end etcd itself
     box.signal(signal.SIGKILL, "strata-serve")
-    wait_for("the end of the old etcd", lambda: old not in box.processes())
+    # A dying service still holds its lock, and `cluster start` would take it for a running one.
+    wait_for("the end of the service and of its etcd", lambda: not box.processes())
     box.ask("cluster", "start", *PATIENT)
     take(box, "a")
 
