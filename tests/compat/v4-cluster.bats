@@ -11,9 +11,8 @@ setup() {
     unset STRATA_AGENT
 }
 
-# Without its workspace, a service ends.
 teardown() {
-    rm -rf "$BATS_TEST_TMPDIR"/*/.strata/cluster/machine
+    end_cluster_services
 }
 
 @test "the options" {

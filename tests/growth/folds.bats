@@ -19,9 +19,8 @@ setup() {
     strata -C desk fact set api port 1 >/dev/null
 }
 
-# Without its workspace, a service ends.
 teardown() {
-    rm -rf "$BATS_TEST_TMPDIR"/{desk/.git/strata,pi/.strata}/cluster/machine
+    end_cluster_services
 }
 
 # restart LOG: gives the log's identity another boot, so its next epoch is due

@@ -110,6 +110,18 @@ eventually() {
     return 1
 }
 
+# A cluster's service ends once its workspace names no machine. Until then it writes there, and bats could not remove
+# the test's directory. So a teardown has to wait for it.
+end_cluster_services() {
+    find "$BATS_TEST_TMPDIR" -path '*/cluster/machine' -delete
+    for _ in {1..600}; do
+        pgrep -f "strata-serve .*$BATS_TEST_TMPDIR/" >/dev/null || return 0
+        sleep 0.1
+    done
+    echo "a cluster's service did not end"
+    return 1
+}
+
 # roll_back SAVED DIRECTORY: as the snapshot of a whole machine does it, so that no file shows it
 roll_back() {
     cp -r "$1/." "$2/"

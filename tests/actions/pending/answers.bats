@@ -438,6 +438,7 @@ provoke_cluster() {
     STRATA_ETCD=${STRATA_ETCD:-$("$SOURCE/scripts/debian-tool.sh" etcd)} || skip "needs etcd"
     export STRATA_ETCD
     each_answer cluster start 3>&-
+    end_cluster_services
 }
 
 # --- tracked files ----------------------------------------------------------------------------------

@@ -11,6 +11,7 @@ setup() {
 
 teardown() {
     [ -z "${service:-}" ] || kill "$service" 2>/dev/null || true
+    end_cluster_services
 }
 
 own_home() {
@@ -241,10 +242,9 @@ second_copy() {
     own_home
     unset STRATA_AGENT
     strata cluster start --address 127.0.0.1 >/dev/null 3>&-
-    service=$(strata cluster status --json | jq -r .data.service.pid)
     nothing_waits
 
-    kill "$service"
+    kill "$(strata cluster status --json | jq -r .data.service.pid)"
     is_down() { strata cluster status --json | jq -e '.data.service.running == false' >/dev/null; }
     eventually is_down
     waits cluster "service does not run"
@@ -257,7 +257,6 @@ second_copy() {
     hasnt "$output" "strata once"
 
     strata cluster start >/dev/null 3>&-
-    service=$(strata cluster status --json | jq -r .data.service.pid)
     nothing_waits
 }
 

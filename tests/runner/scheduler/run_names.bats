@@ -13,9 +13,8 @@ setup() {
         if [ -n "$STRATA_REVIEW" ]; then "$S" accept "$T"; else echo work >"task-$T"; fi'
 }
 
-# Without its workspace, a service ends.
 teardown() {
-    rm -rf "$BATS_TEST_TMPDIR"/*/.git/strata/cluster/machine
+    end_cluster_services
 }
 
 run_has_tag() { # run_has_tag TAG
