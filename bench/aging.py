@@ -57,7 +57,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as scratch:
         os.chdir(scratch)
         use_home(Path(scratch))
-        print_table(["Command", "Workspace", "Beside", "Ratio of instructions"], rows(given))
+        print_table(["Command", "Workspace", "Compared with", "Ratio of instructions"], rows(given))
 
 
 if __name__ == "__main__":

@@ -64,7 +64,7 @@ def main() -> None:
     free = min(pair[0] for pair in rounds)
     confined = min(pair[1] for pair in rounds)
 
-    print_table(["", "Not confined", "The rule adds"],
+    print_table(["", "Without the sandbox", "The sandbox adds"],
                 ([name, f"{free[index]:.0f} ms", f"{confined[index] - free[index]:.0f} ms"]
                  for index, name in enumerate(["an attempt", "a task with its landing"])))
 

@@ -110,7 +110,7 @@ def main() -> None:
         os.chdir(scratch)
         use_home(Path(scratch))
         many_tasks, many_facts = GIVEN.size(100_000, 20), GIVEN.size(1_000_000, 20)
-        print_table(["Command", "Workspace", "Beside", "Ratio of processor time"],
+        print_table(["Command", "Workspace", "Compared with", "Ratio of processor time"],
                     [*tasks(many_tasks), *chain(many_tasks), *facts(many_facts)])
 
 

@@ -87,8 +87,8 @@ def measure(top: Path) -> list[list[str]]:
     trees_s = call(trees, STRATA, "run", "--jobs", JOBS, "--", "sh", "-c", "sleep 1; touch $STRATA_TASK")
 
     return [["`run` in a shared directory", f"{shared_s / make_s:.2f} times as long as `make`"],
-            ["`run` with work trees and landing", f"{trees_s / make_s:.2f} times as long as `make`"],
-            ["an idle `run` with its job and its lander", f"{idle_share(trees):.2%} of a core"]]
+            ["`run` with worktrees and landing", f"{trees_s / make_s:.2f} times as long as `make`"],
+            ["an idle `run` with its job and its merge queue", f"{idle_share(trees):.2%} of a core"]]
 
 
 def main() -> None:

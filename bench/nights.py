@@ -65,7 +65,7 @@ def night(given: Setting, check_jobs: int, failing: range) -> list[str]:
 def main() -> None:
     given = setting()
     none, a_fifth = range(0), range(3, TASKS, 5)
-    print_table(["Checks at a time", "Tasks that fail their check once", "The night, times its ideal time",
+    print_table(["Parallel checks", "Tasks that fail their check once", "The run, times its ideal time",
                  "From the first agent's start"],
                 [night(given, check_jobs, failing) for check_jobs in (JOBS, 1) for failing in (none, a_fifth)])
 

@@ -9,7 +9,6 @@ import sys
 from pages import INLINE, ROOT, without_blocks
 
 PAGES = ("README.md", "docs/README.md", "docs/*/*.md")
-NOT_CHECKED = ("commands.md", "failure-rates.md", "git-ledger-design.md", "ledger-checks.md", "performance.md")
 USUAL_TERMS = {
     r"copy that (decides|decided|does not decide)": "coordinator",
     r"signs? of life": "heartbeat",
@@ -39,7 +38,7 @@ def main() -> None:
     assert faults("Each Work\ntree.") == ['for "Work tree", write "worktree"']
     assert not faults("We recommend `set-up` and [this](confinement.md).\n\n```\nwork tree\n```\n")
 
-    pages = [page for pattern in PAGES for page in sorted(ROOT.glob(pattern)) if page.name not in NOT_CHECKED]
+    pages = [page for pattern in PAGES for page in sorted(ROOT.glob(pattern))]
     found = [f"{page.relative_to(ROOT)}: {fault}" for page in pages for fault in faults(page.read_text(encoding="utf-8"))]
 
     # The command reference is the program's help, in blocks of code.
