@@ -202,13 +202,22 @@ static size_t next_lost(struct audit_history *h, const struct audit_claim *claim
     return is_past ? 0 : parent;
 }
 
+/* A task that was undone or reopened claims no commit, but its last move is still its own. */
+static struct audit_claim with_last_move(const struct audit_claim *claim)
+{
+    struct audit_claim moved = *claim;
+    if (!moved.done)
+        moved.commit = moved.result;
+    return moved;
+}
+
 static void want_lost_commits(struct audit_target *t)
 {
     struct audit_history *h = &t->history;
     for (size_t i = 0; i < t->audit->claim_count; i++) {
-        const struct audit_claim *claim = &t->audit->claims[i];
-        size_t at = is_for(t, claim) ? audit_history_find(h, claim->commit) : 0;
-        for (; at != 0 && !is_on_target(h, at); at = next_lost(h, claim, at))
+        struct audit_claim claim = with_last_move(&t->audit->claims[i]);
+        size_t at = is_for(t, &claim) || !claim.done ? audit_history_find(h, claim.commit) : 0;
+        for (; at != 0 && !is_on_target(h, at); at = next_lost(h, &claim, at))
             h->commits[at].wanted = true;
     }
 }
@@ -390,6 +399,8 @@ static enum st_code read_history(struct audit_target *t)
             st_buf_printf(&ids, "%s\n", claim->commit);
         if (is_for(t, claim) && claim->checked[0] != '\0')
             st_buf_printf(&ids, "%s\n", claim->checked);
+        if (!claim->done && claim->result[0] != '\0')
+            st_buf_printf(&ids, "%s\n", claim->result);
     }
     t->audit->failed |= ids.failed;
 
@@ -403,6 +414,17 @@ static enum st_code read_history(struct audit_target *t)
     want_lost_commits(t);
     code = audit_history_describe(&t->history);
     return code == ST_OK ? audit_rewrites_find(&t->history) : code;
+}
+
+/* Such a move needs no verdict, but its copies have not come by another way. */
+static void find_copies_of_undone(struct audit_target *t)
+{
+    for (size_t i = 0; i < t->audit->claim_count; i++) {
+        struct audit_claim claim = with_last_move(&t->audit->claims[i]);
+        size_t result = claim.done ? 0 : audit_history_find(&t->history, claim.commit);
+        if (result != 0 && !is_on_target(&t->history, result))
+            judge_lost(t, &claim, result);
+    }
 }
 
 static void judge_target(struct audit_target *t)
@@ -424,6 +446,7 @@ static void judge_target(struct audit_target *t)
         if (is_for(t, claim) && claim->verdict == AUDIT_VERIFIED && claim->needs_check)
             judge_check(t, claim);
     }
+    find_copies_of_undone(t);
     list_others(t);
 
     if (t->history.is_remote)

@@ -58,8 +58,14 @@ bool st_git_draft(struct st_git *g, const char *tree, const char *parent, const 
 
 /* --- git_contains.c: what follows from that merge --------------------------------------------- */
 
+bool st_git_lists_file(struct st_str files, struct st_str file);
+
 /* Whether `tip` has the change, or had it until later commits built on it. In doubt, it has not. */
 bool st_git_contains(struct st_git *g, struct st_delta change, const char *tip);
+
+/* Whether one of the commits from `change.base` to `tip` has had the whole change, as after a squash by
+ * hand. A later one may have reverted it. */
+bool st_git_once_contained(struct st_git *g, struct st_delta change, const char *tip);
 
 /* The last is for a commit taken backwards. A file counts if it gets lines back, but a deleted one only after a
  * revert: to keep it is a usual way to decide a conflict. */

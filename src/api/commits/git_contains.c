@@ -2,17 +2,18 @@
 #include "api/commits/git_apply.h"
 
 #include "api/commits/change_record.h"
+#include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 
-/* Each step back through the history costs a merge. Beyond these, the change counts as lacking. */
-#define STEPS_BACK_MAX 100
+/* Each step through the history costs a merge. Beyond these, the change counts as lacking. */
+#define STEPS_MAX 100
 
 /* --- lists of files --------------------------------------------------------------------------- */
 
-static bool lists_file(struct st_str files, struct st_str file)
+bool st_git_lists_file(struct st_str files, struct st_str file)
 {
     while (files.n > 0)
         if (st_str_equal(st_take_until(&files, '\n'), file))
@@ -53,7 +54,7 @@ static int64_t count_new_lines(struct st_git *g, const char *from, const char *t
     for (struct st_str rest = st_buf_str(&listed); rest.n > 0;) {
         int64_t added = strtoll(st_take_until(&rest, '\t').p, NULL, 10);
         (void)st_take_until(&rest, '\t');
-        if (lists_file(files, st_take_until(&rest, '\n')))
+        if (st_git_lists_file(files, st_take_until(&rest, '\n')))
             count += added;
     }
     return count;
@@ -83,7 +84,7 @@ static struct trial_merge try_merge(struct st_git *g, struct st_delta change, co
     read_diff(g, "--name-only", onto, tree, &changed);
     for (struct st_str rest = st_buf_str(&changed); rest.n > 0;) {
         struct st_str file = st_take_until(&rest, '\n');
-        if (!lists_file(st_buf_str(&t.conflicts), file))
+        if (!st_git_lists_file(st_buf_str(&t.conflicts), file))
             add_file(&t.lacking, file);
     }
 
@@ -158,8 +159,8 @@ bool st_git_touches_change(struct st_git *g, struct st_delta work, struct st_del
 
     for (struct st_str rest = st_buf_str(&own); rest.n > 0;) {
         struct st_str file = st_take_until(&rest, '\n');
-        if (lists_file(st_buf_str(&touched), file) ||
-            lists_file(st_buf_str(&touched), new_name_of(&moves, file)))
+        if (st_git_lists_file(st_buf_str(&touched), file) ||
+            st_git_lists_file(st_buf_str(&touched), new_name_of(&moves, file)))
             return true;
     }
     return false;
@@ -218,7 +219,7 @@ bool st_git_contains(struct st_git *g, struct st_delta change, const char *tip)
 {
     strata_span edit;
     const char *at = tip;
-    for (size_t steps = 0; steps < STEPS_BACK_MAX; steps++) {
+    for (size_t steps = 0; steps < STEPS_MAX; steps++) {
         ST_AUTO(trial_release) struct trial_merge t = try_merge(g, change, at);
         if (t.applied == ST_APPLIED_SAME)
             return true;
@@ -237,6 +238,65 @@ bool st_git_contains(struct st_git *g, struct st_delta change, const char *tip)
         at = edit.from;
     }
     return false;
+}
+
+/* --- going forward from the base -------------------------------------------------------------- */
+
+/* The values in a map of the change's files. */
+enum { UNTOUCHED = 1, TOUCHED };
+
+/* Such a commit can only be one that edits a file of the change, when all of them have been edited. So most
+ * changes need no merge. The log has "/ID" for each commit, and then its files. */
+static bool find_whole_change(struct st_git *g, struct st_delta change, struct st_map *files,
+                              struct st_str log)
+{
+    size_t untouched_count = files->count;
+    size_t steps = 0;
+    char commit[ST_OBJECT_ID_SIZE] = "";
+    while (log.n > 0 && steps < STEPS_MAX) {
+        if (st_take_text(&log, "/")) {
+            st_take_id(&log, '\n', commit);
+            continue;
+        }
+
+        struct st_str file = st_take_until(&log, '\n');
+        if (st_map_get(files, 0, file) == 0)
+            continue;
+
+        size_t *state = st_map_at(files, 0, file);
+        untouched_count -= *state == UNTOUCHED;
+        *state = TOUCHED;
+        if (untouched_count > 0 || commit[0] == '\0')
+            continue;
+
+        char tree[ST_OBJECT_ID_SIZE];
+        if (st_git_try(g, change, commit, tree, NULL) == ST_APPLIED_SAME)
+            return true;
+        commit[0] = '\0';
+        steps++;
+    }
+    return false;
+}
+
+bool st_git_once_contained(struct st_git *g, struct st_delta change, const char *tip)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf log = st_buf_new();
+    if (!read_diff(g, "--name-only", change.base, change.result, &names))
+        return false;
+    if (!st_git_read(g, &log, "log", "--no-show-signature", "--first-parent", "--reverse",
+                     "--diff-merges=first-parent", "--no-renames", "--no-relative", "--name-only",
+                     "--format=/%H", tip, "--not", change.base, "--"))
+        return st_git_no_answer(g, NULL);
+
+    struct st_map files = {0};
+    for (struct st_str rest = st_buf_str(&names); rest.n > 0;)
+        *st_map_at(&files, 0, st_take_until(&rest, '\n')) = UNTOUCHED;
+
+    bool is_found = find_whole_change(g, change, &files, st_buf_str(&log));
+    if (!st_map_release(&files))
+        st_fail(&g->unanswered, ST_NO_MEMORY, "out of memory");
+    return is_found;
 }
 
 /* --- work that makes a change ----------------------------------------------------------------- */
@@ -312,7 +372,7 @@ bool st_git_makes_change(struct st_git *g, struct st_delta work, struct st_delta
     ST_AUTO(trial_release) struct trial_merge before = find_lacking(g, change, work.base);
     for (struct st_str rest = st_buf_str(&before.lacking); rest.n > 0;) {
         struct st_str file = st_take_until(&rest, '\n');
-        bool is_made = !lists_file(st_buf_str(&after.lacking), file);
+        bool is_made = !st_git_lists_file(st_buf_str(&after.lacking), file);
         if (is_made && (extent != ST_RESTORING_ONE_FILE || restores(g, change, file)))
             return true;
     }

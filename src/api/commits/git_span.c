@@ -2,6 +2,7 @@
 #include "api/commits/git_span.h"
 
 #include "api/commits/git_apply.h"
+#include "api/commits/git_lines.h"
 #include "base/util/text_scan.h"
 
 #include <stdio.h>
@@ -173,8 +174,9 @@ static enum st_code commit_revert(struct st_git *g, struct st_git_revert *revert
     return st_git_make(g, call, revert->commit);
 }
 
-/* A merge takes a file that was moved and rewritten for deleted. And a merge driver such as `union` may
- * just keep our side, so that neither direction changes anything. */
+/* A merge takes a file that was moved and rewritten for deleted, and so it does with lines that went into
+ * another file. And a merge driver such as `union` may just keep our side, so that neither direction changes
+ * anything. */
 static bool has_hidden_conflict(struct st_git *g, const strata_span *span,
                                 enum st_applied backwards, const char *base, const char *files)
 {
@@ -183,7 +185,8 @@ static bool has_hidden_conflict(struct st_git *g, const strata_span *span,
     bool is_still_there = backwards == ST_APPLIED_SAME &&
                           st_git_try(g, change, files, tree, NULL) == ST_APPLIED_SAME &&
                           !st_git_ask(g, NULL, "diff-tree", "--quiet", span->from, span->to);
-    return is_still_there || st_git_keeps_moved_file(g, change, base, files);
+    return is_still_there || st_git_keeps_moved_file(g, change, base, files) ||
+           st_git_keeps_moved_lines(g, change, base, files);
 }
 
 enum st_code st_git_revert(struct st_git *g, struct st_git_revert *revert)

@@ -1,6 +1,7 @@
 /* git_stash.c - see git_stash.h. */
 #include "api/commits/git_stash.h"
 
+#include "api/commits/git_lines.h"
 #include "api/commits/git_span.h"
 #include "api/commits/git_task_tree.h"
 #include "base/git/git_layout.h"
@@ -13,10 +14,6 @@
 
 #define POPPED      "!"
 #define TASK_BRANCH "strata/task-"
-#define FILE_HEADER "diff --git "
-#define PLAIN_PATCH                                                                                \
-    "-p", "-U0", "--full-index", "--no-renames", "--no-prefix", "--no-color", "--no-ext-diff",     \
-        "--no-textconv"
 
 struct stash {
     char id[ST_OBJECT_ID_SIZE], subject[256];
@@ -114,63 +111,65 @@ bool st_git_stashes_note(struct st_git *g, const char *tree)
 
 /* --- comparing -------------------------------------------------------------------------------- */
 
-struct edit_reader {
-    struct st_str rest;
-    struct st_str header, edit; /* of the current file */
-    size_t file;                /* a checksum of the header */
-};
+/* The scope of an edit in any file. */
+#define ANYWHERE 0
 
-/* An edit is a line with text that is added or removed. For a binary file, it is the line with its ids. */
-static bool next_edit(struct edit_reader *r)
+static size_t scope_of(struct st_str file)
 {
-    struct st_str previous = {0};
-    for (struct st_str line; st_line_next(&r->rest, &line); previous = line) {
-        if (st_text_starts(line, FILE_HEADER)) {
-            r->header = st_text_from(line, strlen(FILE_HEADER));
-            r->file = (size_t)st_checksum(line.p, line.n);
-        }
-
-        bool is_binary = st_text_starts(line, "Binary files ");
-        bool has_sign = line.n > 1 && (line.p[0] == '+' || line.p[0] == '-');
-        bool is_name = st_text_starts(line, "+++ ") || st_text_starts(line, "--- ");
-        r->edit = is_binary ? previous : line;
-        if (is_binary || (has_sign && !is_name))
-            return true;
-    }
-    return false;
+    return (size_t)st_checksum(file.p, file.n);
 }
 
-/* An agent may make some of the same edits by chance, so usually the work must have them all. If the stash
- * has vanished too, most of those in one file are enough. Returns the header of such a file, or nothing. */
+/* An agent may make some of the same edits by chance, so usually the work must have them all, except in the
+ * files where the stash conflicts. If it has vanished too, most of those in one file are enough, wherever
+ * they are now. Returns such a file, or nothing. */
 static struct st_str find_shared_file(struct st_str patch, const struct st_map *work,
-                                      bool is_suspect)
+                                      struct st_str conflicts, bool is_suspect)
 {
-    struct edit_reader r = {.rest = patch};
-    for (bool has_more = next_edit(&r); has_more;) {
-        struct st_str header = r.header;
+    struct st_str found = {0};
+    struct st_edit_reader r = {.rest = patch};
+    for (bool has_more = st_edit_next(&r); has_more;) {
+        struct st_str file = r.file;
         size_t shared = 0;
         size_t count = 0;
-        for (; has_more && r.header.p == header.p; has_more = next_edit(&r)) {
-            shared += st_map_get(work, r.file, r.edit);
+        for (; has_more && r.file.p == file.p; has_more = st_edit_next(&r)) {
+            shared += st_map_get(work, is_suspect ? ANYWHERE : scope_of(file), r.edit);
             count++;
         }
 
-        if (!is_suspect && shared < count)
-            break;
-        if (is_suspect ? 2 * shared > count : !has_more)
-            return header;
+        if (is_suspect && 2 * shared > count)
+            return file;
+        if (shared == count)
+            found = file;
+        else if (!is_suspect && !st_git_lists_file(conflicts, file))
+            return (struct st_str){0};
     }
-    return (struct st_str){0};
+    return found;
 }
 
 struct stash_search {
     struct st_git *g;
-    const char *tree;
+    const char *tree, *target;
     struct st_buf current;
     struct st_map work;
     struct st_buf *vanished; /* may be NULL */
     struct st_fault refusal;
 };
+
+/* Most work has no edit of a stash, and then needs no merge. */
+static struct st_str find_stashed_file(struct stash_search *s, const struct stash *stash,
+                                       struct st_str patch, bool is_suspect)
+{
+    struct st_str file = find_shared_file(patch, &s->work, ST_STR(""), true);
+    if (is_suspect || file.n == 0)
+        return file;
+
+    char base[ST_OBJECT_ID_SIZE + 1];
+    char tree[ST_OBJECT_ID_SIZE];
+    (void)snprintf(base, sizeof base, "%s^", stash->id);
+    ST_AUTO(st_buf_release) struct st_buf conflicts = st_buf_new();
+    (void)st_git_try(s->g, (struct st_delta){base, stash->id}, s->target, tree, &conflicts);
+    return find_shared_file(patch, &s->work, st_buf_str(&conflicts), false);
+}
 
 static void judge(struct stash_search *s, const struct stash *stash)
 {
@@ -179,10 +178,11 @@ static void judge(struct stash_search *s, const struct stash *stash)
     bool has_vanished = is_gone && !st_text_starts(stash->branch, TASK_BRANCH);
 
     ST_AUTO(st_buf_release) struct st_buf patch = st_buf_new();
-    struct st_str header = {0};
-    if (st_git_read(s->g, &patch, "stash", "show", "--include-untracked", PLAIN_PATCH, stash->id))
-        header = find_shared_file(st_buf_str(&patch), &s->work, has_vanished || stash->was_popped);
-    if (header.n == 0) {
+    struct st_str file = {0};
+    if (st_git_read(s->g, &patch, "stash", "show", "--include-untracked", ST_GIT_PLAIN_PATCH,
+                    stash->id))
+        file = find_stashed_file(s, stash, st_buf_str(&patch), has_vanished || stash->was_popped);
+    if (file.n == 0) {
         if (has_vanished && !stash->was_popped && s->vanished != NULL)
             st_buf_printf(s->vanished, "%s\n", stash->id);
         return;
@@ -198,20 +198,23 @@ static void judge(struct stash_search *s, const struct stash *stash)
     st_file_create(beside(s->tree, ST_TREE_AS_ONE).text);
     (void)st_fail(&s->refusal, ST_CONFLICT,
                   "%.*s has edits from a stash that is not this task's. Remove them from the "
-                  "files, and leave the stash alone; `git stash show -p -u %s` lists them",
-                  (int)(header.n / 2), header.p, stash->id);
+                  "files, and leave the stash alone; `git stash show -p -u %s` lists them. If "
+                  "the task needs these very edits, ask the operator to drop that stash",
+                  (int)file.n, file.p, stash->id);
 }
 
-static enum st_code search(struct stash_search *s, const char *commit, const char *target)
+static enum st_code search(struct stash_search *s, const char *commit)
 {
     char range[ST_PATH_SIZE];
-    (void)snprintf(range, sizeof range, "%s...%s", target, commit);
+    (void)snprintf(range, sizeof range, "%s...%s", s->target, commit);
     ST_AUTO(st_buf_release) struct st_buf patch = st_buf_new();
-    if (!st_git_read(s->g, &patch, "diff", PLAIN_PATCH, range, "--"))
+    if (!st_git_read(s->g, &patch, "diff", ST_GIT_PLAIN_PATCH, range, "--"))
         return s->g->fault->code;
 
-    for (struct edit_reader r = {.rest = st_buf_str(&patch)}; next_edit(&r);)
-        *st_map_at(&s->work, r.file, r.edit) = 1;
+    for (struct st_edit_reader r = {.rest = st_buf_str(&patch)}; st_edit_next(&r);) {
+        *st_map_at(&s->work, scope_of(r.file), r.edit) = 1;
+        *st_map_at(&s->work, ANYWHERE, r.edit) = 1;
+    }
 
     s->current = st_buf_new();
     bool is_listed = read_current(s->g, &s->current);
@@ -232,8 +235,8 @@ enum st_code st_git_refuse_stashed(struct st_git *g, const char *tree, const cha
     if (!st_exists(beside(tree, ST_TREE_STASHES).text))
         return ST_OK;
 
-    struct stash_search s = {.g = g, .tree = tree};
-    enum st_code code = search(&s, commit, target);
+    struct stash_search s = {.g = g, .tree = tree, .target = target};
+    enum st_code code = search(&s, commit);
     if (code != ST_OK || s.refusal.code == ST_OK)
         return code;
 
@@ -246,9 +249,9 @@ void st_git_stashes_settle(struct st_git *g, const char *tree, const char *targe
 {
     char snapshot[ST_OBJECT_ID_SIZE];
     struct st_pathname file = beside(tree, ST_TREE_STASHES);
-    struct stash_search s = {.g = g, .tree = tree, .vanished = vanished};
+    struct stash_search s = {.g = g, .tree = tree, .target = target, .vanished = vanished};
     if (!st_exists(file.text) || st_git_snapshot(g, snapshot) != ST_OK ||
-        search(&s, snapshot, target) != ST_OK)
+        search(&s, snapshot) != ST_OK)
         return;
 
     ST_AUTO(st_buf_release) struct st_buf noted = read_text(file.text);

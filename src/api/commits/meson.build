@@ -5,6 +5,7 @@ library_sources += files(
   'git_contains.c',
   'git_former.c',
   'git_included.c',
+  'git_lines.c',
   'git_markers.c',
   'git_run_branch.c',
   'git_run_branch_merged.c',

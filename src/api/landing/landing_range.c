@@ -182,6 +182,15 @@ static bool was_reverted(struct st_git *git, const strata_span *span, const char
            found.n > 0 && !st_git_contains(git, (struct st_delta){span->from, span->to}, tip);
 }
 
+/* If nothing is left of a change, to revert it does nothing. */
+static bool is_gone(struct st_git *git, const strata_span *span, const char *tip)
+{
+    char tree[ST_OBJECT_ID_SIZE];
+    struct st_delta backwards = {span->to, span->from};
+    return st_git_has_commit(git, span->to) && st_git_has_commit(git, span->from) &&
+           st_git_try(git, backwards, tip, tree, NULL) == ST_APPLIED_SAME;
+}
+
 enum st_range_fate st_range_fate(struct hand_in *h, const strata_range *range)
 {
     struct st_git *git = &h->tree.git;
@@ -192,14 +201,34 @@ enum st_range_fate st_range_fate(struct hand_in *h, const strata_range *range)
         if (st_range_has_reached(h, &part) && !was_reverted(git, span, h->place.ref))
             continue;
 
-        char tree[ST_OBJECT_ID_SIZE];
-        struct st_delta backwards = {span->to, span->from};
-        bool has_commits = st_git_has_commit(git, span->to) && st_git_has_commit(git, span->from);
-        if (has_commits && st_git_try(git, backwards, h->place.ref, tree, NULL) == ST_APPLIED_SAME)
+        if (is_gone(git, span, h->place.ref))
             return ST_RANGE_GONE;
         fate = ST_RANGE_IN_DOUBT;
     }
     return fate;
+}
+
+bool st_range_is_reverted(struct hand_in *h, const strata_range *range)
+{
+    if (!range->has_landed)
+        return false;
+
+    struct st_git *git = &h->tree.git;
+    const strata_span *last = &range->spans[range->span_count - 1];
+    return is_gone(git, last, h->place.ref) &&
+           !st_git_contains(git, (struct st_delta){last->from, last->to}, h->place.ref);
+}
+
+/* What the operator has reset off the target before the task landed again is no longer its change. */
+static void drop_spans_taken_off(struct st_git *git, strata_range *range, const char *tip)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < range->span_count; i++) {
+        const strata_span *span = &range->spans[i];
+        if (st_git_is_ancestor(git, span->to, tip) || !is_gone(git, span, tip))
+            range->spans[kept++] = *span;
+    }
+    range->span_count = kept;
 }
 
 /* The work has landed either way. The next landing keeps these commits too, as its ancestors. */
@@ -343,12 +372,14 @@ int st_range_note_landing(strata *s, const char *entity, const char *landed, con
     if (!range.has_landed)
         range.span_count = 0;
 
-    add_parts(&range, &last.bases);
     bool has_moved =
         strcmp(last.step.move.to, landed) == 0 && strcmp(last.step.commit, last.commit) == 0;
-
     struct st_git_tree tree;
     bool is_in_git = st_git_tree_open(s->dir, &tree);
+    if (has_moved && is_in_git && last.step.move.from[0] != '\0')
+        drop_spans_taken_off(&tree.git, &range, last.step.move.from);
+
+    add_parts(&range, &last.bases);
     size_t known_count = range.span_count;
     if (has_moved && is_in_git && !range.has_landed)
         add_commits_taken_early(&tree.git, &last, &range);

@@ -21,6 +21,9 @@ bool st_range_has_reached(struct hand_in *h, const strata_range *range);
 /* Whether landed work was reset off the target, or reverted with Git. GONE: nothing of a span is left. */
 enum st_range_fate { ST_RANGE_STAYS, ST_RANGE_IN_DOUBT, ST_RANGE_GONE };
 enum st_range_fate st_range_fate(struct hand_in *h, const strata_range *range);
+/* A question: whether later commits have taken back the last span, whatever their messages say. Other tasks
+ * may have been meant to. */
+bool st_range_is_reverted(struct hand_in *h, const strata_range *range);
 /* Outside a read: ST_LIMIT if the record would have no room for the spans of this hand-in. */
 int st_range_refuse_overflow(strata *s, const struct hand_in *h);
 /* Outside a read, for a task that is about to be done: appends its new value of `change`. `landed` is

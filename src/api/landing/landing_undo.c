@@ -147,6 +147,41 @@ static int find_target(struct st_undoing *u)
     return fetch_target(u);
 }
 
+/* The revert would find nothing to do, and the next pull would bring the code. */
+static int refuse_missing_pull(struct st_undoing *u, const char *entity, const strata_range *range)
+{
+    struct hand_in *work = &u->work;
+    if (work->place.remote[0] != '\0' || range->span_count == 0)
+        return STRATA_OK;
+
+    char pattern[ST_NAME_SIZE_MAX + 32];
+    snprintf(pattern, sizeof pattern, "refs/remotes/*/%s", work->target);
+    const char *commit = range->spans[range->span_count - 1].to;
+    struct st_git *git = &work->tree.git;
+    ST_AUTO(st_buf_release) struct st_buf remote = st_buf_new();
+    if (st_git_has_commit(git, commit) && st_git_is_unmerged(git, commit, work->place.ref))
+        (void)st_git_ask(git, &remote, "for-each-ref", "--count=1", "--format=%(refname:short)",
+                         "--contains", commit, pattern);
+    if (remote.n == 0 || st_range_fate(work, range) != ST_RANGE_GONE)
+        return STRATA_OK;
+
+    st_lib_fail(u->s, ST_CONFLICT, "the code of %s is on %.*s, but not on your %s", entity + 1,
+                (int)strcspn(remote.p, "\n"), remote.p, work->target);
+    return st_lib_hint(u->s, "nothing was recorded; run `git pull` first");
+}
+
+/* The branch on which it has landed may since have been renamed, pushed, or merged into the target. After a
+ * rewrite, no merge may show the whole change there. But if the old branch is gone, a part is enough. */
+static bool has_come_along(struct hand_in *work, const char *branch, const strata_range *range)
+{
+    struct st_git_target old;
+    bool exists = st_git_target_find(&work->tree.git, branch, &old) == ST_OK &&
+                  st_git_has_commit(&work->tree.git, old.ref);
+    if (exists)
+        return st_range_has_reached(work, range);
+    return st_range_fate(work, range) != ST_RANGE_GONE;
+}
+
 /* The new task takes its target from the place of the first. A rule of that task alone would not reach it. */
 static int check_target(struct st_undoing *u, const char *entity)
 {
@@ -164,16 +199,17 @@ static int check_target(struct st_undoing *u, const char *entity)
         got = st_range_read(s, entity, &range);
     if (got == ST_OK)
         got = st_task_shown(s, entity, "landed", &landed, &a);
-    bool is_elsewhere =
-        st_take_text(&landed, "on ") && !st_str_equal(landed, st_str_of(u->work.target));
+    char branch[ST_NAME_SIZE_MAX + 1] = "";
+    if (st_take_text(&landed, "on "))
+        snprintf(branch, sizeof branch, "%.*s", (int)landed.n, landed.p);
     code = st_lib_end_with(s, got);
     if (code != STRATA_OK)
         return code;
 
-    /* The branch on which it has landed may since have been renamed, pushed, or merged into the target. */
+    bool is_elsewhere = branch[0] != '\0' && strcmp(branch, u->work.target) != 0;
     bool has_own_rule = strcmp(stored.parts[ST_LAND_TARGET].scope, u->entity) == 0;
-    bool would_reach = !has_own_rule && (!is_elsewhere || st_range_has_reached(&u->work, &range));
-    code = st_hand_in_if_answered(s, &u->work, STRATA_OK);
+    bool would_reach = !has_own_rule && (!is_elsewhere || has_come_along(&u->work, branch, &range));
+    code = st_hand_in_if_answered(s, &u->work, refuse_missing_pull(u, entity, &range));
     if (code != STRATA_OK || would_reach)
         return code;
 

@@ -59,7 +59,9 @@ int st_find_lost_prerequisite(strata *s, const char *id, struct st_map *seen,
 
         /* The tasks in between are likely to have altered the change of an indirect one. */
         enum st_range_fate fate = st_range_fate(&h, &range);
-        if (fate == ST_RANGE_GONE || (fate == ST_RANGE_IN_DOUBT && is_direct)) {
+        bool is_in_doubt =
+            is_direct && (fate != ST_RANGE_STAYS || st_range_is_reverted(&h, &range));
+        if (fate == ST_RANGE_GONE || is_in_doubt) {
             memcpy(lost->task, name, sizeof name);
             lost->is_certain = fate == ST_RANGE_GONE;
         }

@@ -85,3 +85,12 @@ bool land_skip_squashed(struct land_git *g, struct land_merge *m)
     (void)snprintf(m->tree.text, sizeof m->tree.text, "%s", m->base_tree);
     return true;
 }
+
+bool land_was_copied(struct land_git *g, const struct land_merge *m)
+{
+    bool has_one_start = m->work.start[0] != '\0' && m->work.left_out_count == 0;
+    if (!has_one_start || strcmp(m->work.start, m->base) == 0)
+        return false;
+    return st_git_once_contained(land_root(g), (struct st_delta){m->work.start, m->commit},
+                                 m->base);
+}

@@ -15,5 +15,8 @@ bool land_apply_around_picks(struct land_git *g, const char *tree, struct land_m
                              bool has_conflict);
 /* After a conflict: whether the base got all the commits as one, and has built on that. Then sets m->tree. */
 bool land_skip_squashed(struct land_git *g, struct land_merge *m);
+/* After a clean merge that changes the base: whether that had all the work once, under other ids. Then the
+ * merge would add a moved file again, or bring reverted work back. */
+bool land_was_copied(struct land_git *g, const struct land_merge *m);
 
 #endif

@@ -6,7 +6,7 @@
  *
  *   the work stands on commits that are not the task's     api/commits/git_work.h finds its base
  *   the target has a part in its history, but reverted     land_whole.h sends the task back
- *   the target has a picked commit, and has built on it    land_cherry_picks.h skips that
+ *   the target has picked commits, and has built on them   land_cherry_picks.h finds those
  */
 #include "runner/merge_queue/land_merge.h"
 
@@ -383,6 +383,12 @@ static enum land_merged without_new_commits(struct land_git *g, struct land_merg
     return land_confirm_beneath_tasks(g, m, has_start ? m->work.start : NULL, m->commit);
 }
 
+static enum land_merged confirm_copy(struct land_git *g, struct land_merge *m)
+{
+    (void)needless(m, m->base);
+    return land_merge_confirm(g, m->base, m->work.start, m->commit);
+}
+
 /* For work that the base seems to have. */
 static enum land_merged unless_incomplete(struct land_git *g, struct land_merge *m,
                                           enum land_merged found)
@@ -432,6 +438,8 @@ enum land_merged land_merge(struct land_git *g, const struct land_scratch *scrat
 
     if (strcmp(m->tree.text, m->base_tree) == 0)
         return unless_incomplete(g, m, why_unchanged(g, m));
+    if (land_was_copied(g, m))
+        return unless_incomplete(g, m, confirm_copy(g, m));
 
     const char *tree = scratch->tree.text;
     if (by_method(g, scratch, m) != LAND_MERGED || !read_result(g, tree, m))

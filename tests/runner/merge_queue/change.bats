@@ -321,3 +321,75 @@ END
     try 0 land
     state_is 1 'done'
 }
+
+@test "work that the operator has squashed by hand does not land again after a move or a revert" {
+    hand_in moved 'seq 30 60 >code && touch beside'
+    hand_in reverted 'echo a >first'
+    hand_in halved 'echo b >second && echo c >third'
+    for name in moved reverted halved; do commit "git merge -q --squash $name"; done
+    commit 'mv code lib && rm first third'
+    try 0 land
+    state_is 1 'done'
+    state_is 2 ready
+    state_is 3 ready
+    target_has beside file lib second
+}
+
+@test "an undo is not done while its lines stay in another file, but is if they were deleted" {
+    landed folded 'seq -f "line %g" 5 >one'
+    landed deleted 'seq -f "other %g" 5 >two'
+    commit 'sed "s/^/  /" one >>file && rm one two'
+    person 0 undo 1 --drop --json
+    json '.data.outcome == "conflicts"'
+    person 0 undo 2 --drop --json
+    json '.data.outcome == "needless"'
+}
+
+@test "an undo asks for a pull if only the remote has the code" {
+    landed one
+    git update-ref refs/remotes/origin/main main
+    git reset -q --hard HEAD~
+    person 3 undo 1 --drop
+    has "$output" "is on origin/main, but not on your main"
+    git merge -q origin/main
+    person 0 undo 1 --drop --land
+    target_has file
+}
+
+@test "an undo follows a squash and a rename of the target" {
+    landed one 'sed -i 2s/$/x/ file'
+    landed two 'sed -i s/2x/2y/ file' --after 1
+    git reset -q --soft HEAD~2 && git commit -qm both
+    git branch -m trunk
+    land_on trunk
+    person 0 undo 1 --drop --with-dependents --land
+    same "$(git show trunk:file)" "$(seq 20)"
+}
+
+@test "the revert of a prerequisite is noticed under any message" {
+    landed one
+    commit 'rm one'
+    strata add next --after 1
+    try 0 run --try -- true
+    has "$output" "task 2 depends on task 1, whose change may be missing"
+}
+
+@test "work that was reset off the target is no part of the task's next change" {
+    strata add one
+    try 0 run -- touch dropped
+    git reset -q --hard HEAD~
+    try 0 reopen 1 --fresh
+    try 0 run -- touch good
+    same "$(strata diff 1 --name-only | grep -v ^Commits | xargs)" good
+}
+
+@test "the audit knows the rebased commit of an undone task" {
+    git branch upstream
+    landed one
+    landed two
+    git switch -q upstream && commit 'touch theirs' && git switch -q main
+    git pull -q --rebase . upstream
+    person 0 undo 2 --drop --land
+    try 0 audit --landing --json
+    json '[.data.other_commits[].subject] == ["touch theirs"]'
+}
