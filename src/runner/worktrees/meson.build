@@ -15,6 +15,7 @@ program_sources += files(
   'task_worktree_left.c',
   'task_worktree_moves.c',
   'task_worktree_nested.c',
+  'task_worktree_omitted.c',
   'task_worktree_outside.c',
   'task_worktree_own.c',
   'task_worktree_pull_request.c',

@@ -70,15 +70,26 @@ static bool can_stay_warm(const struct own_tree *t, const struct tree_preparatio
  * user keeps out of Git. */
 static bool include_local_settings(struct own_tree *t, struct st_buf *included)
 {
-    static const char name[] = ".claude/settings.local.json";
-    if (!t->rules->confines || !st_is_file(st_path_in(t->trees->root, "%s", name).text))
+    if (!t->rules->confines || !st_is_directory(st_path_in(t->trees->root, ".claude").text))
         return true;
-    if (!st_git_do(task_git(t), "--no-literal-pathspecs", "check-ignore", name))
-        return t->caller.runner.status > 0; /* it is not ignored, or lies behind a link */
+
+    ST_AUTO(st_buf_release) struct st_buf local = st_buf_new();
+    if (!st_git_read(task_root_git(t), &local, "ls-files", "-z", "--others", "--",
+                     ".claude/settings.json", ".claude/settings.local.json", ".claude/hooks"))
+        return tree_git_failed(&t->caller);
+    if (local.n == 0)
+        return true;
+
+    t->caller.input = st_buf_str(&local);
+    if (!st_git_do(task_git(t), "--no-literal-pathspecs", "check-ignore", "-z", "--stdin"))
+        return t->caller.runner.status > 0; /* none is ignored, or they lie behind a link */
 
     json_auto_t *names = tree_name_set(st_buf_str(included));
-    if (json_object_get(names, name) == NULL)
-        st_buf_add(included, name, sizeof name);
+    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, '\0');
+        if (json_object_get(names, name.p) == NULL)
+            st_buf_add(included, name.p, name.n + 1);
+    }
     out_need_memory(!included->failed);
     return true;
 }

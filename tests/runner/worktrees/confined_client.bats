@@ -122,9 +122,10 @@ in_home() { # in_home FILE...: each gets its name as its text
     echo 'See @~/style.md' >~/.claude/CLAUDE.md
     mkdir -p .claude .git/info
     echo '{"hooks": "~/tools/hook.sh"}' >.claude/settings.local.json
-    echo settings.local.json >>.git/info/exclude
-    fake_program claude 'cat ~/tools/lib/* ~/tools/private.sh ~/*.sh ~/*.md >work; ls .claude >>work; git add -A'
+    mkdir .claude/hooks && touch .claude/{settings.json,hooks/block.sh,private}
+    echo .claude >>.git/info/exclude
+    fake_program claude 'cat ~/tools/lib/* ~/tools/private.sh ~/*.sh ~/*.md >work; find .claude -type f | sort >>work; git add -A'
     try 0 run claude
-    same "$(git show main:work | xargs)" "rules.py common.sh style.md settings.local.json"
+    same "$(git show main:work | xargs)" "rules.py common.sh style.md $(echo .claude/{hooks/block.sh,settings.json,settings.local.json})"
     same "$(git ls-files .claude)" ""
 }

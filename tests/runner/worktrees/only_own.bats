@@ -72,15 +72,29 @@ finish() {
     same "$(git show main:file)" own
 }
 
+@test "a stash is refused after a conflict in one of its files, or in a renamed file" {
+    echo private | tee -a file >notes && git stash -qu
+    echo later >>file && git commit -qam later
+    agent 'case $N in
+        1) git stash pop -q; git checkout -q HEAD file ;;
+        2) git stash drop -q; mv notes moved ;;
+        3) rm moved; touch work ;;
+        esac'
+    night 0 --retry-in 1ms
+    has_run 3
+    landed_files_are file work
+}
+
 @test "nothing lands from a directory that the setup created, even if the agent commits it" {
     add_tasks 1
     person 0 rules --setup 'mkdir -p out empty && echo configured >out/cache'
-    agent 'cat >"$TOP/prompt"; mkdir src$T; echo $T | tee out/cache out/new empty/new >src$T/work
+    agent 'cat >"$TOP/prompt"; mkdir src$T; sleep 0.05; echo $T | tee out/cache out/new empty/new >src$T/work
         [ "$T" = 1 ] || { git add -A; git commit -qm all; $S done $T 2>"$TOP/said" || true; }'
     night 0 --attempts 1
     has "$(cat "$TOP/prompt")" "> out/"
     has "$(cat "$TOP/said")" "in a directory that the setup created"
     landed_files_are src1/work src2/work
+    has "$(strata report)" "2  was committed without empty/new and 2 more"
     same "$(task_trees)" ""
 }
 

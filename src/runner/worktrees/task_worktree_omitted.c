@@ -1,0 +1,101 @@
+/*
+ * task_worktree_omitted.c - names the files that a task's commit leaves out, although Git does not ignore
+ * them; see task_worktree.h.
+ *
+ * They are usually build output. But they may be the agent's work, and they go with the worktree.
+ */
+#include "runner/worktrees/task_worktree.h"
+
+#include "actions/output/remarks.h"
+#include "base/os/file_replace.h"
+#include "base/util/text_scan.h"
+
+#include <stdlib.h>
+
+/* The keys of `entries` are files, and folders with a slash at their end. */
+static bool is_listed(const json_t *entries, const char *path)
+{
+    for (const char *slash = strchr(path, '/'); slash != NULL; slash = strchr(slash + 1, '/'))
+        if (json_object_getn(entries, path, (size_t)(slash - path) + 1) != NULL)
+            return true;
+    return json_object_get(entries, path) != NULL;
+}
+
+static json_t *setup_folders(const struct own_tree *t)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    task_tree_setup_folders(t, false, &lines);
+
+    json_t *folders = tree_name_set(ST_STR(""));
+    for (struct st_str rest = st_buf_str(&lines), line; st_line_next(&rest, &line);)
+        tree_name_set_add(folders, host_format(t->h, "%.*s", (int)line.n, line.p));
+    return folders;
+}
+
+static json_t *inherited_entries(const struct own_tree *t)
+{
+    size_t size = 0;
+    char *text = st_file_read(task_tree_file(t, ST_TREE_READY).text, ST_FILE_SIZE_MAX, &size);
+    json_t *entries = tree_name_set(ST_STR(""));
+    for (struct st_str rest = {text, text != NULL ? size : 0}; rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        if (st_take_text(&entry, ST_TREE_INHERITED))
+            tree_name_set_add(entries, entry.p);
+    }
+    free(text);
+    return entries;
+}
+
+struct omission {
+    const char *kind, *reason;
+    const json_t *entries;
+    int64_t since_ns; /* older files do not count */
+};
+
+static void name_files(struct own_tree *t, const struct omission *o)
+{
+    ST_AUTO(st_buf_release) struct st_buf others = st_buf_new();
+    if (json_object_size(o->entries) == 0 ||
+        !st_git_read(task_git(t), &others, "ls-files", "-z", "--others", "--exclude-standard"))
+        return;
+
+    const char *first = NULL;
+    size_t count = 0;
+    for (struct st_str rest = st_buf_str(&others); rest.n > 0;) {
+        const char *path = st_take_until(&rest, '\0').p;
+        bool is_new = st_file_mtime_ns(st_path_in(t->path.text, "%s", path).text) >= o->since_ns;
+        if (is_new && is_listed(o->entries, path) && count++ == 0)
+            first = path;
+    }
+    if (count == 0)
+        return;
+
+    const char *more = count > 1 ? host_format(t->h, " and %zu more", count - 1) : "";
+    char text[ST_PATH_SIZE];
+    out_clean(host_format(t->h, "was committed without %.200s%s, %s", first, more, o->reason), text,
+              sizeof text);
+    host_warn(t->h, "task %s %s", t->task, text);
+    remark_write(t->s, t->task, o->kind, text);
+}
+
+void task_tree_name_omitted(struct own_tree *t, bool changes_ignores)
+{
+    json_auto_t *folders = setup_folders(t);
+    struct omission of_setup = {
+        .kind = "setup_output",
+        .reason = "because the setup created that directory. To keep files there, commit one "
+                  "first; if they are build output, let Git ignore them",
+        .entries = folders,
+        .since_ns = st_file_mtime_ns(task_tree_file(t, ST_TREE_READY).text) + 1};
+    name_files(t, &of_setup);
+    if (!changes_ignores)
+        return;
+
+    json_auto_t *inherited = inherited_entries(t);
+    struct omission of_earlier_task = {
+        .kind = "inherited",
+        .reason = "which an earlier task left in the worktree, and Git no longer ignores",
+        .entries = inherited,
+        .since_ns = INT64_MIN};
+    name_files(t, &of_earlier_task);
+}
