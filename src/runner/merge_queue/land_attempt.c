@@ -343,12 +343,15 @@ static struct land_step_event check_result(struct land_job *job)
 
 static struct land_step_event check_target(struct land_job *job, bool afresh)
 {
+    /* Files that have passed once may fail now, as after an update of a tool. */
     const struct land_target *target = &job->target;
+    bool has_failed_since =
+        failing_target_output(job->lander->host, &job->lander->rules, target->tip.text) != NULL;
     struct land_subject alone = {.commit = target->tip.text,
                                  .tree = target->tree.text,
                                  .name = land_format(job->git, "%s alone", target->name),
                                  .is_target = true,
-                                 .afresh = afresh};
+                                 .afresh = afresh || has_failed_since};
     job->alone = check_commit(job, alone);
 
     const struct land_checked *run = &job->alone;

@@ -43,6 +43,17 @@ has_both_ends() {
     [[ $output == *"# Task 2"* && $output != *"already fails"* ]]
 }
 
+@test "a target that has passed once, and now fails the preflight, costs a task no attempt" {
+    add_tasks 2
+    person 0 rules --check 'test ! -e "$TOP/tool-is-broken"'
+    agent 'touch "work-$T"'
+    night 0 --task 1
+    touch "$TOP/tool-is-broken"
+    night 1
+    states_are done,landing
+    has_run 2
+}
+
 @test "it names no absent file, does not append to a changelog, and says how to report partial work" {
     printf '# Shop\n\nA goal.\n\n- [ ] one\n- [ ] two\n' >PLAN.md
     strata import PLAN.md
