@@ -135,11 +135,24 @@ has_no_rule() {
     [[ $output != *--setup-when* ]]
 }
 
+@test "the check sees a task's new default for an option of CMake" {
+    command -v cmake >/dev/null || skip "needs cmake"
+    project CMakeLists.txt 'cmake_minimum_required(VERSION 3.10)
+        project(p NONE)
+        option(FAST "" OFF)
+        enable_testing()
+        add_test(NAME slow COMMAND test ${FAST} = OFF)'
+    agent 'sed -i "s/\"\" OFF/\"\" ON/" CMakeLists.txt'
+    answering y 1 run --attempts 1 -- "$TOP/agent"
+    has "$(strata pending)" "slow (Failed)"
+    states_are failed
+}
+
 @test "autotools, Meson, Rake, Gradle, Maven and Bun" {
     project configure.ac ''
     proposes "autoreconf -i" "make -C .build check"
     project meson.build ''
-    proposes "meson setup .build" "meson test -C .build"
+    proposes "rm -rf .build && meson setup .build" "meson compile -C .build && meson test -C .build"
     project Rakefile Rake::TestTask.new Gemfile ''
     proposes "bundle install" "bundle exec rake test"
     project pom.xml ''

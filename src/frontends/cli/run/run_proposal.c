@@ -181,7 +181,8 @@ static bool has_rake_spec(struct project *p)
 #define BUNDLE_INSTALL                                                                             \
     "bundle config set --local path .bundle && echo '*' >.bundle/.gitignore && bundle install"
 
-/* The first row that fits counts. A build must not be committed, so its folder ignores itself. */
+/* The first row that fits counts. A build must not be committed, so its folder ignores itself.
+ * CMake and Meson keep the options of their first run, and would hide a task's new defaults. */
 /* clang-format off */
 static const struct project_kind {
     const char *file;                     /* NULL: any */
@@ -214,11 +215,12 @@ static const struct project_kind {
     {"Rakefile", has_rake_spec, NULL, "rake spec", NULL, ""},
     {NULL, has_pytest, "python3 -m venv .venv && .venv/bin/pip install pytest",
      ".venv/bin/python -m pytest", pip_arguments, PYTHON_INPUTS},
-    {"CMakeLists.txt", suits_ctest, "cmake -S . -B .build && echo '*' >.build/.gitignore",
+    {"CMakeLists.txt", suits_ctest, "rm -f .build/CMakeCache.txt && cmake -S . -B .build && echo '*' >.build/.gitignore",
      "cmake --build .build && ctest --test-dir .build --output-on-failure", NULL, "CMakeLists.txt .cmake"},
     {NULL, has_make_test, NULL, "make test", NULL, ""},
     {NULL, has_make_check, NULL, "make check", NULL, ""},
-    {"meson.build", NULL, "meson setup .build", "meson test -C .build --print-errorlogs", NULL, "meson.build .wrap"},
+    {"meson.build", NULL, "rm -rf .build && meson setup .build",
+     "meson compile -C .build && meson test -C .build --print-errorlogs", NULL, "meson.build meson_options.txt meson.options .wrap"},
     {"configure.ac", NULL, "autoreconf -i && mkdir -p .build && cd .build && echo '*' >.gitignore && ../configure",
      "make -C .build check", NULL, "configure.ac Makefile.am .m4 .in"},
 };
