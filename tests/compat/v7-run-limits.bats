@@ -88,6 +88,15 @@ setup() {
     json '.data.remarks.tasks == [{seq: 2, kind: "added", text: "was added by the agent of task 1"}]'
 }
 
+@test "under --hold-added, an agent cannot take a task off hold" {
+    person 0 rules --hold-added
+    add_tasks 2
+    person 0 update 2 --state blocked
+    agent 'touch "work-$T"; "$S" update 2 --state open; true'
+    night 1
+    states_are done,blocked
+}
+
 @test "--hold-added holds such a task until an operator approves it" {
     person 0 rules --hold-added
     same "$(strata fact get strata:landing hold_added)" yes

@@ -63,11 +63,11 @@ static int check_task(struct action_call *call)
         return action_recommend(call, "comment");
     }
 
-    /* A reopened task would run without approval, even one that an operator has declined. */
+    /* A reopened task would run without approval, even one that an operator has declined or put on hold. */
     enum strata_stage stage = strata_task_stage(task);
-    bool has_ended = stage == STRATA_STAGE_DONE || stage == STRATA_STAGE_FAILED ||
-                     stage == STRATA_STAGE_CANCELLED;
-    if (changes_state && has_ended && needs_approval)
+    bool would_not_run = stage == STRATA_STAGE_DONE || stage == STRATA_STAGE_FAILED ||
+                         stage == STRATA_STAGE_CANCELLED || stage == STRATA_STAGE_HELD;
+    if (changes_state && would_not_run && needs_approval)
         return action_refuse(call, STRATA_DENIED, "nothing was changed; add a task instead",
                              "under --hold-added, only an operator can reopen task %s", task->id);
 
