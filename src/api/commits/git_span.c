@@ -67,14 +67,16 @@ enum st_code st_git_snapshot(struct st_git *g, char commit[ST_OBJECT_ID_SIZE])
 enum st_code st_git_snapshot_of(struct st_git *g, struct st_str paths, const char *message,
                                 char commit[ST_OBJECT_ID_SIZE])
 {
-    /* Without --sparse, Git refuses a file outside a sparse checkout. */
+    /* Without --sparse, Git refuses a file outside a sparse checkout. It stages a tracked file in an ignored
+     * folder, but then exits with 1. */
     struct st_git_call call = {
         .name = "add",
         .args = (const char *const[]){message, NULL},
         .input = paths,
         .script = WITH_COPY_OF_INDEX
-        "git --literal-pathspecs add --sparse --pathspec-from-file=- --pathspec-file-nul &&\n"
-        "git add --sparse --update && " COMMIT_INDEX};
+        "git --literal-pathspecs add --sparse --no-ignore-errors --pathspec-from-file=- "
+        "--pathspec-file-nul\n"
+        "[ $? -le 1 ] && git add --sparse --update && " COMMIT_INDEX};
     return st_git_make(g, call, commit);
 }
 

@@ -112,6 +112,13 @@ bool task_tree_is_committed(struct own_tree *t)
     return is_unchanged(t, false);
 }
 
+static bool is_all_staged(struct own_tree *t)
+{
+    ST_AUTO(st_buf_release) struct st_buf unstaged = st_buf_new();
+    struct changes changes = {.tree = t, .unstaged = &unstaged};
+    return read_changes(&changes) && unstaged.n == 0 && !unstaged.failed;
+}
+
 /* *any: there is something to commit. */
 static bool stage_changes(struct own_tree *t, bool *any)
 {
@@ -125,10 +132,12 @@ static bool stage_changes(struct own_tree *t, bool *any)
     if (added.n == 0)
         return true;
 
-    /* Without --sparse, Git refuses a file outside a sparse checkout. */
+    /* Without --sparse, Git refuses a file outside a sparse checkout. It stages a tracked file in an ignored
+     * folder, but then exits with 1. */
     t->caller.input = st_buf_str(&added);
     return st_git_do(task_git(t), "--literal-pathspecs", "add", "--sparse",
-                     "--pathspec-from-file=-", "--pathspec-file-nul");
+                     "--pathspec-from-file=-", "--pathspec-file-nul") ||
+           (t->caller.runner.status == 1 && is_all_staged(t));
 }
 
 static bool read_staged(struct own_tree *t, char hash[HASH_LINE_SIZE])

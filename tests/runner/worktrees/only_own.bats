@@ -98,6 +98,17 @@ finish() {
     same "$(task_trees)" ""
 }
 
+@test "the edit of a tracked file in an ignored folder is committed, and kept by --fresh" {
+    mkdir -p lib/test && echo a >lib/test/tracked && git add lib
+    echo test >.gitignore && git add .gitignore && git commit -qm ignore
+    agent 'echo "$N" | tee lib/test/ignored >lib/test/tracked; [ "$N" = 2 ]'
+    night 1 --attempts 1
+    try 0 reopen 1 --fresh
+    night 0 --attempts 1
+    same "$(git ls-files lib) $(cat lib/test/tracked)" "lib/test/tracked 2"
+    same "$(git show "$(git for-each-ref --format='%(refname)' 'refs/heads/strata/left-*'):lib/test/tracked")" 1
+}
+
 @test "work that was handed in stays discarded with its worktree and branch" {
     agent 'touch broken'
     night 1 --attempts 1
