@@ -264,8 +264,8 @@ static void add_installation(struct confined_view *view, const char *real, struc
     add(view, st_is_same_file(bin.text, real) ? bin.text : real, VIEW_READS);
 }
 
-/* The directory above one of programs may have logins, as ~/.docker has. But with a `lib`, it is an
- * installation. ~/.local has one too, and the data of all programs. */
+/* The directory above one of programs may have logins, as ~/.docker has. But with a `lib` or a
+ * `conda-meta`, it is an installation. ~/.local has a `lib` too, and the data of all programs. */
 static void add_search_path(struct confined_view *view)
 {
     for (struct st_str rest = st_str_of(getenv("PATH")); rest.n > 0;) {
@@ -274,8 +274,9 @@ static void add_search_path(struct confined_view *view)
         if (dir.text[0] != '/' || !st_real_path(st_path_in(dir.text, "..").text, above))
             continue;
 
-        bool has_lib = st_is_directory(st_path_in(above, "lib").text);
-        bool is_installation = has_lib && !st_is_same_file(above, in_home(".local").text);
+        bool has_packages = st_is_directory(st_path_in(above, "lib").text) ||
+                            st_is_directory(st_path_in(above, "conda-meta").text);
+        bool is_installation = has_packages && !st_is_same_file(above, in_home(".local").text);
         if (is_installation || out_ends_with(above, "/node_modules"))
             add_installation(view, above, dir);
         add(view, dir.text, VIEW_READS);

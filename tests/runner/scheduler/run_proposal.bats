@@ -220,6 +220,8 @@ has_no_rule() {
 @test "Python: a venv of the tree's own, or uv" {
     project tests/test_a.py 'def test_a(): pass' requirements.txt six
     proposes "python3 -m venv .venv && .venv/bin/pip install pytest -r requirements.txt" ".venv/bin/python -m pytest"
+    project requirements/tests.txt freezegun
+    proposes "-r requirements.txt -r requirements/tests.txt"
     project pyproject.toml $'[project]\n[project.optional-dependencies]\ntests = ["mock"]'
     proposes "pytest -e '.[tests]' -r"
     project uv.lock ''

@@ -93,6 +93,12 @@ in_home() { # in_home FILE...: each gets its name as its text
     PATH=$TOP/current/bin:$PATH try 0 run --try -- true
 }
 
+@test "a conda environment is visible as a whole" {
+    mkdir -p ~/env/{bin,conda-meta,go}
+    person 0 rules --check 'test -d ~/env/go'
+    PATH=$HOME/env/bin:$PATH try 0 run --try -- true
+}
+
 @test "a partial clone gets its files from a remote that the sandbox hides" {
     git clone -q --bare . ~/shop.git
     git -C ~/shop.git config uploadpack.allowFilter true

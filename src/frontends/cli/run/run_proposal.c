@@ -135,8 +135,9 @@ static bool suits_ctest(struct project *p)
 static const char *pip_arguments(struct project *p)
 {
     static const char *const extras[] = {"test", "tests", "testing", "dev"};
-    static const char *const lists[] = {"requirements.txt", "requirements-dev.txt",
-                                        "requirements-test.txt"};
+    static const char *const lists[] = {"requirements.txt",      "requirements-dev.txt",
+                                        "requirements-test.txt", "test-requirements.txt",
+                                        "requirements/test.txt", "requirements/tests.txt"};
     const char *arguments = "";
     if (has_file(p, "setup.py") || has_line(p, "pyproject.toml", "^\\[(project|build-system)\\]"))
         arguments = " -e .";
