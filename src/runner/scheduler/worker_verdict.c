@@ -1,8 +1,10 @@
 /* worker_verdict.c - carries out the orders of the pure verdict (attempt_verdict.h), and gives its reasons words. */
 #include "actions/output/commit_message.h"
+#include "actions/output/remarks.h"
 #include "actions/output/task_past.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/util/alloc.h"
+#include "base/util/text_scan.h"
 #include "runner/clients/client.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
@@ -458,6 +460,20 @@ static int say_why_not_going_on(const struct concluding *c)
     return host_error(h, code, NULL, "cannot run %s: %s", p->argv[0], strerror(p->error));
 }
 
+/* The prompt asks for that first word. The task still counts as done, so the operator has to hear of it. */
+static void tell_of_partial_work(struct worker *w)
+{
+    struct st_str words = st_text_trim(result_of(w), "*# \n");
+    if (w->h->s == NULL || w->attempt.is_review || !st_take_text(&words, "Partial:"))
+        return;
+
+    struct st_str line = st_text_trim(words, "* \n");
+    line = st_take_until(&line, '\n');
+    remark_write(w->h->s, w->attempt.task.id, "partial",
+                 host_format(w->h, "is only partly finished, says its agent: %s",
+                             say_cut(line.p, line.n, SAY_VALUE_SHOWN).text));
+}
+
 static int conclude(struct worker *w, struct verdict_event first)
 {
     const struct work_attempt *a = &w->attempt;
@@ -484,6 +500,7 @@ static int conclude(struct worker *w, struct verdict_event first)
             obey(&c, &orders.list[i]);
     } while (c.verdict.phase != VERDICT_IS_OVER);
 
+    tell_of_partial_work(w);
     work_record_end(w);
     tree_bypass_release(&c.bypass);
     return orders.list[orders.count - 1].is_fatal ? say_why_not_going_on(&c) : 0;
