@@ -90,3 +90,17 @@ bool st_git_keeps_moved_lines(struct st_git *g, struct st_delta change, const ch
     }
     return moved_count >= MOVED_LINES_MIN && 2 * moved_count > missed_count;
 }
+
+bool st_git_removes_lines(struct st_git *g, struct st_delta work, struct st_delta change)
+{
+    ST_AUTO(changed_release) struct changed_lines own = read_changed(g, change.base, change.result);
+    ST_AUTO(changed_release) struct changed_lines later = read_changed(g, work.base, work.result);
+
+    size_t count = 0;
+    for (size_t i = 0; i < own.lines.count; i++) {
+        struct st_str line = own.lines.list[i].text;
+        count += !is_changed(&own, REMOVED, line) && is_changed(&later, REMOVED, line) &&
+                 !is_changed(&later, ADDED, line);
+    }
+    return count >= MOVED_LINES_MIN;
+}

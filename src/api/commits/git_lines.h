@@ -1,7 +1,7 @@
 /*
  * git_lines.h - compares changes by their lines, to find code that a merge cannot follow.
  *
- * Equal lines may be chance. So what is found here may only lead to a refusal or a question.
+ * Equal lines may be chance. So they never show that a commit has a change.
  */
 #ifndef ST_GIT_LINES_H
 #define ST_GIT_LINES_H
@@ -27,5 +27,7 @@ bool st_edit_next(struct st_edit_reader *r);
  * change, because a later commit has moved them elsewhere. */
 bool st_git_keeps_moved_lines(struct st_git *g, struct st_delta change, const char *tip,
                               const char *files);
+/* A question: whether the work removes several lines that the change has added, from any file. */
+bool st_git_removes_lines(struct st_git *g, struct st_delta work, struct st_delta change);
 
 #endif

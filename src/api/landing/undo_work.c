@@ -1,7 +1,7 @@
 /* undo_work.c - see undo_work.h. */
 #include "api/landing/undo_work.h"
 
-#include "api/commits/git_apply.h"
+#include "api/commits/git_lines.h"
 #include "api/commits/git_span.h"
 #include "api/landing/landing_range.h"
 #include "base/util/text_scan.h"
@@ -36,7 +36,7 @@ static enum st_code list_spans(strata *s, const char *undo, struct st_buf *out)
 }
 
 /* An agent gets an undo when the merge has failed, so no merge can judge its work. The undone lines may
- * have gone into any other file. An agent that names its commit says so. */
+ * have gone into any other file. If they were also edited, the agent says so by naming its commit. */
 static bool may_take_off(struct hand_in *h, struct st_str spans, bool is_named)
 {
     struct st_git *g = &h->tree.git;
@@ -48,8 +48,10 @@ static bool may_take_off(struct hand_in *h, struct st_str spans, bool is_named)
     while (spans.n > 0) {
         strata_span span = st_spans_take(&spans);
         bool is_known = st_git_has_commit(g, span.from) && st_git_has_commit(g, span.to);
-        if (!is_known || st_git_touches_change(g, (struct st_delta){work.from, work.to},
-                                               (struct st_delta){span.from, span.to}))
+        struct st_delta revert = {work.from, work.to};
+        struct st_delta change = {span.from, span.to};
+        if (!is_known || st_git_touches_change(g, revert, change) ||
+            st_git_removes_lines(g, revert, change))
             return true;
     }
 

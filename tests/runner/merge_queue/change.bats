@@ -343,6 +343,9 @@ END
     json '.data.outcome == "conflicts"'
     person 0 undo 2 --drop --json
     json '.data.outcome == "needless"'
+
+    try 0 run -- sed -i /line/d file
+    same "$(cat file)" "$(seq 20)"
 }
 
 @test "an undo asks for a pull if only the remote has the code" {
