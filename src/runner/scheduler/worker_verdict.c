@@ -501,6 +501,8 @@ static int conclude(struct worker *w, struct verdict_event first)
     } while (c.verdict.phase != VERDICT_IS_OVER);
 
     tell_of_partial_work(w);
+    if (a->tree.is_locked && !a->is_review && host_end_asked == 0)
+        task_tree_name_setup_output(&w->attempt.tree);
     work_record_end(w);
     tree_bypass_release(&c.bypass);
     return orders.list[orders.count - 1].is_fatal ? say_why_not_going_on(&c) : 0;

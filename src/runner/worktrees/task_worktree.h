@@ -200,9 +200,10 @@ bool task_tree_list_untracked(struct own_tree *t, struct st_buf *entries);
 bool task_tree_add_setup_folders(struct own_tree *t, struct st_str before, struct st_buf *included);
 /* Appends a line for each such folder of a ready worktree. */
 void task_tree_setup_folders(const struct own_tree *t, bool with_ignored, struct st_buf *lines);
-/* After a commit: warns of the files in such folders that are newer than the setup. If the work changes what
- * Git ignores, also of those that an earlier task has left. */
-void task_tree_name_omitted(struct own_tree *t, bool changes_ignores);
+/* Both warn of files that no commit has, and Git does not ignore: those that an agent has put into such a
+ * folder, and those that an earlier task has left. */
+void task_tree_name_setup_output(struct own_tree *t);
+void task_tree_name_inherited(struct own_tree *t);
 /* Writes the file .ready. Call it right after tree_prepare(), whose list it needs. */
 bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earlier,
                            struct st_str included);

@@ -52,6 +52,15 @@ struct omission {
     int64_t since_ns; /* older files do not count */
 };
 
+/* A move keeps the time of a file's content, but not that of its inode. */
+static bool has_changed_since(const struct own_tree *t, const char *path, int64_t since_ns)
+{
+    struct st_file_stamp stamp = {0};
+    struct st_fault ignored; /* a symbolic link is a fault, but gets its stamp */
+    (void)st_file_stamp_get(st_path_in(t->path.text, "%s", path).text, &stamp, &ignored);
+    return stamp.ctime_ns > since_ns;
+}
+
 static void name_files(struct own_tree *t, const struct omission *o)
 {
     ST_AUTO(st_buf_release) struct st_buf others = st_buf_new();
@@ -63,22 +72,25 @@ static void name_files(struct own_tree *t, const struct omission *o)
     size_t count = 0;
     for (struct st_str rest = st_buf_str(&others); rest.n > 0;) {
         const char *path = st_take_until(&rest, '\0').p;
-        bool is_new = st_file_mtime_ns(st_path_in(t->path.text, "%s", path).text) >= o->since_ns;
-        if (is_new && is_listed(o->entries, path) && count++ == 0)
+        if (!is_listed(o->entries, path) || !has_changed_since(t, path, o->since_ns))
+            continue;
+
+        if (count == 0)
             first = path;
+        count++;
     }
     if (count == 0)
         return;
 
     const char *more = count > 1 ? host_format(t->h, " and %zu more", count - 1) : "";
     char text[ST_PATH_SIZE];
-    out_clean(host_format(t->h, "was committed without %.200s%s, %s", first, more, o->reason), text,
+    out_clean(host_format(t->h, "leaves out %.200s%s, %s", first, more, o->reason), text,
               sizeof text);
     host_warn(t->h, "task %s %s", t->task, text);
     remark_write(t->s, t->task, o->kind, text);
 }
 
-void task_tree_name_omitted(struct own_tree *t, bool changes_ignores)
+void task_tree_name_setup_output(struct own_tree *t)
 {
     json_auto_t *folders = setup_folders(t);
     struct omission of_setup = {
@@ -86,16 +98,16 @@ void task_tree_name_omitted(struct own_tree *t, bool changes_ignores)
         .reason = "because the setup created that directory. To keep files there, commit one "
                   "first; if they are build output, let Git ignore them",
         .entries = folders,
-        .since_ns = st_file_mtime_ns(task_tree_file(t, ST_TREE_READY).text) + 1};
+        .since_ns = st_file_mtime_ns(task_tree_file(t, ST_TREE_READY).text)};
     name_files(t, &of_setup);
-    if (!changes_ignores)
-        return;
+}
 
+void task_tree_name_inherited(struct own_tree *t)
+{
     json_auto_t *inherited = inherited_entries(t);
     struct omission of_earlier_task = {
         .kind = "inherited",
         .reason = "which an earlier task left in the worktree, and Git no longer ignores",
-        .entries = inherited,
-        .since_ns = INT64_MIN};
+        .entries = inherited};
     name_files(t, &of_earlier_task);
 }

@@ -349,6 +349,7 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
 
     /* The merge of a source counts even if each conflict was decided against it. */
     *changed = t->caller.out.n > 0 || (t->rules->merges_source && work.count > 0);
-    task_tree_name_omitted(t, st_text_find(st_buf_str(&t->caller.out), ".gitignore") != NULL);
+    if (st_text_find(st_buf_str(&t->caller.out), ".gitignore") != NULL)
+        task_tree_name_inherited(t);
     return task_tree_check_links(t, st_buf_str(&t->caller.out)) && task_tree_fetch_branch(t);
 }

@@ -94,8 +94,15 @@ finish() {
     has "$(cat "$TOP/prompt")" "> out/"
     has "$(cat "$TOP/said")" "in a directory that the setup created"
     landed_files_are src1/work src2/work
-    has "$(strata report)" "2  was committed without empty/new and 2 more"
+    has "$(strata report)" "2  leaves out empty/new and 2 more"
     same "$(task_trees)" ""
+}
+
+@test "a file that is moved into a directory of the setup is named, also if the agent hands in by itself" {
+    person 0 rules --setup 'mkdir -p out'
+    agent 'sleep 0.05; mv file out; git commit -qam moved; $S done $T'
+    night 0
+    has "$stderr" "task 1 leaves out out/file, because the setup created that directory"
 }
 
 @test "the edit of a tracked file in an ignored folder is committed, and kept by --fresh" {

@@ -91,7 +91,7 @@ stays_warm() {
     task 'mkdir cache; touch cache/old'
     task 'test -e cache/old; echo deps >.gitignore; touch cache/new'
     same "$(git ls-files cache deps)" cache/new
-    has "$(strata report)" "was committed without cache/old, which an earlier task left"
+    has "$(strata report)" "leaves out cache/old, which an earlier task left"
 }
 
 @test "nothing is committed from a folder of the setup, also if its ignored part has survived" {
