@@ -14,7 +14,7 @@ import sys
 from pathlib import Path
 
 from land_person import call_operator
-from land_world import ABSENT, CONTESTED, WITH_VIEW, World, content, new_token, tokens_in, tokens_in_files
+from land_world import ABSENT, CONTESTED, WITH_VIEW, World, content, new_token, task_of, tokens_in, tokens_in_files
 
 # The habits between the first edit and the end of an attempt, and how common each is.
 HABITS = {
@@ -67,10 +67,14 @@ class Agent:
     def spoil(self) -> None:
         self.write("broken")
 
-    def mend(self) -> None:
+    def mend(self) -> set[str]:
+        """Returns the tokens that it has removed."""
+        removed: set[str] = set()
         for file in self.tree.glob("broken-*"):
             self.note("destroys", tokens=sorted(tokens_in(file.name)))
+            removed |= tokens_in(file.name)
             file.unlink()
+        return removed
 
     def overwrite(self, path: str) -> None:
         """In a conflict, this decides the path: the agent has seen both sides."""
@@ -225,9 +229,11 @@ class Agent:
 
     def work(self) -> None:
         self.face_conflicts()
-        if self.dice.random() < 0.85:
-            self.mend()
-        if self.dice.random() < 0.12:
+        fixed = self.mend() if self.dice.random() < 0.85 else set()
+
+        # To remove another task's file is work too. The checker knows work only by its tokens, so it needs one.
+        has_fixed_other_task = any(task_of(token) != self.task for token in fixed)
+        if self.dice.random() < 0.12 and not has_fixed_other_task:
             self.note("did", name="nothing")
             return
 
