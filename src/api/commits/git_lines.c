@@ -47,7 +47,7 @@ static struct changed_lines read_changed(struct st_git *g, const char *from, con
         st_git_no_answer(g, NULL);
 
     for (struct st_edit_reader r = {.rest = st_buf_str(&c.patch)}; st_edit_next(&r);) {
-        size_t scope = r.edit.p[0] == '+' ? ADDED : REMOVED;
+        size_t scope = st_text_starts(r.edit, "+") ? ADDED : REMOVED;
         struct st_str text = st_text_trim(st_text_from(r.edit, 1), " \t\r");
         if (text.n >= LINE_SIZE_MIN)
             *st_map_at(&c.lines, scope, text) += 1;
