@@ -64,13 +64,9 @@ static int read_setup_list(struct tree_survey *v)
     return v->left.failed ? st_lib_no_memory(v->s) : STRATA_OK;
 }
 
-/* A program can set the time of a file's content back, but not that of its inode. */
 static bool has_changed_since_setup(const struct tree_survey *v, const char *path)
 {
-    struct st_file_stamp stamp = {0};
-    struct st_fault ignored; /* a symbolic link is a fault, but gets its stamp */
-    (void)st_file_stamp_get(st_path_in(v->tree.root, "%s", path).text, &stamp, &ignored);
-    return stamp.ctime_ns == 0 || stamp.ctime_ns > v->ready_ns;
+    return st_file_has_changed_since(st_path_in(v->tree.root, "%s", path).text, v->ready_ns);
 }
 
 static bool is_of_setup(const struct tree_survey *v, const char *path)

@@ -72,6 +72,14 @@ int64_t st_file_mtime_ns(const char *path)
     return st_file_stamp_follow(path).mtime_ns;
 }
 
+bool st_file_has_changed_since(const char *path, int64_t since_ns)
+{
+    struct st_file_stamp stamp = {0};
+    struct st_fault ignored; /* a symbolic link is a fault, but gets its stamp */
+    (void)st_file_stamp_get(path, &stamp, &ignored);
+    return stamp.ctime_ns == 0 || stamp.ctime_ns > since_ns;
+}
+
 bool st_file_stamp_equal(const struct st_file_stamp *a, const struct st_file_stamp *b)
 {
     return a->size == b->size && a->inode == b->inode && a->mtime_ns == b->mtime_ns &&

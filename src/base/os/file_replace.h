@@ -40,6 +40,9 @@ enum st_file_type st_file_stamp_at(int directory, const char *relative, struct s
 struct st_file_stamp st_file_stamp_follow(const char *path);
 /* The modification time of any kind of file; 0: it is missing. */
 int64_t st_file_mtime_ns(const char *path);
+/* Whether a file or link was written, moved or removed after that time. A program can set the time of a
+ * file's content back, and a move keeps it. So this asks for the time of the inode. */
+bool st_file_has_changed_since(const char *path, int64_t since_ns);
 bool st_file_stamp_equal(const struct st_file_stamp *a, const struct st_file_stamp *b);
 
 /* Whether processes have the file open for writing. Only Linux knows that none has. */

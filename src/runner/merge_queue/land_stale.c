@@ -29,14 +29,6 @@ void land_stale_note_setup(const struct tree_preparation *p)
                           st_buf_str(&p->caller->out), false, &ignored);
 }
 
-static bool is_unchanged(const char *path, int64_t since_ns)
-{
-    struct st_file_stamp stamp = {0};
-    struct st_fault ignored; /* a symbolic link is a fault, but gets its stamp */
-    (void)st_file_stamp_get(path, &stamp, &ignored);
-    return stamp.ctime_ns != 0 && stamp.ctime_ns <= since_ns;
-}
-
 /* Python would still import an empty directory, so those go too. Unlike this process, a script is sandboxed. */
 static bool remove_files(const struct tree_preparation *p, struct st_str names)
 {
@@ -52,8 +44,9 @@ bool land_stale_remove_builds(const struct tree_preparation *p)
 {
     struct st_pathname list = st_git_own_file(p->tree, INSTALLED);
     int64_t listed_ns = st_file_mtime_ns(list.text);
-    bool is_of_last_setup = st_is_file(list.text) &&
-                            is_unchanged(st_git_own_file(p->tree, TREE_SETUP_FILE).text, listed_ns);
+    bool is_of_last_setup =
+        st_is_file(list.text) &&
+        !st_file_has_changed_since(st_git_own_file(p->tree, TREE_SETUP_FILE).text, listed_ns);
     if (!is_of_last_setup || tree_setup_is_due(p) || !list_others(p))
         return false;
 
@@ -70,7 +63,8 @@ bool land_stale_remove_builds(const struct tree_preparation *p)
         bool is_repository = out_ends_with(name.p, "/");
         if (json_object_del(installed, name.p) != 0)
             st_buf_add(&built, name.p, name.n + 1);
-        else if (is_repository || !is_unchanged(st_path_in(p->tree, "%s", name.p).text, listed_ns))
+        else if (is_repository ||
+                 st_file_has_changed_since(st_path_in(p->tree, "%s", name.p).text, listed_ns))
             return false;
     }
     out_need_memory(!built.failed);

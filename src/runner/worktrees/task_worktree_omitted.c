@@ -52,15 +52,6 @@ struct omission {
     int64_t since_ns; /* older files do not count */
 };
 
-/* A move keeps the time of a file's content, but not that of its inode. */
-static bool has_changed_since(const struct own_tree *t, const char *path, int64_t since_ns)
-{
-    struct st_file_stamp stamp = {0};
-    struct st_fault ignored; /* a symbolic link is a fault, but gets its stamp */
-    (void)st_file_stamp_get(st_path_in(t->path.text, "%s", path).text, &stamp, &ignored);
-    return stamp.ctime_ns > since_ns;
-}
-
 static void name_files(struct own_tree *t, const struct omission *o)
 {
     ST_AUTO(st_buf_release) struct st_buf others = st_buf_new();
@@ -72,7 +63,8 @@ static void name_files(struct own_tree *t, const struct omission *o)
     size_t count = 0;
     for (struct st_str rest = st_buf_str(&others); rest.n > 0;) {
         const char *path = st_take_until(&rest, '\0').p;
-        if (!is_listed(o->entries, path) || !has_changed_since(t, path, o->since_ns))
+        struct st_pathname file = st_path_in(t->path.text, "%s", path);
+        if (!is_listed(o->entries, path) || !st_file_has_changed_since(file.text, o->since_ns))
             continue;
 
         if (count == 0)
