@@ -193,6 +193,8 @@ struct earlier_files {
     json_t *included;
 };
 
+/* The entries of the file .ready; empty if it is missing. The caller releases them. */
+struct st_buf task_tree_read_ready(const struct own_tree *t);
 bool task_tree_read_earlier(struct own_tree *t, struct earlier_files *earlier);
 void earlier_files_release(struct earlier_files *earlier);
 /* Call the first before tree_prepare(), and the second after it. That appends the folders that have appeared. */

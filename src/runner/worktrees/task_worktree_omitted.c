@@ -10,8 +10,6 @@
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
 
-#include <stdlib.h>
-
 /* The keys of `entries` are files, and folders with a slash at their end. */
 static bool is_listed(const json_t *entries, const char *path)
 {
@@ -34,15 +32,13 @@ static json_t *setup_folders(const struct own_tree *t)
 
 static json_t *inherited_entries(const struct own_tree *t)
 {
-    size_t size = 0;
-    char *text = st_file_read(task_tree_file(t, ST_TREE_READY).text, ST_FILE_SIZE_MAX, &size);
+    ST_AUTO(st_buf_release) struct st_buf ready = task_tree_read_ready(t);
     json_t *entries = tree_name_set(ST_STR(""));
-    for (struct st_str rest = {text, text != NULL ? size : 0}; rest.n > 0;) {
+    for (struct st_str rest = st_buf_str(&ready); rest.n > 0;) {
         struct st_str entry = st_take_until(&rest, '\0');
         if (st_take_text(&entry, ST_TREE_INHERITED))
             tree_name_set_add(entries, entry.p);
     }
-    free(text);
     return entries;
 }
 

@@ -36,6 +36,18 @@ static bool list_ignored(struct own_tree *t, struct st_buf *entries)
     return true;
 }
 
+struct st_buf task_tree_read_ready(const struct own_tree *t)
+{
+    size_t size = 0;
+    char *text = st_file_read(task_tree_file(t, ST_TREE_READY).text, ST_FILE_SIZE_MAX, &size);
+    struct st_buf entries = st_buf_new();
+    if (text != NULL)
+        st_buf_add(&entries, text, size);
+    free(text);
+    out_need_memory(!entries.failed);
+    return entries;
+}
+
 bool task_tree_read_earlier(struct own_tree *t, struct earlier_files *earlier)
 {
     ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
@@ -45,15 +57,13 @@ bool task_tree_read_earlier(struct own_tree *t, struct earlier_files *earlier)
     earlier->of_agents = tree_name_set(st_buf_str(&ignored));
     earlier->included = tree_name_set(ST_STR(""));
 
-    size_t size = 0;
-    char *text = st_file_read(task_tree_file(t, ST_TREE_READY).text, ST_FILE_SIZE_MAX, &size);
-    for (struct st_str rest = {text, text != NULL ? size : 0}; rest.n > 0;) {
+    ST_AUTO(st_buf_release) struct st_buf ready = task_tree_read_ready(t);
+    for (struct st_str rest = st_buf_str(&ready); rest.n > 0;) {
         struct st_str entry = st_take_until(&rest, '\0');
         if (st_take_text(&entry, INCLUDED_MARK))
             tree_name_set_add(earlier->included, entry.p);
         (void)json_object_del(earlier->of_agents, entry.p);
     }
-    free(text);
     return true;
 }
 
@@ -119,9 +129,8 @@ bool task_tree_add_setup_folders(struct own_tree *t, struct st_str before, struc
 
 void task_tree_setup_folders(const struct own_tree *t, bool with_ignored, struct st_buf *lines)
 {
-    size_t size = 0;
-    char *text = st_file_read(task_tree_file(t, ST_TREE_READY).text, ST_FILE_SIZE_MAX, &size);
-    struct st_str rest = {text, text != NULL ? size : 0};
+    ST_AUTO(st_buf_release) struct st_buf ready = task_tree_read_ready(t);
+    struct st_str rest = st_buf_str(&ready);
     json_auto_t *entries = tree_name_set(rest);
     while (rest.n > 0) {
         struct st_str entry = st_take_until(&rest, '\0');
@@ -129,7 +138,6 @@ void task_tree_setup_folders(const struct own_tree *t, bool with_ignored, struct
         if (is_created && (with_ignored || json_object_get(entries, entry.p) == NULL))
             st_buf_printf(lines, "%s\n", entry.p);
     }
-    free(text);
     out_need_memory(!lines->failed);
 }
 
