@@ -420,8 +420,11 @@ static enum st_code read_history(struct audit_target *t)
 static void find_copies_of_undone(struct audit_target *t)
 {
     for (size_t i = 0; i < t->audit->claim_count; i++) {
+        if (t->audit->claims[i].done)
+            continue;
+
         struct audit_claim claim = with_last_move(&t->audit->claims[i]);
-        size_t result = claim.done ? 0 : audit_history_find(&t->history, claim.commit);
+        size_t result = audit_history_find(&t->history, claim.commit);
         if (result != 0 && !is_on_target(&t->history, result))
             judge_lost(t, &claim, result);
     }

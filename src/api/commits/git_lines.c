@@ -31,7 +31,7 @@ enum { ADDED, REMOVED };
 
 struct changed_lines {
     struct st_buf patch;
-    struct st_map lines; /* how often each is added and removed, without its indentation */
+    struct st_map lines; /* a set; each line is without its indentation */
 };
 
 static void changed_release(struct changed_lines *c)
@@ -50,7 +50,7 @@ static struct changed_lines read_changed(struct st_git *g, const char *from, con
         size_t scope = st_text_starts(r.edit, "+") ? ADDED : REMOVED;
         struct st_str text = st_text_trim(st_text_from(r.edit, 1), " \t\r");
         if (text.n >= LINE_SIZE_MIN)
-            *st_map_at(&c.lines, scope, text) += 1;
+            *st_map_at(&c.lines, scope, text) = true;
     }
 
     if (c.lines.failed)

@@ -45,10 +45,10 @@ static bool may_take_off(struct hand_in *h, struct st_str spans, bool is_named)
     if (!st_git_merge_base(g, work.to, h->place.ref, work.from) || strcmp(work.from, work.to) == 0)
         return true;
 
+    struct st_delta revert = {work.from, work.to};
     while (spans.n > 0) {
         strata_span span = st_spans_take(&spans);
         bool is_known = st_git_has_commit(g, span.from) && st_git_has_commit(g, span.to);
-        struct st_delta revert = {work.from, work.to};
         struct st_delta change = {span.from, span.to};
         if (!is_known || st_git_touches_change(g, revert, change) ||
             st_git_removes_lines(g, revert, change))
