@@ -103,6 +103,7 @@ enum strata_task_view {
     STRATA_TASKS_IN_REVIEW,
     STRATA_TASKS_CLAIMED,
     STRATA_TASKS_TO_REVIEW, /* in review, and not the work of the query's agent */
+    STRATA_TASKS_HELD,      /* what strata_task_totals counts as held; since 0.7.0 */
 };
 
 enum {

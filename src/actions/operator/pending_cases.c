@@ -2,6 +2,7 @@
 #include "actions/operator/case_option.h"
 
 #include "actions/output/evidence.h"
+#include "actions/output/summaries/diagnosis.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases.h"
 #include "base/util/text_scan.h"
@@ -212,9 +213,17 @@ static void cases_text(struct action_call *call, FILE *f)
             (void)fputc('\n', f);
         case_put(f, json_array_get(cases, i), CASE_LINES_LISTED);
     }
-    if (json_array_size(cases) == 0)
+
+    const json_t *stalled = json_object_get(call->result, "stalled");
+    if (json_array_size(cases) > 0 && stalled != NULL)
+        (void)fputc('\n', f);
+    diagnosis_put_stalled(f, stalled);
+    if (json_array_size(cases) == 0 && stalled == NULL)
         (void)fputs("nothing is pending\n", f);
-    if (json_is_true(json_object_get(call->result, "more")))
+
+    size_t stalled_count = (size_t)json_integer_value(json_object_get(stalled, "count"));
+    bool has_more_stalled = stalled_count > json_array_size(json_object_get(stalled, "tasks"));
+    if (json_is_true(json_object_get(call->result, "more")) || has_more_stalled)
         note_more(call);
 
     bool has_unseen = false;
@@ -242,6 +251,10 @@ static int pending(struct action_call *call)
 
     if (names_case)
         return show_case(call, json_array_get(json_object_get(waiting, "cases"), 0));
+
+    json_auto_t *stalled = diagnose_stalled(call->s, action_limit(call));
+    if (stalled != NULL)
+        out_need_memory(json_object_set(waiting, "stalled", stalled) == 0);
     if (call->out == NULL)
         return answer_with_lists(call, waiting);
     return action_result(call, json_incref(waiting));
@@ -268,7 +281,9 @@ const struct action pending_actions[] = {
         .summary = "list the decisions that wait for you, with possible answers",
         .details = "Lists conflicts, overlaps in files, missing lines, operations in doubt, "
                    "approvals, failed tasks and commands, reviews, budgets, and silent agents "
-                   "that hold work. Problems that stop the whole replica, such as a restore or a "
+                   "that have claims. It ends with the tasks that only you can move, such as those "
+                   "on hold. "
+                   "Problems that stop the whole replica, such as a restore or a "
                    "cluster outage, come first, then the item that blocks the most tasks. With "
                    "an ID, it prints all evidence for one item, or how it was settled.\n\n"
                    "Each answer is a command to copy; replace TEXT and NAME in it. With --case "

@@ -33,26 +33,46 @@ static const struct param param_report_markdown = {
 static const struct param param_report_lanes = {
     .name = "lanes",
     .option = "--lanes",
-    .help = "with --json: add when each job held which task",
+    .help = "with --json: add when each job worked on which task",
     .type = PARAM_FLAG,
 };
 
-static struct report_period period_of(const struct action_call *call)
+/* The period may borrow `run`. */
+static struct report_period period_of(const struct action_call *call, struct run_record *run)
 {
     uint64_t now_ms = out_now_ms();
     bool is_given =
         action_given(call, &param_report_since) || action_given(call, &param_report_until);
+    if (!is_given && run_record_find(call->s, RUN_LATEST, run) && run->began_ms <= now_ms)
+        return report_period_of(run);
 
-    struct report_period period;
-    if (!is_given && report_last_run(call->s, &period) && period.since_ms <= now_ms) {
-        period.until_ms = period.until_ms != 0 ? period.until_ms : now_ms;
-        return period;
-    }
-
+    struct report_period period = {0};
     period.until_ms = MIN(action_number(call, &param_report_until, now_ms), now_ms);
     uint64_t day_before_ms = period.until_ms - MIN(period.until_ms, PERIOD_MS_DEFAULT);
     period.since_ms = action_number(call, &param_report_since, day_before_ms);
     return period;
+}
+
+static int make_report(const struct action_call *call, struct report_period period, json_t **out)
+{
+    int code = report_make(call->s, period, action_limit(call), out);
+    if (code == STRATA_OK && action_given(call, &param_report_lanes))
+        code = report_add_lanes(call->s, period, *out);
+    return code;
+}
+
+/* A program that reports after each run must not count the same work twice. So the earlier run is a member. */
+static int add_previous_run(const struct action_call *call, json_t *report)
+{
+    struct run_record run;
+    if (!run_record_find(call->s, RUN_LATEST_WORKED, &run))
+        return STRATA_OK;
+
+    json_auto_t *previous = NULL;
+    int code = make_report(call, report_period_of(&run), &previous);
+    if (code == STRATA_OK)
+        out_need_memory(json_object_set(report, "previous", previous) == 0);
+    return code;
 }
 
 static json_t *markdown_of(const json_t *report)
@@ -71,18 +91,18 @@ static json_t *markdown_of(const json_t *report)
 
 static int report(struct action_call *call)
 {
-    struct report_period period = period_of(call);
+    struct run_record run;
+    struct report_period period = period_of(call, &run);
     if (period.since_ms > period.until_ms)
         return action_usage(call, "the period must begin before its end, and not in the future");
 
     json_auto_t *result = NULL;
-    int code = report_make(call->s, period, action_limit(call), &result);
-    if (code == STRATA_OK && action_given(call, &param_report_lanes))
-        code = report_add_lanes(call->s, period, result);
+    int code = make_report(call, period, &result);
+    if (code == STRATA_OK && period.run != NULL && period.run->ending.is_idle)
+        code = add_previous_run(call, result);
     if (code != STRATA_OK)
         return code;
 
-    report_add_last_words(call->s, result);
     if (action_given(call, &param_report_markdown))
         result = out_json_set(result, "markdown", markdown_of(result));
     return action_result(call, json_incref(result));
@@ -105,13 +125,15 @@ const struct action report_actions[] = {
         .reads = true,
         .run = report,
         .text = report_text,
-        .summary = "show what was done, what failed, the cost and the time",
-        .details =
-            "Without options, the period is that of the last `strata run` on this replica, or "
-            "else the last 24 hours. The report covers all agents. What waits for you, and what "
-            "is unfinished, is as of now.\n\n"
-            "Each moment counts once: as work if an agent held a task, else as a check if work "
-            "was landing, else as a pause, else as waiting.",
+        .summary = "show what a run did, and why each other task is not done",
+        .details = "Without options, the report is about the active or last `strata run` on this "
+                   "replica, or "
+                   "else the last 24 hours. It begins with why the run ended. If that run started "
+                   "no task, it "
+                   "shows the previous one. It covers all agents.\n\n"
+                   "Each task appears once, as it stands now. Those that are not done are grouped "
+                   "by cause, "
+                   "with the commands that move them.",
         .examples = {{"strata report", "the last screen of the last run again"},
                      {"strata report --since 7d --limit 0", "a week, with all its tasks"},
                      {"strata report --markdown", "for a pull request"}},

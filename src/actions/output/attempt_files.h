@@ -108,6 +108,8 @@ json_t *attempt_read(const struct attempt_place *at);
 /* Arrays, the oldest first. */
 json_t *attempts_of_task(strata *s, const char *task);
 json_t *attempts_running(strata *s);
+/* The last of such an array that is no review, or NULL. Lent. */
+const json_t *attempt_last_work(const json_t *attempts);
 
 bool attempt_is_running(const char *running_path);
 /* The attempt whose work waits for the lander. Ask while the task is landing: afterwards the next

@@ -337,3 +337,11 @@ json_t *attempt_page(const struct attempt_place *at, const char *stream, uint64_
     return json_pack("{s:o,s:I,s:b}", "steps", steps, "next", (json_int_t)cursor_number(cursor),
                      "more", part_goes_on || has_later);
 }
+
+const json_t *attempt_last_work(const json_t *attempts)
+{
+    for (size_t i = json_array_size(attempts); i-- > 0;)
+        if (!json_is_true(json_object_get(json_array_get(attempts, i), "review")))
+            return json_array_get(attempts, i);
+    return NULL;
+}

@@ -174,6 +174,13 @@ struct out_excerpt out_excerpt(const char *text)
     return excerpt;
 }
 
+struct out_excerpt out_first_line(const char *text)
+{
+    char line[2 * sizeof(struct out_excerpt)];
+    (void)snprintf(line, sizeof line, "%.*s", (int)strcspn(text, "\n"), text);
+    return out_excerpt(line);
+}
+
 void out_add_shell_word(struct st_buf *out, const char *word)
 {
     st_buf_add_shell_word(out, word);

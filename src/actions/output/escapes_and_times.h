@@ -56,6 +56,7 @@ struct out_excerpt {
     char text[204];
 };
 struct out_excerpt out_excerpt(const char *text);
+struct out_excerpt out_first_line(const char *text);
 
 /* A copy of text for a message: valid UTF-8, no control characters, cut to fit. Returns out. */
 const char *out_clean(const char *text, char *out, size_t size);

@@ -327,11 +327,47 @@ int out_landing_guarded(strata *s, json_t **tasks)
     return strata_landing_guarded_each(s, note_guarded, *tasks);
 }
 
-/* What the entry waits for. */
-static json_t *progress_of(const json_t *overview, const json_t *entry, const json_t *guarded,
-                           const strata_landing_request *request)
+static enum landing_obstacle obstacle_of(const json_t *overview, const json_t *entry,
+                                         const json_t *guarded,
+                                         const strata_landing_request *request)
 {
     const json_t *rule = json_object_get(entry, "rule");
+    if (out_json_get(entry, "step")[0] != '\0')
+        return LANDING_OBSTACLE_NONE;
+    if (json_object_get(guarded, out_json_get(entry, "id")) != NULL)
+        return LANDING_OBSTACLE_GUARD;
+
+    bool request_has_ended =
+        request->state == STRATA_REQUEST_CLOSED || request->state == STRATA_REQUEST_UNCONFIRMED;
+    if (out_request_rests(request))
+        return request_has_ended ? LANDING_OBSTACLE_REQUEST_ENDED : LANDING_OBSTACLE_REQUEST;
+    if (!is_true(rule, "known"))
+        return LANDING_OBSTACLE_RULE;
+    if (is_held(overview, out_json_get(rule, "target")))
+        return LANDING_OBSTACLE_PAUSE;
+    return is_true(overview, "lander_runs") ? LANDING_OBSTACLE_NONE : LANDING_OBSTACLE_NO_PROCESS;
+}
+
+/* What the entry waits for. */
+static json_t *progress_of(const json_t *overview, const json_t *entry,
+                           enum landing_obstacle obstacle, const strata_landing_request *request)
+{
+    switch (obstacle) {
+    case LANDING_OBSTACLE_GUARD:
+        return json_string("it touches guarded files; see `strata pending`");
+    case LANDING_OBSTACLE_REQUEST:
+    case LANDING_OBSTACLE_REQUEST_ENDED:
+        return out_request_progress(request);
+    case LANDING_OBSTACLE_RULE:
+        return json_string("this machine lacks a part of the landing rule; see `strata rules`");
+    case LANDING_OBSTACLE_PAUSE:
+        return json_string("the merge queue is paused; see `strata pending`");
+    case LANDING_OBSTACLE_NO_PROCESS:
+        return json_string("the merge queue is not running; `strata land` starts it");
+    case LANDING_OBSTACLE_NONE:
+        break;
+    }
+
     const char *step = out_json_get(entry, "step");
     if (step[0] != '\0') {
         uint64_t since_ms = (uint64_t)json_integer_value(json_object_get(entry, "step_since_ms"));
@@ -340,24 +376,14 @@ static json_t *progress_of(const json_t *overview, const json_t *entry, const js
                             say_span(now_ms > since_ms ? now_ms - since_ms : 0).text);
     }
 
-    if (json_object_get(guarded, out_json_get(entry, "id")) != NULL)
-        return json_string("it touches guarded files; see `strata pending`");
-    if (out_request_rests(request))
-        return out_request_progress(request);
-    if (!is_true(rule, "known"))
-        return json_string("this machine lacks the target or the check, or another part of the "
-                           "rule; see `strata rules`");
-    if (is_held(overview, out_json_get(rule, "target")))
-        return json_string("the queue is held; see `strata pending`");
-    if (!is_true(overview, "lander_runs"))
-        return json_string("no lander runs; `strata land` starts one");
     if (is_behind_a_turn(out_json_get(out_landing_current(overview), "step")))
         return json_string("behind another task's conflict");
     return json_string("waits for its turn");
 }
 
-/* Makes the overview around these entries. */
-static int complete_overview(strata *s, json_t *queue, const strata_lander *lander, json_t **out)
+/* Makes the overview around these entries. `obstacles` gets that of each task, unless it is NULL. */
+static int complete_overview(strata *s, json_t *queue, const strata_lander *lander,
+                             json_t *obstacles, json_t **out)
 {
     json_auto_t *holds = json_array();
     int code = strata_landing_hold_each(s, add_hold, holds);
@@ -379,7 +405,11 @@ static int complete_overview(strata *s, json_t *queue, const strata_lander *land
         (void)strata_landing_request_get(s, out_json_get(entry, "id"), &request);
         if (request.is_current && request.state != STRATA_REQUEST_NONE)
             (void)json_object_set_new(entry, "request", out_json_request(&request));
-        (void)json_object_set_new(entry, "progress", progress_of(*out, entry, guarded, &request));
+
+        enum landing_obstacle obstacle = obstacle_of(*out, entry, guarded, &request);
+        (void)json_object_set_new(entry, "progress", progress_of(*out, entry, obstacle, &request));
+        if (obstacles != NULL)
+            (void)json_object_set_new(obstacles, out_json_get(entry, "id"), json_integer(obstacle));
     }
     return *out != NULL ? STRATA_OK : STRATA_NO_MEMORY;
 }
@@ -393,7 +423,7 @@ int out_landing_overview(strata *s, json_t **out)
     int code = strata_landing_each(s, add_entry, queue);
     if (code == STRATA_OK)
         code = strata_lander_get(s, &lander);
-    return code == STRATA_OK ? complete_overview(s, queue, &lander, out) : code;
+    return code == STRATA_OK ? complete_overview(s, queue, &lander, NULL, out) : code;
 }
 
 static int add_first_entry(void *queue, const strata_landing *l)
@@ -436,12 +466,34 @@ int out_landing_glance(strata *s, const char *id, json_t **out)
     if (code == STRATA_OK && count > 0)
         code = add_few_entries(s, queue, lander.task, id);
     if (code == STRATA_OK)
-        code = complete_overview(s, queue, &lander, out);
+        code = complete_overview(s, queue, &lander, NULL, out);
     if (code != STRATA_OK)
         return code;
 
     *out = out_json_set(*out, "count", json_integer((json_int_t)count));
     return *out != NULL ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+int out_landing_obstacle(strata *s, const char *id, enum landing_obstacle *obstacle,
+                         json_t **progress)
+{
+    json_auto_t *queue = json_array();
+    json_auto_t *obstacles = json_object();
+    json_auto_t *overview = NULL;
+    strata_lander lander = {0};
+
+    int code = strata_lander_get(s, &lander);
+    if (code == STRATA_OK)
+        code = add_entry_of(s, queue, lander.task);
+    if (code == STRATA_OK)
+        code = add_entry_of(s, queue, id);
+    if (code == STRATA_OK)
+        code = complete_overview(s, queue, &lander, obstacles, &overview);
+
+    json_t *text = json_object_get(find_entry(queue, id), "progress");
+    *progress = text != NULL ? json_incref(text) : json_string("it has just left the merge queue");
+    *obstacle = (enum landing_obstacle)json_integer_value(json_object_get(obstacles, id));
+    return code;
 }
 
 const json_t *out_landing_entry(const json_t *overview, const char *id)

@@ -26,6 +26,21 @@ int out_landing_overview(strata *s, json_t **out);
 /* The same at a cost that does not grow with the queue. "queue" has only the first task, the one that
  * a lander works on, and the task `id` (may be NULL). "count" says how long it really is. */
 int out_landing_glance(strata *s, const char *id, json_t **out);
+
+/* What keeps a task in the merge queue from landing by itself. */
+enum landing_obstacle {
+    LANDING_OBSTACLE_NONE,
+    LANDING_OBSTACLE_GUARD,
+    LANDING_OBSTACLE_REQUEST,       /* its pull request is open, or too many others are */
+    LANDING_OBSTACLE_REQUEST_ENDED, /* but the target branch lacks its change */
+    LANDING_OBSTACLE_RULE,          /* this machine lacks a part of it */
+    LANDING_OBSTACLE_PAUSE,
+    LANDING_OBSTACLE_NO_PROCESS,
+};
+/* Also sets *progress to a new string, as in the task's entry. Returns a code of strata.h. */
+int out_landing_obstacle(strata *s, const char *id, enum landing_obstacle *obstacle,
+                         json_t **progress);
+
 /* The entry of a task in such an overview, or NULL. Lent. */
 const json_t *out_landing_entry(const json_t *overview, const char *id);
 /* "2 tasks wait to land; 7: checking for 5 s", or "" if the queue is empty. */

@@ -23,6 +23,7 @@ program_sources += files(
   'recurring_output.c',
   'remarks.c',
   'run_branch_rules.c',
+  'run_records.c',
   'run_waits.c',
   'search_output.c',
   'task_events.c',

@@ -46,27 +46,14 @@ void task_story_put_attempts(FILE *f, const strata_task *t, const json_t *attemp
     }
 }
 
-static const json_t *last_work(const json_t *attempts)
+void task_story_put_transcript(FILE *f, const strata_task *t, const json_t *attempts)
 {
-    for (size_t i = json_array_size(attempts); i-- > 0;)
-        if (!json_is_true(json_object_get(json_array_get(attempts, i), "review")))
-            return json_array_get(attempts, i);
-    return NULL;
-}
-
-void task_story_put_choices(FILE *f, const strata_task *t, const json_t *attempts)
-{
-    if (strata_task_stage(t) != STRATA_STAGE_FAILED || t->group)
+    const json_t *attempt = attempt_last_work(attempts);
+    if (strata_task_stage(t) != STRATA_STAGE_FAILED || attempt == NULL)
         return;
 
-    const json_t *attempt = last_work(attempts);
-    if (out_json_get(attempt, "tree")[0] != '\0')
-        say_line(f, "kept tree  %s", out_json_get(attempt, "tree"));
-    if (attempt != NULL)
-        say_line(f, "look       at what the agent did: strata output %s --attempt %lld", t->id,
-                 (long long)json_integer_value(json_object_get(attempt, "attempt")));
-
-    say_line(f, "choices    try again: strata reopen %s", t->id);
-    say_line(f, "           first give the next agent a hint: strata comment %s TEXT", t->id);
-    say_line(f, "           give it up: strata cancel %s", t->id);
+    out_put_field(f, "worktree", out_json_get(attempt, "tree"),
+                  strlen(out_json_get(attempt, "tree")));
+    say_line(f, "transcript strata output %s --attempt %lld", t->id,
+             (long long)json_integer_value(json_object_get(attempt, "attempt")));
 }

@@ -10,7 +10,7 @@
 void task_story_put_outcome(FILE *f, const strata_task *t);
 /* `attempts` is the list of attempts_of_task(). */
 void task_story_put_attempts(FILE *f, const strata_task *t, const json_t *attempts);
-/* For a failed task: the work tree that was kept, and the commands that settle it. */
-void task_story_put_choices(FILE *f, const strata_task *t, const json_t *attempts);
+/* For a failed task: where to see what its agent did. */
+void task_story_put_transcript(FILE *f, const strata_task *t, const json_t *attempts);
 
 #endif

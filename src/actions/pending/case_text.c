@@ -2,11 +2,14 @@
  * a bar, so that it cannot pass for an answer. */
 #include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases.h"
+#include "base/util/text_scan.h"
 
 /* Enough of a line to decide about it. Bytes. */
 #define LINE_SHOWN 500
 /* Blocked tasks that fit one line. */
 #define TASKS_SHOWN 3
+/* Lines that name a failure, from the part of a text that is left out. */
+#define FAILURES_SHOWN 3
 
 static void put_member(FILE *f, const json_t *object, const char *key, size_t max)
 {
@@ -35,7 +38,18 @@ static const char *next_line(const char *p)
     return p + (*p != '\0');
 }
 
-/* Of a long text it shows the end, where a program says what went wrong. */
+/* How test runners and compilers mark a failure. */
+static bool names_failure(const char *line)
+{
+    static const char *const marks[] = {"FAIL", "not ok ", "error:", "Error:", "panic", NULL};
+    struct st_str text = {line, strcspn(line, "\n")};
+    for (const char *const *mark = marks; *mark != NULL; mark++)
+        if (st_text_find(text, *mark) != NULL)
+            return true;
+    return false;
+}
+
+/* Of a long text it shows the end, where a program says what went wrong, and the first failures before that. */
 static void put_shown(FILE *f, const json_t *shown, size_t lines_max)
 {
     const char *text = out_json_get(shown, "text");
@@ -54,8 +68,11 @@ static void put_shown(FILE *f, const json_t *shown, size_t lines_max)
     if (skip > 0)
         (void)fprintf(f, " (the last %zu of %zu lines)", lines_max, count);
     (void)fputc(':', f);
+
+    size_t failures = 0;
     for (size_t i = 0; i < count; i++, text = next_line(text)) {
-        if (i < skip)
+        bool is_shown = i >= skip || (names_failure(text) && ++failures <= FAILURES_SHOWN);
+        if (!is_shown)
             continue;
         (void)fputs(count > 1 ? "\n    | " : " ", f);
         out_put_text(f, text, strcspn(text, "\n"), lines_max != 0 ? LINE_SHOWN : 0);

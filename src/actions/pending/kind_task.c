@@ -1,5 +1,6 @@
 /* kind_task.c - the cases of tasks that have failed for good, or need a review. */
 #include "actions/output/escapes_and_times.h"
+#include "actions/output/evidence.h"
 #include "actions/output/return_reason.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases_internal.h"
@@ -96,14 +97,14 @@ int task_case_weigh(strata *s, struct found_case *c)
 }
 
 /* A long text is shown by its last lines. But the lander names the cause in its first line, and ends with
- * steps that are meant for an agent. */
-static void show_reason(struct found_case *c, const char *reason)
+ * steps that are meant for an agent. True: it has shown the check's output. */
+static bool show_reason(struct found_case *c, const char *reason)
 {
     struct return_reason parts = return_reason_read(st_str_of(reason));
     struct st_str details = parts.cause;
     if (!parts.has_steps) {
         case_show(c, "reason", reason);
-        return;
+        return false;
     }
 
     struct st_str cause = st_take_until(&details, '\n');
@@ -111,11 +112,12 @@ static void show_reason(struct found_case *c, const char *reason)
     json_auto_t *details_text = json_stringn(details.n > 0 ? details.p : "", details.n);
     if (cause_text == NULL || details_text == NULL) {
         c->failed = true;
-        return;
+        return false;
     }
 
     case_show(c, "reason", json_string_value(cause_text));
     case_show(c, "details", json_string_value(details_text));
+    return parts.command_end != 0;
 }
 
 int task_case_describe(strata *s, struct found_case *c)
@@ -129,8 +131,9 @@ int task_case_describe(strata *s, struct found_case *c)
     (void)snprintf(attempts, sizeof attempts, "%" PRIu64, d.task.retries + 1);
     case_set(c, c->evidence, "task", out_json_task_details(&d));
     case_show(c, "agent", out_json_get(c->evidence, "agent"));
+    bool has_shown_output = false;
     if (failed)
-        show_reason(c, d.task.reason);
+        has_shown_output = show_reason(c, d.task.reason);
     else
         case_show(c, "result", d.task.result);
     case_show(c, "attempts", d.task.retries > 0 ? attempts : "");
@@ -144,5 +147,7 @@ int task_case_describe(strata *s, struct found_case *c)
         case_offer(c, is_undo ? call_off_answers : cancel_answers);
 
     case_say_meanwhile(c, failed ? "No agent tries it again." : "It does not count as done.");
+    if (has_shown_output)
+        return out_add_output(s, STRATA_OUTPUT_TASK, c->subject, c->evidence);
     return case_show_output(s, c, STRATA_OUTPUT_TASK);
 }

@@ -23,6 +23,10 @@ static const char *card_line(struct action_call *call, const strata_task *t)
 static const char *const column_names[STRATA_COLUMNS] = {"waiting", "ready", "claimed", "stopped",
                                                          "closed"};
 
+static const char *const column_states[STRATA_COLUMNS] = {"waiting or deferred", "ready", "claimed",
+                                                          "held, review, landing or failed",
+                                                          "done or cancelled"};
+
 static json_t *column_of(const struct action_call *call, size_t column)
 {
     return json_object_get(call->result, column_names[column]);
@@ -70,7 +74,7 @@ static void board_text(struct action_call *call, FILE *f)
     for (size_t i = 0; i < STRATA_COLUMNS; i++) {
         const json_t *column = column_of(call, i);
         uint64_t count = (uint64_t)json_integer_value(json_object_get(column, "count"));
-        say_line(f, "%s: %s", column_names[i], say_count(count, "task", "tasks").text);
+        say_line(f, "%s: %s", column_states[i], say_count(count, "task", "tasks").text);
 
         const json_t *cards = json_object_get(column, "tasks");
         for (size_t k = 0; k < json_array_size(cards); k++)
@@ -126,12 +130,12 @@ const struct action board_actions[] = {
         .run = board,
         .text = board_text,
         .summary = "list the tasks by state, the most urgent first",
-        .details =
-            "A stopped task has failed, waits for a review or to land, or is held. A closed one is "
-            "done or "
-            "cancelled. TEXT selects tasks by number, title, state or agent. --limit counts for "
-            "each "
-            "state.",
+        .details = "In --json, `stopped` has the tasks that have failed, wait for a review or to "
+                   "land, or are on hold, "
+                   "and `closed` those that are done or cancelled. TEXT selects tasks by number, "
+                   "title, state or agent. --limit counts for "
+                   "each "
+                   "state.",
         .examples = {{"strata board --limit 5", "five tasks of each state"},
                      {"strata board checkout", "the tasks that mention the checkout"}},
     },

@@ -82,10 +82,28 @@ static void note_not_accepted(struct action_call *call)
                           "claim still holds");
 }
 
+/* The library's hint is for an agent that has lost its task. An operator has probably fixed it by hand. */
+static int explain_refusal(struct action_call *call, const strata_task_end *end)
+{
+    int code = action_fail(call, STRATA_CONFLICT);
+    strata_task t;
+    bool has_failed = strata_task_get(call->s, end->id, &t) == STRATA_OK &&
+                      strata_task_stage(&t) == STRATA_STAGE_FAILED;
+    if (has_failed)
+        (void)snprintf(call->error.hint, sizeof call->error.hint,
+                       "nothing was recorded; to submit your own fix, run this where you committed "
+                       "it: strata reopen %s && strata done %s",
+                       t.id, t.id);
+    return code;
+}
+
 static int finish(struct action_call *call, const strata_task_end *end)
 {
     bool accepted = false;
     int code = strata_task_finish(call->s, end, &accepted);
+    if (code == STRATA_CONFLICT && action_is(call, "done") && !task_caller_is_agent(call))
+        return explain_refusal(call, end);
+
     code = task_answer_changed(call, code, NULL);
     if (code != STRATA_OK)
         return code;

@@ -1,11 +1,14 @@
 /* listings.c - the actions that list tasks: ready, list and blocked. */
 #include "actions/output/pause_output.h"
+#include "actions/output/summaries/diagnosis.h"
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
 #include "actions/tasks/task_diagrams.h"
 
 /* A line names this many of the tasks that one task waits for. */
 #define WAITS_NAMED_MAX 5
+/* Notes name this many of the tasks that need an operator. */
+#define STUCK_NAMED_MAX 5
 
 static const struct param param_after_task = {
     .name = "after",
@@ -94,6 +97,46 @@ static int visit_task(void *arg, const strata_task *t)
     return 0;
 }
 
+static void note_diagnosis(struct action_call *call, const json_t *diagnosis)
+{
+    const json_t *step = json_array_get(json_object_get(diagnosis, "steps"), 0);
+    action_note(call, "%s; %s: %s", diagnosis_line(diagnosis).text, out_json_get(step, "label"),
+                out_json_get(step, "command"));
+}
+
+/* Scripts read the lines of a listing, and it leaves failed tasks out. So notes say which tasks need an operator. */
+static void note_stuck_tasks(struct action_call *call)
+{
+    if (call->out == NULL || task_caller_is_agent(call)) {
+        landing_note_queue(call);
+        return;
+    }
+
+    ST_AUTO(task_facts_list_release) struct task_facts_list list = {0};
+    strata_task_query query = query_of(call, STRATA_TASKS_FAILED);
+    query.limit = STUCK_NAMED_MAX + 1;
+    (void)strata_task_each(call->s, &query, task_facts_collect, &list);
+
+    strata_task_totals totals;
+    query.view = STRATA_TASKS_HELD;
+    if (strata_task_totals_get(call->s, &totals) == STRATA_OK && totals.held > 0)
+        (void)strata_task_each(call->s, &query, task_facts_collect, &list);
+
+    ST_AUTO(diagnoser_release) struct diagnoser d = {.s = call->s};
+    size_t count = 0;
+    for (size_t i = 0; i < list.count; i++) {
+        json_auto_t *diagnosis = NULL;
+        (void)task_diagnose(&d, &list.tasks[i], &diagnosis);
+        if (json_is_true(json_object_get(diagnosis, "needs_you")) && ++count <= STUCK_NAMED_MAX)
+            note_diagnosis(call, diagnosis);
+    }
+
+    if (count > STUCK_NAMED_MAX)
+        action_note(call, "more tasks need you; `strata report` says why each task is not done");
+    if (count == 0)
+        landing_note_queue(call);
+}
+
 static int list_view(struct action_call *call, int view)
 {
     static const char *const if_none[] = {
@@ -106,7 +149,7 @@ static int list_view(struct action_call *call, int view)
     strata_task_query query = query_of(call, view);
     int code = strata_task_each(call->s, &query, visit_task, call);
     if (code == STRATA_OK && view != STRATA_TASKS_READY)
-        landing_note_queue(call);
+        note_stuck_tasks(call);
     return end_listing(call, code, if_none[view]);
 }
 
@@ -183,7 +226,7 @@ static int put_blocked(struct action_call *call, const char *id, const strata_ta
 
     /* Only an empty group waits for nothing that has a number. */
     if (line.count == 0)
-        say_put(f, "a part: strata add TITLE --parent %s", id);
+        say_put(f, "a subtask: strata add TITLE --parent %s", id);
     if (line.count > WAITS_NAMED_MAX) {
         size_t all = t->waits > line.count ? (size_t)t->waits : line.count;
         (void)fprintf(f, " and %zu more", all - WAITS_NAMED_MAX);

@@ -5,12 +5,14 @@
  */
 #include "actions/tasks/task_answers.h"
 
+#include "actions/dispatch/access_token_scope.h"
 #include "actions/output/attempt_files.h"
 #include "actions/output/job_instructions.h"
 #include "actions/output/landing_output.h"
 #include "actions/output/range_output.h"
 #include "actions/output/recurring_output.h"
 #include "actions/output/return_reason.h"
+#include "actions/output/summaries/diagnosis.h"
 #include "actions/output/task_story.h"
 #include "actions/tasks/job_limits.h"
 #include "engine/causal/occurrence.h"
@@ -30,8 +32,7 @@ static const struct param param_show_all = {
 
 static bool wants_all(const struct action_call *call)
 {
-    return action_given(call, &param_show_all) || call->caller.is_known_agent ||
-           call->caller.secret != NULL || job_is_caller(call);
+    return action_given(call, &param_show_all) || task_caller_is_agent(call);
 }
 
 /* Whoever reads an unfinished task may want to go on with it. A failed one needs a decision first. */
@@ -58,8 +59,33 @@ static void put_dependencies(FILE *f, const strata_task *t)
     (void)fputc('\n', f);
 }
 
+/* *out stays NULL if the task is done or cancelled. A diagnosis may name tasks of other channels, and its
+ * steps are for an operator, so some callers get less. */
+static int diagnose(const struct action_call *call, const char *id, json_t **out)
+{
+    strata_task t;
+    if (!rights_span_channels(call) || job_is_caller(call) ||
+        strata_task_get(call->s, id, &t) != STRATA_OK)
+        return STRATA_OK;
+
+    ST_AUTO(diagnoser_release) struct diagnoser d = {.s = call->s};
+    struct task_facts facts = task_facts_of(&t);
+    int code = task_diagnose(&d, &facts, out);
+    if (*out != NULL && task_caller_is_agent(call))
+        (void)json_array_clear(json_object_get(*out, "steps"));
+    return code;
+}
+
+/* The outcome of a failed task has its reason already. */
+static void put_diagnosis(FILE *f, const json_t *diagnosis, bool has_outcome)
+{
+    if (diagnosis != NULL && !has_outcome)
+        say_line(f, "not done   %s", out_json_get(diagnosis, "why"));
+    diagnosis_put_steps(f, "next       ", diagnosis);
+}
+
 static void put_details(const struct action_call *call, const strata_task_details *d,
-                        const struct st_job_note *job)
+                        const json_t *diagnosis, const struct st_job_note *job)
 {
     FILE *f = call->out;
     const strata_task *t = &d->task;
@@ -71,7 +97,8 @@ static void put_details(const struct action_call *call, const strata_task_detail
         task_story_put_outcome(f, t);
     task_story_put_attempts(f, t, attempts);
     if (has_outcome)
-        task_story_put_choices(f, t, attempts);
+        task_story_put_transcript(f, t, attempts);
+    put_diagnosis(f, diagnosis, has_outcome);
 
     say_line(f, "added      %s", say_origin(t->author, "", t->created_ms).text);
     out_put_field(f, "key", t->key, strlen(t->key));
@@ -120,8 +147,6 @@ static void put_landing(FILE *f, const json_t *rule, const json_t *entry)
 {
     if (rule != NULL)
         out_put_landing_rule(f, "rules      ", rule);
-    if (entry != NULL)
-        say_line(f, "landing    %s", out_json_get(entry, "progress"));
     out_put_landing_output(f, entry);
 }
 
@@ -205,7 +230,10 @@ static int show(struct action_call *call)
 {
     strata_task_details details = {.size = sizeof details};
     const char *id = action_text(call, &param_task);
-    int code = strata_task_describe(call->s, id, STRATA_DETAILS_CODE, &details);
+    json_auto_t *diagnosis = NULL;
+    int code = diagnose(call, id, &diagnosis);
+    if (code == STRATA_OK)
+        code = strata_task_describe(call->s, id, STRATA_DETAILS_CODE, &details);
     if (code != STRATA_OK)
         return code;
 
@@ -217,7 +245,7 @@ static int show(struct action_call *call)
 
     const char *entity = action_format(call, "#%s", details.task.id);
     if (call->out != NULL)
-        put_details(call, &details, is_of_run ? &job : NULL);
+        put_details(call, &details, diagnosis, is_of_run ? &job : NULL);
     else
         (void)action_result(call, details_json(&details));
     free(reason);
@@ -248,6 +276,8 @@ static int show(struct action_call *call)
     json_t *result = json_incref(call->result);
     result = out_json_set(result, "landing_rule", rule != NULL ? json_incref(rule) : json_null());
     result = out_json_set(result, "in_queue", entry != NULL ? json_incref(entry) : json_null());
+    if (diagnosis != NULL)
+        result = out_json_set(result, "diagnosis", json_incref(diagnosis));
     (void)action_result(call, out_json_set(result, "history", history));
     return read_history(call, entity, append_event, history);
 }
@@ -260,7 +290,7 @@ const struct action show_actions[] = {
         .who = WHO_DEPENDS,
         .reads = true,
         .run = show,
-        .summary = "show one task: its outcome, its attempts and its details",
+        .summary = "show one task: its outcome or why it is not done, and its details",
         .examples = {{"strata show 143", "for people"}, {"strata show 143 --json", "for programs"}},
     },
     {0},

@@ -7,6 +7,7 @@
 
 #include "actions/output/job_instructions.h"
 #include "actions/output/summaries/idle_advice.h"
+#include "actions/tasks/job_limits.h"
 #include "actions/tasks/landing_advice.h"
 #include "base/util/edit_distance.h"
 
@@ -80,6 +81,11 @@ void task_changed_text(struct action_call *call, FILE *f)
         action_say_done(call, NULL, "%s", landing_outlook(call->s));
     if (answer->details.effect_count > 0)
         action_say_done(call, NULL, "%s", out_effects(&answer->details).text);
+}
+
+bool task_caller_is_agent(const struct action_call *call)
+{
+    return call->caller.is_known_agent || call->caller.secret != NULL || job_is_caller(call);
 }
 
 void task_note_unknown_agent(struct action_call *call, const char *agent)

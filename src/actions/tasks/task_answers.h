@@ -28,6 +28,9 @@ int task_describe_written(struct action_call *call, const char *id, unsigned fla
 int task_answer_changed(struct action_call *call, int code, const char *said);
 void task_changed_text(struct action_call *call, FILE *f);
 
+/* Agents follow advice, so they get none that is meant for an operator. */
+bool task_caller_is_agent(const struct action_call *call);
+
 /* Notes that no agent has this name, because it may be misspelled. */
 void task_note_unknown_agent(struct action_call *call, const char *agent);
 

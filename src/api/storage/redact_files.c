@@ -204,7 +204,7 @@ int st_sweep_saved_files(struct st_sweep *w)
         {"quarantine", st_redact_lines},  {"strong/quarantine", st_redact_lines},
         {"output", st_output_redact},     {"work", st_redact_bytes},
         {"views/aside", st_redact_bytes}, {"views/missing", st_redact_bytes},
-        {"attempts", st_redact_bytes},
+        {"attempts", st_redact_bytes},    {"runs", st_redact_bytes},
     };
     const char *state = w->s->log.dir;
     if (w->write)

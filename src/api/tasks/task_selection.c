@@ -359,11 +359,23 @@ static bool task_fits(const struct task_listing *l, const char *entity, const st
            (t->waits > 0 && strata_task_stage(t) == STRATA_STAGE_WAITING);
 }
 
+/* Few of the unfinished tasks are held, and a summary is much cheaper than a whole task. */
+static bool may_fit(const struct task_listing *l, const char *entity)
+{
+    struct st_task t;
+    if (l->q.view != STRATA_TASKS_HELD)
+        return true;
+    return st_task_summary(l->s, entity, &t) == ST_OK && t.state == ST_TASK_HELD;
+}
+
 /* Visits what a scan with the result `got` has collected. A positive code means "enough". */
 static int show(struct task_listing *l, enum st_code got)
 {
     int code = st_task_code(l->s, got);
     for (size_t i = 0; i < l->count && code == STRATA_OK; i++) {
+        if (!may_fit(l, l->found[i].entity))
+            continue;
+
         strata_task t;
         st_arena_reset(&l->s->arena);
         code = st_task_code(l->s, st_task_fill(l->s, st_str_of(l->found[i].entity), &t));
@@ -416,8 +428,10 @@ static enum st_code list_claimed(struct task_listing *l, const char *after)
 
 static const char *rows_of(int view)
 {
-    if (view == STRATA_TASKS_UNFINISHED || view == STRATA_TASKS_BLOCKED)
-        return view == STRATA_TASKS_BLOCKED ? "qb" : "qo";
+    if (view == STRATA_TASKS_UNFINISHED || view == STRATA_TASKS_HELD)
+        return "qo";
+    if (view == STRATA_TASKS_BLOCKED)
+        return "qb";
     if (view == STRATA_TASKS_GIVEN_UP || view == STRATA_TASKS_FAILED)
         return "qf";
     return view == STRATA_TASKS_IN_REVIEW || view == STRATA_TASKS_TO_REVIEW ? "qa" : "qt";

@@ -3,6 +3,7 @@
 
 #include "actions/dispatch/access_token_scope.h"
 #include "actions/output/job_instructions.h"
+#include "actions/output/summaries/diagnosis.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases.h"
 #include "actions/table.h"
@@ -89,6 +90,11 @@ static int read_pending(FILE *f, strata *s)
     int code = cases_list(s, &(struct case_query){.limit = LISTED_MAX}, &waiting);
     json_array_foreach(json_object_get(waiting, "cases"), i, one) case_put(f, one, CASE_LINES_MAX);
     json_decref(waiting);
+
+    /* The steps are for an operator, and an agent would take them. */
+    json_auto_t *stalled = diagnose_stalled(s, LISTED_MAX);
+    json_array_foreach(json_object_get(stalled, "tasks"), i, one)
+        say_line(f, "%s", diagnosis_line(one).text);
     return code;
 }
 

@@ -49,14 +49,6 @@ static int add_if_done(strata *s, const char *word, json_t *events)
     return add_event(events, word, event);
 }
 
-/* A reason may quote a command's output, which no event contains. */
-static void remove_reasons(json_t *report, const char *list)
-{
-    const json_t *tasks = json_object_get(json_object_get(report, list), "tasks");
-    for (size_t i = 0; i < json_array_size(tasks); i++)
-        (void)json_object_del(json_array_get(tasks, i), "reason");
-}
-
 static int make_run_event(strata *s, struct report_period period, json_t **out)
 {
     json_auto_t *report = NULL;
@@ -64,8 +56,7 @@ static int make_run_event(strata *s, struct report_period period, json_t **out)
     if (code != STRATA_OK)
         return code;
 
-    remove_reasons(report, "done");
-    remove_reasons(report, "failed");
+    report_remove_quotes(report);
     json_t *title = out_json_line("a run has ended after %s: %s",
                                   report_span(period.until_ms - period.since_ms).text,
                                   out_json_get(report, "summary"));
@@ -80,10 +71,11 @@ static int add_if_run_ended(strata *s, json_t *events)
 {
     static json_t *event;
     static uint64_t event_until_ms;
-    struct report_period period;
-    if (!report_last_run(s, &period) || period.until_ms == 0)
+    struct run_record run;
+    if (!run_record_find(s, RUN_LAST_ENDED, &run))
         return STRATA_OK;
 
+    struct report_period period = report_period_of(&run);
     if (period.until_ms != event_until_ms) {
         json_t *made;
         int code = make_run_event(s, period, &made);

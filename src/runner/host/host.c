@@ -46,6 +46,15 @@ void host_warn(struct host *h, const char *format, ...)
     va_end(args);
 }
 
+static int fail(struct host *h, int code, const char *hint, const char *text)
+{
+    struct host_failure *kept = &h->last_failure;
+    (void)out_clean(text, kept->text, sizeof kept->text);
+    (void)out_clean(hint != NULL ? hint : "", kept->hint, sizeof kept->hint);
+    kept->is_budget = false;
+    return h->fail(h, code, hint, text);
+}
+
 int host_error(struct host *h, int code, const char *hint, const char *format, ...)
 {
     char text[MESSAGE_SIZE];
@@ -53,12 +62,12 @@ int host_error(struct host *h, int code, const char *hint, const char *format, .
     va_start(args, format);
     st_vformat_whole(text, sizeof text, format, args);
     va_end(args);
-    return h->fail(h, code, hint, text);
+    return fail(h, code, hint, text);
 }
 
 int host_fail_with(struct host *h, int code, const strata_error *error)
 {
-    return h->fail(h, code, error->hint, error->message);
+    return fail(h, code, error->hint, error->message);
 }
 
 int host_fail(struct host *h, int code)

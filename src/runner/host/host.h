@@ -16,6 +16,12 @@
 #include "base/util/arena.h"
 #include "strata.h"
 
+/* An error, as a job passes it to its leader. */
+struct host_failure {
+    char text[400], hint[300];
+    bool is_budget; /* the budget has no room for another task */
+};
+
 /* All is borrowed, and lives until the program ends. */
 struct host {
     strata *s;       /* NULL: the workspace is on a server; see actions/remote/local_or_remote.h */
@@ -24,6 +30,8 @@ struct host {
         open_options;       /* of `s`; has the agent, and the state directory if one was named */
     struct st_arena *texts; /* see host_format() */
     int *output_error;      /* gets an errno value if standard output has lost something */
+
+    struct host_failure last_failure;
 
     void *front_end;
     void (*tell)(struct host *h, bool is_warning, const char *text);

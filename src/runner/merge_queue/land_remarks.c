@@ -25,6 +25,13 @@
     "out\nnode_modules"
 #define CREDENTIALS                                                                                \
     ".env\n.env.*\n.netrc\n.pypirc\n.git-credentials\ncredentials.json\n*.p12\n*.pfx"
+#define DEPENDENCY_FILES                                                                           \
+    "package.json\n*-lock.json\n*-lock.yaml\nnpm-shrinkwrap.json\n*.lock\nbun."                    \
+    "lockb\nrequirements*.txt\n"                                                                   \
+    "**/requirements/"                                                                             \
+    "*.txt\nPipfile\npyproject.toml\nCargo.toml\ngo.mod\ngo.sum\nGemfile\ncomposer.json\npom."     \
+    "xml\n"                                                                                        \
+    "build.gradle*\n.gitmodules"
 #define TEMPLATES "*.example\n*.sample\n*.template\n*.dist"
 
 struct remarking {
@@ -226,6 +233,9 @@ void land_remark(struct lander *l, const strata_landing *task, struct land_range
         look_at_test_lines(&r);
 
     look_at_check(&r, st_buf_str(&paths));
+    note_matches(&r, st_buf_str(&paths), ST_STR(DEPENDENCY_FILES));
+    remark(&r, "dependencies",
+           "changed dependency files, so install the packages again in your checkout");
     if (added.n == 0)
         return;
 

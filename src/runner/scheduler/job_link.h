@@ -8,6 +8,7 @@
 #ifndef ST_RUN_JOB_LINK_H
 #define ST_RUN_JOB_LINK_H
 
+#include "runner/host/host.h"
 #include "runner/scheduler/attempt_verdict.h"
 #include "strata.h"
 
@@ -31,6 +32,7 @@ struct job_report {
     char client_words[JOB_WORDS_SIZE];
     uint64_t amount;
     int status; /* not 0: the job has said why it cannot go on, and exits with this */
+    struct host_failure failure; /* what it has said */
 };
 
 #endif

@@ -209,8 +209,10 @@ static void stop(struct leader_process *p, enum job_cause cause)
     const char *reason = reason_of_stop(p, cause);
     strata_pause pause = {.size = sizeof pause, .worker = p->name, .reason = reason};
     if (strata_pause_begin(p->h->s, &pause) != STRATA_OK)
-        host_warn(p->h, "the case was not opened: %s", strata_last_error(p->h->s)->message);
+        host_warn(p->h, "the pending item was not recorded: %s",
+                  strata_last_error(p->h->s)->message);
     show_pause(p, reason, 0);
+    (void)out_clean(reason, p->words.stop, sizeof p->words.stop);
 }
 
 static void resume(struct leader_process *p)

@@ -11,11 +11,13 @@
 /* A limit may end in a minute or in days; see leader_limits.c. */
 #define FIRST_PAUSE_MS 60000
 
-static volatile sig_atomic_t interrupts;
+static volatile sig_atomic_t interrupts, first_signal;
 
 /* Only a person presses Ctrl-C twice. Whatever sends another signal does not wait for an agent. */
 static void on_signal(int number)
 {
+    if (interrupts == 0)
+        first_signal = number;
     interrupts = number == SIGINT && interrupts == 0 ? 1 : 2;
 }
 
@@ -111,6 +113,8 @@ static void hear_lander(void *process, const struct landing_event *e)
 {
     struct leader_process *p = process;
     show_landing(p, e);
+    p->has_worked |=
+        e->kind == LANDING_LANDED || e->kind == LANDING_CHECKED || e->kind == LANDING_RETURNED;
     if (e->reason != LANDING_PRECEDENCE)
         p->lander_is_idle = e->kind == LANDING_IDLE;
 
@@ -154,6 +158,10 @@ static void hear_job(struct leader_process *p, uint32_t index)
                                              .status = was_killed ? 0 : status});
         return;
     }
+
+    p->has_worked |= p->report.outcome.news == JOB_BEGAN;
+    if (p->report.status != 0 && p->first_failure.text[0] == '\0')
+        p->first_failure = p->report.failure;
 
     uint32_t task = leader_task_number(p, p->report.task);
     leader_hear(p, (struct leader_event){.kind = LEADER_JOB_REPORTED,
@@ -353,7 +361,9 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
     if (interrupts < 2 && st_remote_ledger_send(h->s) != STRATA_OK)
         host_warn(h, "other machines lack the last records until `strata sync`: %s",
                   strata_last_error(h->s)->message);
-    settings->display.end(settings->display.screen);
+
+    struct run_ending ending = leader_ending(&p, first_signal);
+    settings->display.end(settings->display.screen, &ending);
     if (has_trees)
         spare_trees_name_kept(&p.spare);
 

@@ -12,6 +12,7 @@ struct leader_words {
     char pause[JOB_REASON_SIZE];
     uint64_t pause_ends_ms;
     char wait[JOB_REASON_SIZE]; /* the reason of the stored one */
+    char stop[JOB_REASON_SIZE]; /* why it has stopped taking tasks */
     char refused_target[STRATA_NAME_SIZE_MAX + 1];
 };
 
@@ -40,6 +41,8 @@ struct leader_process {
     uint64_t look_cursor;    /* the end of the records before the last look */
     uint64_t outlook_cursor; /* where the events ended before the last outlook */
     int status_of_deaths;
+    struct host_failure first_failure; /* of a job that could not go on */
+    bool has_worked; /* an agent has started, or the merge queue has finished with a task */
 };
 
 /* --- leader_process.c ------------------------------------------------------------------------- */
@@ -56,6 +59,11 @@ const char *leader_task_name(const struct leader_process *p, uint32_t number);
 void leader_obey(struct leader_process *p, const struct leader_order *order);
 void leader_show(struct leader_process *p, enum run_event_kind kind, const char *task,
                  const char *text);
+
+/* --- leader_ending.c -------------------------------------------------------------------------- */
+
+/* `signal_number`: the first signal that asked the run to end, or 0. */
+struct run_ending leader_ending(const struct leader_process *p, int signal_number);
 
 /* --- leader_tidying.c ------------------------------------------------------------------------- */
 

@@ -4,6 +4,7 @@ program_sources += files(
   'job_process.c',
   'lander_process.c',
   'leader.c',
+  'leader_ending.c',
   'leader_limits.c',
   'leader_orders.c',
   'leader_outlook.c',

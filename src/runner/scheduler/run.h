@@ -28,6 +28,7 @@
 #ifndef ST_RUN_RUN_H
 #define ST_RUN_RUN_H
 
+#include "actions/output/run_records.h"
 #include "engine/core/own_entities.h"
 #include "runner/clients/headless_command.h"
 #include "runner/host/host.h"
@@ -69,7 +70,7 @@ struct run_display {
     /* A leader calls these. It draws after each event, and about twice a second. */
     void (*begin)(void *screen);
     void (*draw)(void *screen);
-    void (*end)(void *screen);
+    void (*end)(void *screen, const struct run_ending *ending);
 
     /* A worker calls these: after each attempt, before it tells its leader, and at its end. */
     void (*count)(void *screen, const char *task, enum work_outcome outcome);

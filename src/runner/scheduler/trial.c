@@ -13,6 +13,7 @@ struct trial_rules {
     size_t count;
     const char *lack; /* of the first rule that is incomplete here; NULL: none is */
     bool has_bare_check, has_more;
+    bool has_unchecked_target;
 };
 
 void trial_tell(struct trial *t, struct trial_point point)
@@ -89,6 +90,7 @@ static int add_rule(struct trial *t, struct trial_rules *rules, const char *task
     if (!rule->known && rules->lack == NULL)
         rules->lack = tree_rules_lack(t->h, &found.parts);
     rules->has_bare_check |= rule->checks && !rule->lands;
+    rules->has_unchecked_target |= rule->lands && !rule->checks;
 
     bool is_kept = rule->lands && rule->known && keep_if_new(rules, &found);
     if (!is_kept)
@@ -139,6 +141,9 @@ static void name_untried(struct trial *t, const struct trial_rules *rules)
                       "checked or committed",
                       set_them);
 
+    if (rules->has_unchecked_target)
+        tell_of_rules(t, TRIAL_WARNING, "there is no check, so work lands untested",
+                      "set one: strata rules --check COMMAND");
     if (rules->has_more)
         tell_of_rules(t, TRIAL_WARNING,
                       host_format(t->h, "only the first %d rules are tried", RULES_MAX),

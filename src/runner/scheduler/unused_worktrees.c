@@ -60,15 +60,13 @@ static void name_kept(struct own_tree *tree, struct old_trees *old)
 
     enum strata_stage stage = strata_task_stage(&t);
     const char *state = stage == STRATA_STAGE_DONE ? "is done" : "is cancelled";
-    if (stage == STRATA_STAGE_FAILED)
-        state = "has failed";
 
-    const char *text = host_format(tree->h, "task %s is not finished, so its work tree stays: %s",
+    const char *text = host_format(tree->h, "task %s is not done, so its worktree is kept: %s",
                                    tree->task, tree->path.text);
-    if (t.finished)
-        text =
-            host_format(tree->h, "task %s %s, but its work tree has more that has not landed: %s",
-                        tree->task, state, tree->path.text);
+    bool is_closed = t.finished && stage != STRATA_STAGE_FAILED;
+    if (is_closed)
+        text = host_format(tree->h, "task %s %s, but its worktree has work that has not landed: %s",
+                           tree->task, state, tree->path.text);
 
     uint64_t used_ms =
         (uint64_t)st_file_mtime_ns(task_tree_file(tree, ".lock").text) / ST_NS_PER_MS;
@@ -76,7 +74,7 @@ static void name_kept(struct own_tree *tree, struct old_trees *old)
     if (tree->says_only_news) {
         old->count++;
         old->last = text;
-    } else if (t.finished) {
+    } else if (is_closed) {
         host_warn(tree->h, "%s", text);
     } else {
         host_note(tree->h, "%s", text);

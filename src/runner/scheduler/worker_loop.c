@@ -223,6 +223,7 @@ static int work_for_leader(struct worker *w)
         w->attempt = (struct work_attempt){.report.outcome.news = JOB_NOTHING};
         status = follow_order(w, &order);
         w->attempt.report.status = status;
+        w->attempt.report.failure = w->h->last_failure;
         tell_leader(w, &w->attempt.report);
     }
 

@@ -45,7 +45,10 @@ static int stop_for_budget(struct worker *w, const strata_error *why)
         (void)snprintf(shown.hint, sizeof shown.hint,
                        "to go on now, raise the limit and run again: strata budget set %s AMOUNT",
                        w->budget.name);
-    return host_fail_with(w->h, shown.code, &shown);
+
+    int status = host_fail_with(w->h, shown.code, &shown);
+    w->h->last_failure.is_budget = true;
+    return status;
 }
 
 int work_check_budget(struct worker *w)

@@ -3,3 +3,4 @@ command_tests += {'report': files('report.bats')}
 command_tests += {'story': files('story.bats')}
 
 test('text-every-field', files('every_field.py'), args: strata, env: in_memory, timeout: 120)
+test('report-property', files('report_property.py'), args: strata, env: in_memory, timeout: 600)

@@ -1,14 +1,14 @@
-/* report.c - the tasks, cases and costs of a report; see report.h. */
+/* report.c - reads the events and costs of a period, and puts its report together; see report.h. */
 #include "actions/output/summaries/report.h"
 
 #include "actions/output/print_lines.h"
 #include "actions/output/pull_request_output.h"
-#include "actions/output/range_output.h"
 #include "actions/output/remarks.h"
+#include "actions/output/summaries/diagnosis.h"
 #include "actions/output/task_events.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases.h"
-#include "base/os/file_io.h"
+#include "base/util/text_scan.h"
 #include "engine/causal/task.h"
 
 #include <inttypes.h>
@@ -18,39 +18,25 @@
 /* Events that one step back in the log covers. */
 #define WINDOW 256
 
-#define LAST_RUN_FILE     "last-run"
-#define LAST_RUN_SIZE_MAX 64
+/* The jobs of a run that has crashed go on for some seconds, and then record their costs. */
+#define AFTER_CRASH_MS 30000
 
-/* --- the last run ----------------------------------------------------------------------------- */
-
-bool report_note_run(strata *s, struct report_period period)
+struct report_period report_period_of(const struct run_record *run)
 {
-    char text[LAST_RUN_SIZE_MAX];
-    (void)snprintf(text, sizeof text, "%" PRIu64 " %" PRIu64 "\n", period.since_ms,
-                   period.until_ms);
-    return st_file_write(st_path_in(strata_state_dir(s), LAST_RUN_FILE).text, ST_FILE_OVERWRITE,
-                         st_str_of(text));
-}
-
-bool report_last_run(strata *s, struct report_period *out)
-{
-    struct st_str rest = {0};
-    char *text = st_file_read(st_path_in(strata_state_dir(s), LAST_RUN_FILE).text,
-                              LAST_RUN_SIZE_MAX, &rest.n);
-    rest.p = text;
-    bool is_whole = text != NULL && st_take_digits(&rest, STRATA_NUMBER_MAX, &out->since_ms) &&
-                    st_take_text(&rest, " ") &&
-                    st_take_digits(&rest, STRATA_NUMBER_MAX, &out->until_ms) &&
-                    st_take_text(&rest, "\n");
-    free(text);
-    return is_whole && (out->until_ms == 0 || out->until_ms >= out->since_ms);
+    uint64_t now_ms = MAX(out_now_ms(), run->began_ms);
+    uint64_t until_ms = run->ended_ms != 0 ? run->ended_ms : now_ms;
+    if (run->has_crashed)
+        until_ms = MIN(until_ms + AFTER_CRASH_MS, now_ms);
+    return (struct report_period){run->began_ms, until_ms, run};
 }
 
 /* --- the log ---------------------------------------------------------------------------------- */
 
 struct report_reading {
     struct report_period period;
-    json_t *ended; /* by task, the time of its last end in the period */
+    json_t *ended;       /* by task, the time of its last end in the period */
+    json_t *added_later; /* its keys are the tasks that were added after the period */
+    json_t *landings;    /* by task, "no_code" or "unchecked", if it became done like that */
     json_t
         *costs; /* by "BUDGET UNIT", {"budget", "unit", "amount"} with the amount in millionths */
     json_t *set_aside; /* the same, for the spends whose cost is not known yet */
@@ -136,9 +122,46 @@ static void note_wait(struct report_reading *r, const strata_event *e)
         (void)json_object_del(r->handed_in, task);
 }
 
+static bool sets_task(const strata_event *e, const char *attribute)
+{
+    return task_events_is(e) && e->kind == STRATA_SET && !e->repeats &&
+           strcmp(e->attribute, attribute) == 0;
+}
+
+/* A record that makes a task done writes "state" first, then "landed", and then "checked". */
+static void note_end(struct report_reading *r, const strata_event *e)
+{
+    const char *task = e->entity + 1;
+    if (sets_task(e, "state"))
+        (void)json_object_del(r->landings, task);
+    if (sets_task(e, "state") && is_end(e->value)) {
+        (void)json_object_del(r->ended, task); /* keeps the order of the ends */
+        out_need_memory(json_object_set_new(r->ended, task, out_json_time(e->time_ms)) == 0);
+    }
+
+    if (sets_task(e, "landed") && strcmp(e->value, "no code") == 0)
+        (void)json_object_set_new(r->landings, task, json_string("no_code"));
+    if (sets_task(e, "landed") && st_text_starts(st_str_of(e->value), "on "))
+        (void)json_object_set_new(r->landings, task, json_string("unchecked"));
+    if (sets_task(e, "checked"))
+        (void)json_object_del(r->landings, task);
+}
+
+/* A run's report shows its tasks as they stand now. */
+static void note_after_run(struct report_reading *r, const strata_event *e)
+{
+    if (sets_task(e, "title") && e->first)
+        (void)json_object_set_new(r->added_later, e->entity + 1, json_true());
+    if (task_events_is(e) && json_object_get(r->added_later, e->entity + 1) == NULL)
+        note_end(r, e);
+    remarks_note(r->remarks, e);
+}
+
 static int visit_event(void *arg, const strata_event *e)
 {
     struct report_reading *r = arg;
+    if (r->period.run != NULL && e->time_ms > r->period.until_ms)
+        note_after_run(r, e);
     if (!is_within(r->period, e->time_ms))
         return 0;
 
@@ -155,15 +178,10 @@ static int visit_event(void *arg, const strata_event *e)
 
     remarks_note(r->remarks, e);
 
-    bool sets_state = task_events_is(e) && e->kind == STRATA_SET && !e->repeats &&
-                      strcmp(e->attribute, "state") == 0;
-    if (sets_state)
+    if (sets_task(e, "state"))
         note_wait(r, e);
-    if (sets_state && is_end(e->value)) {
-        (void)json_object_del(r->ended, e->entity + 1); /* keeps the order of the ends */
-        out_need_memory(json_object_set_new(r->ended, e->entity + 1, out_json_time(e->time_ms)) ==
-                        0);
-    }
+    if (task_events_is(e))
+        note_end(r, e);
     return 0;
 }
 
@@ -222,126 +240,61 @@ static json_t *list_of_costs(json_t *costs)
     return list;
 }
 
-/* --- tasks and cases -------------------------------------------------------------------------- */
+/* --- what needs an operator ------------------------------------------------------------------- */
 
-/* The further lines of a reason are output, and advice for the agent. */
-static struct out_excerpt first_line(const char *text)
+/* The report has the task of such an item among its tasks. */
+static bool is_about_task(const json_t *one)
 {
-    char line[2 * sizeof(struct out_excerpt)];
-    (void)snprintf(line, sizeof line, "%.*s", (int)strcspn(text, "\n"), text);
-    return out_excerpt(line);
-}
-
-static void list_task(json_t *tasks, const strata_task *t, json_t *time)
-{
-    json_t *entry = json_pack("{s:o,s:s,s:O,s:s,s:s,s:s}", "seq", out_json_task_name(t->id),
-                              "title", out_excerpt(t->title).text, "time", time, "commit",
-                              strata_task_value(t, "commit"), "landed",
-                              out_excerpt(strata_task_value(t, "landed")).text, "reason",
-                              first_line(t->reason).text);
-    out_need_memory(json_array_append_new(tasks, entry) == 0);
-}
-
-/* A task that was reopened since is in no list. Only the tasks that are shown are read in full. */
-static int add_ended(strata *s, const char *id, json_t *time, size_t limit, json_t *report)
-{
-    const char *end;
-    bool is_group;
-    int code = strata_task_end_get(s, id, &end, &is_group);
-    if (code != STRATA_OK || end[0] == '\0' || is_group)
-        return code;
-
-    const json_t *list = json_object_get(report, end);
-    json_t *count = json_object_get(list, "count");
-    json_t *tasks = json_object_get(list, "tasks");
-    (void)json_integer_set(count, json_integer_value(count) + 1);
-    if (limit != 0 && json_array_size(tasks) >= limit)
-        return STRATA_OK;
-
-    strata_task t;
-    code = strata_task_get(s, id, &t);
-    if (code != STRATA_OK)
-        return code;
-
-    list_task(tasks, &t, time);
-    if (strata_task_value(&t, "landed")[0] == '\0')
-        return STRATA_OK;
-    return out_change_set(s, id, 0, json_array_get(tasks, json_array_size(tasks) - 1));
-}
-
-static int list_ended(strata *s, json_t *ended, size_t limit, json_t *report)
-{
-    for (void *at = json_object_iter(ended); at != NULL; at = json_object_iter_next(ended, at)) {
-        int code =
-            add_ended(s, json_object_iter_key(at), json_object_iter_value(at), limit, report);
-        if (code != STRATA_OK && code != STRATA_NOT_FOUND)
-            return code;
-    }
-    return STRATA_OK;
-}
-
-struct open_tasks {
-    json_t *rules, *parents; /* both by task */
-};
-
-static int note_open(void *arg, const strata_task *t)
-{
-    struct open_tasks *open = arg;
-    const strata_recurrence *recurrence = strata_task_recurrence(t);
-    bool is_rule = recurrence != NULL && recurrence->is_rule;
-    json_t *list = is_rule ? open->rules : open->parents;
-    return json_object_set_new(list, t->id, json_string(t->parent)) == 0 ? STRATA_OK
-                                                                         : STRATA_NO_MEMORY;
-}
-
-/* A recurring rule never ends, and neither do the parts that each of its occurrences gets. */
-static bool is_part_of_rule(const struct open_tasks *open, const char *task)
-{
-    for (size_t steps = 0; task[0] != '\0' && steps <= json_object_size(open->parents); steps++) {
-        if (json_object_get(open->rules, task) != NULL)
+    static const enum case_kind kinds[] = {CASE_FAILED, CASE_REVIEW, CASE_QUESTION, CASE_GUARDED};
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
+        if (strcmp(out_json_get(one, "kind"), case_kind_names[kinds[i]]) == 0)
             return true;
-        task = out_json_get(open->parents, task);
-    }
     return false;
 }
 
-int report_count_unfinished(strata *s, strata_task_query query, uint64_t *count)
+static json_t *list_of_items(const json_t *all, bool with_tasks, size_t limit)
 {
-    json_auto_t *rules = json_object();
-    json_auto_t *parents = json_object();
-    struct open_tasks open = {rules, parents};
-    query.view = STRATA_TASKS_UNFINISHED;
-    int code = strata_task_each(s, &query, note_open, &open);
+    json_t *cases = json_array();
+    json_int_t count = 0;
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        const json_t *one = json_array_get(all, i);
+        if (is_about_task(one) && !with_tasks)
+            continue;
 
-    *count = 0;
-    for (void *at = json_object_iter(parents); at != NULL; at = json_object_iter_next(parents, at))
-        *count += !is_part_of_rule(&open, json_object_iter_key(at));
-    return code;
+        count++;
+        if (limit == 0 || json_array_size(cases) < limit)
+            cases = out_json_append(cases, json_pack("{s:s,s:s}", "id", out_json_get(one, "id"),
+                                                     "title", out_json_get(one, "title")));
+    }
+    return json_pack("{s:I,s:o}", "count", count, "cases", cases);
 }
 
-static int add_present(strata *s, size_t limit, json_t *report)
+/* The same count as in `strata pending`: its items, and the tasks that need an operator without one. */
+static json_int_t count_needs(const json_t *report, size_t items)
 {
-    uint64_t unfinished;
-    json_auto_t *waiting = NULL;
-    int code = report_count_unfinished(s, (strata_task_query){.size = sizeof(strata_task_query)},
-                                       &unfinished);
-    if (code == STRATA_OK)
-        code = cases_list(s, &(struct case_query){.limit = limit, .brief = true}, &waiting);
+    const json_t *groups = json_object_get(report, "causes");
+    json_int_t count = (json_int_t)items;
+    for (size_t i = 0; i < json_array_size(groups); i++) {
+        const json_t *group = json_array_get(groups, i);
+        const struct task_cause_row *cause = &task_causes[diagnosis_cause(group)];
+        if (cause->needs_you && !cause->has_pending_item)
+            count += json_integer_value(json_object_get(group, "count"));
+    }
+    return count;
+}
+
+static int add_pending(strata *s, size_t limit, json_t *report)
+{
+    json_auto_t *pending = NULL;
+    int code = cases_list(s, &(struct case_query){.brief = true}, &pending);
     if (code != STRATA_OK)
         return code;
 
-    const json_t *all = json_object_get(waiting, "cases");
-    json_t *cases = json_array();
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        const json_t *one = json_array_get(all, i);
-        cases = out_json_append(cases, json_pack("{s:s,s:s}", "id", out_json_get(one, "id"),
-                                                 "title", out_json_get(one, "title")));
-    }
-
-    json_auto_t *present =
-        json_pack("{s:{s:O,s:o},s:I}", "waiting", "count", json_object_get(waiting, "total"),
-                  "cases", cases, "unfinished", (json_int_t)unfinished);
-    out_need_memory(json_object_update(report, present) == 0);
+    const json_t *all = json_object_get(pending, "cases");
+    json_auto_t *members = json_pack("{s:o,s:o,s:I}", "waiting", list_of_items(all, true, limit),
+                                     "other_waiting", list_of_items(all, false, limit), "needs_you",
+                                     count_needs(report, json_array_size(all)));
+    out_need_memory(json_object_update(report, members) == 0);
     return STRATA_OK;
 }
 
@@ -355,20 +308,39 @@ static int add_requests(strata *s, json_t *report)
     return code;
 }
 
-/* Such a task is in no list and has no case, but it keeps the tasks after it from starting. */
-static int remark_if_dropped(void *remarks, const strata_task *t)
-{
-    bool is_undone =
-        strata_task_value(t, "undone")[0] != '\0' && strata_task_value(t, "landed")[0] == '\0';
-    if (!is_undone || strata_task_stage(t) != STRATA_STAGE_HELD)
-        return STRATA_OK;
+/* --- what is worth a look --------------------------------------------------------------------- */
 
-    json_t *text = out_json_line("is undone, so the tasks after it wait for `strata reopen %s` or "
-                                 "`strata cancel %s`: %s",
-                                 t->id, t->id, out_excerpt(t->title).text);
-    json_t *remark = json_pack("{s:o,s:s,s:o}", "seq", out_json_task_name(t->id), "kind", "undone",
-                               "text", text);
-    return json_object_set_new(remarks, t->id, remark) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+/* Programs know this remark from before the report had "causes". */
+static void remark_on_undone(const json_t *report, json_t *remarks)
+{
+    const json_t *groups = json_object_get(report, "causes");
+    for (size_t i = 0; i < json_array_size(groups); i++) {
+        const json_t *group = json_array_get(groups, i);
+        const json_t *tasks =
+            diagnosis_cause(group) == TASK_UNDONE ? json_object_get(group, "tasks") : NULL;
+        for (size_t k = 0; k < json_array_size(tasks); k++) {
+            const json_t *task = json_array_get(tasks, k);
+            json_t *remark = json_pack("{s:O,s:s,s:s}", "seq", json_object_get(task, "seq"), "kind",
+                                       "undone", "text", "is undone, so the tasks after it wait");
+            out_need_memory(json_object_set_new(remarks, diagnosis_task(task).text, remark) == 0);
+        }
+    }
+}
+
+/* Sets the member `kind` if some task has become done like that. */
+static void add_landings(json_t *landings, const char *kind, json_t *report)
+{
+    json_auto_t *ids = json_array();
+    for (void *at = json_object_iter(landings); at != NULL;
+         at = json_object_iter_next(landings, at))
+        if (strcmp(json_string_value(json_object_iter_value(at)), kind) == 0)
+            ids = out_json_append(ids, json_string(json_object_iter_key(at)));
+    if (json_array_size(ids) == 0)
+        return;
+
+    json_t *member = json_pack("{s:I,s:o}", "count", (json_int_t)json_array_size(ids), "numbers",
+                               report_task_numbers(ids));
+    out_need_memory(json_object_set_new(report, kind, member) == 0);
 }
 
 /* --- flaky checks ----------------------------------------------------------------------------- */
@@ -412,60 +384,95 @@ static int add_flaky(strata *s, json_t *flaky, size_t limit, json_t *report)
 
 /* --- the whole -------------------------------------------------------------------------------- */
 
+static struct report_reading reading_new(struct report_period period)
+{
+    return (struct report_reading){.period = period,
+                                   .ended = json_object(),
+                                   .added_later = json_object(),
+                                   .landings = json_object(),
+                                   .costs = json_object(),
+                                   .set_aside = json_object(),
+                                   .flaky = json_object(),
+                                   .remarks = json_object(),
+                                   .handed_in = json_object(),
+                                   .queued = json_array()};
+}
+
+static void reading_release(struct report_reading *r)
+{
+    json_t *const all[] = {r->ended, r->added_later, r->landings,  r->costs, r->set_aside,
+                           r->flaky, r->remarks,     r->handed_in, r->queued};
+    for (size_t i = 0; i < sizeof all / sizeof *all; i++)
+        json_decref(all[i]);
+}
+
+static void add_costs(const struct report_reading *r, json_t *report)
+{
+    json_t *costs = list_of_costs(r->costs);
+    out_need_memory(json_object_set_new(report, "costs", costs) == 0);
+    if (json_array_size(costs) > 0)
+        out_need_memory(json_object_set_new(report, "cost_totals", report_cost_totals(costs)) == 0);
+    if (json_object_size(r->set_aside) > 0)
+        out_need_memory(json_object_set_new(report, "set_aside", list_of_costs(r->set_aside)) == 0);
+    if (r->estimate > 0) {
+        json_t *tokens = json_string(strata_amount_text(r->estimate).text);
+        out_need_memory(json_object_set_new(report, "estimated_tokens", tokens) == 0);
+    }
+}
+
 int report_make(strata *s, struct report_period period, size_t limit, json_t **out)
 {
-    json_auto_t *ended = json_object();
-    json_auto_t *costs = json_object();
-    json_auto_t *set_aside = json_object();
-    json_auto_t *flaky = json_object();
-    json_auto_t *remarks = json_object();
-    json_auto_t *handed_in = json_object();
-    json_auto_t *queued = json_array();
-    json_auto_t *report = json_pack(
-        "{s:o,s:o,s:{s:i,s:[]},s:{s:i,s:[]},s:{s:i,s:[]}}", "since", out_json_time(period.since_ms),
-        "until", out_json_time(period.until_ms), "done", "count", 0, "tasks", "failed", "count", 0,
-        "tasks", "cancelled", "count", 0, "tasks");
-    out_need_memory(ended != NULL && costs != NULL && report != NULL);
+    ST_AUTO(reading_release) struct report_reading reading = reading_new(period);
+    json_t *run = period.run != NULL ? run_record_json(period.run) : NULL;
+    json_auto_t *report = json_pack("{s:o,s:o,s:o*}", "since", out_json_time(period.since_ms),
+                                    "until", out_json_time(period.until_ms), "run", run);
+    out_need_memory(report != NULL);
 
-    struct report_reading reading = {.period = period,
-                                     .ended = ended,
-                                     .costs = costs,
-                                     .set_aside = set_aside,
-                                     .flaky = flaky,
-                                     .remarks = remarks,
-                                     .handed_in = handed_in,
-                                     .queued = queued};
     int code = read_log(s, &reading);
     if (code == STRATA_OK)
-        code = list_ended(s, ended, limit, report);
+        code = report_add_tasks(s, period, reading.ended, limit, report);
     if (code == STRATA_OK)
-        code = add_present(s, limit, report);
+        code = add_pending(s, limit, report);
     if (code == STRATA_OK)
         code = add_requests(s, report);
-    strata_task_query unfinished = {.size = sizeof unfinished, .view = STRATA_TASKS_UNFINISHED};
-    if (code == STRATA_OK)
-        code = strata_task_each(s, &unfinished, remark_if_dropped, remarks);
     if (code == STRATA_OK)
         code = read_budgets(s, &reading);
     if (code == STRATA_OK)
-        code = add_flaky(s, flaky, limit, report);
+        code = add_flaky(s, reading.flaky, limit, report);
     if (code == STRATA_OK)
-        code = report_add_time(s, period, queued, report);
+        code = report_add_time(s, period, reading.queued, report);
     if (code == STRATA_OK)
         code = report_add_nights(s, report);
     if (code != STRATA_OK)
         return code;
 
-    remarks_add(report, remarks, limit);
-    out_need_memory(json_object_set_new(report, "costs", list_of_costs(costs)) == 0);
-    if (json_object_size(set_aside) > 0)
-        out_need_memory(json_object_set_new(report, "set_aside", list_of_costs(set_aside)) == 0);
-    if (reading.estimate > 0) {
-        json_t *tokens = json_string(strata_amount_text(reading.estimate).text);
-        out_need_memory(json_object_set_new(report, "estimated_tokens", tokens) == 0);
-    }
+    remark_on_undone(report, reading.remarks);
+    remarks_add(report, reading.remarks, limit);
+    add_landings(reading.landings, "no_code", report);
+    add_landings(reading.landings, "unchecked", report);
+    add_costs(&reading, report);
 
     out_need_memory(json_object_set_new(report, "summary", report_summary(report)) == 0);
     *out = json_incref(report);
     return STRATA_OK;
+}
+
+static void remove_from_tasks(const json_t *list)
+{
+    static const char *const quotes[] = {"reason", "last_words", "summary", "why", "steps", NULL};
+    const json_t *tasks = json_object_get(list, "tasks");
+    for (size_t i = 0; i < json_array_size(tasks); i++)
+        for (const char *const *key = quotes; *key != NULL; key++)
+            (void)json_object_del(json_array_get(tasks, i), *key);
+}
+
+void report_remove_quotes(json_t *report)
+{
+    remove_from_tasks(json_object_get(report, "done"));
+    remove_from_tasks(json_object_get(report, "failed"));
+
+    const json_t *groups = json_object_get(report, "causes");
+    for (size_t i = 0; i < json_array_size(groups); i++)
+        remove_from_tasks(json_array_get(groups, i));
+    (void)json_object_del(json_object_get(report, "run"), "text");
 }

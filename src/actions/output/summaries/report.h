@@ -7,7 +7,8 @@
 #ifndef ST_OUTPUT_REPORT_H
 #define ST_OUTPUT_REPORT_H
 
-#include "actions/output/json.h"
+#include "actions/output/escapes_and_times.h"
+#include "actions/output/run_records.h"
 #include "engine/core/own_entities.h"
 
 #include <stdio.h>
@@ -15,19 +16,40 @@
 /* On the wall clock. */
 struct report_period {
     uint64_t since_ms, until_ms;
+    const struct run_record *run; /* borrowed; NULL: the period is not that of a run */
 };
+
+/* The report of a run also has the tasks that it left unfinished, and that have ended since. */
+struct report_period report_period_of(const struct run_record *run);
 
 /* Sets *out to a new report, whose lists have at most `limit` entries (0: all). Returns a code of
  * strata.h. */
 int report_make(strata *s, struct report_period period, size_t limit, json_t **out);
+/* Removes all that may quote an agent or a command's output. */
+void report_remove_quotes(json_t *report);
 
+/* --- report_tasks.c --------------------------------------------------------------------------- */
+
+/* Sets the members "done", "failed", "cancelled", "unfinished" and "causes". `ended` has, by task, the time
+ * of its last end. Returns a code of strata.h. */
+int report_add_tasks(strata *s, struct report_period period, json_t *ended, size_t limit,
+                     json_t *report);
 /* Counts the unfinished tasks of the query, without recurring rules and their parts. */
 int report_count_unfinished(strata *s, strata_task_query query, uint64_t *count);
 
-/* Notes the period of this copy's last `run`; until_ms 0: it has not ended. False: see errno. */
-bool report_note_run(strata *s, struct report_period period);
-/* False: there was none. */
-bool report_last_run(strata *s, struct report_period *out);
+/* --- report_words.c --------------------------------------------------------------------------- */
+
+/* For an array of tasks' ids, a new string such as "1-3, 7". */
+json_t *report_task_numbers(const json_t *ids);
+/* The start of a task's result, on one line. */
+struct out_excerpt report_summary_of(struct st_str result);
+/* For a report's "costs", a new array with the sum for each unit. */
+json_t *report_cost_totals(const json_t *costs);
+
+struct report_span_words {
+    char text[40]; /* "2 h 5 min" */
+};
+struct report_span_words report_span(uint64_t ms);
 
 /* --- report_text.c ---------------------------------------------------------------------------- */
 
@@ -37,17 +59,10 @@ bool report_last_run(strata *s, struct report_period *out);
 void report_put(FILE *f, const json_t *report);
 /* One line with the counts and the cost, as a new string. */
 json_t *report_summary(const json_t *report);
-
-struct report_span_words {
-    char text[40]; /* "2 h 5 min" */
-};
-struct report_span_words report_span(uint64_t ms);
-
-/* --- report_last_words.c ---------------------------------------------------------------------- */
-
-/* Adds "last_words" to the failed tasks that have some. Transcripts stay on their machine, so a report that
- * leaves it goes without. */
-void report_add_last_words(strata *s, json_t *report);
+/* What became of a done task's work: "on main, 1a2b3c4" or "no code"; "" without a landing rule. */
+struct out_excerpt report_work_of(const json_t *task);
+/* The lines of the section "Worth a look", as a new array of strings. */
+json_t *report_remark_lines(const json_t *report);
 
 /* --- report_markdown.c ----------------------------------------------------------------------- */
 

@@ -9,6 +9,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/print_lines.h"
 #include "actions/output/range_output.h"
+#include "actions/output/summaries/diagnosis.h"
 #include "base/os/terminal.h"
 
 #include <ctype.h>
@@ -58,38 +59,31 @@ static uint64_t number_at(const json_t *object, const char *key)
     return (uint64_t)json_integer_value(json_object_get(object, key));
 }
 
-static void put_name(FILE *f, const json_t *task)
+static void put_detail(FILE *f, const char *before, const char *text)
 {
-    if (json_is_string(task))
-        put_text(f, "Task ", json_string_value(task));
-    else
-        say_put(f, "Task %lld", (long long)json_integer_value(task));
+    if (text[0] != '\0')
+        put_text(f, before, text);
 }
 
 static void put_task(FILE *f, const json_t *task, bool is_done)
 {
-    put_name(f, json_object_get(task, "seq"));
+    put_text(f, "- Task ", diagnosis_task(task).text);
     put_text(f, ": ", out_json_get(task, "title"));
 
-    const char *reason = out_json_get(task, "reason");
-    const char *landed = out_json_get(task, "landed");
+    struct out_excerpt work = report_work_of(task);
     struct out_change_size size = out_change_size(json_object_get(task, "change"));
-    if (!is_done && reason[0] != '\0') {
-        put_text(f, "\n  - Reason: ", reason);
-    } else if (is_done && landed[0] != '\0') {
-        char commit[REPORT_COMMIT_SHOWN + 1];
-        (void)snprintf(commit, sizeof commit, "%.*s", REPORT_COMMIT_SHOWN,
-                       out_json_get(task, "commit"));
-        put_text(f, " (", landed);
-        if (commit[0] != '\0')
-            put_text(f, ", ", commit);
+    if (is_done && work.text[0] != '\0') {
+        put_text(f, " (", work.text);
         say_put(f, "%s%s)", size.text[0] != '\0' ? "; " : "", size.text);
     }
+
+    put_detail(f, "\n  - Summary: ", out_json_get(task, "summary"));
+    put_detail(f, "\n  - Reason: ", is_done ? "" : out_json_get(task, "reason"));
+    put_detail(f, "\n  - Reason: ", out_json_get(task, "why"));
 }
 
-static void put_list(FILE *f, const json_t *report, const char *name, const char *heading)
+static void put_list(FILE *f, const json_t *list, const char *heading, bool is_done)
 {
-    const json_t *list = json_object_get(report, name);
     bool has_cases = json_object_get(list, "cases") != NULL;
     const json_t *entries = json_object_get(list, has_cases ? "cases" : "tasks");
     if (json_array_size(entries) == 0)
@@ -98,16 +92,32 @@ static void put_list(FILE *f, const json_t *report, const char *name, const char
     (void)fprintf(f, "\n### %s\n\n", heading);
     for (size_t i = 0; i < json_array_size(entries); i++) {
         const json_t *entry = json_array_get(entries, i);
-        (void)fputs("- ", f);
         if (has_cases)
-            put_text(f, "Case: ", out_json_get(entry, "title"));
+            put_text(f, "- Item: ", out_json_get(entry, "title"));
         else
-            put_task(f, entry, strcmp(name, "done") == 0);
+            put_task(f, entry, is_done);
         (void)fputc('\n', f);
     }
 
-    if (number_at(list, "count") > json_array_size(entries))
-        say_line(f, "- and %" PRIu64 " more", number_at(list, "count") - json_array_size(entries));
+    uint64_t more = number_at(list, "count") - json_array_size(entries);
+    if (more == 0)
+        return;
+
+    say_put(f, "- and %" PRIu64 " more", more);
+    put_detail(f, ": ", out_json_get(list, "rest"));
+    (void)fputc('\n', f);
+}
+
+static void put_remarks(FILE *f, const json_t *report)
+{
+    json_auto_t *lines = report_remark_lines(report);
+    if (json_array_size(lines) > 0)
+        (void)fputs("\n### Worth a look\n\n", f);
+
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        put_text(f, "- Task ", json_string_value(json_array_get(lines, i)));
+        (void)fputc('\n', f);
+    }
 }
 
 static void put_time(FILE *f, const json_t *report)
@@ -130,7 +140,7 @@ static void put_time(FILE *f, const json_t *report)
     const json_t *checks = json_object_get(report, "flaky");
     for (size_t i = 0; i < json_array_size(checks); i++) {
         const json_t *entry = json_array_get(checks, i);
-        say_put(f, "- For %s, a check passed only on a repeat",
+        say_put(f, "- For %s, a check passed only on a retry",
                 say_count(number_at(entry, "count"), "task", "tasks").text);
         if (out_json_get(entry, "check")[0] != '\0')
             put_text(f, ": ", out_json_get(entry, "check"));
@@ -151,30 +161,46 @@ static void put_nights(FILE *f, const json_t *report)
     }
 }
 
-static void put_requests(FILE *f, const json_t *report)
+static void put_run(FILE *f, const char *before, const json_t *report)
 {
-    const json_t *requests = json_object_get(report, "requests");
-    if (json_array_size(requests) > 0)
-        (void)fputs("\n### Open pull requests\n\n", f);
+    const json_t *run = json_object_get(report, "run");
+    if (run == NULL)
+        return;
 
-    for (size_t i = 0; i < json_array_size(requests); i++) {
-        const json_t *entry = json_array_get(requests, i);
-        (void)fputs("- ", f);
-        put_task(f, entry, false);
-        put_text(f, ", ", out_json_get(entry, "address"));
-        (void)fputc('\n', f);
+    (void)fputc('\n', f);
+    if (json_is_true(json_object_get(run, "active"))) {
+        say_line(f, "%sis still active.", before);
+        return;
     }
+
+    (void)fputs(before, f);
+    put_text(f, json_is_true(json_object_get(run, "idle")) ? "started no task: " : "ended: ",
+             out_json_get(run, "text"));
+    (void)fputc('\n', f);
 }
 
-void report_put_markdown(FILE *f, const json_t *report)
+void report_put_markdown(FILE *f, const json_t *last)
 {
+    const json_t *previous = json_object_get(last, "previous");
+    const json_t *report = previous != NULL ? previous : last;
     put_text(f, "## Report: ", out_json_get(report, "summary"));
     (void)fputc('\n', f);
-    put_list(f, report, "done", "Done");
-    put_list(f, report, "failed", "Failed");
-    put_list(f, report, "cancelled", "Cancelled");
-    put_list(f, report, "waiting", "Waits for a person");
-    put_requests(f, report);
+    put_run(f, "The run ", report);
+    if (previous != NULL)
+        put_run(f, "A later run ", last);
+
+    put_list(f, json_object_get(report, "done"), "Done", true);
+    put_list(f, json_object_get(report, "cancelled"), "Cancelled", false);
+    put_list(f, json_object_get(report, "failed"), "Failed", false);
+
+    const json_t *groups = json_object_get(report, "causes");
+    for (size_t i = 0; i < json_array_size(groups); i++) {
+        const json_t *group = json_array_get(groups, i);
+        put_list(f, group, out_json_get(group, "heading"), false);
+    }
+
+    put_list(f, json_object_get(report, "other_waiting"), "Pending", false);
+    put_remarks(f, report);
     put_time(f, report);
     put_nights(f, report);
 }

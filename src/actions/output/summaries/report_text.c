@@ -3,25 +3,12 @@
 
 #include "actions/output/print_lines.h"
 #include "actions/output/range_output.h"
+#include "actions/output/summaries/diagnosis.h"
 #include "base/os/terminal.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 
 #include <inttypes.h>
-
-struct report_span_words report_span(uint64_t ms)
-{
-    struct report_span_words words;
-    uint64_t seconds = (ms + 500) / 1000;
-    if (seconds < 120)
-        (void)snprintf(words.text, sizeof words.text, "%" PRIu64 " s", seconds);
-    else if (seconds < 3600)
-        (void)snprintf(words.text, sizeof words.text, "%" PRIu64 " min", seconds / 60);
-    else
-        (void)snprintf(words.text, sizeof words.text, "%" PRIu64 " h %u min", seconds / 3600,
-                       (unsigned)(seconds / 60 % 60));
-    return words;
-}
 
 static uint64_t number_at(const json_t *object, const char *key)
 {
@@ -37,7 +24,7 @@ static void add_amounts(struct st_buf *line, const char *opening, const json_t *
 {
     for (size_t i = 0; i < json_array_size(amounts); i++) {
         const json_t *entry = json_array_get(amounts, i);
-        st_buf_printf(line, "%s%s %s", i == 0 ? opening : ", ", out_json_get(entry, "amount"),
+        st_buf_printf(line, "%s%s %s", i == 0 ? opening : " and ", out_json_get(entry, "amount"),
                       out_json_get(entry, "unit"));
     }
 }
@@ -52,24 +39,164 @@ json_t *report_summary(const json_t *report)
         st_buf_printf(&line, ", %" PRIu64 " cancelled", count_of(report, "cancelled"));
     if (number_at(report, "unfinished") > 0)
         st_buf_printf(&line, ", %" PRIu64 " unfinished", number_at(report, "unfinished"));
-    if (count_of(report, "waiting") > 0)
-        st_buf_printf(&line, "; %s for you",
-                      say_count(count_of(report, "waiting"), "case waits", "cases wait").text);
+    if (number_at(report, "needs_you") > 0)
+        st_buf_printf(&line, "; %s you",
+                      say_count(number_at(report, "needs_you"), "item needs", "items need").text);
 
-    add_amounts(&line, "; cost ", json_object_get(report, "costs"));
+    add_amounts(&line, "; cost ", json_object_get(report, "cost_totals"));
 
     const char *estimate = out_json_get(report, "estimated_tokens");
     if (estimate[0] != '\0')
         st_buf_printf(&line, " (%s tokens were booked as an estimate)", estimate);
 
-    add_amounts(&line, "; still set aside: ", json_object_get(report, "set_aside"));
+    json_auto_t *set_aside = report_cost_totals(json_object_get(report, "set_aside"));
+    add_amounts(&line, "; still set aside: ", set_aside);
     return line.failed ? NULL : out_json_line("%.*s", (int)line.n, line.p);
 }
 
-static void put_rest(FILE *f, uint64_t count, const json_t *shown)
+/* --- what the text and the Markdown share ----------------------------------------------------- */
+
+struct out_excerpt report_work_of(const json_t *task)
 {
-    if (count > json_array_size(shown))
-        say_line(f, "  and %" PRIu64 " more", count - json_array_size(shown));
+    const char *landed = out_json_get(task, "landed");
+    const char *commit = out_json_get(task, "commit");
+    bool has_own_commit = landed[0] != '\0' && commit[0] != '\0' && strcmp(landed, "no code") != 0;
+
+    char text[2 * sizeof(struct out_excerpt)];
+    (void)snprintf(text, sizeof text, "%s%s%.*s", landed, has_own_commit ? ", " : "",
+                   has_own_commit ? REPORT_COMMIT_SHOWN : 0, commit);
+    return out_excerpt(text);
+}
+
+static json_t *with_landings(json_t *lines, const json_t *landings, const char *text)
+{
+    if (landings == NULL)
+        return lines;
+    return out_json_append(lines, out_json_line("%s  %s", out_json_get(landings, "numbers"), text));
+}
+
+json_t *report_remark_lines(const json_t *report)
+{
+    json_t *lines =
+        with_landings(json_array(), json_object_get(report, "unchecked"),
+                      "landed without a check; to set one: strata rules --check COMMAND");
+    lines = with_landings(lines, json_object_get(report, "no_code"), "changed no code");
+
+    const json_t *remarks = json_object_get(json_object_get(report, "remarks"), "tasks");
+    for (size_t i = 0; i < json_array_size(remarks); i++) {
+        const json_t *remark = json_array_get(remarks, i);
+        lines = out_json_append(lines, out_json_line("%s  %s", diagnosis_task(remark).text,
+                                                     out_json_get(remark, "text")));
+    }
+
+    uint64_t more = count_of(report, "remarks") - json_array_size(remarks);
+    return more > 0 ? out_json_append(lines, out_json_line("and %" PRIu64 " more", more)) : lines;
+}
+
+/* --- the text --------------------------------------------------------------------------------- */
+
+static void put_rest(FILE *f, const json_t *list, const json_t *shown)
+{
+    uint64_t more = number_at(list, "count") - json_array_size(shown);
+    const char *numbers = out_json_get(list, "rest");
+    if (more > 0)
+        say_line(f, "  and %" PRIu64 " more%s%s", more, numbers[0] != '\0' ? ": " : "", numbers);
+}
+
+static void put_detail(FILE *f, const char *label, const char *text)
+{
+    if (text[0] != '\0')
+        say_line(f, "     %s%s", label, text);
+}
+
+static void put_done(FILE *f, const json_t *task)
+{
+    struct out_excerpt work = report_work_of(task);
+    struct out_change_size size = out_change_size(json_object_get(task, "change"));
+    say_put(f, "%s", out_json_get(task, "title"));
+    if (work.text[0] != '\0')
+        say_put(f, " (%s)", work.text);
+    if (size.text[0] != '\0')
+        say_put(f, "  %s", size.text);
+}
+
+static void put_with_reason(FILE *f, const json_t *task)
+{
+    const char *reason = out_json_get(task, "reason");
+    say_put(f, "%s%s%s", out_json_get(task, "title"), reason[0] != '\0' ? ": " : "", reason);
+}
+
+static void put_diagnosed(FILE *f, const json_t *task)
+{
+    say_put(f, "%s  %s: %s", out_json_get(task, "state"), out_json_get(task, "title"),
+            out_json_get(task, "why"));
+}
+
+/* The tasks of one list need the same kind of steps, so only those of the first are printed. A blocker is in
+ * the report too, with its own steps. */
+static void put_steps(FILE *f, const json_t *tasks)
+{
+    const json_t *first = json_array_get(tasks, 0);
+    if (json_object_get(first, "blocker") != NULL)
+        return;
+
+    diagnosis_put_steps(f, "  > ", first);
+    const json_t *second = json_object_get(json_array_get(tasks, 1), "steps");
+    if (second != NULL && !json_equal(second, json_object_get(first, "steps")))
+        say_line(f, "  > the steps for each of the others: strata show N");
+}
+
+static void put_tasks(FILE *f, const json_t *list, const char *heading,
+                      void (*put)(FILE *f, const json_t *task))
+{
+    const json_t *tasks = json_object_get(list, "tasks");
+    if (json_array_size(tasks) == 0)
+        return;
+
+    (void)fprintf(f, "\n%s:\n", heading);
+    for (size_t i = 0; i < json_array_size(tasks); i++) {
+        const json_t *task = json_array_get(tasks, i);
+        say_put(f, "  %s  ", diagnosis_task(task).text);
+        put(f, task);
+        (void)fputs(json_is_true(json_object_get(task, "after_run")) ? "  (after the run)\n" : "\n",
+                    f);
+        put_detail(f, "| ", out_json_get(task, "summary"));
+        put_detail(f, "last words: ", out_json_get(task, "last_words"));
+    }
+    put_rest(f, list, tasks);
+
+    put_steps(f, tasks);
+}
+
+static void put_causes(FILE *f, const json_t *report)
+{
+    const json_t *groups = json_object_get(report, "causes");
+    for (size_t i = 0; i < json_array_size(groups); i++) {
+        const json_t *group = json_array_get(groups, i);
+        put_tasks(f, group, out_json_get(group, "heading"), put_diagnosed);
+    }
+}
+
+static void put_other_items(FILE *f, const json_t *report)
+{
+    const json_t *list = json_object_get(report, "other_waiting");
+    const json_t *cases = json_object_get(list, "cases");
+    if (json_array_size(cases) == 0)
+        return;
+
+    (void)fputs("\nPending (`strata pending` has the answers):\n", f);
+    for (size_t i = 0; i < json_array_size(cases); i++)
+        say_line(f, "  %s", out_json_get(json_array_get(cases, i), "title"));
+    put_rest(f, list, cases);
+}
+
+static void put_remarks(FILE *f, const json_t *report)
+{
+    json_auto_t *lines = report_remark_lines(report);
+    if (json_array_size(lines) > 0)
+        (void)fputs("\nWorth a look:\n", f);
+    for (size_t i = 0; i < json_array_size(lines); i++)
+        say_line(f, "  %s", json_string_value(json_array_get(lines, i)));
 }
 
 static void put_number(FILE *f, const char *before, const json_t *number)
@@ -80,89 +207,11 @@ static void put_number(FILE *f, const char *before, const json_t *number)
         say_put(f, "%s%lld", before, (long long)json_integer_value(number));
 }
 
-static void put_task(FILE *f, const json_t *task, bool is_done)
-{
-    put_number(f, "  ", json_object_get(task, "seq"));
-    say_put(f, "  %s", out_json_get(task, "title"));
-
-    const char *reason = out_json_get(task, "reason");
-    const char *landed = out_json_get(task, "landed");
-    const char *commit = out_json_get(task, "commit");
-    if (!is_done && reason[0] != '\0')
-        say_put(f, ": %s", reason);
-    else if (is_done && landed[0] != '\0' && commit[0] != '\0')
-        say_put(f, " (%s, %.*s)", landed, REPORT_COMMIT_SHOWN, commit);
-
-    struct out_change_size size = out_change_size(json_object_get(task, "change"));
-    if (is_done && size.text[0] != '\0')
-        say_put(f, "  %s", size.text);
-    (void)fputc('\n', f);
-
-    const char *last_words = out_json_get(task, "last_words");
-    if (last_words[0] != '\0')
-        say_line(f, "     last words: %s", last_words);
-}
-
-static void put_tasks(FILE *f, const json_t *report, const char *list, const char *heading)
-{
-    const json_t *tasks = json_object_get(json_object_get(report, list), "tasks");
-    if (json_array_size(tasks) == 0)
-        return;
-
-    (void)fprintf(f, "\n%s\n", heading);
-    for (size_t i = 0; i < json_array_size(tasks); i++)
-        put_task(f, json_array_get(tasks, i), strcmp(list, "done") == 0);
-    put_rest(f, count_of(report, list), tasks);
-}
-
-static void put_cases(FILE *f, const json_t *report)
-{
-    const json_t *cases = json_object_get(json_object_get(report, "waiting"), "cases");
-    if (json_array_size(cases) == 0)
-        return;
-
-    (void)fputs("\nWaits for you (`strata pending` has the answers):\n", f);
-    for (size_t i = 0; i < json_array_size(cases); i++)
-        say_line(f, "  %s", out_json_get(json_array_get(cases, i), "title"));
-    put_rest(f, count_of(report, "waiting"), cases);
-}
-
-static void put_remarks(FILE *f, const json_t *report)
-{
-    const json_t *remarks = json_object_get(json_object_get(report, "remarks"), "tasks");
-    if (json_array_size(remarks) == 0)
-        return;
-
-    (void)fputs("\nWorth a look:\n", f);
-    for (size_t i = 0; i < json_array_size(remarks); i++) {
-        const json_t *remark = json_array_get(remarks, i);
-        put_number(f, "  ", json_object_get(remark, "seq"));
-        say_line(f, "  %s", out_json_get(remark, "text"));
-    }
-    put_rest(f, count_of(report, "remarks"), remarks);
-}
-
-static void put_requests(FILE *f, const json_t *report)
-{
-    const json_t *requests = json_object_get(report, "requests");
-    if (json_array_size(requests) > 0)
-        (void)fputs("\nOpen pull requests (the next run, or `strata land`, goes on with them):\n",
-                    f);
-
-    for (size_t i = 0; i < json_array_size(requests); i++) {
-        const json_t *entry = json_array_get(requests, i);
-        const char *title = out_json_get(entry, "title");
-        put_number(f, "  ", json_object_get(entry, "seq"));
-        say_line(f, "  %s  %s", say_cut(title, strlen(title), SAY_VALUE_SHOWN).text,
-                 out_json_get(entry, "address"));
-    }
-}
-
 static void put_flaky(FILE *f, const json_t *report)
 {
     const json_t *checks = json_object_get(report, "flaky");
     if (json_array_size(checks) > 0)
-        (void)fputs("\nFlaky checks (they failed, and passed on a repeat):\n", f);
+        (void)fputs("\nFlaky checks (they failed, and passed on a retry):\n", f);
 
     for (size_t i = 0; i < json_array_size(checks); i++) {
         const json_t *entry = json_array_get(checks, i);
@@ -178,6 +227,23 @@ static void put_flaky(FILE *f, const json_t *report)
             say_put(f, " and %" PRIu64 " more", count - json_array_size(tasks));
         (void)fputs(")\n", f);
     }
+}
+
+/* With one budget or none, the summary says all. */
+static void put_costs(FILE *f, const json_t *report)
+{
+    const json_t *costs = json_object_get(report, "costs");
+    if (json_array_size(costs) < 2)
+        return;
+
+    for (size_t i = 0; i < json_array_size(costs); i++) {
+        const json_t *cost = json_array_get(costs, i);
+        const char *budget = out_json_get(cost, "budget");
+        say_put(f, "%s%s %s %s%s", i == 0 ? "Cost:     " : ", ", out_json_get(cost, "amount"),
+                out_json_get(cost, "unit"),
+                budget[0] != '\0' ? "from the budget " : "without a budget", budget);
+    }
+    (void)fputc('\n', f);
 }
 
 static void put_time(FILE *f, const json_t *report)
@@ -199,7 +265,7 @@ static void put_time(FILE *f, const json_t *report)
     uint64_t delay_ms = number_at(report, "queue_delay_ms");
     if (delay_ms > 0)
         say_line(f,
-                 "Queue:    it held the work up by %s; to check more at once: strata rules "
+                 "Queue:    it delayed the work by %s; to run checks in parallel: strata rules "
                  "--check-jobs N",
                  report_span(delay_ms).text);
 }
@@ -217,16 +283,35 @@ static void put_nights(FILE *f, const json_t *report)
     }
 }
 
+static void put_run(FILE *f, const char *name, const json_t *report)
+{
+    const json_t *run = json_object_get(report, "run");
+    if (run == NULL)
+        return;
+
+    say_line(f, "%s %s", name, run_record_state(run).text);
+    if (out_json_get(run, "hint")[0] != '\0')
+        say_line(f, "  > %s", out_json_get(run, "hint"));
+}
+
 void report_put(FILE *f, const json_t *report)
 {
+    const json_t *previous = json_object_get(report, "previous");
+    put_run(f, previous != NULL ? "The last run" : "The run", report);
+    if (previous != NULL) {
+        report = previous;
+        put_run(f, "The previous run", report);
+    }
+
     say_line(f, "%s", out_json_get(report, "summary"));
-    put_tasks(f, report, "done", "Done:");
-    put_tasks(f, report, "failed", "Failed:");
-    put_tasks(f, report, "cancelled", "Cancelled:");
-    put_cases(f, report);
-    put_requests(f, report);
+    put_tasks(f, json_object_get(report, "done"), "Done", put_done);
+    put_tasks(f, json_object_get(report, "cancelled"), "Cancelled", put_with_reason);
+    put_tasks(f, json_object_get(report, "failed"), "Failed", put_with_reason);
+    put_causes(f, report);
+    put_other_items(f, report);
     put_remarks(f, report);
     put_flaky(f, report);
     put_time(f, report);
+    put_costs(f, report);
     put_nights(f, report);
 }

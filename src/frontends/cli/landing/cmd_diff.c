@@ -213,15 +213,18 @@ static int find_of_task(struct shown_spans *spans, const char *name)
 static int find_of_last_run(struct shown_spans *spans)
 {
     struct cli *c = spans->c;
-    struct report_period period;
-    if (!report_last_run(c->s, &period))
+    struct run_record run, previous;
+    if (!run_record_find(c->s, RUN_LATEST, &run))
         return cli_error(c, STRATA_NOT_FOUND, "name a task: strata diff N",
                          "there has been no `strata run` here");
-    if (period.until_ms == 0)
-        period.until_ms = out_now_ms();
+
+    if (run.ending.is_idle && !c->json && run_record_find(c->s, RUN_LATEST_WORKED, &previous)) {
+        cli_note(c, "the last run started no task, so this is the work of the previous run");
+        run = previous;
+    }
 
     json_auto_t *report = NULL;
-    int code = report_make(c->s, period, 0, &report);
+    int code = report_make(c->s, report_period_of(&run), 0, &report);
     const json_t *tasks = json_object_get(json_object_get(report, "done"), "tasks");
     for (size_t i = 0; i < json_array_size(tasks) && code == STRATA_OK; i++) {
         const json_t *number = json_object_get(json_array_get(tasks, i), "seq");

@@ -1,7 +1,9 @@
 /* cmd_status.c - the workspace as a whole: status, health, merge-state. */
 #include "actions/output/landing_output.h"
 #include "actions/output/pause_output.h"
+#include "actions/output/run_records.h"
 #include "actions/output/run_waits.h"
+#include "actions/output/summaries/diagnosis.h"
 #include "actions/pending/cases.h"
 #include "api/internal/front_stats.h"
 #include "api/internal/remote_ledger.h"
@@ -27,6 +29,7 @@ static const struct cli_option opt_stats = {
 /* What keeps a run from getting on. */
 struct standstill {
     json_t *pauses, *waits, *landing;
+    json_t *run, *stalled; /* NULL: there is none */
     struct say_words disk;
 };
 
@@ -35,12 +38,19 @@ static void standstill_release(struct standstill *still)
     json_decref(still->pauses);
     json_decref(still->waits);
     json_decref(still->landing);
+    json_decref(still->run);
+    json_decref(still->stalled);
 }
 
 static int standstill_read(struct cli *c, struct standstill *still)
 {
     if (!c->json)
         still->disk = full_disk_text(c);
+
+    struct run_record run;
+    if (run_record_find(c->s, RUN_LATEST, &run))
+        still->run = run_record_json(&run);
+    still->stalled = diagnose_stalled(c->s, NAMED_MAX);
 
     int code = out_pauses(c->s, &still->pauses);
     if (code == STRATA_OK)
@@ -52,6 +62,8 @@ static int standstill_read(struct cli *c, struct standstill *still)
 
 static void put_standstill(const struct standstill *still)
 {
+    if (still->run != NULL)
+        cli_line("run        %s (strata report)", run_record_state(still->run).text);
     for (size_t i = 0; i < json_array_size(still->pauses); i++)
         cli_line("paused     %s", out_pause_text(json_array_get(still->pauses, i)).text);
     for (size_t i = 0; i < json_array_size(still->waits); i++)
@@ -71,32 +83,34 @@ static json_t *totals_json(const strata_task_totals *t)
                      (json_int_t)t->failed, "cancelled", (json_int_t)t->cancelled);
 }
 
-/* "tasks      3 ready, 1 claimed, 2 waiting, 40 done": what there is */
-static void put_totals(const strata_task_totals *t, const json_t *counts)
+/* Prints "3 ready, 1 held" for an object with counts by state. Returns what comes before a further count. */
+static const char *put_counts(const char *before, json_t *counts)
 {
-    uint64_t reviews = (uint64_t)json_integer_value(json_object_get(counts, "review"));
-    const struct {
-        const char *word;
-        uint64_t count;
-    } list[] = {{"ready", t->available},
-                {"claimed", t->claimed},
-                {"waiting", t->waiting},
-                {"deferred", t->deferred},
-                {"held", t->held > reviews ? t->held - reviews : 0},
-                {"in review", reviews},
-                {"done", t->done},
-                {"failed", t->failed},
-                {"cancelled", t->cancelled}};
-    const char *before = "tasks      ";
-    for (size_t i = 0; i < sizeof(list) / sizeof(list[0]); i++) {
-        if (list[i].count == 0)
+    for (void *at = json_object_iter(counts); at != NULL; at = json_object_iter_next(counts, at)) {
+        json_int_t count = json_integer_value(json_object_iter_value(at));
+        if (count == 0)
             continue;
-        (void)printf("%s%llu %s", before, (unsigned long long)list[i].count, list[i].word);
+        cli_put("%s%lld %s", before, count, json_object_iter_key(at));
         before = ", ";
     }
-    if (t->tasks > 0)
-        (void)printf("%s\n",
-                     t->failed > 0 ? " (tasks that depend on a failed one keep waiting)" : "");
+    return before;
+}
+
+/* "tasks      3 ready, 1 claimed, 2 waiting, 40 done": the states are those of `list`. */
+static void put_totals(const strata_task_totals *t, json_t *held_states)
+{
+    if (t->tasks == 0)
+        return;
+
+    json_auto_t *open = json_pack("{s:I,s:I,s:I,s:I}", "ready", (json_int_t)t->available, "claimed",
+                                  (json_int_t)t->claimed, "waiting", (json_int_t)t->waiting,
+                                  "deferred", (json_int_t)t->deferred);
+    json_auto_t *finished = json_pack("{s:I,s:I,s:I}", "done", (json_int_t)t->done, "failed",
+                                      (json_int_t)t->failed, "cancelled", (json_int_t)t->cancelled);
+    const char *before = put_counts("tasks      ", open);
+    before = put_counts(before, held_states);
+    (void)put_counts(before, finished);
+    cli_line("%s", t->failed > 0 ? " (tasks that depend on a failed one keep waiting)" : "");
 }
 
 /* Members exchange records all the time. So a reachable one is in sync now, and this one is as current
@@ -175,7 +189,7 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
     return cli_pack(
         c,
         "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:O,s:O,s:s?,s:o,s:O,s:"
-        "O,s:o?,s:O,s:o,s:O*,s:o*}",
+        "O,s:o?,s:O,s:o,s:O*,s:o*,s:O*,s:O*}",
         "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
         cli_string(st->state_dir), "epoch", (int)st->epoch, "digest", st->digest, "records",
         (json_int_t)st->records, "attributes", (json_int_t)st->attributes, "pending",
@@ -186,7 +200,8 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
         "operations_to_approve", json_object_get(counts, "approval"), "agent", c->agent, "tasks",
         totals_json(tasks), "needs_you", json_object_get(waiting, "total"), "counts", counts,
         "cluster", cli_cluster_overview(c), "pauses", still->pauses, "unsent",
-        unsent_records_json(c), "run_waits", waits, "stats", asked_stats);
+        unsent_records_json(c), "run_waits", waits, "stats", asked_stats, "run", still->run,
+        "stalled", still->stalled);
 }
 
 static const char *size_text(struct cli *c, uint64_t bytes)
@@ -212,7 +227,7 @@ static void put_replica(const strata_replica_info *r)
 }
 
 /* "pending    3 (strata pending): 1 in doubt, 2 failed" */
-static void put_waiting(const json_t *waiting)
+static void put_waiting(const json_t *waiting, const json_t *stalled)
 {
     static const char *const words[CASE_KINDS] = {[CASE_CONFLICT] = "in conflict",
                                                   [CASE_OVERLAP] = "overlapping",
@@ -237,7 +252,9 @@ static void put_waiting(const json_t *waiting)
                                                   [CASE_CYCLE] = "about a cycle of tasks"};
     const json_t *counts = json_object_get(waiting, "counts");
     const char *before = " (strata pending): ";
-    cli_put("pending    %lld", json_integer_value(json_object_get(waiting, "total")));
+    json_int_t total = json_integer_value(json_object_get(waiting, "total")) +
+                       json_integer_value(json_object_get(stalled, "count"));
+    cli_put("pending    %lld", total);
     for (int kind = 0; kind < CASE_KINDS; kind++) {
         json_int_t count = json_integer_value(json_object_get(counts, case_kind_names[kind]));
         if (count == 0)
@@ -246,11 +263,16 @@ static void put_waiting(const json_t *waiting)
                 words[kind] != NULL ? words[kind] : case_kind_names[kind]);
         before = ", ";
     }
+    (void)put_counts(before, json_object_get(stalled, "states"));
     (void)putchar('\n');
 
     const json_t *cases = json_object_get(waiting, "cases");
     for (size_t i = 0; i < json_array_size(cases); i++)
         cli_line("           %s", out_json_get(json_array_get(cases, i), "title"));
+
+    const json_t *tasks = json_object_get(stalled, "tasks");
+    for (size_t i = 0; i < json_array_size(tasks); i++)
+        cli_line("           %s", diagnosis_line(json_array_get(tasks, i)).text);
 }
 
 static int put_claimed(void *shown, const strata_task *t)
@@ -324,9 +346,10 @@ static void put_unsent(void *unused, const char *line)
     cli_line("unsent     %s", line);
 }
 
-static void put_attention(struct cli *c, const strata_status *st, const json_t *waiting)
+static void put_attention(struct cli *c, const strata_status *st, const json_t *waiting,
+                          const json_t *stalled)
 {
-    put_waiting(waiting);
+    put_waiting(waiting, stalled);
     if (st->unseen > 0)
         cli_line("unseen     %" PRIu64 " (strata pending --unseen)", st->unseen);
     if (st->waiting > 0)
@@ -379,6 +402,9 @@ static int cmd_status(struct cli *c)
         code = standstill_read(c, &still);
     if (code == STRATA_OK)
         code = strata_task_totals_get(c->s, &tasks);
+    json_auto_t *held_states = NULL;
+    if (code == STRATA_OK && !c->json)
+        code = count_held_states(c->s, tasks.held, &held_states);
     if (code == STRATA_OK && (!c->json || cli_given(c, &opt_stats)))
         code = st_stats_get(c->s, &stats);
     if (code == STRATA_OK && !c->json)
@@ -391,8 +417,8 @@ static int cmd_status(struct cli *c)
         return status_json(c, &st, &tasks, waiting, &still, &stats);
 
     put_standstill(&still);
-    put_attention(c, &st, waiting);
-    put_totals(&tasks, json_object_get(waiting, "counts"));
+    put_attention(c, &st, waiting, still.stalled);
+    put_totals(&tasks, held_states);
     put_layers(&stats);
     (void)putchar('\n');
     put_workspace(c, &st);

@@ -207,7 +207,7 @@ static int cmd_work(struct cli *c)
         cli_refuse_agents(c);
 
     struct work_settings settings = work_settings_of(c);
-    struct run_screen screen = {.c = c};
+    struct run_screen screen = {.c = c, .settings = &settings};
     settings.display = run_display_on(&screen);
     if (cli_given(c, &opt_work_try))
         return only_try(c, &settings);

@@ -100,10 +100,37 @@ static uint64_t growth(uint64_t now, uint64_t before)
     return now - MIN(now, before);
 }
 
+static void count_task(strata_task_totals *totals, const strata_task *t)
+{
+    enum strata_stage stage = strata_task_stage(t);
+    totals->done += stage == STRATA_STAGE_DONE;
+    totals->failed += stage == STRATA_STAGE_FAILED;
+    totals->available += stage == STRATA_STAGE_READY;
+    totals->unfinished += !t->finished;
+}
+
+/* With --task, the progress is that of the chosen tasks. */
+static int read_totals(strata *s, const struct run_screen *screen, strata_task_totals *totals)
+{
+    const char *const *chosen = screen->settings->tasks;
+    if (chosen == NULL)
+        return strata_task_totals_get(s, totals);
+
+    *totals = (strata_task_totals){0};
+    for (; *chosen != NULL; chosen++) {
+        strata_task t;
+        int code = strata_task_get(s, *chosen, &t);
+        if (code != STRATA_OK)
+            return code;
+        count_task(totals, &t);
+    }
+    return STRATA_OK;
+}
+
 static void add_progress(strata *s, struct live_frame *frame)
 {
     strata_task_totals totals;
-    if (strata_task_totals_get(s, &totals) != STRATA_OK)
+    if (read_totals(s, frame->screen, &totals) != STRATA_OK)
         return;
 
     const struct run_screen *screen = frame->screen;
@@ -112,7 +139,8 @@ static void add_progress(strata *s, struct live_frame *frame)
     list_costs(s, frame);
     add_line(frame, "%" PRIu64 " of %" PRIu64 " done, %" PRIu64 " failed, %" PRIu64 " ready; %s%s",
              done, done + failed + totals.unfinished, failed, totals.available,
-             report_span(growth(frame->now_ms, screen->since_ms)).text, frame->list);
+             report_span(growth(frame->now_ms, screen->recorder.record.began_ms)).text,
+             frame->list);
 }
 
 /* --- jobs ------------------------------------------------------------------------------------- */
@@ -257,7 +285,7 @@ static void add_pauses(strata *s, struct live_frame *frame)
 void run_live_begin(strata *s, struct run_screen *screen)
 {
     strata_task_totals totals;
-    if (strata_task_totals_get(s, &totals) == STRATA_OK) {
+    if (read_totals(s, screen, &totals) == STRATA_OK) {
         screen->done_before = totals.done;
         screen->failed_before = totals.failed;
     }

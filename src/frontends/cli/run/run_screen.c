@@ -151,11 +151,9 @@ static void show(void *arg, const struct run_event *event)
 
 /* --- the leader's screen ---------------------------------------------------------------------- */
 
-static void note_run(struct cli *c, struct report_period period)
+static void warn_of_no_record(struct cli *c)
 {
-    if (!report_note_run(c->s, period))
-        cli_warn(c, "`strata report` and notifications will not know this run: %s",
-                 strerror(errno));
+    cli_warn(c, "`strata report` and notifications will not know this run: %s", strerror(errno));
 }
 
 static void begin(void *arg)
@@ -165,9 +163,9 @@ static void begin(void *arg)
     if (!cli_is(c, "run"))
         return;
 
-    screen->since_ms = out_now_ms();
     screen->live = is_live(c);
-    note_run(c, (struct report_period){screen->since_ms, 0});
+    if (!run_recorder_begin(c->s, &screen->recorder))
+        warn_of_no_record(c);
     if (screen->live)
         run_live_begin(c->s, screen);
 }
@@ -176,6 +174,8 @@ static void draw(void *arg)
 {
     struct run_screen *screen = arg;
     struct cli *c = screen->c;
+    if (cli_is(c, "run"))
+        run_recorder_heartbeat(&screen->recorder);
     if (!screen->live)
         return;
 
@@ -190,7 +190,7 @@ static void draw(void *arg)
     write_at_once(c, &frame);
 }
 
-static void end(void *arg)
+static void end(void *arg, const struct run_ending *ending)
 {
     struct run_screen *screen = arg;
     struct cli *c = screen->c;
@@ -202,22 +202,26 @@ static void end(void *arg)
     if (screen->live)
         cli_draw(stdout, "\r" ERASE_BELOW);
 
-    struct report_period period = {screen->since_ms, MAX(out_now_ms(), screen->since_ms)};
-    note_run(c, period);
+    if (!run_recorder_end(c->s, &screen->recorder, ending))
+        warn_of_no_record(c);
 
     json_auto_t *report = NULL;
+    struct report_period period = report_period_of(&screen->recorder.record);
     if (report_make(c->s, period, c->json ? 0 : LISTED_MAX, &report) != STRATA_OK) {
         cli_warn(c, "cannot make the report: %s", strata_last_error(c->s)->message);
         return;
     }
 
-    report_add_last_words(c->s, report);
     if (c->json) {
         (void)cli_json(c, json_incref(report));
     } else if (!c->quiet) {
         (void)putchar('\n');
         report_put(stdout, report);
     }
+
+    struct run_record earlier;
+    if (ending->is_idle && !c->json && run_record_find(c->s, RUN_LATEST_WORKED, &earlier))
+        cli_note(c, "`strata report` shows the previous run");
 }
 
 /* --- a worker's part -------------------------------------------------------------------------- */

@@ -15,7 +15,8 @@ struct run_screen {
     struct work_summary summary; /* of `work` */
 
     /* Of the leader of `run`. */
-    uint64_t since_ms; /* on the wall clock */
+    const struct work_settings *settings;
+    struct run_recorder recorder;
     bool live;
     /* private to run_live.c */
     uint64_t done_before, failed_before;
@@ -25,7 +26,7 @@ struct run_screen {
     } claims[RUN_JOBS_SHOWN];
 };
 
-/* Set screen->c, and zero the rest. */
+/* Set screen->c and screen->settings, and zero the rest. */
 struct run_display run_display_on(struct run_screen *screen);
 
 /* --- run_live.c, for run_screen.c ------------------------------------------------------------- */

@@ -1,0 +1,467 @@
+/* diagnosis.c - the causes that lie in a task itself; see diagnosis.h. */
+#include "actions/output/summaries/diagnosis_internal.h"
+
+#include "actions/output/attempt_files.h"
+#include "actions/output/landing_output.h"
+#include "actions/output/pause_output.h"
+#include "actions/output/run_records.h"
+#include "actions/output/run_waits.h"
+#include "actions/output/task_output.h"
+#include "actions/pending/cases.h"
+#include "base/os/terminal.h"
+#include "base/util/alloc.h"
+
+#include <stdlib.h>
+
+#define NEEDS_YOU  .needs_you = true
+#define IS_PENDING .needs_you = true, .has_pending_item = true
+
+const struct task_cause_row task_causes[TASK_CAUSES] = {
+    [TASK_FAILED] = {"failed", "Failed earlier", IS_PENDING},
+    [TASK_QUESTION] = {"question", "Waiting for your answer", IS_PENDING},
+    [TASK_REVIEW] = {"review", "Waiting for a review", IS_PENDING},
+    [TASK_GUARDED] = {"guarded", "Waiting for your approval", IS_PENDING},
+    [TASK_ON_HOLD] = {"on_hold", "On hold", NEEDS_YOU},
+    [TASK_UNDONE] = {"undone", "Undone", NEEDS_YOU},
+    [TASK_PAUSED] = {"paused", "Paused", NEEDS_YOU},
+    [TASK_MERGE_PAUSED] = {"merge_paused", "Not merged, because the merge queue is paused",
+                           IS_PENDING},
+    [TASK_RULES_MISSING] = {"rules_missing", "Not merged, because a landing rule is missing here",
+                            NEEDS_YOU},
+    [TASK_NOT_MERGED] = {"not_merged", "Not merged yet", NEEDS_YOU},
+    [TASK_PULL_REQUEST] = {"pull_request", "Waiting for a pull request", NEEDS_YOU},
+    [TASK_PULL_REQUEST_ENDED] = {"pull_request_ended", "Pull request ended without a merge",
+                                 IS_PENDING},
+    [TASK_SILENT_AGENT] = {"silent_agent", "Claimed by a silent agent", IS_PENDING},
+    [TASK_CYCLE] = {"cycle", "In a dependency cycle", IS_PENDING},
+    [TASK_UNKNOWN_DEPENDENCY] = {"unknown_dependency", "Waiting for an unknown task", IS_PENDING},
+    [TASK_NOT_SYNCED] = {"not_synced", "Waiting for another replica", NEEDS_YOU},
+    [TASK_EMPTY_GROUP] = {"empty_group", "Groups without subtasks", NEEDS_YOU},
+    [TASK_BLOCKED] = {"blocked", "Blocked by a task that needs you"},
+    [TASK_RUNNING] = {"running", "In progress"},
+    [TASK_MERGING] = {"merging", "In the merge queue"},
+    [TASK_DEFERRED] = {"deferred", "Starting later"},
+    [TASK_ASSIGNED] = {"assigned", "Assigned to an agent"},
+    [TASK_READY] = {"ready", "Ready to start"},
+    [TASK_WAITING] = {"waiting", "Waiting for other tasks"},
+    [TASK_DUPLICATE] = {"duplicate", "Duplicates"},
+    [TASK_RECURRING] = {"recurring", "Recurring"},
+};
+
+enum task_cause diagnosis_cause(const json_t *diagnosis)
+{
+    enum task_cause cause = 0;
+    while (cause < TASK_CAUSES &&
+           strcmp(task_causes[cause].name, out_json_get(diagnosis, "cause")) != 0)
+        cause++;
+
+    ST_ASSERT(cause < TASK_CAUSES);
+    return cause;
+}
+
+/* --- facts ------------------------------------------------------------------------------------ */
+
+struct task_facts task_facts_of(const strata_task *t)
+{
+    const strata_recurrence *recurrence = strata_task_recurrence(t);
+    struct task_facts facts = {
+        .title = out_excerpt(t->title),
+        .state = out_excerpt(t->state),
+        .reason = out_first_line(t->reason),
+        .agent = out_excerpt(t->token != 0 ? t->holder : t->agent),
+        .stage = strata_task_stage(t),
+        .not_before_ms = t->not_before_ms,
+        .is_group = t->group,
+        .is_rule = recurrence != NULL && recurrence->is_rule,
+        .is_undone = strcmp(t->state, STRATA_STATE_UNDONE) == 0,
+        .is_undo = strata_task_value(t, "undoes")[0] != '\0',
+    };
+    (void)snprintf(facts.id, sizeof facts.id, "%s", t->id);
+    (void)snprintf(facts.parent, sizeof facts.parent, "%s", t->parent);
+    (void)snprintf(facts.channel, sizeof facts.channel, "%s", t->channel);
+    return facts;
+}
+
+int task_facts_collect(void *arg, const strata_task *t)
+{
+    struct task_facts_list *list = arg;
+    if (!st_grow(&list->tasks, &list->cap, list->count + 1, sizeof *list->tasks))
+        return STRATA_NO_MEMORY;
+
+    list->tasks[list->count++] = task_facts_of(t);
+    return STRATA_OK;
+}
+
+void task_facts_list_release(struct task_facts_list *list)
+{
+    free(list->tasks);
+    *list = (struct task_facts_list){0};
+}
+
+void diagnoser_release(struct diagnoser *d)
+{
+    json_decrefp(&d->pauses);
+    json_decrefp(&d->usage_limits);
+    json_decrefp(&d->blockers);
+}
+
+static int read_workspace(struct diagnoser *d)
+{
+    if (d->pauses != NULL)
+        return STRATA_OK;
+
+    struct run_record run;
+    d->run_is_active = run_record_find(d->s, RUN_LATEST, &run) && run.ended_ms == 0;
+
+    int code = out_pauses(d->s, &d->pauses);
+    return code == STRATA_OK ? run_waits_json(d->s, &d->usage_limits) : code;
+}
+
+/* --- building a diagnosis --------------------------------------------------------------------- */
+
+json_t *diagnosis_new(const struct task_facts *t, enum task_cause cause, json_t *why)
+{
+    const struct task_cause_row *row = &task_causes[cause];
+    json_t *diagnosis =
+        json_pack("{s:o,s:s,s:s,s:s,s:b,s:o,s:[]}", "seq", out_json_task_name(t->id), "title",
+                  t->title.text, "state", t->state.text, "cause", row->name, "needs_you",
+                  row->needs_you, "why", why, "steps");
+    out_need_memory(diagnosis != NULL);
+    return diagnosis;
+}
+
+/* Takes the step. */
+static void add_step(json_t *diagnosis, json_t *step)
+{
+    out_need_memory(json_array_append_new(json_object_get(diagnosis, "steps"), step) == 0);
+}
+
+void diagnosis_add_step_words(json_t *diagnosis, const char *label, const char *const *words)
+{
+    json_t *argv = json_array();
+    for (; *words != NULL; words++)
+        argv = out_json_append(argv, json_string(*words));
+
+    add_step(diagnosis, json_pack("{s:o,s:o,s:o}", "label", out_json_line("%s", label), "command",
+                                  case_command_json(argv), "argv", argv));
+}
+
+/* "WHY", or "WHY (REASON)". A reason may be older than the state, so it is only quoted. */
+static json_t *with_reason(const char *why, const struct task_facts *t)
+{
+    if (t->reason.text[0] == '\0')
+        return out_json_line("%s", why);
+    return out_json_line("%s (%s)", why, t->reason.text);
+}
+
+static void add_cancel_step(json_t *diagnosis, const struct task_facts *t)
+{
+    DIAGNOSIS_ADD_STEP(diagnosis, t->is_undo ? "keep the code" : "give it up", "cancel", t->id);
+}
+
+/* --- failed, or on hold ----------------------------------------------------------------------- */
+
+static void add_step_by_hand(strata *s, json_t *diagnosis, const struct task_facts *t)
+{
+    json_auto_t *attempts = attempts_of_task(s, t->id);
+    const char *worktree = out_json_get(attempt_last_work(attempts), "tree");
+
+    json_t *label = json_string("or do it yourself, commit, and submit it");
+    if (worktree[0] != '\0' && st_is_directory(worktree)) {
+        json_decref(label);
+        label = out_json_line("or fix it in %s, commit, and submit it from there", worktree);
+    }
+
+    json_t *command = out_json_line("strata reopen %s && strata done %s", t->id, t->id);
+    add_step(diagnosis, json_pack("{s:o,s:o}", "label", label, "command", command));
+}
+
+static json_t *of_failed(strata *s, const struct task_facts *t)
+{
+    const char *reason = t->reason.text[0] != '\0' ? t->reason.text : "no reason was given";
+    json_t *diagnosis = diagnosis_new(t, TASK_FAILED, json_string(reason));
+    DIAGNOSIS_ADD_STEP(diagnosis, "try again", "reopen", t->id);
+    if (!t->is_group) {
+        DIAGNOSIS_ADD_STEP(diagnosis, "or with a hint for the agent", "reopen", t->id, "--reason",
+                           "TEXT");
+        add_step_by_hand(s, diagnosis, t);
+    }
+    add_cancel_step(diagnosis, t);
+    return diagnosis;
+}
+
+static json_t *of_held(const struct task_facts *t)
+{
+    if (t->is_undone) {
+        json_t *diagnosis = diagnosis_new(
+            t, TASK_UNDONE, json_string("it was undone, and the tasks after it wait for it"));
+        DIAGNOSIS_ADD_STEP(diagnosis, "have it done again", "reopen", t->id);
+        DIAGNOSIS_ADD_STEP(diagnosis, "go on without it", "cancel", t->id);
+        return diagnosis;
+    }
+
+    json_t *diagnosis = diagnosis_new(t, TASK_ON_HOLD, with_reason("no agent may start it", t));
+    DIAGNOSIS_ADD_STEP(diagnosis, "let agents take it", "update", t->id, "--state", "open");
+    if (!t->is_group)
+        DIAGNOSIS_ADD_STEP(diagnosis, "if you have done it, and it has no code", "done", t->id,
+                           "--no-code");
+    add_cancel_step(diagnosis, t);
+    return diagnosis;
+}
+
+/* --- questions and reviews -------------------------------------------------------------------- */
+
+struct question_search {
+    const char *task;
+    struct out_excerpt text;
+};
+
+static int find_question(void *arg, const strata_question *q)
+{
+    struct question_search *search = arg;
+    if (strcmp(q->task, search->task) != 0)
+        return 0;
+
+    search->text = out_excerpt(q->text);
+    return 1;
+}
+
+static int of_asking(strata *s, const struct task_facts *t, json_t **out)
+{
+    struct question_search search = {.task = t->id};
+    int code = strata_question_each(s, find_question, &search);
+    if (code != STRATA_OK)
+        return code;
+
+    *out = diagnosis_new(t, TASK_QUESTION, out_json_line("an agent asks: %s", search.text.text));
+    DIAGNOSIS_ADD_STEP(*out, "answer", "reply", t->id, "--text", "TEXT");
+    add_cancel_step(*out, t);
+    return STRATA_OK;
+}
+
+static int of_review(strata *s, const struct task_facts *t, json_t **out)
+{
+    strata_task_details details = {.size = sizeof details};
+    int code = strata_task_describe(s, t->id, 0, &details);
+    if (code != STRATA_OK)
+        return code;
+
+    if (details.reviewer[0] != '\0') {
+        *out = diagnosis_new(t, TASK_RUNNING, out_json_line("%s reviews it", details.reviewer));
+        return STRATA_OK;
+    }
+
+    *out = diagnosis_new(t, TASK_REVIEW, json_string("nobody has reviewed its work yet"));
+    DIAGNOSIS_ADD_STEP(*out, "accept the work", "accept", t->id);
+    DIAGNOSIS_ADD_STEP(*out, "send it back", "reject", t->id, "--reason", "TEXT");
+    return STRATA_OK;
+}
+
+/* --- in the merge queue ----------------------------------------------------------------------- */
+
+static json_t *of_unserved_queue(const struct diagnoser *d, const struct task_facts *t,
+                                 json_t *progress)
+{
+    if (d->run_is_active)
+        return diagnosis_new(t, TASK_MERGING, json_string("the run is about to merge it"));
+
+    json_t *why = json_incref(progress);
+    if (t->is_undo) {
+        json_decref(why);
+        why = json_string("the revert has not landed, so the code is still on the target branch");
+    }
+
+    json_t *diagnosis = diagnosis_new(t, TASK_NOT_MERGED, why);
+    DIAGNOSIS_ADD_STEP(diagnosis, "check and merge it", "land");
+    return diagnosis;
+}
+
+static json_t *of_obstacle(const struct diagnoser *d, const struct task_facts *t,
+                           enum landing_obstacle obstacle, json_t *progress)
+{
+    json_t *diagnosis = NULL;
+    switch (obstacle) {
+    case LANDING_OBSTACLE_NONE:
+        return diagnosis_new(t, TASK_MERGING, json_incref(progress));
+    case LANDING_OBSTACLE_NO_PROCESS:
+        return of_unserved_queue(d, t, progress);
+    case LANDING_OBSTACLE_GUARD:
+        diagnosis = diagnosis_new(t, TASK_GUARDED, json_string("it changes guarded files"));
+        DIAGNOSIS_ADD_STEP(diagnosis, "allow what `strata pending` shows", "accept", t->id,
+                           "--guarded");
+        DIAGNOSIS_ADD_STEP(diagnosis, "send it back", "reject", t->id, "--guarded", "--reason",
+                           "TEXT");
+        break;
+    case LANDING_OBSTACLE_REQUEST:
+        diagnosis = diagnosis_new(t, TASK_PULL_REQUEST, json_incref(progress));
+        DIAGNOSIS_ADD_STEP(diagnosis, "after you have merged a pull request", "land");
+        break;
+    case LANDING_OBSTACLE_REQUEST_ENDED:
+        diagnosis = diagnosis_new(t, TASK_PULL_REQUEST_ENDED, json_incref(progress));
+        DIAGNOSIS_ADD_STEP(diagnosis, "open a new pull request", "landing", "add", t->id);
+        add_cancel_step(diagnosis, t);
+        break;
+    case LANDING_OBSTACLE_RULE:
+        diagnosis = diagnosis_new(t, TASK_RULES_MISSING, json_incref(progress));
+        DIAGNOSIS_ADD_STEP(diagnosis, "see what is missing", "rules");
+        break;
+    case LANDING_OBSTACLE_PAUSE:
+        diagnosis = diagnosis_new(t, TASK_MERGE_PAUSED, json_incref(progress));
+        DIAGNOSIS_ADD_STEP(diagnosis, "see the cause, and how to retry", "pending");
+        break;
+    }
+    return diagnosis;
+}
+
+static bool is_merged_elsewhere(strata *s)
+{
+    return strata_coordinator_here(s) == STRATA_UNAVAILABLE && !strata_ledger_is_shared(s);
+}
+
+static int of_landing(struct diagnoser *d, const struct task_facts *t, json_t **out)
+{
+    enum landing_obstacle obstacle;
+    json_auto_t *progress = NULL;
+    int code = out_landing_obstacle(d->s, t->id, &obstacle, &progress);
+    if (code != STRATA_OK)
+        return code;
+
+    bool is_local_obstacle =
+        obstacle == LANDING_OBSTACLE_NO_PROCESS || obstacle == LANDING_OBSTACLE_RULE;
+    if (is_local_obstacle && is_merged_elsewhere(d->s)) {
+        *out = diagnosis_new(t, TASK_NOT_SYNCED, json_string("the coordinator has to merge it"));
+        DIAGNOSIS_ADD_STEP(*out, "sync, before and after `strata land` there", "sync");
+        return STRATA_OK;
+    }
+
+    *out = of_obstacle(d, t, obstacle, progress);
+    return STRATA_OK;
+}
+
+/* --- claimed, or free to start ---------------------------------------------------------------- */
+
+static json_t *of_claimed(strata *s, const struct task_facts *t)
+{
+    strata_presence presence = strata_agent_presence(s, t->agent.text);
+    const char *agent = out_holder(t->agent.text);
+    bool is_gone =
+        presence.state == STRATA_PRESENCE_SILENT || presence.state == STRATA_PRESENCE_ENDED;
+    if (!is_gone)
+        return diagnosis_new(t, TASK_RUNNING, out_json_line("%s works on it", agent));
+
+    json_t *why = out_json_line("%s has claimed it: %s", agent, presence.text);
+    json_t *diagnosis = diagnosis_new(t, TASK_SILENT_AGENT, why);
+    DIAGNOSIS_ADD_STEP(diagnosis, "end that claim", "release", t->id, "--force");
+    return diagnosis;
+}
+
+static json_t *of_deferred(const struct task_facts *t)
+{
+    char why[64];
+    (void)snprintf(why, sizeof why, "not before %s", st_local_time(t->not_before_ms).text);
+
+    json_t *diagnosis = diagnosis_new(t, TASK_DEFERRED, with_reason(why, t));
+    DIAGNOSIS_ADD_STEP(diagnosis, "let it start now", "update", t->id, "--not-before", "0s");
+    return diagnosis;
+}
+
+/* NULL: no pause covers the task. */
+static json_t *of_paused(const struct diagnoser *d, const struct task_facts *t)
+{
+    for (size_t i = 0; i < json_array_size(d->pauses); i++) {
+        const json_t *pause = json_array_get(d->pauses, i);
+        const char *channel = out_json_get(pause, "channel");
+        if (channel[0] != '\0' && strcmp(channel, t->channel) != 0)
+            continue;
+
+        bool ends_by_itself = out_json_get(pause, "until")[0] != '\0';
+        json_t *diagnosis = diagnosis_new(t, ends_by_itself ? TASK_DEFERRED : TASK_PAUSED,
+                                          json_string(out_pause_text(pause).text));
+        if (channel[0] != '\0')
+            DIAGNOSIS_ADD_STEP(diagnosis, "end the pause", "resume", "--channel", channel);
+        else
+            DIAGNOSIS_ADD_STEP(diagnosis, "end the pause", "resume");
+        return diagnosis;
+    }
+    return NULL;
+}
+
+static json_t *of_ready(const struct diagnoser *d, const struct task_facts *t)
+{
+    json_t *diagnosis = of_paused(d, t);
+    if (diagnosis != NULL)
+        return diagnosis;
+
+    if (t->agent.text[0] != '\0') {
+        diagnosis =
+            diagnosis_new(t, TASK_ASSIGNED, out_json_line("only %s may take it", t->agent.text));
+        DIAGNOSIS_ADD_STEP(diagnosis, "let any agent take it", "assign", t->id, "");
+        return diagnosis;
+    }
+
+    const json_t *usage_limit = json_array_get(d->usage_limits, 0);
+    if (usage_limit != NULL) {
+        diagnosis = diagnosis_new(t, TASK_DEFERRED, json_string(run_wait_text(usage_limit).text));
+        DIAGNOSIS_ADD_STEP(diagnosis, "end that wait now", "resume");
+        return diagnosis;
+    }
+
+    diagnosis = diagnosis_new(t, TASK_READY, with_reason("no agent works on it", t));
+    if (!d->run_is_active)
+        DIAGNOSIS_ADD_STEP(diagnosis, "start agents, with your usual options", "run", "CLIENT");
+    return diagnosis;
+}
+
+/* --- the whole -------------------------------------------------------------------------------- */
+
+int diagnose_own_cause(struct diagnoser *d, const struct task_facts *t, json_t **out)
+{
+    *out = NULL;
+    int code = read_workspace(d);
+    if (code != STRATA_OK)
+        return code;
+
+    switch (t->stage) {
+    case STRATA_STAGE_ASKING:
+        return of_asking(d->s, t, out);
+    case STRATA_STAGE_REVIEW:
+        return of_review(d->s, t, out);
+    case STRATA_STAGE_LANDING:
+        return of_landing(d, t, out);
+    case STRATA_STAGE_FAILED:
+        *out = of_failed(d->s, t);
+        break;
+    case STRATA_STAGE_HELD:
+    case STRATA_STAGE_RECURRING:
+        *out = t->is_rule
+                   ? diagnosis_new(t, TASK_RECURRING, json_string("agents work on its occurrences"))
+                   : of_held(t);
+        break;
+    case STRATA_STAGE_CLAIMED:
+        *out = of_claimed(d->s, t);
+        break;
+    case STRATA_STAGE_DEFERRED:
+        *out = of_deferred(t);
+        break;
+    case STRATA_STAGE_READY:
+        *out = of_ready(d, t);
+        break;
+    case STRATA_STAGE_DUPLICATE:
+        *out =
+            diagnosis_new(t, TASK_DUPLICATE, json_string("a task with the same key stands for it"));
+        break;
+    case STRATA_STAGE_WAITING:
+    case STRATA_STAGE_UNKNOWN:
+    case STRATA_STAGE_DONE:
+    case STRATA_STAGE_CANCELLED:
+        break;
+    }
+    return STRATA_OK;
+}
+
+int task_diagnose(struct diagnoser *d, const struct task_facts *t, json_t **out)
+{
+    if (t->stage == STRATA_STAGE_WAITING)
+        return diagnose_waiting(d, t, out);
+    return diagnose_own_cause(d, t, out);
+}
