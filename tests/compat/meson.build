@@ -58,6 +58,7 @@ compat_tests += {'compat-v6-requests': files('v6-requests.bats')}
 compat_tests += {'compat-v7-forge': files('v7-forge.bats')}
 compat_tests += {'compat-v6-setup': files('v6-setup.bats')}
 compat_tests += {'compat-v7-rules-file': files('v7-rules-file.bats')}
+compat_tests += {'compat-v7-report': files('v7-report.bats')}
 compat_tests += {'compat-v7-run-limits': files('v7-run-limits.bats')}
 compat_tests += {'compat-v7-setup': files('v7-setup.bats')}
 compat_tests += {'compat-v7-reuse-trees': files('v7-reuse-trees.bats')}

@@ -5,6 +5,7 @@
 #include "actions/output/summaries/diagnosis.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases.h"
+#include "actions/tasks/landing_advice.h"
 #include "base/util/text_scan.h"
 #include "engine/eventual/tracked_text_presence.h"
 
@@ -218,8 +219,10 @@ static void cases_text(struct action_call *call, FILE *f)
     if (json_array_size(cases) > 0 && stalled != NULL)
         (void)fputc('\n', f);
     diagnosis_put_stalled(f, stalled);
-    if (json_array_size(cases) == 0 && stalled == NULL)
+    if (json_array_size(cases) == 0 && stalled == NULL) {
         (void)fputs("nothing is pending\n", f);
+        landing_note_queue(call);
+    }
 
     size_t stalled_count = (size_t)json_integer_value(json_object_get(stalled, "count"));
     bool has_more_stalled = stalled_count > json_array_size(json_object_get(stalled, "tasks"));

@@ -195,6 +195,7 @@ const struct action ending_actions[] = {
         .params = {&param_task, &param_task_result, &param_task_channels, &param_next,
                    &param_task_token, &param_commit, &param_no_code, &param_wait},
         .offered = TO_CLI | TO_MCP | TO_HTTP,
+        .who = WHO_DEPENDS,
         .run = done,
         .text = done_text,
         .summary = "finish a task",

@@ -383,6 +383,7 @@ const struct action listing_actions[] = {
                    &param_after_task, &param_blocked, &param_tree, &param_dot, &param_all_tasks,
                    &param_in_review, &param_task_for, &param_recurring, &param_in_state},
         .offered = TO_CLI | TO_PAGE | TO_HTTP,
+        .who = WHO_DEPENDS,
         .reads = true,
         .run = list,
         .summary = "list the unfinished tasks, by number",

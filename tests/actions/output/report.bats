@@ -58,7 +58,7 @@ END
     try 1 run -- ./agent
     has "$output" "task 1 started"
     has "$output" "task 2 failed"
-    has "$output" "1 task done, 1 failed, 1 unfinished; 1 case waits for you; cost 1 USD"
+    has "$output" "1 task done, 1 failed, 1 unfinished; 1 item needs you; cost 1 USD"
     hasnt "$output" $'\e'
     hasnt "$output" $'\xe2\x80\xae'
     has "$output" "$(strata report)"

@@ -20,7 +20,7 @@ setup() {
     [[ ${lines[1]} == "outcome    failed: the check failed on top of main"* ]]
     [[ $output == *"attempt 1 "*"failed: exit status 3"*"last words: Cannot find module sharp"*"attempt 2 "*"sent back by the lander"* ]]
     same "$(grep -c '|   second$' <<<"$output")" 1
-    [ -e "$(sed -n 's/^kept tree  //p' <<<"$output")/broken" ]
+    [ -e "$(sed -n 's/^worktree *//p' <<<"$output")/broken" ]
     has "$output" "strata reopen 1"
     hasnt "$output" "git merge"
     hasnt "$output" "history"

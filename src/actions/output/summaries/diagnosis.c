@@ -40,6 +40,7 @@ const struct task_cause_row task_causes[TASK_CAUSES] = {
     [TASK_BLOCKED] = {"blocked", "Blocked by a task that needs you"},
     [TASK_RUNNING] = {"running", "In progress"},
     [TASK_MERGING] = {"merging", "In the merge queue"},
+    [TASK_SUBMITTED] = {"submitted", "Submitted to the merge queue"},
     [TASK_DEFERRED] = {"deferred", "Starting later"},
     [TASK_ASSIGNED] = {"assigned", "Assigned to an agent"},
     [TASK_READY] = {"ready", "Ready to start"},
@@ -73,7 +74,8 @@ struct task_facts task_facts_of(const strata_task *t)
         .not_before_ms = t->not_before_ms,
         .is_group = t->group,
         .is_rule = recurrence != NULL && recurrence->is_rule,
-        .is_undone = strcmp(t->state, STRATA_STATE_UNDONE) == 0,
+        .is_undone =
+            strata_task_value(t, "undone")[0] != '\0' && strata_task_value(t, "landed")[0] == '\0',
         .is_undo = strata_task_value(t, "undoes")[0] != '\0',
     };
     (void)snprintf(facts.id, sizeof facts.id, "%s", t->id);
@@ -111,7 +113,8 @@ static int read_workspace(struct diagnoser *d)
         return STRATA_OK;
 
     struct run_record run;
-    d->run_is_active = run_record_find(d->s, RUN_LATEST, &run) && run.ended_ms == 0;
+    d->has_had_run = run_record_find(d->s, RUN_LATEST, &run);
+    d->run_is_active = d->has_had_run && run.ended_ms == 0;
 
     int code = out_pauses(d->s, &d->pauses);
     return code == STRATA_OK ? run_waits_json(d->s, &d->usage_limits) : code;
@@ -271,7 +274,9 @@ static json_t *of_unserved_queue(const struct diagnoser *d, const struct task_fa
         why = json_string("the revert has not landed, so the code is still on the target branch");
     }
 
-    json_t *diagnosis = diagnosis_new(t, TASK_NOT_MERGED, why);
+    /* Agents that submit work by themselves can also land it. After a run or an undo, only an operator is left. */
+    bool needs_you = d->has_had_run || t->is_undo;
+    json_t *diagnosis = diagnosis_new(t, needs_you ? TASK_NOT_MERGED : TASK_SUBMITTED, why);
     DIAGNOSIS_ADD_STEP(diagnosis, "check and merge it", "land");
     return diagnosis;
 }

@@ -39,6 +39,7 @@ enum task_cause {
     TASK_BLOCKED,
     TASK_RUNNING,
     TASK_MERGING,
+    TASK_SUBMITTED,
     TASK_DEFERRED,
     TASK_ASSIGNED,
     TASK_READY,
@@ -79,8 +80,8 @@ void task_facts_list_release(struct task_facts_list *list);
 /* Remembers what many diagnoses have in common. Set `s`, and zero the rest. */
 struct diagnoser {
     strata *s;
-    json_t *pauses, *usage_limits; /* NULL: they and `run_is_active` are not read yet */
-    bool run_is_active;
+    json_t *pauses, *usage_limits; /* NULL: they and the two flags are not read yet */
+    bool has_had_run, run_is_active;
     json_t *blockers; /* by task, the diagnosis of its blocker */
 };
 void diagnoser_release(struct diagnoser *d);

@@ -52,7 +52,7 @@ static void shorten_numbers(json_t *object, const char *key)
 
 /* --- tasks that have ended -------------------------------------------------------------------- */
 
-struct task_listing {
+struct report_listing {
     strata *s;
     size_t limit;
     uint64_t until_ms;
@@ -82,7 +82,7 @@ static void add_last_words(strata *s, const char *id, json_t *entry)
         set_text(entry, "last_words", line.text);
 }
 
-static int add_way_forward(struct task_listing *l, const struct task_facts *t, json_t *entry)
+static int add_way_forward(struct report_listing *l, const struct task_facts *t, json_t *entry)
 {
     json_auto_t *diagnosis = NULL;
     int code = task_diagnose(&l->diagnoser, t, &diagnosis);
@@ -93,7 +93,7 @@ static int add_way_forward(struct task_listing *l, const struct task_facts *t, j
     return code;
 }
 
-static int append_ended(struct task_listing *l, const strata_task *t, json_t *time, json_t *list)
+static int append_ended(struct report_listing *l, const strata_task *t, json_t *time, json_t *list)
 {
     struct task_facts facts = task_facts_of(t);
     bool has_landed = strata_task_value(t, "landed")[0] != '\0';
@@ -114,7 +114,7 @@ static int append_ended(struct task_listing *l, const strata_task *t, json_t *ti
 }
 
 /* A task that was reopened since has no end. Only the tasks that are shown are read in full. */
-static int add_ended(struct task_listing *l, const char *id, json_t *time)
+static int add_ended(struct report_listing *l, const char *id, json_t *time)
 {
     const char *end;
     bool is_group;
@@ -131,7 +131,7 @@ static int add_ended(struct task_listing *l, const char *id, json_t *time)
     return code == STRATA_OK ? append_ended(l, &t, time, list) : code;
 }
 
-static int list_ended(struct task_listing *l, json_t *ended)
+static int list_ended(struct report_listing *l, json_t *ended)
 {
     static const char *const lists[] = {"done", "failed", "cancelled", NULL};
     for (const char *const *name = lists; *name != NULL; name++)
@@ -191,7 +191,7 @@ int report_count_unfinished(strata *s, strata_task_query query, uint64_t *count)
     return code;
 }
 
-static int add_to_group(struct task_listing *l, const struct task_facts *t)
+static int add_to_group(struct report_listing *l, const struct task_facts *t)
 {
     json_auto_t *diagnosis = NULL;
     int code = task_diagnose(&l->diagnoser, t, &diagnosis);
@@ -211,7 +211,7 @@ static int add_to_group(struct task_listing *l, const struct task_facts *t)
     return code;
 }
 
-static int group_unfinished(struct task_listing *l)
+static int group_unfinished(struct report_listing *l)
 {
     ST_AUTO(task_facts_list_release) struct task_facts_list list = {0};
     json_auto_t *rules = json_object();
@@ -232,7 +232,7 @@ static int group_unfinished(struct task_listing *l)
     return code;
 }
 
-static int group_other_failures(struct task_listing *l, const json_t *ended)
+static int group_other_failures(struct report_listing *l, const json_t *ended)
 {
     ST_AUTO(task_facts_list_release) struct task_facts_list list = {0};
     strata_task_query query = {.size = sizeof query, .view = STRATA_TASKS_FAILED};
@@ -249,7 +249,7 @@ static int group_other_failures(struct task_listing *l, const json_t *ended)
 int report_add_tasks(strata *s, struct report_period period, json_t *ended, size_t limit,
                      json_t *report)
 {
-    struct task_listing l = {
+    struct report_listing l = {
         .s = s, .limit = limit, .until_ms = period.until_ms, .diagnoser.s = s, .report = report};
     int code = list_ended(&l, ended);
     if (code == STRATA_OK)

@@ -1,0 +1,190 @@
+#!/usr/bin/env bats
+# Why a task is not done, and why a run has ended. report_property.py tries random mixtures.
+# shellcheck disable=SC2016,SC2154
+
+load ../../support/helpers
+load ../../support/run
+
+setup() {
+    in_landing_repository
+    agent 'echo work >"task-$T"'
+}
+
+cause_is() { # cause_is TASK CAUSE
+    try 0 show "$1" --json
+    json --arg cause "$2" '.data.diagnosis.cause == $cause'
+}
+
+@test "a task on hold, and the task behind it, are named everywhere" {
+    add_tasks 1
+    strata add "Get the merchant account" && strata update 2 --state held
+    strata add "Take payments" --after 2 && strata add Ship --after 1 --after 3
+    night 1
+    has "$output" "2  held  Get the merchant account: no agent may start it"
+    has "$output" "4  waiting  Ship: it waits for task 2 (held)"
+    has "$output" "1 task done, 3 unfinished; 1 item needs you"
+
+    local command
+    for command in report pending list "show 2"; do
+        # shellcheck disable=SC2086
+        has "$(strata $command 2>&1)" "strata update 2 --state open"
+    done
+    hasnt "$(strata pending)" "nothing is pending"
+    has "$(strata status)" "pending    1 (strata pending): 1 held"
+}
+
+@test "an agent hears why a task is on hold, but not how to lift the hold" {
+    add_tasks 1 && strata update 1 --state held
+    CLAUDECODE=1 try 0 show 1
+    has "$output" "no agent may start it"
+    hasnt "$output" "--state open"
+    CLAUDECODE=1 try 0 list
+    hasnt "$stderr" "--state open"
+
+    strata add hard && strata fail 2
+    CLAUDECODE=1 try 3 done 2
+    hasnt "$stderr" "strata reopen"
+}
+
+@test "status counts tasks under the names that list shows" {
+    add_tasks 3
+    strata update 1 --state blocked && strata update 2 --state held
+    git switch -qc side && echo x >x && git add x && git commit -qm x && strata done 3
+    has "$(strata status)" "tasks      1 blocked, 1 held, 1 landing"
+    has "$(strata board)" "held, review, landing or failed: 3 tasks"
+}
+
+@test "an undo that has not landed says that the code is still there" {
+    add_tasks 1
+    night 0
+    person 0 undo 1 --drop
+    local command
+    for command in report pending; do
+        has "$(strata $command)" "the code is still on the target branch"
+        has "$(strata $command)" "strata land"
+    done
+}
+
+@test "a pause, an empty group and a group behind a failure have their own causes" {
+    strata add empty --group
+    has "$(strata pending)" "it is a group without subtasks"
+
+    strata add first && strata fail 2
+    strata add group --group --after 2 && strata add one --parent 3 && strata add two --parent 3
+    try 0 report --json
+    json '[.data.causes[] | select(.cause == "blocked") | .tasks[] | [.seq, .blocker]] == [[3, 2], [4, 2], [5, 2]]'
+
+    strata add later --channel docs && strata add now
+    person 0 pause --channel docs
+    cause_is 6 paused
+    cause_is 7 ready
+    has "$(strata pending)" "strata resume --channel docs"
+}
+
+@test "the blocker of a long chain is at its far end, whatever the order of the numbers" {
+    jq -n '[range(1; 301) | {id: "t\(.)", title: "step \(.)", depends_on: (if . < 300 then ["t\(. + 1)"] else [] end)}]' >"$TOP/plan.json"
+    strata import "$TOP/plan.json"
+    local last
+    last=$(strata ready --json | jq '.data[0].seq')
+    strata fail "$last"
+    try 0 report --json --limit 2
+    json --argjson last "$last" '.data.causes[0] | .count == 299 and .tasks[0].blocker == $last and (.rest | test("^[0-9]+-[0-9]+$"))'
+}
+
+@test "a done task shows its agent's summary; no code, no check and new packages are pointed out" {
+    person 0 rules --check none
+    add_tasks 3
+    agent 'case $T in
+        1) echo TODO >login; printf "## Summary\n\nI could not finish.\nLogin does not work.\n" ;;
+        2) $S done 2 --no-code --result "I was unable to" ;;
+        3) echo {} >package-lock.json ;;
+    esac'
+    night 0 --try
+    has "$output$stderr" "there is no check"
+    night 0
+    has "$output" "| I could not finish. Login does not work."
+    has "$output" $'2  task 2 (no code)\n     | I was unable to'
+    has "$output" "1, 3  landed without a check"
+    has "$output" "2  changed no code"
+    has "$output" "3  changed dependency files, so install the packages again in your checkout: package-lock.json"
+    has "$(strata report --markdown)" "Summary: I could not finish."
+
+    person 0 rules --check true
+    add_tasks 1
+    agent 'echo work >"task-$T"'
+    night 0
+    hasnt "$output" "without a check"
+}
+
+@test "costs with and without a budget add up" {
+    paid_client 4
+    add_tasks 1 && try 0 run claude
+    person 0 budget set llm 20 USD
+    add_tasks 1 && try 0 run claude --budget llm
+    try 0 report --since 1h
+    has "$output" "2 tasks done; cost 8 USD"
+    has "$output" "4 USD without a budget, 4 USD from the budget llm"
+}
+
+@test "runs that start nothing do not hide the previous one" {
+    add_tasks 1
+    night 0
+    night 0
+    night 0
+    has "$stderr" "\`strata report\` shows the previous run"
+    try 0 report
+    has "${lines[0]}" "The last run started no task"
+    has "$output" "1  task 1 (on main"
+    has "$(strata diff --stat)" "task-1"
+    same "$(find .git/strata/runs -type f | wc -l | xargs)" 2
+}
+
+@test "a task that lands after the run is in its report, but one that is added later is not" {
+    person 0 rules --guard 'task-*'
+    add_tasks 1
+    night 1
+    person 0 accept 1 --guarded
+    person 0 land
+    strata add other && strata done 2 --no-code
+    try 0 report --json
+    json '[.data.done.tasks[] | [.seq, .after_run]] == [[1, true]]'
+}
+
+@test "the report says why a budget has ended the run" {
+    paid_client 4
+    add_tasks 2
+    person 0 budget set llm 5 USD
+    try 4 run claude --budget llm
+    try 0 report --json
+    json '.data.run | .cause == "budget" and (.text | contains("llm"))'
+}
+
+@test "whoever fixes a failed task by hand is told how to submit it, and that works" {
+    add_tasks 1
+    agent 'echo work >one; touch broken'
+    night 1 --attempts 1
+    has "$output" "strata reopen 1 && strata done 1"
+
+    local project=$PWD
+    cd "$(strata show 1 | sed -n 's/^worktree *//p')"
+    git rm -q broken && git commit -qm fix
+    person 3 done 1
+    has "$output" "strata reopen 1 && strata done 1"
+    person 0 reopen 1
+    person 0 done 1
+
+    cd "$project"
+    cause_is 1 not_merged
+    person 0 land
+    same "$(git show main:one)" work
+}
+
+@test "pending shows a check's output once, with the test that failed" {
+    person 0 rules --check 'test ! -e broken || { echo FAILED test_login; seq 101 120; exit 1; }'
+    add_tasks 1
+    agent 'touch broken'
+    night 1 --attempts 1
+    try 0 pending
+    has "$output" "FAILED test_login"
+    same "$(grep -c '| *120$' <<<"$output")" 1
+}
