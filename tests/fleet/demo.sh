@@ -31,5 +31,5 @@ scene '5. Coordinator down' '0 of 5 requests refused, 5 sent for 2 due' '0 of 5 
 for event in 'paused' 'sent back' 'gets another attempt'; do
     grep -q "$event" "$out" || fail "the night has no event \`$event'"
 done
-grep -q '^6 tasks done, 1 failed; 1 case waits for you' "$out" || fail "the night did not end as planned"
+grep -q '^6 tasks done, 1 failed; 1 item needs you' "$out" || fail "the night did not end as planned"
 grep -q '^The agents wrote 6 pages, and main has 6 ' "$out" || fail "main lacks a page"

@@ -16,7 +16,7 @@ setup() {
     strata add parser; strata add docs --after 1
     hand_in 1 parser.c
     has "$output" "1 is landing"
-    has "$output" 'no lander runs; `strata land`'
+    has "$output" 'the merge queue is not running; `strata land`'
     states landing waiting
     [ ! -e "$BATS_TEST_TMPDIR/ran" ]
 
@@ -135,7 +135,7 @@ setup() {
     strata add parser
     hand_in 1 parser.c
     try 0 landing list
-    has "$output" "this machine lacks the target or the check"
+    has "$output" "this machine lacks a part of the landing rule"
 }
 
 @test "bad rules are refused" {
@@ -268,7 +268,7 @@ queue_and_private_commit() {
     for command in list board "show 1" top "wait --wait 10ms" next; do
         # shellcheck disable=SC2086 # it has several words
         run strata $command
-        has "$output" 'no lander runs; `strata land`'
+        has "$output" 'the merge queue is not running; `strata land`'
     done
 }
 

@@ -59,14 +59,14 @@ is_named() { # is_named TEXT [TASK]
 @test "the tree of an unfinished task is named when the run ends" {
     script 'touch work; exit 1'
     night 1 --limit 1
-    has "$stderr" "task 1 is not finished, so its work tree stays: $(git worktree list | awk 'END { print $1 }')"
+    has "$stderr" "task 1 is not done, so its worktree is kept: $(git worktree list | awk 'END { print $1 }')"
 }
 
 @test "the kept tree of a failed or cancelled task is named once" {
     script 'touch work; exit 1'
     night 1 --attempts 1
     night 1
-    is_named "task 1 has failed, but its work tree has more that has not landed: $(git worktree list | awk 'END { print $1 }')"
+    is_named "task 1 is not done, so its worktree is kept: $(git worktree list | awk 'END { print $1 }')"
     strata cancel 1
     night 0
     is_named "task 1 is cancelled, but its work tree"

@@ -57,7 +57,7 @@ teardown() {
            git add . && git commit -qm app && $S done 1'
     night 0
     same "$(task_trees)" 1
-    has "$stderr" "task 1 is done, but its work tree has more that has not landed"
+    has "$stderr" "task 1 is done, but its worktree has work that has not landed"
 }
 
 @test "work in a submodule is not dropped, but a task may use one" {

@@ -61,7 +61,7 @@ setup() {
 @test "the agent that did the last part cannot accept the group" {
     strata add epic --group --review; strata add a --parent 1 --review; strata add b --parent 1
     strata done 3 --agent bob; strata done 2; strata accept 2 --agent bob
-    has "$(strata status)" "tasks      1 in review, 2 done"
+    has "$(strata status)" "tasks      1 review, 2 done"
     try 4 accept 1
     strata reject 1 "too slow" --agent bob
     has "$(strata inbox)" "too slow"
