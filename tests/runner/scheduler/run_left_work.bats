@@ -69,7 +69,7 @@ is_named() { # is_named TEXT [TASK]
     is_named "task 1 is not done, so its worktree is kept: $(git worktree list | awk 'END { print $1 }')"
     strata cancel 1
     night 0
-    is_named "task 1 is cancelled, but its work tree"
+    is_named "task 1 is cancelled, but its worktree"
 }
 
 @test "hidden edits, an unfinished rebase and an open merge keep a tree" {
