@@ -54,11 +54,11 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
 
     restarts desk 1
     try 0 -C desk doctor
-    has "$output" "has used 8 of its 16 epochs, and most went to restarts"
+    has "$output" "has used 8 of its 16 epochs, and most were used by restarts"
     has "$output" "strata doctor --fold-epochs"
     has "$output" "the workspace is in order"
     try 0 -C desk pending
-    has "$output" "most went to restarts"
+    has "$output" "most were used by restarts"
     has "$output" "strata doctor --fold-epochs"
     try 0 -C desk prime
     hasnt "$output" epochs
@@ -75,7 +75,7 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
     "$MANY_COPIES" 1 9 jobs/.strata
     strata -C desk merge-state "$PWD/jobs"
     try 0 -C desk pending
-    has "$output" "most went to new copies, such as fresh clones in CI (copies: 11, restarts: 0)"
+    has "$output" "most were used by new replicas, such as fresh clones in CI (replicas: 11, restarts: 0)"
 }
 
 @test "at the limit, one command keeps claims, budgets, cases and keys" {
@@ -129,7 +129,7 @@ once() { try 0 -C "$1" once --key "$2" -- sh -c 'echo ran >>"$EFFECTS"'; }
         strata -C desk lock acquire "gate$n" >/dev/null
     done
     try 0 -C desk pending
-    has "$output" "the ledger of this copy has used 14 of its 16 epochs"
+    has "$output" "the ledger of this replica has used 14 of its 16 epochs"
     strata -C desk doctor --fold-epochs
     ls -d desk/.git/strata/strong/log/*-0000fd*
 

@@ -53,7 +53,7 @@ archive_after_rollback() {
     has "$(strata -C c history api port)" 8001
     [ ! -e c/.git/strata/snapshot ]
     GIT_TRACE=$PWD/trace try_in 0 a sync
-    has "$stderr" "deleted 1 old reference"
+    has "$stderr" "deleted 1 old ref"
     run ! grep -E 'git push .*( \+|--force)' trace
     converge a b c
     for place in hub a b c; do same "$(generations a $place)" 1; done
@@ -91,7 +91,7 @@ archive_after_rollback() {
     strata -C a fact unset removed n1
     for entity in x y z; do renew a $entity; done
     same "$(generations a)" "0 1 2 3"
-    has "$(cat sync.err)" "if b (silent for 366 days) is gone for good, a person runs \`strata sync --retire $(status_of b replica)\`"
+    has "$(cat sync.err)" "if b (silent for 366 days) is gone for good, an operator can run \`strata sync --retire $(status_of b replica)\`"
     sync a --retire b
     same "$(generations a)" 3
     write a after
@@ -120,7 +120,7 @@ archive_after_rollback() {
     strata init other --name c
     sync other origin --yes
     try_in 3 a sync --retire c
-    has "$stderr" "several copies"
+    has "$stderr" "several replicas"
 }
 
 @test "while a reference waits, later archives add no snapshot to the remote" {

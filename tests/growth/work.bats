@@ -84,7 +84,7 @@ facts() { # facts COUNT
     tasks large "$TASKS" 1
     flat list --blocked
     run strata -C small dep add 900 400
-    has "$output" "that would be a cycle"
+    has "$output" "that would create a dependency cycle"
 }
 
 @test "list --blocked with a large group" {

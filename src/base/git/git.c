@@ -175,10 +175,11 @@ void st_git_serve(struct st_process *process, struct st_git_running *running, si
     if (st_process_await(process, &deadline) != ST_PROCESS_LATE)
         return;
 
-    st_fail(g->fault, ST_TIMEOUT, "git %s did not end within %llu s", name_of(running->call),
+    st_fail(g->fault, ST_TIMEOUT, "git %s did not finish within %llu s", name_of(running->call),
             (unsigned long long)(wait_ms / 1000));
-    running->code = st_hint(g->fault, "it was ended; check whether the remote can be reached, or "
-                                      "allow more time with --wait");
+    running->code = st_hint(
+        g->fault,
+        "it was stopped; check whether the remote can be reached, or allow more time with --wait");
 }
 
 void st_git_keep_message(struct st_git_running *p)
@@ -251,7 +252,7 @@ enum st_code st_git_make(struct st_git *g, struct st_git_call call, char id[ST_O
     call.out = &text;
     enum st_code code = st_git_must(g, &call);
     if (code == ST_OK && (sscanf(text.p, "%64s", id) != 1 || !st_object_id_valid(id)))
-        code = st_fail(g->fault, ST_IO, "git %s did not print what it should", call.args[0]);
+        code = st_fail(g->fault, ST_IO, "git %s printed unexpected output", call.args[0]);
     st_buf_release(&text);
     return code;
 }

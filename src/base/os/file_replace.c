@@ -27,7 +27,7 @@ static enum st_code regular(const char *path, const struct stat *st, struct st_f
     return st_fail(fault, ST_INVALID, "%s is %s; it was not touched", path,
                    S_ISLNK(st->st_mode)   ? "a symbolic link"
                    : S_ISDIR(st->st_mode) ? "a directory"
-                                          : "no regular file");
+                                          : "not a regular file");
 }
 
 enum st_code st_file_stamp_get(const char *path, struct st_file_stamp *out, struct st_fault *fault)
@@ -36,7 +36,7 @@ enum st_code st_file_stamp_get(const char *path, struct st_file_stamp *out, stru
     if (lstat(path, &st) < 0)
         return errno == ENOENT || errno == ENOTDIR
                    ? st_fail(fault, ST_NOT_FOUND, "there is no file %s", path)
-                   : st_fail_system(fault, -errno, "cannot look at %s", path);
+                   : st_fail_system(fault, -errno, "cannot access %s", path);
     *out = stamp_of(&st);
     return regular(path, &st, fault);
 }
@@ -202,7 +202,7 @@ enum st_code st_replace_prepare(const struct st_env *env, const char *path, stru
     env->unlink(env->ctx, out->beside);
     int fd = env->open(env->ctx, out->beside, ST_OPEN_WRITE | ST_OPEN_CREATE | ST_OPEN_EXCLUSIVE);
     if (fd < 0)
-        return st_fail_system(fault, fd, "cannot write beside %s", path);
+        return st_fail_system(fault, fd, "cannot create a temporary file next to %s", path);
     int r = st_write_all(env, fd, text.p, text.n, 0);
     if (r == 0)
         r = fstat(fd, &mine) < 0 ? -errno : 0;
@@ -215,7 +215,7 @@ enum st_code st_replace_prepare(const struct st_env *env, const char *path, stru
     if (r == 0)
         return ST_OK;
     env->unlink(env->ctx, out->beside);
-    return st_fail_system(fault, r, "cannot write beside %s", path);
+    return st_fail_system(fault, r, "cannot create a temporary file next to %s", path);
 }
 
 /* Without an exchange: link, then rename. */

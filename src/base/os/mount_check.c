@@ -38,18 +38,19 @@ enum st_mount st_mount_judge(const char *state, bool may_write, struct st_fault 
         return verdict;
     if (verdict == ST_MOUNT_UNFIT) {
         st_fail(why, ST_INVALID,
-                "a network file system (%s) cannot hold the state: machines that share it lose "
-                "each other's writes",
+                "a network file system (%s) cannot hold the state directory: machines that share "
+                "it lose each other's writes",
                 name);
     } else if (may_write && lacks_locks_or_memory(dir)) {
         verdict = ST_MOUNT_UNFIT;
         st_fail(why, ST_INVALID,
-                "this file system (%s) cannot hold the state: it lacks locks or shared memory",
+                "this file system (%s) cannot hold the state directory: it lacks locks or shared "
+                "memory",
                 name);
     } else {
         st_fail(why, ST_OK,
-                "the state is safe on this file system (%s) only if all processes use this one "
-                "mount: a host or another machine that also uses it loses writes",
+                "the state directory is safe on this file system (%s) only if all processes use "
+                "this one mount: a host or another machine that also uses it loses writes",
                 name);
     }
     st_hint(why, "give each machine a state directory on a local disk (--state-dir or "

@@ -17,8 +17,8 @@ const struct st_own_entity st_own_entities[] = {
         ST_WRITTEN_BY_ITS_COMMAND,
         .in_views = true,
         .searched = true,
-        .refusal = "the rules of landing cannot be written as facts",
-        .advice = "nothing was recorded; a person sets them with `strata rules`",
+        .refusal = "landing rules cannot be written as facts",
+        .advice = "nothing was recorded; an operator can set them with `strata rules`",
     },
     {ST_APPENDED_ENTITY, LIKE_A_LOCAL_FACT},
     {ST_SCHEDULE_ENTITY, BOUND_TO_WORKSPACE, .for_people = ST_PEOPLE_LIFT_RULES},
@@ -29,7 +29,7 @@ const struct st_own_entity st_own_entities[] = {
         .in_views = true,
         .searched = true,
         .refusal = "the rules for once-only tools cannot be written as facts",
-        .advice = "nothing was recorded; a person sets them with `strata rules`",
+        .advice = "nothing was recorded; an operator can set them with `strata rules`",
     },
     /* An order confirms a guess of its secret, and people commit views. So no view shows it. */
     {
@@ -58,8 +58,8 @@ const struct st_own_entity st_own_entities[] = {
         ST_WRITTEN_BY_ITS_COMMAND,
         .exported = true,
         .searched = true,
-        .refusal = "a secret cannot be written as a fact",
-        .advice = "nothing was recorded; a person uses `strata access`",
+        .refusal = "an access token cannot be written as a fact",
+        .advice = "nothing was recorded; an operator can use `strata access`",
     },
     {ST_OWN_PREFIX, LIKE_A_LOCAL_FACT},
 };

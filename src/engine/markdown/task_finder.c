@@ -267,7 +267,7 @@ static size_t read_heading(struct finder *r, size_t i)
         add_note(r, i);
     else if (st_heading_looks_like_task(r->md, i))
         r->list->left_out[i] =
-            "a heading is a task only with a box, or with `Status: todo` below it";
+            "a heading is a task only with a checkbox, or with `Status: todo` below it";
     begin_section(r, i, is_task ? ST_STR("") : st_text_cut(st_md_words(r->md, title), 80));
     return i + 1;
 }
@@ -357,7 +357,7 @@ static size_t read_line(struct finder *r, size_t i)
         (r->open == 0 || !st_heading_is_table_of_fields(r->md, i)))
         return st_task_table_read(r->list, i);
     if (box == ST_UNKNOWN_BOX)
-        r->list->left_out[i] = "a box that is not known";
+        r->list->left_out[i] = "an unknown kind of checkbox";
     if (r->open != 0 && (!r->view || box == ST_NO_BOX))
         return read_below(r, i);
     if (box == ST_UNKNOWN_BOX)

@@ -59,7 +59,7 @@ struct st_task_list {
 };
 
 /* Some of the reasons in `left_out`. */
-#define ST_WHY_LIST     "a list without boxes; a task begins with `- [ ]`"
+#define ST_WHY_LIST     "a list without checkboxes; a task begins with `- [ ]`"
 #define ST_WHY_CRITERIA "acceptance criteria without a task above them"
 
 /* A formatter may wrap a title before "state: ...". Only a view can tell that from a field. */

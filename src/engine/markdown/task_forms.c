@@ -95,7 +95,7 @@ const char *st_form_reason(const struct st_md_line *l)
     if (l->depth > 0 && l->kind <= ST_MD_MORE && st_field_first(l, &text) == ST_FIELD_NONE)
         return ST_WHY_LIST;
     if (l->kind <= ST_MD_MORE && has_stray_box(l->text))
-        return "a box outside a list; a task begins with `- [ ]`";
+        return "a checkbox outside a list; a task begins with `- [ ]`";
     return NULL;
 }
 

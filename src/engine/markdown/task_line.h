@@ -41,8 +41,7 @@ struct st_task_line {
 };
 
 #define ST_MARK_INVALID                                                                            \
-    "a mark in brackets is repeated or invalid; expected one such as [priority:1] or "             \
-    "[depends:3,4]"
+    "a tag in brackets is repeated or invalid; expected one such as [priority:1] or [depends:3,4]"
 
 /* False if the line is not a task, or if its marks are malformed. Resets `text`, which lends the
  * decoded strings. Checks only the form, not values such as the names of agents. */

@@ -192,8 +192,8 @@ static bool link_waves(struct stage_order *o)
     }
 
     if (!understood)
-        p->list.left_out[first] = "expected waves that list steps without parts; some steps may "
-                                  "start too early";
+        p->list.left_out[first] =
+            "expected waves that list steps without subtasks; some steps may start too early";
     return true;
 }
 

@@ -22,7 +22,7 @@ static enum st_code manifest_read(struct st_sync *y, struct st_remote_ref *ref,
     else if (code == ST_DAMAGED)
         st_fail(&y->fault, ST_DAMAGED, "its entry `strata` is not readable");
     else if (code == ST_OK && ref->manifest.replica != ref->replica)
-        code = st_fail(&y->fault, ST_DAMAGED, "it says that it belongs to another copy");
+        code = st_fail(&y->fault, ST_DAMAGED, "it says that it belongs to another replica");
     return code;
 }
 
@@ -33,7 +33,7 @@ static enum st_code check_writers(struct st_sync *y, const struct st_remote_ref 
         const struct st_piece *p = &ref->catalog.pieces[i];
         if (p->kind == ST_LOG_MAIN && p->writer.replica != ref->replica)
             return st_fail(&y->fault, ST_DAMAGED,
-                           "it has records under the name of another copy (%016" PRIx64 ")",
+                           "it has records under the name of another replica (%016" PRIx64 ")",
                            p->writer.replica);
     }
     return ST_OK;
@@ -60,12 +60,12 @@ static enum st_code look_at(struct st_sync *y, struct st_remote_ref *ref)
 static enum st_code other_workspace(struct st_sync *y, uint64_t other)
 {
     st_fail(&y->fault, ST_CONFLICT,
-            "%s carries another workspace (%016" PRIx64 "; here %016" PRIx64 ")", y->remote, other,
-            y->log->identity.workspace);
-    return st_hint(&y->fault,
-                   "nothing was exchanged; a clone joins the workspace of its remote when "
-                   "`strata init` makes its state, so set up one machine after the other "
-                   "(docs/concepts/sync.md says how to join now)");
+            "%s has a different Strata workspace (%016" PRIx64 "; here %016" PRIx64 ")", y->remote,
+            other, y->log->identity.workspace);
+    return st_hint(
+        &y->fault,
+        "nothing was exchanged; a clone joins the workspace of its remote when `strata init` first "
+        "runs, so set up one machine after the other (docs/concepts/sync.md says how to join now)");
 }
 
 /* Refuses the references of other workspaces. If no reference remains, refuses the remote, unless

@@ -16,9 +16,10 @@ static uint64_t workspace_of(struct st_sync *y, const char *commit)
 
 static enum st_code several(struct st_sync *y)
 {
-    st_fail(&y->fault, ST_CONFLICT, "%s carries more than one workspace", y->remote);
-    return st_hint(&y->fault, "nothing was made; a person has to decide which of its references "
-                              "under refs/strata to keep");
+    st_fail(&y->fault, ST_CONFLICT, "%s has more than one Strata workspace", y->remote);
+    return st_hint(
+        &y->fault,
+        "nothing was created; an operator must decide which of its refs under refs/strata to keep");
 }
 
 /* Only this first call has the short limit. The fetch of a large workspace takes longer. */

@@ -56,7 +56,7 @@ static enum st_code set_aside(struct st_sync *y, const struct st_catalog *c)
 
     if (st_vector_within(&published.records, &logged))
         return build_on_remote(y);
-    st_fail(&y->fault, ST_UNAVAILABLE, "%s has records that this copy's log lacks", y->own_ref);
+    st_fail(&y->fault, ST_UNAVAILABLE, "%s has records that this replica's log lacks", y->own_ref);
     return st_hint(&y->fault, "nothing was sent; sync with the other remotes first");
 }
 

@@ -52,7 +52,7 @@ static enum st_code add_ref(struct st_sync *y, const char *id, const char *ref, 
         return ST_OK;
     }
     if (y->ref_count == ST_SYNC_REFS_MAX)
-        return st_fail(&y->fault, ST_LIMIT, "%s has more than %d references of copies", y->remote,
+        return st_fail(&y->fault, ST_LIMIT, "%s has more than %d refs of replicas", y->remote,
                        ST_SYNC_REFS_MAX);
     if (!st_grow(&y->refs, &y->ref_cap, y->ref_count + 1, sizeof *y->refs))
         return st_sync_no_memory(y);

@@ -69,7 +69,7 @@ static enum st_code lock_take(struct st_sync *y)
     while ((r = env->lock_try(env->ctx, y->lock_fd)) == -EWOULDBLOCK) {
         if (env->boot_ns(env->ctx) - start >= y->log->wait_ms * ST_NS_PER_MS) {
             st_fail(&y->fault, ST_UNAVAILABLE,
-                    "another %s is at work in this clone for longer than %" PRIu64 " s",
+                    "another %s has been running in this clone for more than %" PRIu64 " s",
                     y->here ? "process that receives records" : "`strata sync`",
                     y->log->wait_ms / 1000);
             return st_hint(&y->fault, "nothing was done; it does the same work, so there may be "
@@ -90,7 +90,7 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
         st_fail(&y->fault, ST_DAMAGED, "the log in %s is damaged", log->dir);
         code = st_hint(&y->fault, "nothing was recorded; run `strata doctor`");
     } else if (log->read_only) {
-        st_fail(&y->fault, ST_READ_ONLY, "the state in %s is read-only here", log->dir);
+        st_fail(&y->fault, ST_READ_ONLY, "the state directory %s is read-only here", log->dir);
         code = st_hint(&y->fault, "nothing was recorded; ask the operator to run `strata sync`");
     }
     if (code == ST_OK)
@@ -153,7 +153,7 @@ void st_sync_end(struct st_sync *y)
 static enum st_code check_text(struct st_sync *y, const char *remote)
 {
     if (remote[0] == '\0' || remote[0] == '-')
-        return st_fail(&y->fault, ST_INVALID, "`%.80s` cannot be a remote", remote);
+        return st_fail(&y->fault, ST_INVALID, "`%.80s` is not a valid remote", remote);
     if (strlen(remote) >= ST_REMOTE_SIZE)
         return st_fail(&y->fault, ST_LIMIT, "the remote is longer than %d bytes",
                        ST_REMOTE_SIZE - 1);

@@ -244,7 +244,7 @@ END
     json '.data.added == 1 and [.data.unread[] | [.from, .to]] == [[2,2],[3,3],[4,4],[5,5],[9,9],[11,12]]'
     has "$(notes 1)" "a ladder of 2 m"
     try 0 import plan.md
-    has "$stderr" "plan.md, line 3 was not read as a task, only as text: a box that is not known"
+    has "$stderr" "plan.md, line 3 was not read as a task, only as text: an unknown kind of checkbox"
 }
 
 @test "round trip: the lines of the queue are a plan with the same tasks" {

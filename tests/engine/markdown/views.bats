@@ -39,8 +39,8 @@ case_id() {
     with_tasks
     sed -i 's/\[ \] \[seq:2\]/[?] [seq:2]/; s/\[seq:4\]/[seq:4] [priority:9]/; 1i # Work' QUEUE.md
     try 0 list
-    has "$stderr" "QUEUE.md, line 4 was not read: a box that is not known"
-    has "$stderr" "QUEUE.md, line 6 was not read: a mark"
+    has "$stderr" "QUEUE.md, line 4 was not read: an unknown kind of checkbox"
+    has "$stderr" "QUEUE.md, line 6 was not read: a tag"
     same "$(states)" "ready ready ready ready ready"
     has "$(sed '1,/strata:end/d' QUEUE.md)" "- [?] [seq:2] lay the pipe"
 }
@@ -68,7 +68,7 @@ case_id() {
     sed -i '/a2/d; /a3/c (the rest as before)' FACTS.md
     sed -i '/a5/d' FACTS.md
     try 0 status
-    has "$stderr" "kept 2 missing facts, because other text (line 5)"
+    has "$stderr" "kept 2 missing facts, because unrecognised text (line 5)"
     same "$(values)" "v1 v2 v3 v4"
 }
 
@@ -135,7 +135,7 @@ case_id() {
     strata status
     mkdir ../other && cd ../other && strata init --new --name pi && strata merge-state ../work --adopt
     try 2 resolve "$(case_id)" --take 1
-    has "$stderr" "on the copy where the file was edited"
+    has "$stderr" "on the replica where the file was edited"
     try 0 resolve "$(case_id)" --take 2
 }
 

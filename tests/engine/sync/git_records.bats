@@ -102,7 +102,7 @@ snapshot() { # all that `uninit` has to put back
     start=$SECONDS
     push a
     [ $((SECONDS - start)) -lt 45 ]
-    has "$output" "the commits go without their records"
+    has "$output" "the commits are pushed without Strata's records"
     has "$output" "strata sync origin"
     same "$(git -C hub rev-parse main)" "$(git -C a rev-parse main)"
 }
@@ -352,6 +352,6 @@ exchange() {
     push a
     "$STRATA" -C b append file later
     run git -C b pull -q --no-rebase --no-edit
-    hasnt "$output" "as Git has it"
+    hasnt "$output" "written by Git"
     same "$(wc -l <b/file)" 4
 }

@@ -32,7 +32,7 @@ load ../../support/sync_helpers
     "$STRATA" init --new --name a a >/dev/null
     "$STRATA" -C a fact set api port 1 >/dev/null
     try_in 4 a sync origin
-    has "$stderr" "1 record of this copy would become readable"
+    has "$stderr" "1 record of this replica would become readable"
 
     sync a origin --yes
     clone b
@@ -52,7 +52,7 @@ load ../../support/sync_helpers
     clone c
     "$STRATA" init --name c c >/dev/null
     try_in 0 c sync origin --yes
-    has "$stderr" "wait for earlier ones from a copy that still has to sync with this remote"
+    has "$stderr" "wait for earlier ones from a replica that has not synced with this remote yet"
     same "$(get c api port)" nothing
     sync b origin
     sync c
@@ -183,7 +183,7 @@ answer() {
     "$STRATA" init --name a a >/dev/null
     write a x 3
     answer 4 n -C a sync origin
-    has "$output" "3 records of this copy would become readable"
+    has "$output" "3 records of this replica would become readable"
     has "$output" "$PWD/hub"
     same "$(git -C hub for-each-ref refs/strata)" ""
     answer 0 y -C a sync origin
@@ -306,7 +306,7 @@ EOF
     "$STRATA" init --new --name b b >/dev/null
     write b y
     try_in 3 b sync origin --yes
-    has "$stderr" "another workspace"
+    has "$stderr" "a different Strata workspace"
     same "$(get b x n1)" nothing
 }
 
@@ -486,7 +486,7 @@ EOF
     "$STRATA" -C b fact set w n 1 >/dev/null # b has seen what was published
     try_in 0 a sync
     has "$stderr" "written again in a new epoch"
-    has "$stderr" "other copies already use #2 to #2 for something else"
+    has "$stderr" "other replicas already use #2 to #2 for something else"
     converge a b
     for clone in a b; do
         same "$(get $clone y n2)" 2
@@ -642,7 +642,7 @@ same_ledger() {
     once a 0 later
     sync b
     try_in 0 a sync
-    has "$stderr" "have grown apart"
+    has "$stderr" "have diverged"
     once a 116 late
     same_ledger
     grep -rq '"k":"later"' a/.git/strata/quarantine/strong-*/log
@@ -665,14 +665,14 @@ same_ledger() {
     put_back a/.git/strata old
     once a 0 m # as many entries, but others
     try_in 0 a sync
-    has "$stderr" "not decided here any more"
+    has "$stderr" "no longer the coordinator"
     once a 116 n
     person 0 -C a coordinator move --force --reason "only l was lost" --by pat
     once a 0 m
     same "$output" "ran m" # its result, once more
     once a 117 l
     try_in 0 a sync
-    [[ "$stderr" != *"not decided"* ]]
+    [[ "$stderr" != *"no longer the coordinator"* ]]
     same "$(sort "$EFFECTS")" "$(printf 'k\nl\nm')"
 }
 
@@ -850,7 +850,7 @@ same_ledger() {
     clones a
     mkdir a/.git/strata/sync/{in,out}
     run flock a/.git/strata/sync.lock "$STRATA" -C a sync --wait 50ms
-    [[ $output == *"is at work in this clone"* ]]
+    [[ $output == *"has been running in this clone"* ]]
     [ -d a/.git/strata/sync/in ]
     [ -d a/.git/strata/sync/out ]
 }
@@ -943,7 +943,7 @@ forge() { # forge REF MODE NAME FILE: adds an entry to the tree of a reference o
     tree=$(GIT_DIR=hub GIT_INDEX_FILE="$PWD/index" git write-tree)
     git -C hub update-ref "$own" "$(git -C hub commit-tree -p "$kept" -m forged "$tree")"
     try_in 1 a sync
-    has "$stderr" "under the name of another copy"
+    has "$stderr" "under the name of another replica"
     same "$(get a x n1)" nothing
     git -C hub update-ref "$ref" "$good"
     git -C hub update-ref -d "$own"
@@ -1029,7 +1029,7 @@ EOF
     git -C other push -q ../hub 'refs/strata/*:refs/strata/*'
     clone c
     try_in 3 c init --join origin
-    has "$stderr" "more than one workspace"
+    has "$stderr" "more than one Strata workspace"
 }
 
 @test "a damaged record of this copy is not sent" {

@@ -140,7 +140,7 @@ refuse_pushes() {
     write a api
     refuse_pushes "$outlast_timeout"
     run ! "$STRATA" -C a sync --wait 1m
-    has "$output" "did not end"
+    has "$output" "did not finish"
     hasnt "$output" "git -c"
     has "$output" "with --wait"
 }

@@ -60,7 +60,7 @@ static enum st_code has_forked(struct st_archiving *n, const struct st_writer_st
 
 #define HINT_SAVE                                                                                  \
     "to save its own writes, find them with `strata log`, and run `strata export` (for tasks, "    \
-    "with --format beads); then `strata import` what you need into a fresh copy"
+    "with --format beads); then `strata import` what you need into a fresh replica"
 
 static enum st_code check_forks(struct st_archiving *n, const struct st_state *state)
 {
@@ -75,19 +75,18 @@ static enum st_code check_forks(struct st_archiving *n, const struct st_state *s
         if (!forked)
             continue;
         st_fail(fault, ST_CONFLICT,
-                "this copy is too old to merge: since a rollback, the log %016" PRIx64
-                "-%016" PRIx64
-                " differs here and there, and the other copy has archived what a repair needs",
+                "this replica is too old to merge: since a rollback, the log %016" PRIx64
+                "-%016" PRIx64 " differs between the two replicas, and the other one has archived "
+                "the records that a repair needs",
                 w.replica, w.epoch);
         return st_hint(fault, "nothing was changed; " HINT_SAVE);
     }
     if (st_vector_get(&n->other->head.covers, own) <= st_vector_get(&state->applied, own))
         return ST_OK;
     st_fail(fault, ST_CONFLICT,
-            "this copy was rolled back, and the other copy has archived its later records");
-    return st_hint(fault,
-                   "nothing was changed; if this copy has not written since the rollback, run "
-                   "`strata restored` and try again; otherwise, " HINT_SAVE);
+            "this replica was rolled back, and the other replica has archived its later records");
+    return st_hint(fault, "nothing was changed; if this replica has not written since the "
+                          "rollback, run `strata restored` and try again; otherwise, " HINT_SAVE);
 }
 
 /* Also verifies each line of the snapshot. */

@@ -138,7 +138,7 @@ static enum st_code unpack(struct st_past *p, struct st_event_range range, struc
     st_fail(&p->log->fault, code, "the archive %s is damaged", path.text);
     return st_hint(
         &p->log->fault,
-        "only the history needs it; a person replaces it from a backup, or moves it away");
+        "only the history needs it; an operator can replace it from a backup, or move it away");
 }
 
 static enum st_code decode(struct st_past *p, const struct archived_line *line)

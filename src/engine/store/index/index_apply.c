@@ -255,7 +255,7 @@ static enum st_code next_record(struct st_index *x, struct st_log_reader *r, str
         code = st_fail(&r->fault, ST_DAMAGED, "%s ends before record %" PRIu64, r->dir,
                        r->counter + 1);
         st_hint(&r->fault, "run `strata doctor`, then `strata doctor --fix`; with `--from DIR`, it "
-                           "takes the missing records from another copy");
+                           "takes the missing records from another replica");
     }
     if (code != ST_OK)
         x->fault = r->fault;
@@ -342,7 +342,7 @@ static enum st_code apply_in_passes(struct st_index *x, const struct st_vector *
     if (progress)
         return ST_OK;
     return st_fail(&x->fault, ST_DAMAGED,
-                   "records that this copy has received wait for records that it lacks");
+                   "this replica has received records that depend on others that it lacks");
 }
 
 static enum st_code apply_seen(struct st_index *x, const struct st_vector *target, uint64_t limit,

@@ -59,7 +59,7 @@ static enum st_code catch_up_alone(struct st_index *x, const struct st_tail *tai
     }
     /* No message means that the index does not fit. Other damage comes with its own message. */
     if (code == ST_DAMAGED && x->fault.message[0] == '\0') {
-        st_fail(&x->fault, ST_DAMAGED, "the index of %s does not fit its log", x->log->dir);
+        st_fail(&x->fault, ST_DAMAGED, "the index of %s does not match its log", x->log->dir);
         return st_hint(&x->fault, "it is rebuilt as soon as the index lock is free");
     }
     return code;

@@ -52,7 +52,7 @@ void st_tail_note_missing(struct st_log *log, uint64_t last)
     snprintf(name, sizeof name, "quarantine/%016" PRIx64 "-end.changed", log->identity.epoch);
     snprintf(text, sizeof text,
              "# the last %" PRIu64
-             " lines were missing; a sync brings back what other copies have\n",
+             " lines were missing; a sync brings back what other replicas have\n",
              st_page_durable(log->page) - last);
     (void)st_log_replace(log, name, text, strlen(text));
 }

@@ -6,9 +6,9 @@
 enum st_code st_fork_refuse(struct st_fault *fault)
 {
     st_fail(fault, ST_CONFLICT,
-            "this state was put back to an earlier moment and written to since; the records that "
-            "a repair needs are archived, so the two cannot be merged");
-    return st_hint(fault, "nothing was exchanged; save this copy's writes with `strata export`, "
+            "this replica was rolled back, and written to afterwards; the records that a repair "
+            "needs are archived, so it cannot be merged");
+    return st_hint(fault, "nothing was exchanged; save this replica's writes with `strata export`, "
                           "and import them in a new clone");
 }
 

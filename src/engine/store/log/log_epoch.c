@@ -255,7 +255,7 @@ static const char *explain(const char *reason)
         const char *reason, *words;
     } rows[] = {
         {"init", "the log is new"},
-        {"join", "this copy joins a workspace"},
+        {"join", "this replica joins a workspace"},
         {"boot", "the machine has restarted"},
         {"copy", "the state was copied or restored"},
         {"dead", "a flush failed, or a process died while it began an epoch"},

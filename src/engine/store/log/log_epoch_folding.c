@@ -27,16 +27,16 @@ enum st_code st_folds_refuse(struct st_log *log, enum st_code code, const char *
 {
     bool folds = log->identity.folds;
     st_fail(&log->fault, code,
-            "this workspace has reached its limit of %zu epochs (restarts and new copies); it can "
-            "still be read",
+            "this workspace has reached its limit of %zu epochs (restarts and new replicas); it "
+            "can still be read",
             st_epochs_max(folds));
     if (!folds)
         return st_hint(&log->fault,
                        "%s; `strata doctor --fold-epochs` makes room, and keeps everything",
                        outcome);
     return st_hint(&log->fault,
-                   "%s; a person moves facts and tasks to a new workspace with `strata export` and "
-                   "`strata import`",
+                   "%s; an operator can move facts and tasks to a new workspace with `strata "
+                   "export` and `strata import`",
                    outcome);
 }
 

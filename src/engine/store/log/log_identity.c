@@ -194,10 +194,10 @@ enum st_code st_fingerprint(struct st_log *log, struct st_identity *id)
     struct st_file_info dir, page;
     int r = env->stat(env->ctx, st_path_in(log->dir, "log").text, &dir);
     if (r < 0)
-        return st_fail_system(&log->fault, r, "cannot look at %s/log", log->dir);
+        return st_fail_system(&log->fault, r, "cannot access %s/log", log->dir);
     r = env->look(env->ctx, st_path_in(log->dir, "page").text, &page);
     if (r < 0)
-        return st_fail_system(&log->fault, r, "cannot look at %s/page", log->dir);
+        return st_fail_system(&log->fault, r, "cannot access %s/page", log->dir);
     id->inode = dir.inode;
     id->birth_ns = dir.birth_ns;
     id->page_inode = page.inode;

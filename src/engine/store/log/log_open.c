@@ -121,7 +121,7 @@ static enum st_code create_locked(struct st_log *log, struct st_identity *identi
 {
     enum st_code code = st_identity_load(log);
     if (code == ST_OK)
-        return st_fail(&log->fault, ST_EXISTS, "%s already holds a copy", log->dir);
+        return st_fail(&log->fault, ST_EXISTS, "%s already contains a replica", log->dir);
     if (code != ST_NO_WORKSPACE)
         return code;
     log->fault = (struct st_fault){.code = ST_OK};

@@ -185,7 +185,7 @@ static enum st_code reader_verify(struct st_log_reader *r, struct st_str line,
     if (code != ST_OK)
         return code;
     if (head->checksum != st_checksum(line.p, line.n - ST_SEAL_SIZE))
-        return reader_damaged(r, "the checksum does not fit");
+        return reader_damaged(r, "the checksum does not match");
     if (r->checksum_known && head->previous != r->checksum)
         return reader_damaged(r, "it does not follow the record before it");
     if (st_writer_compare(head->dot.writer, r->writer) != 0)

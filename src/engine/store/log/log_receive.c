@@ -384,7 +384,7 @@ static enum st_code check_workspace(struct st_log *log, const char *other, uint6
     if (code != ST_OK)
         return code;
     if (tail.counter > 0 && !adopt) {
-        st_fail(&log->fault, ST_CONFLICT, "%s is another workspace (%016" PRIx64 ")", other,
+        st_fail(&log->fault, ST_CONFLICT, "%s is a different workspace (%016" PRIx64 ")", other,
                 workspace);
         return st_hint(&log->fault, "nothing was received; --adopt accepts its records anyway");
     }

@@ -13,8 +13,8 @@
 enum st_code st_log_replaced(struct st_log *log)
 {
     st_fail(&log->fault, ST_UNAVAILABLE,
-            "the state in %s was removed or replaced; nothing was recorded", log->dir);
-    return st_hint(&log->fault, "start again to open what is there now");
+            "the state directory %s was removed or replaced; nothing was recorded", log->dir);
+    return st_hint(&log->fault, "run the command again to open the current one");
 }
 
 enum st_code st_log_present(struct st_log *log, uint64_t after_ns)
@@ -27,7 +27,7 @@ enum st_code st_log_present(struct st_log *log, uint64_t after_ns)
     struct st_pathname path = st_path_in(log->dir, "page");
     int r = env->look(env->ctx, path.text, &info);
     if (r < 0 && r != -ENOENT && r != -ENOTDIR)
-        return st_fail_system(&log->fault, r, "cannot look at %s", path.text);
+        return st_fail_system(&log->fault, r, "cannot access %s", path.text);
     if (r < 0 || info.inode != log->page_inode)
         return st_log_replaced(log);
     log->looked_ns = now;

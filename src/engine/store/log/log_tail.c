@@ -61,7 +61,7 @@ enum st_code st_log_refuse(struct st_log *log)
     }
     if (log->full)
         return st_log_no_space(log);
-    st_fail(&log->fault, ST_READ_ONLY, "the state in %s is read-only here", log->dir);
+    st_fail(&log->fault, ST_READ_ONLY, "the state directory %s is read-only here", log->dir);
     return st_hint(&log->fault,
                    "nothing was recorded; use the MCP tools of this session, or "
                    "ask the operator to open %s for writing",
@@ -206,7 +206,7 @@ static enum st_code tail_verify(struct st_log *log)
     struct st_file_info info;
     int r = env->fstat(env->ctx, log->fd, &info);
     if (r < 0)
-        return st_fail_system(&log->fault, r, "cannot look at the log in %s", log->dir);
+        return st_fail_system(&log->fault, r, "cannot access the log in %s", log->dir);
     if (info.unlinked)
         return st_log_replaced(log);
     if (info.size < tail.offset)

@@ -147,7 +147,7 @@ static enum st_code pack_up_to(struct parcel_packer *k, struct st_writer w, uint
     if (k->size >= k->size_max || (part != NULL && last <= part->theirs.counter))
         return ST_OK;
     if (part == NULL || part->packing || last > ours->counter)
-        return st_fail(&k->log->fault, ST_DAMAGED, "a record in %s has seen one that is missing",
+        return st_fail(&k->log->fault, ST_DAMAGED, "a record in %s depends on one that is missing",
                        k->log->dir);
     enum st_code code = part->walk == NULL ? part_open(k, part) : ST_OK;
     part->packing = true;

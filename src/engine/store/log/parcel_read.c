@@ -53,7 +53,8 @@ static enum st_code compare_common(struct st_log *log, struct st_log_end theirs)
     enum st_code code = dot.counter > 0 ? st_log_checksum_at(log, dot, &ours) : ST_OK;
     if (code != ST_OK || ours == 0 || ours == theirs.checksum)
         return code;
-    return st_fail(&log->fault, ST_CONFLICT, "the records belong to another branch of a log");
+    return st_fail(&log->fault, ST_CONFLICT,
+                   "the records belong to a diverged history of the same log");
 }
 
 enum st_code st_parcel_compare(struct st_log *log, struct st_str parcel,

@@ -46,7 +46,7 @@ static enum st_code judge(struct st_snapshot_reader *r, enum st_code code)
     if (code == ST_NO_MEMORY)
         return st_fail(r->fault, code, "out of memory");
     st_fail(r->fault, ST_DAMAGED, "%s is damaged at byte %" PRIu64, r->path.text, r->line_offset);
-    return st_hint(r->fault, "on the copy that has this snapshot, run `strata doctor --fix`");
+    return st_hint(r->fault, "on the replica that has this snapshot, run `strata doctor --fix`");
 }
 
 static enum st_code line_at(struct st_snapshot_reader *r, uint64_t offset)

@@ -40,8 +40,8 @@ enum st_code st_ledger_refuse_move(struct st_ledger *s)
                        "first bring it to this replica: strata coordinator move --from-remote");
     }
     st_fail(s->fault, ST_CONFLICT, "the ledger is in a cluster; nothing was changed");
-    return st_hint(s->fault, "`strata cluster end` lets one copy decide again; if the "
-                             "majority is lost for ever, use `strata cluster recover`");
+    return st_hint(s->fault, "`strata cluster end` makes one replica the coordinator again; if the "
+                             "quorum is lost for good, use `strata cluster recover`");
 }
 
 /* Takes the engine's lock for a move of the role. */
@@ -137,17 +137,16 @@ static enum st_code stand_down(struct st_ledger *s)
     enum st_code code = s->order->engine->give_up(s->order);
     if (code != ST_OK)
         return code;
-    return st_fail(
-        s->fault, ST_DENIED,
-        "the ledger of the other copy continues this one: the role was moved there by force, or "
-        "this copy was put back to an earlier moment. This copy does not decide any more");
+    return st_fail(s->fault, ST_DENIED,
+                   "this replica is no longer the coordinator: the other replica's ledger is "
+                   "ahead, so the role was moved there by force, or this replica was rolled back");
 }
 
 static enum st_code grown_apart(struct st_ledger *s)
 {
-    return st_fail(s->fault, ST_CONFLICT,
-                   "the ledgers of the two copies have grown apart after a forced move; "
-                   "no entry was received");
+    return st_fail(
+        s->fault, ST_CONFLICT,
+        "the two replicas' ledgers have diverged after a forced move; no entry was received");
 }
 
 /* A machine of a cluster receives entries from etcd alone. If the other ledger still has a later
@@ -273,7 +272,8 @@ static enum st_code seal(struct st_ledger *s, struct st_command *c)
         if (code != ST_OK)
             return head.sealed ? st_ledger_elsewhere(s) : code;
         if (st_str_equal(st_str_of(head.place), c->successor))
-            return st_fail(s->fault, ST_EXISTS, "this copy decides already; nothing was changed");
+            return st_fail(s->fault, ST_EXISTS,
+                           "this replica is already the coordinator; nothing was changed");
         code = decide_command(s, c, "seal");
     }
     return code == ST_OK ? o->engine->give_up(o) : code;
@@ -295,17 +295,20 @@ enum st_code st_ledger_seal(struct st_ledger *s, const char *successor, const ch
 static enum st_code not_for_here(struct st_ledger *s, const struct st_ledger_head *head)
 {
     if (head->sealed) {
-        st_fail(s->fault, ST_CONFLICT, "the ledger was sealed for %s; this is %s", head->successor,
+        st_fail(s->fault, ST_CONFLICT,
+                "the ledger was sealed for a move to %s, but this replica is %s", head->successor,
                 head->place);
-        return st_hint(s->fault, "nothing was changed; accept it there");
+        return st_hint(
+            s->fault,
+            "nothing was changed; run `strata coordinator move --accept` on that replica");
     }
-    st_fail(s->fault, ST_CONFLICT, "the ledger of this copy is not sealed");
-    return st_hint(
-        s->fault,
-        "nothing was changed; first `strata coordinator move --to %s` at the "
-        "copy that decides, then receive its ledger (`strata merge-state`, or `strata sync "
-        "REMOTE --ledger` on both copies)",
-        head->place);
+    st_fail(s->fault, ST_CONFLICT,
+            "there is no move to accept: this replica's ledger is not sealed");
+    return st_hint(s->fault,
+                   "nothing was changed; first run `strata coordinator move --to %s` on the "
+                   "coordinator, then receive its ledger (`strata merge-state`, or `strata sync "
+                   "REMOTE --ledger` on both replicas)",
+                   head->place);
 }
 
 /* Starts the next generation here and takes the role. The caller holds the engine's lock. */
@@ -318,7 +321,8 @@ static enum st_code take_over(struct st_ledger *s, const char *person, const cha
     if (code != ST_OK)
         return code;
     if (o->engine->decides(o) == ST_OK && !head.sealed)
-        return st_fail(s->fault, ST_EXISTS, "this copy decides already; nothing was changed");
+        return st_fail(s->fault, ST_EXISTS,
+                       "this replica is already the coordinator; nothing was changed");
     if (!forced && strcmp(head.successor, head.place) != 0)
         return not_for_here(s, &head);
     /* If a planned move finds no seal, an earlier process ordered the generation and died. */

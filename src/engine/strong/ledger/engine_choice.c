@@ -174,10 +174,9 @@ enum st_code st_ledger_open(struct st_ledger **out, const struct st_env *env,
     if (!ledger_dir(state_dir, "", dir) || !ledger_dir(state_dir, "/run", run))
         return st_fail(fault, ST_LIMIT, "the path is too long");
     if (!st_file_exists(env, dir) && (read_only || !found_again(env, alloc, state_dir, fault))) {
-        st_fail(fault, ST_UNAVAILABLE, "this copy of the workspace does not decide: it has no %s",
-                dir);
-        return st_hint(fault, "nothing was recorded; if the copy that decides is lost for ever, a "
-                              "person can run `strata coordinator move --force` here");
+        st_fail(fault, ST_UNAVAILABLE, "this replica is not the coordinator: it has no %s", dir);
+        return st_hint(fault, "nothing was recorded; if the coordinator is lost for good, an "
+                              "operator can run `strata coordinator move --force` here");
     }
     enum st_code code = st_file_open(&order, env, alloc, dir, read_only, what, wait_ms, fault);
     if (code != ST_OK)

@@ -125,7 +125,7 @@ static const char *why_unanswered(const struct st_etcd *e, enum st_code code,
     if (!copy_failed)
         return why->message;
     return code == ST_NO_SPACE ? "this machine's disk is full"
-                               : "this machine cannot write its copy";
+                               : "this machine cannot write its copy of the ledger";
 }
 
 /* Ends a request whose last step gave `code`. */
@@ -146,7 +146,7 @@ static enum st_code finish(struct st_etcd *e, const struct st_etcd_request *r, e
     st_fail(e->fault, ST_OUTCOME_UNKNOWN, "the cluster may have recorded this, but %s",
             why_unanswered(e, code, &why));
     return st_hint(e->fault,
-                   "it may have taken effect: look at `strata log --ops` before you repeat it");
+                   "it may have taken effect: look at `strata log --ops` before you retry it");
 }
 
 /* An entry that a log refuses would stop every machine. */

@@ -45,7 +45,7 @@ static enum st_code put_end(struct st_etcd *e)
     st_http_add(&e->client.body, "]}");
     enum st_code code = st_etcd_ask(e, "/v3/kv/txn");
     if (code == ST_OK && !e->client.reply.succeeded)
-        return st_fail(e->fault, ST_CONFLICT, "another machine archives the ledger; try again");
+        return st_fail(e->fault, ST_CONFLICT, "another machine is archiving the ledger; try again");
     return code;
 }
 
@@ -80,7 +80,8 @@ static enum st_code edition_choose(struct archiving *a, uint64_t new_edition, bo
         return code;
     code = st_chain_base(ledger, &base);
     if (code == ST_OK && base.position > a->floor.at.chain.position)
-        code = st_fail(a->e->fault, ST_CONFLICT, "this copy has dropped entries; try again later");
+        code =
+            st_fail(a->e->fault, ST_CONFLICT, "this replica has dropped entries; try again later");
     if (code != ST_OK || (!anew && base.position <= a->done.position))
         return st_ledger_end_with(ledger, code);
     a->floor.edition = new_edition;

@@ -68,7 +68,7 @@ static bool link_connect(struct st_etcd_client *c, struct st_etcd_link *l)
     }
     if (l->fd < 0) {
         snprintf(c->why, sizeof c->why, "%s",
-                 errno == ENOENT || errno == ECONNREFUSED ? "`strata serve` does not run here"
+                 errno == ENOENT || errno == ECONNREFUSED ? "`strata serve` is not running here"
                                                           : strerror(errno));
         return false;
     }

@@ -31,17 +31,17 @@ enum st_code st_etcd_usable(struct st_etcd *e)
         return code != ST_OK ? code : st_file_moved(e->file);
     if (e->copied) {
         st_fail(e->fault, ST_UNAVAILABLE,
-                "this copy of the workspace does not decide: %s was copied from a machine of a "
-                "cluster",
+                "this replica cannot use the ledger: %s was copied from a cluster's machine",
                 e->file->state_dir);
-        return st_hint(e->fault, "nothing was recorded; work in the original, or have a person run "
-                                 "`strata cluster join` in a new clone");
+        return st_hint(e->fault, "nothing was recorded; work in the original, or have an operator "
+                                 "run `strata cluster join` in a new clone");
     }
     if (e->settings.phase != ST_PHASE_MOVING)
         return ST_OK;
     st_fail(e->fault, ST_UNAVAILABLE, "the ledger is moving into a cluster");
-    return st_hint(e->fault, "nothing was recorded; try again; if the move was interrupted, a "
-                             "person repeats `strata cluster start` or `strata cluster recover`");
+    return st_hint(e->fault,
+                   "nothing was recorded; try again; if the move was interrupted, an operator must "
+                   "rerun `strata cluster start` or `strata cluster recover`");
 }
 
 static enum st_code etcd_decides(struct st_order *o)

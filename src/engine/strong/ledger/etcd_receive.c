@@ -20,14 +20,16 @@ enum st_code st_etcd_guard_check(struct st_etcd *e, struct st_etcd_guard guard)
     if (guard.state == ST_GUARD_OPEN)
         return ST_OK;
     if (guard.state == ST_GUARD_SEALED) {
-        st_fail(e->fault, ST_UNAVAILABLE, "the cluster has ended, and one copy decides again");
-        return st_hint(e->fault, "nothing was recorded; `strata coordinator show` names that copy");
+        st_fail(e->fault, ST_UNAVAILABLE,
+                "the cluster has ended, and a single replica is the coordinator again");
+        return st_hint(e->fault,
+                       "nothing was recorded; `strata coordinator show` names that replica");
     }
     st_fail(e->fault, ST_UNAVAILABLE,
             "the cluster's ledger is stopped: a machine has entries that etcd lacks, so an "
             "operation could run twice");
-    return st_hint(e->fault, "nothing was recorded; a person runs `strata cluster recover` on the "
-                             "machine whose ledger has the most entries");
+    return st_hint(e->fault, "nothing was recorded; an operator must run `strata cluster recover` "
+                             "on the machine whose ledger has the most entries");
 }
 
 /* --- arrival ---------------------------------------------------------------------------------- */

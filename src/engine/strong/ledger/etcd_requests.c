@@ -34,7 +34,7 @@ enum st_code st_etcd_unreachable(struct st_etcd *e)
     uint64_t now = st_etcd_now_ms();
     if (now - e->since_ms >= ST_ETCD_PATIENCE_MS && st_etcd_queue_writable(e))
         st_shared_store(&e->queue->cut_off_ms, now);
-    st_fail(e->fault, ST_UNAVAILABLE, "this machine cannot reach the majority of its cluster (%s)",
+    st_fail(e->fault, ST_UNAVAILABLE, "this machine cannot reach a quorum of its cluster (%s)",
             e->client.why[0] != '\0' ? e->client.why : "etcd does not answer");
     return st_hint(e->fault,
                    "nothing was recorded; facts, tasks and messages still work; try again "
@@ -52,8 +52,8 @@ enum st_code st_etcd_full(struct st_etcd *e)
 enum st_code st_etcd_garbled(struct st_etcd *e)
 {
     st_fail(e->fault, ST_DAMAGED, "the ledger in etcd is damaged");
-    return st_hint(e->fault, "a person runs `strata cluster recover` on the machine whose ledger "
-                             "has the most entries");
+    return st_hint(e->fault, "an operator must run `strata cluster recover` on the machine whose "
+                             "ledger has the most entries");
 }
 
 static enum st_code ask(struct st_etcd *e, const char *path, unsigned how)

@@ -122,9 +122,9 @@ static enum st_code forked(struct st_etcd *e, const struct search *s)
         return set_aside(e);
     if (joins) {
         st_fail(e->fault, ST_CONFLICT,
-                "this copy's ledger has generation %" PRIu64 ", and the cluster's only %" PRIu64,
+                "this replica's ledger has generation %" PRIu64 ", and the cluster's only %" PRIu64,
                 s->generation, generation);
-        return st_hint(e->fault, "start the cluster from this copy, or join from a new clone");
+        return st_hint(e->fault, "start the cluster from this replica, or join from a new clone");
     }
     if (c->guard.state != ST_GUARD_OPEN)
         return stopped(e);

@@ -31,7 +31,7 @@ enum st_code st_etcd_serve(struct st_ledger *s, struct st_etcd **out)
     if (code != ST_OK)
         return code;
     if (s->order->engine->cluster == NULL || st_ledger_remote(s) != NULL)
-        return st_fail(s->fault, ST_NOT_FOUND, "this copy of the workspace is in no cluster");
+        return st_fail(s->fault, ST_NOT_FOUND, "this replica is not in a cluster");
     *out = st_file_of(s->order)->etcd;
     st_etcd_allow(*out, ST_ETCD_WAIT_PATIENT);
     return st_etcd_usable(*out);

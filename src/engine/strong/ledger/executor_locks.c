@@ -85,7 +85,7 @@ enum st_code st_ledger_run_begin(struct st_ledger *s, uint64_t *run, int *fd)
     for (int i = 0; i < NEW_TRIES && (*fd == -ENOENT || *fd == -EWOULDBLOCK); i++) {
         *run = run_number(s);
         if (*run == 0)
-            return st_fail(s->fault, ST_IO, "no random numbers; nothing was recorded");
+            return st_fail(s->fault, ST_IO, "cannot get random numbers; nothing was recorded");
         if (!run_path(s, *run, path))
             return st_fail(s->fault, ST_LIMIT, "the path is too long");
         *fd = run_lock(s, path, ST_OPEN_WRITE | ST_OPEN_CREATE);

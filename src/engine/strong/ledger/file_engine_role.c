@@ -76,20 +76,19 @@ enum st_code st_role_check(struct st_order *o)
     if (ours != 0)
         return ours > 0 ? ST_OK : st_fail_system(&o->fault, ours, "cannot read %s", path);
     if (strstr(have, "\"inode\":") == NULL) { /* this copy never had the role, or gave it up */
-        st_fail(&f->order.fault, ST_UNAVAILABLE, "another copy of this workspace decides");
+        st_fail(&f->order.fault, ST_UNAVAILABLE, "this replica is not the coordinator");
         return st_hint(&f->order.fault,
-                       "nothing was recorded; run this on the copy where `strata coordinator show` "
-                       "says `this copy decides`" ST_HINT_REMOTE_LEDGER
-                       "; if that copy is lost for ever, a person can run "
-                       "`strata coordinator move --force` here");
+                       "nothing was recorded; run this on the replica where `strata coordinator "
+                       "show` says that it is the coordinator" ST_HINT_REMOTE_LEDGER
+                       "; if that replica is lost for good, an operator can run `strata "
+                       "coordinator move --force` here");
     }
     st_fail(&f->order.fault, ST_UNAVAILABLE,
-            "this copy of the workspace does not decide: %s was copied or restored, and two copies "
-            "that decide would let an operation run twice",
+            "this replica is not the coordinator: %s was copied or restored, and two coordinators "
+            "could run an operation twice",
             f->log.dir);
-    return st_hint(&f->order.fault,
-                   "nothing was recorded; if the copy that decides is lost for ever, a person can "
-                   "run `strata coordinator move --force` here");
+    return st_hint(&f->order.fault, "nothing was recorded; if the coordinator is lost for good, an "
+                                    "operator can run `strata coordinator move --force` here");
 }
 
 void st_role_place(struct st_order *o, char out[ST_PLACE_SIZE])

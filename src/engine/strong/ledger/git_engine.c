@@ -81,7 +81,7 @@ static enum st_code git_append(struct st_order *o, const struct st_entry *entry,
     st_fail(g->fault, ST_OUTCOME_UNKNOWN, "an entry was pushed to %s, which has not confirmed it",
             g->settings.remote);
     return st_hint(g->fault, "it may have taken effect: when the remote is back, look at `strata "
-                             "log --ops` before you repeat it");
+                             "log --ops` before you retry it");
 }
 
 /* The copy has only what the remote has confirmed. */

@@ -111,7 +111,7 @@ enum st_code st_git_ledger_rename(struct st_ledger *s, const char *remote)
 
 static enum st_code refuse_other_ledger(struct st_git_engine *g)
 {
-    st_fail(g->fault, ST_CONFLICT, "%s has a ledger that this one does not continue",
+    st_fail(g->fault, ST_CONFLICT, "%s has a ledger that is not an earlier version of this one",
             g->settings.remote);
     return st_hint(g->fault, "nothing was changed; to replace it, add --force --reason TEXT");
 }

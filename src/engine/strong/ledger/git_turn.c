@@ -53,7 +53,7 @@ enum st_code st_git_turn_begin(struct st_git_engine *g)
     if (st_git_is_moving(g)) {
         st_fail(g->fault, ST_UNAVAILABLE, "the ledger is moving to %s", remote);
         return st_hint(g->fault,
-                       "try again; if the move was interrupted, an operator repeats `strata "
+                       "try again; if the move was interrupted, an operator must rerun `strata "
                        "coordinator move --to-remote %s`",
                        remote);
     }

@@ -201,26 +201,25 @@ enum st_code st_ledger_elsewhere(struct st_ledger *s)
     if (code != ST_OK)
         return code;
     if (head.sealed) {
-        st_fail(
-            s->fault, ST_UNAVAILABLE,
-            "this copy of the workspace does not decide: its ledger was sealed at entry %" PRIu64
-            " and goes on in %s",
-            head.position, head.successor);
-        return st_hint(
-            s->fault,
-            "nothing was recorded; work there, or have a person take over there with "
-            "`strata coordinator move --accept` if that was not done yet" ST_HINT_REMOTE_LEDGER);
+        st_fail(s->fault, ST_UNAVAILABLE,
+                "this replica is not the coordinator: its ledger was sealed at entry %" PRIu64
+                " and moved to %s",
+                head.position, head.successor);
+        return st_hint(s->fault,
+                       "nothing was recorded; work there, after an operator has run `strata "
+                       "coordinator move --accept` on that replica" ST_HINT_REMOTE_LEDGER);
     }
     /* A place with our name is this copy, perhaps before a restore: the engine knows more. */
     size_t name = strcspn(head.place, ":") + 1;
     if (head.successor[0] == '\0' || strncmp(head.successor, head.place, name) == 0)
         return ST_OK;
     st_fail(s->fault, ST_UNAVAILABLE,
-            "this copy of the workspace does not decide: since generation %" PRIu64 " %s does",
+            "this replica is not the coordinator: since generation %" PRIu64 ", that is %s",
             head.generation, head.successor);
-    return st_hint(s->fault, "nothing was recorded; work there" ST_HINT_REMOTE_LEDGER
-                             "; if that copy is lost for ever, a "
-                             "person can run `strata coordinator move --force` here");
+    return st_hint(s->fault,
+                   "nothing was recorded; run this on the coordinator" ST_HINT_REMOTE_LEDGER
+                   "; if that replica is lost for good, an operator can run `strata coordinator "
+                   "move --force` here");
 }
 
 uint64_t st_ledger_workspace(const struct st_ledger *s)
@@ -291,7 +290,7 @@ static enum st_code order(struct st_ledger *s, struct st_entry e, struct st_comm
         st_fail(s->fault, code, "cannot read the ledger's answer: %s", st_code_text(code));
     s->fault->code = ST_OUTCOME_UNKNOWN;
     return st_hint(s->fault,
-                   "it may have taken effect: look at `strata log --ops` before you repeat it");
+                   "it may have taken effect: look at `strata log --ops` before you retry it");
 }
 
 enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_command *commands,
@@ -366,7 +365,7 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
     /* Check every time: the role may have moved since the ledger was opened. */
     enum st_code code = st_ledger_decides(s);
     if (code != ST_OK)
-        ST_TRACE("ledger: no entry is written, as this copy cannot decide now");
+        ST_TRACE("ledger: no entry is written, as this replica cannot order entries now");
     if (code == ST_OK)
         code = collect_due(s, &commands[count - 1], all, room, &due);
     if (code != ST_OK)

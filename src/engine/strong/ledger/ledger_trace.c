@@ -16,12 +16,12 @@ static const char *cause_of(const struct st_command *c)
     switch (c->kind) {
     case ST_CMD_REARM:
     case ST_CMD_LEASE_REARM:
-        return "its term was counted on another clock, and begins again";
+        return "its lease was timed on another clock, and starts again";
     case ST_CMD_EXPIRE:
         return "it was not started in time";
     case ST_CMD_LAPSE:
     case ST_CMD_LEASE_LAPSE:
-        return c->deadline.clock != 0 ? "its term has passed"
+        return c->deadline.clock != 0 ? "its lease has expired"
                                       : "its holder has ended, or gives way";
     default:
         return NULL;
@@ -35,10 +35,10 @@ static const char *verdict_words(enum st_verdict verdict)
         [ST_VERDICT_SAME] = "nothing to do",
         [ST_VERDICT_REFUSED] = "refused: its state does not allow it",
         [ST_VERDICT_MISMATCH] = "refused: the key is known with other parameters",
-        [ST_VERDICT_STALE] = "refused: the token is not the current one",
+        [ST_VERDICT_STALE] = "refused: the fencing token is stale",
         [ST_VERDICT_HELD] = "refused: another agent holds it",
         [ST_VERDICT_PRUNED] = "refused: the key was pruned",
-        [ST_VERDICT_PERSON] = "refused: only a person may do it",
+        [ST_VERDICT_PERSON] = "refused: only an operator may do it",
         [ST_VERDICT_SEALED] = "refused: the ledger is sealed",
         [ST_VERDICT_INVALID] = "refused: over a limit, or not well-formed",
         [ST_VERDICT_SKIPPED] = "not needed: an earlier one was granted",

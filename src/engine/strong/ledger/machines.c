@@ -129,10 +129,11 @@ enum st_code st_ledger_check_clock(struct st_ledger *s)
     if (!st_ledger_is_shared(s) || !st_machine_origin(s).wrong_clock)
         return ST_OK;
     st_fail(s->fault, ST_UNAVAILABLE,
-            "the clock of this machine is more than %d s from those of the others",
+            "this machine's clock differs from the others by more than %d s",
             ST_CLOCK_ERROR_MS_MAX / 1000);
-    return st_hint(s->fault,
-                   "it did not run; a person sets the clock, or run it on another machine");
+    return st_hint(
+        s->fault,
+        "it did not run; have an operator correct the clock, or run it on another machine");
 }
 
 /* --- runs ------------------------------------------------------------------------------------- */

@@ -29,7 +29,7 @@ enum st_code st_shared_settings_read(const struct st_env *env, const char *state
     }
     st_fail(fault, ST_DAMAGED, "%s is damaged", path.text);
     return st_hint(fault,
-                   "a person removes that file, runs `strata cluster leave`, and joins again");
+                   "an operator must remove that file, run `strata cluster leave`, and join again");
 }
 
 bool st_git_ledger_is_used(const char *state_dir)

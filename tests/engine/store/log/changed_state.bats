@@ -65,7 +65,7 @@ leave_a_stand_in() {
     same "$(wc -l <"$segment")" 3
     pay 111
     has "$stderr" "doctor --fix"
-    has "$(strata doctor --fix)" "this copy does not decide"
+    has "$(strata doctor --fix)" "this replica is not the coordinator"
 }
 
 @test "line endings, spaces, empty lines, a header and sorting need no source" {
@@ -241,7 +241,7 @@ leave_a_stand_in() {
     try 0 doctor
     has "$output" "without an original"
     try 0 doctor --fix --replaced oslo --with bergen
-    has "$output" "repair those copies too"
+    has "$output" "repair those replicas too"
     same "$(strata fact get db host)" oslo-a
 }
 

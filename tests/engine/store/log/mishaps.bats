@@ -164,7 +164,7 @@ restored_by() { # restored_by COMMAND
     cp -a . ../copy
     cd ../copy
     try 0 restored
-    has "$output" "does not decide"
+    has "$output" "is not the coordinator"
     pay 116
 }
 
@@ -220,7 +220,7 @@ with_room() ( # KB, for any file
     seq 20000 | sed 's/.*/{"entity":"e&","attribute":"a","value":"v"}/' >facts.jsonl
     seq 20000 | sed 's/.*/{"id":"t-&","title":"task &","status":"open"}/' >tasks.jsonl
     run -7 with_room 400 import facts.jsonl
-    has "$output" "only a part"
+    has "$output" "only some of the changes"
     try 0 import facts.jsonl
     same "$(strata status --json | jq .data.attributes)" 20000
     run -7 with_room 2000 import --format beads tasks.jsonl

@@ -36,8 +36,8 @@ static void test_at_the_limit_all_can_be_read(void **state)
 
 static int note_warning(void *warned, const strata_finding *f)
 {
-    *(bool *)warned |=
-        f->severity == 1 && strstr(f->what, "of its 8 epochs, and most went to restarts") != NULL;
+    *(bool *)warned |= f->severity == 1 &&
+                       strstr(f->what, "of its 8 epochs, and most were used by restarts") != NULL;
     return 0;
 }
 

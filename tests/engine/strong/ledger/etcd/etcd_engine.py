@@ -354,7 +354,7 @@ class Upkeep(World):
             desk.call("announce", "clock")
             box.call("announce", "clock")
             fast.call("clock-ahead=3600000", "announce")
-        fast.refuses("the clock of this machine", "clock-ahead=3600000", "clock")
+        fast.refuses("this machine's clock differs", "clock-ahead=3600000", "clock")
 
     def test_different_heads_stop_the_ledger(self) -> None:
         desk, box = self.pair()
@@ -429,7 +429,7 @@ class Moving(World):
         self.assertEqual(resume(handle), "")
         desk.refuses("unavailable", "lock=late")
         self.assertEqual(desk.call("state", "detach", "state").split(), ["ended", "none"])
-        desk.refuses("does not decide", "lock=late")
+        desk.refuses("is not the coordinator", "lock=late")
         desk.strata("merge-state", box.dir)
         self.assertEqual((desk.head(), desk.locks()), (box.head(), list("abcd")))
         self.assertTrue(box.strata("log", "--ops").startswith(before))
@@ -534,7 +534,7 @@ class Moving(World):
         reader.strata("init", "--join", hub)
         reader.strata("sync", hub, "--yes")
         self.assertEqual(reader.head(), box.head())
-        reader.refuses("does not decide", "lock=one")
+        reader.refuses("is not the coordinator", "lock=one")
 
     def test_an_old_release_changes_nothing(self) -> None:
         built = subprocess.run([ROOT / "tests/compat/build-old.sh", os.environ.get("STRATA_OLD_DIR", self.dir)],

@@ -49,7 +49,7 @@ approve() {
 
     run_on a 'cat feature notes >"$TOP/seen"; "$STRATA" accept 1'
     same "$status $(cat "$TOP/seen")" "0 v2"
-    hasnt "$output" "another lander"
+    hasnt "$output" "another \`strata land\`"
     same "$(git show "$(git for-each-ref --format='%(refname)' 'refs/heads/strata/left-*'):notes")" mine
 }
 

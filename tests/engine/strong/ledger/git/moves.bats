@@ -72,7 +72,7 @@ archive_all() {
 
         STRATA=$STRATA_MORTAL STRATA_DIE_AT=${point/sealed/received} person 137 coordinator move --from-remote
         person 0 coordinator move --from-remote
-        has "$(strata coordinator show)" "this copy decides"
+        has "$(strata coordinator show)" "this replica is the coordinator"
     done
     effect 0 mail
     effect 0 other
@@ -182,7 +182,7 @@ archive_all() {
     on b
     effect 116 mail
     try 0 sync
-    has "$(strata coordinator show)" "another copy decides"
+    has "$(strata coordinator show)" "another replica is the coordinator"
 }
 
 @test "archive swaps in a snapshot, which replicas that were away or are new continue" {

@@ -175,7 +175,7 @@ dies_at() { # dies_at POINT
     strata next
     clone b
     try 5 claim 1
-    hasnt "$stderr" "yours already"
+    hasnt "$stderr" "you have already claimed it"
     try 3 "done" 1
     try 0 next
     try 0 "done" 2
